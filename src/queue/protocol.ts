@@ -32,7 +32,7 @@ export function formatMegabytes(bytes: number): string {
 }
 
 export const KEY_PREFIX = 'chaos';
-/** The lifetime of files and results that nobody has renewed or fetched. */
+/** Files and results expire after this time, unless they are renewed or fetched. */
 export const DATA_LIFETIME_MS = 600_000;
 
 export const queueName = (buildId: string): string => `runs-${buildId}`;

@@ -4,7 +4,7 @@ import { renderCodeBlock, joinBlocks, renderMarkdownTable, escapeParagraph, type
 import type { Report, ReportCheck } from './report.ts';
 import { OUTCOME_ICONS, MAX_SUMMARY_BYTES } from './summary-markdown.ts';
 
-/** The parts of a report that the summary uses. Of the checks, it uses only those that failed. */
+/** The parts of a report that the summary uses. It needs only the failed checks. */
 export interface SummarizedReport extends Pick<Report, 'verdict'> {
   readonly checks: readonly Pick<ReportCheck, 'name' | 'outcome'>[];
 }

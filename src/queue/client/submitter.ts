@@ -143,7 +143,7 @@ export class Submitter {
     this.#stallTimer?.[Symbol.dispose]();
     this.#isClosed = true;
     const end = this.#board.isConnected ? this.#board.endBatch(this.#rejectedJobIds) : Promise.resolve();
-    // Whatever cannot be removed now expires later.
+    // Keys that cannot be removed now expire later.
     await Promise.race([end.catch(() => undefined), sleep(CLOSE_TIMEOUT_MS, undefined, { ref: false })]);
     this.#board.disconnect();
   }
@@ -176,7 +176,7 @@ export class Submitter {
     for (const { task, conclude } of checks) if (this.#tasks.has(task.number)) await conclude?.();
   }
 
-  /** Returns what to do with a task if it turns out to have no result. */
+  /** Returns the next step for a task, in case it turns out to have no result. */
   async #check(task: Task): Promise<(() => void | Promise<void>) | undefined> {
     const jobId = this.#getJobId(task);
     const { signal } = task.submission.interrupts;

@@ -4,7 +4,7 @@ import { planCopies } from '../../lab/plan-copies.ts';
 import { estimateDemand } from '../../runner/machine-capacity.ts';
 import { formatMegabytes, jobSchema, QUEUE_LIMITS, type QueueJob } from '../protocol.ts';
 
-/** What the operator of a worker allows jobs to do. */
+/** The permissions and limits that a worker's operator has set for jobs. */
 export interface JobPolicy {
   /** Allows labs on the host kernel and in containers. */
   readonly allowsHostKernel: boolean;

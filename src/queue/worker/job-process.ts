@@ -17,7 +17,7 @@ export class JobProcess {
     this.#child = spawn(program, argv, {
       cwd: directory,
       env: { ...environment, [PASSWORD_VARIABLE]: undefined },
-      // In a session of its own, Ctrl-C in the worker's terminal does not reach the run.
+      // In a separate session, Ctrl-C in the worker's terminal does not reach the run.
       detached: true,
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
       serialization: 'advanced',

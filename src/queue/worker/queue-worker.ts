@@ -11,14 +11,12 @@ import { connectToQueue, execute, toQueueError, UnreachableError } from '../conn
 import {
   batchKeys,
   createId,
-  DATA_LIFETIME_MS,
   jobAddressSchema,
   KEY_PREFIX,
   QUEUE_LIMITS,
   queueName,
   type JobAddress,
   type JobOutcome,
-  type JobResult,
   type QueueJob,
 } from '../protocol.ts';
 import type { QueueServer } from '../queue-url.ts';
@@ -26,6 +24,7 @@ import { batchRegistry, formatBuild, workerRegistry, type WorkerRecord } from '.
 import { checkJob, type JobPolicy } from './check-job.ts';
 import { toFailedOutcome, type JobReply } from './job-order.ts';
 import { JobRunner } from './job-runner.ts';
+import { sendResult } from './send-result.ts';
 
 export interface WorkerOptions {
   readonly server: QueueServer;
@@ -211,31 +210,11 @@ class QueueWorker {
     }
   }
 
-  /**
-   * Sends a result to the submitter. BullMQ's return value is not used for this, because it is refused once the job's
-   * lock is lost. The submitter must see every result of a run to compare them.
-   */
-  async #reply({ batch, task }: JobAddress, label: string, reply: JobReply, startMs: number): Promise<void> {
+  async #reply(address: JobAddress, label: string, reply: JobReply, startMs: number): Promise<void> {
     const { id, name } = this.#identity;
-    const { results } = batchKeys(batch);
-    const result: JobResult = { task, worker: { id, name }, ...(await this.#storeArchive(batch, reply)) };
-    const { outcome } = result;
-    await execute(this.#redis.pipeline().rpush(results, JSON.stringify(result)).pexpire(results, DATA_LIFETIME_MS));
-    if (outcome.type === 'finished') this.#finishedCount += 1;
-    this.#options.onJobEnd(label, outcome, performance.now() - startMs);
-  }
-
-  /** If the server has no memory for the run directory, the result goes without it. */
-  async #storeArchive(batch: string, { outcome, archive }: JobReply): Promise<Pick<JobResult, 'outcome' | 'archive'>> {
-    if (archive === undefined || outcome.type !== 'finished') return { outcome };
-    const id = createId();
-    try {
-      await this.#redis.set(batchKeys(batch).archive(id), archive, 'PX', DATA_LIFETIME_MS);
-      return { outcome, archive: id };
-    } catch (error) {
-      if (!errorMessage(error).startsWith('OOM')) throw error;
-      return { outcome: { ...outcome, archiveProblem: 'the server has no memory for its directory; raise maxmemory' } };
-    }
+    await sendResult(this.#redis, address, { id, name }, reply);
+    if (reply.outcome.type === 'finished') this.#finishedCount += 1;
+    this.#options.onJobEnd(label, reply.outcome, performance.now() - startMs);
   }
 
   #startHeartbeat(): Disposable {

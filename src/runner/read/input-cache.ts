@@ -3,7 +3,7 @@ import { readUserFile, type LoadedLab } from './read-lab.ts';
 
 /**
  * Remembers the files of one scenario. Its runs are planned one by one, possibly over hours, and must not differ
- * because somebody edited the lab file in the meantime.
+ * because the lab file was edited in the meantime.
  */
 export class InputCache {
   readonly #texts = new Map<string, string>();

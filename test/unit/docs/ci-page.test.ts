@@ -29,10 +29,10 @@ async function loadCommand(words) {
 }
 
 describe('docs/guides/ci.md', () => {
-  it('has workflows for hosted and self-hosted GitHub runners, and for GitLab', () => {
+  it('has workflows for hosted and self-hosted GitHub runners, for GitLab, and for shards', () => {
     assert.deepEqual(
       workflows.map((item) => item.jobs?.chaos['runs-on'] ?? item.chaos.image),
-      ['ubuntu-24.04', ['self-hosted', 'linux', 'x64'], 'node:22-bookworm'],
+      ['ubuntu-24.04', ['self-hosted', 'linux', 'x64'], 'node:22-bookworm', 'ubuntu-24.04'],
     );
     for (const { jobs } of workflows.slice(0, 2)) {
       for (const step of jobs.chaos.steps) assert.equal(typeof (step.run ?? step.uses), 'string');
@@ -55,6 +55,7 @@ describe('docs/guides/ci.md', () => {
   for (const line of new Set(chaosLines)) {
     it(`uses only existing commands and options: ${line}`, async () => {
       const words = line
+        .replace('${{ matrix.shard }}', '1')
         .split(' ')
         .slice(2)
         .map((word) => word.replaceAll('"', ''));
