@@ -20,7 +20,7 @@ async function measureStart(testbed: QueueTestbed, runCount: number): Promise<nu
   return seconds;
 }
 
-/** Answers each job with a copy of one real report. Ten thousand real runs would take two days of CPU time. */
+/** Answers each job with a copy of one real report. Ten thousand real runs would take days of CPU time. */
 async function answerJobs(redis, report, until: () => Promise<unknown>): Promise<void> {
   const worker = { id: createId(), name: 'bench' };
   const record = {

@@ -5,7 +5,7 @@ import { findTestbedProblem, QueueTestbed } from '../test/lab/queue/queue-testbe
 import { createMeasurement, skipWithoutKernel, type Benchmark, type Measurement } from './benchmark.ts';
 
 const RUN_COUNT = 16;
-const sweep = (runCount: number): string => `run vrrp-loss --seeds 1..${runCount} --quiet`;
+const SWEEP = `run vrrp-loss --seeds 1..${RUN_COUNT} --quiet`;
 
 function findCgroupProblem(): string | undefined {
   return process.getuid?.() === 0 && cgroupRoot !== undefined ? undefined : 'it needs root and cgroup v2';
@@ -37,7 +37,7 @@ export const queueBenchmark: Benchmark = {
     try {
       const measurements: Measurement[] = [];
       for (const keep of ['failed', 'all']) {
-        const commandLine = `${sweep(RUN_COUNT)} --keep-runs ${keep}`;
+        const commandLine = `${SWEEP} --keep-runs ${keep}`;
         const first = await measure(`${commandLine} --jobs 2`);
         const queued = ((await measureQueued(commandLine)) + (await measureQueued(commandLine))) / 2;
         const local = { name: 'without a queue', value: (first + (await measure(`${commandLine} --jobs 2`))) / 2 };
@@ -56,12 +56,11 @@ export const workersBenchmark: Benchmark = {
   name: 'workers',
   skip: () => skipWithoutKernel() ?? findTestbedProblem(),
   async run() {
-    const runCount = 24;
     const testbed = await QueueTestbed.start();
     const measureRate = async (options: string): Promise<number> => {
       const started = performance.now();
-      await testbed.chaos(`${sweep(runCount)} --keep-runs failed ${options}`);
-      return (runCount * 3600_000) / (performance.now() - started);
+      await testbed.chaos(`${SWEEP} --keep-runs failed ${options}`);
+      return (RUN_COUNT * 3600_000) / (performance.now() - started);
     };
     try {
       const local = { name: 'one local run at a time', value: await measureRate('--jobs 1') };
