@@ -5,6 +5,15 @@ function lazyCommand(name: string, about: string, importModule: () => Promise<{ 
   return { name, about, load: async () => (await importModule()).command };
 }
 
+/**
+ * Loads the largest command in two steps. Node.js opens all files of an import at once, which could exceed a low limit on
+ * open files before chaos can explain that limit.
+ */
+async function importRunCommand(): Promise<{ command: Command }> {
+  await import('./command/validate.ts');
+  return await import('./command/run.ts');
+}
+
 const LAB_COMMANDS: CommandEntry = {
   name: 'lab',
   about: 'manage labs manually: up, down, graph, exec, shell, list, import, lock, containerlab, images',
@@ -74,7 +83,7 @@ const QUEUE_COMMANDS: CommandEntry = {
 
 /** All commands, in the order of the help text. */
 export const commands: readonly CommandEntry[] = [
-  lazyCommand('run', 'run scenarios and write their reports', () => import('./command/run.ts')),
+  lazyCommand('run', 'run scenarios and write their reports', importRunCommand),
   lazyCommand(
     'attach',
     'reconnect to detached runs on a lab host and download their results',
