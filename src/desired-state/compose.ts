@@ -183,12 +183,19 @@ function minPositive(values: readonly (number | undefined)[]): number {
   return positive.length === 0 ? 0 : minOf(positive);
 }
 
-/** Sorts rules into a canonical order: by fault, then by class, then by values. */
+/**
+ * Sorts rules by class and values. Rules for all frames come last, so that they do not hide the others. The fault's
+ * name only breaks ties, because renaming a step must not change a run.
+ */
 function sortRules<R extends { readonly fault: string; readonly match?: FrameClass }>(
   rules: readonly R[],
 ): readonly R[] {
+  const getKey = ({ fault, ...values }: R): string => {
+    const classKey = frameClassKey(values.match ?? {});
+    return [Number(classKey === ''), classKey, canonicalJson(values), fault].join('\0');
+  };
   return rules
-    .map((rule) => ({ rule, key: `${rule.fault}\0${frameClassKey(rule.match ?? {})}\0${canonicalJson(rule)}` }))
+    .map((rule) => ({ rule, key: getKey(rule) }))
     .sort((a, b) => compareText(a.key, b.key))
     .map(({ rule }) => rule);
 }

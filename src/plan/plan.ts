@@ -97,6 +97,8 @@ export interface PlannedReady {
 /** One step of the timeline, or one repetition of it, with its resolved times and faults. */
 export interface PlannedStep {
   readonly id: string;
+  /** The name of the step's random numbers. In plans that do not have it, the name is `id`. */
+  readonly randomKey?: string;
   readonly position: SourcePosition;
   /**
    * The trigger or the other step that starts this step, if its start is known only at run time. If absent, times count

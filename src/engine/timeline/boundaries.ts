@@ -97,7 +97,7 @@ function addFault(
   for (const direction of planned.target.directions) {
     const random = createRandomStream(
       randomSource.seed,
-      step.id,
+      step.randomKey ?? step.id,
       String(randomSource.index),
       direction.link,
       direction.direction,

@@ -30,7 +30,7 @@ export interface StepPlacementInputs {
 }
 
 /** A step with concrete times. */
-export interface PlacedStep {
+export interface PlacedStep extends Pick<PlannedStep, 'randomKey'> {
   readonly id: string;
   readonly startNs: number;
   readonly endNs: number;
@@ -137,7 +137,9 @@ class StepPlacer {
       .filter(({ fromNs }) => fromNs < endNs);
     const faults = this.#inputs.faults(step);
     const keep = step.keep && { keep: step.keep };
-    return { type: 'placed', step: { id: step.id, startNs: start.ns, endNs, active, ...faults, ...keep } };
+    const { id, randomKey } = step;
+    const names = { id, ...(randomKey !== undefined && { randomKey }) };
+    return { type: 'placed', step: { ...names, startNs: start.ns, endNs, active, ...faults, ...keep } };
   }
 
   #findStart(step: PlannedStep): ResolvedStepTime {

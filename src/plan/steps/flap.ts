@@ -22,7 +22,7 @@ export function planActivePeriods(
   context: PlanContext,
   path: YamlPath,
   step: StepData,
-  { id, startNs, endNs }: StepWindow,
+  { id, startNs, endNs, randomKey }: StepWindow & { readonly randomKey: string },
 ): readonly FaultSpan[] | undefined {
   if (step.flap === undefined) return [{ fromNs: startNs, toNs: endNs }];
   const flapPath = [...path, 'flap'];
@@ -35,7 +35,7 @@ export function planActivePeriods(
     });
     return undefined;
   }
-  const random = createRandomStream(context.seed, 'flap', id);
+  const random = createRandomStream(context.seed, 'flap', randomKey);
   const spans: FaultSpan[] = [];
   for (let fromNs = startNs; fromNs < endNs;) {
     if (2 * spans.length > MAX_TRANSITIONS) {

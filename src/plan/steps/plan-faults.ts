@@ -21,11 +21,11 @@ export function createFaultPlanner(
   context: SignalPlanContext,
   path: YamlPath,
   step: StepData,
-): (windowId: string) => readonly PlannedFault[] {
+): (randomKey: string) => readonly PlannedFault[] {
   let faults: readonly PlannedFault[] | undefined;
-  return (windowId) => {
+  return (randomKey) => {
     if (faults === undefined || faults.some(({ picked }) => picked !== undefined)) {
-      faults = planFaults({ context, windowId }, path, step);
+      faults = planFaults({ context, randomKey }, path, step);
     }
     return faults;
   };
@@ -33,7 +33,7 @@ export function createFaultPlanner(
 
 interface FaultPlanScope {
   readonly context: SignalPlanContext;
-  readonly windowId: string;
+  readonly randomKey: string;
 }
 
 function planFaults(scope: FaultPlanScope, path: YamlPath, step: StepData): readonly PlannedFault[] {
@@ -49,12 +49,13 @@ function planFaults(scope: FaultPlanScope, path: YamlPath, step: StepData): read
 }
 
 function planFault(
-  { context, windowId }: FaultPlanScope,
+  scope: FaultPlanScope,
   parent: YamlPath,
   name: string,
   value: unknown,
   extraKeys: readonly string[],
 ): PlannedFault | undefined {
+  const { context, randomKey } = scope;
   const { problems, kinds, params } = context;
   const kind = getOwn(kinds.faults, name);
   const path = [...parent, name];
@@ -94,21 +95,26 @@ function planFault(
     problems.addRejection(path, problem);
     return undefined;
   }
-  const resolved = resolveLabReferences(context, path, kind, result.data);
+  const resolved = resolveLabReferences(scope, path, kind, result.data);
   if (resolved === undefined) return undefined;
   if (resolved.directions !== undefined) {
     const target = { directions: resolved.directions, endpoints: [] };
     return { kind: name, params: resolved.params, target };
   }
   const written = Object.fromEntries(Object.entries(substituted).filter(isTarget));
-  const random = createRandomStream(context.seed, 'pick', windowId, ...path.map(String));
+  const random = createRandomStream(context.seed, 'pick', randomKey, ...getPathInStep(path));
   const resolvedTarget = planFaultTarget(context, path, { kind, params: resolved.params, written, random });
   return resolvedTarget && { kind: name, params: resolved.params, ...resolvedTarget };
 }
 
+/** Omits `timeline` and the step's index, which changes when other steps are added. */
+function getPathInStep(path: YamlPath): readonly string[] {
+  return path.slice(2).map(String);
+}
+
 /** Resolves the parameters that refer to parts of the lab. */
 function resolveLabReferences(
-  context: PlanContext,
+  { context, randomKey }: FaultPlanScope,
   path: YamlPath,
   kind: FaultKind<unknown>,
   params: unknown,
@@ -118,7 +124,7 @@ function resolveLabReferences(
   const resolved = kind.resolve(params, {
     topology,
     nodes: (name, subPath) => groups.find(name, problems, [...path, ...subPath]),
-    random: createRandomStream(seed, 'in-lab', ...path.map(String)),
+    random: createRandomStream(seed, 'in-lab', randomKey, ...getPathInStep(path)),
     read: (file, subPath) => readReferencedFile(context, file, [...path, ...subPath]),
   });
   if (resolved === undefined || 'params' in resolved) return resolved;

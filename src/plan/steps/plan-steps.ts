@@ -12,6 +12,7 @@ import type { PlannedAction, PlannedStep } from '../plan.ts';
 import { isIncluded, type PlanContext, type SignalPlanContext } from '../plan-context.ts';
 import { getActivePeriodHint } from './step-hints.ts';
 import { resolveStepTimes } from './step-times.ts';
+import { RandomKeys } from './random-keys.ts';
 
 /** Returns the steps that `only:` does not exclude. */
 export function getIncludedSteps(context: PlanContext): ReadonlyMap<number, StepData> {
@@ -24,14 +25,16 @@ export function getIncludedSteps(context: PlanContext): ReadonlyMap<number, Step
 /** Resolves the timeline, and sorts it by time. */
 export function planSteps(context: SignalPlanContext): readonly PlannedStep[] {
   const { scenario, kinds, topology } = context;
+  const randomKeys = new RandomKeys();
   const steps = resolveStepTimes(context, getIncludedSteps(context)).flatMap(({ index, data, windows }) => {
     const path = ['timeline', index];
     const planFaults = createFaultPlanner(context, path, data);
     const act = planAction(context, path, data);
     const guard = planGuard(context, path, data);
     return windows.flatMap((window): PlannedStep[] => {
-      const faults = planFaults(window.id);
-      const active = planActivePeriods(context, path, data, window);
+      const randomKey = randomKeys.takeForStart(data, (window.latest ?? window).startNs);
+      const faults = planFaults(randomKey);
+      const active = planActivePeriods(context, path, data, { ...window, randomKey });
       if (active === undefined || isTooLong(context, path, { id: window.id, faults, active })) return [];
       if (data.keep === true) reportUnkeepableFaults(context, path, faults);
       const position = scenario.document.positionOf([...path, 'id']);
@@ -43,6 +46,7 @@ export function planSteps(context: SignalPlanContext): readonly PlannedStep[] {
         {
           ...window,
           position,
+          randomKey,
           active,
           ...(data.keep === true && { keep: true }),
           faults,

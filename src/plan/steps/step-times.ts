@@ -20,6 +20,7 @@ import {
   type TimedStep,
 } from './timed-step.ts';
 import { parseConditionsAt, getConditionStalenessNs, parseWait } from '../conditions.ts';
+import { RandomKeys } from './random-keys.ts';
 
 /** Parses the point in time at `path`. A bare step name means the end of that step. */
 type TimePointParser = (path: YamlPath, text: string) => PlannedTimePoint | undefined;
@@ -82,6 +83,7 @@ class StepTimeResolver {
   readonly #inProgress: number[] = [];
   /** The index of each step by name. */
   readonly #indexById: ReadonlyMap<string, number>;
+  readonly #randomKeys: ReadonlyMap<StepData, string>;
   /** The names of all windows. Cached because there may be many, and every time expression needs them. */
   #cachedSpanNames: ReadonlySet<string> | undefined;
 
@@ -89,6 +91,8 @@ class StepTimeResolver {
     this.#context = context;
     this.#steps = steps;
     this.#indexById = new Map([...steps].map(([index, { id }]) => [id, index]));
+    const keys = new RandomKeys();
+    this.#randomKeys = new Map([...steps.values()].map((step) => [step, keys.takeForTimes(step)]));
   }
 
   resolveAll(): readonly TimedStep[] {
@@ -256,9 +260,18 @@ class StepTimeResolver {
   }
 
   /** Each key of each step has its own random numbers, so that an edit elsewhere in the file does not change them. */
-  #createDrawer({ id }: StepData, path: YamlPath): EvaluateCall {
+  #createDrawer(step: StepData, path: YamlPath): EvaluateCall {
     const { params, seed } = this.#context;
-    return createDurationDrawer(params, createRandomStream(seed, 'time', id, String(path.at(-1))));
+    return createDurationDrawer(
+      params,
+      createRandomStream(seed, 'time', this.#getRandomKey(step), String(path.at(-1))),
+    );
+  }
+
+  #getRandomKey(step: StepData): string {
+    const key = this.#randomKeys.get(step);
+    if (key === undefined) throw new RangeError(`step '${step.id}' is not in the timeline`);
+    return key;
   }
 
   #resolve(value: TimeValue, defaultBoundary: 'end' | undefined, text: string): PlannedTimePoint | undefined {

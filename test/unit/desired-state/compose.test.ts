@@ -98,6 +98,15 @@ describe('composeStates', () => {
     assert.deepEqual(state.impairRules, [], 'nothing is left for netem');
   });
 
+  it('orders rules in the same way whatever the faults are called', () => {
+    const getRatios = (first: string, second: string): unknown =>
+      composeSingle([impair(first, { lossRatio: 0.3 }), impair(second, { lossRatio: 0.1 })]).drops.map(
+        ({ ratio }) => ratio,
+      );
+    assert.deepEqual(getRatios('a', 'b'), [0.1, 0.3]);
+    assert.deepEqual(getRatios('b', 'a'), [0.1, 0.3]);
+  });
+
   it('combines corruption ratios as independent probabilities', () => {
     const netem = composeNetem([{ corruptRatio: 0.1 }, { corruptRatio: 0.2 }]);
     assert.ok(Math.abs(netem.corruptRatio - 0.28) < 1e-12);
