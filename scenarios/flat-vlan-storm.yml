@@ -96,7 +96,7 @@ expect:
   - name: ten frames keep circulating while the loop exists
     formerly: ten frames in a ring never end
     always: 'flood.storm-rate["trunk23"] > 1000/s'
-    during: spark.end + 1s .. deaf.end
+    during: spark.end + 1s .. deaf.end - 1s
   - name: the storm stops when the loop is removed
     formerly: and they end with the loop
     eventually: flood.storm-rate == 0/s

@@ -49,6 +49,8 @@ timeline:
     faults:
       - impair: { link: dci-front, delay: $front }
       - impair: { link: dci-back, delay: $back }
+      # Without this delay, the client would answer a SYN-ACK before conntrackd has even read the firewall's new state.
+      - impair: { end: 'client:eth1', direction: out, delay: 100us }
   # As in planned maintenance, fw-a hands over the gateway address and keeps forwarding.
   - { id: moved, at: 4s, for: 14s, kill: { node: fw-a, service: keepalived, signal: TERM } }
 

@@ -34,6 +34,7 @@ import { WatchManager } from './watch-manager.ts';
 import { toLinkNamespaceError, getEndReason } from './end-reason.ts';
 import { createLiveEventFilter } from './live-event-filter.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
+import { getStartOffsetMs } from './start-offset.ts';
 
 /**
  * The intervals are in lab time. With the warp clock, one lab second takes about 20 ms of real time, and timer wake-ups
@@ -107,8 +108,7 @@ export async function executeRunInEngine(file: EngineFile, directory: string, ru
 }
 
 function chooseFrameWriter({ clock }: EngineFile, directory: string): LinkNamespaceOptions['frames'] {
-  // With the warp clock, the kernel writes the captured frames. Even checking whether the file exists would change the
-  // timing of the run.
+  // With the warp clock, the kernel writes the captured frames, so that they use none of the guest's memory.
   if (clock === 'warp') return { by: 'kernel' };
   const path = join(directory, FRAMES_FILE);
   return existsSync(path) ? { by: 'worker', path } : undefined;
@@ -213,6 +213,7 @@ async function setUp(run: EngineRun, assertions: AssertionCollector | undefined)
   const lab = await startLabWithDriver(run, topology, engineFile.driver, {
     signal: abortController.signal,
     ...getFaultEnvironment(engineFile),
+    ...(engineFile.clock === 'warp' && { getStartOffsetMs: (node) => getStartOffsetMs(plan.seed, node) }),
     blockDiskNodes: plan.needs.blockDiskNodes,
     observedOutputNodes: listNodesWithObservedOutput(plan),
     ...locateImageLayers(engineFile.images, process.env['CHAOS_LAYERS']),

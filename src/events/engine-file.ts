@@ -2,9 +2,9 @@ import type { SourcePosition } from '../errors/chaos-error.ts';
 import type { RunFile } from './run-file.ts';
 
 /**
- * The content of engine.json, which is the engine's input. With the warp clock, even the file's size affects the run's
- * timing, for example through an extra system call or an earlier garbage collection. It therefore omits everything that
- * does not define the run, such as paths, dates, commits, descriptions and the topology drawing. Those are in run.json.
+ * The content of engine.json, which is the engine's input. Its checksum tells whether two runs had the same plan, so it
+ * omits everything that does not define the run, such as paths, dates, commits, descriptions and the topology drawing.
+ * Those are in run.json.
  */
 export type EngineFile = Pick<
   RunFile,
@@ -13,13 +13,9 @@ export type EngineFile = Pick<
 
 const EMPTY_POSITION: SourcePosition = { file: '', line: 0, column: 0 };
 
-/** The number of bytes that one read system call returns. */
 const BLOCK_BYTES = 64 * 1024;
 
-/**
- * Serializes engine.json. The text is padded to a multiple of `BLOCK_BYTES`, so that small changes do not alter the
- * number of read calls.
- */
+/** Serializes engine.json. The plan checksums in stored runs include the padding to a multiple of `BLOCK_BYTES`. */
 export function serializeEngineFile(run: RunFile): string {
   const { kernel, clock, driver, noFaults, pauseAt, images, holdAtNs } = run;
   const { answers: _answers, ...plan } = run.plan;
@@ -34,8 +30,7 @@ export function serializeEngineFile(run: RunFile): string {
     noFaults,
     pauseAt,
     ...(images !== undefined && { images }),
-    // With the warp clock, the hold time is passed to the kernel instead. Reading it in the engine would change the
-    // run's timing.
+    // With the warp clock, the hold time is passed to the kernel instead.
     ...(clock === 'real' && holdAtNs !== undefined && { holdAtNs }),
   };
   const text = JSON.stringify(file, (_key, value: unknown) => (isPosition(value) ? EMPTY_POSITION : value));

@@ -34,8 +34,7 @@ export const DEFAULT_LAB_DATE = '2023-11-14T22:13:20Z';
  * `--predictable` stops V8 from shrinking its young generation. V8 does that after every garbage collection if a
  * program allocates less than 1000 bytes per ms (heap.cc). With the warp clock this is always the case, because one
  * second of lab time passes in 30 ms. The resulting page faults would cost a fifth of the run time.
- * The other flags disable CPU-specific code generation. Different code uses memory differently, so runs would differ
- * between CPUs.
+ * The other flags disable CPU-specific code generation, so that the engine collects garbage at the same points on all CPUs.
  */
 const WARP_NODEJS_FLAGS = [
   '--predictable',
@@ -53,14 +52,14 @@ export interface GuestOptions extends Pick<SandboxOptions, 'clock' | 'labDate' |
 }
 
 /**
- * Returns the kernel's arguments. They are mixed into the kernel's random numbers, so they must not differ between runs
- * or checkouts.
+ * Returns the kernel's arguments. Nodes can read them, so they must not differ between runs or checkouts.
  */
 export function buildKernelArguments(options: GuestOptions): readonly string[] {
   const { kernel, clock, memoryMb, engine, docker, layers = [] } = options;
   for (const word of engine) assert.match(word, /^[\w./:=,@+-]+$/, 'cannot be quoted for the kernel');
   const startNs = BigInt(Date.parse(options.labDate ?? DEFAULT_LAB_DATE)) * 1_000_000n;
-  const timeTravelArguments = [`time-travel-start=${startNs}`, 'time-travel=inf-cpu'];
+  // Without a periodic tick, deferrable timers would expire when the engine happens to wake up.
+  const timeTravelArguments = [`time-travel-start=${startNs}`, 'time-travel=inf-cpu', 'nohz=off'];
   const toFdPath = (number: number): string => `/proc/self/fd/${number}/.`;
   // A guest with a private Docker daemon uses the host's root filesystem, which has the Docker programs.
   const usesHostRoot = layers.length === 0 || docker !== undefined;

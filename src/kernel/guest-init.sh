@@ -4,7 +4,7 @@
 # hidden. Starting a process costs 10-20 ms in the guest, so this script starts as few as possible.
 #
 # Host directories are passed as file descriptors of the kernel process with fixed numbers. This keeps host paths off the
-# kernel's command line, which is mixed into its random numbers. With image layers, the root is passed this way too.
+# kernel's command line, which nodes can read. With image layers, the root is passed this way too.
 #   4: this directory   5: dist of chaos   6: node_modules   7: the run directory   8: the directory of Node
 #   10: Docker programs   12 and higher: image layers
 set -e
@@ -59,7 +59,12 @@ if [ -e "$closed" ]; then
   echo Y >"$closed"
   echo 1 >/proc/sys/kernel/modules_disabled
 fi
-"$@" <&3 >&4 3<&- 4>&-
+(
+  # With the warp clock, the engine's own work then has no effect on the lab (kernel patch 0020).
+  engine=/sys/module/um_time/parameters/engine
+  [ ! -e "$engine" ] || echo Y >"$engine"
+  exec "$@" <&3 >&4 3<&- 4>&-
+)
 # The runner reads this line from the console (embedded.ts).
 echo "chaos-engine-ended $?"
 # No sync is needed, because hostfs writes /run-dir through to the host.

@@ -29,9 +29,10 @@ export function readRecipeConfig(config: KernelConfig): string {
 
 /**
  * The -O1 flag compiles a third faster than -O2, and runs are just as fast. BPF's arena.c has an assertion that only
- * -O2 can prove.
+ * -O2 can prove. User-Mode Linux normally makes every call indirect, so that modules can be loaded anywhere, and
+ * inlines no memcpy(). This kernel loads no modules.
  */
-export const COMPILER_FLAGS = ['KCFLAGS=-O1', 'CFLAGS_arena.o=-O2'] as const;
+export const COMPILER_FLAGS = ['KCFLAGS=-O1 -mcmodel=small -fbuiltin', 'CFLAGS_arena.o=-O2'] as const;
 
 /** Returns the common headers to precompile. They only affect the build time. */
 export function readRecipeHeaders(): string {

@@ -38,6 +38,8 @@ export interface LabContext {
   readonly images?: AvailableImages;
   /** Whether root in a node is the host's real root. That is the case on the host kernel without a user namespace. */
   readonly isHostRoot?: boolean;
+  /** Returns how long a node waits before it starts, in addition to its `startup-delay`. */
+  readonly getStartOffsetMs?: (node: string) => number;
   /** The nodes whose disks must be block devices, because a fault drops their unsynced data. */
   readonly blockDiskNodes?: readonly string[] | undefined;
   /** The nodes whose daemons must not be able to truncate their logs, because an observer reads them. */

@@ -63,7 +63,8 @@ export async function startNodeInStages(
     for (const wait of waitFor) if (wait.before === stage) await stages.wait(wait, signal);
   };
   await waitBefore('created');
-  if (startupDelayS > 0) await sleep(startupDelayS * 1000, undefined, { signal });
+  const delayMs = startupDelayS * 1000 + (context.getStartOffsetMs?.(node.name) ?? 0);
+  if (delayMs > 0) await sleep(delayMs, undefined, { signal });
   stages.markReached(node.name, 'created');
   await waitBefore('linked');
   stages.markReached(node.name, 'linked');

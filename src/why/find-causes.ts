@@ -27,8 +27,8 @@ type CauseConclusion = Omit<CauseFinding, 'trials'>;
 
 /**
  * Finds the steps that cause a check to fail. It removes one step at a time, and then one fault at a time from the
- * steps that are needed. Any change to a run also changes its random outcomes. A failure therefore counts as gone only
- * if it is absent in all `tries` runs, and occurs often enough in the same number of control runs (with nothing
+ * steps that are needed. Removing a step also changes the random outcomes after it. A failure therefore counts as gone
+ * only if it is absent in all `tries` runs, and occurs often enough in the same number of control runs (with nothing
  * removed).
  */
 export async function findCauses(steps: readonly CandidateStep[], tries: number, run: RunTrial): Promise<CauseFinding> {

@@ -61,7 +61,8 @@ export class DeadlineTimer {
    * a periodic timer would need a read after each expiry.
    */
   arm(atNs: number): void {
-    writeTimespec(this.#setting, 16, Math.max(1, atNs));
+    // A timer that fires a fraction of a nanosecond early would be armed again and again for the same time.
+    writeTimespec(this.#setting, 16, Math.max(1, Math.ceil(atNs)));
     libc.timerfd_settime(this.fd, TFD_TIMER_ABSTIME, this.#setting, null);
   }
 

@@ -13,8 +13,7 @@ const MATCH_ALL_FILTER = [{ code: BPF.RETURN, k: WHOLE_FRAME_BYTES }];
  * Writes every frame of every link to a file, untruncated, as it enters and as it leaves. The capture is invisible to
  * the lab and causes no wake-ups: timestamped frames wait in the socket until the worker thread wakes for another
  * reason.
- * It is used only in real time. With the warp clock (simulated time) this work would change the run, so the kernel
- * stores the frames instead.
+ * It is used only in real time. With the warp clock (simulated time), the kernel stores the frames instead.
  */
 export class FullCapture {
   readonly #capture: PacketCapture;

@@ -9,11 +9,14 @@ topology:
       exec:
         - ip link add red up type vrf table 10
         - ip link add blue up type vrf table 20
-        - ip link add eth1.10 link eth1 up master red type vlan id 10
-        - ip link add eth1.20 link eth1 up master blue type vlan id 20
+        - ip link add eth1.10 link eth1 master red type vlan id 10
+        - ip link add eth1.20 link eth1 master blue type vlan id 20
         - ip link set eth2 master red
         - ip link set eth3 master blue
-        # FRR can miss an interface that changes its VRF while the configuration loads.
+        # FRR can miss an interface that changes its VRF while the configuration loads, or the addresses that it has then.
+        - sleep 0.2
+        - ip link set eth1.10 up
+        - ip link set eth1.20 up
         - sleep 0.2
         - vtysh -f /edge.conf
   nodes:

@@ -1,0 +1,69 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { RunEvents } from '../../fault/run-events.ts';
+import { SEED } from '../chaos-run.ts';
+
+const NODES = ['a', 'b', 'c', 'd'];
+const SEED_COUNT = 6;
+
+/** Three processes append to one file at once. */
+const WRITERS = ['x', 'y', 'z'].map((name) => `seq 200 | while read line; do printf ${name} >>/tmp/race; done &`);
+const RACE = `${WRITERS.join(' ')} wait; cksum /tmp/race`;
+
+const lab = {
+  name: 'four',
+  topology: {
+    defaults: { kind: 'linux', image: 'chaos/linux', exec: ["sh -c 'date +%s%N >/tmp/started'"] },
+    nodes: Object.fromEntries(NODES.map((name) => [name, {}])),
+    links: [{ endpoints: ['a:eth1', 'b:eth1'] }],
+  },
+};
+
+const scenario = {
+  name: 'seeds',
+  observe: { wires: { link: {} } },
+  ready: { that: ['wires.up'] },
+  timeline: [
+    ...NODES.map((node) => ({ id: `start-${node}`, at: '0s', act: { as: node, argv: ['cat', '/tmp/started'] } })),
+    { id: 'race', at: '1s', act: { as: 'a', argv: ['sh', '-c', RACE] } },
+  ],
+  recovery: '1s',
+};
+
+describe('what the seed varies', function () {
+  this.timeout(300_000);
+  let runs: readonly RunEvents[];
+
+  before(() => {
+    const directory = mkdtempSync(join(tmpdir(), 'chaos-test-'));
+    try {
+      const file = join(directory, 'lab.clab.yml');
+      writeFileSync(file, JSON.stringify(lab));
+      const seeds = Array.from({ length: SEED_COUNT }, (_, index) => String(Number(SEED) + index));
+      runs = seeds.map((seed) => new RunEvents({ ...scenario, lab: file }, '--seed', seed));
+    } finally {
+      rmSync(directory, { recursive: true, force: true });
+    }
+  });
+
+  const getStartNs = (run: RunEvents, node: string): bigint => BigInt(run.actionOutput(`start-${node}`));
+
+  function assertVaries(read: (run: RunEvents) => unknown): void {
+    const values = runs.map(read);
+    assert.ok(new Set(values).size >= SEED_COUNT / 2, values.join(' '));
+  }
+
+  it('the order in which nodes start', () => {
+    assertVaries((run) => NODES.toSorted((x, y) => Number(getStartNs(run, x) - getStartNs(run, y))).join(''));
+  });
+
+  it('the phase of the lab against whole seconds', () => {
+    assertVaries((run) => (getStartNs(run, 'a') % 1_000_000_000n) / 50_000_000n);
+  });
+
+  it('the order in which processes run', () => {
+    assertVaries((run) => run.actionOutput('race'));
+  });
+});
