@@ -108,7 +108,11 @@ function formatStall(
 ): string {
   const links = busiest.flatMap((linkNumber) => plan.topology.links[linkNumber - 1]?.id ?? []);
   const frames = links.length === 0 ? '' : `frames were looping on ${formatList(links)}; `;
-  return `lab time stalled for ${formatNs(wallMs * 1e6)}: ${frames}${culprit}`;
+  // The kernel waits in this function while a process runs its own code.
+  const busy = culprit.includes('wait_stub_done')
+    ? 'a program computes without system calls, which stops the warp clock (try --clock real); '
+    : '';
+  return `lab time stalled for ${formatNs(wallMs * 1e6)}: ${frames}${busy}${culprit}`;
 }
 
 function describeEngineStall(
