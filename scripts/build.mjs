@@ -117,11 +117,28 @@ async function bundlePrograms() {
       entryPoints: [join(src, `${from}.ts`)],
       outfile: join(dist, `${to}.js`),
       external: ['koffi', 'dockerode', 'execa'],
-      plugins: [externalDatabaseClients(dirname(to)), transformPlugin(makeZodTreeShakeable)],
+      minifyWhitespace: true,
+      lineLimit: 200,
+      plugins: [requireBuiltIns, externalDatabaseClients(dirname(to)), transformPlugin(makeZodTreeShakeable)],
     });
   }
   return entries.flatMap(([, to]) => [`${to}.js`, `${to}.js.map`]);
 }
+
+/**
+ * Loads each of Node's modules when the first plug-in that imports it is loaded. A bundle's `import` would load all of
+ * them at the start, and the engine's V8 flags make Node compile them from source.
+ */
+const requireBuiltIns = {
+  name: 'require-built-ins',
+  setup({ onResolve, onLoad }) {
+    const namespace = 'built-in';
+    onResolve({ filter: /^node:/ }, ({ path, kind }) =>
+      kind === 'import-statement' ? { path, namespace } : undefined,
+    );
+    onLoad({ filter: /^/, namespace }, ({ path }) => ({ contents: `module.exports = require('${path}');` }));
+  },
+};
 
 /**
  * Keeps the large database libraries in separate bundles, so that a program in `directory` only loads them when a
@@ -196,7 +213,7 @@ function transformPlugin(transform) {
 
 /**
  * Compiles a module to JavaScript without comments. esbuild otherwise keeps some of them. They would change the engine's
- * bundle, and with it the timing and the checksum of every run.
+ * bundle, and with it the digest that `chaos export` and `chaos replay` compare.
  */
 async function withoutComments(text, path) {
   const { code } = await transform(text, {
