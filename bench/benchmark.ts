@@ -1,4 +1,5 @@
 import { listCachedKernels } from '../src/kernel/find-kernel.ts';
+import { cgroupRoot } from '../test/lab/cli/cgroup.ts';
 
 /** A measured value with an optional baseline. `ratio` is the value divided by the baseline. */
 export interface Measurement {
@@ -39,4 +40,8 @@ export function median(values: readonly number[]): number {
 export function skipWithoutKernel(): string | undefined {
   if (listCachedKernels().length > 0) return undefined;
   return 'the embedded kernel is not built: chaos kernel build';
+}
+
+export function skipWithoutCgroup(): string | undefined {
+  return process.getuid?.() === 0 && cgroupRoot !== undefined ? undefined : 'it needs root and cgroup v2';
 }

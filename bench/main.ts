@@ -8,6 +8,7 @@ import { mininetBenchmark } from './mininet.ts';
 import { clustersBenchmark, warpSpeedBenchmark } from './warp-speed.ts';
 import { largeSweepBenchmark } from './large-sweep.ts';
 import { queueBenchmark, workersBenchmark } from './queue.ts';
+import { releaseBenchmark } from './release.ts';
 import { reportBenchmark } from './report.ts';
 import { observedRoutersBenchmark, routersBenchmark } from './routers.ts';
 import { startUpBenchmark } from './start-up.ts';
@@ -23,6 +24,7 @@ const benchmarks: readonly Benchmark[] = [
   mininetBenchmark,
   warpSpeedBenchmark,
   clustersBenchmark,
+  releaseBenchmark,
   routersBenchmark,
   observedRoutersBenchmark,
   valuesBenchmark,

@@ -1,15 +1,15 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { cgroupRoot, TestCgroup } from '../test/lab/cli/cgroup.ts';
+import { TestCgroup } from '../test/lab/cli/cgroup.ts';
 import { findTestbedProblem, QueueTestbed } from '../test/lab/queue/queue-testbed.ts';
-import { createMeasurement, skipWithoutKernel, type Benchmark, type Measurement } from './benchmark.ts';
+import {
+  createMeasurement,
+  skipWithoutCgroup,
+  skipWithoutKernel,
+  type Benchmark,
+  type Measurement,
+} from './benchmark.ts';
 
 const RUN_COUNT = 16;
 const SWEEP = `run vrrp-loss --seeds 1..${RUN_COUNT} --quiet`;
-
-function findCgroupProblem(): string | undefined {
-  return process.getuid?.() === 0 && cgroupRoot !== undefined ? undefined : 'it needs root and cgroup v2';
-}
 
 /**
  * Measures the CPU time of the same runs with and without a queue, in turns. A cgroup counts every process: the
@@ -17,16 +17,14 @@ function findCgroupProblem(): string | undefined {
  */
 export const queueBenchmark: Benchmark = {
   name: 'queue',
-  skip: () => skipWithoutKernel() ?? findTestbedProblem() ?? findCgroupProblem(),
+  skip: () => skipWithoutKernel() ?? findTestbedProblem() ?? skipWithoutCgroup(),
   async run() {
     const cgroup = new TestCgroup();
     const testbed = await QueueTestbed.start({ wrapCommand: (argv) => cgroup.wrapCommand(argv) });
-    const readSeconds = (): number =>
-      Number(/usage_usec (\d+)/.exec(readFileSync(join(cgroup.path, 'cpu.stat'), 'utf8'))[1]) / 1e6;
     const measure = async (commandLine: string): Promise<number> => {
-      const before = readSeconds();
+      const before = cgroup.readCpuSeconds();
       await testbed.chaos(commandLine);
-      return (readSeconds() - before) / RUN_COUNT;
+      return (cgroup.readCpuSeconds() - before) / RUN_COUNT;
     };
     const measureQueued = async (commandLine: string): Promise<number> => {
       const workers = await Promise.all(['a', 'b'].map((name) => testbed.startWorker(name)));

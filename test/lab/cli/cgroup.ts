@@ -25,6 +25,11 @@ export class TestCgroup {
     return ['sh', '-c', `echo $$ >"${this.path}/cgroup.procs"; exec "$@"`, 'sh', ...argv];
   }
 
+  /** Returns the CPU time of all processes that have been in the cgroup. */
+  readCpuSeconds(): number {
+    return Number(/usage_usec (\d+)/.exec(readFileSync(join(this.path, 'cpu.stat'), 'utf8'))?.[1]) / 1e6;
+  }
+
   /** Returns the living processes in the cgroup. Zombies are excluded, because they only wait to be reaped by PID 1. */
   listPids(): number[] {
     const pids = readFileSync(join(this.path, 'cgroup.procs'), 'utf8').split('\n').filter(Boolean);
