@@ -55,7 +55,8 @@ export class WireFaultTimeline {
         appendTo(spansByStep, event.step, { fromNs: event.from, toNs: Infinity });
       } else if (event.type === 'edge' && event.edge === 'off') {
         const last = spansByStep.get(event.step)?.at(-1);
-        if (last !== undefined) last.toNs = event.to;
+        // A kernel timer that is due in the same nanosecond sends its frame before the fault ends.
+        if (last !== undefined) last.toNs = event.to + 1;
       } else if (event.type === 'dose' || event.type === 'in-force') {
         const steps = getOrCreate(stepsByDirection, `${event.link} ${event.direction}`, () => new Map());
         const quantities = getOrCreate(steps, event.step, () => new Set());

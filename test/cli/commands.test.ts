@@ -153,7 +153,7 @@ recovery: 1s
       writeFileSync(join(directory.path(), 'random.yml'), `name: random\nlab: two-nodes.clab.yml\n${timeline}`);
       return runInProcess(['validate', 'random.yml', ...options], directory.path());
     };
-    const endsEarly = "timeline: [{ id: cut, at: 5s, until: 'uniform(4s, 10s)', black-hole: { link: wire } }]\n";
+    const endsEarly = "timeline: [{ id: cut, at: 6s, until: 'uniform(5s, 11s)', black-hole: { link: wire } }]\n";
     const stormsTooLong =
       'timeline: [{ id: storm, at: 1s, for: 9m, flap: { on: exp(20s), off: 5m }, storm: { link: wire, rate: 10/s, at-most: 50s } }]\n';
     for (const timeline of [endsEarly, stormsTooLong]) {

@@ -47,6 +47,8 @@ const DRAIN_INTERVAL_NS = 500_000_000;
  */
 const MAX_PACKETS_PER_DRAIN = 250;
 const MIN_START_DELAY_NS = 50_000_000;
+/** With the warp clock, a packet and a fault can be due in the same nanosecond. The fault must come first. */
+const SEND_OFFSET_NS = 1;
 /** How often to check for a route after a node has restarted. */
 const RECONNECT_INTERVAL_NS = 50_000_000;
 /** Prevents a hang if the worker does not answer. A worker failure ends the run anyway. */
@@ -155,7 +157,7 @@ function toStreamSpec(params: PacketProbeParams, stream: PacketStream, id: strin
     receiveFds: receivers.map(({ fd }) => fd),
     // Start on a whole second, so that all probes with the same rate send together and the worker wakes once for all of
     // them. In the embedded kernel, a wake-up costs more than a packet.
-    firstAtNs: Math.ceil((nowNs + MIN_START_DELAY_NS) / NS_PER_S) * NS_PER_S,
+    firstAtNs: Math.ceil((nowNs + MIN_START_DELAY_NS) / NS_PER_S) * NS_PER_S + SEND_OFFSET_NS,
     intervalNs,
     packet,
     sendOffset,

@@ -33,7 +33,7 @@ describe('targets that are resolved during the run', function () {
     const start = events.find((e) => e.type === 'edge' && e.step === 'next' && e.edge === 'on');
     assert.ok(start?.type === 'edge');
     const lost = events.find(
-      (e) => e.type === 'signal' && e.signal === 'gw.master' && e.value === 'none' && e.t > start.t,
+      (e) => e.type === 'signal' && e.signal === 'gw.master' && e.value === 'none' && e.t >= start.t,
     );
     assert.ok(lost !== undefined && lost.t - start.t < 100e6);
     const activeEvents = events.filter((e) => e.type === 'in-force' && e.step === 'next');

@@ -280,8 +280,8 @@ for (const location of ['the link namespace', 'a node'] as const)
 
     it('drops and duplicates with the configured probability, independently per fault', () => {
       const effects: DesiredEffect[] = [
-        { ...A_TO_B, kind: 'drop', fault: 'a', match: {}, ratio: 0.3 },
-        { ...A_TO_B, kind: 'drop', fault: 'b', match: {}, ratio: 0.2 },
+        { ...A_TO_B, kind: 'drop', fault: 'a', match: {}, ratio: 0.2 },
+        { ...A_TO_B, kind: 'drop', fault: 'b', match: {}, ratio: 0.3 },
         { ...A_TO_B, kind: 'impair', fault: 'c', match: {}, impairment: { duplicateRatio: 0.1 } },
         { ...A_TO_B, kind: 'impair', fault: 'd', match: {}, impairment: { duplicateRatio: 0.2 } },
       ];
@@ -302,8 +302,8 @@ for (const location of ['the link namespace', 'a node'] as const)
       const assertRatio = (hit: number, seen: number, p: number): void => {
         assert.ok(Math.abs(hit / seen - p) < 5 * Math.sqrt((p * (1 - p)) / seen), `${String(hit)} of ${String(seen)}`);
       };
-      assertRatio(hitA, seenA, 0.3);
-      assertRatio(hitB, seenB, 0.2);
+      assertRatio(hitA, seenA, 0.2);
+      assertRatio(hitB, seenB, 0.3);
       assertRatio(hitC, seenC, 0.1);
       assertRatio(hitD, seenD, 0.2);
       const copies = (namespace.counters().get('n2') ?? 0) - seenC;

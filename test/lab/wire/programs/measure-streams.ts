@@ -50,24 +50,29 @@ async function runStream(
   for (const [k, boundary] of plan(firstAtNs + 100.4e6).entries()) {
     lab.linkNamespace.schedule({ id: `${name} ${String(k)}`, ...boundary });
   }
-  await sleep(100 + seconds * 1000);
+  await sleep(200 + seconds * 1000);
   await lab.applyBoundary(`${name} healed`, []);
   await sleep(500);
   await lab.stopStream(name);
   const streamReports = lab.reports.slice(from);
   const allBoundaries = streamReports.filter((report): report is BoundaryReport => report.type === 'boundary');
   const boundaries = allBoundaries.slice(0, -1);
+  const stream = lab.stream(name);
+  // The stream stops in the nanosecond in which it sends its last packet, which may still be in the queue.
+  stream.sent.pop();
+  stream.received.delete(stream.sent.length);
+  stream.order = stream.order.filter((sequence) => sequence < stream.sent.length);
   console.log(
     JSON.stringify({
       name,
       value: {
-        ...summarize(lab.stream(name), boundaries[0]?.toNs ?? 0, allBoundaries[1]?.fromNs ?? Infinity),
+        ...summarize(stream, boundaries[0]?.toNs ?? 0, allBoundaries[1]?.fromNs ?? Infinity),
         boundaryCount: boundaries.length,
         readBack: boundaries[0]?.readBacks[0]?.readBack,
         verifications: streamReports.filter((report) => report.type === 'verification'),
-        ...countWrongOutcomes(lab.stream(name), boundaries),
+        ...countWrongOutcomes(stream, boundaries),
         ...(includePackets &&
-          packetOutcomes(lab.stream(name), boundaries[0]?.toNs ?? 0, allBoundaries[1]?.fromNs ?? Infinity)),
+          packetOutcomes(stream, boundaries[0]?.toNs ?? 0, allBoundaries[1]?.fromNs ?? Infinity)),
       },
     }),
   );
