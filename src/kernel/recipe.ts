@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { toShortHex, shortChecksum } from '../linux/hash/short-checksum.ts';
 import { groupBy } from '../collections/group-by.ts';
 import { kernelFilesDirectory } from './package-paths.ts';
+import { getOrCreate } from '../collections/maps.ts';
 
 /**
  * The directory of the recipe: the configuration and patches of the embedded kernel. See the README.md in that
@@ -65,6 +66,13 @@ function listPatchNames(): readonly string[] {
 
 /** Returns the SHA-256 of the configuration, patches and flags, as 16 hex digits. */
 export function kernelRecipeDigest(config: KernelConfig = 'lab'): string {
+  return getOrCreate(recipeDigests, config, () => hashRecipe(config));
+}
+
+/** Each run asks for the digest several times. */
+const recipeDigests = new Map<KernelConfig, string>();
+
+function hashRecipe(config: KernelConfig): string {
   const hash = createHash('sha256').update(`${COMPILER_FLAGS.join(' ')}\0`);
   for (const name of [...CONFIGS[config], ...listPatchNames()])
     hash

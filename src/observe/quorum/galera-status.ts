@@ -14,7 +14,8 @@ export function parseGaleraStatus(status: ReadonlyMap<string, string>): QuorumMe
   const clusterUuid = status.get('wsrep_cluster_state_uuid') ?? '';
   const addresses = status.get('wsrep_incoming_addresses') ?? '';
   const members = addresses.split(',');
-  // The address list and the other variables are not updated at the same time.
+  // The address list is updated later than the other variables. A member that waits for a state transfer while the
+  // membership changes keeps the old list.
   const isListComplete = members.length === Number(status.get('wsrep_cluster_size'));
   const ownAddress = isListComplete ? members[Number(status.get('wsrep_local_index'))] : undefined;
   return {
@@ -28,6 +29,7 @@ export function parseGaleraStatus(status: ReadonlyMap<string, string>): QuorumMe
       // An arbitrator has no address.
       members: members.filter((address) => address !== ''),
       ...(ownAddress !== undefined && { ownName: ownAddress }),
+      ...(!isListComplete && { isOutdated: true }),
     },
   };
 }

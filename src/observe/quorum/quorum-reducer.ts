@@ -14,6 +14,8 @@ export interface MemberView {
   readonly members: readonly string[];
   /** This member's name in the list, if it differs from its ID. */
   readonly ownName?: string;
+  /** True if the list is from an earlier term. It includes this member. */
+  readonly isOutdated?: boolean;
 }
 
 /** The status that a member reports for itself and its cluster. */
@@ -185,12 +187,20 @@ export class QuorumReducer {
  * separate group.
  */
 function countQuorateGroups(members: readonly QuorumMemberStatus[]): number {
-  const groups = members.map((member) => {
+  const updated = members.map((member) => members.find((other) => hasCurrentViewOf(member, other)) ?? member);
+  const groups = updated.map((member) => {
     const self = member.view?.ownName ?? member.id;
     const later = members.filter(({ term, view }) => term > member.term && view?.members.includes(self) === true);
     return getGroupKey(later.reduce((latest, each) => (each.term > latest.term ? each : latest), member));
   });
   return new Set(groups).size;
+}
+
+/** Returns true if `member` reports an outdated list, and `other` lists all of those members in the same term. */
+function hasCurrentViewOf({ leader, term, view }: QuorumMemberStatus, other: QuorumMemberStatus): boolean {
+  if (view?.isOutdated !== true || other.view?.isOutdated === true || view.members.length === 0) return false;
+  const listsAll = view.members.every((name) => other.view?.members.includes(name) === true);
+  return listsAll && other.leader === leader && other.term === term;
 }
 
 function getGroupKey({ leader, term, view }: QuorumMemberStatus): string {

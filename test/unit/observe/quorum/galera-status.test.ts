@@ -21,9 +21,9 @@ describe('parseGaleraStatus', () => {
     assert.deepEqual(parseWith(), { id: 'aa', leader: 'ff', term: 4, view });
   });
 
-  it("omits the member's own address while the list does not match the cluster size", () => {
+  it("marks the list as outdated and omits the member's own address if the list does not match the cluster size", () => {
     const list = { wsrep_incoming_addresses: ',10.0.0.1:0' };
-    assert.equal(parseWith(list)?.view?.ownName, undefined);
+    assert.deepEqual(parseWith(list)?.view, { name: 'ff ,10.0.0.1:0', members: ['10.0.0.1:0'], isOutdated: true });
   });
 
   it('has no quorum outside the primary component, or while the member is not ready', () => {

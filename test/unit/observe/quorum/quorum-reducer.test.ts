@@ -101,13 +101,16 @@ describe('QuorumReducer', () => {
     assert.equal(runRounds(['?', '2>@3', '3>@3']).get('db.leader'), 'none');
   });
 
-  /** Counts the majorities among members that all report quorum. Each is 'id: view members@view number'. */
+  /**
+   * Counts the majorities among members that all report quorum. Each is 'id: view members@view number', followed by
+   * ' outdated' if the list is from an earlier view.
+   */
   const countMajorities = (...members: readonly string[]): unknown => {
     const recorder = new SignalRecorder(quorum.signals('db', params, lab));
     const reducer = new QuorumReducer('db', params.nodes, recorder.set);
     members.forEach((text, index) => {
-      const [, id = '', list = '', term = ''] = /^(\w): (\w+)@(\d+)$/.exec(text) ?? [];
-      const view = { name: `${list}@${term}`, members: [...list] };
+      const [, id = '', list = '', term = '', outdated] = /^(\w): (\w+)@(\d+)( outdated)?$/.exec(text) ?? [];
+      const view = { name: `${list}@${term}`, members: [...list], isOutdated: outdated !== undefined };
       const status = { id, leader: list[0] ?? '', term: Number(term), view };
       reducer.onResponse(params.nodes[index] ?? '', status, S);
     });
@@ -124,6 +127,12 @@ describe('QuorumReducer', () => {
   it('does not count a member that is about to join the next membership', () => {
     assert.equal(countMajorities('1: 12@8', '2: 123@4', '3: 12@8'), 1);
     assert.equal(countMajorities('1: 12@8', '2: 123@4', '3: 123@4'), 2);
+  });
+
+  it('counts a member with an outdated list in the view of its term that has all of these members', () => {
+    assert.equal(countMajorities('1: 123@3', '2: 12@3 outdated', '3: 123@3'), 1);
+    assert.equal(countMajorities('1: 13@3', '2: 12@3 outdated', '3: 13@3'), 2);
+    assert.equal(countMajorities('1: 123@3', '2: 12@4 outdated', '3: 1@4'), 2);
   });
 
   it('distinguishes two halves that have the same view number', () => {
