@@ -1,9 +1,18 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setFlagsFromString } from 'node:v8';
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { EngineFile } from '../events/engine-file.ts';
 import { executeRunInEngine } from './engine.ts';
 import { createRunnerChannel } from './runner-channel.ts';
+
+/**
+ * A run with the warp clock takes seconds, so most of V8's optimizations come too late to pay for themselves. Only
+ * Node.js 20 has this flag, and an unknown flag on the command line would be fatal.
+ */
+function optimizeOnlyHotCode(): void {
+  if (process.version.startsWith('v20.')) setFlagsFromString('--interrupt-budget=800000');
+}
 
 /**
  * The entry point of the engine process, started inside a sandbox as `node engine-main.js <run directory>`. It exits
@@ -13,6 +22,7 @@ async function main(): Promise<void> {
   const runDirectory = process.argv[2];
   if (runDirectory === undefined) throw new ChaosError('usage', 'engine-main: no run directory');
   const run = JSON.parse(readFileSync(join(runDirectory, 'engine.json'), 'utf8')) as EngineFile;
+  if (run.clock === 'warp') optimizeOnlyHotCode();
   await executeRunInEngine(run, runDirectory, createRunnerChannel());
 }
 

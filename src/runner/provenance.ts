@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { release } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { compareText } from '../collections/lists.ts';
+import { getOrCreate } from '../collections/maps.ts';
 import { toShortHex } from '../linux/hash/short-checksum.ts';
 import { listDirectory } from '../linux/fs/list-directory.ts';
 import type { LabImages } from '../image/manifest.ts';
@@ -77,6 +78,13 @@ const SANDBOX_MODULES = /^(?:engine-main|worker|quorum-run|replication-run|store
 
 /** Returns the first 16 hex digits of the SHA-256 of the programs that run inside a sandbox. */
 export function engineDigest(): string {
+  return getOrCreate(engineDigestByBuild, buildId(), hashEngine);
+}
+
+/** Hashing reads 7 MB. A server or a queue worker can outlive a build. */
+const engineDigestByBuild = new Map<string, string>();
+
+function hashEngine(): string {
   const hash = createHash('sha256');
   const directory = join(distDirectory(), 'engine');
   for (const name of listDirectory(directory).filter((file) => SANDBOX_MODULES.test(file)))
@@ -108,12 +116,9 @@ function packageVersions({ trees }: LabImages): Record<string, string> {
 }
 
 export async function readGitState(directory: string): Promise<RunFile['git']> {
-  const git = (...args: readonly string[]): Promise<string | undefined> =>
-    tryRun(['git', '-C', directory, ...args], { timeout: 5000 });
-  const [head, status] = await Promise.all([
-    git('rev-parse', 'HEAD'),
-    git('status', '--porcelain', '--untracked-files=no'),
-  ]);
-  if (head === undefined || status === undefined) return null;
-  return { head: head.trim(), dirty: status.trim() !== '' };
+  const options = ['--porcelain=v2', '--branch', '--no-ahead-behind', '--untracked-files=no'];
+  const status = (await tryRun(['git', '-C', directory, 'status', ...options], { timeout: 5000 })) ?? '';
+  // Header lines start with '#', and every other line is a changed file. An empty repository has no commit ID.
+  const head = /^# branch\.oid ([0-9a-f]+)$/mu.exec(status)?.[1];
+  return head === undefined ? null : { head, dirty: /^[^#\n]/mu.test(status) };
 }

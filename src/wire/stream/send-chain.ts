@@ -87,6 +87,8 @@ export class SendChain {
 
   /** Blocks until the chain ends or a descriptor in the epoll instance is ready. */
   wait(onReady: (fd: number) => void): void {
+    // Waiting on the ring needs a second system call to learn which descriptors are ready.
+    if (!this.isRunning && !this.#isPolling) return this.#epoll.wait(onReady);
     if (!this.#isPolling) this.#waitRing.poll(this.#epoll.fd, TAG.POLL);
     this.#isPolling = true;
     const tags: number[] = [];
