@@ -77,6 +77,7 @@ const WARP = [
   'run/repeatability/real-time-policy',
   'run/repeatability/repeatability',
   'run/repeatability/seeds',
+  'run/repeatability/system-calls',
   'run/rings',
   'run/shards',
   'run/routed-sites',

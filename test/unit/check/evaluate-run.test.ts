@@ -84,6 +84,7 @@ describe('the combined outcome of a run', () => {
     ['a failed check when the fault had no effect', { ...faultWithoutEffect, ...failingRun }, healthyHostEvents, 'inconclusive', /configured effect.*measured loss 0 %, configured 30 %/],
     ['a passed check when the measured delay was wrong', withMeasurement(timedMeasurement('delay', 20e6, 23e6, 0.5e6)), healthyHostEvents, 'inconclusive', /measured delay 23 ms, configured 20 ms/],
     ['a failed check when lab time stalled', failingRun, [...healthyHostEvents, stall], 'inconclusive', /^lab time stalled.*mariadbd/],
+    ['a stall while a program computes', passingRun, [...healthyHostEvents, { ...stall, culprit: 'comm=spin in wait_stub_done_seccomp' }], 'inconclusive', /a program computes without system calls.*--clock real/],
     ['a failed check with a failed cleanup', failingRun, [...healthyHostEvents, leftover], 'not-clean', /veth w1a/],
     ['a passed check with a failed cleanup', passingRun, [...healthyHostEvents, leftover], 'not-clean', /veth w1a/],
     ['a signal without a value', { signals: {} }, healthyHostEvents, 'inconclusive', /had no value/],

@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { RunEvents } from '../../fault/run-events.ts';
+import type { RunEvents } from '../../fault/run-events.ts';
 import { SEED } from '../chaos-run.ts';
+import { runOnLinuxNodes } from './inline-lab.ts';
 
 const NODES = ['a', 'b', 'c', 'd'];
 const SEED_COUNT = 6;
@@ -12,19 +10,10 @@ const SEED_COUNT = 6;
 const WRITERS = ['x', 'y', 'z'].map((name) => `seq 200 | while read line; do printf ${name} >>/tmp/race; done &`);
 const RACE = `${WRITERS.join(' ')} wait; cksum /tmp/race`;
 
-const lab = {
-  name: 'four',
-  topology: {
-    defaults: { kind: 'linux', image: 'chaos/linux', exec: ["sh -c 'date +%s%N >/tmp/started'"] },
-    nodes: Object.fromEntries(NODES.map((name) => [name, {}])),
-    links: [{ endpoints: ['a:eth1', 'b:eth1'] }],
-  },
-};
+const lab = { nodes: NODES, exec: ["sh -c 'date +%s%N >/tmp/started'"] };
 
 const scenario = {
   name: 'seeds',
-  observe: { wires: { link: {} } },
-  ready: { that: ['wires.up'] },
   timeline: [
     ...NODES.map((node) => ({ id: `start-${node}`, at: '0s', act: { as: node, argv: ['cat', '/tmp/started'] } })),
     { id: 'race', at: '1s', act: { as: 'a', argv: ['sh', '-c', RACE] } },
@@ -37,15 +26,8 @@ describe('what the seed varies', function () {
   let runs: readonly RunEvents[];
 
   before(() => {
-    const directory = mkdtempSync(join(tmpdir(), 'chaos-test-'));
-    try {
-      const file = join(directory, 'lab.clab.yml');
-      writeFileSync(file, JSON.stringify(lab));
-      const seeds = Array.from({ length: SEED_COUNT }, (_, index) => String(Number(SEED) + index));
-      runs = seeds.map((seed) => new RunEvents({ ...scenario, lab: file }, '--seed', seed));
-    } finally {
-      rmSync(directory, { recursive: true, force: true });
-    }
+    const seeds = Array.from({ length: SEED_COUNT }, (_, index) => String(Number(SEED) + index));
+    runs = seeds.map((seed) => runOnLinuxNodes(lab, scenario, '--seed', seed));
   });
 
   const getStartNs = (run: RunEvents, node: string): bigint => BigInt(run.actionOutput(`start-${node}`));
