@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert';
 import { createHash } from 'node:crypto';
 import { closeSync, cpSync, existsSync, mkdtempSync, openSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { cacheDirectory, makeCacheDirectory } from '../../../src/linux/paths/cache-directory.ts';
 import { resolveDebianMirror } from '../../../src/linux/debian/debian-mirror.ts';
 import { applyPatches, splitFileDiffs } from '../../../src/kernel/apply-patches.ts';
@@ -36,8 +36,23 @@ async function originalFiles(series: KernelSeries, command: BuildCommandOptions)
   return directory;
 }
 
+/** Returns the hunks whose original lines occur more than once in their file. `patch` would pick the nearest place. */
+function findAmbiguousHunks(tree: string, patch: string): readonly string[] {
+  return splitFileDiffs(readFileSync(patch, 'utf8')).flatMap(({ file, text }) => {
+    if (!existsSync(join(tree, file))) return [];
+    const source = `\n${readFileSync(join(tree, file), 'utf8')}`;
+    const [, ...hunks] = text.split(/^(?=@@ )/m);
+    return hunks.flatMap((hunk) => {
+      const [header, ...lines] = hunk.replace(/\n$/, '').split('\n');
+      const original = lines.filter((line) => !line.startsWith('+')).map((line) => line.slice(1));
+      const places = source.split(`\n${original.join('\n')}\n`).length - 1;
+      return places > 1 ? [`${basename(patch)} (${file}) ${header} matches ${places} places`] : [];
+    });
+  });
+}
+
 describe("the kernel patches on Debian's current sources", () => {
-  it('apply without fuzz to the long-term series and to every other series that Debian still has', async () => {
+  it('apply in one place and without fuzz to the long-term series and to every other series that Debian still has', async () => {
     const problems: string[] = [];
     for (const series of KERNEL_SERIES) {
       const cwd = mkdtempSync(join(tmpdir(), 'kernel-patches-'));
@@ -46,8 +61,11 @@ describe("the kernel patches on Debian's current sources", () => {
         const tree = join(cwd, 'tree');
         const original = await originalFiles(series, { cwd, lockFd: lock, log: join(cwd, 'log') });
         cpSync(original, tree, { recursive: true });
-        const fuzzy = applyPatches(tree, listRecipePatches(series.name));
-        problems.push(...fuzzy.map((change) => `Linux ${series.name}: ${change} needs fuzz`));
+        for (const patch of listRecipePatches(series.name)) {
+          const ambiguous = findAmbiguousHunks(tree, patch);
+          const fuzzy = applyPatches(tree, [patch]).map((change) => `${change} needs fuzz`);
+          problems.push(...[...ambiguous, ...fuzzy].map((problem) => `Linux ${series.name}: ${problem}`));
+        }
       } catch (error) {
         // Backports drops each series after some months. Users then get the long-term series, so this is only a
         // warning.

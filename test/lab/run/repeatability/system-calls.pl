@@ -39,6 +39,11 @@ syscall($EPOLL_CTL, $epoll, 1, fileno($reader), $readable) == 0 or die $!;
 # The kernel answers the first call itself, and prepares the answer to the next one.
 sub poll { my $parent = getppid(); return syscall($EPOLL_PWAIT, $epoll, $events, 1, 0, 0, 8) }
 my @counts = (poll(), poll());
+for my $invalid ([-4096, 1], [$events, 2**30]) {
+  poll() for 1 .. 2;
+  my $parent = getppid();
+  push @counts, syscall($EPOLL_PWAIT, $epoll, $invalid->[0], $invalid->[1], 0, 0, 8) < 0 ? 'error' . ($! + 0) : 'none';
+}
 syswrite($writer, 'x');
 push @counts, poll(), poll();
 sysread($reader, my $byte, 1);

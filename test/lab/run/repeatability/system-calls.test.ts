@@ -17,7 +17,7 @@ describe('system calls that are answered without a switch to the embedded kernel
       'kernel a00',
       'delivered 0 1',
       'errors 14 22 22',
-      'ready 0 0 1 1 0 0 1',
+      'ready 0 0 error14 error22 1 1 0 0 1',
       'loop 9',
     ]);
   });
