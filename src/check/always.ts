@@ -11,6 +11,7 @@ import {
 } from './check-context.ts';
 import { toConditionSubject, describeConstantCondition } from './condition-subject.ts';
 import type { BudgetUsage, Margin, Verdict } from './result.ts';
+import { getToleratedGapNs } from './tolerated-gap.ts';
 import {
   evaluateExpressionAt,
   isWithinResolution,
@@ -68,7 +69,16 @@ export function evaluateAlways(check: AlwaysCheck, context: CheckContext): Check
   const unknown = spansWhere(intervals, (value) => value === null);
   const unknownNs = totalNs(unknown);
   const budget = check.form === 'always' ? check.budget : {};
-  const stats: ViolationStats = { violations, unknown, worstCase, window: observedWindow, resolutionNs, unknownNs };
+  const toleratedGapNs = getToleratedGapNs(check.expression, context, unknown);
+  const stats: ViolationStats = {
+    violations,
+    unknown,
+    worstCase,
+    window: observedWindow,
+    resolutionNs,
+    unknownNs,
+    toleratedGapNs,
+  };
   const results = hasBudget(budget) ? evaluateBudget(budget, stats) : [evaluateWithoutBudget(stats)];
   const notes = results.flatMap(({ note }) => (note === undefined ? [] : [note]));
   const unobserved = describeUnobservedTime(span, context);
@@ -76,7 +86,7 @@ export function evaluateAlways(check: AlwaysCheck, context: CheckContext): Check
   const gapsNs = sumBy(unknown, ({ fromNs, toNs }) => Math.min(toNs, endNs) - Math.min(fromNs, endNs));
   return {
     outcome: worstOutcome(results.map(({ outcome }) => outcome)),
-    observed: formatObserved(check, violations, gapsNs > resolutionNs),
+    observed: formatObserved(check, violations, gapsNs > toleratedGapNs),
     margin: hasBudget(budget) ? narrowestMargin(results.map(({ usage }) => usage)) : null,
     notes,
     window: observedWindow,
@@ -95,6 +105,7 @@ interface ViolationStats {
   readonly window: TimeSpan;
   readonly resolutionNs: number;
   readonly unknownNs: number;
+  readonly toleratedGapNs: number;
 }
 
 function hasBudget(budget: PlannedBudget): boolean {
@@ -109,7 +120,7 @@ function toUsage(of: BudgetUsage['of'], observed: number, allowed: number, resol
  * Without a budget, any violation fails the check, unless it is so close to a window boundary that it may lie outside.
  */
 function evaluateWithoutBudget(stats: ViolationStats): LimitResult {
-  const { violations, window, resolutionNs, unknownNs } = stats;
+  const { violations, window, resolutionNs, unknownNs, toleratedGapNs } = stats;
   const usage = toUsage('total', totalNs(violations), 0, resolutionNs);
   const certainViolations = violations.filter(
     (v) => v.toNs - window.fromNs >= resolutionNs && window.toNs - v.fromNs >= resolutionNs,
@@ -119,7 +130,7 @@ function evaluateWithoutBudget(stats: ViolationStats): LimitResult {
     const note = `the violation may lie outside the window: it is within the signal's resolution (${formatNs(resolutionNs)}) of the window's start or end`;
     return { usage, outcome: 'inconclusive', note };
   }
-  if (unknownNs > resolutionNs) return { usage, outcome: 'inconclusive', note: unknownNote(stats) };
+  if (unknownNs > toleratedGapNs) return { usage, outcome: 'inconclusive', note: unknownNote(stats) };
   return { usage, outcome: 'pass' };
 }
 
@@ -148,9 +159,9 @@ function evaluateBudget(budget: PlannedBudget, stats: ViolationStats): readonly 
  * Returns the maximum number of episodes that fit into the unknown time. An episode takes two value changes, and a
  * signal changes at most once per sampling interval.
  */
-function maxHiddenEpisodes({ unknown, unknownNs, resolutionNs }: ViolationStats): number {
-  if (unknownNs <= resolutionNs) return 0;
-  return sumBy(unknown, ({ fromNs, toNs }) => Math.ceil((toNs - fromNs) / (2 * resolutionNs)));
+function maxHiddenEpisodes({ unknown, unknownNs, toleratedGapNs }: ViolationStats): number {
+  if (unknownNs <= toleratedGapNs) return 0;
+  return sumBy(unknown, ({ fromNs, toNs }) => Math.ceil((toNs - fromNs) / (2 * toleratedGapNs)));
 }
 
 /**
@@ -166,7 +177,9 @@ function evaluateLimit(usage: BudgetUsage, worstCaseValue: number, stats: Violat
     return { usage, outcome: 'inconclusive', note };
   }
   if (margin < 0) return { usage, outcome: 'fail' };
-  if (worstCaseValue > usage.allowed + usage.resolution) {
+  const hasFinerGap = stats.toleratedGapNs < stats.resolutionNs;
+  const tolerance = hasFinerGap ? Math.min(usage.resolution, stats.toleratedGapNs) : usage.resolution;
+  if (worstCaseValue > usage.allowed + tolerance) {
     return { usage, outcome: 'inconclusive', note: unknownNote(stats) };
   }
   return { usage, outcome: 'pass' };

@@ -12,6 +12,7 @@ import {
 import { toConditionSubject, describeConstantCondition } from './condition-subject.ts';
 import type { BudgetUsage } from './result.ts';
 import { findNextFaultBoundary } from './run-times.ts';
+import { exceedsToleratedGap } from './tolerated-gap.ts';
 import { isWithinResolution, getResolutionNs, spansWhere, totalNs, type TimeSpan } from './value-intervals.ts';
 import { resolveBoundary } from './windows.ts';
 import { formatTooCloseNote, formatNs } from './format.ts';
@@ -29,6 +30,8 @@ interface RecoveryObservation {
   readonly endDescription: string;
   readonly outages: readonly TimeSpan[];
   readonly unknownSpans: readonly TimeSpan[];
+  /** Returns whether these unknown periods are too long to ignore. */
+  readonly isTooLong: (gaps: readonly TimeSpan[]) => boolean;
   /** How long the condition must stay true to count as recovered. */
   readonly minStableNs: number;
   /**
@@ -68,6 +71,7 @@ export function evaluateBack(check: BackCheck, context: CheckContext): CheckFind
     endDescription: toNs === nextBoundary?.atNs ? nextBoundary.text : 'the run ended',
     outages: spansWhere(intervals, (value) => value === false),
     unknownSpans: spansWhere(intervals, (value) => value === null),
+    isTooLong: (gaps) => exceedsToleratedGap(check.expression, context, gaps),
     minStableNs: Math.max(check.holdNs, getStalenessNs(check.expression, context)),
     lateAnswerNs: nextBoundary?.isEnd === true ? timeoutNs : 0,
     inFlightNs: nextBoundary?.isEnd === false ? timeoutNs : 0,
@@ -104,6 +108,7 @@ function decideOutcome(
     endDescription,
     outages,
     unknownSpans,
+    isTooLong,
     minStableNs,
     lateAnswerNs,
     inFlightNs,
@@ -135,7 +140,7 @@ function decideOutcome(
   const recoveredNs = lastOutage?.toNs ?? boundaryNs;
   const description =
     lastOutage === undefined
-      ? describeConstantCondition(text, valueWhenMet, totalNs(unknownSpans) > resolution)
+      ? describeConstantCondition(text, valueWhenMet, isTooLong(unknownSpans))
       : `recovered after ${formatNs(recoveredNs - boundaryNs)}`;
   const inconclusive = (note: string) => ({ outcome: 'inconclusive', observed: description, notes: [note] }) as const;
   const margin = deadlineNs - recoveredNs;
@@ -143,8 +148,8 @@ function decideOutcome(
     return inconclusive(formatTooCloseNote(margin, resolution));
   }
   if (margin < 0) return { outcome: 'fail', observed: description, notes: [] };
-  const unknownNs = totalNs(unknownSpans.filter((span) => span.toNs > deadlineNs));
-  if (unknownNs > resolution) return inconclusive(`no data for ${formatNs(unknownNs)} after the time limit`);
+  const lateGaps = unknownSpans.filter((span) => span.toNs > deadlineNs);
+  if (isTooLong(lateGaps)) return inconclusive(`no data for ${formatNs(totalNs(lateGaps))} after the time limit`);
   const stableNs = toNs - recoveredNs;
   if (toNs < deadlineNs || stableNs < minStableNs) {
     const needed =

@@ -15,6 +15,7 @@ import { getInconclusiveRequestNotes } from './request-failures.ts';
 import { omitSignals } from './signal-history.ts';
 import { findStaleLatencies } from './stale-latency.ts';
 import { getExpressionUnit, type DisplayUnit } from './display-unit.ts';
+import { exceedsToleratedGap } from './tolerated-gap.ts';
 import {
   evaluateExpressionAt,
   longestNs,
@@ -85,12 +86,13 @@ function computeValue(planned: PlannedMeasure, context: CheckContext, clock: Clo
   }
   const observed = planned.form === 'percent' ? withoutStaleLatencies(planned, span, context) : context;
   const intervals = getObservedIntervals(planned.expression, observed, span);
-  const unknownNs = totalNs(spansWhere(intervals, (value) => value === null));
+  const gaps = spansWhere(intervals, (value) => value === null);
+  const unknownNs = exceedsToleratedGap(planned.expression, observed, gaps) ? totalNs(gaps) : 0;
   const resolutionNs = getResolutionNs(planned.expression, context.histories);
-  if (unknownNs > resolutionNs) {
+  if (unknownNs > 0) {
     notes.push(`no data for ${formatNs(unknownNs)} of the window; the value excludes that time`);
   }
-  const uncertainNs = window.toNs - span.toNs + (unknownNs > resolutionNs ? unknownNs : 0);
+  const uncertainNs = window.toNs - span.toNs + unknownNs;
   const status = uncertainNs > 0 ? 'partial' : 'exact';
   const episodeValue = measureEpisodes(planned, intervals, resolutionNs);
   if (episodeValue === undefined) {
