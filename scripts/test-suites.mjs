@@ -74,6 +74,7 @@ const WARP = [
   'run/managed-nodes/managed-nodes',
   'run/not-delivered',
   'run/other-cpu',
+  'run/repeatability/probe-timing',
   'run/repeatability/real-time-policy',
   'run/repeatability/repeatability',
   'run/repeatability/seeds',

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
 import { ChaosError, errorCode } from '../errors/chaos-error.ts';
 import { collectServiceNotices } from '../lab/service-notices.ts';
 import type { LabEvent, StartedLab } from '../lab/lab.ts';
@@ -35,6 +36,7 @@ import { toLinkNamespaceError, getEndReason } from './end-reason.ts';
 import { createLiveEventFilter } from './live-event-filter.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { getStartOffsetMs } from './start-offset.ts';
+import { NS_PER_MS } from '../scenario/units.ts';
 
 /**
  * The intervals are in lab time. With the warp clock, one lab second takes about 20 ms of real time, and timer wake-ups
@@ -270,7 +272,7 @@ async function waitUntilReady(run: EngineRun, lab: StartedLab): Promise<boolean>
     signal: abortController.signal,
   });
   const originNs =
-    readySinceNs === null ? linkNamespace.now() : await run.watchManager.prepare(readySinceNs + ready.holdNs);
+    readySinceNs === null ? linkNamespace.now() : await prepareTimeline(run, readySinceNs + ready.holdNs);
   for (const event of collectServiceNotices(lab)) eventLog.add(originNs, event);
   if (readySinceNs === null) {
     eventLog.add(originNs, {
@@ -286,6 +288,20 @@ async function waitUntilReady(run: EngineRun, lab: StartedLab): Promise<boolean>
   run.labHold.scheduleDebugHold(lab, linkNamespace.now() - originNs);
   run.paceMonitor?.startAt(originNs);
   return true;
+}
+
+/**
+ * Returns the time for t = 0. With the warp clock it is a whole millisecond, like the engine's timers. Otherwise it
+ * would depend on which observer woke the engine, and steps could start in the same nanosecond as a probe's packets.
+ */
+async function prepareTimeline(
+  { engineFile, linkNamespace, watchManager }: EngineRun,
+  readyNs: number,
+): Promise<number> {
+  if (engineFile.clock !== 'warp') return watchManager.prepare(readyNs);
+  const alignedNs = Math.ceil(readyNs / NS_PER_MS) * NS_PER_MS;
+  while (linkNamespace.now() < alignedNs) await wait(1);
+  return watchManager.prepare(alignedNs);
 }
 
 async function observeRecovery(run: EngineRun): Promise<void> {

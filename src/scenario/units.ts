@@ -16,6 +16,7 @@ export {
 /** Durations are in ns. */
 export const NS_PER_S = 1_000_000_000;
 export const NS_PER_MS = 1_000_000;
+export const NS_PER_US = 1000;
 
 /** The inclusive bounds of a quantity, in the canonical unit. */
 export interface QuantityBounds {

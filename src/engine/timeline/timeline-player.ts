@@ -21,6 +21,7 @@ import type { PlacedStep, TimelinePlacement } from './place-steps.ts';
 import type { EngineFile } from '../../events/engine-file.ts';
 import type { SignalBoard } from '../signal-board.ts';
 import { TimelineRecorder } from './timeline-recorder.ts';
+import { NS_PER_US } from '../../scenario/units.ts';
 
 export interface TimelinePlayerContext {
   readonly file: EngineFile;
@@ -94,7 +95,9 @@ export class TimelinePlayer {
     if (!this.#tracker.dependsOnSignals) return;
     context.board.onSettled((labNs) => {
       if (this.#sender === null) return;
-      if (this.#tracker.updateFromSignals(labNs - this.#originNs)) this.#refresh();
+      // A probe reports at the instant of one of its packets. A step that this triggers must not share such an instant.
+      const seenNs = context.file.clock === 'warp' ? Math.ceil(labNs / NS_PER_US) * NS_PER_US : labNs;
+      if (this.#tracker.updateFromSignals(seenNs - this.#originNs)) this.#refresh();
     });
   }
 

@@ -71,8 +71,7 @@ async function runStream(
         readBack: boundaries[0]?.readBacks[0]?.readBack,
         verifications: streamReports.filter((report) => report.type === 'verification'),
         ...countWrongOutcomes(stream, boundaries),
-        ...(includePackets &&
-          packetOutcomes(stream, boundaries[0]?.toNs ?? 0, allBoundaries[1]?.fromNs ?? Infinity)),
+        ...(includePackets && packetOutcomes(stream, boundaries[0]?.toNs ?? 0, allBoundaries[1]?.fromNs ?? Infinity)),
       },
     }),
   );
