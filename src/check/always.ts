@@ -69,7 +69,7 @@ export function evaluateAlways(check: AlwaysCheck, context: CheckContext): Check
   const unknown = spansWhere(intervals, (value) => value === null);
   const unknownNs = totalNs(unknown);
   const budget = check.form === 'always' ? check.budget : {};
-  const toleratedGapNs = getToleratedGapNs(check.expression, context, unknown);
+  const toleratedGapNs = getToleratedGapNs(check.expression, context, span, unknown);
   const stats: ViolationStats = {
     violations,
     unknown,

@@ -30,8 +30,8 @@ interface RecoveryObservation {
   readonly endDescription: string;
   readonly outages: readonly TimeSpan[];
   readonly unknownSpans: readonly TimeSpan[];
-  /** Returns whether these unknown periods are too long to ignore. */
-  readonly isTooLong: (gaps: readonly TimeSpan[]) => boolean;
+  /** Returns whether these unknown periods are too long to ignore in this span. */
+  readonly isTooLong: (span: TimeSpan, gaps: readonly TimeSpan[]) => boolean;
   /** How long the condition must stay true to count as recovered. */
   readonly minStableNs: number;
   /**
@@ -71,7 +71,7 @@ export function evaluateBack(check: BackCheck, context: CheckContext): CheckFind
     endDescription: toNs === nextBoundary?.atNs ? nextBoundary.text : 'the run ended',
     outages: spansWhere(intervals, (value) => value === false),
     unknownSpans: spansWhere(intervals, (value) => value === null),
-    isTooLong: (gaps) => exceedsToleratedGap(check.expression, context, gaps),
+    isTooLong: (span, gaps) => exceedsToleratedGap(check.expression, context, span, gaps),
     minStableNs: Math.max(check.holdNs, getStalenessNs(check.expression, context)),
     lateAnswerNs: nextBoundary?.isEnd === true ? timeoutNs : 0,
     inFlightNs: nextBoundary?.isEnd === false ? timeoutNs : 0,
@@ -138,9 +138,17 @@ function decideOutcome(
     return { outcome: 'fail', observed: `did not recover: ${outage}`, notes: [] };
   }
   const recoveredNs = lastOutage?.toNs ?? boundaryNs;
+  const recoveredSpan = { fromNs: recoveredNs, toNs };
+  const lateGaps = unknownSpans.filter((span) => span.toNs > deadlineNs);
+  // However short such a gap is, the condition was not seen to be true by the deadline.
+  const gapOverDeadline = lateGaps.find((span) => span.fromNs === recoveredNs);
   const description =
     lastOutage === undefined
-      ? describeConstantCondition(text, valueWhenMet, isTooLong(unknownSpans))
+      ? describeConstantCondition(
+          text,
+          valueWhenMet,
+          gapOverDeadline !== undefined || isTooLong(recoveredSpan, unknownSpans),
+        )
       : `recovered after ${formatNs(recoveredNs - boundaryNs)}`;
   const inconclusive = (note: string) => ({ outcome: 'inconclusive', observed: description, notes: [note] }) as const;
   const margin = deadlineNs - recoveredNs;
@@ -148,8 +156,11 @@ function decideOutcome(
     return inconclusive(formatTooCloseNote(margin, resolution));
   }
   if (margin < 0) return { outcome: 'fail', observed: description, notes: [] };
-  const lateGaps = unknownSpans.filter((span) => span.toNs > deadlineNs);
-  if (isTooLong(lateGaps)) return inconclusive(`no data for ${formatNs(totalNs(lateGaps))} after the time limit`);
+  if (gapOverDeadline !== undefined) {
+    return inconclusive(`no data until ${formatNs(gapOverDeadline.toNs - deadlineNs)} after the time limit`);
+  }
+  if (isTooLong(recoveredSpan, lateGaps))
+    return inconclusive(`no data for ${formatNs(totalNs(lateGaps))} after the time limit`);
   const stableNs = toNs - recoveredNs;
   if (toNs < deadlineNs || stableNs < minStableNs) {
     const needed =

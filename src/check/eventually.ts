@@ -18,11 +18,13 @@ import { formatTooCloseNote, formatNs } from './format.ts';
 type EventuallyCheck = Extract<PlannedCheck, { form: 'eventually' }>;
 
 /**
- * A condition that was already true before the check's window and became false too soon to count. Such a value may be
+ * A condition that was already true before the check's window and ended too soon to count. Such a value may be
  * left over from the earlier state, so it proves nothing.
  */
 interface StaleValue {
   readonly lastedNs: number;
+  /** Whether the condition became unknown instead of false. */
+  readonly becameUnknown: boolean;
   /**
    * Why the value may have been valid anyway, which makes the check inconclusive. Undefined if it certainly was stale.
    */
@@ -67,8 +69,15 @@ export function evaluateEventually(check: EventuallyCheck, context: CheckContext
     allowed: check.withinNs,
     resolution: resolutionNs,
   };
-  const stale = isStale ? toStaleValue(carriedOverSpan, check, context, fromNs) : undefined;
-  const finding = decideOutcome(check, usage, possibleAtNs === null ? null : possibleAtNs - fromNs, stale);
+  const stale = isStale
+    ? {
+        ...toStaleValue(carriedOverSpan, check, context, fromNs),
+        becameUnknown: intervals.some((interval) => interval.fromNs === afterNs && interval.value === null),
+      }
+    : undefined;
+  const mayHaveStayedTrue = possiblyTrueSpans.some((span) => span.fromNs <= fromNs && span.toNs >= fromNs + neededNs);
+  const hasGaps = (isStale && mayHaveStayedTrue) || (possibleAtNs !== null && possibleAtNs <= deadlineNs);
+  const finding = decideOutcome(check, usage, hasGaps, stale);
   const unobserved = describeUnobservedTime({ fromNs, toNs: holdEndNs }, context);
   const violationSpan = { fromNs: afterNs, toNs: Math.min(becameTrueNs ?? deadlineNs, endNs) };
   return {
@@ -86,7 +95,7 @@ function toStaleValue(
   { withinNs, holdNs }: EventuallyCheck,
   { times }: CheckContext,
   boundaryNs: number,
-): StaleValue {
+): Omit<StaleValue, 'becameUnknown'> {
   const lastedNs = carriedOverSpan.toNs - boundaryNs;
   if (lastedNs < holdNs) return { lastedNs, inconclusiveReason: undefined };
   const lasted = `the condition was already true before the window and stayed true for ${formatNs(lastedNs)}`;
@@ -107,22 +116,22 @@ function toStaleValue(
 function decideOutcome(
   check: EventuallyCheck,
   usage: BudgetUsage,
-  earliestPossibleNs: number | null,
+  hasGaps: boolean,
   stale: StaleValue | undefined,
 ): Pick<CheckFinding, 'outcome' | 'observed' | 'margin' | 'notes'> {
   const { observed, allowed, resolution } = usage;
   const margin = observed === null ? null : allowed - observed;
-  const hasGaps = earliestPossibleNs !== null && earliestPossibleNs <= allowed;
   const result = {
     observed: formatObserved(check, observed, stale, hasGaps),
     margin: margin === null ? null : ({ of: 'within', unit: 'ns', value: margin } as const),
   };
   const inconclusive = (note: string) => ({ ...result, outcome: 'inconclusive', notes: [note] }) as const;
+  const isInTime = margin !== null && margin >= 0;
+  if (!isInTime && hasGaps) return inconclusive('the condition may have been true while there was no data');
   if (margin !== null && observed !== 0 && isWithinResolution(margin, resolution)) {
     return inconclusive(formatTooCloseNote(margin, resolution));
   }
-  if (margin !== null && margin >= 0) return { ...result, outcome: 'pass', notes: [] };
-  if (hasGaps) return inconclusive('the condition may have been true while there was no data');
+  if (isInTime) return { ...result, outcome: 'pass', notes: [] };
   if (stale?.inconclusiveReason !== undefined) return inconclusive(stale.inconclusiveReason);
   return { ...result, outcome: 'fail', notes: [] };
 }
@@ -138,7 +147,8 @@ function formatObserved(
     check.holdNs > 0 ? `never stayed ${valueWhenMet} for ${formatNs(check.holdNs)}` : `never became ${valueWhenMet}`;
   const caveat = hasGaps ? ' while it had a value' : '';
   if (stale !== undefined) {
-    const first = `${text} was still ${valueWhenMet} for the first ${formatNs(stale.lastedNs)}, then ${valueWhenUnmet}, and`;
+    const next = stale.becameUnknown ? 'unknown' : valueWhenUnmet;
+    const first = `${text} was still ${valueWhenMet} for the first ${formatNs(stale.lastedNs)}, then ${next}, and`;
     return observed === null
       ? `${first} ${never} again${caveat}`
       : `${first} ${valueWhenMet} again after ${formatNs(observed)}`;

@@ -87,7 +87,7 @@ function computeValue(planned: PlannedMeasure, context: CheckContext, clock: Clo
   const observed = planned.form === 'percent' ? withoutStaleLatencies(planned, span, context) : context;
   const intervals = getObservedIntervals(planned.expression, observed, span);
   const gaps = spansWhere(intervals, (value) => value === null);
-  const unknownNs = exceedsToleratedGap(planned.expression, observed, gaps) ? totalNs(gaps) : 0;
+  const unknownNs = exceedsToleratedGap(planned.expression, observed, span, gaps) ? totalNs(gaps) : 0;
   const resolutionNs = getResolutionNs(planned.expression, context.histories);
   if (unknownNs > 0) {
     notes.push(`no data for ${formatNs(unknownNs)} of the window; the value excludes that time`);

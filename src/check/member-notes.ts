@@ -1,8 +1,10 @@
+import { minOf } from '../collections/lists.ts';
 import type { PlannedCheck } from '../plan/plan.ts';
 import { describeAggregates, findAggregates } from '../scenario/expression/describe-aggregates.ts';
+import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { getObservedIntervals, type CheckContext, type CheckFinding } from './check-context.ts';
 import { getSignalValueAt } from './signal-history.ts';
-import { longestNs, spansWhere } from './value-intervals.ts';
+import { getSignalIntervals, longestNs, spansWhere, type TimeSpan } from './value-intervals.ts';
 
 /** Adds notes that name the nodes behind the aggregates of a check that failed or had no value. */
 export function withMemberNotes(check: PlannedCheck, finding: CheckFinding, context: CheckContext): CheckFinding {
@@ -32,5 +34,14 @@ function findMoment(
   const unknown = spansWhere(getObservedIntervals(check.expression, context, window), (value) => value === null);
   const lengthNs = longestNs(unknown);
   const longest = unknown.find(({ fromNs, toNs }) => toNs - fromNs === lengthNs);
-  return longest && { atNs: longest.fromNs, label: 'in the longest period without data' };
+  if (longest === undefined) return undefined;
+  return { atNs: findMissingMemberNs(check, longest, context), label: 'in the longest period without data' };
+}
+
+/** Returns the first time in a gap at which a member of an aggregate is unknown. Another signal may have begun the gap. */
+function findMissingMemberNs({ expression }: PlannedCheck, gap: TimeSpan, { histories }: CheckContext): number {
+  const starts = findAggregates(expression)
+    .flatMap((aggregate) => getSignalPaths(aggregate))
+    .flatMap((path) => getSignalIntervals(path, histories, gap).find(({ value }) => value === null)?.fromNs ?? []);
+  return starts.length === 0 ? gap.fromNs : minOf(starts);
 }

@@ -7,11 +7,18 @@ import { getResolutionNs, spansWhere, totalNs, type TimeSpan } from './value-int
 
 /**
  * Returns how long an expression may be unknown without affecting a result. Each signal may be unknown for its own
- * resolution, so a slow signal does not excuse a gap in a fast one.
- * @param gaps The periods in which the expression has no value.
+ * resolution, so a slow signal does not excuse a gap in a fast one. The window must keep one full sampling interval of
+ * data.
+ * @param gaps The periods of the window in which the expression has no value.
  */
-export function getToleratedGapNs(expression: Expression, context: CheckContext, gaps: readonly TimeSpan[]): number {
-  let toleratedNs = getResolutionNs(expression, context.histories);
+export function getToleratedGapNs(
+  expression: Expression,
+  context: CheckContext,
+  window: TimeSpan,
+  gaps: readonly TimeSpan[],
+): number {
+  const coarsestNs = getResolutionNs(expression, context.histories);
+  let toleratedNs = Math.min(coarsestNs, Math.max(0, window.toNs - window.fromNs - coarsestNs));
   for (const path of getSignalPaths(expression)) {
     const resolutionNs = getSignalResolutionNs(context.histories.get(path));
     if (resolutionNs >= toleratedNs) continue;
@@ -24,6 +31,11 @@ export function getToleratedGapNs(expression: Expression, context: CheckContext,
 }
 
 /** Returns whether the periods in which an expression has no value are too long to ignore. */
-export function exceedsToleratedGap(expression: Expression, context: CheckContext, gaps: readonly TimeSpan[]): boolean {
-  return totalNs(gaps) > getToleratedGapNs(expression, context, gaps);
+export function exceedsToleratedGap(
+  expression: Expression,
+  context: CheckContext,
+  window: TimeSpan,
+  gaps: readonly TimeSpan[],
+): boolean {
+  return totalNs(gaps) > getToleratedGapNs(expression, context, window, gaps);
 }

@@ -3,7 +3,7 @@ import type { CheckContext } from '../../../src/check/check-context.ts';
 import { evaluateCheck } from '../../../src/check/evaluate-check.ts';
 import { createCheckContext } from '../../../src/check/evaluate-run.ts';
 import { evaluateMeasure } from '../../../src/check/measures.ts';
-import { always, back, edge, makeMeasure, makeRun, never } from './make-run.ts';
+import { always, back, during, edge, eventually, makeMeasure, makeRun, never } from './make-run.ts';
 
 /** Returns a run in which `fast` has a resolution of 10 ms and `slow` one of 1 s. One of them is unknown for a while. */
 function withGap(signal: 'fast' | 'slow', gapS: number): CheckContext {
@@ -40,5 +40,51 @@ describe('missing data in a condition on a fast and a slow signal', () => {
   it('makes a measure partial in the same cases', () => {
     const getStatus = (context: CheckContext) => evaluateMeasure(makeMeasure('time', both), context, 'real').status;
     assert.deepEqual([withGap('fast', 0.8), withGap('slow', 0.8)].map(getStatus), ['partial', 'exact']);
+  });
+});
+
+/** Returns a run in which `v` is polled every 5 s, and has no value from `fromS` to `toS`. */
+function withMissedPoll(fromS: number, toS: number, step: [number, number]): CheckContext {
+  const signals = { v: [[-20, 1], [fromS, null], [toS, 1]] } as const; // prettier-ignore
+  const { run, events } = makeRun({ signals, steps: { step }, resolutionMs: 5000 });
+  return createCheckContext(run, events);
+}
+
+describe('one missed sample', () => {
+  const window = during('step');
+
+  it('is excused only if the window still has one sampling interval of data', () => {
+    for (const check of [
+      always('v == 1', {}, window),
+      always('v == 1', { episodes: 0 }, window),
+      never('v == 2', window),
+    ]) {
+      const getOutcome = (endS: number) => evaluateCheck(check, withMissedPoll(30, 34.9, [30, endS])).outcome;
+      assert.deepEqual([35, 39.8, 40].map(getOutcome), ['inconclusive', 'inconclusive', 'pass']);
+    }
+  });
+
+  it('makes a measure over such a short window partial', () => {
+    for (const form of ['time', 'percent'] as const) {
+      const measure = makeMeasure(form, 'v == 1', window);
+      const getStatus = (endS: number) => evaluateMeasure(measure, withMissedPoll(30, 34.9, [30, endS]), 'real').status;
+      assert.deepEqual([35, 40].map(getStatus), ['partial', 'exact']);
+    }
+  });
+
+  it('makes a recovery inconclusive if there was no value by the time limit', () => {
+    const evaluate = (withinS: number) =>
+      evaluateCheck(back('v == 1', edge('step', 'start'), withinS), withMissedPoll(29, 34, [30, 60]));
+    const { outcome, observed, notes } = evaluate(1);
+    assert.deepEqual([outcome, notes], ['inconclusive', ['no data until 3 s after the time limit']]);
+    assert.doesNotMatch(observed, /was always true$/);
+    assert.equal(evaluate(4.5).outcome, 'pass');
+  });
+
+  it('does not fail an eventually check whose condition may have stayed true', () => {
+    const check = eventually('v == 1', edge('step', 'start'), 2, 20);
+    const { outcome, observed, notes } = evaluateCheck(check, withMissedPoll(40, 45, [30, 60]));
+    assert.deepEqual([outcome, notes], ['inconclusive', ['the condition may have been true while there was no data']]);
+    assert.equal(observed, 'v == 1 was still true for the first 10 s, then unknown, and true again after 15 s');
   });
 });

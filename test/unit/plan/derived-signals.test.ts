@@ -132,6 +132,20 @@ describe('derived signals', () => {
     assert.deepEqual([shown, because], [{ 'gw.holders': '2' }, ['count(gw.*.holds) = 2 (true for fw-a, fw-b)']]);
   });
 
+  it('names the unknown member even if another signal was unknown first', () => {
+    const check = 'always: gw.holders <= 1 and gw.masters <= 1';
+    const { checks } = plan(scenario(`expect:\n  - name: it\n    ${check}`), options);
+    const signals = {
+      'gw.masters': [[0, 1], [3, null]],
+      [holds('fw-a')]: [[0, true]],
+      [holds('fw-b')]: [[0, false], [5, null]],
+      [holds('server')]: [[0, false]],
+    }; // prettier-ignore
+    const { run, events } = makeRun({ signals, checks });
+    const { notes } = evaluateRun(run, events, healthyHostEvents).checks.find(({ name }) => name === 'it');
+    assert.match(notes.at(-1), /unknown for fw-b/);
+  });
+
   for (const text of ['gw.holders <= 1', 'gw.safe', 'count(gw.*.holds) <= 1']) {
     describe(`always: ${text}`, () => {
       it('fails with two true members, even if a third one never had a value', () => {
