@@ -61,6 +61,11 @@ const LOCAL_ERRORS: ReadonlyMap<number, string> = new Map(
   (['EBADF', 'EFAULT', 'ENOMEM', 'ENOTSOCK'] as const).map((name) => [constants.errno[name], name]),
 );
 
+/** Returns the time from which a packet's result applies. Measures would count the send offset as a tiny outage. */
+export function toSignalTimeNs(sentNs: number): number {
+  return sentNs - SEND_OFFSET_NS;
+}
+
 /**
  * Sends the stream's packets at a fixed rate, and publishes their loss and delay as signals. All packet probes use
  * this.
@@ -72,9 +77,14 @@ export function startPacketProbe(
   stream: PacketStream,
 ): Watch {
   const { id, linkNamespace } = context;
+  const sink = createTrackerSink(context, stream.delaySignalName);
   const tracker = new PacketTracker(
     { timeoutNs: params.timeout, lossBelow: ok.lossBelow, windowNs: ok.windowNs },
-    createTrackerSink(context, stream.delaySignalName),
+    {
+      ...sink,
+      onOkChange: (value, sentNs, knownNs) => sink.onOkChange(value, toSignalTimeNs(sentNs), knownNs),
+      onAnsweredChange: (value, sentNs, knownNs) => sink.onAnsweredChange(value, toSignalTimeNs(sentNs), knownNs),
+    },
   );
   const orderTracker = new PacketOrderTracker();
   const sending: { begun: boolean; stopped: boolean } = { begun: false, stopped: false };

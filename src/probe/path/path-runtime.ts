@@ -1,5 +1,5 @@
 import { TRAILER } from '../../wire/link-namespace.ts';
-import { startPacketProbe } from '../packets/packets-runtime.ts';
+import { startPacketProbe, toSignalTimeNs } from '../packets/packets-runtime.ts';
 import type { StartProbe } from '../probe.ts';
 import { openUdpStream } from '../udp/udp-runtime.ts';
 import { PathTracker } from './path-tracker.ts';
@@ -21,7 +21,9 @@ export const startPath: StartProbe<PathParams> = (params, ok, context) => {
     receiveOffset: sequenceOffset,
     trace: { ttlFromEnd: flow.size - TTL_OFFSET[stream.family] },
   });
-  const tracker = new PathTracker(id, params, lab.topology, set);
+  const tracker = new PathTracker(id, params, lab.topology, (path, value, knownNs, sentNs = knownNs) =>
+    set(path, value, knownNs, toSignalTimeNs(sentNs)),
+  );
   return {
     ...packetWatch,
     onReport(report) {

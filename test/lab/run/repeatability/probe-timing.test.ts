@@ -32,6 +32,20 @@ describe('a timeline whose times come from a probe', function () {
     assert.equal(observed, alone);
   });
 
+  it('changes the signals at the boundaries of the step, so that measures see no outage outside it', () => {
+    const run = runPing({
+      probes: {
+        ping: { icmp: { from: 'left', to: 'right', rate: '1000/s' } },
+        way: { path: { from: 'left', to: 'right', rate: '1000/s' } },
+      },
+    });
+    const getChangeTimes = (signal: string) =>
+      run.events.flatMap((event) => (event.type === 'signal' && event.signal === signal ? [event.since] : []));
+    const [firstNs, ...changes] = getChangeTimes('ping.answered');
+    assert.deepEqual(changes, [2e9, 5e9]);
+    assert.deepEqual(getChangeTimes('way.hops'), [firstNs]);
+  });
+
   it('drops exactly the packets of a step that the probe triggers', () => {
     const when = { that: 'ping.ok', hold: '200ms', after: 'first.end', 'at-most': '30s' };
     const run = runPing({
