@@ -1,4 +1,6 @@
+import { maxOf, unique } from '../collections/lists.ts';
 import type { PlannedCheck } from '../plan/plan.ts';
+import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import {
   inconclusiveFinding,
   getObservedIntervals,
@@ -11,6 +13,7 @@ import {
 import { toConditionSubject } from './condition-subject.ts';
 import type { BudgetUsage } from './result.ts';
 import { findNextFaultBoundary } from './run-times.ts';
+import { getSignalResolutionNs, getSignalValueAt } from './signal-history.ts';
 import { isWithinResolution, getResolutionNs, spansWhere, type TimeSpan } from './value-intervals.ts';
 import { resolveBoundary } from './windows.ts';
 import { formatTooCloseNote, formatNs } from './format.ts';
@@ -59,7 +62,9 @@ export function evaluateEventually(check: EventuallyCheck, context: CheckContext
   const neededNs = Math.max(check.withinNs, check.holdNs, stalenessNs);
   const isStale = carriedOverSpan !== undefined && carriedOverSpan.toNs - fromNs < neededNs;
   const afterNs = isStale ? carriedOverSpan.toNs : fromNs;
-  const becameTrueNs = findFirstLongSpan(trueSpans, afterNs, check.holdNs);
+  const certainSpans = trueSpans.filter((span) => !mayBeSamplingArtifact(span, check, context));
+  const becameTrueNs = findFirstLongSpan(certainSpans, afterNs, check.holdNs);
+  const appearedTrueNs = findFirstLongSpan(trueSpans, afterNs, check.holdNs);
   const possiblyTrueSpans = spansWhere(intervals, (value) => value === true || value === null);
   const possibleAtNs = findFirstLongSpan(possiblyTrueSpans, afterNs, check.holdNs);
   const usage: BudgetUsage = {
@@ -77,6 +82,13 @@ export function evaluateEventually(check: EventuallyCheck, context: CheckContext
     : undefined;
   const mayHaveStayedTrue = possiblyTrueSpans.some((span) => span.fromNs <= fromNs && span.toNs >= fromNs + neededNs);
   const hasGaps = (isStale && mayHaveStayedTrue) || (possibleAtNs !== null && possibleAtNs <= deadlineNs);
+  const isOnlyArtifact = (appearedTrueNs ?? Infinity) <= deadlineNs && (becameTrueNs ?? Infinity) > deadlineNs;
+  if (isOnlyArtifact) {
+    return inconclusiveFinding(
+      'the condition was met only between the changes of two signals, which were too close together to know their order',
+      observedWindow,
+    );
+  }
   const finding = decideOutcome(check, usage, hasGaps, stale);
   const unobserved = describeUnobservedTime({ fromNs, toNs: holdEndNs }, context);
   const violationSpan = { fromNs: afterNs, toNs: Math.min(becameTrueNs ?? deadlineNs, endNs) };
@@ -88,6 +100,22 @@ export function evaluateEventually(check: EventuallyCheck, context: CheckContext
     unknownNs: 0,
     budget: [usage],
   };
+}
+
+/**
+ * Returns whether a span lies between the changes of different signals, and is shorter than their resolution. One event
+ * may have caused both changes, and the signals only sampled it at different times.
+ */
+function mayBeSamplingArtifact(span: TimeSpan, { expression }: EventuallyCheck, { histories }: CheckContext): boolean {
+  const findChanged = (atNs: number): readonly string[] =>
+    getSignalPaths(expression).filter(
+      (path) => getSignalValueAt(histories.get(path), atNs) !== getSignalValueAt(histories.get(path), atNs - 1),
+    );
+  const lengthNs = span.toNs - span.fromNs;
+  if (!isWithinResolution(lengthNs, getResolutionNs(expression, histories))) return false;
+  const changed = unique([...findChanged(span.fromNs), ...findChanged(span.toNs)]);
+  const resolutions = changed.map((path) => getSignalResolutionNs(histories.get(path)));
+  return changed.length > 1 && isWithinResolution(lengthNs, maxOf(resolutions));
 }
 
 function toStaleValue(
