@@ -118,8 +118,9 @@ describe('ledger records in databases that outlive the run', function () {
       assert.deepEqual(undone, [`${members.join(', ')}: records of ${ledger} removed`]);
     };
 
+    /** Reads the primary, because replication is asynchronous. */
     const listRemaining = async (): Promise<string> => {
-      const node = await nodes.node(findNode(members[0] ?? ''));
+      const node = await nodes.node(findNode(members.at(-1) ?? ''));
       assert(node.absent !== true);
       return (await node.exec(LIST_RECORDS_COMMANDS[store], { timeoutMs: 20_000 })).stdout.trim();
     };
