@@ -12,6 +12,7 @@ import { evaluateCleanup, evaluateHost } from './evaluate-host.ts';
 import { findManualChanges, withManualChanges, invalidateShiftedMeasures } from './manual-changes.ts';
 import { evaluateMeasure } from './measures.ts';
 import { buildProbeLog } from './probe-log.ts';
+import { evaluateReached, toUnknownReached } from './reached.ts';
 import type { RunResult } from './result.ts';
 import { computeRunTimes, type RunTimes } from './run-times.ts';
 import { evaluateRestarts } from './restart-failures.ts';
@@ -92,6 +93,11 @@ export function evaluateRun(
   // A fault that lasted too long, or a check without data, is probably a consequence of the manual change.
   const shouldBlameManualChange =
     manualChangeReason !== undefined && outcome === 'inconclusive' && reason !== manualChangeReason;
+  // A manual change or a slow host can cause a state that the scenario alone does not reach.
+  const isDisturbed = manualChangeReason !== undefined || axes.host.outcome === 'spoiled';
+  const reached = run.plan.reached?.map((entry) =>
+    isDisturbed ? toUnknownReached(entry) : evaluateReached(entry, context),
+  );
   return {
     outcome,
     reason: shouldBlameManualChange ? `${manualChangeReason}; ${reason}` : reason,
@@ -100,6 +106,7 @@ export function evaluateRun(
     // The first line of the engine's message is already part of the reason.
     details: (times.message ?? '').split('\n').slice(1),
     checks,
+    ...(reached !== undefined && { reached }),
     measures: invalidateShiftedMeasures(measures, manualChanges),
     endNs: times.endNs,
     endReason: times.reason === 'truncated' ? 'cut' : times.reason,

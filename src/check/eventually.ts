@@ -1,6 +1,4 @@
-import { maxOf, unique } from '../collections/lists.ts';
 import type { PlannedCheck } from '../plan/plan.ts';
-import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import {
   inconclusiveFinding,
   getObservedIntervals,
@@ -13,7 +11,7 @@ import {
 import { toConditionSubject } from './condition-subject.ts';
 import type { BudgetUsage } from './result.ts';
 import { findNextFaultBoundary } from './run-times.ts';
-import { getSignalResolutionNs, getSignalValueAt } from './signal-history.ts';
+import { mayBeSamplingArtifact } from './sampling-artifact.ts';
 import { isWithinResolution, getResolutionNs, spansWhere, type TimeSpan } from './value-intervals.ts';
 import { resolveBoundary } from './windows.ts';
 import { formatTooCloseNote, formatNs } from './format.ts';
@@ -62,7 +60,7 @@ export function evaluateEventually(check: EventuallyCheck, context: CheckContext
   const neededNs = Math.max(check.withinNs, check.holdNs, stalenessNs);
   const isStale = carriedOverSpan !== undefined && carriedOverSpan.toNs - fromNs < neededNs;
   const afterNs = isStale ? carriedOverSpan.toNs : fromNs;
-  const certainSpans = trueSpans.filter((span) => !mayBeSamplingArtifact(span, check, context));
+  const certainSpans = trueSpans.filter((span) => !mayBeSamplingArtifact(span, check.expression, context));
   const becameTrueNs = findFirstLongSpan(certainSpans, afterNs, check.holdNs);
   const appearedTrueNs = findFirstLongSpan(trueSpans, afterNs, check.holdNs);
   const possiblyTrueSpans = spansWhere(intervals, (value) => value === true || value === null);
@@ -100,22 +98,6 @@ export function evaluateEventually(check: EventuallyCheck, context: CheckContext
     unknownNs: 0,
     budget: [usage],
   };
-}
-
-/**
- * Returns whether a span lies between the changes of different signals, and is shorter than their resolution. One event
- * may have caused both changes, and the signals only sampled it at different times.
- */
-function mayBeSamplingArtifact(span: TimeSpan, { expression }: EventuallyCheck, { histories }: CheckContext): boolean {
-  const findChanged = (atNs: number): readonly string[] =>
-    getSignalPaths(expression).filter(
-      (path) => getSignalValueAt(histories.get(path), atNs) !== getSignalValueAt(histories.get(path), atNs - 1),
-    );
-  const lengthNs = span.toNs - span.fromNs;
-  if (!isWithinResolution(lengthNs, getResolutionNs(expression, histories))) return false;
-  const changed = unique([...findChanged(span.fromNs), ...findChanged(span.toNs)]);
-  const resolutions = changed.map((path) => getSignalResolutionNs(histories.get(path)));
-  return changed.length > 1 && isWithinResolution(lengthNs, maxOf(resolutions));
 }
 
 function toStaleValue(

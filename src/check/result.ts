@@ -24,6 +24,8 @@ export interface RunResult {
   readonly host: HostAxis;
   readonly clean: CleanupAxis;
   readonly checks: readonly CheckResult[];
+  /** Absent if the scenario has no `reached` entry. It does not affect `outcome`. */
+  readonly reached?: readonly ReachedResult[];
   readonly measures: readonly MeasureResult[];
   readonly endNs: number;
   /** 'cut' means that the log is truncated. */
@@ -66,6 +68,15 @@ export interface CheckResult {
   readonly budget: readonly BudgetUsage[];
   /** The signals that the check reads. */
   readonly signals: readonly string[];
+}
+
+/** Whether one run got into the state of a `reached` entry. */
+export interface ReachedResult {
+  readonly name: string;
+  readonly condition: string;
+  readonly outcome: 'reached' | 'not-reached' | 'unknown';
+  /** The first time at which the condition was certainly true. Null unless it was reached. */
+  readonly atNs: number | null;
 }
 
 /**

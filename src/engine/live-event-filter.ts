@@ -13,8 +13,8 @@ export function createLiveEventFilter(plan: Plan): (event: RunEvent) => boolean 
     ...(starts?.type === 'when' ? starts.conditions : []),
     ...(ends?.type === 'condition' ? ends.conditions : []),
   ]);
-  const { ready, settled, measures, checks } = plan;
-  const conditions = [...ready.that, ...settled, ...measures, ...checks, ...triggers];
+  const { ready, settled, measures, checks, reached = [] } = plan;
+  const conditions = [...ready.that, ...settled, ...measures, ...checks, ...reached, ...triggers];
   const usedSignals = new Set(conditions.flatMap((condition) => getSignalPaths(condition.expression)));
   return (event) => {
     if (isLogOnlyEvent(event)) return false;

@@ -12,6 +12,7 @@ import { needsNetem } from '../desired-state/compose.ts';
 import { planAllowedExits } from './allowed-exits.ts';
 import { planAnswers } from './answers.ts';
 import { planChecks, planMeasures } from './plan-checks.ts';
+import { planReached } from './plan-reached.ts';
 import { reportFaultConflicts, getStepImpairments } from './steps/fault-conflicts.ts';
 import { planReady, planRecovery, planSettled } from './conditions.ts';
 import { NodeGroups } from './node-groups.ts';
@@ -64,6 +65,7 @@ export function makePlan(scenario: Scenario, topology: Topology, options: MakePl
   const windows = new WindowResolver(context, steps);
   const measures = planMeasures(context, windows);
   const checks = planChecks(context, windows);
+  const reached = planReached(context, windows);
   const allowedExits = planAllowedExits(context, windows);
   const answers = planAnswers(context, measures);
   reportFaultConflicts(context, steps);
@@ -98,6 +100,7 @@ export function makePlan(scenario: Scenario, topology: Topology, options: MakePl
     settled,
     measures,
     checks,
+    ...(reached.length > 0 && { reached }),
     ...(allowedExits.length > 0 && { allowedExits }),
     ...(answers.length > 0 && { answers }),
     needs: {
@@ -109,9 +112,9 @@ export function makePlan(scenario: Scenario, topology: Topology, options: MakePl
     wallLimitNs: wallLimitNs ?? null,
     longestNs: Math.max(
       getLastStepEndNs(steps) + (recovery.type === 'time' ? recovery.forNs : recovery.atMostNs),
-      getObservationEndNs({ measures, checks }, (edge) => windows.getLatestTimeNs(edge)),
+      getObservationEndNs({ measures, checks, reached }, (edge) => windows.getLatestTimeNs(edge)),
     ),
-    watchUntilNs: getObservationEndNs({ measures, checks }, (edge) => windows.getKnownTimeNs(edge)),
+    watchUntilNs: getObservationEndNs({ measures, checks, reached }, (edge) => windows.getKnownTimeNs(edge)),
   };
 }
 

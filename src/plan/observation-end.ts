@@ -7,11 +7,12 @@ import type { Plan, WindowBoundary } from './plan.ts';
  * checks can be evaluated.
  */
 export function getObservationEndNs(
-  { measures, checks }: Pick<Plan, 'measures' | 'checks'>,
+  { measures, checks, reached = [] }: Pick<Plan, 'measures' | 'checks' | 'reached'>,
   resolveBoundaryNs: (boundary: WindowBoundary) => number | undefined,
 ): number {
   const ends = [
     ...measures.map(({ window }) => resolveBoundaryNs(window.to)),
+    ...reached.map(({ during }) => resolveBoundaryNs(during.to)),
     ...checks.map((check) => {
       switch (check.form) {
         case 'always':

@@ -34,6 +34,8 @@ export interface Plan {
   readonly settled: readonly PlannedCondition[];
   readonly measures: readonly PlannedMeasure[];
   readonly checks: readonly PlannedCheck[];
+  /** Absent if the scenario has no `reached` entry. */
+  readonly reached?: readonly PlannedReached[];
   /** Absent if the scenario has no `may-exit`. */
   readonly allowedExits?: readonly AllowedExit[];
   /**
@@ -248,6 +250,12 @@ export interface PlannedCheckBase {
   /** The reason from `known:` if the check is marked as an expected failure. */
   readonly known: string | null;
   readonly position: SourcePosition;
+}
+
+/** A state that at least one run of a sweep must get into. It is not part of the outcome of a single run. */
+export interface PlannedReached extends PlannedCondition {
+  readonly name: string;
+  readonly during: PlannedWindow;
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { CheckContext } from '../check/check-context.ts';
 import { formatVerificationValue } from '../check/format-verification.ts';
 import { findManualChanges } from '../check/manual-changes.ts';
-import type { BudgetUsage, CheckResult, FaultResult, Margin, RunResult } from '../check/result.ts';
+import type { BudgetUsage, CheckResult, FaultResult, Margin, ReachedResult, RunResult } from '../check/result.ts';
 import type { TimeSpan } from '../check/value-intervals.ts';
 import { capitalizeMessage, formatCount, toSentence } from '../check/format.ts';
 import { unique } from '../collections/lists.ts';
@@ -23,6 +23,7 @@ import {
   type Report,
   type ReportCheck,
   type ReportFault,
+  type ReportReached,
   type ReportRun,
   type ReportSpan,
 } from './report.ts';
@@ -76,6 +77,7 @@ export function buildReport(source: ReportSource): Report {
     },
     clean: { outcome: clean.outcome, left: [...clean.left] },
     checks: toReportChecks(source),
+    ...(result.reached !== undefined && { reached: result.reached.map(toReportReached) }),
     measures: result.measures.map(({ window, windowText, notes, unknownNs: _, ...rest }) => ({
       ...rest,
       window: windowText,
@@ -180,6 +182,10 @@ function toReportChecks(source: ReportSource): ReportCheck[] {
     excerpt: check === firstFailedCheck ? buildCheckExcerpt(check, source) : [],
     ...toChainField(check, source),
   }));
+}
+
+function toReportReached({ atNs, ...entry }: ReachedResult): ReportReached {
+  return { ...entry, atMs: atNs === null ? null : toMs(atNs) };
 }
 
 function toChainField(check: CheckResult, source: ReportSource): Pick<ReportCheck, 'chain'> {

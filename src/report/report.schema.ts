@@ -9,6 +9,7 @@ import {
   type ReportFault,
   type ReportLedger,
   type ReportMeasure,
+  type ReportReached,
   type ReportRun,
   type ReportSignal,
   type ReportSpan,
@@ -113,6 +114,15 @@ const check: z.ZodType<ReportCheck> = z.strictObject({
     })
     .optional()
     .describe('The chain of events before and during a violation. Only for failed checks.'),
+});
+
+const reached: z.ZodType<ReportReached> = z.strictObject({
+  name: z.string(),
+  condition: z.string(),
+  outcome: z
+    .enum(['reached', 'not-reached', 'unknown'])
+    .describe('`unknown` means that the state was not seen, but the run cannot rule it out.'),
+  atMs: z.number().nullable().describe('When the condition was first true. null unless it was reached.'),
 });
 
 const measure: z.ZodType<ReportMeasure> = z.strictObject({
@@ -331,6 +341,10 @@ export const reportSchema: z.ZodType<Report> = z
       left: z.array(z.string()),
     }),
     checks: z.array(check),
+    reached: z
+      .array(reached)
+      .optional()
+      .describe("The scenario's `reached` entries, if it has any. They do not affect `verdict`."),
     measures: z.array(measure),
     faults: z.array(fault),
     signals: z.array(signal),

@@ -40,6 +40,8 @@ export interface Report {
   /** The result of the cleanup. `left` lists the resources that remained. */
   clean: { outcome: 'clean' | 'not-clean' | 'unknown'; left: string[] };
   checks: ReportCheck[];
+  /** Absent if the scenario has no `reached` entry. It does not affect `verdict`. */
+  reached?: ReportReached[] | undefined;
   measures: ReportMeasure[];
   faults: ReportFault[];
   signals: ReportSignal[];
@@ -129,6 +131,16 @@ export interface ReportCheck {
   excerpt: string[];
   /** Present for failures and expected failures. Absent in older reports. */
   chain?: ReportChain | undefined;
+}
+
+/** Whether this run got into a state that at least one run of a sweep must reach. */
+export interface ReportReached {
+  name: string;
+  condition: string;
+  /** 'unknown' means that the state was not seen, but the run cannot rule it out. */
+  outcome: 'reached' | 'not-reached' | 'unknown';
+  /** The first time at which the condition was certainly true. Null unless it was reached. */
+  atMs: number | null;
 }
 
 /** The events before and during a violation, in chronological order. */

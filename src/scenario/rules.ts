@@ -1,3 +1,4 @@
+import { unique } from '../collections/lists.ts';
 import { findSynonym } from './foreign-keys.ts';
 import type { ProblemCollector } from './problem-collector.ts';
 import { expectForms, measureForms, type ExpectData, type MeasureData } from './schema-check.ts';
@@ -141,19 +142,21 @@ function checkMeasure(problems: ProblemCollector, path: YamlPath, measure: Measu
 }
 
 function checkExpectation(problems: ProblemCollector, path: YamlPath, expect: ExpectData): void {
-  const form = requireExactlyOne(problems, path, expect, expectForms, 'the check has no condition');
+  const form = requireExactlyOne(problems, path, expect, [...expectForms, 'reached'], 'the check has no condition');
   const allowedKeysByForm = {
     always: ['during', 'budget'],
     never: ['during'],
     back: ['of', 'within', 'hold'],
     eventually: ['of', 'within', 'hold'],
     that: ['at'],
+    reached: ['during'],
   } as const;
   if (form === undefined) return;
   const allowedKeys: readonly string[] = allowedKeysByForm[form];
-  const forbiddenKeys = Object.values(allowedKeysByForm)
-    .flat()
-    .filter((key) => !allowedKeys.includes(key));
+  const forbiddenKeys = [
+    ...unique(Object.values(allowedKeysByForm).flat()).filter((key) => !allowedKeys.includes(key)),
+    ...(form === 'reached' ? ['known', 'formerly'] : []),
+  ];
   forbidKeys(problems, path, expect, forbiddenKeys, `'${form}' accepts ${allowedKeys.join(', ')}`);
   const requiredKeys = (['of', 'within', 'at'] as const).filter((key) => allowedKeys.includes(key));
   for (const key of requiredKeys) {

@@ -64,6 +64,7 @@ export interface ExpectData {
   readonly eventually?: string | undefined;
   readonly never?: string | undefined;
   readonly that?: string | undefined;
+  readonly reached?: string | undefined;
   readonly during?: string | undefined;
   readonly budget?: BudgetData | undefined;
   readonly of?: string | undefined;
@@ -119,7 +120,10 @@ export const expectSchema: z.ZodType<ExpectData> = z
       .describe('the condition must become true in time (see of and within), and stay true for the hold time'),
     never: conditionField.optional().describe('the condition must be false throughout the window'),
     that: conditionField.optional().describe('the condition must be true at one point in time (see at)'),
-    during: windowField.optional().describe('for always and never: the time window to check; default: run'),
+    reached: conditionField
+      .optional()
+      .describe('the condition must be true at some time in at least one run of a sweep'),
+    during: windowField.optional().describe('for always, never and reached: the time window to check; default: run'),
     budget: z
       .strictObject({
         longest: durationField.optional(),
@@ -137,4 +141,4 @@ export const expectSchema: z.ZodType<ExpectData> = z
     known: z.string().min(1).optional().describe('marks the check as an expected failure, and gives the reason'),
     only: onlyField.optional(),
   })
-  .describe('exactly one of always, back, eventually, never, that');
+  .describe('exactly one of always, back, eventually, never, that, reached');

@@ -39,6 +39,7 @@ export function toPinnedPlan(
     recovery: { type: 'time', forNs: times.endNs - (times.recoveryFromNs ?? 0) },
     checks: plan.checks.filter(({ name }) => name === check.name).map((planned) => ({ ...planned, known: null })),
     settled: check.form === 'settled' ? plan.settled : [],
+    ...(plan.reached !== undefined && { reached: [] }),
     measures: [],
     answers: [],
   };

@@ -7,7 +7,7 @@ import { computeBlastRadius } from './blast-radius.ts';
 import { describeBlastRadius } from './describe-blast-radius.ts';
 import { formatWindowBoundary } from './format-window-boundary.ts';
 import { allKinds, type PluginKinds } from '../kinds.ts';
-import type { MeasureForm, Plan, PlannedCheck, PlannedStep, WindowBoundary } from '../plan.ts';
+import type { MeasureForm, Plan, PlannedCheck, PlannedReached, PlannedStep, WindowBoundary } from '../plan.ts';
 import { describeRoundTrips } from './round-trip.ts';
 import { formatCount } from '../../scenario/format-count.ts';
 import { formatConditions } from '../conditions.ts';
@@ -52,7 +52,7 @@ export function describePlanLines(plan: Plan, kinds: PluginKinds = allKinds): re
     ...formatSection('recovery', [describeRecovery(plan)]),
     ...formatSection('settled', [settled]),
     ...formatSection('measure', describeMeasures(plan)),
-    ...formatSection('expect', plan.checks.map(formatCheckLine)),
+    ...formatSection('expect', [...plan.checks.map(formatCheckLine), ...(plan.reached ?? []).map(formatReachedLine)]),
     ...formatSection('time', [describeDuration(plan)]),
   ];
 }
@@ -169,6 +169,10 @@ function describeRecovery({ recovery }: Plan): string {
 
 function formatCheckLine(check: PlannedCheck): string {
   return `${check.name}: ${describeCheck(check)}${check.known === null ? '' : ` (expected failure: ${check.known})`}`;
+}
+
+function formatReachedLine({ name, text, during }: PlannedReached): string {
+  return `${name}: at least one run reaches ${text}, during ${during.text}`;
 }
 
 function describeCheck(check: PlannedCheck): string {

@@ -66,7 +66,13 @@ export function buildLanes({ histories, plan, report, span }: LaneSource): PageL
 
 /** Returns the signals that checks, measures, `ready` and `settled` read. */
 export function getReferencedSignals(plan: Plan): ReadonlySet<string> {
-  const signalReaders = [...plan.ready.that, ...plan.settled, ...plan.measures, ...plan.checks];
+  const signalReaders = [
+    ...plan.ready.that,
+    ...plan.settled,
+    ...plan.measures,
+    ...plan.checks,
+    ...(plan.reached ?? []),
+  ];
   return new Set(signalReaders.flatMap(({ expression }) => getSignalPaths(expression)));
 }
 
