@@ -1,4 +1,10 @@
 import { formatCount, formatList } from '../check/format.ts';
+import {
+  describeBatchReached,
+  listReachedProblems,
+  summarizeReachedProblems,
+  type BatchReached,
+} from './format-reached.ts';
 import { OUTCOME_COUNT_LABELS } from './format-values.ts';
 import { renderCodeBlock, joinBlocks, renderMarkdownTable, escapeParagraph, type MarkdownBlock } from './markdown.ts';
 import type { Report, ReportCheck } from './report.ts';
@@ -33,15 +39,20 @@ const HEADLINE_LABELS = { ...OUTCOME_COUNT_LABELS, 'not run': 'could not run' };
 export function renderBatchMarkdown(
   entries: readonly BatchSummaryEntry[],
   maxBytes: number = MAX_SUMMARY_BYTES,
+  reached: readonly BatchReached[] = [],
 ): string {
   const entriesWithOutcome = (kind: BatchEntryOutcome): readonly BatchSummaryEntry[] =>
     entries.filter((entry) => getOutcome(entry) === kind);
   const presentOutcomes = OUTCOMES_BY_PRIORITY.filter((kind) => entriesWithOutcome(kind).length > 0);
-  const worst = presentOutcomes[0] ?? 'not run';
+  const allOutcomes = [...presentOutcomes, ...listReachedProblems(reached).map(({ outcome }) => outcome)];
+  const worst = OUTCOMES_BY_PRIORITY.find((kind) => allOutcomes.includes(kind)) ?? 'not run';
+  const reachedProblems = summarizeReachedProblems(reached);
+  const reachedSuffix = reachedProblems === '' ? '' : `; ${reachedProblems}`;
   const countLabels = presentOutcomes.map((kind) => `${entriesWithOutcome(kind).length} ${HEADLINE_LABELS[kind]}`);
   const notPassed = presentOutcomes.filter((kind) => kind !== 'pass').flatMap(entriesWithOutcome);
   const blocks: readonly MarkdownBlock[] = [
-    { text: `## ${getIcon(worst)} ${formatCount(entries.length, 'run')}: ${formatList(countLabels)}` },
+    { text: `## ${getIcon(worst)} ${formatCount(entries.length, 'run')}: ${formatList(countLabels)}${reachedSuffix}` },
+    { text: renderReachedTable(reached), head: 2 },
     { text: renderRunTable(notPassed), head: 2 },
     ...entriesWithOutcome('not run').map(({ label, message = '' }): MarkdownBlock => {
       const text = [escapeParagraph(label), '', renderCodeBlock(message.split('\n'))].join('\n');
@@ -58,6 +69,18 @@ function getOutcome({ report }: BatchSummaryEntry): BatchEntryOutcome {
 
 function getIcon(kind: BatchEntryOutcome): string {
   return kind === 'not run' ? '🚫' : OUTCOME_ICONS[kind];
+}
+
+function renderReachedTable(entries: readonly BatchReached[]): string {
+  return renderMarkdownTable(
+    ['', 'scenario', 'check', 'result over all runs'],
+    entries.map((entry) => [
+      entry.skipReason === undefined ? OUTCOME_ICONS[entry.outcome] : '⏭️',
+      entry.scenario,
+      entry.name,
+      describeBatchReached(entry),
+    ]),
+  );
 }
 
 function renderRunTable(entries: readonly BatchSummaryEntry[]): string {

@@ -1,6 +1,7 @@
 import { formatFailureSentence } from '../check/failure-sentence.ts';
 import { toSentence } from '../check/format.ts';
 import { escapeMarkup } from './escape-text.ts';
+import { describeBatchReached, type BatchReached } from './format-reached.ts';
 import type { Report, ReportCheck } from './report.ts';
 import { formatShellCommand, formatMargin, formatViolationTimes } from './format-values.ts';
 import { ranAsConfigured } from './run-table.ts';
@@ -30,6 +31,9 @@ export type JunitEntry =
       readonly reason: string;
       readonly details: string;
     };
+
+/** A run, or a `reached` entry, which belongs to all runs of a scenario. */
+type JunitBatchEntry = JunitEntry | { readonly reached: BatchReached };
 
 /** The paths to a run and its report, as they appear in the JUnit document. */
 interface JunitRunLocation {
@@ -89,9 +93,11 @@ export function renderJunit(entries: readonly JunitEntry[]): string {
  * Renders the same document one run at a time, so that a large batch does not need all its reports in memory.
  * @param listEntries called twice, because the document starts with the totals
  */
-export function* renderJunitParts(listEntries: () => Iterable<JunitEntry>): Generator<string, void> {
-  const toAnySuite = (entry: JunitEntry): JunitSuite =>
-    'report' in entry ? toSuite(entry) : toSuiteWithoutReport(entry);
+export function* renderJunitParts(listEntries: () => Iterable<JunitBatchEntry>): Generator<string, void> {
+  const toAnySuite = (entry: JunitBatchEntry): JunitSuite => {
+    if ('reached' in entry) return toReachedSuite(entry.reached);
+    return 'report' in entry ? toSuite(entry) : toSuiteWithoutReport(entry);
+  };
   const results: JunitCase['result'][] = [];
   let seconds = 0;
   for (const entry of listEntries()) {
@@ -156,6 +162,20 @@ function toSuiteWithoutReport(entry: Exclude<JunitEntry, { report: Report }>): J
     properties: seed === null ? {} : { seed: String(seed) },
     cases: [{ name, seconds: 0, result: 'error', body: renderResultElement('error', type, reason, details) }],
   };
+}
+
+function toReachedSuite(entry: BatchReached): JunitSuite {
+  const cases = [{ name: entry.name, seconds: 0, ...toReachedResult(entry) }];
+  return { name: entry.scenario, seconds: 0, attributes: {}, file: entry.file, properties: {}, cases };
+}
+
+function toReachedResult(entry: BatchReached): Pick<JunitCase, 'result' | 'body'> {
+  const { outcome, skipReason } = entry;
+  const message = describeBatchReached(entry);
+  if (skipReason !== undefined) return { result: 'skipped', body: renderSkippedElement(message) };
+  if (outcome === 'pass') return { result: 'passed', body: renderSystemOut([message]) };
+  const result = outcome === 'fail' ? 'failure' : 'error';
+  return { result, body: renderResultElement(result, outcome, message, '') };
 }
 
 function formatSeedSuffix(seed: number): string {
@@ -255,8 +275,7 @@ function toCheckCase(check: ReportCheck, { answerLines, locationLines, attachmen
       return { ...base, result: 'error', body };
     }
     case 'known': {
-      const message = `expected failure: ${check.known ?? ''}`;
-      const skipped = `      <skipped message="${escapeAttribute(message)}">${escapeText(message)}</skipped>`;
+      const skipped = renderSkippedElement(`expected failure: ${check.known ?? ''}`);
       return { ...base, result: 'skipped', body: `${skipped}\n${renderSystemOut([...answerLines, details])}` };
     }
     default:
@@ -284,6 +303,10 @@ function renderResultElement(
   const startsWithMessage = details.split('\n')[0] === message;
   const text = [...answer, ...(startsWithMessage ? [] : [message]), details].filter((part) => part !== '').join('\n');
   return `      <${tag} type="${type}" message="${escapeAttribute(message)}">${escapeText(text)}</${tag}>`;
+}
+
+function renderSkippedElement(message: string): string {
+  return `      <skipped message="${escapeAttribute(message)}">${escapeText(message)}</skipped>`;
 }
 
 function renderSystemOut(lines: readonly string[]): string {

@@ -12,6 +12,7 @@ import {
 } from './format-values.ts';
 import { CONVERGENCE_HEADER, getConvergenceNotes, getConvergenceRows } from './format-convergence.ts';
 import { getRelevantMeasurements, getSampleFrameCount, formatMeasuredEffect } from './fault-measurements.ts';
+import { formatRunReached } from './format-reached.ts';
 import { getLedgerSentences } from './format-ledger.ts';
 import { renderGanttChart } from './gantt.ts';
 import {
@@ -64,6 +65,7 @@ function buildSummaryBlocks(report: Report): readonly MarkdownBlock[] {
     { text: `${escapeMarkdown(formatRunSpeed(run))} · ${formatKernelAndClock(run)} · seed ${run.seed}` },
     { text: renderGanttChart(report), ...codeFenceLayout },
     { text: renderCheckTable(report), ...tableLayout },
+    { text: renderBulletList(formatRunReached(report)) },
     ...report.checks.map((check) => ({ text: renderChain(check), head: 3, end: 1 })),
     { text: renderExcerpt(report), head: 3, end: 3 },
     ...renderMeasureTables(report).map((text) => ({ text, ...tableLayout })),

@@ -29,6 +29,7 @@ import { alignColumns } from './columns.ts';
 import { CONVERGENCE_HEADER, getConvergenceNotes, getConvergenceRows } from './format-convergence.ts';
 import { getRelevantMeasurements, getSampleFrameCount, formatMeasuredEffect } from './fault-measurements.ts';
 import { buildMeasureGrid } from './measure-grid.ts';
+import { formatRunReached } from './format-reached.ts';
 import { getLedgerSentences } from './format-ledger.ts';
 import type { TerminalOptions } from './terminal-summary.ts';
 import { sanitizeStrings } from './sanitize-strings.ts';
@@ -45,6 +46,7 @@ export function renderTerminalDetails(rawReport: Report, options: TerminalOption
   const blocks = [
     formatHeaderLines(report, paint),
     formatAllChecks(report.checks, paint),
+    formatRunReached(report).map(toPrintableLine),
     formatExcerptLines(report, paint),
     formatSection('Measures', formatMeasureLines(report), paint),
     formatSection('Convergence', formatConvergenceLines(report), paint),

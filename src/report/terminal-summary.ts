@@ -9,6 +9,7 @@ import {
   OUTCOME_LABELS,
   formatViolationTimes,
 } from './format-values.ts';
+import { formatRunReached } from './format-reached.ts';
 import { getLedgerSentences } from './format-ledger.ts';
 import {
   formatLabeledLine,
@@ -50,6 +51,7 @@ export function renderTerminalSummary(rawReport: Report, options: TerminalOption
     formatHeaderLines(report, paint),
     ...formatProblemChecks(report.checks, paint),
     [...formatPassedCheckLines(report), ...formatExpectedFailureLines(report, paint)],
+    formatRunReached(report).map(toPrintableLine),
     [...formatProblemLines(report, paint), ...getImportantNotes(report).map((note) => `note: ${note}`)],
     [
       formatLabeledLine('report', paint('bold', toPrintableLine(options.reportPath))),

@@ -12,7 +12,7 @@ import type { OptionValues } from '../arguments.ts';
 import { defineCommand } from '../command.ts';
 import type { Io } from '../io.ts';
 import { readOptionValues } from '../parse-argv.ts';
-import { RESULT_OPTIONS, readJobNote, readRunNote } from '../run/batch/detach.ts';
+import { RESULT_OPTIONS, isLastFailedRun, readJobNote, readRunNote } from '../run/batch/detach.ts';
 import { runBatch } from '../run/batch/run-batch.ts';
 import { runOptions, type RunSettings } from '../run/run-settings.ts';
 import { prepareSummary } from '../run/output/markdown-summary.ts';
@@ -72,6 +72,7 @@ async function attach(
     ...options,
     out: options.out ?? join(DEFAULT_REPORTS_DIRECTORY, id),
     'retry-stalled': retries,
+    'last-failed': detachedJob.runs.some(isLastFailedRun),
   };
   const reconnectCommand = `chaos attach ${id}${connection.commandSuffix}`;
   using _signalHandlers = installSignalHandlers(connection, id);

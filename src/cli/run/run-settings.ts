@@ -131,5 +131,6 @@ export const runOptions = {
 /** The parsed arguments of `chaos run`. */
 export type RunSettings = OptionValues<typeof runOptions> & { readonly file: readonly string[] };
 
-/** The options that say where the results of a batch go. */
-export type OutputSettings = Pick<RunSettings, 'out' | 'junit' | 'summary' | 'keep' | 'json'>;
+/** The options that say how the results of a batch are combined, and where they go. */
+export type OutputSettings = Pick<RunSettings, 'out' | 'junit' | 'summary' | 'keep' | 'json'> &
+  Partial<Pick<RunSettings, 'shard' | 'last-failed' | 'allow-inconclusive'>>;

@@ -31,7 +31,7 @@ export const RESULT_OPTIONS = [
 ] as const;
 
 /** The fields of a run that are missing from its request. The lab host stores them with the job for `chaos attach`. */
-type StoredRunNote = Pick<RunIdentity, 'label'> &
+type StoredRunNote = Pick<RunIdentity, 'label'> & { readonly isLastFailed?: true } &
   // Jobs of older versions have `set`.
   (Pick<RunIdentity, 'variant'> | { readonly set: Readonly<Record<string, string>> });
 
@@ -41,6 +41,11 @@ type StoredRejection = RejectedScenario | (Omit<RejectedScenario, 'error'> & { c
 export function readRunNote(note: unknown): Pick<RunIdentity, 'label' | 'variant'> {
   const stored = note as StoredRunNote;
   return { label: stored.label, variant: 'set' in stored ? formatAssignments(stored.set) : stored.variant };
+}
+
+/** Returns whether a run was submitted with `--last-failed`. */
+export function isLastFailedRun({ note }: { readonly note: unknown }): boolean {
+  return (note as StoredRunNote).isLastFailed === true;
 }
 
 /** Returns the scenarios that `chaos run --detach` rejected. */
@@ -92,7 +97,10 @@ export async function submitDetachedJob(
   for (const { plan, label, variant } of runs) {
     const run = await host.uploadRunFiles({ ...(await plan()), invokedAt: now.toISOString() }, caller);
     signals.signal.throwIfAborted();
-    channel.send({ asked: run, note: { label, variant } satisfies StoredRunNote });
+    channel.send({
+      asked: run,
+      note: { label, variant, ...(settings['last-failed'] && { isLastFailed: true }) } satisfies StoredRunNote,
+    });
     await channel.drained();
   }
   const id = await channel.next();

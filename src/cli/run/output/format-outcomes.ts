@@ -1,5 +1,6 @@
 import { groupBy } from '../../../collections/group-by.ts';
 import { formatCount } from '../../../check/format.ts';
+import { summarizeReachedProblems } from '../../../report/format-reached.ts';
 import { formatRunHeadline } from '../../../report/terminal-summary.ts';
 import { sanitizeStrings } from '../../../report/sanitize-strings.ts';
 import { findReportPath, shortenPath } from '../../../runner/run-directory.ts';
@@ -80,10 +81,13 @@ function formatFinishedRun(
 }
 
 /** Formats the number of passed runs, and lists the runs that were kept from an interrupted batch. */
-export function formatPassedSummary({ outcomes, rejected }: BatchResults): string {
+export function formatPassedSummary({ outcomes, rejected, reached = [] }: BatchResults): string {
   const finished = listFinished(outcomes);
   const passedCount = finished.filter(isPass).length;
-  const passedLines = passedCount === 0 ? [] : [formatPassedCount(passedCount, outcomes.length + rejected.length)];
+  const problems = summarizeReachedProblems(reached);
+  const ending = problems === '' ? '.' : `, but ${problems}.`;
+  const passedLines =
+    passedCount === 0 ? [] : [formatPassedCount(passedCount, outcomes.length + rejected.length) + ending];
   const reused = finished.filter(({ reuseNote }) => reuseNote !== undefined);
   const reusedLines = formatFirstRuns(reused, 'from an interrupted batch', ({ run, reuseNote = '' }) => [
     `${run.label}  ${reuseNote}`,
@@ -92,7 +96,7 @@ export function formatPassedSummary({ outcomes, rejected }: BatchResults): strin
 }
 
 function formatPassedCount(passedCount: number, totalCount: number): string {
-  if (passedCount < totalCount) return `${passedCount} of ${formatCount(totalCount, 'run')} passed.`;
-  if (passedCount === 1) return 'The run passed.';
-  return passedCount === 2 ? 'Both runs passed.' : `All ${passedCount} runs passed.`;
+  if (passedCount < totalCount) return `${passedCount} of ${formatCount(totalCount, 'run')} passed`;
+  if (passedCount === 1) return 'The run passed';
+  return passedCount === 2 ? 'Both runs passed' : `All ${passedCount} runs passed`;
 }

@@ -29,12 +29,13 @@ export function prepareSummary({ summary: path, junit }: Pick<OutputSettings, 's
 export function writeSummary(results: BatchResults, { summary: path }: OutputSettings, io: Io): void {
   if (path === undefined) return;
   const entries = sanitizeStrings(toSummaryEntries(results, io.cwd));
+  const reached = sanitizeStrings(results.reached ?? []);
   if (!isGithubStepSummary(path, io)) {
-    writeFileSync(path, renderBatchMarkdown(entries));
+    writeFileSync(path, renderBatchMarkdown(entries, MAX_SUMMARY_BYTES, reached));
     return;
   }
   const existingBytes = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
-  appendFileSync(path, `\n${renderBatchMarkdown(entries, Math.max(0, MAX_SUMMARY_BYTES - existingBytes))}`);
+  appendFileSync(path, `\n${renderBatchMarkdown(entries, Math.max(0, MAX_SUMMARY_BYTES - existingBytes), reached)}`);
 }
 
 function isGithubStepSummary(path: string, { env }: Io): boolean {

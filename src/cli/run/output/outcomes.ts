@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { BatchEvent, FinishedResult, MissingResult } from '../../../batch/events.ts';
+import type { BatchReached } from '../../../report/format-reached.ts';
 import type { Report } from '../../../report/report.ts';
 import type { RunIdentity } from '../../../runner/read/planned-runs.ts';
 import { serializeError, type SerializedError } from '../../../runner/serialized-error.ts';
@@ -12,6 +13,8 @@ import { ReportStore } from './report-store.ts';
 export interface BatchResults {
   readonly outcomes: readonly RunOutcome[];
   readonly rejected: readonly RejectedScenario[];
+  /** The `reached` entries, evaluated over all runs. `reportBatch` adds them. */
+  readonly reached?: readonly BatchReached[];
   /** The parent of the run directories. Undefined for a single run. */
   readonly batchDirectory?: string | undefined;
 }

@@ -2,13 +2,15 @@ import { join } from 'node:path';
 import { formatCount } from '../../../check/format.ts';
 import { errorMessage } from '../../../errors/chaos-error.ts';
 import { exists } from '../../../linux/fs/read-or-default.ts';
+import { listReachedProblems } from '../../../report/format-reached.ts';
 import { formatLabeledLine } from '../../../report/paint.ts';
 import { tableFileNames } from '../../../report/table-files.ts';
 import { pruneBatches } from '../../../runner/prune-batches.ts';
 import { shortenPath } from '../../../runner/run-directory.ts';
-import { combineExitCodes, EXIT, exitCodeForError } from '../../exit-code.ts';
+import { combineExitCodes, EXIT, exitCodeForError, exitCodeForOutcome } from '../../exit-code.ts';
 import type { Io } from '../../io.ts';
 import type { OutputSettings } from '../run-settings.ts';
+import { evaluateBatchReached } from './batch-reached.ts';
 import { writeSummary } from './markdown-summary.ts';
 import { applyMismatch, type BatchResults } from './outcomes.ts';
 import { reportOutcomes } from './report-outcomes.ts';
@@ -16,15 +18,18 @@ import { findReportsRoot, updateDashboardAfterBatch } from './update-dashboard.t
 
 /** Prints the combined results of a batch, and writes them to all requested files. Returns the exit code. */
 export function reportBatch(collected: BatchResults, settings: OutputSettings, io: Io): number {
-  const results = { ...collected, outcomes: collected.outcomes.map(applyMismatch) };
+  const outcomes = collected.outcomes.map(applyMismatch);
+  const results = { ...collected, outcomes, reached: evaluateBatchReached(outcomes, settings) };
   reportOutcomes(results, settings, io);
   writeSummary(results, settings, io);
   removeOldBatches(results, settings, io);
   const dashboard = updateDashboardAfterBatch(results, settings, io);
   if (dashboard !== undefined && !settings.json) io.out(`${formatLabeledLine('dashboard', dashboard)}\n`);
+  const allowInconclusive = settings['allow-inconclusive'] === true;
   const exitCodes = [
     ...results.rejected.map(({ error }) => exitCodeForError(error.code)),
     ...results.outcomes.map(({ code }) => code),
+    ...listReachedProblems(results.reached).map(({ outcome }) => exitCodeForOutcome(outcome, { allowInconclusive })),
   ];
   // `--last-failed` found nothing to rerun.
   return exitCodes.length === 0 ? EXIT.pass : combineExitCodes(exitCodes);

@@ -19,6 +19,7 @@ import type { Report } from '../../../report/report.ts';
 import { tableFileNames } from '../../../report/table-files.ts';
 import { isRunDirectory } from '../../../runner/bound/bound-entries.ts';
 import { formatBatchJunit } from './batch-junit.ts';
+import { formatBatchReached } from './batch-reached.ts';
 import { formatProblemRuns, formatPassedSummary } from './format-outcomes.ts';
 import { listFinished, type BatchResults, type FinishedOutcome } from './outcomes.ts';
 import type { OutputSettings } from '../run-settings.ts';
@@ -55,15 +56,21 @@ export function reportOutcomes(results: BatchResults, settings: OutputSettings, 
   if (settings.junit !== undefined) writeParts(settings.junit, formatBatchJunit(results, io.cwd));
   const tables = batchDirectory === undefined ? [] : buildTables(finished, batchDirectory);
   if (batchDirectory !== undefined) writeTables(batchDirectory, tables);
-  if (settings.json) return;
+  const reachedLines = formatBatchReached(results.reached ?? []);
+  if (settings.json) {
+    if (reachedLines !== '') io.err(`${reachedLines}\n`);
+    return;
+  }
   if (batchDirectory === undefined && outcomes.length + rejected.length < 2) {
     printOpenHint(finished[0], io);
+    if (reachedLines !== '') io.out(`\n${reachedLines}\n`);
     return;
   }
   const columns = io.outIsTty ? process.stdout.columns : undefined;
   const blocks = [
     formatProblemRuns(results, io),
     ...tables.map((item) => renderRunTableText(item, columns).trimEnd()),
+    reachedLines,
     formatPassedSummary(results),
     batchDirectory === undefined ? '' : formatLabeledLine('runs', batchDirectory),
   ];
