@@ -101,6 +101,8 @@ const LAYERS = [
   },
   // Plans the trials that find the cause of a failure, and interprets their results.
   { name: 'why', files: /^why\//, may: `${CORE} fault plan check` },
+  // Generates and shrinks fault schedules. The command line makes their runs.
+  { name: 'hunt', files: /^hunt\//, may: `${CORE} fault observe plan events check report`, packages: PURE },
   // Converts the frames of a run to a file for Wireshark.
   { name: 'capture', files: /^capture\//, may: 'desired-state event-types' },
   { name: 'service', files: /^service\//, may: 'topology lab-api' },

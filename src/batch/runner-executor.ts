@@ -23,7 +23,7 @@ export function createRunnerExecutor(runner: Runner, jobs?: number): Executor {
       return fitsMachine(demand, running, machine);
     },
     async run(request, { caller, directory, createProgress }) {
-      const run = { ...resolveFiles(request), omitsReports: OMITTED_REPORTS[request.keep] };
+      const run = { ...resolveFiles(request), omitsReports: request.run.omitsReports ?? OMITTED_REPORTS[request.keep] };
       const { result, ...finished } = await runner.run(run, caller, directory, createProgress);
       return { ...finished, evaluation: result };
     },

@@ -14,6 +14,11 @@ async function importRunCommand(): Promise<{ command: Command }> {
   return await import('./command/run.ts');
 }
 
+async function importHuntCommand(): Promise<{ command: Command }> {
+  await importRunCommand();
+  return await import('./command/hunt.ts');
+}
+
 const LAB_COMMANDS: CommandEntry = {
   name: 'lab',
   about: 'manage labs manually: up, down, graph, exec, shell, list, import, lock, containerlab, images',
@@ -84,6 +89,7 @@ const QUEUE_COMMANDS: CommandEntry = {
 /** All commands, in the order of the help text. */
 export const commands: readonly CommandEntry[] = [
   lazyCommand('run', 'run scenarios and write their reports', importRunCommand),
+  lazyCommand('hunt', 'search for fault schedules that break the checks of a scenario', importHuntCommand),
   lazyCommand(
     'attach',
     'reconnect to detached runs on a lab host and download their results',

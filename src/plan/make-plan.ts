@@ -12,6 +12,7 @@ import { needsNetem } from '../desired-state/compose.ts';
 import { planAllowedExits } from './allowed-exits.ts';
 import { planAnswers } from './answers.ts';
 import { planChecks, planMeasures } from './plan-checks.ts';
+import { planHunt } from './plan-hunt.ts';
 import { planReached } from './plan-reached.ts';
 import { reportFaultConflicts, getStepImpairments } from './steps/fault-conflicts.ts';
 import { planReady, planRecovery, planSettled } from './conditions.ts';
@@ -71,6 +72,7 @@ export function makePlan(scenario: Scenario, topology: Topology, options: MakePl
   reportFaultConflicts(context, steps);
   validateMoves(context, steps, observers);
   const { data } = scenario;
+  if (data.hunt !== undefined) planHunt(context);
   const wallLimitNs = parseDurationAt(context, ['wall-limit'], data['wall-limit'], {
     positive: true,
   });

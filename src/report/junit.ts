@@ -32,8 +32,16 @@ export type JunitEntry =
       readonly details: string;
     };
 
-/** A run, or a `reached` entry, which belongs to all runs of a scenario. */
-type JunitBatchEntry = JunitEntry | { readonly reached: BatchReached };
+/** A test case that belongs to no single run. */
+export interface PlainJunitCase extends Pick<JunitCase, 'name' | 'result'> {
+  readonly message: string;
+  readonly details: readonly string[];
+}
+
+type PlainJunitSuite = Omit<JunitSuite, 'attributes' | 'cases'> & { readonly cases: readonly PlainJunitCase[] };
+
+/** A run, a `reached` entry, which belongs to all runs of a scenario, or the result of a whole hunt. */
+type JunitBatchEntry = JunitEntry | { readonly reached: BatchReached } | { readonly suite: PlainJunitSuite };
 
 /** The paths to a run and its report, as they appear in the JUnit document. */
 interface JunitRunLocation {
@@ -95,7 +103,8 @@ export function renderJunit(entries: readonly JunitEntry[]): string {
  */
 export function* renderJunitParts(listEntries: () => Iterable<JunitBatchEntry>): Generator<string, void> {
   const toAnySuite = (entry: JunitBatchEntry): JunitSuite => {
-    if ('reached' in entry) return toReachedSuite(entry.reached);
+    if ('suite' in entry) return toPlainSuite(entry.suite);
+    if ('reached' in entry) return toPlainSuite(toReachedSuite(entry.reached));
     return 'report' in entry ? toSuite(entry) : toSuiteWithoutReport(entry);
   };
   const results: JunitCase['result'][] = [];
@@ -164,18 +173,26 @@ function toSuiteWithoutReport(entry: Exclude<JunitEntry, { report: Report }>): J
   };
 }
 
-function toReachedSuite(entry: BatchReached): JunitSuite {
-  const cases = [{ name: entry.name, seconds: 0, ...toReachedResult(entry) }];
-  return { name: entry.scenario, seconds: 0, attributes: {}, file: entry.file, properties: {}, cases };
+function toReachedSuite(entry: BatchReached): PlainJunitSuite {
+  const results = { pass: 'passed', fail: 'failure', inconclusive: 'error' } as const;
+  const result = entry.skipReason === undefined ? results[entry.outcome] : 'skipped';
+  const cases = [{ name: entry.name, result, message: describeBatchReached(entry), details: [] }] as const;
+  return { name: entry.scenario, seconds: 0, file: entry.file, properties: {}, cases };
 }
 
-function toReachedResult(entry: BatchReached): Pick<JunitCase, 'result' | 'body'> {
-  const { outcome, skipReason } = entry;
-  const message = describeBatchReached(entry);
-  if (skipReason !== undefined) return { result: 'skipped', body: renderSkippedElement(message) };
-  if (outcome === 'pass') return { result: 'passed', body: renderSystemOut([message]) };
-  const result = outcome === 'fail' ? 'failure' : 'error';
-  return { result, body: renderResultElement(result, outcome, message, '') };
+/** The first case gets the time of the suite. */
+function toPlainSuite(suite: PlainJunitSuite): JunitSuite {
+  const renderBody = ({ result, message, details }: PlainJunitCase): string => {
+    if (result === 'skipped') return renderSkippedElement(message);
+    if (result === 'passed') return renderSystemOut([message, ...details]);
+    return renderResultElement(result, result === 'failure' ? 'fail' : 'inconclusive', message, details.join('\n'));
+  };
+  const cases = suite.cases.map((each, index) => ({
+    ...each,
+    seconds: index === 0 ? suite.seconds : 0,
+    body: renderBody(each),
+  }));
+  return { ...suite, attributes: {}, cases };
 }
 
 function formatSeedSuffix(seed: number): string {

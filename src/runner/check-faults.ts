@@ -85,7 +85,7 @@ export function checkFaultNodes({ steps, topology, file }: Plan): void {
  * Returns the names of the services that a node's image starts, which can depend on the mounted configuration files.
  * For an existing lab, returns the running programs.
  */
-function listNodeServices(name: string, topology: Topology): readonly string[] {
+export function listNodeServices(name: string, topology: Topology): readonly string[] {
   const attachedNode = topology.attached?.nodes.find((item) => item.name === name);
   if (attachedNode !== undefined) return attachedNode.programs;
   const node = topology.nodes.find((item) => item.name === name);

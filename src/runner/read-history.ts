@@ -12,7 +12,13 @@ import type { Plan } from '../plan/plan.ts';
 import { REPORT_SCHEMA, type Report } from '../report/report.ts';
 import { holdsRun, isSummaryDirectory } from './bound/bound-entries.ts';
 import { readHistoryLines, type HistoryLines, type HistoryRunLine } from './history-file.ts';
-import { findReportJson, findReportPath, isRunDirectoryLocked, readRunFile } from './run-directory.ts';
+import {
+  findReportJson,
+  findReportPath,
+  HUNT_JOURNAL_FILE,
+  isRunDirectoryLocked,
+  readRunFile,
+} from './run-directory.ts';
 import { MAX_REPORT_BYTES } from './run-summary.ts';
 import { createEntrySharer } from '../history/share-fields.ts';
 
@@ -217,7 +223,8 @@ function scanDirectory(
       ? exists(join(path, 'run.json')) || isSummaryDirectory(path)
       : holdsRun(path);
     if (isRun) runs.push(relativePath);
-    else if (depth <= MAX_DEPTH) {
+    // The findings of a hunt are no results of the user's scenarios.
+    else if (depth <= MAX_DEPTH && (depth === 0 || !exists(join(path, HUNT_JOURNAL_FILE)))) {
       for (const entry of readEntries(root, relativePath)) {
         const next = join(relativePath, entry.name);
         if (entry.isDirectory() && !isIgnoredDirectory(entry.name)) visit(next, depth + 1);

@@ -39,6 +39,9 @@ export const FRAMES_REPLAY_DIRECTORY = '.replay';
 /** The directory for the runs of `chaos why`. */
 export const TRIALS_DIRECTORY = '.why';
 
+/** The record of the runs of `chaos hunt`. It identifies the directory of a hunt. */
+export const HUNT_JOURNAL_FILE = 'hunt.ndjson';
+
 /** Marks a finished run whose batch has not finished. */
 export const UNFINISHED_BATCH_MARKER = 'unfinished-loop';
 

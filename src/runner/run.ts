@@ -35,7 +35,7 @@ export interface RunRequest extends Pick<
   readonly home?: ClientContext | undefined;
   /** For a replay, the stored run that is repeated. Its images are used if they are still installed. */
   readonly repeats?: RunFile;
-  /** True for a run of `chaos why`. A lab host does not keep such runs. */
+  /** True for a run of `chaos why` or `chaos hunt`. A lab host does not keep such runs. */
   readonly isTrial?: boolean;
   /** Whether to capture every packet (`--frames`). */
   readonly keepsFrames?: boolean;

@@ -11,6 +11,7 @@ import {
   paramValueField,
   windowField,
 } from './schema-fields.ts';
+import { huntSchema, type HuntData } from './schema-hunt.ts';
 import { size } from './units.ts';
 import { toJsonSchema } from './json-schema.ts';
 
@@ -64,6 +65,7 @@ export interface ScenarioData {
   readonly 'may-exit'?: readonly MayExitData[] | undefined;
   readonly variants?: Readonly<Record<string, VariantData>> | undefined;
   readonly sweep?: Readonly<Record<string, unknown>> | undefined;
+  readonly hunt?: HuntData | undefined;
   readonly compare?: unknown;
   readonly tags?: readonly string[] | undefined;
   readonly needs?: NeedsData | undefined;
@@ -257,6 +259,7 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
     .record(z.string(), z.unknown())
     .optional()
     .describe('a list or range of values per parameter, and seeds: 1..20; every combination is run'),
+  hunt: huntSchema.optional(),
   compare: z.unknown().optional(),
   tags: z.array(z.string()).optional(),
   needs: z

@@ -8,7 +8,7 @@ import { localRunner } from '../../../runner/run.ts';
 import { NS_PER_MS } from '../../../scenario/units.ts';
 import type { Io } from '../../io.ts';
 import { readQueueUrl } from '../../queue-options.ts';
-import { mayPauseOrKeepLab } from '../hold-options.ts';
+import { mayPauseOrKeepLab, type HoldSettings } from '../hold-options.ts';
 import type { RunSettings } from '../run-settings.ts';
 import { waitForKernelBuild } from './await-kernel.ts';
 import type { PlannedBatch } from './check-runs.ts';
@@ -22,8 +22,10 @@ export interface RunTargets extends AsyncDisposable {
   readonly description: string;
 }
 
+type QueueSettings = Partial<Pick<RunSettings, 'queue' | 'queue-timeout' | 'cross-check' | 'jobs'>>;
+
 /** @throws ChaosError 'usage' for an invalid queue URL, or for options that do not work with or without a queue */
-export function checkQueueOptions(settings: RunSettings, io: Io): void {
+export function checkQueueOptions(settings: QueueSettings & HoldSettings & Pick<RunSettings, 'file'>, io: Io): void {
   if (settings.file.some(isQueueUrl)) {
     throw new ChaosError('usage', 'a queue URL is not a scenario', { hint: 'write --queue before the URL' });
   }
@@ -63,7 +65,7 @@ export async function openTargets(
   return { executors, isParallel: jobs > 1, description, [Symbol.asyncDispose]: () => Promise.resolve() };
 }
 
-async function openQueue(url: string, settings: RunSettings, io: Io): Promise<RunTargets> {
+export async function openQueue(url: string, settings: QueueSettings, io: Io): Promise<RunTargets> {
   const { QueueExecutor } = await import('../../../queue/client/queue-executor.ts');
   const { jobs, 'queue-timeout': timeoutNs, 'cross-check': crossCheckRatio } = settings;
   const timeoutMs = timeoutNs === undefined ? undefined : timeoutNs / NS_PER_MS;

@@ -15,7 +15,7 @@ export function printReport(
   (io.writeRaw ?? io.out)(format(report, { color: supportsColor(io), reportPath }));
 }
 
-function supportsColor({ outIsTty, env }: Io): boolean {
+export function supportsColor({ outIsTty, env }: Io): boolean {
   return outIsTty && env['NO_COLOR'] === undefined && env['TERM'] !== 'dumb';
 }
 

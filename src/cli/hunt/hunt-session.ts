@@ -1,0 +1,206 @@
+import { writeFileSync } from 'node:fs';
+import { relative } from 'node:path';
+import { formatCount, toSentence } from '../../check/format.ts';
+import { toSafeJson } from '../../errors/chaos-error.ts';
+import type { Finding } from '../../hunt/findings/finding.ts';
+import { Hunt } from '../../hunt/hunt.ts';
+import { buildHuntReport, formatSteps, listReportedFindings } from '../../hunt/report/build-hunt-report.ts';
+import { renderHuntHtml } from '../../hunt/report/hunt-html.ts';
+import { renderHuntJunit } from '../../hunt/report/hunt-junit.ts';
+import type { HuntReport } from '../../hunt/report/hunt-report.ts';
+import { withoutStepSuffix, type Schedule } from '../../hunt/schedule.ts';
+import { readPageAssets } from '../../runner/evaluate-run-directory.ts';
+import { findReportPath } from '../../runner/run-directory.ts';
+import { NS_PER_MS } from '../../scenario/units.ts';
+import { formatElapsedMs } from '../format-time.ts';
+import type { HuntDirectory } from './hunt-directory.ts';
+import { HuntAbort, type HuntRuns } from './hunt-runs.ts';
+import { DEFAULT_HUNT_NS, type HuntSettings } from './hunt-settings.ts';
+import type { PreparedHunt } from './prepare-hunt.ts';
+
+export interface SessionInputs {
+  readonly settings: HuntSettings;
+  readonly prepared: PreparedHunt;
+  readonly directory: HuntDirectory;
+  readonly runs: HuntRuns;
+  /** Prints a line of progress. */
+  readonly print: (line: string) => void;
+}
+
+/** The limit for a scenario's name. */
+const MAX_NAME_CHARS = 100;
+
+/** Connects a hunt to the clock, its runs and its files. */
+export class HuntSession {
+  readonly #inputs: SessionInputs;
+  readonly #hunt: Hunt;
+  readonly #startedAt = new Date();
+  readonly #limitMs: number;
+  /** Set after the runs without faults, which may have to wait for images to be built. */
+  #searchStartMs: number | undefined;
+
+  constructor(inputs: SessionInputs) {
+    const { settings, prepared, runs, print } = inputs;
+    const { subject, control } = prepared;
+    this.#inputs = inputs;
+    this.#limitMs = (settings.for ?? (settings.runs === undefined ? DEFAULT_HUNT_NS : Infinity)) / NS_PER_MS;
+    this.#hunt = new Hunt({
+      ...prepared,
+      seed: settings.seed,
+      mode: settings.search,
+      maxSchedules: settings.runs ?? Infinity,
+      maxFindings: settings['max-findings'] ?? Infinity,
+      otherSeedCount: settings['other-seeds'],
+      isTimeUp: () => this.#searchMs >= this.#limitMs,
+      runner: {
+        run: (schedule) => runs.run(subject, schedule),
+        runControl: control && (async (schedule) => control.planSchedule(schedule) && runs.run(control, schedule)),
+        isValid: prepared.isValid,
+        countSlots: runs.countSlots,
+      },
+      onShrinking: ({ scheduleNumber, check, originalStepCount }) => {
+        const steps = formatCount(originalStepCount, 'step');
+        if (scheduleNumber > 0) print(`schedule ${scheduleNumber} fails "${check}"; shrinking its ${steps}`);
+      },
+      onFinding: (finding) => this.#saveFinding(finding),
+    });
+  }
+
+  get #searchMs(): number {
+    return this.#searchStartMs === undefined ? 0 : performance.now() - this.#searchStartMs;
+  }
+
+  /** @throws HuntAbort, or the error of a run */
+  async run(): Promise<void> {
+    const { prepared, runs, print, directory } = this.#inputs;
+    const baseline = await runs.runBaseline(prepared.subject, 'baseline');
+    if (!baseline.isComplete) {
+      const report = findReportPath(directory.locate('baseline'));
+      throw new HuntAbort('unusable-lab', `the lab does not work without faults: ${baseline.reason} (see ${report})`);
+    }
+    const control = prepared.control && (await runs.runBaseline(prepared.control, 'control-baseline'));
+    // A control that always fails would hide every finding.
+    if (control !== undefined && (!control.isComplete || control.failures.length > 0)) {
+      const report = findReportPath(directory.locate('control-baseline'));
+      throw new HuntAbort(
+        'unusable-lab',
+        `the control does not pass without faults: ${control.reason} (see ${report})`,
+      );
+    }
+    const { size, foreignCount } = await runs.openJournal();
+    if (size > 0) print(`resuming: the results of ${formatCount(size, 'run')} are known`);
+    else if (foreignCount > 0) print('starting again, because the scenario, the lab or chaos has changed');
+    this.#searchStartMs = performance.now();
+    await this.#hunt.run(baseline);
+  }
+
+  formatProgress(): readonly string[] {
+    const { coverage, triage } = this.#hunt;
+    if (this.#searchStartMs === undefined) return ['running the lab without faults'];
+    const { pass, fail, inconclusive } = coverage.outcomes;
+    const limit = this.#limitMs === Infinity ? '' : ` of ${formatElapsedMs(this.#limitMs)}`;
+    const total = this.#inputs.settings.runs === undefined ? '' : ` of ${this.#inputs.settings.runs}`;
+    const open = triage.findings.filter(({ status }) => status === 'open');
+    const shrinking = triage.findings.find(({ status }) => status === 'shrinking');
+    return [
+      `${formatElapsedMs(this.#searchMs)}${limit}, schedule ${coverage.scheduleCount}${total}: ${pass} passed, ${fail} failed, ${inconclusive} inconclusive`,
+      `${formatCount(open.length, 'finding')}, ${formatCount(this.#inputs.runs.finishedCount, 'run')}, ${formatCount(coverage.combinations.size, 'signal combination')}`,
+      ...(shrinking === undefined
+        ? []
+        : [`examining "${shrinking.check}" with ${formatCount(shrinking.trial.schedule.steps.length, 'step')}`]),
+    ];
+  }
+
+  /**
+   * Writes the files of the hunt, also if it has ended early.
+   * @param problem the reason for an early end
+   */
+  writeReports(problem: string | undefined): HuntReport {
+    const { settings, prepared, directory } = this.#inputs;
+    const { coverage, triage, unexaminedFailureCount } = this.#hunt;
+    for (const finding of listReportedFindings(triage))
+      finding.saved ??= { scenarioFile: this.#writeFinding(finding).name };
+    const unexamined = `${formatCount(unexaminedFailureCount, 'failed schedule')} could not be examined to the end`;
+    const report = buildHuntReport({
+      ...prepared,
+      header: {
+        scenario: prepared.subject.plan.name,
+        file: settings.file,
+        controlFile: settings.control ?? null,
+        seed: settings.seed,
+        search: settings.search,
+        command: formatCommand(settings, coverage.scheduleCount),
+        startedAt: this.#startedAt.toISOString(),
+        wallMs: Date.now() - this.#startedAt.getTime(),
+        unusedChecks: prepared.subject.template.unusedChecks,
+      },
+      coverage,
+      triage,
+      problems: problem === undefined ? [] : [problem, ...(unexaminedFailureCount > 0 ? [unexamined] : [])],
+      saveExample: (name, schedule, about) => this.#writeScenario(name, schedule, about).name,
+    });
+    const junit = renderHuntJunit(report, directory.locate);
+    directory.write('hunt.json', toSafeJson(report));
+    directory.write('hunt.html', renderHuntHtml(report, readPageAssets()?.style ?? ''));
+    directory.write('junit.xml', junit);
+    if (settings.junit !== undefined) writeFileSync(settings.junit, junit);
+    return report;
+  }
+
+  /** Runs the saved file itself, which proves that it fails without the hunt. */
+  async #saveFinding(finding: Finding): Promise<void> {
+    const { prepared, runs, directory, print } = this.#inputs;
+    const { schedule } = finding.trial;
+    const { name, text } = this.#writeFinding(finding);
+    const file = directory.locate(name);
+    finding.saved = { scenarioFile: name };
+    const runDirectory = file.replace(/\.yml$/u, '');
+    const { report } = await runs.runSaved(
+      await prepared.subject.createRequest(schedule, { file, text }),
+      runDirectory,
+    );
+    const failed = report.checks.find(
+      (each) => each.outcome === 'fail' && withoutStepSuffix(each.name) === finding.check,
+    );
+    finding.saved = {
+      scenarioFile: name,
+      reportFile: relative(directory.path, findReportPath(runDirectory)),
+      chain: failed?.chain,
+      hasFailed: failed !== undefined && report.verdict.outcome === 'fail',
+    };
+    print(`saved ${file}`);
+    for (const step of formatSteps(schedule)) print(`  - ${step}`);
+  }
+
+  #writeFinding(finding: Finding): { readonly name: string; readonly text: string } {
+    const number = listReportedFindings(this.#hunt.triage).indexOf(finding) + 1;
+    return this.#writeScenario(
+      `finding-${number}`,
+      finding.trial.schedule,
+      `"${finding.check}" fails with this timeline`,
+    );
+  }
+
+  #writeScenario(id: string, schedule: Schedule, about: string): { readonly name: string; readonly text: string } {
+    const { prepared, directory } = this.#inputs;
+    const { template, plan } = prepared.subject;
+    const text = template.renderSaved(schedule, {
+      name: `${plan.name.slice(0, MAX_NAME_CHARS - id.length - 1)}-${id}`,
+      about: `Found by chaos hunt in ${plan.name}. ${toSentence(about)}`,
+    });
+    directory.write(`${id}.yml`, text);
+    return { name: `${id}.yml`, text };
+  }
+}
+
+function formatCommand(settings: HuntSettings, scheduleCount: number): readonly string[] {
+  const { file, seed, search, control, set, image, 'other-seeds': otherSeeds } = settings;
+  return [
+    ...['chaos', 'hunt', file, '--seed', String(seed), '--runs', String(Math.max(1, scheduleCount))],
+    ...(search === 'guided' ? [] : ['--search', search]),
+    ...(control === undefined ? [] : ['--control', control]),
+    ...(otherSeeds === 10 ? [] : ['--other-seeds', String(otherSeeds)]),
+    ...set.flatMap((assignment) => ['--set', assignment]),
+    ...image.flatMap((assignment) => ['--image', assignment]),
+  ];
+}

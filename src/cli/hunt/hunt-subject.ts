@@ -1,0 +1,105 @@
+import { realpathSync } from 'node:fs';
+import { basename, dirname, join, relative, resolve } from 'node:path';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { createPlaceholderSteps, ScenarioTemplate } from '../../hunt/scenario-template.ts';
+import type { Schedule } from '../../hunt/schedule.ts';
+import { exists } from '../../linux/fs/read-or-default.ts';
+import { makePlan } from '../../plan/make-plan.ts';
+import type { Plan } from '../../plan/plan.ts';
+import { checkFaultNodes, checkFaultServices, findUnsupportedFaults } from '../../runner/check-faults.ts';
+import { InputCache } from '../../runner/read/input-cache.ts';
+import { planRun } from '../../runner/read/planned-runs.ts';
+import type { TargetMachine } from '../../runner/read/read-lab.ts';
+import { planScenario, readScenarioFile, readScenarioLab } from '../../runner/read/read-plan.ts';
+import type { RunRequest } from '../../runner/run.ts';
+import { resolveParams } from '../../scenario/params.ts';
+import { ProblemCollector } from '../../scenario/problem-collector.ts';
+import { readScenario, type Scenario } from '../../scenario/read-scenario.ts';
+
+export interface SubjectOptions {
+  readonly set?: Readonly<Record<string, string>>;
+  readonly images?: Readonly<Record<string, string>>;
+  readonly host: TargetMachine | undefined;
+}
+
+/** Shrinking and resuming need runs that are repeatable. */
+const PLACE = { driver: 'netns', kernel: 'embedded', clock: 'warp' } as const;
+
+/** A valid scenario with its plan. */
+export interface LoadedScenario {
+  readonly scenario: Scenario;
+  readonly plan: Plan;
+  readonly options: SubjectOptions;
+}
+
+/** @throws ChaosError 'invalid' with positions in the user's file */
+export async function loadScenario(file: string, options: SubjectOptions): Promise<LoadedScenario> {
+  const scenario = readScenarioFile(file);
+  if (scenario.lab.type === 'attach') {
+    const problems = new ProblemCollector(scenario.document);
+    problems.add(['lab'], 'a hunt cannot use an existing lab, because each schedule needs a new one', {
+      expected: 'a lab file',
+    });
+    problems.throwIfAny();
+  }
+  const inputs = { ...options, driver: PLACE.driver, cache: new InputCache() };
+  const { topology } = await readScenarioLab(scenario, inputs);
+  // A scenario that is written only for hunts needs no steps, although its checks refer to the last fault.
+  const { timeline = [] } = scenario.data;
+  const data = { ...scenario.data, timeline: timeline.length > 0 ? timeline : createPlaceholderSteps(topology) };
+  const { plan } = await planScenario({ ...scenario, data }, inputs);
+  return { scenario, plan, options };
+}
+
+/** Turns schedules into runs of one scenario: the hunted one, or its control. */
+export class HuntSubject {
+  readonly plan: Plan;
+  readonly template: ScenarioTemplate;
+  readonly #file: string;
+  readonly #host: TargetMachine | undefined;
+  readonly #cache = new InputCache();
+
+  /** @param directory the place of the generated scenarios, which need not exist yet */
+  constructor({ scenario, plan, options }: LoadedScenario, directory: string) {
+    const { set = {}, images = {}, host } = options;
+    const { topology } = plan;
+    // Behind a symbolic link, `..` leads to different places depending on how the directory is reached.
+    const hasLinks = resolveLinks(directory) !== resolve(directory);
+    const labFile = hasLinks ? resolve(topology.file) : relative(directory, topology.file);
+    this.plan = plan;
+    this.template = new ScenarioTemplate(scenario, { topology, images, labFile, params: resolveParams(scenario, set) });
+    this.#file = join(directory, 'schedule.yml');
+    this.#host = host;
+  }
+
+  /** Returns the plan of a schedule, or undefined if its faults do not fit the lab or each other. */
+  planSchedule(schedule: Schedule): Plan | undefined {
+    try {
+      const scenario = readScenario(this.template.render(schedule), this.#file);
+      const plan = makePlan(scenario, this.plan.topology, { seed: schedule.seed });
+      checkFaultServices(plan);
+      checkFaultNodes(plan);
+      return findUnsupportedFaults(plan, PLACE).length === 0 ? plan : undefined;
+    } catch (error) {
+      if (error instanceof ChaosError && (error.code === 'invalid' || error.code === 'not-found')) return undefined;
+      throw error;
+    }
+  }
+
+  /** @param saved the file that holds the schedule's scenario, if there is one */
+  async createRequest(
+    schedule: Schedule,
+    saved?: { readonly file: string; readonly text: string },
+  ): Promise<RunRequest> {
+    const scenario = readScenario(saved?.text ?? this.template.render(schedule), saved?.file ?? this.#file);
+    const cell = { params: {}, values: resolveParams(scenario, {}), seed: schedule.seed };
+    const settings = { place: { ...PLACE, docker: 'auto' }, noFaults: false, pauseAt: null } as const;
+    return await planRun(scenario, cell, { host: this.#host, cache: this.#cache }, settings);
+  }
+}
+
+/** Resolves the symbolic links in the existing part of a path. */
+function resolveLinks(path: string): string {
+  const absolute = resolve(path);
+  return exists(absolute) ? realpathSync(absolute) : join(resolveLinks(dirname(absolute)), basename(absolute));
+}

@@ -1,0 +1,89 @@
+import { resolve } from 'node:path';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { HuntedLab } from '../../hunt/hunted-lab.ts';
+import { listCheckNames } from '../../hunt/report/build-hunt-report.ts';
+import type { Schedule } from '../../hunt/schedule.ts';
+import { buildCatalog, type FaultCatalog } from '../../hunt/search/catalog.ts';
+import { isWithinLimits } from '../../hunt/search/within-limits.ts';
+import { allKinds } from '../../plan/kinds.ts';
+import { NodeGroups } from '../../plan/node-groups.ts';
+import { planHunt, type HuntLimits } from '../../plan/plan-hunt.ts';
+import type { Plan } from '../../plan/plan.ts';
+import { listNodeServices } from '../../runner/check-faults.ts';
+import { ProblemCollector } from '../../scenario/problem-collector.ts';
+import { listDiskPaths } from '../../service/disks.ts';
+import { HuntSubject, type LoadedScenario } from './hunt-subject.ts';
+
+/** Everything that a hunt needs before its first run. */
+export interface PreparedHunt {
+  readonly subject: HuntSubject;
+  readonly control: HuntSubject | undefined;
+  readonly lab: HuntedLab;
+  readonly limits: HuntLimits;
+  readonly catalog: FaultCatalog;
+  readonly samplePlan: Plan;
+  readonly isValid: (schedule: Schedule) => boolean;
+}
+
+/** @throws ChaosError 'invalid' if no fault fits the scenario, or if the control is useless */
+export function prepareHunt(
+  main: LoadedScenario,
+  control: LoadedScenario | undefined,
+  directory: string,
+): PreparedHunt {
+  const { scenario, plan } = main;
+  const { topology } = plan;
+  const problems = new ProblemCollector(scenario.document);
+  const groups = new NodeGroups(topology, scenario.data.groups ?? {}, problems);
+  const limits = planHunt({ scenario, topology, problems, groups, kinds: allKinds });
+  const lab = new HuntedLab(plan, (node) => ({
+    services: listNodeServices(node.name, topology),
+    diskPaths: listDiskPaths(node),
+  }));
+  const subject = new HuntSubject(main, directory);
+  const isValid = (schedule: Schedule): boolean => {
+    const planned = subject.planSchedule(schedule);
+    return planned !== undefined && isWithinLimits(schedule, planned, limits, lab);
+  };
+  const samplePlan = planSample(subject, main);
+  const catalog = buildCatalog({ lab, limits, isValid, timeline: scenario.data.timeline ?? [] });
+  if (catalog.optionsByKind.size === 0) {
+    problems.addAtKey(['hunt'], 'no fault fits this lab within these limits', {
+      expected: 'more kinds or targets, or an example of each kind in the timeline',
+    });
+  }
+  problems.throwIfAny();
+  const controlSubject = control && new HuntSubject(control, directory);
+  if (control && controlSubject) checkControl(main, samplePlan, control, planSample(controlSubject, control));
+  return { subject, control: controlSubject, lab, limits, catalog, samplePlan, isValid };
+}
+
+/** Plans a schedule that is valid in any lab, to learn which checks the generated scenarios have. */
+function planSample(subject: HuntSubject, { scenario, plan }: LoadedScenario): Plan {
+  const fault = { kind: 'node-pause', settings: { node: plan.topology.nodes[0]?.name } };
+  const sample = subject.planSchedule({ seed: 1, steps: [{ fault, atMs: 10_000, forMs: 5000 }] });
+  if (sample !== undefined) return sample;
+  const problems = new ProblemCollector(scenario.document);
+  problems.addAtKey(['timeline'], 'a hunt replaces the timeline, but the rest of this scenario depends on it', {
+    expected: "'ready', 'recovery' and 'settled' without the signals of guards",
+  });
+  return problems.throwIfAny() as never;
+}
+
+function checkControl(main: LoadedScenario, mainPlan: Plan, control: LoadedScenario, controlPlan: Plan): void {
+  const { set = {}, images = {} } = main.options;
+  const isSameFile = resolve(main.scenario.file) === resolve(control.scenario.file);
+  if (isSameFile && Object.keys({ ...set, ...images }).length === 0) {
+    throw new ChaosError('usage', '--control is the hunted scenario itself, so it would drop every finding');
+  }
+  const names = listCheckNames(mainPlan);
+  const missing = names.filter((name) => !listCheckNames(controlPlan).includes(name));
+  if (missing.length === 0) return;
+  const problems = new ProblemCollector(control.scenario.document);
+  for (const name of missing) {
+    problems.addAtKey(['expect'], `the control has no check "${name}"`, {
+      expected: `the same checks as in ${main.scenario.file}`,
+    });
+  }
+  problems.throwIfAny();
+}

@@ -1,0 +1,69 @@
+import { getOrCreate, increment } from '../collections/maps.ts';
+import type { Trial } from './findings/shrink.ts';
+import type { RunSummary } from './run-summary.ts';
+
+/** Inconclusive runs whose reasons differ only in names and numbers. */
+export interface InconclusiveGroup {
+  readonly example: Trial;
+  count: number;
+}
+
+/** Adds up what the schedules of a hunt have tested. An inconclusive run covers nothing. */
+export class Coverage {
+  readonly outcomes = { pass: 0, fail: 0, inconclusive: 0 };
+  readonly inconclusive = new Map<string, InconclusiveGroup>();
+  readonly stepsByKind = new Map<string, number>();
+  /** For each check, the number of schedules in which it passed or failed. */
+  readonly evaluatedChecks = new Map<string, number>();
+  readonly goals = new Map<string, { readonly type: RunSummary['goals'][number]['type']; count: number }>();
+  readonly values = new Map<string, Set<string>>();
+  readonly combinations = new Set<number>();
+  readonly logMessages = new Set<number>();
+  labMs = 0;
+  longestRunMs = 0;
+  overlappingCount = 0;
+  triggeredCount = 0;
+
+  get scheduleCount(): number {
+    return this.outcomes.pass + this.outcomes.fail + this.outcomes.inconclusive;
+  }
+
+  add(trial: Trial): void {
+    const { schedule, summary } = trial;
+    this.outcomes[summary.outcome] += 1;
+    if (summary.outcome === 'inconclusive') {
+      const key = summary.reason.replaceAll(/\S*\d\S*/gu, '').slice(0, 60);
+      getOrCreate(this.inconclusive, key, () => ({ example: trial, count: 0 })).count += 1;
+      return;
+    }
+    this.addStates(summary);
+    this.labMs += summary.labMs;
+    this.longestRunMs = Math.max(this.longestRunMs, summary.labMs);
+    for (const check of new Set([...summary.passedChecks, ...summary.failures.map((failure) => failure.check)])) {
+      increment(this.evaluatedChecks, check);
+    }
+    const injected = schedule.steps.flatMap((step, index) => {
+      const times = summary.steps[index];
+      return times == null ? [] : { ...step, ...times };
+    });
+    for (const { fault } of injected) increment(this.stepsByKind, fault.kind);
+    const overlaps = injected.some((a) =>
+      injected.some((b) => a !== b && a.atMs <= b.atMs && b.atMs < a.atMs + a.forMs),
+    );
+    if (overlaps) this.overlappingCount += 1;
+    if (injected.some(({ when, until }) => (when ?? until) !== undefined)) this.triggeredCount += 1;
+  }
+
+  /** Adds the states that a run has reached, without counting the run. */
+  addStates({ goals, values, combinations, logMessages }: RunSummary): void {
+    for (const { name, type, isMet } of goals) {
+      getOrCreate(this.goals, name, () => ({ type, count: 0 })).count += Number(isMet);
+    }
+    for (const [signal, seen] of values) {
+      const all = getOrCreate(this.values, signal, () => new Set());
+      for (const value of seen) all.add(value);
+    }
+    for (const feature of combinations) this.combinations.add(feature);
+    for (const feature of logMessages) this.logMessages.add(feature);
+  }
+}

@@ -1,0 +1,64 @@
+import { showsFailure, type RunSummary } from '../run-summary.ts';
+import type { Schedule } from '../schedule.ts';
+import type { SeedCounts } from './finding.ts';
+import type { Trial } from './shrink.ts';
+
+/** Runs schedules. The result depends only on the schedule, so it may come from a cache. */
+export interface ScheduleRunner {
+  readonly run: (schedule: Schedule) => Promise<RunSummary>;
+  /** Runs the schedule in the control's lab. Returns undefined if its faults do not fit that lab. */
+  readonly runControl?: ((schedule: Schedule) => Promise<RunSummary | undefined>) | undefined;
+  readonly isValid: (schedule: Schedule) => boolean;
+  /** The number of runs that can be active at once. It affects only the speed of a hunt. */
+  readonly countSlots: () => number;
+}
+
+/** The questions that a hunt answers with further runs when a check has failed. */
+export class Experiments {
+  readonly #runner: ScheduleRunner;
+
+  constructor(runner: ScheduleRunner) {
+    this.#runner = runner;
+  }
+
+  /** Returns the first schedule with which the check fails, while it does not fail in the control. */
+  async findFailing(check: string, candidates: readonly Schedule[]): Promise<Trial | undefined> {
+    const { run, isValid, countSlots } = this.#runner;
+    const test = async (schedule: Schedule): Promise<Trial | undefined> => {
+      if (!isValid(schedule)) return undefined;
+      const summary = await run(schedule);
+      const isShown = showsFailure(summary, check) && (await this.askControl(check, schedule)) !== 'fail';
+      return isShown ? { schedule, summary } : undefined;
+    };
+    // The search uses the other half of the slots.
+    const width = Math.max(1, Math.floor(countSlots() / 2));
+    for (let start = 0; start < candidates.length; start += width) {
+      const found = (await Promise.all(candidates.slice(start, start + width).map(test))).find(Boolean);
+      if (found !== undefined) return found;
+    }
+    return undefined;
+  }
+
+  /** Returns the outcome of the check in the control, or undefined without a control. */
+  async askControl(check: string, schedule: Schedule): Promise<RunSummary['outcome'] | undefined> {
+    const { runControl } = this.#runner;
+    return runControl && getOutcome(await runControl(schedule), check);
+  }
+
+  /** Runs the schedule with other seeds, in the lab or in the control. */
+  async tryOtherSeeds(check: string, schedule: Schedule, total: number, place: 'lab' | 'control'): Promise<SeedCounts> {
+    const run = place === 'lab' ? this.#runner.run : this.#runner.runControl;
+    const seeds = Array.from({ length: total + 1 }, (_, index) => index + 1).filter((seed) => seed !== schedule.seed);
+    const outcomes = await Promise.all(
+      seeds.slice(0, total).map(async (seed) => getOutcome(await run?.({ ...schedule, seed }), check)),
+    );
+    const count = (wanted: RunSummary['outcome']): number => outcomes.filter((outcome) => outcome === wanted).length;
+    return { failed: count('fail'), inconclusive: count('inconclusive'), total };
+  }
+}
+
+function getOutcome(summary: RunSummary | undefined, check: string): RunSummary['outcome'] {
+  if (summary === undefined || summary.outcome === 'inconclusive') return 'inconclusive';
+  if (showsFailure(summary, check)) return 'fail';
+  return summary.outcome === 'pass' || summary.passedChecks.includes(check) ? 'pass' : 'inconclusive';
+}

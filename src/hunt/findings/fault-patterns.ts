@@ -1,0 +1,59 @@
+import type { WrittenFault } from '../../plan/plan-hunt.ts';
+import { isMap } from '../../scenario/is-map.ts';
+import type { HuntedLab } from '../hunted-lab.ts';
+import type { ScheduleStep } from '../schedule.ts';
+
+/** The faults that cause a failure together, with one test for each. */
+export type FaultPattern = readonly ((fault: WrittenFault) => boolean)[];
+
+/** The settings that say where a fault acts. The others say how strong it is. */
+const PLACE_KEYS = ['node', 'link', 'end', 'toward', 'direction', 'groups', 'service', 'process', 'protocol', 'path'];
+
+/** Matches the faults that have at least the given settings. */
+export function toExactPattern(faults: readonly WrittenFault[]): FaultPattern {
+  return faults.map(
+    (wanted) =>
+      ({ kind, settings }) =>
+        kind === wanted.kind &&
+        Object.entries(wanted.settings).every(
+          ([key, value]) => JSON.stringify(value) === JSON.stringify(settings[key]),
+        ),
+  );
+}
+
+/** Matches faults of the same kind on interchangeable targets, regardless of their strength. */
+export function toSimilarPattern(faults: readonly WrittenFault[], lab: HuntedLab): FaultPattern {
+  return faults.map((wanted) => {
+    const key = getSimilarityKey(wanted, lab);
+    return (fault) => getSimilarityKey(fault, lab) === key;
+  });
+}
+
+/** Returns whether each part of the pattern matches a different step. */
+export function containsPattern(steps: readonly ScheduleStep[], pattern: FaultPattern): boolean {
+  const [matches, ...rest] = pattern;
+  if (matches === undefined) return true;
+  return steps.some(({ fault }, index) => matches(fault) && containsPattern(steps.toSpliced(index, 1), rest));
+}
+
+/** Returns the fault without its strength, as an entry for `hunt.accept`. */
+export function withoutStrength({ kind, settings }: WrittenFault): WrittenFault {
+  return { kind, settings: Object.fromEntries(Object.entries(settings).filter(([key]) => PLACE_KEYS.includes(key))) };
+}
+
+function getSimilarityKey({ kind, settings }: WrittenFault, lab: HuntedLab): string {
+  const generalize = (value: unknown): unknown => {
+    if (Array.isArray(value)) return value.map(generalize);
+    if (typeof value !== 'string') return isMap(value) ? value : String(value);
+    const link = lab.findLink(value);
+    if (link === undefined) return lab.getRole(value);
+    const roles = [link.a.node, link.b.node].map((node) => lab.getRole(node)).sort();
+    return value === link.id ? roles : [lab.getRole(value.slice(0, value.indexOf(':'))), roles];
+  };
+  // A fault from the scenario's timeline, such as `exec`, is identified by all its settings.
+  const isStrength = (key: string): boolean => !PLACE_KEYS.includes(key) && !TEXT_KINDS.includes(kind);
+  const parts = Object.entries(settings).map(([key, value]) => (isStrength(key) ? key : [key, generalize(value)]));
+  return JSON.stringify([kind, parts.map((part) => JSON.stringify(part)).sort()]);
+}
+
+const TEXT_KINDS: readonly string[] = ['config', 'dns', 'exec', 'move', 'route'];

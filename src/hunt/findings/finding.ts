@@ -1,0 +1,44 @@
+import type { ReportChain } from '../../report/report.ts';
+import type { Schedule } from '../schedule.ts';
+import type { Trial } from './shrink.ts';
+
+/** The files of a saved scenario, relative to the hunt's directory. */
+export interface SavedScenario {
+  readonly scenarioFile: string;
+  /** Absent if the hunt was interrupted before the scenario ran. */
+  readonly reportFile?: string | undefined;
+  readonly chain?: ReportChain | undefined;
+  /** Whether the check failed in the run of the saved file. */
+  readonly hasFailed?: boolean | undefined;
+}
+
+/** The results of one schedule with other seeds. */
+export interface SeedCounts {
+  readonly failed: number;
+  readonly inconclusive: number;
+  readonly total: number;
+}
+
+/** One cause of failures, with the smallest schedule that shows it. */
+export interface Finding {
+  readonly check: string;
+  /** The number of the first schedule that showed it. The run without faults is 0. */
+  readonly scheduleNumber: number;
+  readonly originalStepCount: number;
+  trial: Trial;
+  /** 'shrinking' remains only if the hunt is interrupted. */
+  status: 'shrinking' | 'open' | 'also-in-control';
+  /** The number of schedules that failed for this cause. */
+  count: number;
+  /** Other shrunk schedules with similar faults. */
+  readonly variants: Schedule[];
+  otherSeeds?: SeedCounts;
+  /** Absent without a control. */
+  control?: 'pass' | 'fail' | 'inconclusive';
+  saved?: SavedScenario;
+}
+
+/** Returns the check of a finding, followed by the other checks that fail in its run. */
+export function listFailedChecks({ check, trial }: Pick<Finding, 'check' | 'trial'>): readonly string[] {
+  return [check, ...trial.summary.failures.map((failure) => failure.check).filter((other) => other !== check)];
+}

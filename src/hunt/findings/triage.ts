@@ -1,0 +1,202 @@
+import type { AcceptedFinding } from '../../plan/plan-hunt.ts';
+import type { HuntedLab } from '../hunted-lab.ts';
+import { getStepId, listFaults, withSteps, type Schedule, type ScheduleStep } from '../schedule.ts';
+import type { Experiments } from './experiments.ts';
+import { containsPattern, toExactPattern, toSimilarPattern, type FaultPattern } from './fault-patterns.ts';
+import { listFailedChecks, type Finding } from './finding.ts';
+import { Shrinker, type Trial } from './shrink.ts';
+
+export interface TriageInputs {
+  readonly lab: HuntedLab;
+  readonly experiments: Experiments;
+  readonly accepted: readonly AcceptedFinding[];
+  readonly otherSeedCount: number;
+  /** Called when a new failure is about to be shrunk, and when it is ready to be saved. */
+  readonly onShrinking: (finding: Finding) => void;
+  readonly onFinding: (finding: Finding) => Promise<void>;
+}
+
+/** A failed check with the trial that shows it. */
+export interface Failure extends Trial {
+  readonly check: string;
+  readonly scheduleNumber: number;
+}
+
+/** A cause that can explain further failures: a finding, or an entry of `hunt.accept`. */
+interface KnownCause {
+  readonly checks: readonly string[];
+  readonly patterns: FaultPattern[];
+  readonly tally: { count: number };
+}
+
+/** Finds the cause of each failure: a known one if possible, and otherwise a new finding. */
+export class Triage {
+  readonly findings: Finding[] = [];
+  readonly accepted: readonly (AcceptedFinding & { count: number })[];
+  /** The failures that the control shows with the same schedule. */
+  readonly alsoInControl: Failure[] = [];
+  /** The failures in inconclusive runs that no valid run has confirmed. */
+  readonly unconfirmed: Failure[] = [];
+  readonly #inputs: TriageInputs;
+  /** The accepted causes come first. */
+  readonly #causes: KnownCause[];
+  readonly #controlPatterns: FaultPattern[] = [];
+  /** The checks that fail without any fault, with their causes. */
+  readonly #brokenChecks = new Map<string, KnownCause>();
+
+  constructor(inputs: TriageInputs) {
+    this.#inputs = inputs;
+    this.accepted = inputs.accepted.map((entry) => ({ ...entry, count: 0 }));
+    this.#causes = this.accepted.map((entry) => ({
+      checks: entry.checks,
+      patterns: [toExactPattern(entry.faults)],
+      tally: entry,
+    }));
+  }
+
+  /** Returns whether the steps contain the faults of an earlier failure. */
+  hasKnownCause(steps: readonly ScheduleStep[]): boolean {
+    const patterns = [...this.#causes.flatMap((cause) => cause.patterns), ...this.#controlPatterns];
+    return patterns.some((pattern) => pattern.length > 0 && containsPattern(steps, pattern));
+  }
+
+  /** Explains every check that failed in the run. */
+  async examine(trial: Trial, scheduleNumber: number): Promise<void> {
+    const explained = new Set<string>();
+    for (const { check } of trial.summary.failures) {
+      const broken = this.#brokenChecks.get(check);
+      if (broken !== undefined) broken.tally.count += 1;
+      if (broken !== undefined || explained.has(check)) continue;
+      const failure = { ...trial, check, scheduleNumber };
+      const cause = await (trial.summary.outcome === 'fail' ? this.#explain(failure) : this.#confirm(failure));
+      for (const name of cause?.checks ?? []) explained.add(name);
+      if (cause === undefined || scheduleNumber > 0) continue;
+      for (const name of cause.checks) this.#brokenChecks.set(name, cause);
+    }
+  }
+
+  /** A run is usually inconclusive because of one step, so the failure may remain without that step. */
+  async #confirm(failure: Failure): Promise<KnownCause | undefined> {
+    const { check, schedule, summary } = failure;
+    const { experiments } = this.#inputs;
+    const isBlamed = (index: number): number => Number(summary.reason.includes(`'${getStepId(index)}'`));
+    const candidates = [...schedule.steps.keys()]
+      .sort((a, b) => isBlamed(b) - isBlamed(a))
+      .map((index) => withSteps(schedule, schedule.steps.toSpliced(index, 1)))
+      .filter(({ steps }) => steps.length > 0);
+    const confirmed = await experiments.findFailing(check, candidates);
+    if (confirmed !== undefined) return await this.#explain({ ...failure, ...confirmed });
+    const accepted = this.#causes.slice(0, this.accepted.length).find((cause) => isCause(cause, check, schedule));
+    if (accepted !== undefined) accepted.tally.count += 1;
+    else if ((await experiments.askControl(check, schedule)) === 'fail') this.alsoInControl.push(failure);
+    else this.unconfirmed.push(failure);
+    return accepted;
+  }
+
+  async #explain(failure: Failure): Promise<KnownCause | undefined> {
+    const { check, schedule } = failure;
+    const { experiments, lab } = this.#inputs;
+    if ((await experiments.askControl(check, schedule)) === 'fail') {
+      this.alsoInControl.push(failure);
+      if (schedule.steps.length === 1) this.#controlPatterns.push(toSimilarPattern(listFaults(schedule), lab));
+      return undefined;
+    }
+    for (const cause of this.#causes.filter(({ checks }) => checks.includes(check))) {
+      for (const pattern of cause.patterns.filter((each) => containsPattern(schedule.steps, each))) {
+        if (!(await this.#isSufficient(pattern, failure))) continue;
+        cause.tally.count += 1;
+        // The other steps may have a cause of their own.
+        const rests = pattern.map((matches) => schedule.steps.filter(({ fault }) => !matches(fault)));
+        const candidates = rests.filter(({ length }) => length > 0).map((steps) => withSteps(schedule, steps));
+        const rest = await experiments.findFailing(check, candidates);
+        if (rest !== undefined) await this.#explain({ ...failure, ...rest });
+        return cause;
+      }
+    }
+    return await this.#shrink(failure);
+  }
+
+  /** Returns whether the steps that match the pattern fail by themselves, and are no more than the pattern needs. */
+  async #isSufficient(pattern: FaultPattern, { check, schedule }: Failure): Promise<boolean> {
+    const steps = schedule.steps.filter(({ fault }) => pattern.some((matches) => matches(fault)));
+    if (steps.length > pattern.length) return false;
+    return (await this.#inputs.experiments.findFailing(check, [withSteps(schedule, steps)])) !== undefined;
+  }
+
+  async #shrink({ check, scheduleNumber, schedule, summary }: Failure): Promise<KnownCause | undefined> {
+    const { experiments, lab, onShrinking } = this.#inputs;
+    const finding: Finding = {
+      check,
+      scheduleNumber,
+      originalStepCount: schedule.steps.length,
+      trial: { schedule, summary },
+      status: 'shrinking',
+      count: 1,
+      variants: [],
+    };
+    this.findings.push(finding);
+    onShrinking(finding);
+    const shrinker = new Shrinker(
+      finding.trial,
+      async (candidates) => {
+        const found = await experiments.findFailing(check, candidates);
+        finding.trial = found ?? finding.trial;
+        return found;
+      },
+      lab,
+    );
+    const stages: Schedule[] = [];
+    for (const stage of ['removeSteps', 'simplifySteps', 'reduceTimes', 'removeSteps'] as const) {
+      await shrinker[stage]();
+      stages.push(shrinker.best.schedule);
+      const known = this.#causes.find((cause) => isCause(cause, check, shrinker.best.schedule, 'exactly'));
+      if (known === undefined) continue;
+      this.findings.pop();
+      this.#merge(known, stages);
+      return known;
+    }
+    const patterns = stages.map((stage) => toSimilarPattern(listFaults(stage), lab));
+    await this.#complete(finding);
+    if (finding.status === 'also-in-control') {
+      this.#controlPatterns.push(...patterns);
+      return undefined;
+    }
+    const cause = { checks: listFailedChecks(finding), patterns, tally: finding };
+    this.#causes.push(cause);
+    return cause;
+  }
+
+  /** Adds a failure to a known cause. The earlier stages of its shrinking will identify that cause from now on. */
+  #merge(cause: KnownCause, stages: readonly Schedule[]): void {
+    cause.tally.count += 1;
+    const finding = this.findings.find((each) => each === cause.tally);
+    // An accepted finding hides failures, so it covers only the faults that the user has listed.
+    if (finding === undefined) return;
+    cause.patterns.push(...stages.slice(0, -1).map((stage) => toSimilarPattern(listFaults(stage), this.#inputs.lab)));
+    finding.variants.push(stages[0]!);
+  }
+
+  async #complete(finding: Finding): Promise<void> {
+    const { experiments, otherSeedCount, onFinding } = this.#inputs;
+    const { check, trial } = finding;
+    const control = await experiments.askControl(check, trial.schedule);
+    if (control !== undefined) {
+      // With a marginal schedule, the control may have passed by luck.
+      const { failed } = await experiments.tryOtherSeeds(check, trial.schedule, otherSeedCount, 'control');
+      finding.control = failed > 0 ? 'fail' : control;
+    }
+    if (finding.control === 'fail') {
+      finding.status = 'also-in-control';
+      return;
+    }
+    finding.otherSeeds = await experiments.tryOtherSeeds(check, trial.schedule, otherSeedCount, 'lab');
+    finding.status = 'open';
+    await onFinding(finding);
+  }
+}
+
+function isCause(cause: KnownCause, check: string, { steps }: Schedule, match?: 'exactly'): boolean {
+  const matches = (pattern: FaultPattern): boolean =>
+    containsPattern(steps, pattern) && (match === undefined || pattern.length === steps.length);
+  return cause.checks.includes(check) && cause.patterns.some(matches);
+}

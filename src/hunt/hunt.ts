@@ -1,0 +1,123 @@
+import type { HuntLimits } from '../plan/plan-hunt.ts';
+import { Coverage } from './coverage.ts';
+import { Experiments, type ScheduleRunner } from './findings/experiments.ts';
+import { Triage, type TriageInputs } from './findings/triage.ts';
+import type { HuntedLab } from './hunted-lab.ts';
+import type { RunSummary } from './run-summary.ts';
+import type { Schedule } from './schedule.ts';
+import type { FaultCatalog } from './search/catalog.ts';
+import { ScheduleSource, type GeneratedSchedule, type SearchMode } from './search/schedule-source.ts';
+
+export interface HuntInputs extends Pick<TriageInputs, 'otherSeedCount' | 'onShrinking' | 'onFinding'> {
+  readonly seed: number;
+  readonly mode: SearchMode;
+  readonly lab: HuntedLab;
+  readonly limits: HuntLimits;
+  readonly catalog: FaultCatalog;
+  readonly runner: ScheduleRunner;
+  readonly maxSchedules: number;
+  readonly maxFindings: number;
+  /** Once this returns true, no further schedule starts. */
+  readonly isTimeUp: () => boolean;
+}
+
+/** The schedule of the first run, which shows whether the lab passes its checks when nothing goes wrong. */
+export const NO_FAULTS: Schedule = { seed: 1, steps: [] };
+
+/**
+ * Returns the number of results from which the schedule with this index is generated. It depends on the index alone,
+ * so the schedules are the same however many runs are active and whichever ends first. The lag grows with the hunt,
+ * which lets a long hunt use many machines.
+ */
+function countKnownResults(index: number): number {
+  return Math.max(0, Math.floor(index * 0.75) - 8);
+}
+
+/** Generates schedules, has them run, and examines their results in order. */
+export class Hunt {
+  readonly coverage = new Coverage();
+  readonly triage: Triage;
+  readonly #inputs: HuntInputs;
+  readonly #source: ScheduleSource;
+  /** The schedules that have not started, and those that have started but were not examined. */
+  readonly #waiting: GeneratedSchedule[] = [];
+  readonly #started: { readonly generated: GeneratedSchedule; readonly result: Promise<RunSummary> }[] = [];
+  #generatedCount = 0;
+  #activeCount = 0;
+  #unexaminedFailureCount = 0;
+  #hasEnded = false;
+
+  constructor(inputs: HuntInputs) {
+    const { lab, runner, limits } = inputs;
+    this.#inputs = inputs;
+    this.triage = new Triage({ ...inputs, experiments: new Experiments(runner), accepted: limits.accepted });
+    this.#source = new ScheduleSource({
+      ...inputs,
+      plan: lab.plan,
+      isValid: runner.isValid,
+      hasKnownCause: (steps) => this.triage.hasKnownCause(steps),
+    });
+  }
+
+  /** The number of runs that have failed, but whose cause is not known yet. */
+  get unexaminedFailureCount(): number {
+    return this.#unexaminedFailureCount;
+  }
+
+  /** @param baseline the result of `NO_FAULTS` */
+  async run(baseline: RunSummary): Promise<void> {
+    try {
+      this.coverage.addStates(baseline);
+      this.#source.learn({ schedule: NO_FAULTS, horizonMs: 0, isRandom: false }, baseline);
+      await this.triage.examine({ schedule: NO_FAULTS, summary: baseline }, 0);
+      while (this.triage.findings.filter(({ status }) => status === 'open').length < this.#inputs.maxFindings) {
+        this.#generate();
+        this.#startRuns();
+        const next = this.#started.shift();
+        if (next === undefined) return;
+        await this.#examine(next.generated, await next.result);
+      }
+    } finally {
+      this.#hasEnded = true;
+    }
+  }
+
+  #generate(): void {
+    const { maxSchedules } = this.#inputs;
+    while (this.#generatedCount < maxSchedules) {
+      if (countKnownResults(this.#generatedCount) > this.coverage.scheduleCount) return;
+      this.#waiting.push(this.#source.next());
+      this.#generatedCount += 1;
+    }
+  }
+
+  #startRuns(): void {
+    const { runner, isTimeUp } = this.#inputs;
+    // The search waits for the shrinking, so that few failures are left to shrink when the time is up.
+    const hasRoom = (): boolean => this.#activeCount + this.#unexaminedFailureCount < runner.countSlots();
+    const isIdle = (): boolean => this.#started.length + this.#activeCount + this.#unexaminedFailureCount === 0;
+    while (!this.#hasEnded && !isTimeUp() && (isIdle() || hasRoom())) {
+      const generated = this.#waiting.shift();
+      if (generated === undefined) return;
+      this.#activeCount += 1;
+      const result = runner.run(generated.schedule).then((summary) => {
+        this.#activeCount -= 1;
+        if (summary.failures.length > 0) this.#unexaminedFailureCount += 1;
+        this.#startRuns();
+        return summary;
+      });
+      // The error is thrown when it is this run's turn.
+      result.catch(() => undefined);
+      this.#started.push({ generated, result });
+    }
+  }
+
+  async #examine(generated: GeneratedSchedule, summary: RunSummary): Promise<void> {
+    const trial = { schedule: generated.schedule, summary };
+    this.coverage.add(trial);
+    this.#source.learn(generated, summary);
+    if (summary.failures.length === 0) return;
+    await this.triage.examine(trial, this.coverage.scheduleCount);
+    this.#unexaminedFailureCount -= 1;
+  }
+}

@@ -1,0 +1,79 @@
+import { getOrCreate } from '../collections/maps.ts';
+import {
+  endpointName,
+  groupLinksByNode,
+  isBridge,
+  type Topology,
+  type TopologyLink,
+  type TopologyNode,
+} from '../lab/topology.ts';
+import type { SignalSpec } from '../observe/observer.ts';
+import { listSignals } from '../observe/signals.ts';
+import type { Plan } from '../plan/plan.ts';
+
+/** The daemons and disks of a node. They depend on its image and on mounted files, so the caller looks them up. */
+export interface NodeContents {
+  readonly services: readonly string[];
+  readonly diskPaths: readonly string[];
+}
+
+export interface HuntedNode extends NodeContents {
+  readonly node: TopologyNode;
+  readonly name: string;
+  readonly links: readonly TopologyLink[];
+  readonly isSwitch: boolean;
+  /** True for a host that only sends or answers test traffic. Faults on it say little about the system under test. */
+  readonly isPlainHost: boolean;
+}
+
+/** Answers the questions that a hunt has about its lab. */
+export class HuntedLab {
+  readonly plan: Plan;
+  readonly topology: Topology;
+  readonly nodes: readonly HuntedNode[];
+  readonly signals: readonly SignalSpec[];
+  readonly #nodesByName: ReadonlyMap<string, HuntedNode>;
+  readonly #linksByName = new Map<string, TopologyLink>();
+  readonly #roles = new Map<string, string>();
+
+  constructor(plan: Plan, getContents: (node: TopologyNode) => NodeContents) {
+    this.plan = plan;
+    this.topology = plan.topology;
+    this.signals = listSignals({ ...plan, steps: [] });
+    const linksByNode = groupLinksByNode(plan.topology.links);
+    this.nodes = plan.topology.nodes.map((node) => {
+      const contents = getContents(node);
+      const links = linksByNode.get(node.name) ?? [];
+      const isSwitch = isBridge(node);
+      const isPlainHost = contents.services.length === 0 && links.length < 2 && !isSwitch;
+      return { ...contents, node, name: node.name, links, isSwitch, isPlainHost };
+    });
+    this.#nodesByName = new Map(this.nodes.map((node) => [node.name, node]));
+    for (const link of plan.topology.links) {
+      for (const name of [link.id, endpointName(link.a), endpointName(link.b)]) this.#linksByName.set(name, link);
+    }
+  }
+
+  findNode(name: unknown): HuntedNode | undefined {
+    return typeof name === 'string' ? this.#nodesByName.get(name) : undefined;
+  }
+
+  /** Finds a link by its ID or by one of its ends. */
+  findLink(name: unknown): TopologyLink | undefined {
+    return typeof name === 'string' ? this.#linksByName.get(name) : undefined;
+  }
+
+  /** Returns the nodes that a signal such as `gw.master` can name. */
+  listNamedNodes(signal: unknown): readonly HuntedNode[] {
+    const states = this.signals.find(({ path }) => path === signal)?.states ?? [];
+    return states.flatMap((state) => this.findNode(state) ?? []);
+  }
+
+  /** Returns a text that is equal for interchangeable nodes, such as the members of a cluster. */
+  getRole(name: string): string {
+    return getOrCreate(this.#roles, name, () => {
+      const found = this.findNode(name);
+      return found === undefined ? name : [found.node.image, found.links.length, ...found.services].join(' ');
+    });
+  }
+}

@@ -1,0 +1,238 @@
+import { formatCount } from '../../check/format.ts';
+import { groupBy } from '../../collections/group-by.ts';
+import { unique } from '../../collections/lists.ts';
+import { listAssertionObservers } from '../../plan/assertion-observers.ts';
+import { BUILT_IN_CHECKS } from '../../plan/built-in-checks.ts';
+import type { WrittenFault } from '../../plan/plan-hunt.ts';
+import type { Plan } from '../../plan/plan.ts';
+import type { Coverage } from '../coverage.ts';
+import { withoutStrength } from '../findings/fault-patterns.ts';
+import { listFailedChecks, type Finding } from '../findings/finding.ts';
+import type { Failure, Triage } from '../findings/triage.ts';
+import type { HuntedLab } from '../hunted-lab.ts';
+import { toFlowYaml } from '../scenario-template.ts';
+import { listFaults, toTimeline, withoutStepSuffix, type Schedule } from '../schedule.ts';
+import type { FaultCatalog } from '../search/catalog.ts';
+import {
+  HUNT_SCHEMA,
+  type HuntReport,
+  type ReportCoverage,
+  type ReportExample,
+  type ReportFinding,
+  type ReportGoal,
+} from './hunt-report.ts';
+
+export interface HuntRecord {
+  readonly header: Pick<
+    HuntReport,
+    'scenario' | 'file' | 'controlFile' | 'seed' | 'search' | 'command' | 'startedAt' | 'wallMs' | 'unusedChecks'
+  >;
+  readonly lab: HuntedLab;
+  /** The plan of a generated scenario, for its checks. */
+  readonly samplePlan: Plan;
+  readonly catalog: FaultCatalog;
+  readonly coverage: Coverage;
+  readonly triage: Triage;
+  /** The reasons why the hunt ended early. */
+  readonly problems: readonly string[];
+  /** Saves a schedule as a scenario, and returns the file's name. */
+  readonly saveExample: (name: string, schedule: Schedule, about: string) => string;
+}
+
+/** Only the largest groups of inconclusive runs get a scenario file. */
+const MAX_SAVED_EXAMPLES = 10;
+const MAX_SIMILAR = 10;
+
+/** Returns the names of the checks that every run of the plan has. */
+export function listCheckNames({ checks, settled }: Plan): readonly string[] {
+  const names = checks.map(({ name }) => withoutStepSuffix(name));
+  return unique([...names, ...(settled.length > 0 ? [BUILT_IN_CHECKS.settled.name] : [])]);
+}
+
+export function buildHuntReport(record: HuntRecord): HuntReport {
+  const { header, coverage, triage, samplePlan } = record;
+  const findings = listReportedFindings(triage).map(toReportFinding);
+  const checks = unique([...listCheckNames(samplePlan), ...coverage.evaluatedChecks.keys()]).map((name) => ({
+    name,
+    evaluated: coverage.evaluatedChecks.get(name) ?? 0,
+  }));
+  const dropped = triage.findings.filter(({ status }) => status === 'also-in-control');
+  const parts = {
+    schedules: { total: coverage.scheduleCount, ...coverage.outcomes },
+    findings,
+    accepted: triage.accepted.map((entry) => ({ ...entry, faults: formatFaults(entry.faults) })),
+    alsoInControl: groupFailures([...dropped.map((each) => ({ ...each, ...each.trial })), ...triage.alsoInControl]).map(
+      ({ example, count }) => toExample(count, `"${example.check}" fails`, example.schedule),
+    ),
+    unconfirmed: saveExamples(
+      record,
+      'unconfirmed',
+      groupFailures(triage.unconfirmed).map(({ example: { check, summary, schedule }, count }) => ({
+        count,
+        schedule,
+        reason: `"${check}" failed, but ${summary.reason}`,
+      })),
+    ),
+    inconclusive: saveExamples(
+      record,
+      'inconclusive',
+      [...coverage.inconclusive.values()].map(({ example: { schedule, summary }, count }) => ({
+        count,
+        schedule,
+        reason: summary.reason,
+      })),
+    ),
+    checks,
+    goals: listGoals(record),
+    coverage: toReportCoverage(record),
+  };
+  return { schema: HUNT_SCHEMA, ...header, ...judge(parts, record), ...parts };
+}
+
+export function listReportedFindings({ findings }: Triage): readonly Finding[] {
+  return findings.filter(({ status }) => status !== 'also-in-control');
+}
+
+/** A hunt passes only if it has tested something, and has seen nothing that it cannot explain. */
+function judge(
+  { schedules, findings, checks, goals }: Pick<HuntReport, 'schedules' | 'findings' | 'checks' | 'goals'>,
+  record: HuntRecord,
+): Pick<HuntReport, 'outcome' | 'headline' | 'problems'> {
+  const listUnmet = (wanted: ReportGoal['type']): readonly string[] =>
+    goals.filter(({ type, count }) => type === wanted && count === 0).map(({ name }) => `"${name}"`);
+  const unconfirmedCount = record.triage.unconfirmed.length;
+  const hasEvidence = schedules.total > schedules.inconclusive;
+  const problems = [
+    ...record.problems,
+    ...(schedules.total + record.problems.length + findings.length === 0 ? ['no schedule ran in the given time'] : []),
+    ...(unconfirmedCount > 0
+      ? [`${formatCount(unconfirmedCount, 'failure')} in inconclusive runs could not be confirmed`]
+      : []),
+    ...(schedules.inconclusive * 2 > schedules.total ? ['most schedules were inconclusive'] : []),
+    ...checks.flatMap(({ name, evaluated }) =>
+      hasEvidence && evaluated === 0 ? `"${name}" could not be evaluated in any schedule` : [],
+    ),
+    ...listUnmet('assertion').map((name) => `no run satisfied the assertion ${name}`),
+  ];
+  const unreached = hasEvidence && record.problems.length === 0 ? listUnmet('reached') : [];
+  const found = `${findings.length === 0 ? 'No findings' : formatCount(findings.length, 'finding')} in ${formatCount(schedules.total, 'schedule')}`;
+  if (findings.length > 0) return { outcome: 'fail', headline: found, problems };
+  if (unreached.length > 0) {
+    return { outcome: 'fail', headline: `${found}, but no run reached ${unreached.join(', ')}`, problems };
+  }
+  const [problem] = problems;
+  if (problem === undefined) return { outcome: 'pass', headline: found, problems };
+  return { outcome: 'inconclusive', headline: `${found}, but ${problem}`, problems };
+}
+
+export function formatSteps(schedule: Schedule): readonly string[] {
+  return toTimeline(schedule).map(({ id: _, ...step }) => toFlowYaml(step));
+}
+
+function toWritten(faults: readonly WrittenFault[]): readonly object[] {
+  return faults.map(({ kind, settings }) => ({ [kind]: settings }));
+}
+
+function formatFaults(faults: readonly WrittenFault[]): string {
+  return toFlowYaml(toWritten(faults));
+}
+
+export function toReportFinding(finding: Finding, index: number): ReportFinding {
+  const { check, trial, saved, status } = finding;
+  const checks = listFailedChecks(finding);
+  const faults = listFaults(trial.schedule).map(withoutStrength);
+  const similar = unique(finding.variants.map((variant) => formatFaults(listFaults(variant).map(withoutStrength))));
+  const notes = [
+    ...(status === 'shrinking' ? ['The hunt ended before it had finished with this finding. Resume it to do so.'] : []),
+    ...(faults.length === 0 ? ['The check fails without any fault.'] : []),
+    ...(saved?.hasFailed === false
+      ? ['The saved scenario did not fail when it was run, so the lab is not repeatable.']
+      : []),
+    ...(finding.control === 'pass' ? ['The control passes with these steps.'] : []),
+    ...(finding.control === 'inconclusive' ? ['The control could not run these steps, or was inconclusive.'] : []),
+  ];
+  return {
+    number: index + 1,
+    checks,
+    sentence: trial.summary.failures.find((failure) => failure.check === check)?.sentence ?? '',
+    steps: formatSteps(trial.schedule),
+    seed: trial.schedule.seed,
+    scheduleNumber: finding.scheduleNumber,
+    originalStepCount: finding.originalStepCount,
+    count: finding.count,
+    otherSeeds: finding.otherSeeds ?? null,
+    similar: similar.filter((text) => text !== formatFaults(faults)).slice(0, MAX_SIMILAR),
+    notes,
+    accept: toFlowYaml({ check: checks.length === 1 ? check : checks, faults: toWritten(faults), reason: '...' }),
+    scenarioFile: saved?.scenarioFile ?? null,
+    reportFile: saved?.reportFile ?? null,
+    chain: saved?.chain ?? null,
+  };
+}
+
+/** Groups failures by their check, with the shortest schedule as the example. */
+function groupFailures(failures: readonly Failure[]): readonly { example: Failure; count: number }[] {
+  return [...groupBy(failures, ({ check }) => check).values()].map((group) => ({
+    example: group.toSorted((a, b) => a.schedule.steps.length - b.schedule.steps.length)[0]!,
+    count: group.length,
+  }));
+}
+
+function toExample(
+  count: number,
+  reason: string,
+  schedule: Schedule,
+  scenarioFile: string | null = null,
+): ReportExample {
+  return { count, reason, steps: formatSteps(schedule), scenarioFile };
+}
+
+function saveExamples(
+  { saveExample }: HuntRecord,
+  prefix: string,
+  groups: readonly { readonly count: number; readonly reason: string; readonly schedule: Schedule }[],
+): readonly ReportExample[] {
+  return groups
+    .toSorted((a, b) => b.count - a.count)
+    .map(({ count, reason, schedule }, index) => {
+      const file = index < MAX_SAVED_EXAMPLES ? saveExample(`${prefix}-${index + 1}`, schedule, reason) : null;
+      return toExample(count, reason, schedule, file);
+    });
+}
+
+function listGoals({ coverage, samplePlan, lab }: HuntRecord): readonly ReportGoal[] {
+  const isOptional = (name: string): boolean =>
+    listAssertionObservers(lab.plan).some(
+      ({ id, optional = [] }) =>
+        name.startsWith(`${id} `) && (optional === true || optional.includes(name.slice(name.indexOf(': ') + 2))),
+    );
+  const names = unique([...(samplePlan.reached ?? []).map(({ name }) => name), ...coverage.goals.keys()]);
+  return names.map((name) => {
+    const { type = 'reached', count = 0 } = coverage.goals.get(name) ?? {};
+    return { name, type: type === 'assertion' && isOptional(name) ? 'optional-assertion' : type, count };
+  });
+}
+
+function toReportCoverage({ coverage, catalog, lab }: HuntRecord): ReportCoverage {
+  const unreachedStates = lab.signals.flatMap(({ path, valueType, states }) => {
+    const possible = valueType === 'boolean' ? ['true', 'false'] : (states ?? []);
+    const values = possible.filter((value) => coverage.values.get(path)?.has(value) !== true);
+    return values.length === 0 ? [] : { signal: path, values };
+  });
+  return {
+    labMs: Math.round(coverage.labMs),
+    longestRunMs: Math.round(coverage.longestRunMs),
+    overlappingSchedules: coverage.overlappingCount,
+    triggeredSchedules: coverage.triggeredCount,
+    kinds: [...catalog.optionsByKind.keys()]
+      .sort()
+      .map((kind) => ({ kind, steps: coverage.stepsByKind.get(kind) ?? 0 })),
+    unusedKinds: catalog.unusedKinds,
+    combinations: coverage.combinations.size,
+    logMessages: coverage.logMessages.size,
+    unreachedStates,
+    constantCounts: lab.signals.flatMap(({ path, valueType }) =>
+      valueType === 'count' && coverage.values.get(path)?.size === 1 ? path : [],
+    ),
+  };
+}

@@ -1,0 +1,126 @@
+import { toSentence } from '../../check/format.ts';
+import { formatChainLines } from '../../report/chain/format-chain.ts';
+import { escapeMarkupAndQuotes as escape } from '../../report/escape-text.ts';
+import { formatShellCommand, OUTCOME_LABELS } from '../../report/format-values.ts';
+import { computeCspHash, renderHtmlDocument } from '../../report/html/html-page.ts';
+import { sanitizeStrings } from '../../report/sanitize-strings.ts';
+import type { HuntReport, ReportExample, ReportFinding } from './hunt-report.ts';
+import {
+  describeAccepted,
+  describeCoverage,
+  describeFinding,
+  describeGoal,
+  describeSchedules,
+  describeUnreachedStates,
+} from './sentences.ts';
+
+const HUNT_STYLE = `
+.hunt { display: grid; gap: 28px; max-width: 1080px; grid-template-columns: minmax(0, 1fr); overflow-wrap: anywhere }
+.hunt :is(header, section, article, details) > * + * { margin-top: 10px }
+.hunt h1 { font-size: 24px }
+.hunt h2 { font-size: 18px }
+.hunt h3 { font-size: 16px }
+.hunt article { padding: 16px 20px; background: var(--surface); border: 1px solid var(--line); border-radius: 8px }
+.hunt pre { padding: 8px 12px; white-space: pre-wrap; background: var(--faint); border-radius: 6px }
+.hunt ul { padding-left: 20px; list-style: disc }
+.hunt li + li { margin-top: 4px }
+.hunt a { color: var(--accent) }
+.hunt summary { cursor: pointer }
+@media (max-width: 600px) { .hunt { padding: 16px } }
+`;
+
+/** Longer lists start collapsed. */
+const MAX_OPEN_ITEMS = 12;
+
+/**
+ * Renders hunt.html, a page without scripts.
+ * @param reportStyle the stylesheet of run reports
+ */
+export function renderHuntHtml(rawReport: HuntReport, reportStyle: string): string {
+  const report = sanitizeStrings(rawReport);
+  const { outcome, coverage, controlFile } = report;
+  const title = `Hunt in ${report.scenario}: ${report.headline}`;
+  const control = controlFile === null ? '' : `, with the control ${controlFile}`;
+  const textList = (items: readonly string[]): string => renderList(items.map(escape));
+  const exampleList = (examples: readonly ReportExample[]): string => renderList(examples.map(renderExample));
+  const body = `<main class="plain hunt">
+<header>
+<h1><span class="badge ${outcome}">${OUTCOME_LABELS[outcome].toLowerCase()}</span> ${escape(report.headline)}</h1>
+<p>${escape(`Hunt in ${report.scenario}${control}, started ${report.startedAt}. ${describeSchedules(report)}.`)}</p>
+${textList(report.problems.map(toSentence))}
+<pre>${escape(formatShellCommand(report.command))}</pre>
+</header>
+${[
+  renderSection('Findings', report.findings.map(renderFinding).join('\n')),
+  renderSection('Unconfirmed failures', exampleList(report.unconfirmed)),
+  renderSection('States that some run must reach', textList(report.goals.map(describeGoal))),
+  renderSection('Accepted findings', textList(report.accepted.map(describeAccepted))),
+  renderSection('Dropped, because the control fails too', exampleList(report.alsoInControl)),
+  renderSection('Inconclusive schedules', exampleList(report.inconclusive)),
+  renderSection('Coverage', textList(describeCoverage(report))),
+  renderSection('Faults by kind', renderParagraph(coverage.kinds.map(({ kind, steps }) => `${kind} ${steps}`))),
+  renderSection('States that no run reached', textList(describeUnreachedStates(report))),
+  renderSection('Counts that never changed', renderParagraph(coverage.constantCounts)),
+  renderSection(
+    'Checks that the hunt did not use',
+    textList(report.unusedChecks.map(({ name, reason }) => `"${name}": ${reason}`)),
+  ),
+  renderSection(
+    'Kinds of fault that the hunt did not use',
+    textList(coverage.unusedKinds.map(({ kind, reason }) => `${kind}: ${reason}`)),
+  ),
+].join('')}</main>`;
+  const style = reportStyle + HUNT_STYLE;
+  const contentSecurityPolicy = `default-src 'none'; style-src '${computeCspHash(style)}'`;
+  return renderHtmlDocument({ title, contentSecurityPolicy, style, body });
+}
+
+function renderFinding(finding: ReportFinding): string {
+  const { number, sentence, steps, scenarioFile, reportFile, chain, similar, accept } = finding;
+  const links = [
+    ...(scenarioFile === null ? [] : [renderLink(scenarioFile, `Scenario (${scenarioFile})`)]),
+    ...(reportFile === null ? [] : [renderLink(reportFile, `Report of finding ${number}`)]),
+  ];
+  return `<article id="finding-${number}">
+<h3>${number}. ${escape(toSentence(sentence))}</h3>
+${renderSteps(steps)}
+<p>${escape(describeFinding(finding).join(' '))}</p>
+<p>${links.join(' · ')}</p>
+${renderDetails('Chain of events', formatChainLines(chain ?? undefined), number === 1)}
+${renderDetails('Other faults with the same cause', similar)}
+${renderDetails('To accept this finding, add this to the scenario', ['hunt:', '  accept:', `    - ${accept}`])}
+</article>`;
+}
+
+function renderExample({ count, reason, steps, scenarioFile }: ReportExample): string {
+  const link = scenarioFile === null ? '' : ` (${renderLink(scenarioFile, scenarioFile)})`;
+  return `${count} × ${escape(reason)}${link}${renderSteps(steps)}`;
+}
+
+function renderSteps(steps: readonly string[]): string {
+  return steps.length === 0 ? '' : `<pre>${escape(steps.map((step) => `- ${step}`).join('\n'))}</pre>`;
+}
+
+function renderDetails(summary: string, lines: readonly string[], isOpen = false): string {
+  if (lines.length === 0) return '';
+  return `<details${isOpen ? ' open' : ''}><summary>${summary}</summary><pre>${escape(lines.join('\n'))}</pre></details>`;
+}
+
+function renderLink(path: string, text: string): string {
+  return `<a href="${escape(encodeURI(path))}">${escape(text)}</a>`;
+}
+
+function renderParagraph(items: readonly string[]): string {
+  return items.length === 0 ? '' : `<p>${escape(items.join(', '))}</p>`;
+}
+
+/** The items are HTML. */
+function renderList(items: readonly string[]): string {
+  if (items.length === 0) return '';
+  const list = `<ul>${items.map((item) => `<li>${item}</li>`).join('\n')}</ul>`;
+  return items.length > MAX_OPEN_ITEMS ? `<details><summary>${items.length} entries</summary>${list}</details>` : list;
+}
+
+function renderSection(title: string, html: string): string {
+  return html === '' ? '' : `<section>\n<h2>${title}</h2>\n${html}\n</section>\n`;
+}

@@ -1,0 +1,101 @@
+import type { ReportChain } from '../../report/report.ts';
+import type { SeedCounts } from '../findings/finding.ts';
+import type { UnusedCheck } from '../scenario-template.ts';
+import type { FaultCatalog } from '../search/catalog.ts';
+import type { SearchMode } from '../search/schedule-source.ts';
+
+export const HUNT_SCHEMA = 'chaos.hunt/1';
+
+/** The content of hunt.json, from which all other formats are rendered. Paths are relative to the hunt's directory. */
+export interface HuntReport {
+  readonly schema: typeof HUNT_SCHEMA;
+  readonly scenario: string;
+  readonly file: string;
+  readonly controlFile: string | null;
+  readonly seed: number;
+  readonly search: SearchMode;
+  /** The command that repeats the hunt with the same schedules. */
+  readonly command: readonly string[];
+  readonly startedAt: string;
+  readonly wallMs: number;
+  readonly outcome: 'pass' | 'fail' | 'inconclusive';
+  readonly headline: string;
+  /** The reasons why the hunt cannot pass, besides its findings and its `reached` checks. */
+  readonly problems: readonly string[];
+  readonly schedules: Readonly<Record<'total' | 'pass' | 'fail' | 'inconclusive', number>>;
+  readonly findings: readonly ReportFinding[];
+  readonly accepted: readonly ReportAccepted[];
+  /** Failures that were dropped because the control shows them too. */
+  readonly alsoInControl: readonly ReportExample[];
+  /** Failures in inconclusive runs that no valid run has confirmed. */
+  readonly unconfirmed: readonly ReportExample[];
+  readonly inconclusive: readonly ReportExample[];
+  /** For each check, the number of schedules in which it passed or failed. */
+  readonly checks: readonly { readonly name: string; readonly evaluated: number }[];
+  readonly unusedChecks: readonly UnusedCheck[];
+  readonly goals: readonly ReportGoal[];
+  readonly coverage: ReportCoverage;
+}
+
+export interface ReportFinding {
+  readonly number: number;
+  /** The failed checks. The schedule was shrunk for the first one. */
+  readonly checks: readonly string[];
+  readonly sentence: string;
+  /** The timeline, with one line of YAML per step. */
+  readonly steps: readonly string[];
+  readonly seed: number;
+  /** The number of the first schedule that showed it, or 0 for the run without faults. */
+  readonly scheduleNumber: number;
+  readonly originalStepCount: number;
+  /** The number of schedules that failed for this cause. */
+  readonly count: number;
+  readonly otherSeeds: SeedCounts | null;
+  /** The faults of other schedules with the same cause. */
+  readonly similar: readonly string[];
+  readonly notes: readonly string[];
+  /** An entry for `hunt.accept`. */
+  readonly accept: string;
+  readonly scenarioFile: string | null;
+  readonly reportFile: string | null;
+  readonly chain: ReportChain | null;
+}
+
+export interface ReportAccepted {
+  readonly checks: readonly string[];
+  readonly faults: string;
+  readonly reason: string;
+  readonly count: number;
+}
+
+/** A group of schedules with the same result, and the first of them. */
+export interface ReportExample {
+  readonly count: number;
+  readonly reason: string;
+  readonly steps: readonly string[];
+  readonly scenarioFile: string | null;
+}
+
+/** A `reached` check, or an assertion that some run must satisfy. */
+export interface ReportGoal {
+  readonly name: string;
+  readonly type: 'reached' | 'assertion' | 'optional-assertion';
+  /** The number of runs that reached it. */
+  readonly count: number;
+}
+
+/** The faults and states of the conclusive runs. */
+export interface ReportCoverage {
+  readonly labMs: number;
+  readonly longestRunMs: number;
+  readonly overlappingSchedules: number;
+  readonly triggeredSchedules: number;
+  readonly kinds: readonly { readonly kind: string; readonly steps: number }[];
+  readonly unusedKinds: FaultCatalog['unusedKinds'];
+  readonly combinations: number;
+  readonly logMessages: number;
+  /** The possible values that a signal never had. */
+  readonly unreachedStates: readonly { readonly signal: string; readonly values: readonly string[] }[];
+  /** The counts that always had the same value. */
+  readonly constantCounts: readonly string[];
+}

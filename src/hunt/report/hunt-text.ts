@@ -1,0 +1,64 @@
+import { toSentence } from '../../check/format.ts';
+import { formatShellCommand, OUTCOME_LABELS } from '../../report/format-values.ts';
+import { formatLabeledLine, joinLineBlocks, OUTCOME_STYLES, toPrintableLine, type Paint } from '../../report/paint.ts';
+import type { HuntReport, ReportExample, ReportFinding } from './hunt-report.ts';
+import {
+  describeAccepted,
+  describeCoverage,
+  describeFinding,
+  describeGoal,
+  describeSchedules,
+  describeUnreachedStates,
+} from './sentences.ts';
+
+/** The terminal shows the start of each list. The HTML page has all entries. */
+const MAX_LISTED = 5;
+
+/**
+ * Renders the result of a hunt for the terminal. The outcome comes last, where it stays on the screen.
+ * @param locate returns the path of a file in the hunt's directory
+ */
+export function renderHuntText(report: HuntReport, locate: (name: string) => string, paint: Paint): string {
+  const section = (title: string, lines: readonly string[], limit = MAX_LISTED): readonly string[] => {
+    const more = lines.length > limit + 1 ? [`and ${lines.length - limit} more`] : [];
+    const shown = [...lines.slice(0, more.length > 0 ? limit : undefined), ...more];
+    return lines.length === 0 ? [] : [paint('bold', toPrintableLine(title)), ...shown.map(indent)];
+  };
+  const formatExample = ({ count, reason, scenarioFile }: ReportExample): string =>
+    `${count} × ${reason}${scenarioFile === null ? '' : ` (${locate(scenarioFile)})`}`;
+  const formatFinding = (finding: ReportFinding): readonly string[] => {
+    const { number, sentence, steps, scenarioFile, reportFile } = finding;
+    const lines = [
+      ...steps.map((step) => `- ${step}`),
+      describeFinding(finding).join(' '),
+      ...(scenarioFile === null ? [] : [formatShellCommand(['chaos', 'run', locate(scenarioFile)])]),
+      ...(reportFile === null ? [] : [locate(reportFile)]),
+    ];
+    return section(`Finding ${number}. ${toSentence(sentence)}`, lines, Infinity);
+  };
+  const unused = report.unusedChecks.map(({ name, reason }) => `"${name}": ${reason}`);
+  const label = paint(OUTCOME_STYLES[report.outcome], OUTCOME_LABELS[report.outcome]);
+  return joinLineBlocks([
+    section(describeSchedules(report), report.schedules.total === 0 ? [] : describeCoverage(report)),
+    section('States that no run reached', report.schedules.total === 0 ? [] : describeUnreachedStates(report)),
+    section('States that some run must reach', report.goals.map(describeGoal), Infinity),
+    section('Checks that the hunt did not use', unused),
+    section('Inconclusive schedules', report.inconclusive.map(formatExample)),
+    section('Unconfirmed failures', report.unconfirmed.map(formatExample)),
+    section('Dropped, because the control fails too', report.alsoInControl.map(formatExample)),
+    section('Accepted findings', report.accepted.map(describeAccepted)),
+    ...report.findings.map(formatFinding),
+    [
+      `${label}  ${toPrintableLine(toSentence(report.headline))}`,
+      ...report.problems
+        .filter((problem) => !report.headline.includes(problem))
+        .map((text) => indent(toSentence(text))),
+      toPrintableLine(formatLabeledLine('report', locate('hunt.html'))),
+      toPrintableLine(formatLabeledLine('reproduce', formatShellCommand(report.command))),
+    ],
+  ]);
+}
+
+function indent(line: string): string {
+  return `  ${toPrintableLine(line)}`;
+}

@@ -1,0 +1,64 @@
+import { formatCount } from '../../check/format.ts';
+import { sumBy } from '../../collections/lists.ts';
+import { formatScenarioMs } from '../schedule.ts';
+import type { HuntReport, ReportAccepted, ReportFinding, ReportGoal } from './hunt-report.ts';
+
+/** Says how a finding was found, and how reliably it fails. */
+export function describeFinding(finding: ReportFinding): readonly string[] {
+  const { checks, scheduleNumber, originalStepCount, steps, count, otherSeeds, notes } = finding;
+  const shrunk = originalStepCount > steps.length ? `, shrunk from ${formatCount(originalStepCount, 'step')}` : '';
+  const repeats = count > 1 ? ` ${count} failures had this cause.` : '';
+  const undecided =
+    otherSeeds !== null && otherSeeds.inconclusive > 0 ? ` (${otherSeeds.inconclusive} inconclusive)` : '';
+  return [
+    ...(checks.length > 1 ? [`Also failed: ${formatNames(checks.slice(1))}.`] : []),
+    ...(otherSeeds === null || otherSeeds.total === 0
+      ? []
+      : [`Fails with ${otherSeeds.failed} of ${formatCount(otherSeeds.total, 'other seed')}${undecided}.`]),
+    ...(scheduleNumber === 0 ? [] : [`Found in schedule ${scheduleNumber}${shrunk}.${repeats}`]),
+    ...notes,
+  ];
+}
+
+export function describeSchedules({ schedules: { total, pass, fail, inconclusive } }: HuntReport): string {
+  return `${formatCount(total, 'schedule')}: ${pass} passed, ${fail} failed, ${inconclusive} inconclusive`;
+}
+
+/** Says what the conclusive runs have covered. */
+export function describeCoverage({ coverage, checks }: HuntReport): readonly string[] {
+  const used = coverage.kinds.filter(({ steps }) => steps > 0);
+  const untried = coverage.kinds.filter(({ steps }) => steps === 0).map(({ kind }) => kind);
+  const stepCount = sumBy(used, ({ steps }) => steps);
+  return [
+    `${formatLabTime(coverage.labMs)} of lab time, at most ${formatLabTime(coverage.longestRunMs)} in one run`,
+    `${formatCount(stepCount, 'fault')} of ${formatCount(used.length, 'kind')}; faults overlapped in ${formatCount(coverage.overlappingSchedules, 'schedule')}, and followed a state change in ${coverage.triggeredSchedules}`,
+    ...(untried.length > 0 ? [`not tested yet: ${untried.join(', ')}`] : []),
+    `${formatCount(coverage.combinations, 'combination')} of signal values, ${formatCount(coverage.logMessages, 'different log message')}`,
+    checks.length === 0
+      ? 'no checks, so only a crash can be found'
+      : `checks: ${checks.map(({ name, evaluated }) => `"${name}" in ${evaluated}`).join(', ')} of these schedules`,
+  ];
+}
+
+export function describeGoal({ name, type, count }: ReportGoal): string {
+  const optional = type === 'optional-assertion' ? ' (optional)' : '';
+  return `"${name}": ${count === 0 ? 'never reached' : `reached in ${formatCount(count, 'run')}`}${optional}`;
+}
+
+export function describeAccepted({ checks, faults, reason, count }: ReportAccepted): string {
+  const seen = count === 0 ? 'not seen in this hunt' : `seen ${formatCount(count, 'time')}`;
+  return `${formatNames(checks)} with ${faults}: ${seen} (${reason})`;
+}
+
+export function describeUnreachedStates({ coverage }: HuntReport): readonly string[] {
+  return coverage.unreachedStates.map(({ signal, values }) => `${signal}: ${values.join(', ')}`);
+}
+
+function formatNames(names: readonly string[]): string {
+  return names.map((name) => `"${name}"`).join(', ');
+}
+
+function formatLabTime(ms: number): string {
+  const unitMs = ms > 600_000 ? 60_000 : 1000;
+  return formatScenarioMs(Math.round(ms / unitMs) * unitMs);
+}

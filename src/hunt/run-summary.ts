@@ -1,0 +1,32 @@
+import { z } from 'zod';
+
+/** The facts about one run that a hunt needs. The run's directory is removed once they are known. */
+export const runSummarySchema = z.strictObject({
+  outcome: z.enum(['pass', 'fail', 'inconclusive']),
+  reason: z.string(),
+  /** False if the lab never became ready, or the run ended early. */
+  isComplete: z.boolean(),
+  labMs: z.number(),
+  /** The failed checks. In an inconclusive run, the failures are unconfirmed. */
+  failures: z.array(z.strictObject({ check: z.string(), sentence: z.string(), atMs: z.number().nullable() })),
+  passedChecks: z.array(z.string()),
+  /** The actual times of each step, or null if it was not injected. */
+  steps: z.array(z.strictObject({ atMs: z.number(), forMs: z.number() }).nullable()),
+  /** The `reached` checks and the assertions that must be reached, with whether this run did. */
+  goals: z.array(z.strictObject({ name: z.string(), type: z.enum(['reached', 'assertion']), isMet: z.boolean() })),
+  /** The values that each discrete signal had. */
+  values: z.array(z.tuple([z.string(), z.array(z.string())])),
+  /** Hashes of the signal values and of the pairs of values that occurred together. */
+  combinations: z.array(z.number()),
+  /** Hashes of the daemons' log messages, without their variable parts. */
+  logMessages: z.array(z.number()),
+  /** Some changes of signals, as conditions that became true. */
+  changes: z.array(z.strictObject({ condition: z.string(), atMs: z.number() })),
+});
+
+export type RunSummary = Readonly<z.output<typeof runSummarySchema>>;
+
+/** Returns whether the run shows, beyond doubt, that the check fails. */
+export function showsFailure({ outcome, failures }: RunSummary, check: string): boolean {
+  return outcome === 'fail' && failures.some((failure) => failure.check === check);
+}

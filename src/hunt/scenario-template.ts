@@ -1,0 +1,170 @@
+import { CORE_SCHEMA, dump } from 'js-yaml';
+import { mapValues } from '../collections/map-values.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import type { Topology } from '../lab/topology.ts';
+import { makePlan } from '../plan/make-plan.ts';
+import { isMap } from '../scenario/is-map.ts';
+import { formatParamValue, getSourceText, type Params } from '../scenario/params.ts';
+import type { Scenario } from '../scenario/read-scenario.ts';
+import type { StepData } from '../scenario/schema-step.ts';
+import type { ScenarioData } from '../scenario/schema.ts';
+import type { YamlPath } from '../scenario/yaml.ts';
+import { toTimeline, type Schedule } from './schedule.ts';
+
+type YamlMap = Readonly<Record<string, unknown>>;
+
+export interface TemplateInputs {
+  readonly topology: Topology;
+  readonly params: Params;
+  /** The path of the lab file, relative to the generated scenarios. */
+  readonly labFile: string;
+  /** The replacements from `--image`. */
+  readonly images: Readonly<Record<string, string>>;
+}
+
+/** A check of the scenario that a hunt cannot use. */
+export interface UnusedCheck {
+  readonly name: string;
+  readonly reason: string;
+}
+
+/** An entry of `expect` or `may-exit` that works with generated timelines. */
+interface KeptEntry {
+  readonly written: unknown;
+  /** True if it is invalid in a scenario without faults. */
+  readonly needsFault: boolean;
+}
+
+/** Returns steps that stand for any generated timeline. A user's check cannot refer to them by accident. */
+export function createPlaceholderSteps({ nodes }: Topology): readonly StepData[] {
+  return [1, 2].map((n) => ({
+    id: `placeholder-for-hunt-${n}`,
+    at: `${n * 10}s`,
+    for: '5s',
+    'node-pause': { node: nodes[0]?.name },
+  }));
+}
+
+/** Formats a value as one line of YAML. */
+export function toFlowYaml(value: unknown): string {
+  return dump(value, { schema: CORE_SCHEMA, flowLevel: 0, lineWidth: -1, noRefs: true }).trimEnd();
+}
+
+/** Writes scenarios that have the lab, observers and checks of the user's scenario, and another timeline. */
+export class ScenarioTemplate {
+  readonly unusedChecks: UnusedCheck[] = [];
+  readonly #scenario: Scenario;
+  readonly #inputs: TemplateInputs;
+  readonly #source: YamlMap;
+  readonly #checks: (KeptEntry & { readonly isGoal: boolean })[] = [];
+  readonly #allowedExits: KeptEntry[] = [];
+
+  constructor(scenario: Scenario, inputs: TemplateInputs) {
+    this.#scenario = scenario;
+    this.#inputs = inputs;
+    this.#source = scenario.document.value as YamlMap;
+    for (const [index, check] of (scenario.data.expect ?? []).entries()) {
+      const name = check.name ?? toFlowYaml(this.#getWritten('expect', index));
+      const kept = this.#keepEntry('expect', index, { expect: [check] });
+      if (check.known !== undefined) this.unusedChecks.push({ name, reason: 'it is marked as an expected failure' });
+      else if (kept === undefined) this.unusedChecks.push({ name, reason: 'it refers to a step of the timeline' });
+      else this.#checks.push({ ...kept, isGoal: 'reached' in check });
+    }
+    for (const [index, exit] of (scenario.data['may-exit'] ?? []).entries()) {
+      const kept = this.#keepEntry('may-exit', index, { 'may-exit': [exit] });
+      if (kept !== undefined) this.#allowedExits.push(kept);
+    }
+  }
+
+  /** Returns the scenario for one run of the hunt. */
+  render(schedule: Schedule): string {
+    return this.#render(schedule, { name: this.#scenario.data.name }, this.#checks);
+  }
+
+  /** Returns a scenario for users to keep. It has no `reached` checks, because those need many runs. */
+  renderSaved(schedule: Schedule, title: { readonly name: string; readonly about: string }): string {
+    const checks = this.#checks.filter(({ isGoal }) => !isGoal);
+    return this.#render(schedule, title, checks);
+  }
+
+  #render(schedule: Schedule, title: YamlMap, checks: readonly KeptEntry[]): string {
+    const select = (entries: readonly KeptEntry[]): readonly unknown[] =>
+      entries.filter(({ needsFault }) => !needsFault || schedule.steps.length > 0).map(({ written }) => written);
+    const copy = (...keys: readonly string[]): YamlMap =>
+      Object.fromEntries(keys.map((key) => [key, this.#source[key]]));
+    const sections = {
+      ...title,
+      lab: this.#getLab(),
+      params: this.#getParams(),
+      ...copy('date', 'needs', 'wall-limit', 'groups'),
+      observe: this.#getObservers(),
+      ...copy('probes', 'ready'),
+      timeline: toTimeline(schedule),
+      ...copy('recovery', 'settled'),
+      expect: select(checks),
+      'may-exit': select(this.#allowedExits),
+      sweep: { seeds: schedule.seed },
+    };
+    const isPresent = (value: unknown): boolean => (Array.isArray(value) ? value.length > 0 : value !== undefined);
+    const present = Object.fromEntries(Object.entries(sections).filter(([, value]) => isPresent(value)));
+    return dump(present, { schema: CORE_SCHEMA, flowLevel: 2, lineWidth: -1, noRefs: true });
+  }
+
+  #getLab(): unknown {
+    const { labFile: file, images } = this.#inputs;
+    const written = isMap(this.#source['lab']) ? this.#source['lab'] : {};
+    const allImages = { ...(written['images'] as YamlMap | undefined), ...images };
+    const lab = { ...written, file, ...(Object.keys(allImages).length > 0 && { images: allImages }) };
+    return Object.keys(lab).length === 1 ? file : lab;
+  }
+
+  /** The values of `--set` become the defaults. */
+  #getParams(): YamlMap | undefined {
+    const written = this.#source['params'];
+    if (!isMap(written)) return undefined;
+    return mapValues(written, (declaration, name) => {
+      const value = formatParamValue(this.#inputs.params.get(name) ?? '');
+      if (!isMap(declaration)) return value;
+      return { ...(this.#restoreDecimals(declaration, ['params', name]) as YamlMap), default: value };
+    });
+  }
+
+  #restoreDecimals(value: unknown, path: YamlPath): unknown {
+    if (Array.isArray(value)) return value.map((item, index) => this.#restoreDecimals(item, [...path, index]));
+    if (isMap(value)) return mapValues(value, (item, key) => this.#restoreDecimals(item, [...path, key]));
+    return typeof value === 'number' ? getSourceText(this.#scenario.document, path, String(value)) : value;
+  }
+
+  /** One schedule need not reach every assertion. The hunt judges that over all its runs. */
+  #getObservers(): YamlMap | undefined {
+    const written = this.#source['observe'];
+    if (!isMap(written)) return undefined;
+    return mapValues(written, (observer) =>
+      isMap(observer) && isMap(observer['assertions'])
+        ? { assertions: { ...observer['assertions'], optional: true } }
+        : observer,
+    );
+  }
+
+  #getWritten(section: string, index: number): unknown {
+    return (this.#source[section] as readonly unknown[])[index];
+  }
+
+  #keepEntry(section: string, index: number, parts: Partial<ScenarioData>): KeptEntry | undefined {
+    const timeline = createPlaceholderSteps(this.#inputs.topology);
+    if (!this.#isValidWith({ ...parts, timeline })) return undefined;
+    return { written: this.#getWritten(section, index), needsFault: !this.#isValidWith(parts) };
+  }
+
+  #isValidWith(parts: Partial<ScenarioData>): boolean {
+    const empty = { timeline: [], expect: [], 'may-exit': [], measure: {}, answer: undefined, hunt: undefined };
+    const scenario = { ...this.#scenario, data: { ...this.#scenario.data, ...empty, ...parts } };
+    try {
+      makePlan(scenario, this.#inputs.topology, { seed: 1, set: this.#inputs.params });
+      return true;
+    } catch (error) {
+      if (error instanceof ChaosError && error.code === 'invalid') return false;
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,68 @@
+import { maxOf } from '../collections/lists.ts';
+import type { WrittenFault } from '../plan/plan-hunt.ts';
+import { formatDuration } from '../scenario/quantity-format.ts';
+import { NS_PER_MS } from '../scenario/units.ts';
+
+/** One generated step. Its times do not refer to other steps, so any step can be removed or moved by itself. */
+export interface ScheduleStep {
+  readonly fault: WrittenFault;
+  /** The start, or with `when` the time from which the trigger waits. */
+  readonly atMs: number;
+  /** The duration, or with `until` the longest duration. */
+  readonly forMs: number;
+  readonly when?: { readonly that: string; readonly atMostMs: number } | undefined;
+  readonly until?: string | undefined;
+  readonly flap?: { readonly onMs: number; readonly offMs: number } | undefined;
+}
+
+/** A generated timeline with the seed of its run. The steps are sorted by `atMs`. */
+export interface Schedule {
+  readonly seed: number;
+  readonly steps: readonly ScheduleStep[];
+}
+
+export function withSteps({ seed }: Pick<Schedule, 'seed'>, steps: readonly ScheduleStep[]): Schedule {
+  return { seed, steps: steps.toSorted((a, b) => a.atMs - b.atMs) };
+}
+
+/** Returns the latest time at which the step can end. */
+export function getStepEndMs({ atMs, forMs, when }: ScheduleStep): number {
+  return atMs + (when?.atMostMs ?? 0) + forMs;
+}
+
+export function getScheduleEndMs({ steps }: Schedule): number {
+  return Math.max(0, maxOf(steps.map(getStepEndMs)));
+}
+
+export function listFaults({ steps }: Schedule): readonly WrittenFault[] {
+  return steps.map(({ fault }) => fault);
+}
+
+export function getStepId(index: number): string {
+  return `step-${index + 1}`;
+}
+
+/** Removes the suffix that `during: each step` adds to the name of a check. */
+export function withoutStepSuffix(checkName: string): string {
+  return checkName.replace(/\[step-\d+\]$/u, '');
+}
+
+/** Formats a duration in scenario syntax. */
+export function formatScenarioMs(ms: number): string {
+  return formatDuration(ms * NS_PER_MS);
+}
+
+/** Returns the `timeline` section of a scenario. */
+export function toTimeline({ steps }: Pick<Schedule, 'steps'>): readonly Readonly<Record<string, unknown>>[] {
+  return steps.map(({ fault, atMs, forMs, when, until, flap }, index) => ({
+    id: getStepId(index),
+    ...(when === undefined
+      ? { at: formatScenarioMs(atMs) }
+      : { when: { that: when.that, after: formatScenarioMs(atMs), 'at-most': formatScenarioMs(when.atMostMs) } }),
+    ...(until === undefined
+      ? { for: formatScenarioMs(forMs) }
+      : { until: { that: until, 'at-most': formatScenarioMs(forMs) } }),
+    ...(flap && { flap: { on: formatScenarioMs(flap.onMs), off: formatScenarioMs(flap.offMs) } }),
+    [fault.kind]: fault.settings,
+  }));
+}

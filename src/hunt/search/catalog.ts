@@ -1,0 +1,66 @@
+import { groupBy } from '../../collections/group-by.ts';
+import { faultKinds } from '../../fault/registry.ts';
+import type { HuntLimits } from '../../plan/plan-hunt.ts';
+import { isMap } from '../../scenario/is-map.ts';
+import { getFaultKeys } from '../../scenario/rules.ts';
+import type { StepData } from '../../scenario/schema-step.ts';
+import type { HuntedLab } from '../hunted-lab.ts';
+import type { Schedule } from '../schedule.ts';
+import { Dice } from './dice.ts';
+import type { FaultOption } from './fault-options.ts';
+import { listLinkOptions } from './link-options.ts';
+import { listNodeOptions } from './node-options.ts';
+
+/** The faults that a hunt can use. */
+export interface FaultCatalog {
+  readonly optionsByKind: ReadonlyMap<string, readonly FaultOption[]>;
+  readonly unusedKinds: readonly { readonly kind: string; readonly reason: string }[];
+}
+
+export interface CatalogInputs {
+  readonly lab: HuntedLab;
+  readonly limits: HuntLimits;
+  /** The scenario's own steps. Their faults are options too. */
+  readonly timeline: readonly StepData[];
+  readonly isValid: (schedule: Schedule) => boolean;
+}
+
+/** These kinds need settings that chaos cannot derive from a lab, such as a command or a prefix. */
+const KINDS_FROM_TIMELINE: readonly string[] = ['config', 'dns', 'exec', 'loop', 'move', 'rogue-vrrp', 'route'];
+
+/** A kind counts as unusable if this many of its options are invalid. */
+const MAX_TESTED_OPTIONS = 40;
+
+export function buildCatalog({ lab, limits, timeline, isValid }: CatalogInputs): FaultCatalog {
+  const dice = new Dice(0, 'catalog');
+  const isUsable = ({ kind, settings, vary }: FaultOption): boolean => {
+    const fault = { kind, settings: { ...settings, ...vary?.(dice) } };
+    return isValid({ seed: 1, steps: [{ fault, atMs: 500, forMs: Math.min(1000, limits.longestFaultMs) }] });
+  };
+  const options = [
+    ...listTimelineOptions(timeline).filter(isUsable),
+    ...listNodeOptions(lab, limits),
+    ...listLinkOptions(lab, limits),
+  ];
+  const optionsByKind = new Map(
+    [...groupBy(options, ({ kind }) => kind)].filter(
+      ([kind, ofKind]) => limits.kinds.has(kind) && ofKind.slice(0, MAX_TESTED_OPTIONS).some(isUsable),
+    ),
+  );
+  const explain = (kind: string): string => {
+    if (!limits.kinds.has(kind)) return "excluded by the 'hunt' block";
+    if (KINDS_FROM_TIMELINE.includes(kind)) return "used only if the scenario's timeline has an example";
+    return 'no suitable target';
+  };
+  const unused = Object.keys(faultKinds).filter((kind) => !optionsByKind.has(kind));
+  return { optionsByKind, unusedKinds: unused.map((kind) => ({ kind, reason: explain(kind) })) };
+}
+
+function listTimelineOptions(timeline: readonly StepData[]): readonly FaultOption[] {
+  const faults = timeline.flatMap((step) => [
+    ...getFaultKeys(step).map((kind) => [kind, step[kind]] as const),
+    ...(step.faults ?? []).flatMap((fault) => Object.entries(fault)),
+  ]);
+  const distinct = new Map(faults.map((fault) => [JSON.stringify(fault), fault]));
+  return [...distinct.values()].flatMap(([kind, settings]) => (isMap(settings) ? [{ kind, settings, near: [] }] : []));
+}

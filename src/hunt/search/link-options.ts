@@ -1,0 +1,113 @@
+import { groupBy } from '../../collections/group-by.ts';
+import { unique } from '../../collections/lists.ts';
+import { listExecAddresses } from '../../lab/exec-addresses.ts';
+import { createLanLookup, endpointName, type TopologyEndpoint, type TopologyLink } from '../../lab/topology.ts';
+import type { HuntLimits } from '../../plan/plan-hunt.ts';
+import type { HuntedLab } from '../hunted-lab.ts';
+import type { FaultOption } from './fault-options.ts';
+import { drawImpairment } from './node-options.ts';
+
+/** The traffic classes that a lab carries if it has this observer. */
+const PROTOCOLS_BY_OBSERVER: Readonly<Record<string, readonly string[]>> = {
+  arp: ['arp'],
+  bfd: ['bfd'],
+  bgp: ['bgp'],
+  bond: ['lacp'],
+  isis: ['isis'],
+  ospf: ['ospf', 'ospf-hello'],
+  stp: ['bpdu'],
+  vrrp: ['vrrp'],
+};
+
+/** The observers and probes whose daemons use TCP. */
+const TCP_WATCHES: readonly string[] = ['bgp', 'quorum', 'replication', 'ledger', 'tcp', 'http'];
+
+/** Lists the faults that fit the lab's links. */
+export function listLinkOptions(lab: HuntedLab, limits: HuntLimits): readonly FaultOption[] {
+  const links = lab.topology.links.filter(({ id }) => limits.links.has(id));
+  const watches = unique([...lab.plan.observers, ...lab.plan.probes].map(({ kind }) => kind));
+  return [
+    ...links.flatMap((link) => listOptionsFor(link, lab, watches)),
+    ...listSpoofingOptions(links, lab),
+    ...listPartitions(lab, limits),
+  ];
+}
+
+function listOptionsFor(link: TopologyLink, lab: HuntedLab, watches: readonly string[]): FaultOption[] {
+  const near = [link.a.node, link.b.node];
+  const isAccessLink = near.some((name) => lab.findNode(name)?.isPlainHost === true);
+  const option = (kind: string, settings: FaultOption['settings'], vary?: FaultOption['vary']): FaultOption => ({
+    kind,
+    settings,
+    near,
+    weight: isAccessLink ? 1 : 3,
+    ...(vary && { vary }),
+  });
+  const whole = { link: link.id };
+  const directions = [link.a, link.b].map((end) => ({ end: endpointName(end), direction: 'in' }));
+  const protocols = isAccessLink ? [] : watches.flatMap((kind) => PROTOCOLS_BY_OBSERVER[kind] ?? []);
+  const switchPorts = [link.a, link.b].filter(({ node }) => lab.findNode(node)?.isSwitch === true);
+  // A plain host has no daemon that would restore its routes afterwards.
+  const daemonEnds = [link.a, link.b].filter(({ node }) => (lab.findNode(node)?.services.length ?? 0) > 0);
+  return [
+    ...[whole, whole, ...directions].map((target) => option('black-hole', target)),
+    ...[whole, ...directions].map((target) => option('impair', target, drawImpairment)),
+    option('carrier-loss', whole),
+    ...daemonEnds.map((end) => option('admin-down', { end: endpointName(end) })),
+    ...protocols.map((protocol) => option('drop', { ...whole, protocol })),
+    ...(watches.some((kind) => TCP_WATCHES.includes(kind)) ? [option('refuse', whole)] : []),
+    ...switchPorts.flatMap((port) => {
+      const target = { end: endpointName(port), direction: 'in' };
+      const storm = option('storm', target, (dice) => ({ rate: `${dice.logBetween(100, 2000)}/s` }));
+      if (!watches.includes('stp')) return switchPorts.length === 1 ? [storm] : [];
+      return switchPorts.length === 1
+        ? [storm, option('superior-bpdu', target), option('topology-change', target)]
+        : [];
+    }),
+  ];
+}
+
+/** Lets each host on a switch claim the addresses of the next host in its LAN. */
+function listSpoofingOptions(links: readonly TopologyLink[], lab: HuntedLab): FaultOption[] {
+  const isSwitch = ({ node }: TopologyEndpoint): boolean => lab.findNode(node)?.isSwitch === true;
+  const hostEnds = links.flatMap(({ a, b }) => (isSwitch(a) === isSwitch(b) ? [] : [isSwitch(a) ? b : a]));
+  return [...groupBy(hostEnds, createLanLookup(lab.topology)).values()]
+    .filter((ends) => ends.length > 1)
+    .flatMap((ends) =>
+      ends.flatMap((end, index): FaultOption[] => {
+        const victim = ends[(index + 1) % ends.length]!;
+        const { node } = lab.findNode(victim.node)!;
+        const target = { end: endpointName(end), direction: 'out' };
+        const near = [victim.node];
+        const addresses = [...(node.addresses ?? []), ...listExecAddresses(node)]
+          .filter((each) => each.interface === victim.interface)
+          .map(({ address }) => address.replace(/\/\d+$/u, ''));
+        return [
+          { kind: 'mac-flapping', settings: { ...target, of: endpointName(victim) }, near },
+          ...addresses.map((address) => ({ kind: 'duplicate-ip', settings: { ...target, address }, near })),
+        ];
+      }),
+    );
+}
+
+/** Divides the nodes that run the same daemons, which are usually the members of a cluster. */
+function listPartitions(lab: HuntedLab, limits: HuntLimits): FaultOption[] {
+  const servers = lab.nodes.filter(
+    ({ name, services, isSwitch }) => limits.nodes.has(name) && services.length > 0 && !isSwitch,
+  );
+  const clusters = [...groupBy(servers, ({ services }) => services.join()).values()];
+  return clusters.flatMap((members) => {
+    const near = members.map(({ name }) => name);
+    if (near.length < 2) return [];
+    const vary: FaultOption['vary'] = (dice) => {
+      const rest = [...near];
+      const take = (count: number): string[] =>
+        Array.from({ length: count }, () => rest.splice(dice.between(0, rest.length - 1), 1)[0]!).sort();
+      const minority = take(dice.between(1, near.length / 2));
+      // A node that is on neither side reaches both.
+      if (rest.length > 1 && dice.chance(0.3)) take(1);
+      return { groups: [minority, rest] };
+    };
+    return [{ kind: 'partition', settings: {}, near, vary }];
+  });
+}

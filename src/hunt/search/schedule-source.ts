@@ -1,0 +1,90 @@
+import { ChaosError } from '../../errors/chaos-error.ts';
+import type { HuntLimits } from '../../plan/plan-hunt.ts';
+import type { Plan } from '../../plan/plan.ts';
+import type { RunSummary } from '../run-summary.ts';
+import { getScheduleEndMs, withSteps, type Schedule, type ScheduleStep } from '../schedule.ts';
+import type { FaultCatalog } from './catalog.ts';
+import { Dice } from './dice.ts';
+import { Guidance } from './guidance.ts';
+import { StepGenerator } from './step-generator.ts';
+import { TimeScales } from './time-scales.ts';
+
+export type SearchMode = 'guided' | 'random';
+
+export interface SourceInputs {
+  readonly seed: number;
+  readonly mode: SearchMode;
+  readonly plan: Pick<Plan, 'ready' | 'recovery'>;
+  readonly catalog: FaultCatalog;
+  readonly limits: HuntLimits;
+  readonly isValid: (schedule: Schedule) => boolean;
+  /** Returns whether the steps contain a cause that the hunt knows already. */
+  readonly hasKnownCause: (steps: readonly ScheduleStep[]) => boolean;
+}
+
+export interface GeneratedSchedule {
+  readonly schedule: Schedule;
+  readonly horizonMs: number;
+  readonly isRandom: boolean;
+}
+
+/** Each entry is equally likely. */
+const STEP_COUNTS = [1, 1, 1, 2, 2, 2, 3, 3, 4, 5] as const;
+const MAX_ATTEMPTS = 2000;
+const MAX_ATTEMPTS_PER_STEP = 5;
+/** A known cause is still tried sometimes, because it may be part of another one. */
+const KNOWN_CAUSE_CHANCE = 0.15;
+
+/** Generates the schedules of a hunt. The sequence depends only on the seed and on the calls of `learn`. */
+export class ScheduleSource {
+  readonly #inputs: SourceInputs;
+  readonly #dice: Dice;
+  readonly #steps: StepGenerator;
+  readonly #scales: TimeScales;
+  readonly #guidance: Guidance | undefined;
+
+  constructor(inputs: SourceInputs) {
+    const { seed, mode, plan, catalog, limits } = inputs;
+    this.#inputs = inputs;
+    this.#dice = new Dice(seed, 'schedules');
+    const healthConditions = plan.ready.that.map(({ text }) => text);
+    this.#steps = new StepGenerator(this.#dice, catalog, limits, healthConditions);
+    this.#scales = new TimeScales(plan, limits.longestScheduleMs);
+    this.#guidance = mode === 'guided' ? new Guidance(new Dice(seed, 'guidance'), this.#steps) : undefined;
+  }
+
+  /** @throws ChaosError 'usage' if the limits leave no valid schedule */
+  next(): GeneratedSchedule {
+    const scale = this.#scales.choose();
+    const { horizonMs } = scale;
+    for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      const derived = this.#guidance?.propose(horizonMs);
+      const schedule = derived ?? this.#drawSchedule(horizonMs);
+      if (schedule.steps.length === 0 || (derived !== undefined && !this.#isWanted(derived))) continue;
+      this.#scales.charge(scale, getScheduleEndMs(schedule));
+      return { schedule, horizonMs, isRandom: derived === undefined };
+    }
+    throw new ChaosError('usage', "no schedule fits the limits in the 'hunt' block");
+  }
+
+  learn({ schedule, horizonMs, isRandom }: GeneratedSchedule, summary: RunSummary): void {
+    this.#guidance?.learn(schedule, horizonMs, summary, isRandom);
+  }
+
+  #drawSchedule(horizonMs: number): Schedule {
+    let schedule: Schedule = { seed: this.#dice.between(1, 999_999), steps: [] };
+    // Lab time is the main cost of a long schedule, so further steps are almost free.
+    const count = this.#dice.pick(STEP_COUNTS) + (horizonMs > 600_000 ? 1 : 0);
+    for (let attempt = 0; schedule.steps.length < count && attempt < count * MAX_ATTEMPTS_PER_STEP; attempt++) {
+      const longer = withSteps(schedule, [...schedule.steps, ...this.#steps.drawSteps(schedule.steps, horizonMs)]);
+      if (this.#isWanted(longer, schedule)) schedule = longer;
+    }
+    return schedule;
+  }
+
+  #isWanted(schedule: Schedule, before?: Schedule): boolean {
+    const { hasKnownCause, isValid } = this.#inputs;
+    const addsKnownCause = hasKnownCause(schedule.steps) && !(before !== undefined && hasKnownCause(before.steps));
+    return (!addsKnownCause || this.#dice.chance(KNOWN_CAUSE_CHANCE)) && isValid(schedule);
+  }
+}

@@ -1,0 +1,97 @@
+import { unique } from '../../collections/lists.ts';
+import { getPossibleTargets, type PlannedFault } from '../../fault/planned-fault.ts';
+import type { HuntLimits } from '../../plan/plan-hunt.ts';
+import type { Plan, PlannedStep } from '../../plan/plan.ts';
+import type { HuntedLab } from '../hunted-lab.ts';
+import { getScheduleEndMs, getStepEndMs, getStepId, type Schedule } from '../schedule.ts';
+
+/** Returns whether a schedule respects the `hunt` block. The plan gives the real targets of its faults. */
+export function isWithinLimits(schedule: Schedule, plan: Plan, limits: HuntLimits, lab: HuntedLab): boolean {
+  if (getScheduleEndMs(schedule) > limits.longestScheduleMs) return false;
+  if (schedule.steps.some(({ forMs }) => forMs > limits.longestFaultMs)) return false;
+  const planned = new Map(plan.steps.map((step): [string, PlannedStep] => [step.id, step]));
+  const steps = schedule.steps.map((step, index) => ({
+    fromMs: step.atMs,
+    toMs: getStepEndMs(step),
+    fault: planned.get(getStepId(index))!.faults[0]!,
+  }));
+  if (!steps.every(({ fault }) => isAllowed(fault, limits, lab))) return false;
+  return steps.every(({ fromMs: atMs }) => {
+    const active = steps.filter(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs).map(({ fault }) => fault);
+    return !competeForNode(active) && isWithinAtOnce(active, limits, lab);
+  });
+}
+
+function isAllowed(fault: PlannedFault, limits: HuntLimits, lab: HuntedLab): boolean {
+  return (
+    limits.kinds.has(fault.kind) &&
+    getPossibleTargets(fault).every(({ nodes, directions, endpoints }) => {
+      if (nodes !== undefined) return nodes.every((node) => limits.nodes.has(node));
+      const links = [...directions.map(({ link }) => link), ...endpoints.map((end) => lab.findLink(end)?.id ?? '')];
+      return links.every((link) => limits.links.has(link));
+    })
+  );
+}
+
+/** A fault inside a node cannot be verified while another one has stopped the node, or the same daemon. */
+function competeForNode(faults: readonly PlannedFault[]): boolean {
+  const inside = faults.flatMap((fault) => {
+    const { service } = fault.params as { readonly service?: string };
+    const nodes = getPossibleTargets(fault).flatMap(({ nodes = [], endpoints }) => [
+      ...nodes,
+      ...endpoints.map((end) => end.slice(0, end.indexOf(':'))),
+    ]);
+    return unique(nodes).map((node) => ({ fault, node, service }));
+  });
+  const isWholeNode = ({ kind }: PlannedFault): boolean => kind === 'node-stop' || kind === 'node-pause';
+  return inside.some((a) =>
+    inside.some(
+      (b) =>
+        a.fault !== b.fault &&
+        a.node === b.node &&
+        (isWholeNode(a.fault) || (a.service !== undefined && a.service === b.service)),
+    ),
+  );
+}
+
+/**
+ * Without failure domains, each fault is one failure. With them, the faults must fit into the allowed number of
+ * domains. A link between two domains counts for either. Any target outside the domains is a failure of its own.
+ */
+function isWithinAtOnce(faults: readonly PlannedFault[], limits: HuntLimits, lab: HuntedLab): boolean {
+  const { atOnce, failureDomains } = limits;
+  if (failureDomains.length === 0) return faults.length <= atOnce;
+  const findDomains = (target: string, nodes: readonly string[]): readonly string[] => {
+    const found = failureDomains.flatMap((domain, index) =>
+      nodes.some((node) => domain.has(node)) ? `#${index}` : [],
+    );
+    return found.length > 0 ? found : [target];
+  };
+  const findLinkDomains = (name: string): readonly string[] => {
+    const { id, a, b } = lab.findLink(name)!;
+    return findDomains(`link ${id}`, [a.node, b.node]);
+  };
+  // The target of a live fault is not known in advance, so every combination must fit.
+  const combinations = faults.reduce<readonly (readonly (readonly string[])[])[]>(
+    (partial, { target, live }) =>
+      (live === undefined ? [target] : Object.values(live.choices)).flatMap(({ nodes, directions, endpoints }) => {
+        const links = unique([...directions.map(({ link }) => link), ...endpoints]);
+        const needs = nodes?.map((node) => findDomains(node, [node])) ?? links.map(findLinkDomains);
+        return partial.map((earlier) => [...earlier, ...needs]);
+      }),
+    [[]],
+  );
+  return combinations.every((needs) => canCover(needs, atOnce));
+}
+
+/** Returns whether `count` domains are enough to include one of the alternatives of each entry. */
+function canCover(needs: readonly (readonly string[])[], count: number): boolean {
+  const [first] = needs;
+  if (first === undefined) return true;
+  const coverWith = (domain: string): boolean =>
+    canCover(
+      needs.filter((alternatives) => !alternatives.includes(domain)),
+      count - 1,
+    );
+  return count > 0 && first.some(coverWith);
+}

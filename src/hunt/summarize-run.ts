@@ -1,0 +1,147 @@
+import { formatFailureSentence } from '../check/failure-sentence.ts';
+import { buildSignalHistories, getSignalValueAt, type SignalHistory } from '../check/signal-history.ts';
+import { groupBy } from '../collections/group-by.ts';
+import { unique } from '../collections/lists.ts';
+import { getOrCreate } from '../collections/maps.ts';
+import type { RunEvent } from '../events/events.ts';
+import { listAssertionObservers } from '../plan/assertion-observers.ts';
+import type { Plan } from '../plan/plan.ts';
+import type { Report } from '../report/report.ts';
+import type { SignalValue } from '../scenario/expression/ast.ts';
+import { NS_PER_MS } from '../scenario/units.ts';
+import type { RunSummary } from './run-summary.ts';
+import { getStepId, withoutStepSuffix, type Schedule } from './schedule.ts';
+
+export interface RunRecords {
+  readonly report: Report;
+  readonly events: readonly RunEvent[];
+  /** The text of each log, by the name of its daemon. */
+  readonly logs: Iterable<readonly [daemon: string, text: string]>;
+}
+
+const MAX_VALUES_PER_SIGNAL = 32;
+/** A changed signal is paired with this many other changed signals at most, so that large labs stay cheap. */
+const MAX_PAIRED_SIGNALS = 16;
+const MAX_FEATURES = 4000;
+const MAX_CHANGES = 24;
+
+/** @param plan the plan of the user's scenario */
+export function summarizeRun({ report, events, logs }: RunRecords, schedule: Schedule, plan: Plan): RunSummary {
+  const { verdict, checks, run } = report;
+  const failed = groupBy(
+    checks.filter(({ outcome }) => outcome === 'fail'),
+    ({ name }) => withoutStepSuffix(name),
+  );
+  const histories = buildSignalHistories(events, new Set(plan.observers.map(({ id }) => id)));
+  const discrete = [...histories.values()].filter(({ declared }) =>
+    ['boolean', 'state', 'count'].includes(declared?.valueType ?? ''),
+  );
+  return {
+    outcome: verdict.outcome === 'not-clean' ? 'inconclusive' : verdict.outcome,
+    reason: verdict.judgement,
+    isComplete: run.endReason === 'completed',
+    labMs: run.durationMs,
+    failures: [...failed].map(([check, [first]]) => ({
+      check,
+      sentence: formatFailureSentence({ ...first!, name: check }),
+      atMs: first!.violations[0]?.toMs ?? null,
+    })),
+    passedChecks: unique(checks.flatMap(({ name, outcome }) => (outcome === 'pass' ? withoutStepSuffix(name) : []))),
+    steps: schedule.steps.map((_, index) => findStepTimes(report, getStepId(index))),
+    goals: [
+      ...(report.reached ?? []).map(({ name, outcome }) => ({
+        name,
+        type: 'reached' as const,
+        isMet: outcome === 'reached',
+      })),
+      ...listAssertionGoals(events, plan),
+    ],
+    ...traceSignals(discrete),
+    logMessages: hashLogMessages(logs),
+  };
+}
+
+function findStepTimes({ faults }: Report, id: string): RunSummary['steps'][number] {
+  const { startMs = null, endMs = null } = faults.find(({ step }) => step === id) ?? {};
+  if (startMs === null || endMs === null) return null;
+  return { atMs: Math.round(startMs), forMs: Math.max(1, Math.round(endMs - startMs)) };
+}
+
+function listAssertionGoals(events: readonly RunEvent[], plan: Plan): RunSummary['goals'] {
+  const assertions = events.filter((event) => event.type === 'assertion');
+  return listAssertionObservers(plan).flatMap(({ id, nodes }) => {
+    const required = assertions.filter(
+      ({ node, kind }) => nodes.includes(node) && kind !== 'unreachable' && kind !== 'always-or-unreachable',
+    );
+    return [...groupBy(required, ({ kind, message }) => `${id} ${kind}: ${message}`)].map(([name, group]) => ({
+      name,
+      type: 'assertion' as const,
+      isMet: group.some(({ state }) => state === 'satisfied' || state === 'violated'),
+    }));
+  });
+}
+
+/** Follows the signals from t = 0, and notes which values occur while which other signals differ from their start. */
+function traceSignals(histories: readonly SignalHistory[]): Pick<RunSummary, 'values' | 'combinations' | 'changes'> {
+  const initial = new Map(histories.map((history) => [history.name, getSignalValueAt(history, 0)]));
+  const values = new Map([...initial].map(([name, value]) => [name, new Set(value === null ? [] : [String(value)])]));
+  const timeline = histories
+    .flatMap(({ name, fromNs, values }) => fromNs.map((atNs, i) => ({ name, atNs, value: values[i] ?? null })))
+    .filter(({ atNs }) => atNs > 0)
+    .sort((a, b) => a.atNs - b.atNs);
+  const changed = new Map<string, number>();
+  const combinations = new Set<number>();
+  const changes = new Map<string, number>();
+  for (const { name, atNs, value } of timeline) {
+    const seen = getOrCreate(values, name, () => new Set());
+    if (value !== null && seen.size < MAX_VALUES_PER_SIGNAL) seen.add(String(value));
+    changed.delete(name);
+    const feature = hashText(`${name}=${toBucket(value)}`);
+    if (combinations.size < MAX_FEATURES) {
+      combinations.add(feature);
+      for (const other of changed.values()) combinations.add((feature + other) | 0);
+    }
+    if (value !== initial.get(name) && changed.size < MAX_PAIRED_SIGNALS) changed.set(name, feature);
+    const condition = toCondition(name, value);
+    if (condition !== undefined && !changes.has(condition)) changes.set(condition, atNs / NS_PER_MS);
+  }
+  const spacing = Math.ceil(changes.size / MAX_CHANGES);
+  return {
+    values: [...values].map(([name, seen]) => [name, [...seen]]),
+    combinations: [...combinations],
+    changes: [...changes].flatMap(([condition, atMs], i) => (i % spacing === 0 ? { condition, atMs } : [])),
+  };
+}
+
+/** Counters grow without limit, so only their order of magnitude can be new. */
+function toBucket(value: SignalValue): string {
+  return typeof value === 'number' && value > 4 ? `2^${Math.ceil(Math.log2(value))}` : String(value);
+}
+
+function toCondition(name: string, value: SignalValue): string | undefined {
+  if (typeof value === 'boolean') return value ? name : `not ${name}`;
+  if (value === null || (typeof value === 'number' && value > 4)) return undefined;
+  return `${name} == ${JSON.stringify(value)}`;
+}
+
+function hashLogMessages(logs: RunRecords['logs']): number[] {
+  const hashes = new Set<number>();
+  for (const [daemon, text] of logs) {
+    for (const line of text.split('\n')) {
+      // Words with a digit are times, addresses, counters and IDs.
+      const words = line
+        .slice(0, 300)
+        .split(/[\s,=]+/u)
+        .filter((word) => !/\d/u.test(word) && !/^(?:[A-Z][a-z]{2})?$/u.test(word));
+      if (words.length > 0 && hashes.size < MAX_FEATURES) hashes.add(hashText(`${daemon} ${words.join(' ')}`));
+    }
+  }
+  return [...hashes];
+}
+
+/** FNV-1a with 32 bits. */
+function hashText(text: string): number {
+  let hash = 0x811c9dc5;
+  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
+  return hash;
+}

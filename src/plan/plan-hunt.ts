@@ -1,0 +1,116 @@
+import { findLinksByName } from '../lab/topology.ts';
+import { formatChoices, rejectUnknownName } from '../scenario/rejection.ts';
+import type { HuntData } from '../scenario/schema-hunt.ts';
+import { suggestName } from '../scenario/suggest-name.ts';
+import { NS_PER_MS } from '../scenario/units.ts';
+import type { YamlPath } from '../scenario/yaml.ts';
+import type { PlanContext } from './plan-context.ts';
+
+/** A fault as a scenario writes it: `kill: {node: r1, service: zebra}`. */
+export interface WrittenFault {
+  readonly kind: string;
+  readonly settings: Readonly<Record<string, unknown>>;
+}
+
+/** A known finding from `hunt.accept`. */
+export interface AcceptedFinding {
+  readonly checks: readonly string[];
+  readonly faults: readonly WrittenFault[];
+  readonly reason: string;
+}
+
+/** The `hunt` block of a scenario, with its names resolved and its defaults filled in. */
+export interface HuntLimits {
+  readonly nodes: ReadonlySet<string>;
+  /** Link IDs. */
+  readonly links: ReadonlySet<string>;
+  readonly kinds: ReadonlySet<string>;
+  readonly atOnce: number;
+  /** Sets of nodes in which any number of faults counts as one failure. */
+  readonly failureDomains: readonly ReadonlySet<string>[];
+  readonly longestFaultMs: number;
+  readonly longestScheduleMs: number;
+  readonly accepted: readonly AcceptedFinding[];
+}
+
+type HuntContext = Pick<PlanContext, 'scenario' | 'topology' | 'kinds' | 'problems' | 'groups'>;
+
+const DEFAULT_LONGEST_SCHEDULE_MS = 4 * 3_600_000;
+
+/** Resolves the `hunt` block, and reports its problems. */
+export function planHunt(context: HuntContext): HuntLimits {
+  const { scenario, groups, problems } = context;
+  const data: HuntData = scenario.data.hunt ?? {};
+  const findNodes = (path: YamlPath, names: readonly string[]): ReadonlySet<string> =>
+    groups.findAll(names, problems, ['hunt', ...path]) ?? new Set();
+  for (const key of ['nodes', 'links', 'kinds'] as const) {
+    if (data[key]?.length === 0) problems.add(['hunt', key], 'the list is empty', { expected: 'at least one name' });
+  }
+  const allNodes = data.links === undefined ? context.topology.nodes.map(({ name }) => name) : [];
+  const nodes = data.nodes === undefined ? new Set(allNodes) : findNodes(['nodes'], data.nodes);
+  const excluded = findKinds(context, 'except-kinds') ?? [];
+  const kinds = findKinds(context, 'kinds') ?? Object.keys(context.kinds.faults);
+  const longestScheduleMs = toMs(data['longest-schedule']) ?? DEFAULT_LONGEST_SCHEDULE_MS;
+  return {
+    nodes,
+    links: new Set(findLinks(context, nodes)),
+    kinds: new Set(kinds.filter((kind) => !excluded.includes(kind))),
+    atOnce: data['at-once']?.['at-most'] ?? Infinity,
+    failureDomains: (data['at-once']?.of ?? []).map(
+      (name, index) => new Set(groups.find(name, problems, ['hunt', 'at-once', 'of', index])),
+    ),
+    longestFaultMs: toMs(data['longest-fault']) ?? longestScheduleMs,
+    longestScheduleMs,
+    accepted: (data.accept ?? []).map(({ check, faults, reason }, index) => ({
+      checks: check,
+      faults: faults.flatMap((fault, i) => readFault(context, ['hunt', 'accept', index, 'faults', i], fault) ?? []),
+      reason,
+    })),
+  };
+}
+
+function toMs(ns: number | undefined): number | undefined {
+  return ns === undefined ? undefined : Math.floor(ns / NS_PER_MS);
+}
+
+function findLinks({ scenario, topology, problems }: HuntContext, nodes: ReadonlySet<string>): readonly string[] {
+  const names = scenario.data.hunt?.links;
+  if (names === undefined) {
+    return topology.links.filter(({ a, b }) => nodes.has(a.node) || nodes.has(b.node)).map(({ id }) => id);
+  }
+  return names.flatMap((name, index) => {
+    const found = findLinksByName(name, topology).map(({ id }) => id);
+    if (found.length > 0) return found;
+    const known = topology.links.map(({ id }) => id);
+    problems.addRejection(['hunt', 'links', index], rejectUnknownName('link', name, known));
+    return [];
+  });
+}
+
+function findKinds(context: HuntContext, key: 'kinds' | 'except-kinds'): readonly string[] | undefined {
+  return context.scenario.data.hunt?.[key]?.filter((name, index) => checkKind(context, ['hunt', key, index], name));
+}
+
+function checkKind({ kinds, problems }: HuntContext, path: YamlPath, name: string): boolean {
+  if (Object.hasOwn(kinds.faults, name)) return true;
+  const known = Object.keys(kinds.faults);
+  problems.add(path, `unknown fault '${name}'`, {
+    near: suggestName(name, known),
+    expected: formatChoices(known) ?? "a fault from 'chaos list faults'",
+  });
+  return false;
+}
+
+function readFault(
+  context: HuntContext,
+  path: YamlPath,
+  fault: Readonly<Record<string, WrittenFault['settings']>>,
+): WrittenFault | undefined {
+  const [entry, second] = Object.entries(fault);
+  if (entry === undefined || second !== undefined) {
+    context.problems.add(path, 'each entry must have exactly one fault', { expected: '{kill: {node: r1}}' });
+    return undefined;
+  }
+  const [kind, settings] = entry;
+  return checkKind(context, path, kind) ? { kind, settings } : undefined;
+}
