@@ -20,8 +20,9 @@ import {
   spansWhere,
   totalNs,
   type TimeSpan,
+  type ValueInterval,
 } from './value-intervals.ts';
-import { resolveWindow } from './windows.ts';
+import { mayStartStale, resolvePeriods, type WindowPeriod } from './window-periods.ts';
 import { formatCount, formatTooCloseNote, formatNs } from './format.ts';
 
 type AlwaysCheck = Extract<PlannedCheck, { form: 'always' | 'never' }>;
@@ -38,9 +39,9 @@ interface LimitResult {
  * if it passes in the worst case, and fails only if it fails in the best case.
  */
 export function evaluateAlways(check: AlwaysCheck, context: CheckContext): CheckFinding {
-  const window = resolveWindow(check.during, context.times);
+  const window = resolvePeriods(check.during, check.expression, context);
   if (!window.found) return inconclusiveFinding(window.reason);
-  const span = { fromNs: window.fromNs, toNs: window.toNs };
+  const { span, periods, incompleteReason } = window;
   const observedWindow = { fromNs: span.fromNs, toNs: Math.min(span.toNs, context.times.endNs) };
   const noDataReason = explainMissingData(check.expression, context, observedWindow);
   if (noDataReason !== undefined) return inconclusiveFinding(noDataReason, observedWindow);
@@ -48,16 +49,7 @@ export function evaluateAlways(check: AlwaysCheck, context: CheckContext): Check
   const violatingValue = check.form === 'never';
   const { endNs } = context.times;
   const resolutionNs = getResolutionNs(check.expression, context.histories);
-  const valueBeforeWindow = evaluateExpressionAt(check.expression, context.histories, span.fromNs - 1);
-  const intervals = getObservedIntervals(check.expression, context, span).map((interval) => {
-    // A violating value that was sampled before the window counts as unknown until the first sample inside the window.
-    const isStale =
-      interval.fromNs === span.fromNs &&
-      interval.value === valueBeforeWindow &&
-      interval.value === violatingValue &&
-      interval.toNs - interval.fromNs < resolutionNs;
-    return isStale ? { ...interval, value: null } : interval;
-  });
+  const intervals = periods.flatMap((period) => getFreshIntervals(check, period, context));
   const violations = spansWhere(intervals, (value) => value === violatingValue);
   const lengthNs = span.toNs - span.fromNs;
   const stalenessNs = getStalenessNs(check.expression, context);
@@ -65,11 +57,17 @@ export function evaluateAlways(check: AlwaysCheck, context: CheckContext): Check
     const reason = `the window (${formatNs(lengthNs)}) is shorter than the signal's resolution (${formatNs(stalenessNs)}), so it may contain no sample`;
     return inconclusiveFinding(reason, observedWindow);
   }
-  const worstCase = spansWhere(intervals, (value) => value === violatingValue || value === null);
+  // A violation that continues into the margin next to a fault may be that much longer.
+  const worstCase = periods.flatMap((period) =>
+    spansWhere(
+      getObservedIntervals(check.expression, context, period.outer),
+      (value) => value === violatingValue || value === null,
+    ).filter(({ fromNs, toNs }) => toNs > period.fromNs && fromNs < period.toNs),
+  );
   const unknown = spansWhere(intervals, (value) => value === null);
   const unknownNs = totalNs(unknown);
   const budget = check.form === 'always' ? check.budget : {};
-  const toleratedGapNs = getToleratedGapNs(check.expression, context, span, unknown);
+  const toleratedGapNs = getToleratedGapNs(check.expression, context, { fromNs: 0, toNs: totalNs(periods) }, unknown);
   const stats: ViolationStats = {
     violations,
     unknown,
@@ -83,17 +81,38 @@ export function evaluateAlways(check: AlwaysCheck, context: CheckContext): Check
   const notes = results.flatMap(({ note }) => (note === undefined ? [] : [note]));
   const unobserved = describeUnobservedTime(span, context);
   if (unobserved !== '') notes.push(unobserved);
+  if (incompleteReason !== undefined) notes.push(incompleteReason);
   const gapsNs = sumBy(unknown, ({ fromNs, toNs }) => Math.min(toNs, endNs) - Math.min(fromNs, endNs));
   return {
-    outcome: worstOutcome(results.map(({ outcome }) => outcome)),
+    outcome: worstOutcome([
+      ...results.map(({ outcome }) => outcome),
+      incompleteReason === undefined ? 'pass' : 'inconclusive',
+    ]),
     observed: formatObserved(check, violations, gapsNs > toleratedGapNs),
     margin: hasBudget(budget) ? narrowestMargin(results.map(({ usage }) => usage)) : null,
     notes,
     window: observedWindow,
+    ...(check.during.graceNs !== undefined && { periods: periods.map(({ fromNs, toNs }) => ({ fromNs, toNs })) }),
     violations,
     unknownNs: Number.isFinite(unknownNs) ? unknownNs : 0,
     budget: results.map(({ usage }) => usage),
   };
+}
+
+/** Returns the values in a period. A violating value that was sampled before it is unknown until the next sample. */
+function getFreshIntervals(
+  { form, expression }: AlwaysCheck,
+  period: WindowPeriod,
+  context: CheckContext,
+): readonly ValueInterval[] {
+  const intervals = getObservedIntervals(expression, context, period);
+  const [first] = intervals;
+  const isStale =
+    mayStartStale(period) &&
+    first?.value === (form === 'never') &&
+    first.value === evaluateExpressionAt(expression, context.histories, period.fromNs - 1) &&
+    first.toNs - first.fromNs < getResolutionNs(expression, context.histories);
+  return isStale ? intervals.with(0, { ...first, value: null }) : intervals;
 }
 
 interface ViolationStats {
@@ -186,6 +205,7 @@ function evaluateLimit(usage: BudgetUsage, worstCaseValue: number, stats: Violat
 }
 
 function unknownNote({ unknown, unknownNs }: ViolationStats): string {
+  if (unknownNs === 0) return 'a violation may have lasted longer: it continued too close to a fault to be measured';
   const amount = Number.isFinite(unknownNs) ? formatNs(unknownNs) : 'the rest';
   const isUnknownAtStart = unknown[0]?.fromNs === 0;
   const advice = isUnknownAtStart ? "; to start the timeline after the first value, add a condition under 'ready'" : '';

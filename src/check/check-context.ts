@@ -30,7 +30,7 @@ export interface CheckContext {
 /** A check's findings, before an expected failure (`known:` in the scenario) is taken into account. */
 export type CheckFinding = Pick<
   CheckResult,
-  'outcome' | 'observed' | 'margin' | 'notes' | 'window' | 'violations' | 'unknownNs' | 'budget'
+  'outcome' | 'observed' | 'margin' | 'notes' | 'window' | 'periods' | 'violations' | 'unknownNs' | 'budget'
 >;
 
 /** Returns an inconclusive finding. The reason is shown to the user. */

@@ -1,4 +1,5 @@
 import { maxOf, minOf, unique } from '../collections/lists.ts';
+import { LAST_FAULT } from '../plan/last-fault.ts';
 import { findPauseTimeNs } from '../plan/pause-time.ts';
 import type { Plan, PlannedCheck, PlannedStep, PlannedWindow, WindowBoundary } from '../plan/plan.ts';
 import type { HostEvent } from '../events/events.ts';
@@ -139,6 +140,6 @@ function isBoundaryUnaffected(
     edge === 'start' || step.act !== undefined ? step.startNs : step.endNs;
   const step = plan.steps.find(({ id }) => id === of);
   let earliestNs = step === undefined ? maxOf(plan.steps.map(getEarliestNs)) : getEarliestNs(step);
-  if (of === 'baseline') earliestNs = minOf(plan.steps.map(({ startNs }) => startNs));
+  if (of === 'baseline' || of === LAST_FAULT) earliestNs = minOf(plan.steps.map(({ startNs }) => startNs));
   return earliestNs + offsetNs >= pauseNs;
 }

@@ -26,7 +26,8 @@ import {
   type ValueInterval,
 } from './value-intervals.ts';
 import type { MeasureResult, MeasureStatus } from './result.ts';
-import { resolveBoundary, resolveWindow } from './windows.ts';
+import { LAST_FAULT } from '../plan/last-fault.ts';
+import { findLastFaultStep, resolveBoundary, resolveWindow } from './windows.ts';
 import { formatNs } from './format.ts';
 
 type MeasuredValue = Pick<MeasureResult, 'value' | 'unit' | 'resolution' | 'n' | 'notes' | 'window'> &
@@ -265,11 +266,11 @@ function measureConvergence(
   const boundary = resolveBoundary(window.from, context.times);
   if (!boundary.found) return createUnknownValue(boundary.reason);
   const isStart = window.from.edge === 'start';
+  const stepId =
+    window.from.of === LAST_FAULT ? findLastFaultStep(window.from.edge, context.times)?.id : window.from.of;
   const event = context
     .routing()
-    .events.filter(({ causes }) =>
-      causes.some(({ step, kind }) => step === window.from.of && (isStart || kind !== 'failing')),
-    )
+    .events.filter(({ causes }) => causes.some(({ step, kind }) => step === stepId && (isStart || kind !== 'failing')))
     .at(isStart ? 0 : -1);
   if (event === undefined || boundary.atNs === Infinity)
     return createUnknownValue(`no fault or action started or ended at ${window.text}`);

@@ -19,7 +19,7 @@ export function withMemberNotes(check: PlannedCheck, finding: CheckFinding, cont
 
 function findMoment(
   check: PlannedCheck,
-  { outcome, violations, window }: CheckFinding,
+  { outcome, violations, window, periods }: CheckFinding,
   context: CheckContext,
 ): { readonly atNs: number; readonly label: string } | undefined {
   // A `that` check already names the members in its observation.
@@ -31,7 +31,9 @@ function findMoment(
       ? { atNs: first.fromNs, label: 'at the first violation' }
       : { atNs: last.toNs - 1, label: 'at the end of the violation' };
   }
-  const unknown = spansWhere(getObservedIntervals(check.expression, context, window), (value) => value === null);
+  const unknown = (periods ?? [window]).flatMap((period) =>
+    spansWhere(getObservedIntervals(check.expression, context, period), (value) => value === null),
+  );
   const lengthNs = longestNs(unknown);
   const longest = unknown.find(({ fromNs, toNs }) => toNs - fromNs === lengthNs);
   if (longest === undefined) return undefined;

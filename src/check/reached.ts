@@ -4,11 +4,11 @@ import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { getObservedIntervals, getStalenessNs, type CheckContext } from './check-context.ts';
 import type { ReachedResult } from './result.ts';
 import { mayBeSamplingArtifact } from './sampling-artifact.ts';
-import { omitSignals } from './signal-history.ts';
+import { getSignalOwner, omitSignals } from './signal-history.ts';
 import { findStaleLatencies } from './stale-latency.ts';
 import { exceedsToleratedGap } from './tolerated-gap.ts';
 import { getResolutionNs, spansWhere, type TimeSpan } from './value-intervals.ts';
-import { resolveWindow } from './windows.ts';
+import { mayStartStale, resolvePeriods, type WindowPeriod } from './window-periods.ts';
 
 type Sighting = Pick<ReachedResult, 'outcome' | 'atNs'>;
 
@@ -20,23 +20,36 @@ const UNKNOWN: Sighting = { outcome: 'unknown', atNs: null };
  */
 export function evaluateReached(entry: PlannedReached, context: CheckContext): ReachedResult {
   const { name, text, expression, during } = entry;
-  const window = resolveWindow(during, context.times);
-  const isUndeclared = getSignalPaths(expression).some((path) => context.histories.get(path)?.declared === null);
-  if (!window.found || isUndeclared) return toUnknownReached(entry);
-  const sighting = findSighting(expression, window, context);
-  if (sighting.outcome === 'not-reached' && context.times.reason !== 'completed') return toUnknownReached(entry);
-  return { name, condition: text, ...sighting };
+  const window = resolvePeriods(during, expression, context);
+  if (!window.found || hasUnreliableSignal(expression, context)) return toUnknownReached(entry);
+  const sightings = window.periods.map((period) => findSighting(expression, period, context));
+  const first = sightings.find(({ outcome }) => outcome === 'reached');
+  if (first !== undefined) return { name, condition: text, ...first };
+  const isRuledOut =
+    context.times.reason === 'completed' &&
+    window.incompleteReason === undefined &&
+    sightings.every(({ outcome }) => outcome === 'not-reached');
+  return isRuledOut ? { name, condition: text, outcome: 'not-reached', atNs: null } : toUnknownReached(entry);
+}
+
+/** Returns whether a signal has no known resolution, or describes a broken ledger client instead of the store. */
+function hasUnreliableSignal(expression: Expression, { histories, probes }: CheckContext): boolean {
+  return getSignalPaths(expression).some(
+    (path) =>
+      histories.get(path)?.declared === null ||
+      probes.ledgerProblems.some(({ ledger, scope }) => scope === 'run' && ledger === getSignalOwner(path)),
+  );
 }
 
 export function toUnknownReached({ name, text }: PlannedReached): ReachedResult {
   return { name, condition: text, ...UNKNOWN };
 }
 
-function findSighting(expression: Expression, span: TimeSpan, runContext: CheckContext): Sighting {
+function findSighting(expression: Expression, span: WindowPeriod, runContext: CheckContext): Sighting {
   // A latency keeps its old value while a probe gets no answers.
   const staleLatencies = findStaleLatencies({ expression }, span, runContext);
   const context = { ...runContext, histories: omitSignals(runContext.histories, staleLatencies) };
-  const stalenessNs = getStalenessNs(expression, context);
+  const stalenessNs = mayStartStale(span) ? getStalenessNs(expression, context) : 0;
   // Look beyond both ends, so that a period keeps its real length and the changes that bound it.
   const marginNs = getResolutionNs(expression, context.histories) + 1;
   const extended = { fromNs: span.fromNs - marginNs, toNs: span.toNs + marginNs };

@@ -63,6 +63,8 @@ export interface CheckResult {
   /** The reason from `known:` if the check is marked as an expected failure. */
   readonly known: string | null;
   readonly window: TimeSpan | null;
+  /** The parts of `window` that were evaluated. Absent if the check covers the whole window. */
+  readonly periods?: readonly TimeSpan[];
   readonly violations: readonly TimeSpan[];
   readonly unknownNs: number;
   readonly budget: readonly BudgetUsage[];

@@ -17,6 +17,8 @@ export interface StepTimes {
    * the period outlasts the step.
    */
   readonly active: readonly TimeSpan[];
+  /** Whether the step injected a fault. With `--no-faults`, whether it would have. */
+  readonly isFault: boolean;
 }
 
 /** The phase and step times of a run, against which windows are resolved. */
@@ -107,10 +109,12 @@ function getActualStepTimes(run: RunFile, events: readonly RunEvent[], endNs: nu
     else if (event.edge === 'off' || !keptSteps.has(event.step)) closeActivePeriod(step, event.to);
     if (event.edge === 'end') step.endNs = event.to;
   }
+  const skipped = findSkippedSteps(events);
   const steps = new Map<string, StepTimes>();
   for (const [id, step] of inProgress) {
     closeActivePeriod(step, endNs);
-    steps.set(id, { id, startNs: step.startNs, endNs: step.endNs, active: step.activePeriods });
+    const isFault = step.activePeriods.length > 0 && !skipped.has(id);
+    steps.set(id, { id, startNs: step.startNs, endNs: step.endNs, active: step.activePeriods, isFault });
   }
   return steps;
 }
@@ -149,8 +153,8 @@ function getPlannedStepTimes(run: RunFile, endNs: number, ready: boolean): Reado
   return new Map(started.map((step) => [step.id, toPlannedTimes(step, endNs)]));
 }
 
-function toPlannedTimes({ id, startNs, endNs }: PlannedStep, runEndNs: number): StepTimes {
-  return { id, startNs, endNs: endNs <= runEndNs ? endNs : null, active: [] };
+function toPlannedTimes({ id, startNs, endNs, act }: PlannedStep, runEndNs: number): StepTimes {
+  return { id, startNs, endNs: endNs <= runEndNs ? endNs : null, active: [], isFault: act === undefined };
 }
 
 /** Returns the first fault start or end after `afterNs`. Later observations may be caused by it. */

@@ -29,19 +29,24 @@ export function rejectStaleLatencyPass(
 ): CheckFinding {
   const { outcome, window } = finding;
   if (outcome !== 'pass' || window === null) return finding;
+  for (const period of finding.periods ?? [window]) {
+    const reason = explainStaleLatency(check, period, context);
+    if (reason !== undefined) return inconclusiveFinding(reason, period);
+  }
+  return finding;
+}
+
+function explainStaleLatency(check: PlannedCheck, window: TimeSpan, context: CheckContext): string | undefined {
   const isPointInTime = check.form === 'that';
   const span = isPointInTime ? { ...window, fromNs: window.fromNs - NS_PER_S } : window;
   const staleSignals = findStaleLatencies(check, span, context);
-  if (staleSignals.length === 0) return finding;
+  if (staleSignals.length === 0) return undefined;
   // The other signals may decide the condition, as in `not ping.answered or ping.rtt < 1ms`.
   const otherHistories = omitSignals(context.histories, staleSignals);
   const intervalNs = maxOf(staleSignals.map((path) => getProbeIntervalNs(getSignalOwner(path), context.histories)));
-  if (passesWithSignals(otherHistories, check, window, intervalNs)) return finding;
+  if (passesWithSignals(otherHistories, check, window, intervalNs)) return undefined;
   const when = isPointInTime ? 'in the second before this time' : 'in this window';
-  return inconclusiveFinding(
-    `${formatList(staleSignals)} could not be measured: no packet or request sent ${when} succeeded`,
-    window,
-  );
+  return `${formatList(staleSignals)} could not be measured: no packet or request sent ${when} succeeded`;
 }
 
 /** Returns the latency signals of an expression whose probe got no answer in this time span. */

@@ -1,8 +1,9 @@
-import { minOf } from '../collections/lists.ts';
+import { maxOf, minOf } from '../collections/lists.ts';
+import { LAST_FAULT } from '../plan/last-fault.ts';
 import type { PlannedWindow, WindowBoundary } from '../plan/plan.ts';
 import { describeRunEnd } from './check-context.ts';
 import { formatNs } from './format.ts';
-import type { RunTimes } from './run-times.ts';
+import type { RunTimes, StepTimes } from './run-times.ts';
 
 /**
  * The start or end of a check's time window, resolved to lab time. It may lie after the end of the run, where nothing
@@ -57,6 +58,8 @@ export function resolveBoundary(boundary: WindowBoundary, times: RunTimes): Reso
       return foundAt(boundary.edge === 'start' ? times.recoveryFromNs : times.endNs, boundary);
     case 'baseline':
       return resolveBaselineEnd(boundary, times);
+    case LAST_FAULT:
+      return resolveLastFault(boundary, times);
     default:
       return resolveStepBoundary(boundary, times);
   }
@@ -75,6 +78,31 @@ function resolveBaselineEnd(boundary: WindowBoundary, times: RunTimes): Resolved
     };
   }
   return foundAt(minOf(starts), boundary);
+}
+
+function resolveLastFault(boundary: WindowBoundary, times: RunTimes): ResolvedBoundary {
+  // Until the timeline has ended, another fault may follow.
+  if (times.recoveryFromNs === null) {
+    return { found: false, reason: `${describeRunEnd(times)} before the end of the timeline` };
+  }
+  const step = findLastFaultStep(boundary.edge, times);
+  if (step === undefined) return { found: false, reason: 'no fault was injected' };
+  const atNs = getFaultBoundaryNs(step, boundary.edge);
+  return atNs === Infinity
+    ? { found: false, reason: `the fault of step '${step.id}' never ended` }
+    : foundAt(atNs, boundary);
+}
+
+/** Returns the injected fault step that started or ended last. */
+export function findLastFaultStep(edge: WindowBoundary['edge'], { steps }: RunTimes): StepTimes | undefined {
+  const faultSteps = [...steps.values()].filter(({ isFault }) => isFault);
+  const lastNs = maxOf(faultSteps.map((step) => getFaultBoundaryNs(step, edge)));
+  return faultSteps.findLast((step) => getFaultBoundaryNs(step, edge) === lastNs);
+}
+
+function getFaultBoundaryNs({ startNs, endNs, active }: StepTimes, edge: WindowBoundary['edge']): number {
+  // A fault with `keep` outlasts its step.
+  return edge === 'start' ? startNs : Math.max(endNs ?? Infinity, active.at(-1)?.toNs ?? 0);
 }
 
 function resolveStepBoundary(boundary: WindowBoundary, times: RunTimes): ResolvedBoundary {

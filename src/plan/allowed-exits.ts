@@ -20,6 +20,6 @@ export function planAllowedExits(
       ...(signal !== undefined && { signal: `SIG${signal}` }),
     };
     if (during === undefined) return [exit];
-    return windows.parseDuring([...path, 'during'], during).map(({ window }) => ({ ...exit, during: window }));
+    return windows.parseContinuous([...path, 'during'], during).map(({ window }) => ({ ...exit, during: window }));
   });
 }

@@ -1,5 +1,10 @@
 import { maxOf } from '../collections/lists.ts';
-import type { Plan, WindowBoundary } from './plan.ts';
+import { NS_PER_S } from '../scenario/units.ts';
+import { findQuietStart } from './last-fault.ts';
+import type { Plan, PlannedWindow, WindowBoundary } from './plan.ts';
+
+/** How long a window that lasts from the last fault to the end of the run is observed at least. */
+const MIN_QUIET_NS = 10 * NS_PER_S;
 
 /**
  * Returns the latest time that a check or measure needs to observe, in ns since the lab became ready. Times that
@@ -10,14 +15,18 @@ export function getObservationEndNs(
   { measures, checks, reached = [] }: Pick<Plan, 'measures' | 'checks' | 'reached'>,
   resolveBoundaryNs: (boundary: WindowBoundary) => number | undefined,
 ): number {
+  const resolveEndNs = (window: PlannedWindow): number | undefined => {
+    const quietStart = findQuietStart(window);
+    return resolveBoundaryNs(quietStart ? { ...quietStart, offsetNs: quietStart.offsetNs + MIN_QUIET_NS } : window.to);
+  };
   const ends = [
-    ...measures.map(({ window }) => resolveBoundaryNs(window.to)),
-    ...reached.map(({ during }) => resolveBoundaryNs(during.to)),
+    ...measures.map(({ window }) => resolveEndNs(window)),
+    ...reached.map(({ during }) => resolveEndNs(during)),
     ...checks.map((check) => {
       switch (check.form) {
         case 'always':
         case 'never':
-          return resolveBoundaryNs(check.during.to);
+          return resolveEndNs(check.during);
         case 'back':
         case 'eventually': {
           const fromNs = resolveBoundaryNs(check.of);

@@ -77,7 +77,7 @@ function resolveMeasureWindows(
   measure: MeasureData,
   windows: WindowResolver,
 ): readonly ExpandedWindow[] {
-  if (measure.at === undefined) return windows.parseDuring([...path, 'during'], measure.during ?? 'run');
+  if (measure.at === undefined) return windows.parseContinuous([...path, 'during'], measure.during ?? 'run');
   const boundary = windows.parseTimePoint([...path, 'at'], measure.at);
   return boundary === undefined ? [] : [{ step: null, window: { text: measure.at, from: boundary, to: boundary } }];
 }

@@ -200,11 +200,16 @@ export interface PlannedWindow {
   readonly text: string;
   readonly from: WindowBoundary;
   readonly to: WindowBoundary;
+  /**
+   * Set for `while no fault is active`. The window then excludes each period with an active fault, and this much time
+   * after it.
+   */
+  readonly graceNs?: number;
 }
 
 /** A point in time, given as the start or end (`edge`) of a step or phase, plus an offset. */
 export interface WindowBoundary {
-  /** 'run', 'recovery', 'baseline', a step ID, or 'ready' for t = 0. */
+  /** 'run', 'recovery', 'baseline', `LAST_FAULT`, a step ID, or 'ready' for t = 0. */
   readonly of: string;
   readonly edge: 'start' | 'end';
   readonly offsetNs: number;

@@ -3,10 +3,13 @@ import { ExpressionError } from '../scenario/expression/expression-error.ts';
 import { parseExpression, parseWindow } from '../scenario/expression/parse.ts';
 import { evaluateDuration, evaluateTime, type TimeValue } from '../scenario/expression/time.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
+import { findLastFaultNs, LAST_FAULT, LAST_FAULT_NAME } from './last-fault.ts';
 import type { PlannedStep, PlannedWindow, WindowBoundary } from './plan.ts';
 import type { PlanContext } from './plan-context.ts';
 import { ambiguousBoundaryError, findStepSpan } from './steps/timed-step.ts';
 import { getSeedHint } from './steps/step-hints.ts';
+
+const RUN_END: WindowBoundary = { of: 'run', edge: 'end', offsetNs: 0 };
 
 /** A window, with its step if it was expanded from `each step`. */
 export interface ExpandedWindow {
@@ -32,7 +35,7 @@ export class WindowResolver {
     const ids = steps.flatMap(({ id }) => [id, id.split('[')[0] ?? id]);
     // The name `fault` is unambiguous only if there is exactly one fault step.
     const fault = this.#faultSteps.length === 1 ? ['fault'] : [];
-    this.#spanNames = new Set([...ids, 'run', 'baseline', 'recovery', ...fault]);
+    this.#spanNames = new Set([...ids, 'run', 'baseline', 'recovery', LAST_FAULT_NAME, ...fault]);
   }
 
   /** Parses `run`, `bursts + 10s`, `a .. b` or `each step`. Returns an empty list after reporting a problem. */
@@ -45,6 +48,16 @@ export class WindowResolver {
       problems.add(path, `the window '${text}' is empty: it must end after it starts`, { hint });
       return false;
     });
+  }
+
+  /** Like `parseDuring`, but rejects `while no fault is active`, which consists of several periods. */
+  parseContinuous(path: YamlPath, text: string): readonly ExpandedWindow[] {
+    const found = this.parseDuring(path, text);
+    if (found.every(({ window }) => window.graceNs === undefined)) return found;
+    this.#context.problems.add(path, "'while no fault is active' works only with always, never and reached", {
+      hint: "use a single period, such as 'baseline' or 'after the last fault'",
+    });
+    return [];
   }
 
   /** Parses a point in time such as `bursts.end + 5s` or `20s`. */
@@ -60,7 +73,8 @@ export class WindowResolver {
   parseStepBoundary(path: YamlPath, text: string): WindowBoundary | undefined {
     const edge = this.parseTimePoint(path, text);
     if (edge === undefined) return undefined;
-    if (edge.offsetNs === 0 && this.#steps.some(({ id }) => id === edge.of)) return edge;
+    const isStep = edge.of === LAST_FAULT || this.#steps.some(({ id }) => id === edge.of);
+    if (edge.offsetNs === 0 && isStep) return edge;
     const id = this.#steps[0]?.id ?? 'cut';
     this.#context.problems.add(path, `'${text}' is not the start or the end of a step`, {
       expected: `for example ${id}.start or ${id}.end`,
@@ -82,6 +96,17 @@ export class WindowResolver {
           to: { of: id, edge: 'end', offsetNs: extraNs },
         },
       }));
+    }
+    if (parsed.type === 'after-last-fault' || parsed.type === 'fault-free') {
+      const graceNs = parsed.offset === null ? 0 : evaluateDuration(parsed.offset, this.#context.params);
+      if (graceNs < 0) throw new ExpressionError(parsed.offset?.offset ?? 0, 'the grace period must not be negative');
+      // Both windows need the end of the last fault.
+      const from = this.#toLastFaultBoundary('end', graceNs);
+      const window: PlannedWindow =
+        parsed.type === 'fault-free'
+          ? { text, from: { ...RUN_END, edge: 'start' }, to: RUN_END, graceNs }
+          : { text, from, to: RUN_END };
+      return [{ step: null, window }];
     }
     if (parsed.type === 'range') {
       const from = this.#toBoundary(this.#evaluate(parsed.from), 'start');
@@ -119,8 +144,19 @@ export class WindowResolver {
     const name = of === 'fault' ? this.#getFirstFaultStep().id : of;
     if (this.#steps.some((step) => step.id === name)) return { of: name, edge, offsetNs };
     const repeated = this.#steps.filter((step) => step.id.startsWith(`${name}[`));
+    if (name === LAST_FAULT_NAME && repeated.length === 0) return this.#toLastFaultBoundary(edge, offsetNs);
     const repetition = edge === 'start' ? repeated[0] : repeated.at(-1);
     return { of: repetition?.id ?? name, edge, offsetNs };
+  }
+
+  #toLastFaultBoundary(edge: 'start' | 'end', offsetNs: number): WindowBoundary {
+    const kept = edge === 'end' ? this.#faultSteps.find(({ keep }) => keep) : undefined;
+    if (kept !== undefined) {
+      throw new ExpressionError(0, `the last fault never ends, because step '${kept.id}' has 'keep: true'`, {
+        hint: `name a step instead, such as ${kept.id}.end, or remove 'keep'`,
+      });
+    }
+    return { of: LAST_FAULT, edge, offsetNs };
   }
 
   #getFirstFaultStep(): PlannedStep {
@@ -146,7 +182,7 @@ export class WindowResolver {
    * or the end of recovery.
    */
   getKnownTimeNs(edge: WindowBoundary): number | undefined {
-    if (edge.of === 'recovery' && edge.edge === 'start') {
+    if (edge.of === LAST_FAULT || (edge.of === 'recovery' && edge.edge === 'start')) {
       const hasRuntimeTimedStep = this.#steps.some(({ latest }) => latest !== undefined);
       return hasRuntimeTimedStep ? undefined : this.getLatestTimeNs(edge);
     }
@@ -160,6 +196,9 @@ export class WindowResolver {
   getLatestTimeNs({ of, edge, offsetNs }: WindowBoundary): number | undefined {
     if (of === 'ready' || (of === 'run' && edge === 'start')) return offsetNs;
     if (of === 'recovery' && edge === 'start') return getLastStepEndNs(this.#steps) + offsetNs;
+    if (of === LAST_FAULT) {
+      return findLastFaultNs(this.#steps, (step) => (step.latest ?? step)[`${edge}Ns` as const] + offsetNs);
+    }
     const span = findStepSpan(of, this.#steps);
     return span && (span.latest ?? span)[edge === 'start' ? 'startNs' : 'endNs'] + offsetNs;
   }

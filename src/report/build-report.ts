@@ -175,6 +175,7 @@ function toReportChecks(source: ReportSource): ReportCheck[] {
     notes: [...check.notes, ...(check.quotes ?? []).map(formatQuote)],
     known: check.known,
     window: toOptionalSpan(check.window),
+    ...(check.periods !== undefined && { periods: check.periods.map(toReportSpan) }),
     violations: check.violations.map(toReportSpan),
     unknownMs: toMs(check.unknownNs),
     budget: check.budget.map(toReportBudget),

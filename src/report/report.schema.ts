@@ -85,6 +85,10 @@ const check: z.ZodType<ReportCheck> = z.strictObject({
   notes: z.array(z.string()),
   known: z.string().nullable(),
   window: span.nullable(),
+  periods: z
+    .array(span)
+    .optional()
+    .describe('For `while no fault is active`: the parts of `window` that were evaluated.'),
   violations: z.array(span),
   unknownMs: z.number(),
   budget: z.array(

@@ -122,6 +122,8 @@ export interface ReportCheck {
   /** The reason why this check is expected to fail, or null if it is expected to pass. */
   known: string | null;
   window: ReportSpan | null;
+  /** The parts of `window` that were evaluated. Absent if the check covers the whole window. */
+  periods?: ReportSpan[] | undefined;
   violations: ReportSpan[];
   unknownMs: number;
   budget: ReportBudgetUse[];

@@ -39,7 +39,10 @@ export const conditionField: z.ZodType<string> = expressionField('a condition', 
 export const valueField: z.ZodType<string> = expressionField('an expression over signals', 'gw.masters');
 export const timePointField: z.ZodType<string> = expressionField('a point in time', 'STEP + 20s, STEP.start, 20s');
 export const durationField: z.ZodType<string> = expressionField('a duration', '20ms or 4 * $advert');
-export const windowField: z.ZodType<string> = expressionField('a window', 'run, STEP + 10s, each step');
+export const windowField: z.ZodType<string> = expressionField(
+  'a window',
+  'run, STEP + 10s, each step, after the last fault, while no fault is active',
+);
 /** For example `lossy` (a variant) or `$loss > 10%`. */
 export const onlyField: z.ZodType<string> = expressionField('a variant name or a condition', '$loss > 10%');
 /** A plain number, or an expression of parameters that yields one. */

@@ -4,6 +4,7 @@ import { computeBoundaries } from './boundaries.ts';
 import type { StartedLab } from '../../lab/lab.ts';
 import type { ControlFrame } from '../../observe/decode/frame.ts';
 import type { PlannedStep, WindowBoundary } from '../../plan/plan.ts';
+import { findLastFaultNs, LAST_FAULT } from '../../plan/last-fault.ts';
 import { getPauseTimeNs } from '../../plan/pause-time.ts';
 import { getObservationEndNs } from '../../plan/observation-end.ts';
 import type { LinkNamespace, LinkNamespaceReport } from '../../wire/link-namespace.ts';
@@ -218,6 +219,9 @@ export class TimelinePlayer {
   #boundaryNs({ of: stepId, edge, offsetNs }: WindowBoundary): number | undefined {
     if (stepId === 'ready' || (stepId === 'run' && edge === 'start')) return offsetNs;
     if (stepId === 'recovery' && edge === 'start') return (this.#recoveryFromNs ?? 0) + offsetNs;
+    if (stepId === LAST_FAULT) {
+      return findLastFaultNs(this.#context.file.plan.steps, ({ id }) => this.#boundaryNs({ of: id, edge, offsetNs }));
+    }
     const step = this.#getPlacedStep(stepId);
     return step && toActualNs(step[`${edge}Ns` as const], this.#pause) + offsetNs;
   }

@@ -7,6 +7,8 @@ import { tokenize, type ExpressionToken, type Punctuation } from './tokenize.ts'
 /** A parsed time window of a check or measure. Its step names are not resolved yet. */
 export type ParsedWindow =
   | { readonly type: 'each-step'; readonly offset: Expression | null }
+  | { readonly type: 'after-last-fault'; readonly offset: Expression | null }
+  | { readonly type: 'fault-free'; readonly offset: Expression | null }
   | { readonly type: 'range'; readonly from: Expression; readonly to: Expression }
   | { readonly type: 'single'; readonly of: Expression };
 
@@ -37,7 +39,7 @@ export function parseExpression(source: string, evaluateCall?: EvaluateCall): Ex
 }
 
 /**
- * Parses a time window such as `run`, `bursts + 10s`, `a .. b` or `each step`.
+ * Parses a time window such as `run`, `bursts + 10s`, `a .. b`, `each step` or `after the last fault`.
  * @throws ExpressionError
  */
 export function parseWindow(source: string): ParsedWindow {
@@ -47,6 +49,15 @@ export function parseWindow(source: string): ParsedWindow {
     const offset = parser.parseOptionalOffset();
     parser.expectEnd();
     return { type: 'each-step', offset };
+  }
+  // A step may be named `after` or `while`, so these words start a phrase only if another word follows.
+  const [, firstWord] = /^\s*(after|while)\s+[A-Za-z]/u.exec(source) ?? [];
+  if (firstWord !== undefined) {
+    const phrase = firstWord === 'after' ? 'after the last fault' : 'while no fault is active';
+    for (const word of phrase.split(' ')) parser.expectWord(word, `in '${phrase}'`);
+    const offset = parser.parseOptionalOffset();
+    parser.expectEnd();
+    return { type: firstWord === 'after' ? 'after-last-fault' : 'fault-free', offset };
   }
   const from = parser.parseOr();
   if (!parser.takeSymbol('..')) {

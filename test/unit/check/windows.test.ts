@@ -124,6 +124,7 @@ describe('computeRunTimes', () => {
     const step = computeRunTimes(run, allEvents).steps.get('s');
     assert.deepEqual(step, {
       id: 's',
+      isFault: true,
       startNs: S - 5,
       endNs: 8 * S + 7,
       active: [

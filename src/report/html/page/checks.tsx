@@ -181,7 +181,7 @@ function formatBudgetUse(use: BudgetUse): string {
 
 /** Shows the whole run as a strip, with the check's window and its violations. */
 function WindowStrip({ check }: { readonly check: ReportCheck }) {
-  const { window } = check;
+  const { window, periods } = check;
   const violations = [...check.violations, ...getOmittedViolations(check).spans];
   const runSpan = data.span;
   if (window === null) return null;
@@ -194,22 +194,26 @@ function WindowStrip({ check }: { readonly check: ReportCheck }) {
     })
     .join('');
   const isInstant = window.fromMs === window.toMs;
-  const label = `Evaluated ${isInstant ? 'at' : 'during'} ${formatSpanMs(window)}: ${formatBudget(check.budget) || check.observed}`;
+  const when = periods === undefined ? formatSpanMs(window) : `${formatCount(periods.length, 'period')} without faults`;
+  const label = `Evaluated ${isInstant ? 'at' : 'during'} ${when}: ${formatBudget(check.budget) || check.observed}`;
   return (
     <div class="meter">
       <span class="meter-name">{isInstant ? 'At' : 'Window'}</span>
       <svg class="strip" viewBox="0 0 400 12" preserveAspectRatio="none" role="img" aria-label={label}>
         <rect class="strip-run" x="0" y="5" width="400" height="2" />
-        <rect
-          class="strip-window"
-          x={formatPx(x(window.fromMs))}
-          y="3"
-          width={formatPx(Math.max(2, x(window.toMs) - x(window.fromMs)))}
-          height="6"
-        />
+        {(periods ?? [window]).map(({ fromMs, toMs }) => (
+          <rect
+            key={fromMs}
+            class="strip-window"
+            x={formatPx(x(fromMs))}
+            y="3"
+            width={formatPx(Math.max(2, x(toMs) - x(fromMs)))}
+            height="6"
+          />
+        ))}
         {path !== '' && <path class="strip-bad" d={path} />}
       </svg>
-      <span class="meter-text dim">{formatSpanMs(window)}</span>
+      <span class="meter-text dim">{when}</span>
     </div>
   );
 }
