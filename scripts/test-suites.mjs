@@ -79,6 +79,7 @@ const WARP = [
   'run/repeatability/repeatability',
   'run/repeatability/seeds',
   'run/repeatability/system-calls',
+  'run/reached',
   'run/rings',
   'run/shards',
   'run/routed-sites',
