@@ -37,7 +37,7 @@ export function renderHuntText(report: HuntReport, locate: (name: string) => str
     return section(`Finding ${number}. ${toSentence(sentence)}`, lines, Infinity);
   };
   const unused = report.unusedChecks.map(({ name, reason }) => `"${name}": ${reason}`);
-  const label = paint(OUTCOME_STYLES[report.outcome], OUTCOME_LABELS[report.outcome]);
+  const label = paint(OUTCOME_STYLES[report.outcome], OUTCOME_LABELS[report.outcome].toUpperCase());
   return joinLineBlocks([
     section(describeSchedules(report), report.schedules.total === 0 ? [] : describeCoverage(report)),
     section('States that no run reached', report.schedules.total === 0 ? [] : describeUnreachedStates(report)),

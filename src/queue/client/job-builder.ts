@@ -19,7 +19,9 @@ export class JobBuilder {
 
   /** @throws ChaosError 'usage' if the run cannot go through a queue */
   async build(request: BatchRequest): Promise<{ content: JobContent; packs: ReadonlyMap<string, SourcePack> }> {
-    const { label, run, keep } = request;
+    const { label, keep } = request;
+    // A worker neither keeps its runs nor writes their reports.
+    const { isTrial: _, omitsReports: __, ...run } = request.run;
     const { topology } = resolveFiles(request).plan;
     if (topology.attached !== undefined) throw existingLabError(topology.attached.lab);
     const packs = this.#packFiles(request);
