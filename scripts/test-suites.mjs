@@ -40,6 +40,7 @@ const WARP = [
   'observe/routes-constructs',
   'observe/routes-differential',
   'observe/routes-redirects',
+  'observe/routes-unannounced',
   'observe/routes',
   'observe/rstp',
   'observe/tables',

@@ -19,6 +19,8 @@ export const FILTER_GROUPS: readonly (readonly [family: number, group: number])[
   [NETLINK_XFRM, 4],
 ];
 
+export const IPSEC_FILTER = 'an IPsec policy';
+
 const NFT_MSG = { GETCHAIN: 4, GETRULE: 7 } as const;
 /** The size of struct nfgenmsg. */
 const NFT_HEADER_BYTES = 4;
@@ -153,5 +155,5 @@ function findLegacyFilters(layer: FilterLayer, prefix: string): readonly Detecte
 function findIpsecPolicies(socket: NetlinkSocket): readonly DetectedFilter[] {
   const request = { description: 'list IPsec policies', type: XFRM_MSG_GETPOLICY, flags: 0, body: Buffer.alloc(0) };
   const directions = socket.dump(request, ({ body }) => body.readUInt8(POLICY.DIRECTION_AT));
-  return directions.some((each) => each < POLICY.DIRECTIONS) ? [[['ipv4', 'ipv6'], 'an IPsec policy']] : [];
+  return directions.some((each) => each < POLICY.DIRECTIONS) ? [[['ipv4', 'ipv6'], IPSEC_FILTER]] : [];
 }

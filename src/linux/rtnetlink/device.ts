@@ -61,6 +61,19 @@ export function readDevices(socket: NetlinkSocket): readonly NetworkDevice[] {
       'unsupported' in type ? type.unsupported === DOT1AD_BRIDGE : type.kind === 'bridge' && type.filtersVlans,
     );
   const vlans = groupBy(filtersVlans ? readVlans(socket) : [], ({ index }) => index);
+  return decodeDevices(links, addresses, vlans);
+}
+
+/** Decodes all interfaces of a namespace without their addresses and VLANs, which need further requests. */
+export function decodeLinkStates(links: readonly RawLink[]): readonly NetworkDevice[] {
+  return decodeDevices(links, new Map(), new Map());
+}
+
+function decodeDevices(
+  links: readonly RawLink[],
+  addresses: ReadonlyMap<number, readonly { address: string }[]>,
+  vlans: ReadonlyMap<number, readonly { vlan: BridgeVlan }[]>,
+): readonly NetworkDevice[] {
   return links.map((link): NetworkDevice => {
     const { index, flags, attributes, info } = link;
     const master = attributes.number(IFLA.MASTER);

@@ -46,7 +46,8 @@ export function partsChangedBy(type: number): readonly NetworkPart[] {
 }
 
 /**
- * Reads the settings of the thread's network namespace. The socket must belong to that namespace.
+ * Reads the settings of the thread's network namespace. The socket must belong to that namespace. If the kernel
+ * does not announce changes to a setting, `SettingsSnapshotReader` must read it too.
  * @param faultTable the netdev table that holds the fault rules of chaos
  */
 export function readNetworkSettings(socket: NetlinkSocket, faultTable: string): NodeNetworkSettings {

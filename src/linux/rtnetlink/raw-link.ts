@@ -28,10 +28,13 @@ export interface RawLink {
 
 /** Lists the interfaces of the socket's namespace with their undecoded attributes. */
 export function readRawLinks(socket: NetlinkSocket): readonly RawLink[] {
-  return socket.dump(dumpLinks(), ({ body }): RawLink => {
-    // The message buffer is reused after this callback.
-    const attributes = new NetlinkAttributes(Buffer.from(body), 16);
-    const info = attributes.nested(IFLA.LINKINFO);
-    return { index: body.readInt32LE(4), flags: body.readUInt32LE(8), attributes, info };
-  });
+  // The message buffer is reused after this callback.
+  return socket.dump(dumpLinks(), ({ body }) => toRawLink(Buffer.from(body)));
+}
+
+/** The result refers to `body`, the body of a link message. */
+export function toRawLink(body: Buffer): RawLink {
+  const attributes = new NetlinkAttributes(body, 16);
+  const info = attributes.nested(IFLA.LINKINFO);
+  return { index: body.readInt32LE(4), flags: body.readUInt32LE(8), attributes, info };
 }

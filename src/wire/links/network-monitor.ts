@@ -69,6 +69,12 @@ export class NetworkMonitor implements RtnetlinkHandler {
     if (nsid !== undefined) this.#listener.watch(nsid, () => undefined);
   }
 
+  setNodeAlive(name: string, alive: boolean): void {
+    this.nodes.setAlive(name, alive);
+    const node = this.nodes.byName(name);
+    if (node !== undefined) this.#routeMonitor?.releaseNode(node);
+  }
+
   /** Processes all queued events. */
   drain(): void {
     this.#receivedNs = this.#context.now();
@@ -98,6 +104,7 @@ export class NetworkMonitor implements RtnetlinkHandler {
   close(): void {
     this.#listener.close();
     this.#filterListener?.close();
+    this.#routeMonitor?.close();
   }
 
   onLink(nsid: number, message: LinkMessage): void {

@@ -3,6 +3,7 @@ import { getOrCreate } from '../../collections/maps.ts';
 import { SystemCallError } from '../../linux/syscall/libc.ts';
 import { inNetns } from '../../linux/syscall/namespaces.ts';
 import type { NetlinkMessage } from '../../linux/netlink/message.ts';
+import { IPSEC_FILTER } from '../../linux/netlink/packet-filters.ts';
 import { NetlinkError, withNetlink, type NetlinkSocket } from '../../linux/netlink/socket.ts';
 import { partsChangedBy, readNetworkSettings, type NetworkPart } from '../../linux/rtnetlink/network-settings.ts';
 import { readDevices } from '../../linux/rtnetlink/device.ts';
@@ -20,8 +21,10 @@ import { ROUTE_TABLE, type RoutesReport } from '../../net/route.ts';
 import { NODE_RULES } from '../rules/rule-location.ts';
 import type { WatchedNode } from './watched-nodes.ts';
 import { RouteMirror } from './route-mirror.ts';
+import { SettingsChangeDetector } from './settings-change-detector.ts';
 
 const ALL_PARTS: readonly NetworkPart[] = ['routes', 'devices', 'settings'];
+const POLLED_PARTS: readonly NetworkPart[] = ['devices', 'settings'];
 /** A router advertisement changes a lifetime without an event, so routes with a lifetime are polled. */
 const LIFETIME_POLL_NS = 1e9;
 /** The poll interval around the moment of expiry. */
@@ -45,6 +48,7 @@ interface NodeRoutingState {
    */
   expiringUntilNs: number;
   hasRedirects: boolean;
+  hasEverHadRedirects: boolean;
 }
 
 /**
@@ -59,6 +63,7 @@ export class RouteMonitor {
   readonly #nodes = new Map<WatchedNode, NodeRoutingState>();
   readonly #changedNodes = new Set<WatchedNode>();
   readonly #pollAtNs = new Map<WatchedNode, number>();
+  readonly #changeDetector = new SettingsChangeDetector();
 
   #settingsDueNs: number;
   #settingsPolls = 0;
@@ -69,7 +74,18 @@ export class RouteMonitor {
   }
 
   markStale(node: WatchedNode, parts: readonly NetworkPart[] = ALL_PARTS): void {
+    // An announced change can have unannounced effects, so the next poll must read everything.
+    if (parts.some((part) => POLLED_PARTS.includes(part))) this.releaseNode(node);
     for (const part of parts) this.#markChanged(node).staleParts.add(part);
+  }
+
+  /** Closes the files that keep the node's namespace alive. */
+  releaseNode(node: WatchedNode): void {
+    this.#changeDetector.forget(node);
+  }
+
+  close(): void {
+    this.#changeDetector.close();
   }
 
   handleMessage(node: WatchedNode, message: NetlinkMessage): void {
@@ -104,7 +120,10 @@ export class RouteMonitor {
     this.#settingsDueNs = tNs + SETTINGS_POLL_NS;
     const nodes = [...this.#nodes.keys()];
     const node = nodes[this.#settingsPolls++ % nodes.length];
-    if (node !== undefined) this.markStale(node, ['devices', 'settings']);
+    if (node === undefined) return;
+    if (needsFullPoll(this.#nodes.get(node))) this.releaseNode(node);
+    else if (!this.#changeDetector.mayHaveChanged(node)) return;
+    for (const part of POLLED_PARTS) this.#markChanged(node).staleParts.add(part);
   }
 
   #markChanged(node: WatchedNode): NodeRoutingState {
@@ -116,6 +135,7 @@ export class RouteMonitor {
       state: undefined,
       expiringUntilNs: -Infinity,
       hasRedirects: false,
+      hasEverHadRedirects: false,
     }));
   }
 
@@ -149,6 +169,7 @@ export class RouteMonitor {
     const [routes, rules] = [readRoutes(socket), readRoutingRules(socket)];
     routing.mirror.replaceAll([...routes, ...rules.flatMap(ruleToRoutes)]);
     routing.hasRedirects = routes.some(({ isRedirect }) => isRedirect);
+    routing.hasEverHadRedirects ||= routing.hasRedirects;
     const nowNs = this.#now();
     const shortestNs = routes.reduce(
       (min, { lifetimeNs }) => (lifetimeNs > 0 ? Math.min(min, lifetimeNs) : min),
@@ -163,6 +184,12 @@ export class RouteMonitor {
     else this.#pollAtNs.delete(node);
     return rules;
   }
+}
+
+/** The change detector does not see an IPsec policy or a redirect expire, or a path MTU update renew a redirect. */
+function needsFullPoll(routing: NodeRoutingState | undefined): boolean {
+  if (routing?.state !== 'read' || routing.hasEverHadRedirects) return true;
+  return Object.values(routing.network?.settings.filters ?? {}).includes(IPSEC_FILTER);
 }
 
 /**

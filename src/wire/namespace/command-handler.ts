@@ -48,7 +48,7 @@ export class LinkCommandHandler {
     const { components, now, report } = this.#context;
     switch (command.type) {
       case 'set-node-alive':
-        components.network.nodes.setAlive(command.node, command.alive);
+        components.network.setNodeAlive(command.node, command.alive);
         components.wires.onNodeAliveChanged(command.node);
         return;
       case 'schedule':
