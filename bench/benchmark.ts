@@ -13,6 +13,8 @@ export interface Measurement {
 
 export interface Benchmark {
   readonly name: string;
+  /** True if the benchmark takes so long that it runs only when it is named. */
+  readonly isLong?: true;
   /** Returns the reason why the benchmark cannot run on this machine, or undefined if it can. */
   skip?(): string | undefined;
   run(): Promise<readonly Measurement[]>;

@@ -3,6 +3,7 @@ import { underLoadBenchmark } from './under-load.ts';
 import { chainBenchmark } from './chain.ts';
 import { driversBenchmark } from './drivers.ts';
 import { faultTimingBenchmark } from './fault-timing.ts';
+import { huntBenchmarks } from './hunt.ts';
 import { labHostBenchmark } from './lab-host.ts';
 import { mininetBenchmark } from './mininet.ts';
 import { clustersBenchmark, warpSpeedBenchmark } from './warp-speed.ts';
@@ -15,7 +16,7 @@ import { startUpBenchmark } from './start-up.ts';
 import { throughputBenchmark } from './throughput.ts';
 import { valuesBenchmark } from './values.ts';
 
-/** `npm run bench -- [--json] [NAME...]` runs the named benchmarks, or all of them. */
+/** `npm run bench -- [--json] [NAME...]` runs the named benchmarks, or all but the long ones. */
 const benchmarks: readonly Benchmark[] = [
   startUpBenchmark,
   chainBenchmark,
@@ -35,6 +36,7 @@ const benchmarks: readonly Benchmark[] = [
   queueBenchmark,
   workersBenchmark,
   largeSweepBenchmark,
+  ...huntBenchmarks,
 ];
 
 const argv = process.argv.slice(2);
@@ -47,7 +49,7 @@ if (unknown !== undefined) {
 
 const measurements: Measurement[] = [];
 for (const benchmark of benchmarks) {
-  if (names.length > 0 && !names.includes(benchmark.name)) continue;
+  if (names.length > 0 ? !names.includes(benchmark.name) : benchmark.isLong === true) continue;
   const skip = benchmark.skip?.();
   if (skip === undefined) measurements.push(...(await benchmark.run()));
   else console.error(`bench: skipped ${benchmark.name}: ${skip}`);

@@ -2,11 +2,14 @@ import { getOrCreate, increment } from '../collections/maps.ts';
 import type { Trial } from './findings/shrink.ts';
 import type { RunSummary } from './run-summary.ts';
 
-/** Inconclusive runs whose reasons differ only in names and numbers. */
+/** Inconclusive runs with a similar reason. */
 export interface InconclusiveGroup {
   readonly example: Trial;
   count: number;
 }
+
+/** The rest of a reason names nodes and signals. */
+const GROUPED_REASON_CHARS = 36;
 
 /** Adds up what the schedules of a hunt have tested. An inconclusive run covers nothing. */
 export class Coverage {
@@ -32,7 +35,9 @@ export class Coverage {
     const { schedule, summary } = trial;
     this.outcomes[summary.outcome] += 1;
     if (summary.outcome === 'inconclusive') {
-      const key = summary.reason.replaceAll(/\S*\d\S*/gu, '').slice(0, 60);
+      const kinds = summary.blamedSteps.slice(0, 1).map((index) => schedule.steps[index]?.fault.kind);
+      const words = summary.reason.replace(/^.*? passed, but /u, '').replaceAll(/\S*\d\S*/gu, '');
+      const key = `${words.slice(0, GROUPED_REASON_CHARS)} ${words.includes('effect') ? kinds.join() : ''}`;
       getOrCreate(this.inconclusive, key, () => ({ example: trial, count: 0 })).count += 1;
       return;
     }

@@ -12,6 +12,8 @@ export const runSummarySchema = z.strictObject({
   passedChecks: z.array(z.string()),
   /** The actual times of each step, or null if it was not injected. */
   steps: z.array(z.strictObject({ atMs: z.number(), forMs: z.number() }).nullable()),
+  /** The indexes of the steps that made the run inconclusive, for example because they had no effect. */
+  blamedSteps: z.array(z.int()),
   /** The `reached` checks and the assertions that must be reached, with whether this run did. */
   goals: z.array(z.strictObject({ name: z.string(), type: z.enum(['reached', 'assertion']), isMet: z.boolean() })),
   /** The values that each discrete signal had. */

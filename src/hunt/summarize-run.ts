@@ -32,6 +32,7 @@ export function summarizeRun({ report, events, logs }: RunRecords, schedule: Sch
     checks.filter(({ outcome }) => outcome === 'fail'),
     ({ name }) => withoutStepSuffix(name),
   );
+  const problems = verdict.outcome === 'inconclusive' ? [verdict.judgement, ...report.dose.problems] : [];
   const histories = buildSignalHistories(events, new Set(plan.observers.map(({ id }) => id)));
   const discrete = [...histories.values()].filter(({ declared }) =>
     ['boolean', 'state', 'count'].includes(declared?.valueType ?? ''),
@@ -48,6 +49,9 @@ export function summarizeRun({ report, events, logs }: RunRecords, schedule: Sch
     })),
     passedChecks: unique(checks.flatMap(({ name, outcome }) => (outcome === 'pass' ? withoutStepSuffix(name) : []))),
     steps: schedule.steps.map((_, index) => findStepTimes(report, getStepId(index))),
+    blamedSteps: [...schedule.steps.keys()].filter((index) =>
+      problems.some((problem) => problem.includes(`step '${getStepId(index)}'`)),
+    ),
     goals: [
       ...(report.reached ?? []).map(({ name, outcome }) => ({
         name,

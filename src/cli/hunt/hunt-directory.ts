@@ -17,7 +17,7 @@ const RUNS_DIRECTORY = '.runs';
 
 /** The results of a hunt. A later hunt in the same directory replaces them, and removes nothing else. */
 const RESULT_PATTERN =
-  /^(?:hunt\.(?:json|html)|junit\.xml|(?:finding|unconfirmed|inconclusive)-\d+(?:\.yml)?|baseline|control-baseline|\.runs)(?:\.new)?$/u;
+  /^(?:hunt\.(?:json|html)|junit\.xml|(?:finding|unconfirmed|inconclusive|dropped)-\d+(?:\.yml)?|baseline|control-baseline|\.runs)(?:\.new)?$/u;
 
 /** The directory of one hunt, which is locked while the hunt runs. */
 export class HuntDirectory implements Disposable {

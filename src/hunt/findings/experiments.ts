@@ -22,13 +22,18 @@ export class Experiments {
   }
 
   /** Returns the first schedule with which the check fails, while it does not fail in the control. */
-  async findFailing(check: string, candidates: readonly Schedule[]): Promise<Trial | undefined> {
+  async findFailing(
+    check: string,
+    candidates: readonly Schedule[],
+    mode?: 'regardless-of-control',
+  ): Promise<Trial | undefined> {
     const { run, isValid, countSlots } = this.#runner;
     const test = async (schedule: Schedule): Promise<Trial | undefined> => {
       if (!isValid(schedule)) return undefined;
       const summary = await run(schedule);
-      const isShown = showsFailure(summary, check) && (await this.askControl(check, schedule)) !== 'fail';
-      return isShown ? { schedule, summary } : undefined;
+      if (!showsFailure(summary, check)) return undefined;
+      const isInControl = mode === undefined && (await this.askControl(check, schedule)) === 'fail';
+      return isInControl ? undefined : { schedule, summary };
     };
     // The search uses the other half of the slots.
     const width = Math.max(1, Math.floor(countSlots() / 2));
@@ -43,6 +48,12 @@ export class Experiments {
   async askControl(check: string, schedule: Schedule): Promise<RunSummary['outcome'] | undefined> {
     const { runControl } = this.#runner;
     return runControl && getOutcome(await runControl(schedule), check);
+  }
+
+  /** Returns whether the check fails in the control, even if that run is inconclusive. */
+  async isSuspectedInControl(check: string, schedule: Schedule): Promise<boolean> {
+    const summary = await this.#runner.runControl?.(schedule);
+    return summary?.failures.some((failure) => failure.check === check) === true;
   }
 
   /** Runs the schedule with other seeds, in the lab or in the control. */

@@ -79,7 +79,10 @@ export class Shrinker {
     }
     for (const index of this.#steps.keys()) {
       const steps = this.#steps;
-      await this.#reduce(steps[index]!.forMs, (forMs) => steps.with(index, { ...steps[index]!, forMs }));
+      const step = steps[index]!;
+      const build = (forMs: number): Steps => steps.with(index, { ...step, forMs });
+      // A reader should not think that the fault must be very short, unless that is so.
+      if (step.forMs >= SIMPLEST_MS || !(await this.#try([build(SIMPLEST_MS)]))) await this.#reduce(step.forMs, build);
     }
   }
 

@@ -1,6 +1,6 @@
 import type { AcceptedFinding } from '../../plan/plan-hunt.ts';
 import type { HuntedLab } from '../hunted-lab.ts';
-import { getStepId, listFaults, withSteps, type Schedule, type ScheduleStep } from '../schedule.ts';
+import { listFaults, withSteps, type Schedule, type ScheduleStep } from '../schedule.ts';
 import type { Experiments } from './experiments.ts';
 import { containsPattern, toExactPattern, toSimilarPattern, type FaultPattern } from './fault-patterns.ts';
 import { listFailedChecks, type Finding } from './finding.ts';
@@ -79,16 +79,19 @@ export class Triage {
   async #confirm(failure: Failure): Promise<KnownCause | undefined> {
     const { check, schedule, summary } = failure;
     const { experiments } = this.#inputs;
-    const isBlamed = (index: number): number => Number(summary.reason.includes(`'${getStepId(index)}'`));
-    const candidates = [...schedule.steps.keys()]
-      .sort((a, b) => isBlamed(b) - isBlamed(a))
-      .map((index) => withSteps(schedule, schedule.steps.toSpliced(index, 1)))
+    const without = (indexes: readonly number[]): Schedule =>
+      withSteps(
+        schedule,
+        schedule.steps.filter((_, index) => !indexes.includes(index)),
+      );
+    const candidates = [summary.blamedSteps, ...[...schedule.steps.keys()].map((index) => [index])]
+      .map(without)
       .filter(({ steps }) => steps.length > 0);
-    const confirmed = await experiments.findFailing(check, candidates);
+    const confirmed = await experiments.findFailing(check, candidates, 'regardless-of-control');
     if (confirmed !== undefined) return await this.#explain({ ...failure, ...confirmed });
     const accepted = this.#causes.slice(0, this.accepted.length).find((cause) => isCause(cause, check, schedule));
     if (accepted !== undefined) accepted.tally.count += 1;
-    else if ((await experiments.askControl(check, schedule)) === 'fail') this.alsoInControl.push(failure);
+    else if (await experiments.isSuspectedInControl(check, schedule)) this.alsoInControl.push(failure);
     else this.unconfirmed.push(failure);
     return accepted;
   }

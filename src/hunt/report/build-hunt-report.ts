@@ -61,8 +61,12 @@ export function buildHuntReport(record: HuntRecord): HuntReport {
     schedules: { total: coverage.scheduleCount, ...coverage.outcomes },
     findings,
     accepted: triage.accepted.map((entry) => ({ ...entry, faults: formatFaults(entry.faults) })),
-    alsoInControl: groupFailures([...dropped.map((each) => ({ ...each, ...each.trial })), ...triage.alsoInControl]).map(
-      ({ example, count }) => toExample(count, `"${example.check}" fails`, example.schedule),
+    alsoInControl: saveExamples(
+      record,
+      'dropped',
+      groupFailures([...dropped.map((each) => ({ ...each, ...each.trial })), ...triage.alsoInControl]).map(
+        ({ example: { check, schedule }, count }) => ({ count, schedule, reason: `"${check}" fails` }),
+      ),
     ),
     unconfirmed: saveExamples(
       record,
@@ -137,7 +141,7 @@ function formatFaults(faults: readonly WrittenFault[]): string {
   return toFlowYaml(toWritten(faults));
 }
 
-export function toReportFinding(finding: Finding, index: number): ReportFinding {
+function toReportFinding(finding: Finding, index: number): ReportFinding {
   const { check, trial, saved, status } = finding;
   const checks = listFailedChecks(finding);
   const faults = listFaults(trial.schedule).map(withoutStrength);
@@ -178,15 +182,6 @@ function groupFailures(failures: readonly Failure[]): readonly { example: Failur
   }));
 }
 
-function toExample(
-  count: number,
-  reason: string,
-  schedule: Schedule,
-  scenarioFile: string | null = null,
-): ReportExample {
-  return { count, reason, steps: formatSteps(schedule), scenarioFile };
-}
-
 function saveExamples(
   { saveExample }: HuntRecord,
   prefix: string,
@@ -196,7 +191,7 @@ function saveExamples(
     .toSorted((a, b) => b.count - a.count)
     .map(({ count, reason, schedule }, index) => {
       const file = index < MAX_SAVED_EXAMPLES ? saveExample(`${prefix}-${index + 1}`, schedule, reason) : null;
-      return toExample(count, reason, schedule, file);
+      return { count, reason, steps: formatSteps(schedule), scenarioFile: file };
     });
 }
 

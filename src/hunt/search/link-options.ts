@@ -56,13 +56,12 @@ function listOptionsFor(link: TopologyLink, lab: HuntedLab, watches: readonly st
     ...daemonEnds.map((end) => option('admin-down', { end: endpointName(end) })),
     ...protocols.map((protocol) => option('drop', { ...whole, protocol })),
     ...(watches.some((kind) => TCP_WATCHES.includes(kind)) ? [option('refuse', whole)] : []),
-    ...switchPorts.flatMap((port) => {
+    // Frames come from the host on an access port.
+    ...(switchPorts.length === 1 ? switchPorts : []).flatMap((port) => {
       const target = { end: endpointName(port), direction: 'in' };
       const storm = option('storm', target, (dice) => ({ rate: `${dice.logBetween(100, 2000)}/s` }));
-      if (!watches.includes('stp')) return switchPorts.length === 1 ? [storm] : [];
-      return switchPorts.length === 1
-        ? [storm, option('superior-bpdu', target), option('topology-change', target)]
-        : [];
+      const rogueKinds = watches.includes('stp') ? ['superior-bpdu', 'topology-change'] : [];
+      return [storm, ...rogueKinds.map((kind) => option(kind, target))];
     }),
   ];
 }

@@ -1,6 +1,7 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { HuntLimits } from '../../plan/plan-hunt.ts';
 import type { Plan } from '../../plan/plan.ts';
+import { withoutStrength } from '../findings/fault-patterns.ts';
 import type { RunSummary } from '../run-summary.ts';
 import { getScheduleEndMs, withSteps, type Schedule, type ScheduleStep } from '../schedule.ts';
 import type { FaultCatalog } from './catalog.ts';
@@ -32,8 +33,8 @@ export interface GeneratedSchedule {
 const STEP_COUNTS = [1, 1, 1, 2, 2, 2, 3, 3, 4, 5] as const;
 const MAX_ATTEMPTS = 2000;
 const MAX_ATTEMPTS_PER_STEP = 5;
-/** A known cause is still tried sometimes, because it may be part of another one. */
-const KNOWN_CAUSE_CHANCE = 0.15;
+/** A known cause or an ineffective fault is still tried sometimes, because it may matter together with other steps. */
+const RETRY_CHANCE = 0.15;
 
 /** Generates the schedules of a hunt. The sequence depends only on the seed and on the calls of `learn`. */
 export class ScheduleSource {
@@ -42,6 +43,8 @@ export class ScheduleSource {
   readonly #steps: StepGenerator;
   readonly #scales: TimeScales;
   readonly #guidance: Guidance | undefined;
+  /** The faults that have made a run inconclusive, such as a slow disk for a daemon that never syncs. */
+  readonly #ineffectiveFaults = new Set<string>();
 
   constructor(inputs: SourceInputs) {
     const { seed, mode, plan, catalog, limits } = inputs;
@@ -68,6 +71,9 @@ export class ScheduleSource {
   }
 
   learn({ schedule, horizonMs, isRandom }: GeneratedSchedule, summary: RunSummary): void {
+    for (const { fault, when, until } of summary.blamedSteps.flatMap((index) => schedule.steps[index] ?? [])) {
+      if ((when ?? until) === undefined) this.#ineffectiveFaults.add(getPlaceKey(fault));
+    }
     this.#guidance?.learn(schedule, horizonMs, summary, isRandom);
   }
 
@@ -84,7 +90,13 @@ export class ScheduleSource {
 
   #isWanted(schedule: Schedule, before?: Schedule): boolean {
     const { hasKnownCause, isValid } = this.#inputs;
-    const addsKnownCause = hasKnownCause(schedule.steps) && !(before !== undefined && hasKnownCause(before.steps));
-    return (!addsKnownCause || this.#dice.chance(KNOWN_CAUSE_CHANCE)) && isValid(schedule);
+    const isWasteful = ({ steps }: Schedule): boolean =>
+      hasKnownCause(steps) || steps.some(({ fault }) => this.#ineffectiveFaults.has(getPlaceKey(fault)));
+    const becomesWasteful = isWasteful(schedule) && !(before !== undefined && isWasteful(before));
+    return (!becomesWasteful || this.#dice.chance(RETRY_CHANCE)) && isValid(schedule);
   }
+}
+
+function getPlaceKey(fault: ScheduleStep['fault']): string {
+  return JSON.stringify(withoutStrength(fault));
 }

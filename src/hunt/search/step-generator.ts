@@ -45,7 +45,8 @@ export class StepGenerator {
       const onMs = Math.min(dice.logBetween(periodMs / 20, periodMs), periodMs - 1);
       return [{ ...step, flap: { onMs, offMs: periodMs - onMs } }];
     }
-    if (this.#healthConditions.length === 0 || !dice.chance(0.08)) return [step];
+    // After another step, the condition could be false from the start.
+    if (this.#healthConditions.length === 0 || related !== undefined || !dice.chance(0.15)) return [step];
     return [{ ...step, until: `not (${dice.pick(this.#healthConditions)})` }];
   }
 
