@@ -81,6 +81,7 @@ const WARP = [
   'run/repeatability/seeds',
   'run/repeatability/system-calls',
   'run/reached',
+  'hunt/hunt',
   'run/rings',
   'run/shards',
   'run/routed-sites',

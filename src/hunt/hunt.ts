@@ -8,7 +8,10 @@ import type { Schedule } from './schedule.ts';
 import type { FaultCatalog } from './search/catalog.ts';
 import { ScheduleSource, type GeneratedSchedule, type SearchMode } from './search/schedule-source.ts';
 
-export interface HuntInputs extends Pick<TriageInputs, 'otherSeedCount' | 'onShrinking' | 'onFinding'> {
+export interface HuntInputs extends Pick<
+  TriageInputs,
+  'otherSeedCount' | 'onShrinking' | 'onKnownCause' | 'onFinding'
+> {
   readonly seed: number;
   readonly mode: SearchMode;
   readonly lab: HuntedLab;

@@ -4,11 +4,10 @@ import { ChaosError } from '../errors/chaos-error.ts';
 import type { Topology } from '../lab/topology.ts';
 import { makePlan } from '../plan/make-plan.ts';
 import { isMap } from '../scenario/is-map.ts';
-import { formatParamValue, getSourceText, type Params } from '../scenario/params.ts';
+import { formatParamValue, type Params } from '../scenario/params.ts';
 import type { Scenario } from '../scenario/read-scenario.ts';
 import type { StepData } from '../scenario/schema-step.ts';
 import type { ScenarioData } from '../scenario/schema.ts';
-import type { YamlPath } from '../scenario/yaml.ts';
 import { toTimeline, type Schedule } from './schedule.ts';
 
 type YamlMap = Readonly<Record<string, unknown>>;
@@ -125,14 +124,8 @@ export class ScenarioTemplate {
     return mapValues(written, (declaration, name) => {
       const value = formatParamValue(this.#inputs.params.get(name) ?? '');
       if (!isMap(declaration)) return value;
-      return { ...(this.#restoreDecimals(declaration, ['params', name]) as YamlMap), default: value };
+      return { ...declaration, default: value };
     });
-  }
-
-  #restoreDecimals(value: unknown, path: YamlPath): unknown {
-    if (Array.isArray(value)) return value.map((item, index) => this.#restoreDecimals(item, [...path, index]));
-    if (isMap(value)) return mapValues(value, (item, key) => this.#restoreDecimals(item, [...path, key]));
-    return typeof value === 'number' ? getSourceText(this.#scenario.document, path, String(value)) : value;
   }
 
   /** One schedule need not reach every assertion. The hunt judges that over all its runs. */

@@ -44,7 +44,8 @@ export function summarizeRun({ report, events, logs }: RunRecords, schedule: Sch
     labMs: run.durationMs,
     failures: [...failed].map(([check, [first]]) => ({
       check,
-      sentence: formatFailureSentence({ ...first!, name: check }),
+      // The description of a crash ends with the daemon's last output. The report of the run has it.
+      sentence: formatFailureSentence({ ...first!, name: check }).replace(/\. Last output: .*$/su, ''),
       atMs: first!.violations[0]?.toMs ?? null,
     })),
     passedChecks: unique(checks.flatMap(({ name, outcome }) => (outcome === 'pass' ? withoutStepSuffix(name) : []))),

@@ -62,6 +62,11 @@ export class HuntSession {
         const steps = formatCount(originalStepCount, 'step');
         if (scheduleNumber > 0) print(`schedule ${scheduleNumber} fails "${check}"; shrinking its ${steps}`);
       },
+      onKnownCause: (finding) => {
+        print(
+          finding === undefined ? '  it is an accepted finding' : `  it has the cause of ${this.#getName(finding)}`,
+        );
+      },
       onFinding: (finding) => this.#saveFinding(finding),
     });
   }
@@ -172,13 +177,13 @@ export class HuntSession {
     for (const step of formatSteps(schedule)) print(`  - ${step}`);
   }
 
+  #getName(finding: Finding): string {
+    return `finding-${listReportedFindings(this.#hunt.triage).indexOf(finding) + 1}`;
+  }
+
   #writeFinding(finding: Finding): { readonly name: string; readonly text: string } {
-    const number = listReportedFindings(this.#hunt.triage).indexOf(finding) + 1;
-    return this.#writeScenario(
-      `finding-${number}`,
-      finding.trial.schedule,
-      `"${finding.check}" fails with this timeline`,
-    );
+    const about = `"${finding.check}" fails with this timeline`;
+    return this.#writeScenario(this.#getName(finding), finding.trial.schedule, about);
   }
 
   #writeScenario(id: string, schedule: Schedule, about: string): { readonly name: string; readonly text: string } {

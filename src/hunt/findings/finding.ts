@@ -28,8 +28,8 @@ export interface Finding {
   trial: Trial;
   /** 'shrinking' remains only if the hunt is interrupted. */
   status: 'shrinking' | 'open' | 'also-in-control';
-  /** The number of schedules that failed for this cause. */
-  count: number;
+  /** The numbers of all schedules that failed for this cause. */
+  readonly schedules: Set<number>;
   /** Other shrunk schedules with similar faults. */
   readonly variants: Schedule[];
   otherSeeds?: SeedCounts;

@@ -11,8 +11,11 @@ export interface TriageInputs {
   readonly experiments: Experiments;
   readonly accepted: readonly AcceptedFinding[];
   readonly otherSeedCount: number;
-  /** Called when a new failure is about to be shrunk, and when it is ready to be saved. */
+  /** Called when a failure is about to be shrunk. */
   readonly onShrinking: (finding: Finding) => void;
+  /** Called if it has shrunk to an earlier finding, or with undefined if it has shrunk to an accepted one. */
+  readonly onKnownCause: (finding: Finding | undefined) => void;
+  /** Called when a new finding is ready to be saved. */
   readonly onFinding: (finding: Finding) => Promise<void>;
 }
 
@@ -26,13 +29,16 @@ export interface Failure extends Trial {
 interface KnownCause {
   readonly checks: readonly string[];
   readonly patterns: FaultPattern[];
-  readonly tally: { count: number };
+  /** The numbers of the schedules that failed for this cause. */
+  readonly schedules: Set<number>;
+  /** Absent for an accepted cause. */
+  readonly finding?: Finding;
 }
 
 /** Finds the cause of each failure: a known one if possible, and otherwise a new finding. */
 export class Triage {
   readonly findings: Finding[] = [];
-  readonly accepted: readonly (AcceptedFinding & { count: number })[];
+  readonly accepted: readonly (AcceptedFinding & { readonly schedules: Set<number> })[];
   /** The failures that the control shows with the same schedule. */
   readonly alsoInControl: Failure[] = [];
   /** The failures in inconclusive runs that no valid run has confirmed. */
@@ -46,17 +52,18 @@ export class Triage {
 
   constructor(inputs: TriageInputs) {
     this.#inputs = inputs;
-    this.accepted = inputs.accepted.map((entry) => ({ ...entry, count: 0 }));
+    this.accepted = inputs.accepted.map((entry) => ({ ...entry, schedules: new Set() }));
     this.#causes = this.accepted.map((entry) => ({
       checks: entry.checks,
       patterns: [toExactPattern(entry.faults)],
-      tally: entry,
+      schedules: entry.schedules,
     }));
   }
 
   /** Returns whether the steps contain the faults of an earlier failure. */
   hasKnownCause(steps: readonly ScheduleStep[]): boolean {
-    const patterns = [...this.#causes.flatMap((cause) => cause.patterns), ...this.#controlPatterns];
+    const seen = this.#causes.filter(({ schedules }) => schedules.size > 0);
+    const patterns = [...seen.flatMap((cause) => cause.patterns), ...this.#controlPatterns];
     return patterns.some((pattern) => pattern.length > 0 && containsPattern(steps, pattern));
   }
 
@@ -65,7 +72,7 @@ export class Triage {
     const explained = new Set<string>();
     for (const { check } of trial.summary.failures) {
       const broken = this.#brokenChecks.get(check);
-      if (broken !== undefined) broken.tally.count += 1;
+      broken?.schedules.add(scheduleNumber);
       if (broken !== undefined || explained.has(check)) continue;
       const failure = { ...trial, check, scheduleNumber };
       const cause = await (trial.summary.outcome === 'fail' ? this.#explain(failure) : this.#confirm(failure));
@@ -90,7 +97,7 @@ export class Triage {
     const confirmed = await experiments.findFailing(check, candidates, 'regardless-of-control');
     if (confirmed !== undefined) return await this.#explain({ ...failure, ...confirmed });
     const accepted = this.#causes.slice(0, this.accepted.length).find((cause) => isCause(cause, check, schedule));
-    if (accepted !== undefined) accepted.tally.count += 1;
+    if (accepted !== undefined) accepted.schedules.add(failure.scheduleNumber);
     else if (await experiments.isSuspectedInControl(check, schedule)) this.alsoInControl.push(failure);
     else this.unconfirmed.push(failure);
     return accepted;
@@ -107,7 +114,7 @@ export class Triage {
     for (const cause of this.#causes.filter(({ checks }) => checks.includes(check))) {
       for (const pattern of cause.patterns.filter((each) => containsPattern(schedule.steps, each))) {
         if (!(await this.#isSufficient(pattern, failure))) continue;
-        cause.tally.count += 1;
+        cause.schedules.add(failure.scheduleNumber);
         // The other steps may have a cause of their own.
         const rests = pattern.map((matches) => schedule.steps.filter(({ fault }) => !matches(fault)));
         const candidates = rests.filter(({ length }) => length > 0).map((steps) => withSteps(schedule, steps));
@@ -127,14 +134,14 @@ export class Triage {
   }
 
   async #shrink({ check, scheduleNumber, schedule, summary }: Failure): Promise<KnownCause | undefined> {
-    const { experiments, lab, onShrinking } = this.#inputs;
+    const { experiments, lab, onShrinking, onKnownCause } = this.#inputs;
     const finding: Finding = {
       check,
       scheduleNumber,
       originalStepCount: schedule.steps.length,
       trial: { schedule, summary },
       status: 'shrinking',
-      count: 1,
+      schedules: new Set([scheduleNumber]),
       variants: [],
     };
     this.findings.push(finding);
@@ -155,7 +162,9 @@ export class Triage {
       const known = this.#causes.find((cause) => isCause(cause, check, shrinker.best.schedule, 'exactly'));
       if (known === undefined) continue;
       this.findings.pop();
+      known.schedules.add(scheduleNumber);
       this.#merge(known, stages);
+      onKnownCause(known.finding);
       return known;
     }
     const patterns = stages.map((stage) => toSimilarPattern(listFaults(stage), lab));
@@ -164,15 +173,14 @@ export class Triage {
       this.#controlPatterns.push(...patterns);
       return undefined;
     }
-    const cause = { checks: listFailedChecks(finding), patterns, tally: finding };
+    const cause = { checks: listFailedChecks(finding), patterns, schedules: finding.schedules, finding };
     this.#causes.push(cause);
     return cause;
   }
 
-  /** Adds a failure to a known cause. The earlier stages of its shrinking will identify that cause from now on. */
+  /** Lets the earlier stages of a failure's shrinking identify its cause from now on. */
   #merge(cause: KnownCause, stages: readonly Schedule[]): void {
-    cause.tally.count += 1;
-    const finding = this.findings.find((each) => each === cause.tally);
+    const { finding } = cause;
     // An accepted finding hides failures, so it covers only the faults that the user has listed.
     if (finding === undefined) return;
     cause.patterns.push(...stages.slice(0, -1).map((stage) => toSimilarPattern(listFaults(stage), this.#inputs.lab)));

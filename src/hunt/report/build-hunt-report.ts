@@ -60,7 +60,11 @@ export function buildHuntReport(record: HuntRecord): HuntReport {
   const parts = {
     schedules: { total: coverage.scheduleCount, ...coverage.outcomes },
     findings,
-    accepted: triage.accepted.map((entry) => ({ ...entry, faults: formatFaults(entry.faults) })),
+    accepted: triage.accepted.map(({ schedules, faults, ...entry }) => ({
+      ...entry,
+      faults: formatFaults(faults),
+      count: schedules.size,
+    })),
     alsoInControl: saveExamples(
       record,
       'dropped',
@@ -163,7 +167,7 @@ function toReportFinding(finding: Finding, index: number): ReportFinding {
     seed: trial.schedule.seed,
     scheduleNumber: finding.scheduleNumber,
     originalStepCount: finding.originalStepCount,
-    count: finding.count,
+    count: finding.schedules.size,
     otherSeeds: finding.otherSeeds ?? null,
     similar: similar.filter((text) => text !== formatFaults(faults)).slice(0, MAX_SIMILAR),
     notes,

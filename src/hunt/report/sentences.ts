@@ -7,7 +7,7 @@ import type { HuntReport, ReportAccepted, ReportFinding, ReportGoal } from './hu
 export function describeFinding(finding: ReportFinding): readonly string[] {
   const { checks, scheduleNumber, originalStepCount, steps, count, otherSeeds, notes } = finding;
   const shrunk = originalStepCount > steps.length ? `, shrunk from ${formatCount(originalStepCount, 'step')}` : '';
-  const repeats = count > 1 ? ` ${count} failures had this cause.` : '';
+  const repeats = count > 1 ? ` ${count} schedules failed for this cause.` : '';
   const undecided =
     otherSeeds !== null && otherSeeds.inconclusive > 0 ? ` (${otherSeeds.inconclusive} inconclusive)` : '';
   return [
@@ -46,7 +46,7 @@ export function describeGoal({ name, type, count }: ReportGoal): string {
 }
 
 export function describeAccepted({ checks, faults, reason, count }: ReportAccepted): string {
-  const seen = count === 0 ? 'not seen in this hunt' : `seen ${formatCount(count, 'time')}`;
+  const seen = count === 0 ? 'not seen in this hunt' : `seen in ${formatCount(count, 'run')}`;
   return `${formatNames(checks)} with ${faults}: ${seen} (${reason})`;
 }
 

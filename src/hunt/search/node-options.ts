@@ -27,8 +27,8 @@ function listOptionsFor(target: unknown, nodes: readonly HuntedNode[], hasFullKe
     (nodes[0]?.[key] ?? []).filter((item) => nodes.every((node) => node[key].includes(item)));
   const [services, diskPaths] = [listShared('services'), listShared('diskPaths')];
   const near = nodes.map(({ name }) => name);
-  // A node with several links, or a leader, affects more of the system.
-  const isCentral = nodes.length > 1 || nodes.some(({ links }) => links.length > 1);
+  // A node with several links affects more of the system.
+  const isCentral = nodes.length === 1 && nodes.some(({ links }) => links.length > 1);
   const weight = services.length === 0 ? 1 : isCentral ? 3 : 2;
   const option = (kind: string, settings: object = {}, vary?: FaultOption['vary']): FaultOption => ({
     kind,

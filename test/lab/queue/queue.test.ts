@@ -6,6 +6,7 @@ import { Queue } from 'bullmq';
 import { batchKeys, KEY_PREFIX, queueName } from '../../../src/queue/protocol.ts';
 import { workerRegistry } from '../../../src/queue/registry.ts';
 import { buildId } from '../../../src/runner/provenance.ts';
+import { formatShortHunt, getHuntResult, SHORT_HUNT_OPTIONS } from '../hunt/short-hunt.ts';
 import { MAIN, PASSWORD, useQueueTestbed, waitFor } from './queue-testbed.ts';
 import { runWithKills } from './run-with-kills.ts';
 
@@ -47,6 +48,16 @@ describe('a queue', () => {
       keys.filter((key) => !key.endsWith(':ended')),
       [],
     );
+  });
+
+  it('gives a hunt the same findings as this machine', async () => {
+    const bed = testbed();
+    await bed.startWorker('w');
+    writeFileSync(bed.path('short.yml'), formatShortHunt('pair.clab.yml'));
+    await bed.chaos(`hunt short.yml ${SHORT_HUNT_OPTIONS} --queue URL --out queued`, 1);
+    await bed.chaos(`hunt short.yml ${SHORT_HUNT_OPTIONS} --out local`, 1);
+    assert.deepEqual(getHuntResult(bed.read('queued/hunt.json')), getHuntResult(bed.read('local/hunt.json')));
+    assert.equal(spawnSync('grep', ['-r', 'horse', bed.path('queued')]).status, 1);
   });
 
   it('withdraws the waiting jobs at Ctrl-C, shows its progress, and can be resumed', async () => {

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { formatShortHunt, getHuntResult, SHORT_HUNT_OPTIONS } from '../hunt/short-hunt.ts';
 import { assertFailed, assertPassed, withSshTestbed, type SshTestbed } from './ssh-testbed.ts';
 
 describe('chaos run with several lab hosts', () => {
@@ -29,6 +30,13 @@ describe('chaos run with several lab hosts', () => {
     assert.equal(testbed.list('out').filter((name) => name.startsWith('two-nodes')).length, 20);
     const hosts = seeds.map((seed) => /--on,(\w+)/.exec(testbed.readJson(`out/two-nodes-${seed}/run.json`).command)[1]);
     assert.deepEqual(new Set(hosts), new Set(['labhost', 'jump']));
+  });
+
+  it('gives a hunt the same findings as this machine', async () => {
+    testbed.write('short.yml', formatShortHunt('two-nodes.clab.yml'));
+    assertFailed(await testbed.chaos(`hunt short.yml ${SHORT_HUNT_OPTIONS} ${HOSTS} --out shared`), 1, /finding-1/);
+    assertFailed(await testbed.chaos(`hunt short.yml ${SHORT_HUNT_OPTIONS} --out local`), 1, /finding-1/);
+    assert.deepEqual(getHuntResult(testbed.read('shared/hunt.json')), getHuntResult(testbed.read('local/hunt.json')));
   });
 
   it('continues without a host that is unreachable, and gives no result if all are', async () => {

@@ -1,0 +1,63 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { useTempDirectory } from '../scratch.ts';
+import { runInProcess } from './chaos.ts';
+
+describe('chaos hunt with bad input', () => {
+  const { path } = useTempDirectory();
+  const run = (commandLine: string) => runInProcess(commandLine.split(' '), path());
+  const write = (name: string, text: string) => writeFileSync(join(path(), name), text);
+  const HEAD = 'name: x\nlab: two-nodes.clab.yml\n';
+
+  beforeEach(() => run('init'));
+
+  for (const [block, expected] of [
+    ['{ nodes: rigth }', /x\.yml:3:16: .*no node or group 'rigth'[^]*right/],
+    ['{ links: [wire, cable] }', /x\.yml:3:23: .*no link 'cable'/],
+    ['{ kinds: blackhole }', /x\.yml:3:16: .*unknown fault 'blackhole'[^]*black-hole/],
+    ['{ kinds: [] }', /x\.yml:3:16: .*the list is empty/],
+    ['{ at-once: 0 }', /x\.yml:3:\d+: .*must be at least 1/],
+    ['{ longest-fault: 5 }', /x\.yml:3:24: /],
+    ['{ accept: [{ check: a, faults: [{ kil: {} }], reason: b }] }', /x\.yml:3:39: .*unknown fault 'kil'/],
+  ] as const) {
+    it(`rejects hunt: ${block} with its position, also in chaos validate`, async () => {
+      write('x.yml', `${HEAD}hunt: ${block}\n`);
+      for (const command of ['hunt', 'validate']) {
+        const { code, stderr } = await run(`${command} x.yml`);
+        assert.equal(code, 64);
+        assert.match(stderr, expected);
+      }
+      assert.ok(!readdirSync(path()).includes('reports'));
+    });
+  }
+
+  for (const [title, text, options, expected] of [
+    ['limits that no fault fits', `${HEAD}hunt: { kinds: kill }\n`, '', /x\.yml:3:1: .*no fault fits/],
+    ['an existing lab', 'name: x\nlab: { attach: mine }\n', '', /x\.yml:2:6: .*cannot use an existing lab/],
+    ['itself as the control', HEAD, ' --control ./x.yml', /would drop every finding/],
+  ] as const) {
+    it(`rejects ${title}`, async () => {
+      write('x.yml', text);
+      const { code, stderr } = await run(`hunt x.yml${options}`);
+      assert.equal(code, 64);
+      assert.match(stderr, expected);
+    });
+  }
+
+  it('rejects a control that lacks a check', async () => {
+    write('x.yml', HEAD);
+    const { code, stderr } = await run('hunt two-nodes.yml --control x.yml');
+    assert.equal(code, 64);
+    assert.match(stderr, /the control has no check "settled"/);
+  });
+
+  it('leaves a directory with other files unchanged', async () => {
+    mkdirSync(join(path(), 'mine'));
+    write('mine/finding-1.yml', 'mine');
+    const { code, stderr } = await run('hunt two-nodes.yml --out mine');
+    assert.equal(code, 64);
+    assert.match(stderr, /not the directory of a hunt/);
+    assert.equal(readFileSync(join(path(), 'mine/finding-1.yml'), 'utf8'), 'mine');
+  });
+});

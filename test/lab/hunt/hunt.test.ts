@@ -1,0 +1,97 @@
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { readHistory } from '../../../src/runner/read-history.ts';
+import { chaos } from '../../cli/chaos.ts';
+import { useTempDirectory } from '../../scratch.ts';
+import { MAIN, waitFor, writeScenario } from '../queue/queue-testbed.ts';
+import { formatShortHunt, getHuntResult, SHORT_HUNT_OPTIONS } from './short-hunt.ts';
+
+const REDIS_BUG = fileURLToPath(new URL('../../../bench/known-bugs/01-redis-empty-master/', import.meta.url));
+
+describe('chaos hunt', () => {
+  const { path } = useTempDirectory();
+  const read = (name: string): string => readFileSync(join(path(), name), 'utf8');
+  const write = (name: string, text: string): void => writeFileSync(join(path(), name), text);
+  const SHORT = formatShortHunt('pair.clab.yml');
+
+  function run(commandLine: string, expectedCode: number): string {
+    const { code, stdout, stderr } = chaos(commandLine.split(' '), path());
+    assert.equal(code, expectedCode, stdout + stderr);
+    return stdout + stderr;
+  }
+
+  async function stopAfterOneRun(signal: 'SIGINT' | 'SIGKILL', out: string): Promise<number | null> {
+    const countRuns = (): number =>
+      existsSync(join(path(), out, 'hunt.ndjson')) ? (read(`${out}/hunt.ndjson`).match(/^\{/gm)?.length ?? 0) : 0;
+    const before = countRuns();
+    const args = `hunt short.yml ${SHORT_HUNT_OPTIONS} --jobs 1 --out ${out}`.split(' ');
+    const child = spawn(process.execPath, [MAIN, ...args], { cwd: path(), stdio: 'ignore' });
+    const exit = once(child, 'exit');
+    await waitFor(() => countRuns() > before, 'a finished run');
+    child.kill(signal);
+    return (await exit)[0];
+  }
+
+  beforeEach(() => {
+    writeScenario(path());
+    write('short.yml', SHORT);
+  });
+
+  it('saves a finding that fails by itself, gives the same result after interrupts, and passes once it is accepted', async () => {
+    const output = run(`hunt short.yml ${SHORT_HUNT_OPTIONS} --jobs 2 --out a --junit a.xml`, 1);
+    assert.match(
+      output,
+      /- \{at: 1s, for: [35]s, black-hole: \{link: left~right\}\}\n {2}Fails with 1 of 1 other seed/,
+    );
+    assert.match(read('a.xml'), /name="outages are short"[^>]*>\n\s*<failure/);
+    assert.match(read('a/hunt.html'), /href="finding-1\/report.html"[^]*Chain of events/);
+    assert.match(run('run a/finding-1.yml --out again', 1), /outages are short/);
+    assert.equal(JSON.parse(read('again/report.json')).digest, JSON.parse(read('a/finding-1/report.json')).digest);
+    assert.ok(!readdirSync(join(path(), 'a')).includes('.runs'));
+    assert.deepEqual(
+      readHistory(path()).map(({ directory }) => directory),
+      ['again'],
+    );
+
+    assert.equal(await stopAfterOneRun('SIGINT', 'b'), 130);
+    assert.match(read('b/junit.xml'), /<error [^>]*The hunt was interrupted/);
+    await stopAfterOneRun('SIGKILL', 'b');
+    assert.ok(!existsSync(join(path(), 'b/hunt.json')));
+    assert.match(run(`hunt short.yml ${SHORT_HUNT_OPTIONS} --jobs 1 --out b`, 1), /resuming: the results of \d+ runs/);
+    assert.deepEqual(getHuntResult(read('b/hunt.json')), getHuntResult(read('a/hunt.json')));
+
+    const { accept } = JSON.parse(read('a/hunt.json')).findings[0];
+    write('short.yml', SHORT.replace('30s }', `30s, accept: [${accept}] }`));
+    assert.match(run(`hunt short.yml ${SHORT_HUNT_OPTIONS} --out a`, 0), /Accepted findings\n.*seen in \d+ run/);
+    assert.ok(!existsSync(join(path(), 'a/finding-1.yml')));
+
+    write('pair.clab.yml', `${read('pair.clab.yml')}# edited\n`);
+    assert.match(run('hunt short.yml --runs 1 --out a', 0), /starting again/);
+  });
+
+  it('drops the failures that the control shows, unless the control fails without faults', () => {
+    write('control.yml', SHORT.replace('10/s', '20/s'));
+    assert.match(run(`hunt short.yml ${SHORT_HUNT_OPTIONS} --control control.yml`, 0), /Dropped, because the control/);
+    write('control.yml', SHORT.replace('always: ping.answered', 'always: not ping.answered'));
+    assert.match(run('hunt short.yml --control control.yml', 2), /the control does not pass without faults/);
+  });
+
+  it('is inconclusive if the lab does not become ready', () => {
+    write('short.yml', SHORT.replace('10.0.0.2', '10.0.0.9').replace('hold: 1s', 'within: 5s, hold: 1s'));
+    assert.match(
+      run('hunt short.yml --out out --allow-inconclusive', 2),
+      /never became ready[^]*baseline\/report\.html/,
+    );
+  });
+
+  it('finds that Redis replicas copy a master that restarted empty', () => {
+    const search = readFileSync(join(REDIS_BUG, 'search.yml'), 'utf8').replace('lab: ', `lab: ${REDIS_BUG}`);
+    write('redis.yml', `${search}hunt: { nodes: redis1, kinds: [restart], longest-schedule: 10s }\n`);
+    const output = run('hunt redis.yml --runs 4 --max-findings 1 --other-seeds 0', 1);
+    assert.match(output, /orders\.lost = \d+\.\n {2}- \{at: 1s, for: 1s, restart: \{node: redis1, service: redis\}\}/);
+  });
+});

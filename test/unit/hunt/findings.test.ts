@@ -1,0 +1,159 @@
+import assert from 'node:assert/strict';
+import { useTempDirectory } from '../../scratch.ts';
+import { failsIf, isFault, overlap, prepare, runModeledHunt } from './modeled-hunt.ts';
+
+const KINDS = 'hunt:\n  kinds: [kill, pause, node-stop, black-hole]\n';
+const isLongPause = (step) => isFault(step, 'pause', { service: 'redis' }) && step.forMs >= 3600 && !step.flap;
+const stopsRedis = (step) => isFault(step, 'kill', { service: 'redis' }) || isFault(step, 'node-stop');
+const accept = (fault) => `${KINDS}  accept: [{ check: safe, faults: [${fault}], reason: known }]\n`;
+
+describe('the findings of a hunt', () => {
+  const { path } = useTempDirectory();
+  const hunt = async (text, model, options = {}) =>
+    (await runModeledHunt(await prepare(path(), text), model, options)).report;
+
+  it('shrinks to one step with round times, and groups interchangeable nodes', async () => {
+    const { findings, outcome, schedules } = await hunt(
+      KINDS,
+      failsIf((steps) => steps.some(isLongPause)),
+      { runs: 120 },
+    );
+    assert.equal(outcome, 'fail');
+    assert.equal(findings.length, 1);
+    assert.match(findings[0].steps.join(), /^\{at: 1s, for: 5s, pause: \{node: \w+, service: redis\}\}$/);
+    assert.deepEqual(findings[0].otherSeeds, { failed: 10, inconclusive: 0, total: 10 });
+    assert.ok(schedules.fail > 1);
+    assert.equal(findings[0].count, schedules.fail);
+  });
+
+  it('keeps both steps of a failure that needs an overlap', async () => {
+    const needsBoth = (steps) =>
+      steps.some((a) => isFault(a, 'kill') && steps.some((b) => isFault(b, 'pause') && overlap(a, b)));
+    const { findings } = await hunt('hunt: { kinds: [kill, pause], nodes: [a1, b1] }', failsIf(needsBoth));
+    assert.ok(findings.length > 0);
+    for (const { steps } of findings) assert.equal(steps.length, 2);
+  });
+
+  it('gives one finding for faults that stop the same daemon', async () => {
+    const model = failsIf((steps) => steps.some((step) => stopsRedis(step) && step.fault.settings.node === 'a1'));
+    const { findings } = await hunt(KINDS, model, { runs: 100 });
+    assert.deepEqual(
+      findings.map(({ steps }) => steps),
+      [['{at: 1s, for: 1s, kill: {node: a1, service: redis}}']],
+    );
+  });
+
+  it('counts the other seeds with which a finding fails', async () => {
+    const model = failsIf((steps, { seed }) => steps.some(isLongPause) && (seed > 11 || seed % 5 === 0));
+    const { findings } = await hunt(KINDS, model);
+    assert.deepEqual(findings[0].otherSeeds, { failed: 2, inconclusive: 0, total: 10 });
+  });
+
+  it('passes if every failure is accepted', async () => {
+    const model = failsIf((steps) => steps.some(isLongPause));
+    const { outcome, accepted } = await hunt(accept('{ pause: { service: redis } }'), model, { runs: 150 });
+    assert.equal(outcome, 'pass');
+    assert.ok(accepted[0].count > 0);
+  });
+
+  it('does not accept the same fault on another node', async () => {
+    const model = failsIf((steps) => steps.some(isLongPause));
+    const { findings } = await hunt(accept('{ pause: { node: a1 } }'), model, { runs: 80 });
+    assert.equal(findings.length, 1);
+    assert.doesNotMatch(findings[0].steps[0], /a1/);
+  });
+
+  it('finds a failure that needs an accepted fault and a second one', async () => {
+    const model = failsIf((steps) => steps.some((s) => isFault(s, 'pause')) && steps.some((s) => isFault(s, 'kill')));
+    const { findings } = await hunt(accept('{ pause: {} }'), model, { runs: 200 });
+    assert.equal(findings[0].steps.length, 2);
+  });
+
+  it('finds a second cause in a schedule that also has an accepted one', async () => {
+    const seedsWithPause = new Set();
+    // The second cause shows only with seeds whose generated schedule has a pause.
+    const model = failsIf((steps, { seed }) => {
+      if (steps.some((step) => isFault(step, 'pause'))) return seedsWithPause.add(seed);
+      return seedsWithPause.has(seed) && steps.some((step) => isFault(step, 'kill'));
+    });
+    const { findings } = await hunt(accept('{ pause: {} }'), model, { runs: 100, mode: 'random' });
+    assert.match(findings[0].steps.join(), /^\{at: 1s, for: 1s, kill/);
+  });
+
+  it('drops only the failures that the control shows too', async () => {
+    const model = failsIf((steps) => steps.some((step) => isLongPause(step) || stopsRedis(step)));
+    const control = failsIf((steps) => steps.some(stopsRedis));
+    const { findings, alsoInControl } = await hunt(KINDS, model, { control, runs: 80 });
+    assert.equal(findings.length, 1);
+    assert.match(findings[0].steps[0], /pause/);
+    assert.ok(alsoInControl[0].count > 0);
+  });
+
+  it('drops a finding that the control shows with another seed', async () => {
+    const control = failsIf((steps, { seed }) => steps.some(isLongPause) && seed === 7);
+    const model = failsIf((steps) => steps.some(isLongPause));
+    const { outcome, alsoInControl } = await hunt(KINDS, model, { control });
+    assert.equal(outcome, 'pass');
+    assert.equal(alsoInControl.length, 1);
+  });
+
+  it('keeps a finding if the control is inconclusive', async () => {
+    const model = failsIf((steps) => steps.some(isLongPause));
+    const { findings } = await hunt(KINDS, model, { control: () => ({ outcome: 'inconclusive' }) });
+    assert.match(findings[0].notes.join(), /control could not run these steps, or was inconclusive/);
+  });
+
+  it('reports a check that fails without faults once, and goes on with the others', async () => {
+    const model = ({ steps }) => ({ failed: ['safe', ...(steps.some(isLongPause) ? ['settled'] : [])] });
+    const { findings } = await hunt(KINDS, model);
+    assert.deepEqual(
+      findings.map(({ checks, steps }) => [checks[0], steps.length]),
+      [
+        ['safe', 0],
+        ['settled', 1],
+      ],
+    );
+  });
+
+  it('confirms a failure in an inconclusive run by removing a step', async () => {
+    const model = ({ steps }) => ({
+      failed: steps.some(isLongPause) ? ['safe'] : [],
+      ...(steps.length > 1 && steps.some(isLongPause) && { outcome: 'inconclusive', blamedSteps: [0] }),
+    });
+    const { findings } = await hunt(KINDS, model);
+    assert.equal(findings.length, 1);
+  });
+
+  for (const [title, text, model, expected] of [
+    [
+      'a failure cannot be confirmed',
+      KINDS,
+      ({ steps }) => (steps.some(isLongPause) ? { failed: ['safe'], outcome: 'inconclusive' } : {}),
+      /could not be confirmed/,
+    ],
+    ['most schedules are inconclusive', '', () => ({ outcome: 'inconclusive' }), /most schedules were inconclusive/],
+    ['a check was never evaluated', '', () => ({ passedChecks: ['settled'] }), /"safe" could not be evaluated/],
+    [
+      'an assertion was never satisfied',
+      '',
+      () => ({ goals: [{ name: 'app sometimes: retried', type: 'assertion', isMet: false }] }),
+      /no run satisfied the assertion "app sometimes: retried"/,
+    ],
+  ]) {
+    it(`is inconclusive if ${title}`, async () => {
+      const { outcome, headline } = await hunt(text, model);
+      assert.equal(outcome, 'inconclusive');
+      assert.match(headline, expected);
+    });
+  }
+
+  it('fails if only inconclusive runs get into the state of a reached check', async () => {
+    const text = '  - { name: split, reached: copies.primaries == 0 }\n';
+    const reachIn = (outcome) => (schedule) =>
+      schedule.steps.length === 3 ? { outcome, goals: [{ name: 'split', type: 'reached', isMet: true }] } : {};
+    assert.equal((await hunt(text, reachIn('pass'))).outcome, 'pass');
+    const { outcome, headline } = await hunt(text, reachIn('inconclusive'));
+    assert.equal(outcome, 'fail');
+    assert.match(headline, /no run reached "split"/);
+  });
+});

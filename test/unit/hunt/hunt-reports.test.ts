@@ -1,0 +1,50 @@
+import assert from 'node:assert/strict';
+import { XMLParser } from 'fast-xml-parser';
+import { renderHuntHtml } from '../../../src/hunt/report/hunt-html.ts';
+import { renderHuntJunit } from '../../../src/hunt/report/hunt-junit.ts';
+import { renderHuntText } from '../../../src/hunt/report/hunt-text.ts';
+import { unpainted } from '../../../src/report/paint.ts';
+import { useTempDirectory } from '../../scratch.ts';
+import { isFault, prepare, runModeledHunt } from './modeled-hunt.ts';
+
+const HOSTILE = '<img src=x>\u001b[2J';
+const locate = (name) => `out/${name}`;
+
+describe('the reports of a hunt', () => {
+  const { path } = useTempDirectory();
+  const model = ({ steps }) => ({
+    failed: steps.some((step) => isFault(step, 'pause')) ? ['safe', HOSTILE] : [],
+    values: [['copies.in-sync', ['true']]],
+  });
+  const hunt = async (text = '') => (await runModeledHunt(await prepare(path(), text), model, { runs: 20 })).report;
+
+  it("keeps users' text as text", async () => {
+    const report = await hunt();
+    const outputs = [renderHuntHtml(report, ''), renderHuntJunit(report, locate)];
+    for (const text of outputs) assert.ok(text.includes('&lt;img src=x&gt;') && !text.includes('<img'));
+    for (const text of [...outputs, renderHuntText(report, locate, unpainted)]) assert.ok(!text.includes('\u001b'));
+  });
+
+  it('has one JUnit case per check', async () => {
+    const report = await hunt('  - { name: split, reached: copies.primaries == 0 }\n');
+    const parser = new XMLParser({ ignoreAttributes: false, attributeNamePrefix: '' });
+    const cases = parser.parse(renderHuntJunit(report, locate)).testsuites.testsuite.testcase;
+    const results = new Map(cases.map(({ name, failure }) => [name, failure !== undefined]));
+    assert.deepEqual(
+      ['hunt', 'safe', 'settled', 'split'].map((name) => results.get(name)),
+      [false, true, false, true],
+    );
+  });
+
+  it('lists the values that a signal never had', async () => {
+    const { unreachedStates } = (await hunt()).coverage;
+    assert.deepEqual(unreachedStates.find(({ signal }) => signal === 'copies.in-sync').values, ['false']);
+  });
+
+  it('offers an entry for hunt.accept that accepts the finding', async () => {
+    const { findings } = await hunt();
+    const report = await hunt(`hunt:\n  accept:\n${findings.map(({ accept }) => `    - ${accept}\n`).join('')}`);
+    assert.ok(report.accepted[0].count > 0);
+    assert.ok(!report.findings.some(({ accept }) => findings.some((earlier) => earlier.accept === accept)));
+  });
+});

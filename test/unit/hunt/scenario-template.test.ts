@@ -1,0 +1,77 @@
+import assert from 'node:assert/strict';
+import { readScenario } from '../../../src/scenario/read-scenario.ts';
+import { useTempDirectory } from '../../scratch.ts';
+import { prepare } from './modeled-hunt.ts';
+
+const SCENARIO = `name: sites
+lab: { file: sites.clab.yml, env: { LIMIT: $limit in s } }
+params:
+  limit: { default: 5s, min: 1s }
+  version: 10.10
+observe:
+  copies: { replication: {} }
+  app: { assertions: { nodes: client } }
+ready: { that: &healthy [copies.in-sync] }
+settled: *healthy
+timeline:
+  - { id: step-1, at: 1s, for: 1s, black-hole: { link: a1~sw } }
+measure:
+  outage: { time: not copies.in-sync, during: step-1 }
+expect:
+  - { name: of the step, back: copies.in-sync, of: step-1.end, within: 5s }
+  - { name: expected, always: copies.in-sync, known: it is not }
+  - { name: recovers, back: copies.in-sync, of: last-fault.end, within: $limit }
+  - { name: each, always: copies.primaries <= 1, during: each step }
+  - { name: split, reached: copies.primaries == 0 }
+may-exit:
+  - { node: a1, program: redis, during: step-1 }
+  - { node: a2, program: redis }
+sweep: { limit: [1s, 2s], seeds: 1..5 }
+`;
+const SCHEDULE = {
+  seed: 42,
+  steps: [{ fault: { kind: 'node-pause', settings: { node: 'a1' } }, atMs: 1500, forMs: 20 }],
+};
+
+describe('the scenarios of a hunt', () => {
+  const { path } = useTempDirectory();
+  const open = async () => (await prepare(path(), '', { scenario: SCENARIO, set: { limit: '7s' } })).subject;
+
+  it('lists the checks that depend on the replaced timeline, even if a generated step has the same ID', async () => {
+    assert.deepEqual((await open()).template.unusedChecks, [
+      { name: 'of the step', reason: 'it refers to a step of the timeline' },
+      { name: 'expected', reason: 'it is marked as an expected failure' },
+    ]);
+  });
+
+  it('keeps the other checks, the parameters and the allowed exits', async () => {
+    const plan = (await open()).planSchedule(SCHEDULE);
+    assert.deepEqual(
+      plan.checks.map(({ name, withinNs }) => [name, withinNs]),
+      [
+        ['recovers', 7e9],
+        ['each[step-1]', undefined],
+      ],
+    );
+    assert.equal(plan.params.version.text, '10.10');
+    assert.deepEqual(plan.allowedExits, [{ nodes: ['a2'], program: 'redis' }]);
+    assert.equal(plan.observers[1].params.optional, true);
+    assert.equal(plan.reached.length, 1);
+  });
+
+  it('leaves out the checks that need a step if there is none', async () => {
+    const { checks } = (await open()).planSchedule({ seed: 1, steps: [] });
+    assert.ok(!checks.some(({ name }) => name.startsWith('each')));
+  });
+
+  it('saves a scenario with its seed, a relative lab path and no reached check', async () => {
+    const { data } = readScenario((await open()).template.renderSaved(SCHEDULE, { name: 'x', about: 'y' }), 'x.yml');
+    assert.deepEqual(data.sweep, { seeds: 42 });
+    assert.deepEqual(data.lab, { file: '../sites.clab.yml', env: { LIMIT: '$limit in s' } });
+    assert.deepEqual(data.timeline, [{ id: 'step-1', at: '1.5s', for: '20ms', 'node-pause': { node: 'a1' } }]);
+    assert.deepEqual(
+      data.expect.map(({ name }) => name),
+      ['recovers', 'each'],
+    );
+  });
+});
