@@ -195,7 +195,8 @@ function saveExamples(
     .toSorted((a, b) => b.count - a.count)
     .map(({ count, reason, schedule }, index) => {
       const file = index < MAX_SAVED_EXAMPLES ? saveExample(`${prefix}-${index + 1}`, schedule, reason) : null;
-      return { count, reason, steps: formatSteps(schedule), scenarioFile: file };
+      // The reason may name a step by its ID.
+      return { count, reason, steps: toTimeline(schedule).map(toFlowYaml), scenarioFile: file };
     });
 }
 

@@ -17,7 +17,9 @@ import {
 const HUNT_STYLE = `
 .hunt { display: grid; gap: 28px; max-width: 1080px; grid-template-columns: minmax(0, 1fr); overflow-wrap: anywhere }
 .hunt :is(header, section, article, details) > * + * { margin-top: 10px }
+.hunt > * { margin: 0 }
 .hunt h1 { font-size: 24px }
+.hunt .badge { vertical-align: middle }
 .hunt h2 { font-size: 18px }
 .hunt h3 { font-size: 16px }
 .hunt article { padding: 16px 20px; background: var(--surface); border: 1px solid var(--line); border-radius: 8px }

@@ -7,7 +7,7 @@ import type { HuntReport, ReportAccepted, ReportFinding, ReportGoal } from './hu
 export function describeFinding(finding: ReportFinding): readonly string[] {
   const { checks, scheduleNumber, originalStepCount, steps, count, otherSeeds, notes } = finding;
   const shrunk = originalStepCount > steps.length ? `, shrunk from ${formatCount(originalStepCount, 'step')}` : '';
-  const repeats = count > 1 ? ` ${count} schedules failed for this cause.` : '';
+  const repeats = count > 1 ? ` Seen again in ${formatCount(count - 1, 'schedule')}.` : '';
   const undecided =
     otherSeeds !== null && otherSeeds.inconclusive > 0 ? ` (${otherSeeds.inconclusive} inconclusive)` : '';
   return [
