@@ -1,6 +1,7 @@
 import type { HuntLimits } from '../plan/plan-hunt.ts';
 import { Coverage } from './coverage.ts';
 import { Experiments, type ScheduleRunner } from './findings/experiments.ts';
+import type { Trial } from './findings/shrink.ts';
 import { Triage, type TriageInputs } from './findings/triage.ts';
 import type { HuntedLab } from './hunted-lab.ts';
 import type { RunSummary } from './run-summary.ts';
@@ -41,7 +42,6 @@ export class Hunt {
   readonly coverage = new Coverage();
   readonly triage: Triage;
   readonly #inputs: HuntInputs;
-  readonly #source: ScheduleSource;
   /** The schedules that have not started, and those that have started but were not examined. */
   readonly #waiting: GeneratedSchedule[] = [];
   readonly #started: { readonly generated: GeneratedSchedule; readonly result: Promise<RunSummary> }[] = [];
@@ -51,15 +51,9 @@ export class Hunt {
   #hasEnded = false;
 
   constructor(inputs: HuntInputs) {
-    const { lab, runner, limits } = inputs;
+    const { runner, limits } = inputs;
     this.#inputs = inputs;
     this.triage = new Triage({ ...inputs, experiments: new Experiments(runner), accepted: limits.accepted });
-    this.#source = new ScheduleSource({
-      ...inputs,
-      plan: lab.plan,
-      isValid: runner.isValid,
-      hasKnownCause: (steps) => this.triage.hasKnownCause(steps),
-    });
   }
 
   /** The number of runs that have failed, but whose cause is not known yet. */
@@ -69,27 +63,34 @@ export class Hunt {
 
   /** @param baseline the result of `NO_FAULTS` */
   async run(baseline: RunSummary): Promise<void> {
+    const source = new ScheduleSource({
+      ...this.#inputs,
+      baseline,
+      isValid: this.#inputs.runner.isValid,
+      hasKnownCause: (steps) => this.triage.hasKnownCause(steps),
+    });
     try {
       this.coverage.addStates(baseline);
-      this.#source.learn({ schedule: NO_FAULTS, horizonMs: 0, isRandom: false }, baseline);
       await this.triage.examine({ schedule: NO_FAULTS, summary: baseline }, 0);
       while (this.triage.findings.filter(({ status }) => status === 'open').length < this.#inputs.maxFindings) {
-        this.#generate();
+        this.#generate(source);
         this.#startRuns();
         const next = this.#started.shift();
         if (next === undefined) return;
-        await this.#examine(next.generated, await next.result);
+        const summary = await next.result;
+        source.learn(next.generated, summary);
+        await this.#examine({ schedule: next.generated.schedule, summary });
       }
     } finally {
       this.#hasEnded = true;
     }
   }
 
-  #generate(): void {
+  #generate(source: ScheduleSource): void {
     const { maxSchedules } = this.#inputs;
     while (this.#generatedCount < maxSchedules) {
       if (countKnownResults(this.#generatedCount) > this.coverage.scheduleCount) return;
-      this.#waiting.push(this.#source.next());
+      this.#waiting.push(source.next());
       this.#generatedCount += 1;
     }
   }
@@ -115,11 +116,9 @@ export class Hunt {
     }
   }
 
-  async #examine(generated: GeneratedSchedule, summary: RunSummary): Promise<void> {
-    const trial = { schedule: generated.schedule, summary };
+  async #examine(trial: Trial): Promise<void> {
     this.coverage.add(trial);
-    this.#source.learn(generated, summary);
-    if (summary.failures.length === 0) return;
+    if (trial.summary.failures.length === 0) return;
     await this.triage.examine(trial, this.coverage.scheduleCount);
     this.#unexaminedFailureCount -= 1;
   }

@@ -8,7 +8,7 @@ import { formatParamValue, type Params } from '../scenario/params.ts';
 import type { Scenario } from '../scenario/read-scenario.ts';
 import type { StepData } from '../scenario/schema-step.ts';
 import type { ScenarioData } from '../scenario/schema.ts';
-import { toTimeline, type Schedule } from './schedule.ts';
+import { formatScenarioMs, toTimeline, type Schedule } from './schedule.ts';
 
 type YamlMap = Readonly<Record<string, unknown>>;
 
@@ -30,8 +30,8 @@ export interface UnusedCheck {
 /** An entry of `expect` or `may-exit` that works with generated timelines. */
 interface KeptEntry {
   readonly written: unknown;
-  /** True if it is invalid in a scenario without faults. */
-  readonly needsFault: boolean;
+  /** Its form in a scenario without faults, or undefined if it needs a fault. */
+  readonly faultless: unknown;
 }
 
 /** Returns steps that stand for any generated timeline. A user's check cannot refer to them by accident. */
@@ -42,6 +42,16 @@ export function createPlaceholderSteps({ nodes }: Topology): readonly StepData[]
     for: '5s',
     'node-pause': { node: nodes[0]?.name },
   }));
+}
+
+/** Without faults, the recovery starts at t = 0. What must be true after the last fault must be true from then on. */
+function withoutLastFault(entry: YamlMap): YamlMap {
+  return mapValues(entry, (value, key) => {
+    if (typeof value !== 'string' || !['of', 'at', 'during'].includes(key)) return value;
+    return value
+      .replace(/^\s*after\s+the\s+last\s+fault(.*)$/su, 'recovery.start$1 .. run.end')
+      .replaceAll(/\blast-fault\.(?:start|end)\b/gu, 'recovery.start');
+  });
 }
 
 /** Formats a value as one line of YAML. */
@@ -64,13 +74,13 @@ export class ScenarioTemplate {
     this.#source = scenario.document.value as YamlMap;
     for (const [index, check] of (scenario.data.expect ?? []).entries()) {
       const name = check.name ?? toFlowYaml(this.#getWritten('expect', index));
-      const kept = this.#keepEntry('expect', index, { expect: [check] });
+      const kept = this.#keepEntry('expect', index, check);
       if (check.known !== undefined) this.unusedChecks.push({ name, reason: 'it is marked as an expected failure' });
       else if (kept === undefined) this.unusedChecks.push({ name, reason: 'it refers to a step of the timeline' });
       else this.#checks.push({ ...kept, isGoal: 'reached' in check });
     }
     for (const [index, exit] of (scenario.data['may-exit'] ?? []).entries()) {
-      const kept = this.#keepEntry('may-exit', index, { 'may-exit': [exit] });
+      const kept = this.#keepEntry('may-exit', index, exit);
       if (kept !== undefined) this.#allowedExits.push(kept);
     }
   }
@@ -88,7 +98,7 @@ export class ScenarioTemplate {
 
   #render(schedule: Schedule, title: YamlMap, checks: readonly KeptEntry[]): string {
     const select = (entries: readonly KeptEntry[]): readonly unknown[] =>
-      entries.filter(({ needsFault }) => !needsFault || schedule.steps.length > 0).map(({ written }) => written);
+      entries.flatMap(({ written, faultless }) => (schedule.steps.length > 0 ? written : faultless) ?? []);
     const copy = (...keys: readonly string[]): YamlMap =>
       Object.fromEntries(keys.map((key) => [key, this.#source[key]]));
     const sections = {
@@ -99,7 +109,8 @@ export class ScenarioTemplate {
       observe: this.#getObservers(),
       ...copy('probes', 'ready'),
       timeline: toTimeline(schedule),
-      ...copy('recovery', 'settled'),
+      recovery: schedule.idleMs === undefined ? this.#source['recovery'] : formatScenarioMs(schedule.idleMs),
+      ...copy('settled'),
       expect: select(checks),
       'may-exit': select(this.#allowedExits),
       sweep: { seeds: schedule.seed },
@@ -143,10 +154,12 @@ export class ScenarioTemplate {
     return (this.#source[section] as readonly unknown[])[index];
   }
 
-  #keepEntry(section: string, index: number, parts: Partial<ScenarioData>): KeptEntry | undefined {
+  #keepEntry(section: 'expect' | 'may-exit', index: number, entry: object): KeptEntry | undefined {
     const timeline = createPlaceholderSteps(this.#inputs.topology);
-    if (!this.#isValidWith({ ...parts, timeline })) return undefined;
-    return { written: this.#getWritten(section, index), needsFault: !this.#isValidWith(parts) };
+    if (!this.#isValidWith({ [section]: [entry], timeline })) return undefined;
+    const written = this.#getWritten(section, index) as YamlMap;
+    const worksWithoutFaults = this.#isValidWith({ [section]: [withoutLastFault({ ...entry })] });
+    return { written, faultless: worksWithoutFaults ? withoutLastFault(written) : undefined };
   }
 
   #isValidWith(parts: Partial<ScenarioData>): boolean {

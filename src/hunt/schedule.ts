@@ -19,10 +19,20 @@ export interface ScheduleStep {
 export interface Schedule {
   readonly seed: number;
   readonly steps: readonly ScheduleStep[];
+  /** For a schedule without steps: the length of the run, instead of the scenario's recovery. */
+  readonly idleMs?: number;
 }
 
 export function withSteps({ seed }: Pick<Schedule, 'seed'>, steps: readonly ScheduleStep[]): Schedule {
   return { seed, steps: steps.toSorted((a, b) => a.atMs - b.atMs) };
+}
+
+/**
+ * Returns a schedule without faults that lasts as long as a given run. A step can seem necessary only because it makes
+ * the run long enough for a timer to expire.
+ */
+export function withoutFaults({ seed }: Schedule, labMs: number): Schedule {
+  return { seed, steps: [], idleMs: Math.max(1, Math.ceil(labMs / 1000)) * 1000 };
 }
 
 /** Returns the latest time at which the step can end. */

@@ -37,7 +37,7 @@ export interface SignalPlanContext extends PlanContext {
  * Parses the duration at `path`, or returns `fallbackNs` if there is none. Returns undefined after reporting a problem.
  */
 export function parseDurationAt(
-  { problems, params }: PlanContext,
+  { problems, params }: Pick<PlanContext, 'problems' | 'params'>,
   path: YamlPath,
   text: string | undefined,
   options: {
@@ -60,7 +60,7 @@ export function parseDurationAt(
 
 /** Evaluates an expression that may use parameters but no signals. Returns undefined after reporting a problem. */
 export function evaluateParamAt(
-  { problems, params }: PlanContext,
+  { problems, params }: Pick<PlanContext, 'problems' | 'params'>,
   path: YamlPath,
   text: string,
 ): ParamValue | undefined {

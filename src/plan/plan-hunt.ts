@@ -1,10 +1,11 @@
 import { findLinksByName } from '../lab/topology.ts';
+import { formatDuration } from '../scenario/quantity-format.ts';
 import { formatChoices, rejectUnknownName } from '../scenario/rejection.ts';
 import type { HuntData } from '../scenario/schema-hunt.ts';
 import { suggestName } from '../scenario/suggest-name.ts';
 import { NS_PER_MS } from '../scenario/units.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
-import type { PlanContext } from './plan-context.ts';
+import { evaluateParamAt, parseDurationAt, type PlanContext } from './plan-context.ts';
 
 /** A fault as a scenario writes it: `kill: {node: r1, service: zebra}`. */
 export interface WrittenFault {
@@ -33,9 +34,10 @@ export interface HuntLimits {
   readonly accepted: readonly AcceptedFinding[];
 }
 
-type HuntContext = Pick<PlanContext, 'scenario' | 'topology' | 'kinds' | 'problems' | 'groups'>;
+type HuntContext = Pick<PlanContext, 'scenario' | 'topology' | 'kinds' | 'problems' | 'groups' | 'params'>;
 
 const DEFAULT_LONGEST_SCHEDULE_MS = 4 * 3_600_000;
+const MAX_DURATION_MS = 24 * 3_600_000;
 
 /** Resolves the `hunt` block, and reports its problems. */
 export function planHunt(context: HuntContext): HuntLimits {
@@ -50,16 +52,16 @@ export function planHunt(context: HuntContext): HuntLimits {
   const nodes = data.nodes === undefined ? new Set(allNodes) : findNodes(['nodes'], data.nodes);
   const excluded = findKinds(context, 'except-kinds') ?? [];
   const kinds = findKinds(context, 'kinds') ?? Object.keys(context.kinds.faults);
-  const longestScheduleMs = toMs(data['longest-schedule']) ?? DEFAULT_LONGEST_SCHEDULE_MS;
+  const longestScheduleMs = readDurationMs(context, 'longest-schedule', 2000) ?? DEFAULT_LONGEST_SCHEDULE_MS;
   return {
     nodes,
     links: new Set(findLinks(context, nodes)),
     kinds: new Set(kinds.filter((kind) => !excluded.includes(kind))),
-    atOnce: data['at-once']?.['at-most'] ?? Infinity,
+    atOnce: readAtOnce(context) ?? Infinity,
     failureDomains: (data['at-once']?.of ?? []).map(
       (name, index) => new Set(groups.find(name, problems, ['hunt', 'at-once', 'of', index])),
     ),
-    longestFaultMs: toMs(data['longest-fault']) ?? longestScheduleMs,
+    longestFaultMs: readDurationMs(context, 'longest-fault', 1) ?? longestScheduleMs,
     longestScheduleMs,
     accepted: (data.accept ?? []).map(({ check, faults, reason }, index) => ({
       checks: check,
@@ -69,8 +71,35 @@ export function planHunt(context: HuntContext): HuntLimits {
   };
 }
 
-function toMs(ns: number | undefined): number | undefined {
-  return ns === undefined ? undefined : Math.floor(ns / NS_PER_MS);
+function readDurationMs(
+  context: HuntContext,
+  key: 'longest-fault' | 'longest-schedule',
+  minMs: number,
+): number | undefined {
+  const text = context.scenario.data.hunt?.[key];
+  const ns = parseDurationAt(context, ['hunt', key], text);
+  if (ns === undefined) return undefined;
+  const ms = Math.floor(ns / NS_PER_MS);
+  if (ms >= minMs && ms <= MAX_DURATION_MS) return ms;
+  context.problems.add(['hunt', key], `'${key}' is out of range`, {
+    expected: `a duration from ${formatDuration(minMs * NS_PER_MS)} to 24h`,
+  });
+  return undefined;
+}
+
+function readAtOnce(context: HuntContext): number | undefined {
+  const text = context.scenario.data.hunt?.['at-once']?.['at-most'];
+  if (text === undefined) return undefined;
+  const hasKey = context.scenario.document.has(['hunt', 'at-once', 'at-most']);
+  const path = ['hunt', 'at-once', ...(hasKey ? ['at-most'] : [])];
+  const count = evaluateParamAt(context, path, text);
+  if (count === undefined) return undefined;
+  const isCount = typeof count === 'object' && count.dimension === 'count' && Number.isInteger(count.value);
+  if (isCount && count.value >= 1) return count.value;
+  context.problems.add(path, `'${text}' is not a valid number of simultaneous failures`, {
+    expected: 'a whole number from 1',
+  });
+  return undefined;
 }
 
 function findLinks({ scenario, topology, problems }: HuntContext, nodes: ReadonlySet<string>): readonly string[] {

@@ -1,18 +1,10 @@
 import { z } from 'zod';
 import { isMap } from './is-map.ts';
 import { toJsonSchema } from './json-schema.ts';
-import { oneOrMore } from './schema-fields.ts';
-import { duration, NS_PER_MS, NS_PER_S } from './units.ts';
-
-const MAX_AT_ONCE = 16;
-
-const atOnceCount = z
-  .int('expected a whole number')
-  .min(1, 'must be at least 1')
-  .max(MAX_AT_ONCE, `must be at most ${MAX_AT_ONCE}`);
+import { countField, durationField, oneOrMore } from './schema-fields.ts';
 
 const atOnceMap = z.strictObject({
-  'at-most': atOnceCount,
+  'at-most': countField,
   of: oneOrMore(z.string()).optional().describe('nodes, groups or selectors; the faults in each count as one failure'),
 });
 
@@ -29,14 +21,14 @@ export const huntSchema = z
     'at-once': z
       .unknown()
       .meta({
-        anyOf: [{ type: 'integer' }, toJsonSchema(atOnceMap)],
+        anyOf: [{ type: ['integer', 'string'] }, toJsonSchema(atOnceMap)],
         description: 'the number of simultaneous failures: 2, or {at-most: 1, of: [site=a, site=b]}',
       })
       .transform((input): unknown => (isMap(input) ? input : { 'at-most': input }))
       .pipe(atOnceMap)
       .optional(),
-    'longest-fault': duration({ min: NS_PER_MS }).optional().describe('the longest duration of one step'),
-    'longest-schedule': duration({ min: 2 * NS_PER_S, max: 24 * 3600 * NS_PER_S })
+    'longest-fault': durationField.optional().describe('the longest duration of one step'),
+    'longest-schedule': durationField
       .optional()
       .describe('the time at which the last fault ends at the latest (default: 4h)'),
     accept: z

@@ -17,7 +17,7 @@ describe('chaos hunt with bad input', () => {
     ['{ links: [wire, cable] }', /x\.yml:3:23: .*no link 'cable'/],
     ['{ kinds: blackhole }', /x\.yml:3:16: .*unknown fault 'blackhole'[^]*black-hole/],
     ['{ kinds: [] }', /x\.yml:3:16: .*the list is empty/],
-    ['{ at-once: 0 }', /x\.yml:3:\d+: .*must be at least 1/],
+    ['{ at-once: 0 }', /x\.yml:3:18: .*not a valid number of simultaneous failures/],
     ['{ longest-fault: 5 }', /x\.yml:3:24: /],
     ['{ accept: [{ check: a, faults: [{ kil: {} }], reason: b }] }', /x\.yml:3:39: .*unknown fault 'kil'/],
   ] as const) {
@@ -50,6 +50,14 @@ describe('chaos hunt with bad input', () => {
     const { code, stderr } = await run('hunt two-nodes.yml --control x.yml');
     assert.equal(code, 64);
     assert.match(stderr, /the control has no check "settled"/);
+  });
+
+  it('does not replace its own input', async () => {
+    write('hunt.ndjson', '');
+    write('finding-1.yml', HEAD);
+    const { code, stderr } = await run('hunt finding-1.yml --out .');
+    assert.equal(code, 64);
+    assert.match(stderr, /would replace its own input/);
   });
 
   it('leaves a directory with other files unchanged', async () => {

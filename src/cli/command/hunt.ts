@@ -57,6 +57,7 @@ async function hunt(settings: HuntSettings, io: Io, hosts: LabHosts | undefined)
   const main = await loadScenario(settings.file, { ...overrides, host });
   const control =
     settings.control === undefined ? undefined : await loadScenario(resolveScenario(settings.control, io), { host });
+  HuntDirectory.checkInputs(out, [main.scenario.file, ...(control ? [control.scenario.file] : [])]);
   // This comes before the directory is touched, so that bad input changes nothing.
   const prepared = prepareHunt(main, control, HuntDirectory.predictPath(out));
   await using queueTargets = queue === undefined ? undefined : await openQueue(queue, settings, io);

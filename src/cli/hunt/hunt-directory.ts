@@ -1,5 +1,5 @@
-import { appendFileSync, existsSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { appendFileSync, existsSync, readdirSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { makeDirectory } from '../../linux/fs/make-directory.ts';
 import { removeTree } from '../../linux/fs/remove-tree.ts';
@@ -37,6 +37,21 @@ export class HuntDirectory implements Disposable {
     this.#lock = lockRunDirectory(this.path);
     appendFileSync(this.locate(HUNT_JOURNAL_FILE), '', { mode: OWNER_ONLY_MODE.file });
     for (const entry of readdirSync(this.path)) if (RESULT_PATTERN.test(entry)) removeTree(this.locate(entry));
+  }
+
+  /** @throws ChaosError 'usage' if a hunt in `out` would replace one of its own input files */
+  static checkInputs(out: string | undefined, files: readonly string[]): void {
+    const replaced = files.find(
+      (file) =>
+        out !== undefined &&
+        RESULT_PATTERN.test(basename(file)) &&
+        existsSync(out) &&
+        realpathSync(dirname(file)) === realpathSync(out),
+    );
+    if (replaced === undefined) return;
+    throw new ChaosError('usage', `the hunt would replace its own input ${replaced}`, {
+      hint: 'choose another directory with --out',
+    });
   }
 
   /** Returns a path at the same depth as the directory that a hunt without `--out` will get. */

@@ -10,6 +10,7 @@ import { NodeGroups } from '../../plan/node-groups.ts';
 import { planHunt, type HuntLimits } from '../../plan/plan-hunt.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { listNodeServices } from '../../runner/check-faults.ts';
+import { resolveParams } from '../../scenario/params.ts';
 import { ProblemCollector } from '../../scenario/problem-collector.ts';
 import { listDiskPaths } from '../../service/disks.ts';
 import { HuntSubject, type LoadedScenario } from './hunt-subject.ts';
@@ -35,7 +36,14 @@ export function prepareHunt(
   const { topology } = plan;
   const problems = new ProblemCollector(scenario.document);
   const groups = new NodeGroups(topology, scenario.data.groups ?? {}, problems);
-  const limits = planHunt({ scenario, topology, problems, groups, kinds: allKinds });
+  const limits = planHunt({
+    scenario,
+    topology,
+    problems,
+    groups,
+    params: resolveParams(scenario, main.options.set ?? {}),
+    kinds: allKinds,
+  });
   const lab = new HuntedLab(plan, (node) => ({
     services: listNodeServices(node.name, topology),
     diskPaths: listDiskPaths(node),
@@ -54,7 +62,7 @@ export function prepareHunt(
   }
   problems.throwIfAny();
   const controlSubject = control && new HuntSubject(control, directory);
-  if (control && controlSubject) checkControl(main, samplePlan, control, planSample(controlSubject, control));
+  if (control && controlSubject) checkControl(main, samplePlan, control, controlSubject);
   return { subject, control: controlSubject, lab, limits, catalog, samplePlan, isValid };
 }
 
@@ -70,18 +78,21 @@ function planSample(subject: HuntSubject, { scenario, plan }: LoadedScenario): P
   return problems.throwIfAny() as never;
 }
 
-function checkControl(main: LoadedScenario, mainPlan: Plan, control: LoadedScenario, controlPlan: Plan): void {
+function checkControl(main: LoadedScenario, mainPlan: Plan, control: LoadedScenario, subject: HuntSubject): void {
   const { set = {}, images = {} } = main.options;
   const isSameFile = resolve(main.scenario.file) === resolve(control.scenario.file);
   if (isSameFile && Object.keys({ ...set, ...images }).length === 0) {
     throw new ChaosError('usage', '--control is the hunted scenario itself, so it would drop every finding');
   }
-  const names = listCheckNames(mainPlan);
-  const missing = names.filter((name) => !listCheckNames(controlPlan).includes(name));
-  if (missing.length === 0) return;
+  const available = listCheckNames(planSample(subject, control));
+  const missing = listCheckNames(mainPlan).filter((name) => !available.includes(name));
   const problems = new ProblemCollector(control.scenario.document);
   for (const name of missing) {
-    problems.addAtKey(['expect'], `the control has no check "${name}"`, {
+    const unused = subject.template.unusedChecks.find((check) => check.name === name);
+    const message = unused
+      ? `a hunt cannot use the control's check "${name}": ${unused.reason}`
+      : `the control has no check "${name}"`;
+    problems.addAtKey(['expect'], message, {
       expected: `the same checks as in ${main.scenario.file}`,
     });
   }

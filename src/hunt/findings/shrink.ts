@@ -1,6 +1,6 @@
 import type { HuntedLab } from '../hunted-lab.ts';
 import type { RunSummary } from '../run-summary.ts';
-import { withSteps, type Schedule, type ScheduleStep } from '../schedule.ts';
+import { withoutFaults, withSteps, type Schedule, type ScheduleStep } from '../schedule.ts';
 import { listSimplerFaults } from './simpler-faults.ts';
 
 /** A schedule with the result of its run. */
@@ -48,12 +48,15 @@ export class Shrinker {
     const failedAtMs = this.best.summary.failures[0]?.atMs ?? Infinity;
     const earlier = this.#steps.filter(({ atMs }) => atMs <= failedAtMs);
     if (earlier.length > 0) await this.#try([earlier]);
-    for (;;) {
+    while (this.#steps.length > 1) {
       const steps = this.#steps;
       const middle = Math.floor(steps.length / 2);
       const halves = steps.length < 4 ? [] : [steps.slice(middle), steps.slice(0, middle)];
-      if (!(await this.#try([...halves, ...steps.map((_, index) => steps.toSpliced(index, 1))]))) return;
+      if (!(await this.#try([...halves, ...steps.map((_, index) => steps.toSpliced(index, 1))]))) break;
     }
+    const { schedule, summary } = this.best;
+    if (schedule.steps.length === 0) return;
+    this.best = (await this.#findFailing([withoutFaults(schedule, summary.labMs)])) ?? this.best;
   }
 
   /** Replaces flaps, triggers and faults with simpler ones. */

@@ -1,6 +1,6 @@
 import type { AcceptedFinding } from '../../plan/plan-hunt.ts';
 import type { HuntedLab } from '../hunted-lab.ts';
-import { listFaults, withSteps, type Schedule, type ScheduleStep } from '../schedule.ts';
+import { listFaults, withoutFaults, withSteps, type Schedule, type ScheduleStep } from '../schedule.ts';
 import type { Experiments } from './experiments.ts';
 import { containsPattern, toExactPattern, toSimilarPattern, type FaultPattern } from './fault-patterns.ts';
 import { listFailedChecks, type Finding } from './finding.ts';
@@ -44,7 +44,8 @@ export class Triage {
   /** The failures in inconclusive runs that no valid run has confirmed. */
   readonly unconfirmed: Failure[] = [];
   readonly #inputs: TriageInputs;
-  /** The accepted causes come first. */
+  readonly #acceptedCauses: readonly KnownCause[];
+  /** The accepted causes, followed by those of the findings. */
   readonly #causes: KnownCause[];
   readonly #controlPatterns: FaultPattern[] = [];
   /** The checks that fail without any fault, with their causes. */
@@ -53,11 +54,12 @@ export class Triage {
   constructor(inputs: TriageInputs) {
     this.#inputs = inputs;
     this.accepted = inputs.accepted.map((entry) => ({ ...entry, schedules: new Set() }));
-    this.#causes = this.accepted.map((entry) => ({
+    this.#acceptedCauses = this.accepted.map((entry) => ({
       checks: entry.checks,
       patterns: [toExactPattern(entry.faults)],
       schedules: entry.schedules,
     }));
+    this.#causes = [...this.#acceptedCauses];
   }
 
   /** Returns whether the steps contain the faults of an earlier failure. */
@@ -96,7 +98,7 @@ export class Triage {
       .filter(({ steps }) => steps.length > 0);
     const confirmed = await experiments.findFailing(check, candidates, 'regardless-of-control');
     if (confirmed !== undefined) return await this.#explain({ ...failure, ...confirmed });
-    const accepted = this.#causes.slice(0, this.accepted.length).find((cause) => isCause(cause, check, schedule));
+    const accepted = this.#acceptedCauses.find((cause) => isCause(cause, check, schedule));
     if (accepted !== undefined) accepted.schedules.add(failure.scheduleNumber);
     else if (await experiments.isSuspectedInControl(check, schedule)) this.alsoInControl.push(failure);
     else this.unconfirmed.push(failure);
@@ -126,11 +128,19 @@ export class Triage {
     return await this.#shrink(failure);
   }
 
-  /** Returns whether the steps that match the pattern fail by themselves, and are no more than the pattern needs. */
-  async #isSufficient(pattern: FaultPattern, { check, schedule }: Failure): Promise<boolean> {
+  /** Returns whether the steps that match the pattern are enough for the failure, and the lab alone is not. */
+  async #isSufficient(pattern: FaultPattern, { check, schedule, summary }: Failure): Promise<boolean> {
+    const { experiments } = this.#inputs;
+    const failsWithoutFaults = async (labMs: number): Promise<boolean> =>
+      (await experiments.findFailing(check, [withoutFaults(schedule, labMs)])) !== undefined;
+    if (pattern.length === 0) return schedule.steps.length === 0 || (await failsWithoutFaults(summary.labMs));
     const steps = schedule.steps.filter(({ fault }) => pattern.some((matches) => matches(fault)));
     if (steps.length > pattern.length) return false;
-    return (await this.#inputs.experiments.findFailing(check, [withSteps(schedule, steps)])) !== undefined;
+    const alone = await experiments.findFailing(check, [withSteps(schedule, steps)]);
+    if (alone === undefined) return false;
+    // Blaming the wrong cause does harm only if that cause is accepted.
+    const isAccepted = this.#acceptedCauses.some(({ patterns }) => patterns.includes(pattern));
+    return !isAccepted || !(await failsWithoutFaults(alone.summary.labMs));
   }
 
   async #shrink({ check, scheduleNumber, schedule, summary }: Failure): Promise<KnownCause | undefined> {
@@ -146,16 +156,17 @@ export class Triage {
     };
     this.findings.push(finding);
     onShrinking(finding);
+    const stages: Schedule[] = [];
     const shrinker = new Shrinker(
       finding.trial,
       async (candidates) => {
-        const found = await experiments.findFailing(check, candidates);
+        const allowed = candidates.filter((candidate) => !this.#slipsIntoAccepted(check, stages[0], candidate));
+        const found = await experiments.findFailing(check, allowed);
         finding.trial = found ?? finding.trial;
         return found;
       },
       lab,
     );
-    const stages: Schedule[] = [];
     for (const stage of ['removeSteps', 'simplifySteps', 'reduceTimes', 'removeSteps'] as const) {
       await shrinker[stage]();
       stages.push(shrinker.best.schedule);
@@ -176,6 +187,17 @@ export class Triage {
     const cause = { checks: listFailedChecks(finding), patterns, schedules: finding.schedules, finding };
     this.#causes.push(cause);
     return cause;
+  }
+
+  /** Other kinds of fault may break the check for another reason. That reason must not get the failure accepted. */
+  #slipsIntoAccepted(check: string, original: Schedule | undefined, candidate: Schedule): boolean {
+    const listKinds = (schedule: Schedule): string =>
+      listFaults(schedule)
+        .map(({ kind }) => kind)
+        .sort()
+        .join();
+    if (original === undefined || listKinds(original) === listKinds(candidate)) return false;
+    return this.#acceptedCauses.some((cause) => isCause(cause, check, candidate, 'exactly'));
   }
 
   /** Lets the earlier stages of a failure's shrinking identify its cause from now on. */

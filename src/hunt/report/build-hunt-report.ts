@@ -1,10 +1,11 @@
-import { formatCount } from '../../check/format.ts';
+import { formatCount, formatNs } from '../../check/format.ts';
 import { groupBy } from '../../collections/group-by.ts';
 import { unique } from '../../collections/lists.ts';
 import { listAssertionObservers } from '../../plan/assertion-observers.ts';
 import { BUILT_IN_CHECKS } from '../../plan/built-in-checks.ts';
 import type { WrittenFault } from '../../plan/plan-hunt.ts';
 import type { Plan } from '../../plan/plan.ts';
+import { NS_PER_MS } from '../../scenario/units.ts';
 import type { Coverage } from '../coverage.ts';
 import { withoutStrength } from '../findings/fault-patterns.ts';
 import { listFailedChecks, type Finding } from '../findings/finding.ts';
@@ -149,14 +150,22 @@ function toReportFinding(finding: Finding, index: number): ReportFinding {
   const { check, trial, saved, status } = finding;
   const checks = listFailedChecks(finding);
   const faults = listFaults(trial.schedule).map(withoutStrength);
-  const similar = unique(finding.variants.map((variant) => formatFaults(listFaults(variant).map(withoutStrength))));
+  const variants = finding.variants.map((variant) => listFaults(variant).map(withoutStrength));
+  const distinct = [...new Map([faults, ...variants].map((each) => [formatFaults(each), each])).values()].slice(
+    0,
+    MAX_SIMILAR + 1,
+  );
+  const toAcceptEntry = (each: readonly WrittenFault[]): string =>
+    toFlowYaml({ check: checks.length === 1 ? check : checks, faults: toWritten(each), reason: '...' });
   const notes = [
     ...(status === 'shrinking' ? ['The hunt ended before it had finished with this finding. Resume it to do so.'] : []),
-    ...(faults.length === 0 ? ['The check fails without any fault.'] : []),
+    ...(faults.length === 0
+      ? [`The check fails without any fault, within ${formatNs(trial.summary.labMs * NS_PER_MS)}.`]
+      : []),
     ...(saved?.hasFailed === false
       ? ['The saved scenario did not fail when it was run, so the lab is not repeatable.']
       : []),
-    ...(finding.control === 'pass' ? ['The control passes with these steps.'] : []),
+    ...(finding.control === 'pass' ? [`The control passes "${check}" with these steps.`] : []),
     ...(finding.control === 'inconclusive' ? ['The control could not run these steps, or was inconclusive.'] : []),
   ];
   return {
@@ -169,9 +178,9 @@ function toReportFinding(finding: Finding, index: number): ReportFinding {
     originalStepCount: finding.originalStepCount,
     count: finding.schedules.size,
     otherSeeds: finding.otherSeeds ?? null,
-    similar: similar.filter((text) => text !== formatFaults(faults)).slice(0, MAX_SIMILAR),
+    similar: distinct.slice(1).map(formatFaults),
     notes,
-    accept: toFlowYaml({ check: checks.length === 1 ? check : checks, faults: toWritten(faults), reason: '...' }),
+    accept: distinct.map(toAcceptEntry),
     scenarioFile: saved?.scenarioFile ?? null,
     reportFile: saved?.reportFile ?? null,
     chain: saved?.chain ?? null,

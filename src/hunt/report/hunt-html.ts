@@ -90,7 +90,7 @@ ${renderSteps(steps)}
 <p>${links.join(' · ')}</p>
 ${renderDetails('Chain of events', formatChainLines(chain ?? undefined), number === 1)}
 ${renderDetails('Other faults with the same cause', similar)}
-${renderDetails('To accept this finding, add this to the scenario', ['hunt:', '  accept:', `    - ${accept}`])}
+${renderDetails('To accept this finding, add this to the scenario', ['hunt:', '  accept:', ...accept.map((entry) => `    - ${entry}`)])}
 </article>`;
 }
 

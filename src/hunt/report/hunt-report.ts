@@ -54,8 +54,8 @@ export interface ReportFinding {
   /** The faults of other schedules with the same cause. */
   readonly similar: readonly string[];
   readonly notes: readonly string[];
-  /** An entry for `hunt.accept`. */
-  readonly accept: string;
+  /** The entries for `hunt.accept` that cover the finding and the similar faults. */
+  readonly accept: readonly string[];
   readonly scenarioFile: string | null;
   readonly reportFile: string | null;
   readonly chain: ReportChain | null;

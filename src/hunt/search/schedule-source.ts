@@ -1,7 +1,8 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { HuntLimits } from '../../plan/plan-hunt.ts';
-import type { Plan } from '../../plan/plan.ts';
+import { isMap } from '../../scenario/is-map.ts';
 import { withoutStrength } from '../findings/fault-patterns.ts';
+import type { HuntedLab } from '../hunted-lab.ts';
 import type { RunSummary } from '../run-summary.ts';
 import { getScheduleEndMs, withSteps, type Schedule, type ScheduleStep } from '../schedule.ts';
 import type { FaultCatalog } from './catalog.ts';
@@ -15,7 +16,9 @@ export type SearchMode = 'guided' | 'random';
 export interface SourceInputs {
   readonly seed: number;
   readonly mode: SearchMode;
-  readonly plan: Pick<Plan, 'ready' | 'recovery'>;
+  readonly lab: HuntedLab;
+  /** The run without faults. */
+  readonly baseline: RunSummary;
   readonly catalog: FaultCatalog;
   readonly limits: HuntLimits;
   readonly isValid: (schedule: Schedule) => boolean;
@@ -47,13 +50,15 @@ export class ScheduleSource {
   readonly #ineffectiveFaults = new Set<string>();
 
   constructor(inputs: SourceInputs) {
-    const { seed, mode, plan, catalog, limits } = inputs;
+    const { seed, mode, lab, catalog, limits, baseline } = inputs;
+    const { plan } = lab;
     this.#inputs = inputs;
     this.#dice = new Dice(seed, 'schedules');
     const healthConditions = plan.ready.that.map(({ text }) => text);
     this.#steps = new StepGenerator(this.#dice, catalog, limits, healthConditions);
     this.#scales = new TimeScales(plan, limits.longestScheduleMs);
     this.#guidance = mode === 'guided' ? new Guidance(new Dice(seed, 'guidance'), this.#steps) : undefined;
+    this.#guidance?.learn({ seed, steps: [] }, 0, baseline, false);
   }
 
   /** @throws ChaosError 'usage' if the limits leave no valid schedule */
@@ -77,6 +82,13 @@ export class ScheduleSource {
     this.#guidance?.learn(schedule, horizonMs, summary, isRandom);
   }
 
+  /** A signal may name no node even in a healthy lab, such as the holder of an anycast address. */
+  #hasTarget({ settings: { node } }: ScheduleStep['fault']): boolean {
+    const { lab, baseline } = this.#inputs;
+    const [, values] = baseline.values.find(([signal]) => isMap(node) && signal === node['now']) ?? [];
+    return values?.some((value) => lab.findNode(value) !== undefined) ?? true;
+  }
+
   #drawSchedule(horizonMs: number): Schedule {
     let schedule: Schedule = { seed: this.#dice.between(1, 999_999), steps: [] };
     // Lab time is the main cost of a long schedule, so further steps are almost free.
@@ -92,6 +104,9 @@ export class ScheduleSource {
     const { hasKnownCause, isValid } = this.#inputs;
     const isWasteful = ({ steps }: Schedule): boolean =>
       hasKnownCause(steps) || steps.some(({ fault }) => this.#ineffectiveFaults.has(getPlaceKey(fault)));
+    // After another step, an end condition could be true from the start.
+    if (schedule.steps.slice(1).some(({ until }) => until !== undefined)) return false;
+    if (schedule.steps.some(({ fault }) => !this.#hasTarget(fault))) return false;
     const becomesWasteful = isWasteful(schedule) && !(before !== undefined && isWasteful(before));
     return (!becomesWasteful || this.#dice.chance(RETRY_CHANCE)) && isValid(schedule);
   }

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { getScheduleEndMs } from '../../../src/hunt/schedule.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { failsIf, isFault, overlap, prepare, runModeledHunt } from './modeled-hunt.ts';
 
@@ -63,6 +64,12 @@ describe('the findings of a hunt', () => {
     assert.doesNotMatch(findings[0].steps[0], /a1/);
   });
 
+  it('does not accept a failure because another kind of fault would be accepted', async () => {
+    const model = failsIf((steps) => steps.some((step) => isFault(step, 'kill') || isFault(step, 'node-stop')));
+    const { findings } = await hunt(accept('{ kill: {} }'), model);
+    assert.ok(findings.some(({ steps }) => /node-stop: \{node: [ab]\d/.test(steps.join())));
+  });
+
   it('finds a failure that needs an accepted fault and a second one', async () => {
     const model = failsIf((steps) => steps.some((s) => isFault(s, 'pause')) && steps.some((s) => isFault(s, 'kill')));
     const { findings } = await hunt(accept('{ pause: {} }'), model, { runs: 200 });
@@ -114,6 +121,21 @@ describe('the findings of a hunt', () => {
       ],
     );
   });
+
+  for (const [title, text] of [
+    ['', 'hunt: { kinds: pause }\n'],
+    [', even if that fault is accepted', accept('{ pause: {} }').replace(KINDS, 'hunt:\n  kinds: pause\n')],
+  ]) {
+    it(`does not blame a fault that only makes the run long enough to fail${title}`, async () => {
+      const model = failsIf((_, schedule) => (schedule.idleMs ?? getScheduleEndMs(schedule)) > 17_000);
+      const { findings, accepted } = await hunt(text, model);
+      assert.deepEqual(
+        findings.map(({ steps }) => steps),
+        [[]],
+      );
+      assert.ok(accepted.every(({ count }) => count === 0));
+    });
+  }
 
   it('confirms a failure in an inconclusive run by removing a step', async () => {
     const model = ({ steps }) => ({

@@ -42,9 +42,10 @@ describe('the reports of a hunt', () => {
   });
 
   it('offers an entry for hunt.accept that accepts the finding', async () => {
-    const { findings } = await hunt();
-    const report = await hunt(`hunt:\n  accept:\n${findings.map(({ accept }) => `    - ${accept}\n`).join('')}`);
+    const listEntries = ({ findings }) => findings.flatMap(({ accept }) => accept);
+    const entries = listEntries(await hunt());
+    const report = await hunt(`hunt: { accept: [${entries.join(', ')}] }\n`);
     assert.ok(report.accepted[0].count > 0);
-    assert.ok(!report.findings.some(({ accept }) => findings.some((earlier) => earlier.accept === accept)));
+    assert.ok(!listEntries(report).some((entry) => entries.includes(entry)));
   });
 });

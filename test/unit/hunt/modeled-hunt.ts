@@ -5,6 +5,7 @@ import { loadScenario } from '../../../src/cli/hunt/hunt-subject.ts';
 import { prepareHunt } from '../../../src/cli/hunt/prepare-hunt.ts';
 import { Hunt, NO_FAULTS } from '../../../src/hunt/hunt.ts';
 import { buildHuntReport } from '../../../src/hunt/report/build-hunt-report.ts';
+import { getScheduleEndMs } from '../../../src/hunt/schedule.ts';
 
 // These tests are about the search, so a function of the schedule stands in for the lab. test/lab/hunt uses real labs.
 
@@ -42,12 +43,13 @@ export async function prepare(directory, extraText = '', { scenario = SCENARIO, 
 }
 
 /** Turns the result of a model, `{ failed, outcome, ...fields }`, into the summary of a run. */
-function toSummary({ steps }, { failed = [], outcome = failed.length > 0 ? 'fail' : 'pass', ...fields }) {
+function toSummary(schedule, { failed = [], outcome = failed.length > 0 ? 'fail' : 'pass', ...fields }) {
+  const { steps, idleMs } = schedule;
   return {
     outcome,
     reason: 'modeled',
     isComplete: true,
-    labMs: 1000,
+    labMs: idleMs ?? getScheduleEndMs(schedule) + 1000,
     failures: failed.map((check) => ({ check, sentence: `Failed: "${check}"`, atMs: null })),
     passedChecks: ['safe', 'settled'].filter((check) => !failed.includes(check)),
     steps: steps.map(({ atMs, forMs }) => ({ atMs, forMs })),

@@ -59,9 +59,13 @@ describe('the scenarios of a hunt', () => {
     assert.equal(plan.reached.length, 1);
   });
 
-  it('leaves out the checks that need a step if there is none', async () => {
-    const { checks } = (await open()).planSchedule({ seed: 1, steps: [] });
-    assert.ok(!checks.some(({ name }) => name.startsWith('each')));
+  it('counts from t = 0 instead of the last fault if there is no fault', async () => {
+    const { checks, recovery } = (await open()).planSchedule({ seed: 1, steps: [], idleMs: 90_000 });
+    assert.deepEqual(
+      checks.map(({ name, of }) => [name, of]),
+      [['recovers', { of: 'recovery', edge: 'start', offsetNs: 0 }]],
+    );
+    assert.deepEqual(recovery, { type: 'time', forNs: 90e9 });
   });
 
   it('saves a scenario with its seed, a relative lab path and no reached check', async () => {

@@ -51,8 +51,8 @@ describe('the schedules of a hunt', () => {
   });
 
   it('keeps to the given targets, kinds and durations', async () => {
-    const limits = '{ nodes: site=b, except-kinds: kill, longest-fault: 3s, longest-schedule: 10s, at-once: 1 }';
-    for (const schedule of await generate(`hunt: ${limits}\n`)) {
+    const limits = '{ nodes: site=b, except-kinds: kill, longest-fault: $longest, longest-schedule: 10s, at-once: 1 }';
+    for (const schedule of await generate(`params: { longest: 3s }\nhunt: ${limits}\n`)) {
       assert.deepEqual(listOverlaps(schedule), []);
       for (const step of schedule.steps) {
         assert.match(JSON.stringify(step.fault.settings), /"b1|sw:eth3/);
@@ -73,6 +73,12 @@ describe('the schedules of a hunt', () => {
     const names = pairs.map((pair) => pair.map(({ fault }) => fault.settings.node));
     assert.ok(names.some(([a, b]) => a !== b));
     for (const [a, b] of names) assert.equal(a[0], b[0]);
+  });
+
+  it('does not aim at a signal that names no node in the healthy lab', async () => {
+    const model = () => ({ values: [['copies.primary', ['several']]] });
+    const { schedules } = await runModeledHunt(await prepare(path()), model);
+    assert.doesNotMatch(JSON.stringify(schedules), /"now"/);
   });
 
   it('tries a fault less often after it has had no effect', async () => {
