@@ -13,7 +13,7 @@ export interface TriageInputs {
   readonly otherSeedCount: number;
   /** Called when a failure is about to be shrunk. */
   readonly onShrinking: (finding: Finding) => void;
-  /** Called if it has shrunk to an earlier finding, or with undefined if it has shrunk to an accepted one. */
+  /** Called if it is not new: with an earlier finding, with a dropped one, or with undefined if it is accepted. */
   readonly onKnownCause: (finding: Finding | undefined) => void;
   /** Called when a new finding is ready to be saved. */
   readonly onFinding: (finding: Finding) => Promise<void>;
@@ -182,6 +182,7 @@ export class Triage {
     await this.#complete(finding);
     if (finding.status === 'also-in-control') {
       this.#controlPatterns.push(...patterns);
+      onKnownCause(finding);
       return undefined;
     }
     const cause = { checks: listFailedChecks(finding), patterns, schedules: finding.schedules, finding };

@@ -37,12 +37,14 @@ export class Guidance {
   }
 
   learn(schedule: Schedule, horizonMs: number, summary: RunSummary, isRandom: boolean): void {
+    // The children of a schedule that fails or is inconclusive would mostly do the same. What it has reached stays new
+    // for the schedules that pass.
+    if (summary.outcome !== 'pass') return;
     const features = [...summary.combinations, ...summary.logMessages];
     const newFeatures = features.filter((feature) => !this.#runCounts.has(feature));
     for (const feature of features) increment(this.#runCounts, feature);
     if (isRandom && this.#recentNovelty.push(newFeatures.length > 0) > RECENT_RUNS) this.#recentNovelty.shift();
-    // The children of a schedule that fails or is inconclusive would mostly do the same.
-    if (newFeatures.length === 0 || summary.outcome !== 'pass' || schedule.steps.length === 0) return;
+    if (newFeatures.length === 0 || schedule.steps.length === 0) return;
     this.#parents.push({ schedule, horizonMs, newFeatures, changes: summary.changes, childCount: 0 });
     if (this.#parents.length <= MAX_PARENTS) return;
     this.#parents = this.#parents.toSorted((a, b) => this.#rate(b) - this.#rate(a)).slice(0, MAX_PARENTS / 2);
