@@ -63,9 +63,9 @@ export class HuntSession {
         if (scheduleNumber > 0) print(`schedule ${scheduleNumber} fails "${check}"; shrinking its ${steps}`);
       },
       onKnownCause: (finding) => {
-        print(
-          finding === undefined ? '  it is an accepted finding' : `  it has the cause of ${this.#getName(finding)}`,
-        );
+        if (finding === undefined) print('  it is an accepted finding');
+        else if (finding.status === 'also-in-control') print('  the control fails too, with another seed');
+        else print(`  it has the cause of ${this.#getName(finding)}`);
       },
       onFinding: (finding) => this.#saveFinding(finding),
     });
