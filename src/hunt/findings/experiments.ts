@@ -1,5 +1,5 @@
 import { showsFailure, type RunSummary } from '../run-summary.ts';
-import type { Schedule } from '../schedule.ts';
+import { withoutFaults, type Schedule } from '../schedule.ts';
 import type { SeedCounts } from './finding.ts';
 import type { Trial } from './shrink.ts';
 
@@ -46,25 +46,35 @@ export class Experiments {
 
   /** Returns the outcome of the check in the control, or undefined without a control. */
   async askControl(check: string, schedule: Schedule): Promise<RunSummary['outcome'] | undefined> {
-    const { runControl } = this.#runner;
-    return runControl && getOutcome(await runControl(schedule), check);
+    return this.#runner.runControl && getOutcome(await this.#runControl(check, schedule), check);
   }
 
   /** Returns whether the check fails in the control, even if that run is inconclusive. */
   async isSuspectedInControl(check: string, schedule: Schedule): Promise<boolean> {
-    const summary = await this.#runner.runControl?.(schedule);
-    return summary?.failures.some((failure) => failure.check === check) === true;
+    const summary = await this.#runControl(check, schedule);
+    return hasFailed(summary, check);
   }
 
   /** Runs the schedule with other seeds, in the lab or in the control. */
   async tryOtherSeeds(check: string, schedule: Schedule, total: number, place: 'lab' | 'control'): Promise<SeedCounts> {
-    const run = place === 'lab' ? this.#runner.run : this.#runner.runControl;
+    const run = place === 'lab' ? this.#runner.run : (other: Schedule) => this.#runControl(check, other);
     const seeds = Array.from({ length: total + 1 }, (_, index) => index + 1).filter((seed) => seed !== schedule.seed);
     const outcomes = await Promise.all(
-      seeds.slice(0, total).map(async (seed) => getOutcome(await run?.({ ...schedule, seed }), check)),
+      seeds.slice(0, total).map(async (seed) => getOutcome(await run({ ...schedule, seed }), check)),
     );
     const count = (wanted: RunSummary['outcome']): number => outcomes.filter((outcome) => outcome === wanted).length;
     return { failed: count('fail'), inconclusive: count('inconclusive'), total };
+  }
+
+  /** Returns undefined if the control says nothing about the schedule, for example because it fails without faults too. */
+  async #runControl(check: string, schedule: Schedule): Promise<RunSummary | undefined> {
+    const { runControl } = this.#runner;
+    const summary = await runControl?.(schedule);
+    if (summary === undefined || !hasFailed(summary, check)) return summary;
+    // Few different lengths keep these runs rare.
+    const lengthMs = 1000 * 2 ** Math.ceil(Math.log2(Math.max(1, summary.labMs / 1000)));
+    const idle = await runControl?.(withoutFaults({ seed: 1, steps: [] }, lengthMs));
+    return hasFailed(idle, check) ? undefined : summary;
   }
 }
 
@@ -72,4 +82,8 @@ function getOutcome(summary: RunSummary | undefined, check: string): RunSummary[
   if (summary === undefined || summary.outcome === 'inconclusive') return 'inconclusive';
   if (showsFailure(summary, check)) return 'fail';
   return summary.outcome === 'pass' || summary.passedChecks.includes(check) ? 'pass' : 'inconclusive';
+}
+
+function hasFailed(summary: RunSummary | undefined, check: string): boolean {
+  return summary?.failures.some((failure) => failure.check === check) === true;
 }

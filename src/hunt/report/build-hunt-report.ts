@@ -166,7 +166,9 @@ function toReportFinding(finding: Finding, index: number): ReportFinding {
       ? ['The saved scenario did not fail when it was run, so the lab is not repeatable.']
       : []),
     ...(finding.control === 'pass' ? [`The control passes "${check}" with these steps.`] : []),
-    ...(finding.control === 'inconclusive' ? ['The control could not run these steps, or was inconclusive.'] : []),
+    ...(finding.control === 'inconclusive'
+      ? ['The control was inconclusive, lacks a target, or also fails without faults.']
+      : []),
   ];
   return {
     number: index + 1,

@@ -107,7 +107,15 @@ describe('the findings of a hunt', () => {
   it('keeps a finding if the control is inconclusive', async () => {
     const model = failsIf((steps) => steps.some(isLongPause));
     const { findings } = await hunt(KINDS, model, { control: () => ({ outcome: 'inconclusive' }) });
-    assert.match(findings[0].notes.join(), /control could not run these steps, or was inconclusive/);
+    assert.match(findings[0].notes.join(), /control was inconclusive/);
+  });
+
+  it('keeps a finding if the control fails by itself after some time', async () => {
+    const control = failsIf((_, schedule) => (schedule.idleMs ?? getScheduleEndMs(schedule)) > 2000);
+    const model = failsIf((steps) => steps.some(isLongPause));
+    const { findings, alsoInControl } = await hunt(KINDS, model, { control });
+    assert.match(findings[0].notes.join(), /also fails without faults/);
+    assert.deepEqual(alsoInControl, []);
   });
 
   it('reports a check that fails without faults once, and goes on with the others', async () => {

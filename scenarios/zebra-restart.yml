@@ -1,0 +1,29 @@
+name: zebra-restart
+about: zebra crashes on an OSPF router and starts again after a second. Does the router keep its routes?
+lab: { file: ../labs/ospf-square/ospf-square.clab.yml, images: { chaos/frr: $image } }
+
+params:
+  restart-ospfd: { default: false, about: 'whether ospfd is restarted too, 5 s after the crash' }
+  image: { default: frr, about: 'the image of the routers, such as frr@trixie' }
+
+observe:
+  core: { ospf: {} }
+  fib: { routes: { prefixes: [10.0.1.0/24, 10.0.2.0/24, 10.0.12.0/24, 10.0.14.0/24] } }
+
+ready: { hold: 10s, that: [core.full, fib.complete] }
+
+timeline:
+  - { id: crash, at: 1s, for: 1s, kill: { node: r3, service: zebra } }
+  - { id: remedy, at: 6s, for: 1s, restart: { node: r3, service: ospfd }, only: $restart-ospfd == true }
+
+recovery: 2m
+
+settled: [core.full]
+
+measure:
+  missing: { time: not fib.complete }
+  complete: { value: fib.complete, at: run.end }
+
+answer:
+  - { when: not complete, say: 'Routes were missing for {missing}, until the end of the run' }
+  - 'Routes were missing for {missing}'
