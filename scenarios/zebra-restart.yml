@@ -14,7 +14,13 @@ ready: { hold: 10s, that: [core.full, fib.complete] }
 
 timeline:
   - { id: crash, at: 1s, for: 1s, kill: { node: r3, service: zebra } }
-  - { id: remedy, at: 6s, for: 1s, restart: { node: r3, service: ospfd }, only: $restart-ospfd == true }
+  - {
+      id: remedy,
+      at: 6s,
+      for: 1s,
+      restart: { node: r3, service: ospfd },
+      only: $restart-ospfd == true,
+    }
 
 recovery: 2m
 
@@ -27,3 +33,10 @@ measure:
 answer:
   - { when: not complete, say: 'Routes were missing for {missing}, until the end of the run' }
   - 'Routes were missing for {missing}'
+
+expect:
+  - name: the router has all routes at the end
+    that: fib.complete
+    at: run.end
+    known: zebra 8.4.4 loses routes at its start, and ospfd does not send them again
+    only: $image == frr and $restart-ospfd == false

@@ -22,6 +22,8 @@ export const runSummarySchema = z.strictObject({
   combinations: z.array(z.number()),
   /** Hashes of the daemons' log messages, without their variable parts. */
   logMessages: z.array(z.number()),
+  /** The log files, such as `r1/zebra.log`. They show which services ran. Empty for a schedule with steps. */
+  logFiles: z.array(z.string()),
   /** Some changes of signals, as conditions that became true. */
   changes: z.array(z.strictObject({ condition: z.string(), atMs: z.number() })),
 });

@@ -15,8 +15,9 @@ import { getStepId, withoutStepSuffix, type Schedule } from './schedule.ts';
 export interface RunRecords {
   readonly report: Report;
   readonly events: readonly RunEvent[];
-  /** The text of each log, by the name of its daemon. */
-  readonly logs: Iterable<readonly [daemon: string, text: string]>;
+  /** The log files, such as `r1/zebra.log`, in the same order on every machine. */
+  readonly logFiles: readonly string[];
+  readonly readLog: (file: string) => string;
 }
 
 const MAX_VALUES_PER_SIGNAL = 32;
@@ -26,7 +27,8 @@ const MAX_FEATURES = 4000;
 const MAX_CHANGES = 24;
 
 /** @param plan the plan of the user's scenario */
-export function summarizeRun({ report, events, logs }: RunRecords, schedule: Schedule, plan: Plan): RunSummary {
+export function summarizeRun(records: RunRecords, schedule: Schedule, plan: Plan): RunSummary {
+  const { report, events, logFiles } = records;
   const { verdict, checks, run } = report;
   const failed = groupBy(
     checks.filter(({ outcome }) => outcome === 'fail'),
@@ -62,7 +64,8 @@ export function summarizeRun({ report, events, logs }: RunRecords, schedule: Sch
       ...listAssertionGoals(events, plan),
     ],
     ...traceSignals(discrete),
-    logMessages: hashLogMessages(logs),
+    logMessages: hashLogMessages(records),
+    logFiles: schedule.steps.length === 0 ? [...logFiles] : [],
   };
 }
 
@@ -129,10 +132,11 @@ function toCondition(name: string, value: SignalValue): string | undefined {
   return `${name} == ${JSON.stringify(value)}`;
 }
 
-function hashLogMessages(logs: RunRecords['logs']): number[] {
+function hashLogMessages({ logFiles, readLog }: RunRecords): number[] {
   const hashes = new Set<number>();
-  for (const [daemon, text] of logs) {
-    for (const line of text.split('\n')) {
+  for (const file of logFiles) {
+    const daemon = file.slice(file.indexOf('/'));
+    for (const line of readLog(file).split('\n')) {
       // Words with a digit are times, addresses, counters and IDs.
       const words = line
         .slice(0, 300)

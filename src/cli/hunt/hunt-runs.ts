@@ -1,4 +1,3 @@
-import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { Batch } from '../../batch/batch.ts';
 import type { BatchEvent, FinishedResult } from '../../batch/events.ts';
@@ -11,19 +10,18 @@ import { NO_FAULTS } from '../../hunt/hunt.ts';
 import type { RunSummary } from '../../hunt/run-summary.ts';
 import type { Schedule } from '../../hunt/schedule.ts';
 import { summarizeRun } from '../../hunt/summarize-run.ts';
-import { readFileStart } from '../../linux/fs/read-file-start.ts';
 import { exists } from '../../linux/fs/read-or-default.ts';
 import { shortChecksum } from '../../linux/hash/short-checksum.ts';
 import type { Caller } from '../../runner/caller.ts';
 import { evaluateRunDirectory, writeReports } from '../../runner/evaluate-run-directory.ts';
 import { Interrupts } from '../../runner/interrupts.ts';
 import { estimateDemand, type RunDemand } from '../../runner/machine-capacity.ts';
-import { findEventsFile, readEventsFile } from '../../runner/read-log-file.ts';
 import { HUNT_JOURNAL_FILE, readRunFile, removeRun } from '../../runner/run-directory.ts';
 import type { RunRequest } from '../../runner/run.ts';
 import type { HuntDirectory } from './hunt-directory.ts';
 import { HuntJournal } from './hunt-journal.ts';
 import type { HuntSubject } from './hunt-subject.ts';
+import { readRunRecords } from './run-records.ts';
 
 /** A run after which the hunt must not go on. Its directory is kept. */
 export class HuntAbort extends Error {
@@ -45,7 +43,6 @@ export interface HuntRunsOptions {
 const MAX_SLOTS = 1024;
 /** The shrinker often asks for a schedule that it has just tried. */
 const MAX_RECENT_RUNS = 500;
-const MAX_LOG_BYTES = 2 ** 20;
 const HOST_RETRIES = 2;
 
 /** Makes the runs of a hunt, reduces each to its summary, and reuses the runs of an earlier hunt. */
@@ -105,7 +102,7 @@ export class HuntRuns implements AsyncDisposable {
     this.#setups.push(
       JSON.stringify([scenarioText, labText, lab, files, build, versions, readRunFile(directory).buildId]),
     );
-    const summary = summarize(result, directory, NO_FAULTS, subject);
+    const summary = summarizeRun(readRunRecords(result.report, directory), NO_FAULTS, subject.plan);
     if (summary.outcome === 'pass') removeRun(directory);
     else this.#keep(directory, name);
     return summary;
@@ -148,7 +145,7 @@ export class HuntRuns implements AsyncDisposable {
     }
     const request = await subject.createRequest(schedule);
     const { result, directory } = await this.#execute({ ...request, isTrial: true });
-    const summary = summarize(result, directory, schedule, subject);
+    const summary = summarizeRun(readRunRecords(result.report, directory), schedule, subject.plan);
     removeRun(directory);
     if (result.report.host.outcome !== 'spoiled') this.#journal?.add(key, summary);
     return summary;
@@ -213,29 +210,5 @@ export class HuntRuns implements AsyncDisposable {
         new ChaosError('usage', `${event.path} changed during the hunt, so later runs would test another lab`),
       );
     } else if (event.type === 'mismatch') this.#abort(new ChaosError('lab-failed', event.description));
-  }
-}
-
-function summarize(
-  { report }: FinishedResult,
-  directory: string,
-  schedule: Schedule,
-  { plan }: HuntSubject,
-): RunSummary {
-  const eventsFile = findEventsFile(directory);
-  const events = eventsFile === undefined ? [] : readEventsFile(eventsFile).records;
-  return summarizeRun({ report, events, logs: readLogs(join(directory, 'logs')) }, schedule, plan);
-}
-
-/** Yields the logs in the same order on every machine. */
-function* readLogs(directory: string): Generator<readonly [string, string]> {
-  const list = (path: string, type: 'isDirectory' | 'isFile'): readonly string[] =>
-    readdirSync(path, { withFileTypes: true })
-      .flatMap((entry) => (entry[type]() ? entry.name : []))
-      .sort();
-  for (const node of exists(directory) ? list(directory, 'isDirectory') : []) {
-    for (const name of list(join(directory, node), 'isFile')) {
-      yield [name, readFileStart(join(directory, node, name), MAX_LOG_BYTES).toString('latin1')];
-    }
   }
 }

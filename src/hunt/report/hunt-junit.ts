@@ -45,13 +45,19 @@ export function renderHuntJunit(report: HuntReport, locate: (name: string) => st
     file: report.file,
     seconds: report.wallMs / 1000,
     properties: { seed: String(report.seed), outcome: report.outcome, command: formatShellCommand(report.command) },
-    cases: [huntCase, ...names.map(toCheckCase), ...report.goals.map(toGoalCase), ...unusedCases],
+    cases: [
+      huntCase,
+      ...names.map(toCheckCase),
+      ...report.goals.map((goal) => toGoalCase(goal, report)),
+      ...unusedCases,
+    ],
   };
   return [...renderJunitParts(() => [{ suite }])].join('');
 }
 
-function toGoalCase(goal: ReportGoal): PlainJunitCase {
-  const unmet = ({ reached: 'failure', assertion: 'error', 'optional-assertion': 'skipped' } as const)[goal.type];
+function toGoalCase(goal: ReportGoal, { outcome }: HuntReport): PlainJunitCase {
+  const reached = outcome === 'fail' ? 'failure' : 'error';
+  const unmet = ({ reached, assertion: 'error', 'optional-assertion': 'skipped' } as const)[goal.type];
   const name = goal.type === 'reached' ? goal.name : `${goal.name} (reached)`;
   return { name, result: goal.count > 0 ? 'passed' : unmet, message: describeGoal(goal), details: [] };
 }

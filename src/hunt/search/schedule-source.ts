@@ -82,11 +82,22 @@ export class ScheduleSource {
     this.#guidance?.learn(schedule, horizonMs, summary, isRandom);
   }
 
-  /** A signal may name no node even in a healthy lab, such as the holder of an anycast address. */
-  #hasTarget({ settings: { node } }: ScheduleStep['fault']): boolean {
+  /**
+   * Only a run shows which targets exist. A signal may name no node even in a healthy lab, such as the holder of an
+   * anycast address. A node with its own command may not start the services of its image.
+   */
+  #hasTarget({ settings: { node, service } }: ScheduleStep['fault']): boolean {
     const { lab, baseline } = this.#inputs;
-    const [, values] = baseline.values.find(([signal]) => isMap(node) && signal === node['now']) ?? [];
-    return values?.some((value) => lab.findNode(value) !== undefined) ?? true;
+    const signal = isMap(node) ? node['now'] : undefined;
+    const names = baseline.values.find(([path]) => path === signal)?.[1] ?? [node];
+    const nodes = names.flatMap((name) => lab.findNode(name) ?? []);
+    if (nodes.length === 0) return names[0] === node;
+    return nodes.some(
+      ({ name, services }) =>
+        typeof service !== 'string' ||
+        !services.includes('cmd') ||
+        baseline.logFiles.includes(`${name}/${service}.log`),
+    );
   }
 
   #drawSchedule(horizonMs: number): Schedule {

@@ -35,8 +35,8 @@ expect:
   - { name: safe, always: copies.primaries <= 1 }
 `;
 
-export async function prepare(directory, extraText = '', { scenario = SCENARIO, set = {} } = {}) {
-  writeFileSync(join(directory, 'sites.clab.yml'), LAB);
+export async function prepare(directory, extraText = '', { scenario = SCENARIO, set = {}, editLab = String } = {}) {
+  writeFileSync(join(directory, 'sites.clab.yml'), editLab(LAB));
   writeFileSync(join(directory, 'sites.yml'), scenario + extraText);
   const loaded = await loadScenario(join(directory, 'sites.yml'), { host: undefined, set });
   return prepareHunt(loaded, undefined, join(directory, 'out'));
@@ -58,6 +58,7 @@ function toSummary(schedule, { failed = [], outcome = failed.length > 0 ? 'fail'
     values: [],
     combinations: steps.map(({ fault, forMs }) => fault.kind.length * 100 + Math.round(Math.log(forMs))),
     logMessages: [],
+    logFiles: [],
     changes: [{ condition: 'not copies.in-sync', atMs: 2000 }],
     ...fields,
   };

@@ -1,0 +1,28 @@
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { RunRecords } from '../../hunt/summarize-run.ts';
+import { readFileStart } from '../../linux/fs/read-file-start.ts';
+import { exists } from '../../linux/fs/read-or-default.ts';
+import type { Report } from '../../report/report.ts';
+import { findEventsFile, readEventsFile } from '../../runner/read-log-file.ts';
+
+const MAX_LOG_BYTES = 2 ** 20;
+
+/** Reads the parts of a run directory from which a hunt learns. */
+export function readRunRecords(report: Report, directory: string): RunRecords {
+  const eventsFile = findEventsFile(directory);
+  const logs = join(directory, 'logs');
+  const nodes = exists(logs) ? listSorted(logs, 'isDirectory') : [];
+  return {
+    report,
+    events: eventsFile === undefined ? [] : readEventsFile(eventsFile).records,
+    logFiles: nodes.flatMap((node) => listSorted(join(logs, node), 'isFile').map((name) => `${node}/${name}`)),
+    readLog: (file) => readFileStart(join(logs, file), MAX_LOG_BYTES).toString('latin1'),
+  };
+}
+
+function listSorted(directory: string, type: 'isDirectory' | 'isFile'): readonly string[] {
+  return readdirSync(directory, { withFileTypes: true })
+    .flatMap((entry) => (entry[type]() ? entry.name : []))
+    .sort();
+}
