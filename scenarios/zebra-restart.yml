@@ -14,13 +14,11 @@ ready: { hold: 10s, that: [core.full, fib.complete] }
 
 timeline:
   - { id: crash, at: 1s, for: 1s, kill: { node: r3, service: zebra } }
-  - {
-      id: remedy,
-      at: 6s,
-      for: 1s,
-      restart: { node: r3, service: ospfd },
-      only: $restart-ospfd == true,
-    }
+  - id: remedy
+    only: $restart-ospfd == true
+    at: 6s
+    for: 1s
+    restart: { node: r3, service: ospfd }
 
 recovery: 2m
 
@@ -28,11 +26,10 @@ settled: [core.full]
 
 measure:
   missing: { time: not fib.complete }
-  complete: { value: fib.complete, at: run.end }
 
 answer:
-  - { when: not complete, say: 'Routes were missing for {missing}, until the end of the run' }
-  - 'Routes were missing for {missing}'
+  - { when: missing > 0s, say: 'Routes were missing for {missing}' }
+  - No route was missing
 
 expect:
   - name: the router has all routes at the end

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { useTempDirectory } from '../scratch.ts';
 import { runInProcess } from './chaos.ts';
 
-describe('chaos hunt with bad input', () => {
+describe('chaos hunt, before its first run', () => {
   const { path } = useTempDirectory();
   const run = (commandLine: string) => runInProcess(commandLine.split(' '), path());
   const write = (name: string, text: string) => writeFileSync(join(path(), name), text);
@@ -58,6 +58,14 @@ describe('chaos hunt with bad input', () => {
     const { code, stderr } = await run('hunt finding-1.yml --out .');
     assert.equal(code, 64);
     assert.match(stderr, /would replace its own input/);
+  });
+
+  it('keeps the findings of a hunt out of a search for scenarios, unless its directory is named', async () => {
+    mkdirSync(join(path(), 'out'));
+    write('out/hunt.ndjson', '');
+    write('out/finding-1.yml', HEAD.replace('lab: ', 'lab: ../'));
+    assert.equal((await run('validate .')).stdout, 'two-nodes.yml: valid\n');
+    assert.equal((await run('validate out')).stdout, 'out/finding-1.yml: valid\n');
   });
 
   it('leaves a directory with other files unchanged', async () => {

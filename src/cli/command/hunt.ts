@@ -4,7 +4,7 @@ import { renderHuntText } from '../../hunt/report/hunt-text.ts';
 import { getQueueTarget } from '../../queue/client/queue-target.ts';
 import type { LabHosts } from '../../remote/client/lab-hosts.ts';
 import { createPaint, toPrintableLine } from '../../report/paint.ts';
-import { localRunner } from '../../runner/run.ts';
+import { localRunner, type Runner } from '../../runner/run.ts';
 import { defineCommand } from '../command.ts';
 import { parseAssignments } from '../common-arguments.ts';
 import { combineExitCodes, EXIT, exitCodeForOutcome } from '../exit-code.ts';
@@ -61,8 +61,8 @@ async function hunt(settings: HuntSettings, io: Io, hosts: LabHosts | undefined)
   // This comes before the directory is touched, so that bad input changes nothing.
   const prepared = prepareHunt(main, control, HuntDirectory.predictPath(out));
   await using queueTargets = queue === undefined ? undefined : await openQueue(queue, settings, io);
-  const executors =
-    queueTargets?.executors ?? (hosts?.all ?? [localRunner]).map((runner) => createRunnerExecutor(runner, jobs));
+  const runners: readonly Runner[] = hosts === undefined ? [localRunner] : hosts.all;
+  const executors = queueTargets?.executors ?? runners.map((runner) => createRunnerExecutor(runner, jobs));
   if (queue !== undefined) executors[0]?.lost?.throwIfAborted();
   using signals = new ProcessSignals();
   using directory = new HuntDirectory(out, main.plan.name);

@@ -69,7 +69,8 @@ export class HuntDirectory implements Disposable {
   write(name: string, text: string): void {
     const temporary = this.locate(`${name}.new`);
     try {
-      writeFileSync(temporary, text);
+      // A scenario can contain the passwords of its lab.
+      writeFileSync(temporary, text, name.endsWith('.yml') ? { mode: OWNER_ONLY_MODE.file } : {});
       renameSync(temporary, this.locate(name));
     } finally {
       rmSync(temporary, { force: true });

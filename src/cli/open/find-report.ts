@@ -15,6 +15,7 @@ import {
 import { findDashboardAbove } from '../../runner/link-dashboard.ts';
 
 const REPORT_FILE = 'report.html';
+const HUNT_REPORT_FILE = 'hunt.html';
 
 /** How many levels below the working directory are searched for runs that were written with `--out`. */
 const SEARCH_DEPTH = 2;
@@ -44,6 +45,7 @@ export function findReport(target: string | undefined): FoundReport {
     });
   }
   if (statSync(target).isDirectory()) {
+    if (exists(join(target, HUNT_REPORT_FILE))) return { path: join(target, HUNT_REPORT_FILE) };
     // `chaos report --out` writes a report into a directory that holds no run.
     const isOneRun = holdsRun(target) || exists(join(target, REPORT_FILE));
     return isOneRun ? { path: requireReport(target) } : findLatestReport([target], target);

@@ -1,3 +1,4 @@
+import { maxOf } from '../../collections/lists.ts';
 import type { HuntLimits } from '../../plan/plan-hunt.ts';
 import type { HuntedLab, HuntedNode } from '../hunted-lab.ts';
 import { formatScenarioMs } from '../schedule.ts';
@@ -40,7 +41,7 @@ function listOptionsFor(target: unknown, nodes: readonly HuntedNode[], hasFullKe
   const drawMs = (dice: Dice, min: number, max: number): string => formatScenarioMs(dice.logBetween(min, max));
   const declaresDisks = nodes.some(({ node }) => node.disks !== undefined);
   const canLosePower = declaresDisks || (hasFullKernel && diskPaths.length > 0);
-  const linkCount = Math.max(...nodes.map(({ links }) => links.length));
+  const linkCount = maxOf(nodes.map(({ links }) => links.length));
   return [
     option('node-stop', {}, canLosePower ? (dice) => ({ unsynced: dice.pick(['lose', 'keep']) }) : undefined),
     option('node-pause'),
