@@ -78,9 +78,12 @@ export class Triage {
       if (broken !== undefined || explained.has(check)) continue;
       const failure = { ...trial, check, scheduleNumber };
       const cause = await (trial.summary.outcome === 'fail' ? this.#explain(failure) : this.#confirm(failure));
-      for (const name of cause?.checks ?? []) explained.add(name);
-      if (cause === undefined || scheduleNumber > 0) continue;
-      for (const name of cause.checks) this.#brokenChecks.set(name, cause);
+      if (cause === undefined) continue;
+      // An accepted cause hides failures, so each of its checks must be shown to fail for this cause.
+      for (const name of cause.finding === undefined ? [check] : cause.checks) {
+        explained.add(name);
+        if (scheduleNumber === 0) this.#brokenChecks.set(name, cause);
+      }
     }
   }
 
@@ -117,7 +120,7 @@ export class Triage {
       for (const pattern of cause.patterns.filter((each) => containsPattern(schedule.steps, each))) {
         if (!(await this.#isSufficient(pattern, failure))) continue;
         cause.schedules.add(failure.scheduleNumber);
-        // The other steps may have a cause of their own.
+        // The other steps may contain a second cause.
         const rests = pattern.map((matches) => schedule.steps.filter(({ fault }) => !matches(fault)));
         const candidates = rests.filter(({ length }) => length > 0).map((steps) => withSteps(schedule, steps));
         const rest = await experiments.findFailing(check, candidates);

@@ -87,6 +87,20 @@ describe('the findings of a hunt', () => {
     assert.match(findings[0].steps.join(), /^\{at: 1s, for: 1s, kill/);
   });
 
+  for (const [title, faults, failsFirst] of [
+    ['with the accepted fault', '{ pause: {} }', (steps) => steps.some((step) => isFault(step, 'pause'))],
+    ['without faults', '', () => true],
+  ]) {
+    it(`does not accept the second check of an entry because the first one fails ${title}`, async () => {
+      const needsBoth = (steps) => ['pause', 'kill'].every((kind) => steps.some((step) => isFault(step, kind)));
+      const model = ({ steps }) => ({
+        failed: [...(failsFirst(steps) ? ['safe'] : []), ...(needsBoth(steps) ? ['settled'] : [])],
+      });
+      const { findings } = await hunt(accept(faults).replace('safe', '[safe, settled]'), model, { runs: 100 });
+      assert.deepEqual([findings[0]?.checks[0], findings[0]?.steps.length], ['settled', 2]);
+    });
+  }
+
   it('drops only the failures that the control shows too', async () => {
     const model = failsIf((steps) => steps.some((step) => isLongPause(step) || stopsRedis(step)));
     const control = failsIf((steps) => steps.some(stopsRedis));
@@ -118,7 +132,7 @@ describe('the findings of a hunt', () => {
     assert.deepEqual(alsoInControl, []);
   });
 
-  it('reports a check that fails without faults once, and goes on with the others', async () => {
+  it('reports a check that fails without faults once, and continues with the others', async () => {
     const model = ({ steps }) => ({ failed: ['safe', ...(steps.some(isLongPause) ? ['settled'] : [])] });
     const { findings } = await hunt(KINDS, model);
     assert.deepEqual(
