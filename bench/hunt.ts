@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -25,6 +25,8 @@ interface KnownBug {
   readonly seeds: readonly number[];
   /** True if a run takes so long that only the first hunt shrinks its finding. */
   readonly isSlow?: true;
+  /** For a bug without a control: the checks whose failure shows the bug. The hunt continues after other findings. */
+  readonly checks?: RegExp;
 }
 
 const FIVE_SEEDS = [1, 2, 3, 4, 5];
@@ -34,7 +36,7 @@ const KNOWN_BUGS: readonly KnownBug[] = [
   { name: 'keepalived', folder: '02-keepalived-pause', limitMinutes: 10, seeds: FIVE_SEEDS },
   { name: 'ospf-external', folder: '03-ospf-external-route-lost', limitMinutes: 10, seeds: FIVE_SEEDS },
   { name: 'ospf-summary', folder: '04-ospf-summary-ages-out', limitMinutes: 30, seeds: FIVE_SEEDS, isSlow: true },
-  { name: 'etcd', folder: '05-etcd-stale-read', limitMinutes: 60, seeds: [1] },
+  { name: 'etcd', folder: '05-etcd-stale-read', limitMinutes: 60, seeds: [1], checks: /^no read|linearizable$/u },
 ];
 
 interface HuntResult {
@@ -42,6 +44,7 @@ interface HuntResult {
   readonly cpuSeconds: number;
   /** The number of steps after shrinking. */
   readonly stepCount: number | undefined;
+  readonly coverage: HuntReport['coverage'];
 }
 
 /** The search gets only search.yml. The control decides whether a failure is the known bug. */
@@ -49,37 +52,37 @@ async function runHunt(bug: KnownBug, search: string, seed: number): Promise<Hun
   const cwd = join(packageRoot, 'bench', 'known-bugs', bug.folder);
   const out = mkdtempSync(join(tmpdir(), 'bench-'));
   const cgroup = new TestCgroup();
-  const control = existsSync(join(cwd, 'control.yml')) ? ['--control', 'control.yml'] : [];
+  const control = bug.checks === undefined ? ['--control', 'control.yml', '--max-findings', '1'] : [];
+  const isBug = (check: string): boolean => bug.checks?.test(check) ?? true;
   const shouldShrink = bug.isSlow !== true || (search === 'guided' && seed === bug.seeds[0]);
   const [program = '', ...args] = cgroup.wrapCommand([
     ...[process.execPath, join(packageRoot, 'dist/cli/main.js'), 'hunt', 'search.yml', ...control],
-    ...['--seed', String(seed), '--search', search, '--for', '24h', '--max-findings', '1'],
+    ...['--seed', String(seed), '--search', search, '--for', '24h'],
     ...['--other-seeds', bug.isSlow ? '0' : '2', '--jobs', '1', '--out', out],
   ]);
   const child = spawn(program, args, { cwd, stdio: ['ignore', 'ignore', 'pipe'] });
   const secondsBySchedule = new Map<number, number>();
-  let shrinkingSince = -Infinity;
+  let isShrinkingBug = false;
   const stop = (): void => void (child.killed || child.kill('SIGINT'));
   createInterface({ input: child.stderr }).on('line', (line) => {
-    const [, schedule] = /^schedule (\d+) fails/u.exec(line) ?? [];
-    if (line.includes('examining') || schedule !== undefined) shrinkingSince = performance.now();
-    if (schedule === undefined) return;
-    secondsBySchedule.set(Number(schedule), cgroup.readCpuSeconds());
-    if (!shouldShrink) stop();
+    const [, schedule, check = ''] = /^schedule (\d+) fails "(.*)";/u.exec(line) ?? [];
+    if (schedule !== undefined) secondsBySchedule.set(Number(schedule), cgroup.readCpuSeconds());
+    // An indented line reports the result of the shrinking.
+    if (schedule !== undefined || line.startsWith('  ')) isShrinkingBug = schedule !== undefined && isBug(check);
+    if (isShrinkingBug && (!shouldShrink || line.startsWith('saved '))) stop();
   });
-  // The progress is printed every 30 s, and says if a failure is being shrunk.
   const timer = setInterval(() => {
-    if (cgroup.readCpuSeconds() > bug.limitMinutes * 60 && performance.now() - shrinkingSince > 35_000) stop();
+    if (cgroup.readCpuSeconds() > bug.limitMinutes * 60 && !isShrinkingBug) stop();
   }, 1000);
   try {
     await once(child, 'close');
-    const { findings, schedules } = JSON.parse(readFileSync(join(out, 'hunt.json'), 'utf8')) as HuntReport;
-    const [finding] = findings;
+    const { findings, schedules, coverage } = JSON.parse(readFileSync(join(out, 'hunt.json'), 'utf8')) as HuntReport;
+    const finding = findings.find(({ checks }) => checks.some(isBug));
     const cpuSeconds = (finding && secondsBySchedule.get(finding.scheduleNumber)) ?? Infinity;
     const found = finding ? `schedule ${finding.scheduleNumber} after ${cpuSeconds.toFixed(0)} s` : 'nothing';
     const total = `${schedules.total} schedules, ${cgroup.readCpuSeconds().toFixed(0)} s in total`;
     console.error(`${bug.name}, ${search}, seed ${seed}: ${found} (${total}) ${finding?.steps.join(' ') ?? ''}`);
-    return { cpuSeconds, stepCount: shouldShrink ? finding?.steps.length : undefined };
+    return { cpuSeconds, stepCount: shouldShrink ? finding?.steps.length : undefined, coverage };
   } finally {
     clearInterval(timer);
     await cgroup.remove();
@@ -96,13 +99,22 @@ async function measure(bug: KnownBug): Promise<readonly Measurement[]> {
     }
   };
   await Promise.all(Array.from({ length: availableParallelism() }, work));
-  const getMedian = (search: keyof typeof results): number => median(results[search].map((each) => each.cpuSeconds));
-  const stepCounts = [...results.guided, ...results.random].flatMap(({ stepCount }) => stepCount ?? []);
-  return [
-    createMeasurement(`hunt ${bug.name}: median time to the finding, guided`, getMedian('guided'), 'CPU s', {
+  const compare = (name: string, unit: string, read: (result: HuntResult) => number): Measurement =>
+    createMeasurement(`hunt ${bug.name}: ${name}, guided`, median(results.guided.map(read)), unit, {
       name: 'random',
-      value: getMedian('random'),
-    }),
+      value: median(results.random.map(read)),
+    });
+  const all = [...results.guided, ...results.random];
+  const stepCounts = all.flatMap(({ stepCount }) => stepCount ?? []);
+  return [
+    compare('median time to the finding', 'CPU s', ({ cpuSeconds }) => cpuSeconds),
+    // Coverage is comparable only if all hunts have run for the same time.
+    ...(all.some(({ cpuSeconds }) => cpuSeconds < Infinity)
+      ? []
+      : [
+          compare('signal coverage', 'combinations', ({ coverage }) => coverage.combinations),
+          compare('log coverage', 'messages', ({ coverage }) => coverage.logMessages),
+        ]),
     ...(stepCounts.length === 0
       ? []
       : [createMeasurement(`hunt ${bug.name}: most steps after shrinking`, Math.max(...stepCounts), 'steps')]),
