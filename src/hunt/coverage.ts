@@ -11,7 +11,7 @@ export interface InconclusiveGroup {
 /** The rest of a reason names nodes and signals. */
 const GROUPED_REASON_CHARS = 36;
 
-/** Adds up what the schedules of a hunt have tested. An inconclusive run covers nothing. */
+/** Accumulates the coverage of a hunt. Inconclusive runs add no coverage. */
 export class Coverage {
   readonly outcomes = { pass: 0, fail: 0, inconclusive: 0 };
   readonly inconclusive = new Map<string, InconclusiveGroup>();

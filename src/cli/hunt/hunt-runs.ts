@@ -23,7 +23,7 @@ import { HuntJournal } from './hunt-journal.ts';
 import type { HuntSubject } from './hunt-subject.ts';
 import { readRunRecords } from './run-records.ts';
 
-/** A run after which the hunt must not go on. Its directory is kept. */
+/** A run after which the hunt must not continue. Its directory is kept. */
 export class HuntAbort extends Error {
   override readonly cause: 'not-clean' | 'bug' | 'unusable-lab';
 
@@ -75,7 +75,7 @@ export class HuntRuns implements AsyncDisposable {
     });
   }
 
-  /** The first error of any run. The other runs are interrupted, so their errors say nothing. */
+  /** The first error of any run. The other runs are interrupted, so their errors are not relevant. */
   get abortReason(): Error | undefined {
     return this.#abortReason;
   }

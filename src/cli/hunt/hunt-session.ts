@@ -7,7 +7,7 @@ import { Hunt } from '../../hunt/hunt.ts';
 import { buildHuntReport, formatSteps, listReportedFindings } from '../../hunt/report/build-hunt-report.ts';
 import { renderHuntHtml } from '../../hunt/report/hunt-html.ts';
 import { renderHuntJunit } from '../../hunt/report/hunt-junit.ts';
-import type { HuntReport } from '../../hunt/report/hunt-report.ts';
+import { HUNT_PAGE_FILE, type HuntReport } from '../../hunt/report/hunt-report.ts';
 import { withoutStepSuffix, type Schedule } from '../../hunt/schedule.ts';
 import { readPageAssets } from '../../runner/evaluate-run-directory.ts';
 import { findReportPath } from '../../runner/run-directory.ts';
@@ -146,7 +146,7 @@ export class HuntSession {
     });
     const junit = renderHuntJunit(report, directory.locate);
     directory.write('hunt.json', toSafeJson(report));
-    directory.write('hunt.html', renderHuntHtml(report, readPageAssets()?.style ?? ''));
+    directory.write(HUNT_PAGE_FILE, renderHuntHtml(report, readPageAssets()?.style ?? ''));
     directory.write('junit.xml', junit);
     if (settings.junit !== undefined) writeFileSync(settings.junit, junit);
     return report;

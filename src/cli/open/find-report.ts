@@ -2,6 +2,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { RunEntry } from '../../history/run-entry.ts';
+import { HUNT_PAGE_FILE } from '../../hunt/report/hunt-report.ts';
 import { exists, readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { formatShellCommand } from '../../report/format-values.ts';
 import { holdsRun, isRunDirectory, isSummaryDirectory } from '../../runner/bound/bound-entries.ts';
@@ -15,7 +16,6 @@ import {
 import { findDashboardAbove } from '../../runner/link-dashboard.ts';
 
 const REPORT_FILE = 'report.html';
-const HUNT_REPORT_FILE = 'hunt.html';
 
 /** How many levels below the working directory are searched for runs that were written with `--out`. */
 const SEARCH_DEPTH = 2;
@@ -45,7 +45,7 @@ export function findReport(target: string | undefined): FoundReport {
     });
   }
   if (statSync(target).isDirectory()) {
-    if (exists(join(target, HUNT_REPORT_FILE))) return { path: join(target, HUNT_REPORT_FILE) };
+    if (exists(join(target, HUNT_PAGE_FILE))) return { path: join(target, HUNT_PAGE_FILE) };
     // `chaos report --out` writes a report into a directory that holds no run.
     const isOneRun = holdsRun(target) || exists(join(target, REPORT_FILE));
     return isOneRun ? { path: requireReport(target) } : findLatestReport([target], target);

@@ -66,7 +66,7 @@ export class Experiments {
     return { failed: count('fail'), inconclusive: count('inconclusive'), total };
   }
 
-  /** Returns undefined if the control says nothing about the schedule, for example because it fails without faults too. */
+  /** Returns undefined if the control gives no usable result, for example because it also fails without faults. */
   async #runControl(check: string, schedule: Schedule): Promise<RunSummary | undefined> {
     const { runControl } = this.#runner;
     const summary = await runControl?.(schedule);

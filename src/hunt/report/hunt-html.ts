@@ -4,15 +4,9 @@ import { escapeMarkupAndQuotes as escape } from '../../report/escape-text.ts';
 import { formatShellCommand, OUTCOME_LABELS } from '../../report/format-values.ts';
 import { computeCspHash, renderHtmlDocument } from '../../report/html/html-page.ts';
 import { sanitizeStrings } from '../../report/sanitize-strings.ts';
-import type { HuntReport, ReportExample, ReportFinding } from './hunt-report.ts';
-import {
-  describeAccepted,
-  describeCoverage,
-  describeFinding,
-  describeGoal,
-  describeSchedules,
-  describeUnreachedStates,
-} from './sentences.ts';
+import { getHuntLists, type HuntList } from './hunt-lists.ts';
+import type { HuntReport, ReportFinding } from './hunt-report.ts';
+import { describeCoverage, describeFinding, describeSchedules } from './sentences.ts';
 
 const HUNT_STYLE = `
 .hunt { display: grid; gap: 28px; max-width: 1080px; grid-template-columns: minmax(0, 1fr); overflow-wrap: anywhere }
@@ -43,33 +37,22 @@ export function renderHuntHtml(rawReport: HuntReport, reportStyle: string): stri
   const { outcome, coverage, controlFile } = report;
   const title = `Hunt in ${report.scenario}: ${report.headline}`;
   const control = controlFile === null ? '' : `, with the control ${controlFile}`;
-  const textList = (items: readonly string[]): string => renderList(items.map(escape));
-  const exampleList = (examples: readonly ReportExample[]): string => renderList(examples.map(renderExample));
   const body = `<main class="plain hunt">
 <header>
 <h1><span class="badge ${outcome}">${OUTCOME_LABELS[outcome].toLowerCase()}</span> ${escape(report.headline)}</h1>
 <p>${escape(`Hunt in ${report.scenario}${control}, started ${report.startedAt}. ${describeSchedules(report)}.`)}</p>
-${textList(report.problems.map(toSentence))}
+${renderList(report.problems.map(toSentence))}
 <pre>${escape(formatShellCommand(report.command))}</pre>
 </header>
 ${[
   renderSection('Findings', report.findings.map(renderFinding).join('\n')),
-  renderSection('Unconfirmed failures', exampleList(report.unconfirmed)),
-  renderSection('States that some run must reach', textList(report.goals.map(describeGoal))),
-  renderSection('Accepted findings', textList(report.accepted.map(describeAccepted))),
-  renderSection('Dropped, because the control fails too', exampleList(report.alsoInControl)),
-  renderSection('Inconclusive schedules', exampleList(report.inconclusive)),
-  renderSection('Coverage', textList(describeCoverage(report))),
+  ...getHuntLists(report).map((list) => renderSection(list.title, renderList(list.items))),
+  renderSection('Coverage', renderList(describeCoverage(report))),
   renderSection('Faults by kind', renderParagraph(coverage.kinds.map(({ kind, steps }) => `${kind} ${steps}`))),
-  renderSection('States that no run reached', textList(describeUnreachedStates(report))),
   renderSection('Counts that never changed', renderParagraph(coverage.constantCounts)),
   renderSection(
-    'Checks that the hunt did not use',
-    textList(report.unusedChecks.map(({ name, reason }) => `"${name}": ${reason}`)),
-  ),
-  renderSection(
     'Kinds of fault that the hunt did not use',
-    textList(coverage.unusedKinds.map(({ kind, reason }) => `${kind}: ${reason}`)),
+    renderList(coverage.unusedKinds.map(({ kind, reason }) => `${kind}: ${reason}`)),
   ),
 ].join('')}</main>`;
   const style = reportStyle + HUNT_STYLE;
@@ -94,7 +77,9 @@ ${renderDetails('To accept this finding, add this to the scenario', ['hunt:', ' 
 </article>`;
 }
 
-function renderExample({ count, reason, steps, scenarioFile }: ReportExample): string {
+function renderItem(item: HuntList['items'][number]): string {
+  if (typeof item === 'string') return escape(item);
+  const { count, reason, steps, scenarioFile } = item;
   const link = scenarioFile === null ? '' : ` (${renderLink(scenarioFile, scenarioFile)})`;
   return `${count} × ${escape(reason)}${link}${renderSteps(steps)}`;
 }
@@ -116,10 +101,9 @@ function renderParagraph(items: readonly string[]): string {
   return items.length === 0 ? '' : `<p>${escape(items.join(', '))}</p>`;
 }
 
-/** The items are HTML. */
-function renderList(items: readonly string[]): string {
+function renderList(items: HuntList['items']): string {
   if (items.length === 0) return '';
-  const list = `<ul>${items.map((item) => `<li>${item}</li>`).join('\n')}</ul>`;
+  const list = `<ul>${items.map((item) => `<li>${renderItem(item)}</li>`).join('\n')}</ul>`;
   return items.length > MAX_OPEN_ITEMS ? `<details><summary>${items.length} entries</summary>${list}</details>` : list;
 }
 

@@ -3,7 +3,7 @@ import { unique } from '../../collections/lists.ts';
 import { formatChainLines } from '../../report/chain/format-chain.ts';
 import { formatShellCommand } from '../../report/format-values.ts';
 import { renderJunitParts, type PlainJunitCase } from '../../report/junit.ts';
-import type { HuntReport, ReportFinding, ReportGoal } from './hunt-report.ts';
+import { HUNT_PAGE_FILE, type HuntReport, type ReportFinding, type ReportGoal } from './hunt-report.ts';
 import { describeAccepted, describeCoverage, describeFinding, describeGoal, describeSchedules } from './sentences.ts';
 
 /**
@@ -22,7 +22,7 @@ export function renderHuntJunit(report: HuntReport, locate: (name: string) => st
       describeSchedules(report),
       ...describeCoverage(report),
       ...report.accepted.map((entry) => `accepted: ${describeAccepted(entry)}`),
-      `report: ${locate('hunt.html')}`,
+      `report: ${locate(HUNT_PAGE_FILE)}`,
     ],
   };
   const toCheckCase = (name: string): PlainJunitCase => {

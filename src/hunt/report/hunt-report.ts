@@ -5,6 +5,7 @@ import type { FaultCatalog } from '../search/catalog.ts';
 import type { SearchMode } from '../search/schedule-source.ts';
 
 export const HUNT_SCHEMA = 'chaos.hunt/1';
+export const HUNT_PAGE_FILE = 'hunt.html';
 
 /** The content of hunt.json, from which all other formats are rendered. Paths are relative to the hunt's directory. */
 export interface HuntReport {

@@ -1,15 +1,9 @@
 import { toSentence } from '../../check/format.ts';
 import { formatShellCommand, OUTCOME_LABELS } from '../../report/format-values.ts';
 import { formatLabeledLine, joinLineBlocks, OUTCOME_STYLES, toPrintableLine, type Paint } from '../../report/paint.ts';
-import type { HuntReport, ReportExample, ReportFinding } from './hunt-report.ts';
-import {
-  describeAccepted,
-  describeCoverage,
-  describeFinding,
-  describeGoal,
-  describeSchedules,
-  describeUnreachedStates,
-} from './sentences.ts';
+import { getHuntLists, type HuntList } from './hunt-lists.ts';
+import { HUNT_PAGE_FILE, type HuntReport, type ReportFinding } from './hunt-report.ts';
+import { describeCoverage, describeFinding, describeSchedules } from './sentences.ts';
 
 /** The terminal shows the start of each list. The HTML page has all entries. */
 const MAX_LISTED = 5;
@@ -24,8 +18,10 @@ export function renderHuntText(report: HuntReport, locate: (name: string) => str
     const shown = [...lines.slice(0, more.length > 0 ? limit : undefined), ...more];
     return lines.length === 0 ? [] : [paint('bold', toPrintableLine(title)), ...shown.map(indent)];
   };
-  const formatExample = ({ count, reason, scenarioFile }: ReportExample): string =>
-    `${count} × ${reason}${scenarioFile === null ? '' : ` (${locate(scenarioFile)})`}`;
+  const formatItem = (item: HuntList['items'][number]): string => {
+    if (typeof item === 'string') return item;
+    return `${item.count} × ${item.reason}${item.scenarioFile === null ? '' : ` (${locate(item.scenarioFile)})`}`;
+  };
   const formatFinding = (finding: ReportFinding): readonly string[] => {
     const { number, sentence, steps, scenarioFile, reportFile } = finding;
     const lines = [
@@ -36,24 +32,19 @@ export function renderHuntText(report: HuntReport, locate: (name: string) => str
     ];
     return section(`Finding ${number}. ${toSentence(sentence)}`, lines, Infinity);
   };
-  const unused = report.unusedChecks.map(({ name, reason }) => `"${name}": ${reason}`);
   const label = paint(OUTCOME_STYLES[report.outcome], OUTCOME_LABELS[report.outcome].toUpperCase());
   return joinLineBlocks([
     section(describeSchedules(report), report.schedules.total === 0 ? [] : describeCoverage(report)),
-    section('States that no run reached', report.schedules.total === 0 ? [] : describeUnreachedStates(report)),
-    section('States that some run must reach', report.goals.map(describeGoal), Infinity),
-    section('Checks that the hunt did not use', unused),
-    section('Inconclusive schedules', report.inconclusive.map(formatExample)),
-    section('Unconfirmed failures', report.unconfirmed.map(formatExample)),
-    section('Dropped, because the control fails too', report.alsoInControl.map(formatExample)),
-    section('Accepted findings', report.accepted.map(describeAccepted)),
+    ...getHuntLists(report)
+      .toReversed()
+      .map(({ title, items, isDecisive }) => section(title, items.map(formatItem), isDecisive ? Infinity : MAX_LISTED)),
     ...report.findings.map(formatFinding),
     [
       `${label}  ${toPrintableLine(toSentence(report.headline))}`,
       ...report.problems
         .filter((problem) => !report.headline.includes(problem))
         .map((text) => indent(toSentence(text))),
-      toPrintableLine(formatLabeledLine('report', locate('hunt.html'))),
+      toPrintableLine(formatLabeledLine('report', locate(HUNT_PAGE_FILE))),
       toPrintableLine(formatLabeledLine('reproduce', formatShellCommand(report.command))),
     ],
   ]);

@@ -3,7 +3,7 @@ import { sumBy } from '../../collections/lists.ts';
 import { formatScenarioMs } from '../schedule.ts';
 import type { HuntReport, ReportAccepted, ReportFinding, ReportGoal } from './hunt-report.ts';
 
-/** Says how a finding was found, and how reliably it fails. */
+/** Describes how a finding was found, and how reliably it fails. */
 export function describeFinding(finding: ReportFinding): readonly string[] {
   const { checks, scheduleNumber, originalStepCount, steps, count, otherSeeds, notes } = finding;
   const shrunk = originalStepCount > steps.length ? `, shrunk from ${formatCount(originalStepCount, 'step')}` : '';
@@ -24,7 +24,7 @@ export function describeSchedules({ schedules: { total, pass, fail, inconclusive
   return `${formatCount(total, 'schedule')}: ${pass} passed, ${fail} failed, ${inconclusive} inconclusive`;
 }
 
-/** Says what the conclusive runs have covered. */
+/** Describes the coverage of the conclusive runs. */
 export function describeCoverage({ coverage, checks }: HuntReport): readonly string[] {
   const used = coverage.kinds.filter(({ steps }) => steps > 0);
   const untried = coverage.kinds.filter(({ steps }) => steps === 0).map(({ kind }) => kind);
@@ -48,10 +48,6 @@ export function describeGoal({ name, type, count }: ReportGoal): string {
 export function describeAccepted({ checks, faults, reason, count }: ReportAccepted): string {
   const seen = count === 0 ? 'not seen in this hunt' : `seen in ${formatCount(count, 'run')}`;
   return `${formatNames(checks)} with ${faults}: ${seen} (${reason})`;
-}
-
-export function describeUnreachedStates({ coverage }: HuntReport): readonly string[] {
-  return coverage.unreachedStates.map(({ signal, values }) => `${signal}: ${values.join(', ')}`);
 }
 
 function formatNames(names: readonly string[]): string {

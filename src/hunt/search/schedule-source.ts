@@ -1,4 +1,5 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
+import { COMMAND_SERVICE } from '../../lab/node-command.ts';
 import type { HuntLimits } from '../../plan/plan-hunt.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import { withoutStrength } from '../findings/fault-patterns.ts';
@@ -95,7 +96,7 @@ export class ScheduleSource {
     return nodes.some(
       ({ name, services }) =>
         typeof service !== 'string' ||
-        !services.includes('cmd') ||
+        !services.includes(COMMAND_SERVICE) ||
         baseline.logFiles.includes(`${name}/${service}.log`),
     );
   }
