@@ -115,8 +115,10 @@ export class ScenarioTemplate {
       'may-exit': select(this.#allowedExits),
       sweep: { seeds: schedule.seed },
     };
-    const isPresent = (value: unknown): boolean => (Array.isArray(value) ? value.length > 0 : value !== undefined);
-    const present = Object.fromEntries(Object.entries(sections).filter(([, value]) => isPresent(value)));
+    // An empty `settled` replaces the default conditions.
+    const isPresent = ([key, value]: readonly [string, unknown]): boolean =>
+      Array.isArray(value) && key !== 'settled' ? value.length > 0 : value !== undefined;
+    const present = Object.fromEntries(Object.entries(sections).filter(isPresent));
     return dump(present, { schema: CORE_SCHEMA, flowLevel: 2, lineWidth: -1, noRefs: true });
   }
 

@@ -1,11 +1,15 @@
+import { unique } from '../collections/lists.ts';
 import { findLinksByName } from '../lab/topology.ts';
+import { getKeysAt } from '../scenario/json-schema.ts';
 import { formatDuration } from '../scenario/quantity-format.ts';
 import { formatChoices, rejectUnknownName } from '../scenario/rejection.ts';
 import type { HuntData } from '../scenario/schema-hunt.ts';
+import { addUnknownKey } from '../scenario/schema-problems.ts';
 import { suggestName } from '../scenario/suggest-name.ts';
 import { NS_PER_MS } from '../scenario/units.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
 import { evaluateParamAt, parseDurationAt, type PlanContext } from './plan-context.ts';
+import { targetKeys } from './target/resolve-target.ts';
 
 /** A fault as a scenario writes it: `kill: {node: r1, service: zebra}`. */
 export interface WrittenFault {
@@ -141,5 +145,10 @@ function readFault(
     return undefined;
   }
   const [kind, settings] = entry;
-  return checkKind(context, path, kind) ? { kind, settings } : undefined;
+  if (!checkKind(context, path, kind)) return undefined;
+  const validKeys = unique([...targetKeys, ...getKeysAt(context.kinds.faults[kind]!.schema, [])]);
+  for (const key of Object.keys(settings).filter((each) => !validKeys.includes(each))) {
+    addUnknownKey(context.problems, [...path, kind, key], validKeys);
+  }
+  return { kind, settings };
 }

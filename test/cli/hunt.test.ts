@@ -20,6 +20,7 @@ describe('chaos hunt, before its first run', () => {
     ['{ at-once: 0 }', /x\.yml:3:18: .*not a valid number of simultaneous failures/],
     ['{ longest-fault: 5 }', /x\.yml:3:24: /],
     ['{ accept: [{ check: a, faults: [{ kil: {} }], reason: b }] }', /x\.yml:3:39: .*unknown fault 'kil'/],
+    ['{ accept: [{ check: a, faults: [{ kill: { servce: x } }], reason: b }] }', /x\.yml:3:49: .*'servce'[^]*service/],
   ] as const) {
     it(`rejects hunt: ${block} with its position, also in chaos validate`, async () => {
       write('x.yml', `${HEAD}hunt: ${block}\n`);

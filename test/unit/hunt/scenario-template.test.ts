@@ -68,6 +68,11 @@ describe('the scenarios of a hunt', () => {
     assert.deepEqual(recovery, { type: 'time', forNs: 90e9 });
   });
 
+  it('keeps an empty list of settled conditions', async () => {
+    const { subject } = await prepare(path(), 'settled: []\n');
+    assert.deepEqual(subject.planSchedule(SCHEDULE).settled, []);
+  });
+
   it('saves a scenario with its seed, a relative lab path and no reached check', async () => {
     const { data } = readScenario((await open()).template.renderSaved(SCHEDULE, { name: 'x', about: 'y' }), 'x.yml');
     assert.deepEqual(data.sweep, { seeds: 42 });
