@@ -14,12 +14,14 @@ interface KeyedBoundary {
 
 /**
  * Sends timeline boundaries (scheduled link state changes) to the link namespace ahead of time, and tracks which ones
- * have been applied. The list can be replaced at any time. Applied boundaries are not repeated.
+ * have been applied. The list can be replaced at any time. Applied changes are not repeated.
  */
 export class BoundarySender {
   readonly #linkNamespace: LinkNamespace;
   readonly #originNs: number;
   readonly #appliedKeys = new Set<string>();
+  /** A step that is triggered at the time of an applied boundary gives it a new key, so its changes are tracked too. */
+  readonly #appliedChanges = new Set<string>();
   /** All boundaries that the link namespace may report, by ID. */
   readonly #sentById = new Map<string, KeyedBoundary>();
   /** The keys of the current list that have not been applied. */
@@ -62,8 +64,8 @@ export class BoundarySender {
   }
 
   /**
-   * Records that the link namespace has applied a boundary. Returns the boundary and whether it is in the current list,
-   * or undefined if it was already reported.
+   * Records that the link namespace has applied a boundary. Returns the boundary with its new changes, and whether it is
+   * in the current list. Returns undefined if it was already reported.
    */
   markApplied(
     report: BoundaryReport,
@@ -74,8 +76,13 @@ export class BoundarySender {
     this.#appliedKeys.add(found.key);
     const isExpected = this.#pendingKeys.delete(found.key);
     this.#pendingStepKeys.delete(found.key);
+    const boundary = filterChanges(found.boundary, (change) => {
+      const isNew = !this.#appliedChanges.has(change);
+      this.#appliedChanges.add(change);
+      return isNew;
+    });
     this.#sendMore();
-    return { boundary: found.boundary, isExpected };
+    return { boundary, isExpected };
   }
 
   #sendMore(): void {
@@ -89,7 +96,7 @@ export class BoundarySender {
   #toScheduledBoundary({ boundary, key }: KeyedBoundary): ScheduledBoundary {
     const id = String(++this.#lastId);
     this.#sentById.set(id, { boundary, key });
-    const { atNs, effects, keptFaults } = boundary;
+    const { atNs, effects, keptFaults } = filterChanges(boundary, (change) => !this.#appliedChanges.has(change));
     return { id, key, atNs: this.#originNs + atNs, effects, ...(keptFaults && { keptFaults }) };
   }
 }
@@ -97,6 +104,19 @@ export class BoundarySender {
 /** Identifies a boundary by its time and its step changes. */
 function getBoundaryKey({ atNs, stepChanges }: TimelineBoundary): string {
   return `${atNs} ${stepChanges.map(({ step, edge }) => `${step} ${edge}`).join(', ')}`;
+}
+
+/** Returns the boundary with only the changes whose keys satisfy the predicate. */
+function filterChanges(boundary: TimelineBoundary, isWanted: (changeKey: string) => boolean): TimelineBoundary {
+  const { atNs, stepChanges, nodeChanges, keptFaults } = boundary;
+  return {
+    ...boundary,
+    stepChanges: stepChanges.filter(({ step, edge, fault }) => isWanted(`${atNs} step ${step} ${edge} ${fault ?? ''}`)),
+    nodeChanges: nodeChanges.filter(({ faultName, isInjection }) =>
+      isWanted(`${atNs} node ${faultName} ${isInjection}`),
+    ),
+    ...(keptFaults && { keptFaults: keptFaults.filter((name) => isWanted(`${atNs} kept ${name}`)) }),
+  };
 }
 
 /**

@@ -37,4 +37,28 @@ describe('BoundarySender', () => {
     });
     assert.deepEqual(states, [false, true, true]);
   });
+
+  for (const [title, isReportedFirst] of [
+    ['an applied boundary', true],
+    ['a boundary whose report is still on its way', false],
+  ]) {
+    it(`reports each change once if a step is added to ${title}`, () => {
+      const sent = [];
+      const sender = new BoundarySender({ replaceBoundaries: (list) => sent.push(...list) }, 0);
+      const startOf = (...steps) => ({
+        atNs: 5,
+        effects: [],
+        stepChanges: steps.map((step) => ({ step, edge: 'start' })),
+        nodeChanges: steps.map((faultName) => ({ faultName, isInjection: true })),
+      });
+      const applied = [];
+      const applySent = () => applied.push(...sent.splice(0).map((report) => sender.markApplied(report).boundary));
+      sender.replace([startOf('pause')]);
+      if (isReportedFirst) applySent();
+      sender.replace([startOf('pause', 'triggered')]);
+      applySent();
+      assert.deepEqual(applied, [startOf('pause'), startOf('triggered')]);
+      assert.equal(sender.isDone, true);
+    });
+  }
 });
