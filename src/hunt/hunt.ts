@@ -118,8 +118,7 @@ export class Hunt {
 
   async #examine(trial: Trial): Promise<void> {
     this.coverage.add(trial);
-    if (trial.summary.failures.length === 0) return;
     await this.triage.examine(trial, this.coverage.scheduleCount);
-    this.#unexaminedFailureCount -= 1;
+    if (trial.summary.failures.length > 0) this.#unexaminedFailureCount -= 1;
   }
 }

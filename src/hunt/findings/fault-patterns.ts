@@ -41,7 +41,8 @@ export function withoutStrength({ kind, settings }: WrittenFault): WrittenFault 
   return { kind, settings: Object.fromEntries(Object.entries(settings).filter(([key]) => PLACE_KEYS.includes(key))) };
 }
 
-function getSimilarityKey({ kind, settings }: WrittenFault, lab: HuntedLab): string {
+/** Returns a text that is equal for faults of the same kind on interchangeable targets. */
+export function getSimilarityKey({ kind, settings }: WrittenFault, lab: HuntedLab): string {
   const generalize = (value: unknown): unknown => {
     if (Array.isArray(value)) return value.map(generalize);
     if (typeof value !== 'string') return isMap(value) ? value : String(value);

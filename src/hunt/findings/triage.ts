@@ -1,6 +1,7 @@
 import type { AcceptedFinding } from '../../plan/plan-hunt.ts';
 import type { HuntedLab } from '../hunted-lab.ts';
 import { listFaults, withoutFaults, withSteps, type Schedule, type ScheduleStep } from '../schedule.ts';
+import { ControlSuspects } from './control-suspects.ts';
 import type { Experiments } from './experiments.ts';
 import { containsPattern, toExactPattern, toSimilarPattern, type FaultPattern } from './fault-patterns.ts';
 import { listFailedChecks, type Finding } from './finding.ts';
@@ -48,11 +49,13 @@ export class Triage {
   /** The accepted causes, followed by those of the findings. */
   readonly #causes: KnownCause[];
   readonly #controlPatterns: FaultPattern[] = [];
+  readonly #controlSuspects: ControlSuspects;
   /** The checks that fail without any fault, with their causes. */
   readonly #brokenChecks = new Map<string, KnownCause>();
 
   constructor(inputs: TriageInputs) {
     this.#inputs = inputs;
+    this.#controlSuspects = new ControlSuspects(inputs.lab);
     this.accepted = inputs.accepted.map((entry) => ({ ...entry, schedules: new Set() }));
     this.#acceptedCauses = this.accepted.map((entry) => ({
       checks: entry.checks,
@@ -62,16 +65,18 @@ export class Triage {
     this.#causes = [...this.#acceptedCauses];
   }
 
-  /** Returns whether the steps contain the faults of an earlier failure. */
+  /** Returns whether the steps contain the known or probable cause of an earlier failure. */
   hasKnownCause(steps: readonly ScheduleStep[]): boolean {
+    if (this.#controlSuspects.hasSuspect(steps)) return true;
     const seen = this.#causes.filter(({ schedules }) => schedules.size > 0);
     const patterns = [...seen.flatMap((cause) => cause.patterns), ...this.#controlPatterns];
     return patterns.some((pattern) => pattern.length > 0 && containsPattern(steps, pattern));
   }
 
-  /** Explains every check that failed in the run. */
+  /** Explains every check that failed in the run. A run that passes shows which faults are harmless. */
   async examine(trial: Trial, scheduleNumber: number): Promise<void> {
     const explained = new Set<string>();
+    const droppedCount = this.alsoInControl.length;
     for (const { check } of trial.summary.failures) {
       const broken = this.#brokenChecks.get(check);
       broken?.schedules.add(scheduleNumber);
@@ -85,6 +90,9 @@ export class Triage {
         if (scheduleNumber === 0) this.#brokenChecks.set(name, cause);
       }
     }
+    const dropped = this.alsoInControl[droppedCount];
+    if (dropped !== undefined) this.#controlSuspects.addDropped(dropped.schedule.steps);
+    else if (trial.summary.outcome === 'pass') this.#controlSuspects.addPassed(trial.schedule.steps);
   }
 
   /** A run is usually inconclusive because of one step, so the failure may remain without that step. */

@@ -89,6 +89,18 @@ describe('the schedules of a hunt', () => {
     assert.deepEqual(new Set(services), new Set(['cmd']));
   });
 
+  it('tries a fault less often if the schedules that contain it fail in the control too', async () => {
+    const prepared = await prepare(path(), 'hunt: { kinds: [kill, pause, black-hole] }\n');
+    const hasKill = (steps) => steps.some((step) => isFault(step, 'kill'));
+    // A failure with one step would name its cause.
+    const model = failsIf((steps) => steps.length > 1 && hasKill(steps));
+    const getShare = async (control) => {
+      const { schedules } = await runModeledHunt(prepared, control ?? passes, { control, runs: 100 });
+      return schedules.filter(({ steps }) => hasKill(steps)).length / schedules.length;
+    };
+    assert.ok((await getShare(model)) < (await getShare(undefined)) / 2);
+  });
+
   it('tries a fault less often after it has had no effect', async () => {
     const prepared = await prepare(path(), 'hunt: { nodes: a1, kinds: [kill, clock-skew] }\n');
     const countSkews = async (model) =>
