@@ -14,6 +14,8 @@ import type { Plan } from '../plan/plan.ts';
 /** The daemons and disks of a node. They depend on its image and on mounted files, so the caller looks them up. */
 export interface NodeContents {
   readonly services: readonly string[];
+  /** True if the lab file or a third-party image gives the node a command. */
+  readonly hasOwnCommand: boolean;
   readonly diskPaths: readonly string[];
 }
 

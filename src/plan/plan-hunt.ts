@@ -49,18 +49,18 @@ export function planHunt(context: HuntContext): HuntLimits {
   const data: HuntData = scenario.data.hunt ?? {};
   const findNodes = (path: YamlPath, names: readonly string[]): ReadonlySet<string> =>
     groups.findAll(names, problems, ['hunt', ...path]) ?? new Set();
-  for (const key of ['nodes', 'links', 'kinds'] as const) {
-    if (data[key]?.length === 0) problems.add(['hunt', key], 'the list is empty', { expected: 'at least one name' });
-  }
+  const checkNotEmpty = (path: YamlPath, names: readonly string[] | undefined): void => {
+    if (names?.length === 0) problems.add(['hunt', ...path], 'the list is empty', { expected: 'at least one name' });
+  };
+  for (const key of ['nodes', 'links', 'kinds'] as const) checkNotEmpty([key], data[key]);
+  for (const [index, { check }] of (data.accept ?? []).entries()) checkNotEmpty(['accept', index, 'check'], check);
   const allNodes = data.links === undefined ? context.topology.nodes.map(({ name }) => name) : [];
   const nodes = data.nodes === undefined ? new Set(allNodes) : findNodes(['nodes'], data.nodes);
-  const excluded = findKinds(context, 'except-kinds') ?? [];
-  const kinds = findKinds(context, 'kinds') ?? Object.keys(context.kinds.faults);
   const longestScheduleMs = readDurationMs(context, 'longest-schedule', 2000) ?? DEFAULT_LONGEST_SCHEDULE_MS;
   return {
     nodes,
     links: new Set(findLinks(context, nodes)),
-    kinds: new Set(kinds.filter((kind) => !excluded.includes(kind))),
+    kinds: new Set(selectKinds(context)),
     atOnce: readAtOnce(context) ?? Infinity,
     failureDomains: (data['at-once']?.of ?? []).map(
       (name, index) => new Set(groups.find(name, problems, ['hunt', 'at-once', 'of', index])),
@@ -118,6 +118,18 @@ function findLinks({ scenario, topology, problems }: HuntContext, nodes: Readonl
     problems.addRejection(['hunt', 'links', index], rejectUnknownName('link', name, known));
     return [];
   });
+}
+
+function selectKinds(context: HuntContext): readonly string[] {
+  const excluded = findKinds(context, 'except-kinds') ?? [];
+  const included = findKinds(context, 'kinds') ?? Object.keys(context.kinds.faults);
+  const selected = included.filter((kind) => !excluded.includes(kind));
+  if (included.length > 0 && selected.length === 0) {
+    context.problems.add(['hunt', 'except-kinds'], "'except-kinds' leaves no kind of fault", {
+      expected: "at least one kind in 'kinds' that is not in 'except-kinds'",
+    });
+  }
+  return selected;
 }
 
 function findKinds(context: HuntContext, key: 'kinds' | 'except-kinds'): readonly string[] | undefined {

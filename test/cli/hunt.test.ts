@@ -17,6 +17,8 @@ describe('chaos hunt, before its first run', () => {
     ['{ links: [wire, cable] }', /x\.yml:3:23: .*no link 'cable'/],
     ['{ kinds: blackhole }', /x\.yml:3:16: .*unknown fault 'blackhole'[^]*black-hole/],
     ['{ kinds: [] }', /x\.yml:3:16: .*the list is empty/],
+    ['{ kinds: kill, except-kinds: kill }', /x\.yml:3:36: .*leaves no kind of fault/],
+    ['{ accept: [{ check: [], faults: [], reason: b }] }', /x\.yml:3:27: .*the list is empty/],
     ['{ at-once: 0 }', /x\.yml:3:18: .*not a valid number of simultaneous failures/],
     ['{ longest-fault: 5 }', /x\.yml:3:24: /],
     ['{ accept: [{ check: a, faults: [{ kil: {} }], reason: b }] }', /x\.yml:3:39: .*unknown fault 'kil'/],
@@ -34,7 +36,14 @@ describe('chaos hunt, before its first run', () => {
   }
 
   for (const [title, text, options, expected] of [
-    ['limits that no fault fits', `${HEAD}hunt: { kinds: kill }\n`, '', /x\.yml:3:1: .*no fault fits/],
+    [
+      'limits that no fault fits',
+      `${HEAD}hunt: { kinds: kill }\n`,
+      '',
+      /x\.yml:3:1: .*no fault fits.*kill: no suitable target/,
+    ],
+    ['a kind without its example', `${HEAD}hunt: { kinds: exec }\n`, '', /exec: used only if .* has an example/],
+    ['node faults without nodes', `${HEAD}hunt: { links: wire, kinds: node-stop }\n`, '', /excludes all nodes/],
     ['an existing lab', 'name: x\nlab: { attach: mine }\n', '', /x\.yml:2:6: .*cannot use an existing lab/],
     ['itself as the control', HEAD, ' --control ./x.yml', /would drop every finding/],
   ] as const) {

@@ -1,10 +1,12 @@
 import { resolve } from 'node:path';
+import { groupBy } from '../../collections/group-by.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { HuntedLab } from '../../hunt/hunted-lab.ts';
 import { listCheckNames } from '../../hunt/report/build-hunt-report.ts';
 import type { Schedule } from '../../hunt/schedule.ts';
 import { buildCatalog, type FaultCatalog } from '../../hunt/search/catalog.ts';
 import { isWithinLimits } from '../../hunt/search/within-limits.ts';
+import { runsCommand } from '../../lab/node-command.ts';
 import { allKinds } from '../../plan/kinds.ts';
 import { NodeGroups } from '../../plan/node-groups.ts';
 import { planHunt, type HuntLimits } from '../../plan/plan-hunt.ts';
@@ -46,6 +48,7 @@ export function prepareHunt(
   });
   const lab = new HuntedLab(plan, (node) => ({
     services: listNodeServices(node.name, topology),
+    hasOwnCommand: runsCommand(node),
     diskPaths: listDiskPaths(node),
   }));
   const subject = new HuntSubject(main, directory);
@@ -56,8 +59,15 @@ export function prepareHunt(
   const samplePlan = planSample(subject, main);
   const catalog = buildCatalog({ lab, limits, isValid, timeline: scenario.data.timeline ?? [] });
   if (catalog.optionsByKind.size === 0) {
-    problems.addAtKey(['hunt'], 'no fault fits this lab within these limits', {
-      expected: 'more kinds or targets, or an example of each kind in the timeline',
+    const allowed = catalog.unusedKinds.filter(({ kind }) => limits.kinds.has(kind));
+    const reasons = [...groupBy(allowed, ({ reason }) => reason)].map(
+      ([reason, kinds]) => `${kinds.map(({ kind }) => kind).join(', ')}: ${reason}`,
+    );
+    problems.addAtKey(['hunt'], `no fault fits this lab within these limits (${reasons.join('; ')})`, {
+      expected:
+        limits.nodes.size === 0
+          ? "a kind of link fault, or 'nodes' ('links' alone excludes all nodes)"
+          : 'more kinds or targets',
     });
   }
   problems.throwIfAny();

@@ -114,6 +114,7 @@ function judge(
   const problems = [
     ...record.problems,
     ...(schedules.total + record.problems.length + findings.length === 0 ? ['no schedule ran in the given time'] : []),
+    ...(hasLostAllChecks(record) ? ["the hunt cannot use any check in 'expect', and 'settled' tests nothing"] : []),
     ...(unconfirmedCount > 0
       ? [`${formatCount(unconfirmedCount, 'failure')} in inconclusive runs could not be confirmed`]
       : []),
@@ -132,6 +133,16 @@ function judge(
   const [problem] = problems;
   if (problem === undefined) return { outcome: 'pass', headline: found, problems };
   return { outcome: 'inconclusive', headline: `${found}, but ${problem}`, problems };
+}
+
+/** A scenario without any checks of its own looks only for crashes. One whose checks are all unused wanted more. */
+function hasLostAllChecks({ header, samplePlan, lab }: HuntRecord): boolean {
+  return (
+    header.unusedChecks.length > 0 &&
+    samplePlan.checks.length === 0 &&
+    samplePlan.settled.every(({ text }) => text.trim() === 'true') &&
+    listAssertionObservers(lab.plan).length === 0
+  );
 }
 
 export function formatSteps(schedule: Schedule): readonly string[] {

@@ -1,5 +1,4 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
-import { COMMAND_SERVICE } from '../../lab/node-command.ts';
 import type { HuntLimits } from '../../plan/plan-hunt.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import { withoutStrength } from '../findings/fault-patterns.ts';
@@ -94,10 +93,8 @@ export class ScheduleSource {
     const nodes = names.flatMap((name) => lab.findNode(name) ?? []);
     if (nodes.length === 0) return names[0] === node;
     return nodes.some(
-      ({ name, services }) =>
-        typeof service !== 'string' ||
-        !services.includes(COMMAND_SERVICE) ||
-        baseline.logFiles.includes(`${name}/${service}.log`),
+      ({ name, hasOwnCommand }) =>
+        typeof service !== 'string' || !hasOwnCommand || baseline.logFiles.includes(`${name}/${service}.log`),
     );
   }
 

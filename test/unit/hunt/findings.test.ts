@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { getScheduleEndMs } from '../../../src/hunt/schedule.ts';
 import { useTempDirectory } from '../../scratch.ts';
-import { failsIf, isFault, overlap, prepare, runModeledHunt } from './modeled-hunt.ts';
+import { failsIf, isFault, overlap, prepare, runModeledHunt, SCENARIO } from './modeled-hunt.ts';
 
 const KINDS = 'hunt:\n  kinds: [kill, pause, node-stop, black-hole]\n';
 const isLongPause = (step) => isFault(step, 'pause', { service: 'redis' }) && step.forMs >= 3600 && !step.flap;
@@ -188,6 +188,19 @@ describe('the findings of a hunt', () => {
       const { outcome, headline } = await hunt(text, model);
       assert.equal(outcome, 'inconclusive');
       assert.match(headline, expected);
+    });
+  }
+
+  for (const [settled, expected] of [
+    ['settled: true', 'inconclusive'],
+    ['settled: []', 'inconclusive'],
+    ['', 'pass'],
+  ]) {
+    it(`ends as ${expected} if every check names a step, with ${settled || 'the default of settled'}`, async () => {
+      const scenario = SCENARIO.replace('<= 1 }', '<= 1, during: stop }');
+      const text = `timeline: [{ id: stop, at: 1s, for: 1s, node-stop: { node: a1 } }]\n${settled}\n`;
+      const { report } = await runModeledHunt(await prepare(path(), text, { scenario }), () => ({}), { runs: 3 });
+      assert.equal(report.outcome, expected);
     });
   }
 
