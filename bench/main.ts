@@ -3,6 +3,7 @@ import { underLoadBenchmark } from './under-load.ts';
 import { chainBenchmark } from './chain.ts';
 import { driversBenchmark } from './drivers.ts';
 import { faultTimingBenchmark } from './fault-timing.ts';
+import { huntCoverageBenchmark } from './hunt-coverage.ts';
 import { huntBenchmarks } from './hunt.ts';
 import { labHostBenchmark } from './lab-host.ts';
 import { mininetBenchmark } from './mininet.ts';
@@ -37,6 +38,7 @@ const benchmarks: readonly Benchmark[] = [
   workersBenchmark,
   largeSweepBenchmark,
   ...huntBenchmarks,
+  huntCoverageBenchmark,
 ];
 
 const argv = process.argv.slice(2);
