@@ -1,6 +1,6 @@
 import { getOrCreate, increment } from '../collections/maps.ts';
 import type { Trial } from './findings/shrink.ts';
-import type { RunSummary } from './run-summary.ts';
+import { isUndecided, type RunSummary } from './run-summary.ts';
 
 /** Inconclusive runs with a similar reason. */
 export interface InconclusiveGroup {
@@ -15,6 +15,7 @@ const GROUPED_REASON_CHARS = 36;
 export class Coverage {
   readonly outcomes = { pass: 0, fail: 0, inconclusive: 0 };
   readonly inconclusive = new Map<string, InconclusiveGroup>();
+  readonly undecidedReasons: string[] = [];
   readonly stepsByKind = new Map<string, number>();
   /** For each check, the number of schedules in which it passed or failed. */
   readonly evaluatedChecks = new Map<string, number>();
@@ -35,10 +36,7 @@ export class Coverage {
     const { schedule, summary } = trial;
     this.outcomes[summary.outcome] += 1;
     if (summary.outcome === 'inconclusive') {
-      const kinds = summary.blamedSteps.slice(0, 1).map((index) => schedule.steps[index]?.fault.kind);
-      const words = summary.reason.replace(/^.*? passed, but /u, '').replaceAll(/\S*\d\S*/gu, '');
-      const key = `${words.slice(0, GROUPED_REASON_CHARS)} ${words.includes('effect') ? kinds.join() : ''}`;
-      getOrCreate(this.inconclusive, key, () => ({ example: trial, count: 0 })).count += 1;
+      this.addInconclusive(trial);
       return;
     }
     this.addStates(summary);
@@ -57,6 +55,16 @@ export class Coverage {
     );
     if (overlaps) this.overlappingCount += 1;
     if (injected.some(({ when, until }) => (when ?? until) !== undefined)) this.triggeredCount += 1;
+  }
+
+  /** Lists an inconclusive run, without counting it as a schedule. */
+  addInconclusive(trial: Trial): void {
+    const { schedule, summary } = trial;
+    if (isUndecided(summary)) this.undecidedReasons.push(summary.reason);
+    const kinds = summary.blamedSteps.slice(0, 1).map((index) => schedule.steps[index]?.fault.kind);
+    const words = summary.reason.replace(/^.*? passed, but /u, '').replaceAll(/\S*\d\S*/gu, '');
+    const key = `${words.slice(0, GROUPED_REASON_CHARS)} ${words.includes('effect') ? kinds.join() : ''}`;
+    getOrCreate(this.inconclusive, key, () => ({ example: trial, count: 0 })).count += 1;
   }
 
   /** Adds the states that a run has reached, without counting the run. */

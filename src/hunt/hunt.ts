@@ -4,10 +4,17 @@ import { Experiments, type ScheduleRunner } from './findings/experiments.ts';
 import type { Trial } from './findings/shrink.ts';
 import { Triage, type TriageInputs } from './findings/triage.ts';
 import type { HuntedLab } from './hunted-lab.ts';
-import type { RunSummary } from './run-summary.ts';
-import type { Schedule } from './schedule.ts';
+import { isUndecided, type RunSummary } from './run-summary.ts';
+import { toTimeline, type NumberedSchedule, type Schedule } from './schedule.ts';
 import type { FaultCatalog } from './search/catalog.ts';
 import { ScheduleSource, type GeneratedSchedule, type SearchMode } from './search/schedule-source.ts';
+
+/** The record of earlier hunts that this one resumes. A suspect is a schedule that failed or was undecided. */
+export interface HuntHistory {
+  readonly hasResult: (schedule: Schedule) => boolean;
+  readonly listSuspects: () => readonly NumberedSchedule[];
+  readonly addSuspect: (suspect: NumberedSchedule) => void;
+}
 
 export interface HuntInputs extends Pick<
   TriageInputs,
@@ -19,9 +26,10 @@ export interface HuntInputs extends Pick<
   readonly limits: HuntLimits;
   readonly catalog: FaultCatalog;
   readonly runner: ScheduleRunner;
+  readonly history: HuntHistory;
   readonly maxSchedules: number;
   readonly maxFindings: number;
-  /** Once this returns true, no further schedule starts. */
+  /** Once this returns true, only schedules with a known result start. */
   readonly isTimeUp: () => boolean;
 }
 
@@ -45,6 +53,7 @@ export class Hunt {
   /** The schedules that have not started, and those that have started but were not examined. */
   readonly #waiting: GeneratedSchedule[] = [];
   readonly #started: { readonly generated: GeneratedSchedule; readonly result: Promise<RunSummary> }[] = [];
+  readonly #examinedSuspects = new Set<string>();
   #generatedCount = 0;
   #activeCount = 0;
   #unexaminedFailureCount = 0;
@@ -72,18 +81,23 @@ export class Hunt {
     try {
       this.coverage.addStates(baseline);
       await this.triage.examine({ schedule: NO_FAULTS, summary: baseline }, 0);
-      while (this.triage.findings.filter(({ status }) => status === 'open').length < this.#inputs.maxFindings) {
+      while (this.#wantsFindings) {
         this.#generate(source);
         this.#startRuns();
         const next = this.#started.shift();
-        if (next === undefined) return;
+        if (next === undefined) break;
         const summary = await next.result;
         source.learn(next.generated, summary);
         await this.#examine({ schedule: next.generated.schedule, summary });
       }
+      await this.#examineEarlierSuspects();
     } finally {
       this.#hasEnded = true;
     }
+  }
+
+  get #wantsFindings(): boolean {
+    return this.triage.findings.filter(({ status }) => status === 'open').length < this.#inputs.maxFindings;
   }
 
   #generate(source: ScheduleSource): void {
@@ -96,17 +110,20 @@ export class Hunt {
   }
 
   #startRuns(): void {
-    const { runner, isTimeUp } = this.#inputs;
+    const { runner, history, isTimeUp } = this.#inputs;
     // The search waits for the shrinking, so that few failures are left to shrink when the time is up.
     const hasRoom = (): boolean => this.#activeCount + this.#unexaminedFailureCount < runner.countSlots();
     const isIdle = (): boolean => this.#started.length + this.#activeCount + this.#unexaminedFailureCount === 0;
-    while (!this.#hasEnded && !isTimeUp() && (isIdle() || hasRoom())) {
-      const generated = this.#waiting.shift();
-      if (generated === undefined) return;
+    while (!this.#hasEnded && (isIdle() || hasRoom())) {
+      const [generated] = this.#waiting;
+      if (generated === undefined || (isTimeUp() && !history.hasResult(generated.schedule))) return;
+      this.#waiting.shift();
+      const suspect = { number: this.#generatedCount - this.#waiting.length, schedule: generated.schedule };
       this.#activeCount += 1;
       const result = runner.run(generated.schedule).then((summary) => {
         this.#activeCount -= 1;
         if (summary.failures.length > 0) this.#unexaminedFailureCount += 1;
+        if (summary.failures.length > 0 || isUndecided(summary)) history.addSuspect(suspect);
         this.#startRuns();
         return summary;
       });
@@ -118,7 +135,26 @@ export class Hunt {
 
   async #examine(trial: Trial): Promise<void> {
     this.coverage.add(trial);
+    if (trial.summary.outcome !== 'pass') this.#examinedSuspects.add(getScheduleKey(trial.schedule));
     await this.triage.examine(trial, this.coverage.scheduleCount);
     if (trial.summary.failures.length > 0) this.#unexaminedFailureCount -= 1;
   }
+
+  /** A change of the `hunt` block or the control leads to other schedules. It must not hide the earlier failures. */
+  async #examineEarlierSuspects(): Promise<void> {
+    const { history, runner, maxSchedules } = this.#inputs;
+    for (const { number, schedule } of history.listSuspects()) {
+      const key = getScheduleKey(schedule);
+      if (!this.#wantsFindings) return;
+      if (number > maxSchedules || this.#examinedSuspects.has(key) || !runner.isValid(schedule)) continue;
+      this.#examinedSuspects.add(key);
+      const trial = { schedule, summary: await runner.run(schedule) };
+      if (isUndecided(trial.summary)) this.coverage.addInconclusive(trial);
+      await this.triage.examine(trial, number);
+    }
+  }
+}
+
+function getScheduleKey(schedule: Schedule): string {
+  return JSON.stringify([schedule.seed, toTimeline(schedule)]);
 }

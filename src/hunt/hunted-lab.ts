@@ -1,8 +1,8 @@
 import { getOrCreate } from '../collections/maps.ts';
 import {
-  endpointName,
   groupLinksByNode,
   isBridge,
+  listLinkNames,
   type Topology,
   type TopologyLink,
   type TopologyNode,
@@ -52,15 +52,16 @@ export class HuntedLab {
     });
     this.#nodesByName = new Map(this.nodes.map((node) => [node.name, node]));
     for (const link of plan.topology.links) {
-      for (const name of [link.id, endpointName(link.a), endpointName(link.b)]) this.#linksByName.set(name, link);
+      for (const name of listLinkNames(link)) this.#linksByName.set(name, link);
     }
+    for (const link of plan.topology.links) this.#linksByName.set(link.id, link);
   }
 
   findNode(name: unknown): HuntedNode | undefined {
     return typeof name === 'string' ? this.#nodesByName.get(name) : undefined;
   }
 
-  /** Finds a link by its ID or by one of its ends. */
+  /** Finds a link by any of its names. */
   findLink(name: unknown): TopologyLink | undefined {
     return typeof name === 'string' ? this.#linksByName.get(name) : undefined;
   }

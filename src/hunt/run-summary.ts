@@ -34,3 +34,12 @@ export type RunSummary = Readonly<z.output<typeof runSummarySchema>>;
 export function showsFailure({ outcome, failures }: RunSummary, check: string): boolean {
   return outcome === 'fail' && failures.some((failure) => failure.check === check);
 }
+
+/**
+ * Returns whether the run is inconclusive although all its faults worked. This can hide a failure, such as a daemon
+ * that hangs so that its signals stay unknown.
+ */
+export function isUndecided({ outcome, failures, steps, blamedSteps, isComplete }: RunSummary): boolean {
+  const hasAllSteps = !isComplete || !steps.includes(null);
+  return outcome === 'inconclusive' && failures.length === 0 && blamedSteps.length === 0 && hasAllSteps;
+}

@@ -34,6 +34,8 @@ interface KeptEntry {
   readonly faultless: unknown;
 }
 
+const TIME_KEYS: readonly string[] = ['of', 'at', 'during'];
+
 /** Returns steps that stand for any generated timeline. A user's check cannot refer to them by accident. */
 export function createPlaceholderSteps({ nodes }: Topology): readonly StepData[] {
   return [1, 2].map((n) => ({
@@ -47,11 +49,18 @@ export function createPlaceholderSteps({ nodes }: Topology): readonly StepData[]
 /** Without faults, the recovery starts at t = 0. What must be true after the last fault must be true from then on. */
 function withoutLastFault(entry: YamlMap): YamlMap {
   return mapValues(entry, (value, key) => {
-    if (typeof value !== 'string' || !['of', 'at', 'during'].includes(key)) return value;
+    if (typeof value !== 'string' || !TIME_KEYS.includes(key)) return value;
     return value
       .replace(/^\s*after\s+the\s+last\s+fault(.*)$/su, 'recovery.start$1 .. run.end')
       .replaceAll(/\blast-fault\.(?:start|end)\b/gu, 'recovery.start');
   });
+}
+
+/** Returns whether a check expects a reaction to the last fault, such as an alarm. A run without faults has none. */
+function expectsReaction(check: object): boolean {
+  const times = JSON.stringify(TIME_KEYS.map((key) => (check as YamlMap)[key]));
+  const isInvariant = ['always', 'never', 'back'].some((key) => key in check);
+  return times.includes('last-fault.start') && (!isInvariant || times.includes('last-fault.end'));
 }
 
 /** Formats a value as one line of YAML. */
@@ -62,6 +71,8 @@ export function toFlowYaml(value: unknown): string {
 /** Writes scenarios that have the lab, observers and checks of the user's scenario, and another timeline. */
 export class ScenarioTemplate {
   readonly unusedChecks: UnusedCheck[] = [];
+  /** The entries of `may-exit` that refer to a step of the timeline. */
+  readonly unusedExits: string[] = [];
   readonly #scenario: Scenario;
   readonly #inputs: TemplateInputs;
   readonly #source: YamlMap;
@@ -77,11 +88,16 @@ export class ScenarioTemplate {
       const kept = this.#keepEntry('expect', index, check);
       if (check.known !== undefined) this.unusedChecks.push({ name, reason: 'it is marked as an expected failure' });
       else if (kept === undefined) this.unusedChecks.push({ name, reason: 'it refers to a step of the timeline' });
-      else this.#checks.push({ ...kept, isGoal: 'reached' in check });
+      else {
+        const isGoal = 'reached' in check;
+        const needsFault = isGoal || expectsReaction(check);
+        this.#checks.push({ ...kept, isGoal, ...(needsFault && { faultless: undefined }) });
+      }
     }
     for (const [index, exit] of (scenario.data['may-exit'] ?? []).entries()) {
       const kept = this.#keepEntry('may-exit', index, exit);
       if (kept !== undefined) this.#allowedExits.push(kept);
+      else this.unusedExits.push(toFlowYaml(this.#getWritten('may-exit', index)));
     }
   }
 

@@ -1,3 +1,4 @@
+import { z } from 'zod';
 import { maxOf } from '../collections/lists.ts';
 import type { WrittenFault } from '../plan/plan-hunt.ts';
 import { formatDuration } from '../scenario/quantity-format.ts';
@@ -22,6 +23,26 @@ export interface Schedule {
   /** For a schedule without steps: the length of the run, instead of the scenario's recovery. */
   readonly idleMs?: number;
 }
+
+/** A schedule with its position in a hunt, from 1. */
+export interface NumberedSchedule {
+  readonly number: number;
+  readonly schedule: Schedule;
+}
+
+export const scheduleSchema: z.ZodType<Schedule> = z.strictObject({
+  seed: z.int(),
+  steps: z.array(
+    z.strictObject({
+      fault: z.strictObject({ kind: z.string(), settings: z.record(z.string(), z.unknown()) }),
+      atMs: z.number(),
+      forMs: z.number(),
+      when: z.strictObject({ that: z.string(), atMostMs: z.number() }).optional(),
+      until: z.string().optional(),
+      flap: z.strictObject({ onMs: z.number(), offMs: z.number() }).optional(),
+    }),
+  ),
+});
 
 export function withSteps({ seed }: Pick<Schedule, 'seed'>, steps: readonly ScheduleStep[]): Schedule {
   return { seed, steps: steps.toSorted((a, b) => a.atMs - b.atMs) };

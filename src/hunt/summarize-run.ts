@@ -25,6 +25,8 @@ const MAX_VALUES_PER_SIGNAL = 32;
 const MAX_PAIRED_SIGNALS = 16;
 const MAX_FEATURES = 4000;
 const MAX_CHANGES = 24;
+/** A run that the hunt itself has interrupted gets no summary. */
+const STOPPED_REASON = "the run reached its 'wall-limit', or another program stopped it";
 
 /** @param plan the plan of the user's scenario */
 export function summarizeRun(records: RunRecords, schedule: Schedule, plan: Plan): RunSummary {
@@ -41,7 +43,7 @@ export function summarizeRun(records: RunRecords, schedule: Schedule, plan: Plan
   );
   return {
     outcome: verdict.outcome === 'not-clean' ? 'inconclusive' : verdict.outcome,
-    reason: verdict.judgement,
+    reason: run.endReason === 'interrupted' ? STOPPED_REASON : verdict.judgement,
     isComplete: run.endReason === 'completed',
     labMs: run.durationMs,
     failures: [...failed].map(([check, [first]]) => ({

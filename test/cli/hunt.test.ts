@@ -43,6 +43,12 @@ describe('chaos hunt, before its first run', () => {
       /x\.yml:3:1: .*no fault fits.*kill: no suitable target/,
     ],
     ['a kind without its example', `${HEAD}hunt: { kinds: exec }\n`, '', /exec: used only if .* has an example/],
+    [
+      'an example outside the limits',
+      `${HEAD}hunt: { nodes: right, kinds: exec }\ntimeline: [{ id: x, at: 1s, for: 1s, exec: { node: left, argv: [ls], undo: [] } }]\n`,
+      '',
+      /exec: the timeline's example .* outside the limits/,
+    ],
     ['node faults without nodes', `${HEAD}hunt: { links: wire, kinds: node-stop }\n`, '', /excludes all nodes/],
     ['an existing lab', 'name: x\nlab: { attach: mine }\n', '', /x\.yml:2:6: .*cannot use an existing lab/],
     ['itself as the control', HEAD, ' --control ./x.yml', /would drop every finding/],
@@ -58,6 +64,15 @@ describe('chaos hunt, before its first run', () => {
   it('rejects a control that lacks a check', async () => {
     write('x.yml', HEAD);
     const { code, stderr } = await run('hunt two-nodes.yml --control x.yml');
+    assert.equal(code, 64);
+    assert.match(stderr, /the control has no check "settled"/);
+  });
+
+  it('rejects a control that has turned settled off', async () => {
+    const text = `${HEAD}probes: { ping: { icmp: { from: left, to: right } } }\nready: { that: [ping.ok] }\n`;
+    write('x.yml', text);
+    write('old.yml', `${text}settled: true\n`);
+    const { code, stderr } = await run('hunt x.yml --control old.yml');
     assert.equal(code, 64);
     assert.match(stderr, /the control has no check "settled"/);
   });

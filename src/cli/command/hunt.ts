@@ -103,6 +103,9 @@ async function runSession(
   print(`hunting in ${prepared.subject.plan.name}, ${runs.countSlots()} at a time, in ${directory.path}`);
   print(`faults: ${kinds}`);
   for (const { name, reason } of prepared.subject.template.unusedChecks) print(`not using "${name}": ${reason}`);
+  for (const exit of prepared.subject.template.unusedExits) {
+    print(`not using ${exit} of 'may-exit': it refers to a step of the timeline`);
+  }
   try {
     await session.run();
     return { session };

@@ -3,9 +3,15 @@ import { createInterface } from 'node:readline';
 import { z } from 'zod';
 import { tryParseJson } from '../../collections/try-parse-json.ts';
 import { runSummarySchema, type RunSummary } from '../../hunt/run-summary.ts';
+import { scheduleSchema, type NumberedSchedule } from '../../hunt/schedule.ts';
 import { OWNER_ONLY_MODE } from '../../runner/run-directory.ts';
 
 const entrySchema = z.strictObject({ setup: z.string(), schedule: z.string(), summary: runSummarySchema });
+const suspectSchema = z.strictObject({
+  setup: z.string(),
+  seed: z.number(),
+  suspect: z.strictObject({ number: z.int(), schedule: scheduleSchema }),
+});
 
 /**
  * Records the result of every run. A hunt is deterministic, so it resumes by starting again and taking the known
@@ -17,6 +23,8 @@ export class HuntJournal {
   readonly #path: string;
   readonly #setup: string;
   readonly #summaries = new Map<string, RunSummary>();
+  /** The key is the line of the journal. */
+  readonly #suspects = new Map<string, { readonly seed: number; readonly suspect: NumberedSchedule }>();
 
   private constructor(path: string, setup: string) {
     this.#path = path;
@@ -29,7 +37,10 @@ export class HuntJournal {
     // A killed hunt may have left an incomplete line.
     appendFileSync(path, '\n', { mode: OWNER_ONLY_MODE.file });
     for await (const line of createInterface({ input: createReadStream(path) })) {
-      const { data } = entrySchema.safeParse(tryParseJson(line));
+      const record = tryParseJson(line);
+      const suspect = suspectSchema.safeParse(record).data;
+      if (suspect?.setup === setup) journal.#suspects.set(line, suspect);
+      const { data } = entrySchema.safeParse(record);
       if (data?.setup === setup) journal.#summaries.set(data.schedule, data.summary);
       else if (data !== undefined) journal.foreignCount += 1;
     }
@@ -43,6 +54,15 @@ export class HuntJournal {
 
   find(schedule: string): RunSummary | undefined {
     return this.#summaries.get(schedule);
+  }
+
+  listSuspects(seed: number): readonly NumberedSchedule[] {
+    return [...this.#suspects.values()].flatMap((entry) => (entry.seed === seed ? entry.suspect : []));
+  }
+
+  addSuspect(seed: number, suspect: NumberedSchedule): void {
+    const line = JSON.stringify({ setup: this.#setup, seed, suspect });
+    if (!this.#suspects.has(line)) appendFileSync(this.#path, `${line}\n`);
   }
 
   add(schedule: string, summary: RunSummary): void {

@@ -6,7 +6,7 @@ import { createBatchRequest } from '../../batch/request.ts';
 import { sumBy } from '../../collections/lists.ts';
 import { getOrCreate } from '../../collections/maps.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
-import { NO_FAULTS } from '../../hunt/hunt.ts';
+import { NO_FAULTS, type HuntHistory } from '../../hunt/hunt.ts';
 import type { RunSummary } from '../../hunt/run-summary.ts';
 import type { Schedule } from '../../hunt/schedule.ts';
 import { summarizeRun } from '../../hunt/summarize-run.ts';
@@ -115,11 +115,19 @@ export class HuntRuns implements AsyncDisposable {
   }
 
   run(subject: HuntSubject, schedule: Schedule): Promise<RunSummary> {
-    const controlSetup = subject === this.#options.subject ? '' : (this.#setups[1] ?? '');
-    const key = shortChecksum(`${controlSetup}${schedule.seed}${subject.template.render(schedule)}`);
+    const key = this.#getKey(subject, schedule);
     const [oldest] = this.#recent.keys();
     if (oldest !== undefined && this.#recent.size > MAX_RECENT_RUNS) this.#recent.delete(oldest);
     return getOrCreate(this.#recent, key, () => this.#track(this.#runOrReuse(subject, schedule, key)));
+  }
+
+  /** Returns what the journal knows about earlier hunts with this seed. Call `openJournal` before using it. */
+  getHistory(seed: number): HuntHistory {
+    return {
+      hasResult: (schedule) => this.#journal?.find(this.#getKey(this.#options.subject, schedule)) !== undefined,
+      listSuspects: () => this.#journal?.listSuspects(seed) ?? [],
+      addSuspect: (suspect) => this.#journal?.addSuspect(seed, suspect),
+    };
   }
 
   /** Runs a saved scenario, and keeps its directory with all reports. */
@@ -135,6 +143,11 @@ export class HuntRuns implements AsyncDisposable {
     this.#stopListening();
   }
 
+  #getKey(subject: HuntSubject, schedule: Schedule): string {
+    const controlSetup = subject === this.#options.subject ? '' : (this.#setups[1] ?? '');
+    return shortChecksum(`${controlSetup}${schedule.seed}${subject.template.render(schedule)}`);
+  }
+
   async #runOrReuse(subject: HuntSubject, schedule: Schedule, key: string): Promise<RunSummary> {
     const known = this.#journal?.find(key);
     if (known !== undefined) {
@@ -147,7 +160,8 @@ export class HuntRuns implements AsyncDisposable {
     const { result, directory } = await this.#execute({ ...request, isTrial: true });
     const summary = summarizeRun(readRunRecords(result.report, directory), schedule, subject.plan);
     removeRun(directory);
-    if (result.report.host.outcome !== 'spoiled') this.#journal?.add(key, summary);
+    const dependsOnHost = result.report.host.outcome === 'spoiled' || result.report.run.endReason === 'interrupted';
+    if (!dependsOnHost) this.#journal?.add(key, summary);
     return summary;
   }
 
@@ -167,7 +181,6 @@ export class HuntRuns implements AsyncDisposable {
     if (directory === undefined || !exists(join(directory, 'run.json'))) {
       throw new ChaosError('cannot-run-here', 'a worker could not send the logs of a run');
     }
-    if (report.run.endReason === 'interrupted') throw new ChaosError('interrupted', 'a run was interrupted');
     if (report.verdict.outcome === 'not-clean' || internalErrorLog !== null) {
       const kept = this.#keep(directory, `aborted-${basename(directory)}-${Date.now()}`);
       throw new HuntAbort(internalErrorLog === null ? 'not-clean' : 'bug', `${report.verdict.judgement} (see ${kept})`);

@@ -52,6 +52,7 @@ export class HuntSession {
       maxFindings: settings['max-findings'] ?? Infinity,
       otherSeedCount: settings['other-seeds'],
       isTimeUp: () => this.#searchMs >= this.#limitMs,
+      history: runs.getHistory(settings.seed),
       runner: {
         run: (schedule) => runs.run(subject, schedule),
         runControl: control && (async (schedule) => control.planSchedule(schedule) && runs.run(control, schedule)),

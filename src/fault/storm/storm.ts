@@ -68,7 +68,7 @@ export const storm: WireFaultKind<StormParams> = {
     hint: (stepDuration) => `to allow a longer storm, set at-most: ${stepDuration}`,
   }),
   reactionCheck: {
-    ignored: 'the storm did not spread, because spanning tree blocked the port where it entered',
+    ignored: 'the storm did not spread, because the port where it entered was down, or blocked by spanning tree',
     load: async () => (await import('./storm-runtime.ts')).verifyStorm,
   },
   getExpectedEffects: ({ perSecond }) => [{ quantity: 'sent', perSecond }],

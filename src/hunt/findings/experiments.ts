@@ -49,6 +49,16 @@ export class Experiments {
     return this.#runner.runControl && getOutcome(await this.#runControl(check, schedule), check);
   }
 
+  /** Returns why `askControl` is inconclusive. */
+  async explainControl(check: string, schedule: Schedule): Promise<string> {
+    const summary = await this.#runner.runControl?.(schedule);
+    if (summary === undefined)
+      return "these faults do not fit the control's lab, for example because it lacks a target";
+    if ((await this.#runControl(check, schedule)) === undefined)
+      return `"${check}" fails in the control even without faults`;
+    return `the control gave no result for "${check}": ${summary.reason}`;
+  }
+
   /** Returns whether the check fails in the control, even if that run is inconclusive. */
   async isSuspectedInControl(check: string, schedule: Schedule): Promise<boolean> {
     const summary = await this.#runControl(check, schedule);

@@ -10,14 +10,14 @@ export type FaultPattern = readonly ((fault: WrittenFault) => boolean)[];
 const PLACE_KEYS = ['node', 'link', 'end', 'toward', 'direction', 'groups', 'service', 'process', 'protocol', 'path'];
 
 /** Matches the faults that have at least the given settings. */
-export function toExactPattern(faults: readonly WrittenFault[]): FaultPattern {
+export function toExactPattern(faults: readonly WrittenFault[], lab: HuntedLab): FaultPattern {
+  const format = (key: string, value: unknown): string =>
+    JSON.stringify((key === 'link' ? lab.findLink(value)?.id : undefined) ?? value);
   return faults.map(
     (wanted) =>
       ({ kind, settings }) =>
         kind === wanted.kind &&
-        Object.entries(wanted.settings).every(
-          ([key, value]) => JSON.stringify(value) === JSON.stringify(settings[key]),
-        ),
+        Object.entries(wanted.settings).every(([key, value]) => format(key, value) === format(key, settings[key])),
   );
 }
 

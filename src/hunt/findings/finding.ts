@@ -30,11 +30,13 @@ export interface Finding {
   status: 'shrinking' | 'open' | 'also-in-control';
   /** The numbers of all schedules that failed for this cause. */
   readonly schedules: Set<number>;
-  /** Other shrunk schedules with similar faults. */
+  /** Other sets of faults that show the same cause. */
   readonly variants: Schedule[];
   otherSeeds?: SeedCounts;
   /** Absent without a control. */
   control?: 'pass' | 'fail' | 'inconclusive';
+  /** The reason why the control is inconclusive. */
+  controlProblem?: string;
   saved?: SavedScenario;
 }
 

@@ -59,7 +59,7 @@ export class Triage {
     this.accepted = inputs.accepted.map((entry) => ({ ...entry, schedules: new Set() }));
     this.#acceptedCauses = this.accepted.map((entry) => ({
       checks: entry.checks,
-      patterns: [toExactPattern(entry.faults)],
+      patterns: [toExactPattern(entry.faults, inputs.lab)],
       schedules: entry.schedules,
     }));
     this.#causes = [...this.#acceptedCauses];
@@ -128,6 +128,7 @@ export class Triage {
       for (const pattern of cause.patterns.filter((each) => containsPattern(schedule.steps, each))) {
         if (!(await this.#isSufficient(pattern, failure))) continue;
         cause.schedules.add(failure.scheduleNumber);
+        cause.finding?.variants.push(withSteps(schedule, selectSteps(schedule, pattern)));
         // The other steps may contain a second cause.
         const rests = pattern.map((matches) => schedule.steps.filter(({ fault }) => !matches(fault)));
         const candidates = rests.filter(({ length }) => length > 0).map((steps) => withSteps(schedule, steps));
@@ -145,7 +146,7 @@ export class Triage {
     const failsWithoutFaults = async (labMs: number): Promise<boolean> =>
       (await experiments.findFailing(check, [withoutFaults(schedule, labMs)])) !== undefined;
     if (pattern.length === 0) return schedule.steps.length === 0 || (await failsWithoutFaults(summary.labMs));
-    const steps = schedule.steps.filter(({ fault }) => pattern.some((matches) => matches(fault)));
+    const steps = selectSteps(schedule, pattern);
     if (steps.length > pattern.length) return false;
     const alone = await experiments.findFailing(check, [withSteps(schedule, steps)]);
     if (alone === undefined) return false;
@@ -190,6 +191,7 @@ export class Triage {
       return known;
     }
     const patterns = stages.map((stage) => toSimilarPattern(listFaults(stage), lab));
+    finding.variants.push(stages[0]!);
     await this.#complete(finding);
     if (finding.status === 'also-in-control') {
       this.#controlPatterns.push(...patterns);
@@ -234,10 +236,16 @@ export class Triage {
       finding.status = 'also-in-control';
       return;
     }
+    if (finding.control === 'inconclusive')
+      finding.controlProblem = await experiments.explainControl(check, trial.schedule);
     finding.otherSeeds = await experiments.tryOtherSeeds(check, trial.schedule, otherSeedCount, 'lab');
     finding.status = 'open';
     await onFinding(finding);
   }
+}
+
+function selectSteps({ steps }: Schedule, pattern: FaultPattern): readonly ScheduleStep[] {
+  return steps.filter(({ fault }) => pattern.some((matches) => matches(fault)));
 }
 
 function isCause(cause: KnownCause, check: string, { steps }: Schedule, match?: 'exactly'): boolean {

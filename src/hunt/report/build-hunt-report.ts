@@ -1,4 +1,4 @@
-import { formatCount, formatNs } from '../../check/format.ts';
+import { formatCount, formatNs, toSentence } from '../../check/format.ts';
 import { groupBy } from '../../collections/group-by.ts';
 import { unique } from '../../collections/lists.ts';
 import { listAssertionObservers } from '../../plan/assertion-observers.ts';
@@ -47,7 +47,8 @@ const MAX_SIMILAR = 10;
 /** Returns the names of the checks that every run of the plan has. */
 export function listCheckNames({ checks, settled }: Plan): readonly string[] {
   const names = checks.map(({ name }) => withoutStepSuffix(name));
-  return unique([...names, ...(settled.length > 0 ? [BUILT_IN_CHECKS.settled.name] : [])]);
+  const hasSettled = settled.some(({ text }) => text.trim() !== 'true');
+  return unique([...names, ...(hasSettled ? [BUILT_IN_CHECKS.settled.name] : [])]);
 }
 
 export function buildHuntReport(record: HuntRecord): HuntReport {
@@ -110,15 +111,21 @@ function judge(
   const listUnmet = (wanted: ReportGoal['type']): readonly string[] =>
     goals.filter(({ type, count }) => type === wanted && count === 0).map(({ name }) => `"${name}"`);
   const unconfirmedCount = record.triage.unconfirmed.length;
+  const { undecidedReasons } = record.coverage;
   const hasEvidence = schedules.total > schedules.inconclusive;
   const problems = [
     ...record.problems,
     ...(schedules.total + record.problems.length + findings.length === 0 ? ['no schedule ran in the given time'] : []),
-    ...(hasLostAllChecks(record) ? ["the hunt cannot use any check in 'expect', and 'settled' tests nothing"] : []),
+    ...(lacksChecks(record) ? ["the hunt has no usable check in 'expect' or 'settled'"] : []),
     ...(unconfirmedCount > 0
       ? [`${formatCount(unconfirmedCount, 'failure')} in inconclusive runs could not be confirmed`]
       : []),
     ...(schedules.inconclusive * 2 > schedules.total ? ['most schedules were inconclusive'] : []),
+    ...(undecidedReasons.length > 0
+      ? [
+          `${formatCount(undecidedReasons.length, 'run')} had no verdict although the faults worked: ${undecidedReasons[0]}`,
+        ]
+      : []),
     ...checks.flatMap(({ name, evaluated }) =>
       hasEvidence && evaluated === 0 ? `"${name}" could not be evaluated in any schedule` : [],
     ),
@@ -135,14 +142,10 @@ function judge(
   return { outcome: 'inconclusive', headline: `${found}, but ${problem}`, problems };
 }
 
-/** A scenario without any checks of its own looks only for crashes. One whose checks are all unused wanted more. */
-function hasLostAllChecks({ header, samplePlan, lab }: HuntRecord): boolean {
-  return (
-    header.unusedChecks.length > 0 &&
-    samplePlan.checks.length === 0 &&
-    samplePlan.settled.every(({ text }) => text.trim() === 'true') &&
-    listAssertionObservers(lab.plan).length === 0
-  );
+/** A scenario may leave out all checks on purpose, to look only for crashes. That needs a daemon. */
+function lacksChecks({ header, samplePlan, lab }: HuntRecord): boolean {
+  const isForCrashes = header.unusedChecks.length === 0 && lab.nodes.some(({ services }) => services.length > 0);
+  return listCheckNames(samplePlan).length === 0 && listAssertionObservers(lab.plan).length === 0 && !isForCrashes;
 }
 
 export function formatSteps(schedule: Schedule): readonly string[] {
@@ -177,9 +180,7 @@ function toReportFinding(finding: Finding, index: number): ReportFinding {
       ? ['The saved scenario did not fail when it was run, so the lab is not repeatable.']
       : []),
     ...(finding.control === 'pass' ? [`The control passes "${check}" with these steps.`] : []),
-    ...(finding.control === 'inconclusive'
-      ? ['The control was inconclusive, lacks a target, or also fails without faults.']
-      : []),
+    ...(finding.controlProblem === undefined ? [] : [toSentence(finding.controlProblem)]),
   ];
   return {
     number: index + 1,

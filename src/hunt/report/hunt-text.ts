@@ -1,4 +1,4 @@
-import { toSentence } from '../../check/format.ts';
+import { formatCount, toSentence } from '../../check/format.ts';
 import { formatShellCommand, OUTCOME_LABELS } from '../../report/format-values.ts';
 import { formatLabeledLine, joinLineBlocks, OUTCOME_STYLES, toPrintableLine, type Paint } from '../../report/paint.ts';
 import { getHuntLists, type HuntList } from './hunt-lists.ts';
@@ -23,10 +23,12 @@ export function renderHuntText(report: HuntReport, locate: (name: string) => str
     return `${item.count} × ${item.reason}${item.scenarioFile === null ? '' : ` (${locate(item.scenarioFile)})`}`;
   };
   const formatFinding = (finding: ReportFinding): readonly string[] => {
-    const { number, sentence, steps, scenarioFile, reportFile } = finding;
+    const { number, sentence, steps, scenarioFile, reportFile, similar } = finding;
+    const more = similar.length > 1 ? ` and ${formatCount(similar.length - 1, 'other set')} of faults` : '';
     const lines = [
       ...steps.map((step) => `- ${step}`),
       describeFinding(finding).join(' '),
+      ...(similar.length === 0 ? [] : [`Also found with ${similar[0]}${more}.`]),
       ...(scenarioFile === null ? [] : [formatShellCommand(['chaos', 'run', locate(scenarioFile)])]),
       ...(reportFile === null ? [] : [locate(reportFile)]),
     ];

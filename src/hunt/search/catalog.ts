@@ -37,11 +37,8 @@ export function buildCatalog({ lab, limits, timeline, isValid }: CatalogInputs):
     const fault = { kind, settings: { ...settings, ...vary?.(dice) } };
     return isValid({ seed: 1, steps: [{ fault, atMs: 500, forMs: Math.min(1000, limits.longestFaultMs) }] });
   };
-  const options = [
-    ...listTimelineOptions(timeline).filter(isUsable),
-    ...listNodeOptions(lab, limits),
-    ...listLinkOptions(lab, limits),
-  ];
+  const examples = listTimelineOptions(timeline);
+  const options = [...examples.filter(isUsable), ...listNodeOptions(lab, limits), ...listLinkOptions(lab, limits)];
   const optionsByKind = new Map(
     [...groupBy(options, ({ kind }) => kind)].filter(
       ([kind, ofKind]) => limits.kinds.has(kind) && ofKind.slice(0, MAX_TESTED_OPTIONS).some(isUsable),
@@ -49,8 +46,10 @@ export function buildCatalog({ lab, limits, timeline, isValid }: CatalogInputs):
   );
   const explain = (kind: string): string => {
     if (!limits.kinds.has(kind)) return "excluded by the 'hunt' block";
-    if (KINDS_FROM_TIMELINE.includes(kind)) return "used only if the scenario's timeline has an example";
-    return 'no suitable target';
+    if (!KINDS_FROM_TIMELINE.includes(kind)) return 'no suitable target';
+    return examples.some((example) => example.kind === kind)
+      ? "the timeline's example reads a file, or its target or duration is outside the limits of the 'hunt' block"
+      : "used only if the scenario's timeline has an example";
   };
   const unused = Object.keys(faultKinds).filter((kind) => !optionsByKind.has(kind));
   return { optionsByKind, unusedKinds: unused.map((kind) => ({ kind, reason: explain(kind) })) };

@@ -64,6 +64,9 @@ describe('chaos hunt', () => {
     assert.match(run(`hunt short.yml ${SHORT_HUNT_OPTIONS} --jobs 1 --out b`, 1), /resuming: the results of \d+ runs/);
     assert.deepEqual(getHuntResult(read('b/hunt.json')), getHuntResult(read('a/hunt.json')));
 
+    run(`hunt short.yml ${SHORT_HUNT_OPTIONS} --for 1ms --out b`, 1);
+    assert.deepEqual(getHuntResult(read('b/hunt.json')), getHuntResult(read('a/hunt.json')));
+
     const { accept } = JSON.parse(read('a/hunt.json')).findings[0];
     write('short.yml', SHORT.replace('30s }', `30s, accept: [${accept}] }`));
     assert.match(run(`hunt short.yml ${SHORT_HUNT_OPTIONS} --out a`, 0), /Accepted findings\n.*seen in \d+ run/);

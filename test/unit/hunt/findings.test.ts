@@ -57,6 +57,27 @@ describe('the findings of a hunt', () => {
     assert.ok(accepted[0].count > 0);
   });
 
+  it('passes the same schedules with the entries that it offers for hunt.accept', async () => {
+    const model = failsIf((steps) => steps.some((step) => stopsRedis(step) && step.fault.settings.node === 'a1'));
+    const limits = 'hunt:\n  nodes: a1\n  kinds: [kill, node-stop]\n';
+    // The first schedule of this seed has a node-stop, which shrinks to a kill.
+    const seed = 2;
+    for (const runs of [1, 12]) {
+      const entries = (await hunt(limits, model, { seed, runs })).findings.flatMap((finding) => finding.accept);
+      assert.equal((await hunt(`${limits}  accept: [${entries}]\n`, model, { seed, runs })).outcome, 'pass');
+    }
+  });
+
+  for (const link of ['a1:eth1', 'sw~a1']) {
+    it(`accepts a fault on a link that the entry calls ${link}`, async () => {
+      const text = `hunt: { links: a1~sw, kinds: carrier-loss, accept: [{ check: safe, faults: [{ carrier-loss: { link: '${link}' } }], reason: known }] }`;
+      const model = failsIf((steps) => steps.some((step) => isFault(step, 'carrier-loss', { link: 'a1~sw' })));
+      const { outcome, accepted } = await hunt(text, model, { runs: 10 });
+      assert.equal(outcome, 'pass');
+      assert.ok(accepted[0].count > 0);
+    });
+  }
+
   it('does not accept the same fault on another node', async () => {
     const model = failsIf((steps) => steps.some(isLongPause));
     const { findings } = await hunt(accept('{ pause: { node: a1 } }'), model, { runs: 80 });
@@ -121,14 +142,14 @@ describe('the findings of a hunt', () => {
   it('keeps a finding if the control is inconclusive', async () => {
     const model = failsIf((steps) => steps.some(isLongPause));
     const { findings } = await hunt(KINDS, model, { control: () => ({ outcome: 'inconclusive' }) });
-    assert.match(findings[0].notes.join(), /control was inconclusive/);
+    assert.match(findings[0].notes.join(), /control gave no result for "safe": modeled/);
   });
 
   it('keeps a finding if the control fails by itself after some time', async () => {
     const control = failsIf((_, schedule) => (schedule.idleMs ?? getScheduleEndMs(schedule)) > 2000);
     const model = failsIf((steps) => steps.some(isLongPause));
     const { findings, alsoInControl } = await hunt(KINDS, model, { control });
-    assert.match(findings[0].notes.join(), /also fails without faults/);
+    assert.match(findings[0].notes.join(), /fails in the control even without faults/);
     assert.deepEqual(alsoInControl, []);
   });
 
@@ -176,6 +197,12 @@ describe('the findings of a hunt', () => {
       /could not be confirmed/,
     ],
     ['most schedules are inconclusive', '', () => ({ outcome: 'inconclusive' }), /most schedules were inconclusive/],
+    [
+      'one schedule has no verdict although its faults worked',
+      KINDS,
+      ({ steps }) => (steps.length === 4 ? { outcome: 'inconclusive', reason: 'a signal is unknown' } : {}),
+      /had no verdict although the faults worked: a signal is unknown/,
+    ],
     ['a check was never evaluated', '', () => ({ passedChecks: ['settled'] }), /"safe" could not be evaluated/],
     [
       'an assertion was never satisfied',
@@ -200,6 +227,32 @@ describe('the findings of a hunt', () => {
       const scenario = SCENARIO.replace('<= 1 }', '<= 1, during: stop }');
       const text = `timeline: [{ id: stop, at: 1s, for: 1s, node-stop: { node: a1 } }]\n${settled}\n`;
       const { report } = await runModeledHunt(await prepare(path(), text, { scenario }), () => ({}), { runs: 3 });
+      assert.equal(report.outcome, expected);
+    });
+  }
+
+  for (const [title, fields] of [
+    ['had no effect', { blamedSteps: [0] }],
+    ['was not injected', { steps: [null, null, null, null] }],
+  ]) {
+    it(`passes if a few schedules are inconclusive because a step ${title}`, async () => {
+      const model = ({ steps }) => (steps.length === 4 ? { outcome: 'inconclusive', ...fields } : {});
+      const { outcome, schedules } = await hunt(KINDS, model);
+      assert.ok(schedules.inconclusive > 0);
+      assert.equal(outcome, 'pass');
+    });
+  }
+
+  for (const [image, expected] of [
+    ['chaos/redis', 'pass'],
+    ['chaos/linux', 'inconclusive'],
+  ]) {
+    it(`ends as ${expected} without any check in a lab of ${image}`, async () => {
+      const scenario = 'name: sites\nlab: sites.clab.yml\n';
+      const editLab = (text) => text.replace('chaos/redis', image);
+      const { report } = await runModeledHunt(await prepare(path(), '', { scenario, editLab }), () => ({}), {
+        runs: 3,
+      });
       assert.equal(report.outcome, expected);
     });
   }

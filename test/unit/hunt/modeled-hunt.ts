@@ -64,9 +64,12 @@ function toSummary(schedule, { failed = [], outcome = failed.length > 0 ? 'fail'
   };
 }
 
+const NO_HISTORY = { hasResult: () => false, listSuspects: () => [], addSuspect: () => undefined };
+
 /** Returns the report, and the schedules in the order in which they were run. */
 export async function runModeledHunt(prepared, model, options = {}) {
   const { runs = 40, slots = 1, seed = 1, mode = 'guided', control, countTurns = () => 1 } = options;
+  const { history = NO_HISTORY, isTimeUp = () => false } = options;
   const schedules = [];
   const runWith = async (chosenModel, schedule) => {
     for (let turns = countTurns(schedule); turns > 0; turns--) await nextTurn();
@@ -79,7 +82,8 @@ export async function runModeledHunt(prepared, model, options = {}) {
     maxSchedules: runs,
     maxFindings: Infinity,
     otherSeedCount: 10,
-    isTimeUp: () => false,
+    isTimeUp,
+    history,
     runner: {
       run: (schedule) => (schedules.push(schedule), runWith(model, schedule)),
       runControl: control && ((schedule) => runWith(control, schedule)),

@@ -68,6 +68,22 @@ describe('the scenarios of a hunt', () => {
     assert.deepEqual(recovery, { type: 'time', forNs: 90e9 });
   });
 
+  it('leaves reached checks and reactions to a fault out of a run without faults', async () => {
+    const checks = `  - { name: alarm, eventually: not copies.in-sync, of: last-fault.start, within: 2s }
+  - { name: during, always: not copies.in-sync, during: last-fault.start .. last-fault.end }
+  - { name: failover, back: copies.in-sync, of: last-fault.start, within: 9s }
+  - { name: recovered, reached: copies.in-sync, during: after the last fault + 2s }
+`;
+    const { subject } = await prepare(path(), checks);
+    const listNames = ({ checks, reached = [] }) => [...checks, ...reached].map(({ name }) => name);
+    assert.deepEqual(listNames(subject.planSchedule({ seed: 1, steps: [] })), ['safe', 'failover']);
+    assert.deepEqual(listNames(subject.planSchedule(SCHEDULE)), ['safe', 'alarm', 'during', 'failover', 'recovered']);
+  });
+
+  it('lists the allowed exits that depend on the replaced timeline', async () => {
+    assert.deepEqual((await open()).template.unusedExits, ['{node: a1, program: redis, during: step-1}']);
+  });
+
   it('keeps an empty list of settled conditions', async () => {
     const { subject } = await prepare(path(), 'settled: []\n');
     assert.deepEqual(subject.planSchedule(SCHEDULE).settled, []);

@@ -1,0 +1,56 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { HuntJournal } from '../../../src/cli/hunt/hunt-journal.ts';
+import { useTempDirectory } from '../../scratch.ts';
+import { failsIf, isFault, prepare, runModeledHunt } from './modeled-hunt.ts';
+
+const KINDS = 'hunt:\n  kinds: [kill, pause, black-hole]\n';
+const failsOnPause = failsIf((steps) => steps.some((step) => isFault(step, 'pause')));
+
+describe('a resumed hunt', () => {
+  const { path } = useTempDirectory();
+
+  async function hunt(text, model, { known = [], setup = 'same', seed = 1, ...options } = {}) {
+    const journal = await HuntJournal.open(join(path(), 'hunt.ndjson'), setup);
+    const history = {
+      hasResult: (schedule) => known.some((each) => JSON.stringify(each) === JSON.stringify(schedule)),
+      listSuspects: () => journal.listSuspects(seed),
+      addSuspect: (suspect) => journal.addSuspect(seed, suspect),
+    };
+    return runModeledHunt(await prepare(path(), text), model, { runs: 20, seed, history, ...options });
+  }
+  const isTimeUp = () => true;
+
+  it('goes through the known schedules even if the time is up', async () => {
+    const first = await hunt(KINDS, failsOnPause);
+    const second = await hunt(KINDS, failsOnPause, { known: first.schedules, isTimeUp });
+    assert.equal(second.report.schedules.total, 20);
+    assert.deepEqual(second.report.findings, first.report.findings);
+  });
+
+  it('reports an earlier failure that it does not generate again', async () => {
+    await hunt(KINDS, failsOnPause);
+    const { report } = await hunt(KINDS, failsOnPause, { isTimeUp });
+    assert.equal(report.outcome, 'fail');
+    assert.match(report.findings[0].steps.join(), /pause/);
+  });
+
+  it('reports an earlier schedule without a verdict', async () => {
+    const model = ({ steps }) => (steps.length === 3 ? { outcome: 'inconclusive' } : {});
+    await hunt(KINDS, model);
+    const { report } = await hunt(KINDS, model, { isTimeUp });
+    assert.match(report.problems.join(), /had no verdict although the faults worked/);
+  });
+
+  for (const [title, text, options] of [
+    ['that are now accepted', `${KINDS}  accept: [{ check: safe, faults: [{ pause: {} }], reason: known }]\n`, {}],
+    ['outside the new limits', 'hunt: { kinds: kill }\n', {}],
+    ['of another seed', KINDS, { seed: 2 }],
+    ['of another lab', KINDS, { setup: 'other' }],
+  ]) {
+    it(`does not report earlier failures ${title}`, async () => {
+      await hunt(KINDS, failsOnPause);
+      assert.deepEqual((await hunt(text, failsOnPause, { isTimeUp, ...options })).report.findings, []);
+    });
+  }
+});
