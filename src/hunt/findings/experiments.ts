@@ -52,8 +52,7 @@ export class Experiments {
   /** Returns why `askControl` is inconclusive. */
   async explainControl(check: string, schedule: Schedule): Promise<string> {
     const summary = await this.#runner.runControl?.(schedule);
-    if (summary === undefined)
-      return "the faults do not fit the control's lab, for example because it lacks a target";
+    if (summary === undefined) return "the faults do not fit the control's lab, for example because it lacks a target";
     if ((await this.#runControl(check, schedule)) === undefined)
       return `"${check}" fails in the control even without faults`;
     return `the control gave no result for "${check}": ${summary.reason}`;

@@ -145,7 +145,8 @@ function judge(
 /** A scenario may leave out all checks on purpose, to look only for crashes. That needs a daemon. */
 function lacksChecks({ header, samplePlan, lab }: HuntRecord): boolean {
   const isForCrashes = header.unusedChecks.length === 0 && lab.nodes.some(({ services }) => services.length > 0);
-  return listCheckNames(samplePlan).length === 0 && listAssertionObservers(lab.plan).length === 0 && !isForCrashes;
+  const checks = [...listCheckNames(samplePlan), ...(samplePlan.reached ?? []), ...listAssertionObservers(lab.plan)];
+  return checks.length === 0 && !isForCrashes;
 }
 
 export function formatSteps(schedule: Schedule): readonly string[] {

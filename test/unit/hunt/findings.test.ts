@@ -257,6 +257,18 @@ describe('the findings of a hunt', () => {
     });
   }
 
+  it('can pass with a reached check alone', async () => {
+    const scenario = `name: sites
+lab: sites.clab.yml
+probes: { ping: { icmp: { from: a1, to: a2 } } }
+expect: [{ name: lost, reached: not ping.ok }]
+`;
+    const model = () => ({ goals: [{ name: 'lost', type: 'reached', isMet: true }] });
+    const editLab = (text) => text.replace('chaos/redis', 'chaos/linux');
+    const prepared = await prepare(path(), '', { scenario, editLab });
+    assert.equal((await runModeledHunt(prepared, model, { runs: 3 })).report.outcome, 'pass');
+  });
+
   it('fails if only inconclusive runs get into the state of a reached check', async () => {
     const text = '  - { name: split, reached: copies.primaries == 0 }\n';
     const reachIn = (outcome) => (schedule) =>
