@@ -23,7 +23,11 @@ const environment = { PATH: process.env['PATH'], HOME: process.env['HOME'], LANG
 export function chaos(
   argv: readonly string[],
   cwd: string = tmpdir(),
-  { env = {}, input }: { env?: Readonly<Record<string, string>>; input?: string } = {},
+  {
+    env = {},
+    input,
+    timeoutMs = 100_000,
+  }: { env?: Readonly<Record<string, string>>; input?: string; timeoutMs?: number } = {},
 ): CliResult {
   const { status, stdout, stderr } = spawnSync(process.execPath, [main, ...argv], {
     cwd,
@@ -31,7 +35,7 @@ export function chaos(
     ...(input !== undefined && { input }),
     encoding: 'utf8',
     // Stop a hanging command before the test times out.
-    timeout: 100_000,
+    timeout: timeoutMs,
   });
   return { code: status, stdout, stderr };
 }

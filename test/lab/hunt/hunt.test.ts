@@ -12,14 +12,16 @@ import { formatShortHunt, getHuntResult, SHORT_HUNT_OPTIONS } from './short-hunt
 
 const REDIS_BUG = fileURLToPath(new URL('../../../bench/known-bugs/01-redis-empty-master/', import.meta.url));
 
-describe('chaos hunt', () => {
+describe('chaos hunt', function () {
+  this.timeout(1_200_000);
   const { path } = useTempDirectory();
   const read = (name: string): string => readFileSync(join(path(), name), 'utf8');
   const write = (name: string, text: string): void => writeFileSync(join(path(), name), text);
   const SHORT = formatShortHunt('pair.clab.yml');
 
   function run(commandLine: string, expectedCode: number): string {
-    const { code, stdout, stderr } = chaos(commandLine.split(' '), path());
+    // One hunt starts dozens of labs.
+    const { code, stdout, stderr } = chaos(commandLine.split(' '), path(), { timeoutMs: 500_000 });
     assert.equal(code, expectedCode, stdout + stderr);
     return stdout + stderr;
   }
@@ -64,7 +66,7 @@ describe('chaos hunt', () => {
     assert.match(run(`hunt short.yml ${SHORT_HUNT_OPTIONS} --jobs 1 --out b`, 1), /resuming: the results of \d+ runs/);
     assert.deepEqual(getHuntResult(read('b/hunt.json')), getHuntResult(read('a/hunt.json')));
 
-    run(`hunt short.yml ${SHORT_HUNT_OPTIONS} --for 1ms --out b`, 1);
+    run(`hunt short.yml ${SHORT_HUNT_OPTIONS} --for 1s --jobs 1 --out b`, 1);
     assert.deepEqual(getHuntResult(read('b/hunt.json')), getHuntResult(read('a/hunt.json')));
 
     const { accept } = JSON.parse(read('a/hunt.json')).findings[0];
