@@ -121,7 +121,7 @@ export class HuntRuns implements AsyncDisposable {
     return getOrCreate(this.#recent, key, () => this.#track(this.#runOrReuse(subject, schedule, key)));
   }
 
-  /** Returns what the journal knows about earlier hunts with this seed. Call `openJournal` before using it. */
+  /** Returns the journal's record of earlier hunts with this seed. Call `openJournal` before using it. */
   getHistory(seed: number): HuntHistory {
     return {
       hasResult: (schedule) => this.#journal?.find(this.#getKey(this.#options.subject, schedule)) !== undefined,
