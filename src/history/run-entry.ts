@@ -1,6 +1,7 @@
 import type { RunFile, RunSources } from '../events/run-file.ts';
 import type { MeasureStatus } from '../check/result.ts';
 import { getRunVariant } from '../report/build-report.ts';
+import { getMeasureStatus } from '../report/measure-status.ts';
 import type { Report, ReportCheck, ReportMeasure } from '../report/report.ts';
 import { ranAsConfigured } from '../report/run-table.ts';
 import type { BetterDirection } from '../scenario/schema-check.ts';
@@ -115,7 +116,7 @@ export function toRunEntry(report: Report, directory: string, reportFileName: st
     })),
     measures: report.measures.map((measure) => {
       const { name, unit, value, better = null, answered } = measure;
-      const status = isMeasured ? (measure.status ?? inferStatusFromNotes(measure)) : 'unknown';
+      const status = isMeasured ? getMeasureStatus(measure) : 'unknown';
       return {
         name,
         unit,
@@ -129,16 +130,6 @@ export function toRunEntry(report: Report, directory: string, reportFileName: st
     ...(run.sources !== undefined && { plan: run.sources.plan }),
     madeOf: collectInputs(run),
   };
-}
-
-/** Reports of older versions have no status. Their notes state the same facts in fixed phrases. */
-function inferStatusFromNotes({ value, notes }: ReportMeasure): MeasureStatus {
-  const hasNote = (phrase: string): boolean => notes.some((note) => note.includes(phrase));
-  if (value !== null) {
-    return hasNote('which is left out') || hasNote('before the end of the window') ? 'partial' : 'exact';
-  }
-  if (hasNote(' saw no change in ')) return 'no-change';
-  return hasNote(' did not converge ') ? 'not-converged' : 'unknown';
 }
 
 function getVariantWithControlFlag({
