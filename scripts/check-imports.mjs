@@ -88,7 +88,7 @@ const LAYERS = [
     name: 'report',
     files: /^report\//,
     may: `${CORE} fault observe probe plan events check ledger`,
-    packages: `${PURE} preact @preact/signals`,
+    packages: `${PURE} preact @preact/signals simple-statistics`,
     node: 'crypto',
   },
   // Dashboards and comparisons over many runs.

@@ -1,10 +1,16 @@
 import { formatCount, formatNs, formatDecimal } from '../check/format.ts';
 import { alignColumns } from './columns.ts';
+import { buildCurves, type CurveRun, type Curves } from './curves/build-curves.ts';
+import { CURVES_STYLE, renderCurvesHtml } from './curves/curves-html.ts';
+import { renderCurvesMarkdown, renderCurvesText } from './curves/curves-text.ts';
 import { OUTCOME_COUNT_LABELS, OUTCOME_LABELS } from './format-values.ts';
 import { escapeMarkupAndQuotes as escapeHtml } from './escape-text.ts';
 import { renderMarkdownTable, escapeMarkdown } from './markdown.ts';
+import { getMeasureStatus } from './measure-status.ts';
 import type { Report, ReportMeasure } from './report.ts';
 import { sanitizeStrings } from './sanitize-strings.ts';
+import { tableFileNames } from './table-files.ts';
+import { wrapWords } from './wrap-words.ts';
 import { renderHtmlDocument } from './html/html-page.ts';
 import { groupBy } from '../collections/group-by.ts';
 import { sum, sumBy, unique } from '../collections/lists.ts';
@@ -16,6 +22,8 @@ export interface RunTable {
   readonly measures: readonly { readonly name: string; readonly unit: string }[];
   readonly rows: readonly RunTableRow[];
   readonly spread: readonly RunTableSpread[];
+  /** Absent if all runs have the same parameter values. */
+  readonly curves?: Curves;
 }
 
 export interface RunTableRow {
@@ -51,8 +59,14 @@ export interface RunTableSpread {
 /**
  * Builds the table for several runs.
  * @param links the path of each run's report.html, relative to the table
+ * @param missingRuns the runs of the batch that have no report. Only the curves count them.
  */
-export function buildRunTable(reports: Iterable<Report>, links: readonly string[] = []): RunTable {
+export function buildRunTable(
+  reports: Iterable<Report>,
+  links: readonly string[] = [],
+  missingRuns: readonly Pick<CurveRun, 'file' | 'variant'>[] = [],
+): RunTable {
+  const curveRuns: CurveRun[] = [];
   const unitsByName = new Map<string, string>();
   const partialRows: RunTableRow[] = [];
   let scenario: string | undefined;
@@ -60,6 +74,7 @@ export function buildRunTable(reports: Iterable<Report>, links: readonly string[
     scenario ??= report.run.scenario;
     for (const { name, unit } of report.measures) if ((unitsByName.get(name) ?? '') === '') unitsByName.set(name, unit);
     partialRows.push(toRow(report, links[partialRows.length] ?? null, [...unitsByName.keys()]));
+    curveRuns.push(toCurveRun(report));
   }
   const measures = [...unitsByName].map(([name, unit]) => ({ name, unit }));
   // A later run can have measures that the earlier runs lack.
@@ -68,7 +83,25 @@ export function buildRunTable(reports: Iterable<Report>, links: readonly string[
     const numbers = rows.map((row) => row.values[i]).filter((value) => typeof value === 'number');
     return numbers.length === 0 ? [] : [computeStatistics(name, unit, numbers)];
   });
-  return { schema: 'chaos.table/1', scenario: scenario ?? '', measures, rows, spread };
+  const curves = buildCurves([
+    ...curveRuns,
+    ...missingRuns.map(({ file, variant }): CurveRun => ({ file, variant, measures: [], problem: 'no-report' })),
+  ]);
+  return { schema: 'chaos.table/1', scenario: scenario ?? '', measures, rows, spread, ...(curves && { curves }) };
+}
+
+function toCurveRun(report: Report): CurveRun {
+  const { run, digest, measures } = report;
+  return {
+    file: run.file,
+    variant: run.variant,
+    identity: `${run.seed} ${digest}`,
+    measures: measures.map((measure) => {
+      const { name, unit, value } = measure;
+      return { name, unit, value, status: getMeasureStatus(measure) };
+    }),
+    ...(!ranAsConfigured(report) && { problem: 'invalid-run' }),
+  };
 }
 
 function toRow(report: Report, link: string | null, measureNames: readonly string[]): RunTableRow {
@@ -216,6 +249,7 @@ export function renderRunTableText(rawTable: RunTable, width = 80): string {
     combinesVariants ? ['all parameter values together:', ...spread] : spread,
     isCollapsed ? wrapWords(`identical in all runs: ${identicalValues.join(', ')}`, width) : [],
     fitsWidth ? variantComparison : [],
+    table.curves === undefined ? [] : renderCurvesText(table.curves, width, tableFileNames(table.scenario)[2]),
   ].filter(({ length }) => length > 0);
   return `${[formatHeadline(table), ...blocks.flatMap((lines) => ['', ...lines])].join('\n')}\n`;
 }
@@ -228,18 +262,6 @@ function isIdenticalInAllRuns({ rows, measures }: RunTable, index: number): bool
   const { unit = '' } = measures[index] ?? {};
   const values = new Set(rows.map((row) => formatCell(row.values[index] ?? null, unit)));
   return rows.length > 1 && values.size === 1 && !values.has('-');
-}
-
-/** Wraps text at `width`, without breaking words. */
-function wrapWords(text: string, width: number): readonly string[] {
-  const lines: string[] = [];
-  for (const word of text.split(' ')) {
-    const last = lines.at(-1);
-    if (last !== undefined && last.length + 1 + word.length <= width) {
-      lines[lines.length - 1] = `${last} ${word}`;
-    } else lines.push(word);
-  }
-  return lines;
 }
 
 function formatMeasureLines(rows: readonly (readonly string[])[], visibleColumnNames: readonly string[]): string[] {
@@ -266,7 +288,8 @@ export function renderRunTableMarkdown(rawTable: RunTable): string {
   );
   const [head = [], ...variantComparison] = buildVariantRows(table);
   const variants = renderMarkdownTable(head, variantComparison);
-  const blocks = [`## ${escapeMarkdown(formatHeadline(table))}`, runs.join('\n'), variants, measures];
+  const curves = table.curves === undefined ? '' : renderCurvesMarkdown(table.curves);
+  const blocks = [`## ${escapeMarkdown(formatHeadline(table))}`, runs.join('\n'), variants, measures, curves];
   return `${blocks.filter((block) => block !== '').join('\n\n')}\n`;
 }
 
@@ -289,12 +312,14 @@ export function renderRunTableHtml(rawTable: RunTable, style: string): string {
   const title = formatHeadline(table);
   const body = `<main class="plain">
 <h1>${escapeHtml(title)}</h1>
+${table.curves === undefined ? '' : renderCurvesHtml(table.curves)}
 ${variants === undefined ? '' : renderSection('Comparison', variantHead, variantRows.map(renderNumericRow))}
 ${renderSection('Runs', ['run', 'result', 'reason'].map(renderHeaderCell), runs)}
 ${renderSection('Measures', renderNumericHead([...STATISTICS_HEADER, ...rows.map(link)]), measures)}
 </main>`;
   const policy = "default-src 'none'; style-src 'unsafe-inline'";
-  return renderHtmlDocument({ title, contentSecurityPolicy: policy, style, body });
+  const fullStyle = table.curves === undefined ? style : style + CURVES_STYLE;
+  return renderHtmlDocument({ title, contentSecurityPolicy: policy, style: fullStyle, body });
 }
 
 function renderHeaderCell(html: string): string {

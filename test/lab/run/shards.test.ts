@@ -93,6 +93,27 @@ describe('chaos run --shard and chaos merge', () => {
     }
   });
 
+  it('draws the curves of a sweep, and counts the runs of a missing shard', () => {
+    appendFileSync(at('pair.yml'), 'measure: { down: { time: not ping.answered } }\n');
+    appendFileSync(at('pair.yml'), 'sweep: { outage: [1s, 500ms], seeds: 1..2 }\n');
+    for (const number of [1, 2]) run(`run pair.yml --shard ${number}/2 --keep-runs failed --out swept/${number}`);
+    const readCurves = (directory: string) => JSON.parse(read(`${directory}/table-pair.json`)).curves;
+
+    assert.match(run('merge swept --out complete'), /^outage +down \(s\)\n500ms +0\.\d+ \(/m);
+    const { parameters, measures } = readCurves('complete');
+    assert.deepEqual(parameters, [{ name: 'outage', values: ['500ms', '1s'] }]);
+    assert.deepEqual(
+      measures[0].estimates.map(({ n, mean }) => [n, Math.round(mean * 2) / 2]),
+      [
+        [2, 1],
+        [2, 0.5],
+      ],
+    );
+    assert.match(read('complete/table-pair.html'), /<svg [^>]*aria-label="down \(s\) against outage"/);
+
+    assert.match(run('merge swept/1 --out partial', 64), /down: no usable value in 2 of 4 runs \(2 without a report\)/);
+  });
+
   const damages = [
     ['was killed', () => editJson('shards/2/shard-2-of-3.json', (file) => ({ ...file, results: null })), /2\/3 has not finished/],
     ['lacks a run directory', () => rmSync(at('shards/1/pair-4'), { recursive: true }), /NOT RUN {2}pair seed 4 .*does not exist/],

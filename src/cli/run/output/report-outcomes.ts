@@ -21,7 +21,7 @@ import { isRunDirectory } from '../../../runner/bound/bound-entries.ts';
 import { formatBatchJunit } from './batch-junit.ts';
 import { formatBatchReached } from './batch-reached.ts';
 import { formatProblemRuns, formatPassedSummary } from './format-outcomes.ts';
-import { listFinished, type BatchResults, type FinishedOutcome } from './outcomes.ts';
+import { listFinished, listMissing, type BatchResults, type FinishedOutcome, type RunOutcome } from './outcomes.ts';
 import type { OutputSettings } from '../run-settings.ts';
 import { checkWritable } from './check-writable.ts';
 
@@ -54,7 +54,7 @@ export function reportOutcomes(results: BatchResults, settings: OutputSettings, 
   const finished = listFinished(outcomes);
   if (settings.json) printJson(results, io);
   if (settings.junit !== undefined) writeParts(settings.junit, formatBatchJunit(results, io.cwd));
-  const tables = batchDirectory === undefined ? [] : buildTables(finished, batchDirectory);
+  const tables = batchDirectory === undefined ? [] : buildTables(outcomes, batchDirectory);
   if (batchDirectory !== undefined) writeTables(batchDirectory, tables);
   const reachedLines = formatBatchReached(results.reached ?? []);
   if (settings.json) {
@@ -116,15 +116,25 @@ function printOpenHint(run: FinishedOutcome | undefined, io: Io): void {
 }
 
 /** Builds a table for each scenario that ran more than once. */
-function buildTables(finished: readonly FinishedOutcome[], batchDirectory: string): readonly RunTable[] {
-  return [...groupBy(finished, ({ run }) => run.scenario).values()]
-    .filter((group) => group.length > 1)
+function buildTables(outcomes: readonly RunOutcome[], batchDirectory: string): readonly RunTable[] {
+  return [...groupBy(outcomes, ({ run }) => run.scenario).values()]
+    .filter((group) => listFinished(group).length > 1)
     .map((group) => buildTable(group, batchDirectory));
 }
 
-function buildTable(runs: readonly FinishedOutcome[], batchDirectory: string): RunTable {
+function buildTable(outcomes: readonly RunOutcome[], batchDirectory: string): RunTable {
+  const runs = listFinished(outcomes);
   const links = runs.map(({ directory }) => relative(batchDirectory, findReportPath(directory)));
-  return buildRunTable(readReports(runs), links);
+  const missingRuns = listMissing(outcomes).map(({ run }) => run);
+  return buildRunTable(readReportsWithListedFile(runs), links, missingRuns);
+}
+
+/** Curves keep the runs of different files apart, but shards and resumed runs may spell one path in several ways. */
+function* readReportsWithListedFile(runs: readonly FinishedOutcome[]): Generator<Report, void> {
+  for (const { run, readReport } of runs) {
+    const report = readReport();
+    yield { ...report, run: { ...report.run, file: run.file } };
+  }
 }
 
 /** Writes the tables next to the run directories. */

@@ -1,0 +1,114 @@
+import { formatCount, formatList } from '../../check/format.ts';
+import { maxOf, minOf, sumBy } from '../../collections/lists.ts';
+import type { CurveMeasure, Curves } from './build-curves.ts';
+import type { CurveLayout, CurveSeries } from './curve-layout.ts';
+import { countExcluded, type Estimate, type ExclusionReason } from './estimate.ts';
+
+const EXCLUSION_LABELS: Readonly<Record<ExclusionReason, string>> = {
+  partial: 'only partly observed',
+  unknown: 'unknown',
+  'no-change': 'with no change seen',
+  'no-reroute': 'not rerouted',
+  'not-converged': 'not converged',
+  'invalid-run': 'invalid',
+  'no-report': 'without a report',
+  'duplicate-run': 'identical to another run',
+  'not-measured': 'without this measure',
+  'other-type': 'with another type or unit',
+};
+
+/** Says what the numbers in the tables are. */
+export function describeMethod({ cells }: Curves): string {
+  const counts = cells.map(({ runs }) => runs);
+  const [min, max] = [minOf(counts), maxOf(counts)];
+  if (max === 1) return 'One run per combination. Confidence intervals need more seeds (--seeds 1..10).';
+  return `Means with 95 % confidence intervals, ${min === max ? max : `${min} to ${max}`} runs per combination.`;
+}
+
+export function describeOmittedMeasures({ omittedMeasures }: Curves): readonly string[] {
+  if (omittedMeasures.length === 0) return [];
+  return [`The sweep has too many combinations to compute the means of ${formatList(omittedMeasures)}.`];
+}
+
+/** Explains the label 'all equal', if a cell has it. */
+export function explainAllEqual(measures: readonly CurveMeasure[]): readonly string[] {
+  const isUsed = measures.some(({ estimates }) => estimates.some(({ interval }) => interval === 'all-equal'));
+  return isUsed ? ['"all equal": the runs gave one value, so there is no interval. Other seeds may differ.'] : [];
+}
+
+/** Returns, for example, 'outage (s)'. */
+export function formatMeasureTitle({ name, unit, type }: CurveMeasure): string {
+  if (type === 'boolean') return `${name} (% of runs true)`;
+  return unit === '' ? name : `${name} (${unit})`;
+}
+
+/** Counts the runs that have no usable value, in all cells. Returns no sentence if there are none. */
+export function describeExclusions({ name, estimates }: CurveMeasure): readonly string[] {
+  const excluded = sumBy(estimates, countExcluded);
+  if (excluded === 0) return [];
+  const reasons = Object.entries(EXCLUSION_LABELS).flatMap(([reason, label]) => {
+    const count = sumBy(estimates, (estimate) => estimate.excluded[reason as ExclusionReason] ?? 0);
+    return count === 0 ? [] : [`${count} ${label}`];
+  });
+  const total = excluded + sumBy(estimates, ({ n }) => n);
+  const warning = excluded < total ? ' The means leave them out, and may be biased.' : '';
+  return [`${name}: no usable value in ${excluded} of ${formatCount(total, 'run')} (${reasons.join(', ')}).${warning}`];
+}
+
+/** Returns a sentence that replaces the curves of a measure, if it has one value in all runs or no value in any run. */
+export function describeFlatMeasure(measure: CurveMeasure): string | undefined {
+  const { name, unit, type, estimates } = measure;
+  if (estimates.every(({ n }) => n === 0)) return describeExclusions(measure)[0];
+  const value = estimates[0]?.mean ?? NaN;
+  const isConstant = estimates.every((each) => each.mean === value && each.low === null && countExcluded(each) === 0);
+  if (!isConstant) return undefined;
+  const text = type === 'boolean' ? String(value > 0) : `${formatNumber(value)} ${unit}`.trimEnd();
+  return `${name}: ${text} in all ${sumBy(estimates, ({ n }) => n)} runs.`;
+}
+
+/** Returns a header row, and one row for each value of the parameter. */
+export function buildTableRows(
+  { cells }: Curves,
+  { parameter, values }: CurveLayout,
+  series: readonly CurveSeries[],
+): readonly (readonly string[])[] {
+  const usualRuns = maxOf(cells.map(({ runs }) => runs));
+  const rows = values.map((value, i) => [
+    value,
+    ...series.map(({ estimates }) => formatEstimate(estimates[i], usualRuns)),
+  ]);
+  return [[parameter, ...series.map(({ label }) => label)], ...rows];
+}
+
+/**
+ * Returns, for example, '74.9 (69.6 to 80.2)' or '12 (all equal) [3 of 5 runs]'. The number of runs is stated if it is
+ * not `usualRuns`.
+ */
+export function formatEstimate(estimate: Estimate | undefined, usualRuns = 0): string {
+  if (estimate === undefined) return 'not run';
+  const { n } = estimate;
+  const runs = n + countExcluded(estimate);
+  if (n < runs) return `${formatMean(estimate)} [${n} of ${formatCount(runs, 'run')}]`;
+  return n === usualRuns ? formatMean(estimate) : `${formatMean(estimate)} [${formatCount(n, 'run')}]`;
+}
+
+function formatMean({ mean, low, high, interval }: Estimate): string {
+  if (mean === null) return 'no value';
+  if (low === null || high === null) return `${formatNumber(mean)}${interval === 'all-equal' ? ' (all equal)' : ''}`;
+  // Show two digits of the margin of error. More would be noise, and fewer could hide the width of the interval.
+  const decimals = countDecimals(Math.max(high - mean, mean - low), 2);
+  const format = (value: number): string => (value === 0 ? '0' : value.toFixed(decimals));
+  return `${format(mean)} (${format(low)} to ${format(high)})`;
+}
+
+/** Rounds to four significant digits, but keeps all digits before the decimal point. */
+function formatNumber(value: number): string {
+  return String(Number(value.toFixed(countDecimals(value, 4))));
+}
+
+const MAX_DECIMALS = 12;
+
+function countDecimals(value: number, significantDigits: number): number {
+  const decimals = significantDigits - 1 - Math.floor(Math.log10(Math.abs(value)));
+  return Math.min(MAX_DECIMALS, Math.max(0, decimals));
+}
