@@ -3,11 +3,13 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { readScenario } from '../../../src/scenario/read-scenario.ts';
+import { expandSweep } from '../../../src/scenario/sweep.ts';
 import { planBundledScenario } from '../plan/plan-bundled-scenario.ts';
 
 const directory = fileURLToPath(new URL('../../../docs/findings', import.meta.url));
 const readPage = (name: string): string => readFileSync(join(directory, name), 'utf8');
-const pages = readdirSync(directory).filter((name) => name !== 'README.md');
+const pages = readdirSync(directory).filter((name) => name.endsWith('.md') && name !== 'README.md');
 
 /** Returns the arguments of each chaos command on a page. A shell expands the loops, with a `chaos` that only prints. */
 function listCommands(page: string): string[][] {
@@ -24,6 +26,13 @@ describe('docs/findings', () => {
       rows.map(([, number]) => Number(number)).sort((a, b) => a - b),
       Array.from({ length: 26 }, (_, i) => i + 1),
     );
+  });
+
+  it('gives a sweep for vrrp-loss.md that has the stated number of runs', () => {
+    const page = readPage('vrrp-loss.md');
+    const [, sweep] = /^echo '(sweep: .*)' >>/mu.exec(page);
+    const scenario = readScenario(`${readPage('../../scenarios/vrrp-loss.yml')}${sweep}\n`, 'vrrp-loss.yml');
+    assert.ok(page.includes(`The whole sweep has ${expandSweep(scenario).length} runs`));
   });
 
   for (const page of pages) {
