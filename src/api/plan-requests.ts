@@ -10,7 +10,7 @@ import type { RunOptions } from './run-scenario.ts';
 export interface PlanRequestsOptions extends Pick<RunOptions, 'noFaults' | 'kernel' | 'clock' | 'driver' | 'docker'> {
   /** The seeds, as a list or in the form of `--seeds`, such as `1..20`. Default: the seeds of the scenario's `sweep`, or 1. */
   readonly seeds?: string | readonly number[] | undefined;
-  /** Scenario parameters. A parameter that is set is not swept. */
+  /** Scenario parameters. A parameter that is set is not swept. `variant` selects one variant instead of all. */
   readonly set?: RunOptions['set'];
   /** The runs that keep their directory. Default: `all`. */
   readonly keep?: KeepPolicy | undefined;

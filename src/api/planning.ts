@@ -13,8 +13,7 @@ export interface PlanOptions extends Omit<MakePlanOptions, 'kinds'> {
 
 /**
  * Resolves a scenario against a lab. Read the lab with `labEnvironment(scenario, set)` first.
- * @throws ChaosError 'invalid' with all problems, 'not-yet' for valid but unsupported features, or 'usage' for invalid
- * options
+ * @throws ChaosError 'invalid' with all problems, or 'usage' for invalid options
  */
 export function makePlan(scenario: Scenario, topology: Topology, options: PlanOptions = { seed: 1 }): Plan {
   return makeInternalPlan(scenario, topology, { ...options, kinds: fromPublicKinds(options.kinds) });

@@ -12,6 +12,7 @@ import { DEFAULT_SEED } from '../runner/read/read-plan.ts';
 import { toScenarioRun, type ScenarioRun } from '../runner/scenario-run.ts';
 import { resolveParams } from '../scenario/params.ts';
 import type { Scenario } from '../scenario/read-scenario.ts';
+import { selectOneVariant } from '../scenario/variants.ts';
 import {
   callerOptionsShape,
   loadScenario,
@@ -25,7 +26,10 @@ import {
 export interface RunOptions {
   /** The random seed. Default: 1. */
   readonly seed?: number | undefined;
-  /** Scenario parameters, such as `{ loss: '10%' }`. The scenario's `sweep` is ignored. */
+  /**
+   * Scenario parameters, such as `{ loss: '10%' }`. The scenario's `sweep` is ignored. If the scenario has several
+   * variants, `variant` must name one.
+   */
   readonly set?: Readonly<Record<string, string | number | boolean>> | undefined;
   /** Runs the scenario without injecting its faults, as a control run. */
   readonly noFaults?: boolean | undefined;
@@ -87,7 +91,7 @@ async function runOnce(scenario: Scenario, options: z.output<typeof optionsSchem
   const { driver, kernel, clock, docker } = options;
   const place = { driver, kernel, clock, docker };
   await checkDriver(place);
-  const set = mapValues(options.set, String);
+  const set = selectOneVariant(scenario.data, mapValues(options.set, String));
   const cell = { params: set, values: resolveParams(scenario, set), seed };
   const request = await planRun(scenario, cell, {}, { place, noFaults, pauseAt: null });
   using interrupts = new SignalInterrupts(signal);

@@ -56,6 +56,19 @@ export const setOption = {
   schema: z.string().regex(/^[^=\s]+=/, 'expected NAME=VALUE'),
 } as const satisfies OptionSpec;
 
+/** For a command that works with a single variant. */
+export const variantOption = {
+  type: 'string',
+  value: 'NAME',
+  about: 'the variant to use, if the scenario has several',
+} as const satisfies OptionSpec;
+
+export const variantsOption = {
+  type: 'list',
+  value: 'NAME',
+  about: 'use only this variant of the scenario (default: all variants)',
+} as const satisfies OptionSpec;
+
 export const quietOption = {
   type: 'boolean',
   about: 'do not show progress',

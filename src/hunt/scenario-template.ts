@@ -8,6 +8,7 @@ import { formatParamValue, type Params } from '../scenario/params.ts';
 import type { Scenario } from '../scenario/read-scenario.ts';
 import type { StepData } from '../scenario/schema-step.ts';
 import type { ScenarioData } from '../scenario/schema.ts';
+import { belongsToOtherVariant, findVariant, parseVariantName, VARIANT_PARAM } from '../scenario/variants.ts';
 import { formatScenarioMs, toTimeline, type Schedule } from './schedule.ts';
 
 type YamlMap = Readonly<Record<string, unknown>>;
@@ -56,6 +57,11 @@ function withoutLastFault(entry: YamlMap): YamlMap {
   });
 }
 
+function withoutVariantName(entry: YamlMap): YamlMap {
+  const { only, ...rest } = entry;
+  return typeof only === 'string' && parseVariantName(only) !== undefined ? rest : entry;
+}
+
 /** Returns whether a check expects a reaction to the last fault, such as an alarm. A run without faults has none. */
 function expectsReaction(check: object): boolean {
   const times = JSON.stringify(TIME_KEYS.map((key) => (check as YamlMap)[key]));
@@ -68,7 +74,10 @@ export function toFlowYaml(value: unknown): string {
   return dump(value, { schema: CORE_SCHEMA, flowLevel: 0, lineWidth: -1, noRefs: true }).trimEnd();
 }
 
-/** Writes scenarios that have the lab, observers and checks of the user's scenario, and another timeline. */
+/**
+ * Writes scenarios that have the lab, observers and checks of the user's scenario, and another timeline. They have no
+ * variants, because the settings of the selected variant are written into them.
+ */
 export class ScenarioTemplate {
   readonly unusedChecks: UnusedCheck[] = [];
   /** The entries of `may-exit` that refer to a step of the timeline. */
@@ -84,6 +93,7 @@ export class ScenarioTemplate {
     this.#inputs = inputs;
     this.#source = scenario.document.value as YamlMap;
     for (const [index, check] of (scenario.data.expect ?? []).entries()) {
+      if (belongsToOtherVariant(check.only, inputs.params)) continue;
       const name = check.name ?? toFlowYaml(this.#getWritten('expect', index));
       const kept = this.#keepEntry('expect', index, check);
       if (check.known !== undefined) this.unusedChecks.push({ name, reason: 'it is marked as an expected failure' });
@@ -139,17 +149,24 @@ export class ScenarioTemplate {
   }
 
   #getLab(): unknown {
-    const { labFile: file, images } = this.#inputs;
+    const { labFile: file, images, params } = this.#inputs;
     const written = isMap(this.#source['lab']) ? this.#source['lab'] : {};
     const allImages = { ...(written['images'] as YamlMap | undefined), ...images };
-    const lab = { ...written, file, ...(Object.keys(allImages).length > 0 && { images: allImages }) };
+    const variantEnv = findVariant(this.#scenario.data, params)?.env;
+    const lab = {
+      ...written,
+      file,
+      ...(variantEnv !== undefined && { env: { ...(written['env'] as YamlMap | undefined), ...variantEnv } }),
+      ...(Object.keys(allImages).length > 0 && { images: allImages }),
+    };
     return Object.keys(lab).length === 1 ? file : lab;
   }
 
-  /** The values of `--set` become the defaults. */
+  /** The values of the variant and of `--set` become the defaults. `$variant` becomes an ordinary parameter. */
   #getParams(): YamlMap | undefined {
-    const written = this.#source['params'];
-    if (!isMap(written)) return undefined;
+    const declared = this.#source['params'] as YamlMap | undefined;
+    const written = this.#scenario.data.variants === undefined ? declared : { ...declared, [VARIANT_PARAM]: '' };
+    if (written === undefined) return undefined;
     return mapValues(written, (declaration, name) => {
       const value = formatParamValue(this.#inputs.params.get(name) ?? '');
       if (!isMap(declaration)) return value;
@@ -175,7 +192,7 @@ export class ScenarioTemplate {
   #keepEntry(section: 'expect' | 'may-exit', index: number, entry: object): KeptEntry | undefined {
     const timeline = createPlaceholderSteps(this.#inputs.topology);
     if (!this.#isValidWith({ [section]: [entry], timeline })) return undefined;
-    const written = this.#getWritten(section, index) as YamlMap;
+    const written = withoutVariantName(this.#getWritten(section, index) as YamlMap);
     const worksWithoutFaults = this.#isValidWith({ [section]: [withoutLastFault({ ...entry })] });
     return { written, faultless: worksWithoutFaults ? withoutLastFault(written) : undefined };
   }

@@ -3,7 +3,6 @@ import { ChaosError } from '../errors/chaos-error.ts';
 import { getPossibleTargets } from '../fault/planned-fault.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { KnownSignal } from '../scenario/expression/scope.ts';
-import { rejectUnsupportedFeatures } from '../scenario/unsupported-features.ts';
 import { resolveParams, type ParamOverrides } from '../scenario/params.ts';
 import { buildGuardSignals } from '../observe/signals.ts';
 import { ProblemCollector } from '../scenario/problem-collector.ts';
@@ -29,7 +28,7 @@ import { getLastStepEndNs, WindowResolver } from './window-resolver.ts';
 export interface MakePlanOptions {
   /** An integer from 0 to 2^53 - 1. */
   readonly seed: number;
-  /** The values from `--set name=value`. */
+  /** The values from `--set name=value`. If the scenario has variants, `variant` selects one. */
   readonly set?: ParamOverrides;
   /** Reads the files other than the lab that a scenario refers to. By default, no file exists. */
   readonly files?: ScenarioFileReader;
@@ -39,15 +38,13 @@ export interface MakePlanOptions {
 
 /**
  * Resolves a scenario against a lab. Read the lab with `labEnvironment(scenario, set)` first.
- * @throws ChaosError 'invalid' with all problems, 'not-yet' for valid but unsupported features, or 'usage' for invalid
- * options
+ * @throws ChaosError 'invalid' with all problems, or 'usage' for invalid options
  */
 export function makePlan(scenario: Scenario, topology: Topology, options: MakePlanOptions): Plan {
   const { seed, set = {}, kinds = allKinds, files: readFile = noFiles } = options;
   if (!Number.isSafeInteger(seed) || seed < 0) {
     throw new ChaosError('usage', `${seed} is not a valid seed; expected an integer from 0 to 2^53 - 1`);
   }
-  rejectUnsupportedFeatures(scenario);
   const params = resolveParams(scenario, set);
   const problems = new ProblemCollector(scenario.document);
   const groups = new NodeGroups(topology, scenario.data.groups ?? {}, problems);

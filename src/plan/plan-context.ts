@@ -6,6 +6,7 @@ import { parseExpression, type EvaluateCall } from '../scenario/expression/parse
 import type { Params } from '../scenario/params.ts';
 import type { ProblemCollector } from '../scenario/problem-collector.ts';
 import type { Scenario } from '../scenario/read-scenario.ts';
+import { belongsToOtherVariant, parseVariantName } from '../scenario/variants.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
 import type { NodeGroups } from './node-groups.ts';
 import type { PluginKinds } from './kinds.ts';
@@ -67,9 +68,10 @@ export function evaluateParamAt(
   return problems.attempt(path, () => evaluateParamExpression(parseExpression(text), params));
 }
 
-/** Evaluates an `only:` condition. An entry without one is included. */
+/** Evaluates `only:`, which is a variant name or a condition. An entry without one is included. */
 export function isIncluded(context: PlanContext, path: YamlPath, only: string | undefined): boolean {
   if (only === undefined) return true;
+  if (parseVariantName(only) !== undefined) return !belongsToOtherVariant(only, context.params);
   const value = evaluateParamAt(context, path, only);
   if (typeof value === 'boolean') return value;
   if (value !== undefined) context.problems.add(path, `'${only}' is not a condition`, { expected: '$loss > 10%' });

@@ -3,11 +3,12 @@ import { suggestName } from './suggest-name.ts';
 import { evaluateParamText, formatParamValue, resolveParams, type Params, type ParamOverrides } from './params.ts';
 import { ProblemCollector } from './problem-collector.ts';
 import type { Scenario } from './read-scenario.ts';
+import { findVariant } from './variants.ts';
 
 /**
  * Returns the environment variables that a scenario passes to its lab file, for containerlab's `${ADVERT:=1}` syntax.
  * For example, `lab: {env: {ADVERT: $advert in s}}` passes the parameter `advert` as a number of seconds. The lab file
- * must be read with these variables before the plan is made.
+ * must be read with these variables before the plan is made. The `env` of a variant overrides them.
  * @throws ChaosError 'invalid', or 'usage' for an invalid `set`
  */
 export function labEnvironment(scenario: Scenario, set: ParamOverrides = {}): Record<string, string> {
@@ -40,6 +41,26 @@ export function resolveLabImages(scenario: Scenario, set: ParamOverrides = {}): 
   );
 }
 
+/**
+ * Rejects a variable of the variant that the lab file does not read. The variant would silently run the same lab as the
+ * others.
+ * @throws ChaosError 'invalid'
+ */
+export function checkVariantEnvironment(scenario: Scenario, params: Params, labText: string): void {
+  const variant = findVariant(scenario.data, params);
+  // A template can build the name of a variable from parts.
+  if (variant?.env === undefined || labText.includes('{{')) return;
+  const used = [...labText.matchAll(/\$\{?#?(\w+)/gu)].map(([, name = '']) => name);
+  const problems = new ProblemCollector(scenario.document);
+  for (const name of Object.keys(variant.env).filter((key) => !used.includes(key))) {
+    problems.addAtKey(['variants', variant.name, 'env', name], `the lab file does not use the variable '${name}'`, {
+      expected: 'a variable that the lab file reads, as in ${NAME:=default}',
+      near: suggestName(name, used),
+    });
+  }
+  problems.throwIfAny();
+}
+
 function renderLabSection(
   scenario: Scenario,
   key: 'env' | 'images',
@@ -51,9 +72,12 @@ function renderLabSection(
     typeof lab === 'object' ? lab : {};
   const params = resolveParams(scenario, set);
   const problems = new ProblemCollector(scenario.document);
+  const variant = key === 'env' ? findVariant(scenario.data, params) : undefined;
   const values: Record<string, string> = {};
-  for (const [name, text] of Object.entries(labData[key] ?? {})) {
-    const value = problems.attempt(['lab', key, name], () => render(text, params));
+  for (const [name, text] of Object.entries({ ...labData[key], ...variant?.env })) {
+    const isFromVariant = variant?.env !== undefined && Object.hasOwn(variant.env, name);
+    const path = isFromVariant ? ['variants', variant.name, key, name] : ['lab', key, name];
+    const value = problems.attempt(path, () => render(text, params));
     if (value !== undefined) values[name] = value;
   }
   problems.throwIfAny();

@@ -11,6 +11,7 @@ import { ProblemCollector } from './problem-collector.ts';
 import { dimensionExamples, formatQuantity, convertToUnit, parseQuantity } from './quantity-format.ts';
 import type { Scenario } from './read-scenario.ts';
 import type { ParamData } from './schema.ts';
+import { getVariant, VARIANT_PARAM } from './variants.ts';
 import type { YamlDocument, YamlPath } from './yaml.ts';
 
 /** The values of a scenario's parameters, by name. */
@@ -22,7 +23,8 @@ export type ParamOverrides = Readonly<Record<string, string>> | Params;
 const isResolved = (set: ParamOverrides): set is Params => set instanceof Map;
 
 /**
- * Returns the parameters of a scenario, with the defaults overridden by `set`.
+ * Returns the parameters of a scenario, with the defaults overridden by the variant and by `set`. If the scenario has
+ * variants, `set.variant` must name one.
  * @throws ChaosError 'invalid' for a bad declaration, or 'usage' for a bad override
  */
 export function resolveParams(scenario: Scenario, set: ParamOverrides): Params {
@@ -35,12 +37,51 @@ export function resolveParams(scenario: Scenario, set: ParamOverrides): Params {
     if (value !== undefined) params.set(name, value);
   }
   problems.throwIfAny();
+  const { variants } = scenario.data;
+  const variant = variants && getVariant(variants, getOwn(set, VARIANT_PARAM));
+  if (variant !== undefined) {
+    for (const [name, text] of Object.entries(variant.params ?? {})) {
+      const value = readParamAt(problems, ['variants', variant.name, 'params', name], { name, declared, text });
+      if (value !== undefined) params.set(name, value);
+    }
+    problems.throwIfAny();
+    params.set(VARIANT_PARAM, variant.name);
+  }
   for (const [name, text] of Object.entries(set)) {
+    if (variant !== undefined && name === VARIANT_PARAM) continue;
     const data = getOwn(declared, name);
     if (data === undefined) throw unknownParamError(name, Object.keys(declared));
+    if (variant?.params !== undefined && Object.hasOwn(variant.params, name)) {
+      throw new ChaosError('usage', `${name}=${text}: variant '${variant.name}' already sets '${name}'`, {
+        hint: 'select other variants with --variant, or change the variant in the scenario',
+      });
+    }
     params.set(name, readParam(name, data, text));
   }
   return params;
+}
+
+interface WrittenParam {
+  readonly name: string;
+  readonly declared: Readonly<Record<string, ParamData>>;
+  readonly text: string;
+}
+
+/** Parses a value for a declared parameter that the file has at `path`. Returns undefined after reporting a problem. */
+export function readParamAt(
+  problems: ProblemCollector,
+  path: YamlPath,
+  { name, declared, text }: WrittenParam,
+): ParamValue | undefined {
+  try {
+    const data = getOwn(declared, name);
+    if (data === undefined) throw unknownParamError(name, Object.keys(declared));
+    return readParam(name, data, getSourceText(problems.document, path, text));
+  } catch (error) {
+    if (!(error instanceof ChaosError)) throw error;
+    problems.add(path, error.message, { hint: error.hint });
+    return undefined;
+  }
 }
 
 /**

@@ -63,17 +63,13 @@ export class ProblemCollector {
   }
 
   /** @throws ChaosError with all problems in file order, if there are any */
-  throwIfAny(code: 'invalid' | 'not-yet' = 'invalid'): void {
+  throwIfAny(): void {
     // A value that is parsed twice is reported only once.
     const unique = new Map(this.#problems.map((problem) => [JSON.stringify(problem), problem]));
     const n = unique.size;
     if (n === 0) return;
     const problems = [...unique.values()].sort(compareByPosition);
-    const summary =
-      code === 'invalid'
-        ? `${formatCount(n, 'problem')} in ${this.document.file}`
-        : `${this.document.file} uses features that this version does not support`;
-    throw new ChaosError(code, summary, { problems });
+    throw new ChaosError('invalid', `${formatCount(n, 'problem')} in ${this.document.file}`, { problems });
   }
 }
 

@@ -3,6 +3,7 @@ import { ProblemCollector } from './problem-collector.ts';
 import { checkScenarioRules } from './rules.ts';
 import { scenarioSchema, type ScenarioData } from './schema.ts';
 import { parseWithSchema } from './schema-problems.ts';
+import { checkVariantRules } from './variant-rules.ts';
 import { readYaml, type YamlDocument } from './yaml.ts';
 
 /** A scenario file that matches the schema. Its names and expressions are resolved later, by the plan. */
@@ -34,6 +35,7 @@ export function readScenario(text: string, file: string): Scenario {
   problems.throwIfAny();
   const data = scenarioSchema.parse(document.value);
   checkScenarioRules(data, problems);
+  checkVariantRules(data, problems);
   problems.throwIfAny();
   return { file, text, document, data, lab: toScenarioLab(data) };
 }

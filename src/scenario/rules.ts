@@ -1,10 +1,12 @@
 import { unique } from '../collections/lists.ts';
+import { appendTo } from '../collections/maps.ts';
 import { findSynonym } from './foreign-keys.ts';
 import type { ProblemCollector } from './problem-collector.ts';
 import { expectForms, measureForms, type ExpectData, type MeasureData } from './schema-check.ts';
 import type { ScenarioData } from './schema.ts';
 import { stepKeys, type StepData } from './schema-step.ts';
 import { addUnknownKey, normalizeKey } from './schema-problems.ts';
+import { parseVariantName } from './variants.ts';
 import type { YamlPath } from './yaml.ts';
 
 /** Returns the keys of a step that are not built-in step keys. They are fault kinds or typos. */
@@ -36,17 +38,17 @@ export function checkScenarioRules(data: ScenarioData, problems: ProblemCollecto
       );
     }
   }
-  const ids = new Set<string>();
-  const guards = new Set<string>();
+  const ids = new Map<string, StepData[]>();
+  const guards = new Map<string, StepData[]>();
   for (const [index, step] of (data.timeline ?? []).entries()) {
     const path = ['timeline', index];
-    if (ids.has(step.id)) problems.add([...path, 'id'], `duplicate step id '${step.id}'`);
-    ids.add(step.id);
+    if (mayRunWithAny(step, ids.get(step.id))) problems.add([...path, 'id'], `duplicate step id '${step.id}'`);
+    appendTo(ids, step.id, step);
     const guard = step.guard && (step.guard.name ?? step.id);
-    if (guard !== undefined && guards.has(guard)) {
+    if (guard !== undefined && mayRunWithAny(step, guards.get(guard))) {
       problems.add([...path, 'guard'], `duplicate guard name '${guard}'`);
     }
-    if (guard !== undefined) guards.add(guard);
+    if (guard !== undefined) appendTo(guards, guard, step);
     checkStep(problems, path, step);
   }
   for (const [name, measure] of Object.entries(data.measure ?? {})) {
@@ -65,6 +67,12 @@ export function checkScenarioRules(data: ScenarioData, problems: ProblemCollecto
     names.add(expect.name ?? '');
     checkExpectation(problems, path, expect);
   }
+}
+
+/** Steps of different variants never run together, so they can share a name that measures and checks refer to. */
+function mayRunWithAny(step: StepData, others: readonly StepData[] = []): boolean {
+  const variant = parseVariantName(step.only);
+  return others.some(({ only }) => variant === undefined || (parseVariantName(only) ?? variant) === variant);
 }
 
 function checkStep(problems: ProblemCollector, path: YamlPath, rawStep: StepData): void {

@@ -9,9 +9,6 @@ import { describeAlternatives, toYamlTypeName, USER_ERROR_MESSAGES } from './iss
 
 type SchemaIssue = z.core.$ZodIssue;
 
-/** The scenario schema has these top-level keys only to reject them as not supported, so messages do not offer them. */
-const RESERVED_KEYS: readonly string[] = ['variants', 'compare'];
-
 /**
  * Validates the value at `path`, and reports each zod issue as a problem with its position in the YAML file.
  * @param extraKeys Keys that the caller removed from the map before validation. They are used for suggestions.
@@ -85,10 +82,7 @@ class IssueReporter {
     const path = [...this.#basePath, ...subPath];
     switch (issue.code) {
       case 'unrecognized_keys': {
-        const isTopLevel = path.length === 0;
-        const schemaKeys = getKeysAt(this.#schema, subPath).filter(
-          (key) => !isTopLevel || !RESERVED_KEYS.includes(key),
-        );
+        const schemaKeys = getKeysAt(this.#schema, subPath);
         const validKeys = subPath.length === 0 ? [...this.#extraKeys, ...schemaKeys] : schemaKeys;
         for (const key of issue.keys) addUnknownKey(this.#problems, [...path, key], validKeys);
         return;

@@ -251,10 +251,12 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
   variants: namedMap(
     z.strictObject({
       about: z.string().optional(),
-      params: z.record(z.string(), paramValueField).optional(),
-      env: envSchema,
+      params: z.record(z.string(), paramValueField).optional().describe('values that replace the defaults of parameters'),
+      env: envSchema.describe("variables for the lab file; they override the 'env' of 'lab'"),
     }),
-  ).optional(),
+  )
+    .optional()
+    .describe('named configurations of the scenario; each one is run, unless --variant selects some'),
   sweep: z
     .record(z.string(), z.unknown())
     .optional()

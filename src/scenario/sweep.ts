@@ -11,6 +11,7 @@ import { formatQuantity } from './quantity-format.ts';
 import type { Scenario } from './read-scenario.ts';
 import type { YamlPath } from './yaml.ts';
 import { isMap } from './is-map.ts';
+import { selectVariants } from './variants.ts';
 
 /** One run of a parameter sweep: its parameters in the text form of `--set`, and its seed. */
 export interface SweepCell {
@@ -27,19 +28,23 @@ export interface SweepOptions {
   readonly seed?: number | undefined;
   /** The values from `--set`. A parameter that is set is not swept. */
   readonly set?: Readonly<Record<string, string>> | undefined;
+  /** The variants to run. Default: all. */
+  readonly variants?: readonly string[] | undefined;
 }
 
 /** A larger sweep indicates a mistake in a range. */
 const MAX_SWEEP_RUNS = 100_000;
 
 /**
- * Returns the runs of a scenario: every combination of parameter values, each with the same list of seeds. Parameters
- * vary in file order, and the seed varies fastest. Without `sweep` and seeds, there is one run.
+ * Returns the runs of a scenario: every combination of a variant and parameter values, each with the same list of seeds.
+ * Parameters vary in file order, and the seed varies fastest. Without variants, `sweep` and seeds, there is one run.
  * @throws ChaosError 'invalid' for the file, or 'usage' for the options
  */
 export function expandSweep(scenario: Scenario, options: SweepOptions = {}): readonly SweepCell[] {
   const { set = {}, seed = 1 } = options;
-  const values = resolveParams(scenario, set);
+  let points = selectVariants(scenario.data, set, options.variants).map(
+    (params): Omit<SweepCell, 'seed'> => ({ params: { ...params }, values: resolveParams(scenario, params) }),
+  );
   const problems = new ProblemCollector(scenario.document);
   const { seeds: seedsInFile, ...sweptParams } = scenario.data.sweep ?? {};
   const axes = Object.entries(sweptParams)
@@ -51,11 +56,10 @@ export function expandSweep(scenario: Scenario, options: SweepOptions = {}): rea
       : (problems.attempt(['sweep', 'seeds'], () => parseSeeds(toSeedText(seedsInFile))) ?? []);
   problems.throwIfAny();
   const seeds = options.seeds === undefined ? fileSeeds : parseSeeds(options.seeds, 'usage');
-  const size = axes.reduce((product, [, axisValues]) => product * axisValues.length, seeds.length);
+  const size = axes.reduce((product, [, axisValues]) => product * axisValues.length, points.length * seeds.length);
   if (size > MAX_SWEEP_RUNS) {
     throw new ChaosError('usage', `the sweep has too many runs: ${size} (limit ${MAX_SWEEP_RUNS})`);
   }
-  let points: Omit<SweepCell, 'seed'>[] = [{ params: { ...set }, values }];
   for (const [name, axisValues] of axes) {
     points = points.flatMap((point) =>
       axisValues.map((value) => ({

@@ -7,6 +7,7 @@ import { runDoctor } from '../run-doctor.ts';
 import type { Io } from '../io.ts';
 import { withCaller } from '../process-signals.ts';
 import { findScenarios } from '../run/batch/find-scenarios.ts';
+import { selectVariants } from '../../scenario/variants.ts';
 
 export const command = defineCommand({
   name: 'doctor',
@@ -49,6 +50,8 @@ async function loadPlans(files: readonly string[], inputs: LabInputs, io: Io): P
   const { scenarios, rejected } = findScenarios(files, [], io);
   if (rejected.length > 0) throw new ChaosError('invalid', 'a scenario cannot be read (see above)');
   const plans: Plan[] = [];
-  for (const scenario of scenarios) plans.push((await planScenario(scenario, inputs)).plan);
+  for (const scenario of scenarios) {
+    for (const set of selectVariants(scenario.data, {})) plans.push((await planScenario(scenario, { ...inputs, set })).plan);
+  }
   return plans;
 }

@@ -12,7 +12,7 @@ import { HuntDirectory } from '../hunt/hunt-directory.ts';
 import { HuntAbort, HuntRuns } from '../hunt/hunt-runs.ts';
 import { HuntSession, type SessionInputs } from '../hunt/hunt-session.ts';
 import { huntOptions, type HuntSettings } from '../hunt/hunt-settings.ts';
-import { loadScenario } from '../hunt/hunt-subject.ts';
+import { loadControl, loadScenario } from '../hunt/hunt-subject.ts';
 import { prepareHunt } from '../hunt/prepare-hunt.ts';
 import type { Io } from '../io.ts';
 import { printError } from '../print-error.ts';
@@ -43,6 +43,9 @@ export const command = defineCommand({
   acceptsSeveralHosts: true,
   prepare(settings, io) {
     checkQueueOptions({ ...settings, file: [settings.file] }, io);
+    if (settings['control-variant'] !== undefined && settings.control === undefined) {
+      throw new ChaosError('usage', '--control-variant requires --control');
+    }
     if (settings.junit !== undefined) prepareJunit(settings.junit);
   },
   run: (settings, io, _host, hosts) => hunt({ ...settings, file: resolveScenario(settings.file, io) }, io, hosts),
@@ -54,9 +57,11 @@ async function hunt(settings: HuntSettings, io: Io, hosts: LabHosts | undefined)
     hosts.all[0]?.connectionLost.throwIfAborted();
   const host = queue === undefined ? hosts?.target : getQueueTarget(io.env);
   const overrides = { set: parseAssignments(settings.set), images: parseAssignments(settings.image, '--image') };
-  const main = await loadScenario(settings.file, { ...overrides, host });
+  const main = await loadScenario(settings.file, { ...overrides, variant: settings.variant, host });
   const control =
-    settings.control === undefined ? undefined : await loadScenario(resolveScenario(settings.control, io), { host });
+    settings.control === undefined
+      ? undefined
+      : await loadControl(resolveScenario(settings.control, io), { variant: settings['control-variant'], host });
   HuntDirectory.checkInputs(out, [main.scenario.file, ...(control ? [control.scenario.file] : [])]);
   // This comes before the directory is touched, so that bad input changes nothing.
   const prepared = prepareHunt(main, control, HuntDirectory.predictPath(out));

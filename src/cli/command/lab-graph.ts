@@ -1,5 +1,5 @@
 import { defineCommand } from '../command.ts';
-import { labFileArgument } from '../common-arguments.ts';
+import { labFileArgument, variantOption } from '../common-arguments.ts';
 import { GRAPH_FORMATS, formatGraph } from '../lab/format-graph.ts';
 import { readLabOrScenario } from '../lab/lab-or-scenario.ts';
 
@@ -8,6 +8,7 @@ export const command = defineCommand({
   about: "print the topology of a lab file, or of a scenario's lab",
   positionals: [labFileArgument],
   options: {
+    variant: variantOption,
     format: {
       type: 'string',
       value: 'FORMAT',
@@ -17,8 +18,8 @@ export const command = defineCommand({
     },
   },
   examples: [['chaos lab graph LAB.clab.yml --format dot | dot -Tsvg', 'draw the topology with Graphviz']],
-  async run({ file, format }, io) {
-    const { topology } = await readLabOrScenario(file, io);
+  async run({ file, variant, format }, io) {
+    const { topology } = await readLabOrScenario(file, io, { variant });
     io.out(formatGraph(topology, format));
     return 0;
   },

@@ -1,6 +1,6 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { defineCommand } from '../command.ts';
-import { labFileArgument } from '../common-arguments.ts';
+import { labFileArgument, variantOption } from '../common-arguments.ts';
 import { readLabOrScenario } from '../lab/lab-or-scenario.ts';
 import { runImageOperation } from '../with-images.ts';
 
@@ -8,10 +8,10 @@ export const command = defineCommand({
   name: 'lock',
   about: "update a lab's extra packages to their newest versions, and write its lock file",
   positionals: [labFileArgument],
-  options: {},
+  options: { variant: variantOption },
   examples: [['chaos lab lock LAB.clab.yml', 'write LAB.clab.lock.json']],
-  async run({ file }, io) {
-    const { topology } = await readLabOrScenario(file, io);
+  async run({ file, variant }, io) {
+    const { topology } = await readLabOrScenario(file, io, { variant });
     if (!topology.nodes.some(({ packages }) => packages !== undefined)) {
       throw new ChaosError('usage', `${topology.file} adds no packages to its nodes`, {
         hint: 'to add a package, set config: {vars: {chaos: {packages: [haproxy]}}} on a node',

@@ -8,6 +8,7 @@ import {
   kernelOption,
   labFileArgument,
   parseAssignments,
+  variantOption,
 } from '../common-arguments.ts';
 import { runRemoteCommand } from '../remote-command.ts';
 import { checkDriver } from '../../runner/driver.ts';
@@ -31,6 +32,7 @@ export const command = defineCommand({
         .string()
         .regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,40}$/, 'use only letters, digits and . _ - (at most 41 characters)'),
     },
+    variant: variantOption,
     image: imageOption,
     driver: driverOption,
     docker: dockerOption,
@@ -45,9 +47,9 @@ export const command = defineCommand({
     if (args.d && args.hold) throw new ChaosError('usage', '-d and --hold cannot be used together');
     await checkDriver(args);
   },
-  async run({ file, d: isBackground, name, image, driver, docker, kernel }, io, host) {
+  async run({ file, d: isBackground, name, variant, image, driver, docker, kernel }, io, host) {
     const images = parseAssignments(image, '--image');
-    const lab = await readLabOrScenario(file, io, { driver, images, host });
+    const lab = await readLabOrScenario(file, io, { variant, driver, images, host });
     const request = createLabRunRequest(lab, {
       file,
       driver,

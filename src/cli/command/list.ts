@@ -1,6 +1,7 @@
 import { ChaosError, toSafeJson } from '../../errors/chaos-error.ts';
 import { alignColumns } from '../../report/columns.ts';
 import { defineCommand } from '../command.ts';
+import { variantOption } from '../common-arguments.ts';
 import type { Io } from '../io.ts';
 import type { ListItem } from '../list/kinds.ts';
 
@@ -23,23 +24,27 @@ export const command = defineCommand({
     { name: 'what', about: 'the category', required: true, choices: CATEGORIES },
     { name: 'file', about: 'the scenario (only for signals)', required: false, file: true },
   ],
-  options: { json: { type: 'boolean', about: 'print a JSON array of {name, description, ...}' } },
+  options: {
+    variant: variantOption, json: { type: 'boolean', about: 'print a JSON array of {name, description, ...}' } },
   examples: [
     ['chaos list faults', 'list all fault types with examples'],
     ['chaos list signals flaky-wan.yml', 'list the signals that checks and measures can use'],
   ],
-  async run({ what: category, file, json }, io) {
+  async run({ what: category, file, variant, json }, io) {
+    if (variant !== undefined && category !== 'signals') {
+      throw new ChaosError('usage', '--variant works only with chaos list signals');
+    }
     if (file !== undefined && category !== 'signals') {
       throw new ChaosError('usage', `unexpected argument: ${file}`);
     }
-    const items = await listItems(category, file, io);
+    const items = await listItems(category, file, variant, io);
     if (json) io.out(toSafeJson(items));
     else printItems(category, items, io);
     return 0;
   },
 });
 
-async function listItems(category: ListCategory, file: string | undefined, io: Io): Promise<ListItem[]> {
+async function listItems(category: ListCategory, file: string | undefined, variant: string | undefined, io: Io): Promise<ListItem[]> {
   if (category === 'scenarios') {
     const { listScenarios } = await import('../../runner/read/named-scenarios.ts');
     return listScenarios(io.cwd).map((scenario) => ({ ...scenario }));
@@ -48,7 +53,7 @@ async function listItems(category: ListCategory, file: string | undefined, io: I
   if (file === undefined) {
     throw new ChaosError('usage', 'missing argument FILE: the scenario whose signals you want to list');
   }
-  return (await import('../list/signals.ts')).listScenarioSignals(file, io);
+  return (await import('../list/signals.ts')).listScenarioSignals(file, variant, io);
 }
 
 function printItems(category: ListCategory, items: readonly ListItem[], io: Io): void {

@@ -1,14 +1,22 @@
 import { toSafeJson } from '../../errors/chaos-error.ts';
 import { describePlan } from '../../plan/describe/describe-plan.ts';
-import { driverOption, imageOption, parseAssignments, seedOption, setOption } from '../common-arguments.ts';
+import { driverOption, imageOption, parseAssignments, seedOption, setOption, variantOption } from '../common-arguments.ts';
 import { resolveScenario } from '../resolve-scenario.ts';
 import { defineCommand } from '../command.ts';
-import { readPlan } from '../../runner/read/read-plan.ts';
+import { planScenario, readScenarioFile } from '../../runner/read/read-plan.ts';
 import { checkDriver, resolveDriver } from '../../runner/driver.ts';
+import { toPrintableLine } from '../../report/paint.ts';
+import { resolveParams } from '../../scenario/params.ts';
+import { findVariant, selectOneVariant, selectVariants, type Variant } from '../../scenario/variants.ts';
 
 function formatSweepLine(sweptParams: readonly string[]): string {
   if (sweptParams.length === 0) return '';
   return `sweep     chaos run repeats this scenario with different values for ${sweptParams.join(', ')}; this plan shows a single run\n`;
+}
+
+function formatVariantLine(variant: Variant | undefined): string {
+  if (variant === undefined) return '';
+  return `${toPrintableLine(`variant   ${variant.name}${variant.about === undefined ? '' : `: ${variant.about.trim()}`}`)}\n`;
 }
 
 export const command = defineCommand({
@@ -18,24 +26,33 @@ export const command = defineCommand({
   options: {
     seed: seedOption,
     set: setOption,
+    variant: { ...variantOption, about: 'show only this variant of the scenario (default: all variants)' },
     image: imageOption,
     driver: driverOption,
     json: { type: 'boolean', about: 'print the plan as JSON, as it is stored in run.json' },
   },
   examples: [['chaos plan flaky-wan.yml', 'show each step and its start time']],
   labHostMode: 'pass-connection',
-  async run({ file, seed, set, image, driver, json }, io, host) {
+  async run({ file, seed, set, variant, image, driver, json }, io, host) {
     await checkDriver({ driver });
-    const { plan, scenario } = await readPlan(resolveScenario(file, io), {
-      ...(seed !== undefined && { seed }),
-      set: parseAssignments(set),
-      images: parseAssignments(image, '--image'),
-      driver,
-      host,
-    });
-    resolveDriver(plan.topology, { driver });
-    if (json) io.out(toSafeJson(plan));
-    else io.out(`${describePlan(plan).trimEnd()}\n${formatSweepLine(Object.keys(scenario.data.sweep ?? {}))}`);
+    const scenario = readScenarioFile(resolveScenario(file, io));
+    const { data } = scenario;
+    const assignments = parseAssignments(set);
+    const inputs = { seed, images: parseAssignments(image, '--image'), driver, host };
+    // The JSON output is a single plan.
+    const selected = json
+      ? [selectOneVariant(data, assignments, variant)]
+      : selectVariants(data, assignments, variant === undefined ? [] : [variant]);
+    const texts: string[] = [];
+    for (const values of selected) {
+      const params = resolveParams(scenario, values);
+      const { plan } = await planScenario(scenario, { ...inputs, set: params });
+      resolveDriver(plan.topology, { driver });
+      texts.push(
+        json ? toSafeJson(plan) : `${describePlan(plan).trimEnd()}\n${formatVariantLine(findVariant(data, params))}`,
+      );
+    }
+    io.out(`${texts.join('\n')}${json ? '' : formatSweepLine(Object.keys(data.sweep ?? {}))}`);
     return 0;
   },
 });

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { unique } from '../../collections/lists.ts';
 import { defineCommand } from '../command.ts';
-import { driverOption, imageOption, parseAssignments, setOption } from '../common-arguments.ts';
+import { driverOption, imageOption, parseAssignments, setOption, variantsOption } from '../common-arguments.ts';
 import { combineExitCodes, EXIT, exitCodeForError } from '../exit-code.ts';
 import type { Io } from '../io.ts';
 import { isLabFile } from '../lab/lab-or-scenario.ts';
@@ -17,6 +17,7 @@ import { findScenarios } from '../run/batch/find-scenarios.ts';
 import { planScenario } from '../../runner/read/read-plan.ts';
 import { checkDriver, resolveDriver } from '../../runner/driver.ts';
 import { printError } from '../print-error.ts';
+import { selectVariants } from '../../scenario/variants.ts';
 
 export const command = defineCommand({
   name: 'validate',
@@ -33,19 +34,20 @@ export const command = defineCommand({
   options: {
     seeds: { type: 'string', value: 'A..B', about: 'check the random times and targets of each seed, such as 1..20' },
     set: setOption,
+    variant: variantsOption,
     image: imageOption,
     driver: driverOption,
   },
   examples: [['chaos validate scenarios/', 'validate all scenarios in a directory']],
   labHostMode: 'pass-connection',
-  async run({ file, seeds, set, image, driver }, io, host) {
+  async run({ file, seeds, set, variant, image, driver }, io, host) {
     await checkDriver({ driver });
     const values = parseAssignments(set);
     const images = parseAssignments(image, '--image');
     const labPaths = file.filter(isReadableLabFile);
     const labExitCodes = labPaths.map((path) =>
       runAndReportError(io, () => {
-        printLabNotes(readLab(path, {}, driver, images, host).topology, io);
+        printLabNotes(readLab(path, {}, driver, images, host).topology, io.err);
         io.out(`${path}: valid\n`);
       }),
     );
@@ -58,7 +60,11 @@ export const command = defineCommand({
     for (const scenario of scenarios) {
       let runSettings: readonly string[] = [];
       const code = await runAndReportError(io, async () => {
-        for (const [index, cell] of selectCells(scenario, { set: values, seeds }).entries()) {
+        const cells = selectVariants(scenario.data, values, variant).flatMap((assignments) => [
+          ...selectCells(scenario, { set: assignments, seeds }).entries(),
+        ]);
+        const printNote = createNotePrinter(io);
+        for (const [index, cell] of cells) {
           const swept = Object.entries(cell.params).filter(([name]) => !Object.hasOwn(values, name));
           runSettings = [
             ...swept.map(([name, text]) => `${name}=${text}`),
@@ -66,8 +72,8 @@ export const command = defineCommand({
           ];
           const { plan } = await planScenario(scenario, { images, driver, host, set: cell.values, seed: cell.seed });
           if (index === 0) {
-            printLabNotes(plan.topology, io);
-            printScenarioWarnings(plan, io);
+            printLabNotes(plan.topology, printNote);
+            printScenarioWarnings(plan, printNote);
           }
           resolveDriver(plan.topology, { driver });
           checkFaultRequirements(plan);
@@ -81,7 +87,7 @@ export const command = defineCommand({
   },
 });
 
-/** The maximum number of plans to validate for one parameter sweep. More plans are unlikely to reveal another error. */
+/** The maximum number of plans to validate for one variant. More plans are unlikely to reveal another error. */
 const MAX_PLANS = 500;
 
 /**
@@ -96,19 +102,28 @@ function selectCells(scenario: Scenario, options: Pick<SweepOptions, 'set' | 'se
   return unique([...onePerCombination, ...otherSeeds]).slice(0, MAX_PLANS);
 }
 
-function printLabNotes({ file, notHonoured, drawing }: Topology, io: Io): void {
-  if (drawing?.problem !== undefined) io.err(`${file}: note: ${drawing.problem}\n`);
+/** Returns a function that prints each note once, because the variants of a scenario share most of their notes. */
+function createNotePrinter(io: Io): Io['err'] {
+  const printed = new Set<string>();
+  return (note) => {
+    if (!printed.has(note)) io.err(note);
+    printed.add(note);
+  };
+}
+
+function printLabNotes({ file, notHonoured, drawing }: Topology, print: Io['err']): void {
+  if (drawing?.problem !== undefined) print(`${file}: note: ${drawing.problem}\n`);
   for (const { node, key, message, driver } of mergeEqualNotices(notHonoured)) {
     const location = node === undefined ? key : `${node}: ${key}`;
     const driverNote = driver === undefined ? '' : ` (this applies to the ${driver} driver)`;
-    io.err(`${file}: note: ${location}: ${message}${driverNote}\n`);
+    print(`${file}: note: ${location}: ${message}${driverNote}\n`);
   }
 }
 
-function printScenarioWarnings(plan: Plan, io: Io): void {
+function printScenarioWarnings(plan: Plan, print: Io['err']): void {
   for (const { position, message, hint } of findPitfalls(plan)) {
     const { file, line, column } = position;
-    io.err(`${file}:${line}:${column}: note: ${message}\n  hint: ${hint}\n`);
+    print(`${file}:${line}:${column}: note: ${message}\n  hint: ${hint}\n`);
   }
 }
 

@@ -200,11 +200,14 @@ export class HuntSession {
 }
 
 function formatCommand(settings: HuntSettings, scheduleCount: number): readonly string[] {
-  const { file, seed, search, control, set, image, 'other-seeds': otherSeeds } = settings;
+  const { file, seed, search, control, set, variant, image } = settings;
+  const { 'other-seeds': otherSeeds, 'control-variant': controlVariant } = settings;
   return [
     ...['chaos', 'hunt', file, '--seed', String(seed), '--runs', String(Math.max(1, scheduleCount))],
     ...(search === 'guided' ? [] : ['--search', search]),
     ...(control === undefined ? [] : ['--control', control]),
+    ...(controlVariant === undefined ? [] : ['--control-variant', controlVariant]),
+    ...(variant === undefined ? [] : ['--variant', variant]),
     ...(otherSeeds === 10 ? [] : ['--other-seeds', String(otherSeeds)]),
     ...set.flatMap((assignment) => ['--set', assignment]),
     ...image.flatMap((assignment) => ['--image', assignment]),

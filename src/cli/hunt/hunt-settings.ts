@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { duration, NS_PER_S } from '../../scenario/units.ts';
 import type { OptionSpecs, OptionValues } from '../arguments.ts';
-import { allowInconclusiveOption, imageOption, quietOption, setOption, wholeNumber } from '../common-arguments.ts';
+import { allowInconclusiveOption, imageOption, quietOption, setOption, variantOption, wholeNumber } from '../common-arguments.ts';
 import { runOptions } from '../run/run-settings.ts';
 
 const positiveNumber = wholeNumber.pipe(z.number().min(1, 'must be at least 1'));
@@ -25,6 +25,7 @@ export const huntOptions = {
     default: 1,
   },
   control: { type: 'string', value: 'FILE', about: 'drop the findings that this scenario shows too' },
+  'control-variant': { ...variantOption, about: 'the variant of the control, if it has several' },
   'other-seeds': {
     type: 'string',
     value: 'N',
@@ -40,6 +41,7 @@ export const huntOptions = {
     default: 'guided',
   },
   set: setOption,
+  variant: variantOption,
   image: imageOption,
   out: { type: 'string', value: 'DIR', about: "the hunt's directory; give it again to resume or extend the hunt" },
   junit: { type: 'string', value: 'FILE', about: 'write the result as JUnit XML' },

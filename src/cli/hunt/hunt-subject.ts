@@ -15,9 +15,11 @@ import type { RunRequest } from '../../runner/run.ts';
 import { resolveParams } from '../../scenario/params.ts';
 import { ProblemCollector } from '../../scenario/problem-collector.ts';
 import { readScenario, type Scenario } from '../../scenario/read-scenario.ts';
+import { belongsToOtherVariant, selectOneVariant } from '../../scenario/variants.ts';
 
 export interface SubjectOptions {
   readonly set?: Readonly<Record<string, string>>;
+  readonly variant?: string | undefined;
   readonly images?: Readonly<Record<string, string>>;
   readonly host: TargetMachine | undefined;
 }
@@ -29,12 +31,30 @@ const PLACE = { driver: 'netns', kernel: 'embedded', clock: 'warp' } as const;
 export interface LoadedScenario {
   readonly scenario: Scenario;
   readonly plan: Plan;
+  /** Its `set` includes the variant. */
   readonly options: SubjectOptions;
 }
 
 /** @throws ChaosError 'invalid' with positions in the user's file */
 export async function loadScenario(file: string, options: SubjectOptions): Promise<LoadedScenario> {
+  return await planSubject(readScenarioFile(file), options);
+}
+
+/** Like `loadScenario`, but its errors name the option that selects the variant of the control. */
+export async function loadControl(file: string, options: SubjectOptions): Promise<LoadedScenario> {
   const scenario = readScenarioFile(file);
+  const names = Object.keys(scenario.data.variants ?? {});
+  if (options.variant === undefined ? names.length > 1 : names.length === 0) {
+    const problem = names.length === 0 ? "has no 'variants'" : `has several variants: ${names.join(', ')}`;
+    throw new ChaosError('usage', `the control ${file} ${problem}`, {
+      hint: names.length === 0 ? 'remove --control-variant' : 'select one with --control-variant NAME',
+    });
+  }
+  return await planSubject(scenario, options);
+}
+
+async function planSubject(scenario: Scenario, { variant, ...given }: SubjectOptions): Promise<LoadedScenario> {
+  const options = { ...given, set: selectOneVariant(scenario.data, given.set ?? {}, variant) };
   if (scenario.lab.type === 'attach') {
     const problems = new ProblemCollector(scenario.document);
     problems.add(['lab'], 'a hunt cannot use an existing lab, because each schedule needs a new one', {
@@ -46,7 +66,12 @@ export async function loadScenario(file: string, options: SubjectOptions): Promi
   const { topology } = await readScenarioLab(scenario, inputs);
   // A scenario that is written only for hunts needs no steps, although its checks refer to the last fault.
   const { timeline = [] } = scenario.data;
-  const data = { ...scenario.data, timeline: timeline.length > 0 ? timeline : createPlaceholderSteps(topology) };
+  const params = resolveParams(scenario, options.set);
+  const hasSteps = timeline.some(({ only }) => !belongsToOtherVariant(only, params));
+  const data = {
+    ...scenario.data,
+    timeline: hasSteps ? timeline : [...timeline, ...createPlaceholderSteps(topology)],
+  };
   const { plan } = await planScenario({ ...scenario, data }, inputs);
   return { scenario, plan, options };
 }

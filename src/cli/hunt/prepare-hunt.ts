@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { groupBy } from '../../collections/group-by.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { HuntedLab } from '../../hunt/hunted-lab.ts';
@@ -14,6 +15,7 @@ import type { Plan } from '../../plan/plan.ts';
 import { listNodeServices } from '../../runner/check-faults.ts';
 import { resolveParams } from '../../scenario/params.ts';
 import { ProblemCollector } from '../../scenario/problem-collector.ts';
+import { belongsToOtherVariant } from '../../scenario/variants.ts';
 import { listDiskPaths } from '../../service/disks.ts';
 import { HuntSubject, type LoadedScenario } from './hunt-subject.ts';
 
@@ -38,12 +40,13 @@ export function prepareHunt(
   const { topology } = plan;
   const problems = new ProblemCollector(scenario.document);
   const groups = new NodeGroups(topology, scenario.data.groups ?? {}, problems);
+  const params = resolveParams(scenario, main.options.set ?? {});
   const limits = planHunt({
     scenario,
     topology,
     problems,
     groups,
-    params: resolveParams(scenario, main.options.set ?? {}),
+    params,
     kinds: allKinds,
   });
   const lab = new HuntedLab(plan, (node) => ({
@@ -57,7 +60,8 @@ export function prepareHunt(
     return planned !== undefined && isWithinLimits(schedule, planned, limits, lab);
   };
   const samplePlan = planSample(subject, main);
-  const catalog = buildCatalog({ lab, limits, isValid, timeline: scenario.data.timeline ?? [] });
+  const timeline = (scenario.data.timeline ?? []).filter(({ only }) => !belongsToOtherVariant(only, params));
+  const catalog = buildCatalog({ lab, limits, isValid, timeline });
   if (catalog.optionsByKind.size === 0) {
     const allowed = catalog.unusedKinds.filter(({ kind }) => limits.kinds.has(kind));
     const reasons = [...groupBy(allowed, ({ reason }) => reason)].map(
@@ -91,7 +95,7 @@ function planSample(subject: HuntSubject, { scenario, plan }: LoadedScenario): P
 function checkControl(main: LoadedScenario, mainPlan: Plan, control: LoadedScenario, subject: HuntSubject): void {
   const { set = {}, images = {} } = main.options;
   const isSameFile = resolve(main.scenario.file) === resolve(control.scenario.file);
-  if (isSameFile && Object.keys({ ...set, ...images }).length === 0) {
+  if (isSameFile && Object.keys(images).length === 0 && isDeepStrictEqual(set, control.options.set ?? {})) {
     throw new ChaosError('usage', '--control is the hunted scenario itself, so it would drop every finding');
   }
   const available = listCheckNames(planSample(subject, control));

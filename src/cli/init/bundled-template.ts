@@ -5,6 +5,8 @@ import { globSync } from 'tinyglobby';
 import { readTextFile } from '../../linux/fs/text-file.ts';
 import { packageRoot } from '../../kernel/package-paths.ts';
 import { makePlan } from '../../plan/make-plan.ts';
+import type { ScenarioFileReader } from '../../plan/plan-context.ts';
+import { selectVariants } from '../../scenario/variants.ts';
 import { DEFAULT_SEED, readScenarioLab, readScenarioFile } from '../../runner/read/read-plan.ts';
 import { SCHEMA_COMMENT, type ScenarioTemplate, type TemplateFile } from './template.ts';
 
@@ -14,21 +16,21 @@ import { SCHEMA_COMMENT, type ScenarioTemplate, type TemplateFile } from './temp
  */
 export async function loadBundledTemplate(file: string): Promise<ScenarioTemplate> {
   const scenario = readScenarioFile(file);
-  const { topology } = await readScenarioLab(scenario, {});
   const traceFiles = new Set<string>();
-  makePlan(scenario, topology, {
-    seed: DEFAULT_SEED,
-    set: {},
-    files: (name) => {
-      const path = resolve(dirname(file), name);
-      traceFiles.add(path);
-      return { path, text: readTextFile(path) };
-    },
-  });
+  const files: ScenarioFileReader = (name) => {
+    const path = resolve(dirname(file), name);
+    traceFiles.add(path);
+    return { path, text: readTextFile(path) };
+  };
+  const labPaths: string[] = [];
+  for (const set of selectVariants(scenario.data, {})) {
+  const { topology } = await readScenarioLab(scenario, { set });
+  makePlan(scenario, topology, { seed: DEFAULT_SEED, set, files });
   // The whole lab directory is copied, because the lab may mount other files from it when a parameter has a different
   // value.
-  const boundPaths = topology.nodes.flatMap(({ binds }) => binds.map(({ source }) => source));
-  const labFiles = new Set([dirname(topology.file), ...boundPaths].flatMap(listFiles));
+  labPaths.push(dirname(topology.file), ...topology.nodes.flatMap(({ binds }) => binds.map(({ source }) => source)));
+  }
+  const labFiles = new Set(labPaths.flatMap(listFiles));
   return {
     scenario: {
       path: basename(file),

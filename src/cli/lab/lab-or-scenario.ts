@@ -5,12 +5,17 @@ import { resolveScenario } from '../resolve-scenario.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import { readYaml } from '../../scenario/yaml.ts';
 import { readScenarioLab, readScenarioFile, type LabInputs } from '../../runner/read/read-plan.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { selectOneVariant } from '../../scenario/variants.ts';
 
 /** Reads a lab file, or the lab of a scenario. */
-export async function readLabOrScenario(path: string, io: Io, inputs: LabInputs = {}): Promise<LoadedLab> {
-  return isLabFile(path)
-    ? readLab(path, {}, inputs.driver, inputs.images, inputs.host)
-    : readScenarioLab(readScenarioFile(resolveScenario(path, io)), inputs);
+export async function readLabOrScenario(path: string, io: Io, { variant, ...inputs }: LabInputs & { readonly variant?: string | undefined } = {}): Promise<LoadedLab> {
+  if (isLabFile(path)) {
+    if (variant !== undefined) throw new ChaosError('usage', `--variant needs a scenario, but ${path} is a lab file`);
+    return readLab(path, {}, inputs.driver, inputs.images, inputs.host);
+  }
+  const scenario = readScenarioFile(resolveScenario(path, io));
+  return readScenarioLab(scenario, { ...inputs, set: selectOneVariant(scenario.data, {}, variant) });
 }
 
 /** Recognizes a lab file by its extension or its `topology` key. A path that does not exist may be a scenario name. */

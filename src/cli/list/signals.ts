@@ -1,13 +1,15 @@
 import { listSignals } from '../../observe/signals.ts';
 import { formatElapsedMs } from '../format-time.ts';
-import { readPlan } from '../../runner/read/read-plan.ts';
+import { planScenario, readScenarioFile } from '../../runner/read/read-plan.ts';
+import { selectOneVariant } from '../../scenario/variants.ts';
 import type { Io } from '../io.ts';
 import { resolveScenario } from '../resolve-scenario.ts';
 import type { ListItem } from './kinds.ts';
 
 /** Lists the signals that a scenario's checks and measures can use. */
-export async function listScenarioSignals(file: string, io: Io): Promise<ListItem[]> {
-  const { plan } = await readPlan(resolveScenario(file, io), {});
+export async function listScenarioSignals(file: string, variant: string | undefined, io: Io): Promise<ListItem[]> {
+  const scenario = readScenarioFile(resolveScenario(file, io));
+  const { plan } = await planScenario(scenario, { set: selectOneVariant(scenario.data, {}, variant) });
   return listSignals(plan).map((signal) => ({
     name: signal.path,
     description: signal.about,

@@ -10,6 +10,7 @@ import {
   quietOption,
   seedOption,
   setOption,
+  variantsOption,
   wholeNumber,
 } from '../common-arguments.ts';
 import { shardSchema } from './shards/shard.ts';
@@ -18,6 +19,7 @@ export const runOptions = {
   seed: seedOption,
   seeds: { type: 'string', value: 'A..B', about: 'run once per seed, such as 1..20 or 1,2,5' },
   set: setOption,
+  variant: variantsOption,
   image: imageOption,
   out: {
     type: 'string',

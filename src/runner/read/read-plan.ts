@@ -2,7 +2,7 @@ import { dirname, isAbsolute, join } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { makePlan } from '../../plan/make-plan.ts';
 import type { Plan } from '../../plan/plan.ts';
-import { labEnvironment, resolveLabImages } from '../../scenario/lab-environment.ts';
+import { checkVariantEnvironment, labEnvironment, resolveLabImages } from '../../scenario/lab-environment.ts';
 import { resolveParams, type ParamOverrides } from '../../scenario/params.ts';
 import { readScenario, type Scenario } from '../../scenario/read-scenario.ts';
 import { readLab, readUserFile, type TargetMachine, type LoadedLab } from './read-lab.ts';
@@ -42,20 +42,14 @@ export function readScenarioFile(file: string): Scenario {
   return readScenario(readUserFile(file, 'the scenario'), file);
 }
 
-/**
- * Reads a scenario and its lab, and creates the plan for a seed and parameters. Problems are reported with their
- * positions.
- */
-export function readPlan(file: string, inputs: PlanInputs): Promise<PlanFromFiles> {
-  return planScenario(readScenarioFile(file), inputs);
-}
-
+/** Reads the lab of a scenario, and creates the plan for a seed and parameters. */
 export async function planScenario(scenario: Scenario, inputs: PlanInputs): Promise<PlanFromFiles> {
   const set = resolveParams(scenario, inputs.set ?? {});
   const { cache } = inputs;
   const readCurrentLab = (): Promise<LoadedLab> => readScenarioLab(scenario, { ...inputs, set });
   const labVariables = [labEnvironment(scenario, set), resolveLabImages(scenario, set)];
   const { text, topology } = await (cache?.readLab(labVariables, readCurrentLab) ?? readCurrentLab());
+  checkVariantEnvironment(scenario, set, text);
   const plan = makePlan(scenario, topology, {
     seed: inputs.seed ?? DEFAULT_SEED,
     set,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { computeRunTimes } from '../../../src/check/run-times.ts';
 import { computeBoundaries } from '../../../src/engine/timeline/boundaries.ts';
-import { readPlan } from '../../../src/runner/read/read-plan.ts';
+import { planScenario, readScenarioFile } from '../../../src/runner/read/read-plan.ts';
 import { removeFaults } from '../../../src/why/remove-faults.ts';
 import { toPinnedPlan } from '../../../src/why/pinned-plan.ts';
 import { makeRun, S } from '../check/make-run.ts';
@@ -42,7 +42,7 @@ describe('toPinnedPlan', () => {
   });
 
   it('keeps the bursts of a fault when the seed changes and the preceding fault is removed', async () => {
-    const { plan: flaky } = await readPlan('scenarios/flaky-wan.yml', {});
+    const { plan: flaky } = await planScenario(readScenarioFile('scenarios/flaky-wan.yml'), {});
     const [[bursts], [blackHole]] = flaky.steps.map(({ faults }) => faults);
     const faults = [blackHole, bursts];
     const plan = pinPlan([{ ...planned, faults }]);

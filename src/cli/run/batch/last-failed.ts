@@ -134,11 +134,11 @@ function readOriginalRun(directory: string): OriginalRun | undefined {
 }
 
 function rejectConflictingOptions(settings: RunSettings): void {
-  const { seed, seeds, set, image, tag, file } = settings;
+  const { seed, seeds, set, variant, image, tag, file } = settings;
   if (tag.length > 0 && file.length === 0) {
     throw new ChaosError('usage', '--tag needs a FILE argument: the scenarios or the directory to select from');
   }
-  const options = { seed, seeds, set: set[0], image: image[0] };
+  const options = { seed, seeds, set: set[0], variant: variant[0], image: image[0] };
   const [name] = Object.entries(options).find(([, value]) => value !== undefined) ?? [];
   if (name === undefined) return;
   throw new ChaosError(
