@@ -19,6 +19,8 @@ export interface StepTimes {
   readonly active: readonly TimeSpan[];
   /** Whether the step injected a fault. With `--no-faults`, whether it would have. */
   readonly isFault: boolean;
+  /** The times for which the start and the end were scheduled. Absent in a control run, where they are not late. */
+  readonly scheduled?: { readonly start?: number; readonly end?: number };
 }
 
 /** The phase and step times of a run, against which windows are resolved. */
@@ -87,6 +89,7 @@ interface MutableStepTimes {
   endNs: number | null;
   activeSinceNs: number | null;
   readonly activePeriods: TimeSpan[];
+  readonly scheduled: { start?: number; end?: number };
 }
 
 /**
@@ -98,12 +101,14 @@ function getActualStepTimes(run: RunFile, events: readonly RunEvent[], endNs: nu
   const inProgress = new Map<string, MutableStepTimes>();
   for (const event of events) {
     if (event.type !== 'edge' || event.edge === 'row') continue;
-    const step = getOrCreate(inProgress, event.step, () => ({
+    const step = getOrCreate(inProgress, event.step, (): MutableStepTimes => ({
       startNs: event.from,
       endNs: null,
       activeSinceNs: null,
       activePeriods: [],
+      scheduled: {},
     }));
+    if (event.edge === 'start' || event.edge === 'end') step.scheduled[event.edge] = event.scheduled;
     if (event.edge === 'start') step.startNs = event.from;
     else if (event.edge === 'on') step.activeSinceNs ??= event.from;
     else if (event.edge === 'off' || !keptSteps.has(event.step)) closeActivePeriod(step, event.to);
@@ -114,7 +119,8 @@ function getActualStepTimes(run: RunFile, events: readonly RunEvent[], endNs: nu
   for (const [id, step] of inProgress) {
     closeActivePeriod(step, endNs);
     const isFault = step.activePeriods.length > 0 && !skipped.has(id);
-    steps.set(id, { id, startNs: step.startNs, endNs: step.endNs, active: step.activePeriods, isFault });
+    const { startNs, scheduled } = step;
+    steps.set(id, { id, startNs, endNs: step.endNs, active: step.activePeriods, isFault, scheduled });
   }
   return steps;
 }

@@ -33,7 +33,26 @@ export function resolveWindow(window: PlannedWindow, times: RunTimes): ResolvedW
     const gap = from.atNs > times.endNs ? `${early} before` : 'just as';
     return { found: false, reason: `${describeRunEnd(times)} ${gap} the window '${window.text}' started` };
   }
-  return { found: true, fromNs: from.atNs, toNs: to.atNs };
+  const nextFaultNs = window.endsAtNextFault === true ? findNextFaultChangeNs(from.atNs, times) : undefined;
+  return { found: true, fromNs: from.atNs, toNs: nextFaultNs ?? to.atNs };
+}
+
+/**
+ * Returns the first time after `afterNs` at which a fault step starts or ends, or Infinity if the timeline was cut short
+ * before that. A change that was due by `afterNs` does not count, even if it took effect slightly later.
+ */
+function findNextFaultChangeNs(afterNs: number, times: RunTimes): number | undefined {
+  const faultSteps = [...times.steps.values()].filter(({ isFault }) => isFault);
+  const changes = faultSteps.flatMap((step) =>
+    (['start', 'end'] as const).flatMap((edge) => {
+      const atNs = getFaultBoundaryNs(step, edge);
+      const isKept = edge === 'end' && atNs !== step.endNs;
+      const dueNs = isKept ? atNs : Math.min(atNs, step.scheduled?.[edge] ?? atNs);
+      return dueNs > afterNs && atNs <= times.endNs ? [atNs] : [];
+    }),
+  );
+  if (changes.length > 0) return minOf(changes);
+  return times.recoveryFromNs === null ? Infinity : undefined;
 }
 
 /** Explains a run that never reached the ready state. If the log is incomplete, the lab may have become ready later. */

@@ -77,6 +77,7 @@ function resolveMeasureWindows(
   measure: MeasureData,
   windows: WindowResolver,
 ): readonly ExpandedWindow[] {
+  if (measure.of !== undefined) return windows.parseUntilNextFault([...path, 'of'], measure.of);
   if (measure.at === undefined) return windows.parseContinuous([...path, 'during'], measure.during ?? 'run');
   const boundary = windows.parseTimePoint([...path, 'at'], measure.at);
   return boundary === undefined ? [] : [{ step: null, window: { text: measure.at, from: boundary, to: boundary } }];

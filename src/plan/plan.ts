@@ -205,6 +205,8 @@ export interface PlannedWindow {
    * after it.
    */
   readonly graceNs?: number;
+  /** Set for a measure with `of`. The window then ends before `to` if a fault starts or ends after `from`. */
+  readonly endsAtNextFault?: true;
 }
 
 /** A point in time, given as the start or end (`edge`) of a step or phase, plus an offset. */

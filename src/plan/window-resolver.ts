@@ -60,6 +60,20 @@ export class WindowResolver {
     return [];
   }
 
+  /** Parses the start of a window that lasts until the next fault starts or ends, or else until the run ends. */
+  parseUntilNextFault(path: YamlPath, text: string): readonly ExpandedWindow[] {
+    const from = this.parseTimePoint(path, text);
+    if (from === undefined) return [];
+    const isRunEnd = from.edge === 'end' && (from.of === 'run' || from.of === 'recovery');
+    if (isRunEnd && from.offsetNs >= 0) {
+      this.#context.problems.add(path, `the window that starts at '${text}' is empty, because the run has ended`, {
+        expected: 'an earlier point in time, such as STEP.start or STEP.end',
+      });
+      return [];
+    }
+    return [{ step: null, window: { text: `${text} .. next fault start or end`, from, to: RUN_END, endsAtNextFault: true } }];
+  }
+
   /** Parses a point in time such as `bursts.end + 5s` or `20s`. */
   parseTimePoint(path: YamlPath, text: string): WindowBoundary | undefined {
     return this.#context.problems.attempt(path, () => {

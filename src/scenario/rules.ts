@@ -141,7 +141,16 @@ function checkMeasure(problems: ProblemCollector, path: YamlPath, measure: Measu
     }
   } else if (measure.value === undefined) {
     forbidKeys(problems, path, measure, ['at'], "only 'value' uses 'at'; other measures use 'during'");
-  } else if (measure.at === undefined && measure.of === undefined) {
+    if (measure.of !== undefined && measure.during !== undefined) {
+      problems.addAtKey([...path, 'of'], "'of' and 'during' cannot be used together: both set the window", {
+        expected: "either 'of' with a point in time, or 'during' with a window",
+      });
+    }
+  } else if (measure.of !== undefined) {
+    problems.addAtKey([...path, 'of'], "'of' is not allowed here: 'value' reads a single point in time", {
+      expected: `at: ${measure.of}`,
+    });
+  } else if (measure.at === undefined) {
     problems.add(path, "'value' needs 'at' with a point in time", {
       expected: 'at: STEP.end or at: run.end',
     });
