@@ -39,7 +39,7 @@ const planSchema = z.looseObject({
   steps: objects,
   measures: objects,
   checks: objects,
-  needs: z.looseObject({ kernel: z.literal('full').optional(), memoryBytes: z.number().min(0).optional() }),
+  needs: z.looseObject({ kernel: z.literal('full').optional(), memoryBytes: z.number().min(0).optional(), images: z.array(z.string()).optional() }),
 });
 
 export const runRequestSchema = z.strictObject({

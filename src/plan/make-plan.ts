@@ -78,6 +78,12 @@ export function makePlan(scenario: Scenario, topology: Topology, options: MakePl
       hint: "remove 'kernel', or name a lab file in 'lab'",
     });
   }
+  const images = data.needs?.images ?? [];
+  if (images.length > 0 && topology.attached !== undefined) {
+    problems.addAtKey(['needs', 'images'], 'an existing lab is already running, so chaos cannot prepare its images', {
+      hint: "remove 'images', or name a lab file in 'lab'",
+    });
+  }
   problems.throwIfAny();
   const blockDiskNodes = findBlockDiskNodes(context, steps);
   return {
@@ -106,6 +112,7 @@ export function makePlan(scenario: Scenario, topology: Topology, options: MakePl
       netem: data.needs?.netem === true || steps.some((step) => getStepImpairments(context, step).some(needsNetem)),
       ...(data.needs?.kernel !== undefined && { kernel: data.needs.kernel }),
       ...(data.needs?.memory !== undefined && { memoryBytes: data.needs.memory }),
+      ...(images.length > 0 && { images }),
       ...(blockDiskNodes.length > 0 && { blockDiskNodes }),
     },
     wallLimitNs: wallLimitNs ?? null,

@@ -49,6 +49,8 @@ export interface Plan {
     readonly kernel?: 'full';
     /** The total memory of all nodes, if the scenario specifies it. */
     readonly memoryBytes?: number;
+    /** The images that must be installed before the run. Never empty. */
+    readonly images?: readonly string[];
     /** The nodes whose disks must be block devices. Never empty. */
     readonly blockDiskNodes?: readonly string[];
   };

@@ -137,7 +137,7 @@ export async function resolveRunSetup(request: RunRequest, caller: Caller): Prom
   checkFaultRequirements(plan, placement);
   checkObserverDriver(plan, placement.driver);
   const planWithDate = resolveLabDate(plan, placement, Date.now(), repeats);
-  const images = await prepareLabImages(plan.topology, placement, caller, request);
+  const images = await prepareLabImages(plan, placement, caller, request);
   const provenance = await readProvenance({ ...placement, plan, images, client, repeats }, environment);
   caller.interrupts.signal.throwIfAborted();
   return {

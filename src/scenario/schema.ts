@@ -271,7 +271,7 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
       memory: size({ min: MEGABYTE, max: MAX_MEMORY_BYTES })
         .optional()
         .describe('the total memory that the nodes need, if it exceeds the estimate for their images'),
-      images: z.array(z.string()).optional(),
+      images: z.array(z.string().min(1)).optional().describe('images that must be installed before the run: built-in images are built, others must have been pulled'),
     })
     .optional(),
   'wall-limit': durationField.optional().describe('stop the run after this much real time'),

@@ -16,6 +16,7 @@ import { checkPrograms } from '../../kernel/doctor-checks.ts';
 import { packageRoot } from '../../kernel/package-paths.ts';
 import { findProgram } from '../../kernel/find-program.ts';
 import { images } from '../../service/registry.ts';
+import { parseNeededBuiltIn } from './needed-images.ts';
 
 /** The host programs that an image build runs, with their Debian packages. */
 const BUILD_PROGRAMS = { 'apt-get': 'apt', npm: 'npm' };
@@ -94,7 +95,8 @@ function imagesUsedByPlans(plans: readonly Plan[]): readonly BuiltInImageName[] 
   // An existing lab needs no images from chaos.
   const nodes = plans.flatMap(({ topology }) => (topology.attached === undefined ? topology.nodes : []));
   const builtInImages = nodes.flatMap((node) => resolveBuiltInImage(node, builtInImageVersion) ?? []);
-  const names = unique(builtInImages.map(formatImageName)).sort();
+  const neededImages = plans.flatMap(({ needs }) => needs.images ?? []).flatMap((entry) => parseNeededBuiltIn(entry) ?? []);
+  const names = unique([...builtInImages, ...neededImages].map(formatImageName)).sort();
   return names.flatMap((name) => parseBuiltInName(name) ?? []);
 }
 

@@ -18,6 +18,8 @@ import type { Topology } from '../../lab/topology.ts';
 import type { RunFile } from '../../events/run-file.ts';
 import type { Caller, ClientContext } from '../caller.ts';
 import { withAddedPackages, type NodeWithImage } from './added-packages.ts';
+import { parseNeededBuiltIn, requirePulledImages } from './needed-images.ts';
+import type { Plan } from '../../plan/plan.ts';
 
 /**
  * The Debian release of the engine's root filesystem in the embedded kernel. It does not depend on the nodes' images.
@@ -30,7 +32,7 @@ export const ENGINE_RELEASE = 'bookworm';
  * Docker images.
  */
 export async function prepareLabImages(
-  topology: Topology,
+  { topology, needs }: Pick<Plan, 'topology' | 'needs'>,
   { driver, kernel }: Pick<RunFile, 'driver' | 'kernel'>,
   { environment, interrupts, log, isImageStoreReadOnly }: Caller,
   { repeats: storedRun, home: client }: { readonly repeats?: RunFile; readonly home?: ClientContext | undefined },
@@ -41,8 +43,16 @@ export async function prepareLabImages(
   if (storedRun?.images && manifests.every(({ layers }) => layers.every(isInstalled))) return storedRun.images;
   const progress = (line: string): void => log(`images: ${line}`);
   const options = { environment, progress, signal: interrupts.signal, kernel, isReadOnly: isImageStoreReadOnly };
+  if (needs.images !== undefined) await ensureNeededImages(needs.images, options);
   const lock = storedRun ? lockFromManifests(manifests) : client && { file: undefined, packages: client.packages };
   return ensureLabImages(topology, options, lock);
+}
+
+/** Checks or builds the images of `needs.images`. */
+async function ensureNeededImages(entries: readonly string[], options: StoreOptions): Promise<void> {
+  requirePulledImages(entries, listUsableImages(options.environment, options.kernel));
+  const builtInImages = entries.flatMap((entry) => parseNeededBuiltIn(entry) ?? []);
+  await ensureBuiltInImages(unique(builtInImages.map(formatImageName)), options);
 }
 
 /**

@@ -10,6 +10,8 @@ import { checkFaultNodes, checkFaultServices } from '../check-faults.ts';
 import { getWarpCertificateNotices } from '../lab-date.ts';
 import { getHostProgramNotices } from '../bound/service-notices.ts';
 import type { InputCache } from './input-cache.ts';
+import { listUsableImages } from '../../image/store.ts';
+import { validateNeededImages } from '../images/needed-images.ts';
 
 export const DEFAULT_SEED = 1;
 
@@ -58,6 +60,7 @@ export async function planScenario(scenario: Scenario, inputs: PlanInputs): Prom
       return { path, text: (cache?.readText ?? readUserFile)(path, 'the file') };
     },
   });
+  validateNeededImages(scenario, inputs.driver ?? 'netns', () => inputs.host?.installedImages ?? listUsableImages(process.env));
   checkFaultServices(plan);
   checkFaultNodes(plan);
   const notHonoured = [
