@@ -6,7 +6,7 @@ import { errorCode } from '../errors/chaos-error.ts';
 import { exists, readOrDefault } from '../linux/fs/read-or-default.ts';
 import { removeTree } from '../linux/fs/remove-tree.ts';
 import type { Environment } from '../linux/process/environment.ts';
-import { tableFileNames } from '../report/table-files.ts';
+import { listBatchFileNames } from '../report/batch-files.ts';
 import { holdsRun } from '../runner/bound/bound-entries.ts';
 import { isRunDirectoryLocked, listPendingUndoDirectories, removeIfEmpty, removeRun } from '../runner/run-directory.ts';
 import { isMarkedAsReusable } from './reusable-run.ts';
@@ -66,7 +66,7 @@ function removeReplacedRun(directory: string, replacement: string): void {
 }
 
 function listTableFiles(runs: readonly RunLocation[]): readonly string[] {
-  return [...new Set(runs.map(({ scenario }) => scenario))].flatMap(tableFileNames);
+  return [...new Set(runs.map(({ scenario }) => scenario))].flatMap(listBatchFileNames);
 }
 
 /**

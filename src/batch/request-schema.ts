@@ -39,7 +39,11 @@ const planSchema = z.looseObject({
   steps: objects,
   measures: objects,
   checks: objects,
-  needs: z.looseObject({ kernel: z.literal('full').optional(), memoryBytes: z.number().min(0).optional(), images: z.array(z.string()).optional() }),
+  needs: z.looseObject({
+    kernel: z.literal('full').optional(),
+    memoryBytes: z.number().min(0).optional(),
+    images: z.array(z.string()).optional(),
+  }),
 });
 
 export const runRequestSchema = z.strictObject({

@@ -71,7 +71,7 @@ export function isDeterministicChange(from: number[], to: number[]): boolean {
 }
 
 /** With fewer runs on each side, the 95 % confidence interval is infinite. */
-const MIN_RUNS_FOR_INTERVAL = 4;
+export const MIN_RUNS_FOR_INTERVAL = 4;
 /**
  * Constants for the sample size estimate, in standard errors. Detecting a change at p = 1 % with 80 % power needs 3.4.
  * Bounding it with a 95 % confidence interval needs 2.

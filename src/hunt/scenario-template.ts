@@ -199,7 +199,7 @@ export class ScenarioTemplate {
 
   #isValidWith(parts: Partial<ScenarioData>): boolean {
     const empty = { timeline: [], expect: [], 'may-exit': [], measure: {}, answer: undefined, hunt: undefined };
-    const scenario = { ...this.#scenario, data: { ...this.#scenario.data, ...empty, ...parts } };
+    const scenario = { ...this.#scenario, data: { ...this.#scenario.data, ...empty, compare: undefined, ...parts } };
     try {
       makePlan(scenario, this.#inputs.topology, { seed: 1, set: this.#inputs.params });
       return true;

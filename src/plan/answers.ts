@@ -70,7 +70,7 @@ function toMeasureSignals(
 }
 
 /** Returns the type of a measure and its possible values. */
-function getMeasureType(
+export function getMeasureType(
   context: SignalPlanContext,
   form: PlannedMeasure['form'],
   text: string,

@@ -11,6 +11,7 @@ import { needsNetem } from '../desired-state/compose.ts';
 import { planAllowedExits } from './allowed-exits.ts';
 import { planAnswers } from './answers.ts';
 import { planChecks, planMeasures } from './plan-checks.ts';
+import { planComparison } from './plan-comparison.ts';
 import { planHunt } from './plan-hunt.ts';
 import { planReached } from './plan-reached.ts';
 import { reportFaultConflicts, getStepImpairments } from './steps/fault-conflicts.ts';
@@ -85,6 +86,9 @@ export function makePlan(scenario: Scenario, topology: Topology, options: MakePl
     });
   }
   problems.throwIfAny();
+  // This comes last, because it would report a measure that has a mistake as missing.
+  const compare = planComparison(context, measures);
+  problems.throwIfAny();
   const blockDiskNodes = findBlockDiskNodes(context, steps);
   return {
     schema: 'chaos.plan/1',
@@ -106,6 +110,7 @@ export function makePlan(scenario: Scenario, topology: Topology, options: MakePl
     measures,
     checks,
     ...(reached.length > 0 && { reached }),
+    ...(compare !== undefined && { compare }),
     ...(allowedExits.length > 0 && { allowedExits }),
     ...(answers.length > 0 && { answers }),
     needs: {

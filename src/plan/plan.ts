@@ -5,6 +5,7 @@ import type { DerivedSignalSpec } from '../observe/derived-signals.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
 import type { Quantity } from '../scenario/quantity.ts';
 import type { BetterDirection, measureForms } from '../scenario/schema-check.ts';
+import type { CompareRelation } from '../scenario/schema-compare.ts';
 import type { SourcePosition } from '../errors/chaos-error.ts';
 
 /**
@@ -36,6 +37,8 @@ export interface Plan {
   readonly checks: readonly PlannedCheck[];
   /** Absent if the scenario has no `reached` entry. */
   readonly reached?: readonly PlannedReached[];
+  /** Absent if the scenario has no `compare`. */
+  readonly compare?: PlannedComparison;
   /** Absent if the scenario has no `may-exit`. */
   readonly allowedExits?: readonly AllowedExit[];
   /**
@@ -265,6 +268,25 @@ export interface PlannedCheckBase {
 export interface PlannedReached extends PlannedCondition {
   readonly name: string;
   readonly during: PlannedWindow;
+}
+
+/** How the runs of a scenario are compared with each other. It is the same in all of them. */
+export interface PlannedComparison {
+  /** The parameter whose values are compared. It is `variant` for variants. */
+  readonly parameter: string;
+  /** The value of that parameter in the baseline runs, as their names spell it. */
+  readonly baseline: string;
+  /** The measures to show. A name also selects its steps, such as `outage[cut]`. Null means all numeric measures. */
+  readonly measures: readonly string[] | null;
+  readonly expect: readonly PlannedDifference[];
+}
+
+/** A required difference between the runs with the parameter value `of` and the baseline runs. */
+export interface PlannedDifference {
+  readonly measure: string;
+  readonly of: string;
+  readonly is: CompareRelation;
+  readonly tolerance: Quantity | null;
 }
 
 /**

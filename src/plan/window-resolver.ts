@@ -71,7 +71,9 @@ export class WindowResolver {
       });
       return [];
     }
-    return [{ step: null, window: { text: `${text} .. next fault start or end`, from, to: RUN_END, endsAtNextFault: true } }];
+    return [
+      { step: null, window: { text: `${text} .. next fault start or end`, from, to: RUN_END, endsAtNextFault: true } },
+    ];
   }
 
   /** Parses a point in time such as `bursts.end + 5s` or `20s`. */

@@ -1,4 +1,6 @@
 import { formatCount, formatList } from '../check/format.ts';
+import { listComparisonProblems, type BaselineComparison } from './baseline/baseline-comparison.ts';
+import { renderComparisonBlocks, summarizeComparisonProblems } from './baseline/format-baseline-comparison.ts';
 import {
   describeBatchReached,
   listReachedProblems,
@@ -40,27 +42,42 @@ export function renderBatchMarkdown(
   entries: readonly BatchSummaryEntry[],
   maxBytes: number = MAX_SUMMARY_BYTES,
   reached: readonly BatchReached[] = [],
+  comparisons: readonly BaselineComparison[] = [],
 ): string {
   const entriesWithOutcome = (kind: BatchEntryOutcome): readonly BatchSummaryEntry[] =>
     entries.filter((entry) => getOutcome(entry) === kind);
   const presentOutcomes = OUTCOMES_BY_PRIORITY.filter((kind) => entriesWithOutcome(kind).length > 0);
-  const allOutcomes = [...presentOutcomes, ...listReachedProblems(reached).map(({ outcome }) => outcome)];
+  const allOutcomes = [
+    ...presentOutcomes,
+    ...listReachedProblems(reached).map(({ outcome }) => outcome),
+    ...listComparisonProblems(comparisons),
+  ];
   const worst = OUTCOMES_BY_PRIORITY.find((kind) => allOutcomes.includes(kind)) ?? 'not run';
-  const reachedProblems = summarizeReachedProblems(reached);
-  const reachedSuffix = reachedProblems === '' ? '' : `; ${reachedProblems}`;
+  const batchProblems = summarizeBatchProblems(reached, comparisons);
+  const suffix = batchProblems === '' ? '' : `; ${batchProblems}`;
   const countLabels = presentOutcomes.map((kind) => `${entriesWithOutcome(kind).length} ${HEADLINE_LABELS[kind]}`);
   const notPassed = presentOutcomes.filter((kind) => kind !== 'pass').flatMap(entriesWithOutcome);
   const blocks: readonly MarkdownBlock[] = [
-    { text: `## ${getIcon(worst)} ${formatCount(entries.length, 'run')}: ${formatList(countLabels)}${reachedSuffix}` },
+    { text: `## ${getIcon(worst)} ${formatCount(entries.length, 'run')}: ${formatList(countLabels)}${suffix}` },
     { text: renderReachedTable(reached), head: 2 },
     { text: renderRunTable(notPassed), head: 2 },
     ...entriesWithOutcome('not run').map(({ label, message = '' }): MarkdownBlock => {
       const text = [escapeParagraph(label), '', renderCodeBlock(message.split('\n'))].join('\n');
       return { text: message.includes('\n') ? text : '', head: 3, end: 1 };
     }),
+    ...comparisons.flatMap(renderComparisonBlocks),
     { text: renderRunTable(entriesWithOutcome('pass')), head: 2 },
   ];
   return joinBlocks(blocks, { maxBytes, rest: 'see the reports and the job log' });
+}
+
+/** Summarizes the checks over all runs that did not pass. Returns '' if there are none. */
+export function summarizeBatchProblems(
+  reached: readonly BatchReached[],
+  comparisons: readonly BaselineComparison[],
+): string {
+  const summaries = [summarizeReachedProblems(reached), summarizeComparisonProblems(comparisons)];
+  return formatList(summaries.filter((text) => text !== ''));
 }
 
 function getOutcome({ report }: BatchSummaryEntry): BatchEntryOutcome {

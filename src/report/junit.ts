@@ -1,5 +1,7 @@
 import { formatFailureSentence } from '../check/failure-sentence.ts';
 import { toSentence } from '../check/format.ts';
+import type { BaselineComparison } from './baseline/baseline-comparison.ts';
+import { formatCheckName } from './baseline/format-baseline-comparison.ts';
 import { escapeMarkup } from './escape-text.ts';
 import { describeBatchReached, type BatchReached } from './format-reached.ts';
 import type { Report, ReportCheck } from './report.ts';
@@ -40,8 +42,12 @@ export interface PlainJunitCase extends Pick<JunitCase, 'name' | 'result'> {
 
 type PlainJunitSuite = Omit<JunitSuite, 'attributes' | 'cases'> & { readonly cases: readonly PlainJunitCase[] };
 
-/** A run, a `reached` entry, which belongs to all runs of a scenario, or the result of a whole hunt. */
-type JunitBatchEntry = JunitEntry | { readonly reached: BatchReached } | { readonly suite: PlainJunitSuite };
+/** A run, a `reached` entry or a comparison, which belong to all runs of a scenario, or the result of a whole hunt. */
+type JunitBatchEntry =
+  | JunitEntry
+  | { readonly reached: BatchReached }
+  | { readonly comparison: BaselineComparison }
+  | { readonly suite: PlainJunitSuite };
 
 /** The paths to a run and its report, as they appear in the JUnit document. */
 interface JunitRunLocation {
@@ -105,6 +111,7 @@ export function* renderJunitParts(listEntries: () => Iterable<JunitBatchEntry>):
   const toAnySuite = (entry: JunitBatchEntry): JunitSuite => {
     if ('suite' in entry) return toPlainSuite(entry.suite);
     if ('reached' in entry) return toPlainSuite(toReachedSuite(entry.reached));
+    if ('comparison' in entry) return toPlainSuite(toComparisonSuite(entry.comparison));
     return 'report' in entry ? toSuite(entry) : toSuiteWithoutReport(entry);
   };
   const results: JunitCase['result'][] = [];
@@ -173,9 +180,20 @@ function toSuiteWithoutReport(entry: Exclude<JunitEntry, { report: Report }>): J
   };
 }
 
+const BATCH_CHECK_RESULTS = { pass: 'passed', fail: 'failure', inconclusive: 'error', skipped: 'skipped' } as const;
+
+function toComparisonSuite(comparison: BaselineComparison): PlainJunitSuite {
+  const cases = comparison.checks.map((check) => ({
+    name: formatCheckName(comparison, check),
+    result: BATCH_CHECK_RESULTS[check.outcome],
+    message: check.reason,
+    details: [],
+  }));
+  return { name: comparison.scenario, seconds: 0, file: comparison.file, properties: {}, cases };
+}
+
 function toReachedSuite(entry: BatchReached): PlainJunitSuite {
-  const results = { pass: 'passed', fail: 'failure', inconclusive: 'error' } as const;
-  const result = entry.skipReason === undefined ? results[entry.outcome] : 'skipped';
+  const result = BATCH_CHECK_RESULTS[entry.skipReason === undefined ? entry.outcome : 'skipped'];
   const cases = [{ name: entry.name, result, message: describeBatchReached(entry), details: [] }] as const;
   return { name: entry.scenario, seconds: 0, file: entry.file, properties: {}, cases };
 }

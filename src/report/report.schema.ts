@@ -14,6 +14,8 @@ import {
   type ReportSignal,
   type ReportSpan,
 } from './report.ts';
+import type { PlannedComparison } from '../plan/plan.ts';
+import { COMPARE_RELATIONS } from '../scenario/schema-compare.ts';
 
 const unit = z.enum(['ms', 'episodes']);
 const budgetPart = z.enum(['longest', 'total', 'episodes', 'within']);
@@ -127,6 +129,26 @@ const reached: z.ZodType<ReportReached> = z.strictObject({
     .enum(['reached', 'not-reached', 'unknown'])
     .describe('`unknown` means that the state was not seen, but the run cannot rule it out.'),
   atMs: z.number().nullable().describe('When the condition was first true. null unless it was reached.'),
+});
+
+const comparison: z.ZodType<PlannedComparison> = z.strictObject({
+  parameter: z.string().describe('The parameter whose values are compared. It is `variant` for variants.'),
+  baseline: z.string(),
+  measures: z.array(z.string()).nullable().describe('null means all numeric measures.'),
+  expect: z.array(
+    z.strictObject({
+      measure: z.string(),
+      of: z.string(),
+      is: z.enum(COMPARE_RELATIONS),
+      tolerance: z
+        .strictObject({
+          dimension: z.enum(['duration', 'ratio', 'bit-rate', 'rate', 'size', 'count']),
+          value: z.number().describe('In ns, as a ratio from 0 to 1, or in bit/s, 1/s or bytes.'),
+          text: z.string(),
+        })
+        .nullable(),
+    }),
+  ),
 });
 
 const measure: z.ZodType<ReportMeasure> = z.strictObject({
@@ -349,6 +371,9 @@ export const reportSchema: z.ZodType<Report> = z
       .array(reached)
       .optional()
       .describe("The scenario's `reached` entries, if it has any. They do not affect `verdict`."),
+    compare: comparison
+      .optional()
+      .describe("The scenario's `compare` section, if it has one. It does not affect `verdict`."),
     measures: z.array(measure),
     faults: z.array(fault),
     signals: z.array(signal),

@@ -1,5 +1,6 @@
 import type { MeasureStatus } from '../check/result.ts';
 import type { Direction } from '../desired-state/desired-effect.ts';
+import type { PlannedComparison } from '../plan/plan.ts';
 
 /** The version of report.json. Increment it for any change that could break a consumer. */
 export const REPORT_SCHEMA = 'chaos.report/1';
@@ -42,6 +43,8 @@ export interface Report {
   checks: ReportCheck[];
   /** Absent if the scenario has no `reached` entry. It does not affect `verdict`. */
   reached?: ReportReached[] | undefined;
+  /** The scenario's `compare` section, for the command that evaluates it over all runs. It does not affect `verdict`. */
+  compare?: PlannedComparison | undefined;
   measures: ReportMeasure[];
   faults: ReportFault[];
   signals: ReportSignal[];

@@ -91,7 +91,11 @@ export const measureSchema: z.ZodType<MeasureData> = z
     convergence: z.string().optional().describe('the convergence time, as seen by this path probe or routes observer'),
     during: windowField.optional().describe('the time window to measure; default: run'),
     at: timePointField.optional().describe('for value: when to read it'),
-    of: timePointField.optional().describe('measure from this time until the next fault starts or ends; for convergence, the start or end of a step'),
+    of: timePointField
+      .optional()
+      .describe(
+        'measure from this time until the next fault starts or ends; for convergence, the start or end of a step',
+      ),
     better: z
       .enum(betterDirections)
       .optional()

@@ -11,6 +11,7 @@ import {
   paramValueField,
   windowField,
 } from './schema-fields.ts';
+import { compareSchema, type CompareData } from './schema-compare.ts';
 import { huntSchema, type HuntData } from './schema-hunt.ts';
 import { size } from './units.ts';
 import { toJsonSchema } from './json-schema.ts';
@@ -66,7 +67,7 @@ export interface ScenarioData {
   readonly variants?: Readonly<Record<string, VariantData>> | undefined;
   readonly sweep?: Readonly<Record<string, unknown>> | undefined;
   readonly hunt?: HuntData | undefined;
-  readonly compare?: unknown;
+  readonly compare?: CompareData | undefined;
   readonly tags?: readonly string[] | undefined;
   readonly needs?: NeedsData | undefined;
   readonly 'wall-limit'?: string | undefined;
@@ -251,7 +252,10 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
   variants: namedMap(
     z.strictObject({
       about: z.string().optional(),
-      params: z.record(z.string(), paramValueField).optional().describe('values that replace the defaults of parameters'),
+      params: z
+        .record(z.string(), paramValueField)
+        .optional()
+        .describe('values that replace the defaults of parameters'),
       env: envSchema.describe("variables for the lab file; they override the 'env' of 'lab'"),
     }),
   )
@@ -262,7 +266,7 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
     .optional()
     .describe('a list or range of values per parameter, and seeds: 1..20; every combination is run'),
   hunt: huntSchema.optional(),
-  compare: z.unknown().optional(),
+  compare: compareSchema.optional(),
   tags: z.array(z.string()).optional(),
   needs: z
     .strictObject({
@@ -271,7 +275,12 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
       memory: size({ min: MEGABYTE, max: MAX_MEMORY_BYTES })
         .optional()
         .describe('the total memory that the nodes need, if it exceeds the estimate for their images'),
-      images: z.array(z.string().min(1)).optional().describe('images that must be installed before the run: built-in images are built, others must have been pulled'),
+      images: z
+        .array(z.string().min(1))
+        .optional()
+        .describe(
+          'images that must be installed before the run: built-in images are built, others must have been pulled',
+        ),
     })
     .optional(),
   'wall-limit': durationField.optional().describe('stop the run after this much real time'),

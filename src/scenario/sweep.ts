@@ -42,9 +42,10 @@ const MAX_SWEEP_RUNS = 100_000;
  */
 export function expandSweep(scenario: Scenario, options: SweepOptions = {}): readonly SweepCell[] {
   const { set = {}, seed = 1 } = options;
-  let points = selectVariants(scenario.data, set, options.variants).map(
-    (params): Omit<SweepCell, 'seed'> => ({ params: { ...params }, values: resolveParams(scenario, params) }),
-  );
+  let points = selectVariants(scenario.data, set, options.variants).map((params): Omit<SweepCell, 'seed'> => ({
+    params: { ...params },
+    values: resolveParams(scenario, params),
+  }));
   const problems = new ProblemCollector(scenario.document);
   const { seeds: seedsInFile, ...sweptParams } = scenario.data.sweep ?? {};
   const axes = Object.entries(sweptParams)
@@ -97,7 +98,7 @@ function toSeedText(value: unknown): string {
 /**
  * Parses a list, a range of counts such as `1..5`, or `{from, to, step}`. Every value must be valid for the parameter.
  */
-function parseAxis(
+export function parseAxis(
   scenario: Scenario,
   problems: ProblemCollector,
   name: string,

@@ -51,7 +51,8 @@ async function loadPlans(files: readonly string[], inputs: LabInputs, io: Io): P
   if (rejected.length > 0) throw new ChaosError('invalid', 'a scenario cannot be read (see above)');
   const plans: Plan[] = [];
   for (const scenario of scenarios) {
-    for (const set of selectVariants(scenario.data, {})) plans.push((await planScenario(scenario, { ...inputs, set })).plan);
+    for (const set of selectVariants(scenario.data, {}))
+      plans.push((await planScenario(scenario, { ...inputs, set })).plan);
   }
   return plans;
 }

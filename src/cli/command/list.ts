@@ -25,7 +25,9 @@ export const command = defineCommand({
     { name: 'file', about: 'the scenario (only for signals)', required: false, file: true },
   ],
   options: {
-    variant: variantOption, json: { type: 'boolean', about: 'print a JSON array of {name, description, ...}' } },
+    variant: variantOption,
+    json: { type: 'boolean', about: 'print a JSON array of {name, description, ...}' },
+  },
   examples: [
     ['chaos list faults', 'list all fault types with examples'],
     ['chaos list signals flaky-wan.yml', 'list the signals that checks and measures can use'],
@@ -44,7 +46,12 @@ export const command = defineCommand({
   },
 });
 
-async function listItems(category: ListCategory, file: string | undefined, variant: string | undefined, io: Io): Promise<ListItem[]> {
+async function listItems(
+  category: ListCategory,
+  file: string | undefined,
+  variant: string | undefined,
+  io: Io,
+): Promise<ListItem[]> {
   if (category === 'scenarios') {
     const { listScenarios } = await import('../../runner/read/named-scenarios.ts');
     return listScenarios(io.cwd).map((scenario) => ({ ...scenario }));

@@ -1,6 +1,13 @@
 import { toSafeJson } from '../../errors/chaos-error.ts';
 import { describePlan } from '../../plan/describe/describe-plan.ts';
-import { driverOption, imageOption, parseAssignments, seedOption, setOption, variantOption } from '../common-arguments.ts';
+import {
+  driverOption,
+  imageOption,
+  parseAssignments,
+  seedOption,
+  setOption,
+  variantOption,
+} from '../common-arguments.ts';
 import { resolveScenario } from '../resolve-scenario.ts';
 import { defineCommand } from '../command.ts';
 import { planScenario, readScenarioFile } from '../../runner/read/read-plan.ts';

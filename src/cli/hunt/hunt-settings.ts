@@ -1,7 +1,14 @@
 import { z } from 'zod';
 import { duration, NS_PER_S } from '../../scenario/units.ts';
 import type { OptionSpecs, OptionValues } from '../arguments.ts';
-import { allowInconclusiveOption, imageOption, quietOption, setOption, variantOption, wholeNumber } from '../common-arguments.ts';
+import {
+  allowInconclusiveOption,
+  imageOption,
+  quietOption,
+  setOption,
+  variantOption,
+  wholeNumber,
+} from '../common-arguments.ts';
 import { runOptions } from '../run/run-settings.ts';
 
 const positiveNumber = wholeNumber.pipe(z.number().min(1, 'must be at least 1'));

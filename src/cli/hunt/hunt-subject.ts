@@ -70,6 +70,7 @@ async function planSubject(scenario: Scenario, { variant, ...given }: SubjectOpt
   const hasSteps = timeline.some(({ only }) => !belongsToOtherVariant(only, params));
   const data = {
     ...scenario.data,
+    compare: undefined,
     timeline: hasSteps ? timeline : [...timeline, ...createPlaceholderSteps(topology)],
   };
   const { plan } = await planScenario({ ...scenario, data }, inputs);

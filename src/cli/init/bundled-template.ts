@@ -24,11 +24,11 @@ export async function loadBundledTemplate(file: string): Promise<ScenarioTemplat
   };
   const labPaths: string[] = [];
   for (const set of selectVariants(scenario.data, {})) {
-  const { topology } = await readScenarioLab(scenario, { set });
-  makePlan(scenario, topology, { seed: DEFAULT_SEED, set, files });
-  // The whole lab directory is copied, because the lab may mount other files from it when a parameter has a different
-  // value.
-  labPaths.push(dirname(topology.file), ...topology.nodes.flatMap(({ binds }) => binds.map(({ source }) => source)));
+    const { topology } = await readScenarioLab(scenario, { set });
+    makePlan(scenario, topology, { seed: DEFAULT_SEED, set, files });
+    // The whole lab directory is copied, because the lab may mount other files from it when a parameter has a different
+    // value.
+    labPaths.push(dirname(topology.file), ...topology.nodes.flatMap(({ binds }) => binds.map(({ source }) => source)));
   }
   const labFiles = new Set(labPaths.flatMap(listFiles));
   return {

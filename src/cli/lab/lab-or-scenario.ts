@@ -9,7 +9,11 @@ import { ChaosError } from '../../errors/chaos-error.ts';
 import { selectOneVariant } from '../../scenario/variants.ts';
 
 /** Reads a lab file, or the lab of a scenario. */
-export async function readLabOrScenario(path: string, io: Io, { variant, ...inputs }: LabInputs & { readonly variant?: string | undefined } = {}): Promise<LoadedLab> {
+export async function readLabOrScenario(
+  path: string,
+  io: Io,
+  { variant, ...inputs }: LabInputs & { readonly variant?: string | undefined } = {},
+): Promise<LoadedLab> {
   if (isLabFile(path)) {
     if (variant !== undefined) throw new ChaosError('usage', `--variant needs a scenario, but ${path} is a lab file`);
     return readLab(path, {}, inputs.driver, inputs.images, inputs.host);

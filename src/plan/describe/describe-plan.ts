@@ -53,7 +53,20 @@ export function describePlanLines(plan: Plan, kinds: PluginKinds = allKinds): re
     ...formatSection('settled', [settled]),
     ...formatSection('measure', describeMeasures(plan)),
     ...formatSection('expect', [...plan.checks.map(formatCheckLine), ...(plan.reached ?? []).map(formatReachedLine)]),
+    ...formatSection('compare', describeComparison(plan)),
     ...formatSection('time', [describeDuration(plan)]),
+  ];
+}
+
+function describeComparison({ compare }: Plan): readonly string[] {
+  if (compare === undefined) return [];
+  const { parameter, baseline, measures, expect } = compare;
+  return [
+    `${measures?.join(', ') ?? 'all numeric measures'}, over all runs, with the baseline ${parameter}=${baseline}`,
+    ...expect.map(({ measure, of, is, tolerance }) => {
+      const suffix = tolerance === null ? '' : ` (tolerance ${tolerance.text})`;
+      return `${measure} with ${parameter}=${of} must be: ${is}${suffix}`;
+    }),
   ];
 }
 

@@ -95,7 +95,9 @@ function imagesUsedByPlans(plans: readonly Plan[]): readonly BuiltInImageName[] 
   // An existing lab needs no images from chaos.
   const nodes = plans.flatMap(({ topology }) => (topology.attached === undefined ? topology.nodes : []));
   const builtInImages = nodes.flatMap((node) => resolveBuiltInImage(node, builtInImageVersion) ?? []);
-  const neededImages = plans.flatMap(({ needs }) => needs.images ?? []).flatMap((entry) => parseNeededBuiltIn(entry) ?? []);
+  const neededImages = plans
+    .flatMap(({ needs }) => needs.images ?? [])
+    .flatMap((entry) => parseNeededBuiltIn(entry) ?? []);
   const names = unique([...builtInImages, ...neededImages].map(formatImageName)).sort();
   return names.flatMap((name) => parseBuiltInName(name) ?? []);
 }

@@ -31,10 +31,14 @@ export function validateNeededImages(
   if (entries.length === 0) return;
   const problems = new ProblemCollector(document);
   if (driver !== 'netns') {
-    problems.addAtKey(['needs', 'images'], `'needs.images' cannot be used with --driver ${driver}, which runs Docker images`, {
-      expected: 'the driver netns',
-      hint: "remove 'images' or --driver",
-    });
+    problems.addAtKey(
+      ['needs', 'images'],
+      `'needs.images' cannot be used with --driver ${driver}, which runs Docker images`,
+      {
+        expected: 'the driver netns',
+        hint: "remove 'images' or --driver",
+      },
+    );
     problems.throwIfAny();
   }
   const isPulled = createPulledImageCheck(listInstalled());

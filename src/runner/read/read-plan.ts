@@ -60,7 +60,11 @@ export async function planScenario(scenario: Scenario, inputs: PlanInputs): Prom
       return { path, text: (cache?.readText ?? readUserFile)(path, 'the file') };
     },
   });
-  validateNeededImages(scenario, inputs.driver ?? 'netns', () => inputs.host?.installedImages ?? listUsableImages(process.env));
+  validateNeededImages(
+    scenario,
+    inputs.driver ?? 'netns',
+    () => inputs.host?.installedImages ?? listUsableImages(process.env),
+  );
   checkFaultServices(plan);
   checkFaultNodes(plan);
   const notHonoured = [

@@ -34,7 +34,9 @@ export function listBatch(settings: RunSettings, io: Io, host?: TargetMachine): 
   const rejected = [...found.rejected];
   const groups = found.scenarios.flatMap((scenario) => {
     try {
-      return [listRuns(scenario, { host, images, set, seeds, variants: settings.variant }, toRequestSettings(settings))];
+      return [
+        listRuns(scenario, { host, images, set, seeds, variants: settings.variant }, toRequestSettings(settings)),
+      ];
     } catch (error) {
       rejected.push(rejectScenario(scenario.data.name, scenario.file, error, io));
       return [];

@@ -10,7 +10,10 @@ import type { BatchResults, RunOutcome } from './outcomes.ts';
  * Yields the parts of one JUnit document for a batch, including runs that never started and rejected scenarios.
  * @param cwd the working directory. Run paths are relative to it, because CI systems store artifacts under such paths.
  */
-export function formatBatchJunit({ outcomes, rejected, reached = [] }: BatchResults, cwd: string): Iterable<string> {
+export function formatBatchJunit(
+  { outcomes, rejected, reached = [], comparisons = [] }: BatchResults,
+  cwd: string,
+): Iterable<string> {
   const variantName = ({ run }: RunOutcome): string => [run.scenario, ...run.variant].join('\n');
   const runCountsByVariant = new Map<string, number>();
   for (const outcome of outcomes) increment(runCountsByVariant, variantName(outcome));
@@ -22,6 +25,7 @@ export function formatBatchJunit({ outcomes, rejected, reached = [] }: BatchResu
       yield { ...toEntry(outcome, cwd), includeSeedInName: (runCountsByVariant.get(variantName(outcome)) ?? 0) > 1 };
     }
     for (const entry of reached) yield { reached: entry };
+    for (const comparison of comparisons) if (comparison.checks.length > 0) yield { comparison };
   });
 }
 

@@ -31,7 +31,8 @@ export function evaluateBatchReached(
   });
 }
 
-function findSkipReason(
+/** Explains why the runs of a command cannot decide a check that needs all runs of a scenario. */
+export function findSkipReason(
   settings: Pick<OutputSettings, 'shard' | 'last-failed'>,
   isControl: boolean,
 ): string | undefined {

@@ -1,11 +1,13 @@
 import { groupBy } from '../../../collections/group-by.ts';
 import { formatCount } from '../../../check/format.ts';
-import { summarizeReachedProblems } from '../../../report/format-reached.ts';
+import { renderComparisonText } from '../../../report/baseline/format-baseline-comparison.ts';
+import { summarizeBatchProblems } from '../../../report/batch-markdown.ts';
 import { formatRunHeadline } from '../../../report/terminal-summary.ts';
 import { sanitizeStrings } from '../../../report/sanitize-strings.ts';
 import { findReportPath, shortenPath } from '../../../runner/run-directory.ts';
 import type { Io } from '../../io.ts';
 import { summarizeError } from '../../print-error.ts';
+import { formatBatchReached } from './batch-reached.ts';
 import { MISSING_RESULT_NOTES } from './not-run.ts';
 import { listFinished, listMissing, type BatchResults, type FinishedOutcome, type MissingOutcome } from './outcomes.ts';
 import { formatOutcomeWord } from './print-report.ts';
@@ -80,11 +82,18 @@ function formatFinishedRun(
   ];
 }
 
+/** Formats the results that belong to all runs of a scenario: its comparison and its `reached` entries. */
+export function formatBatchChecks({ comparisons = [], reached = [] }: BatchResults): string {
+  return [...comparisons.map(renderComparisonText), formatBatchReached(reached)]
+    .filter((text) => text !== '')
+    .join('\n\n');
+}
+
 /** Formats the number of passed runs, and lists the runs that were kept from an interrupted batch. */
-export function formatPassedSummary({ outcomes, rejected, reached = [] }: BatchResults): string {
+export function formatPassedSummary({ outcomes, rejected, reached = [], comparisons = [] }: BatchResults): string {
   const finished = listFinished(outcomes);
   const passedCount = finished.filter(isPass).length;
-  const problems = summarizeReachedProblems(reached);
+  const problems = summarizeBatchProblems(reached, comparisons);
   const ending = problems === '' ? '.' : `, but ${problems}.`;
   const passedLines =
     passedCount === 0 ? [] : [formatPassedCount(passedCount, outcomes.length + rejected.length) + ending];

@@ -30,12 +30,14 @@ export function writeSummary(results: BatchResults, { summary: path }: OutputSet
   if (path === undefined) return;
   const entries = sanitizeStrings(toSummaryEntries(results, io.cwd));
   const reached = sanitizeStrings(results.reached ?? []);
+  const comparisons = sanitizeStrings(results.comparisons ?? []);
+  const render = (maxBytes: number): string => renderBatchMarkdown(entries, maxBytes, reached, comparisons);
   if (!isGithubStepSummary(path, io)) {
-    writeFileSync(path, renderBatchMarkdown(entries, MAX_SUMMARY_BYTES, reached));
+    writeFileSync(path, render(MAX_SUMMARY_BYTES));
     return;
   }
   const existingBytes = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
-  appendFileSync(path, `\n${renderBatchMarkdown(entries, Math.max(0, MAX_SUMMARY_BYTES - existingBytes), reached)}`);
+  appendFileSync(path, `\n${render(Math.max(0, MAX_SUMMARY_BYTES - existingBytes))}`);
 }
 
 function isGithubStepSummary(path: string, { env }: Io): boolean {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { BatchEvent, FinishedResult, MissingResult } from '../../../batch/events.ts';
+import type { BaselineComparison } from '../../../report/baseline/baseline-comparison.ts';
 import type { BatchReached } from '../../../report/format-reached.ts';
 import type { Report } from '../../../report/report.ts';
 import type { RunIdentity } from '../../../runner/read/planned-runs.ts';
@@ -15,6 +16,8 @@ export interface BatchResults {
   readonly rejected: readonly RejectedScenario[];
   /** The `reached` entries, evaluated over all runs. `reportBatch` adds them. */
   readonly reached?: readonly BatchReached[];
+  /** The `compare` sections, evaluated over all runs. `reportBatch` adds them. */
+  readonly comparisons?: readonly BaselineComparison[];
   /** The parent of the run directories. Undefined for a single run. */
   readonly batchDirectory?: string | undefined;
 }

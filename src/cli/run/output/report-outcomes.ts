@@ -19,8 +19,7 @@ import type { Report } from '../../../report/report.ts';
 import { tableFileNames } from '../../../report/table-files.ts';
 import { isRunDirectory } from '../../../runner/bound/bound-entries.ts';
 import { formatBatchJunit } from './batch-junit.ts';
-import { formatBatchReached } from './batch-reached.ts';
-import { formatProblemRuns, formatPassedSummary } from './format-outcomes.ts';
+import { formatBatchChecks, formatProblemRuns, formatPassedSummary } from './format-outcomes.ts';
 import { listFinished, listMissing, type BatchResults, type FinishedOutcome, type RunOutcome } from './outcomes.ts';
 import type { OutputSettings } from '../run-settings.ts';
 import { checkWritable } from './check-writable.ts';
@@ -56,7 +55,7 @@ export function reportOutcomes(results: BatchResults, settings: OutputSettings, 
   if (settings.junit !== undefined) writeParts(settings.junit, formatBatchJunit(results, io.cwd));
   const tables = batchDirectory === undefined ? [] : buildTables(outcomes, batchDirectory);
   if (batchDirectory !== undefined) writeTables(batchDirectory, tables);
-  const reachedLines = formatBatchReached(results.reached ?? []);
+  const reachedLines = formatBatchChecks(results);
   if (settings.json) {
     if (reachedLines !== '') io.err(`${reachedLines}\n`);
     return;

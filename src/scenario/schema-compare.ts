@@ -1,0 +1,44 @@
+import { z } from 'zod';
+import { paramValueField } from './schema-fields.ts';
+
+/** The relations that `compare.expect` can require between the mean of a measure and its mean in the baseline. */
+export const COMPARE_RELATIONS = ['lower', 'higher', 'same', 'not-higher', 'not-lower'] as const;
+export type CompareRelation = (typeof COMPARE_RELATIONS)[number];
+
+/** The `compare` section of a scenario file. `compareSchema` describes the keys. */
+export interface CompareData {
+  readonly baseline: string | Readonly<Record<string, string>>;
+  readonly measures?: readonly string[] | undefined;
+  readonly expect?: readonly CompareExpectData[] | undefined;
+}
+
+export interface CompareExpectData {
+  readonly measure: string;
+  readonly of?: string | undefined;
+  readonly is: CompareRelation;
+  readonly tolerance?: string | undefined;
+}
+
+export const compareSchema: z.ZodType<CompareData> = z
+  .strictObject({
+    baseline: z
+      .union([z.string().min(1), z.record(z.string(), paramValueField)])
+      .describe('a variant, or one value of a swept parameter, such as {loss: 0%}'),
+    measures: z.array(z.string()).min(1).optional().describe('the measures to show; default: all numeric measures'),
+    expect: z
+      .array(
+        z.strictObject({
+          measure: z.string().describe('the name of a measure, such as outage or outage[cut]'),
+          of: paramValueField
+            .optional()
+            .describe('the variant or parameter value to compare with the baseline; default: all others'),
+          is: z.enum(COMPARE_RELATIONS).describe('how its mean must relate to the mean of the baseline'),
+          tolerance: paramValueField
+            .optional()
+            .describe('the largest difference that counts as the same, such as 100ms or 10%; default: none'),
+        }),
+      )
+      .optional()
+      .describe('checks on the differences; each one passes, fails or is inconclusive'),
+  })
+  .describe('compares the measures of each variant, or of each value of a swept parameter, with a baseline');
