@@ -33,15 +33,18 @@ export function resolveWindow(window: PlannedWindow, times: RunTimes): ResolvedW
     const gap = from.atNs > times.endNs ? `${early} before` : 'just as';
     return { found: false, reason: `${describeRunEnd(times)} ${gap} the window '${window.text}' started` };
   }
-  const nextFaultNs = window.endsAtNextFault === true ? findNextFaultChangeNs(from.atNs, times) : undefined;
+  const nextFaultNs =
+    window.endsAtNextFault === true ? findNextFaultChangeNs(window.from, from.atNs, times) : undefined;
   return { found: true, fromNs: from.atNs, toNs: nextFaultNs ?? to.atNs };
 }
 
 /**
- * Returns the first time after `afterNs` at which a fault step starts or ends, or Infinity if the timeline was cut short
- * before that. A change that was due by `afterNs` does not count, even if it took effect slightly later.
+ * Returns the first time after `from` at which a fault step starts or ends, or Infinity if the timeline was cut short
+ * before that. A change that was scheduled for the same time as `from` does not count, even if it took effect later.
  */
-function findNextFaultChangeNs(afterNs: number, times: RunTimes): number | undefined {
+function findNextFaultChangeNs(from: WindowBoundary, fromNs: number, times: RunTimes): number | undefined {
+  const fromStep = from.of === LAST_FAULT ? findLastFaultStep(from.edge, times) : times.steps.get(from.of);
+  const afterNs = Math.max(fromNs, (fromStep?.scheduled?.[from.edge] ?? -Infinity) + from.offsetNs);
   const faultSteps = [...times.steps.values()].filter(({ isFault }) => isFault);
   const changes = faultSteps.flatMap((step) =>
     (['start', 'end'] as const).flatMap((edge) => {

@@ -125,6 +125,7 @@ describe('computeRunTimes', () => {
     assert.deepEqual(step, {
       id: 's',
       isFault: true,
+      scheduled: { start: S, end: 8 * S },
       startNs: S - 5,
       endNs: 8 * S + 7,
       active: [
