@@ -81,6 +81,7 @@ const WARP = [
   'run/repeatability/seeds',
   'run/repeatability/system-calls',
   'run/reached',
+  'run/variants',
   'hunt/hunt',
   'run/rings',
   'run/shards',

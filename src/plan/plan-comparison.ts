@@ -52,8 +52,9 @@ function readBaseline(context: PlanContext, { baseline }: CompareData): Compared
   const { scenario, problems } = context;
   const path = ['compare', 'baseline'];
   const expected = 'a variant, or one value of a swept parameter, such as { loss: 0% }';
-  const [assignment, ...others] =
-    typeof baseline === 'string' ? [[VARIANT_PARAM, baseline] as const] : Object.entries(baseline);
+  const [assignment, ...others] = Object.entries(
+    typeof baseline === 'string' ? { [VARIANT_PARAM]: baseline } : baseline,
+  );
   if (assignment === undefined || others.length > 0) {
     problems.add(path, 'the baseline must name exactly one parameter', { expected });
     return undefined;

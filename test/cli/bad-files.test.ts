@@ -142,13 +142,14 @@ describe('a bad scenario or lab file', () => {
     assert.match(stderr, /^bomb\.yml:\d+:\d+: /m);
   });
 
-  it('exits with 69 instead of 64 for an unsupported feature, and names it', async () => {
+  it('validates every variant, and names the invalid one', async () => {
     await runInProcess(['init'], directory.path());
     const path = join(directory.path(), SCENARIO);
     const source = readFileSync(path, 'utf8');
-    writeFileSync(path, `${source}\nvariants: { plain: {} }\n`);
+    writeFileSync(path, `${source}\nvariants: { plain: {}, jumbo: { env: { MTU: 9000 } } }\n`);
     const { code, stderr } = await runInProcess(['validate', SCENARIO], directory.path());
-    assert.equal(code, 69, stderr);
-    assert.match(stderr, /'variants'.*not supported in this version/);
+    assert.equal(code, 64, stderr);
+    assert.match(stderr, /two-nodes\.yml:\d+:\d+: the lab file does not use the variable 'MTU'/);
+    assert.match(stderr, /found with variant=jumbo/);
   });
 });

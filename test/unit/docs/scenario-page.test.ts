@@ -20,18 +20,18 @@ describe('docs/reference/scenario.md', () => {
       const topology = readTopology(readFileSync(labPath, 'utf8'), 'two-nodes.clab.yml', {
         environment: {},
       });
-      makePlan(scenario, topology, { seed: 1 });
-      assert(expandSweep(scenario).length > 0);
+      const cells = expandSweep(scenario, { seeds: '1' });
+      assert(cells.length > 0);
+      for (const { values } of cells) makePlan(scenario, topology, { seed: 1, set: values });
     });
   }
 
-  it('mentions every supported top-level key', () => {
+  it('mentions every top-level key', () => {
     const { properties } = scenarioJsonSchema() as { properties: object };
     const mentioned = new Set([...page.matchAll(/`([a-z-]+)`/g)].map(([, word]) => word));
-    const unsupportedKeys = ['variants', 'compare'];
     assert.deepEqual(
       Object.keys(properties).filter((key) => !mentioned.has(key)),
-      unsupportedKeys,
+      [],
     );
   });
 });

@@ -44,6 +44,19 @@ describe('the scenarios of a hunt', () => {
     ]);
   });
 
+  it('writes the selected variant into the scenario', async () => {
+    const scenario = `${SCENARIO.replace('name: each,', 'name: each, only: old,').replace('name: recovers,', 'name: recovers, only: new,')}
+variants: { old: {}, new: { params: { version: 11 } } }
+compare: { baseline: old }`;
+    const { subject } = await prepare(path(), '', { scenario, set: { variant: 'new' } });
+    const { params, checks } = subject.planSchedule(SCHEDULE);
+    assert.deepEqual([params.variant, params.version.text], ['new', '11']);
+    assert.deepEqual(
+      checks.map(({ name }) => name),
+      ['recovers'],
+    );
+  });
+
   it('keeps the other checks, the parameters and the allowed exits', async () => {
     const plan = (await open()).planSchedule(SCHEDULE);
     assert.deepEqual(

@@ -8,6 +8,10 @@ import { baseScenario, replaceInBase, getPlanError, getProblemAtMark } from './f
 type Case = readonly [string, string, string, RegExp, RegExp?];
 
 const schemaCases: readonly Case[] = [
+  ['a measure with both of and during', 'during: each step', 'during: run, ¶of: bursts.end', /'of' and 'during' cannot be used together/, /either 'of'/],
+  ['of in a value measure', 'time: gw.masters > 1, during: each step', 'value: gw.masters, ¶of: bursts.end', /'of' is not allowed here/, /at: bursts\.end/],
+  ['a measure that starts at the end of the run', 'during: each step', 'of: ¶run.end', /is empty, because the run has ended/, /STEP\.end/],
+  ['a measure whose of is a whole step', 'during: each step', 'of: ¶bursts', /bursts/],
   ['an unknown section', 'timeline:', '¶timline:', /unknown key 'timline'/, /timeline/],
   ['a missing name', 'name: fw-pair\n', '¶', /'name' is missing/, /a string/],
   ['a numeric name', 'name: fw-pair', 'name: ¶5', /expected a string, not '5'/, /put it in quotes/],
@@ -160,14 +164,6 @@ const fullTextCases: readonly (readonly [string, string, RegExp, RegExp?])[] = [
   ['a recovery until ready without a ready section', replaceInBase('ready: { within: 60s, hold: 5s, that: [gw.masters == 1, users-a.ok] }\n', '').replace('until: ready', 'until: ¶ready'), /cannot wait for 'ready': the scenario has no 'ready' section/],
 ]; // prettier-ignore
 
-const unsupportedCases: readonly (readonly [string, string, string, RegExp])[] = [
-  ['variants', 'recovery:', '¶variants: { slow: { params: { loss: 10% } } }\nrecovery:', /'variants'/],
-  ['compare', 'recovery:', '¶compare: { a: b }\nrecovery:', /'compare'/],
-  ['only with a variant name', 'for: 5m', 'for: 5m, ¶only: slow', /'only' with a variant name is not supported in this version/],
-  ['of in a measure other than convergence', 'during: each step', '¶of: bursts.end', /'of' in a measure other than 'convergence' is not supported in this version/],
-  ['needs.images', 'recovery:', 'needs: { ¶images: [frr] }\nrecovery:', /'needs\.images' is not supported in this version/],
-]; // prettier-ignore
-
 describe('invalid scenarios', () => {
   for (const [group, cases] of Object.entries({
     'schema errors': schemaCases,
@@ -192,16 +188,6 @@ describe('invalid scenarios', () => {
         assert.match(problem.message, message);
         const { near, hint, expected } = problem;
         if (details !== undefined) assert.match([near, hint, expected].join(' | '), details);
-      });
-    }
-  });
-
-  describe('unsupported features', () => {
-    for (const [name, from, to, message] of unsupportedCases) {
-      it(`rejects ${name}`, () => {
-        const problem = getProblemAtMark(replaceInBase(from, to), 'not-yet');
-        assert.match(problem.message, message);
-        assert.match(problem.message, /is not supported in this version/);
       });
     }
   });

@@ -42,10 +42,10 @@ describe('messages for values that a schema rejects', () => {
     );
   });
 
-  it('does not offer keys that are not supported', () => {
+  it('offers all top-level keys', () => {
     const { expected = '' } = problemIn('name: fw-pair', 'name: fw-pair\n¶nonsense: 1');
     assert.match(expected, /timeline/);
-    assert.doesNotMatch(expected, /variants|compare/);
+    assert.match(expected, /variants.*compare/);
   });
 
   it('explains a missing key', () => {

@@ -14,7 +14,7 @@ const node = (image: string, mappedImage: string) => ({
   labels: {},
   sysctls: {},
 });
-const plan = (nodes, overrides = {}) => ({ topology: { name: 'l', nodes, links: [], ...overrides } });
+const plan = (nodes, overrides = {}) => ({ topology: { name: 'l', nodes, links: [], ...overrides }, needs: {} });
 const frr = { name: 'frr', release: 'bookworm', layers: [], packages: {}, config: {} };
 const selectImageChecks = (checks) => checks.filter(({ name }) => name.startsWith('image '));
 

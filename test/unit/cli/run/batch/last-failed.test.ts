@@ -19,6 +19,7 @@ describe('--last-failed', () => {
     file: [],
     tag: [],
     set: [],
+    variant: [],
     image: [],
     out: directory.path(),
     quiet: false,
