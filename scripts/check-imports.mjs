@@ -103,6 +103,13 @@ const LAYERS = [
   { name: 'why', files: /^why\//, may: `${CORE} fault plan check` },
   // Generates and shrinks fault schedules. The command line makes their runs.
   { name: 'hunt', files: /^hunt\//, may: `${CORE} fault observe plan events check report`, packages: PURE },
+  // Derives failures and probes from a lab, and compares two labs. The command line makes their runs.
+  {
+    name: 'review',
+    files: /^review\//,
+    may: `${CORE} fault observe probe plan events check report`,
+    packages: PURE,
+  },
   // Converts the frames of a run to a file for Wireshark.
   { name: 'capture', files: /^capture\//, may: 'desired-state event-types' },
   { name: 'service', files: /^service\//, may: 'topology lab-api' },

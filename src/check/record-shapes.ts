@@ -250,6 +250,13 @@ const EVENT_SHAPES: ShapesByRecordType<RunEvent> = {
     node: text,
     routes: listOf(objectWith({ via: orNull(text), prefixes: stringList })),
   },
+  inventory: {
+    observer: text,
+    node: text,
+    addresses: optional(listOf(objectWith({ interface: text, address: text }))),
+    routes: optional(listOf(objectWith({ table: number, prefix: text, via: stringList }))),
+    vrrp: optional(objectWith({ group: number, addresses: stringList, intervalMs: number })),
+  },
   'flow-started': { probe: text, address: text },
   'flow-disordered': { probe: text, count: number, ...timeFields },
   'store-request': {

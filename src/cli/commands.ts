@@ -19,6 +19,11 @@ async function importHuntCommand(): Promise<{ command: Command }> {
   return await import('./command/hunt.ts');
 }
 
+async function importReviewCommand(): Promise<{ command: Command }> {
+  await importRunCommand();
+  return await import('./command/review.ts');
+}
+
 const LAB_COMMANDS: CommandEntry = {
   name: 'lab',
   about: 'manage labs manually: up, down, graph, exec, shell, list, import, lock, containerlab, images',
@@ -90,6 +95,7 @@ const QUEUE_COMMANDS: CommandEntry = {
 export const commands: readonly CommandEntry[] = [
   lazyCommand('run', 'run scenarios and write their reports', importRunCommand),
   lazyCommand('hunt', 'search for fault schedules that break the checks of a scenario', importHuntCommand),
+  lazyCommand('review', 'compare how two versions of a lab handle failures, or audit one lab', importReviewCommand),
   lazyCommand(
     'attach',
     'reconnect to detached runs on a lab host and download their results',

@@ -7,7 +7,14 @@ import type {
   DatabaseProblemEvent,
   DatabaseRequestEvent,
 } from './ledger-events.ts';
-import type { FlowDisordered, FlowStarted, RoutesChanged, RoutingStep, RoutingTimers } from './routing-events.ts';
+import type {
+  FlowDisordered,
+  FlowStarted,
+  InventoryEvent,
+  RoutesChanged,
+  RoutingStep,
+  RoutingTimers,
+} from './routing-events.ts';
 import type {
   ActionFinishedEvent,
   ConditionState,
@@ -63,6 +70,7 @@ export type RunEventBody =
   | RoutingStep
   | RoutingTimers
   | RoutesChanged
+  | InventoryEvent
   | FlowStarted
   | FlowDisordered
   | DatabaseRequestEvent

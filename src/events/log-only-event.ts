@@ -14,6 +14,7 @@ const LOG_ONLY_TYPES = [
   'routing-step',
   'routing-timers',
   'routes-changed',
+  'inventory',
   'flow-started',
   'flow-disordered',
   'store-request',

@@ -68,3 +68,22 @@ export interface FlowDisordered {
   readonly from: number;
   readonly to: number;
 }
+
+/** A change of a node's addresses or routes, or its first advertisement for a VRRP group. */
+export interface InventoryEvent {
+  readonly type: 'inventory';
+  readonly observer: string;
+  readonly node: string;
+  /** All addresses of the node, with their prefix lengths. Absent if they have not changed. */
+  readonly addresses?: readonly { readonly interface: string; readonly address: string }[];
+  /** The routes that have changed. */
+  readonly routes?: readonly InventoryRoute[];
+  readonly vrrp?: { readonly group: number; readonly addresses: readonly string[]; readonly intervalMs: number };
+}
+
+export interface InventoryRoute {
+  readonly table: number;
+  readonly prefix: string;
+  /** The next hops, such as 'eth1 10.0.12.2' or 'eth1', or an action such as 'discard'. Empty for a removed route. */
+  readonly via: readonly string[];
+}

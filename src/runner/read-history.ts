@@ -15,7 +15,7 @@ import { readHistoryLines, type HistoryLines, type HistoryRunLine } from './hist
 import {
   findReportJson,
   findReportPath,
-  HUNT_JOURNAL_FILE,
+  GENERATED_RESULTS_MARKERS,
   isRunDirectoryLocked,
   readRunFile,
 } from './run-directory.ts';
@@ -223,8 +223,11 @@ function scanDirectory(
       ? exists(join(path, 'run.json')) || isSummaryDirectory(path)
       : holdsRun(path);
     if (isRun) runs.push(relativePath);
-    // The findings of a hunt are no results of the user's scenarios.
-    else if (depth <= MAX_DEPTH && (depth === 0 || !exists(join(path, HUNT_JOURNAL_FILE)))) {
+    // The runs of a hunt or a review are no results of the user's scenarios.
+    else if (
+      depth <= MAX_DEPTH &&
+      (depth === 0 || !GENERATED_RESULTS_MARKERS.some((name) => exists(join(path, name))))
+    ) {
       for (const entry of readEntries(root, relativePath)) {
         const next = join(relativePath, entry.name);
         if (entry.isDirectory() && !isIgnoredDirectory(entry.name)) visit(next, depth + 1);

@@ -41,6 +41,10 @@ export const TRIALS_DIRECTORY = '.why';
 
 /** The record of the runs of `chaos hunt`. It identifies the directory of a hunt. */
 export const HUNT_JOURNAL_FILE = 'hunt.ndjson';
+/** The result of `chaos review`. It identifies the directory of a review, and is empty until the review has ended. */
+export const REVIEW_RESULT_FILE = 'chaos-review.json';
+/** A directory with one of these files holds generated scenarios and runs, not those of the user. */
+export const GENERATED_RESULTS_MARKERS: readonly string[] = [HUNT_JOURNAL_FILE, REVIEW_RESULT_FILE];
 
 /** Marks a finished run whose batch has not finished. */
 export const UNFINISHED_BATCH_MARKER = 'unfinished-loop';

@@ -1,15 +1,12 @@
-import { createRunnerExecutor } from '../../batch/runner-executor.ts';
 import { ChaosError, errorMessage, toSafeJson } from '../../errors/chaos-error.ts';
 import { renderHuntText } from '../../hunt/report/hunt-text.ts';
-import { getQueueTarget } from '../../queue/client/queue-target.ts';
 import type { LabHosts } from '../../remote/client/lab-hosts.ts';
 import { createPaint, toPrintableLine } from '../../report/paint.ts';
-import { localRunner, type Runner } from '../../runner/run.ts';
+import { HUNT_JOURNAL_FILE } from '../../runner/run-directory.ts';
 import { defineCommand } from '../command.ts';
 import { parseAssignments } from '../common-arguments.ts';
-import { combineExitCodes, EXIT, exitCodeForOutcome } from '../exit-code.ts';
-import { HuntDirectory } from '../hunt/hunt-directory.ts';
-import { HuntAbort, HuntRuns } from '../hunt/hunt-runs.ts';
+import { combineExitCodes, exitCodeForOutcome } from '../exit-code.ts';
+import { HuntRuns } from '../hunt/hunt-runs.ts';
 import { HuntSession, type SessionInputs } from '../hunt/hunt-session.ts';
 import { huntOptions, type HuntSettings } from '../hunt/hunt-settings.ts';
 import { loadControl, loadScenario } from '../hunt/hunt-subject.ts';
@@ -18,15 +15,19 @@ import type { Io } from '../io.ts';
 import { printError } from '../print-error.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';
 import { resolveScenario } from '../resolve-scenario.ts';
-import { checkQueueOptions, openQueue } from '../run/batch/run-targets.ts';
+import { checkQueueOptions } from '../run/batch/run-targets.ts';
 import { supportsColor } from '../run/output/print-report.ts';
 import { prepareJunit } from '../run/output/report-outcomes.ts';
 import { createScreenIo, openScreen, startScreenUpdates } from '../run/progress/screen.ts';
+import { ResultsDirectory, type ResultsLayout } from '../trials/results-directory.ts';
+import { TrialAbort } from '../trials/trial-batch.ts';
+import { getTrialMachine, openTrialTargets } from '../trials/trial-targets.ts';
 
-const ABORT_EXIT_CODES: Readonly<Record<HuntAbort['cause'], number>> = {
-  'not-clean': EXIT.notClean,
-  bug: EXIT.bug,
-  'unusable-lab': EXIT.inconclusive,
+const LAYOUT: ResultsLayout = {
+  command: 'hunt',
+  marker: HUNT_JOURNAL_FILE,
+  resultPattern:
+    /^(?:hunt\.(?:json|html)|junit\.xml|(?:finding|unconfirmed|inconclusive|dropped)-\d+(?:\.yml)?|baseline|control-baseline)$/u,
 };
 
 export const command = defineCommand({
@@ -52,25 +53,21 @@ export const command = defineCommand({
 });
 
 async function hunt(settings: HuntSettings, io: Io, hosts: LabHosts | undefined): Promise<number> {
-  const { queue, jobs, out } = settings;
-  if (hosts?.all.every(({ connectionLost }) => connectionLost.aborted) === true)
-    hosts.all[0]?.connectionLost.throwIfAborted();
-  const host = queue === undefined ? hosts?.target : getQueueTarget(io.env);
+  const { out } = settings;
+  const host = getTrialMachine(settings, io, hosts);
   const overrides = { set: parseAssignments(settings.set), images: parseAssignments(settings.image, '--image') };
   const main = await loadScenario(settings.file, { ...overrides, variant: settings.variant, host });
   const control =
     settings.control === undefined
       ? undefined
       : await loadControl(resolveScenario(settings.control, io), { variant: settings['control-variant'], host });
-  HuntDirectory.checkInputs(out, [main.scenario.file, ...(control ? [control.scenario.file] : [])]);
+  ResultsDirectory.checkInputs(LAYOUT, out, [main.scenario.file, ...(control ? [control.scenario.file] : [])]);
   // This comes before the directory is touched, so that bad input changes nothing.
-  const prepared = prepareHunt(main, control, HuntDirectory.predictPath(out));
-  await using queueTargets = queue === undefined ? undefined : await openQueue(queue, settings, io);
-  const runners: readonly Runner[] = hosts === undefined ? [localRunner] : hosts.all;
-  const executors = queueTargets?.executors ?? runners.map((runner) => createRunnerExecutor(runner, jobs));
-  if (queue !== undefined) executors[0]?.lost?.throwIfAborted();
+  const prepared = prepareHunt(main, control, ResultsDirectory.predictPath(out));
+  await using targets = await openTrialTargets(settings, io, hosts);
+  const { executors } = targets;
   using signals = new ProcessSignals();
-  using directory = new HuntDirectory(out, main.plan.name);
+  using directory = new ResultsDirectory(LAYOUT, out, main.plan.name);
   const { session, error } = await runSession({ settings, prepared, directory }, io, (screenIo) => {
     return new HuntRuns({ executors, directory, subject: prepared.subject, caller: createCaller(screenIo, signals) });
   });
@@ -82,7 +79,7 @@ async function hunt(settings: HuntSettings, io: Io, hosts: LabHosts | undefined)
   const allowInconclusive = settings['allow-inconclusive'];
   const codes = [exitCodeForOutcome(report.outcome, { allowInconclusive })];
   if (isInterrupted) codes.push(signals.exitCode);
-  else if (error instanceof HuntAbort) codes.push(ABORT_EXIT_CODES[error.cause]);
+  else if (error instanceof TrialAbort) codes.push(error.exitCode);
   else if (error !== undefined) return printError(error, io);
   return combineExitCodes(codes);
 }
@@ -117,7 +114,7 @@ async function runSession(
   } catch (error) {
     return {
       session,
-      error: runs.abortReason ?? (error instanceof Error ? error : new ChaosError('bug', String(error))),
+      error: runs.batch.abortReason ?? (error instanceof Error ? error : new ChaosError('bug', String(error))),
     };
   } finally {
     updates?.stop();

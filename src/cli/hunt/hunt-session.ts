@@ -13,15 +13,16 @@ import { readPageAssets } from '../../runner/evaluate-run-directory.ts';
 import { findReportPath } from '../../runner/run-directory.ts';
 import { NS_PER_MS } from '../../scenario/units.ts';
 import { formatElapsedMs } from '../format-time.ts';
-import type { HuntDirectory } from './hunt-directory.ts';
-import { HuntAbort, type HuntRuns } from './hunt-runs.ts';
+import type { ResultsDirectory } from '../trials/results-directory.ts';
+import { TrialAbort } from '../trials/trial-batch.ts';
+import type { HuntRuns } from './hunt-runs.ts';
 import { DEFAULT_HUNT_NS, type HuntSettings } from './hunt-settings.ts';
 import type { PreparedHunt } from './prepare-hunt.ts';
 
 export interface SessionInputs {
   readonly settings: HuntSettings;
   readonly prepared: PreparedHunt;
-  readonly directory: HuntDirectory;
+  readonly directory: ResultsDirectory;
   readonly runs: HuntRuns;
   /** Prints a line of progress. */
   readonly print: (line: string) => void;
@@ -76,19 +77,19 @@ export class HuntSession {
     return this.#searchStartMs === undefined ? 0 : performance.now() - this.#searchStartMs;
   }
 
-  /** @throws HuntAbort, or the error of a run */
+  /** @throws TrialAbort, or the error of a run */
   async run(): Promise<void> {
     const { prepared, runs, print, directory } = this.#inputs;
     const baseline = await runs.runBaseline(prepared.subject, 'baseline');
     if (!baseline.isComplete) {
       const report = findReportPath(directory.locate('baseline'));
-      throw new HuntAbort('unusable-lab', `the lab does not work without faults: ${baseline.reason} (see ${report})`);
+      throw new TrialAbort('unusable-lab', `the lab does not work without faults: ${baseline.reason} (see ${report})`);
     }
     const control = prepared.control && (await runs.runBaseline(prepared.control, 'control-baseline'));
     // A control that always fails would hide every finding.
     if (control !== undefined && (!control.isComplete || control.failures.length > 0)) {
       const report = findReportPath(directory.locate('control-baseline'));
-      throw new HuntAbort(
+      throw new TrialAbort(
         'unusable-lab',
         `the control does not pass without faults: ${control.reason} (see ${report})`,
       );
@@ -110,7 +111,7 @@ export class HuntSession {
     const shrinking = triage.findings.find(({ status }) => status === 'shrinking');
     return [
       `${formatElapsedMs(this.#searchMs)}${limit}, schedule ${coverage.scheduleCount}${total}: ${pass} passed, ${fail} failed, ${inconclusive} inconclusive`,
-      `${formatCount(open.length, 'finding')}, ${formatCount(this.#inputs.runs.finishedCount, 'run')}, ${formatCount(coverage.combinations.size, 'signal combination')}`,
+      `${formatCount(open.length, 'finding')}, ${formatCount(this.#inputs.runs.batch.finishedCount, 'run')}, ${formatCount(coverage.combinations.size, 'signal combination')}`,
       ...(shrinking === undefined
         ? []
         : [`examining "${shrinking.check}" with ${formatCount(shrinking.trial.schedule.steps.length, 'step')}`]),

@@ -1,9 +1,7 @@
-import { realpathSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { join } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { createPlaceholderSteps, ScenarioTemplate } from '../../hunt/scenario-template.ts';
 import type { Schedule } from '../../hunt/schedule.ts';
-import { exists } from '../../linux/fs/read-or-default.ts';
 import { makePlan } from '../../plan/make-plan.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { checkFaultNodes, checkFaultServices, findUnsupportedFaults } from '../../runner/check-faults.ts';
@@ -16,6 +14,8 @@ import { resolveParams } from '../../scenario/params.ts';
 import { ProblemCollector } from '../../scenario/problem-collector.ts';
 import { readScenario, type Scenario } from '../../scenario/read-scenario.ts';
 import { belongsToOtherVariant, selectOneVariant } from '../../scenario/variants.ts';
+import { toScenarioPath } from '../trials/results-directory.ts';
+import { TRIAL_PLACE } from '../trials/trial-batch.ts';
 
 export interface SubjectOptions {
   readonly set?: Readonly<Record<string, string>>;
@@ -23,9 +23,6 @@ export interface SubjectOptions {
   readonly images?: Readonly<Record<string, string>>;
   readonly host: TargetMachine | undefined;
 }
-
-/** Shrinking and resuming need runs that are repeatable. */
-const PLACE = { driver: 'netns', kernel: 'embedded', clock: 'warp' } as const;
 
 /** A valid scenario with its plan. */
 export interface LoadedScenario {
@@ -62,7 +59,7 @@ async function planSubject(scenario: Scenario, { variant, ...given }: SubjectOpt
     });
     problems.throwIfAny();
   }
-  const inputs = { ...options, driver: PLACE.driver, cache: new InputCache() };
+  const inputs = { ...options, driver: TRIAL_PLACE.driver, cache: new InputCache() };
   const { topology } = await readScenarioLab(scenario, inputs);
   // A scenario that is written only for hunts needs no steps, although its checks refer to the last fault.
   const { timeline = [] } = scenario.data;
@@ -89,9 +86,7 @@ export class HuntSubject {
   constructor({ scenario, plan, options }: LoadedScenario, directory: string) {
     const { set = {}, images = {}, host } = options;
     const { topology } = plan;
-    // Behind a symbolic link, `..` leads to different places depending on how the directory is reached.
-    const hasLinks = resolveLinks(directory) !== resolve(directory);
-    const labFile = hasLinks ? resolve(topology.file) : relative(directory, topology.file);
+    const labFile = toScenarioPath(directory, topology.file);
     this.plan = plan;
     this.template = new ScenarioTemplate(scenario, { topology, images, labFile, params: resolveParams(scenario, set) });
     this.#file = join(directory, 'schedule.yml');
@@ -105,7 +100,7 @@ export class HuntSubject {
       const plan = makePlan(scenario, this.plan.topology, { seed: schedule.seed });
       checkFaultServices(plan);
       checkFaultNodes(plan);
-      return findUnsupportedFaults(plan, PLACE).length === 0 ? plan : undefined;
+      return findUnsupportedFaults(plan, TRIAL_PLACE).length === 0 ? plan : undefined;
     } catch (error) {
       if (error instanceof ChaosError && (error.code === 'invalid' || error.code === 'not-found')) return undefined;
       throw error;
@@ -119,13 +114,7 @@ export class HuntSubject {
   ): Promise<RunRequest> {
     const scenario = readScenario(saved?.text ?? this.template.render(schedule), saved?.file ?? this.#file);
     const cell = { params: {}, values: resolveParams(scenario, {}), seed: schedule.seed };
-    const settings = { place: { ...PLACE, docker: 'auto' }, noFaults: false, pauseAt: null } as const;
+    const settings = { place: TRIAL_PLACE, noFaults: false, pauseAt: null } as const;
     return await planRun(scenario, cell, { host: this.#host, cache: this.#cache }, settings);
   }
-}
-
-/** Resolves the symbolic links in the existing part of a path. */
-function resolveLinks(path: string): string {
-  const absolute = resolve(path);
-  return exists(absolute) ? realpathSync(absolute) : join(resolveLinks(dirname(absolute)), basename(absolute));
 }

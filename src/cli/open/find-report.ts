@@ -5,6 +5,7 @@ import type { RunEntry } from '../../history/run-entry.ts';
 import { HUNT_PAGE_FILE } from '../../hunt/report/hunt-report.ts';
 import { exists, readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { formatShellCommand } from '../../report/format-values.ts';
+import { REVIEW_PAGE_FILE } from '../../review/report/review-report.ts';
 import { holdsRun, isRunDirectory, isSummaryDirectory } from '../../runner/bound/bound-entries.ts';
 import { findHistory } from '../../runner/read-history.ts';
 import {
@@ -45,7 +46,8 @@ export function findReport(target: string | undefined): FoundReport {
     });
   }
   if (statSync(target).isDirectory()) {
-    if (exists(join(target, HUNT_PAGE_FILE))) return { path: join(target, HUNT_PAGE_FILE) };
+    const page = [HUNT_PAGE_FILE, REVIEW_PAGE_FILE].map((name) => join(target, name)).find((path) => exists(path));
+    if (page !== undefined) return { path: page };
     // `chaos report --out` writes a report into a directory that holds no run.
     const isOneRun = holdsRun(target) || exists(join(target, REPORT_FILE));
     return isOneRun ? { path: requireReport(target) } : findLatestReport([target], target);

@@ -2,28 +2,12 @@ import { toSentence } from '../../check/format.ts';
 import { formatChainLines } from '../../report/chain/format-chain.ts';
 import { escapeMarkupAndQuotes as escape } from '../../report/escape-text.ts';
 import { formatShellCommand, OUTCOME_LABELS } from '../../report/format-values.ts';
+import { ARTICLE_STYLE } from '../../report/html/article-style.ts';
 import { computeCspHash, renderHtmlDocument } from '../../report/html/html-page.ts';
 import { sanitizeStrings } from '../../report/sanitize-strings.ts';
 import { getHuntLists, type HuntList } from './hunt-lists.ts';
 import type { HuntReport, ReportFinding } from './hunt-report.ts';
 import { describeCoverage, describeFinding, describeSchedules } from './sentences.ts';
-
-const HUNT_STYLE = `
-.hunt { display: grid; gap: 28px; max-width: 1080px; grid-template-columns: minmax(0, 1fr); overflow-wrap: anywhere }
-.hunt :is(header, section, article, details) > * + * { margin-top: 10px }
-.hunt > * { margin: 0 }
-.hunt h1 { font-size: 24px }
-.hunt .badge { vertical-align: middle }
-.hunt h2 { font-size: 18px }
-.hunt h3 { font-size: 16px }
-.hunt article { padding: 16px 20px; background: var(--surface); border: 1px solid var(--line); border-radius: 8px }
-.hunt pre { padding: 8px 12px; white-space: pre-wrap; background: var(--faint); border-radius: 6px }
-.hunt ul { padding-left: 20px; list-style: disc }
-.hunt li + li { margin-top: 4px }
-.hunt a { color: var(--accent) }
-.hunt summary { cursor: pointer }
-@media (max-width: 600px) { .hunt { padding: 16px } }
-`;
 
 /** Longer lists start collapsed. */
 const MAX_OPEN_ITEMS = 12;
@@ -37,7 +21,7 @@ export function renderHuntHtml(rawReport: HuntReport, reportStyle: string): stri
   const { outcome, coverage, controlFile } = report;
   const title = `Hunt in ${report.scenario}: ${report.headline}`;
   const control = controlFile === null ? '' : `, with the control ${controlFile}`;
-  const body = `<main class="plain hunt">
+  const body = `<main class="plain findings">
 <header>
 <h1><span class="badge ${outcome}">${OUTCOME_LABELS[outcome].toLowerCase()}</span> ${escape(report.headline)}</h1>
 <p>${escape(`Hunt in ${report.scenario}${control}, started ${report.startedAt}. ${describeSchedules(report)}.`)}</p>
@@ -55,7 +39,7 @@ ${[
     renderList(coverage.unusedKinds.map(({ kind, reason }) => `${kind}: ${reason}`)),
   ),
 ].join('')}</main>`;
-  const style = reportStyle + HUNT_STYLE;
+  const style = reportStyle + ARTICLE_STYLE;
   const contentSecurityPolicy = `default-src 'none'; style-src '${computeCspHash(style)}'`;
   return renderHtmlDocument({ title, contentSecurityPolicy, style, body });
 }

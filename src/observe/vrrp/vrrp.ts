@@ -99,7 +99,7 @@ export function getVrrpNodes(params: VrrpParams, topology: Topology): readonly s
   return routers.length > 0 ? routers : listNodeNames(topology, (node) => !isBridge(node));
 }
 
-function runsKeepalived({ mappedImage, packages = [], binds }: TopologyNode): boolean {
+export function runsKeepalived({ mappedImage, packages = [], binds }: TopologyNode): boolean {
   const isConfigured = binds.some(({ target }) => target.startsWith('/etc/keepalived'));
   return mappedImage === 'keepalived' || packages.includes('keepalived') || isConfigured;
 }

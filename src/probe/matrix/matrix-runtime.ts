@@ -30,7 +30,7 @@ export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
       return true;
     };
     flows.set(flowContext.id, {
-      watch: startPacketProbe(flow, ok, flowContext, { ...stream, connect }),
+      watch: startPacketProbe(flow, ok, flowContext, { ...stream, connect, drainIntervalNs: params.poll }),
       completeToNs: -Infinity,
     });
   }
@@ -40,7 +40,7 @@ export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
     if (isStopped) return;
     for (const stream of streamsWithoutRoute) if (stream.connect()) streamsWithoutRoute.delete(stream);
   });
-  context.every(EVALUATE_INTERVAL_NS, () => {
+  context.every(params.poll ?? EVALUATE_INTERVAL_NS, () => {
     const completeToNs = minOf(allFlows.map((flow) => flow.completeToNs));
     tracker.advance(completeToNs - params.timeout, linkNamespace.now());
   });

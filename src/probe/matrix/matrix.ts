@@ -4,7 +4,7 @@ import { unique } from '../../collections/lists.ts';
 import { validateNodeNames } from '../../observe/topology-queries.ts';
 import { instancePath } from '../../observe/signal-path.ts';
 import { rejectUnknownName } from '../../scenario/rejection.ts';
-import { NS_PER_S, rate } from '../../scenario/units.ts';
+import { NS_PER_S, duration, rate } from '../../scenario/units.ts';
 import { probeAddressSchema } from '../endpoints.ts';
 import { packetProbeShape, validatePacketParams, type PacketProbeParams } from '../packets/packets.ts';
 import type { ProbeKind, ReachSignal } from '../probe.ts';
@@ -44,6 +44,11 @@ const schema = z.strictObject({
     .describe('packets per second for each pair, 1/s to 1000/s (default 2/s)'),
   size: packetProbeShape.size,
   timeout: packetProbeShape.timeout,
+  poll: duration({ min: NS_PER_S / 2, max: 60 * NS_PER_S })
+    .optional()
+    .describe(
+      'how often chaos collects the results, 500ms to 60s (default 500ms). A longer interval saves CPU time and gives the same values, but `ready`, triggers and guards see them later',
+    ),
 });
 
 export type MatrixParams = Readonly<z.output<typeof schema>>;

@@ -34,6 +34,8 @@ export interface PacketStream {
   readonly trace?: TraceSpec;
   /** The name of the delay signal: 'rtt' (round trip) or 'delay' (one way). */
   readonly delaySignalName: string;
+  /** Replaces the default interval at which the receiving sockets are read. */
+  readonly drainIntervalNs?: number | undefined;
 }
 
 /**
@@ -120,7 +122,7 @@ export function startPacketProbe(
       if (report.isLast) finalReportReceived.abort();
     },
     async waitUntilKnown(toNs) {
-      if (sending.begun) await waitUntilDecided(tracker, toNs, context);
+      if (sending.begun) await waitUntilDecided(tracker, toNs, context, stream.drainIntervalNs);
     },
     explain: () => (sending.begun ? [] : [`${stream.from.name} has no route to ${stream.to}`]),
     async stop() {
@@ -172,7 +174,7 @@ function toStreamSpec(params: PacketProbeParams, stream: PacketStream, id: strin
     packet,
     sendOffset,
     receiveOffset,
-    drainEveryNs: Math.min(DRAIN_INTERVAL_NS, MAX_PACKETS_PER_DRAIN * intervalNs),
+    drainEveryNs: Math.min(stream.drainIntervalNs ?? DRAIN_INTERVAL_NS, MAX_PACKETS_PER_DRAIN * intervalNs),
     trace,
   };
 }

@@ -14,8 +14,9 @@ export async function waitUntilDecided(
   tracker: Pick<PacketTracker, 'isDecidedTo' | 'timeoutNs'>,
   toNs: number,
   { linkNamespace, signal }: Pick<WatchContext, 'linkNamespace' | 'signal'>,
+  extraDelayNs = 0,
 ): Promise<void> {
-  const deadlineNs = toNs + tracker.timeoutNs + MAX_REPORT_DELAY_NS;
+  const deadlineNs = toNs + tracker.timeoutNs + MAX_REPORT_DELAY_NS + extraDelayNs;
   while (!tracker.isDecidedTo(toNs) && linkNamespace.now() < deadlineNs)
     await wait(POLL_INTERVAL_MS, undefined, { signal });
 }

@@ -2,7 +2,7 @@ import { dirname, join } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { readTextFile } from '../../linux/fs/text-file.ts';
 import { isRunDirectory } from '../bound/bound-entries.ts';
-import { HUNT_JOURNAL_FILE } from '../run-directory.ts';
+import { GENERATED_RESULTS_MARKERS } from '../run-directory.ts';
 import { isOtherToolFile } from '../../scenario/other-tool-file.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import { readYaml } from '../../scenario/yaml.ts';
@@ -16,15 +16,16 @@ export interface ScenarioSearchResult {
 /** Lab files, their variables files, and containerlab's output directories. */
 const LAB_FILE_PATTERNS = ['**/*.clab.{yml,yaml}', '**/*_vars.{yml,yaml}', '**/*_vars.*.{yml,yaml}', '**/clab-*/**'];
 
-/** Finds the scenarios below a directory, in sorted order. Skips the copies in run directories, and the results of hunts. */
+/** Finds the scenarios below a directory, in sorted order. Skips the copies in run directories, and the results of hunts and reviews. */
 export function findScenariosUnder(directory: string): ScenarioSearchResult {
   const options = { cwd: directory, caseSensitiveMatch: false, followSymbolicLinks: false };
   const ignore = ['**/node_modules/**'];
   const runs = globSync('**/run.json', { ...options, ignore })
     .map((name) => `${dirname(name)}/`)
     .filter((run) => isRunDirectory(join(directory, run)));
-  const hunts = globSync(`*/**/${HUNT_JOURNAL_FILE}`, { ...options, ignore }).map((name) => `${dirname(name)}/`);
-  const skipped = [...runs, ...hunts];
+  const markers = GENERATED_RESULTS_MARKERS.map((name) => `*/**/${name}`);
+  const generated = globSync(markers, { ...options, ignore }).map((name) => `${dirname(name)}/`);
+  const skipped = [...runs, ...generated];
   const scenarios: string[] = [];
   const otherFiles: string[] = [];
   const yamlFiles = globSync('**/*.{yml,yaml}', { ...options, ignore: [...ignore, ...LAB_FILE_PATTERNS] });

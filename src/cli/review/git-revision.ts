@@ -1,0 +1,62 @@
+import { rmSync } from 'node:fs';
+import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
+import { execa } from 'execa';
+import { ChaosError, errorMessage } from '../../errors/chaos-error.ts';
+import { makeDirectory } from '../../linux/fs/make-directory.ts';
+import { exists } from '../../linux/fs/read-or-default.ts';
+import { resolveLinks } from '../trials/results-directory.ts';
+
+/** A file or directory in a commit. */
+export interface GitLocation {
+  readonly root: string;
+  readonly commit: string;
+  /** Relative to `root`. */
+  readonly path: string;
+}
+
+/** Finds a path of the working directory in a revision of its repository. Returns undefined if there is no such revision. */
+export async function findGitLocation(revision: string, path: string): Promise<GitLocation | undefined> {
+  const absolute = resolveLinks(path);
+  const root = await readGit(findExistingParent(absolute), ['rev-parse', '--show-toplevel']);
+  const commit =
+    root && (await readGit(root, ['rev-parse', '--verify', '--quiet', '--end-of-options', `${revision}^{commit}`]));
+  if (root === undefined || commit === undefined) return undefined;
+  const inRepository = relative(root, absolute);
+  return inRepository.startsWith('../') || isAbsolute(inRepository) ? undefined : { root, commit, path: inRepository };
+}
+
+/** Returns git's reason if it refuses to use the repository of the working directory, for example in a CI container. */
+export async function findGitRefusal(): Promise<string | undefined> {
+  const { stderr, code } = await execa('git', ['rev-parse', '--git-dir'], { reject: false, env: { LC_ALL: 'C' } });
+  if (code === 'ENOENT') return 'git is not installed';
+  return stderr.startsWith('fatal: ') ? stderr.slice('fatal: '.length).split('\n')[0] : undefined;
+}
+
+/**
+ * Writes all files of a commit into a directory, because a lab can mount files from anywhere in its repository. Unlike
+ * `git archive` and `git worktree`, this leaves out no file and changes nothing in the repository.
+ */
+export async function checkOutCommit({ root, commit }: GitLocation, directory: string): Promise<void> {
+  const target = resolve(directory);
+  const index = join(target, '.chaos-review-index');
+  const options = { cwd: root, env: { GIT_INDEX_FILE: index } };
+  const settings = ['-c', 'core.sparseCheckout=false', '-c', 'core.splitIndex=false'];
+  makeDirectory(target);
+  try {
+    await execa('git', [...settings, 'read-tree', commit], options);
+    await execa('git', [...settings, 'checkout-index', '--all', `--prefix=${target}/`], options);
+  } catch (error) {
+    throw new ChaosError('cannot-run-here', `cannot check out ${commit}: ${errorMessage(error)}`, { cause: error });
+  } finally {
+    rmSync(index, { force: true });
+  }
+}
+
+async function readGit(cwd: string, args: readonly string[]): Promise<string | undefined> {
+  const { stdout, failed } = await execa('git', args, { cwd, reject: false });
+  return failed ? undefined : stdout;
+}
+
+function findExistingParent(path: string): string {
+  return exists(`${path}/.`) ? path : findExistingParent(dirname(path));
+}

@@ -1,0 +1,108 @@
+import { statSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { globSync } from 'tinyglobby';
+import { formatList } from '../../check/format.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { exists } from '../../linux/fs/read-or-default.ts';
+import { mapSidesAsync, type PerSide, type Side } from '../../review/sides.ts';
+import { parseAssignments } from '../common-arguments.ts';
+import { checkOutCommit, findGitLocation, findGitRefusal, type GitLocation } from './git-revision.ts';
+import type { ReviewArguments } from './review-settings.ts';
+
+/** One side of a review, as the user named it. */
+export interface LabSource {
+  /** A lab file, or a directory that contains one. */
+  readonly path: string;
+  readonly revision?: GitLocation & { readonly name: string };
+  /** The value of `--image` with the replacements for this side. */
+  readonly images: Readonly<Record<string, string>>;
+  readonly ownImages: readonly string[];
+}
+
+/** One side of a review, with its lab file on disk. */
+export interface LabVersion {
+  readonly label: string;
+  readonly file: string;
+  readonly images: LabSource['images'];
+  /** Replaces the paths of a checkout with the names that the user knows. */
+  readonly toUserText: (text: string) => string;
+}
+
+const MAX_LISTED_LABS = 5;
+
+/** @throws ChaosError 'not-found' for an argument that is neither a path nor a revision */
+export async function findLabSources(args: ReviewArguments): Promise<PerSide<LabSource>> {
+  const hasOwnImages = args['old-image'].length + args['new-image'].length > 0;
+  const names = { ...((args.new !== undefined || hasOwnImages) && { old: args.old }), new: args.new ?? args.old };
+  return await mapSidesAsync(names, async (name, side) => {
+    const ownImages = args[`${side}-image`];
+    const images = { ...parseAssignments(args.image, '--image'), ...parseAssignments(ownImages, `--${side}-image`) };
+    const other = side === 'old' ? names.new : names.old;
+    return { ...(await findSource(name, other, args.lab)), images, ownImages };
+  });
+}
+
+async function findSource(
+  name: string,
+  other: string | undefined,
+  lab: string | undefined,
+): Promise<Pick<LabSource, 'path' | 'revision'>> {
+  if (name === '' || name === '-') throw new ChaosError('usage', 'expected a lab file, a directory or a git revision');
+  const [, revisionName = name, ownPath] = /^([^:]+):(.*)$/su.exec(name) ?? [];
+  // A revision without a path takes that of the other side.
+  const otherPath = other === undefined || exists(other) ? other : /^[^:]+:(.+)$/su.exec(other)?.[1];
+  const path = ownPath ?? lab ?? otherPath ?? '.';
+  if (exists(name)) return { path: lab !== undefined && statSync(name).isDirectory() ? join(name, lab) : name };
+  const location = await findGitLocation(revisionName, path);
+  if (location !== undefined) return { path, revision: { ...location, name: revisionName } };
+  const looksLikeFile = ownPath === undefined && /\.ya?ml$/iu.test(name);
+  if (looksLikeFile) return { path: name };
+  const refusal = await findGitRefusal();
+  throw new ChaosError('not-found', `${name} is not a file, a directory or a git revision`, {
+    hint: refusal ?? 'in a shallow clone, fetch the revision first',
+  });
+}
+
+/** Finds the lab file of each side. A revision is checked out into `directory`. */
+export function resolveLabVersions(sources: PerSide<LabSource>, directory: string): Promise<PerSide<LabVersion>> {
+  return mapSidesAsync(sources, async ({ path, revision, images, ownImages }, side) => {
+    const root = join(directory, getCheckoutName(side));
+    const toUserText = (text: string): string =>
+      revision === undefined
+        ? text
+        : [root, relative('.', root)].reduce(
+            (result, each) => result.replaceAll(`${each}/`, `${revision.name}:`),
+            text,
+          );
+    if (revision !== undefined) await checkOutCommit(revision, root);
+    const start = revision === undefined ? path : join(root, revision.path);
+    if (revision !== undefined && !exists(start)) {
+      throw new ChaosError('not-found', `${path} does not exist in the revision ${revision.name}`, {
+        hint: `if the lab had another path, write ${revision.name}:PATH. To audit a new lab, give only one argument`,
+      });
+    }
+    const file = findLabFile(start, revision === undefined ? path : `${revision.name}:${revision.path}`);
+    const replaced = ownImages.length === 0 ? '' : ` with ${ownImages.join(', ')}`;
+    return { label: `${toUserText(file)}${replaced}`, file, images, toUserText };
+  });
+}
+
+function getCheckoutName(side: Side): string {
+  return `${side}-revision`;
+}
+
+function findLabFile(path: string, label: string): string {
+  if (!exists(path) || !statSync(path).isDirectory()) return path;
+  // Run directories and earlier reviews hold copies of labs.
+  const ignore = ['**/node_modules/**', '**/reports/**', '**/clab-*/**', '**/{old,new}-{revision,startup}/**'];
+  const search = (pattern: string): string[] =>
+    globSync(pattern, { cwd: path, ignore, caseSensitiveMatch: false, followSymbolicLinks: false }).sort();
+  const direct = search('*.clab.{yml,yaml}');
+  const found = direct.length > 0 ? direct : search('**/*.clab.{yml,yaml}');
+  const [first, second] = found;
+  if (first !== undefined && second === undefined) return join(path, first);
+  const hint = 'name the lab file with --lab PATH';
+  if (first === undefined) throw new ChaosError('not-found', `${label} contains no *.clab.yml file`, { hint });
+  const listed = found.length > MAX_LISTED_LABS ? [...found.slice(0, MAX_LISTED_LABS - 1), 'others'] : found;
+  throw new ChaosError('usage', `${label} contains ${found.length} labs: ${formatList(listed)}`, { hint });
+}

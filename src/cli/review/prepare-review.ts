@@ -1,0 +1,150 @@
+import { dirname, resolve } from 'node:path';
+import { unique } from '../../collections/lists.ts';
+import { mapValues } from '../../collections/map-values.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import type { Topology } from '../../lab/topology.ts';
+import { MAX_ENDPOINTS } from '../../review/lab/endpoints.ts';
+import { checkFailureCount, FAILURE_KINDS } from '../../review/lab/failures.ts';
+import type { ScenarioDraft } from '../../review/review-runner.ts';
+import type { ReviewSettings } from '../../review/review.ts';
+import type { UserScenario } from '../../review/sampling/user-scenario.ts';
+import { listSides, mapSides, type PerSide } from '../../review/sides.ts';
+import { identifyRun } from '../../runner/read/planned-runs.ts';
+import { readLab, type TargetMachine } from '../../runner/read/read-lab.ts';
+import { planScenario, readScenarioFile } from '../../runner/read/read-plan.ts';
+import { isMap } from '../../scenario/is-map.ts';
+import { ProblemCollector } from '../../scenario/problem-collector.ts';
+import type { Scenario } from '../../scenario/read-scenario.ts';
+import { suggestName } from '../../scenario/suggest-name.ts';
+import { expandSweep } from '../../scenario/sweep.ts';
+import { NS_PER_MS } from '../../scenario/units.ts';
+import { TRIAL_PLACE } from '../trials/trial-batch.ts';
+import type { LabVersion } from './lab-versions.ts';
+import type { ReviewArguments } from './review-settings.ts';
+
+export interface PreparedReview {
+  readonly topologies: PerSide<Topology>;
+  readonly settings: ReviewSettings;
+}
+
+const MAX_SCENARIO_CASES = 200;
+
+/** Reads and validates all inputs of a review, before anything runs. */
+export async function prepareReview(
+  args: ReviewArguments,
+  versions: PerSide<LabVersion>,
+  host: TargetMachine | undefined,
+): Promise<PreparedReview> {
+  const topologies = mapSides(versions, (version) => {
+    try {
+      return readLab(version.file, {}, TRIAL_PLACE.driver, version.images, host).topology;
+    } catch (error) {
+      throw withUserPaths(error, version);
+    }
+  });
+  const selection = { kinds: args.kind.length > 0 ? unique(args.kind) : FAILURE_KINDS, depth: args.failures };
+  for (const [, topology] of listSides(topologies)) checkFailureCount(topology, selection);
+  checkEndpoints(unique(args.endpoint), topologies);
+  for (const option of ['scenario', 'new-seed'] as const) {
+    if (versions.old !== undefined || [args[option] ?? []].flat().length === 0) continue;
+    throw new ChaosError('usage', `--${option} needs two labs to compare`, { hint: 'give the old and the new lab' });
+  }
+  const scenarios: UserScenario[] = [];
+  for (const file of unique(args.scenario)) scenarios.push(...(await readUserScenario(file, versions, host)));
+  return {
+    topologies,
+    settings: {
+      ...selection,
+      seeds: { old: args.seed, new: args['new-seed'] ?? args.seed },
+      moments: args.moments,
+      tolerance: args.tolerance,
+      holdMs: args.hold && Math.round(args.hold / NS_PER_MS),
+      rate: args.rate,
+      endpoints: args.endpoint,
+      scenarios,
+    },
+  };
+}
+
+function checkEndpoints(names: readonly string[], topologies: PerSide<Topology>): void {
+  const known = unique(listSides(topologies).flatMap(([, { nodes }]) => nodes.map(({ name }) => name)));
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown !== undefined) {
+    const near = suggestName(unknown, known);
+    throw new ChaosError('usage', `--endpoint: the lab has no node '${unknown}'`, {
+      hint: near === undefined ? 'give --endpoint once for each node' : `did you mean ${near}?`,
+    });
+  }
+  if (names.length === 1 || names.length > MAX_ENDPOINTS) {
+    throw new ChaosError('usage', `give --endpoint for 2 to ${MAX_ENDPOINTS} nodes`);
+  }
+}
+
+/** Returns one case for each combination of parameter values. The scenario must be valid for both labs. */
+async function readUserScenario(
+  file: string,
+  versions: PerSide<LabVersion>,
+  host: TargetMachine | undefined,
+): Promise<readonly UserScenario[]> {
+  const scenario = readScenarioFile(file);
+  const cells = expandSweep(scenario, { seeds: '1' });
+  const problems = new ProblemCollector(scenario.document);
+  if (scenario.lab.type === 'attach')
+    problems.add(['lab'], 'a review cannot use an existing lab', { expected: 'a lab file' });
+  if (cells.length > MAX_SCENARIO_CASES) {
+    problems.addAtKey(['sweep'], `this sweep has ${cells.length} combinations`, {
+      expected: `at most ${MAX_SCENARIO_CASES} in a review`,
+    });
+  }
+  problems.throwIfAny();
+  const cases: UserScenario[] = [];
+  for (const cell of cells) {
+    let ready;
+    for (const [side, version] of listSides(versions)) {
+      const lab = { type: 'file', file: resolve(version.file) } as const;
+      try {
+        ({ ready } = (
+          await planScenario({ ...scenario, lab }, { set: cell.values, images: version.images, host })
+        ).plan);
+      } catch (error) {
+        throw withUserPaths(error, version, `the scenario must work with the ${side} lab, ${version.label}`);
+      }
+    }
+    cases.push({
+      label: identifyRun(scenario, cell).label.replace(/ seed \d+$/u, ''),
+      source: { ...toPortableSource(scenario), sweep: mapValues(cell.params, (value) => [value]) },
+      readyHoldMs: ready && Math.round(ready.holdNs / NS_PER_MS),
+      readyWithinMs: ready && Math.round(ready.withinNs / NS_PER_MS),
+    });
+  }
+  return cases;
+}
+
+/** Leaves out the parts that judge a whole sweep, and makes the paths of traces independent of the scenario's place. */
+function toPortableSource({ document, data, file }: Scenario): ScenarioDraft {
+  const { lab, timeline, expect, compare: _compare, hunt: _hunt, ...rest } = document.value as Record<string, unknown>;
+  const resolveTraces = (value: unknown, isTrace: boolean): unknown => {
+    if (typeof value === 'string') return isTrace ? resolve(dirname(file), value) : value;
+    if (Array.isArray(value)) return value.map((item) => resolveTraces(item, false));
+    return isMap(value)
+      ? mapValues(value, (item, key) => resolveTraces(item, key === 'trace' || (isTrace && key === 'file')))
+      : value;
+  };
+  return {
+    ...rest,
+    name: data.name,
+    lab: isMap(lab) ? lab : {},
+    timeline: resolveTraces(timeline, false),
+    expect: (expect as readonly object[] | undefined)?.filter((check) => !('reached' in check)),
+  };
+}
+
+function withUserPaths(error: unknown, { toUserText }: LabVersion, hint?: string): unknown {
+  if (!(error instanceof ChaosError)) return error;
+  const problems = error.problems.map(({ position, message, ...rest }) => ({
+    ...rest,
+    message: toUserText(message),
+    position: { ...position, file: toUserText(position.file) },
+  }));
+  return new ChaosError(error.code, toUserText(error.message), { hint: error.hint ?? hint, problems, cause: error });
+}

@@ -1,0 +1,110 @@
+import { appendFileSync, existsSync, readdirSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { makeDirectory } from '../../linux/fs/make-directory.ts';
+import { removeTree } from '../../linux/fs/remove-tree.ts';
+import {
+  createUniqueDirectory,
+  DEFAULT_REPORTS_DIRECTORY,
+  formatDirectoryTimestamp,
+  lockRunDirectory,
+  OWNER_ONLY_MODE,
+} from '../../runner/run-directory.ts';
+
+/** The runs in progress. */
+const RUNS_DIRECTORY = '.runs';
+
+/** Describes the directory of one command. */
+export interface ResultsLayout {
+  readonly command: 'hunt' | 'review';
+  /** The file that identifies such a directory. */
+  readonly marker: string;
+  /** The results. A later command in the same directory replaces them, and removes nothing else. */
+  readonly resultPattern: RegExp;
+}
+
+/** The directory of one hunt or review, which is locked while the command runs. */
+export class ResultsDirectory implements Disposable {
+  readonly command: ResultsLayout['command'];
+  readonly path: string;
+  readonly #lock: Disposable;
+
+  /** @throws ChaosError 'usage' if the directory has other content, or if another command is using it */
+  constructor({ command, marker, resultPattern }: ResultsLayout, out: string | undefined, subject: string) {
+    const name = `${formatDirectoryTimestamp(new Date())}-${subject}-${command}`;
+    this.command = command;
+    this.path = out ?? createUniqueDirectory(DEFAULT_REPORTS_DIRECTORY, name);
+    makeDirectory(this.path);
+    if (readdirSync(this.path).length > 0 && !existsSync(this.locate(marker))) {
+      throw new ChaosError('usage', `${this.path} is not empty and is not the directory of a ${command}`, {
+        hint: 'choose a new or empty directory',
+      });
+    }
+    this.#lock = lockRunDirectory(this.path);
+    appendFileSync(this.locate(marker), '', { mode: OWNER_ONLY_MODE.file });
+    for (const entry of readdirSync(this.path)) {
+      if (entry === RUNS_DIRECTORY || resultPattern.test(entry.replace(/\.new$/u, ''))) removeTree(this.locate(entry));
+    }
+  }
+
+  /** @throws ChaosError 'usage' if a command in `out` would replace one of its own input files */
+  static checkInputs(layout: ResultsLayout, out: string | undefined, files: readonly string[]): void {
+    if (out === undefined || !existsSync(out)) return;
+    const replaced = files.find((file) => {
+      const [entry = ''] = relative(realpathSync(out), join(resolveLinks(dirname(file)), basename(file))).split(sep);
+      return layout.resultPattern.test(entry);
+    });
+    if (replaced === undefined) return;
+    throw new ChaosError('usage', `the ${layout.command} would replace its own input ${replaced}`, {
+      hint: 'choose another directory with --out',
+    });
+  }
+
+  /** Returns a path at the same depth as the directory that a command without `--out` will get. */
+  static predictPath(out: string | undefined): string {
+    return out ?? join(DEFAULT_REPORTS_DIRECTORY, 'results');
+  }
+
+  readonly locate = (name: string): string => join(this.path, name);
+
+  locateRun(number: number): string {
+    return join(this.path, RUNS_DIRECTORY, String(number));
+  }
+
+  /** Replaces a file atomically. */
+  write(name: string, text: string): void {
+    const temporary = this.locate(`${name}.new`);
+    try {
+      // A scenario can contain the passwords of its lab.
+      writeFileSync(temporary, text, name.endsWith('.yml') ? { mode: OWNER_ONLY_MODE.file } : {});
+      renameSync(temporary, this.locate(name));
+    } finally {
+      rmSync(temporary, { force: true });
+    }
+  }
+
+  /** Keeps the directory of a run that needs a closer look, under another name. */
+  keepRun(runDirectory: string, name: string): string {
+    removeTree(this.locate(name));
+    renameSync(runDirectory, this.locate(name));
+    return this.locate(name);
+  }
+
+  [Symbol.dispose](): void {
+    using _lock = this.#lock;
+    removeTree(this.locate(RUNS_DIRECTORY));
+  }
+}
+
+/** Returns the path under which a scenario in `directory` refers to a file. The directory need not exist yet. */
+export function toScenarioPath(directory: string, file: string): string {
+  // Behind a symbolic link, `..` leads to different places depending on how the directory is reached.
+  const hasLinks = resolveLinks(directory) !== resolve(directory);
+  return hasLinks ? resolve(file) : relative(directory, file);
+}
+
+/** Resolves the symbolic links in the existing part of a path. */
+export function resolveLinks(path: string): string {
+  const absolute = resolve(path);
+  return existsSync(absolute) ? realpathSync(absolute) : join(resolveLinks(dirname(absolute)), basename(absolute));
+}

@@ -1,0 +1,98 @@
+import { getOrCreate } from '../../collections/maps.ts';
+import type { InventoryEvent, InventoryRoute } from '../../events/routing-events.ts';
+import type { Topology } from '../../lab/topology.ts';
+import type { NetworkDevice } from '../../net/node-network.ts';
+import { ROUTE_TABLE, type RouteChange, type RoutesReport } from '../../net/route.ts';
+import type { ControlFrame } from '../decode/frame.ts';
+import type { SetSignal } from '../observations.ts';
+import { createLinkEndsLookup, getBridgeNames, type LinkEndsLookup } from '../topology-queries.ts';
+
+/** Every interface has these addresses and routes, so they say nothing about a lab. */
+const AUTOMATIC_PREFIX = /^(?:127\.|::1\/|fe80:|ff00:)/u;
+
+/** Turns route reports and VRRP advertisements into `inventory` events, and compares the lab with its initial state. */
+export class InventoryReducer {
+  readonly #id: string;
+  readonly #set: SetSignal;
+  readonly #emit: (tNs: number, event: InventoryEvent) => void;
+  readonly #getLinkEnds: LinkEndsLookup;
+  readonly #bridges: ReadonlySet<string>;
+  readonly #unreadNodes: Set<string>;
+  readonly #devices = new Map<string, readonly NetworkDevice[]>();
+  readonly #loggedAdverts = new Set<string>();
+  /** The text form of each route, and of each node's address list. */
+  readonly #entries = new Map<string, string>();
+  /** The initial value of each entry that differs from it now. Undefined until the lab is ready. */
+  #initialValues: Map<string, string> | undefined;
+
+  constructor(id: string, topology: Topology, set: SetSignal, emit: (tNs: number, event: InventoryEvent) => void) {
+    this.#id = id;
+    this.#set = set;
+    this.#emit = emit;
+    this.#getLinkEnds = createLinkEndsLookup(topology);
+    this.#bridges = new Set(getBridgeNames(topology));
+    this.#unreadNodes = new Set(topology.nodes.map(({ name }) => name));
+  }
+
+  markReady(): void {
+    this.#initialValues = new Map();
+  }
+
+  onRoutes({ tNs, node, state, changes, network }: RoutesReport): void {
+    if (state === 'read') this.#unreadNodes.delete(node);
+    else this.#unreadNodes.add(node);
+    if (network !== undefined) this.#devices.set(node, network.devices);
+    const devices = this.#devices.get(node) ?? [];
+    const addresses = devices.flatMap(({ name, addresses }) =>
+      addresses.filter((address) => !AUTOMATIC_PREFIX.test(address)).map((address) => ({ interface: name, address })),
+    );
+    const addressTexts = addresses.map((each) => `${each.interface} ${each.address}`).sort();
+    const hasNewAddresses = this.#update(node, addressTexts.join());
+    const routes = changes
+      .flatMap((change) => toInventoryRoute(change, devices) ?? [])
+      .filter(({ table, prefix, via }) => this.#update(`${node} ${table} ${prefix}`, via.join()));
+    if (hasNewAddresses || routes.length > 0) {
+      const changed = { ...(hasNewAddresses && { addresses }), ...(routes.length > 0 && { routes }) };
+      this.#emit(tNs, { type: 'inventory', observer: this.#id, node, ...changed });
+    }
+    const isKnown = this.#unreadNodes.size === 0;
+    const hasChanged = (this.#initialValues?.size ?? 0) > 0;
+    this.#set(`${this.#id}.known`, isKnown, tNs);
+    this.#set(`${this.#id}.unchanged`, hasChanged || isKnown ? !hasChanged : null, tNs);
+  }
+
+  onFrame(frame: ControlFrame): void {
+    const { body, stage, tNs } = frame;
+    if (body.protocol !== 'vrrp' || stage !== 'in') return;
+    const node = this.#getLinkEnds(frame)?.from.node;
+    const vrrp = { group: body.vrid, addresses: body.addresses, intervalMs: body.advertIntervalMs };
+    const key = JSON.stringify(this.#bridges.has(node ?? '') ? vrrp : [node, vrrp]);
+    if (node === undefined || this.#loggedAdverts.has(key)) return;
+    this.#loggedAdverts.add(key);
+    this.#emit(tNs, { type: 'inventory', observer: this.#id, node, vrrp });
+  }
+
+  /** Returns true if the entry has changed. The empty string stands for a missing entry. */
+  #update(key: string, value: string): boolean {
+    const before = this.#entries.get(key) ?? '';
+    if (before === value) return false;
+    if (value === '') this.#entries.delete(key);
+    else this.#entries.set(key, value);
+    const initialValues = this.#initialValues;
+    if (initialValues && getOrCreate(initialValues, key, () => before) === value) initialValues.delete(key);
+    return true;
+  }
+}
+
+function toInventoryRoute(
+  [table, prefix, route]: RouteChange,
+  devices: readonly NetworkDevice[],
+): InventoryRoute | undefined {
+  if (table === ROUTE_TABLE.LOCAL || table === ROUTE_TABLE.RULES || AUTOMATIC_PREFIX.test(prefix)) return undefined;
+  if (route === null) return { table, prefix, via: [] };
+  const hops = route.hops.map(({ ifindex, gateway }) => {
+    const name = devices.find(({ index }) => index === ifindex)?.name ?? `if${ifindex}`;
+    return gateway === null ? name : `${name} ${gateway}`;
+  });
+  return { table, prefix, via: hops.length === 0 ? [route.action] : hops.sort() };
+}

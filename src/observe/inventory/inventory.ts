@@ -1,0 +1,24 @@
+import { z } from 'zod';
+import type { ObserverKind } from '../observer.ts';
+import { eventSignal } from '../signal-builder.ts';
+
+const schema = z.strictObject({});
+
+export type InventoryParams = Readonly<z.output<typeof schema>>;
+
+/** Records the addresses, routes and VRRP groups of a lab. `chaos review` derives its probes from them. */
+export const inventory: ObserverKind<InventoryParams> = {
+  name: 'inventory',
+  about: 'logs the addresses, routes and VRRP groups of all nodes, and tracks whether the lab is in its initial state',
+  schema,
+  example: 'state: { inventory: {} }',
+  preferences: { known: 'higher', unchanged: 'higher' },
+  signals: (id) => [
+    eventSignal.boolean(`${id}.known`, 'chaos can read the addresses and routes of every node'),
+    eventSignal.boolean(
+      `${id}.unchanged`,
+      'every node has the addresses and routes that it had when the lab was ready',
+    ),
+  ],
+  load: async () => (await import('./inventory-runtime.ts')).startInventory,
+};

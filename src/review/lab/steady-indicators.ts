@@ -1,0 +1,109 @@
+import { unique } from '../../collections/lists.ts';
+import { instancePath } from '../../observe/signal-path.ts';
+import { findConnectedPairs } from '../../observe/topology-queries.ts';
+import { getRouterNodes } from '../../observe/clients/router-nodes.ts';
+import type { Side } from '../sides.ts';
+import { toAddressObserver, type Indicator } from './indicators.ts';
+import type { LabElement, LabMatch } from './match-labs.ts';
+import type { RouteDifference } from './route-changes.ts';
+import { SURVEY_OBSERVERS, type LabSurvey } from './survey.ts';
+
+export interface SurveyedLabs {
+  readonly surveys: Readonly<Record<Side, LabSurvey>>;
+  readonly match: LabMatch;
+  readonly routeDifferences: readonly RouteDifference[];
+  readonly virtualAddresses: readonly string[];
+}
+
+const SESSIONS = [
+  { id: 'ospf', name: 'OSPF adjacency', up: ['full', 'two-way'] },
+  { id: 'ospf3', name: 'OSPFv3 adjacency', up: ['full', 'two-way'] },
+  { id: 'isis', name: 'IS-IS adjacency', up: ['up'] },
+  { id: 'bgp', name: 'BGP session', up: ['established'] },
+  { id: 'bfd', name: 'BFD session', up: ['up'] },
+] as const;
+
+/** The limit of the `routes` observer. */
+const MAX_PREFIXES = 100;
+const COMMON = { type: 'service', nodes: [], resolutionMs: 1000 } as const;
+
+/**
+ * Lists the indicators that a review follows only without failures: roles, and the sessions and routes in which the
+ * two surveys differ.
+ */
+export function listSteadyIndicators(labs: SurveyedLabs, side: Side): readonly Indicator[] {
+  return [...listSessions(labs, side), ...listLostRoutes(labs, side), ...listRoles(labs, side)];
+}
+
+function listSessions({ surveys, match }: SurveyedLabs, side: Side): readonly Indicator[] {
+  const nodes = new Map(match.nodes.map((node) => [node.names.new, node]));
+  const { topology } = surveys.new;
+  const pairs = findConnectedPairs(getRouterNodes(undefined, topology), topology)
+    .filter(([from, to]) => from < to)
+    .map(([from, to]) => [nodes.get(from), nodes.get(to)] as const);
+  const hasRemovals = [...match.nodes, ...match.links].some(({ names }) => names.new === undefined);
+  return SESSIONS.flatMap(({ id, name, up }): readonly Indicator[] => {
+    const observe = { [id]: SURVEY_OBSERVERS[id] };
+    const changed = pairs.flatMap(([from, to]) => {
+      const getSignal = (of: Side): string => instancePath(`${id}.state`, from?.names[of] ?? '', to?.names[of] ?? '');
+      const isUp = (of: Side): boolean => up.some((state) => state === surveys[of].signals.get(getSignal(of)));
+      const isObserved = surveys.old.signals.has(getSignal('old')) && surveys.new.signals.has(getSignal('new'));
+      if (!isObserved || isUp('old') === isUp('new')) return [];
+      const subject = `the ${name} between ${from?.name} and ${to?.name}`;
+      return { ...COMMON, subject, problem: 'down', signal: getSignal(side), condition: { is: up }, observe };
+    });
+    // Sessions between loopback addresses have no signal of their own.
+    const signal = `${id}.sessions`;
+    const [before, after] = [surveys.old.signals.get(signal), surveys.new.signals.get(signal)];
+    const hasFewer = typeof before === 'number' && typeof after === 'number' && after < before;
+    if (changed.length > 0 || hasRemovals || !hasFewer) return changed;
+    const subject = `the number of ${name}s`;
+    return [{ ...COMMON, subject, problem: `below ${before}`, signal, condition: { atLeast: before }, observe }];
+  });
+}
+
+function listLostRoutes({ routeDifferences }: SurveyedLabs, side: Side): readonly Indicator[] {
+  const all = routeDifferences.filter((route) => route.new.length === 0);
+  const prefixes = unique(all.map(({ prefix }) => prefix)).slice(0, MAX_PREFIXES);
+  const lost = all.filter(({ prefix }) => prefixes.includes(prefix));
+  const observe = { fib: { routes: { nodes: unique(lost.map(({ node }) => node.names[side])), prefixes } } };
+  return lost.map(({ node, prefix }) => ({
+    ...COMMON,
+    subject: `the route from ${node.name} to ${prefix}`,
+    problem: 'missing',
+    signal: instancePath('fib.via', node.names[side] ?? '', prefix),
+    condition: { isNot: 'none' },
+    observe,
+  }));
+}
+
+function listRoles({ surveys, match, virtualAddresses }: SurveyedLabs, side: Side): readonly Indicator[] {
+  const findNode = (name: unknown): LabElement | undefined =>
+    match.nodes.find(({ names }) => names.new === name && names.old !== undefined);
+  const toRole = (node: LabElement, signal: string): Omit<Indicator, 'subject' | 'problem'> => ({
+    ...COMMON,
+    type: 'role',
+    signal,
+    condition: { isNot: node.names[side] ?? '' },
+  });
+  const masters = virtualAddresses.flatMap((address, index) => {
+    const senders = surveys.new.vrrpGroups.filter(({ addresses }) => addresses.includes(address));
+    const holders = [...surveys.new.addresses].filter(([, list]) =>
+      list.some((each) => each.address.startsWith(`${address}/`)),
+    );
+    return unique([...senders.map(({ node }) => node), ...holders.map(([node]) => node)])
+      .flatMap((name) => findNode(name) ?? [])
+      .map((node) => ({
+        ...toRole(node, `vip${index + 1}.holder`),
+        subject: `address ${address}`,
+        problem: `on ${node.name}`,
+        observe: toAddressObserver(address, index),
+      }));
+  });
+  const hasTrees = surveys.old.runsSpanningTree && surveys.new.runsSpanningTree;
+  const root =
+    hasTrees && surveys.old.signals.has('tree.root') ? findNode(surveys.new.signals.get('tree.root')) : undefined;
+  if (root === undefined) return masters;
+  const observe = { tree: SURVEY_OBSERVERS.tree };
+  return [...masters, { ...toRole(root, 'tree.root'), subject: 'the root bridge', problem: root.name, observe }];
+}

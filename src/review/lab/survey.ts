@@ -1,0 +1,152 @@
+import { buildSignalHistories } from '../../check/signal-history.ts';
+import { maxOf } from '../../collections/lists.ts';
+import { getOrCreate } from '../../collections/maps.ts';
+import type { RunEvent } from '../../events/events.ts';
+import type { InventoryEvent } from '../../events/routing-events.ts';
+import type { Topology } from '../../lab/topology.ts';
+import { ROUTE_TABLE } from '../../net/route.ts';
+import { findObserverKind } from '../../observe/registry.ts';
+import type { SignalValue } from '../../scenario/expression/ast.ts';
+import { NS_PER_MS } from '../../scenario/units.ts';
+import { formatMs } from '../../report/format-values.ts';
+import type { ReviewRun, ReviewRunner, ScenarioDraft, YamlSection } from '../review-runner.ts';
+import type { Side } from '../sides.ts';
+
+/** The state of a lab without failures. */
+export interface LabSurvey {
+  readonly topology: Topology;
+  readonly addresses: ReadonlyMap<string, NonNullable<InventoryEvent['addresses']>>;
+  /** The next hops in each node's main routing table, by prefix. */
+  readonly routes: ReadonlyMap<string, ReadonlyMap<string, readonly string[]>>;
+  readonly vrrpGroups: readonly (NonNullable<InventoryEvent['vrrp']> & { readonly node: string })[];
+  /** The last value of each signal of `SURVEY_OBSERVERS`. */
+  readonly signals: ReadonlyMap<string, SignalValue>;
+  readonly timers: readonly { readonly protocol: string; readonly name: string; readonly valueMs: number }[];
+  readonly runsSpanningTree: boolean;
+  /** The time of the last change. */
+  readonly settledMs: number;
+  readonly notes: readonly string[];
+  readonly versions: Readonly<Record<string, string>>;
+}
+
+/** A lab that cannot be reviewed. It is a finding if the lab is at fault, and not chaos or the machine. */
+export interface UnreadyLab {
+  readonly reason: string;
+  readonly details: readonly string[];
+  readonly isFinding: boolean;
+  readonly reportFile: string;
+}
+
+export const STATE_OBSERVER = { state: { inventory: {} } } as const;
+
+/** The observers that a survey uses if they apply to the lab. */
+export const SURVEY_OBSERVERS = {
+  ospf: { ospf: { poll: '10s' } },
+  ospf3: { ospf: { version: 3, poll: '10s' } },
+  isis: { isis: { poll: '10s' } },
+  bgp: { bgp: { poll: '10s' } },
+  bfd: { bfd: { poll: '10s' } },
+  tree: { stp: {} },
+  cluster: { quorum: {} },
+  database: { replication: {} },
+} as const;
+
+/** A lab has settled if nothing changes in the second half of a survey. A slow lab gets a second, longer survey. */
+const SURVEY_MS = [250_000, 1_200_000];
+const SETTLING_SIGNAL = /^\w+\.(?:state\[|root$|majorities$|primaries$)/u;
+
+/** Runs a lab without failures, to learn its addresses, routes and protocols, and how long it takes to start. */
+export async function surveyLab(
+  runner: ReviewRunner,
+  side: Side,
+  topology: Topology,
+  seed: number,
+): Promise<LabSurvey | UnreadyLab> {
+  for (const durationMs of SURVEY_MS) {
+    const result = await runner.run(side, draftSurvey(topology, durationMs, seed), (run) => {
+      const { verdict, run: details } = run.report;
+      const reject = (reason: string, isFinding: boolean): UnreadyLab => ({
+        reason,
+        details: verdict.details,
+        isFinding,
+        reportFile: run.keep(`${side}-startup`),
+      });
+      if (verdict.outcome !== 'pass') {
+        return reject(verdict.judgement, verdict.outcome === 'fail' || details.endReason === 'lab-failed');
+      }
+      const { lastChange, ...survey } = readSurvey(run, topology);
+      if (survey.settledMs <= durationMs / 2) return survey;
+      if (durationMs !== SURVEY_MS.at(-1)) return undefined;
+      return reject(`${lastChange} still changed ${formatMs(survey.settledMs)} after the start`, true);
+    });
+    if (result !== undefined) return result;
+  }
+  throw new RangeError('no survey was run');
+}
+
+function draftSurvey(topology: Topology, durationMs: number, seed: number): ScenarioDraft {
+  const observers = Object.entries(SURVEY_OBSERVERS).filter(([, observer]) => appliesTo(observer, topology));
+  // The `routes` observer makes the daemons report their timers. One prefix from one node keeps it cheap.
+  const timers = { routes: { nodes: topology.nodes.slice(0, 1).map(({ name }) => name), prefixes: ['192.0.2.1/32'] } };
+  return {
+    name: 'startup',
+    observe: { ...STATE_OBSERVER, ...Object.fromEntries(observers), ...(appliesTo(timers, topology) && { timers }) },
+    recovery: `${durationMs}ms`,
+    sweep: { seeds: seed },
+  };
+}
+
+export function appliesTo(observer: YamlSection, topology: Topology): boolean {
+  return Object.entries(observer).every(([name, written]) => {
+    const kind = findObserverKind(name);
+    return kind !== undefined && kind.validate?.(kind.schema.parse(written), topology) === undefined;
+  });
+}
+
+function readSurvey({ report, events }: ReviewRun, topology: Topology): LabSurvey & { readonly lastChange: string } {
+  const histories = [...buildSignalHistories(events, new Set(Object.keys(SURVEY_OBSERVERS))).values()];
+  const inventory = events.filter((event) => event.type === 'inventory');
+  const changes = [
+    ...inventory.map(({ t, node }) => ({ t, what: `the addresses or routes of ${node}` })),
+    ...histories.flatMap(({ name, fromNs }) =>
+      SETTLING_SIGNAL.test(name) ? { t: fromNs.at(-1) ?? 0, what: name } : [],
+    ),
+  ];
+  const lastNs = Math.max(0, maxOf(changes.map(({ t }) => t)));
+  return {
+    topology,
+    ...replayInventory(inventory),
+    vrrpGroups: inventory.flatMap(({ node, vrrp }) => (vrrp === undefined ? [] : { ...vrrp, node })),
+    signals: new Map(histories.map(({ name, values }) => [name, values.at(-1) ?? null])),
+    timers: listTimers(events),
+    runsSpanningTree: events.some((event) => event.type === 'frame' && event.protocol === 'bpdu'),
+    settledMs: lastNs / NS_PER_MS,
+    lastChange: changes.find(({ t }) => t === lastNs)?.what ?? 'the lab',
+    notes: report.notes,
+    versions: report.run.versions,
+  };
+}
+
+function replayInventory(events: readonly InventoryEvent[]): Pick<LabSurvey, 'addresses' | 'routes'> {
+  const addresses = new Map<string, NonNullable<InventoryEvent['addresses']>>();
+  const routes = new Map<string, Map<string, readonly string[]>>();
+  for (const event of events) {
+    if (event.addresses !== undefined) addresses.set(event.node, event.addresses);
+    const nodeRoutes = getOrCreate(routes, event.node, () => new Map());
+    for (const { table, prefix, via } of event.routes ?? []) {
+      if (table !== ROUTE_TABLE.MAIN) continue;
+      if (via.length === 0) nodeRoutes.delete(prefix);
+      else nodeRoutes.set(prefix, via);
+    }
+  }
+  return { addresses, routes };
+}
+
+/** A daemon reports its timers again when they change, for example after it has negotiated them. */
+function listTimers(events: readonly RunEvent[]): LabSurvey['timers'] {
+  const reports = events.filter((event) => event.type === 'routing-timers');
+  const latest = new Map(reports.map((event) => [`${event.node} ${event.protocol}`, event]));
+  return [...latest.values()].flatMap(({ protocol, timers }) =>
+    timers.map(({ name, valueNs }) => ({ protocol, name, valueMs: valueNs / NS_PER_MS })),
+  );
+}

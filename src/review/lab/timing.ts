@@ -1,0 +1,60 @@
+import { maxOf } from '../../collections/lists.ts';
+import { createRandomStream, uniform } from '../../fault/random.ts';
+import type { LabSurvey } from './survey.ts';
+
+/** The durations of a review. Both sides use the same ones, so that their timers are in the same phase. */
+export interface ReviewTiming {
+  /** From the start of the lab to the first failure. */
+  readonly warmupMs: number;
+  /** How long a failure lasts. */
+  readonly holdMs: number;
+  /** How long the lab is observed after a failure has ended. */
+  readonly recoveryMs: number;
+  /** The longest hello interval. The moments of a failure are spread over it. */
+  readonly periodMs: number;
+}
+
+const MIN_HOLD_MS = 30_000;
+const MIN_PERIOD_MS = 2000;
+const MARGIN_MS = 10_000;
+/** Max age plus twice the forward delay, with the defaults of IEEE 802.1D. */
+const SPANNING_TREE_MS = 50_000;
+const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
+
+/** Derives the durations from the slowest timers of the labs. */
+export function deriveTiming(surveys: readonly LabSurvey[], holdMs: number | undefined): ReviewTiming {
+  const timers = surveys.flatMap((survey) => survey.timers);
+  const listTimers = (...names: readonly string[]): readonly number[] =>
+    timers.flatMap(({ name, valueMs }) => (names.includes(name) ? valueMs : []));
+  const adverts = surveys.flatMap(({ vrrpGroups }) => vrrpGroups.map(({ intervalMs }) => intervalMs));
+  const treeMs = surveys.some(({ runsSpanningTree }) => runsSpanningTree) ? SPANNING_TREE_MS : 0;
+  const detectionMs = maxOf([treeMs, ...listTimers('dead', 'hold'), ...adverts.map((ms) => 4 * ms)]);
+  const periodMs = maxOf([MIN_PERIOD_MS, ...listTimers('hello', 'keepalive'), ...adverts]);
+  const settledMs = maxOf(surveys.map((survey) => survey.settledMs));
+  // A BGP session comes back when its connect-retry timer expires, which is shorter than the hold time by default.
+  const retryMs = maxOf([
+    0,
+    ...timers.flatMap((timer) => (timer.protocol === 'bgp' && timer.name === 'hold' ? timer.valueMs : [])),
+  ]);
+  return {
+    warmupMs: roundUp(1.25 * settledMs + 2 * MARGIN_MS),
+    holdMs: holdMs ?? roundUp(Math.max(MIN_HOLD_MS, detectionMs + MARGIN_MS)),
+    recoveryMs: roundUp(Math.max(2 * MARGIN_MS, settledMs + periodMs + MARGIN_MS, treeMs + MARGIN_MS, retryMs)),
+    periodMs,
+  };
+}
+
+/** Returns the offset of a failure in the hello interval. Any number of rounds covers the interval evenly. */
+export function getMomentMs({ periodMs }: ReviewTiming, seed: number, id: string, round: number): number {
+  const first = uniform(createRandomStream(seed, 'review', 'moment', id));
+  return Math.floor(((first + round * GOLDEN_RATIO) % 1) * periodMs);
+}
+
+/** Returns the first time from `earliestMs` on that has this offset in the hello interval. */
+export function alignToMoment({ periodMs }: ReviewTiming, earliestMs: number, momentMs: number): number {
+  return momentMs + Math.ceil((earliestMs - momentMs) / periodMs) * periodMs;
+}
+
+function roundUp(ms: number): number {
+  return Math.ceil(ms / 5000) * 5000;
+}

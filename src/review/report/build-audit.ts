@@ -1,0 +1,171 @@
+import { formatCount } from '../../check/format.ts';
+import { unique } from '../../collections/lists.ts';
+import { groupLinksByNode } from '../../lab/topology.ts';
+import { listStoppedNodes, type LabFailure } from '../lab/failures.ts';
+import type { Review, ReviewSetup, ScheduledCase } from '../review.ts';
+import { describeUnknownValue } from '../sampling/judge.ts';
+import type { CaseSample, Reading } from '../sampling/sample.ts';
+import type { SaveScenario } from './build-differences.ts';
+import {
+  SEVERITIES,
+  toReportedValue,
+  type AuditedFailure,
+  type AuditSeverity,
+  type ReviewFindings,
+} from './review-report.ts';
+import { describeCase, describeDuration } from './sentences.ts';
+
+interface Assessment {
+  readonly scheduled: ScheduledCase;
+  readonly failure: LabFailure;
+  readonly severity: AuditSeverity;
+  /** The readings that decide the severity, with the worst first. */
+  readonly evidence: readonly SampledReading[];
+  readonly gap: string | undefined;
+}
+
+type SampledReading = Reading & { readonly value: number; readonly sample: CaseSample };
+
+/** The severities that fail an audit. */
+export const FAILING_SEVERITIES: readonly AuditSeverity[] = ['single-point', 'no-recovery'];
+
+/** Ranks the failures of one lab by the outage that they cause. */
+export function buildAudit(
+  review: Review,
+  setup: ReviewSetup,
+  save: SaveScenario,
+): Pick<ReviewFindings, 'failures' | 'undecided'> {
+  const links = groupLinksByNode(setup.surveys.new?.topology.links ?? []);
+  const hasOneLink = (node: string): boolean => links.get(node)?.length === 1;
+  const all = review.cases.flatMap((scheduled) =>
+    scheduled.failure === undefined || scheduled.reviewCase.samples.new.length === 0
+      ? []
+      : assess(scheduled, scheduled.failure, hasOneLink),
+  );
+  const cutAlone = new Map(
+    all.filter(({ failure }) => failure.parts.length === 1).map((each) => [each.failure.parts[0], listCutKeys(each)]),
+  );
+  const assessments = all
+    .flatMap((each) => {
+      if (each.failure.parts.length === 1) return each;
+      // A pair is of interest only for the harm that neither of its failures does alone.
+      const known = new Set(each.failure.parts.flatMap((part) => cutAlone.get(part) ?? []));
+      return assess(each.scheduled, each.failure, () => false, known);
+    })
+    .sort(
+      (a, b) =>
+        SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity) ||
+        Math.min(getOutageMs(b), Number.MAX_VALUE) - Math.min(getOutageMs(a), Number.MAX_VALUE) ||
+        countAffected(b) - countAffected(a),
+    );
+  return {
+    failures: assessments.map((assessment, index) => toAuditedFailure(assessment, index + 1, setup, save)),
+    undecided: assessments.flatMap(({ scheduled, gap }) =>
+      gap === undefined ? [] : `${describeCase(scheduled)}, ${gap.replace(/\.$/u, '')}.`,
+    ),
+  };
+}
+
+function assess(
+  scheduled: ScheduledCase,
+  failure: LabFailure,
+  hasOneLink: (node: string) => boolean,
+  ignoredKeys: ReadonlySet<string> = new Set(),
+): Assessment {
+  const samples = scheduled.reviewCase.samples.new;
+  const readings = samples
+    .flatMap((sample) => [...sample.readings.values()].map((reading) => ({ ...reading, sample })))
+    .filter(({ of }) => !ignoredKeys.has(of.key) && !ignoredKeys.has(of.key.replace('recovery', 'failure')));
+  const unknown = readings.find(({ value }) => value === null);
+  const problem = samples.find((sample) => sample.problem !== undefined)?.problem;
+  const gap =
+    problem === undefined
+      ? unknown && describeUnknownValue(unknown.of, unknown.sample, '')
+      : `a run has no result: ${problem}`;
+  const known = readings
+    .filter((reading): reading is SampledReading => reading.value !== null && reading.sample.problem === undefined)
+    .sort((a, b) => Number(b.value > a.value) - Number(a.value > b.value));
+  const stopped = listStoppedNodes(failure);
+  // A router that is cut off keeps its virtual address. That is a problem only if it outlasts the failure.
+  const outages = known.filter(
+    ({ of }) => of.type === 'outage' && (of.phase === 'recovery' || !isDuplicateAddress(of)),
+  );
+  const cut = outages.filter(({ of, value }) => of.phase === 'failure' && value === Infinity);
+  const lasting = known.filter(
+    ({ of, value }) => of.phase === 'run' || (of.phase === 'recovery' && value === Infinity),
+  );
+  const leaves = failure.parts.flatMap(({ element }) =>
+    element.type === 'link' ? element.nodes.filter(hasOneLink) : [],
+  );
+  const isAccess = cut.every(({ of }) => of.indicator?.nodes.some((node) => leaves.includes(node)));
+  const brief = outages.filter(({ of }) => of.indicator?.nodes.some((node) => stopped.includes(node)) !== true);
+  const candidates: readonly (readonly [AuditSeverity, readonly SampledReading[]])[] = [
+    [failure.parts.length === 1 ? 'single-point' : 'double', isAccess ? [] : cut],
+    ['no-recovery', lasting],
+    ['access', gap === undefined ? cut : []],
+    ['outage', gap === undefined ? brief : []],
+  ];
+  const [severity, evidence] = candidates.find(([, list]) => list.length > 0) ?? [
+    gap === undefined ? 'none' : 'unknown',
+    [],
+  ];
+  return { scheduled, failure, severity, evidence, gap };
+}
+
+function isDuplicateAddress({ indicator }: Reading['of']): boolean {
+  return indicator !== undefined && indicator.signal.endsWith('.holders') && 'atMost' in indicator.condition;
+}
+
+function listCutKeys({ scheduled }: Assessment): readonly string[] {
+  const readings = scheduled.reviewCase.samples.new.flatMap((sample) => [...sample.readings.values()]);
+  return readings.filter(({ of, value }) => value === Infinity || of.type === 'event').map(({ of }) => of.key);
+}
+
+function getOutageMs({ evidence: [worst] }: Assessment): number {
+  return worst?.of.type === 'outage' ? worst.value : 0;
+}
+
+function countAffected({ evidence }: Assessment): number {
+  return unique(evidence.map(({ of }) => of.subject)).length;
+}
+
+function toAuditedFailure(
+  assessment: Assessment,
+  number: number,
+  { timing }: ReviewSetup,
+  save: SaveScenario,
+): AuditedFailure {
+  const { scheduled, failure, severity, evidence } = assessment;
+  const [worst] = evidence;
+  const affectedCount = countAffected(assessment);
+  const describeWorst = ({ of, value, detail }: SampledReading): string => {
+    const extent =
+      of.type === 'outage' ? describeDuration(value, of.phase, failure, timing) : `(${detail?.replace(/\.$/u, '')})`;
+    const others = affectedCount > 1 ? ` This failure affects ${formatCount(affectedCount, 'flow')} or services.` : '';
+    return `${describeCase(scheduled, of.phase)}, ${of.subject} is ${of.problem} ${extent}.${others}`;
+  };
+  const nothing =
+    severity === 'unknown'
+      ? 'the result is unknown'
+      : failure.parts.length === 1
+        ? 'nothing is lost'
+        : 'nothing more is lost';
+  const sentence = worst === undefined ? `${describeCase(scheduled)}, ${nothing}.` : describeWorst(worst);
+  const isSaved = worst !== undefined && (FAILING_SEVERITIES.includes(severity) || severity === 'double');
+  return {
+    case: failure.id,
+    parts: failure.parts.map(({ kind, element }) => ({ kind, name: element.name })),
+    severity,
+    sentence,
+    outage: toReportedValue(getOutageMs(assessment)),
+    affectedCount,
+    scenarioFile: isSaved
+      ? save(
+          `failure-${number}`,
+          'new',
+          scheduled.reviewCase.draftScenario('new', worst.sample, [{ of: worst.of, limit: Infinity }]),
+          sentence,
+        )
+      : null,
+  };
+}

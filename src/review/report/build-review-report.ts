@@ -1,0 +1,190 @@
+import { formatCount, formatList, formatPercent, toSentence } from '../../check/format.ts';
+import { maxOf, minOf, unique } from '../../collections/lists.ts';
+import { getIndicatorKey } from '../lab/indicators.ts';
+import type { Review, ReviewSetup } from '../review.ts';
+import { listSides } from '../sides.ts';
+import { buildAudit, FAILING_SEVERITIES } from './build-audit.ts';
+import { buildDifferences, type SaveScenario } from './build-differences.ts';
+import { abbreviate, listChanges } from './list-changes.ts';
+import {
+  REVIEW_SCHEMA,
+  type LabProblem,
+  type ReviewFindings,
+  type ReviewHeader,
+  type ReviewReport,
+} from './review-report.ts';
+import { formatOutage } from './sentences.ts';
+
+export interface ReportInputs {
+  readonly header: ReviewHeader;
+  /** The reason why the review ended early. */
+  readonly problem: string | undefined;
+  readonly allowsRemovedNodes: boolean;
+  readonly save: SaveScenario;
+}
+
+/** Builds the report from the samples so far. A review passes only if every case has a result. */
+export function buildReviewReport(review: Review, inputs: ReportInputs): ReviewReport {
+  const { setup, topologies } = review;
+  const isAudit = topologies.old === undefined;
+  const startup = describeStartup(review, isAudit);
+  const build = (known: ReviewSetup): Partial<ReviewFindings> =>
+    isAudit ? buildAudit(review, known, inputs.save) : buildDifferences(review, known.timing, inputs.save);
+  const { differences = [], failures = [], undecided = [] } = setup === undefined ? {} : build(setup);
+  const findings: ReviewFindings = {
+    labProblems: [...startup.labProblems, ...listLostAddresses(setup)],
+    undecided: [
+      ...(inputs.problem === undefined ? listGaps(review, inputs) : [toSentence(inputs.problem)]),
+      ...startup.undecided,
+      ...undecided,
+    ],
+    changes: setup === undefined ? [] : listChanges(setup, review.cases),
+    differences,
+    failures,
+  };
+  const hasFailed =
+    findings.labProblems.length > 0 ||
+    differences.some(({ change }) => change !== 'better') ||
+    failures.some(({ severity }) => FAILING_SEVERITIES.includes(severity));
+  const outcome = hasFailed ? 'fail' : findings.undecided.length > 0 ? 'inconclusive' : 'pass';
+  const failureCount = review.cases.filter(({ failure }) => failure !== undefined).length;
+  return {
+    schema: REVIEW_SCHEMA,
+    mode: isAudit ? 'audit' : 'comparison',
+    outcome,
+    headline: formatHeadline(findings, outcome, isAudit, failureCount),
+    ...inputs.header,
+    ...findings,
+    coverage: setup === undefined || inputs.problem !== undefined ? [] : describeCoverage(review, setup),
+  };
+}
+
+function describeStartup({ unready }: Review, isAudit: boolean): Pick<ReviewFindings, 'labProblems' | 'undecided'> {
+  const labs = listSides(unready).map(([side, lab]) => ({ ...lab, name: isAudit ? 'The lab' : `The ${side} lab` }));
+  return {
+    labProblems: labs
+      .filter(({ isFinding }) => isFinding)
+      .map(({ name, reason, details, reportFile }) => ({
+        sentence: toSentence(`${name} never became ready: ${reason}`),
+        details,
+        reportFile,
+      })),
+    undecided: labs
+      .filter(({ isFinding }) => !isFinding)
+      .map(
+        ({ name, reason, reportFile }) => `${name} gives no result without failures: ${reason} (see ${reportFile}).`,
+      ),
+  };
+}
+
+function listLostAddresses(setup: ReviewSetup | undefined): readonly LabProblem[] {
+  return (setup?.traffic.lost ?? [])
+    .filter(({ node }) => node.names.new !== undefined)
+    .map(({ node, family, addresses }) => ({
+      sentence: `Node ${node.name} no longer has an ${family.replace('ip', 'IP')} address of its own. It had ${addresses.old}.`,
+      details: [],
+      reportFile: null,
+    }));
+}
+
+/** Lists the parts of the lab about which the review has learned nothing. */
+function listGaps(
+  { setup, followed, cases, settings }: Review,
+  { allowsRemovedNodes }: ReportInputs,
+): readonly string[] {
+  if (setup === undefined) return [];
+  const { lost, endpoints } = setup.traffic;
+  const removed = unique(lost.flatMap(({ node }) => (node.names.new === undefined ? node.name : [])));
+  const used = new Set([...endpoints, ...lost].flatMap(({ node }) => listSides(node.names).map(([, name]) => name)));
+  const unused = settings.endpoints.filter((name) => !used.has(name));
+  const [steadyProblem] = (cases[0]?.reviewCase.samples.new ?? []).flatMap(({ problem }) => problem ?? []);
+  const reason =
+    steadyProblem ??
+    (endpoints.length === 0
+      ? 'fewer than two nodes have an IP address of their own'
+      : 'no test traffic gets through without failures');
+  const hasTraffic = followed.some(({ type }) => type === 'traffic');
+  const gaps = [
+    followed.length === 0 && `No failure was tried, because ${reason}.`,
+    followed.length > 0 &&
+      endpoints.length > 0 &&
+      !hasTraffic &&
+      `The effect of failures on traffic is unknown, because ${reason}.`,
+    followed.length > 0 &&
+      cases.every(({ failure }) => failure === undefined) &&
+      'The lab has no failure of the chosen kinds.',
+    unused.length > 0 &&
+      `No traffic was sent to ${abbreviate(unused)}. An endpoint needs an IP address of its own in each lab.`,
+    removed.length > 0 &&
+      !allowsRemovedNodes &&
+      `Traffic to ${abbreviate(removed)} cannot be compared, because the new lab has no such node. To accept that, use --allow-removed.`,
+  ];
+  return gaps.filter((gap) => gap !== false);
+}
+
+function formatHeadline(
+  findings: ReviewFindings,
+  outcome: ReviewReport['outcome'],
+  isAudit: boolean,
+  failureCount: number,
+): string {
+  const { labProblems, differences, failures, undecided } = findings;
+  const count = (items: readonly unknown[], noun: string): readonly string[] =>
+    items.length === 0 ? [] : [formatCount(items.length, noun)];
+  const ofChange = (change: string): readonly unknown[] => differences.filter((each) => each.change === change);
+  const singlePoints = unique(
+    failures.flatMap(({ severity, parts }) =>
+      severity === 'single-point' ? parts.map(({ kind, name }) => `${kind === 'node-stop'} ${name}`) : [],
+    ),
+  );
+  const parts = [
+    ...count(ofChange('worse'), 'regression'),
+    ...count(ofChange('changed'), 'other difference').map((text) =>
+      ofChange('worse').length > 0 ? text : text.replace('other ', ''),
+    ),
+    ...count(ofChange('better'), 'improvement'),
+    ...count(singlePoints, 'single point').map((text) => `${text} of failure`),
+    ...count(
+      failures.filter(({ severity }) => severity === 'no-recovery'),
+      'failure',
+    ).map((text) => `${text} without recovery`),
+    ...count(
+      failures.filter(({ severity }) => severity === 'double'),
+      'critical pair',
+    ),
+  ];
+  if (labProblems[0] !== undefined) return labProblems[0].sentence;
+  if (outcome === 'fail') return `Found ${formatList(parts)}.`;
+  if (outcome === 'inconclusive')
+    return undecided.length === 1 ? (undecided[0] ?? '') : `${undecided.length} questions remain open.`;
+  const nothing = isAudit ? 'no single point of failure' : parts.length > 0 ? 'no regression' : 'no difference';
+  return `Found ${formatList([...parts, nothing])} in ${formatCount(failureCount, 'failure')}.`;
+}
+
+function describeCoverage(
+  { cases, followed, unfollowed, settings, topologies }: Review,
+  setup: ReviewSetup,
+): readonly string[] {
+  const { timing, traffic, rate } = setup;
+  const rounds = cases.flatMap((each) => (each.failure === undefined ? [] : each.rounds));
+  const [fewest, most] = [minOf(rounds), maxOf(rounds)];
+  const flowCount = followed.filter(({ type }) => type === 'traffic').length;
+  const services = unique(followed.flatMap(({ type, subject }) => (type === 'traffic' ? [] : subject)));
+  const scenarios = cases.flatMap(({ scenario }) => scenario?.label ?? []);
+  const moments = fewest === most ? formatCount(most, 'moment') : `${fewest} to ${most} moments`;
+  const flows = flowCount === 0 ? [] : [`${formatCount(flowCount, 'flow')} at ${rate} packets per second`];
+  const sentences = [
+    rounds.length > 0 &&
+      `Tried ${formatCount(rounds.length, 'failure')}, each at ${moments} with different seeds. A failure lasts ${formatOutage(timing.holdMs)}, and the recovery is observed for ${formatOutage(timing.recoveryMs)}.`,
+    followed.length > 0 && `Observed ${abbreviate([...flows, ...services])}.`,
+    scenarios.length > 0 && `Also compared the checks and measures of ${abbreviate(scenarios)}.`,
+    unfollowed.length > 0 &&
+      `Left out during failures, because it already happens without one: ${abbreviate(unfollowed.map(getIndicatorKey))}.`,
+    traffic.omitted.length > 0 &&
+      `The lab is large, so no traffic was sent to ${abbreviate(traffic.omitted)}. Choose the nodes with --endpoint.`,
+    topologies.old === undefined
+      ? 'Each time is the longest one observed.'
+      : `Each time is the longest one observed. Changes of up to ${formatPercent(settings.tolerance)} are ignored.`,
+  ];
+  return sentences.filter((sentence) => sentence !== false);
+}

@@ -1,0 +1,73 @@
+import { formatCount, formatList } from '../../check/format.ts';
+import { groupBy } from '../../collections/group-by.ts';
+import { maxOf, unique } from '../../collections/lists.ts';
+import type { LabElement } from '../lab/match-labs.ts';
+import type { ReviewSetup, ScheduledCase } from '../review.ts';
+import { formatOutage } from './sentences.ts';
+
+const MAX_NAMED = 4;
+
+/** Describes how the two labs differ before any failure. */
+export function listChanges(setup: ReviewSetup, cases: readonly ScheduledCase[]): readonly string[] {
+  const { match, surveys, routeDifferences } = setup;
+  const { old: before, new: after } = surveys;
+  if (before === undefined || after === undefined) return [];
+  const renamedNodes = new Set(match.nodes.filter(({ names }) => names.old !== names.new).map(({ name }) => name));
+  const singles = groupBy(cases, ({ failure }) =>
+    failure?.parts.length === 1 ? failure.parts[0]?.element : undefined,
+  );
+  const describeElement = (element: LabElement): string | readonly string[] => {
+    const { type, name, names, nodes, isMoved } = element;
+    const title = type === 'node' ? 'Node' : 'Link';
+    if (names.old === undefined) return `${title} ${name} was added.${describeOutage(singles.get(element) ?? [])}`;
+    if (names.new === undefined) return `${title} ${name} was removed.`;
+    if (isMoved) return `Link ${names.old} now joins ${formatList(nodes)}.`;
+    // The default name of a link follows the names of its nodes.
+    const followsNode = type === 'link' && name.includes('~') && nodes.some((node) => renamedNodes.has(node));
+    return names.old === name || followsNode ? [] : `${title} ${names.old} was renamed to ${name}.`;
+  };
+  const routes = groupBy(routeDifferences, (route) => JSON.stringify([route.node.name, route.old, route.new]));
+  return [
+    ...[...match.nodes, ...match.links].flatMap(describeElement),
+    ...unique([...Object.keys(before.versions), ...Object.keys(after.versions)])
+      .filter((name) => before.versions[name] !== after.versions[name])
+      .map(
+        (name) =>
+          `The version of ${name} changed from ${before.versions[name] ?? 'none'} to ${after.versions[name] ?? 'none'}.`,
+      ),
+    ...after.notes
+      .filter((note) => !before.notes.some((old) => withoutNodes(old) === withoutNodes(note)))
+      .map((note) => `New note: ${note}`),
+    ...[...routes.values()].flatMap((group) =>
+      group.slice(0, 1).map(({ node, old: oldExits, new: newExits }) => {
+        const prefixes = abbreviate(group.map(({ prefix }) => prefix));
+        if (newExits.length === 0) return `Node ${node.name} no longer has a route for ${prefixes}.`;
+        const earlier = oldExits.length === 0 ? ', which is new' : ` instead of ${formatList(oldExits)}`;
+        return `Node ${node.name} now routes ${prefixes} over ${formatList(newExits)}${earlier}.`;
+      }),
+    ),
+  ];
+}
+
+/** Returns 'a, b and c', or 'a, b, c and 7 more'. */
+export function abbreviate(items: readonly string[]): string {
+  const rest = items.length - MAX_NAMED + 1;
+  return formatList(items.length > MAX_NAMED ? [...items.slice(0, MAX_NAMED - 1), `${rest} more`] : items);
+}
+
+/** A note ends with the nodes to which it applies. */
+function withoutNodes(note: string): string {
+  return note.replace(/ \([^()]*\)$/u, '');
+}
+
+function describeOutage(cases: readonly ScheduledCase[]): string {
+  const samples = cases.flatMap(({ reviewCase }) => reviewCase.samples.new);
+  if (samples.length === 0 || samples.some(({ problem }) => problem !== undefined)) return '';
+  const readings = samples
+    .flatMap((sample) => [...sample.readings.values()])
+    .filter(({ of }) => of.phase === 'failure' && of.indicator?.type === 'traffic');
+  const worstMs = maxOf(readings.map(({ value }) => value ?? 0));
+  if (readings.length === 0) return ' Its failure affected none of the compared traffic.';
+  const flows = formatCount(unique(readings.map(({ of }) => of.key)).length, 'flow');
+  return ` Its failure interrupts ${flows} ${worstMs === Infinity ? 'until it recovers' : `for up to ${formatOutage(worstMs)}`}.`;
+}

@@ -1,0 +1,113 @@
+import { formatCount } from '../../check/format.ts';
+import type { Topology } from '../../lab/topology.ts';
+import { escapeMarkupAndQuotes as escape } from '../../report/escape-text.ts';
+import { formatShellCommand, OUTCOME_LABELS } from '../../report/format-values.ts';
+import { ARTICLE_STYLE } from '../../report/html/article-style.ts';
+import { computeCspHash, renderHtmlDocument } from '../../report/html/html-page.ts';
+import { sanitizeStrings } from '../../report/sanitize-strings.ts';
+import { listSides } from '../sides.ts';
+import { renderAuditDiagram } from './audit-html.ts';
+import type { ReportedDifference, ReviewReport } from './review-report.ts';
+import { describeLabs, listSections, SEVERITY_TITLES, type ReviewItem } from './review-sections.ts';
+import { renderTimelines } from './timeline-html.ts';
+
+const REVIEW_STYLE = `
+.timelines { width: 100%; table-layout: fixed; border-collapse: collapse; font-size: 13px }
+.findings .timelines :is(th, td) { padding: 2px 8px; border: 0; text-align: left; vertical-align: middle; white-space: normal }
+.timelines tbody th { padding-left: 0; font-weight: 400 }
+.timelines caption { caption-side: bottom; text-align: left; color: var(--soft) }
+.timelines svg { display: block; fill: var(--soft); font-size: 12px }
+.timelines .track { fill: var(--faint) }
+.timelines .failure { fill: var(--fault); opacity: 0.55 }
+.timelines .outage { fill: var(--bad) }
+.diagram { margin: 0; padding: 16px; background: var(--surface); border: 1px solid var(--line); border-radius: 8px }
+.diagram > svg { display: block; max-width: 100%; margin: 0 auto 12px }
+.findings .diagram ul { display: flex; flex-wrap: wrap; gap: 4px 20px; padding: 0; list-style: none; font-size: 13px }
+.findings .diagram li { margin: 0 }
+.diagram path { fill: none; stroke: var(--level); stroke-width: var(--weight, 3) }
+.diagram rect { fill: var(--surface); stroke: var(--level); stroke-width: var(--weight, 3) }
+.diagram text { fill: var(--ink); font-size: 11px; text-anchor: middle }
+.diagram .name { font-size: 13px; font-weight: 600 }
+.diagram .time { paint-order: stroke; stroke: var(--surface); stroke-width: 4 }
+.diagram .critical { --level: var(--bad); --weight: 6 }
+.diagram .long { --level: #d9730d; --weight: 4 }
+.diagram .medium { --level: #c9a400 }
+.diagram .short { --level: var(--accent) }
+.diagram .unaffected { --level: var(--good); --weight: 2 }
+.diagram .access { --level: var(--quiet); --weight: 2 }
+.diagram .untested { --level: var(--quiet); --weight: 2; stroke-dasharray: 4 4 }
+`;
+
+/** Longer lists of background information start collapsed. */
+const MAX_OPEN_ITEMS = 12;
+
+/**
+ * Renders review.html, a page without scripts.
+ * @param topology the new lab, which an audit draws
+ * @param reportStyle the stylesheet of run reports
+ */
+export function renderReviewHtml(rawReport: ReviewReport, topology: Topology, reportStyle: string): string {
+  const report = sanitizeStrings(rawReport);
+  const { outcome, failures, differences } = report;
+  const harmless = failures.filter(({ severity }) => severity === 'none').map(({ sentence }) => sentence);
+  const sections = listSections(report).map(({ title, items, isMinor }) => {
+    const articles = items.flatMap(({ number }) => (number === undefined ? [] : (differences[number - 1] ?? [])));
+    return renderSection(
+      title,
+      articles.length > 0 ? articles.map(renderDifference).join('\n') : renderList(items.map(renderItem), isMinor),
+    );
+  });
+  const body = `<main class="plain findings">
+<header>
+<h1><span class="badge ${outcome}">${OUTCOME_LABELS[outcome].toLowerCase()}</span> ${escape(report.headline)}</h1>
+<p>${escape(`${describeLabs(report)}, started ${report.startedAt}, with ${formatCount(report.runCount, 'run')}.`)}</p>
+<pre>${escape(formatShellCommand(report.command))}</pre>
+</header>
+${failures.length === 0 ? '' : renderAuditDiagram(topology, failures)}
+${sections.join('')}${renderSection(SEVERITY_TITLES.none, renderList(harmless.map(escape), true))}${renderSection('What was tried', renderList(report.coverage.map(escape), false))}</main>`;
+  const style = reportStyle + ARTICLE_STYLE + REVIEW_STYLE;
+  const contentSecurityPolicy = `default-src 'none'; style-src '${computeCspHash(style)}'`;
+  return renderHtmlDocument({
+    title: `${describeLabs(report)}: ${report.headline}`,
+    contentSecurityPolicy,
+    style,
+    body,
+  });
+}
+
+function renderDifference(difference: ReportedDifference): string {
+  const { number, effects, omittedEffectCount, rounds, scenarioFiles, timeline } = difference;
+  const [main, ...others] = effects;
+  const rest = omittedEffectCount === 0 ? [] : [`${formatCount(omittedEffectCount, 'more effect')}.`];
+  const links = listSides(scenarioFiles).map(([side, file]) =>
+    renderLink(file, `Scenario for the ${side} lab (${file})`),
+  );
+  return `<article id="difference-${number}">
+<h3>${number}. ${escape(main?.sentence ?? '')}</h3>
+${timeline === null ? '' : renderTimelines(timeline)}
+${renderList([...others.map(({ sentence }) => sentence), ...rest].map(escape), true)}
+<p>Confirmed in ${rounds} rounds (p = ${main?.pValue.toPrecision(1)}). ${links.join(' · ')}</p>
+</article>`;
+}
+
+function renderItem({ text, details, scenarioFile, reportFile }: ReviewItem): string {
+  const file = scenarioFile ?? reportFile;
+  const output = details.length === 0 ? '' : `<pre>${escape(details.join('\n'))}</pre>`;
+  return `${escape(text)}${file ? ` (${renderLink(file, file)})` : ''}${output}`;
+}
+
+function renderLink(path: string, text: string): string {
+  return `<a href="${escape(encodeURI(path))}">${escape(text)}</a>`;
+}
+
+function renderList(items: readonly string[], mayCollapse: boolean): string {
+  if (items.length === 0) return '';
+  const list = `<ul>${items.map((item) => `<li>${item}</li>`).join('\n')}</ul>`;
+  return mayCollapse && items.length > MAX_OPEN_ITEMS
+    ? `<details><summary>${items.length} entries</summary>${list}</details>`
+    : list;
+}
+
+function renderSection(title: string, html: string): string {
+  return html === '' ? '' : `<section>\n<h2>${title}</h2>\n${html}\n</section>\n`;
+}

@@ -1,0 +1,105 @@
+import type { FailureKind } from '../lab/failures.ts';
+import type { RelativeSpan } from '../sampling/sample.ts';
+import type { PerSide } from '../sides.ts';
+
+export const REVIEW_SCHEMA = 'chaos.review/1';
+export const REVIEW_PAGE_FILE = 'review.html';
+export const REVIEW_MARKDOWN_FILE = 'review.md';
+
+/** The content of chaos-review.json, from which all other formats are rendered. File names are relative to it. */
+export interface ReviewReport extends ReviewHeader, ReviewFindings {
+  readonly schema: typeof REVIEW_SCHEMA;
+  readonly mode: 'comparison' | 'audit';
+  readonly outcome: 'pass' | 'fail' | 'inconclusive';
+  readonly headline: string;
+  /** Sentences that say what was tried. */
+  readonly coverage: readonly string[];
+}
+
+export interface ReviewHeader {
+  /** The labs, as the user named them. */
+  readonly labs: PerSide<string>;
+  readonly command: readonly string[];
+  readonly startedAt: string;
+  readonly wallMs: number;
+  readonly runCount: number;
+}
+
+export interface ReviewFindings {
+  /** The reasons why a lab cannot be used. Each of them fails the review. */
+  readonly labProblems: readonly LabProblem[];
+  /** The reasons why the review cannot pass. */
+  readonly undecided: readonly string[];
+  /** Changes to the lab, which are neither good nor bad by themselves. */
+  readonly changes: readonly string[];
+  readonly differences: readonly ReportedDifference[];
+  /** The failures of an audit, with the most severe first. */
+  readonly failures: readonly AuditedFailure[];
+}
+
+export interface LabProblem {
+  readonly sentence: string;
+  readonly details: readonly string[];
+  readonly reportFile: string | null;
+}
+
+/** An outage that does not end is 'permanent'. */
+export type ReportedValue = number | 'permanent';
+
+/** A case in which the sides differ. */
+export interface ReportedDifference {
+  readonly number: number;
+  /** 'no failure', a failure such as 'black-hole core', or 'scenario NAME'. */
+  readonly case: string;
+  readonly change: 'worse' | 'changed' | 'better';
+  /** The largest effects, starting with the one that decides `change`. */
+  readonly effects: readonly ReportedEffect[];
+  readonly omittedEffectCount: number;
+  /** The number of samples on each side. */
+  readonly rounds: number;
+  readonly scenarioFiles: PerSide<string>;
+  readonly timeline: ReportedTimeline | null;
+}
+
+export interface ReportedEffect {
+  readonly sentence: string;
+  readonly change: ReportedDifference['change'];
+  /** The worst case of each side. Outages are in ms. */
+  readonly old: ReportedValue;
+  readonly new: ReportedValue;
+  readonly pValue: number;
+}
+
+/** The worst sample of each side. Times count from the start of the failure. */
+export interface ReportedTimeline {
+  /** It is 0 for the lab without failures. */
+  readonly failureMs: number;
+  readonly totalMs: number;
+  readonly rows: readonly { readonly label: string; readonly spans: PerSide<readonly RelativeSpan[]> }[];
+}
+
+/**
+ * - single-point: something stays down until the failure ends
+ * - no-recovery: something stays down, or a program crashes, even after the failure
+ * - double: like 'single-point', for two failures that are each survived alone
+ * - access: only the node behind the link is cut off, and it has no other link
+ */
+export const SEVERITIES = ['single-point', 'no-recovery', 'double', 'unknown', 'outage', 'access', 'none'] as const;
+
+export type AuditSeverity = (typeof SEVERITIES)[number];
+
+export interface AuditedFailure {
+  readonly case: string;
+  readonly parts: readonly { readonly kind: FailureKind; readonly name: string }[];
+  readonly severity: AuditSeverity;
+  readonly sentence: string;
+  /** The longest outage, in ms. */
+  readonly outage: ReportedValue;
+  /** The number of flows and services that had an outage. */
+  readonly affectedCount: number;
+  readonly scenarioFile: string | null;
+}
+
+export function toReportedValue(value: number): ReportedValue {
+  return value === Infinity ? 'permanent' : Math.round(value * 1000) / 1000;
+}

@@ -1,0 +1,61 @@
+import { formatDecimal } from '../../check/format.ts';
+import { formatMeasure } from '../../report/format-values.ts';
+import { describeFailure, type LabFailure } from '../lab/failures.ts';
+import type { ReviewTiming } from '../lab/timing.ts';
+import type { ScheduledCase } from '../review.ts';
+import type { ValueDifference } from '../sampling/judge.ts';
+import type { ComparedValue } from '../sampling/sample.ts';
+
+/** Outages vary with the moment of the failure, so two significant digits are enough. */
+export function formatOutage(ms: number): string {
+  return `${formatDecimal(ms / 1000, ms >= 10_000 ? 0 : ms >= 1000 ? 1 : 2)} s`;
+}
+
+/** Returns the start of a sentence about a case, such as 'When link core fails silently'. */
+export function describeCase({ failure, scenario }: ScheduledCase, phase?: ComparedValue['phase']): string {
+  if (scenario !== undefined) return `In scenario ${scenario.label}`;
+  if (failure === undefined) return 'Without any failure';
+  return phase === 'recovery' ? `After ${describeFailure(failure, 'recovery')}` : `When ${describeFailure(failure)}`;
+}
+
+/** Returns 'for 3 s' or 'until the link recovers'. */
+export function describeDuration(
+  ms: number,
+  phase: ComparedValue['phase'],
+  failure: LabFailure | undefined,
+  timing: ReviewTiming,
+): string {
+  if (ms !== Infinity) return `for ${formatOutage(ms)}`;
+  if (phase === 'recovery') return `for more than ${formatOutage(timing.recoveryMs)}`;
+  if (failure === undefined) return 'all the time';
+  const [first, second] = failure.parts;
+  return second === undefined ? `until the ${first?.element.type} recovers` : 'until both recover';
+}
+
+/** @param detail the reason for an event, from one of the samples */
+export function describeDifference(
+  scheduled: ScheduledCase,
+  difference: ValueDifference,
+  timing: ReviewTiming,
+  detail: string | undefined,
+): string {
+  const { of, old: before, new: after } = difference;
+  const start = `${describeCase(scheduled, of.phase)}, ${of.subject} is`;
+  if (of.type === 'measure') {
+    const format = (value: number): string => formatMeasure({ value, unit: of.unit ?? '' });
+    return `${start} now ${format(after)} instead of ${format(before)}.`;
+  }
+  const isAllOrNothing = of.phase === 'steady' && Math.min(before, after) === 0 && Math.max(before, after) === Infinity;
+  if (of.type === 'event' || isAllOrNothing) {
+    const reason = detail === undefined || after < before ? '' : ` (${detail.replace(/\.$/u, '')})`;
+    return `${start} ${after > before ? 'now' : 'no longer'} ${of.problem}${reason}.`;
+  }
+  const [oldText, newText] = [before, after].map((ms) => describeDuration(ms, of.phase, scheduled.failure, timing));
+  if (after === 0) return `${start} no longer ${of.problem}. Before, it was ${of.problem} ${oldText}.`;
+  if (scheduled.failure?.parts.some(({ element }) => element.names.old === undefined) === true) {
+    return `${start} ${of.problem} ${newText}. This failure is new.`;
+  }
+  if (before === 0) return `${start} now ${of.problem} ${newText}. Before, it was not.`;
+  const areBothTimes = Number.isFinite(before) && Number.isFinite(after);
+  return `${start} now ${of.problem} ${newText} instead of ${areBothTimes ? formatOutage(before) : oldText}.`;
+}

@@ -1,0 +1,24 @@
+import type { RunEvent } from '../events/events.ts';
+import type { Report } from '../report/report.ts';
+import type { Side } from './sides.ts';
+
+export type YamlSection = Readonly<Record<string, unknown>>;
+
+/** The content of a generated scenario. The runner adds the lab file and the images of a side to `lab`. */
+export interface ScenarioDraft extends YamlSection {
+  readonly name: string;
+  readonly lab?: YamlSection;
+}
+
+export interface ReviewRun {
+  readonly report: Report;
+  readonly events: readonly RunEvent[];
+  /** Keeps the run in the review's directory, and returns the relative path of its report. */
+  keep(name: string): string;
+}
+
+/** Makes the runs of a review. */
+export interface ReviewRunner {
+  /** Runs a scenario and passes its records to `read`. The run is then deleted, unless `read` has kept it. */
+  run<Result>(side: Side, draft: ScenarioDraft, read: (run: ReviewRun) => Result): Promise<Result>;
+}

@@ -1,0 +1,164 @@
+import { maxOf, unique } from '../../collections/lists.ts';
+import { getValue, listComparedValues, type CaseSample, type ComparedValue } from './sample.ts';
+
+export interface JudgeSettings {
+  /** The number of samples with a value that each side needs. */
+  readonly minSamples: number;
+  /** The share by which two worst cases may differ. */
+  readonly tolerance: number;
+  /** The p-value at which a difference is confirmed. */
+  readonly maxPValue: number;
+}
+
+/** A value whose worst cases differ by more than the tolerance. */
+export interface ValueDifference {
+  readonly of: ComparedValue;
+  readonly change: 'worse' | 'better' | 'changed';
+  /** The worst case of each side. */
+  readonly old: number;
+  readonly new: number;
+  readonly pValue: number;
+  readonly isConfirmed: boolean;
+}
+
+export interface CaseJudgement {
+  readonly differences: readonly ValueDifference[];
+  /** The reasons why values are missing. */
+  readonly gaps: readonly string[];
+}
+
+/** Returns the values of the old side, one for each sample, or undefined to leave the value out. */
+export type OldValues = (of: ComparedValue) => readonly (number | null)[] | undefined;
+
+/** The probability that a review of two equal labs confirms any difference, before the tolerance is applied. */
+const FAMILY_ERROR_RATE = 0.05;
+/** A review looks at its samples several times, so even a small lab gets a strict threshold. */
+const MIN_FAMILY_SIZE = 50;
+/** One lost packet more or less is no difference. */
+const RESOLUTIONS_PER_DIFFERENCE = 2.5;
+
+/** Returns the Bonferroni threshold for this number of values that vary. */
+export function getMaxPValue(valueCount: number): number {
+  return FAMILY_ERROR_RATE / Math.max(MIN_FAMILY_SIZE, valueCount);
+}
+
+/**
+ * Returns the probability that the `exceeding` highest values all come from one given side, if both sides have the same
+ * distribution. This is the exceedance test of Rosenbaum (1954).
+ */
+export function computeExceedancePValue(exceeding: number, sideCount: number, otherCount: number): number {
+  let pValue = 1;
+  for (let i = 0; i < exceeding; i += 1) pValue *= (sideCount - i) / (sideCount + otherCount - i);
+  return pValue;
+}
+
+/** Returns the number of samples per side with which a complete separation is confirmed. */
+export function countNeededSamples(maxPValue: number): number {
+  let count = 1;
+  while (computeExceedancePValue(count, count, count) > maxPValue) count += 1;
+  return count;
+}
+
+/** Returns the highest value that does not differ from this one. */
+export function getToleratedLimit(value: number, { resolution }: ComparedValue, tolerance: number): number {
+  return value + Math.max(RESOLUTIONS_PER_DIFFERENCE * resolution, tolerance * Math.abs(value));
+}
+
+/** Maps a value to a scale on which higher is worse. The mapping is its own inverse. */
+export function toBadness(value: number, { better, unit }: ComparedValue): number {
+  if (better !== 'higher') return value;
+  return unit === '%' ? 100 - value : -value;
+}
+
+/** Compares the worst cases of the two sides. */
+export function judgeCase(
+  samples: Readonly<Record<'old' | 'new', readonly CaseSample[]>>,
+  settings: JudgeSettings,
+  getOldValues: OldValues = (of) => samples.old.map((sample) => getValue(sample, of)),
+): CaseJudgement {
+  const differences: ValueDifference[] = [];
+  const gaps = [...findSampleGaps(samples, settings.minSamples)];
+  for (const of of listComparedValues([...samples.old, ...samples.new])) {
+    const oldValues = getOldValues(of);
+    if (oldValues === undefined) continue;
+    const values = { old: oldValues, new: samples.new.map((sample) => getValue(sample, of)) };
+    const [oldKnown = [], newKnown = []] = [values.old, values.new].map((list) =>
+      list.flatMap((value) => (value === null ? [] : toBadness(value, of))),
+    );
+    const lacks = { old: oldKnown.length < settings.minSamples, new: newKnown.length < settings.minSamples };
+    // A value that is unknown only on the new side could hide a regression.
+    lacks.new ||= values.new.includes(null) && !values.old.includes(null);
+    for (const side of ['old', 'new'] as const) {
+      const unknown = samples[side].find((sample) => sample.problem === undefined && getValue(sample, of) === null);
+      if (lacks[side] && unknown !== undefined) gaps.push(describeUnknownValue(of, unknown, ` in the ${side} lab`));
+    }
+    const difference = compareWorstCases(of, oldKnown, newKnown, settings);
+    if (difference !== undefined) differences.push(difference);
+  }
+  return { differences, gaps };
+}
+
+export function describeUnknownValue(of: ComparedValue, { readings }: CaseSample, where: string): string {
+  const detail = readings.get(of.key)?.detail;
+  const question =
+    of.type === 'measure'
+      ? `${of.subject} has no exact value`
+      : `it is unknown whether ${of.subject} was ${of.problem}`;
+  return `${question}${where}${detail === undefined ? '' : ` (${detail})`}`;
+}
+
+function findSampleGaps(samples: Readonly<Record<'old' | 'new', readonly CaseSample[]>>, minSamples: number): string[] {
+  const oldProblemCount = samples.old.filter(({ problem }) => problem !== undefined).length;
+  return (['old', 'new'] as const).flatMap((side) => {
+    const problems = samples[side].flatMap(({ problem }) => problem ?? []);
+    const isEnough = samples[side].length - problems.length >= minSamples;
+    if (isEnough && (side === 'old' || oldProblemCount > 0)) return [];
+    return unique(problems).map((problem) => `a run of the ${side} lab has no result: ${problem}`);
+  });
+}
+
+function compareWorstCases(
+  of: ComparedValue,
+  oldValues: readonly number[],
+  newValues: readonly number[],
+  { tolerance, maxPValue }: JudgeSettings,
+): ValueDifference | undefined {
+  if (oldValues.length === 0 || newValues.length === 0) return undefined;
+  const [oldWorst, newWorst] = [maxOf(oldValues), maxOf(newValues)];
+  const hasRisen = newWorst > oldWorst;
+  const [high, low] = hasRisen ? [newValues, oldValues] : [oldValues, newValues];
+  const lowWorst = Math.min(oldWorst, newWorst);
+  if (Math.max(oldWorst, newWorst) <= getToleratedLimit(lowWorst, of, tolerance)) return undefined;
+  if (of.better === 'role' && !hasRisen) return undefined;
+  const exceeding = high.filter((value) => value > lowWorst + of.resolution).length;
+  const pValue = computeExceedancePValue(exceeding, high.length, low.length);
+  const hasDirection = of.better === 'lower' || of.better === 'higher';
+  return {
+    of,
+    change: hasDirection ? (hasRisen ? 'worse' : 'better') : 'changed',
+    old: toBadness(oldWorst, of),
+    new: toBadness(newWorst, of),
+    pValue,
+    isConfirmed: pValue <= maxPValue,
+  };
+}
+
+/** The most rounds that a review spends on one case, unless more are required by `minSamples`. */
+const MAX_ROUNDS = 24;
+const EXTRA_ROUNDS = 5;
+
+/** Returns the number of rounds that a case should have next. The current number means that the case is finished. */
+export function planRounds({ differences, gaps }: CaseJudgement, rounds: number, settings: JudgeSettings): number {
+  const { minSamples, maxPValue } = settings;
+  if (differences.some(({ isConfirmed, change }) => isConfirmed && change !== 'better')) return rounds;
+  const needed = countNeededSamples(maxPValue);
+  const suspects = differences.filter(({ isConfirmed }) => !isConfirmed);
+  const limit = Math.max(
+    gaps.length > 0 ? 2 * minSamples : 0,
+    suspects.some(({ change }) => change !== 'better') ? MAX_ROUNDS : 0,
+    // An improvement that is not confirmed cannot change the outcome.
+    suspects.length > 0 && suspects.length === differences.length ? needed : 0,
+  );
+  const next = rounds < 4 ? 4 : rounds < needed ? needed : rounds + EXTRA_ROUNDS;
+  return Math.max(rounds, Math.min(next, limit));
+}

@@ -1,0 +1,183 @@
+import { buildSignalHistories, getSignalValueAt, type SignalHistories } from '../../check/signal-history.ts';
+import { unique } from '../../collections/lists.ts';
+import type { Topology } from '../../lab/topology.ts';
+import { formatMs } from '../../report/format-values.ts';
+import { NS_PER_MS } from '../../scenario/units.ts';
+import { listStoppedNodes, toStepFaults, type LabFailure } from '../lab/failures.ts';
+import { collectWatches, formatCondition, getIndicatorKey, type Indicator } from '../lab/indicators.ts';
+import { STATE_OBSERVER, SURVEY_OBSERVERS, type LabSurvey } from '../lab/survey.ts';
+import { alignToMoment, type ReviewTiming } from '../lab/timing.ts';
+import type { ReviewRun, ScenarioDraft, YamlSection } from '../review-runner.ts';
+import type { Side } from '../sides.ts';
+import { createUnreadySample, IN_FLIGHT_MS, readChecks, readOutage, readUnusableRun } from './read-run.ts';
+import { createEvent, toReadings, type Reading, type SampleContent, type ValueLimit } from './sample.ts';
+
+/** A failure at an offset in the hello interval. */
+export interface TimedFailure {
+  readonly failure: LabFailure;
+  readonly momentMs: number;
+}
+
+export interface SlotResult extends SampleContent {
+  /** False if the lab did not return to its initial state, so that no other failure can follow in the same run. */
+  readonly isRestored: boolean;
+}
+
+/** How long a lab is observed without failures. */
+export const STEADY_MS = 20_000;
+/** Before a failure, the lab must have been healthy and unchanged for this long. */
+const QUIET_MS = 3000;
+/** Probes need this time after the last window to learn the fate of their packets. */
+const TAIL_MS = 3000;
+/** These signals show state that the addresses and routes do not. */
+const STATE_SIGNAL = /^(?:tree\.state\[|cluster\..*leader$|database\.primary$)/u;
+
+const NOT_RESTORED = createEvent('the lab', 'left with other routes or roles', 'recovery');
+
+/** Writes the scenarios for one side of a review, and reads their runs. */
+export class LabExperiment {
+  readonly #side: Side;
+  readonly #topology: Topology;
+  readonly #timing: ReviewTiming;
+  readonly #stateObservers: YamlSection;
+  readonly #indicators: readonly Indicator[];
+
+  constructor(side: Side, survey: LabSurvey, timing: ReviewTiming, indicators: readonly Indicator[]) {
+    const hasTree = survey.runsSpanningTree && survey.signals.has('tree.root');
+    this.#side = side;
+    this.#topology = survey.topology;
+    this.#timing = timing;
+    this.#stateObservers = { ...STATE_OBSERVER, ...(hasTree && { tree: SURVEY_OBSERVERS.tree }) };
+    this.#indicators = indicators;
+  }
+
+  /** Without failures, the scenario observes the steady state. */
+  draft(failures: readonly TimedFailure[], seed: number): ScenarioDraft {
+    const { warmupMs, holdMs, recoveryMs } = this.#timing;
+    const { observe, probes } = collectWatches(this.#indicators);
+    const starts = this.#listStarts(failures);
+    return {
+      name: failures.length === 0 ? 'steady' : 'failures',
+      observe: { ...this.#stateObservers, ...observe },
+      probes,
+      ready: { that: ['state.known'], hold: toDuration(warmupMs), within: toDuration(2 * warmupMs + 120_000) },
+      timeline: failures.map(({ failure }, index) => ({
+        id: failures.length === 1 ? 'failure' : `failure-${index + 1}`,
+        at: toDuration(starts[index] ?? 0),
+        for: toDuration(holdMs),
+        ...toStepFaults(failure, this.#side, this.#topology),
+      })),
+      recovery: toDuration((failures.length === 0 ? STEADY_MS : recoveryMs) + TAIL_MS),
+      settled: [],
+      sweep: { seeds: seed },
+    };
+  }
+
+  /** Returns a scenario for users, with a check for each limit. */
+  draftWithChecks(failures: readonly TimedFailure[], seed: number, limits: readonly ValueLimit[]): ScenarioDraft {
+    const { holdMs, recoveryMs } = this.#timing;
+    const windows = {
+      steady: `run.start .. run.start + ${toDuration(STEADY_MS)}`,
+      failure: 'failure',
+      recovery: `failure.end .. failure.end + ${toDuration(recoveryMs)}`,
+      run: 'run',
+    };
+    const longestMs = { steady: STEADY_MS, failure: holdMs, recovery: recoveryMs, run: Infinity };
+    const expect = limits.flatMap(({ of, limit }): YamlSection[] => {
+      if (of.key === NOT_RESTORED.key) {
+        return [{ name: 'the lab returns to its initial state', that: 'state.unchanged', at: 'run.end' }];
+      }
+      const indicator = this.#indicators.find(
+        (each) => of.indicator && getIndicatorKey(each) === getIndicatorKey(of.indicator),
+      );
+      if (indicator === undefined) return [];
+      const limitMs = Math.ceil(Math.min(limit, longestMs[of.phase] - 2 * IN_FLIGHT_MS));
+      const when = { steady: '', failure: ' during the failure', recovery: ' after the failure', run: '' }[of.phase];
+      const claim = of.phase === 'steady' ? `not ${of.problem}` : `${of.problem} for at most ${formatMs(limitMs)}`;
+      const check = { name: `${of.subject} is ${claim}${when}`, always: formatCondition(indicator) };
+      return [{ ...check, during: windows[of.phase], budget: { total: toDuration(limitMs) } }];
+    });
+    const { sweep, ...draft } = this.draft(failures, seed);
+    return { ...draft, expect, sweep };
+  }
+
+  readSteady(run: ReviewRun): SampleContent {
+    const histories = this.#readHistories(run);
+    const window = { phase: 'steady', fromMs: 0, toMs: STEADY_MS, originMs: 0 } as const;
+    const outages = this.#indicators.flatMap((indicator) => readOutage(histories, indicator, window) ?? []);
+    return readUnusableRun(run.report) ?? { readings: toReadings([...outages, ...readChecks(run.report)]) };
+  }
+
+  /** Returns a result for each failure, or undefined if an earlier failure of the run may have affected it. */
+  readFailures(run: ReviewRun, failures: readonly TimedFailure[]): readonly (SlotResult | undefined)[] {
+    const isAlone = failures.length === 1;
+    // It is not clear to which failure a crash or another problem belongs.
+    if (!isAlone && run.report.verdict.outcome !== 'pass') return failures.map(() => undefined);
+    const unusable = readUnusableRun(run.report);
+    if (unusable !== undefined) return failures.map(() => ({ ...unusable, isRestored: false }));
+    const histories = this.#readHistories(run);
+    const starts = this.#listStarts(failures);
+    return failures.map(({ failure }, index) => {
+      const startMs = starts[index] ?? 0;
+      const flaw = this.#findFlaw(histories, startMs);
+      if (flaw !== undefined) return isAlone ? { ...createUnreadySample(flaw), isRestored: false } : undefined;
+      const outages = this.#readOutages(histories, failure, startMs);
+      const isRestored = isInInitialState(histories, startMs + this.#timing.holdMs + this.#timing.recoveryMs);
+      const leftovers = isRestored ? [] : [{ of: NOT_RESTORED, value: 1 }];
+      const checks = isAlone ? readChecks(run.report) : [];
+      return { readings: toReadings([...outages, ...leftovers, ...checks]), isRestored };
+    });
+  }
+
+  #readOutages(histories: SignalHistories, failure: LabFailure, originMs: number): readonly Reading[] {
+    const endMs = originMs + this.#timing.holdMs;
+    const during = { phase: 'failure', fromMs: originMs, toMs: endMs, originMs } as const;
+    const after = { phase: 'recovery', fromMs: endMs, toMs: endMs + this.#timing.recoveryMs, originMs } as const;
+    const stopped = listStoppedNodes(failure);
+    return this.#indicators.flatMap((indicator) => {
+      // A node that is powered off is unreachable in any lab.
+      const windows = indicator.nodes.some((node) => stopped.includes(node)) ? [after] : [during, after];
+      return windows.flatMap((window) => readOutage(histories, indicator, window) ?? []);
+    });
+  }
+
+  #findFlaw(histories: SignalHistories, startMs: number): string | undefined {
+    const toMs = startMs - IN_FLIGHT_MS;
+    const window = { phase: 'steady', fromMs: toMs - QUIET_MS, toMs, originMs: 0 } as const;
+    const [reading] = this.#indicators.flatMap((indicator) => readOutage(histories, indicator, window) ?? []);
+    if (reading !== undefined) {
+      return `${reading.of.subject} was ${reading.value === null ? 'unknown' : reading.of.problem} before the failure`;
+    }
+    const isQuiet = [window.fromMs, startMs - 1].every((atMs) => isInInitialState(histories, atMs));
+    return isQuiet ? undefined : 'routes or roles still changed before the failure';
+  }
+
+  #listStarts(failures: readonly TimedFailure[]): readonly number[] {
+    const { holdMs, recoveryMs } = this.#timing;
+    let earliestMs = QUIET_MS + IN_FLIGHT_MS;
+    return failures.map(({ momentMs }) => {
+      const startMs = alignToMoment(this.#timing, earliestMs, momentMs);
+      earliestMs = startMs + holdMs + recoveryMs + IN_FLIGHT_MS;
+      return startMs;
+    });
+  }
+
+  #readHistories({ events }: ReviewRun): SignalHistories {
+    const observers = unique([this.#stateObservers, collectWatches(this.#indicators).observe].flatMap(Object.keys));
+    return buildSignalHistories(events, new Set(observers));
+  }
+}
+
+function isInInitialState(histories: SignalHistories, atMs: number): boolean {
+  const atNs = atMs * NS_PER_MS;
+  return (
+    getSignalValueAt(histories.get('state.unchanged'), atNs) === true &&
+    [...histories.values()].every(
+      (history) => !STATE_SIGNAL.test(history.name) || getSignalValueAt(history, atNs) === getSignalValueAt(history, 0),
+    )
+  );
+}
+
+export function toDuration(ms: number): string {
+  return ms % 1000 === 0 ? `${ms / 1000}s` : `${Math.round(ms)}ms`;
+}

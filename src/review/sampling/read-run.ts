@@ -1,0 +1,98 @@
+import { formatFailureSentence } from '../../check/failure-sentence.ts';
+import { findLastChangeIndex, type SignalHistories } from '../../check/signal-history.ts';
+import { sumBy } from '../../collections/lists.ts';
+import type { Report } from '../../report/report.ts';
+import { NS_PER_MS } from '../../scenario/units.ts';
+import { getIndicatorKey, isMet, type Indicator } from '../lab/indicators.ts';
+import {
+  createEvent,
+  toReadings,
+  type ComparedValue,
+  type Reading,
+  type RelativeSpan,
+  type SampleContent,
+} from './sample.ts';
+
+export interface ReadingWindow {
+  readonly phase: ComparedValue['phase'];
+  readonly fromMs: number;
+  readonly toMs: number;
+  /** The time from which spans are counted. */
+  readonly originMs: number;
+}
+
+/** A packet from the last second of a failure can still be delivered after the failure has ended. */
+export const IN_FLIGHT_MS = 1500;
+/** A violation at the end of a window counts as permanent if it has lasted this long. */
+const MIN_PERMANENT_MS = 3000;
+const MAX_SPANS = 40;
+
+const NOT_READY = createEvent('the lab', 'not ready');
+
+/** Measures how long an indicator was violated. Returns undefined if it was met all the time. */
+export function readOutage(
+  histories: SignalHistories,
+  indicator: Indicator,
+  window: ReadingWindow,
+): Reading | undefined {
+  const { phase, toMs, originMs } = window;
+  const { subject, problem, resolutionMs: resolution, type } = indicator;
+  const { violated, unknownMs } = findViolations(histories, indicator, window);
+  const totalMs = sumBy(violated, ([from, to]) => to - from);
+  if (totalMs < 1 && unknownMs <= resolution) return undefined;
+  const key = `${phase} ${getIndicatorKey(indicator)}`;
+  const better = type === 'role' ? 'role' : 'lower';
+  const isPermanent = violated.some(([from, to]) => to >= toMs - IN_FLIGHT_MS && to - from >= MIN_PERMANENT_MS);
+  return {
+    of: { key, type: 'outage', phase, subject, problem, better, resolution, indicator },
+    value: isPermanent ? Infinity : unknownMs > resolution ? null : totalMs,
+    spans: violated.slice(0, MAX_SPANS).map(([from, to]) => [Math.round(from - originMs), Math.round(to - originMs)]),
+  };
+}
+
+function findViolations(
+  histories: SignalHistories,
+  { signal, condition }: Indicator,
+  { fromMs, toMs }: ReadingWindow,
+): { readonly violated: readonly RelativeSpan[]; readonly unknownMs: number } {
+  const { fromNs = [], values = [] } = histories.get(signal) ?? {};
+  const violated: [number, number][] = [];
+  let unknownMs = 0;
+  for (let i = findLastChangeIndex(fromNs, fromMs * NS_PER_MS), from = fromMs; from < toMs; i += 1) {
+    const to = Math.min(toMs, (fromNs[i + 1] ?? Infinity) / NS_PER_MS);
+    const value = values[i] ?? null;
+    const last = violated.at(-1);
+    if (value === null) unknownMs += to - from;
+    else if (!isMet(condition, value)) {
+      if (last?.[1] === from) last[1] = to;
+      else violated.push([from, to]);
+    }
+    from = to;
+  }
+  return { violated, unknownMs };
+}
+
+/** Returns a sample for a lab that was not in working order before its failure. */
+export function createUnreadySample(reason: string): SampleContent {
+  return { readings: toReadings([{ of: NOT_READY, value: 1, detail: reason }]), problem: reason };
+}
+
+/** Returns a sample without values if the run has none that can be trusted. */
+export function readUnusableRun({ run, verdict, dose, host }: Report): SampleContent | undefined {
+  if (run.endReason === 'never-ready' || run.endReason === 'lab-failed') return createUnreadySample(verdict.judgement);
+  const isValid = run.endReason === 'completed' && host.outcome !== 'spoiled' && dose.outcome !== 'not-delivered';
+  // A run can also be inconclusive for a reason that no check shows.
+  const isExplained = verdict.outcome !== 'inconclusive' || verdict.checks === 'inconclusive';
+  return isValid && isExplained ? undefined : { readings: new Map(), problem: verdict.judgement };
+}
+
+/** Reads the checks that did not pass. They include the built-in checks for crashes and restarts. */
+export function readChecks({ checks }: Report): readonly Reading[] {
+  return checks
+    .filter(({ outcome }) => outcome !== 'pass')
+    .map((check) => ({
+      of: createEvent(`the check "${check.name}"`, 'failing'),
+      value: check.outcome === 'inconclusive' ? null : 1,
+      detail: check.outcome === 'inconclusive' ? check.observed : formatFailureSentence(check),
+    }));
+}

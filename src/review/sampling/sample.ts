@@ -1,0 +1,87 @@
+import type { Indicator } from '../lab/indicators.ts';
+import type { ScenarioDraft } from '../review-runner.ts';
+import type { Side } from '../sides.ts';
+
+/** Something that a review compares between the sides. */
+export interface ComparedValue {
+  readonly key: string;
+  /**
+   * - outage: the time for which an indicator was violated, in ms. It is infinite if the violation did not end.
+   * - event: 1 if something happened, such as a crash
+   * - measure: a measure of the user's scenario
+   */
+  readonly type: 'outage' | 'event' | 'measure';
+  readonly phase: 'steady' | 'failure' | 'recovery' | 'run';
+  readonly subject: string;
+  readonly problem: string;
+  /** With 'neither', any change is reported. With 'role', only a rise is, because another role falls with it. */
+  readonly better: 'lower' | 'higher' | 'neither' | 'role';
+  /** The precision, in the unit of the value. */
+  readonly resolution: number;
+  readonly unit?: string;
+  readonly indicator?: Indicator;
+}
+
+/** A period relative to the start of a failure, in ms. */
+export type RelativeSpan = readonly [fromMs: number, toMs: number];
+
+export interface Reading {
+  readonly of: ComparedValue;
+  /** Null if the value is unknown. */
+  readonly value: number | null;
+  readonly spans?: readonly RelativeSpan[];
+  readonly detail?: string;
+}
+
+/** The result of one case on one side, with one seed and at one moment. */
+export interface CaseSample {
+  readonly round: number;
+  readonly seed: number;
+  readonly momentMs: number;
+  /** An outage or an event without a reading is 0, unless the sample has a problem. */
+  readonly readings: ReadonlyMap<string, Reading>;
+  /** The reason why the sample has no values besides its readings. */
+  readonly problem?: string;
+}
+
+export type SampleContent = Pick<CaseSample, 'readings' | 'problem'>;
+
+/** One question of a review: the lab without failures, one failure, or one scenario of the user. */
+export interface ReviewCase {
+  readonly id: string;
+  readonly samples: Record<Side, CaseSample[]>;
+  /** Returns a scenario that repeats a sample, and fails if a value exceeds its limit. */
+  readonly draftScenario: (side: Side, sample: CaseSample, limits: readonly ValueLimit[]) => ScenarioDraft;
+}
+
+export interface ValueLimit {
+  readonly of: ComparedValue;
+  readonly limit: number;
+}
+
+export function getValue({ readings, problem }: CaseSample, { key, type }: ComparedValue): number | null {
+  const reading = readings.get(key);
+  if (reading !== undefined) return reading.value;
+  return problem !== undefined || type === 'measure' ? null : 0;
+}
+
+/** Lists the values that have a reading in any of these samples. */
+export function listComparedValues(samples: readonly CaseSample[]): readonly ComparedValue[] {
+  return [...new Map(samples.flatMap(({ readings }) => [...readings].map(([key, { of }]) => [key, of]))).values()];
+}
+
+export function toReadings(readings: readonly Reading[]): CaseSample['readings'] {
+  return new Map(readings.map((reading) => [reading.of.key, reading]));
+}
+
+export function createEvent(subject: string, problem: string, phase: ComparedValue['phase'] = 'run'): ComparedValue {
+  return {
+    key: `${phase} ${subject} ${problem}`,
+    type: 'event',
+    phase,
+    subject,
+    problem,
+    better: 'lower',
+    resolution: 0,
+  };
+}
