@@ -6,6 +6,7 @@ import { ROUTE_TABLE, type RouteChange, type RoutesReport } from '../../net/rout
 import type { ControlFrame } from '../decode/frame.ts';
 import type { SetSignal } from '../observations.ts';
 import { createLinkEndsLookup, getBridgeNames, type LinkEndsLookup } from '../topology-queries.ts';
+import { NodeInventory } from './node-inventory.ts';
 
 /** Every interface has these addresses and routes, so they say nothing about a lab. */
 const AUTOMATIC_PREFIX = /^(?:127\.|::1\/|fe80:|ff00:)/u;
@@ -20,10 +21,7 @@ export class InventoryReducer {
   readonly #unreadNodes: Set<string>;
   readonly #devices = new Map<string, readonly NetworkDevice[]>();
   readonly #loggedAdverts = new Set<string>();
-  /** The text form of each route, and of each node's address list. */
-  readonly #entries = new Map<string, string>();
-  /** The initial value of each entry that differs from it now. Undefined until the lab is ready. */
-  #initialValues: Map<string, string> | undefined;
+  readonly #nodes = new Map<string, NodeInventory>();
 
   constructor(id: string, topology: Topology, set: SetSignal, emit: (tNs: number, event: InventoryEvent) => void) {
     this.#id = id;
@@ -35,7 +33,7 @@ export class InventoryReducer {
   }
 
   markReady(): void {
-    this.#initialValues = new Map();
+    for (const node of this.#nodes.values()) node.markReady();
   }
 
   onRoutes({ tNs, node, state, changes, network }: RoutesReport): void {
@@ -46,19 +44,20 @@ export class InventoryReducer {
     const addresses = devices.flatMap(({ name, addresses }) =>
       addresses.filter((address) => !AUTOMATIC_PREFIX.test(address)).map((address) => ({ interface: name, address })),
     );
+    const inventory = getOrCreate(this.#nodes, node, () => new NodeInventory());
     const addressTexts = addresses.map((each) => `${each.interface} ${each.address}`).sort();
-    const hasNewAddresses = this.#update(node, addressTexts.join());
+    const hasNewAddresses = inventory.updateAddresses(addressTexts);
     const routes = changes
       .flatMap((change) => toInventoryRoute(change, devices) ?? [])
-      .filter(({ table, prefix, via }) => this.#update(`${node} ${table} ${prefix}`, via.join()));
+      .filter(({ table, prefix, via }) => inventory.updateRoute(`${table} ${prefix}`, via));
     if (hasNewAddresses || routes.length > 0) {
       const changed = { ...(hasNewAddresses && { addresses }), ...(routes.length > 0 && { routes }) };
       this.#emit(tNs, { type: 'inventory', observer: this.#id, node, ...changed });
     }
     const isKnown = this.#unreadNodes.size === 0;
-    const hasChanged = (this.#initialValues?.size ?? 0) > 0;
+    const hasChanged = [...this.#nodes.values()].some((each) => !each.isRestored);
     this.#set(`${this.#id}.known`, isKnown, tNs);
-    this.#set(`${this.#id}.unchanged`, hasChanged || isKnown ? !hasChanged : null, tNs);
+    this.#set(`${this.#id}.restored`, hasChanged || isKnown ? !hasChanged : null, tNs);
   }
 
   onFrame(frame: ControlFrame): void {
@@ -70,17 +69,6 @@ export class InventoryReducer {
     if (node === undefined || this.#loggedAdverts.has(key)) return;
     this.#loggedAdverts.add(key);
     this.#emit(tNs, { type: 'inventory', observer: this.#id, node, vrrp });
-  }
-
-  /** Returns true if the entry has changed. The empty string stands for a missing entry. */
-  #update(key: string, value: string): boolean {
-    const before = this.#entries.get(key) ?? '';
-    if (before === value) return false;
-    if (value === '') this.#entries.delete(key);
-    else this.#entries.set(key, value);
-    const initialValues = this.#initialValues;
-    if (initialValues && getOrCreate(initialValues, key, () => before) === value) initialValues.delete(key);
-    return true;
   }
 }
 

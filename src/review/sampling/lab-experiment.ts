@@ -85,7 +85,7 @@ export class LabExperiment {
     const longestMs = { steady: STEADY_MS, failure: holdMs, recovery: recoveryMs, run: Infinity };
     const expect = limits.flatMap(({ of, limit }): YamlSection[] => {
       if (of.key === NOT_RESTORED.key) {
-        return [{ name: 'the lab returns to its initial state', that: 'state.unchanged', at: 'run.end' }];
+        return [{ name: 'the lab returns to its initial state', that: 'state.restored', at: 'run.end' }];
       }
       const indicator = this.#indicators.find(
         (each) => of.indicator && getIndicatorKey(each) === getIndicatorKey(of.indicator),
@@ -171,7 +171,7 @@ export class LabExperiment {
 function isInInitialState(histories: SignalHistories, atMs: number): boolean {
   const atNs = atMs * NS_PER_MS;
   return (
-    getSignalValueAt(histories.get('state.unchanged'), atNs) === true &&
+    getSignalValueAt(histories.get('state.restored'), atNs) === true &&
     [...histories.values()].every(
       (history) => !STATE_SIGNAL.test(history.name) || getSignalValueAt(history, atNs) === getSignalValueAt(history, 0),
     )
