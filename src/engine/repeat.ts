@@ -12,11 +12,13 @@ export interface RepeatOptions {
 
 /**
  * Calls `body` at a fixed period on the lab clock. If a call is slow, the missed calls are skipped instead of queued.
+ * Returns a function that ends the calls.
  */
-export function repeat({ linkNamespace, signal, periodNs, firstNs, body, onFailure }: RepeatOptions): void {
+export function repeat({ linkNamespace, signal, periodNs, firstNs, body, onFailure }: RepeatOptions): () => void {
   let dueNs = firstNs;
+  let isCancelled = false;
   const runOnce = (): void => {
-    if (signal.aborted) return;
+    if (signal.aborted || isCancelled) return;
     Promise.resolve()
       .then(body)
       .then(() => {
@@ -28,8 +30,11 @@ export function repeat({ linkNamespace, signal, periodNs, firstNs, body, onFailu
       .catch(onFailure);
   };
   const scheduleNext = (): void => {
-    if (signal.aborted) return;
+    if (signal.aborted || isCancelled) return;
     setTimeout(runOnce, Math.max(1, Math.round((dueNs - linkNamespace.now()) / 1e6)));
   };
   scheduleNext();
+  return () => {
+    isCancelled = true;
+  };
 }

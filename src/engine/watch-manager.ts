@@ -138,9 +138,8 @@ export class WatchManager {
       onLabEvent: (listener) => this.#labListeners.push(listener),
       limitResolution: (resolutionNs) => board.limitResolution(id, resolutionNs, linkNamespace.now()),
       journal: (step) => journal.scope(`watch ${id}`, signal).step(step),
-      every: (periodNs, body, firstNs = linkNamespace.now() + periodNs) => {
-        repeat({ linkNamespace, signal, periodNs, firstNs, body, onFailure });
-      },
+      every: (periodNs, body, firstNs = linkNamespace.now() + periodNs) =>
+        repeat({ linkNamespace, signal, periodNs, firstNs, body, onFailure }),
     };
   }
 }

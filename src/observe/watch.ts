@@ -23,9 +23,9 @@ export interface WatchContext {
   journal(step: UndoStep): Promise<void>;
   /**
    * Calls the function every `periodNs`, without drift, until the run ends. The first call is at `firstNs`, or after
-   * one period by default.
+   * one period by default. Returns a function that ends the calls earlier.
    */
-  every(periodNs: number, callback: () => void | Promise<void>, firstNs?: number): void;
+  every(periodNs: number, callback: () => void | Promise<void>, firstNs?: number): () => void;
   /** Calls the function when the lab is ready. The timeline starts after it has resolved. */
   beforeTimeline(callback: () => void | Promise<void>): void;
   /** Subscribes to the start and stop events of nodes and their daemons. */

@@ -8,6 +8,8 @@ export type YamlSection = Readonly<Record<string, unknown>>;
 export interface ScenarioDraft extends YamlSection {
   readonly name: string;
   readonly lab?: YamlSection;
+  /** The variant to run, if the scenario has `variants`. It is not part of the file. */
+  readonly variant?: string | undefined;
 }
 
 export interface ReviewRun {

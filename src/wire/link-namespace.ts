@@ -48,8 +48,12 @@ export interface LinkNamespace {
   stopStream(id: string): void;
   /** Starts reports of type 'traffic' at multiples of `everyNs`. */
   watchTraffic(everyNs: number): void;
-  /** Starts reports of type 'routes' for every node. A further call reads all nodes again. */
-  watchRoutes(): Promise<void>;
+  /**
+   * Starts reports of type 'routes' for every node. A further call reads all nodes again.
+   * @param scope 'announced' saves the polling for changes that the kernel does not announce, unless another caller
+   * needs it
+   */
+  watchRoutes(scope?: 'all' | 'announced'): Promise<void>;
   /** Starts recording when daemon logs grow. */
   watchLogs(logs: WatchedLogs): void;
   /** Starts reports of type 'netlink' with this socket's messages. The link namespace takes ownership of the socket. */

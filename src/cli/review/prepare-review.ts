@@ -18,6 +18,7 @@ import type { Scenario } from '../../scenario/read-scenario.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import { expandSweep } from '../../scenario/sweep.ts';
 import { NS_PER_MS } from '../../scenario/units.ts';
+import { VARIANT_PARAM } from '../../scenario/variants.ts';
 import { TRIAL_PLACE } from '../trials/trial-batch.ts';
 import type { LabVersion } from './lab-versions.ts';
 import type { ReviewArguments } from './review-settings.ts';
@@ -110,9 +111,15 @@ async function readUserScenario(
         throw withUserPaths(error, version, `the scenario must work with the ${side} lab, ${version.label}`);
       }
     }
+    const { [VARIANT_PARAM]: variant, ...otherParams } = cell.params;
+    const selection = scenario.data.variants ? { variant, params: otherParams } : { params: cell.params };
     cases.push({
       label: identifyRun(scenario, cell).label.replace(/ seed \d+$/u, ''),
-      source: { ...toPortableSource(scenario), sweep: mapValues(cell.params, (value) => [value]) },
+      source: {
+        ...toPortableSource(scenario),
+        variant: selection.variant,
+        sweep: mapValues(selection.params, (value) => [value]),
+      },
       readyHoldMs: ready && Math.round(ready.holdNs / NS_PER_MS),
       readyWithinMs: ready && Math.round(ready.withinNs / NS_PER_MS),
     });

@@ -63,7 +63,8 @@ export class ReviewRuns implements ReviewRunner {
     batch.throwIfInterrupted();
     const scenario = readScenario(this.#render(side, draft), directory.locate(`${draft.name}.yml`));
     const settings = { place: TRIAL_PLACE, noFaults: false, pauseAt: null };
-    const request = await planRun(scenario, expandSweep(scenario)[0]!, { host, cache: this.#caches[side] }, settings);
+    const [cell] = expandSweep(scenario, { variants: draft.variant === undefined ? [] : [draft.variant] });
+    const request = await planRun(scenario, cell!, { host, cache: this.#caches[side] }, settings);
     this.#maxActiveCount = batch.countSlots(estimateDemand(request.plan)) + 1;
     const { result, directory: runDirectory } = await batch.execute({ ...request, isTrial: true });
     const eventsFile = findEventsFile(runDirectory);
@@ -80,7 +81,7 @@ export class ReviewRuns implements ReviewRunner {
     return value;
   }
 
-  #render(side: Side, { name, about, lab = {}, ...rest }: ScenarioDraft): string {
+  #render(side: Side, { name, about, lab = {}, variant: _variant, ...rest }: ScenarioDraft): string {
     const { directory, versions } = this.#options;
     const version = versions[side]!;
     const file = toScenarioPath(directory.path, version.file);

@@ -7,7 +7,7 @@ export const startInventory: StartWatch<InventoryParams> = async (_params, conte
   const { id, linkNamespace, set } = context;
   const reducer = new InventoryReducer(id, context.lab.topology, set, (tNs, event) => context.emit(tNs, event));
   context.beforeTimeline(() => reducer.markReady());
-  await linkNamespace.watchRoutes();
+  await linkNamespace.watchRoutes('announced');
   return {
     onReport(report) {
       if (report.type === 'routes') reducer.onRoutes(report);

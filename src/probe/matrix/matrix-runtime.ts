@@ -19,6 +19,13 @@ export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
   const streamsWithoutRoute = new Set<PacketStream>();
   /** Keyed by stream ID. */
   const flows = new Map<string, { readonly watch: Watch; completeToNs: number }>();
+  let stopRetrying: (() => void) | undefined;
+  const retryConnecting = (): void => {
+    for (const stream of streamsWithoutRoute) if (stream.connect()) streamsWithoutRoute.delete(stream);
+    if (streamsWithoutRoute.size > 0) return;
+    stopRetrying?.();
+    stopRetrying = undefined;
+  };
 
   for (const pair of pairs) {
     const flow = toFlowParams(pair, params);
@@ -26,20 +33,23 @@ export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
     const stream = openUdpStream(flow, [pair.to], flowContext);
     // A missing route is a valid result here. The flow starts anyway, and its packets are lost until a route exists.
     const connect = (): boolean => {
-      if (!stream.connect()) streamsWithoutRoute.add(stream);
+      if (!stream.connect()) {
+        streamsWithoutRoute.add(stream);
+        stopRetrying ??= context.every(intervalNs, retryConnecting);
+      }
       return true;
     };
     flows.set(flowContext.id, {
-      watch: startPacketProbe(flow, ok, flowContext, { ...stream, connect, drainIntervalNs: params.poll }),
+      watch: startPacketProbe(flow, ok, flowContext, {
+        ...stream,
+        connect,
+        needsOnlyOk: true,
+        drainIntervalNs: params.poll,
+      }),
       completeToNs: -Infinity,
     });
   }
   const allFlows = [...flows.values()];
-  let isStopped = false;
-  context.every(intervalNs, () => {
-    if (isStopped) return;
-    for (const stream of streamsWithoutRoute) if (stream.connect()) streamsWithoutRoute.delete(stream);
-  });
   context.every(params.poll ?? EVALUATE_INTERVAL_NS, () => {
     const completeToNs = minOf(allFlows.map((flow) => flow.completeToNs));
     tracker.advance(completeToNs - params.timeout, linkNamespace.now());
@@ -61,7 +71,7 @@ export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
     explain: () =>
       [...streamsWithoutRoute].slice(0, MAX_ROUTE_WARNINGS).map(({ from, to }) => `${from.name} has no route to ${to}`),
     async stop() {
-      isStopped = true;
+      stopRetrying?.();
       await Promise.all(allFlows.map(({ watch }) => watch.stop()));
       tracker.advance(Infinity, linkNamespace.now());
     },

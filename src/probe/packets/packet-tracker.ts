@@ -31,6 +31,8 @@ export interface PacketTrackerOptions {
   readonly windowNs: number;
   /** A packet that is sent up to this long before a whole second counts in the bucket of that second. Defaults to 0. */
   readonly earlyToleranceNs?: number;
+  /** If true, the sink gets no buckets. */
+  readonly skipsBuckets?: boolean | undefined;
 }
 
 /**
@@ -171,6 +173,7 @@ export class PacketTracker {
   }
 
   #closeBucket(bucket: OpenPacketBucket, knownNs: number): void {
+    if (this.#options.skipsBuckets === true) return;
     const packets = this.#packets;
     const delays: PacketDelay[] = [];
     for (let sequence = bucket.firstSequence; sequence < bucket.endSequence; sequence += 1) {
@@ -263,7 +266,7 @@ export class PacketTracker {
       const endNs = bucket.startNs + NS_PER_S;
       if (bucket.isDecided || completeToNs < endNs || undecidedFromNs < endNs) continue;
       bucket.isDecided = true;
-      this.#sink.onBucketDecided(summarizeBucket(bucket), completeToNs);
+      if (this.#options.skipsBuckets !== true) this.#sink.onBucketDecided(summarizeBucket(bucket), completeToNs);
     }
     const graceNs = NS_PER_S + LATE_PACKET_TIMEOUT_FACTOR * this.#options.timeoutNs;
     for (;;) {

@@ -34,6 +34,8 @@ export interface PacketStream {
   readonly trace?: TraceSpec;
   /** The name of the delay signal: 'rtt' (round trip) or 'delay' (one way). */
   readonly delaySignalName: string;
+  /** Set if only the `ok` signal is used, so that the statistics of each second need not be computed. */
+  readonly needsOnlyOk?: true;
   /** Replaces the default interval at which the receiving sockets are read. */
   readonly drainIntervalNs?: number | undefined;
 }
@@ -81,7 +83,7 @@ export function startPacketProbe(
   const { id, linkNamespace } = context;
   const sink = createTrackerSink(context, stream.delaySignalName);
   const tracker = new PacketTracker(
-    { timeoutNs: params.timeout, lossBelow: ok.lossBelow, windowNs: ok.windowNs },
+    { timeoutNs: params.timeout, lossBelow: ok.lossBelow, windowNs: ok.windowNs, skipsBuckets: stream.needsOnlyOk },
     {
       ...sink,
       onOkChange: (value, sentNs, knownNs) => sink.onOkChange(value, toSignalTimeNs(sentNs), knownNs),
@@ -144,19 +146,16 @@ export function startPacketProbe(
  * take time to appear, so this retries periodically. Returns a function that stops the retries.
  */
 function reconnectAfterRestart({ from, connect }: PacketStream, context: WatchContext): (() => void) | undefined {
-  let isConnected = true;
-  let isPolling = false;
-  const stop = from.onNetnsReplaced?.(() => {
-    isConnected = false;
-    if (isPolling) return;
-    isPolling = true;
-    context.every(RECONNECT_INTERVAL_NS, () => {
-      isConnected ||= connect();
+  let stopPolling: (() => void) | undefined;
+  const stopListening = from.onNetnsReplaced?.(() => {
+    stopPolling?.();
+    stopPolling = context.every(RECONNECT_INTERVAL_NS, () => {
+      if (connect()) stopPolling?.();
     });
   });
   return () => {
-    isConnected = true;
-    stop?.();
+    stopPolling?.();
+    stopListening?.();
   };
 }
 

@@ -96,9 +96,7 @@ function listFlows(side: Side, { endpoints }: TrafficEndpoints, rate: number): r
     const members = endpoints.filter((each) => each.family === family);
     const names = members.map(({ node }) => node.names[side] ?? '');
     const addresses = Object.fromEntries(members.map((each, i) => [names[i] ?? '', each.addresses[side]]));
-    // With this window, `reaches` follows each packet.
-    const ok = { loss: '< 50%', over: `${Math.ceil(resolutionMs)}ms` };
-    const probes = { [family]: { matrix: { from: names, addresses, rate: `${rate}/s`, poll: '5s', ok } } };
+    const probes = { [family]: { matrix: { from: names, addresses, rate: `${rate}/s`, poll: '5s' } } };
     const traffic = isDualStack ? `${family.replace('ip', 'IP')} traffic` : 'traffic';
     return members.flatMap((from, i) =>
       members.flatMap((to, j) =>

@@ -85,13 +85,14 @@ export class NetworkMonitor implements RtnetlinkHandler {
     }
   }
 
-  watchRoutes(epoll: Epoll): void {
+  watchRoutes(epoll: Epoll, pollsSettings: boolean): void {
     if (this.#routeMonitor === undefined) {
       this.#routeMonitor = new RouteMonitor(this.#context.now);
       this.#listener.joinGroups(NETWORK_GROUPS);
       this.#filterListener = new FilterListener();
       for (const fd of this.#filterListener.fds) epoll.add(fd, EPOLL.IN);
     }
+    if (pollsSettings) this.#routeMonitor.startPollingSettings();
     for (const node of this.nodes.all()) this.#routeMonitor.markStale(node);
     this.drain();
   }

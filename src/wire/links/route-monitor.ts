@@ -65,12 +65,15 @@ export class RouteMonitor {
   readonly #pollAtNs = new Map<WatchedNode, number>();
   readonly #changeDetector = new SettingsChangeDetector();
 
-  #settingsDueNs: number;
+  #settingsDueNs = Infinity;
   #settingsPolls = 0;
 
   constructor(now: () => number) {
     this.#now = now;
-    this.#settingsDueNs = now() + SETTINGS_POLL_NS;
+  }
+
+  startPollingSettings(): void {
+    if (this.#settingsDueNs === Infinity) this.#settingsDueNs = this.#now() + SETTINGS_POLL_NS;
   }
 
   markStale(node: WatchedNode, parts: readonly NetworkPart[] = ALL_PARTS): void {

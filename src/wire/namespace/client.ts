@@ -117,8 +117,8 @@ class LinkNamespaceClient implements LinkNamespace {
     this.#send({ type: 'watch-traffic', everyNs });
   }
 
-  watchRoutes(): Promise<void> {
-    return this.#call({ type: 'watch-routes' });
+  watchRoutes(scope: 'all' | 'announced' = 'all'): Promise<void> {
+    return this.#call({ type: 'watch-routes', pollsSettings: scope === 'all' });
   }
 
   watchLogs(logs: WatchedLogs): void {

@@ -101,7 +101,7 @@ export class LinkCommandHandler {
         this.#addWires(command.wires, done);
         return;
       case 'watch-routes':
-        components.network.watchRoutes(this.#context.epoll);
+        components.network.watchRoutes(this.#context.epoll, command.pollsSettings);
         done();
         return;
       case 'drain-netlink':

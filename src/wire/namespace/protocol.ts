@@ -34,7 +34,7 @@ export type LinkWorkerCommand =
   | { readonly type: 'warm-up'; readonly effects: readonly DesiredEffect[] }
   | { readonly type: 'start-stream'; readonly stream: StreamSpec }
   | { readonly type: 'watch-traffic'; readonly everyNs: number }
-  | { readonly type: 'watch-routes'; readonly callId: number }
+  | { readonly type: 'watch-routes'; readonly pollsSettings: boolean; readonly callId: number }
   | ({ readonly type: 'watch-logs' } & WatchedLogs)
   | { readonly type: 'stop-stream'; readonly id: string }
   | { readonly type: 'watch-netlink'; readonly id: string; readonly fd: number }
