@@ -57,6 +57,8 @@ export interface ScheduledCase {
 
 /** With equal-cost paths, a seed decides whether a flow uses a link. Few rounds could miss that it does now. */
 const ROUNDS_FOR_NEW_PATHS = 4;
+/** These samples decide which indicators are followed. An indicator that depends on the seed must be noticed here. */
+const MIN_STEADY_ROUNDS = 2;
 
 /** Surveys the labs, tries their failures, and spends more runs on the cases in which the sides differ. */
 export class Review {
@@ -69,6 +71,8 @@ export class Review {
   followed: readonly Indicator[] = [];
   unfollowed: readonly Indicator[] = [];
   readonly #runner: ReviewRunner;
+  /** The values in which the sides have differed at any time, by case and key. */
+  readonly #suspects = new Set<string>();
   #sampler: Sampler | undefined;
   #experiments: PerSide<LabExperiment> = {};
 
@@ -89,7 +93,7 @@ export class Review {
   async run(): Promise<void> {
     const setup = await this.#survey();
     if (setup === undefined) return;
-    const sampler = new Sampler({ runner: this.#runner, timing: setup.timing, seeds: this.settings.seeds });
+    const sampler = new Sampler({ runner: this.#runner, timing: setup.timing, ...this.settings });
     this.setup = setup;
     this.#sampler = sampler;
     const indicators = mapSides(setup.surveys, (survey, side) =>
@@ -102,6 +106,9 @@ export class Review {
     while (this.cases.some(({ rounds, plannedRounds }) => plannedRounds > rounds)) {
       await this.#runPlannedRounds(sampler);
       if (this.topologies.old === undefined) return;
+      for (const [{ reviewCase }, { differences }] of this.judge()) {
+        for (const { of } of differences) this.#suspects.add(`${reviewCase.id}\n${of.key}`);
+      }
       const settings = this.#getJudgeSettings();
       for (const [each, judgement] of this.judge()) each.plannedRounds = planRounds(judgement, each.rounds, settings);
     }
@@ -147,7 +154,7 @@ export class Review {
       traffic,
       routeDifferences,
       timing: deriveTiming(all, holdMs),
-      rate: rate ?? chooseRate(traffic),
+      rate: rate ?? chooseRate(traffic, all),
     };
   }
 
@@ -173,7 +180,12 @@ export class Review {
       const draft = experiment.draft([], sampler.getSeed(side, round));
       sampler.add(reviewCase, side, round, await this.#runner.run(side, draft, (run) => experiment.readSteady(run)));
     };
-    this.cases.push({ reviewCase, takeSample, rounds: 0, plannedRounds: this.settings.moments });
+    this.cases.push({
+      reviewCase,
+      takeSample,
+      rounds: 0,
+      plannedRounds: Math.max(MIN_STEADY_ROUNDS, this.settings.moments),
+    });
     return reviewCase;
   }
 
@@ -255,11 +267,7 @@ export class Review {
 
   #getJudgeSettings(): JudgeSettings {
     const { moments: minSamples, tolerance } = this.settings;
-    const valueCount = sumBy(
-      this.cases,
-      ({ reviewCase: { samples } }) => listComparedValues([...samples.old, ...samples.new]).length,
-    );
-    return { minSamples, tolerance, maxPValue: getMaxPValue(valueCount) };
+    return { minSamples, tolerance, maxPValue: getMaxPValue(this.#suspects.size) };
   }
 
   /** Returns the highest finite value of the old side, by the kinds of failure and the key of the value. */

@@ -4,7 +4,7 @@ import { mapValues } from '../../collections/map-values.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { MAX_ENDPOINTS } from '../../review/lab/endpoints.ts';
-import { checkFailureCount, FAILURE_KINDS } from '../../review/lab/failures.ts';
+import { checkFailureCount, countFailures, FAILURE_KINDS } from '../../review/lab/failures.ts';
 import type { ScenarioDraft } from '../../review/review-runner.ts';
 import type { ReviewSettings } from '../../review/review.ts';
 import type { UserScenario } from '../../review/sampling/user-scenario.ts';
@@ -29,6 +29,7 @@ export interface PreparedReview {
 }
 
 const MAX_SCENARIO_CASES = 200;
+const MAX_FAILURES_FOR_TWO_MOMENTS = 40;
 
 /** Reads and validates all inputs of a review, before anything runs. */
 export async function prepareReview(
@@ -57,7 +58,7 @@ export async function prepareReview(
     settings: {
       ...selection,
       seeds: { old: args.seed, new: args['new-seed'] ?? args.seed },
-      moments: args.moments,
+      moments: args.moments ?? (countFailures(topologies.new!, selection) > MAX_FAILURES_FOR_TWO_MOMENTS ? 1 : 2),
       tolerance: args.tolerance,
       holdMs: args.hold && Math.round(args.hold / NS_PER_MS),
       rate: args.rate,

@@ -33,9 +33,9 @@ export const reviewOptions = {
   moments: {
     type: 'string',
     value: 'N',
-    about: 'try each failure at least N times, at different moments and with different seeds (default: 2)',
+    about:
+      'try each failure at least N times, at different moments and with different seeds (default: 2, or 1 above 40 failures)',
     schema: between(1, 100),
-    default: 2,
   },
   tolerance: {
     type: 'string',
@@ -85,7 +85,7 @@ export function formatReviewCommand(args: ReviewArguments): readonly string[] {
     ...{ lab: args.lab, image: args.image, 'old-image': args['old-image'], 'new-image': args['new-image'] },
     ...{ kind: args.kind, scenario: args.scenario, endpoint: args.endpoint, 'new-seed': args['new-seed'] },
     failures: args.failures === reviewOptions.failures.default ? undefined : args.failures,
-    moments: args.moments === reviewOptions.moments.default ? undefined : args.moments,
+    moments: args.moments,
     tolerance:
       args.tolerance === reviewOptions.tolerance.default ? undefined : `${formatDecimal(100 * args.tolerance, 6)}%`,
     hold: args.hold && `${args.hold / NS_PER_S}s`,

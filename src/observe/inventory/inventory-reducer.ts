@@ -55,9 +55,18 @@ export class InventoryReducer {
       this.#emit(tNs, { type: 'inventory', observer: this.#id, node, ...changed });
     }
     const isKnown = this.#unreadNodes.size === 0;
-    const hasChanged = [...this.#nodes.values()].some((each) => !each.isRestored);
+    const nodes = [...this.#nodes.values()];
+    const setAll = (name: string, isTrue: boolean): void =>
+      this.#set(`${this.#id}.${name}`, isTrue && !isKnown ? null : isTrue, tNs);
     this.#set(`${this.#id}.known`, isKnown, tNs);
-    this.#set(`${this.#id}.restored`, hasChanged || isKnown ? !hasChanged : null, tNs);
+    setAll(
+      'unchanged',
+      nodes.every(({ isUnchanged }) => isUnchanged),
+    );
+    setAll(
+      'restored',
+      nodes.every(({ isRestored }) => isRestored),
+    );
   }
 
   onFrame(frame: ControlFrame): void {

@@ -12,12 +12,16 @@ export const inventory: ObserverKind<InventoryParams> = {
   about: 'logs the addresses, routes and VRRP groups of all nodes, and tracks whether the lab is in its initial state',
   schema,
   example: 'state: { inventory: {} }',
-  preferences: { known: 'higher', restored: 'higher' },
+  preferences: { known: 'higher', unchanged: 'higher', restored: 'higher' },
   signals: (id) => [
     eventSignal.boolean(`${id}.known`, 'chaos can read the addresses and routes of every node'),
     eventSignal.boolean(
+      `${id}.unchanged`,
+      'every node has the addresses and routes that it had when the lab was ready',
+    ),
+    eventSignal.boolean(
       `${id}.restored`,
-      'every node has the addresses and routes that it had when the lab was ready. A route may lack an equal-cost next hop that other routes of the node still use',
+      'like `unchanged`, but a route may lack an equal-cost next hop that other routes of the node still use',
     ),
   ],
   load: async () => (await import('./inventory-runtime.ts')).startInventory,

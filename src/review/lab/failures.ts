@@ -41,13 +41,19 @@ const RECOVERS: Readonly<Record<FailureKind, string>> = {
   'node-stop': 'is powered on again',
 };
 
-/** @throws ChaosError 'usage' if the lab could have more failures than a review can try */
-export function checkFailureCount({ nodes, links }: Topology, { kinds, depth }: FailureSelection): void {
+/** Returns an upper bound for the number of failures. */
+export function countFailures({ nodes, links }: Topology, { kinds, depth }: FailureSelection): number {
   const singles = kinds.reduce((count, kind) => count + (kind === 'node-stop' ? nodes : links).length, 0);
-  const count = depth === 1 ? singles : (singles * (singles + 1)) / 2;
+  return depth === 1 ? singles : (singles * (singles + 1)) / 2;
+}
+
+/** @throws ChaosError 'usage' if the lab could have more failures than a review can try */
+export function checkFailureCount(topology: Topology, selection: FailureSelection): void {
+  const count = countFailures(topology, selection);
   if (count <= MAX_FAILURES) return;
   throw new ChaosError('usage', `this lab has up to ${count} failures to try (limit ${MAX_FAILURES})`, {
-    hint: depth === 1 ? 'choose fewer kinds with --kind' : 'choose fewer kinds with --kind, or omit --failures',
+    hint:
+      selection.depth === 1 ? 'choose fewer kinds with --kind' : 'choose fewer kinds with --kind, or omit --failures',
   });
 }
 

@@ -30,7 +30,8 @@ export type IndicatorCondition =
   | { readonly atMost: number };
 
 const RATES = [50, 20, 10, 5, 2];
-const MAX_PACKETS_PER_S = 700;
+/** The packets of all flows together. Sending them is the largest cost of a review. */
+const MAX_PACKETS_PER_S = { default: 300, withBfd: 1400 };
 const MAX_CLIENTS_PER_ADDRESS = 4;
 const ADDRESS_RESOLUTION_MS = 100;
 const POLL_MS = 1000;
@@ -60,10 +61,12 @@ export function collectWatches(indicators: readonly Indicator[]): Record<'observ
   return { observe: collect('observe'), probes: collect('probes') };
 }
 
-/** Returns the packets per second for each flow. The more flows a lab has, the lower it is. */
-export function chooseRate({ endpoints }: TrafficEndpoints): number {
+/** Returns the packets per second for each flow. The more flows a lab has, the lower it is. Labs with BFD need precision. */
+export function chooseRate({ endpoints }: TrafficEndpoints, surveys: readonly LabSurvey[]): number {
+  const hasBfd = surveys.some(({ signals }) => Number(signals.get('bfd.sessions')) > 0);
+  const budget = hasBfd ? MAX_PACKETS_PER_S.withBfd : MAX_PACKETS_PER_S.default;
   const flowCount = endpoints.flatMap(({ family }) => endpoints.filter((to) => to.family === family).slice(1)).length;
-  return RATES.find((rate) => rate * flowCount <= MAX_PACKETS_PER_S) ?? 2;
+  return RATES.find((rate) => rate * flowCount <= budget) ?? 2;
 }
 
 /** Lists the indicators that a review follows during failures. */

@@ -1,4 +1,3 @@
-import { formatCount } from '../../check/format.ts';
 import { unique } from '../../collections/lists.ts';
 import { groupLinksByNode } from '../../lab/topology.ts';
 import { listStoppedNodes, type LabFailure } from '../lab/failures.ts';
@@ -138,10 +137,12 @@ function toAuditedFailure(
   const { scheduled, failure, severity, evidence } = assessment;
   const [worst] = evidence;
   const affectedCount = countAffected(assessment);
+  const areFlows = evidence.every(({ of }) => of.indicator?.type === 'traffic');
   const describeWorst = ({ of, value, detail }: SampledReading): string => {
     const extent =
       of.type === 'outage' ? describeDuration(value, of.phase, failure, timing) : `(${detail?.replace(/\.$/u, '')})`;
-    const others = affectedCount > 1 ? ` This failure affects ${formatCount(affectedCount, 'flow')} or services.` : '';
+    const others =
+      affectedCount > 1 ? ` In total, ${affectedCount} ${areFlows ? 'flows' : 'flows and services'} are affected.` : '';
     return `${describeCase(scheduled, of.phase)}, ${of.subject} is ${of.problem} ${extent}.${others}`;
   };
   const nothing =

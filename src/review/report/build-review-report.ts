@@ -184,7 +184,7 @@ function describeCoverage(
       `The lab is large, so no traffic was sent to ${abbreviate(traffic.omitted)}. Choose the nodes with --endpoint.`,
     topologies.old === undefined
       ? 'Each time is the longest one observed.'
-      : `Each time is the longest one observed. Changes of up to ${formatPercent(settings.tolerance)} are ignored.`,
+      : `Each time is the longest one observed. Changes of up to ${formatPercent(settings.tolerance)}${flowCount === 0 ? '' : `, or of ${formatOutage(2000 / rate)} of lost traffic,`} are ignored.`,
   ];
   return sentences.filter((sentence) => sentence !== false);
 }

@@ -29,7 +29,7 @@ export const SEVERITY_TITLES: Readonly<Record<AuditSeverity, string>> = {
   double: 'Critical pairs of failures',
   unknown: 'Failures without a result',
   outage: 'Temporary outages',
-  access: 'Only links of their nodes',
+  access: 'Links of nodes that have only one link',
   none: 'Failures without an outage',
 };
 

@@ -30,14 +30,14 @@ export interface CaseJudgement {
 /** Returns the values of the old side, one for each sample, or undefined to leave the value out. */
 export type OldValues = (of: ComparedValue) => readonly (number | null)[] | undefined;
 
-/** The probability that a review of two equal labs confirms any difference, before the tolerance is applied. */
+/** The significance level for a whole review. */
 const FAMILY_ERROR_RATE = 0.05;
 /** A review looks at its samples several times, so even a small lab gets a strict threshold. */
 const MIN_FAMILY_SIZE = 50;
 /** One lost packet more or less is no difference. */
 const RESOLUTIONS_PER_DIFFERENCE = 2.5;
 
-/** Returns the Bonferroni threshold for this number of values that vary. */
+/** Returns the Bonferroni threshold for this number of values in which the sides have differed. */
 export function getMaxPValue(valueCount: number): number {
   return FAMILY_ERROR_RATE / Math.max(MIN_FAMILY_SIZE, valueCount);
 }
@@ -145,6 +145,8 @@ function compareWorstCases(
 
 /** The most rounds that a review spends on one case, unless more are required by `minSamples`. */
 const MAX_ROUNDS = 24;
+/** Most differences that are due to chance are gone after this many rounds. */
+const FIRST_FOLLOW_UP = 3;
 const EXTRA_ROUNDS = 5;
 
 /** Returns the number of rounds that a case should have next. The current number means that the case is finished. */
@@ -159,6 +161,6 @@ export function planRounds({ differences, gaps }: CaseJudgement, rounds: number,
     // An improvement that is not confirmed cannot change the outcome.
     suspects.length > 0 && suspects.length === differences.length ? needed : 0,
   );
-  const next = rounds < 4 ? 4 : rounds < needed ? needed : rounds + EXTRA_ROUNDS;
+  const next = rounds < FIRST_FOLLOW_UP ? FIRST_FOLLOW_UP : rounds < needed ? needed : rounds + EXTRA_ROUNDS;
   return Math.max(rounds, Math.min(next, limit));
 }

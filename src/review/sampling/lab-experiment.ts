@@ -21,6 +21,8 @@ export interface TimedFailure {
 export interface SlotResult extends SampleContent {
   /** False if the lab did not return to its initial state, so that no other failure can follow in the same run. */
   readonly isRestored: boolean;
+  /** False if earlier failures of the run have left some routes with fewer equal-cost next hops. */
+  readonly wasFresh: boolean;
 }
 
 /** How long a lab is observed without failures. */
@@ -114,18 +116,21 @@ export class LabExperiment {
     // It is not clear to which failure a crash or another problem belongs.
     if (!isAlone && run.report.verdict.outcome !== 'pass') return failures.map(() => undefined);
     const unusable = readUnusableRun(run.report);
-    if (unusable !== undefined) return failures.map(() => ({ ...unusable, isRestored: false }));
+    if (unusable !== undefined) return failures.map(() => ({ ...unusable, isRestored: false, wasFresh: true }));
     const histories = this.#readHistories(run);
     const starts = this.#listStarts(failures);
     return failures.map(({ failure }, index) => {
       const startMs = starts[index] ?? 0;
       const flaw = this.#findFlaw(histories, startMs);
-      if (flaw !== undefined) return isAlone ? { ...createUnreadySample(flaw), isRestored: false } : undefined;
+      if (flaw !== undefined)
+        return isAlone ? { ...createUnreadySample(flaw), isRestored: false, wasFresh: true } : undefined;
       const outages = this.#readOutages(histories, failure, startMs);
       const isRestored = isInInitialState(histories, startMs + this.#timing.holdMs + this.#timing.recoveryMs);
       const leftovers = isRestored ? [] : [{ of: NOT_RESTORED, value: 1 }];
       const checks = isAlone ? readChecks(run.report) : [];
-      return { readings: toReadings([...outages, ...leftovers, ...checks]), isRestored };
+      const wasFresh =
+        index === 0 || getSignalValueAt(histories.get('state.unchanged'), (startMs - 1) * NS_PER_MS) === true;
+      return { readings: toReadings([...outages, ...leftovers, ...checks]), isRestored, wasFresh };
     });
   }
 
