@@ -55,8 +55,8 @@ export interface ScheduledCase {
   plannedRounds: number;
 }
 
-/** With equal-cost paths, a seed decides whether a flow uses a link. Few rounds could miss that it does now. */
-const ROUNDS_FOR_NEW_PATHS = 4;
+/** If no flow always crosses a link, the flows that may cross it get this many chances in total. */
+const CHANCES_PER_LINK = 6;
 /** These samples decide which indicators are followed. An indicator that depends on the seed must be noticed here. */
 const MIN_STEADY_ROUNDS = 2;
 
@@ -103,7 +103,7 @@ export class Review {
     await this.#runPlannedRounds(sampler);
     this.#addFailureCases(setup, indicators, steady);
     for (const scenario of this.settings.scenarios) this.#addScenarioCase(scenario, sampler);
-    while (this.cases.some(({ rounds, plannedRounds }) => plannedRounds > rounds)) {
+    do {
       await this.#runPlannedRounds(sampler);
       if (this.topologies.old === undefined) return;
       for (const [{ reviewCase }, { differences }] of this.judge()) {
@@ -111,7 +111,7 @@ export class Review {
       }
       const settings = this.#getJudgeSettings();
       for (const [each, judgement] of this.judge()) each.plannedRounds = planRounds(judgement, each.rounds, settings);
-    }
+    } while (this.cases.some(({ rounds, plannedRounds }) => plannedRounds > rounds));
   }
 
   /** Compares the sides in every case, with the samples so far. */
@@ -190,7 +190,7 @@ export class Review {
   }
 
   #addFailureCases(setup: ReviewSetup, indicators: PerSide<readonly Indicator[]>, steady: ReviewCase): void {
-    const { surveys, match, timing, routeDifferences } = setup;
+    const { surveys, match, timing } = setup;
     const samples = [...steady.samples.old, ...steady.samples.new];
     const violated = new Set(
       listComparedValues(samples).flatMap(({ indicator }) => (indicator ? getIndicatorKey(indicator) : [])),
@@ -209,11 +209,6 @@ export class Review {
       surveys,
       (survey, side) => new LabExperiment(side, survey, timing, (indicators[side] ?? []).filter(isFollowed)),
     );
-    const newPaths = new Set(
-      routeDifferences.flatMap((route) =>
-        route.new.length > 1 ? route.new.filter((link) => !route.old.includes(link)) : [],
-      ),
-    );
     for (const failure of listFailures([...match.links, ...match.nodes], this.settings)) {
       const reviewCase: ReviewCase = {
         id: failure.id,
@@ -221,12 +216,18 @@ export class Review {
         draftScenario: (side, { seed, momentMs }, limits) =>
           this.#experiments[side]!.draftWithChecks([{ failure, momentMs }], seed, limits),
       };
-      const isOnNewPath = failure.parts.every(
-        ({ kind, element }) => kind === 'black-hole' && newPaths.has(element.name),
-      );
-      const plannedRounds = Math.max(this.settings.moments, isOnNewPath ? ROUNDS_FOR_NEW_PATHS : 0);
+      const plannedRounds = Math.max(this.settings.moments, this.#countRoundsToHit(failure));
       this.cases.push({ reviewCase, failure, rounds: 0, plannedRounds });
     }
+  }
+
+  /** With equal-cost paths, a failure can miss all flows. One kind of failure is enough to notice a new path. */
+  #countRoundsToHit(failure: LabFailure): number {
+    const experiment = this.#experiments.new;
+    const kind = this.settings.kinds.includes('black-hole') ? 'black-hole' : this.settings.kinds[0];
+    if (getKinds(failure) !== kind || experiment?.listExposedFlows(failure, 'always').length !== 0) return 1;
+    const flowCount = experiment.listExposedFlows(failure, 'by-chance').length;
+    return flowCount === 0 ? 1 : Math.ceil(CHANCES_PER_LINK / flowCount);
   }
 
   #addScenarioCase(scenario: UserScenario, sampler: Sampler): void {

@@ -27,8 +27,11 @@ export function listMatrixPairs(id: string, params: MatrixParams): readonly Reac
 }
 
 /** Returns the `udp` probe parameters for one pair. */
-export function toFlowParams({ from, to }: ReachSignal, { addresses, ...params }: MatrixParams): PacketProbeParams {
-  return { ...params, from, to, address: getOwn(addresses, to) };
+export function toFlowParams(
+  { from, to }: ReachSignal,
+  { addresses, sources = {}, ...params }: MatrixParams,
+): PacketProbeParams {
+  return { ...params, from, to, address: getOwn(addresses, to), source: getOwn(sources, from) };
 }
 
 const schema = z.strictObject({
@@ -38,6 +41,10 @@ const schema = z.strictObject({
     .record(z.string(), probeAddressSchema)
     .default({})
     .describe('map from node to destination address, for nodes that have several addresses'),
+  sources: z
+    .record(z.string(), probeAddressSchema)
+    .optional()
+    .describe('map from node to source address, such as a loopback address (default: selected by the route)'),
   family: packetProbeShape.family,
   rate: rate({ min: 1, max: 1000 })
     .default(2)
@@ -105,18 +112,23 @@ export const matrix: ProbeKind<MatrixParams> = {
       const message = `${pairs.length} pairs at ${params.rate}/s send ${pairs.length * params.rate} packets per second`;
       return { message, expected: `at most ${MAX_PACKETS_PER_S}`, path: ['rate'] };
     }
-    const receivers = unique(pairs.map(({ to }) => to));
-    const unknownNode = Object.keys(params.addresses).find((node) => !receivers.includes(node));
-    if (unknownNode !== undefined) {
+    for (const [key, end, role] of [
+      ['addresses', 'to', 'receiver'],
+      ['sources', 'from', 'sender'],
+    ] as const) {
+      const nodes = unique(pairs.map((pair) => pair[end]));
+      const unknownNode = Object.keys(params[key] ?? {}).find((node) => !nodes.includes(node));
+      if (unknownNode === undefined) continue;
       return {
-        ...rejectUnknownName('node', unknownNode, receivers),
-        message: `'${unknownNode}' is not a receiver in this matrix`,
-        path: ['addresses', unknownNode],
+        ...rejectUnknownName('node', unknownNode, nodes),
+        message: `'${unknownNode}' is not a ${role} in this matrix`,
+        path: [key, unknownNode],
       };
     }
     for (const pair of pairs) {
       const problem = validatePacketParams(toFlowParams(pair, params), topology);
       if (problem === undefined) continue;
+      if (problem.path?.[0] === 'source') return { ...problem, path: ['sources', pair.from] };
       return problem.path?.[0] === 'address' ? { ...problem, path: ['addresses', pair.to] } : problem;
     }
     return undefined;

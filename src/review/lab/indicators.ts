@@ -15,6 +15,8 @@ export interface Indicator {
   readonly type: 'traffic' | 'service' | 'role';
   /** The endpoints of a flow, by the names that the review uses. */
   readonly nodes: readonly string[];
+  /** The sender and the destination of a flow on this side. */
+  readonly flow?: { readonly from: string; readonly address: string };
   readonly signal: string;
   readonly condition: IndicatorCondition;
   readonly resolutionMs: number;
@@ -99,7 +101,9 @@ function listFlows(side: Side, { endpoints }: TrafficEndpoints, rate: number): r
     const members = endpoints.filter((each) => each.family === family);
     const names = members.map(({ node }) => node.names[side] ?? '');
     const addresses = Object.fromEntries(members.map((each, i) => [names[i] ?? '', each.addresses[side]]));
-    const probes = { [family]: { matrix: { from: names, addresses, rate: `${rate}/s`, poll: '5s' } } };
+    const probes = {
+      [family]: { matrix: { from: names, addresses, sources: addresses, rate: `${rate}/s`, poll: '5s' } },
+    };
     const traffic = isDualStack ? `${family.replace('ip', 'IP')} traffic` : 'traffic';
     return members.flatMap((from, i) =>
       members.flatMap((to, j) =>
@@ -108,6 +112,7 @@ function listFlows(side: Side, { endpoints }: TrafficEndpoints, rate: number): r
           : {
               ...createFlow(`${traffic} from ${from.node.name} to ${to.node.name}`, resolutionMs),
               nodes: [from.node.name, to.node.name],
+              flow: { from: names[i] ?? '', address: to.addresses[side] ?? '' },
               signal: instancePath(`${family}.reaches`, names[i] ?? '', names[j] ?? ''),
               probes,
             },
@@ -128,6 +133,7 @@ function listPings(side: Side, traffic: TrafficEndpoints, rate: number): readonl
         return {
           ...createFlow(`traffic from ${node.name} to ${address}`, 1000 / rate),
           nodes: [node.name],
+          flow: { from: node.names[side] ?? '', address },
           signal: `${id}.answered`,
           probes: { [id]: { icmp: { from: node.names[side], to: address, rate: `${rate}/s` } } },
         };

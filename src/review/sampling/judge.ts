@@ -1,5 +1,5 @@
 import { maxOf, unique } from '../../collections/lists.ts';
-import { getValue, listComparedValues, type CaseSample, type ComparedValue } from './sample.ts';
+import { getEstimatedValue, getValue, listComparedValues, type CaseSample, type ComparedValue } from './sample.ts';
 
 export interface JudgeSettings {
   /** The number of samples with a value that each side needs. */
@@ -29,6 +29,8 @@ export interface CaseJudgement {
 
 /** Returns the values of the old side, one for each sample, or undefined to leave the value out. */
 export type OldValues = (of: ComparedValue) => readonly (number | null)[] | undefined;
+
+type SideValues = Readonly<Record<'old' | 'new', readonly (number | null)[]>>;
 
 /** The significance level for a whole review. */
 const FAMILY_ERROR_RATE = 0.05;
@@ -74,17 +76,18 @@ export function toBadness(value: number, { better, unit }: ComparedValue): numbe
 export function judgeCase(
   samples: Readonly<Record<'old' | 'new', readonly CaseSample[]>>,
   settings: JudgeSettings,
-  getOldValues: OldValues = (of) => samples.old.map((sample) => getValue(sample, of)),
+  getOldValues?: OldValues,
 ): CaseJudgement {
   const differences: ValueDifference[] = [];
   const gaps = [...findSampleGaps(samples, settings.minSamples)];
   for (const of of listComparedValues([...samples.old, ...samples.new])) {
-    const oldValues = getOldValues(of);
-    if (oldValues === undefined) continue;
-    const values = { old: oldValues, new: samples.new.map((sample) => getValue(sample, of)) };
-    const [oldKnown = [], newKnown = []] = [values.old, values.new].map((list) =>
-      list.flatMap((value) => (value === null ? [] : toBadness(value, of))),
-    );
+    const read = (get: typeof getValue): SideValues | undefined => {
+      const old = getOldValues ? getOldValues(of) : samples.old.map((sample) => get(sample, of));
+      return old && { old, new: samples.new.map((sample) => get(sample, of)) };
+    };
+    const [values, estimated] = [read(getValue), read(getEstimatedValue)];
+    if (values === undefined || estimated === undefined) continue;
+    const [oldKnown, newKnown] = [listKnown(values.old, of), listKnown(values.new, of)];
     const lacks = { old: oldKnown.length < settings.minSamples, new: newKnown.length < settings.minSamples };
     // A value that is unknown only on the new side could hide a regression.
     lacks.new ||= values.new.includes(null) && !values.old.includes(null);
@@ -92,10 +95,18 @@ export function judgeCase(
       const unknown = samples[side].find((sample) => sample.problem === undefined && getValue(sample, of) === null);
       if (lacks[side] && unknown !== undefined) gaps.push(describeUnknownValue(of, unknown, ` in the ${side} lab`));
     }
-    const difference = compareWorstCases(of, oldKnown, newKnown, settings);
-    if (difference !== undefined) differences.push(difference);
+    const difference = compareWorstCases(of, listKnown(estimated.old, of), listKnown(estimated.new, of), settings);
+    if (difference === undefined) continue;
+    // Estimates save rounds, but only a measured difference is reported.
+    const measured = compareWorstCases(of, oldKnown, newKnown, settings);
+    if (measured?.change !== difference.change) differences.push({ ...difference, isConfirmed: false });
+    else differences.push({ ...difference, old: measured.old, new: measured.new });
   }
   return { differences, gaps };
+}
+
+function listKnown(values: SideValues['old'], of: ComparedValue): readonly number[] {
+  return values.flatMap((value) => (value === null ? [] : toBadness(value, of)));
 }
 
 export function describeUnknownValue(of: ComparedValue, { readings }: CaseSample, where: string): string {

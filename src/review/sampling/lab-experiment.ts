@@ -1,15 +1,23 @@
 import { buildSignalHistories, getSignalValueAt, type SignalHistories } from '../../check/signal-history.ts';
-import { unique } from '../../collections/lists.ts';
+import { maxOf, unique } from '../../collections/lists.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { formatMs } from '../../report/format-values.ts';
 import { NS_PER_MS } from '../../scenario/units.ts';
 import { listStoppedNodes, toStepFaults, type LabFailure } from '../lab/failures.ts';
+import { FlowPaths, type FlowExposure } from '../lab/flow-paths.ts';
 import { collectWatches, formatCondition, getIndicatorKey, type Indicator } from '../lab/indicators.ts';
 import { STATE_OBSERVER, SURVEY_OBSERVERS, type LabSurvey } from '../lab/survey.ts';
 import { alignToMoment, type ReviewTiming } from '../lab/timing.ts';
 import type { ReviewRun, ScenarioDraft, YamlSection } from '../review-runner.ts';
 import type { Side } from '../sides.ts';
-import { createUnreadySample, IN_FLIGHT_MS, readChecks, readOutage, readUnusableRun } from './read-run.ts';
+import {
+  createUnreadySample,
+  IN_FLIGHT_MS,
+  readChecks,
+  readOutage,
+  readUnusableRun,
+  toOutageValue,
+} from './read-run.ts';
 import { createEvent, toReadings, type Reading, type SampleContent, type ValueLimit } from './sample.ts';
 
 /** A failure at an offset in the hello interval. */
@@ -31,6 +39,8 @@ export const STEADY_MS = 20_000;
 const QUIET_MS = 3000;
 /** Probes need this time after the last window to learn the fate of their packets. */
 const TAIL_MS = 3000;
+/** The time until a booted router is reachable varies by one or two retransmission intervals of 5 s. */
+const BOOT_RESOLUTION_MS = 4500;
 /** These signals show state that the addresses and routes do not. */
 const STATE_SIGNAL = /^(?:tree\.state\[|cluster\..*leader$|database\.primary$)/u;
 
@@ -43,6 +53,7 @@ export class LabExperiment {
   readonly #timing: ReviewTiming;
   readonly #stateObservers: YamlSection;
   readonly #indicators: readonly Indicator[];
+  readonly #paths: FlowPaths;
 
   constructor(side: Side, survey: LabSurvey, timing: ReviewTiming, indicators: readonly Indicator[]) {
     const hasTree = survey.runsSpanningTree && survey.signals.has('tree.root');
@@ -51,6 +62,12 @@ export class LabExperiment {
     this.#timing = timing;
     this.#stateObservers = { ...STATE_OBSERVER, ...(hasTree && { tree: SURVEY_OBSERVERS.tree }) };
     this.#indicators = indicators;
+    this.#paths = new FlowPaths(side, survey);
+  }
+
+  /** Lists the flows that cross a failure in this way. */
+  listExposedFlows(failure: LabFailure, exposure: FlowExposure): readonly Indicator[] {
+    return this.#indicators.filter(({ flow }) => flow && this.#paths.getExposure(flow, failure) === exposure);
   }
 
   /** Without failures, the scenario observes the steady state. */
@@ -130,7 +147,8 @@ export class LabExperiment {
       const checks = isAlone ? readChecks(run.report) : [];
       const wasFresh =
         index === 0 || getSignalValueAt(histories.get('state.unchanged'), (startMs - 1) * NS_PER_MS) === true;
-      return { readings: toReadings([...outages, ...leftovers, ...checks]), isRestored, wasFresh };
+      const readings = toReadings([...outages, ...leftovers, ...checks]);
+      return { readings, estimates: toReadings(this.#estimateOutages(failure, outages)), isRestored, wasFresh };
     });
   }
 
@@ -140,9 +158,24 @@ export class LabExperiment {
     const after = { phase: 'recovery', fromMs: endMs, toMs: endMs + this.#timing.recoveryMs, originMs } as const;
     const stopped = listStoppedNodes(failure);
     return this.#indicators.flatMap((indicator) => {
+      if (!indicator.nodes.some((node) => stopped.includes(node))) {
+        return [during, after].flatMap((window) => readOutage(histories, indicator, window) ?? []);
+      }
       // A node that is powered off is unreachable in any lab.
-      const windows = indicator.nodes.some((node) => stopped.includes(node)) ? [after] : [during, after];
-      return windows.flatMap((window) => readOutage(histories, indicator, window) ?? []);
+      const resolutionMs = Math.max(indicator.resolutionMs, BOOT_RESOLUTION_MS);
+      return readOutage(histories, { ...indicator, resolutionMs }, after) ?? [];
+    });
+  }
+
+  /** A flow that could have crossed the failure would have been lost for about as long as the others. */
+  #estimateOutages(failure: LabFailure, outages: readonly Reading[]): readonly Reading[] {
+    const stopped = listStoppedNodes(failure);
+    const isBystander = ({ nodes }: Indicator): boolean => !nodes.some((node) => stopped.includes(node));
+    const flows = this.listExposedFlows(failure, 'by-chance').filter(isBystander);
+    return (['failure', 'recovery'] as const).flatMap((phase) => {
+      const others = outages.filter(({ of }) => of.phase === phase && of.indicator?.flow && isBystander(of.indicator));
+      const value = maxOf(others.flatMap((reading) => (Number.isFinite(reading.value) ? (reading.value ?? 0) : [])));
+      return value > 0 ? flows.map((flow) => ({ of: toOutageValue(flow, phase), value })) : [];
     });
   }
 

@@ -36,17 +36,30 @@ export function readOutage(
   window: ReadingWindow,
 ): Reading | undefined {
   const { phase, toMs, originMs } = window;
-  const { subject, problem, resolutionMs: resolution, type } = indicator;
+  const resolution = indicator.resolutionMs;
   const { violated, unknownMs } = findViolations(histories, indicator, window);
   const totalMs = sumBy(violated, ([from, to]) => to - from);
   if (totalMs < 1 && unknownMs <= resolution) return undefined;
-  const key = `${phase} ${getIndicatorKey(indicator)}`;
-  const better = type === 'role' ? 'role' : 'lower';
   const isPermanent = violated.some(([from, to]) => to >= toMs - IN_FLIGHT_MS && to - from >= MIN_PERMANENT_MS);
   return {
-    of: { key, type: 'outage', phase, subject, problem, better, resolution, indicator },
+    of: toOutageValue(indicator, phase),
     value: isPermanent ? Infinity : unknownMs > resolution ? null : totalMs,
     spans: violated.slice(0, MAX_SPANS).map(([from, to]) => [Math.round(from - originMs), Math.round(to - originMs)]),
+  };
+}
+
+export function toOutageValue(indicator: Indicator, phase: ComparedValue['phase']): ComparedValue {
+  const { subject, problem, resolutionMs: resolution, type } = indicator;
+  const key = `${phase} ${getIndicatorKey(indicator)}`;
+  return {
+    key,
+    type: 'outage',
+    phase,
+    subject,
+    problem,
+    better: type === 'role' ? 'role' : 'lower',
+    resolution,
+    indicator,
   };
 }
 

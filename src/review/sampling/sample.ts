@@ -40,11 +40,13 @@ export interface CaseSample {
   readonly momentMs: number;
   /** An outage or an event without a reading is 0, unless the sample has a problem. */
   readonly readings: ReadonlyMap<string, Reading>;
+  /** The outages that flows would have had on another one of their equal-cost paths. They were not measured. */
+  readonly estimates?: ReadonlyMap<string, Reading> | undefined;
   /** The reason why the sample has no values besides its readings. */
-  readonly problem?: string;
+  readonly problem?: string | undefined;
 }
 
-export type SampleContent = Pick<CaseSample, 'readings' | 'problem'>;
+export type SampleContent = Pick<CaseSample, 'readings' | 'estimates' | 'problem'>;
 
 /** One question of a review: the lab without failures, one failure, or one scenario of the user. */
 export interface ReviewCase {
@@ -65,9 +67,16 @@ export function getValue({ readings, problem }: CaseSample, { key, type }: Compa
   return problem !== undefined || type === 'measure' ? null : 0;
 }
 
-/** Lists the values that have a reading in any of these samples. */
+/** Like `getValue`, but returns the estimate if it is higher. */
+export function getEstimatedValue(sample: CaseSample, of: ComparedValue): number | null {
+  const value = getValue(sample, of);
+  return value === null ? null : Math.max(value, sample.estimates?.get(of.key)?.value ?? -Infinity);
+}
+
+/** Lists the values that have a reading or an estimate in any of these samples. */
 export function listComparedValues(samples: readonly CaseSample[]): readonly ComparedValue[] {
-  return [...new Map(samples.flatMap(({ readings }) => [...readings].map(([key, { of }]) => [key, of]))).values()];
+  const all = samples.flatMap(({ readings, estimates }) => [...readings.values(), ...(estimates?.values() ?? [])]);
+  return [...new Map(all.map(({ of }) => [of.key, of])).values()];
 }
 
 export function toReadings(readings: readonly Reading[]): CaseSample['readings'] {

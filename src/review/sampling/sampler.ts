@@ -44,9 +44,9 @@ export class Sampler {
     return getMomentMs(this.#inputs.timing, this.#inputs.seeds.old, id, round);
   }
 
-  add(reviewCase: ReviewCase, side: Side, round: number, { readings, problem }: SampleContent): void {
+  add(reviewCase: ReviewCase, side: Side, round: number, { readings, estimates, problem }: SampleContent): void {
     const origin = { round, seed: this.getSeed(side, round), momentMs: this.getMomentMs(reviewCase.id, round) };
-    reviewCase.samples[side].push({ ...origin, readings, ...(problem !== undefined && { problem }) });
+    reviewCase.samples[side].push({ ...origin, readings, estimates, problem });
     reviewCase.samples[side].sort((a, b) => a.round - b.round);
     this.sampleCount += 1;
   }

@@ -1,0 +1,78 @@
+import { getOrCreate } from '../../collections/maps.ts';
+import { endpointName, type TopologyEndpoint } from '../../lab/topology.ts';
+import { coveringPrefixes, toHostAddress } from '../../net/ip-prefix.ts';
+import type { Side } from '../sides.ts';
+import type { LabFailure } from './failures.ts';
+import type { LabSurvey } from './survey.ts';
+
+/** The nodes and links of a flow's equal-cost paths, as 'node NAME' and 'link ID'. */
+interface PathElements {
+  readonly onSome: ReadonlySet<string>;
+  readonly onAll: ReadonlySet<string>;
+}
+
+/** With 'by-chance', a hash decides whether the flow takes a path that crosses the failure. */
+export type FlowExposure = 'always' | 'by-chance' | 'not-seen';
+
+const NO_ELEMENTS: PathElements = { onSome: new Set(), onAll: new Set() };
+
+/** Follows flows through the main routing tables of a lab without failures. It does not look inside tunnels or LANs. */
+export class FlowPaths {
+  readonly #side: Side;
+  readonly #survey: LabSurvey;
+  readonly #owners = new Map<string, Pick<TopologyEndpoint, 'node' | 'interface'>>();
+  readonly #peers = new Map<string, { readonly link: string; readonly node: string }>();
+  readonly #paths = new Map<string, PathElements>();
+
+  constructor(side: Side, survey: LabSurvey) {
+    this.#side = side;
+    this.#survey = survey;
+    for (const [node, addresses] of survey.addresses) {
+      for (const each of addresses) this.#owners.set(toHostAddress(each.address), { node, interface: each.interface });
+    }
+    for (const { id, a, b } of survey.topology.links) {
+      this.#peers.set(endpointName(a), { link: id, node: b.node });
+      this.#peers.set(endpointName(b), { link: id, node: a.node });
+    }
+  }
+
+  getExposure(flow: { readonly from: string; readonly address: string }, { parts }: LabFailure): FlowExposure {
+    const { onSome, onAll } = this.#trace(flow.from, flow.address);
+    const failed = parts.map(({ element }) => `${element.type} ${element.names[this.#side]}`);
+    if (failed.some((element) => onAll.has(element))) return 'always';
+    return failed.some((element) => onSome.has(element)) ? 'by-chance' : 'not-seen';
+  }
+
+  #trace(node: string, address: string): PathElements {
+    const key = `${node} ${address}`;
+    return getOrCreate(this.#paths, key, () => {
+      // This entry ends a routing loop.
+      this.#paths.set(key, NO_ELEMENTS);
+      if (this.#survey.addresses.get(node)?.some((each) => toHostAddress(each.address) === address)) return NO_ELEMENTS;
+      const table = this.#survey.routes.get(node);
+      const hops =
+        coveringPrefixes(address)
+          .map((prefix) => table?.get(prefix))
+          .find((each) => each !== undefined) ?? [];
+      const branches = hops.map((hop) => this.#traceHop(node, hop, address));
+      const onSome = new Set(branches.flatMap((branch) => [...branch.onSome]));
+      return {
+        onSome,
+        onAll: new Set([...onSome].filter((element) => branches.every(({ onAll }) => onAll.has(element)))),
+      };
+    });
+  }
+
+  #traceHop(node: string, hop: string, address: string): PathElements {
+    const [device = '', gateway = address] = hop.split(' ');
+    const peer = this.#peers.get(`${node}:${device}`);
+    const owner = this.#owners.get(gateway);
+    const next = owner?.node ?? peer?.node;
+    if (next === undefined) return NO_ELEMENTS;
+    // On a LAN, the links at both ends and their switches are known.
+    const ends = [peer, ...(owner === undefined || peer?.node === next ? [] : [this.#peers.get(endpointName(owner))])];
+    const own = [...ends.flatMap((end) => (end ? [`link ${end.link}`, `node ${end.node}`] : [])), `node ${next}`];
+    const rest = this.#trace(next, address);
+    return { onSome: new Set([...own, ...rest.onSome]), onAll: new Set([...own, ...rest.onAll]) };
+  }
+}

@@ -1,0 +1,63 @@
+import assert from 'node:assert/strict';
+import type { Browser } from 'playwright-core';
+import { bundlePage } from '../../scripts/bundle-page.mjs';
+import { renderReviewHtml } from '../../src/review/report/review-html.ts';
+import { runModeledReview } from '../unit/review/modeled-review.ts';
+import { AXE_SCRIPT, startChromium } from './chromium.ts';
+import { findOverflowingElements } from './overflowing-elements.ts';
+
+describe('the page of a review in a browser', () => {
+  let browser: Browser | undefined;
+
+  before(async function () {
+    browser = await startChromium();
+    if (browser === undefined) this.skip();
+  });
+
+  after(() => browser?.close());
+
+  /** Checks the page in two widths and both color schemes, and then calls `inspect`. */
+  async function checkPage(models, inspect): Promise<void> {
+    const { report, topology } = await runModeledReview(models);
+    const html = renderReviewHtml(report, topology, (await bundlePage('src/report/html/page')).style);
+    for (const [width, colorScheme] of [
+      [400, 'dark'],
+      [1280, 'light'],
+    ] as const) {
+      const page = await browser.newPage({ viewport: { width, height: 900 }, colorScheme });
+      await page.setContent(html);
+      assert.deepEqual(await findOverflowingElements(page), []);
+      const { violations } = await page.evaluate(`(() => {${AXE_SCRIPT}\n})(); axe.run(document)`);
+      assert.deepEqual(
+        violations.map(({ id }) => id),
+        [],
+      );
+      await inspect(page);
+      await page.close();
+    }
+  }
+
+  const losing = (ms: number) => ({
+    outage: (failure) => (failure === 'black-hole core' ? ms : failure === 'node-stop r1' ? Infinity : 0),
+  });
+
+  it('draws the two timelines side by side, on the same scale', () =>
+    checkPage({ old: losing(10_000), new: losing(40_000) }, async (page) => {
+      const bars = await page.locator('.timelines tbody tr').first().locator('.outage').all();
+      const [before, after] = await Promise.all(bars.map((bar) => bar.boundingBox()));
+      assert.equal(before.y, after.y);
+      assert.ok(after.x > before.x + before.width);
+      assert.equal(Math.round(after.width / before.width), 4);
+    }));
+
+  it('colors the topology by outage', () =>
+    checkPage({ new: losing(4000) }, async (page) => {
+      const titles = (level: string) => page.locator(`.diagram > svg .${level} title`).allTextContents();
+      assert.match((await titles('critical')).join('|'), /^When node r1 is powered off[^|]*$/);
+      assert.match((await titles('medium')).join('|'), /^When link core fails silently[^|]*$/);
+      const strokes = await page
+        .locator('.diagram > svg :is(path, rect)')
+        .evaluateAll((shapes) => shapes.map((shape) => getComputedStyle(shape).stroke));
+      assert.equal(new Set(strokes).size, 3);
+    }));
+});

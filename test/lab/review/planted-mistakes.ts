@@ -1,0 +1,71 @@
+import assert from 'node:assert/strict';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+const LABS = fileURLToPath(new URL('../../../labs/', import.meta.url));
+
+export function edit(path: string, from: string, to: string): void {
+  const text = readFileSync(path, 'utf8');
+  assert.ok(text.includes(from), `${path} lacks ${from}`);
+  writeFileSync(path, text.replace(from, to));
+}
+
+/** Each function writes a correct lab into a directory, and returns a function that plants the mistake in a copy. */
+export const PLANTED = {
+  ospfCost(directory: string) {
+    cpSync(join(LABS, 'ospf-square'), directory, { recursive: true });
+    return (copy: string) => {
+      cpSync(join(copy, 'frr.conf'), join(copy, 'r1.conf'));
+      edit(join(copy, 'r1.conf'), 'interface eth1\n', 'interface eth1\n ip ospf cost 100\n');
+      edit(join(copy, 'ospf-square.clab.yml'), '    r1:\n', '    r1:\n      binds: [r1.conf:/etc/frr/frr.conf:ro]\n');
+    };
+  },
+
+  bgpNeighbor(directory: string) {
+    const pairs = [[1, 2], [1, 3], [2, 3]]; // prettier-ignore
+    mkdirSync(directory, { recursive: true });
+    for (const self of [1, 2, 3]) {
+      const peers = [1, 2, 3].filter((other) => other !== self);
+      const getNetwork = (peer: number) => `10.0.${Math.min(self, peer)}${Math.max(self, peer)}`;
+      const lines = [
+        ...(self === 3 ? [] : ['interface lo', ` ip address 10.0.0.${self}/32`]),
+        ...peers.flatMap((peer) => [`interface eth${peer}`, ` ip address ${getNetwork(peer)}.${self}/24`]),
+        ...[`router bgp 6500${self}`, ' no bgp ebgp-requires-policy', ' timers bgp 3 9'],
+        ...peers.map((peer) => ` neighbor ${getNetwork(peer)}.${peer} remote-as 6500${peer}`),
+        ...(self === 3 ? [] : [` network 10.0.0.${self}/32`]),
+      ];
+      writeFileSync(join(directory, `r${self}.conf`), `${lines.join('\n')}\n`);
+    }
+    const topology = {
+      defaults: { kind: 'linux', image: 'chaos/frr', binds: ['__clabNodeName__.conf:/etc/frr/frr.conf'] },
+      nodes: { r1: {}, r2: {}, r3: {} },
+      links: pairs.map(([a, b]) => ({ endpoints: [`r${a}:eth${b}`, `r${b}:eth${a}`] })),
+    };
+    writeFileSync(join(directory, 'triangle.clab.yml'), JSON.stringify({ name: 'triangle', topology }));
+    return (copy: string) => edit(join(copy, 'r3.conf'), ' neighbor 10.0.23.2 remote-as 65002\n', '');
+  },
+
+  vrrpPriority(directory: string) {
+    cpSync(join(LABS, 'gateway-pair'), directory, { recursive: true });
+    return (copy: string) => edit(join(copy, 'gateway-pair.clab.yml'), 'PRIORITY: 150', 'PRIORITY: 50');
+  },
+
+  firewallRule(directory: string) {
+    cpSync(join(LABS, 'gateway-pair'), directory, { recursive: true });
+    const lab = join(directory, 'gateway-pair.clab.yml');
+    edit(lab, 'image: chaos/keepalived', 'image: chaos/firewall');
+    edit(lab, '      binds:\n', '      binds:\n        - nftables.conf:/etc/nftables.conf:ro\n');
+    const rules =
+      'table inet filter {\n chain input {\n  type filter hook input priority 0\n  tcp dport 23 drop\n }\n}\n';
+    writeFileSync(join(directory, 'nftables.conf'), rules);
+    return (copy: string) => edit(join(copy, 'nftables.conf'), 'tcp dport 23', 'ip protocol vrrp');
+  },
+};
+
+/** Writes the correct lab into `old`, and the lab with the mistake into `new`. */
+export function writeBothLabs(root: string, name: keyof typeof PLANTED): void {
+  const plant = PLANTED[name](join(root, 'old'));
+  cpSync(join(root, 'old'), join(root, 'new'), { recursive: true });
+  plant(join(root, 'new'));
+}

@@ -1,0 +1,110 @@
+import { uniform, createRandomStream } from '../../../src/fault/random.ts';
+import { readTopology } from '../../../src/lab/clab/read-topology.ts';
+import { FAILURE_KINDS } from '../../../src/review/lab/failures.ts';
+import { buildReviewReport } from '../../../src/review/report/build-review-report.ts';
+import { Review } from '../../../src/review/review.ts';
+import { mapSides } from '../../../src/review/sides.ts';
+
+const NS_PER_MS = 1e6;
+
+/** Two hosts with a direct path (core) and a detour over r3. */
+export const LINKS = {
+  left: ['h1:eth1', 'r1:eth1'],
+  core: ['r1:eth2', 'r2:eth2'],
+  up: ['r1:eth3', 'r3:eth1'],
+  down: ['r3:eth2', 'r2:eth3'],
+  right: ['h2:eth1', 'r2:eth1'],
+};
+
+export function createTopology(links: Record<string, string[]> = LINKS) {
+  const names = [...new Set(Object.values(links).flatMap((ends) => ends.map((end) => end.split(':')[0])))];
+  const topology = {
+    nodes: Object.fromEntries(
+      names.map((name) => [name, { kind: 'linux', image: name.startsWith('r') ? 'chaos/frr' : 'chaos/linux' }]),
+    ),
+    links: Object.entries(links).map(([name, endpoints]) => ({ endpoints, vars: { chaos: { name } } })),
+  };
+  return readTopology(JSON.stringify({ name: 'model', topology }), 'model.clab.yml', {
+    environment: {},
+    exists: () => true,
+  });
+}
+
+export interface LabModel {
+  links?: Record<string, string[]>;
+  /** The address of each host. */
+  addresses?: Record<string, string>;
+  /** Returns the outage of all flows in ms. `chance` is a random number that depends on the seed and the failure. */
+  outage?: (failure: string, chance: number, isFirst: boolean) => number | 'unknown';
+  /** The failures after which the lab does not return to its initial state, or loses an equal-cost path. */
+  lasting?: string[];
+  eroding?: string[];
+  isBroken?: boolean;
+  /** Returns changes to the report of a run with these failures. */
+  report?: (failures: string[], name: string) => object;
+}
+
+const parseMs = (text: string) => parseFloat(text) * (text.endsWith('ms') ? 1 : 1000);
+
+/** Produces the events that the engine would log for a generated scenario, in a lab that behaves like the model. */
+function simulate(model: LabModel, draft) {
+  const { addresses = { h1: '10.0.1.10/24', h2: '10.0.2.10/24' } } = model;
+  const events: object[] = Object.entries(addresses).map(([node, address]) => {
+    return { t: 0, type: 'inventory', node, addresses: [{ interface: 'eth1', address }] };
+  });
+  const set = (signal: string, atMs: number, value) =>
+    events.push({ t: atMs * NS_PER_MS, type: 'signal', signal, value });
+  const hosts = draft.probes?.ipv4?.matrix.from ?? [];
+  const flows = hosts.flatMap((a) => hosts.flatMap((b) => (a === b ? [] : `ipv4.reaches["${a}","${b}"]`)));
+  for (const flow of flows) set(flow, -1, model.isBroken !== true);
+  for (const signal of ['state.restored', 'state.unchanged']) set(signal, -1, true);
+  const failures = (draft.timeline ?? []).map(({ id: _id, at, for: hold, ...step }, index) => {
+    const parts = (step.faults ?? [step])
+      .flatMap(Object.entries)
+      .map(([kind, { link, node }]) => `${kind} ${link ?? node}`);
+    const failure = parts.join(' + ');
+    const chance = uniform(createRandomStream(draft.sweep.seeds, failure));
+    const outage = model.outage?.(failure, chance, index === 0) ?? 0;
+    for (const flow of outage === 0 ? [] : flows) {
+      set(flow, parseMs(at), outage === 'unknown' ? null : false);
+      set(flow, parseMs(at) + Math.min(outage === 'unknown' ? Infinity : outage, parseMs(hold)), true);
+    }
+    if (model.lasting?.includes(failure)) set('state.restored', parseMs(at), false);
+    if (model.eroding?.includes(failure)) set('state.unchanged', parseMs(at), false);
+    return failure;
+  });
+  const report = {
+    verdict: { outcome: 'pass', checks: 'pass', judgement: 'no checks', details: [] },
+    run: { endReason: 'completed', versions: {} },
+    dose: { outcome: 'delivered' },
+    host: { outcome: 'valid' },
+    ...{ checks: [], measures: [], notes: [] },
+    ...model.report?.(failures, draft.name),
+  };
+  return { report, events, failures, keep: (name: string) => `${name}/report.html` };
+}
+
+/** Runs a whole review against models of the labs. */
+export async function runModeledReview(models: { old?: LabModel; new: LabModel }, options: object = {}) {
+  const runs: { side: string; failures: string[] }[] = [];
+  const saved = new Map<string, object>();
+  const topologies = mapSides(models, ({ links }) => createTopology(links));
+  const defaults = { kinds: FAILURE_KINDS, depth: 1, moments: 2, tolerance: 0.2, holdMs: 60_000 };
+  const settings = { ...defaults, seeds: { old: 1, new: 1 }, endpoints: [], scenarios: [], ...options };
+  const review = new Review(topologies, settings, {
+    async run(side, draft, read) {
+      const run = simulate(models[side], draft);
+      runs.push({ side, failures: run.failures });
+      return read(await Promise.resolve(run));
+    },
+  });
+  await review.run();
+  const report = buildReviewReport(review, {
+    header: { labs: mapSides(models, (_, side) => `${side}.clab.yml`), command: ['chaos'], startedAt: '', runCount: 1 },
+    allowsRemovedNodes: settings.allowsRemovedNodes,
+    save: (name, _side, draft) => (saved.set(name, draft), `${name}.yml`),
+  });
+  const sentences = report.differences.map(({ effects }) => effects[0].sentence);
+  const countSamples = (failure: string) => review.cases.find(({ reviewCase }) => reviewCase.id === failure).rounds;
+  return { report, sentences, runs, saved, countSamples, topology: topologies.new };
+}

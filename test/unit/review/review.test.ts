@@ -1,0 +1,307 @@
+import assert from 'node:assert/strict';
+import { LINKS, runModeledReview } from './modeled-review.ts';
+
+const only = (failure: string, outage) => (each, chance, isFirst) =>
+  each === failure ? (typeof outage === 'function' ? outage(chance, isFirst) : outage) : 0;
+const CORE = 'black-hole core';
+const inconclusive = (judgement: string) => ({
+  verdict: { outcome: 'inconclusive', checks: 'pass', judgement, details: [] },
+});
+
+describe('a review of two labs', () => {
+  it('reports a longer outage, and spends more runs only on that failure', async () => {
+    const { report, sentences, countSamples, saved } = await runModeledReview({
+      old: { outage: only(CORE, 300) },
+      new: { outage: only(CORE, 41_000) },
+    });
+    assert.equal(report.outcome, 'fail');
+    assert.deepEqual(sentences, [
+      'When link core fails silently, traffic from h1 to h2 is now lost for 41 s instead of 0.3 s.',
+    ]);
+    assert.deepEqual([countSamples(CORE), countSamples('black-hole up')], [7, 2]);
+    assert.deepEqual(report.differences[0].timeline.rows[0].spans, { old: [[0, 300]], new: [[0, 41_000]] });
+    assert.deepEqual([...saved.keys()], ['difference-1-old', 'difference-1']);
+    assert.deepEqual(saved.get('difference-1').expect[0].budget, { total: '360ms' });
+  });
+
+  it('passes with an improvement', async () => {
+    const { report, sentences } = await runModeledReview({
+      old: { outage: only(CORE, Infinity) },
+      new: { outage: only(CORE, 2000) },
+    });
+    assert.equal(report.outcome, 'pass');
+    assert.match(sentences[0], /now lost for 2 s instead of until the link recovers/);
+    assert.equal(report.headline, 'Found 1 improvement and no regression in 15 failures.');
+  });
+
+  it('finds no difference in timer phase and equal-cost paths, even if the sides have different seeds', async () => {
+    const outage = (failure, chance) =>
+      failure === CORE
+        ? 30_000 + 10_000 * chance
+        : failure === 'black-hole up' && chance < 0.5
+          ? 20_000 + 20_000 * chance
+          : 0;
+    for (let seed = 1; seed <= 20; seed++) {
+      const { report } = await runModeledReview(
+        { old: { outage }, new: { outage } },
+        { seeds: { old: seed, new: 100 + seed } },
+      );
+      assert.deepEqual([report.outcome, report.differences], ['pass', []], `seed ${seed}`);
+    }
+  });
+
+  it('confirms an outage that only half of the seeds show', async () => {
+    const outage = only(CORE, (chance) => (chance < 0.5 ? 35_000 : 0));
+    const { report } = await runModeledReview({ old: {}, new: { outage } }, { moments: 6 });
+    assert.equal(report.outcome, 'fail');
+    assert.ok(report.differences[0].rounds > 7);
+  });
+
+  it('is inconclusive if an outage is too rare to confirm', async () => {
+    let count = 0;
+    const { report, countSamples } = await runModeledReview({
+      old: {},
+      new: { outage: only(CORE, () => (count++ === 0 ? 9000 : 0)) },
+    });
+    assert.equal(report.outcome, 'inconclusive');
+    assert.match(report.undecided[0], /now lost for 9 s.*too rare in 24 rounds/);
+    assert.equal(countSamples(CORE), 24);
+  });
+
+  for (const side of ['old', 'new']) {
+    it(`is inconclusive if a signal of the ${side} lab is unknown`, async () => {
+      const { report } = await runModeledReview({ old: {}, new: {}, [side]: { outage: only(CORE, 'unknown') } });
+      assert.equal(report.outcome, 'inconclusive');
+      assert.match(
+        report.undecided[0],
+        new RegExp(`unknown whether traffic from h1 to h2 was lost in the ${side} lab`),
+      );
+    });
+
+    it(`reports it as a finding if the ${side} lab never becomes ready`, async () => {
+      const broken = { report: () => ({ ...inconclusive('r1 did not start'), run: { endReason: 'lab-failed' } }) };
+      const { report } = await runModeledReview({ old: {}, new: {}, [side]: broken });
+      assert.equal(report.outcome, 'fail');
+      assert.deepEqual(report.labProblems, [
+        {
+          sentence: `The ${side} lab never became ready: r1 did not start.`,
+          details: [],
+          reportFile: `${side}-startup/report.html`,
+        },
+      ]);
+    });
+  }
+
+  it('does not blame a lab for a run that is inconclusive for another reason', async () => {
+    const { report } = await runModeledReview({
+      old: {},
+      new: { report: () => inconclusive('a setting was ignored') },
+    });
+    assert.deepEqual([report.outcome, report.labProblems], ['inconclusive', []]);
+  });
+
+  it('is inconclusive if a fault had no effect on both sides', async () => {
+    const lab = { report: (failures) => (failures.includes(CORE) ? inconclusive('the fault was not injected') : {}) };
+    const { report } = await runModeledReview({ old: lab, new: lab });
+    assert.deepEqual(report.undecided, [
+      'When link core fails silently, a run of the old lab has no result: the fault was not injected (and 1 similar problem).',
+    ]);
+  });
+
+  it('is inconclusive if no traffic works on either side', async () => {
+    const { report } = await runModeledReview({ old: { isBroken: true }, new: { isBroken: true } });
+    assert.deepEqual(
+      [report.outcome, report.headline],
+      ['inconclusive', 'No failure was tried, because no test traffic gets through without failures.'],
+    );
+  });
+
+  it('reports traffic that no longer works once, and not for every failure', async () => {
+    const { sentences } = await runModeledReview({ old: {}, new: { isBroken: true } });
+    assert.deepEqual(sentences, ['Without any failure, traffic from h1 to h2 is now lost.']);
+  });
+
+  it('finds the failure that causes a crash in a shared run', async () => {
+    const check = { name: 'no program crashes', outcome: 'fail', observed: 'r1: ospfd exited', budget: [] };
+    const crash = { verdict: { outcome: 'fail', checks: 'fail' }, checks: [check] };
+    const { sentences } = await runModeledReview({
+      old: {},
+      new: { report: (failures) => (failures.includes(CORE) ? crash : {}) },
+    });
+    assert.equal(sentences.length, 1);
+    assert.match(
+      sentences[0],
+      /^When link core fails silently, the check "no program crashes" is now failing .*ospfd exited/,
+    );
+  });
+
+  it('reports a lab that no longer returns to its state, and tries no failure after that one in the same run', async () => {
+    const { report, sentences, countSamples } = await runModeledReview({ old: {}, new: { lasting: [CORE] } });
+    assert.deepEqual(sentences, [
+      'After link core recovers from a silent failure, the lab is now left with other routes or roles.',
+    ]);
+    assert.deepEqual(report.undecided, []);
+    assert.equal(countSamples('node-stop r3'), 2);
+  });
+
+  it('does not report an outage that only follows from earlier failures in the same run', async () => {
+    const eroding = Object.keys(LINKS).map((link) => `black-hole ${link}`);
+    const outage = only('node-stop r3', (_chance, isFirst) => (isFirst ? 0 : 9000));
+    const { report, runs } = await runModeledReview({ old: { eroding }, new: { eroding, outage } });
+    assert.equal(report.outcome, 'pass');
+    assert.ok(runs.some(({ failures }) => failures.join() === 'node-stop r3'));
+  });
+
+  it('tries pairs, except a link together with its own node', async () => {
+    const pair = 'black-hole core + black-hole up';
+    const { sentences, runs } = await runModeledReview(
+      { old: {}, new: { outage: only(pair, Infinity) } },
+      { depth: 2 },
+    );
+    assert.match(
+      sentences.join(),
+      /^When link core fails silently and link up fails silently, .* until both recover\. Before, it was not\.$/,
+    );
+    const tried = new Set(runs.flatMap(({ failures }) => failures));
+    assert.equal(tried.size, 15 + 105 - 5 - 20);
+    assert.ok(!tried.has('black-hole core + node-stop r1'));
+  });
+
+  describe('with other nodes and links', () => {
+    it('compares a renamed node and link as usual', async () => {
+      const { core, ...others } = LINKS;
+      const links = {
+        ...others,
+        trunk: core,
+        right: ['server:eth1', 'r2:eth1'],
+        up: ['r1:eth3', 'r9:eth1'],
+        down: ['r9:eth2', 'r2:eth3'],
+      };
+      const addresses = { h1: '10.0.1.10/24', server: '10.0.2.10/24' };
+      const { report, sentences } = await runModeledReview({
+        old: { outage: only(CORE, 300) },
+        new: { links, addresses, outage: only('black-hole trunk', 5000) },
+      });
+      assert.deepEqual(report.changes.toSorted(), [
+        'Link core was renamed to trunk.',
+        'Node h2 was renamed to server.',
+        'Node r3 was renamed to r9.',
+      ]);
+      assert.deepEqual(sentences, [
+        'When link trunk fails silently, traffic from h1 to server is now lost for 5 s instead of 0.3 s.',
+      ]);
+    });
+
+    for (const [outageMs, outcome] of [
+      [35_000, 'pass'],
+      [50_000, 'fail'],
+      [Infinity, 'fail'],
+    ] as const) {
+      it(`gives "${outcome}" if an added link causes ${outageMs} ms of outage, where the old links caused 35 s`, async () => {
+        const { report } = await runModeledReview({
+          old: { outage: only(CORE, 35_000) },
+          new: {
+            links: { ...LINKS, extra: ['r1:eth4', 'r2:eth4'] },
+            outage: (failure) => ({ [CORE]: 35_000, 'black-hole extra': outageMs })[failure] ?? 0,
+          },
+        });
+        assert.equal(report.outcome, outcome);
+        assert.match(report.changes[0], /^Link extra was added\. Its failure interrupts 2 flows/);
+      });
+    }
+
+    it('passes with a removed endpoint only if that is allowed', async () => {
+      const old = {
+        links: { ...LINKS, third: ['h3:eth1', 'r3:eth3'] },
+        addresses: { h1: '10.0.1.10/24', h2: '10.0.2.10/24', h3: '10.0.3.10/24' },
+      };
+      const { report } = await runModeledReview({ old, new: {} });
+      assert.equal(report.outcome, 'inconclusive');
+      assert.deepEqual(report.changes, ['Node h3 was removed.', 'Link third was removed.']);
+      assert.equal((await runModeledReview({ old, new: {} }, { allowsRemovedNodes: true })).report.outcome, 'pass');
+    });
+
+    it('fails if an endpoint has lost its address', async () => {
+      const { report } = await runModeledReview({ old: {}, new: { addresses: { h1: '10.0.1.10/24' } } });
+      assert.deepEqual(
+        [report.outcome, report.headline],
+        ['fail', 'Node h2 no longer has an IPv4 address of its own. It had 10.0.2.10.'],
+      );
+    });
+  });
+
+  describe('with a scenario of the user', () => {
+    const scenarios = [{ label: 'mine', source: { name: 'mine' } }];
+    const measuring = (measure: object) => ({
+      report: (_failures, name) =>
+        name === 'mine' ? { measures: [{ name: 'm', unit: '', notes: [], ...measure }] } : {},
+    });
+
+    for (const [title, before, after, outcome, sentence] of [
+      ['a higher outage', { value: 2, unit: 's', better: 'lower' }, { value: 4 }, 'fail', /is now 4 s instead of 2 s/],
+      [
+        'an availability that falls from 99 % to 91 %',
+        { value: 99, unit: '%', better: 'higher' },
+        { value: 91 },
+        'fail',
+        /now 91 % instead of 99 %/,
+      ],
+      ['a higher throughput', { value: 10, better: 'higher' }, { value: 20 }, 'pass', /now 20 instead of 10/],
+      ['another text', { value: 'r1' }, { value: 'r2' }, 'fail', /the measure m is now r2/],
+      ['a lower bound', { value: 2, better: 'lower' }, { status: 'partial' }, 'inconclusive', /^$/],
+    ] as const) {
+      it(`gives "${outcome}" for ${title}`, async () => {
+        const { report, sentences } = await runModeledReview(
+          { old: measuring(before), new: measuring({ ...before, ...after }) },
+          { scenarios },
+        );
+        assert.equal(report.outcome, outcome);
+        assert.match(sentences.join(), sentence);
+      });
+    }
+  });
+});
+
+describe('an audit of one lab', () => {
+  const outage = (failure: string) =>
+    /left|right|r1|r2/.test(failure) || /core \+ .* (up|down|r3)/.test(failure)
+      ? Infinity
+      : failure === CORE
+        ? 4000
+        : 0;
+
+  it('lists single points of failure first, and the only link of a host separately', async () => {
+    const { report, saved } = await runModeledReview({ new: { outage } });
+    const bySeverity = (severity) =>
+      report.failures.filter((each) => each.severity === severity).map((each) => each.case);
+    assert.deepEqual([report.outcome, report.headline], ['fail', 'Found 2 single points of failure.']);
+    assert.deepEqual(
+      report.failures.slice(0, 3).map((each) => [each.case, each.outage]),
+      [
+        ['node-stop r1', 'permanent'],
+        ['node-stop r2', 'permanent'],
+        [CORE, 4000],
+      ],
+    );
+    assert.deepEqual(bySeverity('access'), [
+      'carrier-loss left',
+      'black-hole left',
+      'carrier-loss right',
+      'black-hole right',
+    ]);
+    assert.deepEqual([...saved.keys()], ['failure-1', 'failure-2']);
+  });
+
+  it('lists only the pairs whose failures are each survived alone', async () => {
+    const { report } = await runModeledReview({ new: { outage } }, { depth: 2, kinds: ['black-hole'] });
+    assert.deepEqual(
+      report.failures.filter(({ severity }) => severity === 'double').map((each) => each.case),
+      ['black-hole core + black-hole up', 'black-hole core + black-hole down'],
+    );
+  });
+
+  it('is inconclusive if the effect of a failure is unknown', async () => {
+    const { report } = await runModeledReview({ new: { outage: only(CORE, 'unknown') } });
+    assert.deepEqual([report.outcome, report.failures[0].severity], ['inconclusive', 'unknown']);
+  });
+});
