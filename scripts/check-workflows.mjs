@@ -1,5 +1,5 @@
 /**
- * Checks the GitHub workflows and the workflow examples in docs/guides/ci.md with actionlint, and the CI scripts with shellcheck.
+ * Checks the GitHub workflows and the workflow examples in the guides with actionlint, and the CI scripts with shellcheck.
  * Go builds actionlint once into node_modules/.cache, and verifies its source against the Go checksum database.
  */
 import { spawnSync } from 'node:child_process';
@@ -17,13 +17,17 @@ if (isInstalled('shellcheck', 'Run ./setup --tests.')) run('shellcheck', globSyn
 
 if (existsSync(actionlint) || buildActionlint()) {
   run(actionlint, globSync('.github/workflows/*.yml', { cwd: root }));
-  const page = readFileSync(join(root, 'docs/guides/ci.md'), 'utf8');
+  for (const guide of ['docs/guides/ci.md', 'docs/guides/review.md']) checkExamples(guide);
+}
+
+function checkExamples(guide) {
+  const page = readFileSync(join(root, guide), 'utf8');
   const examples = [...page.matchAll(/^```yaml\n([^]*?)^```/gmu)].filter(([, text]) => /^jobs:/mu.test(text));
-  if (examples.length === 0) fail('Found no workflow example in docs/guides/ci.md.');
+  if (examples.length === 0) fail(`Found no workflow example in ${guide}.`);
   for (const { 1: text, index } of examples) {
     // Pad with empty lines, so that actionlint reports the line numbers of the page.
     const padding = '\n'.repeat(page.slice(0, index).split('\n').length);
-    run(actionlint, ['-stdin-filename', 'docs/guides/ci.md', '-'], { input: padding + text });
+    run(actionlint, ['-stdin-filename', guide, '-'], { input: padding + text });
   }
 }
 

@@ -84,7 +84,7 @@ export function listIndicators(
     ...traffic.virtualAddresses.flatMap((address, index) => {
       const common = { subject: `address ${address}`, resolutionMs: ADDRESS_RESOLUTION_MS };
       const observe = toAddressObserver(address, index);
-      return expectExactlyOne({ ...common, observe }, `vip${index + 1}.holders`, 'on no node', 'on several nodes');
+      return expectExactlyOne({ ...common, observe }, `vip${index + 1}.holders`, 'unassigned', 'on several nodes');
     }),
     ...listClusterIndicators(survey),
   ];

@@ -45,6 +45,7 @@ export function buildDifferences(
       const { reviewCase, failure } = scheduled;
       const shown = effects.slice(0, MAX_EFFECTS).map((effect) => ({
         sentence: describeEffect(scheduled, effect, timing),
+        situation: describeCase(scheduled, effect.of.phase),
         change: effect.change,
         old: toReportedValue(effect.old),
         new: toReportedValue(effect.new),

@@ -8,7 +8,13 @@ import { sanitizeStrings } from '../../report/sanitize-strings.ts';
 import { listSides } from '../sides.ts';
 import { renderAuditDiagram } from './audit-html.ts';
 import type { ReportedDifference, ReviewReport } from './review-report.ts';
-import { describeLabs, listSections, SEVERITY_TITLES, type ReviewItem } from './review-sections.ts';
+import {
+  describeLabs,
+  listEffectSentences,
+  listSections,
+  SEVERITY_TITLES,
+  type ReviewItem,
+} from './review-sections.ts';
 import { renderTimelines } from './timeline-html.ts';
 
 const REVIEW_STYLE = `
@@ -77,16 +83,16 @@ ${sections.join('')}${renderSection(SEVERITY_TITLES.none, renderList(harmless.ma
 
 function renderDifference(difference: ReportedDifference): string {
   const { number, effects, omittedEffectCount, rounds, scenarioFiles, timeline } = difference;
-  const [main, ...others] = effects;
+  const [main = '', ...others] = listEffectSentences(effects);
   const rest = omittedEffectCount === 0 ? [] : [`${formatCount(omittedEffectCount, 'more effect')}.`];
   const links = listSides(scenarioFiles).map(([side, file]) =>
     renderLink(file, `Scenario for the ${side} lab (${file})`),
   );
   return `<article id="difference-${number}">
-<h3>${number}. ${escape(main?.sentence ?? '')}</h3>
+<h3>${number}. ${escape(main)}</h3>
 ${timeline === null ? '' : renderTimelines(timeline)}
-${renderList([...others.map(({ sentence }) => sentence), ...rest].map(escape), true)}
-<p>Confirmed in ${rounds} rounds (p = ${main?.pValue.toPrecision(1)}). ${links.join(' · ')}</p>
+${renderList([...others, ...rest].map(escape), true)}
+<p>Confirmed in ${rounds} rounds (p = ${effects[0]?.pValue.toPrecision(1)}). ${links.join(' · ')}</p>
 </article>`;
 }
 

@@ -63,6 +63,8 @@ export interface ReportedDifference {
 
 export interface ReportedEffect {
   readonly sentence: string;
+  /** The start of the sentence, such as 'When link core fails silently'. */
+  readonly situation: string;
   readonly change: ReportedDifference['change'];
   /** The worst case of each side. Outages are in ms. */
   readonly old: ReportedValue;

@@ -77,7 +77,7 @@ function toDifferenceItem({
   scenarioFiles,
   change,
 }: ReportedDifference): ReviewItem {
-  const [main, ...others] = effects.map(({ sentence }) => sentence);
+  const [main, ...others] = listEffectSentences(effects);
   const shown = others.slice(0, MAX_FURTHER_EFFECTS);
   const restCount = others.length - shown.length + omittedEffectCount;
   return {
@@ -86,4 +86,13 @@ function toDifferenceItem({
     details: [...shown, ...(restCount > 0 ? [`${formatCount(restCount, 'more effect')}.`] : [])],
     scenarioFile: change === 'better' ? scenarioFiles.old : scenarioFiles.new,
   };
+}
+
+/** Returns the sentences of a difference, without repeating the start of the first one. */
+export function listEffectSentences(effects: ReportedDifference['effects']): readonly string[] {
+  return effects.map(({ sentence, situation }, index) => {
+    if (index === 0 || situation !== effects[0]?.situation) return sentence;
+    // The rest starts with a noun such as 'traffic', never with a name.
+    return sentence.slice(`${situation}, `.length).replace(/^./u, (first) => first.toUpperCase());
+  });
 }
