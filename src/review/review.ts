@@ -18,8 +18,8 @@ import {
   type JudgeSettings,
   type OldValues,
 } from './sampling/judge.ts';
-import { LabExperiment } from './sampling/lab-experiment.ts';
-import { listComparedValues, type ReviewCase } from './sampling/sample.ts';
+import { LabExperiment, STEADY_MS } from './sampling/lab-experiment.ts';
+import type { CaseSample, ReviewCase } from './sampling/sample.ts';
 import { getRoundSeed, Sampler, type FailureCase } from './sampling/sampler.ts';
 import { draftUserScenario, readUserRun, type UserScenario } from './sampling/user-scenario.ts';
 import { listSides, mapSides, mapSidesAsync, type PerSide, type Side } from './sides.ts';
@@ -192,12 +192,10 @@ export class Review {
   #addFailureCases(setup: ReviewSetup, indicators: PerSide<readonly Indicator[]>, steady: ReviewCase): void {
     const { surveys, match, timing } = setup;
     const samples = [...steady.samples.old, ...steady.samples.new];
-    const violated = new Set(
-      listComparedValues(samples).flatMap(({ indicator }) => (indicator ? getIndicatorKey(indicator) : [])),
-    );
+    const ratios = measureBackground(samples);
     const keys = listSides(indicators).map(([, list]) => new Set(list.map(getIndicatorKey)));
     const isFollowed = (indicator: Indicator): boolean =>
-      !violated.has(getIndicatorKey(indicator)) && keys.every((set) => set.has(getIndicatorKey(indicator)));
+      ratios.get(getIndicatorKey(indicator)) !== Infinity && keys.every((set) => set.has(getIndicatorKey(indicator)));
     this.followed = (indicators.new ?? []).filter(isFollowed);
     this.unfollowed = [
       ...new Map(
@@ -207,7 +205,15 @@ export class Review {
     if (this.followed.length === 0) return;
     this.#experiments = mapSides(
       surveys,
-      (survey, side) => new LabExperiment(side, survey, timing, (indicators[side] ?? []).filter(isFollowed)),
+      (survey, side) =>
+        new LabExperiment(
+          side,
+          survey,
+          timing,
+          (indicators[side] ?? [])
+            .filter(isFollowed)
+            .map((each) => ({ ...each, backgroundRatio: ratios.get(getIndicatorKey(each)) })),
+        ),
     );
     for (const failure of listFailures([...match.links, ...match.nodes], this.settings)) {
       const reviewCase: ReviewCase = {
@@ -287,6 +293,16 @@ export class Review {
       }),
     );
   }
+}
+
+/** Returns the highest share of the time for which each indicator was violated. It is infinite if it did not work. */
+function measureBackground(steadySamples: readonly CaseSample[]): ReadonlyMap<string, number> {
+  const ratios = new Map<string, number>();
+  for (const { of, value } of steadySamples.flatMap(({ readings }) => [...readings.values()])) {
+    const key = of.indicator && getIndicatorKey(of.indicator);
+    if (key !== undefined) ratios.set(key, Math.max(ratios.get(key) ?? 0, (value ?? Infinity) / STEADY_MS));
+  }
+  return ratios;
 }
 
 function getKinds({ parts }: LabFailure): string {

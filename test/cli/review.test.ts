@@ -39,7 +39,7 @@ describe('chaos review, before its first run', () => {
     [`${LAB} nothing`, /nothing is not a file, a directory or a git revision/],
     ['empty', /empty contains no \*\.clab\.yml file/],
     ['two', /two contains 2 labs: a\.clab\.yml and b\.clab\.yml[^]*--lab/],
-    ['two-nodes.yml', /two-nodes\.yml:\d+:\d+: .*scenario/],
+    ['two-nodes.yml', /two-nodes\.yml is not a lab file[^]*--scenario/],
     [`${LAB} --failures 3`, /--failures.*at most 2/],
     [`${LAB} --kind kill`, /--kind.*carrier-loss/s],
     [`${LAB} --hold 5`, /--hold/],
@@ -59,6 +59,18 @@ describe('chaos review, before its first run', () => {
     const links = names.slice(1).map((name, i) => ({ endpoints: [`n${i}:eth2`, `${name}:eth1`] }));
     write('large.clab.yml', JSON.stringify({ name: 'large', topology: { nodes, links } }));
     await assertRejected('large.clab.yml --failures 2', /up to 28441 failures to try \(limit 20000\)/);
+  });
+
+  it('rejects a revision that would mount a file of the working directory', async () => {
+    const nodes = { a: { kind: 'linux', image: 'chaos/linux', binds: [`${join(path(), 'other.yml')}:/rules:ro`] } };
+    write('absolute.clab.yml', JSON.stringify({ name: 'x', topology: { nodes } }));
+    git('init');
+    git('add', '.');
+    git('commit', '-m', 'Add a lab');
+    await assertRejected(
+      'HEAD absolute.clab.yml',
+      /^HEAD:absolute\.clab\.yml:1:\d+: .*other\.yml leads to a file of the working directory/,
+    );
   });
 
   it('names a file of a revision by that revision, and leaves the repository unchanged', async () => {

@@ -5,7 +5,9 @@ import { formatList } from '../../check/format.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { exists } from '../../linux/fs/read-or-default.ts';
 import { mapSidesAsync, type PerSide, type Side } from '../../review/sides.ts';
+import { isAtOrBelow } from '../../service/disks.ts';
 import { parseAssignments } from '../common-arguments.ts';
+import { resolveLinks } from '../trials/results-directory.ts';
 import { checkOutCommit, findGitLocation, findGitRefusal, type GitLocation } from './git-revision.ts';
 import type { ReviewArguments } from './review-settings.ts';
 
@@ -24,6 +26,8 @@ export interface LabVersion {
   readonly label: string;
   readonly file: string;
   readonly images: LabSource['images'];
+  /** Returns true if this version is a revision, and the path is in the working tree of its repository. */
+  readonly isWorkingFile: (path: string) => boolean;
   /** Replaces the paths of a checkout with the names that the user knows. */
   readonly toUserText: (text: string) => string;
 }
@@ -83,7 +87,10 @@ export function resolveLabVersions(sources: PerSide<LabSource>, directory: strin
     }
     const file = findLabFile(start, revision === undefined ? path : `${revision.name}:${revision.path}`);
     const replaced = ownImages.length === 0 ? '' : ` with ${ownImages.join(', ')}`;
-    return { label: `${toUserText(file)}${replaced}`, file, images, toUserText };
+    const isIn = (parent: string, child: string): boolean => isAtOrBelow(resolveLinks(child), resolveLinks(parent));
+    const isWorkingFile = (other: string): boolean =>
+      revision !== undefined && isIn(revision.root, other) && !isIn(root, other);
+    return { isWorkingFile, label: `${toUserText(file)}${replaced}`, file, images, toUserText };
   });
 }
 

@@ -3,6 +3,7 @@ import { unique } from '../../collections/lists.ts';
 import { mapValues } from '../../collections/map-values.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { Topology } from '../../lab/topology.ts';
+import { exists } from '../../linux/fs/read-or-default.ts';
 import { MAX_ENDPOINTS } from '../../review/lab/endpoints.ts';
 import { checkFailureCount, countFailures, FAILURE_KINDS } from '../../review/lab/failures.ts';
 import type { ScenarioDraft } from '../../review/review-runner.ts';
@@ -19,6 +20,7 @@ import { suggestName } from '../../scenario/suggest-name.ts';
 import { expandSweep } from '../../scenario/sweep.ts';
 import { NS_PER_MS } from '../../scenario/units.ts';
 import { VARIANT_PARAM } from '../../scenario/variants.ts';
+import { isLabFile } from '../lab/lab-or-scenario.ts';
 import { TRIAL_PLACE } from '../trials/trial-batch.ts';
 import type { LabVersion } from './lab-versions.ts';
 import type { ReviewArguments } from './review-settings.ts';
@@ -39,7 +41,14 @@ export async function prepareReview(
 ): Promise<PreparedReview> {
   const topologies = mapSides(versions, (version) => {
     try {
-      return readLab(version.file, {}, TRIAL_PLACE.driver, version.images, host).topology;
+      if (exists(version.file) && !isLabFile(version.file)) {
+        throw new ChaosError('usage', `${version.file} is not a lab file, because it has no 'topology'`, {
+          hint: 'give the labs as arguments, and add a scenario with --scenario',
+        });
+      }
+      const { topology } = readLab(version.file, {}, TRIAL_PLACE.driver, version.images, host);
+      rejectWorkingFiles(topology, version);
+      return topology;
     } catch (error) {
       throw withUserPaths(error, version);
     }
@@ -66,6 +75,22 @@ export async function prepareReview(
       scenarios,
     },
   };
+}
+
+/** An absolute path or a symbolic link would give a revision the files of the working directory, and hide the change. */
+function rejectWorkingFiles({ nodes, file }: Topology, { isWorkingFile }: LabVersion): void {
+  const uses = [
+    { source: file, position: { file, line: 1, column: 1 } },
+    ...nodes.flatMap(({ binds, position }) => binds.map(({ source }) => ({ source, position }))),
+  ];
+  const problems = uses
+    .filter(({ source }) => isWorkingFile(source))
+    .map(({ source, position }) => ({
+      position,
+      message: `${source} leads to a file of the working directory, not of this revision`,
+      expected: 'a relative path, without a symbolic link to an absolute path',
+    }));
+  if (problems.length > 0) throw new ChaosError('invalid', `${file} cannot be read from a revision`, { problems });
 }
 
 function checkEndpoints(names: readonly string[], topologies: PerSide<Topology>): void {

@@ -102,14 +102,15 @@ function toEndpoint(
   );
   const [first] = listSides(candidates).flatMap(([, addresses]) => addresses);
   if (first === undefined) return undefined;
+  // The address of an interface is no substitute for a loopback address.
+  const choose = (list: readonly NodeAddress[]): string | undefined =>
+    (list.find(({ address }) => address === first.address) ?? list.find(({ isStable }) => isStable || !first.isStable))
+      ?.address;
   return {
     node,
     family,
-    addresses: mapSides(
-      candidates,
-      (list) => (list.find((each) => each.address === first.address) ?? list[0])?.address,
-    ) as PerSide<string>,
-    isRouter: listSides(node.names).some(([side, name]) => labs[side]?.routers.has(name)),
+    addresses: mapSides(candidates, choose) as PerSide<string>,
+    isRouter: listSides(node.names).every(([side, name]) => labs[side]?.routers.has(name)),
     isStable: first.isStable,
   };
 }

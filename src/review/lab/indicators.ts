@@ -20,6 +20,8 @@ export interface Indicator {
   readonly signal: string;
   readonly condition: IndicatorCondition;
   readonly resolutionMs: number;
+  /** The share of the time for which it is violated even without failures, such as on a lossy link. */
+  readonly backgroundRatio?: number | undefined;
   /** The entries of `observe` or `probes` that provide the signal. */
   readonly observe?: YamlSection;
   readonly probes?: YamlSection;

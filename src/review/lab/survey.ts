@@ -1,3 +1,4 @@
+import { findSetupFailures } from '../../check/setup-failures.ts';
 import { buildSignalHistories } from '../../check/signal-history.ts';
 import { maxOf } from '../../collections/lists.ts';
 import { getOrCreate } from '../../collections/maps.ts';
@@ -72,7 +73,10 @@ export async function surveyLab(
         reportFile: run.keep(`${side}-startup`),
       });
       if (verdict.outcome !== 'pass') {
-        return reject(verdict.judgement, verdict.outcome === 'fail' || details.endReason === 'lab-failed');
+        return reject(
+          verdict.judgement,
+          verdict.outcome === 'fail' || details.endReason === 'lab-failed' || hasSetupFailure(run),
+        );
       }
       const { lastChange, ...survey } = readSurvey(run, topology);
       if (survey.settledMs <= durationMs / 2) return survey;
@@ -82,6 +86,11 @@ export async function surveyLab(
     if (result !== undefined) return result;
   }
   throw new RangeError('no survey was run');
+}
+
+/** A setting that only this environment cannot apply is no fault of the lab. */
+function hasSetupFailure({ events }: ReviewRun): boolean {
+  return findSetupFailures(events.filter((event) => event.type === 'notice' && event.otherLab !== true)).length > 0;
 }
 
 function draftSurvey(topology: Topology, durationMs: number, seed: number): ScenarioDraft {

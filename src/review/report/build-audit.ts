@@ -2,7 +2,7 @@ import { unique } from '../../collections/lists.ts';
 import { groupLinksByNode } from '../../lab/topology.ts';
 import { listStoppedNodes, type LabFailure } from '../lab/failures.ts';
 import type { Review, ReviewSetup, ScheduledCase } from '../review.ts';
-import { describeUnknownValue } from '../sampling/judge.ts';
+import { describeUnknownValue, getToleratedOutageMs } from '../sampling/judge.ts';
 import type { CaseSample, Reading } from '../sampling/sample.ts';
 import type { SaveScenario } from './build-differences.ts';
 import {
@@ -97,7 +97,11 @@ function assess(
     element.type === 'link' ? element.nodes.filter(hasOneLink) : [],
   );
   const isAccess = cut.every(({ of }) => of.indicator?.nodes.some((node) => leaves.includes(node)));
-  const brief = outages.filter(({ of }) => of.indicator?.nodes.some((node) => stopped.includes(node)) !== true);
+  const brief = outages.filter(
+    ({ of, value }) =>
+      (of.indicator?.backgroundRatio === undefined || value > getToleratedOutageMs(of.resolution)) &&
+      of.indicator?.nodes.some((node) => stopped.includes(node)) !== true,
+  );
   const candidates: readonly (readonly [AuditSeverity, readonly SampledReading[]])[] = [
     [failure.parts.length === 1 ? 'single-point' : 'double', isAccess ? [] : cut],
     ['no-recovery', lasting],

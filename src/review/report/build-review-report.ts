@@ -1,7 +1,9 @@
 import { formatCount, formatList, formatPercent, toSentence } from '../../check/format.ts';
 import { maxOf, minOf, unique } from '../../collections/lists.ts';
+import { formatMs } from '../../report/format-values.ts';
 import { getIndicatorKey } from '../lab/indicators.ts';
 import type { Review, ReviewSetup } from '../review.ts';
+import { getToleratedOutageMs } from '../sampling/judge.ts';
 import { listSides } from '../sides.ts';
 import { buildAudit, FAILING_SEVERITIES } from './build-audit.ts';
 import { buildDifferences, type SaveScenario } from './build-differences.ts';
@@ -80,8 +82,8 @@ function describeStartup({ unready }: Review, isAudit: boolean): Pick<ReviewFind
 function listLostAddresses(setup: ReviewSetup | undefined): readonly LabProblem[] {
   return (setup?.traffic.lost ?? [])
     .filter(({ node }) => node.names.new !== undefined)
-    .map(({ node, family, addresses }) => ({
-      sentence: `Node ${node.name} no longer has an ${family.replace('ip', 'IP')} address of its own. It had ${addresses.old}.`,
+    .map(({ node, addresses }) => ({
+      sentence: `Node ${node.name} no longer has the address ${addresses.old} to itself, and has no other one in its place.`,
       details: [],
       reportFile: null,
     }));
@@ -184,7 +186,7 @@ function describeCoverage(
       `The lab is large, so no traffic was sent to ${abbreviate(traffic.omitted)}. Choose the nodes with --endpoint.`,
     topologies.old === undefined
       ? 'Each time is the longest one observed.'
-      : `Each time is the longest one observed. Changes of up to ${formatPercent(settings.tolerance)}${flowCount === 0 ? '' : `, or of ${formatOutage(2000 / rate)} of lost traffic,`} are ignored.`,
+      : `Each time is the longest one observed. Changes of up to ${formatPercent(settings.tolerance)}${flowCount === 0 ? '' : `, or of ${formatMs(getToleratedOutageMs(1000 / rate))} of lost traffic,`} are ignored.`,
   ];
   return sentences.filter((sentence) => sentence !== false);
 }

@@ -1,8 +1,10 @@
 import { formatCount, formatList } from '../../check/format.ts';
 import { groupBy } from '../../collections/group-by.ts';
 import { maxOf, unique } from '../../collections/lists.ts';
-import type { LabElement } from '../lab/match-labs.ts';
+import { toHostAddress } from '../../net/ip-prefix.ts';
+import { listOwnAddresses, type LabElement } from '../lab/match-labs.ts';
 import type { ReviewSetup, ScheduledCase } from '../review.ts';
+import { mapSides } from '../sides.ts';
 import { formatOutage } from './sentences.ts';
 
 const MAX_NAMED = 4;
@@ -29,6 +31,7 @@ export function listChanges(setup: ReviewSetup, cases: readonly ScheduledCase[])
   const routes = groupBy(routeDifferences, (route) => JSON.stringify([route.node.name, route.old, route.new]));
   return [
     ...[...match.nodes, ...match.links].flatMap(describeElement),
+    ...listAddressChanges(setup),
     ...unique([...Object.keys(before.versions), ...Object.keys(after.versions)])
       .filter((name) => before.versions[name] !== after.versions[name])
       .map(
@@ -47,6 +50,30 @@ export function listChanges(setup: ReviewSetup, cases: readonly ScheduledCase[])
       }),
     ),
   ];
+}
+
+function listAddressChanges({ match, surveys, traffic }: ReviewSetup): readonly string[] {
+  const byNode = mapSides(
+    surveys,
+    (survey) => new Map(survey.topology.nodes.map((node) => [node.name, listOwnAddresses(survey, node)])),
+  );
+  return match.nodes.flatMap(({ name, names }) => {
+    const [before, after] = (['old', 'new'] as const).map((side) =>
+      byNode[side]
+        ?.get(names[side] ?? '')
+        ?.filter((address) => !traffic.virtualAddresses.includes(toHostAddress(address))),
+    );
+    if (before === undefined || after === undefined) return [];
+    const [lost, gained] = [
+      before.filter((each) => !after.includes(each)),
+      after.filter((each) => !before.includes(each)),
+    ];
+    const parts = [
+      ...(lost.length > 0 ? [`no longer has ${abbreviate(lost)}`] : []),
+      ...(gained.length > 0 ? [`now has ${abbreviate(gained)}`] : []),
+    ];
+    return parts.length === 0 ? [] : `Node ${name} ${parts.join(', and ')}.`;
+  });
 }
 
 /** Returns 'a, b and c', or 'a, b, c and 7 more'. */

@@ -38,6 +38,8 @@ const FAMILY_ERROR_RATE = 0.05;
 const MIN_FAMILY_SIZE = 50;
 /** One lost packet more or less is no difference. */
 const RESOLUTIONS_PER_DIFFERENCE = 2.5;
+/** All nodes share one simulated processor, so shorter times say little about real routers. */
+const MIN_TOLERATED_OUTAGE_MS = 100;
 
 /** Returns the Bonferroni threshold for this number of values in which the sides have differed. */
 export function getMaxPValue(valueCount: number): number {
@@ -62,8 +64,14 @@ export function countNeededSamples(maxPValue: number): number {
 }
 
 /** Returns the highest value that does not differ from this one. */
-export function getToleratedLimit(value: number, { resolution }: ComparedValue, tolerance: number): number {
-  return value + Math.max(RESOLUTIONS_PER_DIFFERENCE * resolution, tolerance * Math.abs(value));
+export function getToleratedLimit(value: number, of: ComparedValue, tolerance: number): number {
+  const least = of.type === 'outage' ? getToleratedOutageMs(of.resolution) : RESOLUTIONS_PER_DIFFERENCE * of.resolution;
+  return value + Math.max(least, tolerance * Math.abs(value));
+}
+
+/** Returns the change of an outage that is ignored, however short the outage is. */
+export function getToleratedOutageMs(resolutionMs: number): number {
+  return Math.max(MIN_TOLERATED_OUTAGE_MS, RESOLUTIONS_PER_DIFFERENCE * resolutionMs);
 }
 
 /** Maps a value to a scale on which higher is worse. The mapping is its own inverse. */

@@ -175,14 +175,21 @@ export class LabExperiment {
     return (['failure', 'recovery'] as const).flatMap((phase) => {
       const others = outages.filter(({ of }) => of.phase === phase && of.indicator?.flow && isBystander(of.indicator));
       const value = maxOf(others.flatMap((reading) => (Number.isFinite(reading.value) ? (reading.value ?? 0) : [])));
-      return value > 0 ? flows.map((flow) => ({ of: toOutageValue(flow, phase), value })) : [];
+      return value > 0
+        ? flows.map((flow) => ({
+            of: toOutageValue(flow, phase, phase === 'failure' ? this.#timing.holdMs : this.#timing.recoveryMs),
+            value,
+          }))
+        : [];
     });
   }
 
   #findFlaw(histories: SignalHistories, startMs: number): string | undefined {
     const toMs = startMs - IN_FLIGHT_MS;
     const window = { phase: 'steady', fromMs: toMs - QUIET_MS, toMs, originMs: 0 } as const;
-    const [reading] = this.#indicators.flatMap((indicator) => readOutage(histories, indicator, window) ?? []);
+    const reading = this.#indicators
+      .flatMap((indicator) => readOutage(histories, indicator, window) ?? [])
+      .find(({ of, value }) => of.indicator?.backgroundRatio === undefined || !Number.isFinite(value));
     if (reading !== undefined) {
       return `${reading.of.subject} was ${reading.value === null ? 'unknown' : reading.of.problem} before the failure`;
     }

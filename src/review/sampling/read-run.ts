@@ -42,14 +42,15 @@ export function readOutage(
   if (totalMs < 1 && unknownMs <= resolution) return undefined;
   const isPermanent = violated.some(([from, to]) => to >= toMs - IN_FLIGHT_MS && to - from >= MIN_PERMANENT_MS);
   return {
-    of: toOutageValue(indicator, phase),
+    of: toOutageValue(indicator, phase, toMs - window.fromMs),
     value: isPermanent ? Infinity : unknownMs > resolution ? null : totalMs,
     spans: violated.slice(0, MAX_SPANS).map(([from, to]) => [Math.round(from - originMs), Math.round(to - originMs)]),
   };
 }
 
-export function toOutageValue(indicator: Indicator, phase: ComparedValue['phase']): ComparedValue {
-  const { subject, problem, resolutionMs: resolution, type } = indicator;
+export function toOutageValue(indicator: Indicator, phase: ComparedValue['phase'], windowMs: number): ComparedValue {
+  const { subject, problem, resolutionMs, backgroundRatio = 0, type } = indicator;
+  const resolution = Math.max(resolutionMs, backgroundRatio * windowMs);
   const key = `${phase} ${getIndicatorKey(indicator)}`;
   return {
     key,
@@ -65,10 +66,13 @@ export function toOutageValue(indicator: Indicator, phase: ComparedValue['phase'
 
 function findViolations(
   histories: SignalHistories,
-  { signal, condition }: Indicator,
+  { signal, condition, type }: Indicator,
   { fromMs, toMs }: ReadingWindow,
 ): { readonly violated: readonly RelativeSpan[]; readonly unknownMs: number } {
   const { fromNs = [], values = [] } = histories.get(signal) ?? {};
+  // A probe has no value until its sender has a route.
+  const hasNoRoute = type === 'traffic' && histories.has(signal) && values.every((value) => value === null);
+  if (hasNoRoute) return { violated: [[fromMs, toMs]], unknownMs: 0 };
   const violated: [number, number][] = [];
   let unknownMs = 0;
   for (let i = findLastChangeIndex(fromNs, fromMs * NS_PER_MS), from = fromMs; from < toMs; i += 1) {

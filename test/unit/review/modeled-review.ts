@@ -40,6 +40,8 @@ export interface LabModel {
   lasting?: string[];
   eroding?: string[];
   isBroken?: boolean;
+  /** If true, each flow loses a packet every four seconds. */
+  isLossy?: boolean;
   /** Returns changes to the report of a run with these failures. */
   report?: (failures: string[], name: string) => object;
 }
@@ -57,6 +59,12 @@ function simulate(model: LabModel, draft) {
   const hosts = draft.probes?.ipv4?.matrix.from ?? [];
   const flows = hosts.flatMap((a) => hosts.flatMap((b) => (a === b ? [] : `ipv4.reaches["${a}","${b}"]`)));
   for (const flow of flows) set(flow, -1, model.isBroken !== true);
+  for (const flow of model.isLossy === true ? flows : []) {
+    for (const atMs of draft.timeline.length === 0 ? [1000, 5000, 9000, 13_000, 17_000] : [2000]) {
+      set(flow, atMs, false);
+      set(flow, atMs + 20, true);
+    }
+  }
   for (const signal of ['state.restored', 'state.unchanged']) set(signal, -1, true);
   const failures = (draft.timeline ?? []).map(({ id: _id, at, for: hold, ...step }, index) => {
     const parts = (step.faults ?? [step])

@@ -21,7 +21,7 @@ describe('a review of two labs', () => {
     assert.deepEqual([countSamples(CORE), countSamples('black-hole up')], [7, 2]);
     assert.deepEqual(report.differences[0].timeline.rows[0].spans, { old: [[0, 300]], new: [[0, 41_000]] });
     assert.deepEqual([...saved.keys()], ['difference-1-old', 'difference-1']);
-    assert.deepEqual(saved.get('difference-1').expect[0].budget, { total: '360ms' });
+    assert.deepEqual(saved.get('difference-1').expect[0].budget, { total: '400ms' });
   });
 
   it('passes with an improvement', async () => {
@@ -119,6 +119,18 @@ describe('a review of two labs', () => {
   it('reports traffic that no longer works once, and not for every failure', async () => {
     const { sentences } = await runModeledReview({ old: {}, new: { isBroken: true } });
     assert.deepEqual(sentences, ['Without any failure, traffic from h1 to h2 is now lost.']);
+  });
+
+  it('follows a flow that loses some packets even without failures', async () => {
+    const { report, sentences } = await runModeledReview({
+      old: { isLossy: true },
+      new: { isLossy: true, outage: only(CORE, Infinity) },
+    });
+    assert.match(
+      sentences.join(),
+      /^When link core fails silently, traffic from h1 to h2 is now lost until the link recovers/,
+    );
+    assert.deepEqual([sentences.length, report.undecided], [1, []]);
   });
 
   it('finds the failure that causes a crash in a shared run', async () => {
@@ -225,7 +237,7 @@ describe('a review of two labs', () => {
       const { report } = await runModeledReview({ old: {}, new: { addresses: { h1: '10.0.1.10/24' } } });
       assert.deepEqual(
         [report.outcome, report.headline],
-        ['fail', 'Node h2 no longer has an IPv4 address of its own. It had 10.0.2.10.'],
+        ['fail', 'Node h2 no longer has the address 10.0.2.10 to itself, and has no other one in its place.'],
       );
     });
   });

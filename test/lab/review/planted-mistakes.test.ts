@@ -1,0 +1,70 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { useTempDirectory } from '../../scratch.ts';
+import { PLANTED, writeBothLabs } from './planted-mistakes.ts';
+import { assertScenariosDiffer, listCases, runReview } from './run-review.ts';
+
+const SEEDS = Number(process.env.CHAOS_TEST_SEEDS ?? 4);
+const FIRST_SEED = Number(process.env.CHAOS_TEST_SEED ?? 1);
+const ofRouter = (name: string) => [`black-hole to-${name}`, `carrier-loss to-${name}`, `node-stop ${name}`];
+
+describe('chaos review of planted mistakes', function () {
+  this.timeout(1_500_000);
+  const { path } = useTempDirectory();
+
+  function review(name: keyof typeof PLANTED) {
+    writeBothLabs(path(), name);
+    const report = runReview(path(), 'old new', 1);
+    assertScenariosDiffer(path(), report.differences[0]);
+    return report;
+  }
+
+  it('reports the links of the path that an OSPF cost has made the best one', () => {
+    const report = review('ospfCost');
+    const silent = listCases(report, 'worse').filter((each) => each.startsWith('black-hole'));
+    assert.deepEqual(silent, ['black-hole r2~r3', 'black-hole r3~r4', 'black-hole r4~r1']);
+    // Only the direction from the client uses the link with the new cost.
+    const sentences = report.differences.flatMap(({ effects }) => effects.map(({ sentence }) => sentence));
+    assert.deepEqual(
+      sentences.filter((sentence) => !sentence.includes('from client to server')),
+      [],
+    );
+  });
+
+  it('reports a missing BGP neighbor, and the failures that no longer have a backup path', () => {
+    const report = review('bgpNeighbor');
+    assert.deepEqual(listCases(report, 'worse'), ['black-hole r1~r2', 'carrier-loss r1~r2', 'no failure']);
+    assert.equal(report.differences.length, 3);
+    assert.equal(report.headline, 'Found 3 regressions.');
+    assert.match(report.differences[0].effects[0].sentence, /the BGP session between r2 and r3 is now down/);
+  });
+
+  it('reports that a keepalived priority has swapped the roles of the routers', () => {
+    const report = review('vrrpPriority');
+    assert.deepEqual(
+      ['worse', 'changed', 'better'].map((change) => listCases(report, change)),
+      [ofRouter('r2'), ['no failure'], ofRouter('r1')],
+    );
+  });
+
+  it('reports the two masters that a firewall rule against VRRP causes', () => {
+    const { differences } = review('firewallRule');
+    assert.equal(
+      differences[0].effects[0].sentence,
+      'Without any failure, address 10.0.0.254 is now on several nodes.',
+    );
+    const sentences = differences.flatMap(({ effects }) => effects.map(({ sentence }) => sentence));
+    assert.deepEqual(
+      sentences.filter((sentence) => !sentence.includes('10.0.0.254')),
+      [],
+    );
+  });
+
+  for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+    const name = (['vrrpPriority', 'bgpNeighbor', 'firewallRule', 'ospfCost'] as const)[seed % 4];
+    it(`finds no difference between a lab and itself with the seeds ${seed} and ${100 + seed} (${name})`, () => {
+      PLANTED[name](join(path(), 'lab'));
+      assert.deepEqual(runReview(path(), `lab lab --seed ${seed} --new-seed ${100 + seed}`, 0).differences, []);
+    });
+  }
+});
