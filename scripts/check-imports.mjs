@@ -209,7 +209,7 @@ const LAYERS = [
     name: 'cli',
     files: /^cli\//,
     may: '*',
-    packages: `${PURE} yargs log-update tinyglobby`,
+    packages: `${PURE} yargs log-update tinyglobby execa`,
     node: '*',
   },
 ];

@@ -30,6 +30,7 @@ export interface ReviewSettings extends FailureSelection {
   readonly moments: number;
   readonly tolerance: number;
   readonly holdMs: number | undefined;
+  readonly recoveryMs: number | undefined;
   readonly rate: number | undefined;
   readonly endpoints: readonly string[];
   readonly scenarios: readonly UserScenario[];
@@ -136,7 +137,7 @@ export class Review {
   }
 
   async #survey(): Promise<ReviewSetup | undefined> {
-    const { seeds, endpoints, holdMs, rate } = this.settings;
+    const { seeds, endpoints, rate } = this.settings;
     const results = await mapSidesAsync(this.topologies, (topology, side) =>
       surveyLab(this.#runner, side, topology, getRoundSeed(seeds[side], 0)),
     );
@@ -153,7 +154,7 @@ export class Review {
       match,
       traffic,
       routeDifferences,
-      timing: deriveTiming(all, holdMs),
+      timing: deriveTiming(all, this.settings),
       rate: rate ?? chooseRate(traffic, all),
     };
   }

@@ -83,6 +83,10 @@ describe('chaos review, before its first run', () => {
       await assertRejected(args, /^HEAD:broken\.clab\.yml:\d+:\d+: /);
     }
     await assertRejected(`HEAD ${LAB}`, /two-nodes\.clab\.yml does not exist in the revision HEAD/);
+    await assertRejected(
+      'HEAD HEAD --lab ../other.clab.yml',
+      /is outside the git repository that has the revision HEAD/,
+    );
     await assertRejected(`HEAD~1 ${LAB}`, /HEAD~1 is not a file, a directory or a git revision/);
     assert.deepEqual(readFileSync(join(path(), '.git/index')), index);
   });

@@ -61,6 +61,9 @@ async function findSource(
   if (location !== undefined) return { path, revision: { ...location, name: revisionName } };
   const looksLikeFile = ownPath === undefined && /\.ya?ml$/iu.test(name);
   if (looksLikeFile) return { path: name };
+  if ((await findGitLocation(revisionName, '.')) !== undefined) {
+    throw new ChaosError('not-found', `${path} is outside the git repository that has the revision ${revisionName}`);
+  }
   const refusal = await findGitRefusal();
   throw new ChaosError('not-found', `${name} is not a file, a directory or a git revision`, {
     hint: refusal ?? 'in a shallow clone, fetch the revision first',
@@ -85,7 +88,12 @@ export function resolveLabVersions(sources: PerSide<LabSource>, directory: strin
         hint: `if the lab had another path, write ${revision.name}:PATH. To audit a new lab, give only one argument`,
       });
     }
-    const file = findLabFile(start, revision === undefined ? path : `${revision.name}:${revision.path}`);
+    const file = findLabFile(
+      start,
+      revision === undefined
+        ? path
+        : `${revision.path === '' ? 'the revision' : `${revision.path} in the revision`} ${revision.name}`,
+    );
     const replaced = ownImages.length === 0 ? '' : ` with ${ownImages.join(', ')}`;
     const isIn = (parent: string, child: string): boolean => isAtOrBelow(resolveLinks(child), resolveLinks(parent));
     const isWorkingFile = (other: string): boolean =>

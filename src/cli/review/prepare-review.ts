@@ -2,7 +2,9 @@ import { dirname, resolve } from 'node:path';
 import { unique } from '../../collections/lists.ts';
 import { mapValues } from '../../collections/map-values.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
-import type { Topology } from '../../lab/topology.ts';
+import { builtInImageVersion } from '../../image/known-images.ts';
+import { resolveBuiltInImage } from '../../image/resolve.ts';
+import type { Topology, TopologyNode } from '../../lab/topology.ts';
 import { exists } from '../../linux/fs/read-or-default.ts';
 import { MAX_ENDPOINTS } from '../../review/lab/endpoints.ts';
 import { checkFailureCount, countFailures, FAILURE_KINDS } from '../../review/lab/failures.ts';
@@ -28,6 +30,8 @@ import type { ReviewArguments } from './review-settings.ts';
 export interface PreparedReview {
   readonly topologies: PerSide<Topology>;
   readonly settings: ReviewSettings;
+  /** Changes to the lab that chaos cannot apply. The review must not pass them. */
+  readonly untestedChanges: readonly string[];
 }
 
 const MAX_SCENARIO_CASES = 200;
@@ -64,12 +68,14 @@ export async function prepareReview(
   for (const file of unique(args.scenario)) scenarios.push(...(await readUserScenario(file, versions, host)));
   return {
     topologies,
+    untestedChanges: listUntestedImages(topologies),
     settings: {
       ...selection,
       seeds: { old: args.seed, new: args['new-seed'] ?? args.seed },
       moments: args.moments ?? (countFailures(topologies.new!, selection) > MAX_FAILURES_FOR_TWO_MOMENTS ? 1 : 2),
       tolerance: args.tolerance,
       holdMs: args.hold && Math.round(args.hold / NS_PER_MS),
+      recoveryMs: args.recovery && Math.round(args.recovery / NS_PER_MS),
       rate: args.rate,
       endpoints: args.endpoint,
       scenarios,
@@ -91,6 +97,29 @@ function rejectWorkingFiles({ nodes, file }: Topology, { isWorkingFile }: LabVer
       expected: 'a relative path, without a symbolic link to an absolute path',
     }));
   if (problems.length > 0) throw new ChaosError('invalid', `${file} cannot be read from a revision`, { problems });
+}
+
+/** A public image that was not pulled is replaced with the closest built-in image, which can be the same for two tags. */
+function listUntestedImages(topologies: PerSide<Topology>): readonly string[] {
+  const getBuiltIn = (node: TopologyNode): string | undefined => {
+    const image = resolveBuiltInImage(node, builtInImageVersion);
+    return image && `${image.name}@${image.release}`;
+  };
+  const oldNodes = new Map(topologies.old?.nodes.map((node) => [node.name, node]));
+  return unique(
+    (topologies.new?.nodes ?? []).flatMap((node) => {
+      const before = oldNodes.get(node.name);
+      const builtIn = getBuiltIn(node);
+      if (
+        before === undefined ||
+        before.image === node.image ||
+        builtIn === undefined ||
+        builtIn !== getBuiltIn(before)
+      )
+        return [];
+      return `The change from ${before.image} to ${node.image} was not tested, because the built-in image ${builtIn} replaces both. To run public images, use chaos images pull.`;
+    }),
+  );
 }
 
 function checkEndpoints(names: readonly string[], topologies: PerSide<Topology>): void {

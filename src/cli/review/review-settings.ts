@@ -50,6 +50,12 @@ export const reviewOptions = {
     about: "how long a failure lasts (default: from the lab's timers)",
     schema: duration({ min: 10 * NS_PER_S, max: 3600 * NS_PER_S }),
   },
+  recovery: {
+    type: 'string',
+    value: 'DURATION',
+    about: "how long to observe the lab after a failure (default: from the lab's start-up time and timers)",
+    schema: duration({ min: 10 * NS_PER_S, max: 3600 * NS_PER_S }),
+  },
   rate: {
     type: 'string',
     value: 'RATE',
@@ -89,6 +95,7 @@ export function formatReviewCommand(args: ReviewArguments): readonly string[] {
     tolerance:
       args.tolerance === reviewOptions.tolerance.default ? undefined : `${formatDecimal(100 * args.tolerance, 6)}%`,
     hold: args.hold && `${args.hold / NS_PER_S}s`,
+    recovery: args.recovery && `${args.recovery / NS_PER_S}s`,
     rate: args.rate && `${args.rate}/s`,
     seed: args.seed,
   };

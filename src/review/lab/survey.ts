@@ -24,7 +24,9 @@ export interface LabSurvey {
   readonly signals: ReadonlyMap<string, SignalValue>;
   readonly timers: readonly { readonly protocol: string; readonly name: string; readonly valueMs: number }[];
   readonly runsSpanningTree: boolean;
-  /** The time of the last change. */
+  /** The time until all nodes had started and run their commands. */
+  readonly setupMs: number;
+  /** The time from then until the last change. */
   readonly settledMs: number;
   readonly notes: readonly string[];
   readonly versions: Readonly<Record<string, string>>;
@@ -129,6 +131,7 @@ function readSurvey({ report, events }: ReviewRun, topology: Topology): LabSurve
     signals: new Map(histories.map(({ name, values }) => [name, values.at(-1) ?? null])),
     timers: listTimers(events),
     runsSpanningTree: events.some((event) => event.type === 'frame' && event.protocol === 'bpdu'),
+    setupMs: Math.max(0, -(events[0]?.t ?? 0) / NS_PER_MS),
     settledMs: lastNs / NS_PER_MS,
     lastChange: changes.find(({ t }) => t === lastNs)?.what ?? 'the lab',
     notes: report.notes,

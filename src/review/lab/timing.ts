@@ -19,10 +19,15 @@ const MIN_PERIOD_MS = 2000;
 const MARGIN_MS = 10_000;
 /** Max age plus twice the forward delay, with the defaults of IEEE 802.1D. */
 const SPANNING_TREE_MS = 50_000;
+/** By default, BIRD waits this long before it restarts a session after an error. */
+const BGP_ERROR_WAIT_MS = 60_000;
 const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
 
 /** Derives the durations from the slowest timers of the labs. */
-export function deriveTiming(surveys: readonly LabSurvey[], holdMs: number | undefined): ReviewTiming {
+export function deriveTiming(
+  surveys: readonly LabSurvey[],
+  chosen: Readonly<Record<'holdMs' | 'recoveryMs', number | undefined>>,
+): ReviewTiming {
   const timers = surveys.flatMap((survey) => survey.timers);
   const listTimers = (...names: readonly string[]): readonly number[] =>
     timers.flatMap(({ name, valueMs }) => (names.includes(name) ? valueMs : []));
@@ -31,15 +36,14 @@ export function deriveTiming(surveys: readonly LabSurvey[], holdMs: number | und
   const detectionMs = maxOf([treeMs, ...listTimers('dead', 'hold'), ...adverts.map((ms) => 4 * ms)]);
   const periodMs = maxOf([MIN_PERIOD_MS, ...listTimers('hello', 'keepalive'), ...adverts]);
   const settledMs = maxOf(surveys.map((survey) => survey.settledMs));
-  // A BGP session comes back when its connect-retry timer expires, which is shorter than the hold time by default.
-  const retryMs = maxOf([
-    0,
-    ...timers.flatMap((timer) => (timer.protocol === 'bgp' && timer.name === 'hold' ? timer.valueMs : [])),
-  ]);
+  const bootMs = maxOf(surveys.map((survey) => survey.setupMs + survey.settledMs));
+  const holdMs = chosen.holdMs ?? roundUp(Math.max(MIN_HOLD_MS, detectionMs + MARGIN_MS));
+  // TCP doubles the pause between its attempts, so a BGP session can stay down for as long again as the failure lasted.
+  const reconnectMs = timers.some(({ protocol }) => protocol === 'bgp') ? Math.max(holdMs, BGP_ERROR_WAIT_MS) : 0;
   return {
     warmupMs: roundUp(1.25 * settledMs + 2 * MARGIN_MS),
-    holdMs: holdMs ?? roundUp(Math.max(MIN_HOLD_MS, detectionMs + MARGIN_MS)),
-    recoveryMs: roundUp(Math.max(2 * MARGIN_MS, settledMs + periodMs + MARGIN_MS, treeMs + MARGIN_MS, retryMs)),
+    holdMs,
+    recoveryMs: chosen.recoveryMs ?? roundUp(Math.max(MARGIN_MS, bootMs + periodMs, treeMs, reconnectMs) + MARGIN_MS),
     periodMs,
   };
 }

@@ -4,6 +4,7 @@ import { formatMs } from '../../report/format-values.ts';
 import { getIndicatorKey } from '../lab/indicators.ts';
 import type { Review, ReviewSetup } from '../review.ts';
 import { getToleratedOutageMs } from '../sampling/judge.ts';
+import type { CaseSample } from '../sampling/sample.ts';
 import { listSides } from '../sides.ts';
 import { buildAudit, FAILING_SEVERITIES } from './build-audit.ts';
 import { buildDifferences, type SaveScenario } from './build-differences.ts';
@@ -22,6 +23,7 @@ export interface ReportInputs {
   /** The reason why the review ended early. */
   readonly problem: string | undefined;
   readonly allowsRemovedNodes: boolean;
+  readonly untestedChanges: readonly string[];
   readonly save: SaveScenario;
 }
 
@@ -37,6 +39,7 @@ export function buildReviewReport(review: Review, inputs: ReportInputs): ReviewR
     labProblems: [...startup.labProblems, ...listLostAddresses(setup)],
     undecided: [
       ...(inputs.problem === undefined ? listGaps(review, inputs) : [toSentence(inputs.problem)]),
+      ...inputs.untestedChanges,
       ...startup.undecided,
       ...undecided,
     ],
@@ -175,6 +178,13 @@ function describeCoverage(
   const scenarios = cases.flatMap(({ scenario }) => scenario?.label ?? []);
   const moments = fewest === most ? formatCount(most, 'moment') : `${fewest} to ${most} moments`;
   const flows = flowCount === 0 ? [] : [`${formatCount(flowCount, 'flow')} at ${rate} packets per second`];
+  const isStuck = (samples: readonly CaseSample[]): boolean =>
+    samples.some(({ readings }) =>
+      [...readings.values()].some(({ of, value }) => of.phase === 'recovery' && value === Infinity),
+    );
+  const stuck = cases.flatMap(({ reviewCase: { id, samples } }) =>
+    isStuck(samples.old) && isStuck(samples.new) ? id : [],
+  );
   const sentences = [
     rounds.length > 0 &&
       `Tried ${formatCount(rounds.length, 'failure')}, each at ${moments} with different seeds. A failure lasts ${formatOutage(timing.holdMs)}, and the recovery is observed for ${formatOutage(timing.recoveryMs)}.`,
@@ -182,6 +192,8 @@ function describeCoverage(
     scenarios.length > 0 && `Also compared the checks and measures of ${abbreviate(scenarios)}.`,
     unfollowed.length > 0 &&
       `Left out during failures, because it already happens without one: ${abbreviate(unfollowed.map(getIndicatorKey))}.`,
+    stuck.length > 0 &&
+      `Neither lab recovered from ${abbreviate(stuck)} within ${formatOutage(timing.recoveryMs)}. To compare longer times, use --recovery.`,
     traffic.omitted.length > 0 &&
       `The lab is large, so no traffic was sent to ${abbreviate(traffic.omitted)}. Choose the nodes with --endpoint.`,
     topologies.old === undefined

@@ -14,7 +14,6 @@ export function listChanges(setup: ReviewSetup, cases: readonly ScheduledCase[])
   const { match, surveys, routeDifferences } = setup;
   const { old: before, new: after } = surveys;
   if (before === undefined || after === undefined) return [];
-  const renamedNodes = new Set(match.nodes.filter(({ names }) => names.old !== names.new).map(({ name }) => name));
   const singles = groupBy(cases, ({ failure }) =>
     failure?.parts.length === 1 ? failure.parts[0]?.element : undefined,
   );
@@ -24,9 +23,9 @@ export function listChanges(setup: ReviewSetup, cases: readonly ScheduledCase[])
     if (names.old === undefined) return `${title} ${name} was added.${describeOutage(singles.get(element) ?? [])}`;
     if (names.new === undefined) return `${title} ${name} was removed.`;
     if (isMoved) return `Link ${names.old} now joins ${formatList(nodes)}.`;
-    // The default name of a link follows the names of its nodes.
-    const followsNode = type === 'link' && name.includes('~') && nodes.some((node) => renamedNodes.has(node));
-    return names.old === name || followsNode ? [] : `${title} ${names.old} was renamed to ${name}.`;
+    // The default name of a link follows its nodes, and the other links between them.
+    const hasDefaultNames = type === 'link' && name.includes('~') && names.old.includes('~');
+    return names.old === name || hasDefaultNames ? [] : `${title} ${names.old} was renamed to ${name}.`;
   };
   const routes = groupBy(routeDifferences, (route) => JSON.stringify([route.node.name, route.old, route.new]));
   return [

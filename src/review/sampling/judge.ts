@@ -99,7 +99,7 @@ export function judgeCase(
     const lacks = { old: oldKnown.length < settings.minSamples, new: newKnown.length < settings.minSamples };
     // A value that is unknown only on the new side could hide a regression.
     lacks.new ||= values.new.includes(null) && !values.old.includes(null);
-    for (const side of ['old', 'new'] as const) {
+    for (const side of ['new', 'old'] as const) {
       const unknown = samples[side].find((sample) => sample.problem === undefined && getValue(sample, of) === null);
       if (lacks[side] && unknown !== undefined) gaps.push(describeUnknownValue(of, unknown, ` in the ${side} lab`));
     }
@@ -128,7 +128,7 @@ export function describeUnknownValue(of: ComparedValue, { readings }: CaseSample
 
 function findSampleGaps(samples: Readonly<Record<'old' | 'new', readonly CaseSample[]>>, minSamples: number): string[] {
   const oldProblemCount = samples.old.filter(({ problem }) => problem !== undefined).length;
-  return (['old', 'new'] as const).flatMap((side) => {
+  return (['new', 'old'] as const).flatMap((side) => {
     const problems = samples[side].flatMap(({ problem }) => problem ?? []);
     const isEnough = samples[side].length - problems.length >= minSamples;
     if (isEnough && (side === 'old' || oldProblemCount > 0)) return [];

@@ -91,7 +91,10 @@ function findViolations(
 
 /** Returns a sample for a lab that was not in working order before its failure. */
 export function createUnreadySample(reason: string): SampleContent {
-  return { readings: toReadings([{ of: NOT_READY, value: 1, detail: reason }]), problem: reason };
+  return {
+    readings: toReadings([{ of: NOT_READY, value: 1, detail: reason.replace(/^the lab never became ready: /u, '') }]),
+    problem: reason,
+  };
 }
 
 /** Returns a sample without values if the run has none that can be trusted. */

@@ -33,8 +33,11 @@ export function readUserRun(report: Report): SampleContent {
   );
 }
 
-function readMeasure({ name, value, unit, status = 'exact', better, resolution, notes }: ReportMeasure): Reading {
+function readMeasure(measure: ReportMeasure): Reading {
+  const { name, value, unit, better, resolution, notes, answered = 0 } = measure;
   const subject = `the measure ${name}`;
+  // A latency always describes only the answered packets.
+  const status = measure.status === 'partial' && answered > 0 ? 'exact' : (measure.status ?? 'exact');
   // A result such as 'not converged' is compared like a text.
   const text =
     status === 'unknown' || status === 'partial' ? null : status === 'exact' ? value : status.replace('-', ' ');

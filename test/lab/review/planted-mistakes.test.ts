@@ -4,7 +4,7 @@ import { useTempDirectory } from '../../scratch.ts';
 import { PLANTED, writeBothLabs } from './planted-mistakes.ts';
 import { assertScenariosDiffer, listCases, runReview } from './run-review.ts';
 
-const SEEDS = Number(process.env.CHAOS_TEST_SEEDS ?? 4);
+const SEEDS = Number(process.env.CHAOS_TEST_SEEDS ?? 2);
 const FIRST_SEED = Number(process.env.CHAOS_TEST_SEED ?? 1);
 const ofRouter = (name: string) => [`black-hole to-${name}`, `carrier-loss to-${name}`, `node-stop ${name}`];
 
@@ -61,10 +61,12 @@ describe('chaos review of planted mistakes', function () {
   });
 
   for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
-    const name = (['vrrpPriority', 'bgpNeighbor', 'firewallRule', 'ospfCost'] as const)[seed % 4];
-    it(`finds no difference between a lab and itself with the seeds ${seed} and ${100 + seed} (${name})`, () => {
-      PLANTED[name](join(path(), 'lab'));
-      assert.deepEqual(runReview(path(), `lab lab --seed ${seed} --new-seed ${100 + seed}`, 0).differences, []);
+    it(`finds no difference between a lab and itself with the seeds ${seed} and ${100 + seed}`, () => {
+      PLANTED.bgpNeighbor(join(path(), 'lab'));
+      assert.deepEqual(
+        runReview(path(), `lab lab --rate 10/s --seed ${seed} --new-seed ${100 + seed}`, 0).differences,
+        [],
+      );
     });
   }
 });

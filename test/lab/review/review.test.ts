@@ -47,6 +47,13 @@ describe('chaos review', function () {
     );
   });
 
+  it('does not pass two image tags for which it runs the same built-in image', () => {
+    PLANTED.vrrpPriority(join(path(), 'lab'));
+    const images = '--old-image keepalived=osixia/keepalived:2.0.19 --new-image keepalived=osixia/keepalived:2.0.20';
+    const { undecided } = runReview(path(), `lab ${images} --kind node-stop --rate 2/s --hold 10s --moments 1`, 2);
+    assert.match(undecided.join(), /^The change from osixia\/keepalived:2\.0\.19 to .* was not tested/);
+  });
+
   it('reports a lab that does not start, and keeps its run', () => {
     writeBothLabs(path(), 'vrrpPriority');
     edit(join(path(), 'new/gateway-pair.clab.yml'), '10.0.0.10/24 dev eth1', '10.0.0.10/24 dev eth9');

@@ -109,6 +109,7 @@ export async function runModeledReview(models: { old?: LabModel; new: LabModel }
   await review.run();
   const report = buildReviewReport(review, {
     header: { labs: mapSides(models, (_, side) => `${side}.clab.yml`), command: ['chaos'], startedAt: '', runCount: 1 },
+    untestedChanges: settings.untestedChanges ?? [],
     allowsRemovedNodes: settings.allowsRemovedNodes,
     save: (name, _side, draft) => (saved.set(name, draft), `${name}.yml`),
   });

@@ -104,7 +104,7 @@ describe('a review of two labs', () => {
     const lab = { report: (failures) => (failures.includes(CORE) ? inconclusive('the fault was not injected') : {}) };
     const { report } = await runModeledReview({ old: lab, new: lab });
     assert.deepEqual(report.undecided, [
-      'When link core fails silently, a run of the old lab has no result: the fault was not injected (and 1 similar problem).',
+      'When link core fails silently, a run of the new lab has no result: the fault was not injected (and 1 similar problem).',
     ]);
   });
 
@@ -131,6 +131,11 @@ describe('a review of two labs', () => {
       /^When link core fails silently, traffic from h1 to h2 is now lost until the link recovers/,
     );
     assert.deepEqual([sentences.length, report.undecided], [1, []]);
+  });
+
+  it('does not pass a change that could not be applied', async () => {
+    const { report } = await runModeledReview({ old: {}, new: {} }, { untestedChanges: ['Not tested.'] });
+    assert.deepEqual([report.outcome, report.headline], ['inconclusive', 'Not tested.']);
   });
 
   it('finds the failure that causes a crash in a shared run', async () => {
@@ -260,6 +265,13 @@ describe('a review of two labs', () => {
       ],
       ['a higher throughput', { value: 10, better: 'higher' }, { value: 20 }, 'pass', /now 20 instead of 10/],
       ['another text', { value: 'r1' }, { value: 'r2' }, 'fail', /the measure m is now r2/],
+      [
+        'the latency of a probe that lost packets',
+        { value: 2, better: 'lower', status: 'partial', answered: 0.9 },
+        { value: 9 },
+        'fail',
+        /now 9 instead of 2/,
+      ],
       ['a lower bound', { value: 2, better: 'lower' }, { status: 'partial' }, 'inconclusive', /^$/],
     ] as const) {
       it(`gives "${outcome}" for ${title}`, async () => {
