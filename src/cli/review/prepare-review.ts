@@ -184,7 +184,7 @@ async function readUserScenario(
 
 /** Leaves out the parts that judge a whole sweep, and makes the paths of traces independent of the scenario's place. */
 function toPortableSource({ document, data, file }: Scenario): ScenarioDraft {
-  const { lab, timeline, expect, compare: _compare, hunt: _hunt, ...rest } = document.value as Record<string, unknown>;
+  const { lab, timeline, compare: _compare, hunt: _hunt, ...rest } = document.value as Record<string, unknown>;
   const resolveTraces = (value: unknown, isTrace: boolean): unknown => {
     if (typeof value === 'string') return isTrace ? resolve(dirname(file), value) : value;
     if (Array.isArray(value)) return value.map((item) => resolveTraces(item, false));
@@ -197,7 +197,6 @@ function toPortableSource({ document, data, file }: Scenario): ScenarioDraft {
     name: data.name,
     lab: isMap(lab) ? lab : {},
     timeline: resolveTraces(timeline, false),
-    expect: (expect as readonly object[] | undefined)?.filter((check) => !('reached' in check)),
   };
 }
 

@@ -59,13 +59,14 @@ export function chooseEndpoints(
   const groups = listSides(surveys).flatMap(([, { vrrpGroups }]) => vrrpGroups);
   const advertised = new Set(groups.flatMap(({ addresses }) => addresses));
   const labs = mapSides(surveys, (survey) => readAddresses(survey, advertised));
-  const sideCount = listSides(surveys).length;
+  const isOnAllSides = ({ addresses }: TrafficEndpoint): boolean =>
+    listSides(addresses).length === listSides(surveys).length;
   const families = (['ipv4', 'ipv6'] as const).map((family) => {
     const all = match.nodes.flatMap((node) => toEndpoint(node, family, labs) ?? []);
     const natural = all.filter(({ isRouter, isStable }) => !isRouter || isStable);
     const named = all.filter(({ node }) => listSides(node.names).some(([, name]) => chosen.includes(name)));
-    const wanted = chosen.length > 0 ? named : natural.length < 2 ? all : natural;
-    const usable = wanted.filter(({ addresses }) => listSides(addresses).length === sideCount);
+    const wanted = chosen.length > 0 ? named : natural.filter(isOnAllSides).length < 2 ? all : natural;
+    const usable = wanted.filter(isOnAllSides);
     const kept = chosen.length > 0 ? usable : limitEndpoints(usable);
     const hadTraffic = wanted.filter(({ addresses }) => addresses.old !== undefined).length > 1;
     return {

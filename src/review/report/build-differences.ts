@@ -160,7 +160,7 @@ function buildTimeline(
   samples: PerSide<CaseSample>,
   { holdMs, recoveryMs }: ReviewTiming,
 ): ReportedTimeline | null {
-  const outages = effects.filter(({ of }) => of.type === 'outage');
+  const outages = effects.filter(({ of }) => of.indicator !== undefined);
   const byLabel = new Map(outages.map(({ of }) => [`${of.subject} is ${of.problem}`, of]));
   const rows = [...byLabel].slice(0, MAX_TIMELINE_ROWS).map(([label, { subject, problem }]) => ({
     label,

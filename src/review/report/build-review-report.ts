@@ -185,6 +185,15 @@ function describeCoverage(
   const stuck = cases.flatMap(({ reviewCase: { id, samples } }) =>
     isStuck(samples.old) && isStuck(samples.new) ? id : [],
   );
+  const listFailing = (samples: readonly CaseSample[]): readonly string[] =>
+    samples.flatMap(({ readings }) =>
+      [...readings.values()].flatMap(({ of, value }) => (of.problem === 'failing' && value === 1 ? of.subject : [])),
+    );
+  const failing = cases.flatMap(({ reviewCase: { id, samples } }) =>
+    unique(listFailing(samples.new)).flatMap((check) =>
+      listFailing(samples.old).includes(check) ? `${check} (${id})` : [],
+    ),
+  );
   const sentences = [
     rounds.length > 0 &&
       `Tried ${formatCount(rounds.length, 'failure')}, each at ${moments} with different seeds. A failure lasts ${formatOutage(timing.holdMs)}, and the recovery is observed for ${formatOutage(timing.recoveryMs)}.`,
@@ -192,6 +201,7 @@ function describeCoverage(
     scenarios.length > 0 && `Also compared the checks and measures of ${abbreviate(scenarios)}.`,
     unfollowed.length > 0 &&
       `Left out during failures, because it already happens without one: ${abbreviate(unfollowed.map(getIndicatorKey))}.`,
+    failing.length > 0 && `Both labs fail ${abbreviate(failing)}.`,
     stuck.length > 0 &&
       `Neither lab recovered from ${abbreviate(stuck)} within ${formatOutage(timing.recoveryMs)}. To compare longer times, use --recovery.`,
     traffic.omitted.length > 0 &&

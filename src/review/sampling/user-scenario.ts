@@ -1,4 +1,5 @@
-import type { Report, ReportMeasure } from '../../report/report.ts';
+import { maxOf, sumBy } from '../../collections/lists.ts';
+import type { Report, ReportCheck, ReportMeasure } from '../../report/report.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import type { ScenarioDraft, YamlSection } from '../review-runner.ts';
 import { toDuration } from './lab-experiment.ts';
@@ -28,9 +29,23 @@ export function draftUserScenario(scenario: UserScenario, seed: number, momentMs
 }
 
 export function readUserRun(report: Report): SampleContent {
-  return (
-    readUnusableRun(report) ?? { readings: toReadings([...readChecks(report), ...report.measures.map(readMeasure)]) }
-  );
+  const { checks, measures, reached = [] } = report;
+  const missed = reached
+    .filter(({ outcome }) => outcome !== 'reached')
+    .map(({ name, outcome }) => ({
+      of: createEvent(`the state "${name}"`, 'missed'),
+      value: outcome === 'unknown' ? null : 1,
+    }));
+  const readings = [...readChecks(report), ...checks.flatMap(readViolation), ...missed, ...measures.map(readMeasure)];
+  return readUnusableRun(report) ?? { readings: toReadings(readings) };
+}
+
+/** A check that fails in both labs can still have become worse. */
+function readViolation({ name, outcome, violations, budget }: ReportCheck): readonly Reading[] {
+  if (outcome !== 'fail' && outcome !== 'known') return [];
+  const resolution = maxOf([0, ...budget.flatMap((each) => (each.unit === 'ms' ? each.resolution : []))]);
+  const of = { ...createEvent(`the check "${name}"`, 'violated'), type: 'outage', resolution } as const;
+  return [{ of, value: sumBy(violations, ({ fromMs, toMs }) => toMs - fromMs) }];
 }
 
 function readMeasure(measure: ReportMeasure): Reading {

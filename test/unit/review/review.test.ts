@@ -254,6 +254,26 @@ describe('a review of two labs', () => {
         name === 'mine' ? { measures: [{ name: 'm', unit: '', notes: [], ...measure }] } : {},
     });
 
+    const reporting = (parts: object) => ({ report: (_failures, name) => (name === 'mine' ? parts : {}) });
+
+    it('reports a check that fails in both labs, and now for longer', async () => {
+      const failing = (toMs: number) =>
+        reporting({
+          checks: [{ name: 'up', outcome: 'fail', observed: '', budget: [], violations: [{ fromMs: 0, toMs }] }],
+        });
+      const { report, sentences } = await runModeledReview({ old: failing(1000), new: failing(9000) }, { scenarios });
+      assert.deepEqual(sentences, ['In scenario mine, the check "up" is now violated for 9 s instead of 1 s.']);
+      assert.ok(report.coverage.includes('Both labs fail the check "up" (scenario mine).'));
+    });
+
+    it('reports a state that is no longer reached', async () => {
+      const [old, next] = ['reached', 'not-reached'].map((outcome) =>
+        reporting({ reached: [{ name: 'up', outcome }] }),
+      );
+      const { sentences } = await runModeledReview({ old, new: next }, { scenarios });
+      assert.deepEqual(sentences, ['In scenario mine, the state "up" is now missed.']);
+    });
+
     for (const [title, before, after, outcome, sentence] of [
       ['a higher outage', { value: 2, unit: 's', better: 'lower' }, { value: 4 }, 'fail', /is now 4 s instead of 2 s/],
       [
