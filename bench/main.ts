@@ -12,7 +12,7 @@ import { largeSweepBenchmark } from './large-sweep.ts';
 import { queueBenchmark, workersBenchmark } from './queue.ts';
 import { releaseBenchmark } from './release.ts';
 import { reportBenchmark } from './report.ts';
-import { reviewBenchmarks } from './review.ts';
+import { reviewBenchmark } from './review.ts';
 import { observedRoutersBenchmark, routersBenchmark } from './routers.ts';
 import { startUpBenchmark } from './start-up.ts';
 import { throughputBenchmark } from './throughput.ts';
@@ -40,7 +40,7 @@ const benchmarks: readonly Benchmark[] = [
   largeSweepBenchmark,
   ...huntBenchmarks,
   huntCoverageBenchmark,
-  ...reviewBenchmarks,
+  reviewBenchmark,
 ];
 
 const argv = process.argv.slice(2);

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ReviewReport } from '../src/review/report/review-report.ts';
-import { createMeasurement, skipWithoutKernel, type Benchmark } from './benchmark.ts';
+import { createMeasurement, skipWithoutKernel, type Benchmark, type Measurement } from './benchmark.ts';
 
 const main = fileURLToPath(new URL('../dist/cli/main.js', import.meta.url));
 
@@ -43,11 +43,11 @@ function writeMesh(directory: string, routers: number, linkCount: number, isChan
   writeFileSync(join(directory, 'mesh.clab.yml'), JSON.stringify({ name: 'mesh', topology }));
 }
 
-function review(routers: number, links: number, isChanged: boolean): ReviewReport {
+function review(routers: number, links: number): ReviewReport {
   const cwd = mkdtempSync(join(tmpdir(), 'bench-'));
   try {
     writeMesh(join(cwd, 'old'), routers, links, false);
-    writeMesh(join(cwd, 'new'), routers, links, isChanged);
+    writeMesh(join(cwd, 'new'), routers, links, true);
     spawnSync(process.execPath, [main, 'review', 'old', 'new', '--jobs', '2', '--out', 'out'], {
       cwd,
       stdio: ['ignore', 2, 2],
@@ -58,19 +58,19 @@ function review(routers: number, links: number, isChanged: boolean): ReviewRepor
   }
 }
 
-/** Compares the review of a changed OSPF cost with the review of an unchanged lab. */
-export const reviewBenchmarks: readonly Benchmark[] = [20, 40].map((links) => ({
-  name: `review-${links}`,
+/** Reviews a changed OSPF cost in a lab of 12 routers, with 20 and with 40 links. */
+export const reviewBenchmark: Benchmark = {
+  name: 'review',
   isLong: true,
   skip: skipWithoutKernel,
   run() {
-    const [changed, unchanged] = [review(12, links, true), review(12, links, false)];
-    const against = (value: number): { name: string; value: number } => ({ name: 'no change', value });
+    const [small, large] = [review(12, 20), review(12, 40)];
+    const compare = (name: string, unit: string, get: (report: ReviewReport) => number): Measurement =>
+      createMeasurement(`40 links: ${name}`, get(large), unit, { name: '20 links', value: get(small) });
     return Promise.resolve([
-      createMeasurement('wall time', changed.wallMs / 1000, 's', against(unchanged.wallMs / 1000)),
-      createMeasurement('runs', changed.runCount, '', against(unchanged.runCount)),
-      createMeasurement('differences', changed.differences.length, ''),
-      createMeasurement('open questions', changed.undecided.length, ''),
+      compare('wall time', 's', ({ wallMs }) => wallMs / 1000),
+      compare('runs', '', ({ runCount }) => runCount),
+      compare('differences', '', ({ differences }) => differences.length),
     ]);
   },
-}));
+};

@@ -41,6 +41,8 @@ const QUIET_MS = 3000;
 const TAIL_MS = 3000;
 /** The time until a booted router is reachable varies by one or two retransmission intervals of 5 s. */
 const BOOT_RESOLUTION_MS = 4500;
+/** After a long outage, a sender may wait for its next ARP request, which it sends once a second. */
+const ARP_RESOLUTION_MS = 450;
 /** These signals show state that the addresses and routes do not. */
 const STATE_SIGNAL = /^(?:tree\.state\[|cluster\..*leader$|database\.primary$)/u;
 
@@ -158,12 +160,16 @@ export class LabExperiment {
     const after = { phase: 'recovery', fromMs: endMs, toMs: endMs + this.#timing.recoveryMs, originMs } as const;
     const stopped = listStoppedNodes(failure);
     return this.#indicators.flatMap((indicator) => {
-      if (!indicator.nodes.some((node) => stopped.includes(node))) {
-        return [during, after].flatMap((window) => readOutage(histories, indicator, window) ?? []);
-      }
       // A node that is powered off is unreachable in any lab.
-      const resolutionMs = Math.max(indicator.resolutionMs, BOOT_RESOLUTION_MS);
-      return readOutage(histories, { ...indicator, resolutionMs }, after) ?? [];
+      const isStopped = indicator.nodes.some((node) => stopped.includes(node));
+      const outage = isStopped ? undefined : readOutage(histories, indicator, during);
+      const leastMs = isStopped ? BOOT_RESOLUTION_MS : outage?.value === Infinity ? ARP_RESOLUTION_MS : 0;
+      const recovery = readOutage(
+        histories,
+        { ...indicator, resolutionMs: Math.max(indicator.resolutionMs, leastMs) },
+        after,
+      );
+      return [outage ?? [], recovery ?? []].flat();
     });
   }
 

@@ -16,11 +16,14 @@ export const LINKS = {
   right: ['h2:eth1', 'r2:eth1'],
 };
 
-export function createTopology(links: Record<string, string[]> = LINKS) {
+export function createTopology(links: Record<string, string[]> = LINKS, routers: string[] = []) {
   const names = [...new Set(Object.values(links).flatMap((ends) => ends.map((end) => end.split(':')[0])))];
   const topology = {
     nodes: Object.fromEntries(
-      names.map((name) => [name, { kind: 'linux', image: name.startsWith('r') ? 'chaos/frr' : 'chaos/linux' }]),
+      names.map((name) => [
+        name,
+        { kind: 'linux', image: name.startsWith('r') || routers.includes(name) ? 'chaos/frr' : 'chaos/linux' },
+      ]),
     ),
     links: Object.entries(links).map(([name, endpoints]) => ({ endpoints, vars: { chaos: { name } } })),
   };
@@ -32,6 +35,8 @@ export function createTopology(links: Record<string, string[]> = LINKS) {
 
 export interface LabModel {
   links?: Record<string, string[]>;
+  /** The hosts that run a routing daemon. */
+  routers?: string[];
   /** The address of each host. */
   addresses?: Record<string, string>;
   /** Returns the outage of all flows in ms. `chance` is a random number that depends on the seed and the failure. */
@@ -96,7 +101,7 @@ function simulate(model: LabModel, draft) {
 export async function runModeledReview(models: { old?: LabModel; new: LabModel }, options: object = {}) {
   const runs: { side: string; failures: string[] }[] = [];
   const saved = new Map<string, object>();
-  const topologies = mapSides(models, ({ links }) => createTopology(links));
+  const topologies = mapSides(models, ({ links, routers }) => createTopology(links, routers));
   const defaults = { kinds: FAILURE_KINDS, depth: 1, moments: 2, tolerance: 0.2, holdMs: 60_000 };
   const settings = { ...defaults, seeds: { old: 1, new: 1 }, endpoints: [], scenarios: [], ...options };
   const review = new Review(topologies, settings, {
@@ -115,5 +120,5 @@ export async function runModeledReview(models: { old?: LabModel; new: LabModel }
   });
   const sentences = report.differences.map(({ effects }) => effects[0].sentence);
   const countSamples = (failure: string) => review.cases.find(({ reviewCase }) => reviewCase.id === failure).rounds;
-  return { report, sentences, runs, saved, countSamples, topology: topologies.new };
+  return { review, report, sentences, runs, saved, countSamples, topology: topologies.new };
 }

@@ -3,6 +3,10 @@ import { LINKS, runModeledReview } from './modeled-review.ts';
 
 const only = (failure: string, outage) => (each, chance, isFirst) =>
   each === failure ? (typeof outage === 'function' ? outage(chance, isFirst) : outage) : 0;
+const THREE_HOSTS = {
+  links: { ...LINKS, third: ['h3:eth1', 'r3:eth3'] },
+  addresses: { h1: '10.0.1.10/24', h2: '10.0.2.10/24', h3: '10.0.3.10/24' },
+};
 const CORE = 'black-hole core';
 const inconclusive = (judgement: string) => ({
   verdict: { outcome: 'inconclusive', checks: 'pass', judgement, details: [] },
@@ -228,14 +232,16 @@ describe('a review of two labs', () => {
     }
 
     it('passes with a removed endpoint only if that is allowed', async () => {
-      const old = {
-        links: { ...LINKS, third: ['h3:eth1', 'r3:eth3'] },
-        addresses: { h1: '10.0.1.10/24', h2: '10.0.2.10/24', h3: '10.0.3.10/24' },
-      };
+      const old = THREE_HOSTS;
       const { report } = await runModeledReview({ old, new: {} });
       assert.equal(report.outcome, 'inconclusive');
       assert.deepEqual(report.changes, ['Node h3 was removed.', 'Link third was removed.']);
       assert.equal((await runModeledReview({ old, new: {} }, { allowsRemovedNodes: true })).report.outcome, 'pass');
+    });
+
+    it('keeps sending traffic to a host that has become a router', async () => {
+      const { review } = await runModeledReview({ old: THREE_HOSTS, new: { ...THREE_HOSTS, routers: ['h3'] } });
+      assert.equal(review.followed.length, 6);
     });
 
     it('fails if an endpoint has lost its address', async () => {
