@@ -103,13 +103,28 @@ function computeValue(planned: PlannedMeasure, context: CheckContext, clock: Clo
         : measureStatistic(planned, intervals, context, clock);
     return { status, ...measured, window: span, notes: [...notes, ...measured.notes] };
   }
+  const isCutShort = planned.form !== 'count' && isCutShortByFault(planned, intervals, span.toNs, context);
+  if (isCutShort) notes.push('another fault ended the window while the condition was still true');
   return {
     ...episodeValue,
-    status,
+    status: isCutShort ? 'partial' : status,
     window: span,
     unknownNs: uncertainNs,
     notes: [...notes, ...episodeValue.notes],
   };
+}
+
+/** The window of `of` ends at the next fault. An episode that continues into that fault is longer than its measured part. */
+function isCutShortByFault(
+  { window }: PlannedMeasure,
+  intervals: readonly ValueInterval[],
+  endNs: number,
+  { times }: CheckContext,
+): boolean {
+  if (window.endsAtNextFault !== true || intervals.at(-1)?.value !== true || endNs >= times.endNs) return false;
+  return [...times.steps.values()].some(({ active }) =>
+    active.some(({ fromNs, toNs }) => fromNs <= endNs && endNs < toNs),
+  );
 }
 
 /** A derived signal over a latency must be computed from individual packets, like the latency itself. */

@@ -176,7 +176,8 @@ function describeCoverage(
   const flowCount = followed.filter(({ type }) => type === 'traffic').length;
   const services = unique(followed.flatMap(({ type, subject }) => (type === 'traffic' ? [] : subject)));
   const scenarios = cases.flatMap(({ scenario }) => scenario?.label ?? []);
-  const moments = fewest === most ? formatCount(most, 'moment') : `${fewest} to ${most} moments`;
+  const moments =
+    most === 1 ? 'once' : `at ${fewest === most ? most : `${fewest} to ${most}`} moments with different seeds`;
   const flows = flowCount === 0 ? [] : [`${formatCount(flowCount, 'flow')} at ${rate} packets per second`];
   const isStuck = (samples: readonly CaseSample[]): boolean =>
     samples.some(({ readings }) =>
@@ -196,7 +197,7 @@ function describeCoverage(
   );
   const sentences = [
     rounds.length > 0 &&
-      `Tried ${formatCount(rounds.length, 'failure')}, each at ${moments} with different seeds. A failure lasts ${formatOutage(timing.holdMs)}, and the recovery is observed for ${formatOutage(timing.recoveryMs)}.`,
+      `Tried ${formatCount(rounds.length, 'failure')}, each ${moments}. A failure lasts ${formatOutage(timing.holdMs)}, and the recovery is observed for ${formatOutage(timing.recoveryMs)}.`,
     followed.length > 0 && `Observed ${abbreviate([...flows, ...services])}.`,
     scenarios.length > 0 && `Also compared the checks and measures of ${abbreviate(scenarios)}.`,
     unfollowed.length > 0 &&

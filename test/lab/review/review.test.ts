@@ -49,7 +49,8 @@ describe('chaos review', function () {
 
   it('does not pass two image tags for which it runs the same built-in image', () => {
     PLANTED.vrrpPriority(join(path(), 'lab'));
-    const images = '--old-image keepalived=osixia/keepalived:2.0.19 --new-image keepalived=osixia/keepalived:2.0.20';
+    const images =
+      '--old-image chaos/keepalived=osixia/keepalived:2.0.19 --new-image chaos/keepalived=osixia/keepalived:2.0.20';
     const { undecided } = runReview(path(), `lab ${images} --kind node-stop --rate 2/s --hold 10s --moments 1`, 2);
     assert.match(undecided.join(), /^The change from osixia\/keepalived:2\.0\.19 to .* was not tested/);
   });

@@ -24,6 +24,7 @@ const delayRun: RunSpec = {
 }; // prettier-ignore
 
 describe('evaluateMeasure', () => {
+  const afterCutStart = { ...makeMeasure('time', 'x > 1').window, from: edge('cut', 'start'), endsAtNextFault: true };
   const cases: readonly [string, PlannedMeasure, RunSpec, Partial<MeasureResult>][] = [
     ['sums the time in which a condition is true', makeMeasure('time', 'x > 1', during('cut')), countRun, { value: 5, unit: 's', n: 2, resolution: (0.01 * Math.sqrt(2)) }],
     ['gives the percentage of the window in which a condition is true', makeMeasure('percent', 'x > 1', during('cut')), countRun, { value: 12.5, unit: '%', n: 2, status: 'exact' }],
@@ -40,6 +41,8 @@ describe('evaluateMeasure', () => {
     ['marks a time as exact when the whole window was observed', makeMeasure('time', 'x > 1'), countRun, { status: 'exact' }],
     ['marks a time as partial when data is missing', makeMeasure('time', 'd > 15ms'), delayRun, { status: 'partial' }],
     ['marks a maximum as partial when data is missing', makeMeasure('max', 'd'), delayRun, { status: 'partial' }],
+    ['marks a time as partial when another fault ends its window during an episode', makeMeasure('time', 'x > 1', afterCutStart), { ...countRun, steps: { cut: [20, 60], blip: [31, 35] } }, { value: 1, status: 'partial' }],
+    ['marks a time as exact when its own fault ends during an episode', makeMeasure('time', 'x > 1', afterCutStart), { ...countRun, steps: { cut: [20, 31] } }, { value: 1, status: 'exact' }],
     ['finds the minimum', makeMeasure('min', 'd'), delayRun, { value: 10 }],
     ['finds the maximum', makeMeasure('max', 'd'), delayRun, { value: 70 }],
     ['keeps the unit of a difference', makeMeasure('max', 'd - 5ms'), delayRun, { value: 65, unit: 'ms' }],

@@ -42,6 +42,7 @@ describe('matrix probe', () => {
     const from = ['client-a', 'server'];
     assert.match(getProbeError(matrix, { from: 'server' }), /0 pairs/);
     assert.match(getProbeError(matrix, { from, addresses: { 'fw-a': '10.0.0.1' } }), /not a receiver/);
+    assert.match(getProbeError(matrix, { from, sources: { 'fw-a': '10.0.0.1' } }), /not a sender/);
     assert.match(getProbeError(matrix, { from, family: 'ipv6', addresses: { server: '10.0.0.1' } }), /not an ipv6/);
   });
 });
