@@ -3,7 +3,7 @@ import { groupLinksByNode } from '../../lab/topology.ts';
 import { listStoppedNodes, type LabFailure } from '../lab/failures.ts';
 import type { Review, ReviewSetup, ScheduledCase } from '../review.ts';
 import { describeUnknownValue, getToleratedOutageMs } from '../sampling/judge.ts';
-import type { CaseSample, Reading } from '../sampling/sample.ts';
+import type { CaseSample, ValueReading } from '../sampling/sample.ts';
 import type { SaveScenario } from './build-differences.ts';
 import {
   SEVERITIES,
@@ -23,7 +23,7 @@ interface Assessment {
   readonly gap: string | undefined;
 }
 
-type SampledReading = Reading & { readonly value: number; readonly sample: CaseSample };
+type SampledReading = ValueReading & { readonly value: number; readonly sample: CaseSample };
 
 /** The severities that fail an audit. */
 export const FAILING_SEVERITIES: readonly AuditSeverity[] = ['single-point', 'no-recovery'];
@@ -115,7 +115,7 @@ function assess(
   return { scheduled, failure, severity, evidence, gap };
 }
 
-function isDuplicateAddress({ indicator }: Reading['of']): boolean {
+function isDuplicateAddress({ indicator }: ValueReading['of']): boolean {
   return indicator !== undefined && indicator.signal.endsWith('.holders') && 'atMost' in indicator.condition;
 }
 

@@ -5,7 +5,7 @@ import type { ScenarioDraft } from '../review-runner.ts';
 import type { Review, ScheduledCase } from '../review.ts';
 import { getToleratedLimit, toBadness, type CaseJudgement, type ValueDifference } from '../sampling/judge.ts';
 import { STEADY_MS } from '../sampling/lab-experiment.ts';
-import { getValue, type CaseSample, type ComparedValue } from '../sampling/sample.ts';
+import { getValue, type CaseSample, type ReviewedValue } from '../sampling/sample.ts';
 import { mapSides, type PerSide, type Side } from '../sides.ts';
 import {
   toReportedValue,
@@ -137,7 +137,7 @@ function compareEffects(a: ValueDifference, b: ValueDifference): number {
   return getSize(b) - getSize(a) || isService(b) - isService(a);
 }
 
-function findWorstSample(samples: readonly CaseSample[], of: ComparedValue): CaseSample | undefined {
+function findWorstSample(samples: readonly CaseSample[], of: ReviewedValue): CaseSample | undefined {
   const getBadness = (sample: CaseSample): number => {
     const value = getValue(sample, of);
     return value === null ? -Infinity : toBadness(value, of);
@@ -149,7 +149,7 @@ function findWorstSample(samples: readonly CaseSample[], of: ComparedValue): Cas
 }
 
 /** Returns a limit that the better side meets and the other side exceeds. */
-function getLimit(of: ComparedValue, values: Record<Side, number>, tolerance: number): number {
+function getLimit(of: ReviewedValue, values: Record<Side, number>, tolerance: number): number {
   const [low, high] = [Math.min(values.old, values.new), Math.max(values.old, values.new)];
   return Math.min(getToleratedLimit(low, of, tolerance), (low + high) / 2);
 }

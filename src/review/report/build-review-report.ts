@@ -1,13 +1,10 @@
-import { formatCount, formatList, formatPercent, toSentence } from '../../check/format.ts';
-import { maxOf, minOf, unique } from '../../collections/lists.ts';
-import { formatMs } from '../../report/format-values.ts';
-import { getIndicatorKey } from '../lab/indicators.ts';
+import { formatCount, formatList, toSentence } from '../../check/format.ts';
+import { unique } from '../../collections/lists.ts';
 import type { Review, ReviewSetup } from '../review.ts';
-import { getToleratedOutageMs } from '../sampling/judge.ts';
-import type { CaseSample } from '../sampling/sample.ts';
 import { listSides } from '../sides.ts';
 import { buildAudit, FAILING_SEVERITIES } from './build-audit.ts';
 import { buildDifferences, type SaveScenario } from './build-differences.ts';
+import { describeCoverage } from './describe-coverage.ts';
 import { abbreviate, listChanges } from './list-changes.ts';
 import {
   REVIEW_SCHEMA,
@@ -16,7 +13,6 @@ import {
   type ReviewHeader,
   type ReviewReport,
 } from './review-report.ts';
-import { formatOutage } from './sentences.ts';
 
 export interface ReportInputs {
   readonly header: ReviewHeader;
@@ -164,52 +160,4 @@ function formatHeadline(
     return undecided.length === 1 ? (undecided[0] ?? '') : `${undecided.length} questions remain open.`;
   const nothing = isAudit ? 'no single point of failure' : parts.length > 0 ? 'no regression' : 'no difference';
   return `Found ${formatList([...parts, nothing])} in ${formatCount(failureCount, 'failure')}.`;
-}
-
-function describeCoverage(
-  { cases, followed, unfollowed, settings, topologies }: Review,
-  setup: ReviewSetup,
-): readonly string[] {
-  const { timing, traffic, rate } = setup;
-  const rounds = cases.flatMap((each) => (each.failure === undefined ? [] : each.rounds));
-  const [fewest, most] = [minOf(rounds), maxOf(rounds)];
-  const flowCount = followed.filter(({ type }) => type === 'traffic').length;
-  const services = unique(followed.flatMap(({ type, subject }) => (type === 'traffic' ? [] : subject)));
-  const scenarios = cases.flatMap(({ scenario }) => scenario?.label ?? []);
-  const moments =
-    most === 1 ? 'once' : `at ${fewest === most ? most : `${fewest} to ${most}`} moments with different seeds`;
-  const flows = flowCount === 0 ? [] : [`${formatCount(flowCount, 'flow')} at ${rate} packets per second`];
-  const isStuck = (samples: readonly CaseSample[]): boolean =>
-    samples.some(({ readings }) =>
-      [...readings.values()].some(({ of, value }) => of.phase === 'recovery' && value === Infinity),
-    );
-  const stuck = cases.flatMap(({ reviewCase: { id, samples } }) =>
-    isStuck(samples.old) && isStuck(samples.new) ? id : [],
-  );
-  const listFailing = (samples: readonly CaseSample[]): readonly string[] =>
-    samples.flatMap(({ readings }) =>
-      [...readings.values()].flatMap(({ of, value }) => (of.problem === 'failing' && value === 1 ? of.subject : [])),
-    );
-  const failing = cases.flatMap(({ reviewCase: { id, samples } }) =>
-    unique(listFailing(samples.new)).flatMap((check) =>
-      listFailing(samples.old).includes(check) ? `${check} (${id})` : [],
-    ),
-  );
-  const sentences = [
-    rounds.length > 0 &&
-      `Tried ${formatCount(rounds.length, 'failure')}, each ${moments}. A failure lasts ${formatOutage(timing.holdMs)}, and the recovery is observed for ${formatOutage(timing.recoveryMs)}.`,
-    followed.length > 0 && `Observed ${abbreviate([...flows, ...services])}.`,
-    scenarios.length > 0 && `Also compared the checks and measures of ${abbreviate(scenarios)}.`,
-    unfollowed.length > 0 &&
-      `Left out during failures, because it already happens without one: ${abbreviate(unfollowed.map(getIndicatorKey))}.`,
-    failing.length > 0 && `Both labs fail ${abbreviate(failing)}.`,
-    stuck.length > 0 &&
-      `Neither lab recovered from ${abbreviate(stuck)} within ${formatOutage(timing.recoveryMs)}. To compare longer times, use --recovery.`,
-    traffic.omitted.length > 0 &&
-      `The lab is large, so no traffic was sent to ${abbreviate(traffic.omitted)}. Choose the nodes with --endpoint.`,
-    topologies.old === undefined
-      ? 'Each time is the longest one observed.'
-      : `Each time is the longest one observed. Changes of up to ${formatPercent(settings.tolerance)}${flowCount === 0 ? '' : `, or of ${formatMs(getToleratedOutageMs(1000 / rate))} of lost traffic,`} are ignored.`,
-  ];
-  return sentences.filter((sentence) => sentence !== false);
 }

@@ -4,7 +4,7 @@ import { describeFailure, type LabFailure } from '../lab/failures.ts';
 import type { ReviewTiming } from '../lab/timing.ts';
 import type { ScheduledCase } from '../review.ts';
 import type { ValueDifference } from '../sampling/judge.ts';
-import type { ComparedValue } from '../sampling/sample.ts';
+import type { ReviewedValue } from '../sampling/sample.ts';
 
 /** Outages vary with the moment of the failure, so two significant digits are enough. */
 export function formatOutage(ms: number): string {
@@ -12,7 +12,7 @@ export function formatOutage(ms: number): string {
 }
 
 /** Returns the start of a sentence about a case, such as 'When link core fails silently'. */
-export function describeCase({ failure, scenario }: ScheduledCase, phase?: ComparedValue['phase']): string {
+export function describeCase({ failure, scenario }: ScheduledCase, phase?: ReviewedValue['phase']): string {
   if (scenario !== undefined) return `In scenario ${scenario.label}`;
   if (failure === undefined) return 'Without any failure';
   return phase === 'recovery' ? `After ${describeFailure(failure, 'recovery')}` : `When ${describeFailure(failure)}`;
@@ -21,7 +21,7 @@ export function describeCase({ failure, scenario }: ScheduledCase, phase?: Compa
 /** Returns 'for 3 s' or 'until the link recovers'. */
 export function describeDuration(
   ms: number,
-  phase: ComparedValue['phase'],
+  phase: ReviewedValue['phase'],
   failure: LabFailure | undefined,
   timing: ReviewTiming,
 ): string {

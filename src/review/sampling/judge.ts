@@ -1,5 +1,5 @@
 import { maxOf, unique } from '../../collections/lists.ts';
-import { getEstimatedValue, getValue, listComparedValues, type CaseSample, type ComparedValue } from './sample.ts';
+import { getEstimatedValue, getValue, listReviewedValues, type CaseSample, type ReviewedValue } from './sample.ts';
 
 export interface JudgeSettings {
   /** The number of samples with a value that each side needs. */
@@ -12,7 +12,7 @@ export interface JudgeSettings {
 
 /** A value whose worst cases differ by more than the tolerance. */
 export interface ValueDifference {
-  readonly of: ComparedValue;
+  readonly of: ReviewedValue;
   readonly change: 'worse' | 'better' | 'changed';
   /** The worst case of each side. */
   readonly old: number;
@@ -28,7 +28,7 @@ export interface CaseJudgement {
 }
 
 /** Returns the values of the old side, one for each sample, or undefined to leave the value out. */
-export type OldValues = (of: ComparedValue) => readonly (number | null)[] | undefined;
+export type OldValues = (of: ReviewedValue) => readonly (number | null)[] | undefined;
 
 type SideValues = Readonly<Record<'old' | 'new', readonly (number | null)[]>>;
 
@@ -64,7 +64,7 @@ export function countNeededSamples(maxPValue: number): number {
 }
 
 /** Returns the highest value that does not differ from this one. */
-export function getToleratedLimit(value: number, of: ComparedValue, tolerance: number): number {
+export function getToleratedLimit(value: number, of: ReviewedValue, tolerance: number): number {
   const least = of.type === 'outage' ? getToleratedOutageMs(of.resolution) : RESOLUTIONS_PER_DIFFERENCE * of.resolution;
   return value + Math.max(least, tolerance * Math.abs(value));
 }
@@ -75,7 +75,7 @@ export function getToleratedOutageMs(resolutionMs: number): number {
 }
 
 /** Maps a value to a scale on which higher is worse. The mapping is its own inverse. */
-export function toBadness(value: number, { better, unit }: ComparedValue): number {
+export function toBadness(value: number, { better, unit }: ReviewedValue): number {
   if (better !== 'higher') return value;
   return unit === '%' ? 100 - value : -value;
 }
@@ -88,7 +88,7 @@ export function judgeCase(
 ): CaseJudgement {
   const differences: ValueDifference[] = [];
   const gaps = [...findSampleGaps(samples, settings.minSamples)];
-  for (const of of listComparedValues([...samples.old, ...samples.new])) {
+  for (const of of listReviewedValues([...samples.old, ...samples.new])) {
     const read = (get: typeof getValue): SideValues | undefined => {
       const old = getOldValues ? getOldValues(of) : samples.old.map((sample) => get(sample, of));
       return old && { old, new: samples.new.map((sample) => get(sample, of)) };
@@ -113,11 +113,11 @@ export function judgeCase(
   return { differences, gaps };
 }
 
-function listKnown(values: SideValues['old'], of: ComparedValue): readonly number[] {
+function listKnown(values: SideValues['old'], of: ReviewedValue): readonly number[] {
   return values.flatMap((value) => (value === null ? [] : toBadness(value, of)));
 }
 
-export function describeUnknownValue(of: ComparedValue, { readings }: CaseSample, where: string): string {
+export function describeUnknownValue(of: ReviewedValue, { readings }: CaseSample, where: string): string {
   const detail = readings.get(of.key)?.detail;
   const question =
     of.type === 'measure'
@@ -137,7 +137,7 @@ function findSampleGaps(samples: Readonly<Record<'old' | 'new', readonly CaseSam
 }
 
 function compareWorstCases(
-  of: ComparedValue,
+  of: ReviewedValue,
   oldValues: readonly number[],
   newValues: readonly number[],
   { tolerance, maxPValue }: JudgeSettings,

@@ -18,7 +18,7 @@ import {
   readUnusableRun,
   toOutageValue,
 } from './read-run.ts';
-import { createEvent, toReadings, type Reading, type SampleContent, type ValueLimit } from './sample.ts';
+import { createEvent, toReadings, type ValueReading, type SampleContent, type ValueLimit } from './sample.ts';
 
 /** A failure at an offset in the hello interval. */
 export interface TimedFailure {
@@ -154,7 +154,7 @@ export class LabExperiment {
     });
   }
 
-  #readOutages(histories: SignalHistories, failure: LabFailure, originMs: number): readonly Reading[] {
+  #readOutages(histories: SignalHistories, failure: LabFailure, originMs: number): readonly ValueReading[] {
     const endMs = originMs + this.#timing.holdMs;
     const during = { phase: 'failure', fromMs: originMs, toMs: endMs, originMs } as const;
     const after = { phase: 'recovery', fromMs: endMs, toMs: endMs + this.#timing.recoveryMs, originMs } as const;
@@ -174,7 +174,7 @@ export class LabExperiment {
   }
 
   /** A flow that could have crossed the failure would have been lost for about as long as the others. */
-  #estimateOutages(failure: LabFailure, outages: readonly Reading[]): readonly Reading[] {
+  #estimateOutages(failure: LabFailure, outages: readonly ValueReading[]): readonly ValueReading[] {
     const stopped = listStoppedNodes(failure);
     const isBystander = ({ nodes }: Indicator): boolean => !nodes.some((node) => stopped.includes(node));
     const flows = this.listExposedFlows(failure, 'by-chance').filter(isBystander);

@@ -7,14 +7,14 @@ import { getIndicatorKey, isMet, type Indicator } from '../lab/indicators.ts';
 import {
   createEvent,
   toReadings,
-  type ComparedValue,
-  type Reading,
+  type ReviewedValue,
+  type ValueReading,
   type RelativeSpan,
   type SampleContent,
 } from './sample.ts';
 
 export interface ReadingWindow {
-  readonly phase: ComparedValue['phase'];
+  readonly phase: ReviewedValue['phase'];
   readonly fromMs: number;
   readonly toMs: number;
   /** The time from which spans are counted. */
@@ -34,7 +34,7 @@ export function readOutage(
   histories: SignalHistories,
   indicator: Indicator,
   window: ReadingWindow,
-): Reading | undefined {
+): ValueReading | undefined {
   const { phase, toMs, originMs } = window;
   const resolution = indicator.resolutionMs;
   const { violated, unknownMs } = findViolations(histories, indicator, window);
@@ -48,7 +48,7 @@ export function readOutage(
   };
 }
 
-export function toOutageValue(indicator: Indicator, phase: ComparedValue['phase'], windowMs: number): ComparedValue {
+export function toOutageValue(indicator: Indicator, phase: ReviewedValue['phase'], windowMs: number): ReviewedValue {
   const { subject, problem, resolutionMs, backgroundRatio = 0, type } = indicator;
   const resolution = Math.max(resolutionMs, backgroundRatio * windowMs);
   const key = `${phase} ${getIndicatorKey(indicator)}`;
@@ -107,7 +107,7 @@ export function readUnusableRun({ run, verdict, dose, host }: Report): SampleCon
 }
 
 /** Reads the checks that did not pass. They include the built-in checks for crashes and restarts. */
-export function readChecks({ checks }: Report): readonly Reading[] {
+export function readChecks({ checks }: Report): readonly ValueReading[] {
   return checks
     .filter(({ outcome }) => outcome !== 'pass')
     .map((check) => ({

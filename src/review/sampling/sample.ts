@@ -3,7 +3,7 @@ import type { ScenarioDraft } from '../review-runner.ts';
 import type { Side } from '../sides.ts';
 
 /** Something that a review compares between the sides. */
-export interface ComparedValue {
+export interface ReviewedValue {
   readonly key: string;
   /**
    * - outage: the time for which an indicator was violated, in ms. It is infinite if the violation did not end.
@@ -25,8 +25,8 @@ export interface ComparedValue {
 /** A period relative to the start of a failure, in ms. */
 export type RelativeSpan = readonly [fromMs: number, toMs: number];
 
-export interface Reading {
-  readonly of: ComparedValue;
+export interface ValueReading {
+  readonly of: ReviewedValue;
   /** Null if the value is unknown. */
   readonly value: number | null;
   readonly spans?: readonly RelativeSpan[];
@@ -39,9 +39,9 @@ export interface CaseSample {
   readonly seed: number;
   readonly momentMs: number;
   /** An outage or an event without a reading is 0, unless the sample has a problem. */
-  readonly readings: ReadonlyMap<string, Reading>;
+  readonly readings: ReadonlyMap<string, ValueReading>;
   /** The outages that flows would have had on another one of their equal-cost paths. They were not measured. */
-  readonly estimates?: ReadonlyMap<string, Reading> | undefined;
+  readonly estimates?: ReadonlyMap<string, ValueReading> | undefined;
   /** The reason why the sample has no values besides its readings. */
   readonly problem?: string | undefined;
 }
@@ -57,33 +57,33 @@ export interface ReviewCase {
 }
 
 export interface ValueLimit {
-  readonly of: ComparedValue;
+  readonly of: ReviewedValue;
   readonly limit: number;
 }
 
-export function getValue({ readings, problem }: CaseSample, { key, type }: ComparedValue): number | null {
+export function getValue({ readings, problem }: CaseSample, { key, type }: ReviewedValue): number | null {
   const reading = readings.get(key);
   if (reading !== undefined) return reading.value;
   return problem !== undefined || type === 'measure' ? null : 0;
 }
 
 /** Like `getValue`, but returns the estimate if it is higher. */
-export function getEstimatedValue(sample: CaseSample, of: ComparedValue): number | null {
+export function getEstimatedValue(sample: CaseSample, of: ReviewedValue): number | null {
   const value = getValue(sample, of);
   return value === null ? null : Math.max(value, sample.estimates?.get(of.key)?.value ?? -Infinity);
 }
 
 /** Lists the values that have a reading or an estimate in any of these samples. */
-export function listComparedValues(samples: readonly CaseSample[]): readonly ComparedValue[] {
+export function listReviewedValues(samples: readonly CaseSample[]): readonly ReviewedValue[] {
   const all = samples.flatMap(({ readings, estimates }) => [...readings.values(), ...(estimates?.values() ?? [])]);
   return [...new Map(all.map(({ of }) => [of.key, of])).values()];
 }
 
-export function toReadings(readings: readonly Reading[]): CaseSample['readings'] {
+export function toReadings(readings: readonly ValueReading[]): CaseSample['readings'] {
   return new Map(readings.map((reading) => [reading.of.key, reading]));
 }
 
-export function createEvent(subject: string, problem: string, phase: ComparedValue['phase'] = 'run'): ComparedValue {
+export function createEvent(subject: string, problem: string, phase: ReviewedValue['phase'] = 'run'): ReviewedValue {
   return {
     key: `${phase} ${subject} ${problem}`,
     type: 'event',

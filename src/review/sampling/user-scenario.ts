@@ -4,7 +4,7 @@ import { isMap } from '../../scenario/is-map.ts';
 import type { ScenarioDraft, YamlSection } from '../review-runner.ts';
 import { toDuration } from './lab-experiment.ts';
 import { readChecks, readUnusableRun } from './read-run.ts';
-import { createEvent, toReadings, type Reading, type SampleContent } from './sample.ts';
+import { createEvent, toReadings, type ValueReading, type SampleContent } from './sample.ts';
 
 /** One combination of parameter values of a scenario that the user has added to a review. */
 export interface UserScenario {
@@ -41,14 +41,14 @@ export function readUserRun(report: Report): SampleContent {
 }
 
 /** A check that fails in both labs can still have become worse. */
-function readViolation({ name, outcome, violations, budget }: ReportCheck): readonly Reading[] {
+function readViolation({ name, outcome, violations, budget }: ReportCheck): readonly ValueReading[] {
   if (outcome !== 'fail' && outcome !== 'known') return [];
   const resolution = maxOf([0, ...budget.flatMap((each) => (each.unit === 'ms' ? each.resolution : []))]);
   const of = { ...createEvent(`the check "${name}"`, 'violated'), type: 'outage', resolution } as const;
   return [{ of, value: sumBy(violations, ({ fromMs, toMs }) => toMs - fromMs) }];
 }
 
-function readMeasure(measure: ReportMeasure): Reading {
+function readMeasure(measure: ReportMeasure): ValueReading {
   const { name, value, unit, better, resolution, notes, answered = 0 } = measure;
   const subject = `the measure ${name}`;
   // A latency always describes only the answered packets.
