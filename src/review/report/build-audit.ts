@@ -59,7 +59,12 @@ export function buildAudit(
     );
   return {
     failures: assessments.map((assessment, index) => toAuditedFailure(assessment, index + 1, setup, save)),
-    undecided: assessments.flatMap(({ scheduled, gap }) =>
+    undecided: [
+      ...review.cases
+        .filter(({ failure }) => failure === undefined)
+        .map((scheduled) => ({ scheduled, gap: findSteadyGap(scheduled) })),
+      ...assessments,
+    ].flatMap(({ scheduled, gap }) =>
       gap === undefined ? [] : `${describeCase(scheduled)}, ${gap.replace(/\.$/u, '')}.`,
     ),
   };
@@ -75,12 +80,7 @@ function assess(
   const readings = samples
     .flatMap((sample) => [...sample.readings.values()].map((reading) => ({ ...reading, sample })))
     .filter(({ of }) => !ignoredKeys.has(of.key) && !ignoredKeys.has(of.key.replace('recovery', 'failure')));
-  const unknown = readings.find(({ value }) => value === null);
-  const problem = samples.find((sample) => sample.problem !== undefined)?.problem;
-  const gap =
-    problem === undefined
-      ? unknown && describeUnknownValue(unknown.of, unknown.sample, '')
-      : `a run has no result: ${problem}`;
+  const gap = findGap(samples);
   const known = readings
     .filter((reading): reading is SampledReading => reading.value !== null && reading.sample.problem === undefined)
     .sort((a, b) => Number(b.value > a.value) - Number(a.value > b.value));
@@ -113,6 +113,22 @@ function assess(
     [],
   ];
   return { scheduled, failure, severity, evidence, gap };
+}
+
+function findGap(samples: readonly CaseSample[]): string | undefined {
+  const [gap] = samples.flatMap((sample) => {
+    if (sample.problem !== undefined) return `a run has no result: ${sample.problem}`;
+    return [...sample.readings.values()].flatMap(({ of, value }) =>
+      value === null ? describeUnknownValue(of, sample, '') : [],
+    );
+  });
+  return gap;
+}
+
+/** A check can fail without any failure too, for example if a daemon crashes with some seeds. */
+function findSteadyGap({ reviewCase: { samples } }: ScheduledCase): string | undefined {
+  const failed = samples.new.flatMap(({ readings }) => [...readings.values()]).find(({ of }) => of.type === 'event');
+  return findGap(samples.new) ?? failed?.detail;
 }
 
 function isDuplicateAddress({ indicator }: ValueReading['of']): boolean {

@@ -350,6 +350,16 @@ describe('an audit of one lab', () => {
     );
   });
 
+  it('is inconclusive if a run without failures has no result', async () => {
+    const { report } = await runModeledReview({
+      new: { report: (_failures, name) => (name === 'steady' ? inconclusive('no log') : {}) },
+    });
+    assert.deepEqual(
+      [report.outcome, report.headline],
+      ['inconclusive', 'Without any failure, a run has no result: no log.'],
+    );
+  });
+
   it('is inconclusive if the effect of a failure is unknown', async () => {
     const { report } = await runModeledReview({ new: { outage: only(CORE, 'unknown') } });
     assert.deepEqual([report.outcome, report.failures[0].severity], ['inconclusive', 'unknown']);
