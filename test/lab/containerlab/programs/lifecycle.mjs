@@ -89,7 +89,10 @@ const probe = await startIcmp(
     signal: abort.signal,
     set: (path, value) => values.set(path, value),
     emit: () => undefined,
-    every: (periodNs, body) => setInterval(body, periodNs / 1e6).unref(),
+    every(periodNs, body) {
+      const timer = setInterval(body, periodNs / 1e6).unref();
+      return () => clearInterval(timer);
+    },
   },
 );
 linkNamespace.onReport((reports) => reports.forEach((report) => probe.onReport(report)));
