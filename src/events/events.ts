@@ -83,6 +83,11 @@ export type RunEventBody =
    */
   | { readonly type: 'gap'; readonly source: string; readonly lost: number; readonly since: number }
   /**
+   * An extra poll, at a step boundary or at the end of the run. Every known signal of `source` was sampled at or after
+   * `since`, and the results are in the log by `t`. A change that is logged after `t` therefore happened after `since`.
+   */
+  | { readonly type: 'polled'; readonly source: string; readonly since: number }
+  /**
    * The recovery condition has been true since `since`. If it is not met in time, 'not-recovered' is logged instead.
    */
   | { readonly type: 'recovered'; readonly since: number }

@@ -5,6 +5,7 @@ const LOG_ONLY_TYPES = [
   'node-up',
   'service-started',
   'signal-declared',
+  'polled',
   'in-force',
   'dose',
   'frame',
