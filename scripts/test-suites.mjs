@@ -1,6 +1,6 @@
 /**
  * Assigns every file under test/ to exactly one suite. CONTRIBUTING.md describes the suites. A lab test that is not
- * listed here runs in the `real-time` suite, which is safe for every test but slower.
+ * listed here runs in the `warp` suite, where it may have to wait for the CPU.
  */
 import { fileURLToPath } from 'node:url';
 import { globSync } from 'tinyglobby';
@@ -12,105 +12,43 @@ const QUICK = [
   'run/flaky-wan',
 ];
 
-/** The other lab tests that use only the warp clock. Their results do not depend on when they get the CPU. */
-const WARP = [
-  'fault/admin-down',
-  'fault/concurrent-node-faults',
-  'fault/bgp/bgp',
-  'fault/crafted-frames',
-  'fault/databases',
-  'fault/disks/disks',
-  'fault/dns-ends/dns-ends',
-  'fault/exit-after-restart',
-  'fault/healing/healing',
-  'fault/move/kept',
-  'fault/nfs/nfs',
-  'fault/no-effect',
-  'fault/programs',
-  'fault/reboot/reboot',
-  'fault/rejected-frr-command',
-  'fault/two-tags/two-tags',
-  'observe/assertions/assertions',
-  'observe/bonds/bonds',
-  'observe/derived-signals',
-  'observe/bird',
-  'observe/frr-cross-check',
-  'observe/frr',
-  'observe/observers',
-  'observe/routes-constructs',
-  'observe/routes-differential',
-  'observe/routes-redirects',
-  'observe/routes-unannounced',
-  'observe/routes',
-  'observe/rstp',
-  'observe/tables',
-  'observe/unknowns',
-  'observe/values',
-  'observe/values-etcd',
-  'probe/custom-clients/behaviors',
-  'probe/custom-clients/redis',
-  'probe/clusters',
-  'probe/dns-failover',
-  'probe/https',
-  'probe/local-client',
-  'probe/path',
-  'probe/requests',
-  'probe/results',
-  'probe/scale',
-  'probe/shared-address/shared-address',
-  'probe/sockets',
-  'probe/databases',
-  'run/acts-and-guards',
-  'run/convergence',
-  'run/debug',
-  'run/documented-examples',
-  'run/example-nats',
-  'run/export',
-  'run/flaps',
-  'run/from-your-tests',
-  'run/late-outage',
-  'run/live-targets',
-  'run/batches',
-  'run/lost-writes',
-  'run/managed-nodes/managed-nodes',
-  'run/not-delivered',
-  'run/other-cpu',
-  'run/repeatability/probe-timing',
-  'run/repeatability/real-time-policy',
-  'run/repeatability/repeatability',
-  'run/repeatability/seeds',
-  'run/repeatability/system-calls',
-  'run/reached',
-  'run/variants',
-  'hunt/hunt',
-  'review/review',
-  'run/rings',
-  'run/shards',
-  'run/routed-sites',
-  'run/storms',
-  'run/stp-cut',
-  'run/stretched-gateways',
-  'run/trace',
-  'run/triggers',
-  'run/vrrp-loss',
-  'run/why',
-  'service/built-in',
-  'service/corosync',
-  'service/etcd',
-  'service/galera',
-  'service/haproxy',
-  'service/postgres',
-  'service/redis',
+/**
+ * The lab tests that use the real clock, or whose result depends on when they get the CPU. A name that ends with a
+ * slash stands for a folder.
+ */
+const REAL_TIME = [
+  'clab/public-labs',
+  'cli/',
+  'containerlab/',
+  'fault/node-contract',
+  'images/file-attributes',
+  'images/foreign-images',
+  'kernel/confinement',
+  'kernel/doctor',
+  'kernel/leftovers',
+  'kernel/run-during-build',
+  'kernel/sandbox',
+  'kernel/stall',
+  'machine/',
+  'queue/',
+  'remote/',
+  'run/ordinary-user',
+  'run/packets',
+  'run/run-scenario',
+  'run/versions',
+  'run/vrrp-silent-cut',
+  'undo/',
+  'wire/',
 ];
 
 /**
- * Slow tests of features that shorter tests cover at least in part. `.ci/run` leaves them to `npm run test:soak`. The
- * tests in test/lab/findings belong to this suite too.
+ * Slow tests of features that shorter tests cover at least in part. `.ci/run` leaves them to `npm run test:soak`.
  */
 const EXTENDED = [
   'containerlab/flaky-wan',
   'containerlab/managed-nodes',
   'containerlab/public-labs',
+  'findings/',
   'machine/attached/ledger',
   'machine/docker-location',
   'machine/lab-commands',
@@ -150,6 +88,7 @@ const GROUPS = {
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const labFile = (name) => `test/lab/${name}.test.ts`;
+const matches = (name, file) => (name.endsWith('/') ? file.startsWith(`test/lab/${name}`) : file === labFile(name));
 
 /** A selection of tests that cannot be run. */
 export class SelectionError extends Error {}
@@ -161,9 +100,10 @@ export function getSuite(file) {
   if (!file.startsWith('test/lab/')) {
     throw new SelectionError(`${file} is in no suite. Add its folder to scripts/test-suites.mjs.`);
   }
-  if (QUICK.map(labFile).includes(file)) return 'quick';
-  if (file.startsWith('test/lab/findings/') || EXTENDED.map(labFile).includes(file)) return 'extended';
-  return WARP.map(labFile).includes(file) ? 'warp' : 'real-time';
+  const isListedIn = (list) => list.some((name) => matches(name, file));
+  if (isListedIn(QUICK)) return 'quick';
+  if (isListedIn(EXTENDED)) return 'extended';
+  return isListedIn(REAL_TIME) ? 'real-time' : 'warp';
 }
 
 /**
@@ -173,7 +113,9 @@ export function getSuite(file) {
  * @param all every test file of the repository
  */
 export function selectTests(names, except = [], all = globSync('test/**/*.test.ts', { cwd: root })) {
-  const stale = [...QUICK, ...WARP, ...EXTENDED, ...LONG].map(labFile).filter((file) => !all.includes(file));
+  const stale = [...QUICK, ...REAL_TIME, ...EXTENDED, ...LONG].filter(
+    (name) => !all.some((file) => matches(name, file)),
+  );
   if (stale.length > 0) {
     throw new SelectionError(`scripts/test-suites.mjs lists missing files: ${stale.join(', ')}`);
   }

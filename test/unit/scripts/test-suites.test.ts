@@ -25,8 +25,10 @@ function testsRunBy(line) {
 }
 
 describe('test suites', () => {
-  it('put a lab test that is not declared into the real-time suite', () => {
-    assert.equal(getSuite('test/lab/fault/new.test.ts'), 'real-time');
+  it('put a lab test that is not declared into the warp suite, unless its folder is listed', () => {
+    assert.equal(getSuite('test/lab/fault/new.test.ts'), 'warp');
+    assert.equal(getSuite('test/lab/wire/new.test.ts'), 'real-time');
+    assert.equal(getSuite('test/lab/findings/new.test.ts'), 'extended');
   });
 
   it('reject a test outside the known layers', () => {
@@ -35,8 +37,8 @@ describe('test suites', () => {
   });
 
   it('reject a listed file that no longer exists', () => {
-    const all = everyTest.filter((file) => file !== 'test/lab/run/storms.test.ts');
-    assert.throws(() => selectTests(['fast'], [], all), /missing files: .*storms/u);
+    const all = everyTest.filter((file) => file !== 'test/lab/run/resync.test.ts');
+    assert.throws(() => selectTests(['fast'], [], all), /missing files: .*resync/u);
   });
 
   it('reject an unknown name and an empty selection', () => {
