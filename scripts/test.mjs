@@ -20,6 +20,8 @@ const settings = require('../.mocharc.cjs');
 const { timeoutFor } = require('./test-timeouts.cjs');
 const PRIORITY_MODULE = fileURLToPath(new URL('priority.mjs', import.meta.url));
 const CPUS = availableParallelism();
+/** Each group starts a worker. Larger groups save its start-up time, but leave a CPU idle for longer at the end. */
+const FILES_PER_GROUP = 4;
 
 const files = selectedFiles();
 const filesInSuites = (...suites) => files.filter((file) => suites.includes(getSuite(file)));
@@ -77,12 +79,22 @@ async function runLabs(realTime, warp) {
   const hasPriority = await createPriorityGroup();
   // Without priority the two suites share the CPUs.
   const jobs = hasPriority ? CPUS : Math.ceil(CPUS / 2);
-  const warpJobs = Math.max(jobs - 1, 1);
-  // A single warp worker takes longer than the real-time suite. The last quarter of its files then uses the free CPU.
-  const split = warpJobs === 1 ? Math.ceil(warp.length * 0.75) : warp.length;
-  const runRealTimeAndRest = async () =>
-    (await run(realTime, jobs, { require: hasPriority ? [PRIORITY_MODULE] : [] })) + (await run(warp.slice(split), 1));
-  return Promise.all([runRealTimeAndRest(), run(warp.slice(0, split), warpJobs)]);
+  const realTimeRun = run(realTime, jobs, { require: hasPriority ? [PRIORITY_MODULE] : [] });
+  // A pool of mocha cannot grow, so each CPU takes groups of files from one queue. Some start after the real-time suite.
+  const groups = dealIntoGroups(warp).values();
+  const runWarpOnCpu = async (cpu) => {
+    if (cpu >= Math.max(jobs - 1, 1)) await realTimeRun;
+    let failed = 0;
+    for (const group of groups) failed += await run(group, 1);
+    return failed;
+  };
+  return Promise.all([realTimeRun, ...Array.from({ length: CPUS }, (_, cpu) => runWarpOnCpu(cpu))]);
+}
+
+/** Deals the files like cards, so that the long ones at the start go into different groups. */
+function dealIntoGroups(files) {
+  const count = Math.ceil(files.length / FILES_PER_GROUP);
+  return Array.from({ length: count }, (_, group) => files.filter((_file, index) => index % count === group));
 }
 
 /** @returns the number of failed tests */
