@@ -1,7 +1,7 @@
 /**
  * Some real-time tests accept "inconclusive" when the host was too slow, because requiring a pass would make them
  * depend on the speed of the machine. A bug that made every run late would then go unnoticed, so these runs are
- * counted: at least one of them must pass.
+ * counted: at least half of them must pass.
  */
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -31,9 +31,9 @@ export function openTally(): { close(): TallyResult } {
       if (outcomes.length === 0) return {};
       const passed = outcomes.filter((outcome) => outcome === 'pass').length;
       const summary = `Real-time runs that tolerate a slow host: ${passed} passed, ${outcomes.length - passed} inconclusive.`;
-      if (passed > 0) return { summary };
+      if (2 * passed >= outcomes.length) return { summary };
       const problem =
-        'Failed: no real-time run reached a pass. Either this machine is overloaded, or chaos has become too slow.';
+        'Failed: most real-time runs were inconclusive. Either this machine is overloaded, or chaos has become too slow.';
       return { summary, problem };
     },
   };

@@ -227,10 +227,11 @@ recovery: 1s
     assert.equal((JSON.parse(stdout) as { seed: number }).seed, 7);
   });
 
-  it('schema prints JSON Schemas that compile', async () => {
+  it('schema prints JSON Schemas that compile and reject a wrong document', async () => {
     for (const schemaName of ['scenario', 'report']) {
       const schema = JSON.parse((await runInProcess(['schema', schemaName])).stdout) as object;
-      new Ajv2020({ strict: false, validateFormats: false }).compile(schema);
+      const isValid = new Ajv2020({ strict: false, validateFormats: false }).compile(schema);
+      assert.equal(isValid({ name: 7 }), false, schemaName);
     }
   });
 

@@ -49,18 +49,16 @@ describe('routing between sites, compared with a stretched VLAN', function () {
   });
 
   it('a health check withdraws the route of a hung server, and of a healthy server under loss', async () => {
-    // At this loss rate, three of four checks fail in the handshake. keepalived also stalls for seconds and can run its
-    // scripts out of order, so whether the lab recovers in time depends on the seed.
-    const params = ['--set', 'loss=50%', '--set', 'lasting=40s'];
-    const run = await chaosRun('scenarios/route-health-injection.yml', ...params, ...WARP);
-    const report = onlyReport(run);
-    assert.ok(['pass', 'fail'].includes(report.verdict.outcome), run.output);
+    const report = await passingRun('route-health-injection');
     assertMeasures(report, {
       'unchecked-outage[hang]': [9, 12.1],
       'eager-outage[hang]': [0.4, 3],
       'patient-outage[hang]': [4, 8.5],
-      'eager-withdrawals': [1, 40],
-      'eager-nowhere': [1, 40.1],
+      // At 10 % loss, one of five checks fails, and three in a row rarely do. Each step has about 50 checks in 60 s.
+      'eager-withdrawals': [1, 16],
+      'patient-withdrawals': [0, 4],
+      'eager-nowhere': [0.1, 25],
+      'patient-nowhere': [0, 5],
     });
   });
 });

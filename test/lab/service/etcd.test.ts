@@ -16,6 +16,22 @@ describe('an etcd cluster with the warp clock', function () {
     assert.ok(getMeasure(onlyReport(run), 'elections') >= 3);
   });
 
+  // The limits in the scenario allow for a split vote. The term shows how many elections this run needed.
+  it('needs one to two seconds for each election after the cut', () => {
+    const [CUT_S, POLL_S, HEARTBEAT_S] = [1, 0.5, 0.1];
+    const events = run.logs[0]
+      .trimEnd()
+      .split('\n')
+      .map((line) => JSON.parse(line));
+    const valueAt = (signal, ns) => events.findLast((event) => event.signal === signal && event.t <= ns).value;
+    const notNew = [valueAt('db.leader', 0), 'none', null];
+    const elected = events.find(({ signal, t, value }) => signal === 'db.leader' && t > 0 && !notNew.includes(value));
+    const elections = valueAt('db.term', elected.t) - valueAt('db.term', 0);
+    const tookS = elected.t / 1e9 - CUT_S;
+    // The timeout starts with the last heartbeat before the cut, and counts whole heartbeat intervals.
+    assert.ok(tookS >= 1 - 2 * HEARTBEAT_S && tookS <= 2 * elections + POLL_S, `${elections} in ${tookS} s`);
+  });
+
   it('reports cluster-wide signals as unknown while a member is paused', () => {
     assert.match(run.logs[0] ?? '', /"signal":"db.leaders","value":null/);
   });

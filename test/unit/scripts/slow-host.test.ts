@@ -17,8 +17,10 @@ const VERDICTS = {
 };
 
 /** Returns a test file that passes one report to `assertRunPassed`. */
-function testFile(outcome) {
+function testFile(kind) {
+  const [outcome, clock = 'real'] = kind.split(' ');
   const report = {
+    run: { clock },
     verdict: VERDICTS[outcome],
     host: { problems: outcome === 'slow' ? ['the engine stalled'] : [] },
     dose: { outcome: 'delivered', problems: [] },
@@ -58,13 +60,13 @@ describe('tests that tolerate a slow host', () => {
 
   const runner = ['--import=tsx', 'scripts/test.mjs', 'all'];
 
-  it('fail the suite when no run reaches a pass', () => {
-    const { status, output } = run(runner, 'slow', 'slow');
-    assert.match(output, /2 passing[^]*0 passed, 2 inconclusive[^]*no real-time run reached/u);
+  it('fail the suite when most real-time runs are inconclusive, however many runs pass with the warp clock', () => {
+    const { status, output } = run(runner, 'slow', 'slow', 'pass', 'pass warp');
+    assert.match(output, /4 passing[^]*1 passed, 2 inconclusive[^]*most real-time runs were inconclusive/u);
     assert.equal(status, 1);
   });
 
-  it('pass the suite when a run in another file passes', () => {
+  it('pass the suite when half of the runs pass', () => {
     const { status, output } = run(runner, 'slow', 'pass');
     assert.match(output, /1 passed, 1 inconclusive/u);
     assert.equal(status, 0, output);
@@ -72,7 +74,7 @@ describe('tests that tolerate a slow host', () => {
 
   it('fail plain mocha too', () => {
     const { status, output } = run(['node_modules/mocha/bin/mocha.js'], 'slow');
-    assert.match(output, /1 passing[^]*no real-time run reached/u);
+    assert.match(output, /1 passing[^]*most real-time runs were inconclusive/u);
     assert.equal(status, 1);
   });
 });

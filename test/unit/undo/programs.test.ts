@@ -58,7 +58,9 @@ describe('startPrograms', () => {
     try {
       const message = await startPrograms(action, node);
       const pid = Number(/a-script-with-a \(pid (\d+)\) is running again/.exec(message)[1]);
+      const name = readFileSync(`/proc/${pid}/comm`, 'utf8');
       process.kill(-pid, 'SIGKILL');
+      assert.equal(name, 'a-script-with-a\n');
     } finally {
       rmSync(directory, { recursive: true });
     }

@@ -28,9 +28,7 @@ export function checkManagedNodes(...args: readonly string[]): void {
   });
 
   it('passes, and a link fault hits the traffic to a name', () => {
-    // Only containers run in real time.
-    if (args.includes('containerlab')) assertRunPassed(onlyReport(run), run);
-    else assert.equal(run.code, 0, run.output);
+    assertRunPassed(onlyReport(run), run);
     assert.ok(getLog('b/cmd.log').some((line) => line.startsWith('no answer yet')));
   });
 
@@ -56,6 +54,20 @@ export function checkManagedNodes(...args: readonly string[]): void {
     assert.equal(countRestartsDuring('web', 'daemon'), 1);
     assert.deepEqual([...listTimes('program-exited', 'a'), ...listTimes('program-exited', 'web')], []);
   });
+
+  // The long steps of the timeline are for containers, and would hide a slow restart.
+  if (!args.includes('containerlab'))
+    it('restarts a killed program within a second', () => {
+      for (const [node, step] of [
+        ['a', 'left'],
+        ['a', 'rebooted'],
+        ['web', 'daemon'],
+      ]) {
+        const killedNs = getFault(step, 'on').from;
+        const delayNs = listTimes('service-restarted', node).find((t) => t > killedNs) - killedNs;
+        assert.ok(delayNs >= 100e6 && delayNs < 1e9, `${step}: ${delayNs} ns`);
+      }
+    });
 
   it('does not restart during kill, restart, node-stop and node-pause', () => {
     assert.equal(listTimes('service-restarted', 'a').length, 2);

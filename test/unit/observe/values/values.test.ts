@@ -93,7 +93,7 @@ describe('the values observer in a scenario', () => {
 
   it('accepts a newline where it can match, or where it is excluded', () => {
     for (const signal of ["{ matches: 'a\\nb' }", "{ count: '\\ba[^\\n]b\\\\n' }"])
-      plan(scenario(withSignal(signal)), options);
+      assert.doesNotThrow(() => plan(scenario(withSignal(signal)), options), signal);
   });
 
   it('rejects a comparison with an undeclared state', () => {
