@@ -38,7 +38,14 @@ const REAL_TIME = [
   'run/versions',
   'run/vrrp-silent-cut',
   'undo/',
-  'wire/',
+  'wire/adopt-veth-pairs',
+  'wire/direct-wires',
+  'wire/frame-injector',
+  'wire/link-namespace',
+  'wire/network-monitor',
+  'wire/nft-commands',
+  'wire/packet-capture',
+  'wire/send-chain',
 ];
 
 /**
@@ -47,25 +54,33 @@ const REAL_TIME = [
 const EXTENDED = [
   'containerlab/flaky-wan',
   'containerlab/managed-nodes',
+  'containerlab/node-faults',
   'containerlab/public-labs',
+  'containerlab/same-daemons',
   'findings/',
   'machine/attached/ledger',
   'machine/docker-location',
   'machine/lab-commands',
   'observe/assertions/drivers',
   'probe/clusters-seeds',
+  'probe/dns-failover',
   'queue/many-kills',
   'review/planted-mistakes',
   'run/example-clusters',
+  'run/example-nats',
   'run/flaky-wan-elsewhere',
   'run/flap-and-black-hole',
   'run/resync',
+  'run/routed-sites',
+  'run/stretched-gateways',
+  'run/vrrp-loss',
 ];
 
 /** These take minutes. They start first, so that no worker is left alone with one of them at the end. */
 const LONG = [
   'machine/attached/attach',
   'containerlab/flaky-wan',
+  'containerlab/lifecycle',
   'cli/interrupt',
   'machine/docker-location',
   'containerlab/node-faults',
@@ -73,8 +88,9 @@ const LONG = [
   'remote/commands',
   'machine/lab-commands',
   'fault/measured-effects',
+  'review/review',
   'hunt/hunt',
-  'run/lost-writes',
+  'images/debian-updates',
 ];
 
 export const SUITES = ['fast', 'quick', 'warp', 'real-time', 'extended', 'browser'];

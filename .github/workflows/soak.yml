@@ -8,7 +8,7 @@ permissions:
 
 jobs:
   soak:
-    name: Tests with many seeds
+    name: Lab tests with repetitions and many seeds
     runs-on: ubuntu-24.04
     timeout-minutes: 330
     steps:

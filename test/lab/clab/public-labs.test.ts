@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { existsSync, rmSync } from 'node:fs';
+import { soakIt } from '../../soak.ts';
 import { chaosRun, getMeasure, onlyReport } from '../run/chaos-run.ts';
 import { CliLabs } from './cli-labs.ts';
 
@@ -17,7 +18,7 @@ describe('public labs on the host kernel', function () {
     labs.cleanUp();
   });
 
-  it('ospf-ring: hosts behind two routers of a ring reach each other', async () => {
+  soakIt('ospf-ring: hosts behind two routers of a ring reach each other', async () => {
     labs.up(`${LABS}/ospf-ring/ospf-ring.clab.yml`, 'ring');
     await labs.execUntilSuccess('ring', 'u1', 'ping', '-c1', '-W1', '10.3.0.10');
     const { out } = labs.exec('ring', 'r1', 'vtysh', '-c', 'show ip ospf neighbor json');
@@ -44,7 +45,7 @@ describe('public labs on the host kernel', function () {
     labs.down('exchange');
   });
 
-  it('stretched-lan: two hosts share a LAN through VXLAN between two routed leaves', async () => {
+  soakIt('stretched-lan: two hosts share a LAN through VXLAN between two routed leaves', async () => {
     const { err } = labs.up(`${LABS}/stretched-lan/stretched-lan.clab.yml`, 'stretched');
     assert.doesNotMatch(err, /exec/);
     await labs.execUntilSuccess('stretched', 'host-a', 'ping', '-c1', '-W1', '192.168.100.20');

@@ -22,7 +22,7 @@ const main = join(root, 'dist/cli/main.js');
 const busyDatabases = join(root, 'test/lab/cli/busy-databases.yml');
 
 /** The number of kills on the host kernel. The embedded kernel gets a third of it for each clock. */
-const KILL_COUNT = Number(process.env['CHAOS_TEST_INSTANTS'] ?? 9);
+const KILL_COUNT = Number(process.env['CHAOS_TEST_INSTANTS'] ?? 3);
 const SEED = Number(process.env['CHAOS_TEST_SEED'] ?? 1);
 
 interface StartedRun {
@@ -34,7 +34,7 @@ interface StartedRun {
 }
 
 /**
- * `kills` is the number of kills at random times, and `writeKills` the number of kills during database writes. The
+ * `kills` is the number of kills in a run with all fault kinds, and `writeKills` the number of kills during database writes. The
  * latter are omitted for the embedded kernel in real time, where the databases need a minute to start. `wholeRunMs` is
  * the approximate duration of a whole run on an idle machine.
  */
@@ -59,7 +59,7 @@ const kernels = [
     kernel: 'embedded',
     clock: 'warp',
     kills: Math.ceil(KILL_COUNT / 3),
-    writeKills: Math.ceil(KILL_COUNT / 18),
+    writeKills: Math.floor(KILL_COUNT / 18),
     wholeRunMs: 12_500,
     isSupported: async () => (await findKernel())?.warp === true,
   },
@@ -162,16 +162,18 @@ for (const { kernel, clock, kills, writeKills, wholeRunMs, isSupported } of kern
       await assertNoLeftovers(run, 'a second SIGINT');
     });
 
-    it(`leaves only its directory when ended at ${kills} random times with all fault kinds`, async function () {
+    it(`leaves only its directory when ended during a run with all fault kinds (kills: ${kills})`, async function () {
       this.timeout(kills * 60_000);
       const generator = xoroshiro128plus(SEED);
       const random = (): number => uniformFloat64(generator);
       for (let n = 0; n < kills; n++) {
-        // Choose one random time in each section of the run.
-        const delayMs = Math.round(((n + random()) / kills) * wholeRunMs);
+        // The first kill comes while the faults are active. Each other kill has a random time in its section of the run.
+        const delayMs = n === 0 ? 0 : Math.round(((n - 1 + random()) / (kills - 1)) * wholeRunMs);
         const run = start('all-faults.yml');
+        if (n === 0) await waitForOutput(run, /\bloop on\b/);
         await sleep(delayMs);
-        const action = await interruptOrKill(run, n, random);
+        // Start with SIGKILL, because the tests above already cover Ctrl-C.
+        const action = await interruptOrKill(run, n + 1, random);
         await assertNoLeftovers(run, `${action} after ${delayMs} ms: ${run.stderr()}`);
         if (existsSync(join(run.out, 'host.ndjson'))) {
           const [code, text] = await check(run.out);

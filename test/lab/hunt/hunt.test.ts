@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { readHistory } from '../../../src/runner/read-history.ts';
 import { chaos } from '../../cli/chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
+import { soakIt } from '../../soak.ts';
 import { MAIN, waitFor, writeScenario } from '../queue/queue-testbed.ts';
 import { formatShortHunt, getHuntResult, SHORT_HUNT_OPTIONS } from './short-hunt.ts';
 
@@ -93,7 +94,7 @@ describe('chaos hunt', function () {
     );
   });
 
-  it('finds that Redis replicas copy a master that restarted empty', () => {
+  soakIt('finds that Redis replicas copy a master that restarted empty', () => {
     const search = readFileSync(join(REDIS_BUG, 'search.yml'), 'utf8').replace('lab: ', `lab: ${REDIS_BUG}`);
     write('redis.yml', `${search}hunt: { nodes: redis1, kinds: [restart], longest-schedule: 10s }\n`);
     const output = run('hunt redis.yml --runs 4 --max-findings 1 --other-seeds 0', 1);

@@ -18,7 +18,7 @@ import { IsolatedMachine } from '../cli/isolated-machine.ts';
  */
 
 const PROGRAMS = join(fileURLToPath(new URL('.', import.meta.url)), 'programs');
-const KILL_COUNT = Number(process.env['CHAOS_TEST_INSTANTS'] ?? 24);
+const KILL_COUNT = Number(process.env['CHAOS_TEST_INSTANTS'] ?? 9);
 /** The longest delay from sandbox start to kill. On an idle machine, the boot and the program take less. */
 const MAX_KILL_DELAY_MS = 1200;
 

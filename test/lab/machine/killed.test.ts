@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { IS_SOAK } from '../../soak.ts';
 import { useDockerMachine, type MachineState } from './machine-with-docker.ts';
 
 const ARGUMENTS = [
@@ -39,8 +40,10 @@ describe("kill -9 during a fault, with the machine's Docker", function () {
 
   const victims: Readonly<Record<string, readonly string[]>> = {
     'the runner': ['main.js run'],
-    'the engine': ['node/node .*engine-main'],
-    both: ['main.js run', 'node/node .*engine-main'],
+    ...(IS_SOAK && {
+      'the engine': ['node/node .*engine-main'],
+      both: ['main.js run', 'node/node .*engine-main'],
+    }),
   };
   for (const [name, patterns] of Object.entries(victims)) {
     // In this case the engine exits voluntarily, and only the watchdog cleans up.

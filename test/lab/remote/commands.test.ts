@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { IS_SOAK } from '../../soak.ts';
 import {
   assertPassed,
   PASSWORD,
@@ -181,10 +182,10 @@ describe('commands with --on', () => {
 
     for (const [victim, user, pattern] of [
       ['the command', 'laptop', /cli\/main\.js/],
+      ['the agent', 'lab', /agent-main/],
       ['ssh', 'laptop', /^ssh -T/],
       ['the server relay', 'lab', /server-relay-main/],
-      ['the agent', 'lab', /agent-main/],
-    ]) {
+    ].slice(0, IS_SOAK ? undefined : 2)) {
       it(`leave nothing behind after kill -9 of ${victim}`, async () => {
         testbed.write('config', 'BindAddress 127.0.0.1\nInclude ~/.ssh/config\n');
         const run = await waitUntilReady(

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { IS_SOAK, soakIt } from '../../soak.ts';
 import { chaosRun, getMeasure, onlyReport, type TestReport } from './chaos-run.ts';
 
 const WARP = ['--kernel', 'embedded', '--clock', 'warp'];
@@ -13,33 +14,31 @@ describe('durability of acknowledged writes', function () {
   const failedChecks = ({ checks }: TestReport): readonly string[] =>
     checks.filter(({ outcome }) => outcome !== 'pass').map(({ name }) => name);
 
-  it('loses the same PostgreSQL writes in each run with local commits', async () => {
+  it('loses PostgreSQL writes with local commits', async () => {
     const report = await run('postgres-two-primaries', '--set', 'commit=local');
     assert.deepEqual(failedChecks(report), ['no acknowledged write is lost'], report.verdict.reason);
     // The old primary accepted five writes per second while it was cut off, until it was rewound.
     assert.ok(getMeasure(report, 'lost') >= 100);
-    const secondReport = await run('postgres-two-primaries', '--set', 'commit=local');
-    assert.equal(secondReport.digest, report.digest);
+    if (IS_SOAK) assert.equal((await run('postgres-two-primaries', '--set', 'commit=local')).digest, report.digest);
   });
 
-  it('loses no PostgreSQL writes with synchronous commits, but makes clients wait', async () => {
+  soakIt('loses no PostgreSQL writes with synchronous commits, but makes clients wait', async () => {
     const report = await run('postgres-two-primaries');
     assert.deepEqual(failedChecks(report), [], report.verdict.reason);
     assert.equal(getMeasure(report, 'lost'), 0);
     assert.ok(getMeasure(report, 'outage-a') > 15_000);
   });
 
-  it('loses the Redis writes of the whole cut', async () => {
+  soakIt('loses the Redis writes of the whole cut', async () => {
     const report = await run('redis-two-masters', '--set', 'min-replicas=0');
     assert.deepEqual(failedChecks(report), ['lost writes span at most max-lag plus 2 s'], report.verdict.reason);
     assert.ok(getMeasure(report, 'lost-span') > 30_000);
   });
 
-  it('loses the same few seconds of Redis writes in each run with min-replicas-to-write', async () => {
+  it('loses a few seconds of Redis writes with min-replicas-to-write', async () => {
     const report = await run('redis-two-masters');
     assert.deepEqual(failedChecks(report), [], report.verdict.reason);
     assert.ok(getMeasure(report, 'lost') > 0);
-    const secondReport = await run('redis-two-masters');
-    assert.equal(secondReport.digest, report.digest);
+    if (IS_SOAK) assert.equal((await run('redis-two-masters')).digest, report.digest);
   });
 });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { useTempDirectory } from '../../scratch.ts';
+import { soakIt } from '../../soak.ts';
 import { chaosRun, getMeasure, onlyReport } from './chaos-run.ts';
 import { writeStpRingScenario } from './rings.ts';
 
@@ -12,7 +13,7 @@ describe('rings of switches whose links are cut and restored', function () {
   this.timeout(RINGS * 300_000);
   const directory = useTempDirectory();
 
-  it(`form a loop in some of ${RINGS} rings, and never stall lab time`, async () => {
+  soakIt(`form a loop in some of ${RINGS} rings, and never stall lab time`, async () => {
     const peakRates: number[] = [];
     for (let seed = FIRST; seed < FIRST + RINGS; seed++) {
       const scenario = writeStpRingScenario(directory.path(), seed);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
+import { IS_SOAK, soakIt } from '../../soak.ts';
 import { chaosRun, getMeasure, onlyReport, type ChaosRunResult } from '../run/chaos-run.ts';
 
 const scenario = fileURLToPath(new URL('../../../scenarios/floating-ip.yml', import.meta.url));
@@ -12,7 +13,7 @@ function runPartition(cluster: string, fencing: string): Promise<ChaosRunResult>
 describe('two partitioned corosync nodes with a floating address', function () {
   this.timeout(600_000);
 
-  it('both hold the address without fencing, because both claim the majority', async () => {
+  soakIt('both hold the address without fencing, because both claim the majority', async () => {
     const report = onlyReport(await runPartition('two-nodes', 'no-fencing'));
     assert.equal(report.verdict.outcome, 'fail');
     // 'twice' is the time with two address holders, and 'split' the time with two majorities, in seconds.
@@ -20,13 +21,13 @@ describe('two partitioned corosync nodes with a floating address', function () {
     assert.ok(getMeasure(report, 'split') > 25);
   });
 
-  it('only one holds the address with fencing, and the run is repeatable', async () => {
+  it('only one holds the address with fencing', async () => {
     const run = await runPartition('two-nodes', 'fencing');
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
     assert.equal(getMeasure(report, 'twice'), 0);
     assert.match(run.logs[0] ?? '', /power-cycled by node-a/);
-    assert.equal(onlyReport(await runPartition('two-nodes', 'fencing')).digest, report.digest);
+    if (IS_SOAK) assert.equal(onlyReport(await runPartition('two-nodes', 'fencing')).digest, report.digest);
   });
 
   it('only one holds the address with a quorum device', async () => {

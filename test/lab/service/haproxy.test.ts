@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { layerDigest } from '../../../src/image/layer-digest.ts';
 import { layerDirectory, listUsableImages } from '../../../src/image/store.ts';
 import { useTempDirectory } from '../../scratch.ts';
+import { soakIt } from '../../soak.ts';
 import { chaosRun, getMeasure, onlyReport, type TestReport } from '../run/chaos-run.ts';
 
 const resolvePath = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
@@ -24,7 +25,7 @@ describe('HAProxy in front of Redis with the warp clock', function () {
     return onlyReport(await chaosRun(scenario, '--kernel', 'embedded', ...set));
   };
 
-  it('alternates between two masters if it checks their roles', async () => {
+  soakIt('alternates between two masters if it checks their roles', async () => {
     const report = await runWithMasterBy('role');
     const failed = report.checks.filter(({ outcome }) => outcome !== 'pass');
     assert.deepEqual(

@@ -19,7 +19,7 @@ import { uniformFloat64 } from '../run/uniform.ts';
 const here = fileURLToPath(new URL('.', import.meta.url));
 const main = join(distDirectory(), 'cli/main.js');
 
-const KILL_COUNT = Number(process.env['CHAOS_TEST_INSTANTS'] ?? 16);
+const KILL_COUNT = Number(process.env['CHAOS_TEST_INSTANTS'] ?? 7);
 const SEED = Number(process.env['CHAOS_TEST_SEED'] ?? 1);
 /**
  * This many kills happen during startup, which takes about `START_MS` on an idle machine. The others happen after the

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { DesiredEffect } from '../../../src/desired-state/desired-effect.ts';
+import { IS_SOAK } from '../../soak.ts';
 import { LinkLab } from './link-lab.ts';
 
 /** Tests probe packets that are submitted ahead of time on the host kernel. Requires root and Linux 6.5. */
@@ -76,9 +77,13 @@ describe('the link namespace with io_uring send chains', function () {
   // The kernel keeps writing to a ring while it closes it. If the ring were in V8's memory, this would corrupt the next
   // worker and cause a SIGSEGV.
   it('can be closed during a chain and restarted repeatedly', async () => {
-    for (let k = 0; k < 25; k++) {
+    for (let k = 0; k < (IS_SOAK ? 25 : 5); k++) {
       await startLabWithStream();
+      await lab.waitForReport('ten received packets', () => (lab.stream('udp').order.length >= 10 ? true : undefined));
       await lab.close();
+      const { sent, received, order } = lab.stream('udp');
+      assert.equal(received.size, order.length, `start ${k} received a packet twice`);
+      assert.ok(Math.max(...order) < sent.length, `start ${k} received a packet that it never sent`);
     }
   });
 });

@@ -27,7 +27,7 @@ function testsRunBy(line) {
 describe('test suites', () => {
   it('put a lab test that is not declared into the warp suite, unless its folder is listed', () => {
     assert.equal(getSuite('test/lab/fault/new.test.ts'), 'warp');
-    assert.equal(getSuite('test/lab/wire/new.test.ts'), 'real-time');
+    assert.equal(getSuite('test/lab/cli/new.test.ts'), 'real-time');
     assert.equal(getSuite('test/lab/findings/new.test.ts'), 'extended');
   });
 
@@ -70,10 +70,21 @@ describe('continuous integration', () => {
     assert.deepEqual(testsRunBy('npm run test:all').sort(), everyTest);
   });
 
-  it('runs every test exactly once in .ci/run or at the start of the soak tests', () => {
+  it('runs every test exactly once in .ci/run, except the extended suite', () => {
     const lines = read('.ci/run').match(/^ *part npm .*$/gmu);
-    const [soak] = scripts['test:soak'].split(' && ');
-    assert.deepEqual([...lines, soak].flatMap(testsRunBy).sort(), everyTest);
+    assert.deepEqual([...lines.flatMap(testsRunBy), ...selectTests(['extended'])].sort(), everyTest);
+  });
+
+  it('runs everything in the soak that .ci/run leaves out', () => {
+    const [setting, suites, ...repetitions] = scripts['test:soak'].split(' && ');
+    const listFilesWith = (pattern) => everyTest.filter((file) => pattern.test(read(file)));
+    assert.equal(setting, 'export CHAOS_TEST_SOAK=1');
+    const files = testsRunBy(suites);
+    for (const file of [...selectTests(['extended']), ...listFilesWith(/\/soak\.ts';$/mu)]) {
+      assert.ok(files.includes(file), file);
+    }
+    const kills = repetitions.find((command) => command.includes('CHAOS_TEST_INSTANTS='));
+    for (const file of listFilesWith(/env\W+CHAOS_TEST_INSTANTS/u)) assert.ok(kills.includes(file), file);
   });
 
   it('runs every test in the GitHub workflow', () => {

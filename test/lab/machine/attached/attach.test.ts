@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { soakIt } from '../../../soak.ts';
 import { useDockerMachine, type MachineCommandResult } from '../machine-with-docker.ts';
 import { assertRunPassed } from '../../run/assert-run-passed.ts';
 
@@ -137,7 +138,7 @@ describe('an existing lab', function () {
     assert.deepEqual(await machine().readState(), machineBefore);
   });
 
-  it('is restored after Ctrl-C during a fault', async () => {
+  soakIt('is restored after Ctrl-C during a fault', async () => {
     const run = machine().startRun(`${FIXTURES}/long.yml`, '--out', '/root/long');
     await run.waitForOutput(/staticd .* paused \(/);
     await waitForFaultsInR1();
@@ -158,7 +159,7 @@ describe('an existing lab', function () {
     assert.deepEqual(await readNodeState(), initialState);
   });
 
-  it('receives faults from another user over SSH, and is restored after a firewall cuts the connection', async () => {
+  soakIt('receives faults from another user over SSH, and is restored when the connection is cut', async () => {
     await runOk(
       'sh',
       '-ec',

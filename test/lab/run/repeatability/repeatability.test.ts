@@ -4,11 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { modulesDirectory, packageRoot } from '../../../../src/kernel/package-paths.ts';
+import { IS_SOAK } from '../../../soak.ts';
 import { SEED } from '../chaos-run.ts';
 import { findFirstDifference, recordRun, type Recording } from './recording.ts';
 import { ETCD, FIREWALLS, type Subject } from './subjects.ts';
 
-const VARIANT_COUNT = Number(process.env['CHAOS_TEST_SEEDS'] ?? 2);
+const VARIANT_COUNT = Number(process.env['CHAOS_TEST_SEEDS'] ?? 1);
 const seed = Number(SEED);
 
 /** All variants have the same steps until this time. */
@@ -58,7 +59,7 @@ function assertIdentical(a: Recording, b: Recording): void {
   assert.equal(difference, undefined, difference?.description);
 }
 
-for (const subject of [FIREWALLS, ETCD]) {
+for (const subject of IS_SOAK ? [FIREWALLS, ETCD] : [FIREWALLS]) {
   describe(`what a run of ${subject.title} depends on`, function () {
     this.timeout(600_000);
     let reference: Recording;
