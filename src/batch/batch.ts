@@ -216,9 +216,10 @@ export class Batch {
         directory,
         createProgress: (run, nowMs) => createProgress?.(request, run, nowMs) ?? Promise.resolve(silentProgress),
       });
-      const { verdict, host } = executed.report;
-      const isInvalid = verdict.outcome === 'inconclusive' && host.outcome === 'spoiled';
-      const shouldRetry = isInvalid && retry <= retries && caller.interrupts.receivedSignal === undefined;
+      const { host, claims = [] } = executed.report;
+      const decisive = claims.find(({ isDecisive }) => isDecisive === true);
+      const isHostAtFault = decisive?.about === 'host' && decisive.outcome === 'invalid';
+      const shouldRetry = isHostAtFault && retry <= retries && caller.interrupts.receivedSignal === undefined;
       const isStoredHere = executor.ownsDirectories !== true;
       const kept = isStoredHere ? applyKeepPolicy(executed, request.keep, directory) : executed;
       if (!shouldRetry) {

@@ -60,6 +60,19 @@ export function evaluateAssertions(
   });
 }
 
+function getOutputCheckName(observer: string): string {
+  return `${observer} output is complete`;
+}
+
+/**
+ * An SDK without a catalog reports an assertion only when it is reached. If the assertion need not be reached, complete
+ * output shows that it passed. Returns the name of the check that decides about an absent check.
+ */
+export function findStandInCheck(name: string): string {
+  const [observer = '', kind] = name.split(/:? /u, 2);
+  return kind === 'unreachable' || kind === 'always-or-unreachable' ? getOutputCheckName(observer) : name;
+}
+
 function getViolationNs({ violations }: CheckResult): number {
   return violations[0]?.fromNs ?? Number.MAX_SAFE_INTEGER;
 }
@@ -98,7 +111,7 @@ function toOutputCheck(
   );
   return {
     ...BASE_RESULT,
-    name: `${id} output is complete`,
+    name: getOutputCheckName(id),
     outcome: problems.length === 0 ? 'pass' : 'inconclusive',
     expected: 'every node writes valid assertion lines, and none is lost',
     observed: problems[0] ?? `${formatCount(assertionCount, 'assertion')} from ${formatCount(nodes.length, 'node')}`,

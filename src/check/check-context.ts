@@ -116,6 +116,7 @@ export function explainMissingValue(expression: Expression, { histories }: Check
 const END_REASON_LABELS: Readonly<Record<RunTimes['reason'], string>> = {
   completed: 'the run ended',
   interrupted: 'the run was interrupted',
+  'wall-limit': "the run reached its 'wall-limit'",
   'lab-failed': 'the lab failed',
   'never-ready': 'the run ended',
   stalled: 'lab time stalled',

@@ -77,7 +77,7 @@ function evaluateByForm(check: PlannedCheck, context: CheckContext): CheckFindin
 }
 
 /** Formats the expectation, for example 'always gw.masters <= 1 during bursts + 10s'. */
-function formatExpected(check: PlannedCheck): string {
+export function formatExpected(check: PlannedCheck): string {
   const { text, valueWhenMet, valueWhenUnmet } = toConditionSubject(check);
   const isNegated = valueWhenMet === 'false';
   switch (check.form) {

@@ -2,7 +2,7 @@ import type { HostEvent, RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
 import { findMostDelayedBoundary, type ScheduleDelay } from './step-timing.ts';
 import { labOutlivesRun } from './restart-failures.ts';
-import type { CheckResult, CleanupAxis, HostAxis } from './result.ts';
+import type { Cause, CheckResult, CleanupAxis, HostAxis } from './result.ts';
 import { formatOutOfMemory } from './unlogged-end.ts';
 import { formatCount, formatNs, formatList } from './format.ts';
 import { faultKinds } from '../fault/registry.ts';
@@ -55,9 +55,9 @@ interface HostEvaluationInput {
  * Evaluates whether the host was fast enough. A delay matters if it could have changed a check's outcome, or caused an
  * outage by itself. The outcome 'spoiled' means that the run is invalid.
  */
-export function evaluateHost(input: HostEvaluationInput): HostAxis {
+export function evaluateHost(input: HostEvaluationInput): HostAxis & { readonly cause: Cause | undefined } {
   const { run, events, host: hostEvents, checks, isUnknown } = input;
-  const problems: string[] = [];
+  const causes: Cause[] = [];
   const delays: ScheduleDelay[] = [];
   let [stalledMs, lateMaxMs, lateCount] = [0, 0, 0];
   let isCausedByLab = false;
@@ -65,7 +65,7 @@ export function evaluateHost(input: HostEvaluationInput): HostAxis {
     if (event.type === 'stall') {
       stalledMs += event.wallMs;
       isCausedByLab = true;
-      problems.push(formatStall(run, event));
+      causes.push({ type: 'stalled', text: formatStall(run, event) });
     } else if (event.type === 'stood-still') {
       stalledMs += event.ms;
       delays.push(describeEngineStall(event, input));
@@ -75,12 +75,12 @@ export function evaluateHost(input: HostEvaluationInput): HostAxis {
     } else if (event.type === 'clock-set' && run.kernel === 'host') {
       const jump = formatNs(Math.abs(event.byMs) * 1e6);
       const text = `the system clock jumped by ${jump}, so packet timestamps are wrong`;
-      delays.push({ ms: Math.abs(event.byMs), text });
+      delays.push({ ms: Math.abs(event.byMs), text, isClockJump: true });
     } else if (event.type === 'out-of-memory') {
       isCausedByLab = event.guestMemoryMb !== null;
-      problems.push(formatOutOfMemory(event));
+      causes.push({ type: 'out-of-memory', text: formatOutOfMemory(event) });
     } else if (event.type === 'killed') {
-      problems.push(`the run was killed: ${event.reason}`);
+      causes.push({ type: 'killed', text: `the run was killed: ${event.reason}` });
     }
   }
   if (run.clock === 'real') {
@@ -90,12 +90,16 @@ export function evaluateHost(input: HostEvaluationInput): HostAxis {
     if (boundaryDelay !== undefined) delays.push(boundaryDelay);
     const problem = findLatenessProblem(delays, checks);
     if (problem !== undefined) {
-      problems.push(problem.text);
+      causes.push({ type: problem.isClockJump === true ? 'clock-set' : 'slow-host', text: problem.text });
       isCausedByLab ||= problem.isCausedByLab === true;
     }
   }
+  const [first] = causes;
+  const slowness = isCausedByLab ? 'the lab overloaded the host' : 'the host was too slow';
+  const cause = first?.type === 'slow-host' ? { ...first, text: `${slowness}: ${first.text}` } : first;
+  const problems = causes.map(({ text }) => text);
   const outcome = problems.length > 0 ? 'spoiled' : isUnknown ? 'unknown' : 'valid';
-  return { outcome, problems, stalledMs, lateMaxMs, lateCount, byLab: isCausedByLab };
+  return { outcome, problems, stalledMs, lateMaxMs, lateCount, byLab: isCausedByLab, cause };
 }
 
 /**

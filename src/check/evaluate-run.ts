@@ -21,10 +21,12 @@ import { backdateFinalLoss } from './final-loss.ts';
 import { buildSignalHistories, type SignalGap } from './signal-history.ts';
 import { inferLogState, type LogState } from './log-state.ts';
 import { findMissingRunEvidence } from './missing-evidence.ts';
-import { evaluateVerdict, combineOutcomes } from './verdict.ts';
+import { isUsable } from './is-usable.ts';
+import { listClaims } from './claims.ts';
+import { listFindings } from './run-findings.ts';
+import { decideRun } from './verdict.ts';
 import { explainUnloggedEnd, type UnloggedEnd } from './unlogged-end.ts';
-import type { Plan, PlannedProbe } from '../plan/plan.ts';
-import { formatNs } from './format.ts';
+import type { PlannedProbe } from '../plan/plan.ts';
 
 /** A probe collects its results for up to this long before it reports them. */
 const REPORT_PERIOD_NS = 1e9;
@@ -72,37 +74,31 @@ export function evaluateRun(
     const better = inferMeasureDirection(planned, run.plan);
     return evaluateMeasure({ ...planned, ...(better !== undefined && { better }) }, context, run.clock);
   });
-  const missingEvidence = findMissingRunEvidence({ run, events, host, state });
-  const isUnknown = missingEvidence.axes.has('host');
-  const manualChangeReason = manualChanges.reason;
-  const observedVerdict = evaluateVerdict(observedChecks, events, times, assertionChecks);
-  const isInconclusive = observedVerdict.outcome === 'inconclusive';
-  const verdict = isInconclusive ? observedVerdict : evaluateVerdict(checks, events, times, assertionChecks);
-  const inconclusiveReason =
-    isInconclusive || verdict.outcome === 'fail'
-      ? undefined
-      : (manualChangeReason ?? findInstantlyEndedStep(run.plan, events, times));
-  const axes = {
-    verdict:
-      inconclusiveReason === undefined ? verdict : ({ outcome: 'inconclusive', reason: inconclusiveReason } as const),
-    dose: verifyFaults(run, events, context),
-    host: evaluateHost({ run, events, host, checks, isUnknown }),
-    clean: evaluateCleanup(run, host, events, missingEvidence.axes.has('clean')),
-  };
-  const { outcome, reason } = combineOutcomes({ ...axes, unknown: missingEvidence });
+  const missing = findMissingRunEvidence({ run, events, host, state });
+  const manualChange = manualChanges.reason;
+  const { causes: stepProblems, ...dose } = verifyFaults(run, events, context);
+  const isUnknown = missing.axes.has('host');
+  const { cause: hostCause, ...hostAxis } = evaluateHost({ run, events, host, checks, isUnknown });
+  const clean = evaluateCleanup(run, host, events, missing.axes.has('clean'));
+  const findings = listFindings({ run, events, times, checks, hostCause, stepProblems, clean, missing, manualChange });
+  const decided = decideRun(listClaims(run.plan, assertionChecks), findings, { checks, dose });
   // A fault that lasted too long, or a check without data, is probably a consequence of the manual change.
   const shouldBlameManualChange =
-    manualChangeReason !== undefined && outcome === 'inconclusive' && reason !== manualChangeReason;
-  // A manual change or a slow host can cause a state that the scenario alone does not reach.
-  const isDisturbed = manualChangeReason !== undefined || axes.host.outcome === 'spoiled';
+    manualChange !== undefined &&
+    decided.outcome === 'inconclusive' &&
+    decided.claims.find(({ isDecisive }) => isDecisive === true)?.cause !== 'manual-change';
+  // A manual change or an invalid run can cause a state that the scenario alone does not reach.
+  const isDisturbed = manualChange !== undefined || !isUsable(decided.claims, 'failure');
   const reached = run.plan.reached?.map((entry) =>
     isDisturbed ? toUnknownReached(entry) : evaluateReached(entry, context),
   );
   return {
-    outcome,
-    reason: shouldBlameManualChange ? `${manualChangeReason}; ${reason}` : reason,
-    ...axes,
-    unknown: missingEvidence.text === '' ? '' : `it is not known ${missingEvidence.text}`,
+    ...decided,
+    ...(shouldBlameManualChange && { reason: `${manualChange}; ${decided.reason}` }),
+    dose,
+    host: hostAxis,
+    clean,
+    unknown: missing.text === '' ? '' : `it is not known ${missing.text}`,
     // The first line of the engine's message is already part of the reason.
     details: (times.message ?? '').split('\n').slice(1),
     checks,
@@ -131,26 +127,4 @@ export function createCheckContext(run: RunFile, events: readonly RunEvent[], un
     lags: getProbeLags(run.plan.probes),
     timeouts: getProbeTimeouts(run.plan.probes),
   };
-}
-
-/**
- * Describes the first step whose `until` condition was already true at its start and never became false. Such a step
- * ends before it can have any effect. Returns undefined if there is none.
- */
-function findInstantlyEndedStep(
-  { steps }: Pick<Plan, 'steps'>,
-  events: readonly RunEvent[],
-  times: RunTimes,
-): string | undefined {
-  for (const event of events) {
-    if (event.type !== 'triggered' || event.edge !== 'end') continue;
-    const ends = steps.find(({ id }) => id === event.step)?.ends;
-    const stepTimes = times.steps.get(event.step);
-    if (ends?.type !== 'condition' || stepTimes?.endNs == null) continue;
-    const hadTimeToAct = ends.holdNs > (ends.leftoverNs ?? 0);
-    if (hadTimeToAct || event.since > stepTimes.startNs) continue;
-    const lengthNs = stepTimes.endNs - stepTimes.startNs;
-    return `step '${event.step}' lasted only ${formatNs(lengthNs)}: its end condition ${event.text} was already true when it started`;
-  }
-  return undefined;
 }

@@ -2,28 +2,26 @@ import type { RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { formatNs } from './format.ts';
+import type { StepProblem } from './result.ts';
 
 /**
  * Reports events that disturbed the planned timeline: an action that failed, or a guard (a condition that aborts a
  * step) that triggered. A guard is ignored if a check reads its signal, because the scenario then expects it.
  */
-export function findInterferences(run: RunFile, events: readonly RunEvent[]): readonly string[] {
+export function findInterferences(run: RunFile, events: readonly RunEvent[]): readonly StepProblem[] {
   const checkedSignals = new Set(run.plan.checks.flatMap(({ expression }) => getSignalPaths(expression)));
-  return events.flatMap((event) => {
+  return events.flatMap((event): StepProblem | [] => {
     if (event.type === 'guard' && !checkedSignals.has(`guard.${event.guard}`)) {
       const effect = event.then === 'stop' ? 'stopped the timeline' : `ended step '${event.step}'`;
-      return [`guard '${event.guard}' ${effect} at ${formatNs(event.t)}, because its condition was met: ${event.text}`];
+      const text = `guard '${event.guard}' ${effect} at ${formatNs(event.t)}, because its condition was met: ${event.text}`;
+      return { type: 'interference', step: event.step, text };
     }
-    if (event.type === 'act' && event.rc !== event.expected) {
-      const exitCodeMismatch = `exit code ${String(event.rc)} (expected ${event.expected})`;
-      const lastLine = event.output.trim().split('\n').at(-1) ?? '';
-      if (event.problem?.startsWith('did not finish') === true) {
-        const output = lastLine === '' ? '' : ` (last output: ${lastLine})`;
-        return [`action '${event.step}' on ${event.node} ${event.problem}${output}`];
-      }
-      const suffix = lastLine === '' ? '' : `: ${lastLine}`;
-      return [`action '${event.step}' on ${event.node}: ${event.problem ?? exitCodeMismatch}${suffix}`];
-    }
-    return [];
+    if (event.type !== 'act' || event.rc === event.expected) return [];
+    const lastLine = event.output.trim().split('\n').at(-1) ?? '';
+    const problem = event.problem ?? `exit code ${String(event.rc)} (expected ${event.expected})`;
+    // Without an exit code, the last line is probably not an error message.
+    const output = event.rc === null ? ` (last output: ${lastLine})` : `: ${lastLine}`;
+    const text = `action '${event.step}' on ${event.node}: ${problem}${lastLine === '' ? '' : output}`;
+    return { type: 'interference', step: event.step, text };
   });
 }

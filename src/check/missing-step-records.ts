@@ -3,6 +3,7 @@ import { getOrCreate } from '../collections/maps.ts';
 import type { PlannedStep } from '../plan/plan.ts';
 import type { RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
+import type { StepProblem } from './result.ts';
 import type { RunTimes } from './run-times.ts';
 
 /** The log records that were found for one step. A step that ran must have these, regardless of its outcome. */
@@ -16,9 +17,13 @@ interface StepRecords {
 }
 
 /** Reports steps that ran but lack a mandatory log record, so that their effect is unknown. */
-export function findMissingStepRecords(run: RunFile, events: readonly RunEvent[], times: RunTimes): readonly string[] {
+export function findMissingStepRecords(
+  run: RunFile,
+  events: readonly RunEvent[],
+  times: RunTimes,
+): readonly StepProblem[] {
   // An interrupt can come before the records of any step are written. The result already reports the interrupt.
-  if (times.reason === 'interrupted') return [];
+  if (times.reason === 'interrupted' || times.reason === 'wall-limit') return [];
   const records = groupRecordsByStep(events);
   return run.plan.steps.flatMap((step) => {
     const stepTimes = times.steps.get(step.id);
@@ -26,7 +31,7 @@ export function findMissingStepRecords(run: RunFile, events: readonly RunEvent[]
     // A run that ended early may have ended during this step, or before it cleared a kept fault.
     if (times.reason !== 'completed' && (stepTimes.endNs === null || step.keep)) return [];
     return listMissingRecords(step, records.get(step.id) ?? emptyRecords()).map((record) => {
-      return `the log does not record ${record} of step '${step.id}'`;
+      return { type: 'unverified', step: step.id, text: `the log does not record ${record} of step '${step.id}'` };
     });
   });
 }

@@ -302,6 +302,7 @@ const HOST_EVENT_SHAPES: ShapesByRecordType<HostEvent> = {
   'log-failed': { message: text },
   'out-of-memory': { guestMemoryMb: number, killed: stringList },
   interrupt: { signal: text, second: booleanField },
+  'wall-limit': { limitMs: number },
   killed: { reason: text },
   'engine-ended': { code: number, signal: orNull(text) },
   fingerprint: { when: oneOf('before', 'after'), digest: text },

@@ -10,7 +10,7 @@ import type { Direction } from '../desired-state/desired-effect.ts';
  * lab became ready.
  */
 export interface RunResult {
-  /** Combines the axes below. In order of precedence: cleanup failed, invalid run, check failed, inconclusive, pass. */
+  /** The decision about `claims`. In order of precedence: cleanup failed, invalid run, check failed, inconclusive, pass. */
   readonly outcome: Outcome;
   /** One actionable sentence that explains the outcome. */
   readonly reason: string;
@@ -18,6 +18,7 @@ export interface RunResult {
   readonly details: readonly string[];
   /** A sentence that names the missing evidence that a pass would need, or '' if nothing is missing. */
   readonly unknown: string;
+  readonly claims: readonly ClaimResult[];
   readonly verdict: VerdictAxis;
   /** Fault verification: whether the faults had their configured effect. */
   readonly dose: VerificationAxis;
@@ -29,14 +30,57 @@ export interface RunResult {
   readonly measures: readonly MeasureResult[];
   readonly endNs: number;
   /** 'cut' means that the log is truncated. */
-  readonly endReason: RunEndReason | 'cut';
+  readonly endReason: RunEndReason | 'wall-limit' | 'cut';
 }
 
 export type Verdict = 'pass' | 'fail' | 'inconclusive';
 export type Outcome = Verdict | 'not-clean';
 
+export const CLAIM_SUBJECTS = ['end', 'inputs', 'check', 'step', 'host', 'log', 'fault', 'lab', 'cleanup'] as const;
+
+/** One statement that a run must show to pass, and what became of it. It is stored in report.json. */
+export interface ClaimResult {
+  readonly id: string;
+  readonly about: (typeof CLAIM_SUBJECTS)[number];
+  /** The name of the check or the ID of the step. */
+  readonly name?: string | undefined;
+  readonly definition: string;
+  /** 'invalid' is a failed precondition. It makes the checks inconclusive, even those that failed. */
+  readonly outcome: Verdict | 'invalid';
+  /** The type of the cause, or 'no-evidence'. Later versions may add types. */
+  readonly cause: string;
+  /** The cause as text, if there is a problem. It is only for display. */
+  readonly reason?: string | undefined;
+  /** Marks the claim that explains the outcome of the run. */
+  readonly isDecisive?: boolean | undefined;
+}
+
+/** Why a claim has its verdict. Logic reads `type`, and never `text`. */
+export interface Cause {
+  readonly type:
+    | ('shown' | 'expected-failure' | 'violated' | 'undecided')
+    | (Exclude<RunEndReason, 'completed'> | 'wall-limit' | 'truncated')
+    | ('setup-failed' | 'client-failed' | 'invalid-output' | 'manual-change')
+    | ('skipped' | 'ended-at-once' | StepProblem['type'])
+    | ('slow-host' | 'clock-set' | 'out-of-memory' | 'killed')
+    | ('missing-records' | 'left-behind');
+  readonly text: string;
+}
+
+/**
+ * A result of fault verification:
+ * - interference, wrong-effect, not-undone: the run did something other than the plan says, so it is invalid.
+ * - no-effect, unverified: the step may have tested nothing, so the run cannot pass.
+ */
+export interface StepProblem {
+  readonly type: 'interference' | 'wrong-effect' | 'not-undone' | 'no-effect' | 'unverified';
+  /** Absent if the problem belongs to no single step. */
+  readonly step?: string;
+  readonly text: string;
+}
+
 /** The combined result of the checks alone. */
-export interface VerdictAxis {
+interface VerdictAxis {
   readonly outcome: Verdict;
   readonly reason: string;
 }

@@ -1,6 +1,6 @@
 import { getOrCreate } from '../collections/maps.ts';
 import type { PlannedStep } from '../plan/plan.ts';
-import type { RunEndReason, RunEvent } from '../events/events.ts';
+import type { RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
 import { formatConditionState } from './format-condition-state.ts';
 import type { UnloggedEnd } from './unlogged-end.ts';
@@ -34,7 +34,7 @@ export interface RunTimes {
   readonly recoveredSinceNs: number | null;
   /** Whether the engine logged how the run ended. If not, `message` describes the state of the log. */
   readonly hasEnd: boolean;
-  readonly reason: RunEndReason | 'truncated';
+  readonly reason: UnloggedEnd['reason'];
   readonly message: string | null;
   /** The steps that were started. */
   readonly steps: ReadonlyMap<string, StepTimes>;
@@ -71,17 +71,42 @@ export function computeRunTimes(
     else if (event.type === 'phase' && event.phase === 'settled') settledNs = event.t;
   }
   const endNs = settledNs ?? ended?.t ?? lastNs;
+  // The engine logs every request to stop as an interrupt. Only the runner knows why it asked.
+  const loggedEnd = ended?.reason === 'interrupted' && unloggedEnd.reason === 'wall-limit' ? null : ended;
   return {
     ready,
     endNs,
     recoveryFromNs,
     recoveredSinceNs,
     hasEnd: ended !== null,
-    reason: ended?.reason ?? unloggedEnd.reason,
-    message: ended === null ? unloggedEnd.message : (ended.message ?? null),
+    reason: loggedEnd?.reason ?? unloggedEnd.reason,
+    message: loggedEnd === null ? unloggedEnd.message : (loggedEnd.message ?? null),
     skipped: run.noFaults ? findTriggeredSteps(run) : findSkippedSteps(events),
     steps: run.noFaults ? getPlannedStepTimes(run, endNs, ready) : getActualStepTimes(run, events, endNs),
   };
+}
+
+export function explainEarlyEnd({ reason, message, hasEnd, ready }: RunTimes): string {
+  if (!hasEnd && message !== null) return message;
+  const detail = message === null || message === reason ? '' : `: ${message.split('\n')[0] ?? ''}`;
+  switch (reason) {
+    case 'interrupted':
+      return `the run was interrupted${detail}`;
+    case 'wall-limit':
+      return message ?? reason;
+    case 'lab-failed':
+      return ready ? `the lab failed${detail}` : `the lab could not be started${detail}`;
+    case 'stalled':
+      return `lab time stalled${detail}`;
+    case 'bug':
+      return `internal error in chaos${detail}`;
+    case 'truncated':
+    case 'never-ready':
+    case 'completed':
+      return `the run ended early${detail}`;
+    default:
+      return reason satisfies never;
+  }
 }
 
 interface MutableStepTimes {

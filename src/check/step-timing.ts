@@ -4,6 +4,7 @@ import type { RunEvent } from '../events/events.ts';
 import type { StepBoundaryEvent } from '../events/step-events.ts';
 import type { RunFile } from '../events/run-file.ts';
 import { formatNs } from './format.ts';
+import type { StepProblem } from './result.ts';
 
 /**
  * How much a fault's actual duration may differ from the plan: a fraction of the planned duration, plus an allowance
@@ -17,6 +18,7 @@ export interface ScheduleDelay {
   readonly text: string;
   /** Whether the lab's own load caused the delay, rather than another load on the machine. */
   readonly isCausedByLab?: boolean;
+  readonly isClockJump?: boolean;
 }
 
 /** Returns the largest delay of any step start or end ('edge' events) that has a fixed time in the plan. */
@@ -56,7 +58,7 @@ interface StepActiveTime {
 }
 
 /** Reports the steps whose faults were active for longer or shorter than the timeline specifies. */
-export function findWrongDurations(events: readonly RunEvent[]): readonly string[] {
+export function findWrongDurations(events: readonly RunEvent[]): readonly StepProblem[] {
   const steps = new Map<string, StepActiveTime>();
   for (const event of events) {
     if (event.type !== 'edge') continue;
@@ -70,6 +72,7 @@ export function findWrongDurations(events: readonly RunEvent[]): readonly string
   return [...steps].flatMap(([id, { plannedNs, actualNs }]) => {
     const errorNs = Math.abs(actualNs - plannedNs);
     if (errorNs <= plannedNs * DURATION_TOLERANCE.ratio + DURATION_TOLERANCE.ns) return [];
-    return [`step '${id}' was active for ${formatNs(actualNs)} instead of ${formatNs(plannedNs)}`];
+    const text = `step '${id}' was active for ${formatNs(actualNs)} instead of ${formatNs(plannedNs)}`;
+    return [{ type: 'wrong-effect', step: id, text }];
   });
 }

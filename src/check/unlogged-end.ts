@@ -1,10 +1,10 @@
 import type { HostEvent, OutOfMemory, RunEndReason } from '../events/events.ts';
 import { computeLogChecksum, type LogState } from './log-state.ts';
-import { formatList } from './format.ts';
+import { formatList, formatNs } from './format.ts';
 
 /** How a run ended if its engine did not log the end. */
 export interface UnloggedEnd {
-  readonly reason: RunEndReason | 'truncated';
+  readonly reason: RunEndReason | 'truncated' | 'wall-limit';
   readonly message: string;
 }
 
@@ -24,7 +24,7 @@ export function formatOutOfMemory({ guestMemoryMb, killed }: OutOfMemory): strin
   return `out of memory: the lab needs more than the embedded kernel's ${guestMemoryMb} MB${killedSuffix} (add '${suggestion}' to the scenario)`;
 }
 
-/** Explains why an event log has no `run-ended` event. */
+/** Explains why an event log has no `run-ended` event, or why the runner stopped the engine by itself. */
 export function explainUnloggedEnd(
   host: readonly HostEvent[],
   { isGoingOn, damage, digest }: Pick<LogState, 'isGoingOn' | 'damage' | 'digest'>,
@@ -36,6 +36,12 @@ export function explainUnloggedEnd(
   if (outOfMemory !== undefined) return { reason: 'lab-failed', message: formatOutOfMemory(outOfMemory) };
   const killed = host.find((event) => event.type === 'killed');
   if (killed !== undefined) return { reason: 'truncated', message: `the run was killed: ${killed.reason}` };
+  const stop = host.find(({ type }) => type === 'wall-limit' || type === 'interrupt');
+  if (stop?.type === 'wall-limit') {
+    const limit = formatNs(stop.limitMs * 1e6);
+    const message = `the run reached its 'wall-limit' of ${limit} of real time. Raise the limit, or shorten the scenario`;
+    return { reason: 'wall-limit', message };
+  }
   const ended = host.findLast((event) => event.type === 'engine-ended');
   if (ended === undefined) {
     const message = isGoingOn ? 'the run is still in progress' : 'the log is truncated: the run was killed';

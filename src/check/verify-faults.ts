@@ -6,7 +6,7 @@ import { faultKinds } from '../fault/registry.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { NodeFaultEvent, RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
-import type { VerificationAxis, FaultResult } from './result.ts';
+import type { VerificationAxis, FaultResult, StepProblem } from './result.ts';
 import { explainMissingData, getObservedIntervals, type CheckContext } from './check-context.ts';
 import { formatFaultFailure } from './format-fault-failure.ts';
 import { formatVerificationValue, formatLinkDirection } from './format-verification.ts';
@@ -20,7 +20,7 @@ import type { RunTimes, StepTimes } from './run-times.ts';
 import { totalNs, type TimeSpan } from './value-intervals.ts';
 
 /** Reports the guards and end conditions whose value was unknown for the whole duration of their step. */
-function findUnevaluatedEndConditions(run: RunFile, context: CheckContext): readonly string[] {
+function findUnevaluatedEndConditions(run: RunFile, context: CheckContext): readonly StepProblem[] {
   const { times } = context;
   return run.plan.steps.flatMap((step) => {
     const stepTimes = run.noFaults ? undefined : times.steps.get(step.id);
@@ -32,18 +32,22 @@ function findUnevaluatedEndConditions(run: RunFile, context: CheckContext): read
       );
       if (unevaluated === undefined) return [];
       const reason = explainMissingData(unevaluated.expression, context, span) ?? `${unevaluated.text} was unknown`;
-      return [`${label} could not be evaluated: ${reason}`];
+      return [{ type: 'unverified', step: step.id, text: `${label} could not be evaluated: ${reason}` }];
     });
   });
 }
 
 /** Reports the kept faults that a guard cleared. The checks would take the lab's recovery as a result despite them. */
-function findClearedKeptFaults(run: RunFile, events: readonly RunEvent[], times: RunTimes): readonly string[] {
+function findClearedKeptFaults(run: RunFile, events: readonly RunEvent[], times: RunTimes): readonly StepProblem[] {
   const stop = events.filter((event) => event.type === 'guard').find(({ then }) => then === 'stop');
   if (stop === undefined) return [];
   return run.plan.steps
     .filter(({ id, keep }) => keep && times.steps.has(id))
-    .map(({ id }) => `the fault of step '${id}' was not kept, because guard '${stop.guard}' stopped the timeline`);
+    .map(({ id }) => ({
+      type: 'unverified',
+      step: id,
+      text: `the fault of step '${id}' was not kept, because guard '${stop.guard}' stopped the timeline`,
+    }));
 }
 
 interface StepEndCondition {
@@ -64,15 +68,25 @@ function getEndConditions({ id, guard, ends }: PlannedStep): readonly StepEndCon
  * Verifies that every fault had its configured effect, using the measurements in the `dose` events. A fault that was
  * not injected, or whose measured effect is wrong, makes the run inconclusive.
  */
-export function verifyFaults(run: RunFile, events: readonly RunEvent[], context: CheckContext): VerificationAxis {
+export function verifyFaults(
+  run: RunFile,
+  events: readonly RunEvent[],
+  context: CheckContext,
+): VerificationAxis & { readonly causes: readonly StepProblem[] } {
   const { times } = context;
   const faults = getFaultResults(run, events, times);
-  if (run.noFaults) return { outcome: 'not-asked', problems: [], idle: [], faults };
+  if (run.noFaults) return { outcome: 'not-asked', problems: [], idle: [], faults, causes: [] };
   const failedEvents = events
     .filter((event) => event.type === 'node-fault')
     .filter(({ problems }) => problems.length > 0);
   const nodes = run.plan.topology.nodes.map(({ name }) => name);
-  const faultProblems = faults.flatMap((fault) => findFaultProblems(fault, failedEvents, nodes, times));
+  const faultProblems = faults.flatMap((fault) =>
+    findFaultProblems(fault, failedEvents, nodes, times).map((text): StepProblem => ({
+      type: 'wrong-effect',
+      step: fault.step,
+      text,
+    })),
+  );
   const reportedFailures = faults.flatMap(({ window, failures }) => (times.ready && window !== null ? failures : []));
   const wrongDurations = times.ready ? findWrongDurations(events) : [];
   const problems = [
@@ -83,9 +97,6 @@ export function verifyFaults(run: RunFile, events: readonly RunEvent[], context:
   ];
   const idle = faults.filter(sawNoTraffic).map(({ step }) => step);
   const noEffect = times.hasEnd ? findIneffectiveSteps(faults) : [];
-  if (problems.length > 0) {
-    return { outcome: 'not-delivered', problems: [...problems, ...noEffect], idle, faults };
-  }
   const uncertainties = times.hasEnd
     ? [
         ...findMissingStepRecords(run, events, times),
@@ -94,22 +105,39 @@ export function verifyFaults(run: RunFile, events: readonly RunEvent[], context:
         ...noEffect,
       ]
     : [];
-  if (uncertainties.length > 0) return { outcome: 'unknown', problems: uncertainties, idle, faults };
-  if (faults.length === 0) return { outcome: 'not-asked', problems, idle, faults };
+  const toAxis = (
+    outcome: VerificationAxis['outcome'],
+    shown: readonly StepProblem[] = [],
+  ): ReturnType<typeof verifyFaults> => ({
+    outcome,
+    problems: shown.map(({ text }) => text),
+    idle,
+    faults,
+    causes: [...problems, ...uncertainties],
+  });
+  if (problems.length > 0) return toAxis('not-delivered', [...problems, ...noEffect]);
+  if (uncertainties.length > 0) return toAxis('unknown', uncertainties);
+  if (faults.length === 0) return toAxis('not-asked');
   const isMeasured = faults.some((fault) => fault.doses.some((measurement) => measurement.judged === 'as-asked'));
   const expected = faults.filter((fault) => fault.window !== null || !times.skipped.has(fault.step));
   const isApplied = expected.every((fault) => fault.window !== null);
-  return { outcome: isMeasured || isApplied ? 'delivered' : 'unknown', problems, idle, faults };
+  return toAxis(isMeasured || isApplied ? 'delivered' : 'unknown');
 }
 
 /**
  * A fault that could not be undone may have stayed active until the end. In an existing lab, `evaluateCleanup` reports
  * it as a leftover instead. The end of the run retries a failed undo, so its step may have reported the same failure.
  */
-function findUndoFailures(run: RunFile, events: readonly RunEvent[], reported: readonly string[]): readonly string[] {
+function findUndoFailures(
+  run: RunFile,
+  events: readonly RunEvent[],
+  reported: readonly string[],
+): readonly StepProblem[] {
   if (labOutlivesRun(run)) return [];
   const failures = events.flatMap((event) => (event.type === 'not-undone' ? event.what : []));
-  return failures.filter((text) => !reported.includes(text)).map((text) => `could not be undone: ${text}`);
+  return failures
+    .filter((text) => !reported.includes(text))
+    .map((text) => ({ type: 'not-undone', text: `could not be undone: ${text}` }));
 }
 
 /** Returns whether the fault has measurements, and all of them show that no frame reached it. */
@@ -193,7 +221,7 @@ function findFaultProblems(
 }
 
 /** Reports the steps whose faults had no effect in any repetition. The checks were not tested against these faults. */
-function findIneffectiveSteps(faults: readonly FaultResult[]): readonly string[] {
+function findIneffectiveSteps(faults: readonly FaultResult[]): readonly StepProblem[] {
   const injected = faults.filter(({ window }) => window !== null);
   const byStep = groupBy(injected, ({ step, index }) => `${getStepName(step)} ${index}`);
   return [...byStep.values()].flatMap((repetitions) => {
@@ -210,7 +238,7 @@ function findIneffectiveSteps(faults: readonly FaultResult[]): readonly string[]
         ? [`no packet matched the filter of step '${step}' (${formatFilter(first)})`]
         : []),
       ...noEffect.map((reason) => `step '${step}' ${problem}: ${reason}`),
-    ];
+    ].map((text) => ({ type: 'no-effect', step, text }));
   });
 }
 

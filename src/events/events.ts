@@ -234,6 +234,8 @@ export type HostEvent = { readonly wall: number } & (
   | { readonly type: 'log-failed'; readonly message: string }
   | OutOfMemory
   | { readonly type: 'interrupt'; readonly signal: string; readonly second: boolean }
+  /** The runner asked the engine to stop, because the run had used its real time. */
+  | { readonly type: 'wall-limit'; readonly limitMs: number }
   | { readonly type: 'killed'; readonly reason: string }
   | { readonly type: 'engine-ended'; readonly code: number | null; readonly signal: string | null }
   | { readonly type: 'fingerprint'; readonly when: 'before' | 'after'; readonly digest: string }

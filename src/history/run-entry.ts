@@ -1,9 +1,10 @@
 import type { RunFile, RunSources } from '../events/run-file.ts';
+import { isUsable } from '../check/is-usable.ts';
 import type { MeasureStatus } from '../check/result.ts';
 import { getRunVariant } from '../report/build-report.ts';
 import { getMeasureStatus } from '../report/measure-status.ts';
 import type { Report, ReportCheck, ReportMeasure } from '../report/report.ts';
-import { ranAsConfigured } from '../report/run-table.ts';
+import { getClaims } from '../report/report-claims.ts';
 import type { BetterDirection } from '../scenario/schema-check.ts';
 
 /** 'unfinished' means that the run was killed, is still in progress, or has no reports. Its result is unknown. */
@@ -87,7 +88,7 @@ export function isConclusive({ outcome, isAsAsked }: RunEntry): boolean {
 /** Creates an entry from a report of this version or an older one. */
 export function toRunEntry(report: Report, directory: string, reportFileName: string | null): RunEntry {
   const { run, verdict } = report;
-  const isMeasured = ranAsConfigured(report);
+  const isMeasured = isUsable(getClaims(report), 'pass');
   return {
     id: run.id,
     directory,

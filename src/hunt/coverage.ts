@@ -8,9 +8,6 @@ export interface InconclusiveGroup {
   count: number;
 }
 
-/** The rest of a reason names nodes and signals. */
-const GROUPED_REASON_CHARS = 36;
-
 /** Accumulates the coverage of a hunt. Inconclusive runs add no coverage. */
 export class Coverage {
   readonly outcomes = { pass: 0, fail: 0, inconclusive: 0 };
@@ -62,8 +59,7 @@ export class Coverage {
     const { schedule, summary } = trial;
     if (isUndecided(summary)) this.undecidedReasons.push(summary.reason);
     const kinds = summary.blamedSteps.slice(0, 1).map((index) => schedule.steps[index]?.fault.kind);
-    const words = summary.reason.replace(/^.*? passed, but /u, '').replaceAll(/\S*\d\S*/gu, '');
-    const key = `${words.slice(0, GROUPED_REASON_CHARS)} ${words.includes('effect') ? kinds.join() : ''}`;
+    const key = `${summary.cause ?? summary.reason} ${kinds.join()}`;
     getOrCreate(this.inconclusive, key, () => ({ example: trial, count: 0 })).count += 1;
   }
 

@@ -4,6 +4,8 @@ import { z } from 'zod';
 export const runSummarySchema = z.strictObject({
   outcome: z.enum(['pass', 'fail', 'inconclusive']),
   reason: z.string(),
+  /** A tag that runs with a similar reason share. Absent for a pass, and in older journals. */
+  cause: z.string().optional(),
   /** False if the lab never became ready, or the run ended early. */
   isComplete: z.boolean(),
   labMs: z.number(),

@@ -1,4 +1,5 @@
 import { formatFailureSentence } from '../check/failure-sentence.ts';
+import { isUsable } from '../check/is-usable.ts';
 import { buildSignalHistories, getSignalValueAt, type SignalHistory } from '../check/signal-history.ts';
 import { groupBy } from '../collections/group-by.ts';
 import { unique } from '../collections/lists.ts';
@@ -6,6 +7,7 @@ import { getOrCreate } from '../collections/maps.ts';
 import type { RunEvent } from '../events/events.ts';
 import { listAssertionObservers } from '../plan/assertion-observers.ts';
 import type { Plan } from '../plan/plan.ts';
+import { getClaims } from '../report/report-claims.ts';
 import type { Report } from '../report/report.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
 import { NS_PER_MS } from '../scenario/units.ts';
@@ -25,8 +27,6 @@ const MAX_VALUES_PER_SIGNAL = 32;
 const MAX_PAIRED_SIGNALS = 16;
 const MAX_FEATURES = 4000;
 const MAX_CHANGES = 24;
-/** A run that the hunt itself has interrupted gets no summary. */
-const STOPPED_REASON = "the run reached its 'wall-limit', or another program stopped it";
 
 /** @param plan the plan of the user's scenario */
 export function summarizeRun(records: RunRecords, schedule: Schedule, plan: Plan): RunSummary {
@@ -36,14 +36,20 @@ export function summarizeRun(records: RunRecords, schedule: Schedule, plan: Plan
     checks.filter(({ outcome }) => outcome === 'fail'),
     ({ name }) => withoutStepSuffix(name),
   );
-  const problems = verdict.outcome === 'inconclusive' ? [verdict.judgement, ...report.dose.problems] : [];
+  const claims = getClaims(report);
+  const decisive = claims.find(({ isDecisive }) => isDecisive === true);
+  const passed = isUsable(claims, 'pass') ? checks.filter(({ outcome }) => outcome === 'pass') : [];
+  const blamed = verdict.outcome === 'inconclusive' ? findBlamedSteps(report) : [];
   const histories = buildSignalHistories(events, new Set(plan.observers.map(({ id }) => id)));
   const discrete = [...histories.values()].filter(({ declared }) =>
     ['boolean', 'state', 'count'].includes(declared?.valueType ?? ''),
   );
   return {
     outcome: verdict.outcome === 'not-clean' ? 'inconclusive' : verdict.outcome,
-    reason: run.endReason === 'interrupted' ? STOPPED_REASON : verdict.judgement,
+    reason: verdict.judgement,
+    ...(decisive !== undefined && {
+      cause: `${decisive.cause} ${decisive.about === 'check' ? withoutStepSuffix(decisive.name ?? '') : decisive.about}`,
+    }),
     isComplete: run.endReason === 'completed',
     labMs: run.durationMs,
     failures: [...failed].map(([check, [first]]) => ({
@@ -52,11 +58,9 @@ export function summarizeRun(records: RunRecords, schedule: Schedule, plan: Plan
       sentence: formatFailureSentence({ ...first!, name: check }).replace(/\. Last output: .*$/su, ''),
       atMs: first!.violations[0]?.toMs ?? null,
     })),
-    passedChecks: unique(checks.flatMap(({ name, outcome }) => (outcome === 'pass' ? withoutStepSuffix(name) : []))),
+    passedChecks: unique(passed.map(({ name }) => withoutStepSuffix(name))),
     steps: schedule.steps.map((_, index) => findStepTimes(report, getStepId(index))),
-    blamedSteps: [...schedule.steps.keys()].filter((index) =>
-      problems.some((problem) => problem.includes(`step '${getStepId(index)}'`)),
-    ),
+    blamedSteps: [...schedule.steps.keys()].filter((index) => blamed.includes(getStepId(index))),
     goals: [
       ...(report.reached ?? []).map(({ name, outcome }) => ({
         name,
@@ -69,6 +73,24 @@ export function summarizeRun(records: RunRecords, schedule: Schedule, plan: Plan
     logMessages: hashLogMessages(records),
     logFiles: schedule.steps.length === 0 ? [...logFiles] : [],
   };
+}
+
+/** Returns the steps that did not work as planned, or that changed the lab before a reaction could be observed. */
+function findBlamedSteps(report: Report): readonly string[] {
+  const faulty = getClaims(report).filter(
+    ({ about, outcome, cause }) =>
+      (about === 'step' || about === 'fault') && outcome !== 'pass' && cause !== 'no-evidence',
+  );
+  // A check without a budget had no data at all.
+  const cutShort = report.checks
+    .filter(({ form, outcome }) => (form === 'back' || form === 'eventually') && outcome === 'inconclusive')
+    .flatMap(({ budget, unknownMs, window }) => (budget.length > 0 && unknownMs === 0 ? (window ?? []) : []));
+  const interfering = report.faults.filter(({ startMs, endMs }) =>
+    cutShort.some(({ fromMs, toMs }) =>
+      [startMs, endMs].some((atMs) => atMs !== null && fromMs < atMs && atMs <= toMs),
+    ),
+  );
+  return [...faulty.flatMap(({ name }) => name ?? []), ...interfering.map(({ step }) => step)];
 }
 
 function findStepTimes({ faults }: Report, id: string): RunSummary['steps'][number] {

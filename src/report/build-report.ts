@@ -67,6 +67,7 @@ export function buildReport(source: ReportSource): Report {
       details: [...result.details],
       checks: verdict.outcome,
     },
+    claims: [...result.claims],
     dose: { outcome: dose.outcome, problems: [...dose.problems] },
     host: {
       outcome: host.outcome,

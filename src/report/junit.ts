@@ -1,12 +1,14 @@
+import { getClaimId } from '../check/claims.ts';
 import { formatFailureSentence } from '../check/failure-sentence.ts';
 import { toSentence } from '../check/format.ts';
+import { explainUnusable } from '../check/is-usable.ts';
 import type { BaselineComparison } from './baseline/baseline-comparison.ts';
 import { formatCheckName } from './baseline/format-baseline-comparison.ts';
 import { escapeMarkup } from './escape-text.ts';
 import { describeBatchReached, type BatchReached } from './format-reached.ts';
 import type { Report, ReportCheck } from './report.ts';
 import { formatShellCommand, formatMargin, formatViolationTimes } from './format-values.ts';
-import { ranAsConfigured } from './run-table.ts';
+import { getClaims } from './report-claims.ts';
 import { sanitizeStrings } from './sanitize-strings.ts';
 import { formatChainLines } from './chain/format-chain.ts';
 
@@ -144,7 +146,7 @@ function toSuite(entry: Extract<JunitEntry, { report: Report }>): JunitSuite {
   };
   const suffix = includeSeedInName ? formatSeedSuffix(run.seed) : '';
   const seconds = (run.wallMs ?? 0) / 1e3;
-  const cases = [toRunCase(report, seconds, context), ...report.checks.map((check) => toCheckCase(check, context))];
+  const cases = [toRunCase(report, seconds, context), ...toCheckCases(report, context)];
   return {
     name: formatClassName(run.scenario, run.variant),
     seconds,
@@ -271,14 +273,13 @@ function isProjectPath(file: string): boolean {
   return !/^(?:$|-$|\/|\.\.)/u.test(file);
 }
 
-/** Returns the case for the run itself. It reports problems that invalidate all checks, and a failed cleanup. */
+/** Returns the case for the run itself. It shows the claims that have no case of their own. */
 function toRunCase(report: Report, seconds: number, context: JunitCaseContext): JunitCase {
-  const { outcome, reason, checks, details } = report.verdict;
-  const hasInconclusiveCheck = report.checks.some((check) => check.outcome === 'inconclusive');
-  // If the run is inconclusive only because of a check, that check's test case reports the error.
-  const isExplainedByCheck = checks === 'inconclusive' && hasInconclusiveCheck && ranAsConfigured(report);
-  const isError = outcome === 'not-clean' || (outcome === 'inconclusive' && !isExplainedByCheck);
-  if (!isError) {
+  const { outcome, reason, details } = report.verdict;
+  const checkIds = new Set(report.checks.map(({ name }) => getClaimId('check', name)));
+  const problems = getClaims(report).filter((claim) => claim.outcome !== 'pass' && !checkIds.has(claim.id));
+  const [first] = problems;
+  if (first === undefined) {
     const output = renderSystemOut([reason, ...context.locationLines]);
     return { name: 'run', seconds, result: 'passed', body: output };
   }
@@ -289,8 +290,23 @@ function toRunCase(report: Report, seconds: number, context: JunitCaseContext): 
     ...report.clean.left,
     ...context.locationLines,
   ];
-  const body = renderResultElement('error', outcome, reason, detailLines.join('\n')) + context.attachment;
+  const isCause = report.claims === undefined || problems.some(({ isDecisive }) => isDecisive === true);
+  const type = outcome === 'not-clean' ? outcome : 'inconclusive';
+  const message = isCause ? reason : (first.reason ?? reason);
+  const body = renderResultElement('error', type, message, detailLines.join('\n')) + context.attachment;
   return { name: 'run', seconds, result: 'error', body };
+}
+
+/** In an invalid run, a check proves nothing, whether it passed or failed. */
+function toCheckCases(report: Report, context: JunitCaseContext): readonly JunitCase[] {
+  const claims = getClaims(report);
+  const undecided = new Set(claims.filter(({ outcome }) => outcome === 'inconclusive').map(({ id }) => id));
+  return report.checks.map((check) => {
+    const isVoid = check.outcome !== 'inconclusive' && undecided.has(getClaimId('check', check.name));
+    if (!isVoid) return toCheckCase(check, context);
+    const notes = [explainUnusable(claims, 'failure') ?? report.verdict.judgement, ...check.notes];
+    return toCheckCase({ ...check, outcome: 'inconclusive', notes }, context);
+  });
 }
 
 function toCheckCase(check: ReportCheck, { answerLines, locationLines, attachment }: JunitCaseContext): JunitCase {

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { MEASURE_STATUSES } from '../check/result.ts';
+import { CLAIM_SUBJECTS, MEASURE_STATUSES } from '../check/result.ts';
 import {
   REPORT_SCHEMA,
   type Report,
@@ -334,6 +334,19 @@ const ledger: z.ZodType<ReportLedger> = z.strictObject({
     .nullable(),
 });
 
+const claim = z.strictObject({
+  id: z.string(),
+  about: z.enum(CLAIM_SUBJECTS),
+  name: z.string().optional().describe('The name of the check or the ID of the step.'),
+  definition: z.string(),
+  outcome: z
+    .enum(['pass', 'fail', 'inconclusive', 'invalid'])
+    .describe("'invalid' is a failed precondition, which makes the checks inconclusive."),
+  cause: z.string().describe("A tag for the cause of the outcome, such as 'slow-host' or 'no-evidence'."),
+  reason: z.string().optional().describe('The cause as text, if there is a problem.'),
+  isDecisive: z.boolean().optional().describe('Marks the claim that explains the outcome of the run.'),
+});
+
 /**
  * The schema of report.json, the machine-readable report. Every measure has a unit, a resolution and a sample count.
  */
@@ -351,6 +364,7 @@ export const reportSchema: z.ZodType<Report> = z
         .enum(['pass', 'fail', 'inconclusive'])
         .describe('The result of the checks alone, without fault verification, host and cleanup.'),
     }),
+    claims: z.array(claim).optional().describe('What the run had to show to pass. Absent in older reports.'),
     dose: z.strictObject({
       outcome: z.enum(['delivered', 'not-delivered', 'not-asked', 'unknown']),
       problems: z.array(z.string()),

@@ -1,4 +1,4 @@
-import type { MeasureStatus } from '../check/result.ts';
+import type { ClaimResult, MeasureStatus } from '../check/result.ts';
 import type { Direction } from '../desired-state/desired-effect.ts';
 import type { PlannedComparison } from '../plan/plan.ts';
 
@@ -28,6 +28,8 @@ export interface Report {
     /** The result of the checks alone. */
     checks: 'pass' | 'fail' | 'inconclusive';
   };
+  /** What the run had to show. Absent in older reports, so read it with `getClaims`. */
+  claims?: ClaimResult[] | undefined;
   /** The result of fault verification. */
   dose: { outcome: 'delivered' | 'not-delivered' | 'not-asked' | 'unknown'; problems: string[] };
   /** The health of the host. 'spoiled' means that the host was so slow that the run is invalid. */

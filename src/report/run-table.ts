@@ -1,3 +1,5 @@
+import { isUsable } from '../check/is-usable.ts';
+import { getClaims } from './report-claims.ts';
 import { formatCount, formatNs, formatDecimal } from '../check/format.ts';
 import { alignColumns } from './columns.ts';
 import { buildCurves, type CurveRun, type Curves } from './curves/build-curves.ts';
@@ -100,7 +102,7 @@ function toCurveRun(report: Report): CurveRun {
       const { name, unit, value } = measure;
       return { name, unit, value, status: getMeasureStatus(measure) };
     }),
-    ...(!ranAsConfigured(report) && { problem: 'invalid-run' }),
+    ...(!isUsable(getClaims(report), 'pass') && { problem: 'invalid-run' }),
   };
 }
 
@@ -118,17 +120,9 @@ function toRow(report: Report, link: string | null, measureNames: readonly strin
     report: link,
     values: measureNames.map((name) => {
       const found = report.measures.find((m) => m.name === name);
-      return ranAsConfigured(report) ? (found?.value ?? null) : null;
+      return isUsable(getClaims(report), 'pass') ? (found?.value ?? null) : null;
     }),
   };
-}
-
-/**
- * Returns false if the run ended early, the host was too slow, or a fault did not have its configured effect. The
- * values of such a run would distort the minimum or maximum.
- */
-export function ranAsConfigured({ run, host, dose }: Pick<Report, 'run' | 'host' | 'dose'>): boolean {
-  return run.endReason === 'completed' && host.outcome !== 'spoiled' && dose.outcome !== 'not-delivered';
 }
 
 function computeStatistics(measure: string, unit: string, numbers: readonly number[]): RunTableSpread {

@@ -28,10 +28,14 @@ export async function readEarlyEnd(directory: string): Promise<EarlyEnd | undefi
   const host = readStoredHostEvents(directory);
   const hasChecksum = host.some((event) => event.type === 'ended' && typeof event.events === 'string');
   // This avoids parsing the event log of a run that ended by itself.
-  if (hasChecksum && !host.some(({ type }) => type === 'interrupt')) return undefined;
+  if (hasChecksum && !host.some(isStopRequest)) return undefined;
   if (path === undefined || (await hasChangedLog(directory))) return undefined;
   const { records, damage } = readEventsFile(path);
   return damage === undefined ? findEarlyEnd(records, host) : undefined;
+}
+
+function isStopRequest({ type }: HostEvent): boolean {
+  return type === 'interrupt' || type === 'wall-limit';
 }
 
 function findEarlyEnd(events: readonly RunEvent[], host: readonly HostEvent[]): EarlyEnd | undefined {
@@ -40,7 +44,7 @@ function findEarlyEnd(events: readonly RunEvent[], host: readonly HostEvent[]): 
   if (ended === undefined) return wasKilled(host) ? { cause: 'killed', atNs, unaffectedUntilNs: Infinity } : undefined;
   if (ended.reason !== 'interrupted') return undefined;
   // The lab time of the interrupt is not recorded. The last progress record before it is a lower bound.
-  const interruptIndex = host.findIndex(({ type }) => type === 'interrupt');
+  const interruptIndex = host.findIndex(isStopRequest);
   const progress = host.slice(0, Math.max(0, interruptIndex)).findLast((event) => event.type === 'progress');
   // During the set-up, progress records count from the start of the run, so a small time proves nothing.
   const setUpNs = -(events[0]?.t ?? 0) + MAX_EVENT_DELAY_NS;

@@ -1,3 +1,6 @@
+import { findStandInCheck } from '../check/assertions.ts';
+import { getClaimId } from '../check/claims.ts';
+import { explainUnusable, isUsable } from '../check/is-usable.ts';
 import type { RunResult } from '../check/result.ts';
 
 /** The outcome of the check in one run: 'fails' (failed), 'holds' (passed) or 'unknown' (inconclusive). */
@@ -19,31 +22,24 @@ export interface Trial {
   readonly samples: readonly TrialSample[];
 }
 
-/**
- * Returns the outcome of a check in a trial run. A failure counts only if the host was fast enough and the faults were
- * applied as configured. A pass counts only if the run is also free of any other reason to be inconclusive.
- */
-export function toTrialSample(result: RunResult, name: string, directory: string): TrialSample {
-  const { outcome, checks, host, dose } = result;
-  // The built-in check 'stopped programs restart' exists only when it fails.
-  const check = checks.find((candidate) => candidate.name === name) ?? { outcome: 'pass', observed: 'passed' };
-  const { observed } = check;
-  // The stored values mean: 'spoiled', the host was too slow; 'not-delivered', a fault did not have its configured
-  // effect; 'known', an expected failure.
-  const isInvalid = host.outcome === 'spoiled' || dose.outcome === 'not-delivered';
-  const hasFailed = check.outcome === 'known' ? !isInvalid : check.outcome === 'fail' && outcome === 'fail';
-  if (hasFailed) return { outcome: 'fails', observed, directory };
-  // If another check failed, the run's result is 'fail' even if the run would otherwise be inconclusive. So test those
-  // conditions here.
-  const hasCompleteEvidence = result.endReason === 'completed' && dose.outcome !== 'unknown' && result.unknown === '';
-  if (check.outcome === 'pass' && (outcome === 'pass' || (outcome === 'fail' && hasCompleteEvidence))) {
-    return { outcome: 'holds', observed, directory };
-  }
-  if (check.outcome === 'pass' && outcome === 'fail') {
-    const reason = dose.problems[0] ?? (result.unknown === '' ? 'the run ended early' : result.unknown);
-    return { outcome: 'unknown', observed: `the check passed, but the run does not count: ${reason}`, directory };
-  }
-  return { outcome: 'unknown', observed: result.reason, directory };
+/** Returns the outcome of a check in a trial run. An expected failure counts as a failure. */
+export function toTrialSample({ claims, checks, reason }: RunResult, name: string, directory: string): TrialSample {
+  const findClaim = (wanted: string): RunResult['claims'][number] | undefined =>
+    claims.find(({ id }) => id === getClaimId('check', wanted));
+  const claim = findClaim(name) ?? findClaim(findStandInCheck(name));
+  const toSample = (outcome: TrialSample['outcome'], observed: string): TrialSample => ({
+    outcome,
+    observed,
+    directory,
+  });
+  const observed = checks.find((check) => check.name === name)?.observed ?? 'passed';
+  if (claim?.outcome === 'fail') return toSample('fails', observed);
+  if (!isUsable(claims, 'failure')) return toSample('unknown', reason);
+  if (claim?.outcome !== 'pass') return toSample('unknown', claim?.reason ?? 'the run did not evaluate this check');
+  if (claim.cause === 'expected-failure') return toSample('fails', observed);
+  const problem = explainUnusable(claims, 'pass');
+  if (problem === undefined) return toSample('holds', observed);
+  return toSample('unknown', `the check passed, but the run does not count: ${problem}`);
 }
 
 /** Returns the first failed sample, or else the first unknown one, or else the first sample. */

@@ -1,10 +1,12 @@
 import type { FinishedResult } from '../../batch/events.ts';
+import { isUsable } from '../../check/is-usable.ts';
 import { getOrCreate } from '../../collections/maps.ts';
 import { NO_FAULTS, type HuntHistory } from '../../hunt/hunt.ts';
 import type { RunSummary } from '../../hunt/run-summary.ts';
 import type { Schedule } from '../../hunt/schedule.ts';
 import { summarizeRun } from '../../hunt/summarize-run.ts';
 import { shortChecksum } from '../../linux/hash/short-checksum.ts';
+import { getClaims } from '../../report/report-claims.ts';
 import { estimateDemand, type RunDemand } from '../../runner/machine-capacity.ts';
 import { HUNT_JOURNAL_FILE, readRunFile, removeRun } from '../../runner/run-directory.ts';
 import type { RunRequest } from '../../runner/run.ts';
@@ -105,8 +107,7 @@ export class HuntRuns implements AsyncDisposable {
     const { result, directory } = await this.batch.execute({ ...request, isTrial: true });
     const summary = summarizeRun(readRunRecords(result.report, directory), schedule, subject.plan);
     removeRun(directory);
-    const dependsOnHost = result.report.host.outcome === 'spoiled' || result.report.run.endReason === 'interrupted';
-    if (!dependsOnHost) this.#journal?.add(key, summary);
+    if (isUsable(getClaims(result.report), 'repeat')) this.#journal?.add(key, summary);
     return summary;
   }
 }

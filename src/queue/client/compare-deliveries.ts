@@ -1,4 +1,5 @@
-import { ranToCompletion } from '../../batch/reusable-run.ts';
+import { isUsable } from '../../check/is-usable.ts';
+import { getClaims } from '../../report/report-claims.ts';
 import type { Report } from '../../report/report.ts';
 
 /** The facts about a worker's result that are needed to compare it with another worker's result for the same run. */
@@ -12,8 +13,8 @@ export interface RunFingerprint {
 
 /** Returns undefined for a run that is not expected to repeat exactly. */
 export function toFingerprint(worker: string, report: Report): RunFingerprint | undefined {
-  const { run, host, digest, verdict } = report;
-  if (run.clock !== 'warp' || !ranToCompletion(report) || host.outcome === 'spoiled') return undefined;
+  const { run, digest, verdict } = report;
+  if (run.clock !== 'warp' || !isUsable(getClaims(report), 'repeat')) return undefined;
   return { worker, digest, outcome: verdict.outcome, kernel: run.build['kernel'], images: run.build['root'] };
 }
 

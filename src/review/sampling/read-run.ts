@@ -1,6 +1,8 @@
 import { formatFailureSentence } from '../../check/failure-sentence.ts';
+import { explainUnusable, isUsable } from '../../check/is-usable.ts';
 import { findLastChangeIndex, type SignalHistories } from '../../check/signal-history.ts';
 import { sumBy } from '../../collections/lists.ts';
+import { getClaims } from '../../report/report-claims.ts';
 import type { Report } from '../../report/report.ts';
 import { NS_PER_MS } from '../../scenario/units.ts';
 import { getIndicatorKey, isMet, type Indicator } from '../lab/indicators.ts';
@@ -97,13 +99,15 @@ export function createUnreadySample(reason: string): SampleContent {
   };
 }
 
-/** Returns a sample without values if the run has none that can be trusted. */
-export function readUnusableRun({ run, verdict, dose, host }: Report): SampleContent | undefined {
+/** Returns a sample without values if the run has none that can be trusted. A failed check may still count. */
+export function readUnusableRun(report: Report): SampleContent | undefined {
+  const { run, verdict } = report;
   if (run.endReason === 'never-ready' || run.endReason === 'lab-failed') return createUnreadySample(verdict.judgement);
-  const isValid = run.endReason === 'completed' && host.outcome !== 'spoiled' && dose.outcome !== 'not-delivered';
-  // A run can also be inconclusive for a reason that no check shows.
-  const isExplained = verdict.outcome !== 'inconclusive' || verdict.checks === 'inconclusive';
-  return isValid && isExplained ? undefined : { readings: new Map(), problem: verdict.judgement };
+  const claims = getClaims(report);
+  const problem = explainUnusable(claims, 'pass');
+  if (problem === undefined) return undefined;
+  const failures = isUsable(claims, 'failure') ? readChecks(report).filter(({ value }) => value === 1) : [];
+  return { readings: toReadings(failures), problem };
 }
 
 /** Reads the checks that did not pass. They include the built-in checks for crashes and restarts. */

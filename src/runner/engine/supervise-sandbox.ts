@@ -166,10 +166,7 @@ class RunTimeLimits implements Disposable {
 
   #start(): void {
     this.#periodStartMs = performance.now();
-    this.#timer = setTimeout(
-      () => this.#stopper.requestStop('wall-clock limit reached'),
-      Math.max(0, this.#remainingWallMs),
-    );
+    this.#timer = setTimeout(() => this.#stopper.stopAtWallLimit(), Math.max(0, this.#remainingWallMs));
   }
 }
 
@@ -220,10 +217,15 @@ class EngineStopper {
 
   interrupt(signal: InterruptSignal): void {
     this.#context.hostLog.add({ type: 'interrupt', signal, second: false });
-    this.requestStop(signal === 'SIGINT' ? 'interrupted' : 'terminated');
+    this.#requestStop(signal === 'SIGINT' ? 'interrupted' : 'terminated');
   }
 
-  requestStop(cause: string): void {
+  stopAtWallLimit(): void {
+    this.#context.hostLog.add({ type: 'wall-limit', limitMs: computeWallLimitMs(this.#context.run.plan) });
+    this.#requestStop('wall-clock limit reached');
+  }
+
+  #requestStop(cause: string): void {
     this.#context.progress.print(`${cause}: clearing faults and stopping the lab (press Ctrl-C again to kill it)`);
     this.#context.sandbox.send('interrupt');
     this.startGracePeriod(cause);

@@ -8,7 +8,7 @@ function findMissing(keep, reason) {
   const run = { plan: { steps: [{ id: 'one', keep, faults }] } };
   const edges = ['start', 'on', 'end'].map((edge, t) => ({ t, type: 'edge', step: 'one', edge, from: t, to: t }));
   const events = [{ t: 0, type: 'ready' }, ...edges, { t: 5, type: 'run-ended', reason }];
-  return findMissingStepRecords(run, events, computeRunTimes(run, events));
+  return findMissingStepRecords(run, events, computeRunTimes(run, events)).map(({ text }) => text);
 }
 
 describe('missing step records', () => {

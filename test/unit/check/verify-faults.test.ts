@@ -17,27 +17,29 @@ function actionEvent(exitCode: number | null, problem?: string): RunEvent {
   };
 } // prettier-ignore
 
+const describeInterferences = (run, events) => findInterferences(run, events).map(({ text }) => text);
+
 describe('findInterferences', () => {
   it('reports a guard that no check reads', () => {
     const { run } = makeRun({});
-    assert.deepEqual(findInterferences(run, [guard]), [
+    assert.deepEqual(describeInterferences(run, [guard]), [
       "guard 'storm' ended step 'bursts' at 12 s, because its condition was met: x > 1",
     ]);
   });
 
   it('ignores a guard that a check reads', () => {
     const { run } = makeRun({ checks: [never('guard.storm')] });
-    assert.deepEqual(findInterferences(run, [guard]), []);
+    assert.deepEqual(describeInterferences(run, [guard]), []);
   });
 
   it('reports a failed action with its last output line', () => {
     const { run } = makeRun({});
-    assert.deepEqual(findInterferences(run, [actionEvent(0)]), []);
-    assert.deepEqual(findInterferences(run, [actionEvent(2)]), [
+    assert.deepEqual(describeInterferences(run, [actionEvent(0)]), []);
+    assert.deepEqual(describeInterferences(run, [actionEvent(2)]), [
       "action 'promote' on r1: exit code 2 (expected 0): not allowed",
     ]);
-    assert.deepEqual(findInterferences(run, [actionEvent(null, 'ended by SIGKILL')]), [
-      "action 'promote' on r1: ended by SIGKILL: not allowed",
+    assert.deepEqual(describeInterferences(run, [actionEvent(null, 'ended by SIGKILL')]), [
+      "action 'promote' on r1: ended by SIGKILL (last output: not allowed)",
     ]);
   });
 });
