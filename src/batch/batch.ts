@@ -1,3 +1,4 @@
+import { getClaims } from '../report/report-claims.ts';
 import { EventEmitter, once } from 'node:events';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ChaosError } from '../errors/chaos-error.ts';
@@ -216,10 +217,12 @@ export class Batch {
         directory,
         createProgress: (run, nowMs) => createProgress?.(request, run, nowMs) ?? Promise.resolve(silentProgress),
       });
-      const { host, claims = [] } = executed.report;
-      const decisive = claims.find(({ isDecisive }) => isDecisive === true);
-      const isHostAtFault = decisive?.about === 'host' && decisive.outcome === 'invalid';
-      const shouldRetry = isHostAtFault && retry <= retries && caller.interrupts.receivedSignal === undefined;
+      const { verdict, host } = executed.report;
+      const isHostAtFault = getClaims(executed.report).some(
+        ({ id, outcome }) => id === 'host' && outcome === 'invalid',
+      );
+      const isInvalid = isHostAtFault && verdict.outcome === 'inconclusive';
+      const shouldRetry = isInvalid && retry <= retries && caller.interrupts.receivedSignal === undefined;
       const isStoredHere = executor.ownsDirectories !== true;
       const kept = isStoredHere ? applyKeepPolicy(executed, request.keep, directory) : executed;
       if (!shouldRetry) {

@@ -95,17 +95,25 @@ function listStepFindings({ run, events, times }: RunEvidence): readonly RunFind
     events.filter((event) => event.type === 'skipped' || event.type === 'triggered'),
     ({ step }) => step,
   );
-  return run.plan.steps.flatMap((step) => {
-    const claim = getClaimId('step', step.id);
-    const stepEvents = byStep.get(step.id) ?? [];
-    const skip = stepEvents.find((event) => event.type === 'skipped');
-    if (skip !== undefined && skip.guard === undefined) {
-      const text = `step '${step.id}' was not injected: ${times.skipped.get(step.id) ?? skip.reason}`;
-      return toFinding(claim, 'inconclusive', { type: 'skipped', text });
-    }
-    const isAccountedFor = run.noFaults || skip !== undefined || times.steps.has(step.id);
-    return isAccountedFor ? toFinding(claim, 'inconclusive', findInstantEnd(step, stepEvents, times)) : [];
-  });
+  const planned = new Set(run.plan.steps.map(({ id }) => id));
+  const unplanned = [...times.skipped].flatMap(([id, reason]) =>
+    planned.has(id)
+      ? []
+      : toFinding('inputs', 'inconclusive', { type: 'skipped', text: `step '${id}' was not injected: ${reason}` }),
+  );
+  return run.plan.steps
+    .flatMap((step) => {
+      const claim = getClaimId('step', step.id);
+      const stepEvents = byStep.get(step.id) ?? [];
+      const skip = stepEvents.find((event) => event.type === 'skipped');
+      if (skip !== undefined && skip.guard === undefined) {
+        const text = `step '${step.id}' was not injected: ${times.skipped.get(step.id) ?? skip.reason}`;
+        return toFinding(claim, 'inconclusive', { type: 'skipped', text });
+      }
+      const isAccountedFor = run.noFaults || skip !== undefined || times.steps.has(step.id);
+      return isAccountedFor ? toFinding(claim, 'inconclusive', findInstantEnd(step, stepEvents, times)) : [];
+    })
+    .concat(unplanned);
 }
 
 /** A step whose `until` condition was true at its start and never became false ends before it can have any effect. */

@@ -25,7 +25,13 @@ const requests = (count: number, keep = 'all') => Array.from({ length: count }, 
 
 function reportOf(seed: number, outcome = 'pass', host = 'valid') {
   const run = { ...report.run, seed, id: `run-${seed}` };
-  return { ...report, run, verdict: { ...report.verdict, outcome }, host: { ...report.host, outcome: host } };
+  return {
+    ...report,
+    claims: undefined,
+    run,
+    verdict: { ...report.verdict, outcome },
+    host: { ...report.host, outcome: host },
+  };
 }
 
 /** An executor that starts no lab. `behave` returns the report of a run, or throws. */

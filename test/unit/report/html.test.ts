@@ -150,7 +150,7 @@ describe('the run table', () => {
       { ...first, dose: { ...first.dose, outcome: 'not-delivered' as const } },
       { ...first, run: { ...first.run, endReason: 'interrupted' } },
     ];
-    const mixed = buildRunTable([first, ...others]);
+    const mixed = buildRunTable([first, ...others.map((other) => ({ ...other, claims: undefined }))]);
     assert.equal(mixed.rows.length, 4);
     assert.deepEqual([...new Set(mixed.spread.map(({ n }) => n))], [1]);
   });

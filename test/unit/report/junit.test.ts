@@ -97,7 +97,7 @@ describe('junit.xml', () => {
     } as Report['verdict'];
     const run = { ...report.run, endReason: 'never-ready' };
     const checks = report.checks.map((check) => ({ ...check, outcome: 'inconclusive' as const }));
-    const [first] = parseJunit({ ...report, run, verdict, checks }).cases;
+    const [first] = parseJunit({ ...report, claims: undefined, run, verdict, checks }).cases;
     assert.deepEqual(first?.error, {
       '@type': 'inconclusive',
       '@message': reason,
@@ -135,14 +135,16 @@ describe('junit.xml', () => {
       reason: 'left behind: veth',
       details: [],
     } satisfies Report['verdict'];
-    assert.equal(parseJunit({ ...report, verdict }).cases[0]?.error?.['@type'], 'not-clean');
+    const old = { ...report, claims: undefined };
+    const clean = { outcome: 'not-clean', left: ['veth'] };
+    assert.equal(parseJunit({ ...old, verdict, clean }).cases[0]?.error?.['@type'], 'not-clean');
     const invalid = {
       outcome: 'inconclusive',
       checks: 'fail',
       reason: 'stall',
       details: ['by mariadbd'],
     } satisfies Report['verdict'];
-    assert.equal(parseJunit({ ...report, verdict: invalid }).cases[0]?.error?.['@message'], 'stall');
+    assert.equal(parseJunit({ ...old, verdict: invalid }).cases[0]?.error?.['@message'], 'stall');
   });
 
   it('handles control characters, markup and lone surrogates', () => {

@@ -289,7 +289,7 @@ describe('the result of a run', () => {
     assert.equal(verdict.outcome, 'inconclusive');
     assert.equal(
       verdict.reason,
-      `the timeline did not run as planned: action 'f' on r1 ${problem} (last output: waiting)`,
+      `the timeline did not run as planned: action 'f' on r1: ${problem} (last output: waiting)`,
     );
   });
 

@@ -109,6 +109,7 @@ function simulate(model: LabModel, draft) {
     run: { endReason: 'completed', versions: {} },
     dose: { outcome: 'delivered' },
     host: { outcome: 'valid' },
+    clean: { outcome: 'clean' },
     ...{ checks: [], measures: [], notes: [] },
     ...model.report?.(failures, draft.name),
   };

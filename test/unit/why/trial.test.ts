@@ -42,21 +42,34 @@ describe('isFailureRateSignificant', () => {
   });
 });
 
-describe('a trial run that failed another check and is incomplete', () => {
-  it('explains why its passed check does not count', () => {
-    const result = {
-      outcome: 'fail',
-      reason: 'Failed: "no crashes"',
-      endReason: 'completed',
-      unknown: '',
-      checks: [{ name: 'web', outcome: 'pass', observed: '' }],
-      host: { outcome: 'valid' },
-      dose: { outcome: 'unknown', problems: ['no packet matched'] },
-    } as unknown as Parameters<typeof toTrialSample>[0];
-    assert.deepEqual(toTrialSample(result, 'web', 'd'), {
+describe('a trial run', () => {
+  const evaluate = (spec) => {
+    const { run, events } = makeRun({ signals: { x: [[0, 1]] }, checks: [always('x == 1')], ...spec });
+    return evaluateRun(run, events, healthyHostEvents);
+  };
+
+  it('explains why a passed check does not count if another check failed', () => {
+    const result = evaluate({
+      checks: [always('x == 1'), { ...always('x == 2'), name: 'other' }],
+      more: [{ t: 1e9, type: 'notice', inconclusive: true, message: 'invalid text' }],
+    });
+    assert.deepEqual(toTrialSample(result, 'it', 'd'), {
       outcome: 'unknown',
-      observed: 'the check passed, but the run does not count: no packet matched',
+      observed: 'the check passed, but the run does not count: invalid text',
       directory: 'd',
     });
+  });
+
+  it('does not take an absent check for a pass', () => {
+    for (const name of ['other', 'sdk always: one leader', 'sdk unreachable: corrupt']) {
+      assert.equal(toTrialSample(evaluate({}), name, '').outcome, 'unknown', name);
+    }
+  });
+
+  it('passes the built-in checks that have nothing to report only if it is complete', () => {
+    for (const name of ['no crashes', 'stopped programs restart']) {
+      assert.equal(toTrialSample(evaluate({}), name, '').outcome, 'holds');
+      assert.equal(toTrialSample(evaluate({ reason: 'interrupted' }), name, '').outcome, 'unknown');
+    }
   });
 });

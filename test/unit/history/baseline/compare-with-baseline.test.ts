@@ -100,7 +100,7 @@ describe('readMeasuredValues', () => {
     assert.ok(hasValues({}));
     assert.ok(!hasValues({}, false));
     assert.ok(!hasValues({ verdict: { ...report.verdict, outcome: 'inconclusive' } }));
-    assert.ok(!hasValues({ host: { ...report.host, outcome: 'spoiled' } }));
+    assert.ok(!hasValues({ claims: undefined, host: { ...report.host, outcome: 'spoiled' } }));
     assert.ok(!hasValues({ measures: report.measures.map((measure) => ({ ...measure, status: 'partial' })) }));
   });
 });

@@ -21,6 +21,8 @@ export function makeReport(variant: string[], measures: Measures): Report {
     verdict: { outcome: 'pass', reason: 'all checks passed' },
     host: { outcome: 'ok' },
     dose: { outcome: 'delivered' },
+    clean: { outcome: 'clean' },
+    checks: [],
     digest: `digest-${seed}`,
     measures: Object.entries(measures).map(([name, value]) => ({
       name,
