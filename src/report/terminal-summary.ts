@@ -1,3 +1,5 @@
+import { isUsable } from '../check/is-usable.ts';
+import { getClaims } from './report-claims.ts';
 import { formatExpectedFailures } from '../check/verdict.ts';
 import { formatCount, toSentence } from '../check/format.ts';
 import { groupBy } from '../collections/group-by.ts';
@@ -134,7 +136,7 @@ function formatPassedCheckLines(report: Report): string[] {
     const text = formatPassReason(report);
     return formatRunHeadline(report) === text || passed === 0 ? [] : [toSentence(text)];
   }
-  if (passed === 0 || (verdict.outcome !== 'fail' && verdict.checks !== 'inconclusive')) return [];
+  if (passed === 0 || verdict.checks === 'pass' || !isUsable(getClaims(report), 'failure')) return [];
   return [`${formatCount(passed, passed < checks.length ? 'other check' : 'check')} passed.`];
 }
 

@@ -1,4 +1,4 @@
-import { formatCount, formatNs, toSentence } from '../../check/format.ts';
+import { formatNs, toSentence } from '../../check/format.ts';
 import { groupBy } from '../../collections/group-by.ts';
 import { unique } from '../../collections/lists.ts';
 import { listAssertionObservers } from '../../plan/assertion-observers.ts';
@@ -14,6 +14,7 @@ import type { HuntedLab } from '../hunted-lab.ts';
 import { toFlowYaml } from '../scenario-template.ts';
 import { listFaults, toTimeline, withoutStepSuffix, type Schedule } from '../schedule.ts';
 import type { FaultCatalog } from '../search/catalog.ts';
+import { decideHunt } from './decide-hunt.ts';
 import {
   HUNT_SCHEMA,
   type HuntReport,
@@ -96,50 +97,16 @@ export function buildHuntReport(record: HuntRecord): HuntReport {
     goals: listGoals(record),
     coverage: toReportCoverage(record),
   };
-  return { schema: HUNT_SCHEMA, ...header, ...judge(parts, record), ...parts };
+  return {
+    schema: HUNT_SCHEMA,
+    ...header,
+    ...decideHunt(parts, { ...record, lacksChecks: lacksChecks(record) }),
+    ...parts,
+  };
 }
 
 export function listReportedFindings({ findings }: Triage): readonly Finding[] {
   return findings.filter(({ status }) => status !== 'also-in-control');
-}
-
-/** A hunt passes only if it has tested something, and has seen nothing that it cannot explain. */
-function judge(
-  { schedules, findings, checks, goals }: Pick<HuntReport, 'schedules' | 'findings' | 'checks' | 'goals'>,
-  record: HuntRecord,
-): Pick<HuntReport, 'outcome' | 'headline' | 'problems'> {
-  const listUnmet = (wanted: ReportGoal['type']): readonly string[] =>
-    goals.filter(({ type, count }) => type === wanted && count === 0).map(({ name }) => `"${name}"`);
-  const unconfirmedCount = record.triage.unconfirmed.length;
-  const { undecidedReasons } = record.coverage;
-  const hasEvidence = schedules.total > schedules.inconclusive;
-  const problems = [
-    ...record.problems,
-    ...(schedules.total + record.problems.length + findings.length === 0 ? ['no schedule ran in the given time'] : []),
-    ...(lacksChecks(record) ? ["the hunt has no usable check in 'expect' or 'settled'"] : []),
-    ...(unconfirmedCount > 0
-      ? [`${formatCount(unconfirmedCount, 'failure')} in inconclusive runs could not be confirmed`]
-      : []),
-    ...(schedules.inconclusive * 2 > schedules.total ? ['most schedules were inconclusive'] : []),
-    ...(undecidedReasons.length > 0
-      ? [
-          `${formatCount(undecidedReasons.length, 'run')} had no verdict although the faults worked: ${undecidedReasons[0]}`,
-        ]
-      : []),
-    ...checks.flatMap(({ name, evaluated }) =>
-      hasEvidence && evaluated === 0 ? `"${name}" could not be evaluated in any schedule` : [],
-    ),
-    ...listUnmet('assertion').map((name) => `no run satisfied the assertion ${name}`),
-  ];
-  const unreached = hasEvidence && record.problems.length === 0 ? listUnmet('reached') : [];
-  const found = `${findings.length === 0 ? 'No findings' : formatCount(findings.length, 'finding')} in ${formatCount(schedules.total, 'schedule')}`;
-  if (findings.length > 0) return { outcome: 'fail', headline: found, problems };
-  if (unreached.length > 0) {
-    return { outcome: 'fail', headline: `${found}, but no run reached ${unreached.join(', ')}`, problems };
-  }
-  const [problem] = problems;
-  if (problem === undefined) return { outcome: 'pass', headline: found, problems };
-  return { outcome: 'inconclusive', headline: `${found}, but ${problem}`, problems };
 }
 
 /** A scenario may leave out all checks on purpose, to look only for crashes. That needs a daemon. */

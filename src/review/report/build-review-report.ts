@@ -1,3 +1,5 @@
+import { decide, type Claim, type Decision, type Finding } from '../../check/decide.ts';
+import type { Verdict } from '../../check/result.ts';
 import { formatCount, formatList, toSentence } from '../../check/format.ts';
 import { unique } from '../../collections/lists.ts';
 import { listHolders } from '../lab/survey.ts';
@@ -32,7 +34,7 @@ export function buildReviewReport(review: Review, inputs: ReportInputs): ReviewR
   const build = (known: ReviewSetup): Partial<ReviewFindings> =>
     isAudit ? buildAudit(review, known, inputs.save) : buildDifferences(review, known.timing, inputs.save);
   const { differences = [], failures = [], undecided = [] } = setup === undefined ? {} : build(setup);
-  const findings: ReviewFindings = {
+  const reported: ReviewFindings = {
     labProblems: [...startup.labProblems, ...listLostAddresses(setup)],
     undecided: [
       ...(inputs.problem === undefined ? listGaps(review, inputs) : [toSentence(inputs.problem)]),
@@ -44,11 +46,14 @@ export function buildReviewReport(review: Review, inputs: ReportInputs): ReviewR
     differences,
     failures,
   };
-  const hasFailed =
-    findings.labProblems.length > 0 ||
-    differences.some(({ change }) => change !== 'better') ||
-    failures.some(({ severity }) => FAILING_SEVERITIES.includes(severity));
-  const outcome = hasFailed ? 'fail' : findings.undecided.length > 0 ? 'inconclusive' : 'pass';
+  const { verdict: outcome, rulings } = decideReview(review, reported);
+  // A known gap explains why cases have no result. Otherwise, name them.
+  const unexplained = rulings.flatMap(({ claim, finding }) =>
+    finding === undefined && reported.undecided.length === 0 && outcome === 'inconclusive'
+      ? `The review has no result for ${claim.name}.`
+      : [],
+  );
+  const findings = { ...reported, undecided: [...reported.undecided, ...unexplained] };
   const failureCount = review.cases.filter(({ failure }) => failure !== undefined).length;
   const describeWork = inputs.problem === undefined ? describeCoverage : describeProgress;
   return {
@@ -60,6 +65,40 @@ export function buildReviewReport(review: Review, inputs: ReportInputs): ReviewR
     ...findings,
     coverage: setup === undefined ? [] : describeWork(review, setup),
   };
+}
+
+/** A review must show that each lab works, that no question is open, and that each case has had all its rounds. */
+function decideReview(
+  { setup, cases }: Review,
+  { labProblems, differences, failures, undecided }: ReviewFindings,
+): Decision<Claim & { readonly name: string }, null> {
+  const toFindings = (verdict: Verdict, ids: readonly string[]): Finding<null>[] =>
+    ids.map((claim) => ({ claim, verdict, cause: null }));
+  const finished = cases.filter(({ rounds, plannedRounds }) => rounds > 0 && rounds >= plannedRounds);
+  const failed = [
+    ...differences.filter(({ change }) => change !== 'better'),
+    ...failures.filter(({ severity }) => FAILING_SEVERITIES.includes(severity)),
+  ];
+  return decide(
+    [
+      { id: 'lab', name: 'the start of the lab' },
+      { id: 'coverage', name: 'any case' },
+      ...cases.map(({ reviewCase: { id } }) => ({ id: `case:${id}`, name: `the case '${id}'` })),
+    ],
+    [
+      ...toFindings('pass', setup === undefined ? [] : ['lab']),
+      ...toFindings(
+        'pass',
+        finished.flatMap(({ reviewCase }) => ['coverage', `case:${reviewCase.id}`]),
+      ),
+      ...toFindings('inconclusive', undecided.length > 0 ? ['coverage'] : []),
+      ...toFindings('fail', labProblems.length > 0 ? ['lab'] : []),
+      ...toFindings(
+        'fail',
+        failed.map((each) => `case:${each.case}`),
+      ),
+    ],
+  );
 }
 
 function describeStartup({ unready }: Review, isAudit: boolean): Pick<ReviewFindings, 'labProblems' | 'undecided'> {
