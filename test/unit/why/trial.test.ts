@@ -73,3 +73,20 @@ describe('a trial run', () => {
     }
   });
 });
+
+describe('an assertion that a trial run did not report', () => {
+  it('passes only if it need not be reached, and the output is complete', () => {
+    const getOutcome = (kind, statuses) => {
+      const more = [
+        ...statuses.map((status) => ({ t: 0, type: 'assertion-output', node: 'a', status })),
+        { t: 1, type: 'assertion', node: 'a', kind: 'reachable', message: 'up', state: 'satisfied', location: '' },
+      ];
+      const observers = [{ id: 'app', kind: 'assertions', params: { nodes: ['a'] } }];
+      const { run, events } = makeRun({ more, plan: { observers } });
+      return toTrialSample(evaluateRun(run, events, healthyHostEvents), `app ${kind}: corrupt`, '').outcome;
+    };
+    assert.equal(getOutcome('unreachable', ['started', 'closed']), 'holds');
+    assert.equal(getOutcome('unreachable', ['started']), 'unknown');
+    assert.equal(getOutcome('always', ['started', 'closed']), 'unknown');
+  });
+});
