@@ -1,6 +1,7 @@
-import { max, mean, min } from 'simple-statistics';
+import { max, mean, min, sampleVariance } from 'simple-statistics';
 import { uniformInt } from 'pure-rand/distribution/uniformInt';
 import { sum } from '../collections/lists.ts';
+import { computeCentralProbability, computeCriticalT, CONFIDENCE } from '../report/curves/confidence-intervals.ts';
 import { chernoffBound, fisherPValue, computeMinPValue } from './p-value.ts';
 import { createFixedRandom } from './shuffle.ts';
 
@@ -14,7 +15,11 @@ export interface MeanDifference {
   readonly chance: number;
 }
 
-const CONFIDENCE = 0.95;
+/**
+ * A few runs cannot show the long tail of an outage, so the interval always allows for the skewness of an exponential
+ * distribution.
+ */
+const ASSUMED_SKEWNESS = 2;
 /**
  * Permutations are drawn in stages, each with a larger total. Sampling stops after a stage if enough permutations were
  * at least as extreme as the observed difference.
@@ -31,14 +36,57 @@ const PERMUTATION_STAGES = [
 const MAX_DRAWN_VALUES = 20_000_000;
 
 /**
- * Compares two means with a permutation test, which assumes no distribution. The confidence interval comes from
- * inverting the test. Each permutation yields a shift: the true difference at which it would be exactly as extreme as
- * the observed data. The interval is the middle 95 % of the shifts.
+ * Compares two means, and returns the wider bounds and the larger p-value of two tests. The permutation test is exact for
+ * any distribution, but only if both samples have the same spread. Welch's test allows for different spreads.
  */
 export function compareMeans(from: readonly number[], to: readonly number[]): MeanDifference {
+  const { margin, pValue } = runWelchTest(from, to);
+  const { difference, low, high, chance } = runPermutationTest(from, to, pValue);
+  // With only two values, equal means imply equal spreads.
+  const isTwoValued = new Set([...from, ...to]).size <= 2;
+  return {
+    difference,
+    low: Math.min(low, difference - margin),
+    high: Math.max(high, difference + margin),
+    chance: isTwoValued ? chance : Math.max(chance, pValue),
+  };
+}
+
+/** Returns the p-value of Welch's t-test, and half the width of its confidence interval. */
+function runWelchTest(from: readonly number[], to: readonly number[]): Record<'margin' | 'pValue', number> {
+  if (Math.min(from.length, to.length) < 2) return { margin: Infinity, pValue: 1 };
+  const [fromVariance = 0, toVariance = 0] = [from, to].map((values) => sampleVariance([...values]) / values.length);
+  const standardError = Math.sqrt(fromVariance + toVariance);
+  if (standardError === 0) return { margin: 0, pValue: 0 };
+  const [fromShare, toShare] = [fromVariance / standardError ** 2, toVariance / standardError ** 2];
+  // Unlike the usual estimate, this choice keeps the level for every ratio of the spreads.
+  const degreesOfFreedom = Math.min(from.length, to.length) - 1;
+  // The skewness of the two means cancels out as far as the samples have the same size and spread.
+  const skewness =
+    ASSUMED_SKEWNESS * Math.abs(fromShare ** 1.5 / Math.sqrt(from.length) - toShare ** 1.5 / Math.sqrt(to.length));
+  const criticalT = computeCriticalT(degreesOfFreedom);
+  const t = Math.abs(mean([...to]) - mean([...from])) / standardError;
+  return {
+    // The second term is the Cornish-Fisher correction of a studentized mean.
+    margin: standardError * (criticalT + (skewness * (2 * criticalT ** 2 + 1)) / 6),
+    pValue: 1 - computeCentralProbability(t, degreesOfFreedom),
+  };
+}
+
+/**
+ * Tests whether two samples come from the same distribution. The confidence interval comes from inverting the test.
+ * Each permutation yields a shift: the true difference at which it would be exactly as extreme as the observed data.
+ * The interval is the middle 95 % of the shifts.
+ * @param enoughPValue a p-value below this one is not refined with more permutations
+ */
+export function runPermutationTest(
+  from: readonly number[],
+  to: readonly number[],
+  enoughPValue: number,
+): MeanDifference {
   if (from.length === 0 || to.length === 0) throw new RangeError('no values to compare');
   if (from.length < to.length) {
-    const { difference, low, high, chance } = compareMeans(to, from);
+    const { difference, low, high, chance } = runPermutationTest(to, from, enoughPValue);
     return { difference: 0 - difference, low: 0 - high, high: 0 - low, chance };
   }
   const minPValue = computeMinPValue(from.length, to.length);
@@ -46,6 +94,7 @@ export function compareMeans(from: readonly number[], to: readonly number[]): Me
   const permute = createPermuter(from, to);
   const shifts: number[] = [];
   let [below, above, unchanged] = [0, 0, 0];
+  let pValueBound = 1;
   const countExtreme = (): number => Math.min(below, above) + unchanged;
   for (const { totalDraws, stopAtExtremeCount } of PERMUTATION_STAGES) {
     if (shifts.length > 0 && totalDraws * to.length > MAX_DRAWN_VALUES) break;
@@ -59,12 +108,13 @@ export function compareMeans(from: readonly number[], to: readonly number[]): Me
       }
     }
     if (exactPValue !== undefined || countExtreme() >= stopAtExtremeCount) break;
+    pValueBound = chernoffBound(from, to);
+    if (Math.min(pValueBound, (2 * (countExtreme() + 1)) / (totalDraws + 1)) <= enoughPValue) break;
   }
   const permutations = shifts.length + unchanged + 1;
   const tailCount = Math.floor(((1 - CONFIDENCE) / 2) * permutations) - unchanged;
   const sorted = Float64Array.from(shifts).sort();
   const sampledPValue = Math.min(1, (2 * (countExtreme() + 1)) / permutations);
-  const pValueBound = exactPValue === undefined && countExtreme() === 0 ? chernoffBound(from, to) : 1;
   return {
     difference: mean([...to]) - mean([...from]),
     low: tailCount < 1 ? -Infinity : (sorted[tailCount - 1] ?? -Infinity),

@@ -86,7 +86,7 @@ function getResultKey({ digest, outcome, checks, measures }: RunEntry): string {
  * Removes duplicate warp-clock runs and keeps the newest. Such runs are deterministic, so a repetition is not an
  * independent sample.
  */
-function deduplicateRuns(runs: RunEntries): RunEntries {
+export function deduplicateRuns(runs: RunEntries): RunEntries {
   const getKey = (run: RunEntry): string | RunEntry =>
     run.clock === 'warp' && run.digest !== '' ? getResultKey(run) : run;
   const newest = new Set(new Map(runs.map((run) => [getKey(run), run])).values());

@@ -42,7 +42,7 @@ export function findCheckObjection(check: ComparedCheck): GateObjection | undefi
 /**
  * A measure passes only if its confidence interval rules out a regression larger than this multiple of the tolerance.
  */
-const MARGIN_IN_TOLERANCES = 2;
+export const MARGIN_IN_TOLERANCES = 2;
 
 export function findMeasureObjection(measure: ComparedMeasure, tolerance: number): GateObjection | undefined {
   const { better, before, after, difference, judged } = measure;
@@ -71,10 +71,12 @@ export function findMeasureObjection(measure: ComparedMeasure, tolerance: number
     return { kind: 'suspect', why };
   }
   const worstCaseRegression = Math.max(toRegression(difference.low), toRegression(difference.high));
-  if (judged === 'moved' || worstCaseRegression <= MARGIN_IN_TOLERANCES * allowedChange) return undefined;
+  const hasImproved = judged === 'moved' && toRegression(difference.difference) < 0;
+  if (hasImproved || worstCaseRegression <= MARGIN_IN_TOLERANCES * allowedChange) return undefined;
+  const advice = judged === 'moved' ? 'add seeds' : formatSeedsNeeded(measure);
   const runs = `${before.length} before, ${after.length} now`;
   const margin = formatPercent(MARGIN_IN_TOLERANCES * tolerance);
-  const why = `${change}: too few runs (${runs}) to rule out a regression of ${margin} (twice the tolerance); ${formatSeedsNeeded(measure)}`;
+  const why = `${change}: too few runs (${runs}) to rule out a regression of ${margin} (twice the tolerance); ${advice}`;
   return { kind: 'imprecise', why };
 }
 

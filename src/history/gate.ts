@@ -189,9 +189,8 @@ function findLastingObjections(
 ): readonly ClassifiedFinding[] {
   const before = groupRunsByScenario(baseline.filter(isConclusive));
   return [...groupRunsByScenario(candidate.filter(isConclusive))].flatMap(([key, runs]) =>
-    findLastingRegressions(before.get(key) ?? [], runs, tolerance).map((regression) => ({
+    findLastingRegressions(before.get(key) ?? [], runs, tolerance, before.size).map((regression) => ({
       scenario: formatScenarioName(runs[0]!),
-      kind: 'worse' as const,
       ...regression,
     })),
   );

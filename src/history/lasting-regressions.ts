@@ -1,60 +1,134 @@
 import { mean } from 'simple-statistics';
-import { formatBeforeAfter } from './comparison-summary.ts';
-import { getDecidedOutcomes } from './compare-checks.ts';
-import {
-  isOrdered,
-  groupMeasuresByName,
-  toMeasureSamples,
-  toNumericSamples,
-  toAbsoluteTolerance,
-} from './compare-measures.ts';
-import type { MissingEvidence } from './comparison.ts';
-import { excludeRedefinedMeasures } from './missing-evidence.ts';
+import { formatCount } from '../check/format.ts';
 import { getNewestBatchRuns, groupRunsByBatch } from './batches.ts';
+import { getDecidedOutcomes } from './compare-checks.ts';
+import { compareMeans } from './compare-means.ts';
+import { getComparableValue, groupMeasuresByName, isOrdered, toMeasureSamples } from './compare-measures.ts';
+import { deduplicateRuns } from './compare.ts';
+import { formatBeforeAfter } from './comparison-summary.ts';
+import type { ComparedValue } from './comparison.ts';
+import { findEarlierLevels } from './earlier-levels.ts';
+import { MARGIN_IN_TOLERANCES, type GateObjection } from './gate-rules.ts';
+import { excludeRedefinedMeasures } from './missing-evidence.ts';
 import type { RunEntries } from './run-entry.ts';
-import { isDeterministicChange } from './significance.ts';
+import { FALSE_DISCOVERY_RATE, isDeterministicChange } from './significance.ts';
+
+/** One check or measure, and one direction in which it can get worse. */
+interface Series {
+  readonly what: string;
+  readonly type: 'check' | 'measure' | 'measure-without-direction';
+  readonly tolerance: number;
+  /** Returns the values of these runs, on a scale on which higher is worse. */
+  readonly read: (runs: RunEntries) => number[];
+  readonly describe: (before: RunEntries, after: RunEntries) => string;
+}
+
+type LastingObjection = GateObjection & Pick<Series, 'what'>;
 
 /**
  * Finds regressions that have persisted for several batches. Such a regression becomes part of the baseline and no
- * longer stands out from its mean. This function therefore compares the newest runs with each baseline batch
- * separately. Only very clear changes count, because one significance test per batch would cause false positives.
+ * longer stands out from its mean. This function therefore compares the newest runs with the better parts of the
+ * baseline.
  * @param baseline the conclusive baseline runs of one scenario
  * @param candidate the conclusive tested runs of the same scenario
+ * @param scenarioCount the number of scenarios that share the false discovery rate
  */
 export function findLastingRegressions(
   baseline: RunEntries,
   candidate: RunEntries,
   tolerance: number,
-): readonly MissingEvidence[] {
+  scenarioCount: number,
+): readonly LastingObjection[] {
   const newest = getNewestBatchRuns(candidate);
-  return groupRunsByBatch(excludeRedefinedMeasures(baseline, newest))
-    .toReversed()
-    .flatMap((batch) => {
-      const prefix = `compared with the batch of ${batch[0]?.invokedAt.slice(0, 16) ?? ''}`;
-      const regressions = [...findBrokenChecks(batch, newest), ...findWorseMeasures(batch, newest, tolerance)];
-      return regressions.map(({ what, why }) => ({ what, why: `${prefix}: ${why}` }));
-    });
+  const batches = groupRunsByBatch(excludeRedefinedMeasures(baseline, newest));
+  const distinct = new Set(deduplicateRuns([...batches.flat(), ...newest]));
+  const distinctBatches = [...batches, newest]
+    .map((runs) => runs.filter((run) => distinct.has(run)))
+    .filter(({ length }) => length > 0);
+  const all = [...listCheckSeries(newest), ...listMeasureSeries(batches.flat(), newest, tolerance)];
+  const maxPValue = FALSE_DISCOVERY_RATE / (scenarioCount * all.length);
+  return all.flatMap((series) => {
+    const objections = findClearSteps(series, batches, newest);
+    return objections.length > 0 ? objections : findNoisySteps(series, distinctBatches, maxPValue);
+  });
 }
 
-function findBrokenChecks(before: RunEntries, after: RunEntries): readonly MissingEvidence[] {
-  const [earlier, later] = [before.map(getDecidedOutcomes), after.map(getDecidedOutcomes)];
-  return [...(later[0]?.keys() ?? [])]
-    .filter((name) => later.every((outcomes) => outcomes.get(name) === 'fail'))
-    .filter((name) => earlier.every((outcomes) => outcomes.get(name) === 'pass'))
-    .map((name) => ({ what: name, why: 'passed in every run then, and fails in every run now' }));
+/** Finds the newest batch that was better beyond doubt. This needs no significance test. */
+function findClearSteps(series: Series, batches: readonly RunEntries[], newest: RunEntries): LastingObjection[] {
+  const { what, type, tolerance, read, describe } = series;
+  const now = read(newest);
+  const better = batches.findLast((batch) => {
+    const then = read(batch);
+    if (type === 'check') return then.length === batch.length && !then.includes(1) && !now.includes(0);
+    return isDeterministicChange(then, now) && mean(now) - mean(then) > tolerance * Math.abs(mean(then));
+  });
+  if (better === undefined) return [];
+  const kind = type === 'measure-without-direction' ? 'suspect' : 'worse';
+  return [{ what, kind, why: `compared with ${formatBatches([better])}: ${describe(better, newest)}` }];
 }
 
-function findWorseMeasures(before: RunEntries, after: RunEntries, tolerance: number): readonly MissingEvidence[] {
-  const earlier = groupMeasuresByName(before);
-  return [...groupMeasuresByName(after)].flatMap(([name, measures]) => {
-    const { better, unit = '' } = measures.at(-1) ?? {};
-    const samples = toMeasureSamples(earlier.get(name), measures);
-    if ((better !== 'lower' && better !== 'higher') || !isOrdered(samples)) return [];
-    const [earlierSamples, laterSamples] = toNumericSamples(samples);
-    if (!isDeterministicChange(earlierSamples, laterSamples)) return [];
-    const regression = (mean(laterSamples) - mean(earlierSamples)) * (better === 'lower' ? 1 : -1);
-    return regression > toAbsoluteTolerance(samples, tolerance)
-      ? [{ what: name, why: formatBeforeAfter({ ...samples, unit }) }]
-      : [];
+/**
+ * Applies the gate's limits to each earlier level. A level needs a significant step after it, because some range of
+ * batches always looks better by chance. The oldest values of a measure were not picked that way, and need no test.
+ * @param allBatches ends with the tested batch
+ */
+function findNoisySteps(series: Series, allBatches: readonly RunEntries[], maxPValue: number): LastingObjection[] {
+  const { what, type, tolerance, read, describe } = series;
+  const newest = allBatches.at(-1) ?? [];
+  const now = read(newest);
+  if (now.length === 0) return [];
+  const batches = allBatches.filter((batch) => read(batch).length > 0);
+  return findEarlierLevels(batches.map(read), tolerance, maxPValue).flatMap(({ from, to, pValue }) => {
+    const better = batches.slice(from, to);
+    const then = read(better.flat());
+    const isOldest = type !== 'check' && from === 0 && then.length >= now.length;
+    if (pValue > FALSE_DISCOVERY_RATE && !isOldest) return [];
+    const { difference, low, high } = compareMeans(then, now);
+    const allowedChange = tolerance * Math.abs(mean(then));
+    const why = `compared with ${formatBatches(better)}: ${describe(better.flat(), newest)}`;
+    if (difference > allowedChange && low > 0 && pValue <= maxPValue && type !== 'measure-without-direction') {
+      return { what, kind: 'worse', why };
+    }
+    const isImprecise = type !== 'check' && Number.isFinite(high) && high > MARGIN_IN_TOLERANCES * allowedChange;
+    if (difference <= allowedChange && !isImprecise) return [];
+    return { what, kind: 'suspect', why: `${why}, so a lasting regression cannot be ruled out` };
+  });
+}
+
+function formatBatches(batches: readonly RunEntries[]): string {
+  const [first, last] = [batches[0], batches.at(-1)].map((runs) => runs?.[0]?.invokedAt.slice(0, 16));
+  return batches.length === 1 ? `the batch of ${first}` : `the batches of ${first} to ${last}`;
+}
+
+function listCheckSeries(newest: RunEntries): readonly Series[] {
+  const failed = newest.flatMap((run) => [...getDecidedOutcomes(run)].filter(([, outcome]) => outcome === 'fail'));
+  return [...new Map(failed).keys()].map((what) => {
+    const read = (runs: RunEntries): number[] =>
+      runs.flatMap((run) => getDecidedOutcomes(run).get(what) ?? []).map((outcome) => Number(outcome !== 'pass'));
+    const formatFailures = (runs: RunEntries): string =>
+      `${read(runs).filter(Boolean).length} of ${formatCount(read(runs).length, 'run')}`;
+    const describe: Series['describe'] = (before, after) =>
+      `failed in ${formatFailures(before)} then, and in ${formatFailures(after)} now`;
+    return { what, type: 'check', tolerance: 0, read, describe };
+  });
+}
+
+function listMeasureSeries(baseline: RunEntries, newest: RunEntries, tolerance: number): readonly Series[] {
+  const earlier = groupMeasuresByName(baseline);
+  return [...groupMeasuresByName(newest)].flatMap(([what, measures]) => {
+    const { better = null, unit = '' } = measures.at(-1) ?? {};
+    const samples = toMeasureSamples(earlier.get(what), measures);
+    if (better === 'neither' || !isOrdered(samples)) return [];
+    const listValues = (runs: RunEntries): ComparedValue[] =>
+      runs
+        .flatMap((run) => run.measures.find(({ name }) => name === what) ?? [])
+        .flatMap((each) => getComparableValue(each) ?? []);
+    return (better === null ? [1, -1] : [better === 'lower' ? 1 : -1]).map((sign): Series => ({
+      what,
+      type: better === null ? 'measure-without-direction' : 'measure',
+      tolerance: typeof samples.after[0] === 'number' ? tolerance : 0,
+      read: (runs) => listValues(runs).map((value) => sign * Number(value)),
+      describe: (before, after) => formatBeforeAfter({ before: listValues(before), after: listValues(after), unit }),
+    }));
   });
 }

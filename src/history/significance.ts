@@ -6,7 +6,7 @@ import type { CheckCount, ComparedCheck, ComparedMeasure, ComparedScenario, Sign
 import { benjaminiHochberg } from './benjamini-hochberg.ts';
 import { computeMinPValue } from './p-value.ts';
 
-const FALSE_DISCOVERY_RATE = 0.01;
+export const FALSE_DISCOVERY_RATE = 0.01;
 
 type TestedItem = ComparedCheck | ComparedMeasure;
 

@@ -42,7 +42,7 @@ export function computeCriticalT(degreesOfFreedom: number): number {
 }
 
 /** Returns P(|T| < t), with the finite series of Abramowitz and Stegun, 26.7.3 and 26.7.4. */
-function computeCentralProbability(t: number, degreesOfFreedom: number): number {
+export function computeCentralProbability(t: number, degreesOfFreedom: number): number {
   const angle = Math.atan(t / Math.sqrt(degreesOfFreedom));
   const cosine = Math.cos(angle);
   const isOdd = degreesOfFreedom % 2 === 1;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { compareMeans } from '../../../src/history/compare-means.ts';
+import { compareMeans, runPermutationTest } from '../../../src/history/compare-means.ts';
 import { chernoffBound, computeMinPValue } from '../../../src/history/p-value.ts';
 import { benjaminiHochberg } from '../../../src/history/benjamini-hochberg.ts';
 import { createNoiseSources } from './noise-sources.ts';
@@ -12,15 +12,29 @@ const assertNear = (value, expected, tolerance) => {
 describe('compareMeans', () => {
   // The reference is permutation_test(alternative='two-sided', n_resamples=inf) of scipy 1.17, on the difference of
   // means. The interval is the range in which it does not reject at 5 %, searched in steps of 0.02.
-  it('matches scipy', () => {
+  it('has a permutation test that matches scipy', () => {
     const from = [1.2, 1.9, 0.7, 2.4, 1.1, 1.6, 0.9, 2.2];
-    const result = compareMeans(from, [2.1, 3, 1.8, 2.9, 2.6, 3.4, 1.7]);
+    const result = runPermutationTest(from, [2.1, 3, 1.8, 2.9, 2.6, 3.4, 1.7], 0);
     assertNear(result.difference, 1, 1e-12);
     assertNear(result.chance, 0.01305, 0.003);
     assertNear(result.low, 0.28, 0.04);
     assertNear(result.high, 1.7, 0.04);
-    const ties = compareMeans([0, 0, 0, 0, 0, 0, 0, 0, 3, 0], [0, 1, 2, 0, 4, 1, 0, 3, 2, 0]);
+    const ties = runPermutationTest([0, 0, 0, 0, 0, 0, 0, 0, 3, 0], [0, 1, 2, 0, 4, 1, 0, 3, 2, 0], 0);
     assertNear(ties.chance, 0.1192, 0.03);
+  });
+
+  // A constant baseline leaves a one-sample t-test: t = 2.776 with 4 degrees of freedom has p = 0.05 in any t table.
+  it('gives the p-value of the t-test if only the smaller sample varies', () => {
+    const to = [-2, -1, 0, 1, 2].map((value) => value + 2.776 * Math.sqrt(0.5));
+    assertNear(compareMeans(Array(70).fill(0), to).chance, 0.05, 1e-4);
+  });
+
+  it('gives an infinite interval for one run, whose spread is unknown', () => {
+    const { low, high } = compareMeans(
+      Array.from({ length: 100 }, (_, i) => Math.sin(i)),
+      [0],
+    );
+    assert.deepEqual([low, high], [-Infinity, Infinity]);
   });
 
   it('is symmetric', () => {

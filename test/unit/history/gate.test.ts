@@ -142,6 +142,64 @@ describe('the gate', () => {
     }
   });
 
+  it('keeps failing when the regression of a noisy measure has become most of the baseline', () => {
+    const all = Array.from({ length: 15 }, (_, i) =>
+      onDay(
+        10 + i,
+        makeBatchEntries(`n${i}`, 5, (seed) => (i < 2 ? 10 : 13) + Math.sin(seed + 5 * i)),
+      ),
+    );
+    const { worse } = gate(all.slice(0, -1).flat(), all.at(-1));
+    assert.match(
+      worse[0].why,
+      /^compared with the batches of 2026-12-10T02:00 to 2026-12-11T02:00: 10.14 s → 12.83 s$/,
+    );
+    assert.equal(gate(all.at(-2), all.at(-1)).outcome, 'nothing-worse');
+  });
+
+  it('stays unknown when a suspected regression is repeated with identical runs', () => {
+    const [good, bad] = [10, 11.8].map((level) =>
+      makeBatchEntries(`n${level}`, 5, (seed) => level + 2 * Math.sin(seed)),
+    );
+    assert.equal(gate(onDay(10, good), onDay(11, bad)).outcome, 'unknown');
+    const { unknown } = gate([...onDay(10, good), ...onDay(11, bad)], onDay(12, bad));
+    assert.match(unknown[0].why, /^compared with the batch of 2026-12-10T02:00: .* cannot be ruled out$/);
+  });
+
+  it('keeps failing when a check has failed more often for many batches', () => {
+    const all = Array.from({ length: 12 }, (_, i) =>
+      onDay(
+        10 + i,
+        failingIn(
+          i < 3 ? 1 : i < 11 ? 16 : 12,
+          makeBatchEntries(`n${i}`, 20, () => 1),
+        ),
+      ),
+    );
+    const { worse } = gate(all.slice(0, -1).flat(), all.at(-1));
+    assert.match(worse[0].why, /: failed in 3 of 60 runs then, and in 12 of 20 runs now$/);
+  });
+
+  it('is unknown when a steady measure becomes erratic, however long the history is', () => {
+    const erratic = onDay(
+      30,
+      makeBatchEntries('b', 5, (seed) => [0.4, 0.7, 1, 1.4, 1.7][seed - 1]),
+    );
+    const steady = Array.from({ length: 14 }, (_, i) =>
+      onDay(
+        10 + i,
+        makeBatchEntries(`n${i}`, 5, (seed) => 1 + Math.sin(seed + 5 * i) / 100),
+      ),
+    );
+    for (const count of [1, 14]) assert.equal(gate(steady.slice(0, count).flat(), erratic).outcome, 'unknown');
+  });
+
+  it('is unknown when a significant change within the tolerance may be twice as large', () => {
+    const before = makeBatchEntries('a', 10, (seed) => 1 + seed / 10_000);
+    const after = makeBatchEntries('b', 10, (seed) => (seed === 1 ? 1.7 : 1.03 + seed / 10_000));
+    assert.match(gate(before, after).unknown[0].why, /to rule out a regression of 20 %/);
+  });
+
   it('compares a measure only with runs that define it in the same way', () => {
     const batch = (day, definition, value) =>
       onDay(
