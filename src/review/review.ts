@@ -16,6 +16,7 @@ import {
   listTrafficIndicators,
   type TrafficPlan,
 } from './lab/traffic-indicators.ts';
+import { listUnreachedEndpoints } from './lab/unreached-endpoints.ts';
 import type { ReviewRunner } from './review-runner.ts';
 import {
   getMaxPValue,
@@ -78,9 +79,9 @@ export class Review {
   /** The indicators that are followed during failures, and those that are left out because they are violated anyway. */
   followed: readonly Indicator[] = [];
   unfollowed: readonly Indicator[] = [];
+  /** The endpoints whose traffic does not work in any of the labs, even without failures. */
+  unreached: readonly string[] = [];
   readonly #runner: ReviewRunner;
-  /** The values in which the sides have differed at any time, by case and key. */
-  readonly #suspects = new Set<string>();
   #sampler: Sampler | undefined;
   #experiments: PerSide<LabExperiment> = {};
 
@@ -115,10 +116,6 @@ export class Review {
     do {
       await this.#runPlannedRounds(sampler);
       if (this.topologies.old === undefined) return;
-      for (const [{ reviewCase }, { differences }] of this.judge()) {
-        for (const { of } of differences) this.#suspects.add(`${reviewCase.id}\n${of.key}`);
-      }
-      // New suspects lower the threshold, so the cases are judged again.
       const settings = this.#getJudgeSettings();
       for (const [each, judgement] of this.judge()) each.plannedRounds = planRounds(judgement, each.rounds, settings);
     } while (this.cases.some(({ rounds, plannedRounds }) => plannedRounds > rounds));
@@ -216,6 +213,10 @@ export class Review {
         listSides(indicators).flatMap(([, list]) => list.map((each) => [getIndicatorKey(each), each])),
       ).values(),
     ].filter((each) => !isFollowed(each));
+    const ratiosBySide = listSides(surveys).map(([side]) => measureBackground(steady.samples[side]));
+    const isDead = (each: Indicator): boolean =>
+      ratiosBySide.every((side) => side.get(getIndicatorKey(each)) === Infinity);
+    this.unreached = listUnreachedEndpoints(setup.traffic.endpoints, indicators.new ?? [], isDead);
     if (this.followed.length === 0) return;
     this.#experiments = mapSides(
       surveys,
@@ -288,7 +289,8 @@ export class Review {
 
   #getJudgeSettings(): JudgeSettings {
     const { moments: minSamples, tolerance } = this.settings;
-    return { minSamples, tolerance, maxPValue: getMaxPValue(this.#suspects.size) };
+    const cases = this.cases.map(({ reviewCase }) => reviewCase);
+    return { minSamples, tolerance, maxPValue: getMaxPValue(cases, tolerance) };
   }
 
   /** Returns the highest finite value of the old side, by the kinds of failure and the key of the value. */

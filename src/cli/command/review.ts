@@ -64,7 +64,7 @@ async function review(args: ReviewArguments, io: Io, hosts: LabHosts | undefined
   using signals = new ProcessSignals();
   const sources = await findLabSources(args);
   ResultsDirectory.checkInputs(LAYOUT, args.out, [...listSides(sources).map(([, { path }]) => path), ...args.scenario]);
-  const { topologies, settings, untestedChanges } = await validateInputs(args, sources, host);
+  const { topologies, settings, listUntestedChanges } = await validateInputs(args, sources, host);
   await using targets = await openTrialTargets(args, io, hosts);
   using directory = new ResultsDirectory(LAYOUT, args.out, topologies.new?.name.replaceAll(/[^\w.-]/gu, '_') ?? 'lab');
   directory.write(REVIEW_RESULT_FILE, '');
@@ -87,7 +87,7 @@ async function review(args: ReviewArguments, io: Io, hosts: LabHosts | undefined
     },
     problem: isInterrupted ? 'the review was interrupted' : error && `the review ended early: ${errorMessage(error)}`,
     allowsRemovedNodes: args['allow-removed'],
-    untestedChanges,
+    untestedChanges: listUntestedChanges(session.setup?.match.nodes ?? []),
     save: runs.save,
   });
   screen[Symbol.dispose]();

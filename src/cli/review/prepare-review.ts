@@ -24,13 +24,12 @@ import { isLabFile } from '../lab/lab-or-scenario.ts';
 import { TRIAL_PLACE } from '../trials/trial-batch.ts';
 import type { LabVersion } from './lab-versions.ts';
 import type { ReviewArguments } from './review-settings.ts';
-import { listUntestedChanges } from './untested-changes.ts';
+import { prepareUntestedChanges, type ListUntestedChanges } from './untested-changes.ts';
 
 export interface PreparedReview {
   readonly topologies: PerSide<Topology>;
   readonly settings: ReviewSettings;
-  /** Changes to the lab that chaos cannot apply or exercise. The review must not pass them. */
-  readonly untestedChanges: readonly string[];
+  readonly listUntestedChanges: ListUntestedChanges;
 }
 
 const MAX_SCENARIO_CASES = 200;
@@ -67,7 +66,7 @@ export async function prepareReview(
   for (const file of unique(args.scenario)) scenarios.push(...(await readUserScenario(file, versions, host)));
   return {
     topologies,
-    untestedChanges: listUntestedChanges(topologies, scenarios.length > 0),
+    listUntestedChanges: prepareUntestedChanges(topologies, scenarios.length > 0),
     settings: {
       ...selection,
       seeds: { old: args.seed, new: args['new-seed'] ?? args.seed },

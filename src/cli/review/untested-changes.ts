@@ -1,14 +1,20 @@
 import { digestEntries, hashFile, listCopiedEntries, toSourceEntry } from '../../batch/source-digest.ts';
 import { groupBy } from '../../collections/group-by.ts';
-import { unique } from '../../collections/lists.ts';
+import { compareText, unique } from '../../collections/lists.ts';
+import { getOrCreate } from '../../collections/maps.ts';
 import { builtInImageVersion } from '../../image/known-images.ts';
 import { resolveBuiltInImage } from '../../image/resolve.ts';
-import type { Topology, TopologyBind, TopologyNode } from '../../lab/topology.ts';
+import type { Topology, TopologyNode } from '../../lab/topology.ts';
 import { exists } from '../../linux/fs/read-or-default.ts';
+import type { LabElement } from '../../review/lab/match-labs.ts';
 import { abbreviate } from '../../review/report/list-changes.ts';
-import type { PerSide } from '../../review/sides.ts';
+import { mapSides, type PerSide } from '../../review/sides.ts';
 
-type NodePair = readonly [before: TopologyNode, after: TopologyNode];
+interface DigestedNode extends TopologyNode {
+  readonly files: readonly { readonly target: string; readonly digest: string }[];
+}
+
+type NodePair = readonly [before: DigestedNode, after: DigestedNode];
 
 /** The built-in images that serve requests. The derived traffic of a review does not exercise them. */
 const APPLICATION_IMAGES: readonly string[] = ['etcd', 'haproxy', 'mariadb', 'nginx', 'postgres', 'redis'];
@@ -16,13 +22,37 @@ const APPLICATION_IMAGES: readonly string[] = ['etcd', 'haproxy', 'mariadb', 'ng
 const NETWORK_PACKAGE = /^(?:bird|frr|iptables|keepalived|nftables)/u;
 
 /** Describes the changes between two labs that a review does not test, so that it must not pass them. */
-export function listUntestedChanges(topologies: PerSide<Topology>, hasScenarios: boolean): readonly string[] {
-  const oldNodes = new Map(topologies.old?.nodes.map((node) => [node.name, node]));
-  const pairs = (topologies.new?.nodes ?? []).flatMap((node): NodePair[] => {
-    const before = oldNodes.get(node.name);
-    return before === undefined ? [] : [[before, node]];
+export type ListUntestedChanges = (nodes: readonly Pick<LabElement, 'names'>[]) => readonly string[];
+
+/** Reads the mounted files now. Which node corresponds to which is known only after both labs have run. */
+export function prepareUntestedChanges(topologies: PerSide<Topology>, hasScenarios: boolean): ListUntestedChanges {
+  if (topologies.old === undefined) return () => [];
+  const digests = new Map<string, string>();
+  const withDigests = (node: TopologyNode): DigestedNode => ({
+    ...node,
+    files: (hasScenarios ? [] : node.binds)
+      .map(({ source, target }) => ({ target, digest: getOrCreate(digests, source, () => digestSource(source)) }))
+      .sort((a, b) => compareText(a.target, b.target)),
   });
-  return [...unique(pairs.flatMap(describeReplacedImage)), ...(hasScenarios ? [] : describeApplications(pairs))];
+  const labs = mapSides(topologies, ({ nodes }) => new Map(nodes.map((node) => [node.name, withDigests(node)])));
+  const describe = (pairs: readonly NodePair[]): readonly string[] => [
+    ...unique(pairs.flatMap(describeReplacedImage)),
+    ...(hasScenarios ? [] : describeApplications(pairs)),
+  ];
+  return (nodes) => {
+    const matched = nodes.map(({ names }) => mapSides(names, (name, side) => labs[side]?.get(name)));
+    const removed = matched.flatMap(({ old: before, new: after }) => (after === undefined ? (before ?? []) : []));
+    const pairs = matched.flatMap(({ old: before, new: after }): readonly NodePair[] => {
+      if (after === undefined) return [];
+      if (before !== undefined) return [[before, after]];
+      // An added node may be any removed node with another name, address and cabling.
+      const candidates = removed.map((each): NodePair => [each, after]);
+      const similar = candidates.filter(([each]) => each.mappedImage === after.mappedImage);
+      if (similar.some((pair) => describe([pair]).length === 0)) return [];
+      return similar.length > 0 ? similar : candidates;
+    });
+    return describe(pairs);
+  };
 }
 
 /** A public image that was not pulled is replaced with the closest built-in image, which can be the same for two tags. */
@@ -41,38 +71,28 @@ function describeApplications(pairs: readonly NodePair[]): readonly string[] {
   const changes = pairs.flatMap((pair) => listChangedApplications(pair).map((name) => ({ name, node: pair[1].name })));
   return [...groupBy(changes, ({ name }) => name)].map(
     ([name, list]) =>
-      `The setup of ${name} changed on ${abbreviate(list.map(({ node }) => node))}, but the review sent no requests to it. Add a scenario that does with --scenario.`,
+      `The setup of ${name} changed on ${abbreviate(unique(list.map(({ node }) => node)))}, but the review sent no requests to it. Add a scenario that does with --scenario.`,
   );
 }
 
 function listChangedApplications(pair: NodePair): readonly string[] {
-  const differs = (read: (node: TopologyNode) => unknown): boolean =>
+  const differs = (read: (node: DigestedNode) => unknown): boolean =>
     JSON.stringify(read(pair[0])) !== JSON.stringify(read(pair[1]));
   const images = unique(pair.map(({ mappedImage }) => mappedImage)).filter(
     (name) =>
       APPLICATION_IMAGES.includes(name) &&
-      differs(({ image, env, settings, binds }) => [
-        image,
-        Object.entries(env).sort(),
-        settings?.command,
-        digestBinds(binds),
-      ]),
+      differs(({ image, env, settings, files }) => [image, Object.entries(env).sort(), settings?.command, files]),
   );
   // The package nginx-light, for example, has its configuration in /etc/nginx.
   const packages = unique(pair.flatMap((node) => node.packages ?? []).map((name) => name.replace(/-.*/u, ''))).filter(
     (name) =>
-      !NETWORK_PACKAGE.test(name) &&
-      differs(({ binds }) => digestBinds(binds.filter(({ target }) => target.includes(name)))),
+      !NETWORK_PACKAGE.test(name) && differs(({ files }) => files.filter(({ target }) => target.includes(name))),
   );
   return unique([...images, ...packages]);
 }
 
 /** File modes are ignored, because git does not store all their bits. */
-function digestBinds(binds: readonly TopologyBind[]): readonly string[] {
-  return binds
-    .map(({ source, target }) => {
-      const entries = exists(source) ? listCopiedEntries(source) : [];
-      return `${target} ${digestEntries(entries.map((entry) => ({ ...toSourceEntry(entry, hashFile), mode: 0 })))}`;
-    })
-    .sort();
+function digestSource(source: string): string {
+  const entries = exists(source) ? listCopiedEntries(source) : [];
+  return digestEntries(entries.map((entry) => ({ ...toSourceEntry(entry, hashFile), mode: 0 })));
 }

@@ -1,6 +1,6 @@
 import { groupBy } from '../../collections/group-by.ts';
 import { unique } from '../../collections/lists.ts';
-import type { TopologyNode } from '../../lab/topology.ts';
+import { groupLinksByNode, type TopologyNode } from '../../lab/topology.ts';
 import { getIpFamily, type IpFamily } from '../../net/ip-address.ts';
 import { isHostPrefix, toHostAddress } from '../../net/ip-prefix.ts';
 import { getRouterNodes } from '../../observe/clients/router-nodes.ts';
@@ -15,6 +15,8 @@ export interface TrafficEndpoint {
   readonly family: IpFamily;
   readonly addresses: PerSide<string>;
   readonly isRouter: boolean;
+  /** The interface that holds the address, if it is not stable and the node has other links and addresses. */
+  readonly interfaces: PerSide<string | undefined>;
 }
 
 export interface TrafficEndpoints {
@@ -27,10 +29,13 @@ export interface TrafficEndpoints {
   readonly lost: readonly TrafficEndpoint[];
   /** The nodes that exceed the limit. */
   readonly omitted: readonly string[];
+  /** The hosts with one link that have no address of their own in any lab. */
+  readonly unaddressed: readonly string[];
 }
 
 interface NodeAddress {
   readonly address: string;
+  readonly device: string;
   /** True for a loopback address, which stays reachable when one link fails. */
   readonly isStable: boolean;
 }
@@ -40,6 +45,7 @@ interface AddressedLab {
   /** The addresses that only one node has, with stable addresses first. */
   readonly addresses: ReadonlyMap<string, readonly NodeAddress[]>;
   readonly anycast: readonly string[];
+  readonly leaves: ReadonlySet<string>;
 }
 
 const MAX_DERIVED_ENDPOINTS = 20;
@@ -75,7 +81,13 @@ export function chooseEndpoints(
       omitted: usable.filter((each) => !kept.includes(each)).map(({ node }) => node.name),
     };
   });
+  const isUnaddressed = ({ names }: LabElement): boolean =>
+    listSides(labs).every(([side, { leaves, routers, addresses }]) => {
+      const name = names[side] ?? '';
+      return leaves.has(name) && !routers.has(name) && !addresses.has(name);
+    });
   return {
+    unaddressed: chosen.length > 0 ? [] : match.nodes.filter(isUnaddressed).map(({ name }) => name),
     endpoints: families.flatMap(({ endpoints }) => endpoints),
     lost: families.flatMap(({ lost }) => lost),
     omitted: unique(families.flatMap(({ omitted }) => omitted)),
@@ -93,6 +105,11 @@ export function isLinkLocal(address: string): boolean {
   return address.startsWith('fe80:');
 }
 
+/** Returns 'eth1' for the VLAN interface 'eth1.10', and any other name unchanged. */
+export function toParentInterface(name: string): string {
+  return name.replace(/\.\d+$/u, '');
+}
+
 function toEndpoint(
   node: LabElement,
   family: IpFamily,
@@ -104,13 +121,17 @@ function toEndpoint(
   const [first] = listSides(candidates).flatMap(([, addresses]) => addresses);
   if (first === undefined) return undefined;
   // The address of an interface is no substitute for a loopback address.
-  const choose = (list: readonly NodeAddress[]): string | undefined =>
-    (list.find(({ address }) => address === first.address) ?? list.find(({ isStable }) => isStable || !first.isStable))
-      ?.address;
+  const choose = (list: readonly NodeAddress[]): NodeAddress | undefined =>
+    list.find(({ address }) => address === first.address) ?? list.find(({ isStable }) => isStable || !first.isStable);
   return {
     node,
     family,
-    addresses: mapSides(candidates, choose) as PerSide<string>,
+    addresses: mapSides(candidates, (list) => choose(list)?.address) as PerSide<string>,
+    interfaces: mapSides(candidates, (list, side) => {
+      const own = choose(list);
+      if (own === undefined || own.isStable || labs[side]?.leaves.has(node.names[side] ?? '')) return undefined;
+      return list.some(({ device }) => device !== own.device) ? own.device : undefined;
+    }),
     isRouter: listSides(node.names).every(([side, name]) => labs[side]?.routers.has(name)),
     isStable: first.isStable,
   };
@@ -149,6 +170,7 @@ function readAddresses(survey: LabSurvey, virtual: ReadonlySet<string>): Address
       own.filter(({ address }) => !isShared(address)).toSorted((a, b) => Number(b.isStable) - Number(a.isStable)),
       ({ node }) => node,
     ),
+    leaves: new Set([...groupLinksByNode(topology.links)].flatMap(([node, { length }]) => (length === 1 ? node : []))),
     anycast: own.filter(({ address, isStable }) => isStable && isShared(address)).map(({ address }) => address),
   };
 }
@@ -158,6 +180,7 @@ function listAddresses({ addresses }: LabSurvey, { name, management, looseEnds =
     .filter(({ address }) => address !== management?.address)
     .map(({ interface: device, address }) => ({
       address: toHostAddress(address),
+      device: toParentInterface(device),
       isStable:
         /^(?:lo|dummy)/u.test(device) || isHostPrefix(address) || looseEnds.some((end) => end.interface === device),
     }));

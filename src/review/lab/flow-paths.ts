@@ -1,7 +1,8 @@
 import { getOrCreate } from '../../collections/maps.ts';
 import { endpointName, type TopologyEndpoint } from '../../lab/topology.ts';
-import { coveringPrefixes, toHostAddress } from '../../net/ip-prefix.ts';
+import { coveringPrefixes, isInPrefix, toHostAddress, toNetworkPrefix } from '../../net/ip-prefix.ts';
 import type { Side } from '../sides.ts';
+import { toParentInterface } from './endpoints.ts';
 import type { LabFailure } from './failures.ts';
 import type { LabSurvey } from './survey.ts';
 
@@ -41,6 +42,18 @@ export class FlowPaths {
     const failed = parts.map(({ element }) => `${element.type} ${element.names[this.#side]}`);
     if (failed.some((element) => onAll.has(element))) return 'always';
     return failed.some((element) => onSome.has(element)) ? 'by-chance' : 'not-seen';
+  }
+
+  /** Returns true if the failure takes down a link in the subnet of this interface address. */
+  cutsSubnet(address: string, { parts }: LabFailure): boolean {
+    const failed = parts.map(({ element }) => `${element.type} ${element.names[this.#side]}`);
+    return [...this.#survey.addresses].some(([node, addresses]) =>
+      addresses.some((each) => {
+        const peer = this.#peers.get(`${node}:${toParentInterface(each.interface)}`);
+        const isDown = peer && [`link ${peer.link}`, `node ${peer.node}`].some((name) => failed.includes(name));
+        return isDown === true && isInPrefix(address, toNetworkPrefix(each.address));
+      }),
+    );
   }
 
   #trace(node: string, address: string): PathElements {

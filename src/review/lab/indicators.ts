@@ -12,6 +12,8 @@ export interface Indicator {
   readonly nodes: readonly string[];
   /** The sender and the destination of a flow on this side. */
   readonly flow?: { readonly from: string; readonly address: string };
+  /** The addresses of the flow that belong to one of several links of a router, on this side. */
+  readonly linkAddresses?: readonly string[];
   /** Set for a flow of large packets. */
   readonly packetBytes?: number | undefined;
   readonly signal: string;

@@ -79,6 +79,9 @@ function listFlows(side: Side, { endpoints }: TrafficEndpoints, rate: number, by
               ...createFlow(`${traffic} from ${from.node.name} to ${to.node.name}`, resolutionMs),
               nodes: [from.node.name, to.node.name],
               flow: { from: names[i] ?? '', address: to.addresses[side] ?? '' },
+              linkAddresses: [from, to].flatMap((end) =>
+                end.isRouter && end.interfaces[side] !== undefined ? (end.addresses[side] ?? []) : [],
+              ),
               packetBytes: bytes,
               signal: instancePath(`${id}.reaches`, names[i] ?? '', names[j] ?? ''),
               probes,

@@ -13,7 +13,7 @@ const LEVELS = {
   medium: 'outage of 1 to 10 s',
   short: 'outage below 1 s',
   unaffected: 'no outage',
-  access: 'only link of a node',
+  access: 'access link',
   untested: 'no result',
 } as const;
 

@@ -23,6 +23,8 @@ interface Assessment {
   readonly gap: string | undefined;
 }
 
+type AccessLinkTest = (node: string, link: string) => boolean;
+
 type SampledReading = ValueReading & { readonly value: number; readonly sample: CaseSample };
 
 /** The severities that fail an audit. */
@@ -35,11 +37,17 @@ export function buildAudit(
   save: SaveScenario,
 ): Pick<ReviewFindings, 'failures' | 'undecided'> {
   const links = groupLinksByNode(setup.surveys.new?.topology.links ?? []);
-  const hasOneLink = (node: string): boolean => links.get(node)?.length === 1;
+  // A host that is tested at the address of one link does not use its other links for that traffic.
+  const isAccessLink: AccessLinkTest = (node, link) =>
+    links.get(node)?.length === 1 ||
+    setup.traffic.endpoints.some(({ node: { name }, isRouter, interfaces }) => {
+      const { a, b } = links.get(node)?.find(({ id }) => id === link) ?? {};
+      return name === node && !isRouter && [a, b].some((end) => end?.node === node && end.interface === interfaces.new);
+    });
   const all = review.cases.flatMap((scheduled) =>
     scheduled.failure === undefined || scheduled.reviewCase.samples.new.length === 0
       ? []
-      : assess(scheduled, scheduled.failure, hasOneLink),
+      : assess(scheduled, scheduled.failure, isAccessLink),
   );
   const cutAlone = new Map(
     all.filter(({ failure }) => failure.parts.length === 1).map((each) => [each.failure.parts[0], listCutKeys(each)]),
@@ -73,7 +81,7 @@ export function buildAudit(
 function assess(
   scheduled: ScheduledCase,
   failure: LabFailure,
-  hasOneLink: (node: string) => boolean,
+  isAccessLink: AccessLinkTest,
   ignoredKeys: ReadonlySet<string> = new Set(),
 ): Assessment {
   const samples = scheduled.reviewCase.samples.new;
@@ -94,7 +102,7 @@ function assess(
     ({ of, value }) => of.phase === 'run' || (of.phase === 'recovery' && value === Infinity),
   );
   const leaves = failure.parts.flatMap(({ element }) =>
-    element.type === 'link' ? element.nodes.filter(hasOneLink) : [],
+    element.type === 'link' ? element.nodes.filter((node) => isAccessLink(node, element.name)) : [],
   );
   const cutElsewhere = cut.filter(({ of }) => of.indicator?.nodes.some((node) => leaves.includes(node)) !== true);
   const brief = outages.filter(

@@ -135,11 +135,11 @@ function listLostAddresses(setup: ReviewSetup | undefined): readonly LabProblem[
 
 /** Lists the parts of the lab about which the review has learned nothing. */
 function listGaps(
-  { setup, followed, cases, settings }: Review,
+  { setup, followed, unreached, cases, settings }: Review,
   { allowsRemovedNodes }: ReportInputs,
 ): readonly string[] {
   if (setup === undefined) return [];
-  const { lost, endpoints } = setup.traffic;
+  const { lost, endpoints, unaddressed } = setup.traffic;
   const removed = unique(lost.flatMap(({ node }) => (node.names.new === undefined ? node.name : [])));
   const used = new Set([...endpoints, ...lost].flatMap(({ node }) => listSides(node.names).map(([, name]) => name)));
   const unused = settings.endpoints.filter((name) => !used.has(name));
@@ -156,6 +156,12 @@ function listGaps(
       endpoints.length > 0 &&
       !hasTraffic &&
       `The effect of failures on traffic is unknown, because ${reason}.`,
+    hasTraffic &&
+      unreached.length > 0 &&
+      `The traffic of ${abbreviate(unreached)} was not tested, because it does not get through even without failures. Repair the lab, or choose other nodes with --endpoint.`,
+    followed.length > 0 &&
+      unaddressed.length > 0 &&
+      `No traffic was sent to ${abbreviate(unaddressed)}. Give each host an IP address of its own, or choose other nodes with --endpoint.`,
     followed.length > 0 &&
       cases.every(({ failure }) => failure === undefined) &&
       'The lab has no failure of the chosen kinds.',

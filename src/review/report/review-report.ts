@@ -84,7 +84,7 @@ export interface ReportedTimeline {
  * - single-point: something stays down until the failure ends
  * - no-recovery: something stays down, or a program crashes, even after the failure
  * - double: like 'single-point', for two failures that are each survived alone
- * - access: only the node behind the link is cut off, and it has no other link
+ * - access: only the node behind the link is cut off, and its tested address has no other link
  */
 export const SEVERITIES = ['single-point', 'no-recovery', 'double', 'unknown', 'outage', 'access', 'none'] as const;
 

@@ -29,7 +29,7 @@ export const SEVERITY_TITLES: Readonly<Record<AuditSeverity, string>> = {
   double: 'Critical pairs of failures',
   unknown: 'Failures without a result',
   outage: 'Temporary outages',
-  access: 'Links of nodes that have only one link',
+  access: 'Access links, which cut off only their own node',
   none: 'Failures without an outage',
 };
 

@@ -1,5 +1,12 @@
-import { maxOf, unique } from '../../collections/lists.ts';
-import { getEstimatedValue, getValue, listReviewedValues, type CaseSample, type ReviewedValue } from './sample.ts';
+import { maxOf, minOf, sumBy, unique } from '../../collections/lists.ts';
+import {
+  getEstimatedValue,
+  getValue,
+  listReviewedValues,
+  type CaseSample,
+  type ReviewCase,
+  type ReviewedValue,
+} from './sample.ts';
 
 export interface JudgeSettings {
   /** The number of samples with a value that each side needs. */
@@ -34,16 +41,31 @@ type SideValues = Readonly<Record<'old' | 'new', readonly (number | null)[]>>;
 
 /** The significance level for a whole review. */
 const FAMILY_ERROR_RATE = 0.05;
-/** A review looks at its samples several times, so even a small lab gets a strict threshold. */
+/** A value is tested in both directions, and `planRounds` gives it up to five sample sizes that can confirm it. */
+const TESTS_PER_VALUE = 2 * 5;
+/** Even a small lab gets a strict threshold. */
 const MIN_FAMILY_SIZE = 50;
 /** One lost packet more or less is no difference. */
 const RESOLUTIONS_PER_DIFFERENCE = 2.5;
 /** All nodes share one simulated processor, so shorter times say little about real routers. */
 const MIN_TOLERATED_OUTAGE_MS = 100;
 
-/** Returns the Bonferroni threshold for this number of values in which the sides have differed. */
-export function getMaxPValue(valueCount: number): number {
-  return FAMILY_ERROR_RATE / Math.max(MIN_FAMILY_SIZE, valueCount);
+/**
+ * Returns the Bonferroni threshold for all cases of a review. A value counts if its samples vary by more than the
+ * tolerance, whichever side they are from. Counting only the values in which the sides differ would select by the result.
+ */
+export function getMaxPValue(cases: readonly ReviewCase[], tolerance: number): number {
+  const valueCount = sumBy(cases, ({ samples }) => {
+    const all = [...samples.old, ...samples.new];
+    return listReviewedValues(all).filter((of) => {
+      const values = listKnown(
+        all.map((sample) => getEstimatedValue(sample, of)),
+        of,
+      );
+      return samples.old.length === 0 || maxOf(values) > getToleratedLimit(minOf(values), of, tolerance);
+    }).length;
+  });
+  return FAMILY_ERROR_RATE / Math.max(MIN_FAMILY_SIZE, TESTS_PER_VALUE * valueCount);
 }
 
 /**

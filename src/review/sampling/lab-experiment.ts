@@ -180,7 +180,16 @@ export class LabExperiment {
         { ...indicator, resolutionMs: Math.max(indicator.resolutionMs, leastMs) },
         after,
       );
-      return [outage ?? [], recovery ?? []].flat();
+      const readings = [outage ?? [], recovery ?? []].flat();
+      const address = indicator.linkAddresses?.find(
+        (each) => outage?.value === Infinity && this.#paths.cutsSubnet(each, failure),
+      );
+      if (address === undefined) return readings;
+      // The router may still be reachable at another address, and it may not. Only a missing recovery is certain.
+      const detail = `the tested address ${address} depends on a failed link; give the routers loopback addresses, or choose hosts with --endpoint`;
+      return readings.map((each) =>
+        each === recovery && each.value === Infinity ? each : { ...each, value: null, detail },
+      );
     });
   }
 

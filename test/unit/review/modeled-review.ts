@@ -37,8 +37,10 @@ export interface LabModel {
   links?: Record<string, string[]>;
   /** The hosts that run a routing daemon. */
   routers?: string[];
-  /** The address of each host. */
-  addresses?: Record<string, string>;
+  /** The address of each node on eth1, or its addresses by interface. */
+  addresses?: Record<string, string | Record<string, string>>;
+  /** Returns true for a flow that never works. */
+  isDead?: (from: string, to: string) => boolean;
   /** Returns the outage of all flows in ms. `chance` is a random number that depends on the seed and the failure. */
   outage?: (failure: string, chance: number, isFirst: boolean) => number | 'unknown';
   /** Returns the outage of large packets in ms. If it is set, the lab has two different MTUs. */
@@ -63,13 +65,26 @@ const parseMs = (text: string) => parseFloat(text) * (text.endsWith('ms') ? 1 : 
 function simulate(model: LabModel, draft) {
   const { addresses = { h1: '10.0.1.10/24', h2: '10.0.2.10/24' } } = model;
   const events: object[] = Object.entries(addresses).map(([node, address]) => {
-    return { t: 0, type: 'inventory', node, addresses: [{ interface: 'eth1', address }] };
+    const entries = Object.entries(typeof address === 'string' ? { eth1: address } : address);
+    return {
+      t: 0,
+      type: 'inventory',
+      node,
+      addresses: entries.map(([name, each]) => ({ interface: name, address: each })),
+    };
   });
   events.push(...(model.events ?? []));
   const set = (signal: string, atMs: number, value) =>
     events.push({ t: atMs * NS_PER_MS, type: 'signal', signal, value });
   const hosts = draft.probes?.ipv4?.matrix.from ?? [];
-  const flows = hosts.flatMap((a) => hosts.flatMap((b) => (a === b ? [] : `ipv4.reaches["${a}","${b}"]`)));
+  const listFlows = (isDead: boolean) =>
+    hosts.flatMap((a) =>
+      hosts.flatMap((b) =>
+        a === b || (model.isDead?.(a, b) ?? false) !== isDead ? [] : `ipv4.reaches["${a}","${b}"]`,
+      ),
+    );
+  const flows = listFlows(false);
+  for (const flow of listFlows(true)) set(flow, -1, false);
   const largeFlows = draft.probes?.['ipv4-large'] ? flows.map((flow) => flow.replace('ipv4', 'ipv4-large')) : [];
   if (model.largeOutage) events.push({ t: 0, type: 'inventory', node: 'r1', mtus: { eth1: 9500, eth3: 1500 } });
   for (const flow of [...flows, ...largeFlows]) set(flow, -1, model.isBroken !== true);

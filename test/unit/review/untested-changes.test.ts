@@ -1,17 +1,20 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { listUntestedChanges } from '../../../src/cli/review/untested-changes.ts';
+import { prepareUntestedChanges } from '../../../src/cli/review/untested-changes.ts';
 import { readTopology } from '../../../src/lab/clab/read-topology.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
-describe('listUntestedChanges', () => {
+const listUntestedChanges = (labs, hasScenarios, matches: object[] = [{ old: 'a', new: 'a' }]) =>
+  prepareUntestedChanges(labs, hasScenarios)(matches.map((names) => ({ names })));
+
+describe('the untested changes of a review', () => {
   const { path } = useTempDirectory();
 
-  function createLab(side: string, node: object, config = '', mode = 0o644) {
+  function createLab(side: string, node: object, config = '', mode = 0o644, name = 'a') {
     mkdirSync(join(path(), side), { recursive: true });
     writeFileSync(join(path(), side, 'config'), config, { mode });
-    const lab = { name: side, topology: { nodes: { a: { kind: 'linux', ...node } } } };
+    const lab = { name: side, topology: { nodes: { [name]: { kind: 'linux', ...node } } } };
     return readTopology(JSON.stringify(lab), join(path(), side, 'x.clab.yml'), { environment: {}, exists: () => true });
   }
 
@@ -33,6 +36,23 @@ describe('listUntestedChanges', () => {
     ]);
     assert.deepEqual(listUntestedChanges(labs, true), []);
   });
+
+  for (const [situation, matches] of Object.entries({
+    'a renamed node': [{ old: 'a', new: 'b' }],
+    'a renamed node that was not recognized': [{ new: 'b' }, { old: 'a' }],
+  })) {
+    for (const [title, before, after, expected] of [
+      ['a changed setting', redis(0), redis(2), /^The setup of redis changed on b,/],
+      ['another application', redis(0), { image: 'chaos/linux' }, /^The setup of redis changed on b,/],
+      ['a changed image tag', { image: 'alpine:3.19' }, { image: 'alpine:3.20' }, /^The change from alpine:3.19 to/],
+      ['nothing for the same setup', redis(0), redis(0), /^$/],
+    ] as const) {
+      it(`reports ${title} on ${situation}`, () => {
+        const labs = { old: createLab('old', before), new: createLab('new', after, '', 0o644, 'b') };
+        assert.match(listUntestedChanges(labs, false, matches).join(), expected);
+      });
+    }
+  }
 
   it('ignores the place and the mode of a mounted file', () => {
     const labs = { old: createLab('old', PROXY, 'x', 0o600), new: createLab('new', PROXY, 'x') };
