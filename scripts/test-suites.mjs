@@ -57,6 +57,7 @@ const EXTENDED = [
   'containerlab/node-faults',
   'containerlab/public-labs',
   'containerlab/same-daemons',
+  'containerlab/two-nodes',
   'findings/',
   'machine/attached/ledger',
   'machine/docker-location',
@@ -72,6 +73,7 @@ const EXTENDED = [
   'run/flap-and-black-hole',
   'run/resync',
   'run/routed-sites',
+  'run/storms',
   'run/stretched-gateways',
   'run/vrrp-loss',
 ];
@@ -90,7 +92,6 @@ const LONG = [
   'fault/measured-effects',
   'review/review',
   'hunt/hunt',
-  'images/debian-updates',
 ];
 
 export const SUITES = ['fast', 'quick', 'warp', 'real-time', 'extended', 'browser'];

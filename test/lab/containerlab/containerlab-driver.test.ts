@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { soakIt } from '../../soak.ts';
 import { cgroupRoot, TestCgroup } from '../cli/cgroup.ts';
 import { chaosRun } from '../run/chaos-run.ts';
 import { findTestGuestDocker } from './find-guest-docker.ts';
@@ -32,7 +33,7 @@ describe('--driver containerlab', function () {
     if (findTestGuestDocker() === undefined) this.skip();
   });
 
-  it('leaves nothing behind when the runner is killed during a fault', async function () {
+  soakIt('leaves nothing behind when the runner is killed during a fault', async function () {
     if (cgroupRoot === undefined || process.getuid?.() !== 0) this.skip();
     const out = mkdtempSync(join(tmpdir(), 'chaos-killed-'));
     const group = new TestCgroup();

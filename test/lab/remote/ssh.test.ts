@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { soakIt } from '../../soak.ts';
 import {
   assertPassed,
   PASSWORD,
@@ -217,7 +218,7 @@ describe('SSH connection to a lab host', () => {
       }
     });
 
-    it('leaves no partial installation when the connection is cut', async () => {
+    soakIt('leaves no partial installation when the connection is cut', async () => {
       const installing = testbed.startChaos('doctor --on bare --install --heartbeat 3s');
       await installing.waitForOutput(/installing chaos/);
       await testbed.dropAllPackets();
