@@ -135,7 +135,9 @@ function createRun(file: EngineFile, resources: LabResources, runner: RunnerChan
   });
   const nodeFaults = new NodeFaultInjector({ linkNamespace, log, journal, undoContext });
   const programWatch = new ProgramWatch(directory, (event) => log.add(linkNamespace.now(), event));
-  const timeline = new TimelinePlayer({ file, linkNamespace, log, board, nodeFaults });
+  // With the real clock, a poll would compete with the fault for the CPU.
+  const onStepEdge = (): void => (file.clock === 'warp' ? watchManager.pollAll() : undefined);
+  const timeline = new TimelinePlayer({ file, linkNamespace, log, board, nodeFaults, onStepEdge });
   const paceMonitor = file.clock === 'real' ? createPaceMonitor(linkNamespace, runner) : undefined;
   const labHold = new LabHold({
     file,
@@ -149,10 +151,6 @@ function createRun(file: EngineFile, resources: LabResources, runner: RunnerChan
   linkNamespace.onReport((reports) => {
     for (const report of reports) {
       if (report.type === 'error') abort(toLinkNamespaceError(report, file));
-      else if (report.type === 'gap') {
-        const { source, lost, sinceNs, tNs } = report;
-        log.add(tNs, { type: 'gap', source, lost, since: sinceNs });
-      }
       paceMonitor?.onReport(report);
       timeline.onReport(report);
       watchManager.onReport(report);
@@ -245,7 +243,7 @@ async function runScenario(run: EngineRun, lab: StartedLab): Promise<RunEndReaso
   run.abortController.signal.throwIfAborted();
   const observationEndNs = run.linkNamespace.now();
   run.eventLog.add(observationEndNs, { type: 'phase', phase: 'settled' });
-  await run.watchManager.waitUntilKnown(observationEndNs);
+  await run.watchManager.finish(observationEndNs);
   await run.watchManager.stop();
   // Stopping includes a ledger's final read, which an interrupt cuts short.
   run.abortController.signal.throwIfAborted();

@@ -11,11 +11,13 @@ import type { EventLog } from './event-log.ts';
  */
 export class SignalBoard {
   readonly #log: EventLog;
-  readonly #specs: ReadonlyMap<string, SignalSpec>;
+  readonly #specs: Map<string, SignalSpec>;
   readonly #derived: DerivedSignalTracker;
   /** When each signal took its current value. */
   readonly #valueSinceNs = new Map<string, number>();
   readonly #values = new Map<string, SignalValue>();
+  /** The signals whose live value is unknown although the log has a value, by cause. */
+  readonly #hidden = new Map<object, ReadonlySet<string>>();
   readonly #listeners: ((labNs: number) => void)[] = [];
   readonly #settledListeners: ((labNs: number) => void)[] = [];
   #lastChangeNs = -Infinity;
@@ -33,15 +35,32 @@ export class SignalBoard {
     for (const spec of this.#specs.values()) this.#declare(spec, atNs);
   }
 
+  /** Returns the signals of an observer or probe. */
+  listPaths(id: string): readonly string[] {
+    return [...this.#specs.keys()].filter((path) => path.startsWith(`${id}.`));
+  }
+
+  getResolutionNs(path: string): number {
+    return this.#specs.get(path)?.resolutionNs ?? 0;
+  }
+
   /**
-   * Declares the signals of observer `id` again with a coarser time resolution, if they were declared with a finer one.
-   * Readers of the log use the last declaration.
+   * Declares a signal again with a coarser time resolution, if it was declared with a finer one. Readers of the log use
+   * the last declaration.
    */
-  limitResolution(id: string, resolutionNs: number, atNs: number): void {
-    for (const spec of this.#specs.values()) {
-      if (!spec.path.startsWith(`${id}.`) || spec.resolutionNs >= resolutionNs) continue;
-      this.#declare({ ...spec, resolutionNs }, atNs);
-    }
+  limitResolution(path: string, resolutionNs: number, atNs: number): void {
+    const spec = this.#specs.get(path);
+    if (spec === undefined || spec.resolutionNs >= resolutionNs) return;
+    this.#specs.set(path, { ...spec, resolutionNs });
+    this.#declare({ ...spec, resolutionNs }, atNs);
+  }
+
+  /** Makes the live values of these signals unknown, until the next call with the same cause. Nothing is logged. */
+  setHidden(cause: object, paths: readonly string[], atNs: number): void {
+    this.#notifySettled();
+    if (paths.length === 0) this.#hidden.delete(cause);
+    else this.#hidden.set(cause, new Set(paths));
+    this.#notifyChange(atNs);
   }
 
   /** @param sinceNs when the signal took this value, if that was before it was measured at `atNs` */
@@ -55,6 +74,10 @@ export class SignalBoard {
     if (atNs > this.#lastChangeNs) this.#notifySettled();
     this.#write(path, value, atNs, fromNs);
     this.#derived.recordInput(path, value, fromNs);
+    this.#notifyChange(atNs);
+  }
+
+  #notifyChange(atNs: number): void {
     for (const listener of this.#listeners) listener(atNs);
     this.#lastChangeNs = Math.max(this.#lastChangeNs, atNs);
     if (!this.#isSettled) return;
@@ -76,8 +99,13 @@ export class SignalBoard {
     for (const listener of this.#settledListeners) listener(this.#lastChangeNs);
   }
 
-  /** Returns null while the signal is unknown. */
+  /** Returns the live value, which is null while the signal is unknown. */
   get(path: string): SignalValue {
+    for (const paths of this.#hidden.values()) if (paths.has(path)) return null;
+    return this.getLogged(path);
+  }
+
+  getLogged(path: string): SignalValue {
     return this.#values.get(path) ?? null;
   }
 

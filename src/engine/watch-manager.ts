@@ -1,4 +1,6 @@
+import { once } from 'node:events';
 import { ChaosError } from '../errors/chaos-error.ts';
+import type { RunEventBody } from '../events/events.ts';
 import { decodeFrame } from '../observe/decode/decode.ts';
 import type { ControlFrame } from '../observe/decode/frame.ts';
 import type { Watch, WatchContext } from '../observe/watch.ts';
@@ -8,6 +10,7 @@ import type { Plan } from '../plan/plan.ts';
 import type { LabEvent, StartedLab } from '../lab/lab.ts';
 import type { LinkNamespace, LinkNamespaceReport } from '../wire/link-namespace.ts';
 import type { UndoJournal } from '../undo/journal.ts';
+import { Coverage } from './coverage.ts';
 import type { EventLog } from './event-log.ts';
 import { FrameLog } from './frame-log.ts';
 import { repeat } from './repeat.ts';
@@ -34,21 +37,28 @@ export interface WatchManagerContext {
 export class WatchManager {
   readonly #context: WatchManagerContext;
   readonly #frameLog: FrameLog;
+  readonly #coverage: Coverage;
   #watches: Watch[] = [];
   readonly #watchesById = new Map<string, Watch>();
   readonly #beforeTimelineHooks: (() => void | Promise<void>)[] = [];
   readonly #labListeners: ((event: LabEvent) => void)[] = [];
   /** The assertions that programs reported before the watches started. */
   readonly #earlyAssertions: LabEvent[] = [];
+  /** When the last extra poll of each watch began. */
+  readonly #polledNs = new Map<string, number>();
   #bufferedReports: LinkNamespaceReport[] | null = [];
 
   constructor(context: WatchManagerContext) {
     this.#context = context;
     this.#frameLog = new FrameLog(context.log);
+    this.#coverage = new Coverage(context.board, () => context.linkNamespace.now(), context.signal);
   }
 
   onReport(report: LinkNamespaceReport): void {
-    if (this.#bufferedReports === null) this.#deliver(report);
+    if (report.type === 'gap') {
+      const { source, lost, sinceNs, tNs } = report;
+      this.#emit(tNs, { type: 'gap', source, lost, since: sinceNs });
+    } else if (this.#bufferedReports === null) this.#deliver(report);
     else this.#bufferedReports.push(report);
   }
 
@@ -79,6 +89,7 @@ export class WatchManager {
    * Returns the time at which the timeline can start.
    */
   async prepare(readyNs: number): Promise<number> {
+    this.#coverage.isReady = true;
     if (this.#beforeTimelineHooks.length === 0) return readyNs;
     await Promise.all(this.#beforeTimelineHooks.map(async (body) => body()));
     return this.#context.linkNamespace.now();
@@ -96,12 +107,39 @@ export class WatchManager {
     return this.#watchesById.get(end === -1 ? path : path.slice(0, end))?.explain?.(path) ?? [];
   };
 
-  /** Waits until all signals are known up to `toNs`, so that an outage that began just before is not missed. */
-  async waitUntilKnown(toNs: number): Promise<void> {
-    await Promise.all(this.#watches.flatMap((watch) => watch.waitUntilKnown?.(toNs) ?? []));
+  /** Polls every polled source now, so that checks can tell whether a change came before or after this moment. */
+  pollAll(): void {
+    if (this.#coverage.endNs < Infinity || this.#context.signal.aborted) return;
+    for (const [id, watch] of this.#watchesById) this.#poll(id, watch, false).catch(this.#context.onFailure);
   }
 
-  /** Like `waitUntilKnown`, but waits only for the probes that provide these signals. */
+  /**
+   * Ends the observation, and waits until all signals are known up to `endNs`, so that an outage that began just before
+   * is not missed.
+   */
+  async finish(endNs: number): Promise<void> {
+    const { linkNamespace, signal } = this.#context;
+    this.#coverage.endNs = endNs;
+    const flushed = linkNamespace.flush();
+    const pending = [...this.#watchesById].map(async ([id, watch]) => {
+      await Promise.all([this.#poll(id, watch, true), flushed.then(() => watch.waitUntilKnown?.(endNs))]);
+    });
+    await Promise.race([Promise.all([flushed, ...pending]), once(signal, 'abort')]);
+    signal.throwIfAborted();
+    this.#coverage.close();
+  }
+
+  async #poll(id: string, watch: Watch, isLast: boolean): Promise<void> {
+    const { linkNamespace, log } = this.#context;
+    const sinceNs = linkNamespace.now();
+    // Steps that start or end together share one poll.
+    if (watch.poll === undefined || (!isLast && this.#polledNs.get(id) === sinceNs)) return;
+    this.#polledNs.set(id, sinceNs);
+    await watch.poll(isLast);
+    log.add(linkNamespace.now(), { type: 'polled', source: id, since: sinceNs });
+  }
+
+  /** Waits until the probes that provide these signals have their results up to `toNs`. */
   async waitUntilProbesKnown(paths: readonly string[], toNs: number): Promise<void> {
     const probes = this.#context.plan.probes.filter(({ id }) => paths.some((path) => path.startsWith(`${id}.`)));
     await Promise.all(probes.flatMap(({ id }) => this.#watchesById.get(id)?.waitUntilKnown?.(toNs) ?? []));
@@ -124,19 +162,37 @@ export class WatchManager {
     for (const watch of this.#watches) watch.onFrame?.(frame);
   }
 
+  #emit(atNs: number, event: RunEventBody): void {
+    const { plan, log, board, linkNamespace } = this.#context;
+    log.add(atNs, event);
+    if (event.type !== 'gap') return;
+    // A gap is over when it is reported. The live values are unknown for an instant, which restarts every hold time.
+    const affected = plan.observers.filter(({ id }) => {
+      if (event.source === 'capture') return this.#watchesById.get(id)?.onFrame !== undefined;
+      return event.source === 'netlink' || event.source === id;
+    });
+    const paths = affected.flatMap(({ id }) => board.listPaths(id));
+    board.setHidden(event, paths, linkNamespace.now());
+    board.setHidden(event, [], linkNamespace.now());
+  }
+
   #createContext(id: string, lab: StartedLab): WatchContext {
-    const { linkNamespace, board, log, signal, journal, onFailure } = this.#context;
+    const { linkNamespace, board, signal, journal, onFailure } = this.#context;
     return {
       id,
       lab,
       linkNamespace,
       signal,
       logDirectory: this.#context.logDirectory,
-      set: (path, value, atNs, sinceNs) => board.set(path, value, atNs, sinceNs),
-      emit: (atNs, event) => log.add(atNs, event),
+      set: this.#coverage.set,
+      openFeed: (delayNs) => this.#coverage.openFeed(delayNs),
+      openSampler: (pollNs) => this.#coverage.openSampler(pollNs),
+      emit: (atNs, event) => this.#emit(atNs, event),
       beforeTimeline: (body) => this.#beforeTimelineHooks.push(body),
       onLabEvent: (listener) => this.#labListeners.push(listener),
-      limitResolution: (resolutionNs) => board.limitResolution(id, resolutionNs, linkNamespace.now()),
+      limitResolution: (resolutionNs) => {
+        for (const path of board.listPaths(id)) board.limitResolution(path, resolutionNs, linkNamespace.now());
+      },
       journal: (step) => journal.scope(`watch ${id}`, signal).step(step),
       every: (periodNs, body, firstNs = linkNamespace.now() + periodNs) =>
         repeat({ linkNamespace, signal, periodNs, firstNs, body, onFailure }),

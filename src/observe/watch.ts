@@ -1,9 +1,36 @@
+import type { TimeSpan } from '../collections/time-span.ts';
 import type { RunEventBody } from '../events/events.ts';
 import type { LabEvent, StartedLab } from '../lab/lab.ts';
 import type { LinkNamespace, LinkNamespaceReport } from '../wire/link-namespace.ts';
 import type { SetSignal } from './observations.ts';
 import type { UndoStep } from '../undo/journal.ts';
 import type { ControlFrame } from './decode/frame.ts';
+
+/**
+ * After this many polls without a response, a daemon's state becomes unknown. The daemon may be suspended or starved of
+ * CPU.
+ */
+export const TIMEOUT_POLLS = 3;
+
+/** A source that reports everything that happens, but with a delay, such as the results of a probe's packets. */
+export interface Feed {
+  /**
+   * Runs `publish`, which sets signals and returns the time up to which they are now complete. If the calls stop, these
+   * signals are unknown from that time on.
+   */
+  covered(publish: () => number): void;
+  /** Resolves when the feed has covered the time before `toNs`, or is overdue. */
+  waitUntilCovered(toNs: number): Promise<void>;
+}
+
+/** A source that is polled. */
+export interface Sampler {
+  /**
+   * Runs `publish`, which sets signals from a sample that was taken between a query and its response. A slow response
+   * makes their resolution coarser. If polls are skipped or stop, the signals are unknown.
+   */
+  sampled(span: TimeSpan, publish: () => void): void;
+}
 
 /** The services that the engine provides to an observer or probe. Times are lab time in nanoseconds (see `LinkNamespace`). */
 export interface WatchContext {
@@ -18,6 +45,9 @@ export interface WatchContext {
    * later.
    */
   readonly set: SetSignal;
+  /** @param delayNs the longest time that the feed's data normally takes to arrive */
+  openFeed(delayNs: number): Feed;
+  openSampler(pollNs: number): Sampler;
   emit(atNs: number, event: RunEventBody): void;
   /** Journals the undo action for a change to the lab that would outlive the run. Call it before making the change. */
   journal(step: UndoStep): Promise<void>;
@@ -47,6 +77,11 @@ export interface Watch {
   onFrame?(frame: ControlFrame): void;
   /** Returns readable sentences that explain why a signal does not have its healthy value, as far as that is known. */
   explain?(path: string): readonly string[];
+  /**
+   * Samples every known signal now, and resolves when the results are set. The engine calls it at the end of the run,
+   * and with the warp clock at each start and end of a step.
+   */
+  poll?(isLast: boolean): Promise<void>;
   /**
    * Resolves when all data for the time before `toNs` has arrived. It is needed because responses may still be in
    * flight.

@@ -61,6 +61,8 @@ export interface LinkNamespace {
   /** Resolves when all messages that the socket has received so far have been reported. */
   drainNetlink(fd: number): Promise<void>;
   closeNetlink(fd: number): void;
+  /** Resolves when all frames and interface changes so far have been reported. */
+  flush(): Promise<void>;
   onReport(listener: (reports: readonly LinkNamespaceReport[]) => void): void;
   close(): Promise<void>;
 }

@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { maxOf, minOf } from '../../collections/lists.ts';
-import { computeBoundaries } from './boundaries.ts';
+import { computeBoundaries, type StepChange } from './boundaries.ts';
 import type { StartedLab } from '../../lab/lab.ts';
 import type { ControlFrame } from '../../observe/decode/frame.ts';
 import type { PlannedStep, WindowBoundary } from '../../plan/plan.ts';
@@ -30,6 +30,8 @@ export interface TimelinePlayerContext {
   readonly log: EventLog;
   readonly board: SignalBoard;
   readonly nodeFaults: NodeFaultInjector;
+  /** Called when a step has started or ended. */
+  readonly onStepEdge: () => void;
 }
 
 /** Node.js timers have a maximum delay, and take whole milliseconds. */
@@ -84,11 +86,13 @@ export class TimelinePlayer {
       onStepStart: (id, atNs) => {
         const startNs = toPlannedNs(atNs, this.#pause);
         this.#tracker.markStarted({ id, startNs, endNs: startNs, active: [], faults: [] });
+        context.onStepEdge();
       },
       onStepEnd: (id, labNs) => {
         const node = this.#steps.find((step) => step.id === id)?.act?.node;
         if (node !== undefined) context.nodeFaults.onCommandEnded(node);
         this.#tracker.markEnded(id, toPlannedNs(labNs - this.#originNs, this.#pause));
+        context.onStepEdge();
         this.#refresh();
       },
       onProgress: () => this.#onChange?.(),
@@ -180,7 +184,16 @@ export class TimelinePlayer {
       if (edge === 'end') this.#tracker.markEnded(step, atNs);
       if (placed !== undefined && !this.#tracker.markStarted(placed)) matchesSchedule = false;
     }
-    this.#nodeChangeRunner.apply(this.#tracker.selectNodeChanges(applied.boundary), report.scheduledNs);
+    const nodeChanges = this.#tracker.selectNodeChanges(applied.boundary);
+    this.#nodeChangeRunner.apply(nodeChanges, report.scheduledNs);
+    const isEdge = ({ step, edge }: StepChange): boolean =>
+      (edge === 'start' || edge === 'end') && this.#tracker.isInjected(step);
+    if (applied.boundary.stepChanges.some(isEdge)) {
+      // A query that a node fault cuts off would make signals unknown.
+      const isInjecting = nodeChanges.some(({ isInjection }) => isInjection);
+      if (isInjecting) this.#nodeChangeRunner.waitForPending().then(this.#context.onStepEdge, () => undefined);
+      else this.#context.onStepEdge();
+    }
     this.#recorder.logBoundary(applied.boundary, report, (step) =>
       (this.#getPlacedStep(step)?.active ?? []).map(({ fromNs, toNs }) => ({
         fromNs: toActualNs(fromNs, this.#pause),

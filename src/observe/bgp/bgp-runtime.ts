@@ -41,6 +41,9 @@ export const startBgp: StartWatch<BgpParams> = (params, context) => {
     ...sessionWatch,
     explain: (path) =>
       unique([...unknownReasons.all, ...(routeWatch?.explain?.(path) ?? []), ...reducer.describeMissing()]),
+    async poll(isLast) {
+      await Promise.all([sessionWatch.poll?.(isLast), routeWatch?.poll(isLast)]);
+    },
     async stop() {
       await Promise.all([sessionWatch.stop(), routeWatch?.stop()]);
     },

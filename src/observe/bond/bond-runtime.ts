@@ -33,7 +33,11 @@ export const startBond: StartWatch<BondParams> = (params, context) => {
       reducer.onUnknown(name, `cannot be queried: ${error.message}`, linkNamespace.now());
     }
   };
-  const readAll = (): void => nodes.forEach(read);
+  const sampler = context.openSampler(params.poll);
+  const readAll = (): void => {
+    const nowNs = linkNamespace.now();
+    sampler.sampled({ fromNs: nowNs, toNs: nowNs }, () => nodes.forEach(read));
+  };
   context.every(params.poll, readAll, linkNamespace.now());
   // One change causes several notifications, which arrive together.
   const notifiedNodes = new Set<string>();
@@ -44,10 +48,7 @@ export const startBond: StartWatch<BondParams> = (params, context) => {
       read(report.node);
       queueMicrotask(() => notifiedNodes.delete(report.node));
     },
-    waitUntilKnown() {
-      readAll();
-      return Promise.resolve();
-    },
+    poll: () => Promise.resolve(readAll()),
     explain: () => unknownReasons.all,
     stop() {
       nodes.clear();

@@ -15,7 +15,7 @@ import {
 import { BirdProtocolMonitor } from './bird-protocol-monitor-runtime.ts';
 import type { DaemonMonitorContext } from './monitor-context-runtime.ts';
 import { DaemonDisconnectedError } from './daemon-session.ts';
-import { TIMEOUT_POLLS } from './polling-runtime.ts';
+import { QueryWatch } from './query-watch.ts';
 
 const DIALECTS: readonly BirdDialect[] = [
   birdBfdDialect,
@@ -46,7 +46,7 @@ export class BirdMonitor {
   readonly #protocols: readonly BirdProtocolMonitor[];
   #connection: BirdConnection | undefined;
   #queryLoop: Promise<void> | undefined;
-  #pendingQuery: { readonly queriedNs: number; missedPolls: number } | undefined;
+  readonly queries: QueryWatch;
   #isQueryDue = false;
   #wakeTimer: { readonly atNs: number; readonly timer: NodeJS.Timeout } | undefined;
 
@@ -54,17 +54,17 @@ export class BirdMonitor {
     this.#node = node;
     this.#context = context;
     this.#protocols = DIALECTS.map((dialect) => new BirdProtocolMonitor(node.name, dialect, context));
+    this.queries = new QueryWatch(context.now, (queriedNs) => {
+      for (const { neighborHistory, tickFinder } of this.#protocols) {
+        neighborHistory.onUnresponsive(queriedNs);
+        tickFinder?.restartSearch(context.now());
+      }
+    });
   }
 
-  poll(): void {
-    const pending = this.#pendingQuery;
-    if (pending !== undefined && ++pending.missedPolls === TIMEOUT_POLLS) {
-      for (const { neighborHistory, tickFinder } of this.#protocols) {
-        neighborHistory.onUnresponsive(pending.queriedNs);
-        tickFinder?.restartSearch(this.#context.now());
-      }
-    }
-    void this.#refresh();
+  /** Resolves when the daemon has responded. */
+  poll(): Promise<void> {
+    return this.#refresh();
   }
 
   onStarted(): void {
@@ -89,11 +89,7 @@ export class BirdMonitor {
     this.#connection?.control.close();
     this.#connection = undefined;
     clearTimeout(this.#wakeTimer?.timer);
-    const pending = this.#pendingQuery;
-    for (const { neighborHistory } of this.#protocols) {
-      if (pending !== undefined && pending.missedPolls > 0) neighborHistory.onUnresponsive(pending.queriedNs);
-      else neighborHistory.flush();
-    }
+    for (const { neighborHistory } of this.#protocols) neighborHistory.flush();
   }
 
   async #refresh(): Promise<void> {
@@ -228,9 +224,7 @@ export class BirdMonitor {
   }
 
   async #send(connection: BirdConnection, command: string): Promise<BirdReply> {
-    this.#pendingQuery = { queriedNs: this.#context.now(), missedPolls: 0 };
-    const reply = await connection.control.query(command);
-    this.#pendingQuery = undefined;
+    const reply = await this.queries.track(connection.control.query(command));
     if (reply === null || this.#connection !== connection) throw new DaemonDisconnectedError();
     return reply;
   }

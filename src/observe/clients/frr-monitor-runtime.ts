@@ -10,7 +10,7 @@ import { decodeLogLine, openLiveLog } from './frr-log-runtime.ts';
 import { RoutingStepReader } from './routing-step-reader.ts';
 import { NeighborHistory } from './neighbor-history.ts';
 import { FrrVty, getVtyPath } from './frr-vty-runtime.ts';
-import { TIMEOUT_POLLS } from './polling-runtime.ts';
+import { QueryWatch } from './query-watch.ts';
 import { RoutingTimerReader } from './routing-timer-reader.ts';
 
 /** A batch with this many lines may have filled the socket buffer. */
@@ -45,7 +45,7 @@ export class FrrMonitor {
   readonly #timerReader: RoutingTimerReader;
   #connection: FrrConnection | undefined;
   #queryLoop: Promise<void> | undefined;
-  #pendingQuery: { readonly queriedNs: number; missedPolls: number } | undefined;
+  readonly queries: QueryWatch;
   /**
    * Whether the daemon has ever responded. If so, a missing socket means that it is down, not that it listens
    * elsewhere.
@@ -62,6 +62,7 @@ export class FrrMonitor {
     this.#node = node;
     this.#dialect = dialect;
     this.#context = context;
+    this.queries = new QueryWatch(context.now, (queriedNs) => this.#neighborHistory?.onUnresponsive(queriedNs));
     this.#stepReader = new RoutingStepReader(dialect.steps);
     this.#timerReader = new RoutingTimerReader(dialect.timers);
     this.#neighborHistory =
@@ -80,13 +81,10 @@ export class FrrMonitor {
   }
 
   /**
-   * Checks that the daemon still responds and that its table matches its log. If the daemon was down, checks whether it
-   * is back.
+   * Checks that the daemon's table matches its log. If the daemon was down, checks whether it is back. Resolves when it
+   * has responded.
    */
-  poll(sockets: NodeSockets): void {
-    if (this.#pendingQuery !== undefined && ++this.#pendingQuery.missedPolls === TIMEOUT_POLLS) {
-      this.#neighborHistory?.onUnresponsive(this.#pendingQuery.queriedNs);
-    }
+  async poll(sockets: NodeSockets): Promise<void> {
     const isAbsent = this.#connection === undefined && !sockets.listVtyFiles().includes(`${this.#dialect.daemon}.vty`);
     this.#unsupportedReason = this.#findUnsupportedReason(sockets, isAbsent);
     if (isAbsent) {
@@ -102,7 +100,7 @@ export class FrrMonitor {
     }
     if (this.#timersDue === 'next-poll') this.#timersDue = 'now';
     this.#isTableDue = true;
-    void this.#refresh();
+    await this.#refresh();
   }
 
   /** Handles a new process that has opened its socket and is about to get its configuration. */
@@ -131,9 +129,7 @@ export class FrrMonitor {
 
   stop(): void {
     this.#disconnect();
-    const pending = this.#pendingQuery;
-    if (pending !== undefined && pending.missedPolls > 0) this.#neighborHistory?.onUnresponsive(pending.queriedNs);
-    else this.#neighborHistory?.flush();
+    this.#neighborHistory?.flush();
   }
 
   #findUnsupportedReason(sockets: NodeSockets, isAbsent: boolean): string | undefined {
@@ -210,7 +206,7 @@ export class FrrMonitor {
 
   /** Opens the live log. Returns the reason if the log is not reliable. */
   async #openLog(connection: FrrConnection, path: string): Promise<string | undefined> {
-    const fd = await this.#trackPending(openLiveLog(path, () => this.#connection === connection));
+    const fd = await this.queries.track(openLiveLog(path, () => this.#connection === connection));
     if (fd !== null) {
       connection.log = new SeqpacketReader(
         fd,
@@ -246,17 +242,10 @@ export class FrrMonitor {
 
   async #send(connection: FrrConnection, command: string): Promise<string> {
     const isOpen = (): boolean => this.#connection === connection;
-    const response = isOpen() ? await this.#trackPending(connection.vty.query(command)) : null;
+    const response = isOpen() ? await this.queries.track(connection.vty.query(command)) : null;
     if (response !== null && isOpen()) return response.text;
     this.#onDisconnected(connection);
     throw new DaemonDisconnectedError();
-  }
-
-  async #trackPending<T>(response: Promise<T>): Promise<T> {
-    this.#pendingQuery = { queriedNs: this.#context.now(), missedPolls: 0 };
-    const value = await response;
-    this.#pendingQuery = undefined;
-    return value;
   }
 
   #onLogPackets(connection: FrrConnection, packets: readonly Buffer[]): void {

@@ -1,7 +1,9 @@
+import { minOf } from '../../collections/lists.ts';
+import type { TimeSpan } from '../../collections/time-span.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import type { DaemonResponse, DaemonSession } from './daemon-session.ts';
 import { UnknownReasons, UnsupportedStateError } from '../unknown-reasons.ts';
-import type { Watch, WatchContext } from '../watch.ts';
+import { TIMEOUT_POLLS, type Sampler, type Watch, type WatchContext } from '../watch.ts';
 
 /** Turns daemon responses into signals. */
 export interface ResponseReducer<T> {
@@ -26,113 +28,192 @@ export interface PollingOptions<T> {
   readonly reducer: ResponseReducer<T>;
 }
 
-/**
- * After this many polls without a response, a daemon's state becomes unknown. The daemon may be suspended or starved of
- * CPU.
- */
-export const TIMEOUT_POLLS = 3;
-
-export interface Polling extends Watch {
-  /** Polls each daemon one last time, unless a query is already in progress. Every query must time out by itself. */
-  finish(): Promise<void>;
+/** The result of one query. Its span is empty if the daemon did not respond. */
+interface QueryResult<T> extends TimeSpan {
+  readonly daemon: PolledDaemon<T>;
+  readonly response: DaemonResponse<T>;
+  readonly isInRound: boolean;
 }
 
 /** Polls the daemons of several nodes at the same times, each from inside its node. */
 export function startPolling<T>(
-  { nodes, pollNs, openSession, reducer }: PollingOptions<T>,
+  options: PollingOptions<T>,
   context: WatchContext,
-): Polling {
-  const { id, lab, linkNamespace } = context;
-  const unknownReasons = new UnknownReasons(context);
-  const daemons = nodes.map((name) => new PolledDaemon(name, openSession(lab.node(name))));
-  /** The daemons that the current round waits for. */
-  const pending = new Set<PolledDaemon<T>>();
-  const queries = new Map<PolledDaemon<T>, Promise<void>>();
-  let isFinishing = false;
-  let isStopped = false;
-  let hasWarned = false;
-  let queriedNs = linkNamespace.now();
-  const endRound = (tNs: number): void => {
-    reducer.onRound?.(tNs, queriedNs);
-    if (reducer.groupingProblem === undefined || reducer.isGroupingKnown === false || hasWarned) return;
-    hasWarned = true;
-    context.emit(tNs, { type: 'notice', message: `${id}: ${reducer.groupingProblem}` });
+): Watch & Required<Pick<Watch, 'poll'>> {
+  const poller = new Poller(options, context);
+  return {
+    poll: (isLast) => poller.poll(isLast),
+    explain: () => poller.explain(),
+    stop: () => Promise.resolve(poller.stop()),
   };
-  const deliver = (daemon: PolledDaemon<T>, response: DaemonResponse<T>): void => {
-    const nowNs = linkNamespace.now();
-    reducer.onResponse(daemon.node, response, nowNs, response === null ? daemon.queriedNs : nowNs);
-    if (pending.delete(daemon) && pending.size === 0) endRound(nowNs);
-  };
-  const pollDaemon = async (daemon: PolledDaemon<T>): Promise<void> => {
-    const response = await daemon.query(linkNamespace.now()).catch((error: unknown) => {
+}
+
+/**
+ * The other daemons are still polled while one is slow. Their results are held back until it has responded or timed
+ * out, and are then delivered in the order of their times. A daemon that hangs therefore costs the others no sample.
+ */
+class Poller<T> {
+  readonly #options: PollingOptions<T>;
+  readonly #context: WatchContext;
+  readonly #unknownReasons: UnknownReasons;
+  readonly #daemons: readonly PolledDaemon<T>[];
+  readonly #roundSampler: Sampler;
+  readonly #held: QueryResult<T>[] = [];
+  readonly #waiters: { resolve(): void; reject(error: unknown): void }[] = [];
+  #stopTicks: (() => void) | undefined;
+  #isStopped = false;
+  #hasWarned = false;
+
+  constructor(options: PollingOptions<T>, context: WatchContext) {
+    const { nodes, pollNs, openSession } = options;
+    this.#options = options;
+    this.#context = context;
+    this.#unknownReasons = new UnknownReasons(context);
+    this.#daemons = nodes.map(
+      (name) => new PolledDaemon(name, openSession(context.lab.node(name)), context.openSampler(pollNs)),
+    );
+    this.#roundSampler = context.openSampler(pollNs);
+    this.#restartTicks();
+  }
+
+  /** A query that is in progress may return an older state, so its daemon is queried again afterwards. */
+  async poll(isLast: boolean): Promise<void> {
+    const sinceNs = this.#context.linkNamespace.now();
+    while (!this.#isStopped) {
+      const outdated = this.#daemons.filter(({ hasValues, sampledNs }) => hasValues && sampledNs < sinceNs);
+      if (outdated.length === 0) break;
+      const isRoundOpen = this.#daemons.some(({ isInRound }) => isInRound);
+      if (!isRoundOpen && outdated.some(({ isPending }) => !isPending)) {
+        this.#restartTicks();
+        this.#startRound();
+      }
+      await new Promise<void>((resolve, reject) => this.#waiters.push({ resolve, reject }));
+    }
+    if (isLast) this.#stopTicks?.();
+  }
+
+  explain(): readonly string[] {
+    const { groupingProblem } = this.#options.reducer;
+    if (groupingProblem !== undefined) return [groupingProblem];
+    const unresponsive = this.#daemons.filter(
+      ({ isResponsive, unsupportedReason }) => !isResponsive && unsupportedReason === undefined,
+    );
+    return [...this.#unknownReasons.all, ...unresponsive.map(({ node }) => `${node} does not respond`)];
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#stopTicks?.();
+    for (const daemon of this.#daemons) daemon.close();
+  }
+
+  /** Schedules the regular polls from now on. */
+  #restartTicks(): void {
+    this.#stopTicks?.();
+    this.#stopTicks = this.#context.every(this.#options.pollNs, () => {
+      for (const daemon of this.#daemons) if (daemon.checkTimeout()) this.#onResult(daemon, null, daemon.queriedNs);
+      this.#startRound();
+    });
+  }
+
+  #startRound(): void {
+    const { pollNs, reducer } = this.#options;
+    const nowNs = this.#context.linkNamespace.now();
+    // A slow daemon waits for the end of its round. Otherwise, two of them could keep a round open forever.
+    const slow = this.#held.filter(({ fromNs, toNs }) => toNs - fromNs > pollNs / 2).map(({ daemon }) => daemon);
+    for (const daemon of this.#daemons.filter((each) => !each.isPending && !slow.includes(each))) {
+      // A round does not wait for a daemon that failed to respond last time.
+      daemon.isInRound = reducer.onRound !== undefined && daemon.isResponsive;
+      this.#query(daemon, nowNs).catch((error: unknown) => {
+        if (this.#waiters.length === 0) throw error;
+        for (const waiter of this.#waiters.splice(0)) waiter.reject(error);
+      });
+    }
+    if (!this.#daemons.some(({ isInRound }) => isInRound)) this.#endRound({ fromNs: nowNs, toNs: nowNs });
+  }
+
+  async #query(daemon: PolledDaemon<T>, nowNs: number): Promise<void> {
+    const response = await daemon.query(nowNs).catch((error: unknown) => {
       // A run that ends early tears down its lab without stopping the observers, so a pending query can fail in any way.
-      if (!context.signal.aborted) throw error;
-      isStopped = true;
+      if (!this.#context.signal.aborted) throw error;
+      this.#isStopped = true;
+      for (const waiter of this.#waiters.splice(0)) waiter.resolve();
       return null;
     });
-    if (isStopped) return;
-    unknownReasons.report(daemon.node, daemon.unsupportedReason && `${daemon.node} ${daemon.unsupportedReason}`);
-    deliver(daemon, response);
-  };
-  const startRound = (): void => {
-    queriedNs = linkNamespace.now();
-    const idle = daemons.filter(({ isPending }) => !isPending);
-    // A round does not wait for a daemon that failed to respond last time.
-    const usesRounds = reducer.onRound !== undefined;
-    for (const daemon of idle) if (usesRounds && daemon.isResponsive) pending.add(daemon);
-    // Do not await the queries. `every` waits for its callback, so a hanging daemon would never time out.
-    for (const daemon of idle) queries.set(daemon, pollDaemon(daemon));
-    if (pending.size === 0) endRound(queriedNs);
-  };
-  context.every(pollNs, () => {
-    if (isStopped || isFinishing) return;
-    for (const daemon of daemons) if (daemon.checkTimeout()) deliver(daemon, null);
-    if (pending.size === 0) startRound();
-  });
-  return {
-    async finish() {
-      isFinishing = true;
-      startRound();
-      await Promise.all(queries.values());
-    },
-    explain() {
-      if (reducer.groupingProblem !== undefined) return [reducer.groupingProblem];
-      const unresponsive = daemons.filter(
-        ({ isResponsive, unsupportedReason }) => !isResponsive && unsupportedReason === undefined,
+    if (this.#isStopped) return;
+    const { node, unsupportedReason } = daemon;
+    this.#unknownReasons.report(node, unsupportedReason && `${node} ${unsupportedReason}`);
+    this.#onResult(daemon, response, daemon.isResponsive ? this.#context.linkNamespace.now() : nowNs);
+  }
+
+  #onResult(daemon: PolledDaemon<T>, response: DaemonResponse<T>, toNs: number): void {
+    // A daemon that was given up responds with its state after it has resumed.
+    const fromNs = daemon.hasValues && !daemon.hadValues ? toNs : daemon.queriedNs;
+    this.#held.push({ daemon, response, fromNs, toNs, isInRound: daemon.isInRound });
+    daemon.isInRound = false;
+    this.#held.sort((a, b) => a.toNs - b.toNs);
+    for (let results = this.#takeRound(); results.length > 0; results = this.#takeRound()) this.#deliver(results);
+    for (const waiter of this.#waiters.splice(0)) waiter.resolve();
+  }
+
+  /** Removes the results up to the first moment at which no round was waiting for a response. */
+  #takeRound(): readonly QueryResult<T>[] {
+    const openSinceNs = minOf(this.#daemons.filter(({ isInRound }) => isInRound).map(({ queriedNs }) => queriedNs));
+    const isRoundEnd = ({ toNs }: TimeSpan, index: number): boolean =>
+      toNs < openSinceNs && !this.#held.slice(index + 1).some(({ isInRound, fromNs }) => isInRound && fromNs <= toNs);
+    return this.#held.splice(0, this.#held.findIndex(isRoundEnd) + 1);
+  }
+
+  #deliver(results: readonly QueryResult<T>[]): void {
+    for (const { daemon, response, fromNs, toNs } of results) {
+      daemon.sampledNs = fromNs;
+      daemon.sampler.sampled({ fromNs, toNs }, () =>
+        this.#options.reducer.onResponse(daemon.node, response, toNs, toNs),
       );
-      return [...unknownReasons.all, ...unresponsive.map(({ node }) => `${node} does not respond`)];
-    },
-    stop() {
-      isStopped = true;
-      const nowNs = linkNamespace.now();
-      const overdue = daemons.filter(({ isOverdue }) => isOverdue);
-      for (const daemon of overdue) reducer.onResponse(daemon.node, null, nowNs, daemon.queriedNs);
-      if (overdue.length > 0) endRound(nowNs);
-      for (const daemon of daemons) daemon.close();
-      return Promise.resolve();
-    },
-  };
+    }
+    const round = results.filter(({ isInRound }) => isInRound);
+    if (round.length > 0)
+      this.#endRound({ fromNs: minOf(round.map(({ fromNs }) => fromNs)), toNs: results.at(-1)!.toNs });
+  }
+
+  #endRound(span: TimeSpan): void {
+    const { reducer } = this.#options;
+    const { id, linkNamespace } = this.#context;
+    this.#roundSampler.sampled(span, () => reducer.onRound?.(span.toNs, span.fromNs));
+    if (reducer.groupingProblem === undefined || reducer.isGroupingKnown === false || this.#hasWarned) return;
+    this.#hasWarned = true;
+    this.#context.emit(linkNamespace.now(), { type: 'notice', message: `${id}: ${reducer.groupingProblem}` });
+  }
 }
 
 class PolledDaemon<T> {
   readonly node: string;
+  readonly sampler: Sampler;
   readonly #session: DaemonSession<T>;
   #unansweredPollCount = 0;
   isPending = false;
+  /** Whether a round is waiting for the pending query. */
+  isInRound = false;
   /** Whether the daemon responded to the last query. */
   isResponsive = true;
+  /** The value of `hasValues` before the last response. */
+  hadValues = true;
   /** The time of the last query. */
   queriedNs = 0;
+  /** The last delivered result is not older than this. */
+  sampledNs = -Infinity;
   /** Why the last response could not be parsed. */
   unsupportedReason: string | undefined;
 
-  constructor(node: string, session: DaemonSession<T>) {
+  constructor(node: string, session: DaemonSession<T>, sampler: Sampler) {
     this.node = node;
+    this.sampler = sampler;
     this.#session = session;
   }
 
-  get isOverdue(): boolean {
-    return this.isPending && this.#unansweredPollCount > 0;
+  /** Whether its signals may be known. A session with its own timeout reports that as a value. */
+  get hasValues(): boolean {
+    return this.isResponsive || this.#session.hasTimedOut !== undefined;
   }
 
   async query(nowNs: number): Promise<DaemonResponse<T>> {
@@ -146,20 +227,17 @@ class PolledDaemon<T> {
       return null;
     });
     this.isPending = false;
+    this.hadValues = this.hasValues;
     this.isResponsive = response !== null && this.#session.hasTimedOut?.() !== true;
     return response;
   }
 
   /**
-   * Counts a poll without a response, and cancels the query on timeout. Returns true if the query has timed out but
-   * cannot be canceled, so the caller must report the timeout.
+   * Counts a poll without a response, and cancels the query on timeout. Returns true if the query has just timed out.
    */
   checkTimeout(): boolean {
-    if (!this.isPending) return false;
-    this.#unansweredPollCount += 1;
-    if (this.#unansweredPollCount !== TIMEOUT_POLLS) return false;
+    if (!this.isPending || ++this.#unansweredPollCount !== TIMEOUT_POLLS) return false;
     this.#session.cancelQuery?.();
-    if (this.#session.cancelQuery !== undefined) return false;
     this.isResponsive = false;
     return true;
   }

@@ -88,6 +88,7 @@ export function subscribeToRouters<Row extends NeighborRow>(
   }
   const monitor = monitorRouters(nodes, context);
   return {
+    poll: () => getClient(context).pollNow(),
     async stop() {
       await monitor.stop();
       const message = listener.absence.getNotice(context.id, dialect.protocol);
@@ -186,6 +187,7 @@ class RouterClient {
   readonly #periodsNs = new Set<number>();
   readonly #bufferedUpdates: NeighborTableUpdate[] = [];
   #timer: NodeJS.Timeout | undefined;
+  #extraPoll: { readonly sinceNs: number; readonly done: Promise<void> } | undefined;
   #isStopped = false;
 
   constructor(context: WatchContext) {
@@ -216,6 +218,17 @@ class RouterClient {
     const daemons = this.#monitored.get(node);
     (daemons?.get(daemon) ?? daemons?.get(BIRD_DAEMON))?.listeners.push(listener);
     this.#pollEvery(listener.pollNs);
+  }
+
+  /** Polls every daemon, and resolves when the tables have been delivered. All observers share the poll. */
+  pollNow(): Promise<void> {
+    const { linkNamespace } = this.#context;
+    const sinceNs = linkNamespace.now();
+    if (this.#extraPoll?.sinceNs !== sinceNs) {
+      const done = Promise.all(this.#poll(() => true, 'extra')).then(() => this.#deliver(linkNamespace.now()));
+      this.#extraPoll = { sinceNs, done };
+    }
+    return this.#extraPoll.done;
   }
 
   stop(): void {
@@ -270,13 +283,15 @@ class RouterClient {
     this.#periodsNs.add(periodNs);
     const poll = (): void => {
       this.#timestampConverter.synchronize();
-      this.#poll(({ listeners }) => getPollPeriodNs(listeners) === periodNs);
+      this.#poll(({ listeners }) => getPollPeriodNs(listeners) === periodNs, 'regular');
     };
     this.#context.every(periodNs, poll, this.#context.linkNamespace.now());
   }
 
-  #poll(isDue: (monitored: MonitoredDaemon) => boolean): void {
-    if (this.#isStopped) return;
+  /** For an extra poll, returns a promise for the response of each daemon whose table is observed. */
+  #poll(isDue: (monitored: MonitoredDaemon) => boolean, type: 'regular' | 'extra'): readonly Promise<void>[] {
+    if (this.#isStopped) return [];
+    const responses: Promise<void>[] = [];
     for (const [node, daemons] of this.#monitored) {
       let files: readonly string[] | undefined;
       const listVtyFiles = (): readonly string[] =>
@@ -287,14 +302,18 @@ class RouterClient {
         // reads this daemon's table.
         const listListeningPaths = (): readonly string[] =>
           monitored.listeners.length === 0 ? [] : listListeningSockets(this.#context.lab.node(node));
-        monitored.daemon.poll({ listVtyFiles, listListeningPaths });
+        const { daemon, listeners } = monitored;
+        if (type === 'regular') daemon.queries.countPoll();
+        const response = daemon.poll({ listVtyFiles, listListeningPaths });
+        if (type === 'extra' && listeners.length > 0) responses.push(daemon.queries.waitFor(response));
       }
     }
+    return responses;
   }
 
   async #startStepReporting(): Promise<void> {
     // The lab may be ready before the first poll.
-    this.#poll(() => true);
+    this.#poll(() => true, 'regular');
     let timer: NodeJS.Timeout | undefined;
     await Promise.race([
       Promise.all(this.#daemons.map((daemon) => daemon.startStepReporting())),

@@ -38,8 +38,10 @@ export const startConntrack: StartWatch<ConntrackParams> = (params, context) => 
   const { id, lab, linkNamespace } = context;
   const nodes = getConntrackNodes(params, lab.topology);
   const invalidCountPublishers = nodes.map((node) => createInvalidCountPublisher(lab.node(node), context));
+  const sampler = context.openSampler(params.poll);
   const publishInvalidCounts = (): void => {
-    for (const publish of invalidCountPublishers) publish();
+    const nowNs = linkNamespace.now();
+    sampler.sampled({ fromNs: nowNs, toNs: nowNs }, () => invalidCountPublishers.forEach((publish) => publish()));
   };
   context.every(params.poll, publishInvalidCounts, linkNamespace.now());
 
@@ -70,10 +72,10 @@ export const startConntrack: StartWatch<ConntrackParams> = (params, context) => 
       tables.onReport(report);
       if (report.type === 'address') reducer.onAddress(report);
     },
-    waitUntilKnown(toNs) {
+    poll() {
       publishInvalidCounts();
       readTaps();
-      return tables.waitUntilKnown(toNs);
+      return tables.waitUntilKnown(linkNamespace.now());
     },
     explain: () => unknownReasons.all,
     stop() {

@@ -29,7 +29,7 @@ export class OvsMonitor {
   #connections: OvsConnections | null = null;
   #isCheckPending = false;
   /** When the switch was last known to be alive. Null if it is not alive. */
-  #lastAliveNs: number | null = null;
+  lastAliveNs: number | null = null;
 
   constructor(node: StartedNode, now: () => number, onStatus: OvsStatusListener) {
     this.node = node;
@@ -38,14 +38,14 @@ export class OvsMonitor {
   }
 
   get isAlive(): boolean {
-    return this.#lastAliveNs !== null;
+    return this.lastAliveNs !== null;
   }
 
   /** Checks that both daemons respond. Call it periodically. The interval is also the response timeout. */
   check(): void {
     const connections = (this.#connections ??= this.#open());
     if (connections === null || this.#isCheckPending) {
-      this.#reportUnknown(this.#lastAliveNs ?? undefined);
+      this.#reportUnknown(this.lastAliveNs ?? undefined);
       return;
     }
     this.#isCheckPending = true;
@@ -56,6 +56,7 @@ export class OvsMonitor {
         // Wait until the switch has a bridge. Just after a restart it has none, and the database still shows the status
         // of the previous process.
         if (typeof bridges === 'string' && bridges !== '') this.#reportStatus(connections.tables);
+        else if (this.isAlive) this.#reportUnknown(this.lastAliveNs ?? undefined);
       });
     });
   }
@@ -86,12 +87,12 @@ export class OvsMonitor {
   }
 
   #reportStatus(tables: OvsTables): void {
-    this.#lastAliveNs = this.#now();
+    this.lastAliveNs = this.#now();
     this.#onStatus(tables.getStatus());
   }
 
   #reportUnknown(sinceNs?: number): void {
-    this.#lastAliveNs = null;
+    this.lastAliveNs = null;
     this.#onStatus(isPoweredOff(this.node) ? 'down' : null, sinceNs);
   }
 }

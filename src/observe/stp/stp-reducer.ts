@@ -179,8 +179,8 @@ export class StpReducer {
   }
 
   /** Expires old BPDUs. Call it periodically, because no event signals the expiry. */
-  tick(nowNs: number): void {
-    this.#expire(nowNs - REPORT_DELAY_NS, nowNs);
+  tick(nowNs: number, reportedToNs: number = nowNs - REPORT_DELAY_NS): void {
+    this.#expire(reportedToNs, nowNs);
   }
 
   #initialize(tNs: number): void {

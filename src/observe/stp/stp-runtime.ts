@@ -1,3 +1,4 @@
+import { setTimeout as wait } from 'node:timers/promises';
 import { UnknownReasons } from '../unknown-reasons.ts';
 import type { StartWatch } from '../watch.ts';
 import { OvsMonitor } from './ovs-monitor-runtime.ts';
@@ -5,6 +6,7 @@ import { StpReducer } from './stp-reducer.ts';
 import { getOvsBridges, type StpParams } from './stp.ts';
 
 const TICK_NS = 1_000_000_000;
+const WAIT_INTERVAL_MS = 50;
 
 /** Starts the `stp` observer. */
 export const startStp: StartWatch<StpParams> = (params, context) => {
@@ -29,6 +31,12 @@ export const startStp: StartWatch<StpParams> = (params, context) => {
       ...unknownReasons.all,
       ...monitors.flatMap(({ node, isAlive }) => (isAlive ? [] : [`Open vSwitch on ${node.name} does not respond`])),
     ],
+    async waitUntilKnown(toNs) {
+      reducer.tick(now(), toNs);
+      // The next ticks show whether each switch was still alive.
+      const isUnconfirmed = ({ lastAliveNs }: OvsMonitor): boolean => (lastAliveNs ?? Infinity) < toNs;
+      while (monitors.some(isUnconfirmed)) await wait(WAIT_INTERVAL_MS, undefined, { signal: context.signal });
+    },
     stop() {
       for (const monitor of monitors.splice(0)) monitor.close();
       return Promise.resolve();

@@ -12,10 +12,8 @@ export interface TimedPoll extends Poll {
   readonly endedNs: number;
 }
 
-/** Checks allow this much jitter in a sampling interval (see `isWithinResolution`). */
-const MAX_JITTER_RATIO = 0.01;
-/** The resolution grows in steps of this fraction of the poll interval, because each step declares all signals again. */
-const RESOLUTION_STEP_RATIO = 0.1;
+/** Responses that are at most this fraction of the poll interval apart count as simultaneous. */
+const MAX_SKEW_RATIO = 0.1;
 
 /**
  * Turns polls into the signals of the `values` observer.
@@ -31,7 +29,6 @@ export class ValuesReducer {
   readonly #stateNames: Set<string>;
   readonly #pollNs: number;
   readonly #set: SetSignal;
-  readonly #limitResolution: (resolutionNs: number) => void;
   readonly #notify: (message: string) => void;
   /** The last node that changed to each state, by signal name and state. */
   readonly #arrivals = new Map<string, { readonly node: string; readonly endedNs: number }>();
@@ -39,15 +36,8 @@ export class ValuesReducer {
   readonly #previous = new Map<string, TimedPoll>();
   #isRoundOpen = false;
   #isReady = false;
-  #resolutionNs: number;
 
-  constructor(
-    id: string,
-    params: ValuesParams,
-    set: SetSignal,
-    limitResolution: (resolutionNs: number) => void,
-    notify: (message: string) => void,
-  ) {
+  constructor(id: string, params: ValuesParams, set: SetSignal, notify: (message: string) => void) {
     this.#id = id;
     this.#names = [RESPONDS, ...Object.keys(params.signals)];
     this.#stateNames = new Set(
@@ -56,13 +46,11 @@ export class ValuesReducer {
       ),
     );
     this.#pollNs = params.poll;
-    this.#resolutionNs = params.poll;
     this.#set = withMonotonicTime(set);
-    this.#limitResolution = limitResolution;
     this.#notify = notify;
   }
 
-  /** Slow responses before this call do not affect the resolution, because programs are often slow while they start. */
+  /** Slow responses before this call get no notice, because programs are often slow while they start. */
   onReady(): void {
     this.#isReady = true;
   }
@@ -94,15 +82,8 @@ export class ValuesReducer {
     const isAbsent = value === null || (name === RESPONDS && value === false);
     const sinceNs = isAbsent ? poll.queriedNs : Math.max(answeredNs, poll.endedNs);
     const previous = this.#previous.get(node);
-    if (previous?.responds === true) {
-      const uncertaintyNs = sinceNs - previous.queriedNs;
-      // The engine was too busy to poll.
-      if (uncertaintyNs > 2 * this.#pollNs) this.#set(path, null, tNs, previous.queriedNs + this.#pollNs);
-      else if (value !== getValue(previous, name)) {
-        this.#coverUncertainty(uncertaintyNs);
-        this.#checkHandover(node, name, previous, poll);
-      }
-    }
+    if (previous?.responds === true && value !== getValue(previous, name))
+      this.#checkHandover(node, name, previous, poll);
     this.#set(path, value, tNs, sinceNs);
   }
 
@@ -117,19 +98,11 @@ export class ValuesReducer {
     const arrival = this.#arrivals.get(`${name}=${String(before)}`);
     if (arrival === undefined || arrival.endedNs > poll.queriedNs) return;
     const skewNs = arrival.endedNs - previous.endedNs;
-    if (skewNs <= this.#pollNs * RESOLUTION_STEP_RATIO) return;
+    if (skewNs <= this.#pollNs * MAX_SKEW_RATIO) return;
     this.#stateNames.delete(name);
     this.#notify(
       `${getValuePath(this.#id, '*', name)} was ${String(before)} on both ${node} and ${arrival.node} in one poll, but this overlap may not be real: ${arrival.node} responded ${Math.round(skewNs / NS_PER_MS)} ms after ${node}`,
     );
-  }
-
-  /** A change happened between the previous query and this response, so a slow response makes its time less precise. */
-  #coverUncertainty(uncertaintyNs: number): void {
-    if (!this.#isReady || uncertaintyNs <= this.#resolutionNs * (1 + MAX_JITTER_RATIO)) return;
-    const stepNs = Math.round(this.#pollNs * RESOLUTION_STEP_RATIO);
-    this.#resolutionNs = Math.ceil(uncertaintyNs / stepNs) * stepNs;
-    this.#limitResolution(this.#resolutionNs);
   }
 }
 

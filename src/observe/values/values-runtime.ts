@@ -1,10 +1,8 @@
-import { once } from 'node:events';
 import type { StartedNode } from '../../lab/lab.ts';
 import { toHostAddress } from '../../net/ip-prefix.ts';
 import { formatDuration, NS_PER_MS } from '../../scenario/units.ts';
 import { hasResponseData, type DaemonSession } from '../clients/daemon-session.ts';
 import { startPolling, type ResponseReducer } from '../clients/polling-runtime.ts';
-import type { SetSignal } from '../observations.ts';
 import type { StartWatch, WatchContext } from '../watch.ts';
 import { openCommandSource } from './command-source-runtime.ts';
 import { compileLinearPattern } from './linear-pattern-runtime.ts';
@@ -24,15 +22,8 @@ const TIMEOUT_RATIO = 0.9;
 /** Starts the `values` observer, which polls each node from inside. */
 export const startValues: StartWatch<ValuesParams> = (params, context) => {
   const { id, linkNamespace } = context;
-  let latestNs = Infinity;
-  const set: SetSignal = (path, value, atNs, sinceNs = atNs) =>
-    context.set(path, value, atNs, Math.min(sinceNs, latestNs));
-  const values = new ValuesReducer(
-    id,
-    params,
-    set,
-    (resolutionNs) => context.limitResolution(resolutionNs),
-    (message) => context.emit(linkNamespace.now(), { type: 'notice', message }),
+  const values = new ValuesReducer(id, params, context.set, (message) =>
+    context.emit(linkNamespace.now(), { type: 'notice', message }),
   );
   const problems = new ValueProblems(id, params, (notice) => context.emit(linkNamespace.now(), notice));
   context.beforeTimeline(() => {
@@ -41,7 +32,7 @@ export const startValues: StartWatch<ValuesParams> = (params, context) => {
   });
   const reducer: ResponseReducer<TimedPoll> = {
     onResponse(node, poll, tNs) {
-      // Without data, the engine stopped while this poll was overdue.
+      // Without data, the engine was too busy to end the poll. Its result follows.
       if (!hasResponseData(poll)) return;
       problems.onPoll(node, poll);
       values.onPoll(node, poll, tNs);
@@ -64,15 +55,12 @@ export const startValues: StartWatch<ValuesParams> = (params, context) => {
       }
     },
     explain: (path) => problems.explain(path),
-    async waitUntilKnown(toNs) {
-      // Checks ignore a value that starts at the end of the run or later, although its change happened before.
-      latestNs = toNs - 1;
-      for (const source of sources) source.onRunEnd?.();
-      await Promise.race([polling.finish(), once(context.signal, 'abort')]);
+    poll(isLast) {
+      if (isLast) for (const source of sources) source.onRunEnd?.();
+      return polling.poll(isLast);
     },
     async stop() {
       await polling.stop();
-      values.onRound(linkNamespace.now());
       problems.onEnd();
     },
   };

@@ -133,8 +133,8 @@ export class VrrpReducer {
    * Expires old claims. Call it periodically, because no event signals the expiry. Returns a warning once if several
    * groups match.
    */
-  tick(nowNs: number): string | undefined {
-    this.#expire(nowNs - REPORT_DELAY_NS, nowNs);
+  tick(nowNs: number, reportedToNs: number = nowNs - REPORT_DELAY_NS): string | undefined {
+    this.#expire(reportedToNs, nowNs);
     const groups = this.#getSelectedGroups().filter(({ locations }) => locations.size > 0);
     const isSettled = groups.every(({ sinceNs }) => nowNs - sinceNs >= AMBIGUITY_WARNING_DELAY_NS);
     if (this.#hasWarned || groups.length < 2 || !isSettled) return undefined;

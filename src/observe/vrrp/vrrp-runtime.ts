@@ -21,6 +21,10 @@ export const startVrrp: StartWatch<VrrpParams> = (params, context) => {
     },
     onFrame: (frame) => reducer.onFrame(frame),
     explain: () => unknownReasons.all,
+    waitUntilKnown(toNs) {
+      reducer.tick(context.linkNamespace.now(), toNs);
+      return Promise.resolve();
+    },
     stop: () => Promise.resolve(),
   };
 };

@@ -2,6 +2,7 @@ import { minOf } from '../../collections/lists.ts';
 import type { Watch, WatchContext } from '../../observe/watch.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
 import { startPacketProbe, type PacketStream } from '../packets/packets-runtime.ts';
+import { getResultDelayNs } from '../packets/tracker-runtime.ts';
 import type { ReachSignal, StartProbe } from '../probe.ts';
 import { openUdpStream } from '../udp/udp-runtime.ts';
 import { MatrixTracker } from './matrix-tracker.ts';
@@ -50,10 +51,18 @@ export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
     });
   }
   const allFlows = [...flows.values()];
-  context.every(params.poll ?? EVALUATE_INTERVAL_NS, () => {
-    const completeToNs = minOf(allFlows.map((flow) => flow.completeToNs));
-    tracker.advance(completeToNs - params.timeout, linkNamespace.now());
-  });
+  const periodNs = params.poll ?? EVALUATE_INTERVAL_NS;
+  const feed = context.openFeed(getResultDelayNs(params) + 2 * periodNs);
+  /** The flows have decided all reported packets before this time. */
+  let waitedToNs = -Infinity;
+  const advance = (): void =>
+    feed.covered(() => {
+      const completeToNs = minOf(allFlows.map((flow) => flow.completeToNs));
+      const decidedToNs = Math.max(completeToNs - params.timeout, Math.min(completeToNs, waitedToNs));
+      tracker.advance(decidedToNs, linkNamespace.now());
+      return decidedToNs;
+    });
+  context.every(periodNs, advance);
 
   return {
     onReport(report) {
@@ -66,7 +75,8 @@ export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
     async waitUntilKnown(toNs) {
       const decidedToNs = toNs + intervalNs;
       for (const { watch } of allFlows) await watch.waitUntilKnown?.(decidedToNs);
-      tracker.advance(decidedToNs, linkNamespace.now());
+      waitedToNs = decidedToNs;
+      advance();
     },
     explain: () =>
       [...streamsWithoutRoute].slice(0, MAX_ROUTE_WARNINGS).map(({ from, to }) => `${from.name} has no route to ${to}`),

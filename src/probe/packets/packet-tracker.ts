@@ -102,8 +102,6 @@ export class PacketTracker {
   #windowLost = 0;
   #windowUnknown = 0;
   #isWindowFull: boolean;
-  /** All packets sent before this time have been added. */
-  #completeToNs = -Infinity;
   #lastOk: boolean | null = null;
   #lastAnswered: boolean | null = null;
 
@@ -113,11 +111,8 @@ export class PacketTracker {
     this.#isWindowFull = options.windowNs === 0;
   }
 
-  get timeoutNs(): number {
-    return this.#options.timeoutNs;
-  }
-
-  add(batch: PacketBatch): void {
+  /** Returns the time before which the outcome of every packet is known. */
+  add(batch: PacketBatch): number {
     if (batch.firstSequence !== this.#packets.endSequence) {
       throw new Error(`expected packet ${this.#packets.endSequence}, but got packet ${batch.firstSequence}`);
     }
@@ -136,16 +131,11 @@ export class PacketTracker {
     for (let i = 0; i < batch.receivedSequence.length; i += 1) {
       this.#receive(batch.receivedSequence[i] ?? 0, batch.receivedNs[i] ?? 0);
     }
-    this.#completeToNs = batch.completeToNs;
     this.#evaluateDecidedPackets(batch.completeToNs);
     this.#reportBuckets(batch.completeToNs);
     this.#dropOldPackets();
-  }
-
-  /** Returns whether the outcome of every packet sent before `ns` is known. */
-  isDecidedTo(ns: number): boolean {
-    if (this.#completeToNs < ns) return false;
-    return this.#cursor === this.#packets.endSequence || this.#packets.getSentNs(this.#cursor) >= ns;
+    const isAllDecided = this.#cursor === this.#packets.endSequence;
+    return Math.min(batch.completeToNs, isAllDecided ? Infinity : this.#packets.getSentNs(this.#cursor));
   }
 
   /** Ends the stream. Packets that could still arrive in time are excluded, and count as neither lost nor received. */

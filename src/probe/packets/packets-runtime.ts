@@ -6,9 +6,9 @@ import type { IpFamily } from '../../net/ip-address.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import type { Watch, WatchContext } from '../../observe/watch.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
-import type { StreamSpec, TraceSpec } from '../../wire/link-namespace.ts';
+import type { StreamReport, StreamSpec, TraceSpec } from '../../wire/link-namespace.ts';
 import type { ProbeOkThreshold } from '../probe.ts';
-import { createTrackerSink, waitUntilDecided } from './tracker-runtime.ts';
+import { createTrackerSink, getResultDelayNs } from './tracker-runtime.ts';
 import { PacketTracker } from './packet-tracker.ts';
 import { PacketOrderTracker } from './packet-order.ts';
 import { MIN_PACKET_BYTES, type PacketProbeParams } from './packets.ts';
@@ -32,6 +32,8 @@ export interface PacketStream {
   readonly sendOffset: number;
   readonly receiveOffset: number;
   readonly trace?: TraceSpec;
+  /** Sets further signals from each report of the stream. */
+  readonly onPackets?: (report: StreamReport) => void;
   /** The name of the delay signal: 'rtt' (round trip) or 'delay' (one way). */
   readonly delaySignalName: string;
   /** Set if only the `ok` signal is used, so that the statistics of each second need not be computed. */
@@ -90,6 +92,7 @@ export function startPacketProbe(
       onAnsweredChange: (value, sentNs, knownNs) => sink.onAnsweredChange(value, toSignalTimeNs(sentNs), knownNs),
     },
   );
+  const feed = context.openFeed(getResultDelayNs(params) + (stream.drainIntervalNs ?? 0));
   const orderTracker = new PacketOrderTracker();
   const sending: { begun: boolean; stopped: boolean } = { begun: false, stopped: false };
   const begin = (): void => {
@@ -107,7 +110,10 @@ export function startPacketProbe(
     onReport(report) {
       if (report.type !== 'stream' || report.id !== id) return;
       const localErrors = report.sendErrors.filter(({ errno }) => LOCAL_ERRORS.has(errno));
-      tracker.add({ ...report, unknown: localErrors.map(({ sequence }) => sequence) });
+      feed.covered(() => {
+        stream.onPackets?.(report);
+        return tracker.add({ ...report, unknown: localErrors.map(({ sequence }) => sequence) });
+      });
       if (localErrors[0] !== undefined) {
         context.emit(report.completeToNs, {
           type: 'request-failed',
@@ -124,7 +130,7 @@ export function startPacketProbe(
       if (report.isLast) finalReportReceived.abort();
     },
     async waitUntilKnown(toNs) {
-      if (sending.begun) await waitUntilDecided(tracker, toNs, context, stream.drainIntervalNs);
+      if (sending.begun) await feed.waitUntilCovered(toNs);
     },
     explain: () => (sending.begun ? [] : [`${stream.from.name} has no route to ${stream.to}`]),
     async stop() {

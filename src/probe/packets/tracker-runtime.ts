@@ -1,24 +1,13 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import type { WatchContext } from '../../observe/watch.ts';
-import type { PacketTrackerSink, PacketTracker } from './packet-tracker.ts';
+import { NS_PER_S } from '../../scenario/units.ts';
+import type { PacketTrackerSink } from './packet-tracker.ts';
 
-const POLL_INTERVAL_MS = 50;
 /** An upper bound on how long a sent packet takes to reach the tracker. Reports normally arrive every half second. */
 const MAX_REPORT_DELAY_NS = 1_000_000_000;
 
-/**
- * Waits until the outcome of every packet sent before `toNs` is known. This takes at most one timeout plus the report
- * delay.
- */
-export async function waitUntilDecided(
-  tracker: Pick<PacketTracker, 'isDecidedTo' | 'timeoutNs'>,
-  toNs: number,
-  { linkNamespace, signal }: Pick<WatchContext, 'linkNamespace' | 'signal'>,
-  extraDelayNs = 0,
-): Promise<void> {
-  const deadlineNs = toNs + tracker.timeoutNs + MAX_REPORT_DELAY_NS + extraDelayNs;
-  while (!tracker.isDecidedTo(toNs) && linkNamespace.now() < deadlineNs)
-    await wait(POLL_INTERVAL_MS, undefined, { signal });
+/** Returns how long a probe may take to decide a packet. A slow probe reports only when it sends the next packet. */
+export function getResultDelayNs({ timeout, rate }: { readonly timeout: number; readonly rate: number }): number {
+  return timeout + MAX_REPORT_DELAY_NS + (2 * NS_PER_S) / rate;
 }
 
 /**

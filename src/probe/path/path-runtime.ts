@@ -15,21 +15,21 @@ export const startPath: StartProbe<PathParams> = (params, ok, context) => {
   const flow = toUdpParams(receivers[0]!, params);
   const stream = openUdpStream(flow, receivers, context);
   const sequenceOffset = stream.packet.length - TRAILER.sequence;
+  const tracker = new PathTracker(id, params, lab.topology, (path, value, knownNs, sentNs = knownNs) =>
+    set(path, value, knownNs, toSignalTimeNs(sentNs)),
+  );
   const packetWatch = startPacketProbe(flow, ok, context, {
     ...stream,
     sendOffset: sequenceOffset,
     receiveOffset: sequenceOffset,
+    onPackets: (report) => tracker.add(report),
     trace: { ttlFromEnd: flow.size - TTL_OFFSET[stream.family] },
   });
-  const tracker = new PathTracker(id, params, lab.topology, (path, value, knownNs, sentNs = knownNs) =>
-    set(path, value, knownNs, toSignalTimeNs(sentNs)),
-  );
   return {
     ...packetWatch,
     onReport(report) {
       if (report.type === 'link') tracker.addLinkEvent(report);
       else if (report.type === 'boundary') tracker.addObstacles(report.obstacles, report.fromNs);
-      else if (report.type === 'stream' && report.id === id) tracker.add(report);
       packetWatch.onReport?.(report);
     },
   };

@@ -1,6 +1,6 @@
-import type { WatchContext } from '../../observe/watch.ts';
+import type { Feed, WatchContext } from '../../observe/watch.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
-import { createTrackerSink, waitUntilDecided } from '../packets/tracker-runtime.ts';
+import { createTrackerSink, getResultDelayNs } from '../packets/tracker-runtime.ts';
 import { PacketTracker, type PacketTrackerSink } from '../packets/packet-tracker.ts';
 import type { ProbeOkThreshold } from '../probe.ts';
 import type { RequestParams } from './requests.ts';
@@ -14,6 +14,7 @@ const TIMER_TOLERANCE_NS = 2_000_000;
 export class RequestTracker {
   readonly #context: WatchContext;
   readonly #packetTracker: PacketTracker;
+  readonly #feed: Feed;
   #isFinished = false;
   /** The send times since the last flush. */
   readonly #sentNs: number[] = [];
@@ -32,8 +33,9 @@ export class RequestTracker {
       { timeoutNs, lossBelow, windowNs, earlyToleranceNs: TIMER_TOLERANCE_NS },
       holdUntilNextRequest(createTrackerSink(context, 'latency'), NS_PER_S / rate),
     );
+    this.#feed = context.openFeed(getResultDelayNs({ timeout: timeoutNs, rate }));
     context.every(FLUSH_INTERVAL_NS, () => {
-      if (!this.#isFinished) this.#flush();
+      if (!this.#isFinished) this.#feed.covered(() => this.#flush());
     });
   }
 
@@ -59,7 +61,7 @@ export class RequestTracker {
 
   /** Waits until the outcome of every request that began before `toNs` is known. */
   waitUntilKnown(toNs: number): Promise<void> {
-    return waitUntilDecided(this.#packetTracker, toNs, this.#context);
+    return this.#feed.waitUntilCovered(toNs);
   }
 
   finish(): void {
@@ -68,13 +70,13 @@ export class RequestTracker {
     this.#packetTracker.finish(this.#context.linkNamespace.now());
   }
 
-  #flush(): void {
+  #flush(): number {
     const completeToNs = this.#context.linkNamespace.now();
     const sentNs = this.#sentNs.splice(0);
     const answered = this.#recordAnswer.splice(0);
     const firstSequence = this.#firstSequence;
     this.#firstSequence += sentNs.length;
-    this.#packetTracker.add({
+    return this.#packetTracker.add({
       firstSequence,
       sentNs: Float64Array.from(sentNs),
       sendErrors: this.#recordFailure.splice(0),

@@ -137,6 +137,10 @@ class LinkNamespaceClient implements LinkNamespace {
     this.#send({ type: 'close-netlink', fd });
   }
 
+  flush(): Promise<void> {
+    return this.#call({ type: 'flush' });
+  }
+
   onReport(listener: (reports: readonly LinkNamespaceReport[]) => void): void {
     this.#listeners.push(listener);
   }

@@ -108,6 +108,11 @@ export class LinkCommandHandler {
         components.subscriptions.drain(command.fd);
         done();
         return;
+      case 'flush':
+        components.network.drain();
+        components.capture.drain(this.#context.now(), this.#context.report);
+        done();
+        return;
       case 'close':
         close();
         done();

@@ -1,136 +1,149 @@
 import assert from 'node:assert/strict';
+import { mock } from 'node:test';
+import fc from 'fast-check';
+import { buildSignalHistories, getSignalValueAt } from '../../../../src/check/signal-history.ts';
 import { startPolling } from '../../../../src/observe/clients/polling-runtime.ts';
+import { QuorumReducer } from '../../../../src/observe/quorum/quorum-reducer.ts';
+import { MS, simulateWatch } from '../../engine/simulated-watch.ts';
 
-interface PollSimulation {
-  readonly hangsFromPoll: number;
-  readonly polls: number;
-  /** The poll at which the late response arrives. */
-  readonly respondsAtPoll?: number;
-  readonly usesRounds?: boolean;
-  readonly groupingProblem?: string;
-}
+const NODES = ['a', 'b', 'c'];
+const POLL_MS = 100;
+const PATHS = [
+  ...['leader', 'leaders', 'quorate', 'majorities', 'term', 'changes'].map((name) => `db.${name}`),
+  ...NODES.map((node) => `db.role["${node}"]`),
+];
 
-/** Polls two daemons. Both respond immediately, except that b hangs from the poll `hangsFromPoll` on. */
-async function simulatePolling({
-  hangsFromPoll,
-  polls,
-  respondsAtPoll,
-  usesRounds = true,
-  groupingProblem,
-}: PollSimulation) {
-  const events: string[] = [];
-  let now = 0;
-  let tick = (): void => undefined;
-  let respond = (_: { name: string } | null): void => undefined;
-  const open = (name: string) => ({
-    query: () =>
-      name === 'b' && now >= hangsFromPoll && now < (respondsAtPoll ?? Infinity)
-        ? new Promise<{ name: string } | null>((resolve) => (respond = resolve))
-        : Promise.resolve({ name }),
-    ...(usesRounds && { cancelQuery: () => respond(null) }),
-    close: () => respond(null),
-  });
-  const watch = startPolling(
-    {
-      nodes: ['a', 'b'],
-      pollNs: 1,
-      openSession: (node) => open(node as unknown as string),
-      reducer: {
-        groupingProblem,
-        onResponse(node, response, tNs, sinceNs) {
-          if (response === null) events.push(`${node} unresponsive since ${sinceNs}, reported at ${tNs}`);
-          else if (!usesRounds) events.push(`${node} at ${tNs}`);
-        },
-        ...(usesRounds && {
-          onRound: (tNs: number, sinceNs: number) => void events.push(`round of ${sinceNs} at ${tNs}`),
-        }),
+/**
+ * Polls a cluster of three members. A member reads its leader when it gets the query, and responds after its latency.
+ */
+function pollCluster({ getLeader = () => 'a', getLatencyMs = () => 0, canCancel = true, createReducer } = {}) {
+  const run = simulateWatch(PATHS.map((path) => ({ path, resolutionNs: POLL_MS * MS })));
+  const queries = [];
+  const openSession = (node) => {
+    let cancel;
+    return {
+      query() {
+        const ms = run.context.linkNamespace.now() / MS;
+        const [status, latencyMs] = [{ id: node, leader: getLeader(ms, node), term: 1 }, getLatencyMs(ms, node)];
+        queries.push({ node, ms, latencyMs });
+        return new Promise((resolve) => {
+          cancel = () => resolve(null);
+          if (latencyMs === 0) resolve(status);
+          else if (latencyMs < Infinity) setTimeout(() => resolve(status), latencyMs);
+        });
       },
-    },
-    {
-      id: 'db',
-      lab: { node: (name: string) => name },
-      linkNamespace: { now: () => now },
-      beforeTimeline: () => undefined,
-      every: (_: number, body: () => void) => (tick = body),
-      emit: (tNs: number, { message }: { message: string }) => events.push(`${tNs}: ${message}`),
-    } as unknown as Parameters<typeof startPolling>[1],
-  );
-  for (now = 1; now <= polls; now += 1) {
-    if (now === respondsAtPoll) respond({ name: 'b' });
-    tick();
-    await new Promise(setImmediate);
-  }
-  const explanation = watch.explain?.('db.leader');
-  await watch.stop();
-  return { events, explanation };
+      ...(canCancel && { cancelQuery: () => cancel() }),
+      close: () => undefined,
+    };
+  };
+  const reducer = createReducer?.(run.context.set) ?? new QuorumReducer('db', NODES, run.context.set);
+  const watch = startPolling({ nodes: NODES, pollNs: POLL_MS * MS, openSession, reducer }, run.context);
+  return { ...run, watch, queries };
 }
 
 describe('startPolling', () => {
-  it('ignores the error of a pending query only after the run has ended', async () => {
-    const pollOnce = (signal: AbortSignal) =>
-      startPolling(
-        {
-          nodes: ['a'],
-          pollNs: 1,
-          openSession: () => ({ query: () => Promise.reject(new Error('EBADF')), close: () => undefined }),
-          reducer: { onResponse: () => assert.fail('a failed query has no response') },
-        },
-        {
-          lab: { node: (name: string) => name },
-          linkNamespace: { now: () => 0 },
-          signal,
-          beforeTimeline: () => undefined,
-          every: () => undefined,
-        } as unknown as Parameters<typeof startPolling>[1],
-      ).finish();
-    await pollOnce(AbortSignal.abort());
-    await assert.rejects(pollOnce(new AbortController().signal), /EBADF/);
-  });
+  afterEach(() => mock.timers.reset());
 
-  it('reports since when a member has not responded, and explains the unknown signal', async () => {
-    const { events, explanation } = await simulatePolling({
-      hangsFromPoll: 3,
-      polls: 7,
+  it('keeps sampling the other members while one hangs', async () => {
+    const run = pollCluster({
+      getLeader: (ms) => (ms === 300 ? null : 'a'),
+      getLatencyMs: (ms, node) => (node === 'c' && ms >= 200 ? Infinity : 0),
     });
-    assert.deepEqual(events.slice(0, 4), [
-      'round of 1 at 1',
-      'round of 2 at 2',
-      'b unresponsive since 3, reported at 6',
-      'round of 3 at 6',
-    ]);
-    assert.deepEqual(explanation, ['b does not respond']);
+    await run.runUntil(700);
+    assert.deepEqual(run.history('db.leader'), ['a@100', 'none@300', 'a@400']);
+    assert.deepEqual(run.history('db.role["c"]'), ['follower@100', 'null@200']);
+    assert.deepEqual(run.history('db.leaders'), ['1@100', 'null@200']);
+    assert.equal(run.resolutionMs('db.leader'), POLL_MS);
+    assert.deepEqual(run.watch.explain('db.leader'), ['c does not respond']);
   });
 
-  it('reports an overdue response at the end of a run', async () => {
-    const { events } = await simulatePolling({ hangsFromPoll: 3, polls: 4 });
-    assert.deepEqual(events.slice(2), ['b unresponsive since 3, reported at 5', 'round of 3 at 5']);
+  it('declares the real resolution of a member that is always slow, without unknown time', async () => {
+    const run = pollCluster({ getLatencyMs: (_, node) => (node === 'c' ? 140 : 0) });
+    await run.runUntil(1000);
+    assert.deepEqual(run.history('db.leaders'), ['1@240']);
+    assert.deepEqual(['db.leaders', 'db.role["c"]', 'db.role["a"]'].map(run.resolutionMs), [340, 340, 100]);
   });
 
-  it('does not treat a pending response as missing', async () => {
-    assert.deepEqual((await simulatePolling({ hangsFromPoll: 3, polls: 3 })).events.length, 2);
+  it('has a value only for times near which the member was sampled', async () => {
+    const latency = fc.constantFrom(0, 0, 0, 0, 30, 140, 260, Infinity);
+    for (const latencies of fc.sample(fc.array(latency, { minLength: 60, maxLength: 60 }), { seed: 1, numRuns: 20 })) {
+      mock.timers.reset();
+      const run = pollCluster({ getLatencyMs: () => latencies.pop() ?? 0 });
+      await run.runUntil(1450);
+      run.coverage.endNs = 1450 * MS;
+      let isPolled = false;
+      void run.watch.poll(true).then(() => (isPolled = true));
+      await run.runUntil(2500);
+      assert.ok(isPolled);
+      run.coverage.close();
+      const histories = buildSignalHistories(run.events, new Set());
+      for (const node of NODES) {
+        const answered = run.queries.filter((query) => query.node === node && query.latencyMs < Infinity);
+        for (const path of [`db.role["${node}"]`, 'db.leaders']) {
+          for (let ms = 0; ms <= 1450; ms += 10) {
+            if (getSignalValueAt(histories.get(path), ms * MS) === null) continue;
+            const isRecent = ({ ms: queriedMs, latencyMs }) =>
+              queriedMs <= ms && ms - queriedMs - latencyMs <= 1.5 * run.resolutionMs(path);
+            assert.ok(answered.some(isRecent), `${path} at ${ms} ms: ${JSON.stringify(answered)}`);
+          }
+        }
+      }
+    }
+  });
+
+  it('queries a slow member again for an extra poll, because its pending response is older', async () => {
+    const run = pollCluster({ getLeader: (ms) => (ms < 110 ? 'a' : 'b'), getLatencyMs: () => 60 });
+    await run.runUntil(120);
+    const polled = run.watch.poll(true).then(() => run.board.get('db.leader'));
+    await run.runUntil(500);
+    assert.equal(await polled, 'b');
+    assert.deepEqual([...new Set(run.queries.map(({ ms }) => ms))], [100, 160]);
+  });
+
+  it('finds in the last poll that a member has just frozen', async () => {
+    const run = pollCluster({ getLatencyMs: (ms, node) => (node === 'c' && ms > 100 ? Infinity : 0) });
+    await run.runUntil(150);
+    await Promise.all([run.watch.poll(true), run.runUntil(500)]);
+    assert.deepEqual(run.history('db.role["c"]'), ['follower@100', 'null@150']);
+  });
+
+  it('polls each daemon independently without rounds, and accepts a late response', async () => {
+    const run = pollCluster({
+      canCancel: false,
+      getLatencyMs: (ms, node) => (node === 'b' && ms === 200 ? 450 : 0),
+      getLeader: (ms) => (ms < 300 ? 'a' : 'b'),
+      createReducer: (set) => ({
+        onResponse: (node, status, tNs, sinceNs) => set(`db.role["${node}"]`, status?.leader ?? null, tNs, sinceNs),
+      }),
+    });
+    await run.runUntil(300);
+    assert.equal(run.board.get('db.role["a"]'), 'b');
+    await run.runUntil(700);
+    assert.deepEqual(run.history('db.role["b"]'), ['a@100', 'null@200', 'a@650', 'b@700']);
+    assert.equal(run.resolutionMs('db.role["b"]'), POLL_MS);
   });
 
   it('warns once that the polled daemons do not belong together', async () => {
     const groupingProblem = 'a and b are different clusters';
-    const { events, explanation } = await simulatePolling({
-      hangsFromPoll: 9,
-      polls: 2,
-      groupingProblem,
-    });
-    assert.deepEqual(events, ['round of 1 at 1', `1: db: ${groupingProblem}`, 'round of 2 at 2']);
-    assert.deepEqual(explanation, [groupingProblem]);
+    const run = pollCluster({ createReducer: () => ({ groupingProblem, onResponse: () => undefined }) });
+    await run.runUntil(300);
+    const notices = run.events.flatMap(({ type, message }) => (type === 'notice' ? message : []));
+    assert.deepEqual(notices, [`db: ${groupingProblem}`]);
+    assert.deepEqual(run.watch.explain('db.leader'), [groupingProblem]);
   });
 
-  it('polls each daemon independently without rounds, and accepts a late response', async () => {
-    const { events } = await simulatePolling({
-      hangsFromPoll: 2,
-      respondsAtPoll: 6,
-      polls: 7,
-      usesRounds: false,
-    });
-    assert.deepEqual(events, [
-      ...['a at 1', 'b at 1', 'a at 2', 'a at 3', 'a at 4'],
-      ...['b unresponsive since 2, reported at 5', 'a at 5', 'b at 6', 'a at 6', 'a at 7', 'b at 7'],
-    ]);
+  it('ignores the error of a pending query only after the run has ended', async () => {
+    const pollOnce = (signal) => {
+      mock.timers.reset();
+      const options = {
+        nodes: ['a'],
+        pollNs: POLL_MS * MS,
+        openSession: () => ({ query: () => Promise.reject(new Error('EBADF')), close: () => undefined }),
+        reducer: { onResponse: () => assert.fail('a failed query has no response') },
+      };
+      return startPolling(options, { ...simulateWatch([]).context, signal }).poll(true);
+    };
+    await pollOnce(AbortSignal.abort());
+    await assert.rejects(pollOnce(new AbortController().signal), /EBADF/);
   });
 });

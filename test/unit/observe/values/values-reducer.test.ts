@@ -12,7 +12,7 @@ const respond = (reading) => ({ responds: true, readings: new Map([['leads', rea
 const [yes, no] = [true, false].map((value) => respond({ value }));
 
 describe('ValuesReducer', () => {
-  let recorder, reducer, resolutions, messages;
+  let recorder, reducer, messages;
   /** Plays a round that starts at `queriedS`. Each entry is [node, poll, latency in seconds]. */
   const playRound = (queriedS, ...entries) => {
     reducer.onQuery();
@@ -27,15 +27,8 @@ describe('ValuesReducer', () => {
 
   beforeEach(() => {
     recorder = new SignalRecorder(values.signals('app', params, lab));
-    resolutions = [];
     messages = [];
-    reducer = new ValuesReducer(
-      'app',
-      params,
-      recorder.set,
-      (ns) => resolutions.push(ns / S),
-      (text) => messages.push(text),
-    );
+    reducer = new ValuesReducer('app', params, recorder.set, (text) => messages.push(text));
     reducer.onReady();
     playRound(0, ['r1', yes], ['r2', no]);
   });
@@ -44,7 +37,6 @@ describe('ValuesReducer', () => {
     playRound(1, ['r2', yes, 0.001], ['r1', no, 0.005]);
     assert.deepEqual(history('r1.leads'), ['true@0', 'false@1.005']);
     assert.deepEqual(history('r2.leads'), ['false@0', 'true@1.005']);
-    assert.deepEqual(resolutions, []);
   });
 
   it('explains an overlap that a slow response may have caused', () => {
@@ -77,18 +69,6 @@ describe('ValuesReducer', () => {
     playRound(1, ['r1', invalidPoll('garbage')], ['r2', respond(invalid('wrong type'))]);
     assert.deepEqual([history('r1.responds'), history('r2.responds')], [['true@0', 'null@1'], ['true@0']]);
     assert.deepEqual(history('r2.leads'), ['false@0', 'null@1']);
-  });
-
-  it('widens the resolution when a slow response brings a change', () => {
-    playRound(1, ['r1', yes, 0.8]);
-    assert.deepEqual(resolutions, []);
-    playRound(2, ['r1', no, 0.25]);
-    assert.deepEqual(resolutions, [1.3]);
-  });
-
-  it('has no value for the time in which polls were skipped', () => {
-    playRound(5, ['r1', yes]);
-    assert.deepEqual(history('r1.leads'), ['true@0', 'null@1', 'true@5']);
   });
 });
 

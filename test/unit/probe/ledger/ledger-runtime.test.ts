@@ -29,6 +29,7 @@ describe('ledger probe runtime', () => {
         linkNamespace: { now: () => now },
         set: (path: string, value: unknown) => (signals[path] = value),
         emit: () => undefined,
+        openFeed: () => ({ covered: (publish) => publish() }),
         every: (_: number, callback: () => void) => callbacks.push(callback),
       } as never,
     );
@@ -70,6 +71,7 @@ describe('ledger probe runtime', () => {
           },
           linkNamespace: { now: () => 0 },
           every: () => undefined,
+          openFeed: () => undefined,
           journal: (step: Step) => Promise.resolve(void steps.push(step)),
         } as never,
       );

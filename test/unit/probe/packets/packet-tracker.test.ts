@@ -168,17 +168,8 @@ describe('PacketTracker', () => {
 
   it('reports the time up to which all packets are evaluated', () => {
     const { tracker } = createTracker({ timeoutNs: S });
-    assert.equal(tracker.isDecidedTo(0), false);
-    tracker.add(batch(0, [0, 10], [[0, 5]], 20));
-    assert.deepEqual(
-      [10, 11, 20].map((ms) => tracker.isDecidedTo(ms * MS)),
-      [true, false, false],
-    );
-    tracker.add(batch(2, [], [], 1011));
-    assert.deepEqual(
-      [11, 1011, 1012].map((ms) => tracker.isDecidedTo(ms * MS)),
-      [true, true, false],
-    );
+    assert.equal(tracker.add(batch(0, [0, 10], [[0, 5]], 20)), 10 * MS);
+    assert.equal(tracker.add(batch(2, [], [], 1011)), 1011 * MS);
   });
 
   it('excludes packets that are still in flight at the end', () => {
