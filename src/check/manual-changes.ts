@@ -9,10 +9,8 @@ import { formatList } from './format.ts';
 
 /** The shells, commands and pauses with which a user intervened in a run. */
 export interface ManualChanges {
-  /** Why the run cannot pass. Undefined if no check can have been affected. */
+  /** Why the run cannot pass. Undefined if there was no manual change. */
   readonly reason: string | undefined;
-  /** Whether a shell or command ran in the lab. */
-  readonly hasManualCommands: boolean;
   readonly earlyPause: EarlyPause | undefined;
 }
 
@@ -23,31 +21,24 @@ export function findManualChanges(run: RunFile, host: readonly HostEvent[]): Man
   if (touchedNodes.length > 0) {
     const nodes = unique(touchedNodes).filter((node) => node !== '');
     const reason = `the lab was changed manually: a shell or command ran in ${nodes.length === 0 ? 'the lab' : formatList(nodes)}`;
-    return { reason, hasManualCommands: true, earlyPause };
+    return { reason, earlyPause };
   }
-  const effect = isPaused ? describePauseEffect(run, earlyPause) : undefined;
-  return {
-    reason: effect && `the run was paused, ${effect}`,
-    hasManualCommands: false,
-    earlyPause,
-  };
+  return { reason: isPaused ? `the run was paused, ${describePauseEffect(run, earlyPause)}` : undefined, earlyPause };
 }
 
 /**
- * Marks checks as inconclusive if a manual command or a pause may have changed their outcome. After a command, or a
- * pause after the first step has started, passed checks become inconclusive and failed checks stay failed. A pause
- * before the first step affects only the checks whose window it changed.
+ * Makes passed checks inconclusive after a manual command or a pause. Even a pause before the first step can move an
+ * outage out of a check's window. Failed checks stay failed, unless such a pause changed their window.
  */
 export function withManualChanges(
   checks: readonly CheckResult[],
-  { reason, hasManualCommands, earlyPause: pause }: ManualChanges,
+  { reason, earlyPause: pause }: ManualChanges,
 ): readonly CheckResult[] {
   if (reason === undefined) return checks;
   const affectedNames = new Set(pause && findShiftedChecks(pause));
-  const affectsAll = pause === undefined || hasManualCommands;
   return checks.map((check) => {
     const hasShiftedWindow = affectedNames.has(check.name) && check.outcome !== 'inconclusive';
-    if (!hasShiftedWindow && !(affectsAll && check.outcome === 'pass')) return check;
+    if (!hasShiftedWindow && check.outcome !== 'pass') return check;
     const note = hasShiftedWindow ? "the pause changed this check's window" : reason;
     return { ...check, outcome: 'inconclusive', margin: null, notes: [note] };
   });
@@ -80,20 +71,13 @@ function findEarlyPause({ plan, pauseAt }: RunFile): EarlyPause | undefined {
   return { plan, pauseNs };
 }
 
-function describePauseEffect({ plan, pauseAt }: RunFile, pause: EarlyPause | undefined): string | undefined {
+function describePauseEffect({ plan, pauseAt }: RunFile, pause: EarlyPause | undefined): string {
   if (pause === undefined) {
     return findPauseTimeNs(plan.steps, pauseAt ?? '') === undefined
       ? 'and the time of the pause is unknown'
       : 'which changed the timing after the first step had started';
   }
-  const [check] = findShiftedChecks(pause);
-  if (check !== undefined) return `which changed the window of the check "${check}"`;
-  const [measure] = findShiftedMeasures(pause);
-  if (measure !== undefined) return `which changed the window of the measure "${measure}"`;
-  const exit = (plan.allowedExits ?? []).find(
-    ({ during }) => during !== undefined && !isWindowUnaffected(during, pause),
-  );
-  return exit && `which changed the window in which ${exit.program} may exit`;
+  return 'so the daemons ran longer than usual before the faults';
 }
 
 /** A pause before the first step. */

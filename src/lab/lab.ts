@@ -27,6 +27,8 @@ export interface LabContext {
   onEvent(event: LabEvent): void;
   /** Called each time a node has a new root file system, before chaos starts any program in it. */
   readonly onNodeBoot?: (node: BootedNode) => void;
+  /** Called just before chaos powers a node off. */
+  readonly beforePowerOff?: (node: string) => void;
   /** Receives an `exec` line together with its output. The same text is also written to a log. */
   onExecOutput?(node: string, text: string): void;
   /**

@@ -22,6 +22,7 @@ export interface PowerHooks {
   prepareNetns(): void;
   /** Writes the files, starts the daemons and runs the `exec` lines. */
   startServices(): Promise<void>;
+  beforePowerOff?(): void;
   /** Logs a power change. `exit` is set only if the node went down without chaos turning it off. */
   onPowerChange(isOn: boolean, exit?: NodeInitExit): void;
 }

@@ -248,12 +248,8 @@ function toReportFault(fault: FaultResult, { run, context: { times } }: ReportSo
   };
 }
 
-const EARLY_PAUSE_NOTE =
-  'the run was paused before its first step, so the daemons ran longer than usual before the faults';
-
 function getManualChangeNotes({ run, hostEvents, result }: ReportSource): string[] {
-  const wasPaused = hostEvents.some(({ type }) => type === 'paused');
-  const text = findManualChanges(run, hostEvents).reason ?? (wasPaused ? EARLY_PAUSE_NOTE : undefined);
+  const text = findManualChanges(run, hostEvents).reason;
   if (text === undefined || result.reason.includes(text)) return [];
   return [toSentence(text)];
 }

@@ -80,6 +80,7 @@ function createPowerControl(
       await linkNamespace.addWires(wires);
     },
     startServices: () => restartNodeServices(node, prepareContainerFiles(node, topology, context), context),
+    beforePowerOff: () => context.beforePowerOff?.(name),
     onPowerChange: (isOn, end) => {
       context.onEvent(
         isOn

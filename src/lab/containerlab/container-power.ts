@@ -72,6 +72,7 @@ export class ContainerPower implements NodePower {
 
   async turnOff(): Promise<void> {
     if (!this.#isOn) return;
+    this.#hooks.beforePowerOff?.();
     this.#isTurningOff = true;
     await Promise.all([this.#waitForState(false), ignoreNotRunning(this.#node.dockerContainer.kill())]);
   }

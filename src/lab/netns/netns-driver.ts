@@ -93,6 +93,7 @@ function createPowerControl(created: CreatedNode, context: LabContext): NetnsNod
       const message = `the node did not boot in its initial state: ${problems.join('; ')}`;
       context.onEvent({ type: 'notice', node: node.name, key: 'boot', message, otherLab: true });
     },
+    beforePowerOff: () => context.beforePowerOff?.(node.name),
     onPowerChange: (isOn) => {
       const { name, level } = node;
       context.onEvent(isOn ? { type: 'node-up', node: name, level } : { type: 'node-down', node: name });

@@ -97,6 +97,7 @@ export class NetnsNodePower implements NodePower {
 
   async turnOff(): Promise<void> {
     if (this.#parkingNetnsFd !== null) return;
+    this.#hooks.beforePowerOff?.();
     const parkingNetnsFd = createParkingNamespace();
     this.#parkingNetnsFd = parkingNetnsFd;
     this.#hooks.setPeerCarrier(false);

@@ -11,10 +11,11 @@ import { mountProcessDirectory, ProcessFiles } from './process-files-runtime.ts'
 import { mountSharedDirectory, SharedPipe } from './shared-pipe-runtime.ts';
 
 const RETRY_DELAYS_MS = [1, 10, 100, 1000];
+const MOUNT_CHECK_INTERVAL_MS = 1000;
 
 /** The readers for one boot of a node. */
 interface NodeReaders {
-  readonly node: BootedNode;
+  readonly initPid: number | null;
   /** The device number of each output directory. */
   readonly devices: ReadonlyMap<string, number>;
   readonly files: ProcessFiles;
@@ -31,6 +32,9 @@ export class AssertionCollector {
   readonly #readersByWatch = new Map<number, ProcessFiles | SharedPipe>();
   /** All nodes share one instance, because a user may have only 128 by default. */
   readonly #inotify = new DirectoryWatch();
+  readonly #mountTimer = setInterval(() => {
+    for (const node of this.#readers.keys()) this.checkMounts(node);
+  }, MOUNT_CHECK_INTERVAL_MS).unref();
   #retries: readonly NodeJS.Timeout[] = [];
   #isClosed = false;
 
@@ -61,7 +65,7 @@ export class AssertionCollector {
         [PROCESS_DIRECTORY, fstatSync(processFd).dev],
         [SHARED_DIRECTORY, fstatSync(sharedFd).dev],
       ]);
-      this.#readers.set(node.name, { node, devices, files, pipe });
+      this.#readers.set(node.name, { initPid: node.initPid, devices, files, pipe });
     } catch (error) {
       const problem = `cannot create the files for assertions: ${errorMessage(error)}`;
       output.reportProblem(problem);
@@ -69,17 +73,24 @@ export class AssertionCollector {
     }
   }
 
+  /** Reports a mount that hides the output files. Call it before the node stops, which removes the mount. */
+  checkMounts(node: string): void {
+    const readers = this.#readers.get(node);
+    const hidden = readers && findHiddenDirectory(readers);
+    if (hidden === undefined) return;
+    this.#outputs
+      .get(node)
+      ?.reportProblem(`a program unmounted ${hidden} or mounted over it, so later lines were not read`);
+  }
+
   /** Reads everything that the programs have written so far, and stops. */
   close(): void {
     this.#drain();
     this.#isClosed = true;
+    clearInterval(this.#mountTimer);
     for (const timer of this.#retries) clearTimeout(timer);
     for (const [node, output] of this.#outputs) {
-      const readers = this.#readers.get(node);
-      const hidden = readers && findHiddenDirectory(readers);
-      if (hidden !== undefined) {
-        output.reportProblem(`a program unmounted ${hidden} or mounted over it, so later lines were not read`);
-      }
+      this.checkMounts(node);
       this.#closeReaders(node);
       output.close();
     }
@@ -120,7 +131,7 @@ export class AssertionCollector {
 }
 
 /** Returns an output directory whose path no longer leads to it in a running node. */
-function findHiddenDirectory({ node: { initPid }, devices }: NodeReaders): string | undefined {
+function findHiddenDirectory({ initPid, devices }: NodeReaders): string | undefined {
   const root = `/proc/${initPid}/root`;
   const isReachable = (path: string): boolean => {
     try {

@@ -114,7 +114,9 @@ export class LogSource implements ValueSource {
   #readLines(onLine: (line: string) => void): void {
     if (this.#failure !== undefined || this.#isClosed || this.#onDisk?.disk.volume?.isShutDown === true) return;
     try {
-      this.#tail.read(this.#findPath(), onLine);
+      const path = this.#findPath();
+      this.#tail.read(path, onLine);
+      if (this.#params.file !== undefined) this.#tail.follow(isNodeDown(this.#node) ? undefined : path);
       this.#hasFoundLog ||= this.#tail.isOpen;
     } catch (error) {
       // /dev/stdout and /dev/stderr lead through /proc/self, which has no target for a process outside the node.

@@ -1,7 +1,9 @@
 import { closeSync, constants, fstatSync, openSync, readSync, statSync, type BigIntStats } from 'node:fs';
 import { errorCode } from '../../errors/chaos-error.ts';
+import { watchFile } from './file-watch-runtime.ts';
 
 const MAX_READ_BYTES = 8 * 2 ** 20;
+const TOO_FAST = `the log grew by more than ${MAX_READ_BYTES / 2 ** 20} MiB in one poll`;
 const MAX_LINE_BYTES = 2 ** 16;
 /** The length of the samples that show whether a file still has the content that was read. */
 const SAMPLE_BYTES = 256;
@@ -24,6 +26,9 @@ export class LogTail {
   #hasWriterEnded = false;
   /** The earlier files at the same path, oldest first. A program may still write to them. */
   readonly #rotated: LogTail[] = [];
+  #watch: { readonly path: string; stop(): void } | undefined;
+  /** The result of reading between two calls of `read`. */
+  #early: { readonly lines: string[]; length: number; error?: Error } = { lines: [], length: 0 };
 
   /** The text after the last newline. It is delivered later, as part of its line. */
   get unfinishedLine(): string {
@@ -40,6 +45,36 @@ export class LogTail {
    * @throws Error if lines cannot be read, or would be skipped
    */
   read(path: string | undefined, onLine: (line: string) => void): void {
+    const { lines, error } = this.#early;
+    this.#early = { lines: [], length: 0 };
+    for (const line of lines) onLine(line);
+    if (error !== undefined) throw error;
+    this.#readFiles(path, onLine);
+  }
+
+  /** Also reads the file whenever it changes, because rotations or a truncation could remove lines before `read`. */
+  follow(path: string | undefined): void {
+    if (path === this.#watch?.path) return;
+    this.#watch?.stop();
+    this.#watch = undefined;
+    if (path === undefined || statIfExists(path) === undefined) return;
+    const stop = watchFile(path, (changedPath) => {
+      const early = this.#early;
+      if (early.error !== undefined) return;
+      try {
+        this.#readFiles(changedPath, (line) => {
+          early.length += line.length + 1;
+          if (early.length > MAX_READ_BYTES) throw new Error(TOO_FAST);
+          early.lines.push(line);
+        });
+      } catch (error) {
+        early.error = error as Error;
+      }
+    });
+    this.#watch = { path, stop };
+  }
+
+  #readFiles(path: string | undefined, onLine: (line: string) => void): void {
     const stats = path === undefined ? undefined : statIfExists(path);
     for (const tail of this.#rotated) tail.#readNewLines(onLine);
     this.#readNewLines(onLine);
@@ -62,6 +97,7 @@ export class LogTail {
 
   /** Releases the file, but remembers the position in case the file survives a reboot. */
   close(): void {
+    this.follow(undefined);
     for (const tail of this.#rotated.splice(0)) tail.close();
     if (this.#fd !== undefined) closeSync(this.#fd);
     this.#fd = undefined;
@@ -110,8 +146,7 @@ export class LogTail {
     }
     const length = fstatSync(this.#fd).size - this.#offset;
     if (length <= 0) return;
-    if (length > MAX_READ_BYTES)
-      throw new Error(`the log grew by more than ${MAX_READ_BYTES / 2 ** 20} MiB in one poll`);
+    if (length > MAX_READ_BYTES) throw new Error(TOO_FAST);
     const tail = this.#readAt(this.#offset, length);
     // A preallocated file ends with zeros, which the program overwrites later.
     const added = tail.subarray(0, tail.findLastIndex((byte) => byte !== 0) + 1);

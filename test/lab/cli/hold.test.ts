@@ -87,7 +87,7 @@ describe('a run that is paused or keeps its lab', function () {
     };
   }
 
-  it('passes after a pause before the first step, and has a unique lab name until it is killed', async () => {
+  it('does not pass after a pause before the first step, and has a unique lab name until it is killed', async () => {
     const first = await startPausedRun('good.yml --pause-at hole --out early');
     const second = await startPausedRun('good.yml --pause-at hole --out killed');
     const [firstLab, secondLab] = labs();
@@ -95,12 +95,12 @@ describe('a run that is paused or keeps its lab', function () {
     assert(secondLab !== undefined);
     process.kill(secondLab.pid, 'SIGKILL');
     await second.code;
-    // A rejected command does not affect the run.
+    // A rejected command does not count as a manual change.
     assert.equal(chaos('lab', 'exec', 'no-such-node', '--', 'true').status, 64);
     first.type('\n');
-    assert.equal(await first.code, 0, first.screen());
+    assert.equal(await first.code, 2, first.screen());
     assert.deepEqual(readReport('early').run.variant, ['--pause-at hole']);
-    assert.match(first.screen(), /note: The run was paused before its first step/);
+    assert.match(readReport('early').verdict.reason, /the run was paused, so the daemons ran longer/);
     assert.match(first.screen(), /reproduce +chaos run /);
     assert.deepEqual(labs(), []);
   });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { evaluateRun } from '../../../src/check/evaluate-run.ts';
-import { findManualChanges } from '../../../src/check/manual-changes.ts';
+import { findManualChanges, withManualChanges } from '../../../src/check/manual-changes.ts';
 import { findPauseTimeNs } from '../../../src/plan/pause-time.ts';
 import type { PlannedCheck, PlannedStep, WindowBoundary } from '../../../src/plan/plan.ts';
 import type { HostEvent } from '../../../src/events/events.ts';
@@ -66,29 +66,29 @@ describe('a paused run', () => {
     form: 'never',
     during: { text: '', from, to },
   });
-  const cases: readonly [title: string, pauseAt: string, check: PlannedCheck, reason: RegExp | undefined][] = [
-    ['before the first step', 'cut', base, undefined],
-    ['at a time before the first step', '5s', eventually(startOf('cut'), 5), undefined],
-    ['after a fixed deadline', 'cut', eventually(startOf('ready'), 10), undefined],
+  const cases: readonly [title: string, pauseAt: string, check: PlannedCheck, note: RegExp][] = [
+    ['before the first step', 'cut', base, /ran longer/],
+    ['at a time before the first step', '5s', eventually(startOf('cut'), 5), /ran longer/],
+    ['after a fixed deadline', 'cut', eventually(startOf('ready'), 10), /ran longer/],
     ['inside a step', 'cut+1s', base, /after the first step/],
-    ['before a fixed deadline', 'cut', eventually(startOf('ready'), 30), /changed the window/],
+    ['before a fixed deadline', 'cut', eventually(startOf('ready'), 30), /changed this check's window/],
     [
       'that moves the fault out of a fixed window',
       'cut',
       never(startOf('ready'), startOf('ready', 70)),
-      /changed the window/,
+      /changed this check's window/,
     ],
     [
       'inside a window that counts back from a step',
       'cut',
       never(startOf('cut', -5), startOf('cut')),
-      /changed the window/,
+      /changed this check's window/,
     ],
     ['at an unknown time', 'other', base, /unknown/],
   ];
   // The expected outcomes are those of all checks together, of the `always` check and of the `eventually` check.
   for (const [pauseAt, x, expected] of [
-    ['cut', 1, ['inconclusive', 'pass', 'inconclusive']],
+    ['cut', 1, ['inconclusive', 'inconclusive', 'inconclusive']],
     ['cut', 2, ['fail', 'fail', 'inconclusive']],
     ['cut+1s', 1, ['inconclusive', 'inconclusive', 'inconclusive']],
     ['cut+1s', 2, ['fail', 'fail', 'fail']],
@@ -127,12 +127,13 @@ describe('a paused run', () => {
     assert.equal(result.outcome, 'inconclusive');
   });
 
-  for (const [title, pauseAt, check, reason] of cases) {
-    it(`${reason === undefined ? 'can' : 'cannot'} pass with a pause ${title}`, () => {
+  for (const [title, pauseAt, check, note] of cases) {
+    it(`cannot pass with a pause ${title}`, () => {
       const { run } = makeRun({ signals: {}, checks: [check], plan: { steps: [cut] } });
-      const text = findManualChanges({ ...run, pauseAt }, [...healthyHostEvents, paused]).reason;
-      if (reason === undefined) assert.equal(text, undefined);
-      else assert.match(text ?? '', reason);
+      const changes = findManualChanges({ ...run, pauseAt }, [...healthyHostEvents, paused]);
+      const [result] = withManualChanges([{ name: check.name, outcome: 'pass' }], changes);
+      assert.equal(result.outcome, 'inconclusive');
+      assert.match(result.notes.join(), note);
     });
   }
 });

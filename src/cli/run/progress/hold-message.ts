@@ -13,11 +13,7 @@ export function formatHoldMessage({
   const shell = `   To enter a node from another terminal: chaos lab shell NODE --lab ${lab}${commandSuffix}`;
   const lines =
     cause === 'pause'
-      ? [
-          `${why}: press Enter to continue`,
-          shell,
-          '   The run cannot pass if it is paused after the first step has started, or if you open a shell or run a command.',
-        ]
+      ? [`${why}: press Enter to continue`, shell, '   A paused run cannot pass.']
       : [why, '   The lab is still up.', shell, `   To stop the lab: Enter, Ctrl-C, or chaos lab down ${lab}`];
   return lines.join('\n');
 }

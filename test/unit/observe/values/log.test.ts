@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import {
   appendFileSync,
   closeSync,
@@ -8,6 +9,7 @@ import {
   renameSync,
   rmSync,
   truncateSync,
+  watch,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -45,6 +47,25 @@ describe('LogTail', () => {
     assert.deepEqual(append('\uFEFFone\r\n\x1b[1;31mtw'), ['one']);
     assert.deepEqual(append('o\x1b[0m\n'), ['two']);
     assert.deepEqual(read(), []);
+  });
+
+  it('loses no line to two rotations and a truncation between two reads', async () => {
+    append('one\n');
+    tail.follow(path);
+    const write = async (text) => {
+      const changed = once(watcher, 'change');
+      appendFileSync(path, text);
+      await changed;
+      await new Promise(setImmediate);
+    };
+    const watcher = watch(directory);
+    for (const text of ['two\n', 'three\n']) {
+      renameSync(path, `${path}.1`);
+      await write(text);
+    }
+    watcher.close();
+    writeFileSync(path, 'four\n');
+    assert.deepEqual(read(), ['two', 'three', 'four']);
   });
 
   it('starts again after a truncation, even if the file is already longer than before', () => {
