@@ -26,6 +26,10 @@ export async function runInEmbeddedKernel(program: string): Promise<ReadonlyMap<
       bundle: true,
       platform: 'node',
       format: 'esm',
+      // CommonJS dependencies need `require`.
+      banner: {
+        js: "import { createRequire as bannerRequire } from 'node:module'; const require = bannerRequire(import.meta.url);",
+      },
       // This native module cannot be bundled. The guest has it in /chaos/node_modules.
       alias: { koffi: '/chaos/node_modules/koffi/index.js' },
       external: ['/chaos/*'],

@@ -1,0 +1,125 @@
+import assert from 'node:assert/strict';
+import { fileURLToPath } from 'node:url';
+import { buildSignalHistories, getSignalValueAt } from '../../../../src/check/signal-history.ts';
+import { observerKinds } from '../../../../src/observe/registry.ts';
+import { probeKinds } from '../../../../src/probe/registry.ts';
+import { RunEvents } from '../../fault/run-events.ts';
+import { runInEmbeddedKernel } from '../../wire/run-in-embedded-kernel.ts';
+import { ENGINE_SOURCES } from './engine-sources.ts';
+
+const S = 1e9;
+
+/** The observers that query daemons. Each lists signals that depend on a frozen node. */
+const DAEMON_SOURCES = {
+  bfd: { params: {}, signals: ['bfd.state["r1","r2"]', 'bfd.sessions'] },
+  bgp: { params: { prefix: '10.9.1.1/32' }, signals: ['bgp.state["r1","r2"]', 'bgp.sessions', 'bgp.paths["r1"]'] },
+  isis: { params: {}, signals: ['isis.state["r1","r2"]'] },
+  ospf: { params: {}, signals: ['ospf.state["r1","r2"]', 'ospf.neighbors'] },
+  quorum: { params: { nodes: ['etcd'] }, signals: ['quorum.role["etcd"]', 'quorum.leaders', 'quorum.leader'] },
+  replication: { params: { nodes: ['redis'] }, signals: ['replication.role["redis"]', 'replication.primaries'] },
+  stp: { params: {}, signals: ['stp.forwarding'] },
+  values: {
+    params: { nodes: ['etcd'], http: { port: 2379, path: '/version' }, signals: { up: { matches: 'etcd' } } },
+    signals: ['values.etcd.up'],
+  },
+};
+
+/** Programs push their assertions, so a frozen program has none to report. assertions.test.ts covers lost lines. */
+const PUSHED_SOURCES = ['assertions'];
+
+const getValueAt = (events, signal, ns) => getSignalValueAt(buildSignalHistories(events, new Set()).get(signal), ns);
+
+describe('a frozen source', function () {
+  this.timeout(600_000);
+
+  it('is tested for every kind of observer and probe', () => {
+    assert.deepEqual(
+      [...Object.keys({ ...DAEMON_SOURCES, ...ENGINE_SOURCES }), ...PUSHED_SOURCES].sort(),
+      Object.keys({ ...observerKinds, ...probeKinds }).sort(),
+    );
+  });
+
+  describe('in a node', () => {
+    let events, endNs;
+
+    before(() => {
+      const signals = Object.values(DAEMON_SOURCES).flatMap((source) => source.signals);
+      const nodes = ['r1', 'etcd', 'redis', 'sw'];
+      const stopLater = ['sh', '-c', '(sleep 0.5; kill -STOP -1) >/dev/null 2>&1 &'];
+      const run = new RunEvents({
+        name: 'frozen',
+        lab: fileURLToPath(new URL('frozen.clab.yml', import.meta.url)),
+        observe: Object.fromEntries(
+          Object.entries(DAEMON_SOURCES).map(([kind, { params }]) => [kind, { [kind]: params }]),
+        ),
+        ready: {
+          hold: '1s',
+          that: [
+            ...signals.map((signal) => `${signal} == ${signal}`),
+            'ospf.full',
+            'isis.up',
+            'bgp.sessions == 1',
+            'bfd.up',
+          ],
+        },
+        timeline: [
+          { id: 'long', at: '1300ms', for: '5s', 'node-pause': { node: nodes } },
+          ...nodes.map((node) => ({ id: `last-${node}`, at: '9300ms', act: { as: node, argv: stopLater } })),
+        ],
+        recovery: '600ms',
+      });
+      ({ events } = run);
+      endNs = events.find(({ phase }) => phase === 'settled')?.t ?? assert.fail(run.output);
+    });
+
+    for (const [kind, { signals }] of Object.entries(DAEMON_SOURCES)) {
+      it(`makes the signals of ${kind} unknown, even if it freezes just before the end`, () => {
+        for (const signal of signals) {
+          const isKnown = [0, 1.4 * S, 6.2 * S, 8.2 * S, endNs].map((ns) => getValueAt(events, signal, ns) !== null);
+          assert.deepEqual(isKnown, [true, false, false, true, false], signal);
+        }
+      });
+    }
+
+    it('is polled at each step boundary and at the end', () => {
+      for (const kind of Object.keys(DAEMON_SOURCES).filter((each) => each !== 'stp')) {
+        const polledNs = events.flatMap(({ type, source, since }) =>
+          type === 'polled' && source === kind ? since : [],
+        );
+        const edgesNs = events.flatMap(({ type, edge, t }) =>
+          type === 'edge' && ['start', 'end'].includes(edge) ? t : [],
+        );
+        for (const edgeNs of edgesNs)
+          assert.ok(
+            polledNs.some((ns) => ns >= edgeNs && ns < edgeNs + S / 10),
+            `${kind} at ${edgeNs}`,
+          );
+        assert.equal(Math.max(...polledNs), endNs, kind);
+      }
+    });
+  });
+
+  describe('in the kernel or the engine', () => {
+    let results;
+
+    before(async () => {
+      results = await runInEmbeddedKernel('frozen-sources.ts');
+    });
+
+    for (const [kind, { signal }] of Object.entries(ENGINE_SOURCES)) {
+      if (kind in observerKinds) {
+        it(`makes the live values of ${kind} unknown when events are lost`, () => {
+          assert.ok(results.get('known before').includes(kind));
+          assert.ok(!results.get('known in the gap').includes(kind));
+        });
+      }
+      if (signal === undefined) continue;
+      it(`makes the signals of ${kind} unknown`, () => {
+        const isKnown = [7, 3.5, 0.1].map(
+          (s) => getValueAt(results.get('events'), signal, results.get('end') - s * S) !== null,
+        );
+        assert.deepEqual(isKnown, [true, false, false]);
+      });
+    }
+  });
+});
