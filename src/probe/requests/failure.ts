@@ -1,7 +1,7 @@
 /**
  * Reasons why a request failed. The request was sent, so the failure is a valid measurement. 'answer' means an
  * unexpected response, and 'exit' an unexpected exit code. 'stalled' means that an earlier request on the same
- * connection was still unanswered.
+ * connection was still unanswered after its timeout.
  */
 export const FAILURE_PROBLEMS = [
   'refused',

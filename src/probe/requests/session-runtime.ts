@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { classifyConnectionError } from '../../linux/socket/tcp-socket.ts';
 import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
 import type { WatchContext } from '../../observe/watch.ts';
@@ -19,7 +20,8 @@ export class ProbeSession {
   #socketAtPowerOff: Socket | null = null;
   /** The last connection that completed its TCP and TLS handshakes. */
   #openSocket: Socket | null = null;
-  #isRequestPending = false;
+  /** The request on the connection. Its `result` is 'stalled' as soon as it times out. */
+  #pending: { readonly sentNs: number; readonly result: ReturnType<SendRequest> } | null = null;
   #isClosed = false;
   #lostConnectionCount = 0;
 
@@ -65,7 +67,8 @@ export class ProbeSession {
 
   /**
    * Wraps `send` to allow one request at a time. A request waits for its response as long as the connection lives,
-   * because TCP retransmits lost data.
+   * because TCP retransmits lost data. A request that is due in the meantime is not sent. It gets the result and the
+   * response time of the pending request, so a slow path does not look like a lossy one.
    */
   serialize(send: SendRequest): SendRequest {
     return async (signal) => {
@@ -74,16 +77,29 @@ export class ProbeSession {
         this.#socket?.destroy();
         return 'closed';
       }
-      if (this.#isRequestPending) return 'stalled';
-      this.#isRequestPending = true;
-      // Give up a connection attempt at the timeout.
-      signal.addEventListener('abort', () => {
-        if (this.#socket !== this.#openSocket) this.#socket?.destroy();
+      const sentNs = this.#context.linkNamespace.now();
+      if (this.#pending !== null) {
+        const offsetMs = (sentNs - this.#pending.sentNs) / 1e6;
+        const failure = await this.#pending.result;
+        if (failure === null) await sleep(offsetMs);
+        return failure;
+      }
+      const timeout = new Promise<'stalled'>((resolve) => {
+        signal.addEventListener('abort', () => {
+          // Give up a connection attempt at the timeout.
+          if (this.#socket !== this.#openSocket) this.#socket?.destroy();
+          resolve('stalled');
+        });
       });
+      const response = send(signal);
+      const result = Promise.race([response, timeout]);
+      // The caller gets any error from `response`.
+      result.catch(() => undefined);
+      this.#pending = { sentNs, result };
       try {
-        return await send(signal);
+        return await response;
       } finally {
-        this.#isRequestPending = false;
+        this.#pending = null;
       }
     };
   }

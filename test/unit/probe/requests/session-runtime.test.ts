@@ -6,7 +6,7 @@ import type { WatchContext } from '../../../../src/observe/watch.ts';
 import { ProbeSession } from '../../../../src/probe/requests/session-runtime.ts';
 
 /** Returns an open session from the node `client`, which is powered on during every request. */
-function openSession() {
+function openSession(sendRequest = () => Promise.resolve('timeout')) {
   const values = new Map<string, unknown>();
   const listeners: ((event: LabEvent) => void)[] = [];
   const context = {
@@ -19,11 +19,11 @@ function openSession() {
   const session = new ProbeSession(context, client, () => new Socket());
   const { socket } = session;
   socket.emit('connect');
-  const send = session.serialize(() => Promise.resolve('timeout'));
+  const send = session.serialize(sendRequest);
   return {
     values,
     socket,
-    request: () => send(new AbortController().signal),
+    request: (signal = new AbortController().signal) => send(signal),
     powerCycle(node: string) {
       for (const listener of listeners) listener({ type: 'node-down', node });
     },
@@ -46,5 +46,34 @@ describe('a session and node-stop', () => {
     session.powerCycle('router');
     assert.equal(await session.request(), 'timeout');
     assert.equal(session.socket.destroyed, false);
+  });
+});
+
+describe('a request that is due while another one is pending', () => {
+  function openSlowSession() {
+    const responders = [];
+    return { responders, ...openSession(() => new Promise((resolve) => responders.push(resolve))) };
+  }
+
+  for (const result of [null, 'reset']) {
+    it(`is not sent, and shares the result ${result}`, async () => {
+      const { request, responders } = openSlowSession();
+      const requests = [request(), request(), request()];
+      assert.equal(responders.length, 1);
+      responders[0](result);
+      assert.deepEqual(await Promise.all(requests), [result, result, result]);
+    });
+  }
+
+  it('is stalled from the timeout of that request until its late response', async () => {
+    const { request, responders } = openSlowSession();
+    const timeout = new AbortController();
+    const [first, second] = [request(timeout.signal), request()];
+    timeout.abort();
+    assert.deepEqual([await second, await request()], ['stalled', 'stalled']);
+    responders[0](null);
+    await first;
+    void request();
+    assert.equal(responders.length, 2);
   });
 });
