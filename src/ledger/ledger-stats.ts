@@ -2,7 +2,7 @@ import type { TimeSpan } from '../collections/time-span.ts';
 import { unique } from '../collections/lists.ts';
 import type { DatabaseRequestOutcome } from '../events/ledger-events.ts';
 import type { LedgerLog } from './ledger-log.ts';
-import { hasOnlyReads, findLongestOutage, getMinOutageNs, type ClientOutage } from './outages.ts';
+import { hasOnlyReads, findLongestOutage, type ClientOutage } from './outages.ts';
 import {
   parseMemberContents,
   RECORD_CLASSES,
@@ -39,8 +39,6 @@ export interface LedgerStats {
   readonly problem?: LedgerLog['problem'];
   /** The time at which the clients stopped, or the end of the log. */
   readonly untilNs: number;
-  /** A shorter pause does not count as an outage. */
-  readonly minOutageNs: number;
 }
 
 export interface LedgerClientStats {
@@ -50,6 +48,7 @@ export interface LedgerClientStats {
    */
   readonly told: Readonly<Record<DatabaseRequestOutcome, number>>;
   readonly lost: number;
+  /** The longest outage, or an empty span if there was none. */
   readonly outage: ClientOutage;
 }
 
@@ -103,7 +102,7 @@ export function computeLedgerStats(log: LedgerLog, window: TimeSpan, rate: numbe
   const readers: LedgerReaderStats[] = [];
   for (const client of unique(log.requests.map((request) => request.client)).sort()) {
     const requests = log.requests.filter((request) => request.client === client);
-    const outage = findLongestOutage(requests, { fromNs: window.fromNs, toNs });
+    const outage = findLongestOutage(requests, { fromNs: window.fromNs, toNs }, rate);
     if (hasOnlyReads(requests)) {
       readers.push({ client, outage, isAnswered: requests.some(({ told }) => told === 'acked') });
     } else {
@@ -133,7 +132,6 @@ export function computeLedgerStats(log: LedgerLog, window: TimeSpan, rate: numbe
     registers: log.problem?.scope === 'run' ? null : computeRegisterStats(log),
     ...(log.problem !== undefined && { problem: log.problem }),
     untilNs: toNs,
-    minOutageNs: getMinOutageNs(rate),
   };
 }
 

@@ -6,7 +6,7 @@ import { findStaleReads } from './stale-reads.ts';
 /** The consistency of a database, measured by reading and writing registers (keys that all clients share). */
 export interface RegisterStats {
   readonly reads: number;
-  /** The number of reads that returned a value that was definitely overwritten before the read began. */
+  /** The number of reads that returned a value that was definitely overwritten before the read began, or never written. */
   readonly stale: number;
   /**
    * Whether a single copy of the data could have served all operations in some order. 'not-decided' if the log is
@@ -22,14 +22,14 @@ export function computeRegisterStats(log: LedgerLog): RegisterStats | null {
   const operations = extractRegisterOperations(log);
   const reads = operations.filter(({ action }) => action.type === 'read');
   if (reads.length === 0) return null;
-  const stale = findStaleReads(operations);
+  const stale = findStaleReads(operations, log.closedNs !== null);
   const counts = { reads: reads.length, stale: stale.length };
   // In an incomplete log, the write of a value that was read may be missing.
   if (log.closedNs === null) return { ...counts, linearizable: 'not-decided', proof: [] };
   // `findSmallestProof` uses only values and times. If it finds no violation, the database's revision numbers may still
   // prove a stale read.
   const [first] = stale;
-  const proof = findSmallestProof(operations) ?? (first && [first.newer, first.read]);
+  const proof = findSmallestProof(operations) ?? (first?.newer && [first.newer, first.read]);
   return proof === undefined ? { ...counts, linearizable: 'yes', proof: [] } : { ...counts, linearizable: 'no', proof };
 }
 

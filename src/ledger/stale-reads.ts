@@ -2,34 +2,39 @@ import { partitionPoint } from '../collections/partition-point.ts';
 import { groupBy } from '../collections/group-by.ts';
 import { precedes, type RegisterOperation, type RegisterValue } from './register-operation.ts';
 
-/** A read that returned a value which had been overwritten before the read began. */
+/** A read that returned a value which had been overwritten before the read began, or was never written. */
 export interface StaleRead {
   readonly read: RegisterOperation;
-  /** A write or read of a newer value that completed before `read` began. */
-  readonly newer: RegisterOperation;
+  /** A write or read of a newer value that completed before `read` began. Absent if the value was never written. */
+  readonly newer?: RegisterOperation;
 }
 
 /**
  * Finds the stale reads, in the order in which they began. Each value must be written at most once.
  * One value is newer than another if its write began after the other value was stored, or if the database gave it a
  * higher revision. Only revisions can order a write that timed out and that no client read in time.
+ * @param hasAllWrites false if the log is incomplete, so that the write of a value may be missing from it
  */
-export function findStaleReads(operations: readonly RegisterOperation[]): readonly StaleRead[] {
+export function findStaleReads(operations: readonly RegisterOperation[], hasAllWrites: boolean): readonly StaleRead[] {
   return [...groupBy(operations, ({ register }) => register).values()]
-    .flatMap(findStaleReadsInRegister)
+    .flatMap((register) => findStaleReadsInRegister(register, hasAllWrites))
     .sort((a, b) => a.read.invokedNs - b.read.invokedNs);
 }
 
-function findStaleReadsInRegister(operations: readonly RegisterOperation[]): readonly StaleRead[] {
+function findStaleReadsInRegister(
+  operations: readonly RegisterOperation[],
+  hasAllWrites: boolean,
+): readonly StaleRead[] {
   const completed = operations
     .filter(({ completedNs }) => completedNs !== Infinity)
     .sort((a, b) => a.completedNs - b.completedNs);
   const reads = completed.filter(({ action }) => action.type === 'read').sort((a, b) => a.invokedNs - b.invokedNs);
   const past = new CompletedOperations(operations.filter(({ action }) => action.type === 'write'));
   let next = 0;
-  return reads.flatMap((read) => {
+  return reads.flatMap((read): StaleRead[] => {
     // No bounds check is needed: `completed` contains `read`, which does not precede itself.
     while (precedes(completed[next]!, read)) past.add(completed[next++]!);
+    if (hasAllWrites && !past.wasWritten(read)) return [{ read }];
     const newer = past.findNewerByRevision(read) ?? past.findNewerByTime(read);
     return newer === undefined ? [] : [{ read, newer }];
   });
@@ -59,6 +64,11 @@ class CompletedOperations {
     if (revision === undefined) return;
     while ((this.#revisionStack.at(-1)?.revision ?? Infinity) <= revision) this.#revisionStack.pop();
     this.#revisionStack.push({ revision, operation });
+  }
+
+  /** Returns whether the register can have held the value by the end of the read. */
+  wasWritten({ action: { value }, completedNs }: RegisterOperation): boolean {
+    return value === null || (this.#writes.get(value)?.invokedNs ?? Infinity) <= completedNs;
   }
 
   findNewerByTime({ action }: RegisterOperation): RegisterOperation | undefined {

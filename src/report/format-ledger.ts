@@ -136,9 +136,9 @@ function getRecordNoun({ ledger }: LedgerStats): string {
   return PLURAL_NAMES.has(ledger) ? ledger : `${ledger} records`;
 }
 
-function describeOutages({ clients, readers, minOutageNs }: LedgerStats): string[] {
+function describeOutages({ clients, readers }: LedgerStats): string[] {
   return [...clients.map((each) => ({ ...each, verb: 'write' })), ...readers.map((each) => ({ ...each, verb: 'read' }))]
-    .filter(({ outage }) => outage.toNs - outage.fromNs >= minOutageNs)
+    .filter(({ outage }) => outage.toNs > outage.fromNs)
     .map(({ client, outage, verb }) => {
       const span = formatSeconds(outage.toNs - outage.fromNs);
       const ending = outage.isOngoing ? ' and lasted until the end' : '';

@@ -298,9 +298,7 @@ const ledger: z.ZodType<ReportLedger> = z.strictObject({
       lost: recordCount.describe('Acknowledged writes that are missing on a member at the end.'),
       outage: z
         .strictObject({ fromMs: z.number(), toMs: z.number(), open: z.boolean() })
-        .describe(
-          'The longest period without an acknowledged write. `open` is true if it lasted until the end of the run.',
-        ),
+        .describe('The longest write outage, or an empty span. `open` is true if it lasted until the end of the run.'),
     }),
   ),
   members: z.array(

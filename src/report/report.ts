@@ -256,7 +256,7 @@ export interface ReportLedgerClient {
   failed: number;
   unknown: number;
   lost: number;
-  /** The longest period without an acknowledged write. `open` is true if it lasted until the end of the run. */
+  /** The longest write outage, or an empty span. `open` is true if it lasted until the end of the run. */
   outage: ReportSpan & { open: boolean };
 }
 

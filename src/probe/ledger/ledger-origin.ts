@@ -55,9 +55,14 @@ function findSignalOrigin(log: LedgerLog, signalName: string): SignalOrigin | un
 /** Returns the first stale read, the write of the value that it returned, and a newer value. */
 function findStaleOrigin(log: LedgerLog): SignalOrigin | undefined {
   const operations = extractRegisterOperations(log);
-  const [first] = findStaleReads(operations);
+  const [first] = findStaleReads(operations, log.closedNs !== null);
   if (first === undefined) return undefined;
   const { read, newer } = first;
+  if (newer === undefined) {
+    const text = `read of a value that was not written to this register: ${formatRegisterOperation(read)}`;
+    const { invokedNs, completedNs } = read;
+    return { fromNs: invokedNs, toNs: completedNs, causesUntilNs: completedNs, events: [{ atNs: invokedNs, text }] };
+  }
   const writes = operations.filter(
     ({ register, action }) =>
       action.type === 'write' && register === read.register && action.value === read.action.value,

@@ -1,8 +1,10 @@
 import { randomUUID } from 'node:crypto';
+import { getOrCreate } from '../../collections/maps.ts';
+import type { TimeSpan } from '../../collections/time-span.ts';
 import type { StartedLab, StartedNode } from '../../lab/lab.ts';
 import { computeLedgerStats } from '../../ledger/ledger-stats.ts';
 import type { LedgerContentEvent, LedgerRequestEvent } from '../../ledger/ledger-log.ts';
-import { getMinOutageNs } from '../../ledger/outages.ts';
+import { OutageTracker } from '../../ledger/outages.ts';
 import { explainUnknownLoss, explainUnreadMember } from '../../ledger/unknown-loss.ts';
 import { instancePath } from '../../observe/signal-path.ts';
 import type { WatchContext } from '../../observe/watch.ts';
@@ -123,11 +125,8 @@ class LedgerRecorder {
   readonly #context: WatchContext;
   readonly #tracker: RequestTracker;
   readonly #requests: LedgerRequestEvent[] = [];
-  /**
-   * For each client, the time of its last acknowledged write (or read, for a read-only client). Initially the start of
-   * its first request.
-   */
-  readonly #lastSuccessNs = new Map<string, number>();
+  /** By client, from the start of its first request. */
+  readonly #outages = new Map<string, OutageTracker>();
   #closedNs: number | null = null;
   /** The number of writes acknowledged in the current second. */
   #writesThisSecond = 0;
@@ -142,9 +141,9 @@ class LedgerRecorder {
       context.set(`${context.id}.writes`, this.#writesThisSecond, nowNs);
       this.#writesThisSecond = 0;
       // The length of an outage is only known when it ends, so the signal is unknown until then.
-      for (const [client, sinceNs] of this.#lastSuccessNs) {
-        if (!this.#isOutage(nowNs - sinceNs)) continue;
-        context.set(instancePath(`${context.id}.outage`, client), null, nowNs, sinceNs);
+      for (const [client, outages] of this.#outages) {
+        const outage = outages.findOutage(nowNs);
+        if (outage !== undefined) context.set(instancePath(`${context.id}.outage`, client), null, nowNs, outage.fromNs);
       }
     });
   }
@@ -187,27 +186,25 @@ class LedgerRecorder {
       ...operation,
     };
     this.#context.emit(nowNs, event);
-    this.#requests.push({ t: nowNs, ...event });
+    const request = { t: nowNs, ...event };
+    this.#requests.push(request);
     set(instancePath(`${id}.told`, client), told, nowNs, invokedNs);
-    if (!this.#lastSuccessNs.has(client)) this.#lastSuccessNs.set(client, invokedNs);
-    if (told !== 'acked') return;
-    if (operation.does !== 'read') this.#writesThisSecond += 1;
-    else if (!isReadOnlyClient(this.#params, client)) return;
-    this.#publishOutage(client, nowNs);
+    if (told === 'acked' && operation.does !== 'read') this.#writesThisSecond += 1;
+    const outages = getOrCreate(
+      this.#outages,
+      client,
+      () => new OutageTracker(invokedNs, this.#params.rate, isReadOnlyClient(this.#params, client)),
+    );
+    const outage = outages.findOutage(nowNs);
+    if (!outages.add(request)) return;
+    this.#publishOutage(client, outage);
     set(instancePath(`${id}.outage`, client), 0, nowNs);
-    this.#lastSuccessNs.set(client, nowNs);
   }
 
-  /** Publishes the time since the last acknowledged write as an outage, if it is long enough. */
-  #publishOutage(client: string, nowNs: number): void {
+  #publishOutage(client: string, outage: TimeSpan | undefined): void {
+    if (outage === undefined) return;
     const { id, set } = this.#context;
-    const sinceNs = this.#lastSuccessNs.get(client) ?? nowNs;
-    if (!this.#isOutage(nowNs - sinceNs)) return;
-    set(instancePath(`${id}.outage`, client), nowNs - sinceNs, nowNs, sinceNs);
-  }
-
-  #isOutage(ns: number): boolean {
-    return ns >= getMinOutageNs(this.#params.rate);
+    set(instancePath(`${id}.outage`, client), outage.toNs - outage.fromNs, outage.toNs, outage.fromNs);
   }
 
   explain(path: string): readonly string[] {
@@ -225,7 +222,7 @@ class LedgerRecorder {
     const nowNs = linkNamespace.now();
     this.#closedNs = nowNs;
     this.#tracker.finish();
-    for (const client of this.#lastSuccessNs.keys()) this.#publishOutage(client, nowNs);
+    for (const [client, outages] of this.#outages) this.#publishOutage(client, outages.findOutage(nowNs));
     this.#context.emit(nowNs, { type: 'store-closed', ledger: id });
   }
 

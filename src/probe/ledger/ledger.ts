@@ -257,7 +257,7 @@ function ledgerSignals(id: string, params: LedgerParams): readonly SignalSpec[] 
         ...perSecond,
         ...durationSpec,
         path: instancePath(`${id}.outage`, client),
-        about: `total length of the current period in which ${client} had no ${isReadOnlyClient(params, client) ? 'read answered' : 'write acknowledged'}; 0 for periods under 1 s`,
+        about: `total length of the current period in which ${client} had no ${isReadOnlyClient(params, client) ? 'read answered' : 'write acknowledged'}; 0 for periods under 1 s and for the normal gap between its requests`,
       },
     ]),
     { ...recordCountSpec, path: `${id}.acked`, about: `number of acknowledged records; ${atEnd}` },
@@ -295,7 +295,8 @@ function registerSignals(id: string, resolutionNs: number): readonly SignalSpec[
   return [
     {
       path: `${id}.stale`,
-      about: 'number of register reads that returned an already overwritten value; available at the end of the run',
+      about:
+        'number of register reads that returned an overwritten value, or one that was never written there; available at the end of the run',
       valueType: 'count',
       unit: 'reads',
       resolutionNs,

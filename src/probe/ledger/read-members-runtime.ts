@@ -9,6 +9,7 @@ import type { DatabaseContentEvent } from '../../events/ledger-events.ts';
 import type { DatabaseAdapter, StoredRecord } from '../../database/database.ts';
 import { resolveTargetAddress } from '../endpoints-runtime.ts';
 import { DatabaseConnection } from './database-connection-runtime.ts';
+import { readUntilSettled } from './repeated-reads.ts';
 import { selectShardMembers, type MemberReading } from './shard-members.ts';
 
 export interface ReadMembersOptions {
@@ -31,25 +32,21 @@ const LOOPBACKS = [toSocketAddress('::1'), toSocketAddress('127.0.0.1')];
  * Reads the records of each database member (server) from inside its node. Repeats until all members have the same
  * records or the settle timeout has passed.
  */
-export async function readMembers(options: ReadMembersOptions): Promise<readonly DatabaseContentEvent[]> {
+export function readMembers(options: ReadMembersOptions): Promise<readonly DatabaseContentEvent[]> {
   const { members, settleTimeoutNs, context } = options;
   const deadlineNs = context.linkNamespace.now() + settleTimeoutNs;
-  for (;;) {
-    const contents = selectShardMembers(await Promise.all(members.map((member) => readMember(member, options))));
-    const isTimeUp = context.linkNamespace.now() >= deadlineNs || context.signal.aborted;
-    if (isTimeUp || haveSameRecords(contents)) return contents;
-    await sleep(POLL_INTERVAL_MS);
-  }
+  return readUntilSettled({
+    read: async () => ({
+      contents: selectShardMembers(await Promise.all(members.map((member) => readMember(member, options)))),
+    }),
+    isTimeUp: () => context.linkNamespace.now() >= deadlineNs || context.signal.aborted,
+    pause: () => sleep(POLL_INTERVAL_MS),
+  });
 }
 
 /** Returns the addresses on which a member may accept connections from its own node. */
 export function getMemberAddresses(lab: StartedLab, member: string): readonly SocketAddress[] {
   return [resolveTargetAddress(lab, { from: member, to: member }), ...LOOPBACKS];
-}
-
-export function haveSameRecords(contents: readonly DatabaseContentEvent[]): boolean {
-  const serialized = new Set(contents.map(({ records }) => JSON.stringify(records)));
-  return serialized.size <= 1 && !serialized.has('null');
 }
 
 async function readMember(member: string, options: ReadMembersOptions): Promise<MemberReading> {

@@ -83,6 +83,27 @@ describe('computeLedgerStats', () => {
     assert.deepEqual([classes.recovered, classes.failed], [1, 2]);
   });
 
+  it('counts a read as stale if its value was never written to that register', () => {
+    const request = (does, register, value, atS, told = 'acked') => {
+      return { client: 'a', member: 'm1', since: atS * S, t: atS * S + 1, does, register, value, told };
+    };
+    const writes = [
+      request('write', 'r0', 'a/0', 1),
+      request('write', 'r1', 'a/1', 2),
+      request('write', 'r0', 'failed', 3, 'failed'),
+      request('write', 'r0', 'timed out', 4, 'unknown'),
+      request('write', 'r0', 'later', 9),
+    ];
+    const read = (value, closedNs: number | null = 60 * S) => {
+      const requests = [...writes, request('read', 'r0', value, 5)];
+      const { stale, linearizable } = computeStats({ ledger: 'l', requests, contents: [], closedNs }).registers;
+      return [stale, linearizable];
+    };
+    for (const value of ['a/1', 'garbage', 'failed', 'later']) assert.deepEqual(read(value), [1, 'no'], value);
+    for (const value of ['a/0', 'timed out']) assert.deepEqual(read(value), [0, 'yes'], value);
+    assert.deepEqual(read('pending', null), [0, 'not-decided']);
+  });
+
   it('counts an outage that is still open at the end', () => {
     const requests = [append(1, 1), append(2, 5), append(3, 6), append(4, 40, 'unknown')];
     const getOutage = (closedNs: number) =>

@@ -2,7 +2,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { StoredRecord } from '../../../database/database.ts';
 import type { DatabaseContentEvent } from '../../../events/ledger-events.ts';
 import type { WatchContext } from '../../../observe/watch.ts';
-import { formatRecordsByClient, haveSameRecords } from '../read-members-runtime.ts';
+import { formatRecordsByClient } from '../read-members-runtime.ts';
+import { readUntilSettled } from '../repeated-reads.ts';
 import type { CustomStore } from './custom-store.ts';
 
 /** The result of one read of all records. 'failed' means that the read has certainly not removed any records. */
@@ -64,14 +65,16 @@ class FinalReader {
   }
 
   /** Repeats the read until all copies are equal and have every acknowledged record, or until the time is up. */
-  async readUntilComplete(readCopies: () => Promise<readonly Copy[]>): Promise<readonly DatabaseContentEvent[]> {
-    for (;;) {
-      const copies = await readCopies();
-      const events = copies.map((copy) => this.toEvent(copy));
-      const isComplete = copies.every((copy) => 'records' in copy && this.#hasAllAcked(copy.records));
-      if (this.#isTimeUp() || (isComplete && haveSameRecords(events))) return events;
-      await this.#wait(POLL_INTERVAL_MS);
-    }
+  readUntilComplete(readCopies: () => Promise<readonly Copy[]>): Promise<readonly DatabaseContentEvent[]> {
+    return readUntilSettled({
+      read: async () => {
+        const copies = await readCopies();
+        const isComplete = copies.every((copy) => 'records' in copy && this.#hasAllAcked(copy.records));
+        return { contents: copies.map((copy) => this.toEvent(copy)), isComplete };
+      },
+      isTimeUp: () => this.#isTimeUp(),
+      pause: () => this.#wait(POLL_INTERVAL_MS),
+    });
   }
 
   /** The reads are sequential, because a client gets one request at a time. */

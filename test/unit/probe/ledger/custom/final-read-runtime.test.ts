@@ -60,4 +60,37 @@ describe('the final read of a custom store', () => {
     const huge = new Array(600_000).fill(1);
     assert.match((await readFinal('drain', { a: [huge] }))[0], /still not empty after 1200000 records/);
   });
+
+  it('keeps a duplicate that only an earlier read has shown', async () => {
+    assert.deepEqual(
+      await readFinal('shared', {
+        a: [
+          [1, 1],
+          [1, 2],
+        ],
+      }),
+      ['a: 1-2,1'],
+    );
+    assert.deepEqual(
+      await readFinal('each-member', {
+        a: [
+          [1, 2, 2],
+          [1, 2],
+        ],
+        b: [[1, 2]],
+      }),
+      ['a: 1-2,2', 'b: 1-2'],
+    );
+  });
+
+  it('has no result if a record disappears and comes back', async () => {
+    const problem = (record) => [`a: record ${record} of c disappeared between two reads and then came back`];
+    assert.deepEqual(await readFinal('shared', { a: [[1], [], [1, 2]] }), problem(1));
+    // A proxy alternates between a server that has lost a record and a server that has not.
+    assert.deepEqual(await readFinal('shared', { a: [[1], [1, 2], [1], [1, 2]] }), problem(2));
+  });
+
+  it('reports a record that disappears for good', async () => {
+    assert.deepEqual(await readFinal('each-member', { a: [[1, 2], [1]], b: [[1]] }), ['a: 1', 'b: 1']);
+  });
 });
