@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { createNodeNotice } from './bound/bound-files.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { groupBy } from '../collections/group-by.ts';
@@ -9,6 +10,8 @@ import { formatIsoSeconds, LAB_DATE_NOW } from '../scenario/lab-date.ts';
 import { readBoundCertificates, type BoundCertificate } from './bound/bound-certificates.ts';
 
 const NOTICE_KEY = 'date';
+/** A lab's own PKI has only a few certificate authorities. A public trust store has about a hundred. */
+const MIN_TRUST_STORE_CAS = 10;
 
 /**
  * Chooses the calendar date at which the lab's clock starts. Adds a notice to the plan for each mounted certificate
@@ -55,7 +58,8 @@ function withNotices(plan: Plan, notices: readonly IgnoredSetting[]): Plan {
 /**
  * Returns a notice for each mounted file with a certificate that is invalid at the lab's date. If a certificate is not
  * yet valid at the default date of the warp clock (virtual time), the notice makes the run inconclusive, because chaos
- * caused the problem. Any other invalid certificate may be intended by the test.
+ * caused the problem. Any other invalid certificate may be intended by the test. A new authority in a
+ * trust store is harmless, because the lab cannot reach the public servers that it has signed.
  * @param labDate undefined for the default date of the warp clock
  */
 function getCertificateNotices({ topology }: Plan, labDate?: string): readonly IgnoredSetting[] {
@@ -63,12 +67,15 @@ function getCertificateNotices({ topology }: Plan, labDate?: string): readonly I
   const date = labDate ?? DEFAULT_LAB_DATE;
   const dateMs = Date.parse(date);
   const isNotYetValid = ({ validFromMs }: BoundCertificate): boolean => validFromMs > dateMs;
+  const isInvalid = (certificate: BoundCertificate): boolean =>
+    isNotYetValid(certificate) || certificate.validToMs < dateMs;
   return topology.nodes.flatMap((node) => {
-    const invalidCertificates = readBoundCertificates(node).filter(
-      (certificate) => isNotYetValid(certificate) || certificate.validToMs < dateMs,
-    );
-    return [...groupBy(invalidCertificates, ({ path }) => path).values()].flatMap((certificatesInFile) => {
-      const first = certificatesInFile.find(isNotYetValid) ?? certificatesInFile[0];
+    const certificates = readBoundCertificates(node);
+    const isInTrustStore = createTrustStoreCheck(certificates.filter((each) => each.isCa && !isInvalid(each)));
+    const blocksRun = (certificate: BoundCertificate): boolean =>
+      isNotYetValid(certificate) && !(certificate.isCa && isInTrustStore(certificate.path));
+    return [...groupBy(certificates.filter(isInvalid), ({ path }) => path).values()].flatMap((certificatesInFile) => {
+      const first = certificatesInFile.find(blocksRun) ?? certificatesInFile[0];
       if (first === undefined) return [];
       const problem = isNotYetValid(first)
         ? `is not yet valid at the lab's date, ${date} (valid from ${formatIsoSeconds(first.validFromMs)})`
@@ -77,9 +84,19 @@ function getCertificateNotices({ topology }: Plan, labDate?: string): readonly I
         certificatesInFile.length > 1 ? `; ${certificatesInFile.length} certificates in the file are invalid` : '';
       const message = `the certificate ${first.path} (${first.subject}) ${problem}${countSuffix}`;
       const notice = createNodeNotice(node, NOTICE_KEY, message);
-      if (labDate !== undefined || !isNotYetValid(first)) return [notice];
+      if (labDate !== undefined || !blocksRun(first)) return [notice];
       const advice = `The warp clock starts at this date by default. Add "date: ${LAB_DATE_NOW}" or a fixed date to the scenario`;
       return [{ ...notice, message: `${message}. ${advice}`, otherLab: true as const }];
     });
   });
+}
+
+/** A trust store is a file with many valid authorities, or a directory with many files of them, like /etc/ssl/certs. */
+function createTrustStoreCheck(validCas: readonly BoundCertificate[]): (path: string) => boolean {
+  const casByFile = groupBy(validCas, ({ path }) => path);
+  const filesByDirectory = groupBy([...casByFile.keys()], (path) => posix.dirname(path));
+  return (path) =>
+    [casByFile.get(path), filesByDirectory.get(posix.dirname(path))].some(
+      (entries = []) => entries.length >= MIN_TRUST_STORE_CAS,
+    );
 }

@@ -7,6 +7,8 @@ export interface BoundCertificate {
   /** The path of the file inside the node. */
   readonly path: string;
   readonly subject: string;
+  /** Whether it belongs to a certificate authority. */
+  readonly isCa: boolean;
   readonly validFromMs: number;
   readonly validToMs: number;
 }
@@ -29,11 +31,12 @@ export function readBoundCertificates(node: TopologyNode): readonly BoundCertifi
 
 function parseCertificate(data: string | Buffer, path: string): BoundCertificate | undefined {
   try {
-    const { subject, validFrom, validTo } = new X509Certificate(data);
+    const { subject, ca, validFrom, validTo } = new X509Certificate(data);
     return {
       path,
       // Node.js returns undefined for a certificate that only has alternative names.
       subject: (subject as string | undefined)?.replaceAll('\n', ', ') ?? 'no subject',
+      isCa: ca,
       validFromMs: Date.parse(validFrom),
       validToMs: Date.parse(validTo),
     };

@@ -1,15 +1,19 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { rootCertificates } from 'node:tls';
 import { readTopology } from '../../../src/lab/clab/read-topology.ts';
 import { makePlan } from '../../../src/plan/make-plan.ts';
 import { resolveLabDate } from '../../../src/runner/lab-date.ts';
 import { readScenario } from '../../../src/scenario/read-scenario.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
-/** Valid throughout 2031. */
+/** A certificate authority that is valid throughout 2031. */
 const PEM = readFileSync(new URL('../../lab/service/built-in/2031.pem', import.meta.url), 'utf8');
+/** Also valid throughout 2031, but not an authority. */
+const NEW_SERVER = readFileSync(new URL('server-2031.pem', import.meta.url), 'utf8');
+const VALID_ROOTS = rootCertificates.filter((pem) => new Date(new X509Certificate(pem).validFrom).getFullYear() < 2023);
 const NOW_MS = Date.parse('2031-03-04T05:06:07.890Z');
 const WARP = { clock: 'warp', why: '' } as const;
 const REAL = { clock: 'real', why: 'requested' } as const;
@@ -17,9 +21,12 @@ const REAL = { clock: 'real', why: 'requested' } as const;
 describe('the date of a lab', () => {
   const tempDirectory = useTempDirectory();
 
-  function createPlan(date?: string, boundFile: string | Buffer = PEM) {
+  function createPlan(date?: string, boundFile: string | Buffer | string[] = PEM) {
     const directory = tempDirectory.path();
-    writeFileSync(join(directory, 'file'), boundFile);
+    if (Array.isArray(boundFile)) {
+      mkdirSync(join(directory, 'file'));
+      for (const [i, text] of boundFile.entries()) writeFileSync(join(directory, 'file', `${i}.pem`), text);
+    } else writeFileSync(join(directory, 'file'), boundFile);
     const lab = 'name: l\ntopology: {nodes: {a: {kind: linux, image: linux, binds: ["file:/tls"]}}}';
     const topology = readTopology(lab, 'lab.yml', { environment: {}, directory });
     const text = `name: s\nlab: lab.yml\n${date === undefined ? '' : `date: ${date}`}\n`;
@@ -77,4 +84,21 @@ describe('the date of a lab', () => {
   it('skips files that are not certificates', () => {
     assert.deepEqual(findNotices(createPlan(undefined, '0 is the first byte of DER')), []);
   });
+
+  for (const [name, boundFile, isInconclusive] of [
+    ['a new authority in a public bundle', [...VALID_ROOTS, PEM].join('\n'), false],
+    ['a new authority in a directory of public roots', [...VALID_ROOTS.slice(-20), PEM], false],
+    ['a new authority next to its predecessor', [VALID_ROOTS[0], PEM].join('\n'), true],
+    ['a new authority in its own file, next to a public bundle', [VALID_ROOTS.join('\n'), PEM], true],
+    ['a new server certificate in a public bundle', [...VALID_ROOTS, PEM, NEW_SERVER].join('\n'), true],
+  ]) {
+    it(`${isInconclusive ? 'makes a run inconclusive for' : 'only warns about'} ${name}`, () => {
+      const notices = findNotices(createPlan(undefined, boundFile));
+      assert.ok(notices.some(({ message }) => message.includes('is not yet valid')));
+      assert.equal(
+        notices.some(({ otherLab }) => otherLab === true),
+        isInconclusive,
+      );
+    });
+  }
 });
