@@ -1,3 +1,4 @@
+import { sumBy } from '../collections/lists.ts';
 import type { FaultVerificationEvent } from '../events/events.ts';
 import type { PlannedFault } from '../fault/planned-fault.ts';
 import { faultKinds } from '../fault/registry.ts';
@@ -25,6 +26,29 @@ export function findMissingEffects(
   return isLate
     ? ['the packets that verify the kept fault came only after the step had ended; make the step longer']
     : [];
+}
+
+/**
+ * Returns a reason if other faults may have lost all the large packets that verify a `larger-than` fault. These packets
+ * are counted before netem, which does not count its drops by size. Any of its drops may have been a large packet.
+ * @param isConcurrent whether a step was active at the same time as the fault
+ */
+export function findHiddenSizeLimit(
+  measurements: readonly FaultVerificationEvent[],
+  allMeasurements: readonly FaultVerificationEvent[],
+  isConcurrent: (step: string) => boolean,
+): readonly string[] {
+  const withLargePackets = measurements.filter(({ near = 0 }) => near > 0);
+  // A drop rule acts before netem.
+  const hasDropped = measurements.some(({ quantity, hit }) => quantity === 'loss' && hit > 0);
+  if (hasDropped || withLargePackets.length === 0) return [];
+  const hasSurvivors = withLargePackets.some(({ link, direction, near = 0 }) => {
+    const netems = allMeasurements
+      .filter((other) => other.quantity === 'impair' && other.link === link && other.direction === direction)
+      .filter((other) => !measurements.includes(other) && isConcurrent(other.step));
+    return near > sumBy(netems, ({ hit }) => hit);
+  });
+  return hasSurvivors ? [] : ['another fault on the link may have lost all large packets'];
 }
 
 function hasPackets(counts: readonly Pick<FaultVerificationEvent, 'seen' | 'near'>[]): boolean {

@@ -12,7 +12,7 @@ import { formatFaultFailure } from './format-fault-failure.ts';
 import { formatVerificationValue, formatLinkDirection } from './format-verification.ts';
 import { findWrongDurations } from './step-timing.ts';
 import { findInterferences } from './interference.ts';
-import { findMissingEffects } from './missing-effects.ts';
+import { findHiddenSizeLimit, findMissingEffects } from './missing-effects.ts';
 import { findMissingStepRecords } from './missing-step-records.ts';
 import { labOutlivesRun } from './restart-failures.ts';
 import { verifyMeasurement, isTimedQuantity } from './verify-measurement.ts';
@@ -163,6 +163,7 @@ function getFaultResults(run: RunFile, events: readonly RunEvent[], times: RunTi
     return step.faults.map((fault, index) => {
       const measurements = allMeasurements.filter((event) => event.step === step.id && event.fault === index);
       const nodeEvents = allNodeEvents.filter((event) => event.step === step.id && event.fault === index);
+      const isConcurrent = (other: string): boolean => overlap(stepTimes?.active, times.steps.get(other)?.active);
       const kind = faultKinds[fault.kind];
       return {
         step: step.id,
@@ -174,12 +175,20 @@ function getFaultResults(run: RunFile, events: readonly RunEvent[], times: RunTi
         doses: measurements.map((measurement) => verifyMeasurement(measurement, activeNs, measurements, run)),
         acted: nodeEvents.map(({ readBack }) => readBack).filter((text) => text !== ''),
         failures: nodeEvents.flatMap(({ problems }) => problems),
-        unheeded: [...findNoEffectReasons(nodeEvents), ...findMissingEffects(step, fault, measurements)],
+        unheeded: [
+          ...findNoEffectReasons(nodeEvents),
+          ...findMissingEffects(step, fault, measurements),
+          ...findHiddenSizeLimit(measurements, allMeasurements, isConcurrent),
+        ],
         needsFrames:
           kind?.hasTrafficFilter?.(fault.params) === true && measurements.every(({ near = 0 }) => near === 0),
       };
     });
   });
+}
+
+function overlap(first: readonly TimeSpan[] = [], second: readonly TimeSpan[] = []): boolean {
+  return first.some((a) => second.some((b) => a.fromNs < b.toNs && b.fromNs < a.toNs));
 }
 
 /** A kept fault outlasts its step. It ends with the run, or when a guard stops the timeline. */
