@@ -14,16 +14,17 @@ const ADDRESS_EXISTS_ERROR = /File exists|already assigned/;
 const LAB_FILE_NOTICE_KEYS: readonly string[] = ['exec', 'sysctl'];
 
 /**
- * Reports the `exec` lines and sysctls of the lab file that failed at startup, and the configuration lines that daemons
- * ignored. After such a failure, the lab that ran differs from the lab that was described.
+ * Reports the `exec` lines and sysctls of the lab file that failed in any boot of a node, and the configuration lines
+ * that daemons ignored. After such a failure, the lab that ran differs from the lab that was described.
  */
 export function findSetupFailures(events: readonly RunEvent[]): readonly string[] {
+  // Nodes also boot during the cleanup, when nothing is observed any more.
+  const endNs = events.find(({ type }) => type === 'settled')?.t ?? Infinity;
   return events.flatMap((event) => {
-    // Notices after the lab became ready are ignored, except 'boot': chaos could not restore a node when it booted
-    // again.
-    if (event.type !== 'notice' || (event.t > 0 && event.key !== 'boot')) return [];
-    const { node, key = '', message, otherLab } = event;
-    const toLine = (text: string): string => `${node === undefined ? '' : `${node}: `}${text.replaceAll('\n', '; ')}`;
+    if (event.type !== 'notice' || event.t > endNs) return [];
+    const { t, node, key = '', message, otherLab } = event;
+    const prefix = node === undefined ? '' : `${node}${t > 0 ? ' (after a restart)' : ''}: `;
+    const toLine = (text: string): string => `${prefix}${text.replaceAll('\n', '; ')}`;
     if (otherLab === true) return [toLine(message.trim())];
     if (!LAB_FILE_NOTICE_KEYS.includes(key)) return [];
     return parseFailures(message.trim())

@@ -3,6 +3,7 @@ import { RECIPES, type BuiltInImageName } from './recipes.ts';
 import { DEFAULT_RELEASE, RELEASES } from '../service/release.ts';
 import { parseImageReference, parseImageRelease } from '../service/image-reference.ts';
 import { findBuiltInImage } from '../service/registry.ts';
+import { getPublicImage } from '../service/replacement.ts';
 
 /**
  * Returns the version that a built-in image has or will have. Images without a main program, such as a plain host, have
@@ -98,7 +99,7 @@ function describeVersionDifference(
 ): string | undefined {
   const requested = parseTagVersion(image);
   if (requested !== undefined && actual !== undefined) {
-    return actual === requested || actual.startsWith(`${requested}.`)
+    return isSameVersion(requested, actual)
       ? undefined
       : `using the built-in image "${builtIn.name}" ${actual} from Debian ${builtIn.release} instead of ${requested}`;
   }
@@ -106,6 +107,28 @@ function describeVersionDifference(
   if (findBuiltInImage(image)?.isExact !== false) return undefined;
   const version = actual === undefined ? '' : ` ${actual}`;
   return `using the built-in image "${builtIn.name}"${version} from Debian ${builtIn.release} instead`;
+}
+
+function isSameVersion(requested: string, actual: string): boolean {
+  return actual === requested || actual.startsWith(`${requested}.`);
+}
+
+/** Sets `versionAdvice` if the node's built-in image replaces a public image whose version is different or unknown. */
+export function withVersionAdvice(
+  node: TopologyNode,
+  lookUpVersion: ImageVersionLookup,
+  driver = 'netns',
+): TopologyNode {
+  const { image } = node;
+  const builtIn = driver === 'containerlab' ? resolveContainerImage(node) : resolveBuiltInImage(node, lookUpVersion);
+  const actual = builtIn && lookUpVersion(builtIn);
+  if (builtIn === undefined || actual === undefined || parseImageRelease(image) !== undefined) return node;
+  const requested = parseTagVersion(image);
+  if (requested === undefined ? getPublicImage({ image }) === undefined : isSameVersion(requested, actual)) return node;
+  const { name } = builtIn;
+  const choices = RELEASES.map((release) => `${name}@${release} is ${lookUpVersion({ name, release }) ?? 'unknown'}`);
+  const versionAdvice = `chaos ran ${name} ${actual} instead of ${image}; choose a version with --image ${node.writtenImage ?? image}=${name}@RELEASE: ${choices.join(', ')}`;
+  return { ...node, versionAdvice };
 }
 
 /** Returns the package that determines an image's version, if the image has a main program. */

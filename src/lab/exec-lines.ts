@@ -12,7 +12,7 @@ import { diagnoseStartFailure } from './diagnose-start-failure.ts';
  */
 const EXEC_TIMEOUT_MIN = 6;
 
-type ExecNode = Pick<StartedNode, 'name' | 'topology' | 'initPid' | 'exec'>;
+type ExecNode = Pick<StartedNode, 'name' | 'topology' | 'initPid' | 'exec' | 'power'>;
 
 /** One `exec` line, split into arguments. */
 type ExecLine = readonly string[];
@@ -57,6 +57,8 @@ export async function runExecLines(
 ): Promise<void> {
   for (const group of groupExecLines(lines)) {
     const message = await runGroup(node, group, context);
+    // A power-off during the boot kills the line, which is not a failure of the lab file.
+    if (node.power?.isOn === false) return;
     if (message !== undefined) context.onEvent({ type: 'notice', node: node.name, key: 'exec', message });
   }
 }

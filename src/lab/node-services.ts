@@ -27,7 +27,7 @@ const START_FAILURE_CODES = [126, 127];
 const MAX_LOG_BYTES = 2 ** 20;
 
 /** The parts of a node that are needed to start its services. */
-export interface ServiceNode extends Pick<StartedNode, 'name' | 'topology' | 'initPid' | 'netnsFd' | 'exec'> {
+export interface ServiceNode extends Pick<StartedNode, 'name' | 'topology' | 'initPid' | 'netnsFd' | 'exec' | 'power'> {
   services: readonly NodeService[];
   /** Starts a daemon that logs to a file. The callback is called once, when the daemon's main process exits. */
   startDaemon(
@@ -139,7 +139,11 @@ class RunningService implements NodeService {
   getWarnings(): readonly ServiceWarning[] {
     const { name, warningPatterns: patterns } = this.spec;
     const log = readLogStart(this.logPath);
-    return [...findLogWarnings(log, patterns), ...this.#unexpectedExitWarnings(log)].map((warning) => {
+    const { versionAdvice } = this.#node.topology;
+    const skippedLines = findLogWarnings(log, patterns, versionAdvice !== undefined).map((warning) =>
+      withAdvice(warning, versionAdvice),
+    );
+    return [...skippedLines, ...this.#unexpectedExitWarnings(log)].map((warning) => {
       return { ...warning, message: `${name}: ${warning.message}` };
     });
   }
@@ -297,18 +301,29 @@ async function runConfigureCommand(
 ): Promise<void> {
   const result = await node.exec(argv);
   if (result.code === 0) return;
-  const warnings = findLogWarnings(`${result.stdout}\n${result.stderr}`, patterns);
+  // vtysh prints the rejected line on stderr, and the daemon's reason on stdout.
+  const output = dedupeLines(`${result.stderr}\n${result.stdout}`);
+  const { versionAdvice } = node.topology;
+  const warnings = findLogWarnings(output, patterns, versionAdvice !== undefined);
+  const { message, makesRunInconclusive } = withAdvice(
+    {
+      message: formatCommandFailure({ ...result, stderr: output }),
+      makesRunInconclusive: warnings.some((warning) => warning.makesRunInconclusive),
+    },
+    versionAdvice,
+  );
   context.onEvent({
     type: 'notice',
     node: node.name,
     key: 'configuration',
-    message: formatCommandFailure({
-      ...result,
-      stdout: dedupeLines(result.stdout),
-      stderr: dedupeLines(result.stderr),
-    }),
-    ...(warnings.some(({ makesRunInconclusive }) => makesRunInconclusive) && { otherLab: true }),
+    message,
+    ...(makesRunInconclusive && { otherLab: true }),
   });
+}
+
+function withAdvice(warning: ServiceWarning, advice: string | undefined): ServiceWarning {
+  if (!warning.makesRunInconclusive || advice === undefined) return warning;
+  return { ...warning, message: `${warning.message} (${advice})` };
 }
 
 /** Removes repeated lines. vtysh sends each command to every daemon, and all daemons print the same error. */

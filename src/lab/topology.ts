@@ -83,6 +83,11 @@ export interface TopologyNode {
   readonly writtenImage?: string;
   /** The name of the built-in image that the node runs, such as 'frr'. Empty for a third-party image. */
   readonly mappedImage: string;
+  /**
+   * Set if chaos chose a daemon version that may differ from the requested one. It tells the user which version runs,
+   * and how to choose another.
+   */
+  readonly versionAdvice?: string;
   /** The Debian packages added to the built-in image, sorted. */
   readonly packages?: readonly string[];
   /** The directories that the lab file declares to survive a power-off. Never empty. */

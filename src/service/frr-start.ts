@@ -62,7 +62,7 @@ const mplsWarningPatterns: WarningPatterns = {
 const USES_MPLS = /^\s*(?:mpls\b|.*\blabel \d|segment-routing (?:on|global-block|prefix))/m;
 
 /**
- * Classifies the errors that vtysh prints for commands that this FRR version does not know. Unknown logging and
+ * Classifies the errors that vtysh prints for commands that this FRR version does not accept. Unknown logging and
  * management commands are ignored, because they do not affect forwarding.
  */
 const vtyshWarningPatterns: WarningPatterns = {
@@ -73,6 +73,7 @@ const vtyshWarningPatterns: WarningPatterns = {
       'nothing',
     ],
     [/Unknown command/, 'other-lab'],
+    [/^line \d+: |Configuration failed|Error type: /, 'rejected'],
     [/\S/, 'notice'],
   ],
 };

@@ -35,6 +35,7 @@ function startHaproxy(files: BoundFileReader): ImageStartPlan {
       stamp: /^\[(?:WARNING|ALERT)\]\s+\(\d+\) : config : /,
       messages: [
         [/not (?:supported|available|compiled|built)|without .* support/, 'other-lab'],
+        [/ignor|no effect|no longer|any ?more|unknown/i, 'rejected'],
         [/./, 'notice'],
       ],
     },

@@ -13,7 +13,7 @@ const DEFINITIONS_PATH = '/etc/keepalived/node.conf';
 /**
  * Classifies keepalived's log messages. If a script, user, interface or keyword is missing, keepalived skips the check
  * or keeps the instance out of elections. The original image or version may have it, so these messages make the run
- * inconclusive ('other-lab'). Other warnings, such as a number out of range, would appear in any environment.
+ * inconclusive ('other-lab'). Other skipped values, such as a number out of range, depend only on the version.
  */
 const warningPatterns: WarningPatterns = {
   stamp: /^\w{3} \w{3} [ \d]\d [\d:]{8} \d{4}: /,
@@ -23,7 +23,8 @@ const warningPatterns: WarningPatterns = {
     [/Unknown keyword|not supported by kernel|does not support|to fault state/, 'other-lab'],
     [/[Cc]annot find script|could not find|[Uu]nable to (?:access|set)|not found/, 'other-lab'],
     [/[Dd]isabling|- removing$|will not work/, 'other-lab'],
-    [/^\((?:[^()]*: )?Line \d+\)|doesn't exist|[Ii]gnoring|entering FAULT state \(/, 'notice'],
+    [/doesn't exist|entering FAULT state \(/, 'notice'],
+    [/^\((?:[^()]*: )?Line \d+\)|[Ii]gnoring/, 'rejected'],
   ],
 };
 

@@ -4,10 +4,12 @@ import type { ServiceWarning } from '../lab/lab.ts';
  * How a log message is treated:
  * - `nothing`: the message is ignored.
  * - `notice`: the message is reported to the user. The daemon would print it in any environment.
+ * - `rejected`: the daemon skipped a configuration line that another version may accept. It is treated as `other-lab`
+ * if chaos replaced the requested version, and otherwise as `notice`.
  * - `other-lab`: the message is caused by this image, version or kernel. The running lab differs from the intended lab,
  * so the run is inconclusive.
  */
-export type WarningSeverity = 'nothing' | 'notice' | 'other-lab';
+export type WarningSeverity = 'nothing' | 'notice' | 'rejected' | 'other-lab';
 
 /**
  * The messages that a daemon logs when it skips a part of its configuration and continues. Each daemon's patterns are
@@ -23,8 +25,15 @@ export interface WarningPatterns {
 /** Limits the warnings per daemon, because every line of a configuration could cause one. */
 const MAX_WARNINGS = 5;
 
-/** Returns the distinct warnings in a log. Those that make the run inconclusive come first. */
-export function findLogWarnings(log: string, patterns: WarningPatterns | undefined): readonly ServiceWarning[] {
+/**
+ * Returns the distinct warnings in a log. Those that make the run inconclusive come first.
+ * @param isOtherVersion whether chaos replaced the daemon version that the lab file requests
+ */
+export function findLogWarnings(
+  log: string,
+  patterns: WarningPatterns | undefined,
+  isOtherVersion = false,
+): readonly ServiceWarning[] {
   if (patterns === undefined) return [];
   const byMessage = new Map<string, ServiceWarning>();
   for (const line of log.split('\n')) {
@@ -32,7 +41,8 @@ export function findLogWarnings(log: string, patterns: WarningPatterns | undefin
     if (prefix === undefined) continue;
     const message = line.slice(prefix.length).trim();
     const [, severity = 'nothing'] = patterns.messages.find(([text]) => text.test(message)) ?? [];
-    if (severity !== 'nothing') byMessage.set(message, { message, makesRunInconclusive: severity === 'other-lab' });
+    const makesRunInconclusive = severity === 'other-lab' || (severity === 'rejected' && isOtherVersion);
+    if (severity !== 'nothing') byMessage.set(message, { message, makesRunInconclusive });
   }
   const warnings = [...byMessage.values()].sort(
     (a, b) => Number(b.makesRunInconclusive) - Number(a.makesRunInconclusive),

@@ -131,7 +131,8 @@ function startMariadb(node: TopologyNode, files: BoundFileReader): ImageStartPla
       stamp: /^(?:[\d-]+ +[\d:]+ \d+ )?\[(?:Warning|ERROR)\] /,
       messages: [
         [/[Cc]ouldn't load plugin|Can't open shared library/, 'other-lab'],
-        [/adjusted to|unknown (?:variable|option)|is ignored/, 'notice'],
+        [/unknown (?:variable|option)|is ignored|was removed/, 'rejected'],
+        [/adjusted to/, 'notice'],
       ],
     },
     readyPath: null,

@@ -24,7 +24,10 @@ export function planNginxStart(files: BoundFileReader, extraFiles: Readonly<Reco
         argv: ['/usr/sbin/nginx', '-g', 'daemon off;'],
         warningPatterns: {
           stamp: /^[\d/]+ [\d:]+ \[(?:warn|emerg)\] [\d#]+: /,
-          messages: [[/./, 'notice']],
+          messages: [
+            [/obsolete|not supported|unsupported|was built without/, 'rejected'],
+            [/./, 'notice'],
+          ],
         },
         readyPath: pidFile.replace(/^\/var\/run\//, '/run/'),
       },

@@ -75,7 +75,7 @@ function startPostgres(node: TopologyNode, files: BoundFileReader): ImageStartPl
         warningPatterns: {
           stamp: /^.*?\b(?:WARNING|LOG): +/,
           messages: [
-            [/^invalid configuration parameter|^unrecognized configuration/, 'notice'],
+            [/^invalid configuration parameter|^unrecognized configuration/, 'rejected'],
             [/^could not (?:bind|create listen socket)|^skipping missing/, 'notice'],
           ],
         },

@@ -114,7 +114,11 @@ function createCommandNotice(node: TopologyNode, message: string, advice: string
   return { key: 'cmd', message: `${message}. ${advice}, or ${describeAlternatives(node, ['cmd'])}`, otherLab: true };
 }
 
-function getPublicImage({ image, writtenImage = image }: TopologyNode): string | undefined {
+/** Returns the image that the lab file names, unless it is a built-in image. */
+export function getPublicImage({
+  image,
+  writtenImage = image,
+}: Pick<TopologyNode, 'image' | 'writtenImage'>): string | undefined {
   if (writtenImage === '' || parseImageRelease(writtenImage) !== undefined) return undefined;
   const isBuiltIn =
     findBuiltInImage(writtenImage)?.isExact === true &&

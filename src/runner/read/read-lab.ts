@@ -8,7 +8,7 @@ import { ImageMap } from '../../image/image-map.ts';
 import { builtInImageVersion, createPulledImageCheck } from '../../image/known-images.ts';
 import { readLabLock } from '../../image/lab-lock.ts';
 import { readPackageNames } from '../../image/package-names.ts';
-import { resolveBuiltInImage, getImageVersionNotices } from '../../image/resolve.ts';
+import { resolveBuiltInImage, getImageVersionNotices, withVersionAdvice } from '../../image/resolve.ts';
 import { listUsableImages } from '../../image/store.ts';
 import type { ImageManifest } from '../../image/manifest.ts';
 import { readTopology } from '../../lab/clab/read-topology.ts';
@@ -107,5 +107,6 @@ export function readLab(
     ...getServiceNotices(topology),
     ...getReplacementNotices(topology),
   ];
-  return { text, topology: withNodePositions({ ...topology, notHonoured }, path) };
+  const nodes = topology.nodes.map((node) => withVersionAdvice(node, builtInImageVersion, driver));
+  return { text, topology: withNodePositions({ ...topology, nodes, notHonoured }, path) };
 }

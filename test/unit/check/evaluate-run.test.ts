@@ -111,7 +111,8 @@ describe('the combined outcome of a run', () => {
     ['a daemon that ignored part of its configuration', { ...passingRun, more: [ignoredConfig] }, healthyHostEvents, 'inconclusive', /setup was incomplete: r1: keepalived: Disabling/],
     ['a failed check when a daemon ignored part of its configuration', { ...failingRun, more: [ignoredConfig] }, healthyHostEvents, 'inconclusive', /setup was incomplete: r1: keepalived: Disabling/],
     ['a failed check after a failed setup command', { ...failingRun, more: [setupFailure('ip link add x type gre: exit code 2: no key')] }, healthyHostEvents, 'inconclusive', /setup was incomplete: r1: ip link add/],
-    ['a configuration warning when a daemon restarts', { ...passingRun, more: [{ ...ignoredConfig, t: S }] }, healthyHostEvents, 'pass', /passed/],
+    ['a daemon that ignored part of its configuration in a later boot', { ...passingRun, more: [{ ...ignoredConfig, t: S }] }, healthyHostEvents, 'inconclusive', /r1 \(after a restart\): keepalived/],
+    ['a setup command that failed in a later boot', { ...passingRun, more: [{ ...setupFailure('mkdir /data/x: exit code 1: File exists'), t: S }] }, healthyHostEvents, 'inconclusive', /r1 \(after a restart\): mkdir/],
     ['a configuration warning that is not specific to this lab', { ...passingRun, more: [setupFailure('nginx: conflicting server name', 'configuration')] }, healthyHostEvents, 'pass', /passed/],
     ['a lab that never became ready after a daemon ignored part of its configuration', { ...passingRun, ready: false, reason: 'never-ready', more: [ignoredConfig] }, healthyHostEvents, 'inconclusive', /; the lab setup was incomplete: r1: keepalived/],
     ['a scenario without checks', { ...passingRun, checks: [] }, healthyHostEvents, 'pass', /has no checks/],
@@ -430,5 +431,27 @@ describe('node faults', () => {
     const result = evaluateRun({ ...run, driver: 'attach' }, events, healthyHostEvents);
     assert.equal(result.outcome, 'not-clean');
     assert.deepEqual(result.clean, { outcome: 'not-clean', left: [restartProblem] });
+  });
+});
+
+describe('a size limit next to burst loss', () => {
+  /** 40 large packets stayed just below the limit of step `cut`, while netem lost packets in step `bursts`. */
+  function evaluateWithLoss(lost: number, burstTimes = [10, 70], overrides = {}) {
+    const spec = withMeasurement({ asked: 1, measured: null, seen: 0, hit: 0, near: 40, ...overrides });
+    const [dose] = spec.more;
+    const loss = { ...dose, step: 'bursts', quantity: 'impair', asked: null, seen: 100, hit: lost, near: undefined };
+    return evaluate({ ...spec, steps: { ...spec.steps, bursts: burstTimes }, more: [dose, loss] });
+  }
+
+  it('is not verified if netem may have lost all large packets', () => {
+    const { outcome, reason } = evaluateWithLoss(40);
+    assert.equal(outcome, 'inconclusive');
+    assert.match(reason, /step 'cut'.*another fault on the link may have lost all large packets/);
+  });
+
+  it('is verified if a large packet got through or was dropped by the limit', () => {
+    assert.equal(evaluateWithLoss(39).outcome, 'pass');
+    assert.equal(evaluateWithLoss(100, [62, 70]).outcome, 'pass');
+    assert.equal(evaluateWithLoss(100, [10, 70], { seen: 5, hit: 5, measured: 1 }).outcome, 'pass');
   });
 });

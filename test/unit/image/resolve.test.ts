@@ -5,6 +5,7 @@ import {
   resolveContainerImage,
   upstreamVersion,
   getImageVersionNotices,
+  withVersionAdvice,
 } from '../../../src/image/resolve.ts';
 import type { Topology } from '../../../src/lab/topology.ts';
 
@@ -102,5 +103,23 @@ describe('built-in image resolution', () => {
   it('extracts the upstream version', () => {
     const packaged = ['8.4.4-1.1~deb12u2', '1:2.2.7-1+b2', '2.4.72-1~deb12u1', '0.17+2.4-2'];
     assert.deepEqual(packaged.map(upstreamVersion), ['8.4.4', '2.2.7', '2.4.72', '0.17']);
+  });
+});
+
+describe('withVersionAdvice', () => {
+  const getAdvice = (image) => withVersionAdvice(node(image, 'frr'), lookUpVersion).versionAdvice;
+
+  it('marks a node whose requested version is different or unknown', () => {
+    assert.equal(
+      getAdvice('frrouting/frr:9.1.0'),
+      'chaos ran frr 8.4.4 instead of frrouting/frr:9.1.0; choose a version with --image frrouting/frr:9.1.0=frr@RELEASE: frr@bookworm is 8.4.4, frr@trixie is 10.3',
+    );
+    for (const image of ['frrouting/frr:7.5', 'frrouting/frr:latest', 'acme/router'])
+      assert.ok(getAdvice(image), image);
+  });
+
+  it('leaves a node alone if it runs the requested version', () => {
+    for (const image of ['frrouting/frr:8.4', 'chaos/frr', 'frr@trixie'])
+      assert.equal(getAdvice(image), undefined, image);
   });
 });

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { closeSync, openSync, writeFileSync } from 'node:fs';
+import { runExecLines } from '../../../src/lab/exec-lines.ts';
+import { planFrrStart } from '../../../src/service/frr-start.ts';
 import { startServices } from '../../../src/lab/node-services.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
@@ -93,4 +95,31 @@ describe('node services', () => {
     it(`classifies the exit of ${name} with ${exitStatus.signal ?? exitStatus.code}`, async () => {
       assert.deepEqual(await warningsAfterExit(name, exitStatus, log), expected === undefined ? [] : [expected]);
     });
+
+  it('makes the run inconclusive if a replaced FRR version rejects a line, and gives its reason', async () => {
+    const stderr = 'line 7: Failure to communicate[13] to bgpd, line:  neighbor 10.0.0.2 local-as 64900';
+    const load = async (versionAdvice) => {
+      const events = [];
+      const topology = { exec: [], versionAdvice };
+      const exec = (argv) =>
+        Promise.resolve({ argv, code: 13, signal: null, stdout: '% Cannot have local-as', stderr });
+      const plan = { ...planFrrStart(topology, () => ''), services: [] };
+      await startServices({ name: 'r1', topology, exec }, plan, { onEvent: (event) => events.push(event) });
+      return events.map(({ message, otherLab }) => [message, otherLab]);
+    };
+    const message = `vtysh -b: exit code 13: ${stderr}\n% Cannot have local-as`;
+    assert.deepEqual(await load(undefined), [[message, undefined]]);
+    assert.deepEqual(await load('use another version'), [[`${message} (use another version)`, true]]);
+  });
+
+  it('does not report an exec line that a power-off has killed', async () => {
+    const exec = (argv) => Promise.resolve({ argv, code: null, signal: 'SIGKILL', stdout: '', stderr: '' });
+    const countNotices = async (isOn) => {
+      const events = [];
+      const node = { name: 'r1', topology: { exec: [['sleep', '9']] }, power: { isOn }, exec };
+      await runExecLines(node, { onEvent: (event) => events.push(event) });
+      return events.length;
+    };
+    assert.deepEqual([await countNotices(true), await countNotices(false)], [1, 0]);
+  });
 });

@@ -18,12 +18,18 @@ const node: TopologyNode = {
 };
 
 /** Returns the warnings in a log, prefixed with 'x' if they make the run inconclusive and '-' otherwise. */
-function classifyLog(image: string, service: string, log: string, files = {}): readonly string[] {
+function classifyLog(
+  image: string,
+  service: string,
+  log: string,
+  files = {},
+  isOtherVersion = false,
+): readonly string[] {
   const bound = new Map(Object.entries({ '/etc/haproxy/haproxy.cfg': '', ...files }));
   const { services = [] } = images[image]?.start(node, [], (path) => bound.get(path)) ?? {};
   const spec = services.find(({ name }) => name === service);
   assert.ok(spec?.warningPatterns, service);
-  return findLogWarnings(log, spec.warningPatterns).map(
+  return findLogWarnings(log, spec.warningPatterns, isOtherVersion).map(
     ({ message, makesRunInconclusive }) => `${makesRunInconclusive ? 'x' : '-'} ${message}`,
   );
 }
@@ -119,4 +125,21 @@ Tue Nov 14 22:13:20 2023: NOTICE: setting config option max_auto_priority should
     const all = findLogWarnings(lines, { stamp: /^a /, messages }).map(({ message }) => message);
     assert.deepEqual(all, ['8', '0', '1', '2', '3', '4 more lines like these in its log']);
   });
+
+  for (const [image, line, isRejected] of [
+    ['keepalived', "Tue Nov 14 22:13:20 2023: (Line 16) number '300' outside range [1, 255]", true],
+    [
+      'haproxy',
+      "[WARNING]  (2) : config : 'option forwardfor' ignored for frontend 'f' as it requires HTTP mode.",
+      true,
+    ],
+    ['haproxy', "[WARNING]  (2) : config : missing timeouts for frontend 'f'.", false],
+    ['mariadb', "2026-12-20 14:52:09 0 [Warning] mariadbd: unknown variable 'loose-new_option=1'", true],
+    ['nginx', '2026/12/20 14:52:07 [warn] 2#2: the "http2_idle_timeout" directive is obsolete', true],
+    ['nginx', '2026/12/20 14:52:07 [warn] 2#2: conflicting server name "x" on 0.0.0.0:80, ignored', false],
+  ] as const)
+    it(`${isRejected ? 'blames' : 'does not blame'} a replaced version of ${image} for: ${line.slice(-40)}`, () => {
+      const marks = [false, true].map((isOtherVersion) => classifyLog(image, image, line, {}, isOtherVersion)[0][0]);
+      assert.deepEqual(marks, ['-', isRejected ? 'x' : '-']);
+    });
 });
