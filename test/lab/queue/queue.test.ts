@@ -85,6 +85,14 @@ describe('a queue', () => {
     assert.equal(worker.output.match(/^pass /gm).length, 6);
   });
 
+  it('takes a run that reaches its wall-limit for a result, and not for a shutdown', async () => {
+    const bed = testbed();
+    await bed.startWorker('w');
+    writeFileSync(bed.path('pair.yml'), `${bed.read('pair.yml')}wall-limit: 1s\n`);
+    assert.match(await bed.chaos(`${ENDLESS_RUN} --out out`, 2), /reached its 'wall-limit' of 1 s/);
+    assert.equal(JSON.parse(bed.read('out/report.json')).run.endReason, 'wall-limit');
+  });
+
   it('lets a worker finish its run at SIGTERM', async () => {
     const bed = testbed();
     const worker = await bed.startWorker('w', '--heartbeat 3s');
