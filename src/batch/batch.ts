@@ -6,6 +6,7 @@ import type { RunFile } from '../events/run-file.ts';
 import { silentProgress, type Caller, type RunProgress } from '../runner/caller.ts';
 import { Interrupts } from '../runner/interrupts.ts';
 import { estimateDemand } from '../runner/machine-capacity.ts';
+import { findBatchId } from './batch-id.ts';
 import { BatchDirectory, type ExpectedRun } from './batch-directory.ts';
 import type { BatchEvent, BatchResult, MissingResult } from './events.ts';
 import type { BatchLink, ExecutedRun, Executor } from './executor.ts';
@@ -26,6 +27,8 @@ export interface BatchOptions {
   readonly retries?: number | undefined;
   /** The start time that all runs record as the time of their command. Default: the start of each run. */
   readonly invokedAt?: string | undefined;
+  /** The CI run that all runs record. Default: from the environment. */
+  readonly batchId?: string | undefined;
   readonly onEvent?: ((event: BatchEvent) => void) | undefined;
   /** Creates the listener for the live progress of a run. */
   readonly createProgress?: (request: BatchRequest, run: RunFile, nowMs?: () => number) => Promise<RunProgress>;
@@ -208,7 +211,9 @@ export class Batch {
   async #runWithRetries(request: BatchRequest, executor: Executor, options: SubmitOptions): Promise<ExecutedRun> {
     const { caller, retries = 0, createProgress } = { ...this.#options, ...options };
     const invokedAt = request.run.invokedAt ?? this.#directory?.resumedInvokedAt ?? this.#options.invokedAt;
-    const datedRequest = invokedAt === undefined ? request : { ...request, run: { ...request.run, invokedAt } };
+    const batchId = findBatchId(this.#options.batchId, caller.environment);
+    const origin = { ...(invokedAt !== undefined && { invokedAt }), ...(batchId !== undefined && { batchId }) };
+    const datedRequest = { ...request, run: { ...request.run, ...origin } };
     let directory =
       this.#directory?.getRunPath(request.run.name) ?? options.directory ?? this.#options.singleRunDirectory;
     for (let retry = 1; ; retry++) {

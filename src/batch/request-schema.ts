@@ -62,6 +62,7 @@ export const runRequestSchema = z.strictObject({
   keepsFrames: z.boolean().optional(),
   command: z.array(z.string()),
   invokedAt: z.iso.datetime().optional(),
+  batchId: z.string().optional(),
 });
 
 export const requestFileSchema = z.strictObject({ name: z.string(), digest: digestSchema });

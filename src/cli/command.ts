@@ -9,6 +9,8 @@ export interface Command<A = unknown> extends CommandSyntax, LabHostSupport {
   readonly name: string;
   readonly about: string;
   readonly examples: readonly (readonly [command: string, description: string])[];
+  /** Called before the arguments are parsed, so also if they are invalid. */
+  onInvoke?(argv: readonly string[], io: Io): void;
   /**
    * Validates arguments and removes old results. It runs before the SSH connection, which may prompt for a password or
    * fail.

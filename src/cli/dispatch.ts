@@ -72,6 +72,7 @@ async function runCommand(path: string, command: Command, argv: readonly string[
     io.out(formatCommandHelp(path, command));
     return EXIT.pass;
   }
+  command.onInvoke?.(ownArgs, io);
   const { args, labHosts } = splitLabHostOptions(command, parseArgv(command, argv));
   await command.prepare?.(args, io);
   if (labHosts.length === 0) return command.run(args, io);

@@ -5,9 +5,8 @@ import type { RunSet } from '../history/gate.ts';
 import { selectLatestResults, withoutReplays } from '../history/latest-results.ts';
 import { groupIntoBatches, type RunBatch } from '../history/batches.ts';
 import { exists } from '../linux/fs/read-or-default.ts';
-import { HISTORY_FILE, readHistoryLines } from '../runner/history-file.ts';
+import { HISTORY_FILE, readHistoryLines, type HistoryLines } from '../runner/history-file.ts';
 import { findHistory, type FoundHistory } from '../runner/read-history.ts';
-import type { NotRun } from '../history/history-data.ts';
 import { holdsRun } from '../runner/bound/bound-entries.ts';
 import { findDashboardAbove } from '../runner/link-dashboard.ts';
 
@@ -15,13 +14,15 @@ import { findDashboardAbove } from '../runner/link-dashboard.ts';
  * Loads the runs that a selector names. `reports` selects all runs in the directory. `reports@last`, `reports@previous`
  * and `reports@2026-12-20` select by batch, and `reports@earlier` selects all batches except the last. A batch counts
  * even if none of its scenarios could run.
+ * @param isVisible limits the commands, by their `invokedAt` time
  * @throws ChaosError 'not-found', 'usage'
  */
-export function selectRuns(selector: string): RunSet {
+export function selectRuns(selector: string, isVisible: (invokedAt: string) => boolean = () => true): RunSet {
   const { directory, batch } = parseRunSelector(selector);
   const history = findHistory(directory);
-  const notRun = [...(history.data.notRun ?? []), ...findNotRunAbove(directory, history)];
-  const runs = withoutReplays(history.data.runs);
+  const above = readHistoryAbove(directory, history);
+  const notRun = [...(history.data.notRun ?? []), ...above.notRun].filter(({ invokedAt }) => isVisible(invokedAt));
+  const runs = withoutReplays(history.data.runs).filter(({ invokedAt }) => isVisible(invokedAt));
   const batches = groupIntoBatches(runs, notRun);
   if (batches.length === 0) throw noRunsError(directory);
   const selected = batch === undefined ? batches : selectBatches(batches, batch);
@@ -38,20 +39,27 @@ export function selectRuns(selector: string): RunSet {
   return {
     runs: selectedRuns,
     notRun: selectLatestResults({ runs: selectedRuns, notRun: notRun.filter(isSelected) }).notRun,
-    unreadable: newestBatch === undefined ? [] : describeUnreadableRecords(directory, history, newestBatch),
+    records: [...(history.data.records ?? []), ...above.records].filter(isSelected),
+    unreadable:
+      newestBatch === undefined ? [] : describeUnreadableRecords(directory, history, newestBatch.commandStartTimes),
   };
 }
 
 /**
- * Returns the runs that the commands in a batch directory could not make. They are recorded only in the history file of
- * the dashboard, which may be in a directory further up.
+ * Returns the results of the commands in a batch directory that are in no report. They are recorded only in the history
+ * file of the dashboard, which may be in a directory further up.
  */
-function findNotRunAbove(directory: string, { data }: FoundHistory): readonly NotRun[] {
-  if (holdsRun(directory) || exists(join(directory, HISTORY_FILE))) return [];
-  const root = findDashboardAbove(directory);
-  if (root === undefined) return [];
+function readHistoryAbove(directory: string, { data }: FoundHistory): Pick<HistoryLines, 'notRun' | 'records'> {
+  const root = exists(join(directory, HISTORY_FILE)) ? undefined : findDashboardAbove(directory);
+  if (root === undefined) return { notRun: [], records: [] };
+  const { notRun, records } = readHistoryLines(root);
   const commands = new Set(data.runs.map(({ invokedAt }) => invokedAt));
-  return readHistoryLines(root).notRun.filter(({ invokedAt }) => commands.has(invokedAt));
+  const isOwn = ({ invokedAt }: { invokedAt: string }): boolean => commands.has(invokedAt);
+  if (!holdsRun(directory)) return { notRun: notRun.filter(isOwn), records: records.filter(isOwn) };
+  return {
+    notRun: [],
+    records: records.filter((record) => isOwn(record) && record.scenario === data.runs[0]?.scenario),
+  };
 }
 
 export function noRunsError(directory: string): ChaosError {
@@ -77,10 +85,14 @@ function missingBatchError(directory: string, name: string, batches: readonly Ru
   });
 }
 
-/** Describes the damaged records that may belong to the newest batch or to a newer one. */
-function describeUnreadableRecords(directory: string, history: FoundHistory, newestBatch: RunBatch): readonly string[] {
+/** Describes the damaged records that may belong to the given commands or to newer ones. */
+export function describeUnreadableRecords(
+  directory: string,
+  history: FoundHistory,
+  commands: readonly string[],
+): readonly string[] {
   const lines = history.storedLines.unreadable
-    .filter(({ nextInvokedAt }) => nextInvokedAt === undefined || newestBatch.commandStartTimes.includes(nextInvokedAt))
+    .filter(({ nextInvokedAt }) => nextInvokedAt === undefined || commands.includes(nextInvokedAt))
     .map(({ lineNumber }) => `${join(directory, HISTORY_FILE)}:${lineNumber}`);
   const [firstLine] = lines;
   const more = lines.length > 1 ? ` (and ${lines.length - 1} more lines)` : '';

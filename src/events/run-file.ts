@@ -65,6 +65,8 @@ export interface RunFile {
   readonly startedAt: string;
   /** When the command that includes this run started, in ISO 8601. Absent in files of older versions. */
   readonly invokedAt?: string;
+  /** The ID of the CI run that requested this run, if there was one. */
+  readonly batchId?: string | undefined;
   /** The exact command that repeats the run. */
   readonly command: readonly string[];
   readonly noFaults: boolean;

@@ -23,8 +23,8 @@ const MAX_GAP_MS = 3600_000;
 type BatchMember = Pick<NotRun, 'scenario' | 'file' | 'variant' | 'seed' | 'invokedAt'>;
 
 /**
- * Returns the batches, oldest first. A command joins the previous batch if that batch was active within the last hour
- * and the command repeats none of its runs.
+ * Returns the batches, oldest first. A command joins the previous batch if that batch was active within the last hour,
+ * is not from another CI run, and has none of the command's runs.
  */
 export function groupIntoBatches(runs: readonly RunEntry[], notRun: readonly NotRun[] = []): readonly RunBatch[] {
   const commands = new Map<string, { readonly keys: Set<string>; endMs: number }>();
@@ -35,6 +35,7 @@ export function groupIntoBatches(runs: readonly RunEntry[], notRun: readonly Not
   };
   for (const run of runs) addToCommand(run, Date.parse(run.startedAt) + (run.wallMs ?? 0));
   for (const entry of notRun) addToCommand(entry, Date.parse(entry.invokedAt));
+  const ids = new Map(runs.map(({ invokedAt, batchId }) => [invokedAt, batchId]));
   const batches: { startedAt: string; commandStartTimes: string[] }[] = [];
   let keys = new Set<string>();
   let endMs = -Infinity;
@@ -42,7 +43,9 @@ export function groupIntoBatches(runs: readonly RunEntry[], notRun: readonly Not
     const batch = batches.at(-1);
     const isWithinGap = Date.parse(invokedAt) - endMs < MAX_GAP_MS;
     const isRepeated = [...command.keys].some((key) => keys.has(getConflictingKey(key)));
-    if (batch !== undefined && isWithinGap && !isRepeated) {
+    const [id, earlierId] = [ids.get(invokedAt), ids.get(batch?.startedAt ?? '')];
+    const isOtherCiRun = id !== undefined && earlierId !== undefined && id !== earlierId;
+    if (batch !== undefined && isWithinGap && !isRepeated && !isOtherCiRun) {
       batch.commandStartTimes.push(invokedAt);
       for (const key of command.keys) keys.add(key);
     } else {

@@ -1,8 +1,8 @@
 import { groupBy } from '../collections/group-by.ts';
 import { unique } from '../collections/lists.ts';
-import type { PackedHistory, DashboardRun } from './packed-history.ts';
+import type { PackedCheck, PackedHistory, DashboardRun } from './packed-history.ts';
 
-/** The possible states of a dashboard cell, most severe first. A cell takes the most severe state of its runs. */
+/** The possible states of a dashboard cell, most severe first. A cell takes the most severe state of its runs and checks. */
 export const CELL_STATES_BY_SEVERITY = [
   'not-clean',
   'fail',
@@ -23,6 +23,8 @@ export interface DashboardCell {
   readonly runs: readonly DashboardRun[];
   /** The reasons why some runs did not start. */
   readonly notRun: readonly string[];
+  /** The checks over several runs that did not pass. */
+  readonly checks: readonly PackedCheck[];
 }
 
 export function getRunState(run: DashboardRun): DashboardCellState {
@@ -51,26 +53,34 @@ export function createDashboardCell(
   batch: number,
   runs: readonly DashboardRun[],
   notRun: readonly string[],
+  checks: readonly PackedCheck[],
 ): DashboardCell {
   const sorted = runs.toSorted((a, b) => compareBySeverity(getRunState(a), getRunState(b)));
-  const states = [...sorted.map(getRunState), ...(notRun.length > 0 ? (['not-run'] as const) : [])];
-  return { row, batch, state: states.sort(compareBySeverity)[0] ?? 'not-run', runs: sorted, notRun };
+  const states = [
+    ...sorted.map(getRunState),
+    ...checks.map(({ state }) => state),
+    ...(notRun.length > 0 ? (['not-run'] as const) : []),
+  ];
+  return { row, batch, state: states.sort(compareBySeverity)[0] ?? 'not-run', runs: sorted, notRun, checks };
 }
 
 /** Returns the cells of each row, oldest first. */
 export function buildDashboardGrid(
   runs: readonly DashboardRun[],
-  { notRun, texts }: Pick<PackedHistory, 'notRun' | 'texts'>,
+  { notRun, texts, checks }: Pick<PackedHistory, 'notRun' | 'texts' | 'checks'>,
 ): ReadonlyMap<number, readonly DashboardCell[]> {
   const toKey = (row: number, batch: number): string => `${batch} ${row}`;
   const runsByKey = groupBy(runs, ({ row, batch }) => toKey(row, batch));
   const notRunByKey = groupBy(notRun, ([row, batch]) => toKey(row, batch));
-  const cells = unique([...runsByKey.keys(), ...notRunByKey.keys()]).map((key): DashboardCell => {
-    const [batch = -1, row = -1] = key.split(' ').map(Number);
-    const lastRunBySeed = new Map((runsByKey.get(key) ?? []).map((run) => [run.seed, run]));
-    const reasons = (notRunByKey.get(key) ?? []).map(([, , reason]) => texts[reason] ?? '');
-    return createDashboardCell(row, batch, [...lastRunBySeed.values()], reasons);
-  });
+  const checksByKey = groupBy(checks, ({ row, batch }) => toKey(row, batch));
+  const cells = unique([...runsByKey.keys(), ...notRunByKey.keys(), ...checksByKey.keys()]).map(
+    (key): DashboardCell => {
+      const [batch = -1, row = -1] = key.split(' ').map(Number);
+      const lastRunBySeed = new Map((runsByKey.get(key) ?? []).map((run) => [run.seed, run]));
+      const reasons = (notRunByKey.get(key) ?? []).map(([, , reason]) => texts[reason] ?? '');
+      return createDashboardCell(row, batch, [...lastRunBySeed.values()], reasons, checksByKey.get(key) ?? []);
+    },
+  );
   cells.sort((a, b) => a.batch - b.batch);
   return groupBy(cells, ({ row }) => row);
 }

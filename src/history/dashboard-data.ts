@@ -26,7 +26,7 @@ export interface DashboardData extends PackedHistory {
 
 export function buildDashboardData(data: HistoryData, latest: LatestResults): DashboardData {
   const runs = limitRuns(data.runs, new Set([...latest.runs, ...latest.running]));
-  const packed = packHistory({ ...data, runs });
+  const packed = packHistory({ ...data, runs }, latest.checks);
   const indexes = new Map(runs.map((run, i) => [run, i]));
   const toIndexes = (selected: readonly RunEntry[]): number[] => selected.flatMap((run) => indexes.get(run) ?? []);
 
@@ -62,7 +62,7 @@ function limitRuns(runs: readonly RunEntry[], latest: ReadonlySet<RunEntry>): Ru
  * several batches. The cell gets the newest of these batches.
  */
 export function getLatestCells(
-  { latest, texts }: DashboardData,
+  { latest, texts, checks }: DashboardData,
   runs: readonly DashboardRun[],
 ): ReadonlyMap<number, DashboardCell> {
   const runsByRow = groupBy(
@@ -70,15 +70,20 @@ export function getLatestCells(
     ({ row }) => row,
   );
   const notRun = groupBy(latest.notRun, ([row]) => row);
+  const checksByRow = groupBy(
+    checks.filter(({ isLatest }) => isLatest),
+    ({ row }) => row,
+  );
   return new Map(
-    unique([...runsByRow.keys(), ...notRun.keys()]).map((row) => {
+    unique([...runsByRow.keys(), ...notRun.keys(), ...checksByRow.keys()]).map((row) => {
       const [rowRuns, rowNotRun] = [runsByRow.get(row) ?? [], notRun.get(row) ?? []];
+      const rowChecks = checksByRow.get(row) ?? [];
       const batch = Math.max(
-        maxOf(rowRuns.map((run) => run.batch)),
+        maxOf([...rowRuns, ...rowChecks].map((item) => item.batch)),
         maxOf(rowNotRun.map(([, notRunBatch]) => notRunBatch)),
       );
       const reasons = rowNotRun.map(([, , reason]) => texts[reason] ?? '');
-      return [row, createDashboardCell(row, batch, rowRuns, reasons)];
+      return [row, createDashboardCell(row, batch, rowRuns, reasons, rowChecks)];
     }),
   );
 }

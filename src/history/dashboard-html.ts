@@ -28,6 +28,9 @@ function renderNoscriptList({ runs }: LiveHistory, latest: LatestResults, title:
     [
       ...latest.runs.map(({ scenario, outcome }) => ({ scenario, state: outcome })),
       ...latest.notRun.map(({ scenario }) => ({ scenario, state: 'not-run' as const })),
+      ...latest.checks.flatMap(({ check: { scenario, outcome } }) =>
+        outcome === 'skipped' ? [] : { scenario, state: outcome },
+      ),
     ],
     latest.running.map(({ scenario }) => scenario),
   );

@@ -1,7 +1,7 @@
 import { formatCount } from '../check/format.ts';
 import { sanitizeStrings } from '../report/sanitize-strings.ts';
 import { formatRenameLines } from './comparison-summary.ts';
-import { countSharedRuns, excludeCandidateRuns, type GateFinding, type GateResult, type RunSet } from './gate.ts';
+import { excludeCandidateRuns, type GateFinding, type GateResult, type RunSet } from './gate.ts';
 import { joinLineBlocks } from '../report/paint.ts';
 
 const HEADLINES: Readonly<Record<GateResult['outcome'], string>> = {
@@ -21,12 +21,7 @@ export function formatComparedSets(baseline: RunSet, candidate: RunSet): string 
   };
   const effectiveBaseline = excludeCandidateRuns(baseline, candidate);
   const excludedCount = baseline.runs.length - effectiveBaseline.runs.length;
-  const sharedCount = countSharedRuns(effectiveBaseline, candidate);
-  const notes = [
-    ...(excludedCount > 0 ? [`${formatCount(excludedCount, 'run')} from the tested commands left out`] : []),
-    ...(sharedCount > 0 ? [`includes ${formatCount(sharedCount, 'tested run')} with no other baseline`] : []),
-  ];
-  const note = notes.length === 0 ? '' : ` (${notes.join('; ')})`;
+  const note = excludedCount === 0 ? '' : ` (${formatCount(excludedCount, 'run')} from the tested commands left out)`;
   return `tested    ${describeRunSet(candidate)}\nbaseline  ${describeRunSet(effectiveBaseline)}${note}\n`;
 }
 

@@ -1,6 +1,8 @@
+import { decide } from '../check/decide.ts';
 import { formatCount } from '../check/format.ts';
 import { groupBy } from '../collections/group-by.ts';
 import { unique } from '../collections/lists.ts';
+import { includesVariants, selectLatestChecks, type BatchRecord } from './batch-records.ts';
 import { compareRuns, groupRunsByScenario, type CompareOptions } from './compare.ts';
 import { formatCheckChange } from './comparison-summary.ts';
 import { formatScenarioName, type CheckCount, type RunComparison, type RenamedCheck } from './comparison.ts';
@@ -44,7 +46,8 @@ export interface RunSet {
   /** Sorted with the oldest first. */
   readonly runs: readonly RunEntry[];
   readonly notRun: readonly NotRun[];
-  /** The records that may belong to this set but cannot be read, each with its location and the reason. */
+  readonly records?: readonly BatchRecord[];
+  /** The reasons why results may be missing from this set, such as a damaged line of the history file. */
   readonly unreadable: readonly string[];
 }
 
@@ -59,10 +62,12 @@ export function evaluateGate(givenBaseline: RunSet, givenCandidate: RunSet, opti
   const baseline = { ...filteredBaseline, runs: filteredBaseline.runs.map(applyCheckRenames) };
   const candidate = { ...givenCandidate, runs: givenCandidate.runs.map(applyCheckRenames) };
   const comparison = compareRuns(baseline.runs, candidate.runs, options);
+  const batchChecks = compareBatchChecks(baseline, candidate);
   const allFindings = [
     ...findObjections(comparison),
     ...findRecentObjections(baseline.runs, candidate.runs, options),
     ...findLastingObjections(baseline.runs, candidate.runs, options),
+    ...batchChecks.objections,
   ];
   // Each check or measure is listed once, with its most severe finding.
   const objections = [...groupBy(allFindings, getFindingKey).values()].flatMap(
@@ -75,8 +80,8 @@ export function evaluateGate(givenBaseline: RunSet, givenCandidate: RunSet, opti
   const worse = selectFindings(true);
   const unknown = [
     ...findAbsentRuns(baseline, candidate),
+    ...findSelfComparisons(givenBaseline, givenCandidate),
     ...findUnmatchedScenarios(comparison, baseline, candidate),
-    ...findSelfComparisons(filteredBaseline, givenCandidate),
     ...findIncompleteScenarios(comparison),
     ...selectFindings(false),
   ];
@@ -86,12 +91,75 @@ export function evaluateGate(givenBaseline: RunSet, givenCandidate: RunSet, opti
   const details = {
     worse,
     unknown,
-    stillFailing: selectAcceptedChecks(({ failed }) => failed > 0),
+    stillFailing: [...selectAcceptedChecks(({ failed }) => failed > 0), ...batchChecks.stillFailing],
     expectedFailures: selectAcceptedChecks(({ failed, known }) => failed === 0 && known > 0),
     renamed: findRenamedChecks(allRuns),
   };
-  if (worse.length > 0) return { outcome: 'worse', ...details };
-  return { outcome: unknown.length > 0 ? 'unknown' : 'nothing-worse', ...details };
+  // Each scenario on either side is a claim. Only a comparison, or the pass of a new scenario, is evidence for it.
+  const findings = [
+    ...[...comparison.scenarios, ...comparison.onlyAfter].map((name) => ({
+      claim: formatScenarioName(name),
+      verdict: 'pass' as const,
+      cause: null,
+    })),
+    ...worse.map((cause) => ({ claim: cause.scenario, verdict: 'fail' as const, cause })),
+    ...unknown.map((cause) => ({ claim: cause.scenario, verdict: 'inconclusive' as const, cause })),
+  ];
+  const ids = unique([...comparison.onlyBefore.map(formatScenarioName), ...findings.map(({ claim }) => claim)]);
+  const { verdict } = decide<{ id: string }, GateFinding | null>(
+    ids.map((id) => ({ id })),
+    findings,
+  );
+  return { outcome: GATE_OUTCOMES[verdict], ...details };
+}
+
+const GATE_OUTCOMES = { pass: 'nothing-worse', fail: 'worse', inconclusive: 'unknown' } as const;
+
+/** Applies the rules for the checks of a run to the `reached` and `compare` checks, which have one result per batch. */
+function compareBatchChecks(
+  baseline: RunSet,
+  { runs, records = [] }: RunSet,
+): { readonly objections: readonly ClassifiedFinding[]; readonly stillFailing: readonly GateFinding[] } {
+  const [before = [], after = []] = [baseline.records ?? [], records].map((side) =>
+    selectLatestChecks(side).filter(({ check }) => check.kind !== 'gate'),
+  );
+  const earlierChecks = (baseline.records ?? []).flatMap(({ checks }) => checks);
+  const objections: ClassifiedFinding[] = records.flatMap(({ scenario, distrusted }) =>
+    distrusted.map(({ variant, reason }) => ({
+      scenario: formatScenarioName({ scenario, variant }),
+      what: 'runs',
+      kind: 'suspect',
+      why: reason,
+    })),
+  );
+  const stillFailing: GateFinding[] = [];
+  for (const { scenario, name: what, outcome, reason } of after.map(({ check }) => check)) {
+    if (outcome === 'pass') continue;
+    const outcomes = earlierChecks.flatMap((check) =>
+      check.scenario === scenario && check.name === what ? check.outcome : [],
+    );
+    if (outcome !== 'fail') objections.push({ scenario, what, kind: 'suspect', why: `inconclusive: ${reason}` });
+    else if (outcomes.includes('pass'))
+      objections.push({ scenario, what, kind: 'worse', why: `passed in the baseline, and fails now: ${reason}` });
+    else if (outcomes.includes('fail')) stillFailing.push({ scenario, what, why: reason });
+    else
+      objections.push({
+        scenario,
+        what,
+        kind: 'suspect',
+        why: `failed, and the baseline has no result for it: ${reason}`,
+      });
+  }
+  for (const {
+    check: { scenario, name: what },
+    record,
+  } of before) {
+    const variants = runs.flatMap((run) => (run.scenario === scenario ? [run.variant] : []));
+    const isTested = after.some(({ check }) => check.scenario === scenario && check.name === what);
+    if (isTested || !includesVariants(variants, record.variants)) continue;
+    objections.push({ scenario, what, kind: 'suspect', why: 'it was not evaluated, although the baseline has it' });
+  }
+  return { objections, stillFailing };
 }
 
 /** Selects checks by their results in the tested runs. */
@@ -105,18 +173,20 @@ function selectChecks({ scenarios }: RunComparison, predicate: (after: CheckCoun
 
 /**
  * Removes the tested runs from the baseline, along with the other runs of the same scenario and command. Comparing a
- * run with itself proves nothing. Exception: if a scenario has no other baseline runs and all its runs pass, they are
- * kept.
+ * run with itself proves nothing.
  */
 export function excludeCandidateRuns(baseline: RunSet, candidate: RunSet): RunSet {
   const isTested = createMembershipTest(candidate);
   const runs = [...groupBy(baseline.runs, getVariantKey).values()].flatMap((group) => {
-    const shared = group.filter(isTested);
-    const commands = new Set(shared.map(({ invokedAt }) => invokedAt));
-    const others = group.filter(({ invokedAt }) => !commands.has(invokedAt));
-    return others.length === 0 && shared.every(({ outcome }) => outcome === 'pass') ? group : others;
+    const commands = new Set(group.filter(isTested).map(({ invokedAt }) => invokedAt));
+    return group.filter(({ invokedAt }) => !commands.has(invokedAt));
   });
-  return { ...baseline, runs };
+  const testedCommands = new Set(candidate.runs.map(({ invokedAt }) => invokedAt));
+  return {
+    ...baseline,
+    runs,
+    records: (baseline.records ?? []).filter(({ invokedAt }) => !testedCommands.has(invokedAt)),
+  };
 }
 
 function createMembershipTest({ runs }: RunSet): (run: RunEntry) => boolean {
@@ -129,22 +199,18 @@ function getRunKey(run: RunEntry): string {
 }
 
 /**
- * Finds scenarios that have several tested batches, of which the newest is also in the baseline. Comparing these runs
- * with themselves would hide a regression between the batches.
+ * Finds scenarios that have several tested batches and no other baseline. They would count as new, which would hide a
+ * regression between the batches.
  */
 function findSelfComparisons(baseline: RunSet, candidate: RunSet): readonly GateFinding[] {
   const isInBaseline = createMembershipTest(baseline);
+  const compared = new Set(excludeCandidateRuns(baseline, candidate).runs.map(getVariantKey));
   const why =
     'the baseline contains only the tested runs. To compare the last batch with earlier ones, use DIR@last --baseline DIR@earlier';
   return [...groupBy(candidate.runs, getVariantKey).values()]
-    .filter((runs) => groupRunsByBatch(runs).length > 1)
+    .filter((runs) => !compared.has(getVariantKey(runs[0]!)) && groupRunsByBatch(runs).length > 1)
     .filter((runs) => getNewestBatchRuns(runs).some(isInBaseline))
     .map((runs) => ({ scenario: formatScenarioName(runs[0]!), what: 'baseline', why }));
-}
-
-/** Returns the number of baseline runs that are also tested runs. */
-export function countSharedRuns(baseline: RunSet, candidate: RunSet): number {
-  return baseline.runs.filter(createMembershipTest(candidate)).length;
 }
 
 function getFindingKey({ scenario, what }: GateFinding): string {

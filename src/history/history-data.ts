@@ -1,3 +1,4 @@
+import type { BatchRecord } from './batch-records.ts';
 import type { RunEntry } from './run-entry.ts';
 
 /**
@@ -20,6 +21,8 @@ export interface HistoryData {
   /** Sorted with the oldest first. */
   readonly runs: readonly RunEntry[];
   readonly notRun?: readonly NotRun[];
+  /** Sorted with the oldest first. */
+  readonly records?: readonly BatchRecord[];
   /**
    * The paths of the pages that compare the runs of a batch (table-<scenario>.html), relative to the dashboard's
    * directory.

@@ -1,4 +1,5 @@
 import { groupBy } from '../collections/group-by.ts';
+import { selectLatestChecks, type RecordedCheck } from './batch-records.ts';
 import { groupIntoBatches } from './batches.ts';
 import type { HistoryData, NotRun } from './history-data.ts';
 import type { RunEntry } from './run-entry.ts';
@@ -6,12 +7,15 @@ import type { RunEntry } from './run-entry.ts';
 export interface LiveHistory extends HistoryData {
   /** The directories of the runs in progress. */
   readonly running?: readonly string[];
+  /** The real path of each recorded scenario file that still exists. */
+  readonly realPaths?: ReadonlyMap<string, string>;
 }
 
 /** The latest results in a history. The lists contain the same objects as the input, in the same order. */
 export interface LatestResults {
   readonly runs: readonly RunEntry[];
   readonly notRun: readonly NotRun[];
+  readonly checks: readonly RecordedCheck[];
   /** The runs in progress. They have no result yet, so the earlier results remain the latest. */
   readonly running: readonly RunEntry[];
 }
@@ -21,8 +25,10 @@ type RunAttempt = RunEntry | NotRun;
 /**
  * Selects the latest results of each scenario variant (a scenario with its parameters). They consist of:
  * - the runs in the newest batch that requested the variant
- * - every older run that did not pass, unless the same seed ran again later
- * - a "could not run" entry, unless there was a later attempt. It hides older passes, but never a failure.
+ * - every older run that did not pass, unless the same seed ran again later. A run of another file with the same
+ *   scenario name does not count, unless the file has moved.
+ * - a "could not run" entry, unless there was a later attempt with that seed. It hides older passes, but never a failure.
+ * - the checks over several runs
  */
 export function selectLatestResults(history: LiveHistory): LatestResults {
   const running = findRunningEntries(history);
@@ -33,6 +39,11 @@ export function selectLatestResults(history: LiveHistory): LatestResults {
 
   const isInNewestBatch = createNewestBatchTest(runs, unstarted);
   const lastRuns = findLatestByKey(runs, getSeedKey);
+  const getRealPath = ({ file }: RunAttempt): string | undefined => history.realPaths?.get(file ?? '');
+  const areOtherFiles = (a: RunAttempt, b: RunAttempt): boolean =>
+    getRealPath(a) !== undefined && getRealPath(b) !== undefined && getRealPath(a) !== getRealPath(b);
+  const getFileKey = (run: RunEntry): string => `${getSeedKey(run)} ${getRealPath(run) ?? ''}`;
+  const lastRunsOfFiles = findLatestByKey(runs, getFileKey);
   // A scenario that was rejected as invalid has no seed or parameters. The rejection applies to all its variants and
   // seeds.
   const rejections = [
@@ -40,10 +51,15 @@ export function selectLatestResults(history: LiveHistory): LatestResults {
       notRun.filter(({ seed }) => seed === null),
       (entry) => getNormalizedFile(entry) ?? entry.scenario,
     ).values(),
-  ].filter((rejection) => !attempts.some((attempt) => supersedesRejection(attempt, rejection)));
+  ].filter(
+    (rejection) =>
+      !attempts.some((attempt) => supersedesRejection(attempt, rejection) && !areOtherFiles(attempt, rejection)),
+  );
 
   const isCurrent = (run: RunEntry): boolean => {
-    if (lastRuns.get(getSeedKey(run)) !== run) return false;
+    const last = lastRuns.get(getSeedKey(run)) ?? run;
+    if (last !== run)
+      return run.outcome !== 'pass' && areOtherFiles(run, last) && lastRunsOfFiles.get(getFileKey(run)) === run;
     if (run.outcome !== 'pass') return true;
     const isRejectedSince = (rejection: NotRun): boolean =>
       isSameScenario(run, rejection) && getReportTime(run) < rejection.invokedAt;
@@ -53,12 +69,13 @@ export function selectLatestResults(history: LiveHistory): LatestResults {
     ...rejections,
     ...[...findLatestByKey(unstarted, getSeedKey).values()].filter((entry) => {
       const run = lastRuns.get(getSeedKey(entry));
-      return isInNewestBatch(entry) && (run === undefined || run.startedAt < entry.invokedAt);
+      return run === undefined || getReportTime(run) < entry.invokedAt;
     }),
   ]);
   return {
     runs: runs.filter(isCurrent),
     notRun: notRun.filter((entry) => currentNotRun.has(entry)),
+    checks: selectLatestChecks(history.records ?? []),
     running,
   };
 }

@@ -1,6 +1,8 @@
 import { max, mean, min } from 'simple-statistics';
 import { groupBy } from '../collections/group-by.ts';
 import { selectLatestResults, getVariantKey, type LiveHistory } from './latest-results.ts';
+import { getCheckedVariants } from './batch-records.ts';
+import type { ScenarioName } from './comparison.ts';
 import { groupIntoBatches } from './batches.ts';
 import { createCheckRenamer } from './renamed-checks.ts';
 import type { RunEntry } from './run-entry.ts';
@@ -39,7 +41,7 @@ const BASE_UNITS: Readonly<Record<string, readonly [unit: string, factor: number
  */
 export function renderOpenMetrics(history: LiveHistory): string {
   const batch = groupIntoBatches(history.runs, history.notRun).at(-1);
-  const { runs, notRun, running } = selectLatestResults(history);
+  const { runs, notRun, running, checks } = selectLatestResults(history);
   const runsByVariant = [...groupBy(runs.map(createCheckRenamer(history.runs)), getVariantKey).values()];
   const results: readonly VariantResult[] = [
     ...runs.map((attempt) => ({ attempt, outcome: attempt.outcome })),
@@ -47,6 +49,14 @@ export function renderOpenMetrics(history: LiveHistory): string {
     ...running.map((attempt) => ({ attempt, outcome: 'running' as const })),
   ];
   const resultsByVariant = [...groupBy(results, ({ attempt }) => getVariantKey(attempt)).values()];
+  // A check over several runs counts as one run.
+  const checkResults: readonly CheckResults[] = [
+    ...runsByVariant.flat(),
+    ...checks.flatMap((recorded) => {
+      const { check } = recorded;
+      return getCheckedVariants(recorded).map((variant) => ({ scenario: check.scenario, variant, checks: [check] }));
+    }),
+  ];
   const families: readonly MetricFamily[] = [
     {
       name: 'chaos_night_start_time_seconds',
@@ -70,7 +80,7 @@ export function renderOpenMetrics(history: LiveHistory): string {
       name: 'chaos_check_runs',
       unit: '',
       help: 'Number of runs in the latest result of a scenario, by check and outcome of the check.',
-      samples: runsByVariant.flatMap(buildCheckSamples),
+      samples: [...groupBy(checkResults, getVariantKey).values()].flatMap(buildCheckSamples),
     },
     {
       name: 'chaos_measure_missing_runs',
@@ -92,7 +102,11 @@ interface VariantResult {
   readonly outcome: (typeof OUTCOMES)[number];
 }
 
-function getVariantLabels([run]: readonly VariantResult['attempt'][]): MetricSample['labels'] {
+interface CheckResults extends ScenarioName {
+  readonly checks: readonly { readonly name: string; readonly outcome: string }[];
+}
+
+function getVariantLabels([run]: readonly ScenarioName[]): MetricSample['labels'] {
   return { scenario: run?.scenario ?? '', variant: run?.variant.join(' ') ?? '' };
 }
 
@@ -111,7 +125,7 @@ function buildResultTimeSamples(results: readonly VariantResult[]): readonly Met
   return [{ labels: getVariantLabels(ended), value }];
 }
 
-function buildCheckSamples(variantRuns: readonly RunEntry[]): readonly MetricSample[] {
+function buildCheckSamples(variantRuns: readonly CheckResults[]): readonly MetricSample[] {
   const checks = groupBy(
     variantRuns.flatMap((run) => run.checks),
     ({ name }) => name,

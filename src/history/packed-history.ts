@@ -1,6 +1,7 @@
 import { getOrCreate } from '../collections/maps.ts';
 import { replaceControlCharacters } from '../errors/chaos-error.ts';
 import { InternTable } from '../report/intern-table.ts';
+import { getCheckedVariants, listRecordedProblems, type RecordedCheck } from './batch-records.ts';
 import { groupIntoBatches } from './batches.ts';
 import type { HistoryData, NotRun } from './history-data.ts';
 import type { RunEntry, RunOutcome } from './run-entry.ts';
@@ -26,6 +27,7 @@ export interface PackedHistory {
   readonly inputVersions: readonly RunEntry['madeOf'][];
   readonly runs: readonly PackedRun[];
   readonly notRun: readonly PackedNotRun[];
+  readonly checks: readonly PackedCheck[];
   readonly tables: readonly string[];
   /** The number of older runs that the page omits. */
   readonly omittedRunCount: number;
@@ -60,6 +62,16 @@ type PackedMeasureValue = RunEntry['measures'][number]['value'];
 
 export type PackedNotRun = readonly [row: number, batch: number, reasonText: number];
 
+/** A check over several runs that did not pass. It appears in each row that it covers. */
+export interface PackedCheck {
+  readonly row: number;
+  readonly batch: number;
+  readonly state: 'fail' | 'inconclusive';
+  readonly text: string;
+  /** True if it is the latest result of the check. */
+  readonly isLatest: boolean;
+}
+
 /** Most severe first. A packed run stores the index of its outcome. */
 export const RUN_OUTCOMES = ['not-clean', 'fail', 'inconclusive', 'unfinished', 'pass'] as const;
 
@@ -71,7 +83,7 @@ interface MutableDashboardRow extends DashboardRow {
   readonly measureIndexes: Map<string, number>;
 }
 
-export function packHistory(data: HistoryData): PackedHistory {
+export function packHistory(data: HistoryData, latestChecks: readonly RecordedCheck[] = []): PackedHistory {
   const { runs: all, tables = [] } = data;
   const runs = all.slice(-MAX_DASHBOARD_RUNS);
   const notRun = getUnresolvedNotRun(data);
@@ -124,6 +136,18 @@ export function packHistory(data: HistoryData): PackedHistory {
   const packedNotRun = notRun.map(({ scenario, variant, invokedAt, reason }): PackedNotRun => {
     return [internRow(scenario, variant), batchIndexes.get(invokedAt) ?? -1, internText(reason)];
   });
+  const latest = new Set(latestChecks.map(({ check }) => check));
+  const checks = listRecordedProblems(data.records ?? []).flatMap(({ check, record }) => {
+    const isLatest = latest.has(check);
+    const batch = batchIndexes.get(record.invokedAt) ?? (isLatest ? 0 : undefined);
+    if (batch === undefined) return [];
+    const [state, label] =
+      check.outcome === 'fail' ? (['fail', 'Failed'] as const) : (['inconclusive', 'Inconclusive'] as const);
+    const text = replaceControlCharacters(`${label}: "${check.name}": ${check.reason}`);
+    return getCheckedVariants({ check, record }).map((variant): PackedCheck => {
+      return { row: internRow(check.scenario, variant), batch, state, text, isLatest };
+    });
+  });
   return {
     rows: rows.items.map(({ measureIndexes: _, ...row }) => ({
       ...row,
@@ -134,6 +158,7 @@ export function packHistory(data: HistoryData): PackedHistory {
     inputVersions: inputVersions.items,
     runs: packed,
     notRun: packedNotRun,
+    checks,
     tables,
     omittedRunCount: all.length - runs.length,
     replays: runs.flatMap(({ isReplay }, i) => (isReplay === true ? [i] : [])),

@@ -39,7 +39,10 @@ export function createCheckRenamer(runs: RunEntries): (run: RunEntry) => RunEntr
       const name = names.get(check.name);
       return name === undefined ? check : { name, outcome: check.outcome };
     });
-    return { ...run, checks };
+    const definitions = run.definitions?.map((item) =>
+      item.of === 'check' ? { ...item, name: names.get(item.name) ?? item.name } : item,
+    );
+    return { ...run, checks, ...(definitions !== undefined && { definitions }) };
   };
 }
 

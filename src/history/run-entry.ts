@@ -3,8 +3,8 @@ import { isUsable } from '../check/is-usable.ts';
 import type { MeasureStatus } from '../check/result.ts';
 import { getRunVariant } from '../report/build-report.ts';
 import { getMeasureStatus } from '../report/measure-status.ts';
-import type { Report, ReportCheck, ReportMeasure } from '../report/report.ts';
 import { getClaims } from '../report/report-claims.ts';
+import type { Report, ReportCheck, ReportDefinition, ReportMeasure } from '../report/report.ts';
 import type { BetterDirection } from '../scenario/schema-check.ts';
 
 /** 'unfinished' means that the run was killed, is still in progress, or has no reports. Its result is unknown. */
@@ -30,6 +30,8 @@ export interface RunEntry {
   readonly seed: number;
   /** The start time of the command, in ISO 8601. All runs of one command share it. */
   readonly invokedAt: string;
+  /** The ID of the CI run that requested the run, if there was one. */
+  readonly batchId?: string;
   readonly startedAt: string;
   readonly durationMs: number;
   readonly wallMs: number | null;
@@ -44,6 +46,8 @@ export interface RunEntry {
   readonly checks: readonly EntryCheck[];
   /** A value is null if it is unknown or the run did not go as configured. */
   readonly measures: readonly EntryMeasure[];
+  /** Absent in older history files. */
+  readonly definitions?: readonly ReportDefinition[];
   /**
    * The run checksum: the SHA-256 of events.ndjson, or '' if unknown. With the warp clock, the same seed and inputs
    * must give the same checksum.
@@ -102,6 +106,7 @@ export function toRunEntry(report: Report, directory: string, reportFileName: st
     digest: report.digest,
     startedAt: run.startedAt,
     invokedAt: run.invokedAt ?? run.startedAt,
+    ...(run.batchId !== undefined && { batchId: run.batchId }),
     durationMs: run.durationMs,
     wallMs: run.wallMs,
     outcome: verdict.outcome,
@@ -128,6 +133,7 @@ export function toRunEntry(report: Report, directory: string, reportFileName: st
         ...(answered !== undefined && { answered }),
       };
     }),
+    ...(report.definitions !== undefined && { definitions: report.definitions }),
     ...(run.sources !== undefined && { plan: run.sources.plan }),
     madeOf: collectInputs(run),
   };
@@ -184,6 +190,7 @@ export function toUnfinishedEntry(run: RunFile, directory: string, reason: strin
     digest: '',
     startedAt: run.startedAt,
     invokedAt: run.invokedAt ?? run.startedAt,
+    ...(run.batchId !== undefined && { batchId: run.batchId }),
     durationMs: 0,
     wallMs: null,
     outcome: 'unfinished',

@@ -1,12 +1,8 @@
 import { formatCount, formatList } from '../check/format.ts';
-import { listComparisonProblems, type BaselineComparison } from './baseline/baseline-comparison.ts';
-import { renderComparisonBlocks, summarizeComparisonProblems } from './baseline/format-baseline-comparison.ts';
-import {
-  describeBatchReached,
-  listReachedProblems,
-  summarizeReachedProblems,
-  type BatchReached,
-} from './format-reached.ts';
+import type { Verdict } from '../check/result.ts';
+import type { BaselineComparison } from './baseline/baseline-comparison.ts';
+import { renderComparisonBlocks } from './baseline/format-baseline-comparison.ts';
+import { renderBatchCheckTable, summarizeBatchChecks, type BatchCheck } from './batch-checks.ts';
 import { OUTCOME_COUNT_LABELS } from './format-values.ts';
 import { renderCodeBlock, joinBlocks, renderMarkdownTable, escapeParagraph, type MarkdownBlock } from './markdown.ts';
 import type { Report, ReportCheck } from './report.ts';
@@ -28,6 +24,13 @@ export interface BatchSummaryEntry {
   readonly message?: string | undefined;
 }
 
+/** The results that belong to the whole batch. */
+interface BatchOverview {
+  readonly verdict: Verdict;
+  readonly checks: readonly BatchCheck[];
+  readonly comparisons: readonly BaselineComparison[];
+}
+
 type BatchEntryOutcome = 'fail' | 'not-clean' | 'inconclusive' | 'not run' | 'pass';
 
 const OUTCOMES_BY_PRIORITY: readonly BatchEntryOutcome[] = ['fail', 'not-clean', 'not run', 'inconclusive', 'pass'];
@@ -40,26 +43,20 @@ const HEADLINE_LABELS = { ...OUTCOME_COUNT_LABELS, 'not run': 'could not run' };
  */
 export function renderBatchMarkdown(
   entries: readonly BatchSummaryEntry[],
+  { verdict, checks, comparisons }: BatchOverview,
   maxBytes: number = MAX_SUMMARY_BYTES,
-  reached: readonly BatchReached[] = [],
-  comparisons: readonly BaselineComparison[] = [],
 ): string {
   const entriesWithOutcome = (kind: BatchEntryOutcome): readonly BatchSummaryEntry[] =>
     entries.filter((entry) => getOutcome(entry) === kind);
   const presentOutcomes = OUTCOMES_BY_PRIORITY.filter((kind) => entriesWithOutcome(kind).length > 0);
-  const allOutcomes = [
-    ...presentOutcomes,
-    ...listReachedProblems(reached).map(({ outcome }) => outcome),
-    ...listComparisonProblems(comparisons),
-  ];
-  const worst = OUTCOMES_BY_PRIORITY.find((kind) => allOutcomes.includes(kind)) ?? 'not run';
-  const batchProblems = summarizeBatchProblems(reached, comparisons);
+  const batchProblems = summarizeBatchChecks(checks);
   const suffix = batchProblems === '' ? '' : `; ${batchProblems}`;
   const countLabels = presentOutcomes.map((kind) => `${entriesWithOutcome(kind).length} ${HEADLINE_LABELS[kind]}`);
+  const counts = entries.length === 0 ? '' : `: ${formatList(countLabels)}`;
   const notPassed = presentOutcomes.filter((kind) => kind !== 'pass').flatMap(entriesWithOutcome);
   const blocks: readonly MarkdownBlock[] = [
-    { text: `## ${getIcon(worst)} ${formatCount(entries.length, 'run')}: ${formatList(countLabels)}${suffix}` },
-    { text: renderReachedTable(reached), head: 2 },
+    { text: `## ${getIcon(verdict)} ${formatCount(entries.length, 'run')}${counts}${suffix}` },
+    { text: renderBatchCheckTable(checks), head: 2 },
     { text: renderRunTable(notPassed), head: 2 },
     ...entriesWithOutcome('not run').map(({ label, message = '' }): MarkdownBlock => {
       const text = [escapeParagraph(label), '', renderCodeBlock(message.split('\n'))].join('\n');
@@ -71,33 +68,12 @@ export function renderBatchMarkdown(
   return joinBlocks(blocks, { maxBytes, rest: 'see the reports and the job log' });
 }
 
-/** Summarizes the checks over all runs that did not pass. Returns '' if there are none. */
-export function summarizeBatchProblems(
-  reached: readonly BatchReached[],
-  comparisons: readonly BaselineComparison[],
-): string {
-  const summaries = [summarizeReachedProblems(reached), summarizeComparisonProblems(comparisons)];
-  return formatList(summaries.filter((text) => text !== ''));
-}
-
 function getOutcome({ report }: BatchSummaryEntry): BatchEntryOutcome {
   return report?.verdict.outcome ?? 'not run';
 }
 
 function getIcon(kind: BatchEntryOutcome): string {
   return kind === 'not run' ? '🚫' : OUTCOME_ICONS[kind];
-}
-
-function renderReachedTable(entries: readonly BatchReached[]): string {
-  return renderMarkdownTable(
-    ['', 'scenario', 'check', 'result over all runs'],
-    entries.map((entry) => [
-      entry.skipReason === undefined ? OUTCOME_ICONS[entry.outcome] : '⏭️',
-      entry.scenario,
-      entry.name,
-      describeBatchReached(entry),
-    ]),
-  );
 }
 
 function renderRunTable(entries: readonly BatchSummaryEntry[]): string {

@@ -11,6 +11,7 @@ import type { HostEvent, RunEvent } from '../events/events.ts';
 import type { RunFile, RunSources } from '../events/run-file.ts';
 import { selectAnswer } from './answer.ts';
 import { buildChain, findRelevantSpan } from './chain/build-chain.ts';
+import { listDefinitions } from './definitions.ts';
 import { buildExcerpt } from './excerpt.ts';
 import { buildConvergenceReport } from './convergence.ts';
 import { toMs } from './format-values.ts';
@@ -86,6 +87,7 @@ export function buildReport(source: ReportSource): Report {
       span: toOptionalSpan(window),
       notes: [...notes],
     })),
+    definitions: listDefinitions(run.plan),
     faults: dose.faults.map((fault) => toReportFault(fault, source)),
     signals: describeSignals(context.histories, result.endNs),
     ...(source.ledgers.length > 0 && { ledgers: source.ledgers.map(toReportLedger) }),
@@ -116,6 +118,7 @@ function toReportRun(run: RunFile, host: readonly HostEvent[], result: RunResult
     why: run.why,
     startedAt: run.startedAt,
     ...(run.invokedAt !== undefined && { invokedAt: run.invokedAt }),
+    ...(run.batchId !== undefined && { batchId: run.batchId }),
     durationMs: toMs(result.endNs),
     wallMs: getWallDurationMs(host),
     endReason: result.endReason,

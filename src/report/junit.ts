@@ -2,10 +2,8 @@ import { getClaimId } from '../check/claims.ts';
 import { formatFailureSentence } from '../check/failure-sentence.ts';
 import { toSentence } from '../check/format.ts';
 import { explainUnusable } from '../check/is-usable.ts';
-import type { BaselineComparison } from './baseline/baseline-comparison.ts';
-import { formatCheckName } from './baseline/format-baseline-comparison.ts';
+import type { BatchCheck } from './batch-checks.ts';
 import { escapeMarkup } from './escape-text.ts';
-import { describeBatchReached, type BatchReached } from './format-reached.ts';
 import type { Report, ReportCheck } from './report.ts';
 import { formatShellCommand, formatMargin, formatViolationTimes } from './format-values.ts';
 import { getClaims } from './report-claims.ts';
@@ -44,12 +42,8 @@ export interface PlainJunitCase extends Pick<JunitCase, 'name' | 'result'> {
 
 type PlainJunitSuite = Omit<JunitSuite, 'attributes' | 'cases'> & { readonly cases: readonly PlainJunitCase[] };
 
-/** A run, a `reached` entry or a comparison, which belong to all runs of a scenario, or the result of a whole hunt. */
-type JunitBatchEntry =
-  | JunitEntry
-  | { readonly reached: BatchReached }
-  | { readonly comparison: BaselineComparison }
-  | { readonly suite: PlainJunitSuite };
+/** A run, a check over several runs, or the result of a whole hunt. */
+type JunitBatchEntry = JunitEntry | { readonly check: BatchCheck } | { readonly suite: PlainJunitSuite };
 
 /** The paths to a run and its report, as they appear in the JUnit document. */
 interface JunitRunLocation {
@@ -112,8 +106,7 @@ export function renderJunit(entries: readonly JunitEntry[]): string {
 export function* renderJunitParts(listEntries: () => Iterable<JunitBatchEntry>): Generator<string, void> {
   const toAnySuite = (entry: JunitBatchEntry): JunitSuite => {
     if ('suite' in entry) return toPlainSuite(entry.suite);
-    if ('reached' in entry) return toPlainSuite(toReachedSuite(entry.reached));
-    if ('comparison' in entry) return toPlainSuite(toComparisonSuite(entry.comparison));
+    if ('check' in entry) return toPlainSuite(toBatchCheckSuite(entry.check));
     return 'report' in entry ? toSuite(entry) : toSuiteWithoutReport(entry);
   };
   const results: JunitCase['result'][] = [];
@@ -184,20 +177,9 @@ function toSuiteWithoutReport(entry: Exclude<JunitEntry, { report: Report }>): J
 
 const BATCH_CHECK_RESULTS = { pass: 'passed', fail: 'failure', inconclusive: 'error', skipped: 'skipped' } as const;
 
-function toComparisonSuite(comparison: BaselineComparison): PlainJunitSuite {
-  const cases = comparison.checks.map((check) => ({
-    name: formatCheckName(comparison, check),
-    result: BATCH_CHECK_RESULTS[check.outcome],
-    message: check.reason,
-    details: [],
-  }));
-  return { name: comparison.scenario, seconds: 0, file: comparison.file, properties: {}, cases };
-}
-
-function toReachedSuite(entry: BatchReached): PlainJunitSuite {
-  const result = BATCH_CHECK_RESULTS[entry.skipReason === undefined ? entry.outcome : 'skipped'];
-  const cases = [{ name: entry.name, result, message: describeBatchReached(entry), details: [] }] as const;
-  return { name: entry.scenario, seconds: 0, file: entry.file, properties: {}, cases };
+function toBatchCheckSuite({ scenario, variant = [], file, name, outcome, reason }: BatchCheck): PlainJunitSuite {
+  const cases = [{ name, result: BATCH_CHECK_RESULTS[outcome], message: reason, details: [] }];
+  return { name: formatClassName(scenario, variant), seconds: 0, file, properties: {}, cases };
 }
 
 /** The first case gets the time of the suite. */

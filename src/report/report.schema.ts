@@ -4,6 +4,7 @@ import {
   REPORT_SCHEMA,
   type Report,
   type ReportCheck,
+  type ReportDefinition,
   type ReportConvergence,
   type ReportDose,
   type ReportFault,
@@ -41,6 +42,7 @@ const run: z.ZodType<ReportRun> = z.strictObject({
     .string()
     .optional()
     .describe('When the command that includes this run started, in real time (ISO 8601).'),
+  batchId: z.string().optional().describe('The ID of the CI run that requested this run.'),
   durationMs: z.number().describe('Lab time from ready to the end of the run.'),
   wallMs: z.number().nullable().describe('Real time that the run took, including setup and cleanup.'),
   endReason: z.string(),
@@ -120,6 +122,18 @@ const check: z.ZodType<ReportCheck> = z.strictObject({
     })
     .optional()
     .describe('The chain of events before and during a violation. Only for failed checks.'),
+});
+
+const definition: z.ZodType<ReportDefinition> = z.strictObject({
+  of: z.enum(['check', 'measure']),
+  name: z.string(),
+  text: z
+    .string()
+    .describe('The condition and the window of a check, and the definitions of the signals that it reads.'),
+  limits: z
+    .partialRecord(z.enum([...budgetPart.options, 'hold']), z.number())
+    .optional()
+    .describe('In ms or episodes.'),
 });
 
 const reached: z.ZodType<ReportReached> = z.strictObject({
@@ -387,6 +401,7 @@ export const reportSchema: z.ZodType<Report> = z
       .optional()
       .describe("The scenario's `compare` section, if it has one. It does not affect `verdict`."),
     measures: z.array(measure),
+    definitions: z.array(definition).optional().describe('The gate compares these to detect a weakened check.'),
     faults: z.array(fault),
     signals: z.array(signal),
     convergence: convergence

@@ -48,6 +48,8 @@ export interface Report {
   /** The scenario's `compare` section, for the command that evaluates it over all runs. It does not affect `verdict`. */
   compare?: PlannedComparison | undefined;
   measures: ReportMeasure[];
+  /** Absent in older reports. */
+  definitions?: ReportDefinition[] | undefined;
   faults: ReportFault[];
   signals: ReportSignal[];
   /** The results of the ledger probes. Absent if there are none. */
@@ -83,6 +85,8 @@ export interface ReportRun {
   startedAt: string;
   /** The start time of the command that included this run, in ISO 8601. Absent in older reports. */
   invokedAt?: string | undefined;
+  /** The ID of the CI run that requested this run, if there was one. */
+  batchId?: string | undefined;
   /** The lab time from the moment the lab became ready to the end of the run. */
   durationMs: number;
   /** The wall-clock duration, including setup and cleanup. */
@@ -138,6 +142,16 @@ export interface ReportCheck {
   excerpt: string[];
   /** Present for failures and expected failures. Absent in older reports. */
   chain?: ReportChain | undefined;
+}
+
+/** The meaning of a check or a measure, apart from its name. */
+export interface ReportDefinition {
+  of: 'check' | 'measure';
+  name: string;
+  /** The condition and the window of a check, and the definitions of the signals that a check or measure reads. */
+  text: string;
+  /** In ms or episodes. `hold` is a minimum, and the others are maximums. An absent limit allows everything. */
+  limits?: Partial<Record<BudgetPart | 'hold', number>> | undefined;
 }
 
 /** Whether this run got into a state that at least one run of a sweep must reach. */

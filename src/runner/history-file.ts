@@ -1,7 +1,9 @@
 import { appendFileSync, closeSync, fstatSync, openSync, readFileSync, readSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { z } from 'zod';
 import { shortChecksum } from '../linux/hash/short-checksum.ts';
 import { tryParseJson } from '../collections/try-parse-json.ts';
+import type { BatchRecord } from '../history/batch-records.ts';
 import type { NotRun } from '../history/history-data.ts';
 import type { EntryMeasure, RunEntry } from '../history/run-entry.ts';
 import { readOrDefault } from '../linux/fs/read-or-default.ts';
@@ -29,6 +31,7 @@ export interface HistoryLines {
   /** The last line of each run, by `historyKey`. */
   readonly runs: ReadonlyMap<string, HistoryRunLine>;
   readonly notRun: readonly NotRun[];
+  readonly records: readonly BatchRecord[];
   /** The unparsed lines of other format versions. */
   readonly otherVersionLines: readonly string[];
   /** The IDs of the shared records that run lines can refer to. */
@@ -51,7 +54,10 @@ export interface UnreadableLine {
 /**
  * The fields that many runs share, called a `kind` in the file. Storing them once makes the file five times smaller.
  */
-type SharedRunFields = Pick<RunEntry, 'scenario' | 'file' | 'about' | 'variant' | 'clock' | 'madeOf'> & {
+type SharedRunFields = Pick<
+  RunEntry,
+  'scenario' | 'file' | 'about' | 'variant' | 'clock' | 'madeOf' | 'definitions'
+> & {
   readonly checks: readonly string[];
   /** The former names of each check, by index. Absent if no check was renamed. */
   readonly formerly?: readonly (readonly string[])[];
@@ -75,6 +81,7 @@ type PerRunFields = Omit<RunEntry, keyof SharedRunFields> & {
 interface StoredHistoryLine {
   readonly version?: unknown;
   readonly notRun?: NotRun;
+  readonly batch?: BatchRecord;
   /** On a line with `id`, the shared fields. On a run line, the ID of its shared fields. */
   readonly kind?: SharedRunFields | string;
   readonly id?: string;
@@ -93,6 +100,7 @@ export function readHistoryLines(directory: string): HistoryLines {
   const text = stored.replace(/^\ufeff/u, '');
   const runs = new Map<string, HistoryRunLine>();
   const notRun: NotRun[] = [];
+  const records: BatchRecord[] = [];
   const otherVersionLines: string[] = [];
   const sharedRecords = new Map<string, SharedRunFields>();
   const unreadable: UnreadableLine[] = [];
@@ -116,6 +124,8 @@ export function readHistoryLines(directory: string): HistoryLines {
     } else if (isNotRun(record.notRun)) {
       notRun.push(record.notRun);
       assignPendingLines(record.notRun.invokedAt);
+    } else if (record.batch !== undefined && batchRecordSchema.safeParse(record.batch).success) {
+      records.push(record.batch);
     } else if (typeof record.kind === 'object') sharedRecords.set(record.id ?? '', record.kind);
     else {
       const run = toRunEntry(record.run, sharedRecords.get(record.kind ?? ''));
@@ -131,6 +141,7 @@ export function readHistoryLines(directory: string): HistoryLines {
   return {
     runs,
     notRun,
+    records,
     otherVersionLines,
     sharedRecordIds: new Set(sharedRecords.keys()),
     lineCount,
@@ -139,7 +150,14 @@ export function readHistoryLines(directory: string): HistoryLines {
 }
 
 function toRunEntry(perRun: PerRunFields | undefined, kind: SharedRunFields | undefined): RunEntry | undefined {
-  const lists = [perRun?.outcomes, perRun?.values, kind?.checks, kind?.measures, kind?.variant];
+  const lists = [
+    perRun?.outcomes,
+    perRun?.values,
+    kind?.checks,
+    kind?.measures,
+    kind?.variant,
+    kind?.definitions ?? [],
+  ];
   if (perRun === undefined || kind === undefined || !lists.every(Array.isArray)) return undefined;
   const { outcomes, values, details, ...rest } = perRun;
   const { formerly: formerNames, ...common } = kind;
@@ -172,6 +190,28 @@ function toRunEntry(perRun: PerRunFields | undefined, kind: SharedRunFields | un
   return hasRequiredFields(run) ? run : undefined;
 }
 
+const texts = z.array(z.string());
+const batchRecordSchema = z.object({
+  scenario: z.string(),
+  invokedAt: z.string(),
+  variants: z.array(texts),
+  checks: z.array(
+    z.object({
+      kind: z.enum(['reached', 'compare', 'gate']),
+      scenario: z.string(),
+      file: z.string(),
+      variant: texts.optional(),
+      name: z.string(),
+      outcome: z.enum(['pass', 'fail', 'inconclusive', 'skipped']),
+      reason: z.string(),
+    }),
+  ),
+  distrusted: z.array(z.object({ variant: texts, seed: z.number(), reason: z.string() })),
+  gate: z
+    .object({ since: z.string(), tolerance: z.number(), baseline: z.string().optional(), paths: texts })
+    .optional(),
+});
+
 const CHECK_OUTCOMES = ['pass', 'fail', 'known'] as const;
 
 function isNameList(names: unknown): names is readonly string[] {
@@ -196,7 +236,7 @@ function hasRequiredFields({ id, directory, scenario, startedAt, invokedAt }: Pa
  * @param writtenRecordIds the IDs of the shared records that are already written. A new ID is added to this set.
  */
 export function serializeRun({ run, ...line }: HistoryRunLine, writtenRecordIds: Set<string>): readonly string[] {
-  const { scenario, file, about, variant, clock, madeOf, checks, measures, ...perRun } = run;
+  const { scenario, file, about, variant, clock, madeOf, checks, measures, definitions, ...perRun } = run;
   const kind: SharedRunFields = {
     scenario,
     about,
@@ -204,6 +244,7 @@ export function serializeRun({ run, ...line }: HistoryRunLine, writtenRecordIds:
     clock,
     madeOf,
     ...(file !== undefined && { file }),
+    ...(definitions !== undefined && { definitions }),
     checks: checks.map(({ name }) => name),
     ...(checks.some(({ formerly }) => formerly !== undefined) && {
       formerly: checks.map(({ formerly = [] }) => formerly),
@@ -229,6 +270,10 @@ export function serializeRun({ run, ...line }: HistoryRunLine, writtenRecordIds:
 
 export function serializeNotRun(notRun: NotRun): string {
   return serializeLine({ notRun });
+}
+
+export function serializeBatchRecord(batch: BatchRecord): string {
+  return serializeLine({ batch });
 }
 
 function serializeLine(line: StoredHistoryLine): string {

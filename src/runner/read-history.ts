@@ -1,5 +1,7 @@
-import { readdirSync, statSync, type Dirent } from 'node:fs';
+import { existsSync, readdirSync, realpathSync, statSync, type Dirent } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { unique } from '../collections/lists.ts';
+import { createDistrustFilter, type BatchRecord } from '../history/batch-records.ts';
 import type { LiveHistory } from '../history/latest-results.ts';
 import { inferMeasureDirection } from '../plan/measure-direction.ts';
 import { errorMessage } from '../errors/chaos-error.ts';
@@ -9,6 +11,7 @@ import { exists, readOrDefault } from '../linux/fs/read-or-default.ts';
 import { toFileError } from '../linux/fs/file-error.ts';
 import { readTextFile } from '../linux/fs/text-file.ts';
 import type { Plan } from '../plan/plan.ts';
+import { listDefinitions } from '../report/definitions.ts';
 import { REPORT_SCHEMA, type Report } from '../report/report.ts';
 import { holdsRun, isSummaryDirectory } from './bound/bound-entries.ts';
 import { readHistoryLines, type HistoryLines, type HistoryRunLine } from './history-file.ts';
@@ -64,8 +67,12 @@ export function findHistory(
     const line = readRun(directory, relativePath, cachedLine);
     return line === undefined || line === cachedLine ? (line ?? []) : { ...line, run: shareFields(line.run) };
   });
-  const lines = [...foundLines, ...findRetainedLines(directory, storedLines, foundLines)].sort(byStart);
-  const data = { runs: lines.map(({ run }) => run), notRun: storedLines.notRun, tables };
+  const applyDistrust = createDistrustFilter(storedLines.records);
+  const lines = [...foundLines, ...findRetainedLines(directory, storedLines, foundLines)]
+    .map((line) => ({ ...line, run: applyDistrust(line.run) }))
+    .sort(byStart);
+  const entries = lines.map(({ run }) => run);
+  const data = { runs: entries, notRun: storedLines.notRun, records: selectRecords(storedLines, entries), tables };
   const readDirectories = new Set(foundLines.map(({ run }) => run.directory));
   return {
     data,
@@ -73,6 +80,14 @@ export function findHistory(
     storedLines,
     unreadableDirectories: runs.filter((relativePath) => !readDirectories.has(relativePath)),
   };
+}
+
+/** Drops the records whose runs the user has deleted. */
+function selectRecords({ records }: HistoryLines, runs: readonly RunEntry[]): readonly BatchRecord[] {
+  const keys = new Set(runs.flatMap(({ scenario, invokedAt }) => [scenario, `${scenario} ${invokedAt}`]));
+  return records.filter(({ scenario, invokedAt, variants }) =>
+    keys.has(variants.length === 0 ? scenario : `${scenario} ${invokedAt}`),
+  );
 }
 
 function byStart({ run: a }: HistoryRunLine, { run: b }: HistoryRunLine): number {
@@ -175,20 +190,20 @@ function readReport(path: string, relativePath: string): RunEntry {
     throw new Error(`it was written by another version of chaos (schema ${report.schema})`);
   }
   const page = basename(findReportPath(dirname(path)));
-  return toRunEntry(withMeasureDirections(report, dirname(path)), relativePath, page);
+  return toRunEntry(completeOldReport(report, dirname(path)), relativePath, page);
 }
 
 /**
- * Adds each measure's direction (whether lower or higher is better) to a report from an older version. Such a report
- * has it only where the scenario states it. The other directions are inferred from the plan.
+ * Adds the fields that a report from an older version lacks, from its plan: the definitions, and each measure's
+ * direction (whether lower or higher is better).
  */
-function withMeasureDirections(report: Report, directory: string): Report {
-  if (report.measures.every(({ status }) => status !== undefined)) return report;
+function completeOldReport(report: Report, directory: string): Report {
+  if (report.definitions !== undefined && report.measures.every(({ status }) => status !== undefined)) return report;
   let plan: Plan;
   try {
     ({ plan } = readRunFile(directory));
   } catch {
-    // Only the owner of a run can read run.json. For other users, the directions stay unknown.
+    // Only the owner of a run can read run.json. For other users, the fields stay unknown.
     return report;
   }
   const directions = new Map(plan.measures.map((measure) => [measure.name, inferMeasureDirection(measure, plan)]));
@@ -196,14 +211,14 @@ function withMeasureDirections(report: Report, directory: string): Report {
     ...measure,
     better: directions.get(measure.name),
   }));
-  return { ...report, measures };
+  return { ...report, measures, definitions: listDefinitions(plan) };
 }
 
 /**
  * Part of every file fingerprint (`stamp`). Increase it when history entries get new fields, so that the reports of
  * existing runs are read again.
  */
-const ENTRY_REVISION = 3;
+const ENTRY_REVISION = 4;
 
 function fileStamp(path: string): string | undefined {
   const stats = readOrDefault(undefined, () => statSync(path, { throwIfNoEntry: false }));
@@ -258,5 +273,7 @@ function readEntries(root: string, relativePath: string): readonly Dirent[] {
 /** Adds the directories of the runs in progress to a history. Such a run is recognized by its empty `stamp`. */
 export function toLiveHistory({ data, expectedLines }: FoundHistory): LiveHistory {
   const running = expectedLines.filter(({ run, stamp }) => stamp === '' && run.isGone !== true);
-  return { ...data, running: running.map(({ run }) => run.directory) };
+  const files = unique([...data.runs, ...(data.notRun ?? [])].flatMap(({ file }) => file ?? []));
+  const realPaths = new Map(files.filter(existsSync).map((file) => [file, realpathSync(file)]));
+  return { ...data, running: running.map(({ run }) => run.directory), realPaths };
 }

@@ -45,10 +45,12 @@ export interface RunRequest extends Pick<
   readonly keepsLab?: boolean;
   /** The start time of the command that requested the run, in ISO 8601. Default: the start of the run. */
   readonly invokedAt?: string;
+  /** The ID of the CI run that requested the run. */
+  readonly batchId?: string | undefined;
 }
 
 /** The content of run.json without its ID and times. */
-export type RunSetup = Omit<RunFile, 'schema' | 'records' | 'id' | 'startedAt' | 'invokedAt'>;
+export type RunSetup = Omit<RunFile, 'schema' | 'records' | 'id' | 'startedAt' | 'invokedAt' | 'batchId'>;
 
 export interface FinishedRun {
   readonly directory: string;
@@ -105,7 +107,8 @@ export async function executeRun(
   const id = `${formatDirectoryTimestamp(startedAt)}-${request.name}`;
   using runDirectory = acquireRunDirectory(out, id, caller.environment);
   const times = { startedAt: startedAt.toISOString(), invokedAt: request.invokedAt ?? startedAt.toISOString() };
-  const preparedRun = fillRunDirectory(runDirectory.path, { ...setup, id, ...times }, request.home?.links);
+  const { batchId } = request;
+  const preparedRun = fillRunDirectory(runDirectory.path, { ...setup, id, ...times, batchId }, request.home?.links);
   const { directory, run } = preparedRun;
   if (request.keepsFrames === true) requestFrameCapture(directory);
   using _keepLab = request.keepsLab === true ? requestKeepLab(directory) : undefined;

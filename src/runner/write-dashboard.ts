@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { ChaosError } from '../errors/chaos-error.ts';
+import type { BatchRecord } from '../history/batch-records.ts';
 import { renderDashboardHtml } from '../history/dashboard-html.ts';
 import type { NotRun } from '../history/history-data.ts';
 import { readFileStart } from '../linux/fs/read-file-start.ts';
@@ -7,6 +8,7 @@ import { readOrDefault } from '../linux/fs/read-or-default.ts';
 import {
   appendHistoryLines,
   historyKey,
+  serializeBatchRecord,
   serializeNotRun,
   serializeRun,
   lockHistory,
@@ -23,13 +25,19 @@ const DASHBOARD_FILE = 'index.html';
 /**
  * Writes the dashboard of a directory of runs.
  * @param notRun the runs that the current command could not start. They have no directory.
+ * @param records the results of the current command that are in no report
  * @returns its path, or undefined if there is no page because chaos runs from source
  * @throws ChaosError 'usage' if an index.html exists that chaos did not create
  */
-export function writeDashboard(directory: string, notRun: readonly NotRun[] = []): string | undefined {
+export function writeDashboard(
+  directory: string,
+  notRun: readonly NotRun[] = [],
+  records: readonly BatchRecord[] = [],
+): string | undefined {
   const path = join(directory, DASHBOARD_FILE);
   checkCreatedByChaos(path);
   using _lock = lockHistory(directory);
+  appendHistoryLines(directory, records.map(serializeBatchRecord));
   const found = findHistory(directory);
   updateHistoryFile(directory, found, notRun);
   const data = { ...toLiveHistory(found), notRun: [...(found.data.notRun ?? []), ...notRun] };
@@ -60,14 +68,15 @@ export function retainInHistory(directory: string, runs: readonly string[]): voi
 /** Appends the new runs. Rewrites the file if runs were deleted or most of its lines are outdated. */
 function updateHistoryFile(
   directory: string,
-  { expectedLines, storedLines }: FoundHistory,
+  { data: { records = [] }, expectedLines, storedLines }: FoundHistory,
   notRun: readonly NotRun[],
 ): void {
   const added = expectedLines.filter((line) => !isAlreadyStored(line, storedLines.runs.get(historyKey(line.run))));
   // A batch that is resumed and interrupted again reports the same runs as not started.
   const storedNotRunLines = new Set(storedLines.notRun.map(serializeNotRun));
   const notRunLines = notRun.map(serializeNotRun).filter((line) => !storedNotRunLines.has(line));
-  const currentLineCount = expectedLines.length + storedLines.notRun.length + storedLines.otherVersionLines.length;
+  const currentLineCount =
+    expectedLines.length + records.length + storedLines.notRun.length + storedLines.otherVersionLines.length;
   const isMostlyOutdated = storedLines.lineCount + added.length > 3 * currentLineCount + 20;
   const keys = new Set(expectedLines.map(({ run }) => historyKey(run)));
   const hasRemovedRuns = [...storedLines.runs.keys()].some((key) => !keys.has(key));
@@ -81,6 +90,7 @@ function updateHistoryFile(
   replaceHistoryLines(directory, [
     ...otherVersionLines,
     ...storedNotRunLines,
+    ...records.map(serializeBatchRecord),
     ...expectedLines.flatMap((line) => serializeRun(line, sharedRecordIds)),
     ...notRunLines,
   ]);

@@ -50,6 +50,7 @@ export class ServedPageRenderer {
     const content = [
       expectedLines.map(({ run, stamp }) => [run.directory, run.startedAt, run.report, stamp]),
       data.notRun,
+      data.records,
       data.tables,
     ];
     const currentVersion = shortChecksum(JSON.stringify(content));

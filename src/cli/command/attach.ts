@@ -15,6 +15,8 @@ import { readOptionValues } from '../parse-argv.ts';
 import { RESULT_OPTIONS, isLastFailedRun, readJobNote, readRunNote } from '../run/batch/detach.ts';
 import { runBatch } from '../run/batch/run-batch.ts';
 import { runOptions, type RunSettings } from '../run/run-settings.ts';
+import { checkGateOptions } from '../run/output/batch-gate.ts';
+import { findReportsRoot } from '../run/output/update-dashboard.ts';
 import { prepareSummary } from '../run/output/markdown-summary.ts';
 import { prepareJunit, removeStaleJunit } from '../run/output/report-outcomes.ts';
 
@@ -47,6 +49,7 @@ export const command = defineCommand({
     if (settings.junit !== undefined) prepareJunit(settings.junit);
     if (settings.out !== undefined) removeStaleJunit(settings.out);
     prepareSummary(toRunSettings(settings), io);
+    checkGateOptions(toRunSettings(settings), findReportsRoot(settings.out, true, io.cwd));
   },
   // Only the lab host knows which run directories this job replaces. It is unreachable, so remove the JUnit files of
   // all runs.

@@ -1,10 +1,14 @@
+import { findBatchId } from '../../batch/batch-id.ts';
 import { ChaosError, toSafeJson } from '../../errors/chaos-error.ts';
-import { evaluateGate, type GateResult } from '../../history/gate.ts';
+import { evaluateGate, excludeCandidateRuns, type GateResult, type RunSet } from '../../history/gate.ts';
 import { formatComparedSets, renderGateText } from '../../history/format-gate.ts';
+import { getNewestBatchRuns } from '../../history/batches.ts';
+import { findDashboardAbove } from '../../runner/link-dashboard.ts';
+import { describeUnfinishedCommand } from '../../runner/unfinished-command.ts';
 import { defineCommand } from '../command.ts';
 import { allowInconclusiveOption } from '../common-arguments.ts';
 import { EXIT } from '../exit-code.ts';
-import { selectRuns, parseTolerance } from '../select-runs.ts';
+import { parseRunSelector, selectRuns, parseTolerance } from '../select-runs.ts';
 
 export const command = defineCommand({
   name: 'gate',
@@ -17,6 +21,11 @@ export const command = defineCommand({
       value: '10%',
       about: 'accept smaller regressions in a measure (default: 10%)',
       default: '10%',
+    },
+    'batch-id': {
+      type: 'string',
+      value: 'ID',
+      about: 'accept only runs that this CI run has made (default: $GITHUB_RUN_ID or $CI_PIPELINE_ID)',
     },
     'allow-inconclusive': allowInconclusiveOption,
     json: { type: 'boolean', about: 'print the findings as JSON' },
@@ -33,11 +42,34 @@ export const command = defineCommand({
     }
     const tolerance = parseTolerance(args.tolerance);
     const [baseline, candidate] = [selectRuns(args.baseline), selectRuns(args.runs)];
-    const gate = evaluateGate(baseline, candidate, { tolerance });
+    const stale = describeStaleness(args.runs, candidate, findBatchId(args['batch-id'], io.env));
+    const gate = evaluateGate(
+      baseline,
+      { ...candidate, unreadable: [...stale, ...candidate.unreadable] },
+      { tolerance },
+    );
     io.out(args.json ? toSafeJson(gate) : `${renderGateText(gate)}\n${formatComparedSets(baseline, candidate)}`);
-    return gateExitCode(gate, args['allow-inconclusive']);
+    // `--allow-inconclusive` accepts a doubtful result, but not the absence of any result.
+    const hasResults =
+      stale.length === 0 && [candidate, excludeCandidateRuns(baseline, candidate)].every(({ runs }) => runs.length > 0);
+    return gateExitCode(gate, args['allow-inconclusive'] && hasResults);
   },
 });
+
+/** Explains why the tested runs are not the results of this CI run. An older batch that the user has named is exempt. */
+function describeStaleness(selector: string, { runs }: RunSet, batchId: string | undefined): readonly string[] {
+  const { directory, batch = 'last' } = parseRunSelector(selector);
+  if (batch !== 'last') return [];
+  const roots = [directory, findDashboardAbove(directory) ?? directory];
+  const reasons = roots.flatMap((root) => describeUnfinishedCommand(root) ?? []);
+  const foreign = getNewestBatchRuns(runs).find((run) => batchId !== undefined && run.batchId !== batchId);
+  if (foreign === undefined) return reasons;
+  const ids = `their batch ID is ${foreign.batchId ?? 'empty'}, not ${batchId ?? ''}`;
+  return [
+    ...reasons,
+    `the tested runs are not from this CI run: ${ids}. To test them anyway, pass --batch-id or select them by date`,
+  ];
+}
 
 function gateExitCode({ outcome }: GateResult, allowInconclusive: boolean): number {
   if (outcome === 'worse') return EXIT.fail;

@@ -1,13 +1,14 @@
+import { findBatchId } from '../../batch/batch-id.ts';
 import { formatCount } from '../../check/format.ts';
 import { makeDirectory } from '../../linux/fs/make-directory.ts';
 import { createBatchDirectory, removeIfEmpty } from '../../runner/run-directory.ts';
 import { defineCommand } from '../command.ts';
-import { combineExitCodes } from '../exit-code.ts';
 import { printError } from '../print-error.ts';
+import { checkGateOptions } from '../run/output/batch-gate.ts';
 import { prepareSummary } from '../run/output/markdown-summary.ts';
 import { reportBatch } from '../run/output/report-batch.ts';
 import { prepareJunit } from '../run/output/report-outcomes.ts';
-import { findReportsRoot } from '../run/output/update-dashboard.ts';
+import { announceBatch, findReportsRoot } from '../run/output/update-dashboard.ts';
 import { runOptions } from '../run/run-settings.ts';
 import { findShards } from '../run/shards/find-shards.ts';
 import { gatherRuns } from '../run/shards/gather-runs.ts';
@@ -19,7 +20,7 @@ import { serializeError } from '../../runner/serialized-error.ts';
 import type { RejectedScenario } from '../run/batch/rejected-scenario.ts';
 import type { BatchResults } from '../run/output/outcomes.ts';
 
-const { junit, summary, keep, json } = runOptions;
+const { junit, summary, keep, json, gate, baseline, tolerance } = runOptions;
 
 export const command = defineCommand({
   name: 'merge',
@@ -37,28 +38,38 @@ export const command = defineCommand({
     out: { type: 'string', value: 'DIR', about: 'the parent directory for the runs (default: a new one in reports/)' },
     junit,
     summary,
+    gate,
+    baseline,
+    tolerance,
+    'batch-id': {
+      ...runOptions['batch-id'],
+      about: 'accept only the shards of this CI run (default: $GITHUB_RUN_ID or $CI_PIPELINE_ID)',
+    },
     keep,
     json: { ...json, about: 'print the reports to standard output, as an array' },
     'allow-inconclusive': runOptions['allow-inconclusive'],
   },
   examples: [
     ['chaos merge shards/ --junit junit.xml', 'combine all shards below shards/; a missing shard is an error'],
+    ['chaos merge shards/ --gate', 'also fail if a result is worse than in the earlier batches'],
   ],
+  onInvoke: announceBatch,
   prepare(settings, io) {
     if (settings.junit !== undefined) prepareJunit(settings.junit);
     prepareSummary(settings, io);
+    checkGateOptions(settings, findReportsRoot(settings.out, true, io.cwd));
   },
   run(settings, io) {
     const root = findReportsRoot(settings.out, true, io.cwd) ?? io.cwd;
     let shards: ReturnType<typeof findShards>;
     let results: BatchResults;
     try {
-      shards = findShards(settings.directory);
+      shards = findShards(settings.directory, findBatchId(settings['batch-id'], io.env));
       results = readShardResults(shards, settings['allow-inconclusive']);
     } catch (error) {
       printError(error, io);
       const rejected = listExpectedScenarios(root).map((each) => ({ ...each, error: serializeError(error) }));
-      return reportBatch({ outcomes: [], rejected }, { ...settings, keep: undefined }, io);
+      return reportBatch({ outcomes: [], rejected }, { ...settings, keep: undefined, gate: false }, io);
     }
     const [firstStart = '', ...laterStarts] = shards.map(({ startedAt }) => startedAt).sort();
     const starts =
@@ -69,9 +80,13 @@ export const command = defineCommand({
       makeDirectory(batchDirectory);
       const invokedAt = new Date().toISOString();
       const outcomes = gatherRuns(results.outcomes, { batchDirectory, root, invokedAt }, io);
-      const code = reportBatch({ ...results, outcomes, batchDirectory }, settings, io);
       const absent = describeAbsentShards(shards);
-      return absent === undefined ? code : combineExitCodes([code, printError(absent, io)]);
+      // A missing shard shows in its missing runs, unless there are more shards than runs.
+      const isShown = absent === undefined || outcomes.some(({ type }) => type === 'lost');
+      const error = isShown ? undefined : serializeError(absent);
+      const code = reportBatch({ ...results, outcomes, batchDirectory, error }, settings, io);
+      if (absent !== undefined) printError(absent, io);
+      return code;
     } finally {
       if (settings.out === undefined) removeIfEmpty(batchDirectory);
     }

@@ -61,7 +61,7 @@ export const command = defineCommand({
     using signals = new ProcessSignals();
     const createProgress: ProgressFactory = (runFile) => startProgress(runFile, io, { quiet, verbose });
     const replay = await (host ?? localRunner).run(request, createCaller(io, signals), out, createProgress);
-    updateDashboard({ out, isBatch: false }, [], io);
+    updateDashboard({ out, isBatch: false }, io);
     if (signals.exitCode !== undefined) return signals.exitCode;
     const earlyEnd = isRunDirectoryLocked(directory) ? undefined : await readEarlyEnd(directory);
     const differences = await describeReplayDifferences(directory, replay.directory, earlyEnd);

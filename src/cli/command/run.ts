@@ -11,6 +11,8 @@ import { checkHoldOptions } from '../run/hold-options.ts';
 import { planLastFailed } from '../run/batch/last-failed.ts';
 import { runBatch } from '../run/batch/run-batch.ts';
 import { runOptions, type RunSettings } from '../run/run-settings.ts';
+import { checkGateOptions } from '../run/output/batch-gate.ts';
+import { announceBatch, findReportsRoot } from '../run/output/update-dashboard.ts';
 import { prepareSummary } from '../run/output/markdown-summary.ts';
 import { prepareJunit } from '../run/output/report-outcomes.ts';
 import { printError } from '../print-error.ts';
@@ -39,11 +41,13 @@ export const command = defineCommand({
     ['chaos run scenarios/flaky-wan.yml', 'run one scenario'],
     ['chaos run scenarios/flaky-wan.yml --seeds 1..10', 'run it with ten seeds and print a table'],
     ['chaos run --tag nightly scenarios/ --junit out.xml', 'run all scenarios with a tag, for CI'],
+    ['chaos run scenarios/ --seeds 1..5 --gate', 'also fail if a result is worse than in the earlier batches'],
     ['chaos run flaky-wan.yml --on user@labhost', 'run on a lab host and download the report'],
     ['chaos run flaky-wan.yml --seeds 1..1000 --queue redis://queue.example.net', 'share the runs among workers'],
   ],
   labHostMode: 'start-runs',
   acceptsSeveralHosts: true,
+  onInvoke: announceBatch,
   prepare,
   run: runScenarios,
 });
@@ -65,6 +69,7 @@ async function prepare(settings: RunSettings, io: Io): Promise<void> {
   if (settings.detach) checkDetachOptions(settings);
   if (settings.junit !== undefined) prepareJunit(settings.junit);
   prepareSummary(settings, io);
+  checkGateOptions(settings, findReportsRoot(settings.out, true, io.cwd));
 }
 
 async function runScenarios(given: RunSettings, io: Io, host?: LabHost, hosts?: LabHosts): Promise<number> {

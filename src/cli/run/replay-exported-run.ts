@@ -54,7 +54,7 @@ export async function replayExportedRun(
     const replay = await replayArchive(archive, directory, flags, createCaller(io, signals)).finally(() => {
       if (out === undefined) removeIfEmpty(directory);
     });
-    updateDashboard({ out, isBatch: false }, [], io);
+    updateDashboard({ out, isBatch: false }, io);
     if (signals.exitCode !== undefined) return signals.exitCode;
     if ('exitCode' in replay) return replay.exitCode;
     return printReplayResult(file, resolve(directory), replay.differences, io);

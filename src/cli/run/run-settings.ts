@@ -54,6 +54,17 @@ export const runOptions = {
     value: 'FILE',
     about: 'write a Markdown summary, failures first (appends if FILE is $GITHUB_STEP_SUMMARY)',
   },
+  gate: { type: 'boolean', about: 'also fail if a check or a measure is worse than in the earlier batches' },
+  baseline: {
+    type: 'string',
+    value: 'RUNS',
+    about: 'with --gate: the runs to compare with (default: all earlier batches)',
+  },
+  tolerance: {
+    type: 'string',
+    value: '10%',
+    about: 'with --gate: accept smaller regressions in a measure (default: 10%)',
+  },
   keep: {
     type: 'string',
     value: 'N',
@@ -70,7 +81,7 @@ export const runOptions = {
   },
   'last-failed': {
     type: 'boolean',
-    about: 'rerun every seed and parameter combination whose latest run did not pass',
+    about: 'rerun every run whose latest result is not a pass, and the runs of a failed reached, compare or gate check',
   },
   json: {
     type: 'boolean',
@@ -105,7 +116,7 @@ export const runOptions = {
   'batch-id': {
     type: 'string',
     value: 'ID',
-    about: 'with --shard: a text that all shards of this batch share (default: $GITHUB_RUN_ID or $CI_PIPELINE_ID)',
+    about: 'the ID of this CI run, which chaos merge and chaos gate check (default: $GITHUB_RUN_ID or $CI_PIPELINE_ID)',
   },
   queue: {
     type: 'string',
@@ -134,5 +145,8 @@ export const runOptions = {
 export type RunSettings = OptionValues<typeof runOptions> & { readonly file: readonly string[] };
 
 /** The options that say how the results of a batch are combined, and where they go. */
-export type OutputSettings = Pick<RunSettings, 'out' | 'junit' | 'summary' | 'keep' | 'json'> &
-  Partial<Pick<RunSettings, 'shard' | 'last-failed' | 'allow-inconclusive'>>;
+export type OutputSettings = Pick<
+  RunSettings,
+  'out' | 'junit' | 'summary' | 'keep' | 'json' | 'gate' | 'baseline' | 'tolerance'
+> &
+  Partial<Pick<RunSettings, 'file' | 'shard' | 'last-failed' | 'allow-inconclusive'>>;

@@ -128,7 +128,7 @@ interface BatchTileProps {
 
 /** Shows one batch of a row. It links to the report of a single run, or to the list of several runs. */
 function BatchTile({ cell, row, isTabStop }: BatchTileProps) {
-  const { batch, runs, notRun } = cell;
+  const { batch, runs, notRun, checks } = cell;
   const [firstRun] = runs;
   const batchStart = dashboard.value.batches[batch] ?? '';
   const { variant } = currentFilter.value;
@@ -143,17 +143,19 @@ function BatchTile({ cell, row, isTabStop }: BatchTileProps) {
     const stateLabel = STATE_LABELS[state].toLowerCase();
     return runs.length + notRun.length === 1 ? stateLabel : `${n} ${stateLabel}`;
   });
-  const label = `${formatBatchName(batch)}: ${labels.join(', ')}`;
+  const label = [`${formatBatchName(batch)}: ${labels.join(', ')}`, ...checks.map(({ text }) => text)].join('. ');
+  // A check over several runs colors the whole bar if it is worse than all of them.
+  const parts = stateCounts.some(([state]) => state === cell.state) ? stateCounts : [[cell.state, 1] as const];
   return (
     <a
       class="cell"
-      href={runs.length === 1 ? (firstRun?.href ?? runListHref) : runListHref}
+      href={runs.length === 1 && checks.length === 0 ? (firstRun?.href ?? runListHref) : runListHref}
       title={label}
       aria-label={`${formatScenarioName(row)}, ${label}`}
       tabIndex={isTabStop ? 0 : -1}
       data-batch={batch}
     >
-      {stateCounts.map(([state, n]) => (
+      {parts.map(([state, n]) => (
         <span key={state} class={`part ${state}`} style={{ flexGrow: n }} />
       ))}
     </a>

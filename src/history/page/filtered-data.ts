@@ -51,13 +51,15 @@ function rowMatchesFilter({ scenario, variant }: DashboardRow, filter: Dashboard
   return filter.variant === '' || variant.includes(filter.variant);
 }
 
-function cellMatchesFilter({ state, runs, notRun }: DashboardCell, row: DashboardRow): boolean {
+function cellMatchesFilter({ state, runs, notRun, checks }: DashboardCell, row: DashboardRow): boolean {
   const { states, text } = currentFilter.value;
   const hasSelectedState =
     states.length === 0 || states.includes(state) || runs.some((run) => states.includes(getRunState(run)));
   if (!hasSelectedState) return false;
   return (
-    text === '' || matchesSearch([row.description, ...notRun], row) || runs.some((run) => runMatchesSearch(run, row))
+    text === '' ||
+    matchesSearch([row.description, ...notRun, ...checks.map((check) => check.text)], row) ||
+    runs.some((run) => runMatchesSearch(run, row))
   );
 }
 

@@ -155,9 +155,11 @@ export function getRowHref({ scenario, variant: [first = NO_PARAMETERS] }: Dashb
   return formatFilterHash({ scenario, ...(hasVariants && { variant: first }) });
 }
 
-/** Describes the most severe run of a cell, and counts the runs with the same state. */
-export function describeDashboardCell({ state, runs, notRun }: DashboardCell): string {
+/** Describes the most severe run or check of a cell, and counts the runs with the same state. */
+export function describeDashboardCell({ state, runs, notRun, checks }: DashboardCell): string {
   const [first] = runs;
+  const checkTexts = checks.filter((check) => check.state === state).map(({ text }) => toSentence(text));
+  if (checkTexts.length > 0 && (first === undefined || getRunState(first) !== state)) return checkTexts.join(' ');
   if (state === 'not-run' || first === undefined) return toSentence(notRun[0] ?? '');
   const sameStateCount = runs.filter((run) => getRunState(run) === state).length;
   const seedCount = state !== 'pass' && runs.length > 1 ? `(${sameStateCount} of ${runs.length} seeds) ` : '';

@@ -47,13 +47,6 @@ export interface BaselineCheck extends PlannedDifference {
   readonly reason: string;
 }
 
-/** Returns the outcomes of the checks that failed or are inconclusive. */
-export function listComparisonProblems(comparisons: readonly BaselineComparison[]): readonly Verdict[] {
-  return comparisons
-    .flatMap(({ checks }) => checks)
-    .flatMap(({ outcome }) => (outcome === 'pass' || outcome === 'skipped' ? [] : [outcome]));
-}
-
 /** Returns the names of the files in a batch directory that hold a scenario's comparison. */
 export function comparisonFileNames(scenario: string): readonly [json: string, md: string] {
   return [`compare-${scenario}.json`, `compare-${scenario}.md`];

@@ -1,17 +1,10 @@
-import { formatCount } from '../../check/format.ts';
 import type { CompareRelation } from '../../scenario/schema-compare.ts';
+import type { BatchCheck } from '../batch-checks.ts';
 import { alignColumns } from '../columns.ts';
-import { formatMeasure, OUTCOME_LABELS } from '../format-values.ts';
+import { formatMeasure } from '../format-values.ts';
 import { escapeParagraph, renderMarkdownTable, type MarkdownBlock } from '../markdown.ts';
 import { toPrintableLine } from '../paint.ts';
-import { OUTCOME_ICONS } from '../summary-markdown.ts';
-import {
-  listComparisonProblems,
-  type BaselineCheck,
-  type BaselineComparison,
-  type BaselineDifference,
-  type BaselineSample,
-} from './baseline-comparison.ts';
+import type { BaselineCheck, BaselineComparison, BaselineDifference, BaselineSample } from './baseline-comparison.ts';
 
 const RELATION_LABELS: Readonly<Record<CompareRelation, string>> = {
   lower: 'lower than',
@@ -30,7 +23,7 @@ const RESULT_LABELS: Readonly<Record<BaselineDifference['result'], string>> = {
 };
 
 /** Returns, for example, 'outage is lower than the baseline with variant=fast, loss=30%'. */
-export function formatCheckName({ parameter }: BaselineComparison, check: BaselineCheck): string {
+function formatCheckName({ parameter }: BaselineComparison, check: BaselineCheck): string {
   const { measure, is, of, cell, tolerance } = check;
   const suffix = tolerance === null ? '' : ` (tolerance ${tolerance.text})`;
   return `${measure} is ${RELATION_LABELS[is]} the baseline with ${[`${parameter}=${of}`, ...cell].join(', ')}${suffix}`;
@@ -72,44 +65,23 @@ function buildTable({ parameter, differences }: BaselineComparison): { head: str
   };
 }
 
-/** Formats a table of the differences, and one line for each check. Returns '' if there is neither. */
+export function toBatchChecks(comparison: BaselineComparison): readonly BatchCheck[] {
+  const { scenario, file, checks } = comparison;
+  return checks.map((check) => {
+    const { outcome, reason } = check;
+    return { kind: 'compare', scenario, file, name: formatCheckName(comparison, check), outcome, reason };
+  });
+}
+
+/** Formats a table of the differences. Returns '' if there are none. */
 export function renderComparisonText(comparison: BaselineComparison): string {
   const { head, rows } = buildTable(comparison);
-  const table = rows.length === 0 ? [] : [formatTitle(comparison), ...alignColumns([head, ...rows])];
-  const checks = comparison.checks.map((check) => {
-    const label = check.outcome === 'skipped' ? 'SKIPPED' : OUTCOME_LABELS[check.outcome].toUpperCase();
-    return `${label}  ${comparison.scenario}  "${formatCheckName(comparison, check)}": ${check.reason}`;
-  });
-  return [table, checks]
-    .filter((lines) => lines.length > 0)
-    .map((lines) => lines.map((line) => toPrintableLine(line).trimEnd()).join('\n'))
-    .join('\n\n');
+  const lines = rows.length === 0 ? [] : [formatTitle(comparison), ...alignColumns([head, ...rows])];
+  return lines.map((line) => toPrintableLine(line).trimEnd()).join('\n');
 }
 
 export function renderComparisonBlocks(comparison: BaselineComparison): readonly MarkdownBlock[] {
   const { head, rows } = buildTable(comparison);
-  if (rows.length + comparison.checks.length === 0) return [];
-  // A long table is cut from its end, so the checks that did not pass come first.
-  const isQuiet = ({ outcome }: BaselineCheck): number => Number(outcome === 'pass' || outcome === 'skipped');
-  const checks = comparison.checks
-    .toSorted((a, b) => isQuiet(a) - isQuiet(b))
-    .map((check) => [
-      check.outcome === 'skipped' ? '⏭️' : OUTCOME_ICONS[check.outcome],
-      formatCheckName(comparison, check),
-      check.reason,
-    ]);
-  return [
-    { text: escapeParagraph(formatTitle(comparison)) },
-    { text: renderMarkdownTable(['', 'check', 'result'], checks), head: 2 },
-    { text: renderMarkdownTable(head, rows), head: 2 },
-  ];
-}
-
-/** Returns, for example, '1 comparison failed', or '' if no check failed or is inconclusive. */
-export function summarizeComparisonProblems(comparisons: readonly BaselineComparison[]): string {
-  const problems = listComparisonProblems(comparisons);
-  const failedCount = problems.filter((outcome) => outcome === 'fail').length;
-  if (failedCount > 0) return `${formatCount(failedCount, 'comparison')} failed`;
-  if (problems.length === 0) return '';
-  return `${formatCount(problems.length, 'comparison')} ${problems.length === 1 ? 'is' : 'are'} inconclusive`;
+  if (rows.length === 0) return [];
+  return [{ text: escapeParagraph(formatTitle(comparison)) }, { text: renderMarkdownTable(head, rows), head: 2 }];
 }

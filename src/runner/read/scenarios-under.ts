@@ -1,5 +1,6 @@
-import { dirname, join } from 'node:path';
-import { globSync } from 'tinyglobby';
+import { readdirSync, realpathSync, statSync, type Stats } from 'node:fs';
+import { join } from 'node:path';
+import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { readTextFile } from '../../linux/fs/text-file.ts';
 import { isRunDirectory } from '../bound/bound-entries.ts';
 import { GENERATED_RESULTS_MARKERS } from '../run-directory.ts';
@@ -9,32 +10,51 @@ import { readYaml } from '../../scenario/yaml.ts';
 
 export interface ScenarioSearchResult {
   readonly scenarios: readonly string[];
-  /** YAML files that are not scenarios, such as daemon configurations and files of other tools. */
+  /** YAML files that are not scenarios, such as daemon configurations, and broken links with other names. */
   readonly otherFiles: readonly string[];
 }
 
-/** Lab files, their variables files, and containerlab's output directories. */
-const LAB_FILE_PATTERNS = ['**/*.clab.{yml,yaml}', '**/*_vars.{yml,yaml}', '**/*_vars.*.{yml,yaml}', '**/clab-*/**'];
+/** Lab files and their variables files. */
+const LAB_FILE = /(?:\.clab|_vars(?:\..*)?)\.ya?ml$/iu;
+/** `clab-*` is containerlab's output directory. */
+const IGNORED_DIRECTORY = /^(?:node_modules$|clab-)/iu;
 
-/** Finds the scenarios below a directory, in sorted order. Skips the copies in run directories, and the results of hunts and reviews. */
+/**
+ * Finds the scenarios below a directory, in sorted order, and follows symbolic links. Skips the copies in run
+ * directories, and the results of hunts and reviews. An unreadable directory counts as a scenario, so that its error is
+ * reported.
+ */
 export function findScenariosUnder(directory: string): ScenarioSearchResult {
-  const options = { cwd: directory, caseSensitiveMatch: false, followSymbolicLinks: false };
-  const ignore = ['**/node_modules/**'];
-  const runs = globSync('**/run.json', { ...options, ignore })
-    .map((name) => `${dirname(name)}/`)
-    .filter((run) => isRunDirectory(join(directory, run)));
-  const markers = GENERATED_RESULTS_MARKERS.map((name) => `*/**/${name}`);
-  const generated = globSync(markers, { ...options, ignore }).map((name) => `${dirname(name)}/`);
-  const skipped = [...runs, ...generated];
   const scenarios: string[] = [];
   const otherFiles: string[] = [];
-  const yamlFiles = globSync('**/*.{yml,yaml}', { ...options, ignore: [...ignore, ...LAB_FILE_PATTERNS] });
-  for (const name of yamlFiles.sort()) {
-    if (skipped.some((prefix) => name.startsWith(prefix))) continue;
-    const path = join(directory, name);
-    (isScenario(path) ? scenarios : otherFiles).push(path);
+  const visited = new Set<string>();
+  const visit = (parent: string): void => {
+    const names = readOrDefault(undefined, () => readdirSync(parent));
+    if (names === undefined) return void scenarios.push(parent);
+    const realPath = realpathSync(parent);
+    const isGenerated = isRunDirectory(parent) || GENERATED_RESULTS_MARKERS.some((name) => names.includes(name));
+    if (visited.has(realPath) || (isGenerated && parent !== directory)) return;
+    visited.add(realPath);
+    for (const name of names.filter((each) => !each.startsWith('.') && !LAB_FILE.test(each)).sort()) {
+      const path = join(parent, name);
+      const stats = tryStat(path);
+      if (stats?.isDirectory() === true) {
+        if (!IGNORED_DIRECTORY.test(name)) visit(path);
+      } else if (/\.ya?ml$/iu.test(name)) (isScenario(path) ? scenarios : otherFiles).push(path);
+      else if (stats === undefined) otherFiles.push(path);
+    }
+  };
+  visit(directory);
+  return { scenarios: scenarios.sort(), otherFiles: otherFiles.sort() };
+}
+
+/** Returns undefined for a broken link, including a loop of links. */
+function tryStat(path: string): Stats | undefined {
+  try {
+    return statSync(path);
+  } catch {
+    return undefined;
   }
-  return { scenarios, otherFiles };
 }
 
 /**

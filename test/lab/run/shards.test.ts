@@ -62,7 +62,7 @@ describe('chaos run --shard and chaos merge', () => {
       'a second merge must not count the runs twice',
     );
     assert.equal(new Set(history.map(({ invokedAt }) => invokedAt)).size, 1);
-    run('gate reports@last --baseline reports/all');
+    run('gate reports@last --baseline reports/all', 2);
   });
 
   it('fails for a missing shard, also in JUnit and in the gate, until the shard is there', () => {

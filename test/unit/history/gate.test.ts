@@ -215,7 +215,7 @@ describe('the gate', () => {
     const failing = onDay(21, failingIn(1, makeBatchEntries('b', 10, noisyValue(10))));
     assert.equal(gate([...baseline, ...failing], failing).outcome, 'worse');
     assert.equal(gate(failing, failing).outcome, 'unknown');
-    assert.equal(gate(baseline, baseline).outcome, 'nothing-worse');
+    assert.equal(gate(baseline, baseline).outcome, 'unknown');
   });
 
   it('ranks no change above a convergence time, and that above no convergence', () => {
@@ -223,7 +223,7 @@ describe('the gate', () => {
     const ordered = [batch('a', 'no-change'), batch('b'), batch('c', 'not-converged')];
     for (const [i, before] of ordered.entries()) {
       for (const [j, after] of ordered.entries()) {
-        assert.equal(gate(before, after).outcome, j > i ? 'worse' : 'nothing-worse', `${i} ${j}`);
+        assert.equal(gate(before, onDay(21, after)).outcome, j > i ? 'worse' : 'nothing-worse', `${i} ${j}`);
       }
     }
   });
@@ -238,8 +238,8 @@ describe('the gate', () => {
 
   it('ignores an inconclusive attempt that the same command retried', () => {
     const stalled = { ...baseline[0], outcome: 'inconclusive', isAsAsked: false, digest: 'stalled' };
-    assert.equal(gate(baseline, [stalled, ...baseline]).outcome, 'nothing-worse');
-    assert.equal(gate(baseline, [...baseline, stalled]).outcome, 'unknown');
+    assert.equal(gate(baseline, onDay(21, [stalled, ...baseline])).outcome, 'nothing-worse');
+    assert.equal(gate(baseline, onDay(21, [...baseline, stalled])).outcome, 'unknown');
   });
 
   const insufficientEvidence = {
@@ -335,7 +335,7 @@ describe('the gate', () => {
   };
   for (const [name, [before, after, why]] of Object.entries(insufficientEvidence)) {
     it(`is unknown for ${name}`, () => {
-      const result = gate(before, after);
+      const result = gate(before, onDay(21, after));
       assert.equal(result.outcome, 'unknown', JSON.stringify(result));
       assert.match(result.unknown.map((finding) => finding.why).join('\n'), why);
     });

@@ -64,9 +64,22 @@ describe('latest results', () => {
 
   it('clears "could not run" when the scenario runs again', () => {
     assert.deepEqual(latest([run(2, 'a', 'pass')], [rejected(1, 'a')]), ['d2-a-1 pass']);
-    assert.deepEqual(latest([run(2, 'a', 'pass')], [rejected(1, 'a', { seed: 5 })]), ['d2-a-1 pass']);
+    assert.deepEqual(latest([run(2, 'a', 'pass')], [rejected(1, 'a', { seed: 1 })]), ['d2-a-1 pass']);
     const resumed = run(1, 'a', 'pass', { startedAt: timestampOnDay(2) });
     assert.deepEqual(latest([resumed], [rejected(1, 'a', { seed: 1 })]), ['d1-a-1 pass']);
+  });
+
+  it('keeps "could not run" for one seed when another seed runs', () => {
+    assert.deepEqual(latest([run(2, 'a', 'pass')], [rejected(1, 'a', { seed: 5 })]), ['d2-a-1 pass', 'a not-run']);
+  });
+
+  it('does not let another file with the same scenario name hide a failure, unless the file has moved', () => {
+    const runs = [run(1, 'a', 'fail', { file: 'x.yml' }), run(2, 'a', 'pass', { file: 'y.yml' })];
+    const outcomes = (paths) =>
+      selectLatestResults({ runs, realPaths: new Map(Object.entries(paths)) }).runs.map(({ outcome }) => outcome);
+    assert.deepEqual(outcomes({ 'x.yml': '/x', 'y.yml': '/y' }), ['fail', 'pass']);
+    assert.deepEqual(outcomes({ 'x.yml': '/y', 'y.yml': '/y' }), ['pass']);
+    assert.deepEqual(outcomes({ 'y.yml': '/y' }), ['pass']);
   });
 
   it('matches a file that could not be parsed with the scenario in it', () => {

@@ -239,7 +239,7 @@ describe('a baseline that contains the tested runs', () => {
 
   it('is pointed out if it has a single batch', () => {
     const only = { runs: [first], notRun: [], unreadable: [] };
-    assert.match(formatComparedSets(only, only), /\(includes 1 tested run with no other baseline\)/);
+    assert.match(formatComparedSets(only, only), /baseline {2}0 runs \(1 run from the tested commands left out\)/);
   });
 
   it('passes with a new scenario next to one that has a baseline', () => {

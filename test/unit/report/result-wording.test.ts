@@ -241,7 +241,11 @@ describe('a failed check', () => {
       assert.ok(renderFailureSummary(report, OPTIONS.reportPath).includes(text));
       assert.ok(renderSummaryMarkdown(report).includes(text));
       assert.ok(renderRunJunit(report).includes(`message="${text.replaceAll('"', '&quot;')}"`));
-      assert.ok(renderBatchMarkdown([{ label: 'x', report }]).includes('| Failed: "ping works" |'));
+      assert.ok(
+        renderBatchMarkdown([{ label: 'x', report }], { verdict: 'fail', checks: [], comparisons: [] }).includes(
+          '| Failed: "ping works" |',
+        ),
+      );
     });
   }
 

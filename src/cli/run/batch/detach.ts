@@ -1,5 +1,6 @@
 import { formatCount } from '../../../check/format.ts';
 import { ChaosError } from '../../../errors/chaos-error.ts';
+import { findBatchId } from '../../../batch/batch-id.ts';
 import { createRunnerExecutor } from '../../../batch/runner-executor.ts';
 import type { LabHost } from '../../../remote/client/lab-host.ts';
 import type { Caller } from '../../../runner/caller.ts';
@@ -28,6 +29,9 @@ export const RESULT_OPTIONS = [
   'json',
   'verbose',
   'allow-inconclusive',
+  'gate',
+  'baseline',
+  'tolerance',
 ] as const;
 
 /** The fields of a run that are missing from its request. The lab host stores them with the job for `chaos attach`. */
@@ -95,7 +99,8 @@ export async function submitDetachedJob(
     note: rejected satisfies readonly StoredRejection[],
   });
   for (const { plan, label, variant } of runs) {
-    const run = await host.uploadRunFiles({ ...(await plan()), invokedAt: now.toISOString() }, caller);
+    const origin = { invokedAt: now.toISOString(), batchId: findBatchId(settings['batch-id'], io.env) };
+    const run = await host.uploadRunFiles({ ...(await plan()), ...origin }, caller);
     signals.signal.throwIfAborted();
     channel.send({
       asked: run,

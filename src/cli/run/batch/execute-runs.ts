@@ -41,6 +41,7 @@ export async function executeRuns(
     runCount: runs.length,
     retries: settings['retry-stalled'],
     invokedAt: new Date().toISOString(),
+    batchId: settings['batch-id'],
     createProgress: ({ label }, run, nowMs) => printer.trackRun(label, run, nowMs),
     onEvent,
   });

@@ -1,5 +1,7 @@
-import { statSync } from 'node:fs';
-import { basename } from 'node:path';
+import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { toFileError } from '../../../linux/fs/file-error.ts';
+import { readOrDefault } from '../../../linux/fs/read-or-default.ts';
 import { stripYamlExtension } from '../../../runner/read/named-scenarios.ts';
 import { ChaosError } from '../../../errors/chaos-error.ts';
 import type { Scenario } from '../../../scenario/read-scenario.ts';
@@ -26,12 +28,17 @@ export function findScenarios(paths: readonly string[], tags: readonly string[],
   for (const argument of new Set(paths.flatMap((path) => expandPath(path, io)))) {
     let file = argument;
     try {
+      checkIfDirectory(argument);
       file = resolveScenario(argument, io);
-      if (visited.has(file)) continue;
-      visited.add(file);
+      // A link in another directory is another scenario, because its lab is relative to the link.
+      const identity = readOrDefault(file, () => join(realpathSync(dirname(file)), realpathSync(file)));
+      if (visited.has(identity)) continue;
+      visited.add(identity);
       const scenario = readScenarioFile(file);
       const scenarioTags = scenario.data.tags ?? [];
-      if (tags.every((tag) => scenarioTags.includes(tag))) scenarios.push(scenario);
+      if (!tags.every((tag) => scenarioTags.includes(tag))) continue;
+      checkUniqueName(scenario, scenarios);
+      scenarios.push(scenario);
     } catch (error) {
       rejected.push(rejectScenario(stripYamlExtension(basename(file)), file, error, io));
     }
@@ -39,9 +46,31 @@ export function findScenarios(paths: readonly string[], tags: readonly string[],
   return { scenarios, rejected };
 }
 
+/** Results are stored by scenario name, so the results of two files would be mixed. */
+function checkUniqueName({ data: { name }, file }: Scenario, others: readonly Scenario[]): void {
+  const other = others.find(({ data }) => data.name === name);
+  if (other === undefined) return;
+  throw new ChaosError('invalid', `${file} and ${other.file} have the same name, '${name}'`, {
+    hint: "give each scenario a different 'name'",
+  });
+}
+
+/** Throws the error of a directory that could not be searched. */
+function checkIfDirectory(path: string): void {
+  if (!isDirectory(path)) return;
+  try {
+    readdirSync(path);
+  } catch (cause) {
+    throw toFileError(cause, { operation: 'read', path }) ?? cause;
+  }
+}
+
+function isDirectory(path: string): boolean {
+  return existsSync(path) && statSync(path).isDirectory();
+}
+
 function expandPath(path: string, io: Io): readonly string[] {
-  const isDirectory = statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
-  if (!isDirectory) return [path];
+  if (!isDirectory(path)) return [path];
   const { scenarios, otherFiles } = findScenariosUnder(path);
   if (otherFiles.length > 0) {
     const omittedCount = otherFiles.length - MAX_LISTED_FILES;

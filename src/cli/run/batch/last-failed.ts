@@ -1,18 +1,21 @@
 import { join, resolve } from 'node:path';
 import { formatCount } from '../../../check/format.ts';
 import { ChaosError } from '../../../errors/chaos-error.ts';
-import { selectLatestResults, getSeedKey } from '../../../history/latest-results.ts';
+import { listCheckedRuns } from '../../../history/batch-records.ts';
+import { selectLatestResults, getSeedKey, getVariantKey, type LiveHistory } from '../../../history/latest-results.ts';
 import type { RunEntry } from '../../../history/run-entry.ts';
 import { exists } from '../../../linux/fs/read-or-default.ts';
 import type { RunFile } from '../../../events/run-file.ts';
+import { isProblem } from '../../../report/batch-checks.ts';
 import { getOptionValues } from '../../../report/build-report.ts';
-import { isRunDirectory, isSummaryDirectory } from '../../../runner/bound/bound-entries.ts';
+import { holdsRun, isRunDirectory, isSummaryDirectory } from '../../../runner/bound/bound-entries.ts';
 import type { ListedRun } from '../../../runner/read/planned-runs.ts';
 import type { TargetMachine } from '../../../runner/read/read-lab.ts';
 import { findHistory, toLiveHistory } from '../../../runner/read-history.ts';
 import { readRunFile } from '../../../runner/run-directory.ts';
 import { hasYamlExtension } from '../../../runner/read/named-scenarios.ts';
 import type { Io } from '../../io.ts';
+import { parseTolerance } from '../../select-runs.ts';
 import { checkRuns, type ListedBatch, type PlannedBatch } from './check-runs.ts';
 import { listBatch } from './plan-batch.ts';
 import { findScenarios } from './find-scenarios.ts';
@@ -49,17 +52,28 @@ export async function planLastFailed(
   settings: RunSettings,
   io: Io,
   host?: TargetMachine,
-): Promise<PlannedBatch & { readonly settings: RunSettings }> {
-  rejectConflictingOptions(settings);
+): Promise<PlannedBatch & { readonly settings: RunSettings; readonly root: string | undefined }> {
   const root = findReportsRoot(settings.out, true, io.cwd) ?? io.cwd;
-  const history = exists(root) ? toLiveHistory(findHistory(root)) : { runs: [] };
-  const { runs, notRun, running } = selectLatestResults(history);
+  const history: LiveHistory = exists(root) ? toLiveHistory(findHistory(root)) : { runs: [] };
+  rejectConflictingOptions(settings, history);
+  const { runs, notRun, running, checks } = selectLatestResults(history);
   if (runs.length + notRun.length + running.length === 0) {
     throw new ChaosError('not-found', `--last-failed: there are no runs in ${root}`, {
       hint: 'run the same command without --last-failed first',
     });
   }
-  const notPassed = runs.filter(({ outcome }) => outcome !== 'pass');
+  const failedRuns = runs.filter(({ outcome }) => outcome !== 'pass');
+  const retried = new Set([...failedRuns, ...notRun].map(getVariantKey));
+  // A `reached` or `compare` check needs all its runs again. The gate combines the reruns with the original runs, so it
+  // needs them only if nothing else can change its result.
+  const checkedRuns = checks
+    .filter(({ check }) => isProblem(check))
+    .flatMap((recorded) =>
+      listCheckedRuns(recorded, history.runs).filter(
+        (run) => recorded.check.kind !== 'gate' || !retried.has(getVariantKey(run)),
+      ),
+    );
+  const notPassed = [...failedRuns, ...new Map(checkedRuns.map((run) => [getSeedKey(run), run])).values()];
   const notPassedSeeds = new Set(notPassed.map(getSeedKey));
   const reruns: readonly Rerun[] = [
     ...notPassed.map((run) => toRerun(run, root, settings)),
@@ -83,7 +97,7 @@ export async function planLastFailed(
     io.err(
       selectedReruns.length === 0
         ? 'Nothing to rerun: the selected scenarios have no failed or inconclusive latest results.\n'
-        : `Rerunning ${formatCount(selectedReruns.length, 'run')} that did not pass.\n`,
+        : `Rerunning ${formatCount(selectedReruns.length, 'run')} that did not pass${checkedRuns.length === 0 ? '' : ' or belong to a check that did not pass'}.\n`,
     );
   }
   const planned = await checkRuns(listReruns(selectedReruns, settings, io, host), settings, io);
@@ -94,7 +108,7 @@ export async function planLastFailed(
       ? settings.out
       : join(settings.out, firstRun.name);
   const rejected = [...unreadable, ...planned.rejected];
-  return { ...planned, rejected, settings: { ...settings, out } };
+  return { ...planned, rejected, settings: { ...settings, out }, root: holdsRun(root) ? undefined : root };
 }
 
 function toRerun(entry: RunEntry, root: string, settings: RunSettings): Rerun {
@@ -133,10 +147,19 @@ function readOriginalRun(directory: string): OriginalRun | undefined {
   return { ...run, file: run.plan.file };
 }
 
-function rejectConflictingOptions(settings: RunSettings): void {
-  const { seed, seeds, set, variant, image, tag, file } = settings;
+function rejectConflictingOptions(settings: RunSettings, history: LiveHistory): void {
+  const { seed, seeds, set, variant, image, tag, file, baseline, tolerance } = settings;
   if (tag.length > 0 && file.length === 0) {
     throw new ChaosError('usage', '--tag needs a FILE argument: the scenarios or the directory to select from');
+  }
+  // Repeating the options of the original command is harmless, but other values would be ignored.
+  const gate = history.records?.findLast((record) => record.gate !== undefined)?.gate;
+  const isOtherTolerance = tolerance !== undefined && parseTolerance(tolerance) !== gate?.tolerance;
+  if (settings.gate && (gate === undefined || isOtherTolerance || (baseline ?? gate.baseline) !== gate.baseline)) {
+    throw new ChaosError(
+      'usage',
+      '--last-failed repeats the gate of the original command, which had other options or no --gate',
+    );
   }
   const options = { seed, seeds, set: set[0], variant: variant[0], image: image[0] };
   const [name] = Object.entries(options).find(([, value]) => value !== undefined) ?? [];
@@ -199,7 +222,7 @@ function listReruns(
       // A scenario that could not run is listed with all of its seeds. Skip the seeds that are already listed because
       // they failed.
       const isControlRun = originalSettings?.['no-faults'] === true;
-      const key = JSON.stringify([run.scenario, run.seed, run.variant.toSorted(), isControlRun]);
+      const key = JSON.stringify([resolve(io.cwd, run.file), run.seed, run.variant.toSorted(), isControlRun]);
       if (!listedKeys.has(key)) appendTo(groups, JSON.stringify([file, set, images, originalSettings]), run);
       listedKeys.add(key);
     }

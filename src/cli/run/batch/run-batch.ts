@@ -4,6 +4,7 @@ import type { Io } from '../../io.ts';
 import { ProcessSignals } from '../../process-signals.ts';
 import { reportBatch } from '../output/report-batch.ts';
 import { removeStaleJunit } from '../output/report-outcomes.ts';
+import { findReportsRoot } from '../output/update-dashboard.ts';
 import type { RunSettings } from '../run-settings.ts';
 import { executeRuns, type OrderedRuns } from './execute-runs.ts';
 import type { RejectedScenario } from './rejected-scenario.ts';
@@ -14,6 +15,8 @@ export interface CommandBatch extends OrderedRuns {
   readonly rejected: readonly RejectedScenario[];
   /** For `--shard`: the whole batch, of which the runs are a part. */
   readonly shardedBatch?: ShardedBatch | undefined;
+  /** For `--last-failed`: the directory whose runs are repeated. */
+  readonly root?: string | undefined;
   /** Called with the parent of the run directories before the first run starts, if there are several runs. */
   readonly onStart?: (batchDirectory: string) => void;
 }
@@ -30,12 +33,13 @@ function limitHeapGrowth(): void {
 
 /** Executes the runs of a command, and prints and writes their combined results. Returns the exit code. */
 export async function runBatch(batch: CommandBatch, settings: RunSettings, io: Io): Promise<number> {
-  const { runs, rejected, shardedBatch } = batch;
+  const { runs, rejected, shardedBatch, root } = batch;
   const { out, shard } = settings;
   if (runs.length >= LARGE_BATCH_RUNS) limitHeapGrowth();
   using interrupts = new ProcessSignals();
-  // The directory of a shard has the same layout for any number of runs.
-  const batchDirectory = runs.length > 1 || shard !== undefined ? createBatchDirectory(out) : undefined;
+  // The directory of a shard has the same layout for any number of runs, and the gate needs a place for the history.
+  const needsHistory = settings.gate && (root ?? findReportsRoot(out, false, io.cwd)) === undefined;
+  const batchDirectory = runs.length > 1 || shard !== undefined || needsHistory ? createBatchDirectory(out) : undefined;
   if (batchDirectory === undefined && runs.length === 1 && out !== undefined) removeStaleJunit(out);
   const startedAt = new Date().toISOString();
   const recordShard = (results?: BatchResults): void => {
@@ -46,7 +50,7 @@ export async function runBatch(batch: CommandBatch, settings: RunSettings, io: I
     recordShard();
     if (batchDirectory !== undefined) batch.onStart?.(batchDirectory);
     const outcomes = await executeRuns(batch, { settings, io, interrupts, batchDirectory });
-    const results = { outcomes, rejected, batchDirectory };
+    const results = { outcomes, rejected, batchDirectory, root };
     recordShard(results);
     return reportBatch(results, settings, io);
   } finally {

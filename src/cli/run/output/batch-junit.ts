@@ -1,5 +1,6 @@
 import { isAbsolute } from 'node:path';
 import { increment } from '../../../collections/maps.ts';
+import type { BatchCheck } from '../../../report/batch-checks.ts';
 import { renderJunitParts, type JunitEntry } from '../../../report/junit.ts';
 import { findReportPath, shortenPath } from '../../../runner/run-directory.ts';
 import { formatError } from '../../print-error.ts';
@@ -11,7 +12,7 @@ import type { BatchResults, RunOutcome } from './outcomes.ts';
  * @param cwd the working directory. Run paths are relative to it, because CI systems store artifacts under such paths.
  */
 export function formatBatchJunit(
-  { outcomes, rejected, reached = [], comparisons = [] }: BatchResults,
+  { outcomes, rejected, checks = [] }: BatchResults & { readonly checks?: readonly BatchCheck[] },
   cwd: string,
 ): Iterable<string> {
   const variantName = ({ run }: RunOutcome): string => [run.scenario, ...run.variant].join('\n');
@@ -24,8 +25,7 @@ export function formatBatchJunit(
     for (const outcome of outcomes) {
       yield { ...toEntry(outcome, cwd), includeSeedInName: (runCountsByVariant.get(variantName(outcome)) ?? 0) > 1 };
     }
-    for (const entry of reached) yield { reached: entry };
-    for (const comparison of comparisons) if (comparison.checks.length > 0) yield { comparison };
+    for (const check of checks) yield { check };
   });
 }
 

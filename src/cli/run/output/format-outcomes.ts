@@ -1,13 +1,13 @@
 import { groupBy } from '../../../collections/group-by.ts';
 import { formatCount } from '../../../check/format.ts';
 import { renderComparisonText } from '../../../report/baseline/format-baseline-comparison.ts';
-import { summarizeBatchProblems } from '../../../report/batch-markdown.ts';
+import { renderBatchCheckLines, summarizeBatchChecks, type BatchCheck } from '../../../report/batch-checks.ts';
 import { formatRunHeadline } from '../../../report/terminal-summary.ts';
 import { sanitizeStrings } from '../../../report/sanitize-strings.ts';
 import { findReportPath, shortenPath } from '../../../runner/run-directory.ts';
 import type { Io } from '../../io.ts';
 import { summarizeError } from '../../print-error.ts';
-import { formatBatchReached } from './batch-reached.ts';
+import type { DecidedBatch } from './decide-batch.ts';
 import { MISSING_RESULT_NOTES } from './not-run.ts';
 import { listFinished, listMissing, type BatchResults, type FinishedOutcome, type MissingOutcome } from './outcomes.ts';
 import { formatOutcomeWord } from './print-report.ts';
@@ -82,18 +82,22 @@ function formatFinishedRun(
   ];
 }
 
-/** Formats the results that belong to all runs of a scenario: its comparison and its `reached` entries. */
-export function formatBatchChecks({ comparisons = [], reached = [] }: BatchResults): string {
-  return [...comparisons.map(renderComparisonText), formatBatchReached(reached)]
+/** Formats the results that belong to several runs: the comparisons, the `reached` entries and the gate. */
+export function formatBatchChecks({ comparisons, checks }: DecidedBatch): string {
+  return [...comparisons.map(renderComparisonText), renderBatchCheckLines(checks)]
     .filter((text) => text !== '')
     .join('\n\n');
 }
 
 /** Formats the number of passed runs, and lists the runs that were kept from an interrupted batch. */
-export function formatPassedSummary({ outcomes, rejected, reached = [], comparisons = [] }: BatchResults): string {
+export function formatPassedSummary({
+  outcomes,
+  rejected,
+  checks = [],
+}: BatchResults & { readonly checks?: readonly BatchCheck[] }): string {
   const finished = listFinished(outcomes);
   const passedCount = finished.filter(isPass).length;
-  const problems = summarizeBatchProblems(reached, comparisons);
+  const problems = summarizeBatchChecks(checks);
   const ending = problems === '' ? '.' : `, but ${problems}.`;
   const passedLines =
     passedCount === 0 ? [] : [formatPassedCount(passedCount, outcomes.length + rejected.length) + ending];

@@ -7,6 +7,7 @@ import { sanitizeStrings } from '../../../report/sanitize-strings.ts';
 import { findReportPath, shortenPath } from '../../../runner/run-directory.ts';
 import type { Io } from '../../io.ts';
 import { formatError } from '../../print-error.ts';
+import type { DecidedBatch } from './decide-batch.ts';
 import { MISSING_RESULT_NOTES } from './not-run.ts';
 import type { BatchResults } from './outcomes.ts';
 import type { OutputSettings } from '../run-settings.ts';
@@ -26,12 +27,12 @@ export function prepareSummary({ summary: path, junit }: Pick<OutputSettings, 's
 }
 
 /** Writes the summary of a batch. Appends to GitHub's step summary, because other programs also write to that file. */
-export function writeSummary(results: BatchResults, { summary: path }: OutputSettings, io: Io): void {
+export function writeSummary(results: DecidedBatch, { summary: path }: OutputSettings, io: Io): void {
   if (path === undefined) return;
   const entries = sanitizeStrings(toSummaryEntries(results, io.cwd));
-  const reached = sanitizeStrings(results.reached ?? []);
-  const comparisons = sanitizeStrings(results.comparisons ?? []);
-  const render = (maxBytes: number): string => renderBatchMarkdown(entries, maxBytes, reached, comparisons);
+  const { verdict, checks, comparisons } = results;
+  const overview = sanitizeStrings({ verdict, checks, comparisons });
+  const render = (maxBytes: number): string => renderBatchMarkdown(entries, overview, maxBytes);
   if (!isGithubStepSummary(path, io)) {
     writeFileSync(path, render(MAX_SUMMARY_BYTES));
     return;

@@ -1,7 +1,5 @@
 import assert from 'node:assert/strict';
 import type { BatchEvent, FinishedResult, MissingResult } from '../../../batch/events.ts';
-import type { BaselineComparison } from '../../../report/baseline/baseline-comparison.ts';
-import type { BatchReached } from '../../../report/format-reached.ts';
 import type { Report } from '../../../report/report.ts';
 import type { RunIdentity } from '../../../runner/read/planned-runs.ts';
 import { serializeError, type SerializedError } from '../../../runner/serialized-error.ts';
@@ -10,16 +8,16 @@ import type { RejectedScenario } from '../batch/rejected-scenario.ts';
 import type { RunSettings } from '../run-settings.ts';
 import { ReportStore } from './report-store.ts';
 
-/** The input of the terminal summary, the JUnit file, the Markdown summary and the dashboard. */
+/** The evidence about a batch, from which `decideBatch` makes its result. */
 export interface BatchResults {
   readonly outcomes: readonly RunOutcome[];
   readonly rejected: readonly RejectedScenario[];
-  /** The `reached` entries, evaluated over all runs. `reportBatch` adds them. */
-  readonly reached?: readonly BatchReached[];
-  /** The `compare` sections, evaluated over all runs. `reportBatch` adds them. */
-  readonly comparisons?: readonly BaselineComparison[];
+  /** A problem of the whole command that no run shows. */
+  readonly error?: SerializedError | undefined;
   /** The parent of the run directories. Undefined for a single run. */
   readonly batchDirectory?: string | undefined;
+  /** The directory of the dashboard, if it does not follow from `--out`. */
+  readonly root?: string | undefined;
 }
 
 export type RunOutcome = FinishedOutcome | MissingOutcome;
@@ -37,6 +35,8 @@ export interface FinishedOutcome {
   readonly problem?: string | undefined;
   /** Describes the difference if two workers gave different checksums for this run. */
   readonly mismatch?: string | undefined;
+  /** Why the report cannot be trusted. `applyDistrust` sets it. */
+  readonly distrust?: string;
   /** Set if the result was reused from an interrupted batch. */
   readonly reuseNote?: string | undefined;
 }
@@ -61,12 +61,14 @@ export function formatReuseNote({ run }: Report): string {
 }
 
 /**
- * Makes a passing run inconclusive if two workers disagree about it, even with `--allow-inconclusive`. The stored report
- * is not changed, because it is a function of the run's own logs.
+ * Makes a passing run inconclusive if it has a problem that its report does not show, even with `--allow-inconclusive`.
+ * The stored report is not changed, because it is a function of the run's own logs.
  */
-export function applyMismatch(outcome: RunOutcome): RunOutcome {
-  if (outcome.type !== 'finished' || outcome.mismatch === undefined) return outcome;
-  const problem = `not repeatable: ${outcome.mismatch}`;
+export function applyDistrust(outcome: RunOutcome): RunOutcome {
+  if (outcome.type !== 'finished') return outcome;
+  const internalProblem = outcome.isBug ? 'the engine had an internal error' : outcome.problem;
+  const problem = outcome.mismatch === undefined ? internalProblem : `not repeatable: ${outcome.mismatch}`;
+  if (problem === undefined) return outcome;
   const result = outcome.outcome === 'pass' ? 'inconclusive' : outcome.outcome;
   const readReport = (): Report => {
     const report = outcome.readReport();
@@ -77,7 +79,11 @@ export function applyMismatch(outcome: RunOutcome): RunOutcome {
       notes: [...report.notes, problem],
     };
   };
-  return { ...outcome, outcome: result, readReport, code: combineExitCodes([outcome.code, EXIT.inconclusive]) };
+  const code =
+    outcome.mismatch === undefined && outcome.code !== EXIT.pass
+      ? outcome.code
+      : combineExitCodes([outcome.code, EXIT.inconclusive]);
+  return { ...outcome, outcome: result, readReport, code, distrust: problem };
 }
 
 interface ExitCodeContext {

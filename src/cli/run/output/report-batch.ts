@@ -2,42 +2,31 @@ import { join } from 'node:path';
 import { formatCount } from '../../../check/format.ts';
 import { errorMessage } from '../../../errors/chaos-error.ts';
 import { exists } from '../../../linux/fs/read-or-default.ts';
-import { listReachedProblems } from '../../../report/format-reached.ts';
 import { formatLabeledLine } from '../../../report/paint.ts';
 import { listBatchFileNames } from '../../../report/batch-files.ts';
-import { listComparisonProblems } from '../../../report/baseline/baseline-comparison.ts';
 import { pruneBatches } from '../../../runner/prune-batches.ts';
 import { shortenPath } from '../../../runner/run-directory.ts';
-import { combineExitCodes, EXIT, exitCodeForError, exitCodeForOutcome } from '../../exit-code.ts';
+import { EXIT } from '../../exit-code.ts';
 import type { Io } from '../../io.ts';
 import type { OutputSettings } from '../run-settings.ts';
-import { evaluateBatchComparisons, writeComparisons } from './batch-comparison.ts';
-import { evaluateBatchReached } from './batch-reached.ts';
+import { decideBatch } from './decide-batch.ts';
 import { writeSummary } from './markdown-summary.ts';
-import { applyMismatch, type BatchResults } from './outcomes.ts';
+import type { BatchResults } from './outcomes.ts';
 import { reportOutcomes } from './report-outcomes.ts';
-import { findReportsRoot, updateDashboardAfterBatch } from './update-dashboard.ts';
+import { writeComparisons } from './scenario-checks.ts';
+import { findBatchRoot, findReportsRoot, recordBatch } from './update-dashboard.ts';
 
-/** Prints the combined results of a batch, and writes them to all requested files. Returns the exit code. */
+/** Decides a batch, prints the result, and writes it to all requested files. Returns the exit code. */
 export function reportBatch(collected: BatchResults, settings: OutputSettings, io: Io): number {
-  const outcomes = collected.outcomes.map(applyMismatch);
-  const comparisons = evaluateBatchComparisons(outcomes, settings);
-  const results = { ...collected, outcomes, reached: evaluateBatchReached(outcomes, settings), comparisons };
-  reportOutcomes(results, settings, io);
-  writeSummary(results, settings, io);
-  if (results.batchDirectory !== undefined) writeComparisons(results.batchDirectory, comparisons);
-  removeOldBatches(results, settings, io);
-  const dashboard = updateDashboardAfterBatch(results, settings, io);
+  const root = findBatchRoot(collected, settings, io);
+  const batch = decideBatch(collected, settings, root);
+  reportOutcomes(batch, settings, io);
+  writeSummary(batch, settings, io);
+  if (batch.batchDirectory !== undefined) writeComparisons(batch.batchDirectory, batch.comparisons);
+  removeOldBatches(batch, settings, io);
+  const dashboard = root === undefined ? undefined : recordBatch(batch, root, settings, io);
   if (dashboard !== undefined && !settings.json) io.out(`${formatLabeledLine('dashboard', dashboard)}\n`);
-  const allowInconclusive = settings['allow-inconclusive'] === true;
-  const exitCodes = [
-    ...results.rejected.map(({ error }) => exitCodeForError(error.code)),
-    ...results.outcomes.map(({ code }) => code),
-    ...listReachedProblems(results.reached).map(({ outcome }) => exitCodeForOutcome(outcome, { allowInconclusive })),
-    ...listComparisonProblems(comparisons).map((outcome) => exitCodeForOutcome(outcome, { allowInconclusive })),
-  ];
-  // `--last-failed` found nothing to rerun.
-  return exitCodes.length === 0 ? EXIT.pass : combineExitCodes(exitCodes);
+  return batch.exitCode;
 }
 
 /**

@@ -19,6 +19,7 @@ import type { Report } from '../../../report/report.ts';
 import { tableFileNames } from '../../../report/table-files.ts';
 import { isRunDirectory } from '../../../runner/bound/bound-entries.ts';
 import { formatBatchJunit } from './batch-junit.ts';
+import type { DecidedBatch } from './decide-batch.ts';
 import { formatBatchChecks, formatProblemRuns, formatPassedSummary } from './format-outcomes.ts';
 import { listFinished, listMissing, type BatchResults, type FinishedOutcome, type RunOutcome } from './outcomes.ts';
 import type { OutputSettings } from '../run-settings.ts';
@@ -48,28 +49,28 @@ export function removeStaleJunit(directory: string): void {
 }
 
 /** Reports the results of one or more runs as terminal tables, JSON and JUnit. */
-export function reportOutcomes(results: BatchResults, settings: OutputSettings, io: Io): void {
+export function reportOutcomes(results: DecidedBatch, settings: OutputSettings, io: Io): void {
   const { outcomes, rejected, batchDirectory } = results;
   const finished = listFinished(outcomes);
   if (settings.json) printJson(results, io);
   if (settings.junit !== undefined) writeParts(settings.junit, formatBatchJunit(results, io.cwd));
   const tables = batchDirectory === undefined ? [] : buildTables(outcomes, batchDirectory);
   if (batchDirectory !== undefined) writeTables(batchDirectory, tables);
-  const reachedLines = formatBatchChecks(results);
+  const checkLines = formatBatchChecks(results);
   if (settings.json) {
-    if (reachedLines !== '') io.err(`${reachedLines}\n`);
+    if (checkLines !== '') io.err(`${checkLines}\n`);
     return;
   }
   if (batchDirectory === undefined && outcomes.length + rejected.length < 2) {
     printOpenHint(finished[0], io);
-    if (reachedLines !== '') io.out(`\n${reachedLines}\n`);
+    if (checkLines !== '') io.out(`\n${checkLines}\n`);
     return;
   }
   const columns = io.outIsTty ? process.stdout.columns : undefined;
   const blocks = [
     formatProblemRuns(results, io),
     ...tables.map((item) => renderRunTableText(item, columns).trimEnd()),
-    reachedLines,
+    checkLines,
     formatPassedSummary(results),
     batchDirectory === undefined ? '' : formatLabeledLine('runs', batchDirectory),
   ];

@@ -1,54 +1,85 @@
+import { existsSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import { describeRejected, describeNotRun } from './not-run.ts';
 import { errorMessage } from '../../../errors/chaos-error.ts';
+import { selectLatestChecks } from '../../../history/batch-records.ts';
 import type { NotRun } from '../../../history/history-data.ts';
-import { exists } from '../../../linux/fs/read-or-default.ts';
 import { toFileError } from '../../../linux/fs/file-error.ts';
 import { makeDirectory } from '../../../linux/fs/make-directory.ts';
-import { HISTORY_FILE, readHistoryLines } from '../../../runner/history-file.ts';
+import { getOptionValues } from '../../../report/build-report.ts';
+import { holdsRun } from '../../../runner/bound/bound-entries.ts';
+import { HISTORY_FILE, readHistoryLines, type HistoryLines } from '../../../runner/history-file.ts';
 import { addDashboardLink } from '../../../runner/link-dashboard.ts';
 import { DEFAULT_REPORTS_DIRECTORY, shortenPath } from '../../../runner/run-directory.ts';
+import { readHistory } from '../../../runner/read-history.ts';
+import { markCommandFinished, markCommandUnfinished } from '../../../runner/unfinished-command.ts';
 import { writeDashboard } from '../../../runner/write-dashboard.ts';
 import type { Io } from '../../io.ts';
 import type { OutputSettings } from '../run-settings.ts';
-import { listFinished, listMissing, type BatchResults } from './outcomes.ts';
+import type { DecidedBatch } from './decide-batch.ts';
+import { listFinished, type BatchResults } from './outcomes.ts';
+
+/** Returns the directory whose history and dashboard include a batch. */
+export function findBatchRoot(
+  { root, batchDirectory, outcomes }: BatchResults,
+  { out }: OutputSettings,
+  io: Io,
+): string | undefined {
+  const isFailedCommand = listFinished(outcomes).length === 0 && out !== undefined && hasHistory(resolve(io.cwd, out));
+  return root ?? findReportsRoot(out, batchDirectory !== undefined || isFailedCommand, io.cwd);
+}
 
 /**
- * Updates the dashboard after a batch. A failure to write it is printed, and does not affect the result of the runs.
- * @returns the shortest form of its path, or undefined if there is no dashboard
+ * Marks a command as unfinished until `recordBatch` is called.
+ * @param argv its arguments, which may be invalid
  */
-export function updateDashboardAfterBatch(results: BatchResults, settings: OutputSettings, io: Io): string | undefined {
-  const isBatch = results.batchDirectory !== undefined;
-  const finished = listFinished(results.outcomes);
+export function announceBatch(argv: readonly string[], io: Io): void {
+  const root = findReportsRoot(getOptionValues(argv, '--out').at(-1), true, io.cwd) ?? io.cwd;
+  if (!existsSync(root)) return;
+  // A rerun belongs to the previous command. Without a history file, that command was killed.
+  const isUnfinished = argv.includes('--last-failed')
+    ? !hasHistory(root) && !holdsRun(root) && readHistory(root).length > 0
+    : hasHistory(root);
+  if (isUnfinished) markCommandUnfinished(root);
+}
+
+/**
+ * Adds a batch to the history, and updates the dashboard. A failure to write them is printed, and does not affect the
+ * result of the runs.
+ * @returns the shortest form of the dashboard's path, or undefined if there is no dashboard
+ */
+export function recordBatch(batch: DecidedBatch, root: string, settings: OutputSettings, io: Io): string | undefined {
+  const finished = listFinished(batch.outcomes);
   const hasFinishedRun = finished.length > 0;
-  const wasStoppedBeforeAnyRun = !hasFinishedRun && results.outcomes.some(({ type }) => type === 'cancelled');
+  const wasStoppedBeforeAnyRun = !hasFinishedRun && batch.outcomes.some(({ type }) => type === 'cancelled');
+  const stored = readHistoryLines(root);
   // Runs that never started are recorded in the history, with two exceptions: a single new scenario that was rejected
   // (probably a typo), and a command that was interrupted immediately. A scenario that has run before is always
   // recorded, so that its old result does not count as the latest.
-  const hasSeveralEntries = results.outcomes.length + results.rejected.length > 1 && !wasStoppedBeforeAnyRun;
-  const notRunEntries = listNotRun(results);
-  const notRun =
-    hasSeveralEntries || hasRunBefore(notRunEntries, findReportsRoot(settings.out, true, io.cwd)) ? notRunEntries : [];
+  const hasSeveralEntries = batch.outcomes.length + batch.rejected.length > 1 && !wasStoppedBeforeAnyRun;
+  const notRun = hasSeveralEntries || hasRunBefore(batch.notRun, stored) ? batch.notRun : [];
   if (!hasFinishedRun && notRun.length === 0) return undefined;
-  const holdsSeveralRuns = isBatch || (!hasFinishedRun && hasHistory(settings, io));
-  const dashboardPath = updateDashboard({ out: settings.out, isBatch: holdsSeveralRuns }, notRun, io);
-  // The first reports in a directory are written before the dashboard exists, so add their dashboard links now.
-  if (dashboardPath !== undefined) for (const { directory } of finished) addDashboardLink(directory);
-  return dashboardPath;
+  // An empty record is needed only to show that a scenario no longer has its earlier checks.
+  const checked = new Set(selectLatestChecks(stored.records).map(({ check }) => check.scenario));
+  const records = batch.records.filter(
+    ({ scenario, checks, distrusted }) => checks.length + distrusted.length > 0 || checked.has(scenario),
+  );
+  return tryWriteDashboard(root, io, () => {
+    const path = writeDashboard(root, notRun, records);
+    if (settings['last-failed'] !== true && batch.error === undefined) markCommandFinished(root);
+    // The first reports in a directory are written before the dashboard exists, so add their dashboard links now.
+    if (path !== undefined) for (const { directory } of finished) addDashboardLink(directory);
+    return path;
+  });
 }
 
-function hasRunBefore(notRun: readonly NotRun[], root: string | undefined): boolean {
-  if (notRun.length === 0 || root === undefined) return false;
+function hasRunBefore(notRun: readonly NotRun[], { runs }: HistoryLines): boolean {
   const scenarios = new Set(notRun.map(({ scenario }) => scenario));
   const files = new Set(notRun.map(({ file }) => file));
-  return [...readHistoryLines(root).runs.values()].some(
-    ({ run }) => scenarios.has(run.scenario) || files.has(run.file),
-  );
+  return [...runs.values()].some(({ run }) => scenarios.has(run.scenario) || files.has(run.file));
 }
 
-/** Returns true if `--out` is a directory of runs from an earlier command. */
-function hasHistory({ out }: OutputSettings, io: Io): boolean {
-  return out !== undefined && exists(resolve(io.cwd, out, HISTORY_FILE));
+function hasHistory(directory: string): boolean {
+  return existsSync(join(directory, HISTORY_FILE));
 }
 
 interface OutputLocation {
@@ -59,12 +90,15 @@ interface OutputLocation {
 }
 
 /** Updates the dashboard for the runs of any command. Returns its path, or undefined if it was not written. */
-export function updateDashboard(location: OutputLocation, notRun: readonly NotRun[], io: Io): string | undefined {
+export function updateDashboard(location: OutputLocation, io: Io): string | undefined {
   const root = findReportsRoot(location.out, location.isBatch, io.cwd);
-  if (root === undefined) return undefined;
+  return root === undefined ? undefined : tryWriteDashboard(root, io, () => writeDashboard(root));
+}
+
+function tryWriteDashboard(root: string, io: Io, write: () => string | undefined): string | undefined {
   try {
     makeDirectory(root);
-    const path = writeDashboard(root, notRun);
+    const path = write();
     return path === undefined ? undefined : shortenPath(path, io.cwd);
   } catch (error) {
     const reason = errorMessage(toFileError(error, { operation: 'write', path: join(root, 'index.html') }) ?? error);
@@ -81,10 +115,4 @@ export function findReportsRoot(out: string | undefined, isBatch: boolean, cwd: 
   const relativePath = relative(reports, outDirectory);
   if (relativePath !== '' && !relativePath.startsWith('..')) return reports;
   return isBatch ? outDirectory : undefined;
-}
-
-function listNotRun({ outcomes, rejected }: BatchResults): readonly NotRun[] {
-  const invokedAt = listFinished(outcomes)[0]?.readReport().run.invokedAt ?? new Date().toISOString();
-  const descriptions = [...rejected.map(describeRejected), ...listMissing(outcomes).map(describeNotRun)];
-  return descriptions.map(({ reason, ...run }) => ({ ...run, invokedAt, reason }));
 }

@@ -17,14 +17,24 @@ const SEARCH_DEPTH = 6;
 
 /**
  * Reads the shard files at or below the given paths. There is at least one, and all belong to the same batch.
+ * @param batchId the ID of the current CI run, which every shard must have
  * @throws ChaosError 'not-found' | 'invalid' | 'usage'
  */
-export function findShards(paths: readonly string[]): readonly [FoundShard, ...FoundShard[]] {
+export function findShards(
+  paths: readonly string[],
+  batchId: string | undefined,
+): readonly [FoundShard, ...FoundShard[]] {
   const files = new Map(paths.flatMap(listShardFiles).map((path) => [realpathSync(path), path]));
   const shards = new Map<number, FoundShard>();
   let first: FoundShard | undefined;
   for (const path of files.values()) {
     const found = { ...readShardFile(path), path, directory: dirname(path) };
+    if (batchId !== undefined && found.batch.id !== batchId) {
+      const ids = `its batch ID is ${found.batch.id ?? 'empty'}, not ${batchId}`;
+      throw new ChaosError('usage', `${path} is not from this CI run: ${ids}`, {
+        hint: 'check that every shard job has run; if the shards were given --batch-id, give chaos merge the same ID',
+      });
+    }
     first ??= found;
     const problem = describeDifference(first, found);
     if (problem !== undefined) {

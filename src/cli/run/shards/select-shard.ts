@@ -1,4 +1,5 @@
 import { rmSync } from 'node:fs';
+import { findBatchId } from '../../../batch/batch-id.ts';
 import { groupBy } from '../../../collections/group-by.ts';
 import { compareText } from '../../../collections/lists.ts';
 import { ChaosError } from '../../../errors/chaos-error.ts';
@@ -14,9 +15,11 @@ import type { Environment } from '../../../linux/process/environment.ts';
 /** Rejects conflicting options, and removes the shard's old record, which could be mistaken for the new one. */
 export function prepareShard(settings: RunSettings): void {
   const { shard, out } = settings;
-  if (shard === undefined) {
-    if (settings['batch-id'] !== undefined) throw new ChaosError('usage', '--batch-id requires --shard');
-    return;
+  if (shard === undefined) return;
+  if (settings.gate) {
+    throw new ChaosError('usage', '--gate needs all runs of the batch, but a shard has only some of them', {
+      hint: 'pass --gate to chaos merge instead',
+    });
   }
   const conflict = (['last-failed', 'detach'] as const).find((name) => settings[name]);
   if (conflict !== undefined) throw new ChaosError('usage', `--shard and --${conflict} cannot be used together`);
@@ -40,8 +43,7 @@ export function selectShard(
     ...settings.image.map((assignment) => `--image ${assignment}`).sort(),
     ...(settings['no-faults'] ? ['--no-faults'] : []),
   ];
-  // Both variables keep their value when a single job is repeated.
-  const id = settings['batch-id'] ?? environment['GITHUB_RUN_ID'] ?? environment['CI_PIPELINE_ID'] ?? null;
+  const id = findBatchId(settings['batch-id'], environment) ?? null;
   return {
     listed: { groups: [...groupBy(own, ({ file }) => file).values()], rejected },
     batch: { id, build: buildId(), options, runs: all.map(({ plan: _plan, ...identity }) => identity) },

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { findScenarioFile } from '../../../../src/runner/read/named-scenarios.ts';
 import { findScenariosUnder } from '../../../../src/runner/read/scenarios-under.ts';
@@ -34,6 +34,18 @@ describe('the scenarios in a directory', () => {
     const names = (paths) => paths.map((path) => relative(directory.path(), path));
     assert.deepEqual(names(scenarios), ['broken.yml', 'deep/misspelt.YAML', 'empty.yml', 'x.yml']);
     assert.deepEqual(names(otherFiles), ['compose.yml', 'etcd.yml']);
+  });
+
+  it('follows links to files and directories, survives a cycle, and keeps a broken link so that it is reported', () => {
+    const at = (name) => join(directory.path(), name);
+    for (const name of ['own', 'shared']) mkdirSync(at(name));
+    for (const name of ['one.yml', 'shared/two.yml']) writeFileSync(at(name), 'lab: a.clab.yml\n');
+    const links = { 'one.yml': '../one.yml', more: '../shared', self: '.', 'gone.yml': 'none', loop: 'loop' };
+    for (const [name, target] of Object.entries(links)) symlinkSync(target, at(`own/${name}`));
+    assert.deepEqual(findScenariosUnder(at('own')), {
+      scenarios: ['own/gone.yml', 'own/more/two.yml', 'own/one.yml'].map(at),
+      otherFiles: [at('own/loop')],
+    });
   });
 
   it('finds a scenario by name, and returns a file path even if it does not exist', () => {

@@ -1,0 +1,67 @@
+import { groupBy } from '../../../collections/group-by.ts';
+import { listCheckedRuns, type RecordedCheck } from '../../../history/batch-records.ts';
+import type { RunSet } from '../../../history/gate.ts';
+import { getSeedKey, selectLatestResults } from '../../../history/latest-results.ts';
+import { isProblem, type BatchCheck } from '../../../report/batch-checks.ts';
+import type { FoundHistory } from '../../../runner/read-history.ts';
+import type { OutputSettings } from '../run-settings.ts';
+import type { GateScope } from './batch-gate.ts';
+
+/** The checks over several runs that `--last-failed` must answer for. */
+interface RerunScope {
+  /** Returns true if the reruns of a scenario are too few to evaluate its `reached` and `compare` checks. */
+  isPartial(scenario: string): boolean;
+  /** Returns the earlier problems that were not evaluated again. They still count. */
+  listUnresolved(evaluated: readonly BatchCheck[]): readonly BatchCheck[];
+  readonly gates: readonly GateScope[];
+}
+
+export function findRerunScope(history: FoundHistory | undefined, own: RunSet, settings: OutputSettings): RerunScope {
+  const attempts = [...own.runs, ...own.notRun];
+  const [scenarios, seedKeys] = [new Set(attempts.map(({ scenario }) => scenario)), new Set(attempts.map(getSeedKey))];
+  const { runs: allRuns, ...rest } = history?.data ?? { runs: [] };
+  const runs = allRuns.filter(({ invokedAt }) => invokedAt !== own.runs[0]?.invokedAt);
+  const latest = selectLatestResults({ ...rest, runs });
+  const isSelected = ({ scenario }: { scenario: string }): boolean =>
+    (settings.file ?? []).length === 0 || scenarios.has(scenario);
+  const declared = latest.checks.filter(({ check }) => check.kind !== 'gate' && isSelected(check));
+  const isRepeated = (recorded: RecordedCheck): boolean =>
+    listCheckedRuns(recorded, runs).every((run) => seedKeys.has(getSeedKey(run)));
+
+  const gated = [
+    ...new Map(
+      rest.records?.flatMap((record) => (record.gate === undefined ? [] : [[record.scenario, record]])),
+    ).values(),
+  ];
+  const failedGates = new Set(
+    latest.checks.flatMap(({ check }) => (check.kind === 'gate' && isProblem(check) ? check.scenario : [])),
+  );
+  const toRepeat = gated.filter(
+    (record) =>
+      isSelected(record) && (failedGates.has(record.scenario) || (settings.gate && scenarios.has(record.scenario))),
+  );
+  return {
+    isPartial(scenario) {
+      const checks = declared.filter(({ check }) => check.scenario === scenario);
+      // All runs of a rejected scenario are repeated. Its checks are from a batch before the rejection.
+      const wasRejected = latest.notRun.some((entry) => entry.scenario === scenario && entry.seed === null);
+      return checks.length > 0 && !wasRejected && !checks.some(isRepeated);
+    },
+    listUnresolved: (evaluated) =>
+      declared
+        .filter((recorded) => isProblem(recorded.check))
+        .filter(
+          (recorded) =>
+            !isRepeated(recorded) ||
+            evaluated.some(
+              ({ scenario, name, outcome }) =>
+                scenario === recorded.check.scenario && name === recorded.check.name && outcome === 'skipped',
+            ),
+        )
+        .map(({ check }) => ({ ...check, reason: `not repeated: ${check.reason}` })),
+    gates: [...groupBy(toRepeat, ({ gate }) => gate?.since).values()].map((group) => ({
+      gate: group[0]!.gate!,
+      scenarios: new Set(group.map(({ scenario }) => scenario)),
+    })),
+  };
+}

@@ -1,0 +1,100 @@
+// Evaluates the checks that a scenario declares over all its runs: `reached` and `compare`.
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { formatCount } from '../../../check/format.ts';
+import { groupBy } from '../../../collections/group-by.ts';
+import { toSafeJson } from '../../../errors/chaos-error.ts';
+import { compareWithBaseline, readMeasuredValues } from '../../../history/baseline/compare-with-baseline.ts';
+import { comparisonFileNames, type BaselineComparison } from '../../../report/baseline/baseline-comparison.ts';
+import { renderComparisonBlocks, toBatchChecks } from '../../../report/baseline/format-baseline-comparison.ts';
+import { renderBatchCheckTable, type BatchCheck } from '../../../report/batch-checks.ts';
+import type { ReportReached } from '../../../report/report.ts';
+import { listFinished, type RunOutcome } from './outcomes.ts';
+
+/** @param explainPartial returns the reason if the command has only some of a scenario's runs */
+export function evaluateScenarioChecks(
+  outcomes: readonly RunOutcome[],
+  explainPartial: (scenario: string) => string | undefined,
+): { readonly checks: readonly BatchCheck[]; readonly comparisons: readonly BaselineComparison[] } {
+  const checks: BatchCheck[] = [];
+  const comparisons: BaselineComparison[] = [];
+  // `--last-failed` and the shards of older versions may have two files with the same scenario name.
+  for (const group of groupBy(outcomes, ({ run }) => JSON.stringify([run.scenario, run.file])).values()) {
+    const { scenario, file } = group[0]!.run;
+    // Without any report, the missing runs already prevent a pass.
+    const first = listFinished(group)[0]?.readReport();
+    if (first === undefined) continue;
+    const skipReason = first.run.noFaults ? '--no-faults injects no faults' : explainPartial(scenario);
+    const runs = group.map((outcome) => {
+      const { variant } = outcome.run;
+      if (outcome.type !== 'finished') return { variant, reached: null, measures: null };
+      const report = outcome.readReport();
+      const isTrusted = outcome.distrust === undefined;
+      const reached = (report.reached ?? []).map((entry) =>
+        isTrusted ? entry : { ...entry, outcome: 'unknown' as const },
+      );
+      return { variant, reached, measures: first.compare === undefined ? null : readMeasuredValues(report, isTrusted) };
+    });
+    if (first.compare !== undefined) {
+      const { parameter, baseline } = first.compare;
+      const comparison = {
+        scenario,
+        file,
+        parameter,
+        baseline,
+        ...compareWithBaseline(first.compare, runs, skipReason),
+      };
+      comparisons.push(comparison);
+      checks.push(...toBatchChecks(comparison));
+    }
+    const totals = evaluateReachedOverRuns(
+      runs.map(({ reached }) => reached),
+      skipReason,
+    );
+    checks.push(...totals.map((total) => ({ kind: 'reached' as const, scenario, file, ...total })));
+  }
+  return { checks, comparisons };
+}
+
+/**
+ * A `reached` entry passes if any run reached its state. Otherwise it is inconclusive if a run is unknown or missing,
+ * and fails if not.
+ * @param runs the entries of each run, or null if the run has no report
+ */
+export function evaluateReachedOverRuns(
+  runs: readonly (readonly ReportReached[] | null)[],
+  skipReason?: string,
+): readonly Pick<BatchCheck, 'name' | 'outcome' | 'reason'>[] {
+  const missingCount = runs.filter((entries) => entries === null).length;
+  const byName = groupBy(
+    runs.flatMap((entries) => entries ?? []),
+    ({ name }) => name,
+  );
+  return [...byName].map(([name, entries]) => {
+    const reachedCount = entries.filter(({ outcome }) => outcome === 'reached').length;
+    const unknownCount = entries.filter(({ outcome }) => outcome === 'unknown').length + missingCount;
+    const total = formatCount(entries.length + missingCount, 'run');
+    const count = `${entries[0]?.condition ?? ''} was reached in ${reachedCount} of ${total}`;
+    if (skipReason !== undefined)
+      return { name, outcome: 'skipped', reason: `${count}; not evaluated, because ${skipReason}` };
+    if (reachedCount > 0) return { name, outcome: 'pass', reason: count };
+    if (unknownCount === 0) return { name, outcome: 'fail', reason: `${count} (at least 1 required)` };
+    return {
+      name,
+      outcome: 'inconclusive',
+      reason: `${count}, but ${formatCount(unknownCount, 'run')} had insufficient data`,
+    };
+  });
+}
+
+/** Writes the comparisons next to the run directories. */
+export function writeComparisons(batchDirectory: string, all: readonly BaselineComparison[]): void {
+  const evaluated = all.filter(({ differences }) => differences.length > 0);
+  for (const [scenario, comparisons] of groupBy(evaluated, (comparison) => comparison.scenario)) {
+    const [json, md] = comparisonFileNames(scenario);
+    writeFileSync(join(batchDirectory, json), toSafeJson({ schema: 'chaos.baseline-comparison/1', comparisons }));
+    const blocks = comparisons.flatMap(renderComparisonBlocks).map(({ text }) => text);
+    const texts = [...blocks, renderBatchCheckTable(comparisons.flatMap(toBatchChecks))].filter((text) => text !== '');
+    writeFileSync(join(batchDirectory, md), `${texts.join('\n\n')}\n`);
+  }
+}

@@ -1,0 +1,22 @@
+// A command that fails before its first run, or that is killed, leaves no result. The previous batch would then look
+// like its result, so each command leaves a marker file until it has recorded its own batch.
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { readOrDefault } from '../linux/fs/read-or-default.ts';
+
+const MARKER_FILE = '.unfinished-command';
+
+export function markCommandUnfinished(root: string): void {
+  readOrDefault(undefined, () => writeFileSync(join(root, MARKER_FILE), new Date().toISOString()));
+}
+
+export function markCommandFinished(root: string): void {
+  rmSync(join(root, MARKER_FILE), { force: true });
+}
+
+/** Returns a message if the last command that was to write to this directory of runs has recorded no results. */
+export function describeUnfinishedCommand(root: string): string | undefined {
+  const startedAt = readOrDefault(undefined, () => readFileSync(join(root, MARKER_FILE), 'utf8'));
+  if (startedAt === undefined) return undefined;
+  return `the last chaos run or merge (${startedAt}) has recorded no results: it could not start, was killed, or is still running. Repeat it, or wait for it`;
+}

@@ -1,0 +1,174 @@
+import assert from 'node:assert/strict';
+import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { useTempDirectory } from '../scratch.ts';
+import { chaos, runInProcess } from './chaos.ts';
+
+const golden = JSON.parse(readFileSync(new URL('../golden/flaky-wan/report.json', import.meta.url), 'utf8'));
+const GATE = 'gate reports@last --baseline reports@earlier';
+
+describe('the result of a nightly batch', () => {
+  const { path } = useTempDirectory();
+  const read = (name: string): string => readFileSync(join(path(), name), 'utf8');
+  let night = 0;
+
+  /** Writes the only shard of a night, with four seeds of each scenario. No lab is needed to merge it. */
+  function writeShard({ scenarios = ['wan'], outage = 1, outcome = 'pass', reached = 'reached', first = {} } = {}) {
+    night += 1;
+    const startedAt = new Date().toISOString();
+    const runs = scenarios.flatMap((scenario) =>
+      [1, 2, 3, 4].map((seed) => {
+        const name = `${scenario}-${seed}`;
+        return { name, label: name, scenario, file: `${scenario}.yml`, seed, variant: [] };
+      }),
+    );
+    rmSync(join(path(), 'shard'), { recursive: true, force: true });
+    const results = runs.map(({ name, scenario, file, seed }, i) => {
+      const digest = `${night}-${name}`;
+      const report = {
+        ...golden,
+        run: { ...golden.run, id: digest, scenario, file, seed, startedAt, batchId: `${night}`, sources: undefined },
+        verdict: { ...golden.verdict, outcome: outcome === 'known' ? 'pass' : outcome },
+        host: { ...golden.host, outcome: 'valid' },
+        dose: { outcome: 'delivered', problems: [] },
+        checks: [{ ...golden.checks[0], outcome }],
+        reached: reached === null ? [] : [{ name: 'splits', condition: 'a > 1', outcome: reached, atMs: null }],
+        measures: [{ ...golden.measures[0], name: 'outage', better: 'lower', status: 'exact', value: outage }],
+        digest,
+      };
+      mkdirSync(join(path(), 'shard', name), { recursive: true });
+      writeFileSync(join(path(), 'shard', name, 'run-summary.json'), JSON.stringify(report));
+      return { name, type: 'finished', startedAt, digest, isBug: false, ...(i === 0 && first) };
+    });
+    const batch = { id: `${night}`, build: 'b', options: [], runs };
+    const file = { schema: 'chaos.shard/1', shard: { number: 1, count: 1 }, batch, startedAt, rejected: [], results };
+    writeFileSync(join(path(), 'shard/shard-1-of-1.json'), JSON.stringify(file));
+  }
+
+  async function run(commandLine: string, expectedCode: number): Promise<string> {
+    const { code, stdout, stderr } = await runInProcess(commandLine.split(' '), path());
+    assert.equal(code, expectedCode, stdout + stderr);
+    return stdout + stderr;
+  }
+
+  /** Merges a night, and checks that all outputs agree with the exit code. */
+  async function merge(shard, expectedCode: number, options = ''): Promise<string> {
+    writeShard(shard);
+    const output = await run(`merge shard --junit junit.xml --summary summary.md ${options}`.trim(), expectedCode);
+    const classify = (text: string, failed: RegExp, passed: RegExp): string => {
+      if (failed.test(text)) return 'fail';
+      return passed.test(text) ? 'pass' : 'inconclusive';
+    };
+    const verdicts = [
+      classify(read('junit.xml'), /<failure /, /<testsuites [^>]*errors="0"/),
+      classify(read('summary.md'), /^## ❌/, /^## ✅/),
+      classify(read('reports/metrics.prom'), /"fail"\} [1-9]/, /^(?![^]*"(?:inconclusive|not-run)"\} [1-9])/),
+      classify(read('reports/index.html'), /<p>[^<]*scenarios? failing/, /<p>[^<]*scenarios? pass/),
+    ];
+    assert.deepEqual(verdicts, Array(4).fill(['pass', 'fail'][expectedCode] ?? 'inconclusive'), output);
+    return output;
+  }
+
+  it('skips the gate on the first night, passes on the second, and fails on a regression until it is fixed', async () => {
+    assert.match(await merge({}, 0, '--gate'), /SKIPPED {2}wan {2}"no regression": there are no earlier runs/);
+    assert.match(await merge({}, 0, '--gate'), /PASS {2}wan {2}"no regression"/);
+    assert.match(await merge({ outage: 2 }, 1, '--gate'), /FAIL {2}wan {2}"no regression": outage: 1 s → 2 s/);
+    assert.match(read('junit.xml'), /name="no regression"[^>]*>\s*<failure /);
+    await merge({ outage: 2 }, 1, '--gate');
+    await merge({}, 0, '--gate');
+  });
+
+  it('accepts a regression within --tolerance, or against another --baseline', async () => {
+    await merge({}, 0, '--gate');
+    await merge({ outage: 2 }, 0, '--gate --tolerance 150%');
+    await merge({ outage: 2 }, 0, '--gate --baseline reports@previous');
+    await merge({ outage: 2 }, 2, '--gate --baseline reports@last');
+  });
+
+  it('needs only the history file of the earlier nights, and is inconclusive if that is damaged', async () => {
+    await merge({}, 0, '--gate');
+    for (const name of readdirSync(join(path(), 'reports')).filter((each) => each !== 'history.ndjson')) {
+      rmSync(join(path(), 'reports', name), { recursive: true });
+    }
+    await merge({ outage: 2 }, 1, '--gate');
+    appendFileSync(join(path(), 'reports/history.ndjson'), '{"version":1,"batch":{}}\n');
+    assert.match(await merge({}, 2, '--gate'), /history.ndjson:\d+ is damaged/);
+  });
+
+  it('never lets the gate excuse a failed run, but accepts an expected failure', async () => {
+    for (let i = 0; i < 2; i++) await merge({ outcome: 'fail' }, 1, '--gate');
+    await merge({ outcome: 'known' }, 0, '--gate');
+  });
+
+  it('accepts a new scenario, and reports a removed scenario or check once', async () => {
+    await merge({}, 0, '--gate');
+    await merge({ scenarios: ['wan', 'lan'] }, 0, '--gate');
+    assert.match(await merge({}, 2, '--gate'), /INCONCLUSIVE {2}lan .*did not run/);
+    assert.match(await run('run --last-failed', 2), /INCONCLUSIVE {2}lan .*did not run/);
+    await merge({}, 0, '--gate');
+    assert.match(await merge({ reached: null }, 2, '--gate'), /splits: it was not evaluated/);
+    await merge({ reached: null }, 0, '--gate');
+  });
+
+  it("records a 'reached' check for the dashboard, the metrics and the gate", async () => {
+    await merge({}, 0);
+    await merge({ reached: 'not-reached' }, 1);
+    assert.match(await run(GATE, 1), /wan: splits\n +passed in the baseline, and fails now/);
+    await merge({ reached: 'not-reached' }, 1);
+    assert.match(await run('gate reports@last --baseline reports@previous', 0), /1 check still fails/);
+    await merge({ reached: 'unknown' }, 2);
+    await run(GATE, 2);
+    await merge({ reached: null }, 0);
+  });
+
+  for (const [problem, first, code] of [
+    ['two workers disagree', { mismatch: 'a and b differ' }, 2],
+    ['the engine had an internal error', { isBug: true }, 70],
+  ]) {
+    it(`passes nowhere if ${problem}`, async () => {
+      await merge({}, 0);
+      await merge({ first }, code, '--allow-inconclusive');
+      await run(GATE, 2);
+      await merge({}, 0);
+    });
+  }
+
+  it('refuses the shards and the runs of another CI run', async () => {
+    await merge({}, 0);
+    await merge({}, 0, `--batch-id ${night + 1}`);
+    await run(`${GATE} --batch-id ${night}`, 0);
+    for (const [command, variable, expected] of [
+      [`${GATE} --allow-inconclusive`, 'CI_PIPELINE_ID', 2],
+      ['merge shard', 'GITHUB_RUN_ID', 64],
+    ]) {
+      const { code, stdout, stderr } = chaos(command.split(' '), path(), { env: { [variable]: 'other' } });
+      assert.match(stdout + stderr, /not from this CI run/);
+      assert.equal(code, expected);
+    }
+  });
+
+  it('does not take the previous batch for the result of a command that could not start', async () => {
+    await merge({}, 0);
+    for (const command of ['run two-nodes --seeds 1-5', 'run two-nodes --sedes 1', 'run nowhere/', 'run', 'merge']) {
+      await merge({}, 0);
+      await run(GATE, 0);
+      await run(command, 64);
+      assert.match(await run(`${GATE} --allow-inconclusive`, 2), /has recorded no results/);
+      assert.match(await run('run --last-failed', 64), /has recorded no results/);
+    }
+  });
+
+  it('does not pass the gate if the baseline has only the tested runs', async () => {
+    await merge({}, 0);
+    await run('gate reports@last --baseline reports', 2);
+    await merge({}, 0);
+    await run('gate reports@last --baseline reports@last --allow-inconclusive', 2);
+  });
+
+  it('rejects two files with the same scenario name', async () => {
+    await run('init', 0);
+    writeFileSync(join(path(), 'copy.yml'), read('two-nodes.yml'));
+    assert.match(await run('validate .', 64), /two-nodes.yml and copy.yml have the same name/);
+    await run('validate two-nodes.yml ./two-nodes.yml', 0);
+  });
+});

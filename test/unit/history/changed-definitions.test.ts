@@ -1,0 +1,97 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { evaluateGate } from '../../../src/history/gate.ts';
+import { listDefinitions } from '../../../src/report/definitions.ts';
+import { planScenario } from '../../../src/runner/read/read-plan.ts';
+import { readScenario } from '../../../src/scenario/read-scenario.ts';
+import { useTempDirectory } from '../../scratch.ts';
+import { makeBatchEntries } from './make-run-entries.ts';
+
+const LAB = `name: pair
+topology:
+  defaults: { kind: linux, image: chaos/linux }
+  nodes:
+    left: { exec: [ip address add 10.0.0.1/24 dev eth1] }
+    right: { exec: [ip address add 10.0.0.2/24 dev eth1] }
+  links: [{ endpoints: [left:eth1, right:eth1], vars: { chaos: { name: wire } } }]
+`;
+
+const SCENARIO = `name: link
+lab: lab.clab.yml
+params: { limit: 3s, most: 50% }
+observe:
+  app:
+    values:
+      nodes: [left]
+      run: [echo, '1']
+      signals: { queue: { pointer: /queue, type: number } }
+      derived: { busy: app.left.queue > 5, stuck: app.busy and app.left.queue < 100 }
+probes:
+  ping: { icmp: { from: left, to: right } }
+timeline:
+  - { id: cut, at: 1s, for: 1s, black-hole: { link: wire } }
+recovery: 20s
+settled: [ping.answered]
+measure:
+  outage: { time: app.stuck }
+expect:
+  - { name: recovers, back: ping.ok, of: cut.start, within: $limit, hold: 2s }
+  - { name: short, always: ping.answered, budget: { longest: 2s, total: 4s } }
+  - { name: strict, always: ping.loss < $most, during: baseline }
+  - { name: idle, never: app.stuck }
+  - { name: lossy, reached: ping.loss > 10% }
+`;
+
+describe('the gate after an edit of the scenario', () => {
+  const { path } = useTempDirectory();
+
+  async function makeBatch(day: number, text: string) {
+    writeFileSync(join(path(), 'lab.clab.yml'), LAB);
+    const { plan } = await planScenario(readScenario(text, join(path(), 'link.yml')), { set: {}, seed: 1 });
+    const invokedAt = `2026-12-${day}T02:00:00.000Z`;
+    const checks = plan.checks.map(({ name, formerly }) => ({ name, formerly, outcome: 'pass' }));
+    const fields = { invokedAt, startedAt: invokedAt, checks, madeOf: { scenario: text } };
+    return makeBatchEntries(`d${day}`, 5, () => 1, { ...fields, definitions: listDefinitions(plan) });
+  }
+
+  function listUnknown(before, after): string[] {
+    const [baseline, tested] = [before, after].map((runs) => ({ runs, notRun: [], unreadable: [] }));
+    return evaluateGate(baseline, tested, { tolerance: 0.1 })
+      .unknown.map(({ what }) => what)
+      .sort();
+  }
+
+  const edits = [
+    ['a longer deadline in a parameter', 'limit: 3s', 'limit: 5s', ['recovers']],
+    ['a shorter hold time', 'hold: 2s', 'hold: 1s', ['recovers']],
+    ['a later start of the deadline', 'of: cut.start', 'of: cut.end', ['recovers']],
+    ['a longer deadline under a new name', 'recovers, back: ping.ok, of: cut.start, within: $limit', 'new, formerly: recovers, back: ping.ok, of: cut.start, within: 9s', ['new']],
+    ['a removed limit', ', total: 4s', '', ['short']],
+    ['a first allowance', 'during: baseline', 'during: baseline, budget: { total: 1s }', ['strict']],
+    ['another threshold in a parameter', 'most: 50%', 'most: 90%', ['strict']],
+    ['a narrower window', 'never: app.stuck', 'never: app.stuck, during: baseline', ['idle']],
+    ['a derived signal that another one reads', 'queue > 5', 'queue > 50', ['idle', 'outage']],
+    ["the threshold of a probe's ok signal", 'to: right } }', 'to: right, ok: { loss: "< 90%" } } }', ['recovers']],
+    ['a reached condition', 'loss > 10%', 'loss >= 0%', ['lossy']],
+    ['a settled condition', 'settled: [ping.answered]', 'settled: [ping.loss <= 100%]', ['settled']],
+    ['an allowed exit', 'recovery: 20s', 'recovery: 20s\nmay-exit: [{ node: left, program: app }]', ['no crashes']],
+    ['a shorter deadline', 'limit: 3s', 'limit: 2s', []],
+    ['a smaller allowance', 'longest: 2s', 'longest: 1s, episodes: 1', []],
+    ['a longer fault', 'for: 1s', 'for: 1500ms', []],
+    ['other spaces in an expression', 'queue > 5', 'queue>5', []],
+  ]; // prettier-ignore
+  for (const [edit, from, to, expected] of edits) {
+    it(`${expected.length > 0 ? 'notices' : 'accepts'} ${edit}`, async () => {
+      const [before, after] = [await makeBatch(10, SCENARIO), await makeBatch(11, SCENARIO.replace(from, to))];
+      assert.deepEqual(listUnknown(before, after), expected);
+      assert.deepEqual(listUnknown([...before, ...after], await makeBatch(12, SCENARIO.replace(from, to))), []);
+    });
+  }
+
+  it('accepts a history without definitions only if the scenario file is unchanged', async () => {
+    const old = (await makeBatch(10, SCENARIO)).map(({ definitions: _, ...run }) => run);
+    assert.deepEqual(listUnknown(old, await makeBatch(11, SCENARIO)), []);
+    assert.deepEqual(listUnknown(old, await makeBatch(11, SCENARIO.replace('3s', '5s'))), ['baseline']);
+  });
+});
