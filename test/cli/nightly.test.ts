@@ -27,6 +27,7 @@ describe('the result of a nightly batch', () => {
       const digest = `${night}-${name}`;
       const report = {
         ...golden,
+        claims: undefined,
         run: { ...golden.run, id: digest, scenario, file, seed, startedAt, batchId: `${night}`, sources: undefined },
         verdict: { ...golden.verdict, outcome: outcome === 'known' ? 'pass' : outcome },
         host: { ...golden.host, outcome: 'valid' },
@@ -169,6 +170,6 @@ describe('the result of a nightly batch', () => {
     await run('init', 0);
     writeFileSync(join(path(), 'copy.yml'), read('two-nodes.yml'));
     assert.match(await run('validate .', 64), /two-nodes.yml and copy.yml have the same name/);
-    await run('validate two-nodes.yml ./two-nodes.yml', 0);
+    await run('validate two-nodes.yml copy.yml', 0);
   });
 });

@@ -52,7 +52,9 @@ export const command = defineCommand({
       }),
     );
     const scenarioPaths = file.filter((path) => !labPaths.includes(path));
-    const { scenarios, rejected } = findScenarios(scenarioPaths, [], io);
+    // The arguments may belong to different projects, so scenario names must be unique only within a directory.
+    const found = unique(scenarioPaths).map((path) => findScenarios([path], [], io));
+    const [scenarios, rejected] = [found.flatMap((each) => each.scenarios), found.flatMap((each) => each.rejected)];
     const exitCodes = [
       ...(await Promise.all(labExitCodes)),
       ...rejected.map(({ error }) => exitCodeForError(error.code)),

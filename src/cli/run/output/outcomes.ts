@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
 import type { BatchEvent, FinishedResult, MissingResult } from '../../../batch/events.ts';
+import { getClaimId } from '../../../check/claims.ts';
+import type { ClaimResult } from '../../../check/result.ts';
+import { getClaims } from '../../../report/report-claims.ts';
 import type { Report } from '../../../report/report.ts';
 import type { RunIdentity } from '../../../runner/read/planned-runs.ts';
 import { serializeError, type SerializedError } from '../../../runner/serialized-error.ts';
@@ -73,8 +76,18 @@ export function applyDistrust(outcome: RunOutcome): RunOutcome {
   const readReport = (): Report => {
     const report = outcome.readReport();
     const changes = outcome.outcome === 'pass' && { reason: problem, judgement: problem, answer: undefined };
+    const claim: ClaimResult = {
+      id: getClaimId('log', 'trusted'),
+      about: 'log',
+      definition: 'the engine works, and all workers agree',
+      outcome: 'inconclusive',
+      cause: outcome.mismatch === undefined ? 'internal-error' : 'mismatch',
+      reason: problem,
+      isDecisive: outcome.outcome === 'pass',
+    };
     return {
       ...report,
+      claims: [...getClaims(report), claim],
       verdict: { ...report.verdict, ...changes, outcome: result },
       notes: [...report.notes, problem],
     };
