@@ -109,13 +109,7 @@ async function runLine(node: ExecNode, line: ExecLine, context: LabContext): Pro
     result = await node.exec(line, {
       ...userOption(node),
       timeoutMs: EXEC_TIMEOUT_MIN * 60_000,
-      onBackgroundOutput: (chunk) => {
-        try {
-          appendFileSync(execLogPath(context.runDirectory, node.name), chunk);
-        } catch {
-          // A full disk must not crash the engine. The event log reports it.
-        }
-      },
+      getBackgroundLog: () => execLogPath(context.runDirectory, node.name),
     });
   } catch (error) {
     // The program is missing or not executable.

@@ -1,5 +1,11 @@
 import { join } from 'node:path';
-import { isShell, readProcLink, readStatField, readStatusField } from '../../linux/process/process-details.ts';
+import {
+  IDLE_PROGRAMS,
+  isShell,
+  readProcLink,
+  readStatField,
+  readStatusField,
+} from '../../linux/process/process-details.ts';
 import {
   isAlive,
   lastPid,
@@ -20,11 +26,6 @@ const SIGQUIT = 0b100n;
 const STAT_FLAGS = 9;
 /** The process flag for "forked, but has not called execve(2)", from linux/sched.h. */
 const PF_FORKNOEXEC = 0x40;
-/**
- * Programs that are run only to keep a node alive. They never start children, so any child was started by a shell
- * before it called `exec` on one of them.
- */
-const IDLE_PROGRAMS: readonly string[] = ['sleep', 'tail', 'cat'];
 
 /**
  * Daemons start short-lived detached helpers, such as a gratuitous ARP sender, and ignore their exit status. A detached

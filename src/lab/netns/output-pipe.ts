@@ -26,7 +26,7 @@ export function openOutputPipe(logPath: string): DaemonOutput {
   fchmodSync(write, 0o622);
   const buffer = Buffer.allocUnsafe(BUFFER_BYTES);
   // The crash report of a child process quotes its last output.
-  const record = createOutputRecorder(read);
+  const record = createOutputRecorder(read, logPath);
   const callback = (length: number): boolean => {
     if (length <= 0) return true;
     record(buffer.subarray(0, length));

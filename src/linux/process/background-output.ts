@@ -1,35 +1,45 @@
-import { fstatSync } from 'node:fs';
+import { appendFileSync, fstatSync } from 'node:fs';
 import type { Readable } from 'node:stream';
 
 const TAIL_BYTES = 4096;
 
-/** The latest output on pipes that background processes hold open, by the pipe's name in /proc/<pid>/fd. */
-const outputTailByPipe = new Map<string, Buffer>();
+/** The latest output and the log of each pipe that processes hold open, by the pipe's name in /proc/<pid>/fd. */
+const outputByPipe = new Map<string, { tail: Buffer; readonly logPath: string | undefined }>();
 
 /**
  * Keeps reading a command's output pipe after the command has exited, because its background processes may still write
  * to it. Only the last `TAIL_BYTES` are kept.
  * @param earlier the output that has already been read
+ * @param logPath the file to which later output is appended
  */
-export function followBackgroundOutput(stream: Readable, earlier: string, onOutput?: (chunk: Buffer) => void): void {
+export function followBackgroundOutput(stream: Readable, earlier: string, logPath?: string): void {
   // Node has no public accessor for the descriptor of a socket.
   const fd = (stream as { _handle?: { fd?: number } | null })._handle?.fd;
   if (fd === undefined || fd < 0) return;
-  const append = createOutputRecorder(fd);
+  const append = createOutputRecorder(fd, logPath);
   append(Buffer.from(earlier.slice(-TAIL_BYTES)));
   stream.on('data', (chunk: Buffer) => {
     append(chunk);
-    onOutput?.(chunk);
+    try {
+      if (logPath !== undefined) appendFileSync(logPath, chunk);
+    } catch {
+      // A full disk must not crash the engine. The event log reports it.
+    }
   });
 }
 
 /** Returns a function that keeps the data read from this pipe for `getBackgroundOutput`. */
-export function createOutputRecorder(fd: number): (chunk: Buffer) => void {
-  const name = `pipe:[${fstatSync(fd).ino}]`;
+export function createOutputRecorder(fd: number, logPath: string | undefined): (chunk: Buffer) => void {
+  const output = { tail: Buffer.alloc(0), logPath };
+  outputByPipe.set(`pipe:[${fstatSync(fd).ino}]`, output);
   return (chunk) => {
-    const earlier = outputTailByPipe.get(name) ?? Buffer.alloc(0);
-    outputTailByPipe.set(name, Buffer.concat([earlier, chunk.subarray(-TAIL_BYTES)]).subarray(-TAIL_BYTES));
+    output.tail = Buffer.concat([output.tail, chunk.subarray(-TAIL_BYTES)]).subarray(-TAIL_BYTES);
   };
+}
+
+/** Returns the log file that receives the data of a pipe, or undefined if there is none. */
+export function getPipeLog(pipe: string): string | undefined {
+  return outputByPipe.get(pipe)?.logPath;
 }
 
 /**
@@ -37,5 +47,5 @@ export function createOutputRecorder(fd: number): (chunk: Buffer) => void {
  * @param pipe for example 'pipe:[4711]'
  */
 export function getBackgroundOutput(pipe: string): string | undefined {
-  return outputTailByPipe.get(pipe)?.toString('utf8');
+  return outputByPipe.get(pipe)?.tail.toString('utf8');
 }

@@ -51,3 +51,9 @@ export function readEnvironment(pid: number): Readonly<Record<string, string>> {
     .map((pair) => [pair.slice(0, pair.indexOf('=')), pair.slice(pair.indexOf('=') + 1)] as const);
   return Object.fromEntries(pairs);
 }
+
+/**
+ * Programs that are run only to keep a node alive. They never start children, so any child was started by a shell
+ * before it called `exec` on one of them.
+ */
+export const IDLE_PROGRAMS: readonly string[] = ['sleep', 'tail', 'cat'];

@@ -1,11 +1,11 @@
-import { existsSync, fstatSync, readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
+import { fstatSync, readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { groupBy } from '../../collections/group-by.ts';
 import { sumBy } from '../../collections/lists.ts';
 import { errorCode } from '../../errors/chaos-error.ts';
 import { readOrDefault } from '../fs/read-or-default.ts';
-import { readProcFile, splitStatFields } from './process-details.ts';
+import { readProcFile, readProcLink, splitStatFields } from './process-details.ts';
 
 /** A process from /proc. `startTicks` distinguishes it from a later process with the same pid. */
 export interface ProcessInfo {
@@ -178,15 +178,24 @@ function netnsInode(pid: number): number | undefined {
 
 /** Returns true if a socket listens on this TCP port in the process's network namespace. See net/tcp in proc(5). */
 export function isListening(pid: number | null, port: number): boolean {
+  return listListeningInodes(pid, port).length > 0;
+}
+
+/** Returns true if the process itself has a socket open that listens on this TCP port. */
+export function ownsListeningSocket(pid: number, port: number): boolean {
+  const sockets = listListeningInodes(pid, port).map((inode) => `socket:[${inode}]`);
+  const fds = readOrDefault([], () => readdirSync(`/proc/${pid}/fd`));
+  return fds.some((fd) => sockets.includes(readProcLink(pid, `fd/${fd}`)));
+}
+
+function listListeningInodes(pid: number | null, port: number): readonly string[] {
   const portSuffix = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
-  return ['tcp', 'tcp6'].some((name) => {
-    const path = `/proc/${String(pid)}/net/${name}`;
-    if (!existsSync(path)) return false;
-    const lines = readFileSync(path, 'utf8').trimEnd().split('\n').slice(1);
-    return lines.some((line) => {
-      const [, address = '', , state] = line.trim().split(/\s+/);
-      return address.endsWith(portSuffix) && state === TCP_LISTEN_STATE;
-    });
+  return ['tcp', 'tcp6'].flatMap((name) => {
+    const table = readOrDefault('', () => readFileSync(`/proc/${String(pid)}/net/${name}`, 'utf8'));
+    const rows = table.split('\n').map((line) => line.trim().split(/\s+/));
+    return rows.flatMap((row) =>
+      row[1]?.endsWith(portSuffix) === true && row[3] === TCP_LISTEN_STATE ? (row[9] ?? []) : [],
+    );
   });
 }
 

@@ -31,8 +31,8 @@ export interface NodeExecOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** Receives stdout and stderr as they arrive, including output beyond the limit. */
   readonly onOutput?: (chunk: Buffer) => void;
-  /** Receives the output of background processes after the command has exited. */
-  readonly onBackgroundOutput?: (chunk: Buffer) => void;
+  /** Returns the file for the output of background processes. It is called if any remain when the command has exited. */
+  readonly getBackgroundLog?: () => string;
 }
 
 /** The result of a command that was started, whether it succeeded or failed. */
@@ -175,7 +175,7 @@ export function collectCommandResult(
             [child.stderr, stderrBuffer],
           ] as const) {
             if (stream === null) continue;
-            followBackgroundOutput(stream, buffered.text(), options.onBackgroundOutput);
+            followBackgroundOutput(stream, buffered.text(), options.getBackgroundLog?.());
             if (stream instanceof Socket) stream.unref();
           }
         }

@@ -51,7 +51,7 @@ export function openCommandSource(
 }
 
 const PAUSED = silentPoll('the node is paused');
-const OUTPUT_OPEN = silentPoll(
+const OUTPUT_OPEN = failedPoll(
   "the command wrote output, but did not end within 90% of 'poll'; if it starts a background process, add >/dev/null 2>&1 to that process",
 );
 const TOO_LARGE = invalidPoll(`the command wrote more than ${MAX_OUTPUT_BYTES / 2 ** 20} MiB`);

@@ -8,6 +8,7 @@ import type { LogValues } from './log-values.ts';
 import { failedPoll, invalidPoll, silentPoll, type Poll, type Reading } from './poll.ts';
 import { isNodeDown, NODE_DOWN, waitUntilResumed, type ValueSource } from './source-runtime.ts';
 import type { LogSourceParams } from './values-schema.ts';
+import { findProgramOutput, hasWriter } from './program-output-runtime.ts';
 
 /** The kernel keeps this much of a process name (TASK_COMM_LEN). */
 const MAX_PROCESS_NAME_LENGTH = 15;
@@ -26,6 +27,11 @@ export class LogSource implements ValueSource {
   #failure: string | undefined;
   /** Set if `file` is on a disk, which can also be read while the node is down. `path` starts at the disk's root. */
   #onDisk: { readonly disk: NodeDisk; readonly path: string } | undefined;
+  readonly #logDirectory: string;
+  /** The log that receives the program's output, if `file` is not set. */
+  #outputPath: string | undefined;
+  /** Whether the log has had content, or a program that could write to it. */
+  #isInUse = false;
   #hasFoundLog = false;
   #hasRunEnded = false;
   #isClosed = false;
@@ -34,11 +40,13 @@ export class LogSource implements ValueSource {
     node: StartedNode,
     params: LogSourceParams,
     values: LogValues,
-    context: Pick<WatchContext, 'onLabEvent'>,
+    context: Pick<WatchContext, 'onLabEvent' | 'logDirectory'>,
   ) {
     this.#node = node;
     this.#params = params;
     this.#values = values;
+    this.#logDirectory = context.logDirectory;
+    this.#outputPath = node.services.find(({ name }) => name === params.program)?.logPath;
     context.onLabEvent((event) => this.#onLabEvent(event));
   }
 
@@ -55,15 +63,30 @@ export class LogSource implements ValueSource {
     }
     const isReplaced = previous !== undefined && previous !== current;
     if (isReplaced) this.#values.reset();
+    const outputProblem = file === undefined ? this.#followOutput(current) : undefined;
     this.#readLines((line) => this.#values.addLine(line, isReplaced));
     if (!(await waitUntilResumed(current.pid, signal))) return silentPoll('the poll has timed out');
     if (!isAlive(current)) return this.#reportNotRunning();
     if (this.#failure !== undefined) return invalidPoll(this.#failure);
-    if (this.#tail.isOpen) return { responds: true, readings: this.#readValues(true) };
-    if (file !== undefined) return failedPoll(`${file} does not exist`);
-    const names = this.#node.services.map(({ name }) => name).join(', ');
-    const hint = names === '' ? "set 'file'" : `set 'file', or set 'program' to a service of the node: ${names}`;
-    return failedPoll(`'${program}' is not a service, so chaos cannot find its output; ${hint}`);
+    if (outputProblem !== undefined) return invalidPoll(`'${program}' ${outputProblem}`);
+    if (file !== undefined && !this.#tail.isOpen) return failedPoll(`${file} does not exist`);
+    return { responds: true, readings: this.#readValues(true) };
+  }
+
+  explainAbsence(): string | undefined {
+    if (this.#params.file !== undefined || this.#isInUse) return undefined;
+    return `no program was seen writing to the output of '${this.#params.program}'; set 'program' or 'file'`;
+  }
+
+  /** Returns a problem if the output of the process cannot be read. */
+  #followOutput(current: ProcessInfo): string | undefined {
+    const output = findProgramOutput(current, this.#node, this.#logDirectory);
+    if ('problem' in output) return output.problem;
+    this.#outputPath = output.logPath;
+    // The file is created with its first line.
+    this.#hasFoundLog = true;
+    this.#isInUse ||= hasWriter(output.logPath, current, this.#node, this.#logDirectory);
+    return undefined;
   }
 
   onTimeout(): Poll {
@@ -118,6 +141,7 @@ export class LogSource implements ValueSource {
       this.#tail.read(path, onLine);
       if (this.#params.file !== undefined) this.#tail.follow(isNodeDown(this.#node) ? undefined : path);
       this.#hasFoundLog ||= this.#tail.isOpen;
+      this.#isInUse ||= this.#tail.hasContent;
     } catch (error) {
       // /dev/stdout and /dev/stderr lead through /proc/self, which has no target for a process outside the node.
       const isOwnOutput = (error as NodeJS.ErrnoException).path?.endsWith('/proc/self') === true;
@@ -126,13 +150,10 @@ export class LogSource implements ValueSource {
     }
   }
 
-  /** A process that is not a service usually inherits the output of the node's `cmd`. */
   #findPath(): string | undefined {
-    const { initPid, services, disks = [] } = this.#node;
-    const { file, program } = this.#params;
-    if (file === undefined) {
-      return (services.find(({ name }) => name === program) ?? services.find(({ name }) => name === 'cmd'))?.logPath;
-    }
+    const { initPid, disks = [] } = this.#node;
+    const { file } = this.#params;
+    if (file === undefined) return this.#outputPath;
     if (initPid === null || isNodeDown(this.#node)) {
       return this.#onDisk && resolveInRoot(this.#onDisk.disk.source, this.#onDisk.path);
     }

@@ -35,6 +35,10 @@ export class LogTail {
     return decodeLine(this.#partialLine);
   }
 
+  get hasContent(): boolean {
+    return this.#offset > 0;
+  }
+
   /** Whether the file has been found since the last `close`. */
   get isOpen(): boolean {
     return this.#fd !== undefined;

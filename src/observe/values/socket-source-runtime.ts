@@ -139,7 +139,7 @@ export function openTcpSource(
       } catch (error) {
         const poll = classifyError(error, params.port);
         // The server did respond, but the response may be incomplete.
-        const isCutOff = poll.responds === false && (socket?.bytesRead ?? 0) > 0;
+        const isCutOff = poll.problem?.isInvalid !== true && (socket?.bytesRead ?? 0) > 0;
         return isCutOff
           ? failedPoll("the connection was reset during the response; set 'until' to its last text")
           : poll;
@@ -176,5 +176,7 @@ async function exchange(socket: Socket, { send = '', until }: TcpSourceParams): 
 function classifyError(error: unknown, port: number): Poll {
   const { problem, detail } = classifyRequestError(error, true);
   if (!FAILURE_PROBLEMS.some((each) => each === problem)) return invalidPoll(detail ?? problem);
-  return silentPoll(detail ?? `the connection to port ${port} failed (${problem})`);
+  const reason = detail ?? `the connection to port ${port} failed (${problem})`;
+  // A server that accepts a connection and then drops it is still running.
+  return problem === 'refused' ? silentPoll(reason) : failedPoll(reason);
 }

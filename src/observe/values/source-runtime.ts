@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
-import { isInNetns, isSuspended } from '../../linux/process/processes.ts';
+import { isInNetns, isSuspended, ownsListeningSocket, processesInNetns } from '../../linux/process/processes.ts';
 import { failedPoll, quote, silentPoll, type Poll } from './poll.ts';
 import type { ValuesParams } from './values-schema.ts';
 
@@ -12,6 +12,8 @@ export interface ValueSource {
   onTimeout?(): Poll | undefined;
   /** Announces that the next result is the last. */
   onRunEnd?(): void;
+  /** Returns a reason if the source was never connected to a program. */
+  explainAbsence?(): string | undefined;
   close?(): void;
 }
 
@@ -44,6 +46,20 @@ const RESUME_CHECK_MS = 7;
 export async function waitUntilResumed(pid: number | null, signal: AbortSignal): Promise<boolean> {
   while (pid !== null && !signal.aborted && isSuspended(pid)) await sleep(RESUME_CHECK_MS);
   return !signal.aborted;
+}
+
+/**
+ * Returns a function that tells whether the program that should answer a poll has been paused since this call. A timeout
+ * alone does not show that: a slow server may still be the leader.
+ * @param port the port of the server. Without it, any process of the node may be the program.
+ */
+export function watchPause(node: StartedNode, port: number | undefined, signal: AbortSignal): () => boolean {
+  if (isNodeDown(node)) return () => false;
+  const pids = processesInNetns(node.netnsFd).map(({ pid }) => pid);
+  const servers = port === undefined ? [] : pids.filter((pid) => ownsListeningSocket(pid, port));
+  const paused = new Set(pids.filter(isSuspended));
+  for (const pid of paused) void waitUntilResumed(pid, signal).then(() => paused.delete(pid));
+  return () => (servers.length > 0 ? servers.every((pid) => paused.has(pid)) : paused.size > 0);
 }
 
 /**

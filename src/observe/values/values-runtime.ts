@@ -8,13 +8,13 @@ import { openCommandSource } from './command-source-runtime.ts';
 import { compileLinearPattern } from './linear-pattern-runtime.ts';
 import { LogSource } from './log-source-runtime.ts';
 import { LogValues } from './log-values.ts';
-import { silentPoll, type Poll } from './poll.ts';
+import { failedPoll, silentPoll, type Poll } from './poll.ts';
 import { createResponseReader } from './read-response.ts';
 import { InterfaceAddresses, openHttpSource, openTcpSource } from './socket-source-runtime.ts';
-import type { ValueSource } from './source-runtime.ts';
+import { isNodeDown, NODE_DOWN, watchPause, type ValueSource } from './source-runtime.ts';
 import { ValueProblems } from './value-problems.ts';
 import { ValuesReducer, type TimedPoll } from './values-reducer.ts';
-import type { ValuesParams } from './values-schema.ts';
+import { getValuePath, RESPONDS, type ValuesParams } from './values-schema.ts';
 
 /** A poll must end before the next is due. A later response could be older than the signal's resolution allows. */
 const TIMEOUT_RATIO = 0.9;
@@ -41,11 +41,12 @@ export const startValues: StartWatch<ValuesParams> = (params, context) => {
   };
   const addresses = new InterfaceAddresses();
   const openSource = createSourceOpener(params, addresses, context);
-  const sources: ValueSource[] = [];
+  const sources = new Map<string, ValueSource>();
+  const port = (params.http ?? params.metrics ?? params.tcp)?.port;
   const openSession = (node: StartedNode): DaemonSession<TimedPoll> => {
     const source = openSource(node);
-    sources.push(source);
-    return openTimedSession(source, params.poll * TIMEOUT_RATIO, () => values.onQuery(), context);
+    sources.set(node.name, source);
+    return openTimedSession(source, { node, port }, params.poll * TIMEOUT_RATIO, () => values.onQuery(), context);
   };
   const polling = startPolling({ nodes: params.nodes, pollNs: params.poll, openSession, reducer }, context);
   return {
@@ -55,8 +56,12 @@ export const startValues: StartWatch<ValuesParams> = (params, context) => {
       }
     },
     explain: (path) => problems.explain(path),
+    explainAbsence(path) {
+      const node = path.slice(id.length + 1, path.lastIndexOf('.'));
+      return path === getValuePath(id, node, RESPONDS) ? undefined : sources.get(node)?.explainAbsence?.();
+    },
     poll(isLast) {
-      if (isLast) for (const source of sources) source.onRunEnd?.();
+      if (isLast) for (const source of sources.values()) source.onRunEnd?.();
       return polling.poll(isLast);
     },
     async stop() {
@@ -83,12 +88,13 @@ function createSourceOpener(
 /** Limits the time of each poll, and records when it started and ended. */
 function openTimedSession(
   source: ValueSource,
+  { node, port }: { readonly node: StartedNode; readonly port: number | undefined },
   timeoutNs: number,
   onQuery: () => void,
   { linkNamespace }: WatchContext,
 ): DaemonSession<TimedPoll> {
   const timeoutMs = Math.floor(timeoutNs / NS_PER_MS);
-  const timedOut = silentPoll(`no complete response within ${formatDuration(timeoutMs * NS_PER_MS)} (90% of 'poll')`);
+  const timedOut = failedPoll(`no complete response within ${formatDuration(timeoutMs * NS_PER_MS)} (90% of 'poll')`);
   let controller = new AbortController();
   let hasTimedOut = false;
   return {
@@ -98,11 +104,21 @@ function openTimedSession(
       controller = new AbortController();
       const { signal } = controller;
       const timer = setTimeout(() => controller.abort(), timeoutMs);
+      const ended = new AbortController();
+      let isPaused = (): boolean => false;
+      // Most polls end sooner, and need no search through the processes.
+      const pauseTimer = setTimeout(() => (isPaused = watchPause(node, port, ended.signal)), timeoutMs / 2);
+      const explainTimeout = (): Poll => {
+        if (isNodeDown(node)) return silentPoll(NODE_DOWN);
+        return isPaused() ? silentPoll('the program is paused') : timedOut;
+      };
       const aborted = new Promise<Poll>((resolve) => {
-        signal.addEventListener('abort', () => resolve(source.onTimeout?.() ?? timedOut));
+        signal.addEventListener('abort', () => resolve(source.onTimeout?.() ?? explainTimeout()));
       });
-      const poll = await Promise.race([aborted, source.poll(signal)]).finally(() => clearTimeout(timer));
+      const poll = await Promise.race([aborted, source.poll(signal)]);
       hasTimedOut = signal.aborted;
+      for (const each of [timer, pauseTimer]) clearTimeout(each);
+      ended.abort();
       return { ...poll, queriedNs, endedNs: linkNamespace.now() };
     },
     hasTimedOut: () => hasTimedOut,

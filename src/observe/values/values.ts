@@ -28,7 +28,7 @@ export const values: ObserverKind<ValuesParams> = {
     nodes.flatMap((node) => [
       createSignalBuilder(poll).boolean(
         getValuePath(id, node, RESPONDS),
-        `${node} responds; false after a timeout or a refused connection, and while the node is stopped or paused`,
+        `${node} responds; false after a refused connection and while it is stopped or paused, and unknown after any other timeout`,
       ),
       ...Object.entries(signals).map(([name, signal]) => ({
         path: getValuePath(id, node, name),

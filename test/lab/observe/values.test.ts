@@ -83,9 +83,9 @@ describe('the values observer with bad input', function () {
       /^exponential\.a\.word never had a value: no match for/,
       /^flood\.a\.\* cannot be read: the response is larger than 8 MiB$/,
       /^garbage\.a\.role cannot be read: the response is not JSON: "a+!"$/,
-      /^hanging: a never responded: no complete response within 900 ?ms/,
-      /^held: a never responded: the command wrote output, .* background process/,
-      /^sleeping: a never responded: no complete response within 900 ?ms/,
+      /^hanging: a never gave a usable response: no complete response within 900 ?ms/,
+      /^held: a never gave a usable response: the command wrote output, .* background process/,
+      /^sleeping: a never gave a usable response: no complete response within 900 ?ms/,
       /^unwritten: a never gave a usable response: \/run\/no\.log does not exist$/,
     ];
     assert.equal(messages.length, expected.length, messages.join('\n'));

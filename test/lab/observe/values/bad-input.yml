@@ -53,4 +53,4 @@ timeline:
   - { id: wait, at: 1s, act: { as: b, argv: ['true'] } }
 recovery: 1s
 expect:
-  - { name: a silent node is skipped, never: hanging.a.responds }
+  - { name: a node that is down is skipped, never: denied.a.responds }
