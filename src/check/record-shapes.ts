@@ -147,7 +147,7 @@ const EVENT_SHAPES: ShapesByRecordType<RunEvent> = {
     resolutionNs: number,
     valueType: text,
   },
-  signal: { signal: text, value, since: optional(number) },
+  signal: { signal: text, value, since: optional(number), absence: optional(text) },
   ready: {},
   'never-ready': { conditions },
   edge: {

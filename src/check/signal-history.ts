@@ -15,6 +15,8 @@ export interface SignalHistory {
   readonly declared: SignalDeclared | null;
   readonly fromNs: readonly number[];
   readonly values: readonly SignalValue[];
+  /** Set if the subject of the signal never existed. It gives the reason. */
+  readonly absence?: string;
 }
 
 export type SignalHistories = ReadonlyMap<string, SignalHistory>;
@@ -24,6 +26,7 @@ interface MutableSignalHistory {
   declared: SignalDeclared | null;
   fromNs: number[];
   values: SignalValue[];
+  absence?: string;
 }
 
 /** A period in which a source, such as an observer or a probe, delivered no data. */
@@ -50,6 +53,7 @@ export function buildSignalHistories(
       getHistory(event.signal).declared = event;
     } else if (event.type === 'signal') {
       setValueFrom(getHistory(event.signal), event.since ?? event.t, event.value);
+      if (event.absence !== undefined) getHistory(event.signal).absence = event.absence;
     } else if (event.type === 'gap') {
       gaps.push({ source: event.source, fromNs: event.since, toNs: event.t });
     }
@@ -58,6 +62,14 @@ export function buildSignalHistories(
     for (const history of findDependentSignals(histories, gap.source, observers)) markUnknown(history, gap);
   }
   return histories;
+}
+
+/**
+ * Keeps the values of signals whose subject never existed. A comparison of two labs needs them, because a session that
+ * is missing from one lab is a difference.
+ */
+export function withoutAbsences(events: readonly RunEvent[]): readonly RunEvent[] {
+  return events.filter((event) => event.type !== 'signal' || event.absence === undefined);
 }
 
 /** Returns the value at a given time. At the exact time of a change, returns the new value. */
@@ -95,6 +107,8 @@ export function formatUnknownSignals(
   isProbe: (id: string) => boolean,
 ): string {
   const texts = paths.map((path) => {
+    const absence = histories.get(path)?.absence;
+    if (absence !== undefined) return `${path} (${absence})`;
     const [source = ''] = path.split('.');
     const problem = getSignalValueAt(histories.get(`${source}.problem`), toNs);
     const hasProblem = isProbe(source) && typeof problem === 'string' && problem !== 'none';

@@ -20,6 +20,7 @@ export class SignalBoard {
   readonly #hidden = new Map<object, ReadonlySet<string>>();
   readonly #listeners: ((labNs: number) => void)[] = [];
   readonly #settledListeners: ((labNs: number) => void)[] = [];
+  #declaredNs = 0;
   #lastChangeNs = -Infinity;
   /** Whether the `onSettled` listeners have been notified of the last change. */
   #isSettled = true;
@@ -32,6 +33,7 @@ export class SignalBoard {
 
   /** Declares every signal. A signal is unknown until it is set. */
   declareAll(atNs: number): void {
+    this.#declaredNs = atNs;
     for (const spec of this.#specs.values()) this.#declare(spec, atNs);
   }
 
@@ -85,10 +87,18 @@ export class SignalBoard {
     queueMicrotask(() => this.#notifySettled());
   }
 
-  #write(path: string, value: SignalValue, atNs: number, fromNs: number): void {
+  /** Makes a signal unknown for the whole run, because its subject never existed. */
+  withdraw(path: string, absence: string, atNs: number): void {
+    this.#write(path, null, atNs, this.#declaredNs, absence);
+    this.#derived.recordInput(path, null, this.#declaredNs);
+    for (const change of this.#derived.takeChanges()) this.#write(change.path, change.value, atNs, change.fromNs);
+  }
+
+  #write(path: string, value: SignalValue, atNs: number, fromNs: number, absence?: string): void {
     this.#values.set(path, value);
     this.#valueSinceNs.set(path, fromNs);
-    this.#log.add(atNs, { type: 'signal', signal: path, value, ...(fromNs !== atNs && { since: fromNs }) });
+    const details = { ...(fromNs !== atNs && { since: fromNs }), ...(absence !== undefined && { absence }) };
+    this.#log.add(atNs, { type: 'signal', signal: path, value, ...details });
   }
 
   #notifySettled(): void {

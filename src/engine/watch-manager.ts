@@ -149,6 +149,18 @@ export class WatchManager {
     await Promise.all(this.#watches.map((watch) => watch.stop()));
     this.#watches = [];
     this.#frameLog.close(this.#context.linkNamespace.now());
+    this.#withdrawAbsentSignals();
+  }
+
+  #withdrawAbsentSignals(): void {
+    const { plan, board, linkNamespace } = this.#context;
+    for (const { id, kind, params } of [...plan.observers, ...plan.probes]) {
+      for (const { path } of (findObserverKind(kind) ?? findProbeKind(kind))?.signals(id, params, plan.topology) ??
+        []) {
+        const absence = this.#watchesById.get(id)?.explainAbsence?.(path);
+        if (absence !== undefined) board.withdraw(path, absence, linkNamespace.now());
+      }
+    }
   }
 
   #deliver(report: LinkNamespaceReport): void {

@@ -119,6 +119,8 @@ export interface SignalChanged {
   readonly signal: string;
   readonly value: SignalValue;
   readonly since?: number;
+  /** Set if the event withdraws all values, because the subject of the signal never existed. It gives the reason. */
+  readonly absence?: string;
 }
 
 /** The state of a link direction, read back from the kernel after a step boundary. */

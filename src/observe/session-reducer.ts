@@ -3,7 +3,7 @@ import type { SignalValue } from '../scenario/expression/ast.ts';
 import type { DaemonResponse } from './clients/daemon-session.ts';
 import { withMonotonicTime, type SetSignal } from './observations.ts';
 import { SessionTally } from './session-tally.ts';
-import { instancePath } from './signal-path.ts';
+import { instancePath, splitSignalPath } from './signal-path.ts';
 import type { RouterPair } from './topology-queries.ts';
 import type { ReportUnknown } from './unknown-reasons.ts';
 
@@ -35,9 +35,11 @@ export interface SessionDrop<Row> {
 
 /** The protocol-specific settings of a `SessionReducer`. */
 export interface SessionProtocol<Row extends RoutingSession> {
+  /** The name for messages, such as 'BGP'. */
+  readonly name: string;
   readonly nodes: readonly string[];
   readonly pairs: readonly RouterPair[];
-  /** The states in order, from 'none' to the up state. */
+  /** The states in order. The first is the state of a missing session, and the last is the up state. */
   readonly states: readonly Row['state'][];
   /** The names of the two lab-wide signals: the number of sessions that are up, and whether all sessions are up. */
   readonly totalSignalNames: { readonly count: string; readonly allUp: string };
@@ -46,6 +48,8 @@ export interface SessionProtocol<Row extends RoutingSession> {
    * was up and has disappeared counts as missing.
    */
   readonly listsConfiguredSessions: boolean;
+  /** True if a router that runs the protocol lists nothing until it hears a neighbor. */
+  readonly discoversNeighbors?: true;
   /**
    * Returns the nodes that may be at the other end: none for a neighbor outside the lab, and several if it is
    * ambiguous.
@@ -65,6 +69,10 @@ export interface SessionProtocol<Row extends RoutingSession> {
 interface RouterSessionState<Row> {
   isKnown: boolean;
   hasGap: boolean;
+  /** Whether the router has shown that it runs the protocol. */
+  hasRun: boolean;
+  /** The peers with which a session has been up. */
+  readonly everUpPeers: Set<string | undefined>;
   /** The last known rows, plus rows for the missing sessions. */
   rows: readonly Row[];
   rowsByPeer: ReadonlyMap<string | undefined, readonly Row[]>;
@@ -125,6 +133,8 @@ export class SessionReducer<Row extends RoutingSession> {
       this.#routers.set(node, {
         isKnown: false,
         hasGap: false,
+        hasRun: false,
+        everUpPeers: new Set(),
         rows: [],
         rowsByPeer: new Map(),
         ambiguousPeers: new Set(),
@@ -193,14 +203,36 @@ export class SessionReducer<Row extends RoutingSession> {
     });
   }
 
+  /** `state` and the totals can show that a session stays down. The other signals describe a session that was up. */
+  explainAbsence(path: string): string | undefined {
+    const [name, node, peer = ''] = splitSignalPath(path);
+    const { name: protocol, discoversNeighbors } = this.#protocol;
+    const evidence = discoversNeighbors ? `ran ${protocol}` : `had a ${protocol} session in any state`;
+    if (node === undefined) {
+      return [...this.#routers.values()].some(({ hasRun }) => hasRun)
+        ? undefined
+        : `no observed router ever ${evidence}`;
+    }
+    const router = this.#routers.get(node);
+    if (router?.hasRun !== true) return `${node} never ${evidence}`;
+    const isPairSignal = name === 'flaps' || name in (this.#protocol.extraPairSignals ?? {});
+    return isPairSignal && !router.everUpPeers.has(peer)
+      ? `${protocol} between ${node} and ${peer} never came up`
+      : undefined;
+  }
+
   #applyTable(node: string, router: RouterSessionState<Row>, response: readonly Row[] | 'down'): void {
     const isDaemonDown = response === 'down';
     const reported = new Map((isDaemonDown ? [] : response).map((row) => [row.name, row]));
     if (router.hasGap) this.#closeGap(node, router, reported);
     this.#countDrops(router, reported, isDaemonDown);
-    const missingRows = this.#findMissing(router, reported).map((row) => ({ ...row, state: 'none' }));
+    const missingRows = this.#findMissing(router, reported).map((row) => ({ ...row, state: this.#protocol.states[0] }));
     router.rows = [...reported.values(), ...missingRows];
     this.#assignPeers(node, router);
+    router.hasRun ||= reported.size > 0 || (!isDaemonDown && this.#protocol.discoversNeighbors === true);
+    for (const [peer, rows] of router.rowsByPeer) {
+      if (rows.some((row) => this.#isUp(row) || (row.dropCount ?? 0) > 0)) router.everUpPeers.add(peer);
+    }
   }
 
   /** Returns the sessions that the router should have but does not list. */
@@ -319,7 +351,7 @@ export class SessionReducer<Row extends RoutingSession> {
     const up = rows.filter((row) => this.#isUp(row));
     const flaps = router.flaps.get(peer);
     return [
-      ['state', states.findLast((state) => rows.some((row) => row.state === state)) ?? 'none'],
+      ['state', states.findLast((state) => rows.some((row) => row.state === state)) ?? states[0]!],
       ['flaps', flaps === undefined ? 0 : flaps.count],
       ...Object.entries(extraPairSignals).map(([name, getValue]) => [name, getValue(up, flaps?.lastDrop)] as const),
     ];

@@ -7,7 +7,7 @@ export interface SignalBuilder {
   /** Declares a whole number. Pass `max` if the highest possible value is known before the run. */
   count(path: string, unit: string, about: string, max?: number): SignalSpec;
   duration(path: string, about: string): SignalSpec;
-  state(path: string, states: readonly string[], about: string): SignalSpec;
+  state(path: string, states: readonly string[], about: string, aliases?: SignalSpec['aliases']): SignalSpec;
 }
 
 export function createSignalBuilder(resolutionNs: number): SignalBuilder {
@@ -18,7 +18,15 @@ export function createSignalBuilder(resolutionNs: number): SignalBuilder {
       return max === undefined ? signal : { ...signal, range: { min: 0, max, isInteger: true } };
     },
     duration: (path, about) => ({ path, about, valueType: 'duration', unit: 'ms', resolutionNs }),
-    state: (path, states, about) => ({ path, about, valueType: 'state', unit: '', resolutionNs, states }),
+    state: (path, states, about, aliases) => ({
+      path,
+      about,
+      valueType: 'state',
+      unit: '',
+      resolutionNs,
+      states,
+      ...(aliases && { aliases }),
+    }),
   };
 }
 

@@ -83,6 +83,11 @@ export interface Watch {
    */
   poll?(isLast: boolean): Promise<void>;
   /**
+   * Returns a reason if the subject of a signal, such as a session, never existed. The signal then becomes unknown for
+   * the whole run. The engine asks after `stop`, because until then the subject may still appear.
+   */
+  explainAbsence?(path: string): string | undefined;
+  /**
    * Resolves when all data for the time before `toNs` has arrived. It is needed because responses may still be in
    * flight.
    */

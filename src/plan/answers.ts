@@ -82,12 +82,13 @@ export function getMeasureType(
   if (form === 'count') return { valueType: 'count', ...getDefaultRange('count') };
   const { expression, type } = checkExpression(parseExpression(text), context);
   const signal = findKnownSignal(expression, context.signals);
-  const { states, format, range } = signal ?? {};
+  const { states, aliases, format, range } = signal ?? {};
   // A percentile may lie between two values of the signal.
   const isSample = form === 'value' || form === 'min' || form === 'max';
   return {
     valueType: type,
     ...(states && { states }),
+    ...(aliases && { aliases }),
     ...(format && { format }),
     ...(range && { range: isSample ? range : { ...range, isInteger: false } }),
   };

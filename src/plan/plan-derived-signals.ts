@@ -78,7 +78,7 @@ function defineSignal(path: string, text: string, scope: ExpressionScope): Deriv
   if (inputs.length === 0) {
     throw new ExpressionError(0, `'${text}' reads no signal`, { hint: "define a constant under 'params'" });
   }
-  const { states, range } = findKnownSignal(definition, scope.signals) ?? {};
+  const { states, aliases, range } = findKnownSignal(definition, scope.signals) ?? {};
   return {
     path,
     about: text,
@@ -86,6 +86,7 @@ function defineSignal(path: string, text: string, scope: ExpressionScope): Deriv
     unit: DISPLAY_UNITS[valueType]?.unit ?? '',
     resolutionNs: maxOf(inputs.map((input) => input?.resolutionNs ?? 0)),
     ...(states && { states }),
+    ...(aliases && { aliases }),
     ...(range && { range }),
     definition,
   };

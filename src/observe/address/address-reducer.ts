@@ -55,6 +55,8 @@ export class AddressReducer {
    * separately.
    */
   #isInSeveralNetworks = false;
+  /** Whether any node has had the address, even one that is not observed. */
+  #wasAssigned = false;
   readonly #notices = new Map<NoticeKind, string>();
 
   constructor(id: string, params: AddressParams, topology: Topology, set: SetSignal) {
@@ -76,6 +78,7 @@ export class AddressReducer {
   }
 
   onAddress({ node, interface: name, address, present, tNs }: AddressObservation): void {
+    this.#wasAssigned ||= toHostAddress(address) === this.#address;
     const state = this.#nodes.get(node);
     if (state === undefined) return;
     if (toHostAddress(address) === this.#address) setMembership(state.interfacesWithAddress, name, present);
@@ -90,6 +93,10 @@ export class AddressReducer {
     if (gone) state.interfacesWithAddress.delete(name);
     setMembership(state.downInterfaces, name, !gone && !isLinkUp(link));
     this.#publish(state, tNs);
+  }
+
+  explainAbsence(): string | undefined {
+    return this.#wasAssigned ? undefined : `no node ever had the address ${this.#address}`;
   }
 
   #publish(changed: NodeAddressState, tNs: number): void {

@@ -29,6 +29,7 @@ export const startAddress: StartWatch<AddressParams> = (params, context) => {
       const text = reducer.notices.get('counted-separately');
       return text === undefined ? [] : [text];
     },
+    explainAbsence: () => reducer.explainAbsence(),
     stop: () => Promise.resolve(),
   };
 };

@@ -48,6 +48,7 @@ export const startArp: StartWatch<ArpParams> = (params, context) => {
   const tables = watchTables(NEIGHBOR_TABLE, [...nodes], combineReducers(reducers, macTablesReducer), context);
   return {
     ...tables,
+    explainAbsence: (path) => cacheReducer?.explainAbsence(path) ?? macTablesReducer.explainAbsence(path),
     onReport(report) {
       tables.onReport(report);
       if (report.type === 'address') cacheReducer?.onAddress(report);

@@ -4,7 +4,7 @@ import { setMembership } from '../set-membership.ts';
 import type { NeighborEntry } from '../tables/neighbor-entries.ts';
 import { getNodeEndpoints } from '../topology-queries.ts';
 import { withMonotonicTime, type LinkObservation, type SetSignal } from '../observations.ts';
-import { instancePath } from '../signal-path.ts';
+import { instancePath, splitSignalPath } from '../signal-path.ts';
 import type { TableEntry, TableReducer } from '../tables/table-mirror.ts';
 import { resolveTrackedMac, getArpSwitches, type ArpParams } from './arp.ts';
 
@@ -56,6 +56,8 @@ export class MacTablesReducer implements TableReducer<NeighborEntry> {
   readonly #switches = new Map<string, SwitchMacState>();
   readonly #trackedEndpoint: TopologyEndpoint | undefined;
   #trackedMac: string | undefined;
+  /** Whether an interface or a MAC table has had the tracked address. */
+  #wasTrackedMacSeen = false;
 
   constructor(id: string, params: ArpParams, topology: Topology, set: SetSignal) {
     this.#id = id;
@@ -84,6 +86,7 @@ export class MacTablesReducer implements TableReducer<NeighborEntry> {
       this.#trackedMac = mac;
       for (const each of this.#switches.values()) this.#publish(each, tNs);
     }
+    this.#wasTrackedMacSeen ||= mac === this.#trackedMac;
     this.#updateSwitch(node, tNs, (state) => {
       if (state.linkInterfaces.has(name)) state.portNames.set(ifindex, name);
       state.isLinuxBridge ||= portState !== null;
@@ -92,6 +95,7 @@ export class MacTablesReducer implements TableReducer<NeighborEntry> {
 
   onEntry(node: string, entry: NeighborEntry, tNs: number): void {
     if (entry.address !== null) return;
+    this.#wasTrackedMacSeen ||= entry.mac === this.#trackedMac;
     this.#updateSwitch(node, tNs, (state) => {
       if (entry.present) state.entries.set(entry.key, entry);
       else state.entries.delete(entry.key);
@@ -119,6 +123,11 @@ export class MacTablesReducer implements TableReducer<NeighborEntry> {
       state.isKnown = false;
       state.moveCount = null;
     });
+  }
+
+  explainAbsence(path: string): string | undefined {
+    const isAbsent = splitSignalPath(path)[0] === 'port' && !this.#wasTrackedMacSeen;
+    return isAbsent ? `no interface or switch ever had the address ${this.#trackedMac ?? ''}` : undefined;
   }
 
   #updateSwitch(node: string, tNs: number, change: (state: SwitchMacState) => void): void {

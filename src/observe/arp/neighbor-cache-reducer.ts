@@ -1,7 +1,7 @@
 import { summarizeNames } from '../aggregate-signal.ts';
 import { withMonotonicTime, type AddressObservation, type LinkObservation, type SetSignal } from '../observations.ts';
 import { setMembership } from '../set-membership.ts';
-import { instancePath } from '../signal-path.ts';
+import { instancePath, splitSignalPath } from '../signal-path.ts';
 import type { NeighborEntry } from '../tables/neighbor-entries.ts';
 import type { TableReducer } from '../tables/table-mirror.ts';
 import { AddressOwners } from './address-owners.ts';
@@ -29,6 +29,7 @@ export class NeighborCacheReducer implements TableReducer<NeighborEntry> {
   readonly #knownCaches = new Set<HostNeighborCache>();
   readonly #misledCaches = new Set<HostNeighborCache>();
   #holders: ReadonlySet<string> = new Set();
+  #wasHeld = false;
   #totalMoveCount: number | null = 0;
 
   constructor(id: string, address: string, hosts: readonly string[], set: SetSignal) {
@@ -77,6 +78,16 @@ export class NeighborCacheReducer implements TableReducer<NeighborEntry> {
     for (const name of names) this.#setSignal(`${this.#id}.${name}`, null, tNs);
   }
 
+  explainAbsence(path: string): string | undefined {
+    const [name, host] = splitSignalPath(path);
+    if (!['conflict', 'owner', 'misled', 'moves'].includes(name)) return undefined;
+    const resolvers = [...this.#caches.values()].filter(({ lastMacs }) => lastMacs.size > 0).map((cache) => cache.host);
+    if (!this.#wasHeld && resolvers.length === 0) return `no node ever had the address ${this.#address}`;
+    if (name === 'conflict' || name === 'owner') return undefined;
+    if (host !== undefined) return resolvers.includes(host) ? undefined : `${host} never resolved ${this.#address}`;
+    return resolvers.length > 0 ? undefined : `no observed host ever resolved ${this.#address}`;
+  }
+
   #countMove(cache: HostNeighborCache): void {
     if (cache.moves !== null) cache.moves += 1;
     if (this.#totalMoveCount !== null) this.#totalMoveCount += 1;
@@ -84,6 +95,7 @@ export class NeighborCacheReducer implements TableReducer<NeighborEntry> {
 
   #onOwnersChanged(tNs: number): void {
     this.#holders = this.#owners.getHolders();
+    this.#wasHeld ||= this.#holders.size > 0;
     this.#publish(this.#knownCaches, tNs);
   }
 

@@ -42,6 +42,7 @@ export class BfdReducer extends SessionReducer<BfdSession> {
     super(
       id,
       {
+        name: 'BFD',
         nodes: getRouterNodes(params.nodes, topology),
         pairs: getSessionPairs(params, topology),
         states: BFD_STATES,

@@ -63,7 +63,7 @@ export const bfd: ObserverKind<BfdParams> = {
     ),
     routingSignal.boolean(`${id}.up`, 'all sessions are Up, including every session that was Up earlier'),
     ...getSessionPairs(params, topology).flatMap(([from, to]) => [
-      ...buildSessionPairSignals(id, [from, to], 'session', BFD_STATES),
+      ...buildSessionPairSignals(id, [from, to], 'session', BFD_STATES, { down: ['none'] }),
       routingSignal.state(
         instancePath(`${id}.diagnostic`, from, to),
         DIAGNOSTICS,

@@ -5,7 +5,7 @@ import { getRouterNodes, runsBird } from '../clients/router-nodes.ts';
 import { getSessionPairs, PeerResolver, type NeighborRef } from '../peer-resolver.ts';
 import { withMonotonicTime, type AddressObservation, type LinkObservation, type SetSignal } from '../observations.ts';
 import { SessionReducer, type SessionDrop, type RoutingSession } from '../session-reducer.ts';
-import { instancePath } from '../signal-path.ts';
+import { instancePath, splitSignalPath } from '../signal-path.ts';
 import { listNodeNames } from '../topology-queries.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
 import { NO_BGP_ROUTE, type BgpRoute } from './bgp-route.ts';
@@ -49,6 +49,9 @@ export class BgpReducer extends SessionReducer<BgpSession> {
   readonly #setSignal: SetSignal;
   readonly #peers: PeerResolver;
   readonly #reportUnknown: ReportUnknown;
+  /** The routers whose daemon has answered a query for the prefix, and those that have had a path to it. */
+  readonly #queriedNodes = new Set<string>();
+  readonly #nodesWithPath = new Set<string>();
 
   constructor(
     id: string,
@@ -62,6 +65,7 @@ export class BgpReducer extends SessionReducer<BgpSession> {
     super(
       id,
       {
+        name: 'BGP',
         nodes: getRouterNodes(params.nodes, topology),
         pairs: getSessionPairs(params, topology),
         states: BGP_STATES,
@@ -97,6 +101,8 @@ export class BgpReducer extends SessionReducer<BgpSession> {
   /** Handles a router's route to the prefix in the `prefix` parameter. */
   onRoute(node: string, response: DaemonResponse<BgpRoute>, tNs: number, sinceNs: number = tNs): void {
     const { paths, stalePathCount, best } = hasResponseData(response) ? response : NO_BGP_ROUTE;
+    if (hasResponseData(response)) this.#queriedNodes.add(node);
+    if (paths > 0) this.#nodesWithPath.add(node);
     this.#reportUnknown(`via of ${node}`, undefined);
     const values = {
       paths,
@@ -107,6 +113,16 @@ export class BgpReducer extends SessionReducer<BgpSession> {
     for (const [name, value] of Object.entries(values)) {
       this.#setSignal(instancePath(`${this.#id}.${name}`, node), response === null ? null : value, tNs, sinceNs);
     }
+  }
+
+  override explainAbsence(path: string): string | undefined {
+    const [name, node, peer] = splitSignalPath(path);
+    if (node === undefined || peer !== undefined) return super.explainAbsence(path);
+    if (!this.#queriedNodes.has(node)) return `${node} never ran BGP`;
+    // `paths` and `via` can show that a prefix stays filtered, also if its origin is not observed.
+    return name === 'stale-paths' && !this.#nodesWithPath.has(node)
+      ? `${node} never had a path to the prefix`
+      : undefined;
   }
 
   #findBestPathSender(node: string, neighbor: NeighborRef | null): string | null {

@@ -146,7 +146,7 @@ function buildSessionSignals(id: string, [from, to]: RouterPair, pollNs: number)
   const polledSignal = createSignalBuilder(pollNs);
   const pairPath = (name: string): string => instancePath(`${id}.${name}`, from, to);
   return [
-    ...buildSessionPairSignals(id, [from, to], 'session', BGP_STATES),
+    ...buildSessionPairSignals(id, [from, to], 'session', BGP_STATES, { idle: ['none'] }),
     routingSignal.state(pairPath('reason'), DOWN_REASONS, `why ${from} last lost its session with ${to}`),
     polledSignal.count(pairPath('received'), 'prefixes', `number of prefixes that ${from} has accepted from ${to}`),
     polledSignal.count(pairPath('sent'), 'prefixes', `number of prefixes that ${from} advertises to ${to}`),

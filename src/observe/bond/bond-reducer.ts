@@ -3,7 +3,7 @@ import { LACP_STATE, type BondMemberStatus, type BondStatus } from '../../net/bo
 import type { SignalValue } from '../../scenario/expression/ast.ts';
 import { summarizeNames } from '../aggregate-signal.ts';
 import type { SetSignal } from '../observations.ts';
-import { instancePath } from '../signal-path.ts';
+import { instancePath, splitSignalPath } from '../signal-path.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
 import { getPortNames, type BondParams } from './bond.ts';
 
@@ -19,6 +19,8 @@ export class BondReducer {
   readonly #id: string;
   readonly #bondName: string | undefined;
   readonly #portsByNode: ReadonlyMap<string, readonly string[]>;
+  /** The interfaces that have been members, as 'node:interface'. */
+  readonly #everMembers = new Set<string>();
   readonly #set: SetSignal;
   readonly #reportUnknown: ReportUnknown;
 
@@ -37,6 +39,7 @@ export class BondReducer {
       return;
     }
     const ports = this.#portsByNode.get(node) ?? [];
+    for (const { name } of bond.members) this.#everMembers.add(`${node}:${name}`);
     const values = getBondValues(bond);
     const isActiveDeclared = [...ports, 'none', 'several'].includes(String(values.active));
     this.#reportUnknown(
@@ -52,6 +55,13 @@ export class BondReducer {
     this.#reportUnknown(node, `${node} ${reason}`);
     this.#publish(BOND_SIGNALS, {}, [node], atNs);
     for (const port of this.#portsByNode.get(node) ?? []) this.#publish(MEMBER_SIGNALS, {}, [node, port], atNs);
+  }
+
+  /** `state` can show that an interface stays out of the bond. */
+  explainAbsence(path: string): string | undefined {
+    const [name, node, port] = splitSignalPath(path);
+    if (port === undefined || name === 'state' || this.#everMembers.has(`${node}:${port}`)) return undefined;
+    return `${node}:${port} was never a member of the bond`;
   }
 
   #publish(

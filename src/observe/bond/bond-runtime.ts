@@ -50,6 +50,7 @@ export const startBond: StartWatch<BondParams> = (params, context) => {
     },
     poll: () => Promise.resolve(readAll()),
     explain: () => unknownReasons.all,
+    explainAbsence: (path) => reducer.explainAbsence(path),
     stop() {
       nodes.clear();
       return Promise.resolve();

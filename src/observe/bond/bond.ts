@@ -29,6 +29,9 @@ const MEMBER_STYLES: DiagramSignal['as'] = {
   down: { say: 'down', look: 'bad' },
 };
 
+/** An interface that has left the bond, for example because it was deleted, is down too. */
+const DOWN_ALIASES = { down: ['absent'] };
+
 const PARTNER_FORMAT: TextFormat = {
   about: "a MAC address in lower case, or 'none'",
   problemOf: (text) =>
@@ -99,11 +102,17 @@ function buildNodeSignals(id: string, node: string, ports: readonly string[], po
     ...ports.flatMap((port) => {
       const end = `${node}:${port}`;
       return [
-        signal.state(path('state', port), [...Object.keys(MEMBER_STYLES), 'absent'], `the role of ${end} in the bond`),
+        signal.state(
+          path('state', port),
+          [...Object.keys(MEMBER_STYLES), 'absent'],
+          `the role of ${end} in the bond`,
+          DOWN_ALIASES,
+        ),
         signal.state(
           path('link', port),
           [...BOND_LINK_STATES, 'absent'],
           `the result of MII or ARP monitoring for ${end}`,
+          DOWN_ALIASES,
         ),
         signal.boolean(path('collecting', port), `LACP lets ${end} receive`),
         signal.boolean(path('distributing', port), `LACP lets ${end} send`),

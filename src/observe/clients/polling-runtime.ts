@@ -19,6 +19,7 @@ export interface ResponseReducer<T> {
   readonly groupingProblem?: string | undefined;
   /** False while it is unknown which cluster some daemons belong to. */
   readonly isGroupingKnown?: boolean;
+  explainAbsence?(path: string): string | undefined;
 }
 
 export interface PollingOptions<T> {
@@ -44,6 +45,7 @@ export function startPolling<T>(
   return {
     poll: (isLast) => poller.poll(isLast),
     explain: () => poller.explain(),
+    explainAbsence: (path) => options.reducer.explainAbsence?.(path),
     stop: () => Promise.resolve(poller.stop()),
   };
 }

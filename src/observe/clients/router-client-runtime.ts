@@ -39,6 +39,7 @@ interface NeighborTableReducer<Row> extends ResponseReducer<readonly Row[]> {
   resetFlaps?(tNs: number): void;
   /** Returns readable reasons why not all neighbors are up. */
   describeMissing(): readonly string[];
+  explainAbsence(path: string): string | undefined;
 }
 
 /** An observer's request for the neighbor tables of one routing protocol. */
@@ -99,6 +100,7 @@ export function subscribeToRouters<Row extends NeighborRow>(
       else if (report.type === 'link') reducer.onLink(report);
     },
     explain: () => [...unknownReasons.all, ...reducer.describeMissing()],
+    explainAbsence: (path) => reducer.explainAbsence(path),
   };
 }
 

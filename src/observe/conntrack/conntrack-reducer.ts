@@ -1,7 +1,7 @@
 import { toHostAddress, isHostPrefix, isInPrefix } from '../../net/ip-prefix.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { withMonotonicTime, type AddressObservation, type SetSignal } from '../observations.ts';
-import { instancePath } from '../signal-path.ts';
+import { instancePath, splitSignalPath } from '../signal-path.ts';
 import type { TableReducer } from '../tables/table-mirror.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
 import { TCP_STATE, type TrackedConnection, type EgressSample } from './tracked-connection.ts';
@@ -43,6 +43,9 @@ export class ConntrackReducer implements TableReducer<TrackedConnection> {
    * time, the lag is unknown.
    */
   #resyncedNs = -Infinity;
+  /** The nodes that have tracked any connection. */
+  readonly #trackingNodes = new Set<string>();
+  #hadPairSession = false;
   #hasLostEvents = false;
   #isAccountingEnabled = true;
 
@@ -99,6 +102,7 @@ export class ConntrackReducer implements TableReducer<TrackedConnection> {
   onEntry(node: string, entry: TrackedConnection, tNs: number): void {
     const table = this.#tables.get(node);
     if (table === undefined) return;
+    this.#trackingNodes.add(node);
     const { isTransitByKey, establishedSessions } = table;
     const { key, client, server, tcpState, present } = entry;
     const isTransit = isTransitByKey.get(key) ?? !(isLocalAddress(table, client) || isLocalAddress(table, server));
@@ -108,6 +112,7 @@ export class ConntrackReducer implements TableReducer<TrackedConnection> {
     else if (!present || tcpState !== null) establishedSessions.delete(key);
     this.#publishTable(node, table, tNs);
     if (!isTransit || !this.#pair.includes(node)) return;
+    this.#hadPairSession ||= establishedSessions.size > 0;
     const oldestNs = this.#sessions.missingSinceNs;
     this.#sessions.onEntry(node === this.#pair[0] ? 0 : 1, entry, tNs);
     if (oldestNs !== this.#sessions.missingSinceNs) this.#publishLag(oldestNs, tNs);
@@ -137,6 +142,13 @@ export class ConntrackReducer implements TableReducer<TrackedConnection> {
     this.#hasLostEvents ||= this.#pair.includes(node);
     this.#publishTable(node, table, tNs);
     this.#publishPair(tNs);
+  }
+
+  /** `entries` and `sessions` can show that a table stays empty. */
+  explainAbsence(path: string): string | undefined {
+    const [name, node] = splitSignalPath(path);
+    if (node === undefined) return this.#hadPairSession ? undefined : 'no TCP session ever crossed the pair';
+    return name !== 'invalid' || this.#trackingNodes.has(node) ? undefined : `${node} never tracked a connection`;
   }
 
   #isPairKnown(): boolean {

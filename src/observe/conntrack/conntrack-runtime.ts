@@ -78,6 +78,7 @@ export const startConntrack: StartWatch<ConntrackParams> = (params, context) => 
       return tables.waitUntilKnown(linkNamespace.now());
     },
     explain: () => unknownReasons.all,
+    explainAbsence: (path) => reducer.explainAbsence(path),
     stop() {
       invalidCountPublishers.length = 0;
       activeNodes.length = 0;

@@ -19,8 +19,8 @@ const HEADING = /^(?:Area .*:|\s*|.*[Nn]ot enabled.*)$/;
 const NO_SNPA = '2020.2020.2020';
 
 const STATES_BY_NAME: Readonly<Record<string, AdjacencyState>> = {
-  Unknown: 'none',
-  Down: 'none',
+  Unknown: 'down',
+  Down: 'down',
   Initializing: 'initializing',
   Up: 'up',
 };
@@ -56,7 +56,7 @@ function parseIsisAdjacencies(text: string): readonly IsisAdjacency[] | undefine
 }
 
 /** The values of enum isis_adj_state: unknown, initializing, up, down. */
-const STATES_BY_NUMBER: readonly AdjacencyState[] = ['none', 'initializing', 'up', 'none'];
+const STATES_BY_NUMBER: readonly AdjacencyState[] = ['down', 'initializing', 'up', 'down'];
 const STATE_LINE = /^ISIS-Adj \(.*\): Adjacency state change (\d)->(\d): (.*)/;
 /** When a circuit goes down, isisd drops its adjacencies without logging each one. */
 const CIRCUIT_DOWN_LINE = /^CSM_EVENT for \S+: (?:IF_DOWN_FROM_Z|ISIS_DISABLE)/;
@@ -69,7 +69,9 @@ function parseLogLine(line: string): NeighborStateChange<IsisAdjacency> | undefi
   if (CIRCUIT_DOWN_LINE.test(line)) return { from: 'up', to: 'none', reason: 'interface down' };
   const [, from, to, reason] = STATE_LINE.exec(line) ?? [];
   if (reason === undefined) return undefined;
-  return { from: STATES_BY_NUMBER[Number(from)] ?? 'none', to: STATES_BY_NUMBER[Number(to)] ?? 'none', reason };
+  const state = STATES_BY_NUMBER[Number(to)] ?? 'down';
+  // isisd deletes an adjacency that is down.
+  return { from: STATES_BY_NUMBER[Number(from)] ?? 'down', to: state === 'down' ? 'none' : state, reason };
 }
 
 /**

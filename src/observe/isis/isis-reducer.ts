@@ -30,11 +30,13 @@ export class IsisReducer extends SessionReducer<IsisAdjacency> {
     super(
       id,
       {
+        name: 'IS-IS',
         nodes,
         pairs: findConnectedPairs(nodes, topology),
         states: ADJACENCY_STATES,
         totalSignalNames: { count: 'neighbors', allUp: 'up' },
         listsConfiguredSessions: false,
+        discoversNeighbors: true,
         findPeers(node, { lan, system, interface: name }) {
           const candidates = peers.findCandidates(node, { address: lan?.mac, interface: name, hostname: system });
           // On a tunnel, only the host name identifies the neighbor.

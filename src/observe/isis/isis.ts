@@ -4,12 +4,12 @@ import { routingSignal } from '../signal-builder.ts';
 import { findConnectedPairs } from '../topology-queries.ts';
 import type { ObserverKind } from '../observer.ts';
 import { nameListParam, pollParam } from '../parameters.ts';
-import { buildSessionPairSignals } from '../session-signals.ts';
+import { buildSessionPairSignals, NEIGHBOR_DOWN_ALIASES } from '../session-signals.ts';
 import { toNeighborDiagramSignals } from '../diagram-signals.ts';
 import { isisChain } from './isis-chain.ts';
 
-/** The states in order. 'none' means that the daemon has no such adjacency. */
-export const ADJACENCY_STATES = ['none', 'initializing', 'up'] as const;
+/** The states in order. An adjacency that the daemon does not list is 'down'. */
+export const ADJACENCY_STATES = ['down', 'initializing', 'up'] as const;
 export type AdjacencyState = (typeof ADJACENCY_STATES)[number];
 
 const schema = z.strictObject({
@@ -34,7 +34,7 @@ export const isis: ObserverKind<IsisParams> = {
     ),
     routingSignal.boolean(`${id}.up`, 'all adjacencies are Up, including every adjacency that was Up earlier'),
     ...findConnectedPairs(getFrrNodes(params.nodes, topology), topology).flatMap((pair) =>
-      buildSessionPairSignals(id, pair, 'adjacency', ADJACENCY_STATES),
+      buildSessionPairSignals(id, pair, 'adjacency', ADJACENCY_STATES, NEIGHBOR_DOWN_ALIASES),
     ),
   ],
   getDiagramSignals: (id, params, topology) =>
@@ -42,7 +42,7 @@ export const isis: ObserverKind<IsisParams> = {
       `${id}.state`,
       findConnectedPairs(getFrrNodes(params.nodes, topology), topology),
       ADJACENCY_STATES,
-      { upState: 'up', downStates: ['none'] },
+      { upState: 'up', downStates: ['down'] },
     ),
   validate: ({ nodes }, topology) => validateFrrNodes(nodes, topology),
   buildChain: isisChain,

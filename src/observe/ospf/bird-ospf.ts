@@ -19,9 +19,8 @@ const DOWN_REASON_PATTERNS: readonly (readonly [RegExp, string])[] = [
   [/: Removing interface/, 'interface down'],
 ];
 
-/** BIRD deletes a neighbor that is Down. */
 const STATES: Readonly<Record<string, OspfNeighborState>> = {
-  Down: 'none',
+  Down: 'down',
   Attempt: 'attempt',
   Init: 'init',
   '2-Way': 'two-way',
@@ -58,8 +57,9 @@ function createLogParser(): (line: string) => NeighborStateChange<BirdNeighbor> 
     const reason = DOWN_REASON_PATTERNS.find(([pattern]) => pattern.test(previousLine))?.[1];
     return {
       key: [instance, routerId, name].join(' '),
-      from: STATES[from] ?? 'none',
-      to: STATES[to] ?? 'none',
+      from: STATES[from] ?? 'down',
+      // BIRD deletes a neighbor that is Down.
+      to: to === 'Down' ? 'none' : (STATES[to] ?? 'none'),
       reason,
     };
   };

@@ -24,7 +24,7 @@ function toChange(match: RegExpExecArray | null): NeighborStateChange<OspfNeighb
   const [, key = '', from = '', to = '', event = ''] = match;
   return {
     key,
-    from: FRR_OSPF_STATES[from] ?? 'none',
+    from: FRR_OSPF_STATES[from] ?? 'down',
     // The tables omit neighbors that are Down.
     to: to === 'Down' ? 'none' : (FRR_OSPF_STATES[to] ?? 'none'),
     reason: DOWN_REASONS_BY_EVENT[event] ?? event,

@@ -3,7 +3,7 @@ import { maxOf, unique } from '../../collections/lists.ts';
 import { getOrCreate } from '../../collections/maps.ts';
 import { toHostAddress } from '../../net/ip-prefix.ts';
 import { endpointName, type Topology, type TopologyEndpoint } from '../../lab/topology.ts';
-import type { DaemonResponse } from '../clients/daemon-session.ts';
+import { hasResponseData, type DaemonResponse } from '../clients/daemon-session.ts';
 import { getRouterNodes } from '../clients/router-nodes.ts';
 import type { ControlFrame, OspfAdjacencyParams, OspfBody } from '../decode/frame.ts';
 import {
@@ -19,7 +19,7 @@ import { OSPF_NEIGHBOR_STATES, type OspfNeighborState, type OspfParams } from '.
 import { stripVlanTags, LanLocator, type LanLocation, type UnderlyingPort } from '../lan-locator.ts';
 import { withMonotonicTime, type AddressObservation, type LinkObservation, type SetSignal } from '../observations.ts';
 import { SessionTally, type RouterContribution } from '../session-tally.ts';
-import { instancePath } from '../signal-path.ts';
+import { instancePath, splitSignalPath } from '../signal-path.ts';
 
 /** The location of interfaces that lead to no lab link. */
 const UNKNOWN_LOCATION: LanLocation = '-';
@@ -39,6 +39,8 @@ export class OspfReducer {
   readonly #pairs: readonly RouterPair[];
   /** The neighbor tables, by node. Null while the daemon does not respond. */
   readonly #tables = new Map<string, readonly OspfNeighbor[] | null>();
+  /** The routers whose daemon has sent a table. */
+  readonly #runningNodes = new Set<string>();
   readonly #locator: LanLocator;
   readonly #version: 2 | 3;
   /**
@@ -132,6 +134,7 @@ export class OspfReducer {
   ): void {
     const table = response === 'down' ? [] : response;
     if (!this.#tables.has(node)) return;
+    if (hasResponseData(response)) this.#runningNodes.add(node);
     if (!isSameTable(this.#tables.get(node), table)) {
       // Mark both the old and the new neighbors.
       this.#markDirty(node);
@@ -172,6 +175,13 @@ export class OspfReducer {
       return [`${from} and ${to} are not adjacent (${observed})${reason === '' ? '' : `: ${reason}`}`];
     });
     return [...unresponsive.map((node) => `the OSPF daemon on ${node} does not respond`), ...problems];
+  }
+
+  explainAbsence(path: string): string | undefined {
+    const [, node] = splitSignalPath(path);
+    const protocol = `OSPFv${this.#version}`;
+    if (node === undefined) return this.#runningNodes.size > 0 ? undefined : `no observed router ever ran ${protocol}`;
+    return this.#runningNodes.has(node) ? undefined : `${node} never ran ${protocol}`;
   }
 
   #getState(from: string, to: string): OspfNeighborState {
@@ -287,7 +297,7 @@ export class OspfReducer {
     const ranks = table
       .filter((neighbor) => this.#findNeighborNode(from, neighbor) === to)
       .map((neighbor) => OSPF_NEIGHBOR_STATES.indexOf(neighbor.state));
-    return OSPF_NEIGHBOR_STATES[Math.max(0, maxOf(ranks))] ?? 'none';
+    return OSPF_NEIGHBOR_STATES[Math.max(0, maxOf(ranks))]!;
   }
 
   /** Returns a router's adjacencies whose state matches at both ends, or at one end if the other is not observed. */

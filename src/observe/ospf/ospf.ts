@@ -7,10 +7,10 @@ import { nameListParam, pollParam } from '../parameters.ts';
 import { toNeighborDiagramSignals } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
 import { ospfChain } from './ospf-chain.ts';
+import { NEIGHBOR_DOWN_ALIASES } from '../session-signals.ts';
 
-/** The neighbor states of RFC 2328 10.1, in order. 'none' means that the daemon has no such neighbor. */
+/** The neighbor states of RFC 2328 10.1, in order. A neighbor that the daemon does not list is 'down'. */
 export const OSPF_NEIGHBOR_STATES = [
-  'none',
   'down',
   'attempt',
   'init',
@@ -61,6 +61,7 @@ export const ospf: ObserverKind<OspfParams> = {
         instancePath(`${id}.state`, from, to),
         OSPF_NEIGHBOR_STATES,
         `state of neighbor ${to} on ${from}`,
+        NEIGHBOR_DOWN_ALIASES,
       ),
       createSignalBuilder(HELLO_GAP_RESOLUTION_NS).duration(
         instancePath(`${id}.hello-gap`, from, to),
@@ -73,7 +74,7 @@ export const ospf: ObserverKind<OspfParams> = {
       `${id}.state`,
       findConnectedPairs(getRouterNodes(params.nodes, topology), topology),
       OSPF_NEIGHBOR_STATES,
-      { upState: 'full', downStates: ['none', 'down'] },
+      { upState: 'full', downStates: ['down'] },
     ),
   validate: ({ nodes }, topology) => validateRouterNodes(nodes, topology),
   buildChain: ospfChain,

@@ -4,7 +4,7 @@ import { hasResponseData, type DaemonResponse } from '../clients/daemon-session.
 import type { MemberRole } from './quorum.ts';
 import { describeClusterMismatch, type ClusterMembership } from '../clients/cluster-membership.ts';
 import { withMonotonicTime, type SetSignal } from '../observations.ts';
-import { instancePath } from '../signal-path.ts';
+import { instancePath, splitSignalPath } from '../signal-path.ts';
 
 /** A cluster membership, as one member sees it. */
 export interface MemberView {
@@ -58,6 +58,7 @@ export class QuorumReducer {
   readonly #memberships = new Map<string, ClusterMembership>();
   #groupingProblem: string | undefined;
   #unobservedReason: string | undefined;
+  #hadQuorum = false;
   #highestTerm = 0;
   /** The last leader that a majority followed, with its term. */
   #lastElectedLeader: string | undefined;
@@ -89,6 +90,7 @@ export class QuorumReducer {
       clusterKeys: [...(getClusterKeys?.(node) ?? []), ...clusterKeys],
       memberId: id,
     });
+    this.#hadQuorum ||= leader !== null;
     this.#nodeByMemberId.set(id, node);
     const found = leaderAddress === undefined ? undefined : findNodeByAddress?.(leaderAddress);
     if (leader !== null && found !== undefined) this.#nodeByMemberId.set(leader, found);
@@ -98,6 +100,15 @@ export class QuorumReducer {
   onUnobserved(reason: string, tNs: number): void {
     this.#unobservedReason = reason;
     this.onRound(tNs);
+  }
+
+  /** `quorate`, `leader` and `role` can show that a cluster stays without quorum. */
+  explainAbsence(path: string): string | undefined {
+    if (this.#memberships.size === 0) return 'no member ever responded';
+    const [name] = splitSignalPath(path);
+    return this.#hadQuorum || ['quorate', 'leader', 'role', 'term'].includes(name)
+      ? undefined
+      : 'no member ever had quorum';
   }
 
   /** Set if the observed members belong to several clusters. It explains why the totals are unknown. */

@@ -49,6 +49,11 @@ export const quorum: ObserverKind<QuorumParams> = {
     const members = getQuorumMemberNodes(params, topology);
     // Sentinels report the Redis master as their leader.
     const redisServers = listNodeNames(topology, ({ mappedImage }) => mappedImage === 'redis');
+    // A sentinel follows a Redis server, and Galera has no leader.
+    const followers = listNodeNames(
+      topology,
+      ({ mappedImage }) => mappedImage === 'redis' || mappedImage === 'mariadb',
+    );
     const leaderSignals = [
       polledSignal.count(
         `${id}.leaders`,
@@ -82,8 +87,9 @@ export const quorum: ObserverKind<QuorumParams> = {
       ...members.map((node) =>
         polledSignal.state(
           instancePath(`${id}.role`, node),
-          MEMBER_ROLES,
+          MEMBER_ROLES.filter((role) => role !== 'leader' || !followers.includes(node)),
           `the role that ${node} reports; 'no-leader' if it has no leader or no quorum`,
+          followers.includes(node) ? { leader: [] } : undefined,
         ),
       ),
     ];

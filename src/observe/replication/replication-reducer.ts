@@ -6,7 +6,7 @@ import { ReplicationHistories, findSharedPosition } from './histories.ts';
 import { hasResponseData, type DaemonResponse } from '../clients/daemon-session.ts';
 import { withMonotonicTime, type SetSignal } from '../observations.ts';
 import type { ReplicationStatus } from './replication-status.ts';
-import { instancePath } from '../signal-path.ts';
+import { instancePath, splitSignalPath } from '../signal-path.ts';
 import { WrittenRangeTracker } from './written-data.ts';
 
 interface PositionSample {
@@ -35,6 +35,7 @@ export class ReplicationReducer {
   #previousPrimary: NamedReplicationStatus | undefined;
   /** Whether two primaries write different data under the same history ID. */
   #hasDuplicateHistory = false;
+  #hadPrimary = false;
   readonly #histories = new ReplicationHistories();
   readonly #nodesWithTimeline = new Set<string>();
   readonly #databases: DatabaseGroups;
@@ -64,6 +65,7 @@ export class ReplicationReducer {
       this.#databases.record(node, response);
       this.#writtenRanges.get(node)?.record(response);
       this.#lastStatus.set(node, response);
+      this.#hadPrimary ||= response.role === 'primary';
     }
     const role = hasResponseData(response) ? response.role : response;
     this.#setSignal(instancePath(`${this.#id}.role`, node), role, tNs, sinceNs);
@@ -128,6 +130,17 @@ export class ReplicationReducer {
   onUnobserved(reason: string, tNs: number): void {
     this.#unobservedReason = reason;
     this.onRound(tNs);
+  }
+
+  /** `primary` and `role` can show that no server is promoted. */
+  explainAbsence(path: string): string | undefined {
+    if (this.#lastStatus.size === 0) return 'no server ever responded';
+    const [name] = splitSignalPath(path);
+    if (['primary', 'role', 'timeline'].includes(name)) return undefined;
+    if (!this.#hadPrimary) return 'no observed server was ever a primary';
+    return name === 'primaries' || this.#responses.size > 1
+      ? undefined
+      : 'only one server is observed, so it has no replica';
   }
 
   /** Set if the observed servers have several databases. It explains why the totals are unknown. */

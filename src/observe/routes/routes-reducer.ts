@@ -7,7 +7,7 @@ import { ROUTE_TABLE, type RouteChange, type RoutesReport } from '../../net/rout
 import type { Obstacle } from '../../desired-state/obstacle.ts';
 import { withMonotonicTime, type SetSignal } from '../observations.ts';
 import { setMembership } from '../set-membership.ts';
-import { instancePath } from '../signal-path.ts';
+import { instancePath, splitSignalPath } from '../signal-path.ts';
 import type { NeighborEntry } from '../tables/neighbor-entries.ts';
 import type { TableReducer } from '../tables/table-mirror.ts';
 import { TrackedPrefixes, type TrackedPrefix, type TracedPrefix } from './tracked-prefixes.ts';
@@ -57,6 +57,8 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
   #notify: ((message: string, tNs: number) => void) | undefined;
   /** Whether any node has had the VRF that the scenario names. */
   #isVrfFound: boolean;
+  /** Whether any source node has had a route to a tracked prefix. */
+  #hadRoute = false;
   #routeChangeCount = 0;
   #unreachablePairCount = 0;
 
@@ -165,6 +167,12 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     );
   }
 
+  /** The other signals can show that a prefix stays unreachable. */
+  explainAbsence(path: string): string | undefined {
+    const needsRoute = ['loops', 'black-holes'].includes(splitSignalPath(path)[0]);
+    return needsRoute && !this.#hadRoute ? 'no source node ever had a route to a traced prefix' : undefined;
+  }
+
   #getNode(name: string): NodeKernelState {
     return this.#lab.nodes.get(name)!;
   }
@@ -245,6 +253,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
       const start = this.#getStartVertex(node);
       const outcomes = this.#isVrfFound ? graphs.map((graph) => graph.getOutcome(start)) : [null];
       const [outcome = 'delivered'] = OUTCOMES_WORST_FIRST.filter((each) => outcomes.includes(each));
+      this.#hadRoute ||= outcomes.some((each) => each !== 'no-route');
       // If no node has an address of this family, a listed prefix still counts as unreachable.
       const isCounted = nodesWithFamily.has(node) || nodesWithFamily.size === 0 || outcome !== 'no-route';
       const isIsolated = outcome === 'no-route' && this.#lab.isIsolated(this.#getNode(node));

@@ -46,6 +46,7 @@ export const startRoutes: StartWatch<RoutesParams> = async (params, context) => 
       }
     },
     explain: () => reducer.explain(),
+    explainAbsence: (path) => reducer.explainAbsence(path),
     waitUntilKnown: neighborWatch.waitUntilKnown,
     async stop() {
       await neighborWatch.stop();

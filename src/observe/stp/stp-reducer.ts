@@ -9,7 +9,7 @@ import { REPORT_DELAY_NS } from '../time-resolution.ts';
 import { LanLocator, type LanLocation } from '../lan-locator.ts';
 import { AggregateSignal, getCommonValue } from '../aggregate-signal.ts';
 import { withMonotonicTime, type LinkObservation, type SetSignal } from '../observations.ts';
-import { instancePath } from '../signal-path.ts';
+import { instancePath, splitSignalPath } from '../signal-path.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
 import { DISABLED_PORT, UNKNOWN_PORT, type OvsStpStatus } from './ovs-tables.ts';
 import { inferRootPort, type StpPortInfo, type StpPriorityVector } from './root-port.ts';
@@ -73,6 +73,9 @@ export class StpReducer {
   #rstpChangeUntilNs: number | null = null;
   #topologyChangeCount = 0;
   #tcnCount = 0;
+  /** Whether an observed bridge has run any spanning tree protocol, and whether one has sent a BPDU of classic STP. */
+  #hasRun = false;
+  #hasRunClassicStp = false;
   #isInitialized = false;
 
   constructor(
@@ -156,6 +159,7 @@ export class StpReducer {
     for (const { bridgeId } of status?.bridges ?? []) {
       if (bridgeId !== null) this.#nodeByMac.set(getBridgeMac(bridgeId), node);
     }
+    this.#hasRun ||= (this.#vlan ?? '0') === '0' && (status?.bridges.length ?? 0) > 0;
     const rootIds = status?.bridges.map(({ rootId }) => rootId);
     ovsSwitch.rootIds = rootIds?.every((rootId) => rootId !== null) ? rootIds : null;
     const rootPort = status === null || ovsSwitch.rootIds === null ? null : findOvsRootPort(status, states);
@@ -181,6 +185,21 @@ export class StpReducer {
   /** Expires old BPDUs. Call it periodically, because no event signals the expiry. */
   tick(nowNs: number, reportedToNs: number = nowNs - REPORT_DELAY_NS): void {
     this.#expire(reportedToNs, nowNs);
+  }
+
+  /** Ports forward without spanning tree too, so `state` and `forwarding` always have a subject. */
+  explainAbsence(path: string): string | undefined {
+    const [name] = splitSignalPath(path);
+    if (name === 'state' || name === 'forwarding') return undefined;
+    // A bridge without a designated port sends no BPDUs.
+    const hasRun =
+      this.#hasRun || [...this.#trees.values()].some((tree) => [...tree.values()].some(({ hasBpdu }) => hasBpdu));
+    if (!hasRun)
+      return `no observed bridge ever ran spanning tree${this.#vlan === undefined ? '' : ` in VLAN ${this.#vlan}`}`;
+    const isRapidOnly = this.#hasRun && !this.#hasRunClassicStp;
+    return name === 'tcns' && isRapidOnly
+      ? 'RSTP sends no topology change notifications; use topology-changes'
+      : undefined;
   }
 
   #initialize(tNs: number): void {
@@ -213,6 +232,8 @@ export class StpReducer {
   #onBpduSent(end: TopologyEndpoint, location: LanLocation, bpdu: BpduBody, tNs: number): void {
     const bridge = this.#getTreeMember(location, end.node);
     if (bridge === undefined) return this.#detectUnobservedBridge(end.node, bpdu, tNs);
+    this.#hasRun = true;
+    this.#hasRunClassicStp ||= bpdu.bpduType !== 'rst';
     if (bpdu.bpduType === 'tcn') {
       this.#tcnCount += 1;
       this.#setSignal(`${this.#id}.tcns`, this.#tcnCount, tNs);

@@ -37,6 +37,7 @@ export const startStp: StartWatch<StpParams> = (params, context) => {
       const isUnconfirmed = ({ lastAliveNs }: OvsMonitor): boolean => (lastAliveNs ?? Infinity) < toNs;
       while (monitors.some(isUnconfirmed)) await wait(WAIT_INTERVAL_MS, undefined, { signal: context.signal });
     },
+    explainAbsence: (path) => reducer.explainAbsence(path),
     stop() {
       for (const monitor of monitors.splice(0)) monitor.close();
       return Promise.resolve();

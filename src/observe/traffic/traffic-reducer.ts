@@ -1,6 +1,6 @@
 import { maxOf, sumBy } from '../../collections/lists.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
-import { instancePath } from '../signal-path.ts';
+import { instancePath, splitSignalPath } from '../signal-path.ts';
 import type { SetSignal } from '../observations.ts';
 
 /**
@@ -51,6 +51,13 @@ export class TrafficReducer {
       }
       this.#publishRate(`${this.#id}.${name}`, total / seconds, sample, previous);
     }
+  }
+
+  /** A storm on any link counts, because a check may show that it never reaches the observed links. */
+  explainAbsence(path: string): string | undefined {
+    if (!['amplification', 'storm-rate'].includes(splitSignalPath(path)[0])) return undefined;
+    const hadStorm = this.#previousSample?.segments.some(({ stormFrames }) => stormFrames > 0) === true;
+    return hadStorm ? undefined : 'no link ever carried frames of a storm fault';
   }
 
   /** Publishes an average rate, dated from the start of its interval. */

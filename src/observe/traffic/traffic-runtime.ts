@@ -18,6 +18,7 @@ export const startTraffic: StartWatch<TrafficParams> = (params, context) => {
       });
     },
     waitUntilKnown: (toNs) => feed.waitUntilCovered(toNs),
+    explainAbsence: (path) => reducer.explainAbsence(path),
     stop: () => Promise.resolve(),
   };
 };

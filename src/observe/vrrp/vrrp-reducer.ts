@@ -18,7 +18,7 @@ import {
   type LinkObservation,
   type SetSignal,
 } from '../observations.ts';
-import { instancePath } from '../signal-path.ts';
+import { instancePath, splitSignalPath } from '../signal-path.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
 import { VrrpGroups, type VrrpGroup } from './vrrp-groups.ts';
 import { getVrrpNodes, type VrrpParams } from './vrrp.ts';
@@ -58,6 +58,8 @@ export class VrrpReducer {
   readonly #unobservedAddresses = new Set<string>();
   /** Whether an unobserved node is a router of the group, which makes the totals unknown. */
   #isIncomplete = false;
+  /** Whether any node has advertised the group, even one that is not observed. */
+  #wasAdvertised = false;
   #isInitialized = false;
   #hasWarned = false;
 
@@ -110,6 +112,9 @@ export class VrrpReducer {
     this.#expire(frame.tNs, frame.tNs);
     if (body.protocol !== 'vrrp' || body.vrid !== this.#params.group) return;
     const location = this.#locator.locateFrame(frame);
+    // Advertisements may omit the address in the parameters.
+    const addresses = new Set([...body.addresses, this.#address ?? '']);
+    this.#wasAdvertised ||= this.#isSelected({ family: body.family, locations: new Set([location]), addresses });
     const node = this.#getLinkEnds(frame)?.from.node;
     if (node === undefined || frame.stage !== 'in' || !this.#routers.has(node)) {
       if (this.#groups.onForwarded(body, location)) this.#onGroupsChanged(frame.tNs);
@@ -140,6 +145,18 @@ export class VrrpReducer {
     if (this.#hasWarned || groups.length < 2 || !isSettled) return undefined;
     this.#hasWarned = true;
     return formatAmbiguousGroups(this.#id, this.#params.group, groups);
+  }
+
+  explainAbsence(path: string): string | undefined {
+    const [name] = splitSignalPath(path);
+    const isFromAdverts = name === 'claimants' || name === 'advertising';
+    if (isFromAdverts || this.#address === undefined) {
+      return this.#wasAdvertised ? undefined : `no router ever advertised VRRP group ${this.#params.group}`;
+    }
+    const wasAssigned =
+      this.#groups.all.some(({ addresses, transitions }) => addresses.has(this.#address!) && transitions > 0) ||
+      [...this.#unobservedAddresses].some((entry) => entry.endsWith(` ${this.#address}`));
+    return wasAssigned ? undefined : `no node ever held the address ${this.#address}`;
   }
 
   /**

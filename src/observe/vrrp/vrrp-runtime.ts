@@ -25,6 +25,7 @@ export const startVrrp: StartWatch<VrrpParams> = (params, context) => {
       reducer.tick(context.linkNamespace.now(), toNs);
       return Promise.resolve();
     },
+    explainAbsence: (path) => reducer.explainAbsence(path),
     stop: () => Promise.resolve(),
   };
 };

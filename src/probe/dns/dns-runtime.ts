@@ -29,12 +29,14 @@ export const startDns: StartProbe<DnsProbeParams> = (params, ok, context) => {
   let latestQueriedNs = -Infinity;
   let isClosed = false;
   let hadResult = false;
+  let hadAnswer = false;
 
   const recordLookup = (client: number, queriedNs: number, result: DnsAddress | RequestFailure): void => {
     if (isClosed) return;
     const answer = 'address' in result ? result : undefined;
     const isUnknown = 'problem' in result && isInconclusiveProblem(result.problem);
     hadResult ||= !isUnknown;
+    hadAnswer ||= answer !== undefined;
     if (isUnknown) caches.storeUnknown(client, queriedNs);
     else caches.store(client, queriedNs, answer);
     const nowNs = linkNamespace.now();
@@ -78,12 +80,18 @@ export const startDns: StartProbe<DnsProbeParams> = (params, ok, context) => {
     return failure;
   };
 
-  return startRequestProbe(params, ok, context, {
+  const watch = startRequestProbe(params, ok, context, {
     sendRequest: sendQueries,
     close() {
       isClosed = true;
     },
   });
+  const needsAnswer = new Set([`${id}.moved`, ...sites.map(({ signal }) => signal)]);
+  return {
+    ...watch,
+    explainAbsence: (path) =>
+      needsAnswer.has(path) && !hadAnswer ? `no lookup of ${params.name} ever succeeded` : undefined,
+  };
 };
 
 /**

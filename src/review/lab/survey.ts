@@ -1,5 +1,5 @@
 import { findSetupFailures } from '../../check/setup-failures.ts';
-import { buildSignalHistories } from '../../check/signal-history.ts';
+import { buildSignalHistories, withoutAbsences } from '../../check/signal-history.ts';
 import { maxOf } from '../../collections/lists.ts';
 import { getOrCreate } from '../../collections/maps.ts';
 import type { RunEvent } from '../../events/events.ts';
@@ -126,7 +126,7 @@ export function appliesTo(observer: YamlSection, topology: Topology): boolean {
 }
 
 function readSurvey({ report, events }: ReviewRun, topology: Topology): LabSurvey & { readonly lastChange: string } {
-  const histories = [...buildSignalHistories(events, new Set(Object.keys(SURVEY_OBSERVERS))).values()];
+  const histories = [...buildSignalHistories(withoutAbsences(events), new Set(Object.keys(SURVEY_OBSERVERS))).values()];
   const inventory = events.filter((event) => event.type === 'inventory');
   const changes = [
     ...inventory.map(({ t, node }) => ({ t, what: `the addresses or routes of ${node}` })),

@@ -1,4 +1,9 @@
-import { buildSignalHistories, getSignalValueAt, type SignalHistories } from '../../check/signal-history.ts';
+import {
+  buildSignalHistories,
+  getSignalValueAt,
+  withoutAbsences,
+  type SignalHistories,
+} from '../../check/signal-history.ts';
 import { maxOf } from '../../collections/lists.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { formatMs } from '../../report/format-values.ts';
@@ -234,7 +239,7 @@ export class LabExperiment {
   }
 
   #readHistories({ events }: ReviewRun): SignalHistories {
-    return buildSignalHistories(events, this.#listObservers());
+    return buildSignalHistories(withoutAbsences(events), this.#listObservers());
   }
 
   #listObservers(): ReadonlySet<string> {

@@ -5,6 +5,7 @@ import { evaluate, getSignalPaths } from './evaluate.ts';
 import { ExpressionError } from './expression-error.ts';
 import { printExpression } from './print.ts';
 import type { KnownSignal, LiteralProblem } from './scope.ts';
+import { getOwn } from '../../collections/maps.ts';
 
 export type ComparisonOperator = Extract<BinaryOperator, '==' | '!=' | '<' | '<=' | '>' | '>='>;
 
@@ -27,6 +28,7 @@ const SWAPPED_OPERATORS: Readonly<Record<ComparisonOperator, ComparisonOperator>
  * Rejects a comparison of a signal with a value that the signal can never have. Its result would be the same in every run, so a
  * check on it would pass without evidence. Both sides must have the same type.
  *
+ * @param alternatives all values that make the comparison true, including aliases
  * @throws ExpressionError
  */
 export function rejectImpossibleComparison(
@@ -34,8 +36,10 @@ export function rejectImpossibleComparison(
   left: ComparisonOperand,
   right: ComparisonOperand,
   signals: ReadonlyMap<string, KnownSignal>,
+  alternatives: readonly Expression[] = [],
 ): void {
   const [first, second] = [left, right].map(({ resolved }) => findKnownSignal(resolved, signals));
+  if (isUsableAlias(first ?? second, (first ? right : left).resolved, alternatives)) return;
   if (first !== undefined && second !== undefined) rejectDisjointStates(first, second, right);
   else if (first !== undefined) rejectImpossibleConstant(first, operator, right);
   else if (second !== undefined) rejectImpossibleConstant(second, SWAPPED_OPERATORS[operator], left);
@@ -55,6 +59,26 @@ export function findKnownSignal(
   if (expression.function !== 'which') return undefined;
   const states = [...members.map(({ name }) => name), 'none', 'several'];
   return { path, valueType: 'state', states, definition: expression };
+}
+
+/** Returns the values that a literal matches when it is compared with `other`: the literal and its aliases. */
+export function expandAliases(
+  literal: Expression,
+  other: Expression,
+  signals: ReadonlyMap<string, KnownSignal>,
+): readonly Expression[] {
+  if (literal.type !== 'string') return [literal];
+  const aliases = getOwn(findKnownSignal(other, signals)?.aliases ?? {}, literal.value) ?? [];
+  return [literal.value, ...aliases].map((value) => ({ ...literal, value }));
+}
+
+function isUsableAlias(
+  signal: KnownSignal | undefined,
+  literal: Expression,
+  alternatives: readonly Expression[],
+): boolean {
+  if (literal.type !== 'string' || !Object.hasOwn(signal?.aliases ?? {}, literal.value)) return false;
+  return alternatives.some((each) => each.type === 'string' && signal?.states?.includes(each.value) === true);
 }
 
 function rejectDisjointStates(first: KnownSignal, second: KnownSignal, { original }: ComparisonOperand): void {

@@ -7,6 +7,11 @@ import { ExpressionError } from './expression-error.ts';
 export interface SignalValues {
   /** All values of a state signal. */
   readonly states?: readonly string[];
+  /**
+   * The values that a name matches in a comparison, besides itself. For example, a BFD session that was deleted is
+   * `down` too. The name need not be in `states`: it is then valid only if the comparison can still be true.
+   */
+  readonly aliases?: Readonly<Record<string, readonly string[]>>;
   /** For a state signal whose values cannot be listed. 'free-text' allows any string. */
   readonly format?: TextFormat | 'free-text';
   /** For a numeric signal, in the canonical unit. */

@@ -5,7 +5,12 @@ import { getTypeName, getResultDimension, assertSameType, getShortTypeName, toTy
 import type { NumericExpression, TypedExpression } from './dimensions.ts';
 import { evaluate } from './evaluate.ts';
 import { ExpressionError } from './expression-error.ts';
-import { rejectImpossibleComparison, type ComparisonOperator, type ComparisonOperand } from './literals.ts';
+import {
+  expandAliases,
+  rejectImpossibleComparison,
+  type ComparisonOperator,
+  type ComparisonOperand,
+} from './literals.ts';
 import { printExpression } from './print.ts';
 import { unknownSignalError, type ExpressionScope, type ExpressionType, type ParamValue } from './scope.ts';
 import { expandWildcards, hasWildcard } from './wildcards.ts';
@@ -217,25 +222,36 @@ class TypeChecker {
     right: TypedExpression,
   ): TypedExpression {
     assertSameType(expression, left, right);
+    const { signals } = this.#scope;
+    const [subject, literal] = left.expression.type === 'string' ? [right, left] : [left, right];
+    const items = expandAliases(literal.expression, subject.expression, signals);
     rejectImpossibleComparison(
       operator,
       toOperand(expression.left, left),
       toOperand(expression.right, right),
-      this.#scope.signals,
+      signals,
+      items,
     );
-    return toTypedBinary(expression, left, right, 'boolean');
+    if (items.length === 1) return toTypedBinary(expression, left, right, 'boolean');
+    const { offset, length } = expression;
+    const list: Expression = { type: 'list', items, offset, length };
+    const isOneOf: Expression = { ...expression, operator: 'in', left: subject.expression, right: list };
+    return { expression: operator === '==' ? isOneOf : { type: 'not', of: isOneOf, offset, length }, type: 'boolean' };
   }
 
   #checkMembership(expression: BinaryExpression): TypedExpression {
     const { right: list } = expression;
     if (list.type !== 'list') throw new ExpressionError(list.offset, "expected a list after 'in'");
     const left = this.check(expression.left);
-    const items = list.items.map((item) => {
+    const { signals } = this.#scope;
+    const operands = list.items.map((item) => {
       const [, checked] = this.#checkEqualityOperands(expression.left, item);
       assertSameType(expression, left, checked, item.offset);
-      rejectImpossibleComparison('==', toOperand(expression.left, left), toOperand(item, checked), this.#scope.signals);
-      return checked.expression;
+      return toOperand(item, checked);
     });
+    const items = operands.flatMap(({ resolved }) => expandAliases(resolved, left.expression, signals));
+    for (const each of operands)
+      rejectImpossibleComparison('==', toOperand(expression.left, left), each, signals, items);
     const right: Expression = { ...list, items };
     return { expression: { ...expression, left: left.expression, right }, type: 'boolean' };
   }

@@ -124,7 +124,8 @@ function mergeSignals(path: string, offset: number, signals: readonly KnownSigna
 
 function mergeValues(signals: readonly KnownSignal[]): SignalValues {
   if (signals.every(({ states }) => states !== undefined)) {
-    return { states: unique(signals.flatMap(({ states }) => states ?? [])) };
+    const aliases = Object.fromEntries(signals.flatMap((signal) => Object.entries(signal.aliases ?? {})));
+    return { states: unique(signals.flatMap(({ states }) => states ?? [])), aliases };
   }
   const ranges = signals.flatMap(({ range }) => range ?? []);
   if (ranges.length === signals.length) {

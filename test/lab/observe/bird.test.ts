@@ -82,7 +82,8 @@ for (const seed of crossCheckSeeds) {
       const allSignals = (value) => Object.fromEntries(REFERENCE_LOG_LINES.map(([signal]) => [signal, value]));
       assertAt(36.1, allSignals(null));
       assertAt(39.9, allSignals(null));
-      assertAt(46.1, allSignals('none'));
+      for (const [signal] of REFERENCE_LOG_LINES)
+        assertAt(46.1, { [signal]: signal.startsWith('ospf') ? 'down' : 'none' });
       assertAt(53.5, { 'bgp.state["b2","b1"]': 'none', 'bgp.established': false });
     });
 

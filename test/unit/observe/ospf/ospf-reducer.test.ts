@@ -84,11 +84,11 @@ describe('OspfReducer', () => {
     assert.match(reducer.describeMissing()[0], /from r1:eth2 and r2:eth2 \(chaos cannot see hellos inside a tunnel\)$/);
     reducer.onFrame(createFrame(1, ['core', 'a>b', 'in'], helloBody({ 'hello interval': '1 s' }, '0.0.0.0')));
     assert.deepEqual(reducer.describeMissing(), [
-      'r1 and r2 are not adjacent (none, init): no hellos were seen from r2:eth2',
+      'r1 and r2 are not adjacent (down, init): no hellos were seen from r2:eth2',
     ]);
     reducer.onFrame(createFrame(1, ['core', 'b>a', 'in'], helloBody({ 'hello interval': '10 s' }, '0.0.0.7')));
     assert.deepEqual(reducer.describeMissing(), [
-      'r1 and r2 are not adjacent (none, init): their hello intervals are 1 s and 10 s, their areas are 0 and 7',
+      'r1 and r2 are not adjacent (down, init): their hello intervals are 1 s and 10 s, their areas are 0 and 7',
     ]);
     reducer.onResponse('r1', [rowOnR1('full')], 2 * S);
     reducer.onResponse('r2', [rowOnR2('full')], 2 * S);
@@ -134,14 +134,14 @@ describe('OspfReducer', () => {
     reducer.onResponse('r1', [unobserved], 1 * S);
     reducer.onResponse('r2', [], 1 * S);
     assert.equal(recorder.get('core.neighbors'), 1);
-    assert.equal(recorder.get('core.state["r1","r2"]'), 'none');
+    assert.equal(recorder.get('core.state["r1","r2"]'), 'down');
   });
 
   it('is not full while an earlier adjacency is missing or still forming again', () => {
     const { recorder, reducer } = start();
-    for (const state of ['full', 'none', 'init', 'full'] as const) {
-      reducer.onResponse('r1', state === 'none' ? [] : [rowOnR1(state)], 1 * S);
-      reducer.onResponse('r2', state === 'none' ? [] : [rowOnR2(state)], 1 * S);
+    for (const state of ['full', 'down', 'init', 'full'] as const) {
+      reducer.onResponse('r1', state === 'down' ? [] : [rowOnR1(state)], 1 * S);
+      reducer.onResponse('r2', state === 'down' ? [] : [rowOnR2(state)], 1 * S);
     }
     const values = recorder.history('core.full').map(([value]) => value);
     assert.deepEqual(values, [null, true, false, true]);
