@@ -169,7 +169,9 @@ describe('the result of a nightly batch', () => {
   it('rejects two files with the same scenario name', async () => {
     await run('init', 0);
     writeFileSync(join(path(), 'copy.yml'), read('two-nodes.yml'));
-    assert.match(await run('validate .', 64), /two-nodes.yml and copy.yml have the same name/);
-    await run('validate two-nodes.yml copy.yml', 0);
+    assert.match(await run('validate .', 0), /note: copy.yml and two-nodes.yml have the same name/);
+    // The only run belongs to the first shard, so no lab starts.
+    assert.match(await run('run . --shard 2/2', 64), /chaos: copy.yml and two-nodes.yml have the same name/);
+    await run('run two-nodes.yml ./two-nodes.yml --shard 2/2', 0);
   });
 });

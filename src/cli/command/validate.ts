@@ -13,7 +13,7 @@ import { hasRandomTimes } from '../../plan/steps/step-hints.ts';
 import type { Scenario } from '../../scenario/read-scenario.ts';
 import { expandSweep, type SweepCell, type SweepOptions } from '../../scenario/sweep.ts';
 import { checkFaultRequirements } from '../../runner/check-faults.ts';
-import { findScenarios } from '../run/batch/find-scenarios.ts';
+import { describeNameClash, findScenarios } from '../run/batch/find-scenarios.ts';
 import { planScenario } from '../../runner/read/read-plan.ts';
 import { checkDriver, resolveDriver } from '../../runner/driver.ts';
 import { printError } from '../print-error.ts';
@@ -52,14 +52,14 @@ export const command = defineCommand({
       }),
     );
     const scenarioPaths = file.filter((path) => !labPaths.includes(path));
-    // The arguments may belong to different projects, so scenario names must be unique only within a directory.
-    const found = unique(scenarioPaths).map((path) => findScenarios([path], [], io));
-    const [scenarios, rejected] = [found.flatMap((each) => each.scenarios), found.flatMap((each) => each.rejected)];
+    const { scenarios, rejected } = findScenarios(scenarioPaths, [], io);
     const exitCodes = [
       ...(await Promise.all(labExitCodes)),
       ...rejected.map(({ error }) => exitCodeForError(error.code)),
     ];
     for (const scenario of scenarios) {
+      const clash = describeNameClash(scenario, scenarios);
+      if (clash !== undefined) io.err(`${scenario.file}: note: ${clash}, so chaos run cannot run both\n`);
       let runSettings: readonly string[] = [];
       const code = await runAndReportError(io, async () => {
         const cells = selectVariants(scenario.data, values, variant).flatMap((assignments) => [

@@ -36,9 +36,7 @@ export function findScenarios(paths: readonly string[], tags: readonly string[],
       visited.add(identity);
       const scenario = readScenarioFile(file);
       const scenarioTags = scenario.data.tags ?? [];
-      if (!tags.every((tag) => scenarioTags.includes(tag))) continue;
-      checkUniqueName(scenario, scenarios);
-      scenarios.push(scenario);
+      if (tags.every((tag) => scenarioTags.includes(tag))) scenarios.push(scenario);
     } catch (error) {
       rejected.push(rejectScenario(stripYamlExtension(basename(file)), file, error, io));
     }
@@ -46,13 +44,11 @@ export function findScenarios(paths: readonly string[], tags: readonly string[],
   return { scenarios, rejected };
 }
 
-/** Results are stored by scenario name, so the results of two files would be mixed. */
-function checkUniqueName({ data: { name }, file }: Scenario, others: readonly Scenario[]): void {
-  const other = others.find(({ data }) => data.name === name);
-  if (other === undefined) return;
-  throw new ChaosError('invalid', `${file} and ${other.file} have the same name, '${name}'`, {
-    hint: "give each scenario a different 'name'",
-  });
+/** Returns a message if an earlier scenario of the list has the same name. Their results would be mixed. */
+export function describeNameClash(scenario: Scenario, all: readonly Scenario[]): string | undefined {
+  const { name } = scenario.data;
+  const first = all.find(({ data }) => data.name === name) ?? scenario;
+  return first === scenario ? undefined : `${first.file} and ${scenario.file} have the same name, '${name}'`;
 }
 
 /** Throws the error of a directory that could not be searched. */

@@ -5,7 +5,7 @@ import { parseSeeds } from '../../../scenario/sweep.ts';
 import { parseAssignments } from '../../common-arguments.ts';
 import type { Io } from '../../io.ts';
 import { checkRuns, type ListedBatch, type PlannedBatch } from './check-runs.ts';
-import { findScenarios } from './find-scenarios.ts';
+import { describeNameClash, findScenarios } from './find-scenarios.ts';
 import { rejectScenario } from './rejected-scenario.ts';
 import type { RunSettings } from '../run-settings.ts';
 import { selectShard } from '../shards/select-shard.ts';
@@ -34,6 +34,9 @@ export function listBatch(settings: RunSettings, io: Io, host?: TargetMachine): 
   const rejected = [...found.rejected];
   const groups = found.scenarios.flatMap((scenario) => {
     try {
+      const clash = describeNameClash(scenario, found.scenarios);
+      if (clash !== undefined)
+        throw new ChaosError('invalid', clash, { hint: "give each scenario a different 'name'" });
       return [
         listRuns(scenario, { host, images, set, seeds, variants: settings.variant }, toRequestSettings(settings)),
       ];
