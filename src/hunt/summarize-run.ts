@@ -1,6 +1,11 @@
 import { formatFailureSentence } from '../check/failure-sentence.ts';
 import { isUsable } from '../check/is-usable.ts';
-import { buildSignalHistories, getSignalValueAt, type SignalHistory } from '../check/signal-history.ts';
+import {
+  buildSignalHistories,
+  getSignalValueAt,
+  type SignalHistories,
+  type SignalHistory,
+} from '../check/signal-history.ts';
 import { groupBy } from '../collections/group-by.ts';
 import { unique } from '../collections/lists.ts';
 import { getOrCreate } from '../collections/maps.ts';
@@ -8,7 +13,7 @@ import type { RunEvent } from '../events/events.ts';
 import { listAssertionObservers } from '../plan/assertion-observers.ts';
 import type { Plan } from '../plan/plan.ts';
 import { getClaims } from '../report/report-claims.ts';
-import type { Report } from '../report/report.ts';
+import type { Report, ReportSpan } from '../report/report.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
 import { NS_PER_MS } from '../scenario/units.ts';
 import type { RunSummary } from './run-summary.ts';
@@ -39,8 +44,8 @@ export function summarizeRun(records: RunRecords, schedule: Schedule, plan: Plan
   const claims = getClaims(report);
   const decisive = claims.find(({ isDecisive }) => isDecisive === true);
   const passed = isUsable(claims, 'pass') ? checks.filter(({ outcome }) => outcome === 'pass') : [];
-  const blamed = verdict.outcome === 'inconclusive' ? findBlamedSteps(report) : [];
   const histories = buildSignalHistories(events, new Set(plan.observers.map(({ id }) => id)));
+  const blamed = verdict.outcome === 'inconclusive' ? findBlamedSteps(report, histories) : [];
   const discrete = [...histories.values()].filter(({ declared }) =>
     ['boolean', 'state', 'count'].includes(declared?.valueType ?? ''),
   );
@@ -76,21 +81,28 @@ export function summarizeRun(records: RunRecords, schedule: Schedule, plan: Plan
 }
 
 /** Returns the steps that did not work as planned, or that changed the lab before a reaction could be observed. */
-function findBlamedSteps(report: Report): readonly string[] {
+function findBlamedSteps(report: Report, histories: SignalHistories): readonly string[] {
   const faulty = getClaims(report).filter(
     ({ about, outcome, cause }) =>
       (about === 'step' || about === 'fault') && outcome !== 'pass' && cause !== 'no-evidence',
   );
-  // A check without a budget had no data at all.
+  // Missing data is never blamed on a step, because it can hide a failure.
   const cutShort = report.checks
     .filter(({ form, outcome }) => (form === 'back' || form === 'eventually') && outcome === 'inconclusive')
-    .flatMap(({ budget, unknownMs, window }) => (budget.length > 0 && unknownMs === 0 ? (window ?? []) : []));
+    .flatMap(({ signals, window }) =>
+      window !== null && signals.every((name) => isKnown(histories.get(name), window)) ? window : [],
+    );
   const interfering = report.faults.filter(({ startMs, endMs }) =>
     cutShort.some(({ fromMs, toMs }) =>
       [startMs, endMs].some((atMs) => atMs !== null && fromMs < atMs && atMs <= toMs),
     ),
   );
   return [...faulty.flatMap(({ name }) => name ?? []), ...interfering.map(({ step }) => step)];
+}
+
+function isKnown(history: SignalHistory | undefined, { fromMs, toMs }: ReportSpan): boolean {
+  const changes = (history?.fromNs ?? []).filter((atNs) => atNs > fromMs * NS_PER_MS && atNs <= toMs * NS_PER_MS);
+  return [fromMs * NS_PER_MS, ...changes].every((atNs) => getSignalValueAt(history, atNs) !== null);
 }
 
 function findStepTimes({ faults }: Report, id: string): RunSummary['steps'][number] {

@@ -12,7 +12,7 @@ import { getClaims } from '../../../src/report/report-claims.ts';
 import { reportSchema } from '../../../src/report/report.schema.ts';
 import { renderSummaryMarkdown } from '../../../src/report/summary-markdown.ts';
 import { readUserRun } from '../../../src/review/sampling/user-scenario.ts';
-import { always, healthyHostEvents, makeRun, position, S } from './make-run.ts';
+import { always, back, edge, healthyHostEvents, makeRun, position, S } from './make-run.ts';
 
 const STEP = 'step-1';
 const target = { directions: [{ link: 'dci', direction: 'a>b' }], endpoints: [] };
@@ -158,6 +158,26 @@ describe('the claims of a run', () => {
     for (const cause of ['skipped', 'no-effect', 'wrong-effect']) {
       assert.deepEqual(summarize(CAUSES[cause][0]).blamedSteps, [0], cause);
     }
+    // The step ends before the recovery has lasted for its hold time.
+    const checks = [back('x == 1', edge(STEP, 'start'), 39.8, 10)];
+    const recover = (value) =>
+      summarize({
+        checks,
+        signals: {
+          x: [
+            [-1, 1],
+            [21, value],
+            [59, value === null ? null : 1],
+          ],
+        },
+      });
+    assert.deepEqual(
+      [recover(0), recover(null)].map(({ outcome, blamedSteps }) => [outcome, blamedSteps]),
+      [
+        ['inconclusive', [0]],
+        ['inconclusive', []],
+      ],
+    );
     const mention = notice({ t: S, inconclusive: true, message: `step '${STEP}'` });
     assert.deepEqual(summarize({ more: [mention] }).blamedSteps, []);
     assert.deepEqual(summarize({ more: [mention] }).passedChecks, []);
