@@ -58,10 +58,7 @@ export interface ComparedScenario extends ScenarioName {
   readonly missing: readonly MissingEvidence[];
 }
 
-/**
- * The name of something that could not be compared, with the reason. `findLastingRegressions` uses the same shape for
- * regressions.
- */
+/** The name of something that could not be compared, with the reason. */
 export interface MissingEvidence {
   /** The name of a check or a measure, or 'runs' or 'baseline'. */
   readonly what: string;

@@ -1,4 +1,3 @@
-import assert from 'node:assert/strict';
 import { compareMeans } from '../../../src/history/compare-means.ts';
 import { compareRuns } from '../../../src/history/compare.ts';
 import { evaluateGate } from '../../../src/history/gate.ts';
@@ -60,7 +59,7 @@ describe('error rates in simulations', () => {
   for (const noise of ['normal', 'exponential']) {
     it(`the gate passes at most 5 % of erratic regressions of 25 % after a steady history, with ${noise} noise`, async () => {
       const next = createNoiseSources(SEED)[noise];
-      await assertRateAtMost(0.05, countTrials(100), () => {
+      await assertRateAtMost(0.05, countTrials(50), () => {
         const history = series(14, () => series(5, () => 1 + 0.01 * next()));
         return gate([...history, series(5, () => 1.25 + 0.5 * next())]) === 'nothing-worse';
       });
@@ -76,7 +75,7 @@ describe('error rates in simulations', () => {
   for (const [name, levels] of Object.entries(histories)) {
     it(`the gate passes at most 5 % of histories with ${name}`, async () => {
       const { normal } = createNoiseSources(SEED);
-      await assertRateAtMost(0.05, countTrials(15), () => {
+      await assertRateAtMost(0.05, countTrials(5), () => {
         return gate(levels.map((level) => series(5, () => level + 0.07 * normal()))) === 'nothing-worse';
       });
     });

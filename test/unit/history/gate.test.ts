@@ -183,7 +183,7 @@ describe('the gate', () => {
   it('is unknown when a steady measure becomes erratic, however long the history is', () => {
     const erratic = onDay(
       30,
-      makeBatchEntries('b', 5, (seed) => [0.4, 0.7, 1, 1.4, 1.7][seed - 1]),
+      makeBatchEntries('b', 5, (seed) => [0.5, 0.7, 1, 1.3, 1.7][seed - 1]),
     );
     const steady = Array.from({ length: 14 }, (_, i) =>
       onDay(
