@@ -1,28 +1,19 @@
-import { maxOf } from '../collections/lists.ts';
+import type { TimeSpan } from '../collections/time-span.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { getOperands } from '../scenario/expression/operands.ts';
+import type { SignalLog } from './bounds/signal-log.ts';
+import { readSegments } from './bounds/truth.ts';
 import type { RoutingLog } from './convergence/routing-log.ts';
-import type { ProbeLog } from './probe-log.ts';
-import { getSignalValueAt, wasEverKnown, formatUnknownSignals, type SignalHistories } from './signal-history.ts';
+import { getSignalValueAt, listLoggedValues, formatUnknownSignals } from './signal-history.ts';
 import type { CheckResult } from './result.ts';
 import type { RunTimes } from './run-times.ts';
 import { formatList, formatNs } from './format.ts';
-import { getExpressionIntervals, getResolutionNs, type TimeSpan, type ValueInterval } from './value-intervals.ts';
 
 /** The recorded data of a run, from which all checks and measures (metrics) are computed. */
-export interface CheckContext {
-  readonly histories: SignalHistories;
-  readonly times: RunTimes;
+export interface CheckContext extends SignalLog {
   /** Whether this is a control run (`--no-faults`). */
   readonly noFaults: boolean;
-  readonly probes: ProbeLog;
-  /**
-   * For each signal that summarizes a trailing window, the length of that window in ns. The signal lags by this much.
-   */
-  readonly lags: ReadonlyMap<string, number>;
-  /** The timeout of each probe in ns, by probe ID. */
-  readonly timeouts: ReadonlyMap<string, number>;
   /** Built on first use, because most runs do not need it. */
   readonly routing: () => RoutingLog;
 }
@@ -47,44 +38,22 @@ export function inconclusiveFinding(reason: string, window: TimeSpan | null = nu
   };
 }
 
-/** Returns the values of an expression in a span. The value is unknown after the end of the run. */
-export function getObservedIntervals(
-  expression: Expression,
-  { histories, times }: CheckContext,
-  span: TimeSpan,
-): readonly ValueInterval[] {
-  return getExpressionIntervals(expression, histories, { ...span, endNs: times.endNs });
-}
-
-/**
- * Returns how long an expression may still show its old value after a change, such as the start of a fault. This is one
- * sampling interval, or the window of a probe's `ok` signal if that is longer.
- */
-export function getStalenessNs(expression: Expression, { histories, lags }: CheckContext): number {
-  const lagging = getSignalPaths(expression).map((path) => lags.get(path) ?? 0);
-  return Math.max(getResolutionNs(expression, histories), maxOf(lagging));
-}
-
-/**
- * Returns the longest timeout of the probes in an expression, or 0 if it uses none. A probe's signals refer to the time
- * at which a request was sent, and its answer may arrive this much later.
- */
-export function getProbeTimeoutNs(expression: Expression, { timeouts }: CheckContext): number {
-  const probeIds = getSignalPaths(expression).map((path) => path.slice(0, path.indexOf('.')));
-  return Math.max(0, maxOf(probeIds.map((id) => timeouts.get(id) ?? 0)));
-}
-
 /**
  * Explains why an expression cannot be evaluated in a window. Returns undefined if each of its signals had a value at
  * some time in the window.
  */
 export function explainMissingData(expression: Expression, context: CheckContext, span: TimeSpan): string | undefined {
-  const missingSignals = getSignalPaths(expression).filter(
-    (path) => !wasEverKnown(context.histories.get(path), span.fromNs, span.toNs),
+  const missingSignals = getSignalPaths(expression).filter((path) =>
+    listLoggedValues(context.histories.get(path), { ...span, toNs: span.toNs + 1 }).every(
+      ([, value]) => value === null,
+    ),
   );
   if (missingSignals.length === 0 || isDecidedWithout(missingSignals, expression, context, span)) return undefined;
-  const names = formatUnknownSignals(missingSignals, context.histories, span.toNs, (id) =>
-    context.lags.has(`${id}.ok`),
+  const names = formatUnknownSignals(
+    missingSignals,
+    context.histories,
+    span.toNs,
+    (id) => context.sources.get(id)?.probe !== undefined,
   );
   return `${names} had no value in this window`;
 }
@@ -104,7 +73,7 @@ function isDecidedWithout(
     return part.definition ? getOperands(part.definition).some(isMissing) : missingSignals.includes(part.path);
   };
   if (getOperands(expression).some(isMissing)) return false;
-  return getObservedIntervals(expression, context, span).some(({ value }) => value !== null);
+  return readSegments(expression, span, context).some(({ seen }) => seen !== null);
 }
 
 /** Explains why an expression has no value at a point in time. */

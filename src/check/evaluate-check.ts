@@ -12,7 +12,6 @@ import { withLedgerProblems } from './ledger-problems.ts';
 import { withMemberNotes } from './member-notes.ts';
 import { withRequestFailures } from './request-failures.ts';
 import type { CheckResult } from './result.ts';
-import { rejectStaleLatencyPass } from './stale-latency.ts';
 import { evaluateThat } from './that.ts';
 import { formatCount, formatNs, formatList } from './format.ts';
 
@@ -48,7 +47,7 @@ export function evaluateCheck(check: PlannedCheck, context: CheckContext): Check
 
 function evaluateSafely(check: PlannedCheck, context: CheckContext): CheckFinding {
   try {
-    const finding = rejectStaleLatencyPass(check, evaluateByForm(check, context), context);
+    const finding = evaluateByForm(check, context);
     const explained = withMemberNotes(check, withRequestFailures(check, finding, context), context);
     return withLedgerProblems(check, explained, context);
   } catch (error) {

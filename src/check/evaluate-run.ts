@@ -1,8 +1,8 @@
 import { inferMeasureDirection } from '../plan/measure-direction.ts';
-import { getProbeLags, getProbeTimeouts } from '../plan/signal-sources.ts';
 import type { HostEvent, RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
 import { evaluateAssertions } from './assertions.ts';
+import { listSignalSources } from './bounds/signal-log.ts';
 import type { CheckContext } from './check-context.ts';
 import { evaluateCheck } from './evaluate-check.ts';
 import { RoutingLog } from './convergence/routing-log.ts';
@@ -124,7 +124,6 @@ export function createCheckContext(run: RunFile, events: readonly RunEvent[], un
     noFaults: run.noFaults,
     probes: buildProbeLog(events),
     routing: () => (routing ??= new RoutingLog(run.plan, events, times.endNs)),
-    lags: getProbeLags(run.plan.probes),
-    timeouts: getProbeTimeouts(run.plan.probes),
+    sources: listSignalSources(run.plan, events),
   };
 }

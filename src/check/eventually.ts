@@ -1,155 +1,155 @@
+import type { TimeSpan } from '../collections/time-span.ts';
 import type { PlannedCheck } from '../plan/plan.ts';
+import { evaluate } from '../scenario/expression/evaluate.ts';
+import { atMost, countPossibleStarts, type Bounds } from './bounds/quantities.ts';
+import { getSlowestNs, getStalenessNs } from './bounds/signal-log.ts';
+import { readMoment, readTruth, type Truth } from './bounds/truth.ts';
 import {
   inconclusiveFinding,
-  getObservedIntervals,
-  getStalenessNs,
   describeUnobservedTime,
   explainMissingData,
   type CheckContext,
   type CheckFinding,
 } from './check-context.ts';
 import { toConditionSubject } from './condition-subject.ts';
-import type { BudgetUsage } from './result.ts';
-import { findNextFaultBoundary } from './run-times.ts';
-import { mayBeSamplingArtifact } from './sampling-artifact.ts';
-import { isWithinResolution, getResolutionNs, spansWhere, type TimeSpan } from './value-intervals.ts';
+import { explainTiming, explainTooClose } from './explain-doubt.ts';
+import { explainMissingFailover } from './failover.ts';
+import { findFaultBoundaryAt, findNextFaultBoundary } from './run-times.ts';
+import { getSignalValueAt } from './signal-history.ts';
 import { resolveBoundary } from './windows.ts';
-import { formatTooCloseNote, formatNs } from './format.ts';
+import { formatNs } from './format.ts';
 
 type EventuallyCheck = Extract<PlannedCheck, { form: 'eventually' }>;
 
 /**
- * A condition that was already true before the check's window and ended too soon to count. Such a value may be
- * left over from the earlier state, so it proves nothing.
- */
-interface StaleValue {
-  readonly lastedNs: number;
-  /** Whether the condition became unknown instead of false. */
-  readonly becameUnknown: boolean;
-  /**
-   * Why the value may have been valid anyway, which makes the check inconclusive. Undefined if it certainly was stale.
-   */
-  readonly inconclusiveReason: string | undefined;
-}
-
-/**
  * Evaluates `eventually: EXPR`. The condition must become true at most `within` after a boundary (such as the start or
  * end of a step), and stay true for `hold`. A value that was already true before the boundary counts only if it stays
- * true for both `within` and `hold`. A period without data can make a failure inconclusive, but cannot cause a pass.
+ * true for both `within` and `hold`.
  */
 export function evaluateEventually(check: EventuallyCheck, context: CheckContext): CheckFinding {
+  const { expression, withinNs, holdNs } = check;
   const boundary = resolveBoundary(check.of, context.times);
   if (!boundary.found) return inconclusiveFinding(boundary.reason);
   const { endNs } = context.times;
   const fromNs = boundary.atNs;
   if (fromNs >= endNs) return inconclusiveFinding('the run ended before this check could start');
-  const deadlineNs = fromNs + check.withinNs;
-  const holdEndNs = deadlineNs + check.holdNs;
-  const observedWindow = { fromNs, toNs: Math.min(holdEndNs, endNs) };
-  const noDataReason = explainMissingData(check.expression, context, observedWindow);
-  if (noDataReason !== undefined) return inconclusiveFinding(noDataReason, observedWindow);
+  const deadlineNs = fromNs + withinNs;
+  const window = { fromNs, toNs: Math.min(deadlineNs + holdNs, endNs) };
+  const noDataReason = explainMissingData(expression, context, window);
+  if (noDataReason !== undefined) return inconclusiveFinding(noDataReason, window);
 
-  const toNs = Math.max(endNs, holdEndNs);
-  const resolutionNs = getResolutionNs(check.expression, context.histories);
-  // Start one sample before the boundary, to distinguish a new value from one that carried over.
-  const previousSampleNs = fromNs - resolutionNs - 1;
-  const intervals = getObservedIntervals(check.expression, context, { fromNs: previousSampleNs, toNs });
-  const trueSpans = spansWhere(intervals, (value) => value === true);
-  const carriedOverSpan = trueSpans.find((span) => span.fromNs === previousSampleNs && span.toNs > fromNs);
-  const stalenessNs = getStalenessNs(check.expression, context);
-  const neededNs = Math.max(check.withinNs, check.holdNs, stalenessNs);
-  const isStale = carriedOverSpan !== undefined && carriedOverSpan.toNs - fromNs < neededNs;
-  const afterNs = isStale ? carriedOverSpan.toNs : fromNs;
-  const certainSpans = trueSpans.filter((span) => !mayBeSamplingArtifact(span, check.expression, context));
-  const becameTrueNs = findFirstLongSpan(certainSpans, afterNs, check.holdNs);
-  const appearedTrueNs = findFirstLongSpan(trueSpans, afterNs, check.holdNs);
-  const possiblyTrueSpans = spansWhere(intervals, (value) => value === true || value === null);
-  const possibleAtNs = findFirstLongSpan(possiblyTrueSpans, afterNs, check.holdNs);
-  const usage: BudgetUsage = {
-    of: 'within',
-    unit: 'ns',
-    observed: becameTrueNs === null ? null : becameTrueNs - fromNs,
-    allowed: check.withinNs,
-    resolution: resolutionNs,
+  const keptNs = Math.max(withinNs, holdNs, getStalenessNs(expression, context));
+  const toNs = Math.max(endNs, deadlineNs + holdNs, fromNs + keptNs);
+  const truth = readTruth(expression, true, { fromNs, toNs }, context);
+  const wasTrue = readEarlierValue(check, fromNs, context);
+  // An average shows a new state only when its period is over.
+  const averagingNs = getSlowestNs(expression, context, ({ average }) => average?.overNs ?? 0);
+  const firstHeld = getFirstHeld(truth, { fromNs, holdNs, keptNs, averagingNs, wasTrue });
+  const [first] = truth.seen;
+  const stale = wasTrue === true && firstHeld.seen > 0 && first?.fromNs === fromNs ? first : undefined;
+  const resolutionNs = getSlowestNs(expression, context);
+  const doubts = truth.doubts.filter((doubt) => doubt.fromNs <= fromNs + Math.max(keptNs, withinNs + holdNs));
+  const hasGaps = doubts.some(({ cause }) => cause !== 'timing');
+
+  const explainDoubt = (): string => {
+    if (hasGaps) return 'the condition may have been true while there was no data';
+    const unordered = doubts.find(({ signals }) => signals.length > 1);
+    if (unordered !== undefined) return explainTiming(unordered, expression, context);
+    if (firstHeld.high - firstHeld.low <= 2 * resolutionNs) return explainTooClose(firstHeld, withinNs, resolutionNs);
+    return wasTrue === false
+      ? `the condition stayed true for about as long as 'hold', within the signal's resolution (${formatNs(resolutionNs)})`
+      : `the condition may already have been true before the window, and did not certainly stay true for ${formatNs(keptNs)}`;
   };
-  const stale = isStale
-    ? {
-        ...toStaleValue(carriedOverSpan, check, context, fromNs),
-        becameUnknown: intervals.some((interval) => interval.fromNs === afterNs && interval.value === null),
-      }
-    : undefined;
-  const mayHaveStayedTrue = possiblyTrueSpans.some((span) => span.fromNs <= fromNs && span.toNs >= fromNs + neededNs);
-  const hasGaps = (isStale && mayHaveStayedTrue) || (possibleAtNs !== null && possibleAtNs <= deadlineNs);
-  const isOnlyArtifact = (appearedTrueNs ?? Infinity) <= deadlineNs && (becameTrueNs ?? Infinity) > deadlineNs;
-  if (isOnlyArtifact) {
-    return inconclusiveFinding(
-      'the condition was met only between the changes of two signals, which were too close together to know their order',
-      observedWindow,
-    );
-  }
-  const finding = decideOutcome(check, usage, hasGaps, stale);
-  const unobserved = describeUnobservedTime({ fromNs, toNs: holdEndNs }, context);
-  const violationSpan = { fromNs: afterNs, toNs: Math.min(becameTrueNs ?? deadlineNs, endNs) };
+  const verdict = atMost(firstHeld, withinNs);
+  const recovery = { fromNs, recoveredNs: fromNs + firstHeld.high, minStableNs: 0 };
+  const doubt = {
+    pass: () =>
+      wasTrue !== false && firstHeld.high > 0 ? explainMissingFailover(check, recovery, context) : undefined,
+    fail: () => (wasTrue === true ? explainEndedOldValue(check, truth.may[0], fromNs, context) : undefined),
+    inconclusive: explainDoubt,
+  }[verdict]();
+  const outcome = doubt === undefined ? verdict : 'inconclusive';
+  const observed = Number.isFinite(firstHeld.seen) ? firstHeld.seen : null;
+  const unobserved = describeUnobservedTime({ fromNs, toNs: deadlineNs + holdNs }, context);
+  const violation = { fromNs: stale?.toNs ?? fromNs, toNs: Math.min(fromNs + (observed ?? withinNs), endNs) };
   return {
-    ...finding,
-    notes: finding.outcome === 'inconclusive' && unobserved !== '' ? [...finding.notes, unobserved] : finding.notes,
-    window: observedWindow,
-    violations: finding.outcome === 'fail' ? [violationSpan] : [],
+    outcome,
+    observed: formatObserved(check, observed, stale, truth, hasGaps && verdict === 'inconclusive'),
+    margin: observed === null ? null : { of: 'within', unit: 'ns', value: withinNs - observed },
+    notes: doubt === undefined ? [] : [doubt, unobserved].filter((note) => note !== ''),
+    window,
+    violations: outcome === 'fail' ? [violation] : [],
     unknownNs: 0,
-    budget: [usage],
+    budget: [{ of: 'within', unit: 'ns', observed, allowed: withinNs, resolution: resolutionNs }],
   };
 }
 
-function toStaleValue(
-  carriedOverSpan: TimeSpan,
-  { withinNs, holdNs }: EventuallyCheck,
-  { times }: CheckContext,
-  boundaryNs: number,
-): Omit<StaleValue, 'becameUnknown'> {
-  const lastedNs = carriedOverSpan.toNs - boundaryNs;
-  if (lastedNs < holdNs) return { lastedNs, inconclusiveReason: undefined };
-  const lasted = `the condition was already true before the window and stayed true for ${formatNs(lastedNs)}`;
-  if (lastedNs >= withinNs) {
-    return {
-      lastedNs,
-      inconclusiveReason: `${lasted}, which is less than the signal's resolution`,
-    };
+/** Returns whether the condition was true just before the boundary, or null if that is not known. */
+function readEarlierValue({ of, expression }: EventuallyCheck, atNs: number, context: CheckContext): boolean | null {
+  const { times, histories } = context;
+  if (findFaultBoundaryAt(times, atNs) === undefined) {
+    const { possible } = readMoment(expression, atNs - 1, context);
+    return possible.length === 1 && typeof possible[0] === 'boolean' ? possible[0] : null;
   }
-  const next = findNextFaultBoundary(times, boundaryNs);
-  const hasOtherBoundary = next !== undefined && next.atNs <= carriedOverSpan.toNs;
+  // "Cause before effect": the last samples before a fault starts or ends show the state that it found.
+  const causeNs = Math.min(atNs, (times.steps.get(of.of)?.scheduled?.[of.edge] ?? Infinity) + of.offsetNs);
+  const value = evaluate(expression, (path) => getSignalValueAt(histories.get(path), causeNs - 1));
+  return typeof value === 'boolean' ? value : null;
+}
+
+interface HoldRule {
+  readonly fromNs: number;
+  readonly holdNs: number;
+  /** How long a value from before the boundary must last. */
+  readonly keptNs: number;
+  readonly averagingNs: number;
+  readonly wasTrue: boolean | null;
+}
+
+/** Returns the time until the first true period that counts. It is infinite if there is none. */
+function getFirstHeld({ must, may, seen, doubts }: Truth, rule: HoldRule): Bounds {
+  const { fromNs, holdNs, keptNs, averagingNs, wasTrue } = rule;
+  /** @param newFromNs The periods that start earlier are the old value. */
+  const findFirst = (spans: readonly TimeSpan[], newFromNs: number): number => {
+    for (const span of spans) {
+      const startNs = span.toNs >= fromNs + keptNs ? span.fromNs : Math.max(span.fromNs, newFromNs);
+      if (span.toNs - startNs >= Math.max(1, holdNs)) return startNs - fromNs;
+    }
+    return Infinity;
+  };
+  const getOldValueEndNs = ([first]: readonly TimeSpan[]): number => (first?.fromNs === fromNs ? first.toNs : fromNs);
+  const oldEndNs = getOldValueEndNs(may);
+  // Within the possible extent of the old value, a new period needs two changes.
+  const restart = doubts.find(
+    (doubt) => doubt.toNs <= oldEndNs && countPossibleStarts(doubt, true, doubt.toNs < oldEndNs) > 0,
+  );
+  const high = findFirst(must, wasTrue === false ? fromNs : oldEndNs);
   return {
-    lastedNs,
-    inconclusiveReason: hasOtherBoundary ? `${lasted}, but ${next.text} during that time` : undefined,
+    low: findFirst(may, wasTrue === true ? (restart?.fromNs ?? oldEndNs) : fromNs),
+    high: high > 0 || wasTrue === false ? high + averagingNs : high,
+    seen: findFirst(seen, wasTrue === true ? getOldValueEndNs(seen) : fromNs),
   };
 }
 
-function decideOutcome(
-  check: EventuallyCheck,
-  usage: BudgetUsage,
-  hasGaps: boolean,
-  stale: StaleValue | undefined,
-): Pick<CheckFinding, 'outcome' | 'observed' | 'margin' | 'notes'> {
-  const { observed, allowed, resolution } = usage;
-  const margin = observed === null ? null : allowed - observed;
-  const result = {
-    observed: formatObserved(check, observed, stale, hasGaps),
-    margin: margin === null ? null : ({ of: 'within', unit: 'ns', value: margin } as const),
-  };
-  const inconclusive = (note: string) => ({ ...result, outcome: 'inconclusive', notes: [note] }) as const;
-  const isInTime = margin !== null && margin >= 0;
-  if (!isInTime && hasGaps) return inconclusive('the condition may have been true while there was no data');
-  if (margin !== null && observed !== 0 && isWithinResolution(margin, resolution)) {
-    return inconclusive(formatTooCloseNote(margin, resolution));
-  }
-  if (isInTime) return { ...result, outcome: 'pass', notes: [] };
-  if (stale?.inconclusiveReason !== undefined) return inconclusive(stale.inconclusiveReason);
-  return { ...result, outcome: 'fail', notes: [] };
+/** Explains why an old value that ended too soon does not fail the check. */
+function explainEndedOldValue(
+  { withinNs, holdNs }: EventuallyCheck,
+  old: TimeSpan | undefined,
+  fromNs: number,
+  { times }: CheckContext,
+): string | undefined {
+  if (old?.fromNs !== fromNs || old.toNs - fromNs < holdNs) return undefined;
+  const lasted = `the condition was already true before the window and stayed true for ${formatNs(old.toNs - fromNs)}`;
+  if (old.toNs - fromNs >= withinNs) return `${lasted}, which is less than the signal's resolution`;
+  const next = findNextFaultBoundary(times, fromNs);
+  return next !== undefined && next.atNs <= old.toNs ? `${lasted}, but ${next.text} during that time` : undefined;
 }
 
 function formatObserved(
   check: EventuallyCheck,
   observed: number | null,
-  stale: StaleValue | undefined,
+  stale: TimeSpan | undefined,
+  { unknown }: Truth,
   hasGaps: boolean,
 ): string {
   const { text, valueWhenMet, valueWhenUnmet } = toConditionSubject(check);
@@ -157,8 +157,8 @@ function formatObserved(
     check.holdNs > 0 ? `never stayed ${valueWhenMet} for ${formatNs(check.holdNs)}` : `never became ${valueWhenMet}`;
   const caveat = hasGaps ? ' while it had a value' : '';
   if (stale !== undefined) {
-    const next = stale.becameUnknown ? 'unknown' : valueWhenUnmet;
-    const first = `${text} was still ${valueWhenMet} for the first ${formatNs(stale.lastedNs)}, then ${next}, and`;
+    const next = unknown.some(({ fromNs }) => fromNs === stale.toNs) ? 'unknown' : valueWhenUnmet;
+    const first = `${text} was still ${valueWhenMet} for the first ${formatNs(stale.toNs - stale.fromNs)}, then ${next}, and`;
     return observed === null
       ? `${first} ${never} again${caveat}`
       : `${first} ${valueWhenMet} again after ${formatNs(observed)}`;
@@ -167,13 +167,4 @@ function formatObserved(
   return observed === 0
     ? `${text} was ${valueWhenMet} from the start`
     : `${text} became ${valueWhenMet} after ${formatNs(observed)}`;
-}
-
-/** Returns the start of the first span after `afterNs` that lasts at least `holdNs`. */
-function findFirstLongSpan(spans: readonly TimeSpan[], afterNs: number, holdNs: number): number | null {
-  for (const span of spans) {
-    const fromNs = Math.max(span.fromNs, afterNs);
-    if (span.toNs > fromNs && span.toNs - fromNs >= holdNs) return fromNs;
-  }
-  return null;
 }

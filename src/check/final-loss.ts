@@ -11,16 +11,11 @@ export function backdateFinalLoss(
   events: readonly RunEvent[],
   endNs: number,
 ): readonly RunEvent[] {
-  const latestNs = new Map(probes.filter(({ kind }) => kind === 'ledger').map(({ id }) => [`${id}.lost`, endNs]));
-  if (latestNs.size === 0) return events;
-  for (const event of events) {
-    if (event.type === 'signal-declared' && latestNs.has(event.signal)) {
-      latestNs.set(event.signal, endNs - event.resolutionNs);
-    }
-  }
-  return events.map((event) => {
-    if (event.type !== 'signal') return event;
-    const since = latestNs.get(event.signal);
-    return since !== undefined && since < (event.since ?? event.t) ? { ...event, since } : event;
-  });
+  const paths = new Set(probes.filter(({ kind }) => kind === 'ledger').map(({ id }) => `${id}.lost`));
+  if (paths.size === 0) return events;
+  return events.map((event) =>
+    event.type === 'signal' && paths.has(event.signal) && (event.since ?? event.t) >= endNs
+      ? { ...event, since: endNs - 1 }
+      : event,
+  );
 }

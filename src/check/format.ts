@@ -33,11 +33,6 @@ export function formatList(items: readonly string[]): string {
   return `${items.slice(0, -1).join(', ')} and ${items.at(-1) ?? ''}`;
 }
 
-/** Explains that a margin is too small to decide a check. */
-export function formatTooCloseNote(marginNs: number, resolutionNs: number): string {
-  return `too close to the limit: the margin (${formatNs(marginNs)}) is smaller than the signal's resolution (${formatNs(resolutionNs)})`;
-}
-
 /**
  * The phrases that start the messages of chaos itself. Any other text may start with the name of a node, probe, signal
  * or file, and names are case-sensitive.

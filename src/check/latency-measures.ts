@@ -1,20 +1,22 @@
 import { minOf, sumBy, unique } from '../collections/lists.ts';
-import { increment } from '../collections/maps.ts';
 import type { PlannedMeasure } from '../plan/plan.ts';
-import { decodeDelays, delayErrorNs } from '../probe/packets/delay-samples.ts';
+import { delayErrorNs } from '../probe/packets/delay-samples.ts';
 import type { ProbeSecond } from '../events/events.ts';
 import { evaluate, getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { NS_PER_S } from '../scenario/units.ts';
 import type { CheckContext } from './check-context.ts';
 import type { MeasureResult } from './result.ts';
 import { getExpressionUnit } from './display-unit.ts';
-import { getSignalOwner, getSignalResolutionNs } from './signal-history.ts';
-import { spansWhere, getSignalIntervals, totalNs, type TimeSpan } from './value-intervals.ts';
+import { readSignal } from './bounds/truth.ts';
+import { collectRequests } from './probe-log.ts';
+import { getSignalOwner } from './signal-history.ts';
+import type { TimeSpan } from '../collections/time-span.ts';
+import { spansWhere, totalNs } from './time-spans.ts';
 import { formatList, formatNs } from './format.ts';
 
 type LatencyValue = Pick<MeasureResult, 'value' | 'status' | 'answered' | 'unit' | 'resolution' | 'n' | 'notes'>;
 
-const QUANTILES: Partial<Record<PlannedMeasure['form'], number>> = {
+export const QUANTILES: Partial<Record<PlannedMeasure['form'], number>> = {
   min: 0,
   p50: 0.5,
   p99: 0.99,
@@ -26,17 +28,6 @@ interface LatencySignal {
   readonly buckets: readonly ProbeSecond[];
   /** Whether the signal is the maximum of each second instead of the mean. */
   readonly isMax: boolean;
-}
-
-interface LatencySamples {
-  /** The number of packets for each delay in ns. */
-  readonly counts: Map<number, number>;
-  lostCount: number;
-  /**
-   * At high rates, the log groups packets into time slots. A slot that crosses a window boundary is excluded. This is
-   * the length of such a slot, or 0 if there is none.
-   */
-  excludedSlotNs: number;
 }
 
 /**
@@ -52,13 +43,13 @@ export function measureLatency(
   const [signal] = findLatencySignals(planned, context);
   if (quantile === undefined || signal === undefined) return undefined;
   if (explainPerSecondFallback(planned, signal) !== undefined) return undefined;
-  const { counts, lostCount, excludedSlotNs } = collectSamples(signal.buckets, window);
+  const { delayCounts, lostCount, excludedSlotNs } = collectRequests(signal.buckets, window);
   const evaluateDelay = (delayNs: number): number => {
     const value = evaluate(planned.expression, () => delayNs);
     if (typeof value !== 'number') throw new Error(`the expression has no value for a latency of ${formatNs(delayNs)}`);
     return value;
   };
-  const sorted = [...counts]
+  const sorted = [...delayCounts]
     .map(([delayNs, count]) => ({ delayNs, count, value: evaluateDelay(delayNs) }))
     .sort((a, b) => a.value - b.value);
   const n = sumBy(sorted, ({ count }) => count);
@@ -96,20 +87,19 @@ export function measureLatency(
 }
 
 /** Returns whether the probe of a latency signal had a result for the whole window. A lost packet is a result. */
-function isFullyObserved(path: string, window: TimeSpan, { histories }: CheckContext): boolean {
-  const answered = `${getSignalOwner(path)}.answered`;
-  const unknown = spansWhere(getSignalIntervals(answered, histories, window), (value) => value === null);
-  return totalNs(unknown) <= getSignalResolutionNs(histories.get(answered));
+function isFullyObserved(path: string, window: TimeSpan, context: CheckContext): boolean {
+  return readSignal(`${getSignalOwner(path)}.answered`, window, context).every(({ value }) => value !== null);
 }
 
 /**
  * Returns the fraction of a latency measure's window in which its probe got replies. With several probes, returns the
- * lowest fraction. A per-second signal describes the previous second, so the window starts one second earlier.
+ * lowest fraction.
  */
 export function getAnsweredRatio(planned: PlannedMeasure, window: TimeSpan, context: CheckContext): number | undefined {
-  const span = { ...window, fromNs: window.fromNs - NS_PER_S };
+  // The value at one moment describes the second before it.
+  const span = window.toNs > window.fromNs ? window : { ...window, fromNs: window.fromNs - NS_PER_S };
   const ratios = findLatencySignals(planned, context).map(({ path }) => {
-    const intervals = getSignalIntervals(`${getSignalOwner(path)}.answered`, context.histories, span);
+    const intervals = readSignal(`${getSignalOwner(path)}.answered`, span, context);
     return totalNs(spansWhere(intervals, (value) => value === true)) / (span.toNs - span.fromNs);
   });
   return ratios.length === 0 ? undefined : minOf(ratios);
@@ -153,22 +143,4 @@ export function findLatencySignals(
     const buckets = probes.seconds.get(probe);
     return buckets === undefined ? [] : [{ path, buckets, isMax: max !== undefined }];
   });
-}
-
-function collectSamples(buckets: readonly ProbeSecond[], { fromNs, toNs }: TimeSpan): LatencySamples {
-  const samples: LatencySamples = { counts: new Map(), lostCount: 0, excludedSlotNs: 0 };
-  for (const bucket of buckets) {
-    const { since, delays = '', delaySlotNs = 0 } = bucket;
-    // A request can start shortly before the start of its one-second bucket, so also read the bucket after the window.
-    if (since + NS_PER_S <= fromNs || since - NS_PER_S >= toNs) continue;
-    for (const { offsetNs, delayNs, count } of decodeDelays(delays, bucket)) {
-      const startNs = since + offsetNs;
-      const endNs = startNs + Math.max(1, delaySlotNs);
-      if (endNs <= fromNs || startNs >= toNs) continue;
-      if (startNs < fromNs || endNs > toNs) samples.excludedSlotNs = delaySlotNs;
-      else if (delayNs === null) samples.lostCount += count;
-      else increment(samples.counts, delayNs, count);
-    }
-  }
-  return samples;
 }

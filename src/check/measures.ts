@@ -1,43 +1,37 @@
-import { sumBy } from '../collections/lists.ts';
+import { maxOf, minOf, sumBy } from '../collections/lists.ts';
+import type { TimeSpan } from '../collections/time-span.ts';
 import { errorMessage } from '../errors/chaos-error.ts';
 import type { PlannedMeasure } from '../plan/plan.ts';
 import type { ClockName } from '../events/run-file.ts';
 import { inlineDerivedSignals } from '../scenario/expression/operands.ts';
-import { explainMissingData, explainMissingValue, getObservedIntervals, type CheckContext } from './check-context.ts';
+import { getEpisodes, getLongest, getTotal, type Bounds } from './bounds/quantities.ts';
+import type { Segment } from './bounds/segments.ts';
+import { getSlowestNs } from './bounds/signal-log.ts';
+import { readMoment, readSegments, readTruth, type Truth } from './bounds/truth.ts';
+import { explainMissingData, explainMissingValue, type CheckContext } from './check-context.ts';
 import {
   computeFlowConvergence,
   explainMissingConvergence,
   type ConvergenceOutcome,
 } from './convergence/flow-convergence.ts';
 import { computeTableConvergence } from './convergence/table-convergence.ts';
-import { getAnsweredRatio, measureLatency, getPerSecondNotes } from './latency-measures.ts';
+import { getAnsweredRatio, measureLatency, getPerSecondNotes, QUANTILES } from './latency-measures.ts';
 import { getInconclusiveRequestNotes } from './request-failures.ts';
-import { omitSignals } from './signal-history.ts';
-import { findStaleLatencies } from './stale-latency.ts';
 import { getExpressionUnit, type DisplayUnit } from './display-unit.ts';
-import { exceedsToleratedGap } from './tolerated-gap.ts';
-import {
-  evaluateExpressionAt,
-  longestNs,
-  getResolutionNs,
-  spansWhere,
-  totalNs,
-  type TimeSpan,
-  type ValueInterval,
-} from './value-intervals.ts';
 import type { MeasureResult, MeasureStatus } from './result.ts';
 import { LAST_FAULT } from '../plan/last-fault.ts';
+import { totalNs } from './time-spans.ts';
 import { findLastFaultStep, resolveBoundary, resolveWindow } from './windows.ts';
 import { formatNs } from './format.ts';
 
 type MeasuredValue = Pick<MeasureResult, 'value' | 'unit' | 'resolution' | 'n' | 'notes' | 'window'> &
-  Partial<Pick<MeasureResult, 'unknownNs' | 'status' | 'answered'>>;
+  Partial<Pick<MeasureResult, 'bounds' | 'status' | 'answered'>>;
 
 export const WARP_CLOCK_NOTE = 'warp clock: this value excludes CPU and disk time';
 
 /**
  * Evaluates one measure, a metric that the scenario defines under `measure:`. The result has no pass or fail, but
- * states its resolution, sample count and missing data.
+ * states its bounds, resolution, sample count and missing data.
  */
 export function evaluateMeasure(planned: PlannedMeasure, context: CheckContext, clock: ClockName): MeasureResult {
   const base = {
@@ -47,7 +41,6 @@ export function evaluateMeasure(planned: PlannedMeasure, context: CheckContext, 
     windowText: planned.window.text,
     status: 'exact' as const,
     ...(planned.better !== undefined && { better: planned.better }),
-    unknownNs: 0,
   };
   try {
     const measured = computeValue(planned, context, clock);
@@ -77,54 +70,33 @@ function computeValue(planned: PlannedMeasure, context: CheckContext, clock: Clo
   const latency = measureLatency(withInlinedSignals(planned), span, context);
   const noDataReason = latency === undefined ? explainMissingData(planned.expression, context, span) : undefined;
   if (noDataReason !== undefined) return createUnknownValue(noDataReason, span);
-  const notes: string[] = [];
-  if (window.toNs > endNs) notes.push('the run ended before the end of the window');
+  const isCutOff = window.toNs > endNs;
+  const notes = isCutOff ? ['the run ended before the end of the window'] : [];
   if (latency !== undefined) {
-    const unit = getExpressionUnit(planned.expression, context.histories);
-    const warp = latency.value === null ? [] : getWarpClockNotes(unit, clock);
-    const status = window.toNs > endNs && latency.value !== null ? 'partial' : latency.status;
-    return { ...latency, status, window: span, notes: [...notes, ...latency.notes, ...warp] };
+    const { value, resolution } = latency;
+    if (typeof value !== 'number') return { ...latency, window: span, notes: [...notes, ...latency.notes] };
+    const warp = getWarpClockNotes(getExpressionUnit(planned.expression, context.histories), clock);
+    const status = isCutOff ? 'partial' : latency.status;
+    // The missing requests could have had any latency.
+    const low = status === 'partial' && planned.form !== 'max' ? -Infinity : value - (resolution ?? 0);
+    const high = status === 'partial' && planned.form !== 'min' ? Infinity : value + (resolution ?? 0);
+    const bounds = toMeasureBounds({ low, high }, 1);
+    return { ...latency, bounds, status, window: span, notes: [...notes, ...latency.notes, ...warp] };
   }
-  const observed = planned.form === 'percent' ? withoutStaleLatencies(planned, span, context) : context;
-  const intervals = getObservedIntervals(planned.expression, observed, span);
-  const gaps = spansWhere(intervals, (value) => value === null);
-  const unknownNs = exceedsToleratedGap(planned.expression, observed, span, gaps) ? totalNs(gaps) : 0;
-  const resolutionNs = getResolutionNs(planned.expression, context.histories);
-  if (unknownNs > 0) {
-    notes.push(`no data for ${formatNs(unknownNs)} of the window; the value excludes that time`);
-  }
-  const uncertainNs = window.toNs - span.toNs + unknownNs;
-  const status = uncertainNs > 0 ? 'partial' : 'exact';
-  const episodeValue = measureEpisodes(planned, intervals, resolutionNs);
-  if (episodeValue === undefined) {
-    const measured =
-      planned.form === 'percent'
-        ? measurePercent(intervals, resolutionNs)
-        : measureStatistic(planned, intervals, context, clock);
-    return { status, ...measured, window: span, notes: [...notes, ...measured.notes] };
-  }
-  const isCutShort = planned.form !== 'count' && isCutShortByFault(planned, intervals, span.toNs, context);
-  if (isCutShort) notes.push('another fault ended the window while the condition was still true');
-  return {
-    ...episodeValue,
-    status: isCutShort ? 'partial' : status,
-    window: span,
-    unknownNs: uncertainNs,
-    notes: [...notes, ...episodeValue.notes],
-  };
-}
-
-/** The window of `of` ends at the next fault. An episode that continues into that fault is longer than its measured part. */
-function isCutShortByFault(
-  { window }: PlannedMeasure,
-  intervals: readonly ValueInterval[],
-  endNs: number,
-  { times }: CheckContext,
-): boolean {
-  if (window.endsAtNextFault !== true || intervals.at(-1)?.value !== true || endNs >= times.endNs) return false;
-  return [...times.steps.values()].some(({ active }) =>
-    active.some(({ fromNs, toNs }) => fromNs <= endNs && endNs < toNs),
-  );
+  const fullWindow = { fromNs: window.fromNs, toNs: window.toNs };
+  const segments = readSegments(planned.expression, fullWindow, context);
+  const unknownNs = totalNs(segments.filter(({ seen, fromNs }) => seen === null && fromNs < endNs));
+  if (unknownNs > 0) notes.push(`no data for ${formatNs(unknownNs)} of the window; the value excludes that time`);
+  const isCondition = segments.every(({ seen }) => seen === null || typeof seen === 'boolean');
+  const quantile = QUANTILES[planned.form];
+  const measured =
+    quantile !== undefined
+      ? measureStatistic(planned, quantile, segments, context, clock)
+      : isCondition
+        ? measureCondition(planned, fullWindow, context)
+        : countChanges(segments);
+  const status = isCutOff || unknownNs > 0 ? 'partial' : 'exact';
+  return { status, ...measured, window: span, notes: [...notes, ...measured.notes] };
 }
 
 /** A derived signal over a latency must be computed from individual packets, like the latency itself. */
@@ -132,117 +104,100 @@ function withInlinedSignals(planned: PlannedMeasure): PlannedMeasure {
   return { ...planned, expression: inlineDerivedSignals(planned.expression) };
 }
 
-/** Computes `time`, `longest` (both in seconds) and `count` over the periods in which the expression is true. */
-function measureEpisodes(
-  { form }: PlannedMeasure,
-  intervals: readonly ValueInterval[],
-  resolutionNs: number,
-): MeasuredValue | undefined {
-  const spans = spansWhere(intervals, (value) => value === true);
-  const n = spans.length;
+/** Converts bounds to the unit of a measure. JSON has no infinity, so an open end is null. */
+function toMeasureBounds({ low, high }: Omit<Bounds, 'seen'>, factor: number): NonNullable<MeasureResult['bounds']> {
+  const convert = (bound: number): number | null =>
+    Number.isFinite(bound) ? Number((bound * factor).toPrecision(15)) : null;
+  return [convert(low), convert(high)];
+}
+
+/** Computes `time`, `longest` (both in seconds), `percent` and `count` over the periods in which a condition is true. */
+function measureCondition(planned: PlannedMeasure, window: TimeSpan, context: CheckContext): MeasuredValue {
+  const truth = readTruth(planned.expression, true, window, context);
+  const n = truth.seen.length;
   const base = { notes: [], window: null, n };
-  switch (form) {
-    case 'time': {
-      const resolution = getTotalTimeResolutionNs(resolutionNs, n) / 1e9;
-      return { ...base, value: totalNs(spans) / 1e9, unit: 's', resolution };
-    }
-    case 'longest':
-      return { ...base, value: longestNs(spans) / 1e9, unit: 's', resolution: resolutionNs / 1e9 };
-    case 'count':
-      return { ...base, value: countChanges(intervals, n), unit: '', resolution: 0 };
-    default:
-      return undefined;
+  if (planned.form === 'count') {
+    return { ...base, value: n, bounds: toMeasureBounds(getEpisodes(truth), 1), unit: '', resolution: 0 };
   }
+  const bounds = planned.form === 'longest' ? getLongest(truth) : getTotal(truth);
+  // This is the typical error, which comparisons of many runs use. The timing errors of episodes are independent.
+  const errorNs =
+    getSlowestNs(planned.expression, context) * Math.sqrt(planned.form === 'longest' ? 1 : Math.max(1, n));
+  if (planned.form === 'percent') {
+    // Missing data does not count as false.
+    const lengthNs = window.toNs - window.fromNs;
+    const observedToNs = Math.min(window.toNs, context.times.endNs);
+    const knownNs =
+      observedToNs - window.fromNs - sumBy(truth.unknown, ({ fromNs, toNs }) => Math.min(toNs, observedToNs) - fromNs);
+    if (knownNs <= 0) return createUnknownValue('the condition had no value in this window');
+    const [value, resolution] = [(100 * bounds.seen) / knownNs, Math.min(100, (100 * errorNs) / knownNs)];
+    return { ...base, value, bounds: toMeasureBounds(bounds, 100 / lengthNs), unit: '%', resolution };
+  }
+  const time = { ...base, value: bounds.seen / 1e9, unit: 's', resolution: errorNs / 1e9 };
+  if (!isCutShortByFault(planned, truth, window.toNs, context))
+    return { ...time, bounds: toMeasureBounds(bounds, 1e-9) };
+  const notes = ['another fault ended the window while the condition was still true'];
+  return { ...time, bounds: toMeasureBounds({ ...bounds, high: Infinity }, 1e-9), status: 'partial', notes };
 }
 
-/** Computes `percent` over the time in which the condition is known, so that missing data does not count as false. */
-function measurePercent(intervals: readonly ValueInterval[], resolutionNs: number): MeasuredValue {
-  const knownNs = totalNs(spansWhere(intervals, (value) => value !== null));
-  if (knownNs === 0) return createUnknownValue('the condition had no value in this window');
-  const spans = spansWhere(intervals, (value) => value === true);
-  const value = (100 * totalNs(spans)) / knownNs;
-  const resolution = Math.min(100, (100 * getTotalTimeResolutionNs(resolutionNs, spans.length)) / knownNs);
-  return { value, unit: '%', resolution, n: spans.length, window: null, notes: [] };
+/** The window of `of` ends at the next fault. An episode that continues into that fault is longer than its measured part. */
+function isCutShortByFault(
+  { window }: PlannedMeasure,
+  { seen }: Truth,
+  endNs: number,
+  { times }: CheckContext,
+): boolean {
+  if (window.endsAtNextFault !== true || seen.at(-1)?.toNs !== endNs || endNs >= times.endNs) return false;
+  return [...times.steps.values()].some(({ active }) =>
+    active.some(({ fromNs, toNs }) => fromNs <= endNs && endNs < toNs),
+  );
 }
 
-/** A latency keeps its old value at the start of a total outage. That value must not stand for the whole outage. */
-function withoutStaleLatencies(planned: PlannedMeasure, span: TimeSpan, context: CheckContext): CheckContext {
-  const stale = findStaleLatencies(withInlinedSignals(planned), span, context);
-  return stale.length === 0 ? context : { ...context, histories: omitSignals(context.histories, stale) };
+/** Computes `count` for a value that is not a condition. */
+function countChanges(segments: readonly Segment[]): MeasuredValue {
+  const count = (values: readonly unknown[]): number =>
+    values.filter((value, i) => i > 0 && value !== values[i - 1]).length;
+  const value = count(segments.flatMap(({ seen }) => seen ?? []));
+  const low = count(segments.flatMap(({ possible }) => (possible.length === 1 ? (possible[0] ?? []) : [])));
+  const isTracked = segments.every(({ possible }) => possible.length <= 2 && !possible.includes(null));
+  // A change at either edge may lie on the other side.
+  const edgeCount = [segments[0], segments.at(-1)].filter((segment) => segment?.possible.length !== 1).length;
+  const bounds = [low, isTracked ? Math.max(value, low + edgeCount) : null] as const;
+  return { value, bounds, unit: '', resolution: 0, n: 0, notes: [], window: null };
 }
 
-/** The timing errors of separate episodes are independent. */
-function getTotalTimeResolutionNs(resolutionNs: number, episodeCount: number): number {
-  return resolutionNs * Math.sqrt(Math.max(1, episodeCount));
-}
-
-/** Counts how often a condition becomes true, or how often any other value changes. */
-function countChanges(intervals: readonly ValueInterval[], episodes: number): number {
-  const known = intervals.filter((interval) => interval.value !== null);
-  if (known.every((interval) => typeof interval.value === 'boolean')) return episodes;
-  return known.filter((interval, i) => i > 0 && known[i - 1]?.value !== interval.value).length;
-}
-
+/** Quantiles are time-weighted: the signal was at or below the result for that fraction of the known time. */
 function measureStatistic(
   planned: PlannedMeasure,
-  intervals: readonly ValueInterval[],
+  fraction: number,
+  segments: readonly Segment[],
   context: CheckContext,
   clock: ClockName,
 ): MeasuredValue {
+  const known = segments.filter(({ seen }) => typeof seen === 'number');
+  if (known.length === 0) return createUnknownValue('the expression had no numeric value in this window');
+  const getQuantile = (parts: readonly Segment[], select: (segment: Segment) => number): number => {
+    const sorted = parts
+      .map((segment) => ({ value: select(segment), weightNs: segment.toNs - segment.fromNs }))
+      .sort((a, b) => (a.value === b.value ? 0 : a.value - b.value));
+    let restNs = fraction === 0 ? 0 : sumBy(sorted, ({ weightNs }) => weightNs) * fraction;
+    return (sorted.find(({ weightNs }) => (restNs -= weightNs) <= 0) ?? sorted.at(-1))?.value ?? NaN;
+  };
+  const [low, high] = [getQuantile(segments, getLowest), getQuantile(segments, getHighest)];
   const unit = getExpressionUnit(planned.expression, context.histories);
-  const numbers = intervals.flatMap(({ value, fromNs, toNs }) =>
-    typeof value === 'number' ? [{ value, weightNs: toNs - fromNs }] : [],
-  );
-  if (numbers.length === 0) return createUnknownValue('the expression had no numeric value in this window');
-  const value = computeStatistic(planned.form, numbers);
   return {
-    value: value * unit.factor,
+    value: getQuantile(known, ({ seen }) => Number(seen)) * unit.factor,
+    bounds: toMeasureBounds({ low, high }, unit.factor),
     unit: unit.unit,
     resolution: null,
-    n: numbers.length,
+    n: segments.filter(({ seen }, i) => typeof seen === 'number' && seen !== segments[i - 1]?.seen).length,
     window: null,
     notes: [...getPerSecondNotes(withInlinedSignals(planned), context), ...getWarpClockNotes(unit, clock)],
   };
 }
 
-interface TimeWeightedValue {
-  readonly value: number;
-  readonly weightNs: number;
-}
-
-/** Quantiles are time-weighted: the signal was at or below the result for that fraction of the known time. */
-function computeStatistic(form: PlannedMeasure['form'], numbers: readonly TimeWeightedValue[]): number {
-  const sorted = numbers.toSorted((a, b) => a.value - b.value);
-  switch (form) {
-    case 'min':
-      return sorted[0]?.value ?? NaN;
-    case 'max':
-      return sorted.at(-1)?.value ?? NaN;
-    case 'p50':
-      return quantile(sorted, 0.5);
-    case 'p99':
-      return quantile(sorted, 0.99);
-    case 'time':
-    case 'percent':
-    case 'count':
-    case 'longest':
-    case 'value':
-    case 'convergence':
-      throw new Error(`'${form}' is not a statistic over a window`);
-    default:
-      return form satisfies never;
-  }
-}
-
-function quantile(sorted: readonly TimeWeightedValue[], fraction: number): number {
-  const totalWeightNs = sumBy(sorted, ({ weightNs }) => weightNs);
-  let cumulativeNs = 0;
-  for (const { value, weightNs } of sorted) {
-    cumulativeNs += weightNs;
-    if (cumulativeNs >= totalWeightNs * fraction) return value;
-  }
-  return sorted.at(-1)?.value ?? NaN;
-}
+const getLowest = ({ possible }: Segment): number => minOf(possible.map((value) => Number(value ?? -Infinity)));
+const getHighest = ({ possible }: Segment): number => maxOf(possible.map((value) => Number(value ?? Infinity)));
 
 /** Computes `value` at the end of its window. With `at`, the window is a single point in time. */
 function measurePointValue(planned: PlannedMeasure, context: CheckContext, clock: ClockName): MeasuredValue {
@@ -251,16 +206,20 @@ function measurePointValue(planned: PlannedMeasure, context: CheckContext, clock
   const atNs = boundary.atNs;
   const window = { fromNs: atNs, toNs: atNs };
   if (atNs > context.times.endNs) return createUnknownValue('the run ended before this time');
-  const value = evaluateExpressionAt(planned.expression, context.histories, atNs);
+  const moment = readMoment(planned.expression, atNs, context);
+  const { seen: value, possible } = moment;
   if (value === null) return createUnknownValue(explainMissingValue(planned.expression, context, atNs), window);
+  const isPartial = typeof value === 'number' ? possible.includes(null) : possible.length > 1;
+  const base = { resolution: null, n: 1, window, status: isPartial ? 'partial' : 'exact' } as const;
+  const notes = isPartial ? ['the value may have changed between the last sample and this time'] : [];
+  if (typeof value !== 'number') return { ...base, value, unit: '', notes };
   const unit = getExpressionUnit(planned.expression, context.histories);
   return {
-    value: typeof value === 'number' ? value * unit.factor : value,
-    unit: typeof value === 'number' ? unit.unit : '',
-    resolution: null,
-    n: 1,
-    window,
-    notes: typeof value === 'number' ? getWarpClockNotes(unit, clock) : [],
+    ...base,
+    value: value * unit.factor,
+    bounds: toMeasureBounds({ low: getLowest(moment), high: getHighest(moment) }, unit.factor),
+    unit: unit.unit,
+    notes: [...notes, ...getWarpClockNotes(unit, clock)],
   };
 }
 
@@ -302,6 +261,7 @@ function measureConvergence(
   const notes = clock === 'warp' ? [WARP_CLOCK_NOTE] : [];
   return {
     value: fullNs / 1e9,
+    bounds: toMeasureBounds({ low: Math.max(0, fullNs - resolutionNs), high: fullNs }, 1e-9),
     unit: 's',
     resolution: resolutionNs / 1e9,
     n: 1,

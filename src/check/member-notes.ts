@@ -2,9 +2,11 @@ import { minOf } from '../collections/lists.ts';
 import type { PlannedCheck } from '../plan/plan.ts';
 import { describeAggregates, findAggregates } from '../scenario/expression/describe-aggregates.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
-import { getObservedIntervals, type CheckContext, type CheckFinding } from './check-context.ts';
-import { getSignalValueAt } from './signal-history.ts';
-import { getSignalIntervals, longestNs, spansWhere, type TimeSpan } from './value-intervals.ts';
+import { readTruth } from './bounds/truth.ts';
+import type { CheckContext, CheckFinding } from './check-context.ts';
+import { getSignalIntervals, getSignalValueAt } from './signal-history.ts';
+import type { TimeSpan } from '../collections/time-span.ts';
+import { longestNs } from './time-spans.ts';
 
 /** Adds notes that name the nodes behind the aggregates of a check that failed or had no value. */
 export function withMemberNotes(check: PlannedCheck, finding: CheckFinding, context: CheckContext): CheckFinding {
@@ -31,9 +33,7 @@ function findMoment(
       ? { atNs: first.fromNs, label: 'at the first violation' }
       : { atNs: last.toNs - 1, label: 'at the end of the violation' };
   }
-  const unknown = (periods ?? [window]).flatMap((period) =>
-    spansWhere(getObservedIntervals(check.expression, context, period), (value) => value === null),
-  );
+  const unknown = (periods ?? [window]).flatMap((period) => readTruth(check.expression, true, period, context).unknown);
   const lengthNs = longestNs(unknown);
   const longest = unknown.find(({ fromNs, toNs }) => toNs - fromNs === lengthNs);
   if (longest === undefined) return undefined;

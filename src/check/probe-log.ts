@@ -1,4 +1,8 @@
 import { groupBy } from '../collections/group-by.ts';
+import { increment } from '../collections/maps.ts';
+import type { TimeSpan } from '../collections/time-span.ts';
+import { decodeDelays } from '../probe/packets/delay-samples.ts';
+import { NS_PER_S } from '../scenario/units.ts';
 import type { DatabaseProblemEvent } from '../events/ledger-events.ts';
 import type { ProbeSecond, RequestFailed, RunEvent } from '../events/events.ts';
 
@@ -17,4 +21,34 @@ export function buildProbeLog(events: readonly RunEvent[]): ProbeLog {
     failures: groupBy(failures, ({ probe }) => probe),
     ledgerProblems: events.filter((event) => event.type === 'store-problem'),
   };
+}
+
+interface RequestResults {
+  /** The number of answered requests for each delay in ns. */
+  readonly delayCounts: Map<number, number>;
+  lostCount: number;
+  /**
+   * At high rates, the log groups packets into time slots. A slot that crosses a window boundary is excluded. This is
+   * the length of such a slot, or 0 if there is none.
+   */
+  excludedSlotNs: number;
+}
+
+/** Collects the results of the packets or requests that a probe sent in a span. */
+export function collectRequests(buckets: readonly ProbeSecond[], { fromNs, toNs }: TimeSpan): RequestResults {
+  const results: RequestResults = { delayCounts: new Map(), lostCount: 0, excludedSlotNs: 0 };
+  for (const bucket of buckets) {
+    const { since, delays = '', delaySlotNs = 0 } = bucket;
+    // A request can start shortly before the start of its one-second bucket, so also read the bucket after the window.
+    if (since + NS_PER_S <= fromNs || since - NS_PER_S >= toNs) continue;
+    for (const { offsetNs, delayNs, count } of decodeDelays(delays, bucket)) {
+      const startNs = since + offsetNs;
+      const endNs = startNs + Math.max(1, delaySlotNs);
+      if (endNs <= fromNs || startNs >= toNs) continue;
+      if (startNs < fromNs || endNs > toNs) results.excludedSlotNs = delaySlotNs;
+      else if (delayNs === null) results.lostCount += count;
+      else increment(results.delayCounts, delayNs, count);
+    }
+  }
+  return results;
 }

@@ -1,18 +1,12 @@
 import type { PlannedReached } from '../plan/plan.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
-import { getObservedIntervals, getStalenessNs, type CheckContext } from './check-context.ts';
+import { getSlowestNs } from './bounds/signal-log.ts';
+import { readTruth } from './bounds/truth.ts';
+import type { CheckContext } from './check-context.ts';
 import type { ReachedResult } from './result.ts';
-import { mayBeSamplingArtifact } from './sampling-artifact.ts';
-import { getSignalOwner, omitSignals } from './signal-history.ts';
-import { findStaleLatencies } from './stale-latency.ts';
-import { exceedsToleratedGap } from './tolerated-gap.ts';
-import { getResolutionNs, spansWhere, type TimeSpan } from './value-intervals.ts';
-import { mayStartStale, resolvePeriods, type WindowPeriod } from './window-periods.ts';
-
-type Sighting = Pick<ReachedResult, 'outcome' | 'atNs'>;
-
-const UNKNOWN: Sighting = { outcome: 'unknown', atNs: null };
+import { getSignalOwner } from './signal-history.ts';
+import { resolvePeriods } from './window-periods.ts';
 
 /**
  * Evaluates `reached: EXPR` for one run. The state is reached only if it was certainly observed in the window, and not
@@ -22,13 +16,15 @@ export function evaluateReached(entry: PlannedReached, context: CheckContext): R
   const { name, text, expression, during } = entry;
   const window = resolvePeriods(during, expression, context);
   if (!window.found || hasUnreliableSignal(expression, context)) return toUnknownReached(entry);
-  const sightings = window.periods.map((period) => findSighting(expression, period, context));
-  const first = sightings.find(({ outcome }) => outcome === 'reached');
-  if (first !== undefined) return { name, condition: text, ...first };
-  const isRuledOut =
-    context.times.reason === 'completed' &&
-    window.incompleteReason === undefined &&
-    sightings.every(({ outcome }) => outcome === 'not-reached');
+  const lagNs = getSlowestNs(expression, context, (timing) => timing.lagNs);
+  let isRuledOut = context.times.reason === 'completed' && window.incompleteReason === undefined;
+  for (const period of window.periods) {
+    const { must, may } = readTruth(expression, true, period, context);
+    // A probe's `ok` can still describe the time before the window.
+    const first = must.find(({ fromNs, toNs }) => fromNs > period.fromNs || toNs - fromNs >= lagNs);
+    if (first !== undefined) return { name, condition: text, outcome: 'reached', atNs: first.fromNs };
+    if (may.length > 0) isRuledOut = false;
+  }
   return isRuledOut ? { name, condition: text, outcome: 'not-reached', atNs: null } : toUnknownReached(entry);
 }
 
@@ -42,28 +38,5 @@ function hasUnreliableSignal(expression: Expression, { histories, probes }: Chec
 }
 
 export function toUnknownReached({ name, text }: PlannedReached): ReachedResult {
-  return { name, condition: text, ...UNKNOWN };
-}
-
-function findSighting(expression: Expression, span: WindowPeriod, runContext: CheckContext): Sighting {
-  // A latency keeps its old value while a probe gets no answers.
-  const staleLatencies = findStaleLatencies({ expression }, span, runContext);
-  const context = { ...runContext, histories: omitSignals(runContext.histories, staleLatencies) };
-  const stalenessNs = mayStartStale(span) ? getStalenessNs(expression, context) : 0;
-  // Look beyond both ends, so that a period keeps its real length and the changes that bound it.
-  const marginNs = getResolutionNs(expression, context.histories) + 1;
-  const extended = { fromNs: span.fromNs - marginNs, toNs: span.toNs + marginNs };
-  const trueSpans = spansWhere(getObservedIntervals(expression, context, extended), (value) => value === true).filter(
-    ({ fromNs, toNs }) => toNs > span.fromNs && fromNs < span.toNs,
-  );
-  const isLeftOver = ({ fromNs, toNs }: TimeSpan): boolean =>
-    fromNs < span.fromNs && Math.min(toNs, span.toNs) - span.fromNs < stalenessNs;
-  const first = trueSpans.find((each) => !isLeftOver(each) && !mayBeSamplingArtifact(each, expression, context));
-  if (first !== undefined) return { outcome: 'reached', atNs: Math.max(first.fromNs, span.fromNs) };
-  const gaps = spansWhere(getObservedIntervals(expression, context, span), (value) => value === null);
-  const mayBeMissed =
-    trueSpans.length > 0 ||
-    span.toNs - span.fromNs < stalenessNs ||
-    exceedsToleratedGap(expression, context, span, gaps);
-  return mayBeMissed ? UNKNOWN : { outcome: 'not-reached', atNs: null };
+  return { name, condition: text, outcome: 'unknown', atNs: null };
 }

@@ -6,7 +6,7 @@ import type { Expression } from '../scenario/expression/ast.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import type { CheckContext, CheckFinding } from './check-context.ts';
 import { getSignalOwner, getSignalValueAt } from './signal-history.ts';
-import type { TimeSpan } from './value-intervals.ts';
+import type { TimeSpan } from '../collections/time-span.ts';
 
 /**
  * Adds the exit codes and output of failed probe requests to a check's finding. Changes a pass to inconclusive if a
@@ -16,7 +16,7 @@ export function withRequestFailures(check: PlannedCheck, finding: CheckFinding, 
   const { outcome, window, violations, notes } = finding;
   if (window === null) return finding;
   if (outcome === 'pass') {
-    const missing = findInconclusiveRequest(check, finding, window, context);
+    const missing = findInconclusiveRequest(check, window, context);
     if (missing === undefined) return finding;
     return { ...finding, outcome: 'inconclusive', notes: [formatFailureNote(missing), ...notes] };
   }
@@ -47,27 +47,20 @@ export function getInconclusiveRequestNotes(
 }
 
 /**
- * Finds an inconclusive request that a passing check depends on. Checks normally tolerate an unknown period as short as
- * the signal's resolution. However, this one request could have been the one that fails the check.
+ * Finds an inconclusive request behind a `problem` signal, which has a value even then. Without this rule,
+ * `never: db.problem == "exit"` would pass although the program never ran.
  */
 function findInconclusiveRequest(
   check: PlannedCheck,
-  { unknownNs, budget }: CheckFinding,
   window: TimeSpan,
   context: CheckContext,
 ): RequestFailed | undefined {
   const fromNs = window.fromNs + (check.form === 'back' ? check.withinNs : 0);
-  const hasZeroBudget = check.form === 'back' || budget.some(({ allowed }) => allowed === 0);
-  const signals = getSignalPaths(check.expression);
+  const signals = check.form === 'eventually' ? [] : getSignalPaths(check.expression);
   return getProbeNames(check.expression)
+    .filter((probe) => signals.includes(`${probe}.problem`))
     .flatMap((probe) => findFailures(probe, { ...window, fromNs }, context))
-    .findLast(({ probe, problem }) => {
-      if (!isInconclusiveProblem(problem)) return false;
-      // The `problem` signal has a value even for an inconclusive request. Without this rule,
-      // `never: db.problem == "exit"` would pass although the program never ran.
-      const readsProblemSignal = check.form !== 'eventually' && signals.includes(`${probe}.problem`);
-      return (readsProblemSignal && !check.text.includes(problem)) || (hasZeroBudget && unknownNs > 0);
-    });
+    .findLast(({ problem }) => isInconclusiveProblem(problem) && !check.text.includes(problem));
 }
 
 /** Returns each probe's last inconclusive request, or else its last failure that has details. */

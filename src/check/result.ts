@@ -1,7 +1,7 @@
 import type { MeasureForm } from '../plan/plan.ts';
 import type { RunEndReason } from '../events/events.ts';
 import type { BetterDirection } from '../scenario/schema-check.ts';
-import type { TimeSpan } from './value-intervals.ts';
+import type { TimeSpan } from '../collections/time-span.ts';
 import type { Direction } from '../desired-state/desired-effect.ts';
 
 /**
@@ -164,7 +164,9 @@ export interface MeasureResult {
   readonly value: number | boolean | string | null;
   /** 's' for `time`, `longest` and `convergence`, '' for counts, and otherwise the unit of the expression. */
   readonly unit: string;
-  /** The precision of the value, in `unit`. It is 0 if the value is exact, and null if the signal declares none. */
+  /** The lowest and highest number that fit the samples, in `unit`. Null is an open end. Absent without a number. */
+  readonly bounds?: readonly [low: number | null, high: number | null];
+  /** The typical error of the value, in `unit`. It is 0 if the value is exact, and null if the signal declares none. */
   readonly resolution: number | null;
   readonly status: MeasureStatus;
   /** For a probe's latency, the fraction of packets or requests that were answered. */
@@ -175,11 +177,6 @@ export interface MeasureResult {
   readonly n: number;
   readonly windowText: string;
   readonly window: TimeSpan | null;
-  /**
-   * The unobserved part of the window, if it makes the value uncertain. `time`, `count` and `longest` may then be too
-   * low.
-   */
-  readonly unknownNs: number;
   readonly notes: readonly string[];
 }
 

@@ -4,7 +4,7 @@ import type { RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
 import { formatConditionState } from './format-condition-state.ts';
 import type { UnloggedEnd } from './unlogged-end.ts';
-import type { TimeSpan } from './value-intervals.ts';
+import type { TimeSpan } from '../collections/time-span.ts';
 
 /** The actual times of a step, in ns since ready. */
 export interface StepTimes {
@@ -192,16 +192,30 @@ function toPlannedTimes({ id, startNs, endNs, act }: PlannedStep, runEndNs: numb
 export function findNextFaultBoundary(
   { steps, endNs: runEndNs }: RunTimes,
   afterNs: number,
-): { readonly atNs: number; readonly isEnd: boolean; readonly text: string } | undefined {
+): { readonly atNs: number; readonly text: string } | undefined {
   const faultSteps = [...steps.values()].filter(({ active }) => active.length > 0);
   const boundaries = faultSteps.flatMap(({ id, startNs, endNs, active }) => {
     // A fault with `keep` outlasts its step.
     const atNs = Math.max(endNs ?? Infinity, active.at(-1)?.toNs ?? 0);
     const keptText = atNs < runEndNs ? `the fault of step '${id}' was cleared` : 'the run ended';
     return [
-      { atNs: startNs, isEnd: false, text: `step '${id}' started` },
-      { atNs, isEnd: true, text: atNs === endNs ? `step '${id}' ended` : keptText },
+      { atNs: startNs, text: `step '${id}' started` },
+      { atNs, text: atNs === endNs ? `step '${id}' ended` : keptText },
     ];
   });
   return boundaries.filter(({ atNs }) => atNs > afterNs && atNs <= runEndNs).sort((a, b) => a.atNs - b.atNs)[0];
+}
+
+/** Returns whether a fault starts or ends at exactly this time. A start has precedence. */
+export function findFaultBoundaryAt({ steps, endNs }: RunTimes, atNs: number): 'start' | 'end' | undefined {
+  const faultSteps = atNs >= endNs ? [] : [...steps.values()].filter(({ active }) => active.length > 0);
+  if (faultSteps.some(({ startNs, active }) => startNs === atNs || active.some(({ fromNs }) => fromNs === atNs))) {
+    return 'start';
+  }
+  return faultSteps.some(({ active, endNs: stepEndNs }) => {
+    const lastNs = active.at(-1)?.toNs ?? 0;
+    return atNs === lastNs || (atNs === stepEndNs && lastNs <= stepEndNs);
+  })
+    ? 'end'
+    : undefined;
 }

@@ -1,8 +1,9 @@
-import { maxOf, unique } from '../collections/lists.ts';
+import { unique } from '../collections/lists.ts';
 import type { RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
-import { getStalenessNs, describeRunEnd, type CheckContext } from './check-context.ts';
+import { describeRunEnd, type CheckContext } from './check-context.ts';
+import { evaluateCheck } from './evaluate-check.ts';
 import type { RunTimes } from './run-times.ts';
 import type { CheckResult } from './result.ts';
 import { explainNotReady } from './windows.ts';
@@ -11,8 +12,8 @@ import { formatConditionState } from './format-condition-state.ts';
 import { BUILT_IN_CHECKS } from '../plan/built-in-checks.ts';
 
 /**
- * Evaluates the built-in check `settled`: the conditions that must be true at the end of the run. An unmet condition
- * fails the check. If the run ended early, the check is inconclusive.
+ * Evaluates the built-in check `settled`, which is a `that` check at the end of the run for each of its conditions. If
+ * the run ended early, the check is inconclusive.
  */
 export function evaluateSettled(run: RunFile, events: readonly RunEvent[], context: CheckContext): CheckResult | null {
   const { times } = context;
@@ -39,55 +40,35 @@ export function evaluateSettled(run: RunFile, events: readonly RunEvent[], conte
       violations: [],
     };
   }
-  const window = { fromNs: settledEvent.t, toNs: settledEvent.t };
-  if (settledEvent.holds) {
-    const afterNs = Math.min(settledEvent.t - getLastFaultEndNs(times), getKeptFaultObservedNs(run, events, times));
-    const neededNs = maxOf(settled.map((condition) => getStalenessNs(condition.expression, context)));
-    const isStale = afterNs < neededNs;
-    const note = `evaluated only ${formatNs(afterNs)} after the last fault, but its signals lag by up to ${formatNs(neededNs)}: make 'recovery' longer`;
-    return {
-      ...base,
-      outcome: isStale ? 'inconclusive' : 'pass',
-      observed: describeSteadyState(times),
-      notes: isStale ? [note] : [],
-      window,
-      violations: [],
-    };
+  const at = { of: 'run', edge: 'end', offsetNs: 0 } as const;
+  const results = settled.map((condition) => {
+    const check = { ...condition, name: condition.text, form: 'that', at, known: null } as const;
+    return { condition, ...evaluateCheck(check, context) };
+  });
+  const failed = results.filter(({ outcome }) => outcome === 'fail');
+  const unmet = failed.length > 0 ? failed : results.filter(({ outcome }) => outcome !== 'pass');
+  const window = { fromNs: times.endNs, toNs: times.endNs };
+  if (unmet.length === 0) {
+    return { ...base, outcome: 'pass', observed: describeSteadyState(times), notes: [], window, violations: [] };
   }
-  const unmet = settledEvent.conditions.filter((condition) => condition.value !== true);
-  const isUnknown = unmet.every((condition) => condition.value === null);
-  const fromNs = times.recoveryFromNs ?? settledEvent.t;
-  const notes =
+  // The engine's record has the reasons that only the running observers knew.
+  const describe = ({ condition: { text }, outcome, observed }: (typeof results)[number]): string => {
+    const state = settledEvent.conditions.find((each) => each.text === text);
+    if (state?.value === (outcome === 'fail' ? false : null)) return formatConditionState(state);
+    return outcome === 'fail' ? `${text} is false (${observed})` : `${text} is unknown`;
+  };
+  const timeout =
     recovery.type === 'until' && times.recoveredSinceNs === null
       ? [`the lab did not recover within ${formatNs(recovery.atMostNs)}`]
       : [];
   return {
     ...base,
-    outcome: isUnknown ? 'inconclusive' : 'fail',
-    observed: unmet.map(formatConditionState).join('; '),
-    notes,
+    outcome: failed.length > 0 ? 'fail' : 'inconclusive',
+    observed: unmet.map(describe).join('; '),
+    notes: failed.length > 0 ? timeout : unique([...timeout, ...unmet.flatMap(({ notes }) => notes)]),
     window,
-    violations: isUnknown ? [] : [{ fromNs, toNs: settledEvent.t }],
+    violations: failed.length > 0 ? [{ fromNs: times.recoveryFromNs ?? times.endNs, toNs: times.endNs }] : [],
   };
-}
-
-function getLastFaultEndNs({ steps }: RunTimes): number {
-  const ends = [...steps.values()].flatMap(({ active, endNs }) =>
-    // A fault with `keep` outlasts its step.
-    active.map(({ toNs }) => Math.min(toNs, endNs ?? Infinity)),
-  );
-  return maxOf(ends);
-}
-
-/**
- * Returns for how long the newest fault with `keep` was observed, or Infinity if there is none. The wait for the last
- * probe results does not count, because packets sent during it are not evaluated.
- */
-function getKeptFaultObservedNs({ plan }: RunFile, events: readonly RunEvent[], { steps }: RunTimes): number {
-  const keptPeriods = plan.steps.filter(({ keep }) => keep).flatMap(({ id }) => steps.get(id)?.active ?? []);
-  const observationEnd = events.findLast((event) => event.type === 'phase' && event.phase === 'settled');
-  if (keptPeriods.length === 0 || observationEnd === undefined) return Infinity;
-  return observationEnd.t - maxOf(keptPeriods.map(({ fromNs }) => fromNs));
 }
 
 function describeSteadyState({ recoveredSinceNs, recoveryFromNs }: RunTimes): string {

@@ -84,15 +84,32 @@ export function getSignalResolutionNs(history: SignalHistory | undefined): numbe
   return history?.declared?.resolutionNs ?? 0;
 }
 
-/** Returns whether the signal had a value at any time in the span. */
-export function wasEverKnown(history: SignalHistory | undefined, fromNs: number, toNs: number): boolean {
-  if (history === undefined) return false;
-  const first = Math.max(0, findLastChangeIndex(history.fromNs, fromNs));
-  for (let i = first; i < history.fromNs.length; i += 1) {
-    if ((history.fromNs[i] ?? Infinity) > toNs) break;
-    if (history.values[i] !== null) return true;
-  }
-  return false;
+/** Returns the value at the start of a span and each later change in it, with the times from which they were logged. */
+export function listLoggedValues(
+  history: SignalHistory | undefined,
+  { fromNs, toNs }: TimeSpan,
+): readonly (readonly [atNs: number, value: SignalValue])[] {
+  const { fromNs: times = [], values = [] } = history ?? {};
+  const first = findLastChangeIndex(times, fromNs);
+  const end = Math.max(
+    first + 1,
+    partitionPoint(times, (ns) => ns >= toNs),
+  );
+  return Array.from({ length: end - first }, (_, i) => [times[first + i] ?? -Infinity, values[first + i] ?? null]);
+}
+
+/** Returns the logged values of a signal in a span, for display. Verdicts use `readTruth` instead. */
+export function getSignalIntervals(
+  path: string,
+  histories: SignalHistories,
+  span: TimeSpan,
+): readonly (TimeSpan & { readonly value: SignalValue })[] {
+  const values = span.toNs > span.fromNs ? listLoggedValues(histories.get(path), span) : [];
+  return values.map(([atNs, value], i) => ({
+    fromNs: Math.max(atNs, span.fromNs),
+    toNs: values[i + 1]?.[0] ?? span.toNs,
+    value,
+  }));
 }
 
 /**
@@ -169,9 +186,4 @@ function markUnknown(history: MutableSignalHistory, gap: SignalGap): void {
   oldTimesNs.forEach((atNs, i) => {
     if (atNs > gap.toNs) appendValue(history, atNs, oldValues[i] ?? null);
   });
-}
-
-/** Returns the histories without these signals, so that expressions treat them as unknown. */
-export function omitSignals(histories: SignalHistories, paths: readonly string[]): SignalHistories {
-  return new Map([...histories].filter(([path]) => !paths.includes(path)));
 }

@@ -1,58 +1,72 @@
+import { maxOf } from '../collections/lists.ts';
 import type { PlannedCheck } from '../plan/plan.ts';
+import type { Expression } from '../scenario/expression/ast.ts';
 import { describeAggregates } from '../scenario/expression/describe-aggregates.ts';
 import { getWrittenSignalPaths } from '../scenario/expression/operands.ts';
 import { formatSignalValue } from '../scenario/format-signal-value.ts';
-import {
-  explainMissingValue,
-  inconclusiveFinding,
-  getObservedIntervals,
-  getStalenessNs,
-  type CheckContext,
-  type CheckFinding,
-} from './check-context.ts';
+import { getStalenessNs } from './bounds/signal-log.ts';
+import { readMoment } from './bounds/truth.ts';
+import { explainMissingValue, inconclusiveFinding, type CheckContext, type CheckFinding } from './check-context.ts';
+import type { RunTimes } from './run-times.ts';
 import { getSignalValueAt } from './signal-history.ts';
-import { evaluateExpressionAt, getResolutionNs } from './value-intervals.ts';
 import { resolveBoundary } from './windows.ts';
 import { formatNs } from './format.ts';
 
 type ThatCheck = Extract<PlannedCheck, { form: 'that' }>;
 
-/**
- * Evaluates `that: EXPR` at one point in time. If the value changes within the signal's resolution of that time, the
- * check is inconclusive.
- */
-export function evaluateThat(check: ThatCheck, context: CheckContext): CheckFinding {
-  const boundary = resolveBoundary(check.at, context.times);
+/** Evaluates `that: EXPR` at one point in time. */
+export function evaluateThat({ expression, at }: ThatCheck, context: CheckContext): CheckFinding {
+  const boundary = resolveBoundary(at, context.times);
   if (!boundary.found) return inconclusiveFinding(boundary.reason);
   const { histories, times } = context;
-  const atNs = boundary.atNs;
+  const { atNs } = boundary;
   if (atNs > times.endNs) return inconclusiveFinding('the run ended before this time');
-  const value = evaluateExpressionAt(check.expression, histories, atNs);
-  const paths = getWrittenSignalPaths(check.expression);
   const window = { fromNs: atNs, toNs: atNs };
-  if (value === null) {
-    return inconclusiveFinding(explainMissingValue(check.expression, context, atNs), window);
-  }
-  const resolutionNs = getResolutionNs(check.expression, histories);
-  const stalenessNs = getStalenessNs(check.expression, context);
-  const nearbySpan = { fromNs: atNs - resolutionNs, toNs: atNs + stalenessNs };
-  const nearbyIntervals = getObservedIntervals(check.expression, context, nearbySpan);
-  const isSteady = nearbyIntervals.every((interval) => interval.value === value || interval.value === null);
-  const values = paths.map((path) => {
+  const { seen, possible } = readMoment(expression, atNs, context);
+  if (seen === null) return inconclusiveFinding(explainMissingValue(expression, context, atNs), window);
+  const doubt =
+    possible.length > 1 || possible[0] === null
+      ? explainUnsteadyValue(expression, possible.includes(null), context)
+      : seen === true
+        ? explainStaleEnd(expression, atNs, context)
+        : undefined;
+  const values = getWrittenSignalPaths(expression).map((path) => {
     const history = histories.get(path);
     return `${path} = ${formatSignalValue(getSignalValueAt(history, atNs), history?.declared?.valueType)}`;
   });
-  const aggregates = describeAggregates(check.expression, (path) => getSignalValueAt(histories.get(path), atNs));
+  const aggregates = describeAggregates(expression, (path) => getSignalValueAt(histories.get(path), atNs));
+  const outcome = doubt !== undefined ? 'inconclusive' : seen === true ? 'pass' : 'fail';
   return {
-    outcome: isSteady ? (value === true ? 'pass' : 'fail') : 'inconclusive',
+    outcome,
     observed: [...values, ...aggregates].join(', '),
     margin: null,
-    notes: isSteady
-      ? []
-      : [`the condition changed too close to this time, within the signal's resolution (${formatNs(stalenessNs)})`],
+    notes: doubt === undefined ? [] : [doubt],
     window,
-    violations: isSteady && value !== true ? [window] : [],
+    violations: outcome === 'fail' ? [window] : [],
     unknownNs: 0,
     budget: [],
   };
+}
+
+function explainUnsteadyValue(expression: Expression, isMissing: boolean, context: CheckContext): string {
+  const resolution = formatNs(getStalenessNs(expression, context));
+  return isMissing
+    ? `the last sample before this time can be up to ${resolution} old, and the next one had no value`
+    : `the condition changed too close to this time, within the signal's resolution (${resolution})`;
+}
+
+/** Explains that the run ended before the signals could show the last start or end of a fault before `atNs`. */
+function explainStaleEnd(expression: Expression, atNs: number, context: CheckContext): string | undefined {
+  const afterNs = context.times.endNs - findLastFaultChangeNs(context.times, atNs);
+  const neededNs = getStalenessNs(expression, context);
+  if (afterNs >= neededNs) return undefined;
+  return `evaluated only ${formatNs(afterNs)} after the last fault, but its signals lag by up to ${formatNs(neededNs)}: make 'recovery' longer`;
+}
+
+function findLastFaultChangeNs({ steps }: RunTimes, atNs: number): number {
+  // A fault with `keep` outlasts its step, and is cleared only after the observation.
+  const changes = [...steps.values()].flatMap(({ active, endNs }) =>
+    active.flatMap(({ fromNs, toNs }) => (toNs > (endNs ?? Infinity) ? [fromNs] : [fromNs, toNs])),
+  );
+  return maxOf(changes.filter((ns) => ns <= atNs));
 }

@@ -7,7 +7,8 @@ import type { Topology } from '../lab/topology.ts';
 import type { NodeFaultEvent, RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
 import type { VerificationAxis, FaultResult, StepProblem } from './result.ts';
-import { explainMissingData, getObservedIntervals, type CheckContext } from './check-context.ts';
+import { readSegments } from './bounds/truth.ts';
+import { explainMissingData, type CheckContext } from './check-context.ts';
 import { formatFaultFailure } from './format-fault-failure.ts';
 import { formatVerificationValue, formatLinkDirection } from './format-verification.ts';
 import { findWrongDurations } from './step-timing.ts';
@@ -17,7 +18,8 @@ import { findMissingStepRecords } from './missing-step-records.ts';
 import { labOutlivesRun } from './restart-failures.ts';
 import { verifyMeasurement, isTimedQuantity } from './verify-measurement.ts';
 import type { RunTimes, StepTimes } from './run-times.ts';
-import { totalNs, type TimeSpan } from './value-intervals.ts';
+import type { TimeSpan } from '../collections/time-span.ts';
+import { totalNs } from './time-spans.ts';
 
 /** Reports the guards and end conditions whose value was unknown for the whole duration of their step. */
 function findUnevaluatedEndConditions(run: RunFile, context: CheckContext): readonly StepProblem[] {
@@ -28,7 +30,7 @@ function findUnevaluatedEndConditions(run: RunFile, context: CheckContext): read
     const span = { fromNs: stepTimes.startNs, toNs: stepTimes.endNs ?? times.endNs };
     return getEndConditions(step).flatMap(({ label, conditions }) => {
       const unevaluated = conditions.find(({ expression }) =>
-        getObservedIntervals(expression, context, span).every(({ value }) => value === null),
+        readSegments(expression, span, context).every(({ seen }) => seen === null),
       );
       if (unevaluated === undefined) return [];
       const reason = explainMissingData(unevaluated.expression, context, span) ?? `${unevaluated.text} was unknown`;

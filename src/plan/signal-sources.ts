@@ -63,17 +63,8 @@ export function planSignalSources(context: PlanContext): PlannedSignalSources {
  * Returns the lag of each probe's `ok` signal. The signal is computed over a trailing window, so it can be stale for
  * the length of that window.
  */
-export function getProbeLags(probes: readonly Pick<PlannedProbe, 'id' | 'ok'>[]): ReadonlyMap<string, number> {
+function getProbeLags(probes: readonly Pick<PlannedProbe, 'id' | 'ok'>[]): ReadonlyMap<string, number> {
   return new Map(probes.map(({ id, ok }) => [`${id}.ok`, ok.windowNs]));
-}
-
-/** Returns the timeout in ns of each probe that has one, by probe ID. */
-export function getProbeTimeouts(probes: readonly Pick<PlannedProbe, 'id' | 'params'>[]): ReadonlyMap<string, number> {
-  return new Map(
-    probes.flatMap(({ id, params }) =>
-      isMap(params) && typeof params['timeout'] === 'number' ? [[id, params['timeout']]] : [],
-    ),
-  );
 }
 
 function planSource(

@@ -3,7 +3,7 @@ import { formatNs, formatDecimal } from '../check/format.ts';
 import { toMeasurePath } from '../plan/answers.ts';
 import type { Plan, PlannedAnswer } from '../plan/plan.ts';
 import { evaluate } from '../scenario/expression/evaluate.ts';
-import type { SignalValue } from '../scenario/expression/ast.ts';
+import { fromBounds, type PartialValue } from '../scenario/expression/partial-value.ts';
 import { DISPLAY_UNITS } from '../scenario/format-signal-value.ts';
 import { formatMeasure } from './format-values.ts';
 
@@ -36,15 +36,10 @@ function withoutPartialPercent(measure: AnswerMeasure): AnswerMeasure {
   return measure.form === 'percent' && measure.status === 'partial' ? { ...measure, value: null } : measure;
 }
 
-/**
- * Evaluates the condition twice: with the lower bounds and with the upper bounds of the measures. The bounds differ if
- * a measure's signal was unknown for some time. Returns null if the two results differ.
- */
+/** Returns null unless the condition has the same result for all values within the bounds of the measures. */
 function evaluateAnswerCondition({ when }: PlannedAnswer, measures: MeasuresByPath): boolean | null {
-  if (when === null) return true;
-  const atLowerBound = evaluate(when, (path) => toExpressionValue(measures.get(path), 'lower'));
-  const atUpperBound = evaluate(when, (path) => toExpressionValue(measures.get(path), 'upper'));
-  return typeof atLowerBound === 'boolean' && atLowerBound === atUpperBound ? atLowerBound : null;
+  const result = when === null || evaluate(when, (path) => toExpressionValue(measures.get(path)));
+  return typeof result === 'boolean' ? result : null;
 }
 
 function renderAnswer({ parts }: PlannedAnswer, measures: MeasuresByPath): string | undefined {
@@ -86,17 +81,18 @@ function isPhysicalUnit(unit: string): boolean {
 }
 
 /** Returns true if the measure covers a window with unknown periods, so that the true value may be higher. */
-function isLowerBound({ form, unknownNs }: AnswerMeasure): boolean {
-  return unknownNs > 0 && (form === 'time' || form === 'longest' || form === 'count');
+function isLowerBound({ form, status }: AnswerMeasure): boolean {
+  return status === 'partial' && (form === 'time' || form === 'longest' || form === 'count');
 }
 
-/** Converts a measure to the units of expressions: durations in ns, and ratios as fractions of 1. */
-function toExpressionValue(measure: AnswerMeasure | undefined, bound: 'lower' | 'upper'): SignalValue {
-  if (measure === undefined || typeof measure.value !== 'number') return measure?.value ?? null;
-  const { value, unit, form, unknownNs } = measure;
-  const addUnknown = bound === 'upper' && isLowerBound(measure);
-  if (unit === 's') return value * 1e9 + (addUnknown ? unknownNs : 0);
-  if (addUnknown && form === 'count') return Infinity;
-  const displayUnit = Object.values(DISPLAY_UNITS).find((each) => each?.unit === unit);
-  return value / (displayUnit?.factor ?? 1);
+/** Converts the bounds of a measure to the units of expressions: durations in ns, and ratios as fractions of 1. */
+function toExpressionValue(measure: AnswerMeasure | undefined): PartialValue {
+  if (measure === undefined || measure.value === null) return null;
+  const { value, unit, status, bounds } = measure;
+  if (bounds === undefined && status === 'partial') return null;
+  if (typeof value !== 'number') return value;
+  const factor = unit === 's' ? 1e-9 : (Object.values(DISPLAY_UNITS).find((each) => each?.unit === unit)?.factor ?? 1);
+  const convert = (bound: number): number => Number((bound / factor).toPrecision(14));
+  const [low, high] = bounds ?? [value, value];
+  return fromBounds(convert(low ?? -Infinity), convert(high ?? Infinity));
 }

@@ -2,7 +2,7 @@ import type { CheckContext } from '../check/check-context.ts';
 import { formatVerificationValue } from '../check/format-verification.ts';
 import { findManualChanges } from '../check/manual-changes.ts';
 import type { BudgetUsage, CheckResult, FaultResult, Margin, ReachedResult, RunResult } from '../check/result.ts';
-import type { TimeSpan } from '../check/value-intervals.ts';
+import type { TimeSpan } from '../collections/time-span.ts';
 import { capitalizeMessage, formatCount, toSentence } from '../check/format.ts';
 import { unique } from '../collections/lists.ts';
 import { describeAttachedLab } from '../plan/describe/describe-attached.ts';
@@ -81,7 +81,7 @@ export function buildReport(source: ReportSource): Report {
     checks: toReportChecks(source),
     ...(result.reached !== undefined && { reached: result.reached.map(toReportReached) }),
     ...(run.plan.compare !== undefined && { compare: run.plan.compare }),
-    measures: result.measures.map(({ window, windowText, notes, unknownNs: _, ...rest }) => ({
+    measures: result.measures.map(({ window, windowText, notes, ...rest }) => ({
       ...rest,
       window: windowText,
       span: toOptionalSpan(window),

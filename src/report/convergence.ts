@@ -3,7 +3,8 @@ import type { ConvergenceEvent } from '../check/convergence/convergence-events.t
 import { computeFlowConvergence } from '../check/convergence/flow-convergence.ts';
 import { listRouteObservers, type ConvergenceMilestone } from '../check/convergence/routing-log.ts';
 import { computeTableConvergence } from '../check/convergence/table-convergence.ts';
-import { longestNs, totalNs, type TimeSpan } from '../check/value-intervals.ts';
+import type { TimeSpan } from '../collections/time-span.ts';
+import { longestNs, totalNs } from '../check/time-spans.ts';
 import { groupBy } from '../collections/group-by.ts';
 import { unique } from '../collections/lists.ts';
 import type { Plan } from '../plan/plan.ts';

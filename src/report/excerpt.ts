@@ -1,7 +1,7 @@
 import { maxOf } from '../collections/lists.ts';
 import type { SignalHistories } from '../check/signal-history.ts';
 import type { RunTimes } from '../check/run-times.ts';
-import type { TimeSpan } from '../check/value-intervals.ts';
+import type { TimeSpan } from '../collections/time-span.ts';
 import { formatCount, formatNs } from '../check/format.ts';
 import type { Plan, PlannedStep } from '../plan/plan.ts';
 import type { RunEvent } from '../events/events.ts';

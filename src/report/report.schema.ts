@@ -185,6 +185,10 @@ const measure: z.ZodType<ReportMeasure> = z.strictObject({
     .enum(['lower', 'higher', 'neither'])
     .optional()
     .describe('Which direction is an improvement. Absent if neither the scenario nor the signals declare it.'),
+  bounds: z
+    .tuple([z.number().nullable(), z.number().nullable()])
+    .optional()
+    .describe('The lowest and highest number that fit the samples, in `unit`. null is an open end.'),
   resolution: z
     .number()
     .nullable()

@@ -193,6 +193,8 @@ export interface ReportMeasure {
   answered?: number | undefined;
   /** The direction of improvement. Absent if neither the scenario nor the signals declare it. */
   better?: 'lower' | 'higher' | 'neither' | undefined;
+  /** The lowest and highest number that fit the samples, in `unit`. Null is an open end. Absent in older reports. */
+  bounds?: readonly [low: number | null, high: number | null] | undefined;
   /** The resolution in `unit`, or null if the signal declares none. */
   resolution: number | null;
   n: number;

@@ -1,7 +1,7 @@
 import { minOf } from '../../collections/lists.ts';
 import { groupBy } from '../../collections/group-by.ts';
 import type { RunEvent } from '../../events/events.ts';
-import type { TimeSpan } from '../value-intervals.ts';
+import type { TimeSpan } from '../../collections/time-span.ts';
 
 /**
  * The sustained convergence validation time of RFC 6413: a converged network must stay stable for at least this long.

@@ -1,4 +1,4 @@
-import type { TimeSpan } from '../value-intervals.ts';
+import type { TimeSpan } from '../../collections/time-span.ts';
 import { MIN_SUSTAINED_CONVERGENCE_NS } from './convergence-events.ts';
 
 /** Changes that continue for longer than this without a pause of 5 s are an oscillation. */

@@ -1,8 +1,10 @@
 import { maxOf } from '../../collections/lists.ts';
 import { coveringPrefixes } from '../../net/ip-prefix.ts';
+import { readSignal } from '../bounds/truth.ts';
 import type { CheckContext } from '../check-context.ts';
 import { getSignalResolutionNs, getSignalValueAt } from '../signal-history.ts';
-import { spansWhere, getSignalIntervals, type TimeSpan } from '../value-intervals.ts';
+import type { TimeSpan } from '../../collections/time-span.ts';
+import { spansWhere } from '../time-spans.ts';
 import { MIN_SUSTAINED_CONVERGENCE_NS } from './convergence-events.ts';
 import { isConvergenceCutShort } from './cut-short.ts';
 import { formatRoutes, type ConvergenceMilestone, type RoutesChangedEvent, type RoutingLog } from './routing-log.ts';
@@ -63,7 +65,7 @@ export function computeFlowConvergence(probe: string, event: TimeSpan, context: 
   const span = { fromNs: getCutoffNs(event.fromNs), toNs: getCutoffNs(event.toNs) };
   const resolutionNs = getSignalResolutionNs(histories.get(`${probe}.answered`));
   const defaults = { resolutionNs, firstNs: null, fullNs: null, paths: null, milestones: [] };
-  const answered = getSignalIntervals(`${probe}.answered`, histories, span);
+  const answered = readSignal(`${probe}.answered`, span, context);
   // An interrupted run never logs the outcome of its last packets.
   const wasInterrupted = context.times.reason !== 'completed' && event.toNs >= context.times.endNs;
   if (wasInterrupted || answered.length === 0 || answered.some(({ value }) => value === null)) {
@@ -71,7 +73,7 @@ export function computeFlowConvergence(probe: string, event: TimeSpan, context: 
   }
   const losses = spansWhere(answered, (value) => value === false);
   const hasPathSignal = histories.has(`${probe}.way`);
-  const pathsTaken = hasPathSignal ? getSignalIntervals(`${probe}.way`, histories, span) : [];
+  const pathsTaken = hasPathSignal ? readSignal(`${probe}.way`, span, context) : [];
   if (pathsTaken.some(({ value }) => value === null)) return { ...defaults, outcome: 'unknown', losses };
 
   const transitionsNs = [...losses.map(({ toNs }) => toNs), ...pathsTaken.slice(1).map(({ fromNs }) => fromNs)];
@@ -131,9 +133,10 @@ function getTransitNs(probe: string, atNs: number, { histories }: CheckContext):
 }
 
 /** Returns true only if a `routes` observer covered the whole span and saw no route change. */
-function areTablesUnchanged(span: TimeSpan, { histories, routing }: CheckContext): boolean {
+function areTablesUnchanged(span: TimeSpan, context: CheckContext): boolean {
+  const { routing } = context;
   const isWatched = routing()
-    .routeObservers.map((id) => getSignalIntervals(`${id}.changes`, histories, span))
+    .routeObservers.map((id) => readSignal(`${id}.changes`, span, context))
     .some((intervals) => intervals.length > 0 && intervals.every(({ value }) => value !== null));
   return isWatched && routing().changesIn(span).length === 0;
 }

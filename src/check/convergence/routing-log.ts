@@ -3,7 +3,7 @@ import { groupBy } from '../../collections/group-by.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { RunEvent } from '../../events/events.ts';
 import type { RoutingStage } from '../../events/routing-events.ts';
-import type { TimeSpan } from '../value-intervals.ts';
+import type { TimeSpan } from '../../collections/time-span.ts';
 import { findConvergenceEvents, type ConvergenceEvent } from './convergence-events.ts';
 
 type RoutingLogEvent<T extends RunEvent['type']> = Extract<RunEvent, { readonly type: T }>;

@@ -1,4 +1,5 @@
-import { longestNs, totalNs, type TimeSpan } from '../value-intervals.ts';
+import type { TimeSpan } from '../../collections/time-span.ts';
+import { longestNs, totalNs } from '../time-spans.ts';
 import { MIN_SUSTAINED_CONVERGENCE_NS } from './convergence-events.ts';
 
 /** A flow that loses more than this counts as down. */

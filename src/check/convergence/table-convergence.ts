@@ -1,8 +1,10 @@
 import { groupBy } from '../../collections/group-by.ts';
 import { maxOf, sumBy } from '../../collections/lists.ts';
+import { readSignal } from '../bounds/truth.ts';
 import type { CheckContext } from '../check-context.ts';
 import { getSignalResolutionNs, getSignalValueAt } from '../signal-history.ts';
-import { spansWhere, getSignalIntervals, totalNs, type TimeSpan } from '../value-intervals.ts';
+import type { TimeSpan } from '../../collections/time-span.ts';
+import { spansWhere, totalNs } from '../time-spans.ts';
 import { MIN_SUSTAINED_CONVERGENCE_NS, type ConvergenceEvent } from './convergence-events.ts';
 import { isConvergenceCutShort } from './cut-short.ts';
 import type { ConvergenceOutcome } from './flow-convergence.ts';
@@ -43,8 +45,9 @@ const NON_FORWARDING_NEXT_HOPS: readonly (string | null)[] = [null, 'throw', 'di
 export function computeTableConvergence(
   observer: string,
   event: ConvergenceEvent,
-  { histories, routing, times }: CheckContext,
+  context: CheckContext,
 ): TableConvergence {
+  const { histories, routing, times } = context;
   const changes = routing()
     .changesIn(event)
     .filter((change) => change.observer === observer);
@@ -67,7 +70,7 @@ export function computeTableConvergence(
 
   const findSpansWorseThanAtReady = (name: string): readonly TimeSpan[] | null => {
     const valueAtReady = getSignalValueAt(histories.get(`${observer}.${name}`), 0);
-    const intervals = getSignalIntervals(`${observer}.${name}`, histories, event);
+    const intervals = readSignal(`${observer}.${name}`, event, context);
     if (intervals.some(({ value }) => value === null)) return null;
     return spansWhere(intervals, (value) => Number(value) > Number(valueAtReady));
   };

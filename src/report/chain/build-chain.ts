@@ -7,7 +7,8 @@ import {
   getSignalValueAt,
   type SignalHistory,
 } from '../../check/signal-history.ts';
-import { spansWhere, getExpressionIntervals, type TimeSpan } from '../../check/value-intervals.ts';
+import type { TimeSpan } from '../../collections/time-span.ts';
+import { readTruth } from '../../check/bounds/truth.ts';
 import { resolveBoundary } from '../../check/windows.ts';
 import { formatNs } from '../../check/format.ts';
 import type { ChainEvent, SignalOrigin } from '../../observe/chain.ts';
@@ -82,15 +83,15 @@ export function buildChain(check: CheckResult, source: ChainSource): ReportChain
 function findShortHold(
   { fromNs }: TimeSpan,
   { name }: CheckResult,
-  { run, context: { histories, times } }: ChainSource,
+  { run, context }: ChainSource,
 ): TimeSpan | undefined {
+  const { times } = context;
   const planned = run.plan.checks.find((check) => check.name === name);
   if (planned?.form !== 'eventually') return undefined;
   const { endNs } = times;
   const boundary = resolveBoundary(planned.of, times);
   if (!boundary.found) return undefined;
-  const intervals = getExpressionIntervals(planned.expression, histories, { fromNs, toNs: endNs, endNs });
-  return spansWhere(intervals, (value) => value === true).find(
+  return readTruth(planned.expression, true, { fromNs, toNs: endNs }, context).seen.find(
     (span) =>
       span.fromNs <= boundary.atNs + planned.withinNs && span.toNs - span.fromNs < planned.holdNs && span.toNs < endNs,
   );

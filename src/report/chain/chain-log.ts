@@ -1,5 +1,5 @@
 import { findLastChangeIndex, type SignalHistory } from '../../check/signal-history.ts';
-import type { TimeSpan } from '../../check/value-intervals.ts';
+import type { TimeSpan } from '../../collections/time-span.ts';
 import { formatNs } from '../../check/format.ts';
 import type { ChainLog, SignalChange } from '../../observe/chain.ts';
 import type { ChainSource } from './chain-source.ts';

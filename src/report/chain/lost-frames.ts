@@ -1,4 +1,4 @@
-import type { TimeSpan } from '../../check/value-intervals.ts';
+import type { TimeSpan } from '../../collections/time-span.ts';
 import { formatNs } from '../../check/format.ts';
 import { groupBy } from '../../collections/group-by.ts';
 import type { ChainEvent } from '../../observe/chain.ts';

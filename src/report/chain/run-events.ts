@@ -1,4 +1,4 @@
-import type { TimeSpan } from '../../check/value-intervals.ts';
+import type { TimeSpan } from '../../collections/time-span.ts';
 import { formatAssertion } from '../../events/assertion-events.ts';
 import type { ChainEvent } from '../../observe/chain.ts';
 import { formatStepSummary } from '../excerpt.ts';

@@ -1,5 +1,5 @@
 import { getSignalOwner, type SignalHistories, type SignalHistory } from '../../check/signal-history.ts';
-import type { TimeSpan } from '../../check/value-intervals.ts';
+import type { TimeSpan } from '../../collections/time-span.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { getSignalPaths } from '../../scenario/expression/evaluate.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';

@@ -1,4 +1,4 @@
-import type { TimeSpan } from '../../check/value-intervals.ts';
+import type { TimeSpan } from '../../collections/time-span.ts';
 import type { LedgerStats } from '../../ledger/ledger-stats.ts';
 import type { RecordOutcome } from '../../ledger/record-outcomes.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';

@@ -1,5 +1,7 @@
 import type { SignalHistories } from '../../check/signal-history.ts';
-import { spansWhere, getSignalIntervals, totalNs, type TimeSpan } from '../../check/value-intervals.ts';
+import type { TimeSpan } from '../../collections/time-span.ts';
+import { getSignalIntervals } from '../../check/signal-history.ts';
+import { spansWhere, totalNs } from '../../check/time-spans.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { findProbeKind } from '../../probe/registry.ts';
 import { limitSteps, getLaneSteps } from './lanes.ts';

@@ -4,7 +4,7 @@ import {
   type SignalHistories,
   type SignalHistory,
 } from '../../check/signal-history.ts';
-import type { TimeSpan } from '../../check/value-intervals.ts';
+import type { TimeSpan } from '../../collections/time-span.ts';
 import { formatDecimal } from '../../check/format.ts';
 import { maxOf, minOf, sum } from '../../collections/lists.ts';
 import type { Plan } from '../../plan/plan.ts';

@@ -1,6 +1,6 @@
 import { maxOf, minOf } from '../../collections/lists.ts';
 import { findLastChangeIndex, type SignalHistory } from '../../check/signal-history.ts';
-import type { TimeSpan } from '../../check/value-intervals.ts';
+import type { TimeSpan } from '../../collections/time-span.ts';
 import type { ProbeSecond } from '../../events/events.ts';
 
 /** A one-second bucket of probe results, or a part of it if the bucket is split where a fault starts or ends. */

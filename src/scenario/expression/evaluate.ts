@@ -5,8 +5,8 @@ import { getOperands, type Operand } from './operands.ts';
 import { applyNumericOperator, areEqual, isOneOf, toBounds, toSignalValue, fromBounds } from './partial-value.ts';
 import type { PartialValue } from './partial-value.ts';
 
-/** Returns the current value of a signal, or null if it is unknown. */
-export type SignalLookup = (path: string) => SignalValue;
+/** Returns the current value of a signal, its bounds, or null if it is unknown. */
+export type SignalLookup = (path: string) => PartialValue;
 
 type MemberLookup = (call: AggregateExpression, lookup: SignalLookup) => readonly PartialValue[];
 type OperandLookup = (operand: Operand) => PartialValue;

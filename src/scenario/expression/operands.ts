@@ -40,3 +40,11 @@ export function inlineDerivedSignals(expression: Expression): Expression {
 export function getWrittenSignalPaths(expression: Expression): readonly string[] {
   return unique(getOperands(expression).flatMap((operand) => (operand.type === 'signal' ? [operand.path] : [])));
 }
+
+/** Returns the paths of the derived signals that an expression reads. */
+export function getDerivedSignalPaths(expression: Expression): readonly string[] {
+  return getOperands(expression).flatMap((operand) => {
+    if (operand.type === 'aggregate') return getDerivedSignalPaths(operand.of);
+    return operand.definition ? [operand.path, ...getDerivedSignalPaths(operand.definition)] : [];
+  });
+}

@@ -1,4 +1,4 @@
-import type { TimeSpan } from '../../../check/value-intervals.ts';
+import type { TimeSpan } from '../../../collections/time-span.ts';
 import type { RunEvent } from '../../../events/events.ts';
 import type { OverlayState, OverlayStateTable, PageOverlay } from './network-data.ts';
 

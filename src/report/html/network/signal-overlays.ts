@@ -1,6 +1,6 @@
 import { getDerivedDiagramSignals } from '../../../observe/derived-signals.ts';
 import type { SignalHistories } from '../../../check/signal-history.ts';
-import type { TimeSpan } from '../../../check/value-intervals.ts';
+import type { TimeSpan } from '../../../collections/time-span.ts';
 import { getOwn } from '../../../collections/maps.ts';
 import type { DiagramSignal } from '../../../observe/diagram-signals.ts';
 import type { Plan } from '../../../plan/plan.ts';

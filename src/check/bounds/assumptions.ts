@@ -1,0 +1,84 @@
+/**
+ * Every leniency in reading signals. Without these assumptions, samples would prove nothing about the time between
+ * them. docs/concepts/verdicts.md explains each one under the same name. No other code may tolerate missing data.
+ */
+import type { TimeSpan } from '../../collections/time-span.ts';
+import type { SignalTiming } from './signal-log.ts';
+
+/** A change of one signal. The new value began at some time from `earliestNs` to `latestNs`. */
+export interface SignalChange {
+  readonly path: string;
+  readonly value: string | number | boolean | null;
+  /** The time at which reports show the change. */
+  readonly atNs: number;
+  /** The end of the sample that showed the change. Only an average ends later than `atNs`. */
+  readonly sampledNs: number;
+  readonly earliestNs: number;
+  readonly latestNs: number;
+}
+
+/** A period in which signals are read. The flags are set only for `while no fault is active`. */
+export interface ReadWindow extends TimeSpan {
+  /** The end of the fault before the window. The time from there to `fromNs` is the grace period. */
+  readonly faultEndNs?: number | undefined;
+  readonly precedesFault?: boolean | undefined;
+}
+
+/** "Regular samples": the interval between two samples differs from the resolution by at most this ratio. */
+const JITTER_RATIO = 0.01;
+
+/**
+ * "One change per sample": a signal changes at most once between two samples. Returns the earliest time of a change
+ * that a sample showed at `atNs`. Jitter never moves the previous sample across the start or end of the window.
+ */
+export function getEarliestChangeNs(atNs: number, resolutionNs: number, { fromNs, toNs }: TimeSpan): number {
+  const isInside = atNs - resolutionNs >= fromNs && atNs < toNs;
+  return atNs - Math.round(resolutionNs * (isInside ? 1 - JITTER_RATIO : 1)) + 1;
+}
+
+/** "One sample, one state": signals of one observer or probe that change in the same sample have changed together. */
+export function isSameSample(apartNs: number, resolutionNs: number): boolean {
+  return apartNs <= resolutionNs * JITTER_RATIO;
+}
+
+/**
+ * "Margins around faults": returns the part of a period without faults in which a signal cannot show the faults on
+ * either side. A fault can drop a request that was sent up to one timeout before it started.
+ */
+export function withoutFaultMargins(window: ReadWindow, timing: SignalTiming): TimeSpan {
+  const { fromNs, toNs, faultEndNs, precedesFault } = window;
+  const { resolutionNs, lagNs, average, probe } = timing;
+  const aftereffectNs = Math.round(resolutionNs * (1 + JITTER_RATIO)) + lagNs + (average?.loggedAfterNs ?? 0);
+  return {
+    fromNs: faultEndNs === undefined ? fromNs : Math.max(fromNs + resolutionNs, faultEndNs + aftereffectNs),
+    toNs: precedesFault === true ? toNs - resolutionNs - (probe?.timeoutNs ?? 0) : toNs,
+  };
+}
+
+/**
+ * Returns the changes of a signal without the states that only touch an edge of the window. Such a state is excused. A
+ * state that also occurs further inside counts with its full possible length.
+ */
+export function excuseEdges(
+  changes: readonly SignalChange[],
+  timing: SignalTiming,
+  window: ReadWindow,
+  endsAtFault: boolean,
+): readonly SignalChange[] {
+  const inner = withoutFaultMargins(window, timing);
+  // "Requests belong to their send time": only the requests that were sent in a window describe it.
+  const intervalNs = timing.average === undefined ? timing.probe?.intervalNs : undefined;
+  // "Cause before effect": a change that was first seen after a fault started did not happen before it.
+  const ignoresLaterSamples = endsAtFault || intervalNs !== undefined;
+  const first = changes.find(({ atNs }) => atNs > inner.fromNs);
+  return changes.flatMap((change) => {
+    if (change.earliestNs >= inner.toNs || (ignoresLaterSamples && change.sampledNs >= window.toNs)) return [];
+    const isFirstRequest = change === first && change.atNs - (intervalNs ?? 0) < inner.fromNs;
+    const isInitial = change.latestNs <= inner.fromNs || (isFirstRequest && change.latestNs < window.toNs);
+    return isInitial && change.atNs > window.fromNs ? toExactChange(change.path, change.value, window.fromNs) : change;
+  });
+}
+
+export function toExactChange(path: string, value: SignalChange['value'], atNs: number): SignalChange {
+  return { path, value, atNs, sampledNs: atNs, earliestNs: atNs, latestNs: atNs };
+}

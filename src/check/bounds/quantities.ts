@@ -1,0 +1,62 @@
+import { sumBy } from '../../collections/lists.ts';
+import type { TimeSpan } from '../../collections/time-span.ts';
+import type { Verdict } from '../result.ts';
+import { longestNs, overlapsAny, totalNs } from '../time-spans.ts';
+import type { Doubt, Truth } from './truth.ts';
+
+/** The range of a quantity over all histories that fit the samples. `seen` is its value according to the samples. */
+export interface Bounds {
+  readonly low: number;
+  readonly high: number;
+  readonly seen: number;
+}
+
+/** The one rule for a limit: it is met only if every history meets it, and missed only if every history misses it. */
+export function atMost({ low, high }: Pick<Bounds, 'low' | 'high'>, limit: number): Verdict {
+  if (high <= limit) return 'pass';
+  return low > limit ? 'fail' : 'inconclusive';
+}
+
+/** Bounds a quantity that never falls when the condition holds for more time. */
+function bound({ must, may, seen }: Truth, quantity: (spans: readonly TimeSpan[]) => number): Bounds {
+  return { low: quantity(must), high: quantity(may), seen: quantity(seen) };
+}
+
+export function getTotal(truth: Truth): Bounds {
+  return bound(truth, totalNs);
+}
+
+export function getLongest(truth: Truth): Bounds {
+  return bound(truth, longestNs);
+}
+
+/** Returns the time from `fromNs` to the end of the last episode, or 0 if there is none. */
+export function getLastEnd(truth: Truth, fromNs: number): Bounds {
+  return bound(truth, (spans) => (spans.at(-1)?.toNs ?? fromNs) - fromNs);
+}
+
+/** Counts the episodes. A doubtful span can join two episodes, split one, or hide several. */
+export function getEpisodes({ must, may, seen, doubts }: Truth): Bounds {
+  const [mustStarts, mustEnds] = [new Set(must.map(({ fromNs }) => fromNs)), new Set(must.map(({ toNs }) => toNs))];
+  const certainStarts = may.filter(({ fromNs }) => mustStarts.has(fromNs)).length;
+  const possibleStarts = sumBy(doubts, (doubt) =>
+    countPossibleStarts(doubt, mustEnds.has(doubt.fromNs), mustStarts.has(doubt.toNs)),
+  );
+  return {
+    low: may.filter((span) => overlapsAny(must, span)).length,
+    high: Math.max(may.length, certainStarts + possibleStarts),
+    seen: seen.length,
+  };
+}
+
+/** Returns how many episodes can start in a doubtful span, given whether the condition holds before and after it. */
+export function countPossibleStarts({ maxChanges }: Doubt, holdsBefore: boolean, holdsAfter: boolean): number {
+  const starts = Math.floor((maxChanges + Number(holdsAfter) - Number(holdsBefore)) / 2);
+  return Math.max(starts, Number(!holdsBefore));
+}
+
+/** Joins the truths of periods that are sorted and do not touch. */
+export function joinTruths(truths: readonly Truth[]): Truth {
+  const join = <Key extends keyof Truth>(key: Key): Truth[Key][number][] => truths.flatMap((truth) => [...truth[key]]);
+  return { must: join('must'), may: join('may'), seen: join('seen'), unknown: join('unknown'), doubts: join('doubts') };
+}

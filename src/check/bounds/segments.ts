@@ -1,0 +1,118 @@
+import { maxOf, minOf, unique } from '../../collections/lists.ts';
+import type { TimeSpan } from '../../collections/time-span.ts';
+import type { Expression, SignalValue } from '../../scenario/expression/ast.ts';
+import { IncrementalEvaluator } from '../../scenario/expression/incremental-evaluator.ts';
+import { getSignalOwner, getSignalResolutionNs, type SignalHistories } from '../signal-history.ts';
+import { isSameSample, type SignalChange } from './assumptions.ts';
+
+/** A period in which an expression has one set of possible values. */
+export interface Segment extends TimeSpan {
+  /** The value according to the latest samples. */
+  readonly seen: SignalValue;
+  /** Every value that fits the samples. Null stands for any value. */
+  readonly possible: readonly SignalValue[];
+}
+
+/** The changes that one sample showed. */
+export interface Sample extends Pick<SignalChange, 'atNs' | 'earliestNs' | 'latestNs'> {
+  readonly changes: readonly SignalChange[];
+}
+
+/** With more undated changes at one time, their combinations are not tried. Their signals then count as unknown. */
+const MAX_UNDATED_SAMPLES = 5;
+
+/** Groups the changes of all signals into samples, in order of time. */
+export function toSamples(changes: readonly SignalChange[], histories: SignalHistories): readonly Sample[] {
+  const groups: SignalChange[][] = [];
+  const lastByOwner = new Map<string, { readonly group: SignalChange[]; readonly paths: Set<string> }>();
+  const getResolutionNs = ({ path }: SignalChange): number => getSignalResolutionNs(histories.get(path));
+  for (const change of changes.toSorted((a, b) => (a.atNs === b.atNs ? 0 : a.atNs - b.atNs))) {
+    const owner = getSignalOwner(change.path);
+    const last = lastByOwner.get(owner);
+    const first = last?.group[0];
+    const resolutionNs = Math.min(getResolutionNs(change), getResolutionNs(first ?? change));
+    if (first !== undefined && !last?.paths.has(change.path) && isSameSample(change.atNs - first.atNs, resolutionNs)) {
+      last?.group.push(change);
+      last?.paths.add(change.path);
+    } else {
+      groups.push([change]);
+      lastByOwner.set(owner, { group: groups.at(-1) ?? [], paths: new Set([change.path]) });
+    }
+  }
+  // A change is never certain before an earlier change of the same signal.
+  const certainFromNs = new Map<string, number>();
+  return groups.map((group) => {
+    const latestNs = maxOf(group.map(({ path, latestNs: ns }) => Math.max(ns, certainFromNs.get(path) ?? ns)));
+    for (const { path } of group) certainFromNs.set(path, latestNs);
+    const earliestNs = minOf(group.map((change) => change.earliestNs));
+    return { changes: group, atNs: maxOf(group.map(({ atNs }) => atNs)), earliestNs, latestNs };
+  });
+}
+
+/** Evaluates an expression for every state that fits the samples. It is unknown from `endNs` on. */
+export function toSegments(
+  expression: Expression,
+  samples: readonly Sample[],
+  { fromNs, toNs }: TimeSpan,
+  endNs: number,
+): readonly Segment[] {
+  const observedToNs = Math.max(fromNs, Math.min(toNs, endNs));
+  const times = unique([fromNs, ...samples.flatMap(({ earliestNs, atNs, latestNs }) => [earliestNs, atNs, latestNs])])
+    .filter((ns) => ns >= fromNs && ns < observedToNs)
+    .sort((a, b) => a - b);
+  const [takeOpened, takeSeen, takeCertain] = (['earliestNs', 'atNs', 'latestNs'] as const).map((key) =>
+    createCursor(samples, key),
+  );
+  const [seen, candidate] = [new IncrementalEvaluator(expression), new IncrementalEvaluator(expression)];
+  const certainValues = new Map<string, SignalValue>();
+  const undated = new Set<Sample>();
+  const segments = times.map((ns, i): Segment => {
+    for (const sample of takeOpened?.(ns) ?? []) undated.add(sample);
+    for (const { changes } of takeSeen?.(ns) ?? []) for (const { path, value } of changes) seen.set(path, value);
+    for (const sample of takeCertain?.(ns) ?? []) {
+      undated.delete(sample);
+      for (const { path, value } of sample.changes) {
+        certainValues.set(path, value);
+        candidate.set(path, value);
+      }
+    }
+    const value = seen.evaluate();
+    const possible = undated.size === 0 ? [value] : listPossibleValues(candidate, [...undated], certainValues);
+    return { fromNs: ns, toNs: times[i + 1] ?? observedToNs, seen: value, possible };
+  });
+  return toNs > observedToNs ? [...segments, { fromNs: observedToNs, toNs, seen: null, possible: [null] }] : segments;
+}
+
+/** Evaluates the expression for each subset of the undated samples that may already have happened. */
+function listPossibleValues(
+  evaluator: IncrementalEvaluator,
+  undated: readonly Sample[],
+  certainValues: ReadonlyMap<string, SignalValue>,
+): readonly SignalValue[] {
+  const changes = undated.flatMap((sample) => sample.changes);
+  if (undated.length > MAX_UNDATED_SAMPLES) {
+    for (const { path } of changes) evaluator.set(path, null);
+    return [evaluator.evaluate()];
+  }
+  const values = Array.from({ length: 2 ** undated.length }, (_, subset) => {
+    for (const { path } of changes) evaluator.set(path, certainValues.get(path) ?? null);
+    const happened = undated.filter((_sample, i) => (subset >> i) % 2 === 1).flatMap((sample) => sample.changes);
+    for (const { path, value } of happened) evaluator.set(path, value);
+    return evaluator.evaluate();
+  });
+  return unique(values);
+}
+
+/** Returns a function that hands out each sample once, as soon as the given time has reached its `key`. */
+function createCursor(
+  samples: readonly Sample[],
+  key: Exclude<keyof Sample, 'changes'>,
+): (ns: number) => readonly Sample[] {
+  const sorted = samples.toSorted((a, b) => (a[key] === b[key] ? 0 : a[key] - b[key]));
+  let next = 0;
+  return (ns) => {
+    const first = next;
+    while ((sorted[next]?.[key] ?? Infinity) <= ns) next += 1;
+    return sorted.slice(first, next);
+  };
+}

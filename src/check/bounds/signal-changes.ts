@@ -1,0 +1,78 @@
+import { partitionPoint } from '../../collections/partition-point.ts';
+import type { TimeSpan } from '../../collections/time-span.ts';
+import { findFaultBoundaryAt } from '../run-times.ts';
+import { findLastChangeIndex, getSignalOwner, listLoggedValues } from '../signal-history.ts';
+import { getEarliestChangeNs, toExactChange, type SignalChange } from './assumptions.ts';
+import { readAverageChanges, summarizeRequests } from './averages.ts';
+import { getSignalTiming, type SignalLog, type SignalTiming } from './signal-log.ts';
+
+/** Returns the changes of a signal that can affect a window, in order. The first one gives the initial value. */
+export function readChanges(path: string, window: TimeSpan, log: SignalLog): readonly SignalChange[] {
+  const timing = getSignalTiming(path, log);
+  const changes =
+    timing.average === undefined
+      ? readSampledChanges(path, window, timing.resolutionNs, log)
+      : readAverageChanges(path, window, timing, log);
+  const inFlightFromNs = findInFlightStartNs(changes, timing, window, log);
+  return changes.map((change) =>
+    change.atNs >= inFlightFromNs && change.atNs > window.fromNs
+      ? { ...change, latestNs: Math.max(change.latestNs, window.toNs) }
+      : change,
+  );
+}
+
+/**
+ * Returns the changes of a signal that can affect one moment. A signal that summarizes the past shows the state at that
+ * moment only later.
+ */
+export function readChangesAt(path: string, atNs: number, log: SignalLog): readonly SignalChange[] {
+  const { resolutionNs, lagNs, average } = getSignalTiming(path, log);
+  const changes = readSampledChanges(path, { fromNs: atNs, toNs: atNs + 1 }, Math.max(resolutionNs, lagNs), log);
+  if (average === undefined || atNs + average.overNs <= log.times.endNs) return changes;
+  // The last second of a run is incomplete, so the signal has no value for it.
+  const last = summarizeRequests(path, { fromNs: atNs - average.overNs, toNs: atNs }, log);
+  return last === undefined ? changes : [...changes, { ...toExactChange(path, last, Infinity), earliestNs: atNs }];
+}
+
+/** Dates each change between the sample that showed it and the previous sample. */
+function readSampledChanges(path: string, window: TimeSpan, reachNs: number, log: SignalLog): SignalChange[] {
+  const { endNs } = log.times;
+  const polls = log.sources.get(getSignalOwner(path))?.polls ?? [];
+  const finalPoll = polls.find(({ since }) => since >= endNs);
+  const toNs = Math.max(window.toNs + reachNs, window.toNs >= endNs ? (finalPoll?.t ?? 0) + 1 : 0);
+  let previousNs = -Infinity;
+  return listLoggedValues(log.histories.get(path), { fromNs: window.fromNs, toNs }).flatMap(([loggedNs, value]) => {
+    // The poll after the end of the observation stands for the end itself.
+    const atNs = loggedNs <= (finalPoll?.t ?? -Infinity) ? Math.min(loggedNs, endNs) : loggedNs;
+    // A source that is shut down afterwards has missed nothing.
+    if (atNs > endNs && value === null) return [];
+    const lastPollNs = polls[partitionPoint(polls, ({ t }) => t >= loggedNs) - 1]?.since ?? -Infinity;
+    const earliestNs = Math.max(getEarliestChangeNs(loggedNs, reachNs, window), previousNs + 1, lastPollNs + 1);
+    previousNs = atNs;
+    return { ...toExactChange(path, value, atNs), earliestNs: Math.min(earliestNs, atNs) };
+  });
+}
+
+/**
+ * Returns the time from which the changes of a probe's signal may belong to the time after the window. A request that
+ * is in flight can be dropped by a fault that starts there, or be answered only because a fault ends there.
+ */
+function findInFlightStartNs(
+  changes: readonly SignalChange[],
+  { probe, average, resolutionNs }: SignalTiming,
+  { toNs }: TimeSpan,
+  { histories, times }: SignalLog,
+): number {
+  const boundary = findFaultBoundaryAt(times, toNs);
+  if (probe === undefined || boundary === undefined) return Infinity;
+  const { fromNs = [], values = [] } = histories.get(`${probe.id}.answered`) ?? histories.get(`${probe.id}.ok`) ?? {};
+  const index = findLastChangeIndex(fromNs, toNs - 1);
+  const changedNs = fromNs[index] ?? -Infinity;
+  if (values[index] === (boundary === 'end') && changedNs >= toNs - probe.timeoutNs) {
+    return changedNs - (average?.overNs ?? (resolutionNs > probe.intervalNs ? resolutionNs : 0));
+  }
+  // A signal that is coarser than the requests, such as a ledger's `outage`, is dated from the last good request.
+  const lastNs = changes.findLast(({ atNs }) => atNs < toNs)?.atNs ?? -Infinity;
+  const isBackdated = average === undefined && resolutionNs > probe.intervalNs && lastNs > toNs - resolutionNs;
+  return isBackdated ? lastNs : Infinity;
+}

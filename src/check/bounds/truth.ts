@@ -1,0 +1,169 @@
+/** The only reader of signals for checks, measures and reviews. It tells certain values from possible ones. */
+import { maxOf, minOf, unique } from '../../collections/lists.ts';
+import { partitionPoint } from '../../collections/partition-point.ts';
+import type { TimeSpan } from '../../collections/time-span.ts';
+import type { Expression, SignalValue } from '../../scenario/expression/ast.ts';
+import { getSignalPaths } from '../../scenario/expression/evaluate.ts';
+import { getDerivedSignalPaths } from '../../scenario/expression/operands.ts';
+import { findFaultBoundaryAt } from '../run-times.ts';
+import { getSignalResolutionNs } from '../signal-history.ts';
+import { mergeSpans, overlapsAny } from '../time-spans.ts';
+import { excuseEdges, withoutFaultMargins, type ReadWindow, type SignalChange } from './assumptions.ts';
+import { toSamples, toSegments, type Sample, type Segment } from './segments.ts';
+import { readChanges, readChangesAt } from './signal-changes.ts';
+import { getSignalTiming, getStalenessNs, type SignalLog } from './signal-log.ts';
+
+/** The times at which a condition had a given value. All lists are sorted, and their spans do not touch. */
+export interface Truth {
+  /** The condition certainly had the value. */
+  readonly must: readonly TimeSpan[];
+  /** It may have had the value. This includes `must`. */
+  readonly may: readonly TimeSpan[];
+  /** The latest samples showed the value. */
+  readonly seen: readonly TimeSpan[];
+  /** The latest samples showed no value at all. */
+  readonly unknown: readonly TimeSpan[];
+  /** The parts of `may` that are not in `must`. */
+  readonly doubts: readonly Doubt[];
+}
+
+export interface Doubt extends TimeSpan {
+  /** 'timing' means that the data is complete, but does not date a change precisely enough. */
+  readonly cause: 'no-data' | 'timing' | 'short-window';
+  /** The signals that changed in this span. */
+  readonly signals: readonly string[];
+  /** How often the condition can have changed in it. An edge of the window counts as one change. */
+  readonly maxChanges: number;
+}
+
+/** Returns when a condition had the value `wanted` in a window. */
+export function readTruth(expression: Expression, wanted: boolean, window: ReadWindow, log: SignalLog): Truth {
+  const { samples, segments, lenientSegments } = read(expression, window, log);
+  const mayHold = ({ possible }: Segment): boolean => possible.some((value) => value === wanted || value === null);
+  const mustHold = ({ possible }: Segment): boolean => possible.every((value) => value === wanted);
+  const unexcused = mergeSpans(lenientSegments.filter(mayHold));
+  const may = mergeSpans(segments.filter(mayHold)).filter((span) => overlapsAny(unexcused, span));
+  const counted = segments.filter((segment) => overlapsAny(may, segment));
+  const core = getCoreSpan(expression, window, log);
+  const selectInCore = (predicate: (segment: Segment) => boolean): readonly TimeSpan[] =>
+    mergeSpans(counted.filter(predicate).map((segment) => intersect(segment, core)));
+  const must = selectInCore(mustHold);
+  const [seen, unknown] = [selectInCore((each) => each.seen === wanted), selectInCore((each) => each.seen === null)];
+  if (must.length === 0 && window.toNs - window.fromNs < getStalenessNs(expression, log)) {
+    const whole = { fromNs: window.fromNs, toNs: window.toNs };
+    const doubt = { ...whole, cause: 'short-window', signals: [], maxChanges: Infinity } as const;
+    return { must, may: [whole], seen, unknown, doubts: [doubt] };
+  }
+  const gaps = mergeSpans(counted.filter((segment) => segment.seen === null));
+  const describeDoubt = createDoubtDescriber(expression, samples, gaps, window, log);
+  return { must, may, seen, unknown, doubts: subtract(may, must).map(describeDoubt) };
+}
+
+/** Returns the possible values of any expression in a window. */
+export function readSegments(expression: Expression, window: TimeSpan, log: SignalLog): readonly Segment[] {
+  return read(expression, window, log).lenientSegments;
+}
+
+/** Returns the sampled values of one signal. It is null wherever the signal may have had any value. */
+export function readSignal(
+  path: string,
+  window: TimeSpan,
+  log: SignalLog,
+): readonly (TimeSpan & { readonly value: SignalValue })[] {
+  const samples = toSamples(readChanges(path, window, log), log.histories);
+  const intervals = toSegments({ type: 'signal', path, offset: 0, length: 0 }, samples, window, log.times.endNs)
+    .map(({ fromNs, seen, possible }) => ({ fromNs, value: possible.includes(null) ? null : seen }))
+    .filter(({ value }, i, all) => i === 0 || value !== all[i - 1]?.value);
+  return intervals.map((interval, i) => ({ ...interval, toNs: intervals[i + 1]?.fromNs ?? window.toNs }));
+}
+
+/** Returns the possible values of an expression at one moment. */
+export function readMoment(expression: Expression, atNs: number, log: SignalLog): Segment {
+  const changes = getSampledPaths(expression).flatMap((path) => readChangesAt(path, atNs, log));
+  const moment = { fromNs: atNs, toNs: atNs + 1 };
+  const [segment] = toSegments(expression, toSamples(changes, log.histories), moment, log.times.endNs + 1);
+  return segment ?? { ...moment, seen: null, possible: [null] };
+}
+
+/** Returns the part of a window that lies outside the fault margins of all signals of an expression. */
+export function getCoreSpan(expression: Expression, window: ReadWindow, log: SignalLog): TimeSpan {
+  const spans = getSampledPaths(expression).map((path) => withoutFaultMargins(window, getSignalTiming(path, log)));
+  return {
+    fromNs: maxOf([window, ...spans].map(({ fromNs }) => fromNs)),
+    toNs: minOf([window, ...spans].map(({ toNs }) => toNs)),
+  };
+}
+
+interface Reading {
+  readonly samples: readonly Sample[];
+  readonly segments: readonly Segment[];
+  /** The segments without the states that only touch an edge of the window. */
+  readonly lenientSegments: readonly Segment[];
+}
+
+function read(expression: Expression, window: ReadWindow, log: SignalLog): Reading {
+  const endsAtFault = findFaultBoundaryAt(log.times, window.toNs) === 'start';
+  const tracks = getSampledPaths(expression).map((path) => {
+    const strict = readChanges(path, window, log);
+    return { strict, lenient: excuseEdges(strict, getSignalTiming(path, log), window, endsAtFault) };
+  });
+  const evaluate = (changes: readonly SignalChange[]): Omit<Reading, 'lenientSegments'> => {
+    const samples = toSamples(changes, log.histories);
+    return { samples, segments: toSegments(expression, samples, window, log.times.endNs) };
+  };
+  const reading = evaluate(tracks.flatMap(({ strict }) => strict));
+  const isSame = tracks.every(({ strict, lenient }) =>
+    strict.every((change, i) => change === lenient[i] || change.earliestNs >= window.toNs),
+  );
+  return {
+    ...reading,
+    lenientSegments: (isSame ? reading : evaluate(tracks.flatMap((each) => each.lenient))).segments,
+  };
+}
+
+/** A derived signal is evaluated from its definition, so its logged values are not needed. */
+function getSampledPaths(expression: Expression): readonly string[] {
+  const derived = new Set(getDerivedSignalPaths(expression));
+  return getSignalPaths(expression).filter((path) => !derived.has(path));
+}
+
+function createDoubtDescriber(
+  expression: Expression,
+  samples: readonly Sample[],
+  gaps: readonly TimeSpan[],
+  window: TimeSpan,
+  { histories }: SignalLog,
+): (span: TimeSpan) => Doubt {
+  const resolutions = getSampledPaths(expression).map((path) => getSignalResolutionNs(histories.get(path)));
+  const finestNs = minOf(resolutions);
+  const inWindow = samples.filter(({ earliestNs, latestNs }) => latestNs > window.fromNs && earliestNs < window.toNs);
+  const byEarliest = inWindow.toSorted((a, b) => a.earliestNs - b.earliestNs);
+  const latestTimes = inWindow.map(({ latestNs }) => latestNs).sort((a, b) => a - b);
+  return ({ fromNs, toNs }) => {
+    const begunCount = partitionPoint(byEarliest, ({ earliestNs }) => earliestNs > toNs);
+    const endedCount = partitionPoint(latestTimes, (ns) => ns >= fromNs);
+    const hasGap = overlapsAny(gaps, { fromNs, toNs });
+    const hiddenCount = hasGap ? resolutions.length * Math.ceil((toNs - fromNs) / finestNs) : 0;
+    const edgeCount = Number(fromNs === window.fromNs) + Number(toNs === window.toNs);
+    const changes = byEarliest.slice(endedCount, begunCount).flatMap((sample) => sample.changes);
+    return {
+      fromNs,
+      toNs,
+      cause: hasGap || changes.some(({ value }) => value === null) ? 'no-data' : 'timing',
+      signals: unique(changes.map(({ path }) => path)),
+      maxChanges: begunCount - endedCount + hiddenCount + edgeCount,
+    };
+  };
+}
+
+function intersect(a: TimeSpan, b: TimeSpan): TimeSpan {
+  return { fromNs: Math.max(a.fromNs, b.fromNs), toNs: Math.min(a.toNs, b.toNs) };
+}
+
+/** Returns the parts of `spans` that are not in `inner`. Each span of `inner` lies within one of `spans`. */
+function subtract(spans: readonly TimeSpan[], inner: readonly TimeSpan[]): readonly TimeSpan[] {
+  const sort = (times: number[]): number[] => times.sort((a, b) => a - b);
+  const starts = sort([...spans.map(({ fromNs }) => fromNs), ...inner.map(({ toNs }) => toNs)]);
+  const ends = sort([...spans.map(({ toNs }) => toNs), ...inner.map(({ fromNs }) => fromNs)]);
+  return starts.map((fromNs, i) => ({ fromNs, toNs: ends[i] ?? fromNs })).filter(({ fromNs, toNs }) => toNs > fromNs);
+}

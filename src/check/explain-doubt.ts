@@ -1,0 +1,55 @@
+import type { Expression } from '../scenario/expression/ast.ts';
+import type { Bounds } from './bounds/quantities.ts';
+import { getSlowestNs, getStalenessNs } from './bounds/signal-log.ts';
+import type { Doubt, Truth } from './bounds/truth.ts';
+import type { CheckContext } from './check-context.ts';
+import { formatList, formatNs } from './format.ts';
+import { findLatencySignals } from './latency-measures.ts';
+import { getSignalOwner, getSignalValueAt } from './signal-history.ts';
+import { overlapsAny, totalNs } from './time-spans.ts';
+
+/** Explains that data is missing in these doubts. Returns undefined if they only concern the timing of changes. */
+export function explainMissingTime(
+  doubts: readonly Doubt[],
+  { unknown }: Truth,
+  expression: Expression,
+  context: CheckContext,
+  where: string = 'of the window',
+): string | undefined {
+  const short = doubts.find(({ cause }) => cause === 'short-window');
+  if (short !== undefined) {
+    const [length, resolution] = [totalNs([short]), getStalenessNs(expression, context)].map(formatNs);
+    return `the window (${length}) is shorter than the signal's resolution (${resolution}), so it may contain no sample`;
+  }
+  const gaps = doubts.filter(({ cause }) => cause === 'no-data');
+  if (gaps.length === 0) return undefined;
+  const logged = unknown.filter((span) => overlapsAny(gaps, span));
+  const spans = logged.length > 0 ? logged : gaps;
+  const amount = Number.isFinite(totalNs(spans)) ? formatNs(totalNs(spans)) : 'the rest';
+  const { fromNs = 0, toNs = 0 } = spans[0] ?? {};
+  const unanswered = findLatencySignals({ expression }, context)
+    .map(({ path }) => path)
+    .filter((path) => {
+      const answered = context.histories.get(`${getSignalOwner(path)}.answered`);
+      return getSignalValueAt(answered, (fromNs + toNs) / 2) === false;
+    });
+  if (unanswered.length > 0) {
+    return `${formatList(unanswered)} could not be measured for ${amount} ${where}: no packet or request sent in that time succeeded`;
+  }
+  const advice = fromNs === 0 ? "; to start the timeline after the first value, add a condition under 'ready'" : '';
+  return `no data for ${amount} ${where}${advice}`;
+}
+
+/** Explains that the samples do not show whether the condition had a value in this span. */
+export function explainTiming({ fromNs, signals }: Doubt, expression: Expression, context: CheckContext): string {
+  const resolution = formatNs(getSlowestNs(expression, context));
+  if (signals.length > 1) {
+    return `${formatList(signals.slice(0, 4))} changed too close together at about ${formatNs(fromNs)} to know their order (resolution ${resolution})`;
+  }
+  return `${signals[0] ?? 'the condition'} changed too close to the start or end of the window to know on which side (at about ${formatNs(fromNs)}, resolution ${resolution})`;
+}
+
+/** Explains that the bounds of a time lie on both sides of its limit. */
+export function explainTooClose({ low, high }: Bounds, limitNs: number, resolutionNs: number): string {
+  return `too close to the limit (${formatNs(limitNs)}): at the signal's resolution (${formatNs(resolutionNs)}), the true value lies between ${formatNs(low)} and ${formatNs(high)}`;
+}

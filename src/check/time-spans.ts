@@ -1,0 +1,36 @@
+import { sumBy } from '../collections/lists.ts';
+import { partitionPoint } from '../collections/partition-point.ts';
+import type { TimeSpan } from '../collections/time-span.ts';
+
+/** Joins sorted spans that touch, and drops empty ones. */
+export function mergeSpans(spans: readonly TimeSpan[]): readonly TimeSpan[] {
+  const merged: TimeSpan[] = [];
+  for (const { fromNs, toNs } of spans) {
+    if (toNs <= fromNs) continue;
+    const last = merged.at(-1);
+    if (last?.toNs === fromNs) merged[merged.length - 1] = { fromNs: last.fromNs, toNs };
+    else merged.push({ fromNs, toNs });
+  }
+  return merged;
+}
+
+/** Returns the periods whose value satisfies the predicate. */
+export function spansWhere<Value>(
+  intervals: readonly (TimeSpan & { readonly value: Value })[],
+  predicate: (value: Value) => boolean,
+): readonly TimeSpan[] {
+  return mergeSpans(intervals.filter(({ value }) => predicate(value)));
+}
+
+/** @param spans Sorted and disjoint. */
+export function overlapsAny(spans: readonly TimeSpan[], { fromNs, toNs }: TimeSpan): boolean {
+  return (spans[partitionPoint(spans, (span) => span.toNs > fromNs)]?.fromNs ?? Infinity) < toNs;
+}
+
+export function totalNs(spans: readonly TimeSpan[]): number {
+  return sumBy(spans, ({ fromNs, toNs }) => toNs - fromNs);
+}
+
+export function longestNs(spans: readonly TimeSpan[]): number {
+  return spans.reduce((longest, span) => Math.max(longest, span.toNs - span.fromNs), 0);
+}
