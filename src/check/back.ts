@@ -53,7 +53,7 @@ export function evaluateBack(check: BackCheck, context: CheckContext): CheckFind
     const last = late.at(-1);
     if (missing !== undefined || last === undefined) return missing ?? '';
     const timeoutNs = getSlowestNs(expression, context, ({ probe }) => probe?.timeoutNs ?? 0);
-    const next = last.toNs === toNs && timeoutNs > 0 ? findFaultBoundaryAt(times, toNs) : undefined;
+    const next = last.toNs === toNs && timeoutNs > 0 ? findFaultBoundaryAt(times, toNs)?.edge : undefined;
     if (next === 'start') {
       return 'the next fault may have dropped requests that were still in flight. Test the two faults in separate runs';
     }

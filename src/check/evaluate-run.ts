@@ -110,7 +110,11 @@ export function evaluateRun(
 }
 
 /** Builds the signal histories and times of a run. Reports use the same context. */
-export function createCheckContext(run: RunFile, events: readonly RunEvent[], unloggedEnd?: UnloggedEnd): CheckContext {
+export function createCheckContext(
+  run: Pick<RunFile, 'plan' | 'noFaults'>,
+  events: readonly RunEvent[],
+  unloggedEnd?: UnloggedEnd,
+): CheckContext {
   const observers = new Set(run.plan.observers.map((observer) => observer.id));
   const times = computeRunTimes(run, events, unloggedEnd);
   let routing: RoutingLog | undefined;

@@ -85,15 +85,15 @@ export function evaluateEventually(check: EventuallyCheck, context: CheckContext
 }
 
 /** Returns whether the condition was true just before the boundary, or null if that is not known. */
-function readEarlierValue({ of, expression }: EventuallyCheck, atNs: number, context: CheckContext): boolean | null {
+function readEarlierValue({ expression }: EventuallyCheck, atNs: number, context: CheckContext): boolean | null {
   const { times, histories } = context;
-  if (findFaultBoundaryAt(times, atNs) === undefined) {
+  const boundary = findFaultBoundaryAt(times, atNs);
+  if (boundary === undefined) {
     const { possible } = readMoment(expression, atNs - 1, context);
     return possible.length === 1 && typeof possible[0] === 'boolean' ? possible[0] : null;
   }
   // "Cause before effect": the last samples before a fault starts or ends show the state that it found.
-  const causeNs = Math.min(atNs, (times.steps.get(of.of)?.scheduled?.[of.edge] ?? Infinity) + of.offsetNs);
-  const value = evaluate(expression, (path) => getSignalValueAt(histories.get(path), causeNs - 1));
+  const value = evaluate(expression, (path) => getSignalValueAt(histories.get(path), boundary.beganNs - 1));
   return typeof value === 'boolean' ? value : null;
 }
 

@@ -7,7 +7,7 @@ import { inlineDerivedSignals } from '../scenario/expression/operands.ts';
 import { getEpisodes, getLongest, getTotal, type Bounds } from './bounds/quantities.ts';
 import type { Segment } from './bounds/segments.ts';
 import { getSlowestNs } from './bounds/signal-log.ts';
-import { readMoment, readSegments, readTruth, type Truth } from './bounds/truth.ts';
+import { readAllSegments, readMoment, readSegments, readTruth, type Truth } from './bounds/truth.ts';
 import { explainMissingData, explainMissingValue, type CheckContext } from './check-context.ts';
 import {
   computeFlowConvergence,
@@ -94,7 +94,7 @@ function computeValue(planned: PlannedMeasure, context: CheckContext, clock: Clo
       ? measureStatistic(planned, quantile, segments, context, clock)
       : isCondition
         ? measureCondition(planned, fullWindow, context)
-        : countChanges(segments);
+        : countChanges(readAllSegments(planned.expression, fullWindow, context));
   const status = isCutOff || unknownNs > 0 ? 'partial' : 'exact';
   return { status, ...measured, window: span, notes: [...notes, ...measured.notes] };
 }

@@ -42,6 +42,8 @@ export interface RunTimes {
   readonly skipped: ReadonlyMap<string, string>;
 }
 
+type TimedRun = Pick<RunFile, 'plan' | 'noFaults'>;
+
 const TRUNCATED_LOG_END: UnloggedEnd = {
   reason: 'truncated',
   message: 'the log is truncated: the run was killed',
@@ -52,7 +54,7 @@ const TRUNCATED_LOG_END: UnloggedEnd = {
  * used.
  */
 export function computeRunTimes(
-  run: RunFile,
+  run: TimedRun,
   events: readonly RunEvent[],
   unloggedEnd: UnloggedEnd = TRUNCATED_LOG_END,
 ): RunTimes {
@@ -121,7 +123,7 @@ interface MutableStepTimes {
  * Reads the step times from the step boundary ('edge') events. A step covers all the time in which its faults may have
  * acted: from just before the first was applied until just after the last was removed.
  */
-function getActualStepTimes(run: RunFile, events: readonly RunEvent[], endNs: number): ReadonlyMap<string, StepTimes> {
+function getActualStepTimes(run: TimedRun, events: readonly RunEvent[], endNs: number): ReadonlyMap<string, StepTimes> {
   const keptSteps = new Set(run.plan.steps.filter(({ keep }) => keep).map(({ id }) => id));
   const inProgress = new Map<string, MutableStepTimes>();
   for (const event of events) {
@@ -167,7 +169,7 @@ function findSkippedSteps(events: readonly RunEvent[]): ReadonlyMap<string, stri
 }
 
 /** Returns the skip reason for each step without a fixed start. With `--no-faults`, these steps never start. */
-function findTriggeredSteps(run: RunFile): ReadonlyMap<string, string> {
+function findTriggeredSteps(run: TimedRun): ReadonlyMap<string, string> {
   const triggered = run.plan.steps.filter(({ starts }) => starts !== undefined);
   return new Map(
     triggered.map(({ id, starts }) => [
@@ -179,7 +181,7 @@ function findTriggeredSteps(run: RunFile): ReadonlyMap<string, string> {
   );
 }
 
-function getPlannedStepTimes(run: RunFile, endNs: number, ready: boolean): ReadonlyMap<string, StepTimes> {
+function getPlannedStepTimes(run: TimedRun, endNs: number, ready: boolean): ReadonlyMap<string, StepTimes> {
   const started = run.plan.steps.filter((step) => ready && step.starts === undefined && step.startNs <= endNs);
   return new Map(started.map((step) => [step.id, toPlannedTimes(step, endNs)]));
 }
@@ -206,16 +208,23 @@ export function findNextFaultBoundary(
   return boundaries.filter(({ atNs }) => atNs > afterNs && atNs <= runEndNs).sort((a, b) => a.atNs - b.atNs)[0];
 }
 
-/** Returns whether a fault starts or ends at exactly this time. A start has precedence. */
-export function findFaultBoundaryAt({ steps, endNs }: RunTimes, atNs: number): 'start' | 'end' | undefined {
+export interface FaultBoundary {
+  readonly edge: 'start' | 'end';
+  /** When chaos began to make the change. A step ends only after its faults have been cleared. */
+  readonly beganNs: number;
+}
+
+/** Returns the start or end of a fault at exactly this time. A start has precedence. */
+export function findFaultBoundaryAt({ steps, endNs }: RunTimes, atNs: number): FaultBoundary | undefined {
   const faultSteps = atNs >= endNs ? [] : [...steps.values()].filter(({ active }) => active.length > 0);
   if (faultSteps.some(({ startNs, active }) => startNs === atNs || active.some(({ fromNs }) => fromNs === atNs))) {
-    return 'start';
+    return { edge: 'start', beganNs: atNs };
   }
-  return faultSteps.some(({ active, endNs: stepEndNs }) => {
-    const lastNs = active.at(-1)?.toNs ?? 0;
-    return atNs === lastNs || (atNs === stepEndNs && lastNs <= stepEndNs);
-  })
-    ? 'end'
-    : undefined;
+  const ended = faultSteps.find((step) => {
+    const lastNs = step.active.at(-1)?.toNs ?? 0;
+    return atNs === lastNs || (atNs === step.endNs && lastNs <= atNs);
+  });
+  if (ended === undefined) return undefined;
+  const isKept = atNs > (ended.endNs ?? Infinity);
+  return { edge: 'end', beganNs: isKept ? atNs : Math.min(atNs, ended.scheduled?.end ?? atNs) };
 }

@@ -11,6 +11,8 @@ import { formatNs, formatList } from './format.ts';
 import { formatConditionState } from './format-condition-state.ts';
 import { BUILT_IN_CHECKS } from '../plan/built-in-checks.ts';
 
+const NO_POSITION = { file: '', line: 0, column: 0 };
+
 /**
  * Evaluates the built-in check `settled`, which is a `that` check at the end of the run for each of its conditions. If
  * the run ended early, the check is inconclusive.
@@ -42,7 +44,7 @@ export function evaluateSettled(run: RunFile, events: readonly RunEvent[], conte
   }
   const at = { of: 'run', edge: 'end', offsetNs: 0 } as const;
   const results = settled.map((condition) => {
-    const check = { ...condition, name: condition.text, form: 'that', at, known: null } as const;
+    const check = { ...condition, name: condition.text, form: 'that', at, known: null, position: NO_POSITION } as const;
     return { condition, ...evaluateCheck(check, context) };
   });
   const failed = results.filter(({ outcome }) => outcome === 'fail');

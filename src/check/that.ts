@@ -2,9 +2,10 @@ import { maxOf } from '../collections/lists.ts';
 import type { PlannedCheck } from '../plan/plan.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
 import { describeAggregates } from '../scenario/expression/describe-aggregates.ts';
+import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { getWrittenSignalPaths } from '../scenario/expression/operands.ts';
 import { formatSignalValue } from '../scenario/format-signal-value.ts';
-import { getStalenessNs } from './bounds/signal-log.ts';
+import { findFinalPoll, getSignalTiming, getStalenessNs } from './bounds/signal-log.ts';
 import { readMoment } from './bounds/truth.ts';
 import { explainMissingValue, inconclusiveFinding, type CheckContext, type CheckFinding } from './check-context.ts';
 import type { RunTimes } from './run-times.ts';
@@ -58,7 +59,12 @@ function explainUnsteadyValue(expression: Expression, isMissing: boolean, contex
 /** Explains that the run ended before the signals could show the last start or end of a fault before `atNs`. */
 function explainStaleEnd(expression: Expression, atNs: number, context: CheckContext): string | undefined {
   const afterNs = context.times.endNs - findLastFaultChangeNs(context.times, atNs);
-  const neededNs = getStalenessNs(expression, context);
+  const neededNs = maxOf(
+    getSignalPaths(expression).map((path) => {
+      const { resolutionNs, lagNs } = getSignalTiming(path, context);
+      return Math.max(lagNs, findFinalPoll(path, context) === undefined ? resolutionNs : 0);
+    }),
+  );
   if (afterNs >= neededNs) return undefined;
   return `evaluated only ${formatNs(afterNs)} after the last fault, but its signals lag by up to ${formatNs(neededNs)}: make 'recovery' longer`;
 }

@@ -3,6 +3,7 @@ import type { SourcePosition } from '../errors/chaos-error.ts';
 import type { Plan, PlannedCondition, PlannedTrigger, WindowBoundary } from './plan.ts';
 import { formatDuration } from '../scenario/quantity-format.ts';
 import { formatWindowBoundary } from './describe/format-window-boundary.ts';
+import { LAST_FAULT } from './last-fault.ts';
 import { formatConditions } from './conditions.ts';
 
 /** A construct that is valid, but probably not intended. */
@@ -14,7 +15,7 @@ export interface ScenarioPitfall {
 
 /**
  * Finds checks, end conditions and triggers that wait for a `ready` condition at the start of a fault. That condition
- * is already true then, so they only test the time before the fault.
+ * is already true then, so they only test the time before the fault. Also finds failover checks that outlast their fault.
  */
 export function findPitfalls({ ready, steps, checks }: Plan): readonly ScenarioPitfall[] {
   const readyTerms = new Set(ready.that.flatMap(({ expression }) => splitConjunction(expression)));
@@ -49,6 +50,20 @@ export function findPitfalls({ ready, steps, checks }: Plan): readonly ScenarioP
       position,
       message: `'${check.form}' tests ${text} at ${formatWindowBoundary(from, formatDuration)}, ${formatReason(from.of, from.offsetNs)}`,
       hint: `to test recovery from the fault, use back: ${text}, of: ${from.of}.start, within: …`,
+    });
+  }
+  for (const check of checks) {
+    const isRecovery = check.form === 'back' || (check.form === 'eventually' && isTrueAtReady(check.expression));
+    if (!isRecovery || check.of.edge !== 'start') continue;
+    const faults = steps.filter(({ id }) => faultSteps.has(id));
+    const step = check.of.of === LAST_FAULT ? faults.at(-1) : faults.find(({ id }) => id === check.of.of);
+    if (step === undefined || step.keep === true || step.ends !== undefined) continue;
+    const restNs = step.endNs - step.startNs - check.of.offsetNs;
+    if (restNs <= 0 || restNs > check.withinNs) continue;
+    pitfalls.push({
+      position: check.position,
+      message: `'within' (${formatDuration(check.withinNs)}) outlasts step '${step.id}', so the check is inconclusive if ${check.text} recovers only when the fault ends`,
+      hint: `to test a failover, make the step longer than 'within'; to test the recovery after the fault, use of: ${step.id}.end`,
     });
   }
   for (const [index, { id, position, starts, ends }] of steps.entries()) {

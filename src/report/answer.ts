@@ -6,6 +6,7 @@ import { evaluate } from '../scenario/expression/evaluate.ts';
 import { fromBounds, type PartialValue } from '../scenario/expression/partial-value.ts';
 import { DISPLAY_UNITS } from '../scenario/format-signal-value.ts';
 import { formatMeasure } from './format-values.ts';
+import type { ReportMeasure } from './report.ts';
 
 type AnswerMeasure = RunResult['measures'][number];
 type MeasuresByPath = ReadonlyMap<string, AnswerMeasure>;
@@ -81,7 +82,7 @@ function isPhysicalUnit(unit: string): boolean {
 }
 
 /** Returns true if the measure covers a window with unknown periods, so that the true value may be higher. */
-function isLowerBound({ form, status }: AnswerMeasure): boolean {
+export function isLowerBound({ form, status }: Pick<ReportMeasure, 'form' | 'status'>): boolean {
   return status === 'partial' && (form === 'time' || form === 'longest' || form === 'count');
 }
 

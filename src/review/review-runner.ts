@@ -1,3 +1,4 @@
+import type { SignalLog } from '../check/bounds/signal-log.ts';
 import type { RunEvent } from '../events/events.ts';
 import type { Report } from '../report/report.ts';
 import type { Side } from './sides.ts';
@@ -15,6 +16,7 @@ export interface ScenarioDraft extends YamlSection {
 export interface ReviewRun {
   readonly report: Report;
   readonly events: readonly RunEvent[];
+  readonly signals: SignalLog;
   /** Keeps the run in the review's directory, and returns the relative path of its report. */
   keep(name: string): string;
 }

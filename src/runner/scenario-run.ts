@@ -1,3 +1,4 @@
+import { isLowerBound } from '../report/answer.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { Report, ReportCheck, ReportMeasure } from '../report/report.ts';
 import { renderFailureSummary } from '../report/terminal-details.ts';
@@ -32,7 +33,7 @@ export interface ScenarioRun extends Pick<Report, 'verdict' | 'checks' | 'measur
  * @param cwd the base of the paths in the summary
  */
 export function toScenarioRun(
-  { report, result, directory }: Pick<FinishedRun, 'report' | 'result' | 'directory'>,
+  { report, directory }: Pick<FinishedRun, 'report' | 'directory'>,
   cwd: string,
 ): ScenarioRun {
   const { verdict, checks, measures } = report;
@@ -52,11 +53,7 @@ export function toScenarioRun(
     directory,
     reportPath,
     check: (name) => findByName('check', name, checks),
-    measure: (name) => {
-      const measure = findByName('measure', name, measures);
-      const isPartlyUnknown = result.measures.some((item) => item.name === name && item.unknownNs > 0);
-      return toNumericValue(measure, isPartlyUnknown);
-    },
+    measure: (name) => toNumericValue(findByName('measure', name, measures)),
   };
 }
 
@@ -73,8 +70,8 @@ function unknownNameError(noun: string, name: string, items: readonly { readonly
  * Returns the value of a measure as a number. Throws if it is unknown, because `null < limit` would be true in the
  * caller's assertion.
  */
-function toNumericValue({ name, value, notes }: ReportMeasure, isPartlyUnknown: boolean): number {
-  if (value === null || isPartlyUnknown) {
+function toNumericValue({ name, form, value, status, notes }: ReportMeasure): number {
+  if (value === null || isLowerBound({ form, status })) {
     throw new ChaosError('not-found', `the value of the measure '${name}' is unknown: ${notes.join('; ')}`);
   }
   if (typeof value === 'number') return value;

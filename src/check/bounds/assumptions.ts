@@ -3,6 +3,7 @@
  * them. docs/concepts/verdicts.md explains each one under the same name. No other code may tolerate missing data.
  */
 import type { TimeSpan } from '../../collections/time-span.ts';
+import type { FaultBoundary } from '../run-times.ts';
 import type { SignalTiming } from './signal-log.ts';
 
 /** A change of one signal. The new value began at some time from `earliestNs` to `latestNs`. */
@@ -26,6 +27,8 @@ export interface ReadWindow extends TimeSpan {
 
 /** "Regular samples": the interval between two samples differs from the resolution by at most this ratio. */
 const JITTER_RATIO = 0.01;
+/** The time that chaos needs to apply or clear a link fault, and that the kernel needs to report the result. */
+const REACTION_NS = 10e6;
 
 /**
  * "One change per sample": a signal changes at most once between two samples. Returns the earliest time of a change
@@ -63,18 +66,28 @@ export function excuseEdges(
   changes: readonly SignalChange[],
   timing: SignalTiming,
   window: ReadWindow,
-  endsAtFault: boolean,
+  faults: Readonly<Record<'first' | 'last', FaultBoundary | undefined>>,
 ): readonly SignalChange[] {
   const inner = withoutFaultMargins(window, timing);
   // "Requests belong to their send time": only the requests that were sent in a window describe it.
   const intervalNs = timing.average === undefined ? timing.probe?.intervalNs : undefined;
+  // "Immediate reactions": a state that ends or begins this close to a fault boundary lies on its other side.
+  const isEventTimed = timing.probe === undefined && timing.resolutionNs <= REACTION_NS;
+  const reactionNs = faults.first === undefined ? 0 : Math.min(timing.resolutionNs, REACTION_NS);
+  const firstChange = changes.find(({ atNs }) => atNs > inner.fromNs);
+  const endsEarlierState = (change: SignalChange): boolean =>
+    change === firstChange && change.latestNs < Math.min(inner.fromNs + (intervalNs ?? reactionNs), window.toNs);
   // "Cause before effect": a change that was first seen after a fault started did not happen before it.
-  const ignoresLaterSamples = endsAtFault || intervalNs !== undefined;
-  const first = changes.find(({ atNs }) => atNs > inner.fromNs);
+  const ignoresLaterSamples = faults.last?.edge === 'start' || intervalNs !== undefined;
+  const laterFromNs =
+    faults.last !== undefined && isEventTimed
+      ? Math.max(faults.last.beganNs, window.toNs - REACTION_NS)
+      : ignoresLaterSamples
+        ? window.toNs
+        : Infinity;
   return changes.flatMap((change) => {
-    if (change.earliestNs >= inner.toNs || (ignoresLaterSamples && change.sampledNs >= window.toNs)) return [];
-    const isFirstRequest = change === first && change.atNs - (intervalNs ?? 0) < inner.fromNs;
-    const isInitial = change.latestNs <= inner.fromNs || (isFirstRequest && change.latestNs < window.toNs);
+    if (change.earliestNs >= inner.toNs || change.sampledNs >= laterFromNs) return [];
+    const isInitial = change.latestNs <= inner.fromNs || endsEarlierState(change);
     return isInitial && change.atNs > window.fromNs ? toExactChange(change.path, change.value, window.fromNs) : change;
   });
 }

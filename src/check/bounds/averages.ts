@@ -1,8 +1,11 @@
 import { maxOf, sumBy } from '../../collections/lists.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
+import type { ProbeSecond } from '../../events/events.ts';
+import { decodeDelays } from '../../probe/packets/delay-samples.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';
+import { NS_PER_S } from '../../scenario/units.ts';
 import { collectRequests } from '../probe-log.ts';
-import { getSignalOwner, getSignalValueAt, listLoggedValues } from '../signal-history.ts';
+import { getSignalOwner, listLoggedValues, type SignalHistory } from '../signal-history.ts';
 import { toExactChange, type SignalChange } from './assumptions.ts';
 import type { SignalLog, SignalTiming } from './signal-log.ts';
 
@@ -41,12 +44,66 @@ export function readAverageChanges(
   const inner = firstNs < lastNs ? listValues(firstNs, lastNs) : [];
   const values = [[fromNs, head] as const, ...inner, ...(firstNs <= lastNs ? [[lastNs, tail] as const] : [])];
   // "Requests belong to their send time": the last request of a second stands for the time until the next request.
-  const overlapNs = probe !== undefined && 2 * probe.intervalNs < overNs ? probe.intervalNs : 0;
-  return values.map(([startNs, value], i) => {
+  const overlapNs = Math.min(probe?.intervalNs ?? 0, overNs / 2 - 1);
+  const changes = values.map(([startNs, value], i) => {
     if (i === 0) return toExactChange(path, value, fromNs);
     const shiftNs = overlapNs * (Number(value === null) - Number(values[i - 1]?.[1] === null));
     return toExactChange(path, value, Math.max(fromNs, Math.max(startNs, firstNs) + shiftNs));
   });
+  return withCrossingSlots(changes, path, { fromNs, toNs }, probe?.intervalNs ?? 0, log);
+}
+
+/**
+ * At high rates, the log groups packets into slots, and the first and last second lack the slots that cross the edges
+ * of the window. Adds the values that these seconds would have with those slots as possibilities.
+ */
+function withCrossingSlots(
+  changes: readonly SignalChange[],
+  path: string,
+  { fromNs, toNs }: TimeSpan,
+  intervalNs: number,
+  log: SignalLog,
+): readonly SignalChange[] {
+  const probe = getSignalOwner(path);
+  const slotNs = log.probes.seconds.get(probe)?.find(({ delaySlotNs }) => delaySlotNs)?.delaySlotNs;
+  const [first, ...rest] = changes;
+  if (slotNs === undefined || first === undefined) return changes;
+  const hasLoss = (span: TimeSpan): boolean =>
+    listLoggedValues(log.histories.get(`${probe}.answered`), span).some(([, value]) => value === false);
+  const widen = (startNs: number): SignalValue =>
+    summarizeRequests(path, { fromNs: startNs, toNs: startNs + NS_PER_S + slotNs }, log) ?? null;
+  const isLoss = path.endsWith('.loss');
+  const isHeadExact = isLoss && !hasLoss({ fromNs: fromNs + intervalNs, toNs: fromNs + slotNs });
+  const head = [
+    toExactChange(path, widen(fromNs - slotNs), -Infinity),
+    { ...first, latestNs: Math.min(fromNs + slotNs, rest[0]?.atNs ?? Infinity) },
+  ];
+  const endsWithLoss = hasLoss({ fromNs: toNs - slotNs, toNs });
+  const tail = { ...toExactChange(path, widen(toNs - NS_PER_S), toNs), earliestNs: toNs - slotNs };
+  return [
+    ...(isHeadExact ? [first] : head),
+    ...rest,
+    ...(endsWithLoss ? [{ ...tail, sampledNs: toNs - 1 }] : isLoss ? [] : [tail]),
+  ];
+}
+
+/** Returns the history of a slow probe's per-second signal, with each value dated from the request that it describes. */
+export function dateByRequest(path: string, log: SignalLog): SignalHistory | undefined {
+  const history = log.histories.get(path);
+  const seconds = (log.probes.seconds.get(getSignalOwner(path)) ?? []).filter(({ sent }) => sent > 0);
+  const getSentNs = (second: ProbeSecond): number =>
+    second.since + (decodeDelays(second.delays ?? '', second)[0]?.offsetNs ?? 0);
+  const byStart = new Map(seconds.map((second) => [second.since, second]));
+  const entries = listLoggedValues(history, { fromNs: -Infinity, toNs: Infinity }).map(([loggedNs, value]) => {
+    const second = byStart.get(loggedNs - NS_PER_S);
+    return [second === undefined ? loggedNs - NS_PER_S : getSentNs(second), value] as const;
+  });
+  // The last second of a run is incomplete, so the signal has no value for it.
+  const lastNs = seconds.slice(-3).map(getSentNs).findLast((ns) => ns < log.times.endNs) ?? -Infinity;
+  const last = summarizeRequests(path, { fromNs: lastNs, toNs: lastNs + 1 }, log);
+  const [loggedNs = -Infinity, loggedValue] = entries.at(-1) ?? [];
+  if (last !== undefined && lastNs > loggedNs && last !== loggedValue) entries.push([lastNs, last]);
+  return history && { ...history, fromNs: entries.map(([ns]) => ns), values: entries.map(([, value]) => value) };
 }
 
 /**
@@ -61,14 +118,8 @@ export function summarizeRequests(
   const probe = getSignalOwner(path);
   const seconds = probes.seconds.get(probe);
   if (seconds?.[0]?.delays === undefined || path.endsWith('.writes')) return undefined;
-  const answered = histories.get(`${probe}.answered`);
-  if (listLoggedValues(answered, span).some(([, value]) => value === null)) return null;
-  const { delayCounts, lostCount, excludedSlotNs } = collectRequests(seconds, span);
-  // The slots that cross the ends of the span are left out, which must not hide a loss.
-  const hidesLoss = [span.fromNs, span.toNs - excludedSlotNs].some((fromNs) =>
-    listLoggedValues(answered, { fromNs, toNs: fromNs + excludedSlotNs }).some(([atNs]) => atNs > fromNs),
-  );
-  if (hidesLoss && lostCount === 0 && getSignalValueAt(answered, span.fromNs) === true) return undefined;
+  if (listLoggedValues(histories.get(`${probe}.answered`), span).some(([, value]) => value === null)) return null;
+  const { delayCounts, lostCount } = collectRequests(seconds, span);
   const answeredCount = sumBy([...delayCounts.values()], (count) => count);
   if (path.endsWith('.loss')) return answeredCount + lostCount === 0 ? null : lostCount / (answeredCount + lostCount);
   if (answeredCount === 0) return null;

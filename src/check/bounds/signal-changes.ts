@@ -3,8 +3,8 @@ import type { TimeSpan } from '../../collections/time-span.ts';
 import { findFaultBoundaryAt } from '../run-times.ts';
 import { findLastChangeIndex, getSignalOwner, listLoggedValues } from '../signal-history.ts';
 import { getEarliestChangeNs, toExactChange, type SignalChange } from './assumptions.ts';
-import { readAverageChanges, summarizeRequests } from './averages.ts';
-import { getSignalTiming, type SignalLog, type SignalTiming } from './signal-log.ts';
+import { dateByRequest, readAverageChanges, summarizeRequests } from './averages.ts';
+import { findFinalPoll, getSignalTiming, type SignalLog, type SignalTiming } from './signal-log.ts';
 
 /** Returns the changes of a signal that can affect a window, in order. The first one gives the initial value. */
 export function readChanges(path: string, window: TimeSpan, log: SignalLog): readonly SignalChange[] {
@@ -38,10 +38,11 @@ export function readChangesAt(path: string, atNs: number, log: SignalLog): reado
 function readSampledChanges(path: string, window: TimeSpan, reachNs: number, log: SignalLog): SignalChange[] {
   const { endNs } = log.times;
   const polls = log.sources.get(getSignalOwner(path))?.polls ?? [];
-  const finalPoll = polls.find(({ since }) => since >= endNs);
+  const finalPoll = findFinalPoll(path, log);
+  const history = getSignalTiming(path, log).isSingleRequest === true ? dateByRequest(path, log) : log.histories.get(path);
   const toNs = Math.max(window.toNs + reachNs, window.toNs >= endNs ? (finalPoll?.t ?? 0) + 1 : 0);
   let previousNs = -Infinity;
-  return listLoggedValues(log.histories.get(path), { fromNs: window.fromNs, toNs }).flatMap(([loggedNs, value]) => {
+  return listLoggedValues(history, { fromNs: window.fromNs, toNs }).flatMap(([loggedNs, value]) => {
     // The poll after the end of the observation stands for the end itself.
     const atNs = loggedNs <= (finalPoll?.t ?? -Infinity) ? Math.min(loggedNs, endNs) : loggedNs;
     // A source that is shut down afterwards has missed nothing.
@@ -68,7 +69,7 @@ function findInFlightStartNs(
   const { fromNs = [], values = [] } = histories.get(`${probe.id}.answered`) ?? histories.get(`${probe.id}.ok`) ?? {};
   const index = findLastChangeIndex(fromNs, toNs - 1);
   const changedNs = fromNs[index] ?? -Infinity;
-  if (values[index] === (boundary === 'end') && changedNs >= toNs - probe.timeoutNs) {
+  if (values[index] === (boundary.edge === 'end') && changedNs >= toNs - probe.timeoutNs) {
     return changedNs - (average?.overNs ?? (resolutionNs > probe.intervalNs ? resolutionNs : 0));
   }
   // A signal that is coarser than the requests, such as a ledger's `outage`, is dated from the last good request.

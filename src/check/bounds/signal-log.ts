@@ -37,6 +37,8 @@ export interface SignalTiming {
   readonly probe?: { readonly id: string; readonly timeoutNs: number; readonly intervalNs: number } | undefined;
   /** Set if each value describes a period of `overNs`. The value is logged `loggedAfterNs` after that period starts. */
   readonly average?: { readonly overNs: number; readonly loggedAfterNs: number } | undefined;
+  /** Whether a per-second signal describes a single request, because its probe sends at most one a second. */
+  readonly isSingleRequest?: boolean;
 }
 
 export function listSignalSources(
@@ -70,12 +72,15 @@ export function getSignalTiming(path: string, { histories, sources }: SignalLog)
     return { resolutionNs, lagNs: 0, average: isRate ? { overNs: resolutionNs, loggedAfterNs: 0 } : undefined };
   }
   const intervalNs = histories.get(`${id}.answered`)?.declared?.resolutionNs ?? resolutionNs;
+  const isPerSecond = PER_SECOND_SIGNAL.test(name);
+  const isSingleRequest = isPerSecond && name !== '.writes' && intervalNs >= NS_PER_S;
   return {
     resolutionNs,
     // All signals of a matrix are computed from the `ok` of its pairs.
     lagNs: name === '.ok' || kind === 'matrix' ? probe.okWindowNs : 0,
     probe: { id, timeoutNs: probe.timeoutNs, intervalNs },
-    average: PER_SECOND_SIGNAL.test(name) ? { overNs: NS_PER_S, loggedAfterNs: NS_PER_S } : undefined,
+    average: isPerSecond && !isSingleRequest ? { overNs: NS_PER_S, loggedAfterNs: NS_PER_S } : undefined,
+    isSingleRequest,
   };
 }
 
@@ -91,4 +96,9 @@ export function getSlowestNs(
 /** Returns how long an expression can still show its old value after a change, such as the start of a fault. */
 export function getStalenessNs(expression: Expression, log: SignalLog): number {
   return getSlowestNs(expression, log, ({ resolutionNs, lagNs }) => Math.max(resolutionNs, lagNs));
+}
+
+/** Returns the extra poll with which the observation of a signal ended, if there was one. */
+export function findFinalPoll(path: string, { sources, times }: SignalLog): SignalSource['polls'][number] | undefined {
+  return sources.get(getSignalOwner(path))?.polls.find(({ since }) => since >= times.endNs);
 }

@@ -59,9 +59,15 @@ export function readTruth(expression: Expression, wanted: boolean, window: ReadW
   return { must, may, seen, unknown, doubts: subtract(may, must).map(describeDoubt) };
 }
 
-/** Returns the possible values of any expression in a window. */
+/** Returns the possible values of any expression in a window, without the states that only touch its edges. */
 export function readSegments(expression: Expression, window: TimeSpan, log: SignalLog): readonly Segment[] {
   return read(expression, window, log).lenientSegments;
+}
+
+/** Like `readSegments`, but includes the states at the edges. A change from such a state belongs to the window. */
+export function readAllSegments(expression: Expression, window: TimeSpan, log: SignalLog): readonly Segment[] {
+  const changes = getSampledPaths(expression).flatMap((path) => readChanges(path, window, log));
+  return toSegments(expression, toSamples(changes, log.histories), window, log.times.endNs);
 }
 
 /** Returns the sampled values of one signal. It is null wherever the signal may have had any value. */
@@ -70,8 +76,7 @@ export function readSignal(
   window: TimeSpan,
   log: SignalLog,
 ): readonly (TimeSpan & { readonly value: SignalValue })[] {
-  const samples = toSamples(readChanges(path, window, log), log.histories);
-  const intervals = toSegments({ type: 'signal', path, offset: 0, length: 0 }, samples, window, log.times.endNs)
+  const intervals = readAllSegments({ type: 'signal', path, offset: 0, length: 0 }, window, log)
     .map(({ fromNs, seen, possible }) => ({ fromNs, value: possible.includes(null) ? null : seen }))
     .filter(({ value }, i, all) => i === 0 || value !== all[i - 1]?.value);
   return intervals.map((interval, i) => ({ ...interval, toNs: intervals[i + 1]?.fromNs ?? window.toNs }));
@@ -102,10 +107,10 @@ interface Reading {
 }
 
 function read(expression: Expression, window: ReadWindow, log: SignalLog): Reading {
-  const endsAtFault = findFaultBoundaryAt(log.times, window.toNs) === 'start';
+  const [first, last] = [window.fromNs, window.toNs].map((atNs) => findFaultBoundaryAt(log.times, atNs));
   const tracks = getSampledPaths(expression).map((path) => {
     const strict = readChanges(path, window, log);
-    return { strict, lenient: excuseEdges(strict, getSignalTiming(path, log), window, endsAtFault) };
+    return { strict, lenient: excuseEdges(strict, getSignalTiming(path, log), window, { first, last }) };
   });
   const evaluate = (changes: readonly SignalChange[]): Omit<Reading, 'lenientSegments'> => {
     const samples = toSamples(changes, log.histories);

@@ -9,6 +9,8 @@ import type { TargetMachine } from '../../runner/read/read-lab.ts';
 import { findReportPath, removeRun } from '../../runner/run-directory.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import { readScenario } from '../../scenario/read-scenario.ts';
+import { withoutAbsences } from '../../check/signal-history.ts';
+import { createCheckContext } from '../../check/evaluate-run.ts';
 import { expandSweep } from '../../scenario/sweep.ts';
 import { formatScenarioYaml } from '../../scenario/write-scenario.ts';
 import { toScenarioPath, type ResultsDirectory } from '../trials/results-directory.ts';
@@ -68,10 +70,12 @@ export class ReviewRuns implements ReviewRunner {
     this.#maxActiveCount = batch.countSlots(estimateDemand(request.plan)) + 1;
     const { result, directory: runDirectory } = await batch.execute({ ...request, isTrial: true });
     const eventsFile = findEventsFile(runDirectory);
+    const events = eventsFile === undefined ? [] : readEventsFile(eventsFile).records;
     const state = { isKept: false };
     const value = read({
       report: result.report,
-      events: eventsFile === undefined ? [] : readEventsFile(eventsFile).records,
+      events,
+      signals: createCheckContext({ plan: request.plan, noFaults: false }, withoutAbsences(events)),
       keep(name) {
         state.isKept = true;
         return relative(directory.path, findReportPath(batch.keep(runDirectory, name)));

@@ -1,4 +1,3 @@
-import type { SignalValue } from '../../scenario/expression/ast.ts';
 import type { YamlSection } from '../review-runner.ts';
 
 /** A condition that a healthy lab meets, on one side. A review measures how long it is violated. */
@@ -17,7 +16,8 @@ export interface Indicator {
   /** Set for a flow of large packets. */
   readonly packetBytes?: number | undefined;
   readonly signal: string;
-  readonly condition: IndicatorCondition;
+  /** The rest of the condition after the signal, such as '>= 1'. Absent if the signal itself must be true. */
+  readonly comparison?: string;
   readonly resolutionMs: number;
   /** The share of the time for which it is violated even without failures, such as on a lossy link. */
   readonly backgroundRatio?: number | undefined;
@@ -26,28 +26,13 @@ export interface Indicator {
   readonly probes?: YamlSection;
 }
 
-export type IndicatorCondition =
-  | { readonly is: readonly SignalValue[] }
-  | { readonly isNot: string }
-  | { readonly atLeast: number }
-  | { readonly atMost: number };
-
 export function getIndicatorKey({ subject, problem }: Indicator): string {
   return `${subject} is ${problem}`;
 }
 
-export function isMet(condition: IndicatorCondition, value: NonNullable<SignalValue>): boolean {
-  if ('is' in condition) return condition.is.includes(value);
-  if ('isNot' in condition) return value !== condition.isNot;
-  return 'atLeast' in condition ? Number(value) >= condition.atLeast : Number(value) <= condition.atMost;
-}
-
 /** Returns the condition in the scenario language. */
-export function formatCondition({ signal, condition }: Indicator): string {
-  if ('isNot' in condition) return `${signal} != ${JSON.stringify(condition.isNot)}`;
-  if ('atLeast' in condition) return `${signal} >= ${condition.atLeast}`;
-  if ('atMost' in condition) return `${signal} <= ${condition.atMost}`;
-  return condition.is[0] === true ? signal : `${signal} in ${JSON.stringify(condition.is)}`;
+export function formatCondition({ signal, comparison }: Indicator): string {
+  return comparison === undefined ? signal : `${signal} ${comparison}`;
 }
 
 /** Returns the `observe` and `probes` sections that these indicators need. */

@@ -82,7 +82,6 @@ function listDatabaseIndicators(
       problem: `unreachable from ${name}`,
       nodes: [name],
       signal: `database.reachable${i + 1}`,
-      condition: { is: [true] },
     })),
   ];
 }
@@ -95,7 +94,7 @@ function expectExactlyOne(
 ): readonly Indicator[] {
   const shared = { ...common, type: 'service', nodes: [], signal } as const;
   return [
-    { ...shared, problem: none, condition: { atLeast: 1 } },
-    { ...shared, problem: several, condition: { atMost: 1 } },
+    { ...shared, problem: none, comparison: '>= 1' },
+    { ...shared, problem: several, comparison: '<= 1' },
   ];
 }

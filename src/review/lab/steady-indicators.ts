@@ -56,7 +56,14 @@ function listSessions({ surveys, match }: SurveyedLabs, side: Side): readonly In
       const isObserved = surveys.old.signals.has(getSignal('old')) && surveys.new.signals.has(getSignal('new'));
       if (!isObserved || isUp('old') === isUp('new')) return [];
       const subject = `the ${name} between ${from?.name} and ${to?.name}`;
-      return { ...COMMON, subject, problem: 'down', signal: getSignal(side), condition: { is: up }, observe };
+      return {
+        ...COMMON,
+        subject,
+        problem: 'down',
+        signal: getSignal(side),
+        comparison: `in ${JSON.stringify(up)}`,
+        observe,
+      };
     });
     // Sessions between loopback addresses have no signal of their own.
     return changed.length > 0 ? changed : expectSameCount({ surveys, match }, `${id}.sessions`, plural, observe);
@@ -69,7 +76,7 @@ function listReplication(labs: SurveyedLabs): readonly Indicator[] {
   const signal = 'database.in-sync';
   const [before, after] = [labs.surveys.old.signals.get(signal), labs.surveys.new.signals.get(signal)];
   if (before === undefined || after === undefined || (before === true) === (after === true)) return members;
-  const replica = { subject: 'a database replica', problem: 'out of sync', condition: { is: [true] } };
+  const replica = { subject: 'a database replica', problem: 'out of sync' };
   // The service indicators provide the observer.
   return [...members, { ...COMMON, ...replica, signal }];
 }
@@ -85,7 +92,7 @@ function expectSameCount(
   const hasFewer = typeof before === 'number' && typeof after === 'number' && after < before;
   if (!hasFewer || [...match.nodes, ...match.links].some(({ names }) => names.new === undefined)) return [];
   const subject = `the number of ${things}`;
-  return [{ ...COMMON, subject, problem: `below ${before}`, signal, condition: { atLeast: before }, observe }];
+  return [{ ...COMMON, subject, problem: `below ${before}`, signal, comparison: `>= ${before}`, observe }];
 }
 
 function listLostRoutes({ routeDifferences }: SurveyedLabs, side: Side): readonly Indicator[] {
@@ -98,7 +105,7 @@ function listLostRoutes({ routeDifferences }: SurveyedLabs, side: Side): readonl
     subject: `the route from ${node.name} to ${prefix}`,
     problem: 'missing',
     signal: instancePath('fib.via', node.names[side] ?? '', prefix),
-    condition: { isNot: 'none' },
+    comparison: '!= "none"',
     observe,
   }));
 }
@@ -110,7 +117,7 @@ function listRoles({ surveys, match, virtualAddresses }: SurveyedLabs, side: Sid
     ...COMMON,
     type: 'role',
     signal,
-    condition: { isNot: node.names[side] ?? '' },
+    comparison: `!= ${JSON.stringify(node.names[side] ?? '')}`,
   });
   const masters = virtualAddresses.flatMap((address, index) => {
     const senders = surveys.new.vrrpGroups.filter(({ addresses }) => addresses.includes(address));

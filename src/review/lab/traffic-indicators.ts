@@ -112,5 +112,5 @@ function listPings(side: Side, traffic: TrafficEndpoints, rate: number): readonl
 }
 
 function createFlow(subject: string, resolutionMs: number): Omit<Indicator, 'nodes' | 'signal'> {
-  return { subject, problem: 'lost', type: 'traffic', condition: { is: [true] }, resolutionMs };
+  return { subject, problem: 'lost', type: 'traffic', resolutionMs };
 }

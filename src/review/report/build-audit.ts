@@ -157,7 +157,7 @@ function findSteadyGap({ reviewCase: { samples } }: ScheduledCase): string | und
 }
 
 function isDuplicateAddress({ indicator }: ValueReading['of']): boolean {
-  return indicator !== undefined && indicator.signal.endsWith('.holders') && 'atMost' in indicator.condition;
+  return indicator !== undefined && indicator.signal.endsWith('.holders') && indicator.comparison === '<= 1';
 }
 
 function listCutKeys({ scheduled }: Assessment): readonly string[] {

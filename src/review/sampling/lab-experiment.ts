@@ -1,9 +1,5 @@
-import {
-  buildSignalHistories,
-  getSignalValueAt,
-  withoutAbsences,
-  type SignalHistories,
-} from '../../check/signal-history.ts';
+import type { SignalLog } from '../../check/bounds/signal-log.ts';
+import { getSignalValueAt } from '../../check/signal-history.ts';
 import { maxOf } from '../../collections/lists.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { formatMs } from '../../report/format-values.ts';
@@ -138,9 +134,9 @@ export class LabExperiment {
   }
 
   readSteady(run: ReviewRun): SampleContent {
-    const histories = this.#readHistories(run);
+    const { signals } = run;
     const window = { phase: 'steady', fromMs: 0, toMs: STEADY_MS, originMs: 0 } as const;
-    const outages = this.#indicators.flatMap((indicator) => readOutage(histories, indicator, window) ?? []);
+    const outages = this.#indicators.flatMap((indicator) => readOutage(signals, indicator, window) ?? []);
     return readUnusableRun(run.report) ?? { readings: toReadings([...outages, ...readChecks(run.report)]) };
   }
 
@@ -151,26 +147,26 @@ export class LabExperiment {
     if (!isAlone && run.report.verdict.outcome !== 'pass') return failures.map(() => undefined);
     const unusable = readUnusableRun(run.report);
     if (unusable !== undefined) return failures.map(() => ({ ...unusable, isRestored: false, wasFresh: true }));
-    const histories = this.#readHistories(run);
+    const { signals } = run;
     const starts = this.#listStarts(failures);
     return failures.map(({ failure }, index) => {
       const startMs = starts[index] ?? 0;
-      const flaw = this.#findFlaw(histories, startMs);
+      const flaw = this.#findFlaw(signals, startMs);
       if (flaw !== undefined)
         return isAlone ? { ...createUnreadySample(flaw), isRestored: false, wasFresh: true } : undefined;
-      const outages = this.#readOutages(histories, failure, startMs);
-      const detail = findStateChange(histories, startMs + this.#timing.holdMs + this.#timing.recoveryMs);
+      const outages = this.#readOutages(signals, failure, startMs);
+      const detail = findStateChange(signals, startMs + this.#timing.holdMs + this.#timing.recoveryMs);
       const isRestored = detail === undefined;
       const leftovers = isRestored ? [] : [{ of: NOT_RESTORED, value: 1, detail }];
       const checks = isAlone ? readChecks(run.report) : [];
       const wasFresh =
-        index === 0 || getSignalValueAt(histories.get('state.unchanged'), (startMs - 1) * NS_PER_MS) === true;
+        index === 0 || getSignalValueAt(signals.histories.get('state.unchanged'), (startMs - 1) * NS_PER_MS) === true;
       const readings = toReadings([...outages, ...leftovers, ...checks]);
       return { readings, estimates: toReadings(this.#estimateOutages(failure, outages)), isRestored, wasFresh };
     });
   }
 
-  #readOutages(histories: SignalHistories, failure: LabFailure, originMs: number): readonly ValueReading[] {
+  #readOutages(signals: SignalLog, failure: LabFailure, originMs: number): readonly ValueReading[] {
     const endMs = originMs + this.#timing.holdMs;
     const during = { phase: 'failure', fromMs: originMs, toMs: endMs, originMs } as const;
     const after = { phase: 'recovery', fromMs: endMs, toMs: endMs + this.#timing.recoveryMs, originMs } as const;
@@ -178,10 +174,10 @@ export class LabExperiment {
     return this.#indicators.flatMap((indicator) => {
       // A node that is powered off is unreachable in any lab.
       const isStopped = indicator.nodes.some((node) => stopped.includes(node));
-      const outage = isStopped ? undefined : readOutage(histories, indicator, during);
+      const outage = isStopped ? undefined : readOutage(signals, indicator, during);
       const leastMs = isStopped ? BOOT_RESOLUTION_MS : outage?.value === Infinity ? ARP_RESOLUTION_MS : 0;
       const recovery = readOutage(
-        histories,
+        signals,
         { ...indicator, resolutionMs: Math.max(indicator.resolutionMs, leastMs) },
         after,
       );
@@ -215,17 +211,21 @@ export class LabExperiment {
     });
   }
 
-  #findFlaw(histories: SignalHistories, startMs: number): string | undefined {
+  #findFlaw(signals: SignalLog, startMs: number): string | undefined {
     const toMs = startMs - IN_FLIGHT_MS;
     const window = { phase: 'steady', fromMs: toMs - QUIET_MS, toMs, originMs: 0 } as const;
     const reading = this.#indicators
-      .flatMap((indicator) => readOutage(histories, indicator, window) ?? [])
+      .flatMap((indicator) => readOutage(signals, indicator, window) ?? [])
       .find(({ of, value }) => of.indicator?.backgroundRatio === undefined || !Number.isFinite(value));
     if (reading !== undefined) {
       return `${reading.of.subject} was ${reading.value === null ? 'unknown' : reading.of.problem} before the failure`;
     }
-    const isQuiet = [window.fromMs, startMs - 1].every((atMs) => findStateChange(histories, atMs) === undefined);
+    const isQuiet = [window.fromMs, startMs - 1].every((atMs) => findStateChange(signals, atMs) === undefined);
     return isQuiet ? undefined : 'routes or roles still changed before the failure';
+  }
+
+  #listObservers(): ReadonlySet<string> {
+    return new Set([this.#stateObservers, collectWatches(this.#indicators).observe].flatMap(Object.keys));
   }
 
   #listStarts(failures: readonly TimedFailure[]): readonly number[] {
@@ -237,18 +237,10 @@ export class LabExperiment {
       return startMs;
     });
   }
-
-  #readHistories({ events }: ReviewRun): SignalHistories {
-    return buildSignalHistories(withoutAbsences(events), this.#listObservers());
-  }
-
-  #listObservers(): ReadonlySet<string> {
-    return new Set([this.#stateObservers, collectWatches(this.#indicators).observe].flatMap(Object.keys));
-  }
 }
 
 /** Describes how the lab differs from its initial state. Returns undefined if it does not. */
-function findStateChange(histories: SignalHistories, atMs: number): string | undefined {
+function findStateChange({ histories }: SignalLog, atMs: number): string | undefined {
   const atNs = atMs * NS_PER_MS;
   const [role] = [...histories.values()].flatMap((history) => {
     if (!STATE_SIGNAL.test(history.name)) return [];

@@ -1,11 +1,14 @@
 import { formatFailureSentence } from '../../check/failure-sentence.ts';
 import { explainUnusable, isUsable } from '../../check/is-usable.ts';
-import { findLastChangeIndex, type SignalHistories } from '../../check/signal-history.ts';
+import type { SignalLog } from '../../check/bounds/signal-log.ts';
+import { readTruth } from '../../check/bounds/truth.ts';
+import { totalNs } from '../../check/time-spans.ts';
+import { parseExpression } from '../../scenario/expression/parse.ts';
 import { sumBy } from '../../collections/lists.ts';
 import { getClaims } from '../../report/report-claims.ts';
 import type { Report } from '../../report/report.ts';
 import { NS_PER_MS } from '../../scenario/units.ts';
-import { getIndicatorKey, isMet, type Indicator } from '../lab/indicators.ts';
+import { formatCondition, getIndicatorKey, type Indicator } from '../lab/indicators.ts';
 import {
   createEvent,
   toReadings,
@@ -32,14 +35,10 @@ const MAX_SPANS = 40;
 const NOT_READY = createEvent('the lab', 'not ready');
 
 /** Measures how long an indicator was violated. Returns undefined if it was met all the time. */
-export function readOutage(
-  histories: SignalHistories,
-  indicator: Indicator,
-  window: ReadingWindow,
-): ValueReading | undefined {
+export function readOutage(log: SignalLog, indicator: Indicator, window: ReadingWindow): ValueReading | undefined {
   const { phase, toMs, originMs } = window;
   const resolution = indicator.resolutionMs;
-  const { violated, unknownMs } = findViolations(histories, indicator, window);
+  const { violated, unknownMs } = findViolations(log, indicator, window);
   const totalMs = sumBy(violated, ([from, to]) => to - from);
   if (totalMs < 1 && unknownMs <= resolution) return undefined;
   const isPermanent = violated.some(([from, to]) => to >= toMs - IN_FLIGHT_MS && to - from >= MIN_PERMANENT_MS);
@@ -67,28 +66,17 @@ export function toOutageValue(indicator: Indicator, phase: ReviewedValue['phase'
 }
 
 function findViolations(
-  histories: SignalHistories,
-  { signal, condition, type }: Indicator,
+  log: SignalLog,
+  indicator: Indicator,
   { fromMs, toMs }: ReadingWindow,
 ): { readonly violated: readonly RelativeSpan[]; readonly unknownMs: number } {
-  const { fromNs = [], values = [] } = histories.get(signal) ?? {};
   // A probe has no value until its sender has a route.
-  const hasNoRoute = type === 'traffic' && histories.has(signal) && values.every((value) => value === null);
-  if (hasNoRoute) return { violated: [[fromMs, toMs]], unknownMs: 0 };
-  const violated: [number, number][] = [];
-  let unknownMs = 0;
-  for (let i = findLastChangeIndex(fromNs, fromMs * NS_PER_MS), from = fromMs; from < toMs; i += 1) {
-    const to = Math.min(toMs, (fromNs[i + 1] ?? Infinity) / NS_PER_MS);
-    const value = values[i] ?? null;
-    const last = violated.at(-1);
-    if (value === null) unknownMs += to - from;
-    else if (!isMet(condition, value)) {
-      if (last?.[1] === from) last[1] = to;
-      else violated.push([from, to]);
-    }
-    from = to;
-  }
-  return { violated, unknownMs };
+  const values = indicator.type === 'traffic' ? log.histories.get(indicator.signal)?.values : undefined;
+  if (values?.every((value) => value === null) === true) return { violated: [[fromMs, toMs]], unknownMs: 0 };
+  const window = { fromNs: fromMs * NS_PER_MS, toNs: toMs * NS_PER_MS };
+  const { seen, unknown } = readTruth(parseExpression(formatCondition(indicator)), false, window, log);
+  const violated = seen.map(({ fromNs, toNs }): RelativeSpan => [fromNs / NS_PER_MS, toNs / NS_PER_MS]);
+  return { violated, unknownMs: totalNs(unknown) / NS_PER_MS };
 }
 
 /** Returns a sample for a lab that was not in working order before its failure. */

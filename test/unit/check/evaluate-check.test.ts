@@ -66,19 +66,24 @@ describe('always, with and without a budget', () => {
     ['a limit exceeded by more than the resolution', always('x <= 1', { longest: 4 }), runWithX(withViolations([30, 34.02]), 10), 'fail'],
     ['no violation, with a limit below the resolution', always('x <= 1', { longest: 0.001 }), runWithX(withViolations(), 10), 'pass'],
     ['a stale violation from the last sample before the window', always('x <= 1', {}, during('cut')), runWithX(withViolations([10, 20.005]), 10), 'pass', /was always true/],
-    ['a violation only at the end of the window', always('x <= 1', {}, during('cut')), runWithX(withViolations([59.995, 70]), 10), 'inconclusive'],
+    ['a violation in the last sample of the window', always('x <= 1', {}, during('cut')), runWithX(withViolations([59.995, 70]), 10), 'fail'],
+    ['a violation in the first sample after the window', always('x <= 1', {}, during('cut')), runWithX(withViolations([60.1, 70]), 500), 'inconclusive'],
+    ['an immediate reaction to the end of the fault', always('x <= 1', {}, during('cut')), runWithX(withViolations([60.001, 70]), 10), 'pass'],
+    ['a short violation just after the start of the fault', always('x <= 1', {}, during('cut')), runWithX(withViolations([20.001, 20.002]), 10), 'fail'],
+    ['a gap that is longer than the longest limit', always('x == 1', { longest: 1.5 }, during('cut')), runWithX([[-1, 1], [30, null], [32, 1]], 500), 'inconclusive'],
+    ['many episodes and a gap that together exceed the total', always('x <= 1', { total: 10 }, during('cut')), runWithX([...withViolations(...Array.from({ length: 16 }, (_, i) => [22 + i, 22.5 + i])), [45, null], [49, 1]], 500), 'inconclusive'],
     ['a signal that never had a value', always('x <= 1'), runWithX([]), 'inconclusive', /not known/],
     ['a signal that had a value only outside the window', always('x <= 1', {}, during('cut')), runWithX([[-1, 1], [5, null], [70, 1]]), 'inconclusive'],
     ['a period without data', always('x <= 1'), runWithX([[-1, 1], [30, null], [40, 1]]), 'inconclusive', /^x <= 1 was true whenever it had a value$/],
-    ['a gap shorter than the resolution', always('x <= 1'), runWithX([[-1, 1], [30, null], [30.005, 1]], 10), 'pass'],
+    ['one missed sample', always('x <= 1'), runWithX([[-1, 1], [30, null], [30.005, 1]], 10), 'inconclusive'],
     ['a violation next to a gap', always('x <= 1'), runWithX([[-1, 1], [30, null], [40, 2], [41, 1]]), 'fail'],
     ['a gap that fits into the budget', always('x <= 1', { longest: 20, total: 30 }), runWithX([[-1, 1], [30, null], [40, 1]]), 'pass'],
     ['a gap that may exceed the longest limit', always('x <= 1', { longest: 11 }), runWithX([[-1, 1], [30, null], [40, 2], [42, 1]]), 'inconclusive'],
     ['a gap that may hide any number of episodes', always('x <= 1', { episodes: 1 }), runWithX([[-1, 1], [30, null], [40, 1]]), 'inconclusive'],
     ['a gap that may hide more episodes than allowed', always('x <= 1', { episodes: 9 }), runWithX([[-1, 1], [30, null], [40, 1]], 100), 'inconclusive'],
     ['a gap too short to hide more episodes than allowed', always('x <= 1', { episodes: 9 }), runWithX([[-1, 1], [30, null], [40, 1]], 1000), 'pass'],
-    ['a window between two samples', always('x <= 1', {}, during('cut')), runWithX(withViolations(), 60_000), 'inconclusive', /not known/],
-    ['a violation that lasts for less than one sampling interval', never('x > 1', during('cut')), runWithX(withViolations([20, 60]), 50_000), 'inconclusive', /was true for .* in 1 episode/],
+    ['a window between two samples', always('x <= 1', {}, during('cut')), runWithX(withViolations(), 60_000), 'inconclusive'],
+    ['a violation in the only sample of the window', never('x > 1', during('cut')), runWithX(withViolations([20, 60]), 50_000), 'fail', /was true for .* in 1 episode/],
     ['a window that extends past the end of the run', always('x <= 1', {}, during('run', 5)), runWithX(withViolations()), 'inconclusive'],
     ['a violation in a window that extends past the end of the run', always('x <= 1', {}, during('run', 5)), runWithX(withViolations([30, 31])), 'fail'],
     ['a violation of zero duration', always('x <= 1'), runWithX([[-1, 1], [30, 2], [30, 1]]), 'pass'],
@@ -109,9 +114,9 @@ describe('always, with and without a budget', () => {
     );
   });
 
-  it('reports the margin when it is smaller than the resolution', () => {
+  it('reports the bounds when they lie on both sides of the limit', () => {
     const result = runCheck(always('x <= 1', { longest: 4 }), runWithX(withViolations([30, 33.995]), 10));
-    assert.match(result.notes[0] ?? '', /margin \(5 ms\) is smaller than the signal's resolution \(10 ms\)/);
+    assert.match(result.notes[0] ?? '', /^longest: too close to the limit \(4 s\): .* \(10 ms\), .* between 3.99 s and 4 s$/);
   });
 
   it('reports how long before the end of the window the run ended', () => {
@@ -156,7 +161,8 @@ describe('eventually', () => {
     ['a condition that may have been true during a gap', eventually('x == 1', cutEnd, 5), runWithX([[-1, 2], [62, null], [64, 2]]), 'inconclusive'],
     ['a condition that is true in time after a gap', eventually('x == 1', cutEnd, 5), runWithX([[-1, 2], [62, null], [64, 1]]), 'pass'],
     ['a signal without a value in the window', eventually('x == 1', cutEnd, 5), runWithX([[-1, 1], [50, null]]), 'inconclusive'],
-    ['a margin smaller than the resolution', eventually('x == 1', cutEnd, 3), runWithX([[-1, 2], [62.995, 1]], 10), 'inconclusive'],
+    ['a true sample just before the deadline', eventually('x == 1', cutEnd, 3), runWithX([[-1, 2], [62.995, 1]], 10), 'pass'],
+    ['a true sample just after the deadline', eventually('x == 1', cutEnd, 3), runWithX([[-1, 2], [63.005, 1]], 10), 'inconclusive'],
     ['a step that was not injected', eventually('x == 1', edge('other', 'end'), 5), runWithX([[-1, 1]]), 'inconclusive'],
     ['a stale true value from before the fault', eventually('x == 1', edge('cut', 'start'), 5), runWithX([[-1, 1], [20.4, 2], [61, 1]]), 'fail', /for the first 400 ms, then false, and true again after 41 s/],
     ['a stale true value that outlasts the hold time', eventually('x == 1', edge('cut', 'start'), 5, 0.2), runWithX([[-1, 1], [20.4, 2]]), 'fail', /never stayed true for 200 ms again/],
@@ -164,7 +170,9 @@ describe('eventually', () => {
     ['an earlier true value that lasts until the next fault boundary', eventually('x == 1', edge('cut', 'start'), 50), runWithX([[-1, 1], [61, 2]]), 'inconclusive', /for the first 41 s/],
     ['an earlier true value that lasts for less than one sampling interval', eventually('x == 1', edge('cut', 'start'), 0.5), runWithX([[-1, 1], [20.7, 2]], 1000), 'inconclusive'],
     ['an earlier true value that lasts until the run ends before the deadline', eventually('x == 1', edge('cut', 'end'), 50), runWithX([[-1, 1]]), 'inconclusive'],
-    ['a value that became true within one sample before the boundary', eventually('x == 2', edge('cut', 'start'), 5), runWithX([[-1, 1], [19.995, 2], [21, 1]], 10), 'pass', /from the start/],
+    ['a short true period that began just before the boundary', eventually('x == 2', edge('cut', 'start'), 5), runWithX([[-1, 1], [19.995, 2], [21, 1]], 10), 'fail'],
+    ['a recovery that came only when the fault ended', eventually('x == 1', edge('cut', 'start'), 45), runWithX([[-1, 1], [20.4, 2], [60.1, 1]]), 'inconclusive'],
+    ['a new event after the fault has ended', eventually('x == 2', edge('cut', 'start'), 45), runWithX([[-1, 1], [62, 2]]), 'pass'],
   ]; // prettier-ignore
 
   testCases(cases);
@@ -193,7 +201,11 @@ describe('back', () => {
     ['a second outage after a recovery', back('x == 1', cutStart, 5), runWithX([[-1, 1], [21, 2], [22, 1], [40, 2], [41, 1]]), 'fail', /recovered after 21 s/],
     ['an outage after the next fault boundary', back('x == 1', cutStart, 5), runWithX([[-1, 1], [21, 2], [22, 1], [60.1, 2]]), 'pass'],
     ['a late recovery', back('x == 1', cutStart, 2), runWithX([[-1, 1], [20, 2], [23, 1]]), 'fail', /recovered after 3 s/],
-    ['a margin smaller than the resolution', back('x == 1', cutStart, 3), runWithX([[-1, 1], [20, 2], [22.995, 1]], 10), 'inconclusive'],
+    ['a good sample just before the deadline', back('x == 1', cutStart, 3), runWithX([[-1, 1], [20, 2], [22.995, 1]], 10), 'pass'],
+    ['a good sample just after the deadline', back('x == 1', cutStart, 3), runWithX([[-1, 1], [20, 2], [23.005, 1]], 10), 'inconclusive'],
+    ['a recovery that came only when the fault ended', back('x == 1', cutStart, 45), runWithX([[-1, 1], [20.4, 2], [60.1, 1]]), 'inconclusive'],
+    ['a failover within a limit that outlasts the fault', back('x == 1', cutStart, 45), runWithX([[-1, 1], [20.4, 2], [23, 1]]), 'pass'],
+    ['a failover with a short outage after the fault', back('x == 1', cutStart, 45), runWithX([[-1, 1], [20.4, 2], [23, 1], [61, 2], [62, 1]]), 'pass'],
     ['missing data after the deadline', back('x == 1', cutStart, 5), runWithX([[-1, 1], [21, 2], [22, 1], [30, null]]), 'inconclusive'],
     ['missing data before the deadline', back('x == 1', cutStart, 5), runWithX([[-1, 1], [21, null], [24, 1]]), 'pass'],
     ['a signal that never had a value', back('x == 1', cutStart, 5), runWithX([]), 'inconclusive', /not known/],
@@ -218,7 +230,9 @@ describe('a fault that lasts for the whole window', () => {
     eventually('x == 1', edge('cut', 'start'), 5, 0.01),
     that('x == 1', edge('cut', 'start')),
     that('x == 1', edge('cut', 'start', 1)),
-    that('x == 1', edge('cut', 'end')),
+    that('x == 1', edge('cut', 'end', -0.001)),
+    back('x == 1', edge('cut', 'start'), 45),
+    eventually('x == 1', edge('cut', 'start'), 45),
   ];
 
   it('never passes while a probe still reflects the previous second', () => {
@@ -256,8 +270,9 @@ describe('that', () => {
     ['a false condition', that('x == 1', edge('run', 'end')), runWithX([[-1, 2]]), 'fail', /x = 2/],
     ['an unknown condition', that('x == 1', edge('cut', 'end')), runWithX([[-1, 1], [50, null]]), 'inconclusive'],
     ['a condition that becomes true at exactly that time', that('x == 1', edge('cut', 'end')), runWithX([[-1, 2], [60, 1]]), 'pass'],
-    ['a change within the resolution', that('x == 1', edge('cut', 'end')), runWithX([[-1, 2], [59.995, 1]], 10), 'inconclusive'],
-    ['a change earlier than the resolution', that('x == 1', edge('cut', 'end')), runWithX([[-1, 2], [59.98, 1]], 10), 'pass'],
+    ['a change that the next sample shows', that('x == 1', edge('cut', 'end')), runWithX([[-1, 2], [60.005, 1]], 10), 'inconclusive'],
+    ['a sample from before the fault, followed by no data', that('x == 1', edge('cut', 'start', 0.2)), runWithX([[-1, 1], [20.3, null]], 500), 'inconclusive'],
+    ['a change that the previous sample showed', that('x == 1', edge('cut', 'end')), runWithX([[-1, 2], [59.995, 1]], 10), 'pass'],
     ['a time after the end of the run', that('x == 1', edge('run', 'end', 5)), runWithX([[-1, 1]]), 'inconclusive'],
     ['a step that was not injected', that('x == 1', edge('other', 'end')), runWithX([[-1, 1]]), 'inconclusive'],
   ]; // prettier-ignore

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { evaluateCheck } from '../../../src/check/evaluate-check.ts';
 import { createCheckContext } from '../../../src/check/evaluate-run.ts';
-import { edge, eventually, makeRun, type RunSpec } from './make-run.ts';
+import { always, edge, eventually, makeRun, type RunSpec } from './make-run.ts';
 
 /** Evaluates the check on two signals with a resolution of 100 ms. */
 function getOutcome(signals: RunSpec['signals']): string {
@@ -24,5 +24,36 @@ describe('an eventually check on two signals', () => {
 
   it('accepts a later period that is long enough', () => {
     assert.equal(getOutcome({ a: dropsAt(21), b: [...dropsAt(21.05), [23, 1]] }), 'pass');
+  });
+});
+
+describe('an always check on two signals that one event changes', () => {
+  const evaluate = (first: string, second: string, apartS: number) => {
+    const signals = { [first]: [[-1, 0], [30, 1]], [second]: [[-1, 1], [30 + apartS, 0]] }; // prettier-ignore
+    const { run, events } = makeRun({ signals, steps: { cut: [20, 60] }, resolutionMs: 500 });
+    return evaluateCheck(always(`${first} + ${second} <= 1`), createCheckContext(run, events));
+  };
+
+  it('is inconclusive if their samples do not show the order of the changes', () => {
+    const outcomes = [-0.6, -0.2, 0.2, 0.6].map((apartS) => evaluate('a', 'b', apartS).outcome);
+    assert.deepEqual(outcomes, ['pass', 'inconclusive', 'inconclusive', 'fail']);
+    assert.match(evaluate('a', 'b', 0.2).notes[0], /^a and b changed too close together/);
+  });
+
+  it('passes if one poll of an observer shows both changes', () => {
+    assert.equal(evaluate('app.a', 'app.b', 0.001).outcome, 'pass');
+  });
+});
+
+describe('an eventually check on a fast and a slow signal', () => {
+  it('does not take an old value for a new one because the fast signal flickered before the fault', () => {
+    const { run, events } = makeRun({
+      signals: { fast: [[-1, 1], [19.7, 0], [19.71, 1], [20.005, 0]], slow: [[-1, 1]] }, // prettier-ignore
+      steps: { cut: [20, 60] },
+      resolutionMs: 10,
+      more: [{ t: 0, type: 'signal-declared', signal: 'slow', valueType: 'count', resolutionNs: 5e8 }],
+    });
+    const check = eventually('fast == 1 and slow == 1', edge('cut', 'start'), 5);
+    assert.equal(evaluateCheck(check, createCheckContext(run, events)).outcome, 'fail');
   });
 });

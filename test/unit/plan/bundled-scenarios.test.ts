@@ -76,7 +76,6 @@ describe('the answers of bundled scenarios', () => {
           resolution: 0,
           n: 1,
           notes: [],
-          unknownNs: 0,
         };
       });
       return selectAnswer(plan, { outcome: 'fail', measures });

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { findBlamedSignals } from '../../../src/check/blame.ts';
 import { evaluateRun } from '../../../src/check/evaluate-run.ts';
-import { buildSignalHistories } from '../../../src/check/signal-history.ts';
-import { getExpressionIntervals, getSignalIntervals } from '../../../src/check/value-intervals.ts';
+import { buildSignalHistories, getSignalValueAt } from '../../../src/check/signal-history.ts';
+import { evaluate } from '../../../src/scenario/expression/evaluate.ts';
 import { getConditionStates } from '../../../src/engine/conditions.ts';
 import { SignalBoard } from '../../../src/engine/signal-board.ts';
 import { listSignals } from '../../../src/observe/signals.ts';
@@ -105,11 +105,11 @@ describe('derived signals', () => {
       }
       await Promise.resolve();
       const histories = buildSignalHistories(events, new Set());
-      const span = { fromNs: 0, toNs: 200, endNs: 200 };
+      const times = Array.from({ length: 200 }, (_, ns) => ns);
       for (const { path, definition } of planned.observers[0].derived) {
         assert.deepEqual(
-          getSignalIntervals(path, histories, span),
-          getExpressionIntervals(definition, histories, span),
+          times.map((ns) => getSignalValueAt(histories.get(path), ns)),
+          times.map((ns) => evaluate(definition, (input) => getSignalValueAt(histories.get(input), ns))),
         );
       }
     });

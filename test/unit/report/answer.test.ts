@@ -45,7 +45,8 @@ describe('the answer of a scenario', () => {
       const { outcome, measures } = resultWith({ 'dual-master[deaf]': dualMasterS, lost: 6 });
       return selectAnswer(planned, {
         outcome,
-        measures: measures.map((measure) => ({ ...measure, unknownNs: measure.name === 'lost' ? 0 : 4e9 })),
+        measures: measures.map((measure) =>
+ measure.name === 'lost' ? measure : { ...measure, status: 'partial', bounds: [dualMasterS, dualMasterS + 4] }),
       });
     };
     assert.equal(answerWithUnknownTime(42), 'Two masters for at least 42 s, lost 6 %.');
@@ -61,7 +62,7 @@ describe('the answer of a scenario', () => {
     const answerWith = (status: string) =>
       selectAnswer(withPercent, {
         outcome: 'pass',
-        measures: [{ name: 'up', form: 'percent', value: 100, unit: '%', unknownNs: 0, status }],
+        measures: [{ name: 'up', form: 'percent', value: 100, unit: '%', status }],
       });
     assert.equal(answerWith('exact'), 'Up for 100 %.');
     assert.equal(answerWith('partial'), undefined);
@@ -72,7 +73,7 @@ describe('the answer of a scenario', () => {
     const format = (value: number, resolution: number) =>
       selectAnswer(withPercent, {
         outcome: 'pass',
-        measures: [{ name: 'up', form: 'percent', value, resolution, unit: '%', unknownNs: 0, status: 'exact' }],
+        measures: [{ name: 'up', form: 'percent', value, resolution, unit: '%', status: 'exact' }],
       });
     assert.deepEqual(
       [format(48.889, 2), format(99.995, 0.001), format(20.497, 70.7)],

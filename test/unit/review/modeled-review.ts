@@ -1,3 +1,4 @@
+import { createCheckContext } from '../../../src/check/evaluate-run.ts';
 import { uniform, createRandomStream } from '../../../src/fault/random.ts';
 import { readTopology } from '../../../src/lab/clab/read-topology.ts';
 import { FAILURE_KINDS } from '../../../src/review/lab/failures.ts';
@@ -128,7 +129,9 @@ function simulate(model: LabModel, draft) {
     ...{ checks: [], measures: [], notes: [] },
     ...model.report?.(failures, draft.name),
   };
-  return { report, events, failures, keep: (name: string) => `${name}/report.html` };
+  const plan = { observers: [], probes: [], steps: [] };
+  const signals = createCheckContext({ plan }, [...events, { t: 1e15, type: 'run-ended', reason: 'completed' }]);
+  return { report, events, signals, failures, keep: (name: string) => `${name}/report.html` };
 }
 
 /** Runs a whole review against models of the labs. */

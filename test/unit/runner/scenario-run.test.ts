@@ -37,9 +37,8 @@ describe('the result of run()', () => {
     const [first, ...others] = rendered.report.measures;
     const report = { ...rendered.report, measures: [{ ...first, value: null }, ...others] };
     assert.throws(() => createResult({ report }).measure(first.name), /the value of the measure .* is unknown/);
-    const measures = rendered.result.measures.map((measure) => ({ ...measure, unknownNs: 1 }));
-    const result = { ...rendered.result, measures };
-    assert.throws(() => createResult({ result }).measure(first.name), /the value of the measure .* is unknown/);
+    const partial = { ...rendered.report, measures: [{ ...first, status: 'partial' }, ...others] };
+    assert.throws(() => createResult({ report: partial }).measure(first.name), /the value of the measure .* is unknown/);
   });
 
   it('throws for the checks and measures of an inconclusive run', () => {

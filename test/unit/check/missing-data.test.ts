@@ -3,7 +3,7 @@ import type { CheckContext } from '../../../src/check/check-context.ts';
 import { evaluateCheck } from '../../../src/check/evaluate-check.ts';
 import { createCheckContext } from '../../../src/check/evaluate-run.ts';
 import { evaluateMeasure } from '../../../src/check/measures.ts';
-import { always, back, during, edge, eventually, makeMeasure, makeRun, never } from './make-run.ts';
+import { always, back, edge, eventually, makeMeasure, makeRun, never } from './make-run.ts';
 
 /** Returns a run in which `fast` has a resolution of 10 ms and `slow` one of 1 s. One of them is unknown for a while. */
 function withGap(signal: 'fast' | 'slow', gapS: number): CheckContext {
@@ -27,19 +27,22 @@ describe('missing data in a condition on a fast and a slow signal', () => {
   };
 
   for (const [name, check] of Object.entries(checks)) {
-    it(`is excused only up to the resolution of the unknown signal, for ${name}`, () => {
-      const { outcome, observed } = evaluateCheck(check, withGap('fast', 0.8));
-      assert.equal(outcome, 'inconclusive');
-      assert.doesNotMatch(observed, /was (always|never) \w+$/);
-      assert.equal(evaluateCheck(check, withGap('fast', 0.005)).outcome, 'pass');
-      assert.equal(evaluateCheck(check, withGap('slow', 0.8)).outcome, 'pass');
-      assert.equal(evaluateCheck(check, withGap('slow', 8)).outcome, 'inconclusive');
+    it(`is never excused, for ${name}`, () => {
+      for (const signal of ['fast', 'slow'] as const) {
+        const { outcome, observed } = evaluateCheck(check, withGap(signal, signal === 'fast' ? 0.8 : 8));
+        assert.equal(outcome, 'inconclusive');
+        assert.doesNotMatch(observed, /was (always|never) \w+$/);
+      }
     });
   }
 
-  it('makes a measure partial in the same cases', () => {
-    const getStatus = (context: CheckContext) => evaluateMeasure(makeMeasure('time', both), context, 'real').status;
-    assert.deepEqual([withGap('fast', 0.8), withGap('slow', 0.8)].map(getStatus), ['partial', 'exact']);
+  it('makes a measure partial', () => {
+    assert.equal(evaluateMeasure(makeMeasure('time', both), withGap('slow', 0.8), 'real').status, 'partial');
+  });
+
+  it('counts against a budget with the resolution of its own signal', () => {
+    const getOutcome = (signal) => evaluateCheck(always(both, { total: 0.9 }), withGap(signal, 0.8)).outcome;
+    assert.deepEqual([getOutcome('fast'), getOutcome('slow')], ['pass', 'inconclusive']);
   });
 });
 
@@ -51,32 +54,11 @@ function withMissedPoll(fromS: number, toS: number, step: [number, number]): Che
 }
 
 describe('one missed sample', () => {
-  const window = during('step');
-
-  it('is excused only if the window still has one sampling interval of data', () => {
-    for (const check of [
-      always('v == 1', {}, window),
-      always('v == 1', { episodes: 0 }, window),
-      never('v == 2', window),
-    ]) {
-      const getOutcome = (endS: number) => evaluateCheck(check, withMissedPoll(30, 34.9, [30, endS])).outcome;
-      assert.deepEqual([35, 39.8, 40].map(getOutcome), ['inconclusive', 'inconclusive', 'pass']);
-    }
-  });
-
-  it('makes a measure over such a short window partial', () => {
-    for (const form of ['time', 'percent'] as const) {
-      const measure = makeMeasure(form, 'v == 1', window);
-      const getStatus = (endS: number) => evaluateMeasure(measure, withMissedPoll(30, 34.9, [30, endS]), 'real').status;
-      assert.deepEqual([35, 40].map(getStatus), ['partial', 'exact']);
-    }
-  });
-
   it('makes a recovery inconclusive if there was no value by the time limit', () => {
     const evaluate = (withinS: number) =>
       evaluateCheck(back('v == 1', edge('step', 'start'), withinS), withMissedPoll(29, 34, [30, 60]));
     const { outcome, observed, notes } = evaluate(1);
-    assert.deepEqual([outcome, notes], ['inconclusive', ['no data until 3 s after the time limit']]);
+    assert.deepEqual([outcome, notes], ['inconclusive', ['no data for 4 s at or after the time limit']]);
     assert.doesNotMatch(observed, /was always true$/);
     assert.equal(evaluate(4.5).outcome, 'pass');
   });

@@ -1,0 +1,45 @@
+import { createCheckContext } from '../../../src/check/evaluate-run.ts';
+import { PacketTracker } from '../../../src/probe/packets/packet-tracker.ts';
+import { trackerSignals } from '../../../src/probe/packets/packets.ts';
+import { createTrackerSink } from '../../../src/probe/packets/tracker-runtime.ts';
+import { makeRun, S, type RunSpec } from './make-run.ts';
+
+interface ProbeRunSpec extends RunSpec {
+  /** Returns the round-trip time in ms of the packet that is sent at this second, or null if it is lost. */
+  readonly getRttMs: (sentS: number) => number | null;
+  readonly rate?: number;
+  /** Where in the probe's one-second buckets t = 0 lies. */
+  readonly phaseS?: number;
+  readonly timeoutS?: number;
+}
+
+/** Returns a run with the probe `ping`, whose events come from the real packet tracker, and the packets that it sent. */
+export function makeProbeRun({ getRttMs, rate = 100, phaseS = 0, timeoutS = 0.1, endS = 10, ...spec }: ProbeRunSpec) {
+  const originNs = Math.round((2 + phaseS) * S);
+  const more = trackerSignals('ping', rate, { delayName: 'rtt' }).map(({ path, valueType, resolutionNs }) => {
+    return { t: -originNs, type: 'signal-declared', signal: path, about: '', valueType, unit: '', resolutionNs };
+  });
+  const emit = (ns: number, event) => more.push({ ...event, t: ns - originNs, since: event.since - originNs });
+  const set = (signal: string, value, ns: number, since: number) => emit(ns, { type: 'signal', signal, value, since });
+  const options = { timeoutNs: timeoutS * S, lossBelow: 1, windowNs: 0 };
+  const tracker = new PacketTracker(options, createTrackerSink({ id: 'ping', set, emit }, 'rtt'));
+  const completeToNs = originNs + Math.round((endS + timeoutS) * S) + 1e6;
+  const packets = [];
+  for (let sentNs = 5000; sentNs < completeToNs; sentNs += S / rate) {
+    const sentS = (sentNs - originNs) / S;
+    packets.push({ sentNs, sentS, rttMs: getRttMs(sentS) });
+  }
+  const received = [...packets.entries()].filter(([, { rttMs }]) => rttMs !== null);
+  tracker.add({
+    firstSequence: 0,
+    sentNs: Float64Array.from(packets, ({ sentNs }) => sentNs),
+    sendErrors: [],
+    receivedSequence: Uint32Array.from(received, ([i]) => i),
+    receivedNs: Float64Array.from(received, ([, { sentNs, rttMs }]) => sentNs + rttMs * 1e6),
+    completeToNs,
+  });
+  tracker.finish(completeToNs);
+  const probes = [{ id: 'ping', kind: 'icmp', params: { timeout: timeoutS * S }, ok: options }];
+  const { run, events } = makeRun({ ...spec, endS, more, plan: { probes, ...spec.plan } });
+  return { packets, context: createCheckContext(run, events) };
+}

@@ -1,0 +1,177 @@
+/** The documented meaning of each check and measure for one fully known history, and random instances of them. */
+import { parseExpression } from '../../../../src/scenario/expression/parse.ts';
+import { always, back, during, edge, eventually, makeMeasure, never, S, that } from '../make-run.ts';
+import { END, range, TICK_S } from './world.ts';
+
+const CONDITIONS = [
+  ['x == 1', ({ x }) => x === 1],
+  ['x >= 1', ({ x }) => x >= 1],
+  ['x != 1', ({ x }) => x !== 1],
+  ['x == 1 and y == 1', ({ x, y }) => x === 1 && y === 1],
+  ['x == 1 or y == 1', ({ x, y }) => x === 1 || y === 1],
+  ['x == y', ({ x, y }) => x === y],
+  ['x + y <= 2', ({ x, y }) => x + y <= 2],
+];
+const NUMBERS = [
+  ['x', ({ x }) => x],
+  ['x - y', ({ x, y }) => x - y],
+];
+
+export const pickCondition = (world, { pick }) => pick(CONDITIONS.slice(0, world.signals.length === 1 ? 3 : undefined));
+const pickNumber = (world, { pick }) => pick(NUMBERS.slice(0, world.signals.length));
+
+/** `causeTick` is set if the window ends where the fault starts. */
+function pickWindow({ cut: [start, end] }, { roll, pick }) {
+  const extra = 1 + roll(6);
+  return pick([
+    { planned: during('cut'), from: start, to: end },
+    { planned: during('cut', extra * TICK_S), from: start, to: end + extra },
+    { planned: during('run'), from: 0, to: END },
+    { planned: { text: 'recovery', from: edge('cut', 'end'), to: edge('run', 'end') }, from: end, to: END },
+    { planned: { text: 'baseline', from: edge('run', 'start'), to: edge('baseline', 'end') }, from: 0, to: start, causeTick: start },
+  ]); // prettier-ignore
+}
+
+function pickMoment({ cut: [start, end] }, { roll, pick }) {
+  const offset = pick([0, 0, 1 + roll(3)]);
+  const [side, tick] = pick([['start', start], ['end', end]]); // prettier-ignore
+  return { planned: edge('cut', side, offset * TICK_S), side, offset, tick: tick + offset };
+}
+
+/** Returns the [from, to) ticks of the episodes in which a condition holds. */
+function listEpisodes(history, holds, from: number, to: number) {
+  const episodes = [];
+  for (let tick = from; tick < to; tick += 1) {
+    if (!holds(history[tick])) continue;
+    if (episodes.at(-1)?.[1] === tick) episodes.at(-1)[1] += 1;
+    else episodes.push([tick, tick + 1]);
+  }
+  return episodes;
+}
+
+const not = (holds) => (state) => !holds(state);
+const total = (episodes) => episodes.reduce((sum, [from, to]) => sum + to - from, 0);
+const longest = (episodes) => Math.max(0, ...episodes.map(([from, to]) => to - from));
+const toVerdict = (isMet: boolean) => (isMet ? 'pass' : 'fail');
+
+/** A condition that was false until the fault ended has shown no failover. */
+function lacksFailover(history, holds, world, { side, tick }, minStable: number) {
+  const end = world.cut[1];
+  const outageEnd = listEpisodes(history, not(holds), tick, end).at(-1)?.[1];
+  return side === 'start' && outageEnd !== undefined && end - outageEnd < Math.max(1, minStable);
+}
+
+const withBudget = (name: string, measure, unit: number) => (world, dice) => {
+  const [[text, holds], window, limit] = [pickCondition(world, dice), pickWindow(world, dice), dice.roll(unit === 1 ? 4 : 12)]; // prettier-ignore
+  return {
+    ...window,
+    check: always(text, { [name]: limit * unit }, window.planned),
+    judge: (history) => toVerdict(measure(listEpisodes(history, not(holds), window.from, window.to)) <= limit),
+  };
+};
+
+/** Each function returns a random check, and `judge` for its result in one history. */
+export const CHECKS = {
+  always(world, dice) {
+    const [[text, holds], window] = [pickCondition(world, dice), pickWindow(world, dice)];
+    const judge = (history) => toVerdict(history.slice(window.from, window.to).every(holds));
+    return { ...window, check: always(text, {}, window.planned), judge };
+  },
+  never(world, dice) {
+    const [[text, holds], window] = [pickCondition(world, dice), pickWindow(world, dice)];
+    const judge = (history) => toVerdict(history.slice(window.from, window.to).every(holds));
+    return { ...window, check: never(`not (${text})`, window.planned), judge };
+  },
+  'always with a total': withBudget('total', total, TICK_S),
+  'always with a longest episode': withBudget('longest', longest, TICK_S),
+  'always with a number of episodes': withBudget('episodes', (episodes) => episodes.length, 1),
+  'always while no fault is active'(world, dice) {
+    const [[text, holds], grace] = [pickCondition(world, dice), 1 + dice.roll(2)];
+    const margin = Math.max(...world.signals.filter(({ name }) => text.includes(name)).map(({ period }) => period));
+    const ticks = [...range(0, world.cut[0] - margin), ...range(world.cut[1] + grace + margin, END)];
+    return {
+      check: always(text, {}, { ...during('run'), graceNs: grace * TICK_S * S }),
+      judge: (history) => toVerdict(ticks.every((tick) => holds(history[tick]))),
+    };
+  },
+  that(world, dice) {
+    const [text, holds] = pickCondition(world, dice);
+    const { planned, tick } = dice.roll(4) === 0 ? { planned: edge('run', 'end'), tick: END } : pickMoment(world, dice);
+    return { check: that(text, planned), judge: (history) => toVerdict(holds(history[tick])) };
+  },
+  back(world, dice) {
+    const [[text, holds], of] = [pickCondition(world, dice), pickMoment(world, dice)];
+    const [within, hold] = [1 + dice.roll(of.side === 'start' ? 18 : 6), dice.roll(4)];
+    const deadline = of.tick + within;
+    const to = world.cut[1] > deadline ? world.cut[1] : END;
+    const judge = (history) => {
+      const recovered = listEpisodes(history, not(holds), of.tick, to).at(-1)?.[1] ?? of.tick;
+      if (recovered > deadline) return 'fail';
+      const isProven = to >= deadline && to - recovered >= hold && !lacksFailover(history, holds, world, of, hold);
+      return isProven ? 'pass' : 'inconclusive';
+    };
+    return { check: back(text, of.planned, within * TICK_S, hold * TICK_S), judge };
+  },
+  eventually(world, dice) {
+    const [[text, holds], of] = [pickCondition(world, dice), pickMoment(world, dice)];
+    const [within, hold] = [1 + dice.roll(of.side === 'start' ? 16 : 4), dice.pick([0, 0, 1, 3])];
+    const judge = (history) => {
+      const wasTrue = holds(history[of.tick - 1]);
+      const first = listEpisodes(history, holds, of.tick, END).find(
+        ([from, to]) => to - from >= (wasTrue && from === of.tick ? Math.max(within, hold) : hold),
+      );
+      if (first === undefined || first[0] > of.tick + within) return 'fail';
+      return wasTrue && first[0] >= world.cut[1] && lacksFailover(history, holds, world, of, 0) ? 'inconclusive' : 'pass';
+    };
+    const causeTick = of.offset === 0 ? of.tick : undefined;
+    return { check: eventually(text, of.planned, within * TICK_S, hold * TICK_S), judge, causeTick };
+  },
+};
+
+export function createReached(world, dice) {
+  const [[text, holds], window] = [pickCondition(world, dice), pickWindow(world, dice)];
+  return {
+    ...window,
+    entry: { name: 'it', text, expression: parseExpression(`not (${text})`), during: window.planned },
+    judge: (history) => (history.slice(window.from, window.to).every(holds) ? 'not-reached' : 'reached'),
+  };
+}
+
+const ofEpisodes = (form: string, compute) => (world, dice) => {
+  const [[text, holds], window] = [pickCondition(world, dice), pickWindow(world, dice)];
+  return {
+    ...window,
+    measure: makeMeasure(form, `not (${text})`, window.planned),
+    compute: (history) => compute(listEpisodes(history, not(holds), window.from, window.to), window.to - window.from),
+  };
+};
+
+const ofValues = (form: string, compute) => (world, dice) => {
+  const [[text, getValue], window] = [pickNumber(world, dice), pickWindow(world, dice)];
+  return {
+    ...window,
+    measure: makeMeasure(form, text, window.planned),
+    compute: (history) => compute(history.slice(window.from, window.to).map(getValue)),
+  };
+};
+
+const quantile = (fraction: number) => (values) =>
+  values.toSorted((a, b) => a - b)[Math.max(0, Math.ceil(values.length * fraction) - 1)];
+
+/** Each function returns a random measure, and `compute` for its value in one history. */
+export const MEASURES = {
+  time: ofEpisodes('time', (episodes) => total(episodes) * TICK_S),
+  longest: ofEpisodes('longest', (episodes) => longest(episodes) * TICK_S),
+  percent: ofEpisodes('percent', (episodes, length) => (100 * total(episodes)) / length),
+  'count of a condition': ofEpisodes('count', (episodes) => episodes.length),
+  'count of a value': ofValues('count', (values) => values.filter((value, i) => i > 0 && value !== values[i - 1]).length),
+  min: ofValues('min', quantile(0)),
+  p50: ofValues('p50', quantile(0.5)),
+  p99: ofValues('p99', quantile(0.99)),
+  max: ofValues('max', quantile(1)),
+  value(world, dice) {
+    const [[text, getValue], { planned, tick }] = [pickNumber(world, dice), pickMoment(world, dice)];
+    const measure = makeMeasure('value', text, { text: '', from: planned, to: planned });
+    return { measure, compute: (history) => getValue(history[tick]) };
+  },
+};

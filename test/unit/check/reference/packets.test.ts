@@ -1,0 +1,64 @@
+import assert from 'node:assert/strict';
+import { evaluateCheck } from '../../../../src/check/evaluate-check.ts';
+import { evaluateMeasure } from '../../../../src/check/measures.ts';
+import { always, during, edge, makeMeasure } from '../make-run.ts';
+import { makeProbeRun } from '../probe-run.ts';
+import { createDice, range } from './world.ts';
+
+const firstSeed = Number(process.env['CHAOS_TEST_SEED'] ?? 1);
+const seeds = range(firstSeed, firstSeed + Number(process.env['CHAOS_TEST_SEEDS'] ?? 40));
+
+/** Returns a run in which the packets of one period are lost or slow. The period is usually near an edge of the window. */
+function createCase(seed: number, badRttMs: number | null) {
+  const { roll, pick } = createDice(seed, 'packets');
+  const cut = [1.5 + roll(100) / 100, 4 + roll(100) / 100];
+  const [planned, fromS, toS] = pick([
+    [during('cut'), ...cut],
+    [{ text: 'baseline', from: edge('run', 'start'), to: edge('baseline', 'end') }, 0, cut[0]],
+    [{ text: 'recovery', from: edge('cut', 'end'), to: edge('run', 'end') }, cut[1], 7],
+  ]);
+  const badFromS = pick([fromS, toS]) + (roll(240) - 160) / 100;
+  const bad = [badFromS, badFromS + pick([0.05, 0.3, 1])];
+  const rate = pick([5, 20, 100, 100, 500]);
+  const run = makeProbeRun({
+    getRttMs: (sentS) => (sentS >= bad[0] && sentS < bad[1] ? badRttMs : 1),
+    rate,
+    phaseS: roll(100) / 100,
+    steps: { cut },
+    endS: 7,
+  });
+  const inWindow = run.packets.filter(({ sentS }) => sentS >= fromS && sentS < toS);
+  const badSeconds = Math.max(0, Math.min(bad[1], toS) - Math.max(bad[0], fromS));
+  const badPackets = inWindow.filter(({ rttMs }) => rttMs !== 1);
+  // Cause before effect: above 250 packets a second, one sample holds the latencies of 100 ms.
+  const isExcused = rate > 250 && badRttMs !== null && toS === cut[0] && badPackets[0]?.sentS > toS - 0.1;
+  return { ...run, planned, badSeconds, isExcused, hasBadPacket: badPackets.length > 0 };
+}
+
+describe('a check on a probe, compared with the packets that were sent in its window', () => {
+  for (const [text, badRttMs] of [
+    ['ping.answered', null],
+    ['ping.loss < 0.1%', null],
+    ['ping.rtt-max < 5ms', 20],
+    ['ping.rtt < 1.02ms', 90],
+  ] as const) {
+    it(`passes always: ${text} only if no packet was bad, and fails it only if one was`, () => {
+      const outcomes = seeds.map((seed) => {
+        const { context, planned, hasBadPacket, isExcused } = createCase(seed, badRttMs);
+        const result = evaluateCheck(always(text, {}, planned), context);
+        assert.notEqual(result.outcome, hasBadPacket && !isExcused ? 'pass' : 'fail', `seed ${seed}: ${JSON.stringify(result)}`);
+        return result.outcome;
+      });
+      assert.ok(outcomes.filter((outcome) => outcome === 'inconclusive').length <= Math.ceil(seeds.length / 8));
+    });
+  }
+
+  it('bounds the true length of an outage that hit a packet', () => {
+    for (const seed of seeds) {
+      const { context, planned, badSeconds, hasBadPacket } = createCase(seed, null);
+      const { bounds } = evaluateMeasure(makeMeasure('time', 'not ping.answered', planned), context, 'real');
+      const [low, high] = hasBadPacket ? [badSeconds + 0.005, badSeconds - 0.005] : [0, 0];
+      assert.ok(bounds[0] <= low && bounds[1] >= high, `seed ${seed}: ${badSeconds} s, ${JSON.stringify(bounds)}`);
+    }
+  });
+});
