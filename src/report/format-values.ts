@@ -81,10 +81,16 @@ export function formatMeasure({ value, unit }: Pick<ReportMeasure, 'value' | 'un
   return unit === '' ? text : `${text} ${unit}`;
 }
 
-/** Formats a resolution as '± 10 ms'. Returns '' if the value is exact or the resolution is unknown. */
-export function formatResolution({ resolution, unit }: ReportMeasure): string {
-  if (resolution === null || resolution === 0) return '';
-  return unit === 's' ? `± ${formatNs(resolution * 1e9)}` : `± ${formatDecimal(resolution, 3)} ${unit}`;
+/** Formats the uncertainty of a measure as '± 10 ms', which covers its bounds. Returns '' if it is exact or has an open bound. */
+export function formatResolution({ value, bounds, resolution, unit }: ReportMeasure): string {
+  const [low, high] = bounds ?? [];
+  if (low === null || high === null) return '';
+  const error =
+    typeof value === 'number' && low !== undefined && high !== undefined ? Math.max(value - low, high - value) : 0;
+  // The resolution also says how short a state could have been missed.
+  const shown = Math.max(error, resolution ?? 0);
+  if (shown < 1e-9) return '';
+  return unit === 's' ? `± ${formatNs(shown * 1e9)}` : `± ${formatDecimal(shown, 3)} ${unit}`.trimEnd();
 }
 
 /** Formats a measure for a table: '5.74 s ± 2.6 ms (n = 7)'. A value read at one point in time has no sample count. */

@@ -99,7 +99,11 @@ export function dateByRequest(path: string, log: SignalLog): SignalHistory | und
     return [second === undefined ? loggedNs - NS_PER_S : getSentNs(second), value] as const;
   });
   // The last second of a run is incomplete, so the signal has no value for it.
-  const lastNs = seconds.slice(-3).map(getSentNs).findLast((ns) => ns < log.times.endNs) ?? -Infinity;
+  const lastNs =
+    seconds
+      .slice(-3)
+      .map(getSentNs)
+      .findLast((ns) => ns < log.times.endNs) ?? -Infinity;
   const last = summarizeRequests(path, { fromNs: lastNs, toNs: lastNs + 1 }, log);
   const [loggedNs = -Infinity, loggedValue] = entries.at(-1) ?? [];
   if (last !== undefined && lastNs > loggedNs && last !== loggedValue) entries.push([lastNs, last]);

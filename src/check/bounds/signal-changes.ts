@@ -39,7 +39,8 @@ function readSampledChanges(path: string, window: TimeSpan, reachNs: number, log
   const { endNs } = log.times;
   const polls = log.sources.get(getSignalOwner(path))?.polls ?? [];
   const finalPoll = findFinalPoll(path, log);
-  const history = getSignalTiming(path, log).isSingleRequest === true ? dateByRequest(path, log) : log.histories.get(path);
+  const history =
+    getSignalTiming(path, log).isSingleRequest === true ? dateByRequest(path, log) : log.histories.get(path);
   const toNs = Math.max(window.toNs + reachNs, window.toNs >= endNs ? (finalPoll?.t ?? 0) + 1 : 0);
   let previousNs = -Infinity;
   return listLoggedValues(history, { fromNs: window.fromNs, toNs }).flatMap(([loggedNs, value]) => {

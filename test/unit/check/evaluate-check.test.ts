@@ -116,7 +116,10 @@ describe('always, with and without a budget', () => {
 
   it('reports the bounds when they lie on both sides of the limit', () => {
     const result = runCheck(always('x <= 1', { longest: 4 }), runWithX(withViolations([30, 33.995]), 10));
-    assert.match(result.notes[0] ?? '', /^longest: too close to the limit \(4 s\): .* \(10 ms\), .* between 3.99 s and 4 s$/);
+    assert.match(
+      result.notes[0] ?? '',
+      /^longest: too close to the limit \(4 s\): .* \(10 ms\), .* between 3.99 s and 4 s$/,
+    );
   });
 
   it('reports how long before the end of the window the run ended', () => {

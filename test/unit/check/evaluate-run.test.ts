@@ -310,6 +310,7 @@ describe('settled', () => {
   /** Describes a run whose final condition has this value. Null means unknown. */
   const withFinalCondition = (value: boolean | null): RunSpec => ({
     ...passingRun,
+    signals: { ...passingRun.signals, 'users-a.ok': [[-1, true]], 'gw.masters': [[-1, value === null ? null : value ? 1 : 2]] }, // prettier-ignore
     plan: { settled: conditions, recovery: { type: 'until', conditions, holdNs: 0, atMostNs: 9e9 } },
     more: [
       {

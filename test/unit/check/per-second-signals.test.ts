@@ -26,7 +26,10 @@ describe('a check on the loss of a probe', () => {
   });
 
   it('does not pass at the end of a run whose last packets were lost', () => {
-    assert.equal(evaluateCheck(that('ping.loss < 1%', edge('run', 'end')), withOutage(9.7, 11)).outcome, 'inconclusive');
+    assert.equal(
+      evaluateCheck(that('ping.loss < 1%', edge('run', 'end')), withOutage(9.7, 11)).outcome,
+      'inconclusive',
+    );
   });
 
   it('dates the value of a slow probe from its request', () => {
@@ -79,7 +82,10 @@ describe('a latency check', () => {
 
   it('passes if another signal decides the condition', () => {
     for (const window of [during('cut'), during('run')]) {
-      assert.equal(evaluateCheck(always('not ping.answered or ping.rtt < 1ms', {}, window), withOutage(1, 4)).outcome, 'pass');
+      assert.equal(
+        evaluateCheck(always('not ping.answered or ping.rtt < 1ms', {}, window), withOutage(1, 4)).outcome,
+        'pass',
+      );
     }
   });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import {
-  wasEverKnown,
+  listLoggedValues,
   buildSignalHistories,
   formatUnknownSignals,
   getSignalValueAt,
@@ -63,7 +63,7 @@ describe('buildSignalHistories', () => {
   });
 });
 
-describe('getSignalValueAt and wasEverKnown', () => {
+describe('getSignalValueAt and listLoggedValues', () => {
   const history = buildSignalHistories([signalEvent(2, 7), signalEvent(5, null), signalEvent(8, 9)], new Set()).get(
     'gw.x',
   );
@@ -74,15 +74,13 @@ describe('getSignalValueAt and wasEverKnown', () => {
     });
   } // prettier-ignore
 
-  for (const [from, to, known] of [[0, 1, false], [0, 2, true], [3, 4, true], [5, 7, false], [6, 8, true], [9, 20, true]] as const) {
-    it(`was${known ? '' : ' not'} known in ${String(from)}..${String(to)}`, () => {
-      assert.equal(wasEverKnown(history, from, to), known);
-    });
-  } // prettier-ignore
+  it('lists the value at the start of a span and the changes in it', () => {
+    assert.deepEqual(listLoggedValues(history, { fromNs: 3, toNs: 8 }), [[2, 7], [5, null]]); // prettier-ignore
+    assert.deepEqual(listLoggedValues(history, { fromNs: 0, toNs: 3 }), [[-Infinity, null], [2, 7]]); // prettier-ignore
+  });
 
   it('treats a missing signal as unknown', () => {
     assert.equal(getSignalValueAt(undefined, 1), null);
-    assert.equal(wasEverKnown(undefined, 0, 9), false);
   });
 });
 

@@ -46,7 +46,8 @@ describe('the answer of a scenario', () => {
       return selectAnswer(planned, {
         outcome,
         measures: measures.map((measure) =>
- measure.name === 'lost' ? measure : { ...measure, status: 'partial', bounds: [dualMasterS, dualMasterS + 4] }),
+          measure.name === 'lost' ? measure : { ...measure, status: 'partial', bounds: [dualMasterS, dualMasterS + 4] },
+        ),
       });
     };
     assert.equal(answerWithUnknownTime(42), 'Two masters for at least 42 s, lost 6 %.');

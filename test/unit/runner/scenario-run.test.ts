@@ -38,7 +38,10 @@ describe('the result of run()', () => {
     const report = { ...rendered.report, measures: [{ ...first, value: null }, ...others] };
     assert.throws(() => createResult({ report }).measure(first.name), /the value of the measure .* is unknown/);
     const partial = { ...rendered.report, measures: [{ ...first, status: 'partial' }, ...others] };
-    assert.throws(() => createResult({ report: partial }).measure(first.name), /the value of the measure .* is unknown/);
+    assert.throws(
+      () => createResult({ report: partial }).measure(first.name),
+      /the value of the measure .* is unknown/,
+    );
   });
 
   it('throws for the checks and measures of an inconclusive run', () => {

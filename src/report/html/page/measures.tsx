@@ -20,7 +20,7 @@ export function MeasuresSection() {
   const notes = distinctNotes(measures);
   return (
     <CollapsedSection id="measures" title="Measures" summary={formatCount(measures.length, 'value')}>
-      <p class="lead">Below each value: its resolution (±) and the number of samples or episodes (n).</p>
+      <p class="lead">Below each value: its uncertainty (±) and the number of samples or episodes (n).</p>
       {grid.rows.length > 0 && <MeasuresByStep grid={grid} />}
       {grid.ungroupedMeasures.length > 0 && <OtherMeasures measures={grid.ungroupedMeasures} />}
       {notes.length > 0 && (

@@ -121,7 +121,9 @@ export const CHECKS = {
         ([from, to]) => to - from >= (wasTrue && from === of.tick ? Math.max(within, hold) : hold),
       );
       if (first === undefined || first[0] > of.tick + within) return 'fail';
-      return wasTrue && first[0] >= world.cut[1] && lacksFailover(history, holds, world, of, 0) ? 'inconclusive' : 'pass';
+      return wasTrue && first[0] >= world.cut[1] && lacksFailover(history, holds, world, of, 0)
+        ? 'inconclusive'
+        : 'pass';
     };
     const causeTick = of.offset === 0 ? of.tick : undefined;
     return { check: eventually(text, of.planned, within * TICK_S, hold * TICK_S), judge, causeTick };
@@ -164,7 +166,10 @@ export const MEASURES = {
   longest: ofEpisodes('longest', (episodes) => longest(episodes) * TICK_S),
   percent: ofEpisodes('percent', (episodes, length) => (100 * total(episodes)) / length),
   'count of a condition': ofEpisodes('count', (episodes) => episodes.length),
-  'count of a value': ofValues('count', (values) => values.filter((value, i) => i > 0 && value !== values[i - 1]).length),
+  'count of a value': ofValues(
+    'count',
+    (values) => values.filter((value, i) => i > 0 && value !== values[i - 1]).length,
+  ),
   min: ofValues('min', quantile(0)),
   p50: ofValues('p50', quantile(0.5)),
   p99: ofValues('p99', quantile(0.99)),

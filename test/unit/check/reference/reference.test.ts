@@ -24,7 +24,8 @@ function forEachWorld(name: string, test): void {
   const definite = seeds.filter((seed) => {
     const dice = createDice(seed, name);
     const world = createWorld(dice);
-    const explain = (...details) => `seed ${seed}: ${[world, ...details].map((each) => JSON.stringify(each)).join('\n')}`;
+    const explain = (...details) =>
+      `seed ${seed}: ${[world, ...details].map((each) => JSON.stringify(each)).join('\n')}`;
     return test(world, dice, explain);
   });
   // An evaluator that is always inconclusive would agree with any reference.
@@ -54,7 +55,10 @@ describe('the evaluator, compared with every history that fits the samples', () 
       const { entry, judge, causeTick } = createReached(world, dice);
       const { outcome } = evaluateReached(entry, toContext(world));
       if (outcome === 'unknown') return false;
-      assert.ok(listHistories(world, causeTick).every((history) => judge(history) === outcome), explain(entry, outcome));
+      assert.ok(
+        listHistories(world, causeTick).every((history) => judge(history) === outcome),
+        explain(entry, outcome),
+      );
       return true;
     });
   });
@@ -67,7 +71,9 @@ describe('the evaluator, compared with every history that fits the samples', () 
         assert.doesNotMatch(result.notes.join(), /internal error/u);
         if (result.value === null) return false;
         const [low, high] = [result.bounds[0] ?? -Infinity, result.bounds[1] ?? Infinity];
-        const outside = listHistories(world, causeTick).map(compute).find((value) => value < low - 1e-9 || value > high + 1e-9);
+        const outside = listHistories(world, causeTick)
+          .map(compute)
+          .find((value) => value < low - 1e-9 || value > high + 1e-9);
         assert.equal(outside, undefined, explain(result, outside));
         return Number.isFinite(high - low);
       });
@@ -88,7 +94,10 @@ describe('the evaluator, compared with every history that fits the samples', () 
       const answer = selectAnswer({ answers }, { outcome: 'pass', measures });
       if (answer === undefined) return false;
       const values = listHistories(world, causeTick).map(compute);
-      assert.ok(values.every((value) => String(value > low && value <= high) === answer), explain(measures, low, high));
+      assert.ok(
+        values.every((value) => String(value > low && value <= high) === answer),
+        explain(measures, low, high),
+      );
       return true;
     });
   });

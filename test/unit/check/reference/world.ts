@@ -81,7 +81,10 @@ function listTracks({ samples }, causeTick: number) {
     tracks = tracks.flatMap(({ values, last }) =>
       (sampled === null ? [0, 1, 2] : [sampled]).flatMap((value) =>
         range(value === last ? tick : firstTick, tick + 1).map((changeTick) => ({
-          values: [...values, ...range(Math.max(0, previous + 1), tick + 1).map((t) => (t < changeTick ? last : value))],
+          values: [
+            ...values,
+            ...range(Math.max(0, previous + 1), tick + 1).map((t) => (t < changeTick ? last : value)),
+          ],
           last: value,
         })),
       ),
