@@ -22,7 +22,15 @@ export const command: ProbeKind<CommandParams> = {
   schema,
   example: 'db: { command: { from: client-a, run: [pg_isready, -h, 10.0.0.5], rate: 1/s } }',
   preferences: REQUEST_SIGNAL_PREFERENCES,
-  signals: (id, params) => requestSignals(id, params, `'${params.run.join(' ')}'`),
+  signals: (id, params) =>
+    requestSignals(id, params, `'${params.run.join(' ')}'`, [
+      'timeout',
+      'answer',
+      'exit',
+      'not-started',
+      'crashed',
+      'truncated',
+    ]),
   validate: ({ from }, topology) => validateNodeNames(from, topology, ['from']),
   buildChain: requestsChain,
   load: async () => (await import('./command-runtime.ts')).startCommandProbe,

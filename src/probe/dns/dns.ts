@@ -59,7 +59,16 @@ export const dns: ProbeKind<DnsProbeParams> = {
     const resolutionNs = Math.ceil(NS_PER_S / params.rate);
     const ratioSpec = { valueType: 'ratio', unit: '%', resolutionNs } as const;
     return [
-      ...requestSignals(id, params, `lookups of ${params.name} at ${params.to}`),
+      ...requestSignals(id, params, `lookups of ${params.name} at ${params.to}`, [
+        'refused',
+        'unreachable',
+        'timeout',
+        'answer',
+        'not-started',
+        'truncated',
+        'not-understood',
+        'local-error',
+      ]),
       {
         path: `${id}.answer`,
         about: "the address from the latest lookup; 'none' if the lookup failed",

@@ -4,7 +4,7 @@ import type { SignalPreferences } from '../../observe/signal-preference.ts';
 import type { SignalSpec } from '../../observe/observer.ts';
 import { duration, NS_PER_S, rate } from '../../scenario/units.ts';
 import { PACKET_SIGNAL_PREFERENCES, trackerSignals, type TrackerSignalDescriptions } from '../packets/packets.ts';
-import { FAILURE_PROBLEMS, INCONCLUSIVE_PROBLEMS, TLS_PROBLEMS } from './failure.ts';
+import { FAILURE_PROBLEMS, INCONCLUSIVE_PROBLEMS, TLS_PROBLEMS, type RequestProblem } from './failure.ts';
 
 /** The parameters of the probes that send requests: `command`, `dns`, `http`, `ledger` and `tcp`. */
 export interface RequestParams {
@@ -70,22 +70,40 @@ export function responseSignals(
   });
 }
 
-/** Returns the signals of a request probe. `subject` describes the request, as in 'GET /health on server'. */
+/** The ways in which a connection is lost. */
+const CONNECTION_PROBLEMS = ['refused', 'unreachable', 'timeout', 'reset', 'closed'] as const;
+
+/**
+ * Returns the signals of a request probe.
+ * @param subject describes the request, as in 'GET /health on server'
+ * @param problems the problems that a request can have, apart from those of sessions and TLS
+ */
 export function requestSignals(
   id: string,
   params: RequestParams & { readonly session?: boolean; readonly tls?: object | undefined },
   subject: string,
+  problems: readonly RequestProblem[] = [
+    ...CONNECTION_PROBLEMS,
+    'answer',
+    'not-started',
+    'truncated',
+    'not-understood',
+    'local-error',
+  ],
 ): readonly SignalSpec[] {
   const resolutionNs = Math.ceil(NS_PER_S / params.rate);
   const stateSpec = { valueType: 'state', unit: '', resolutionNs } as const;
   const countSpec = { valueType: 'count', resolutionNs } as const;
-  const failures = [...FAILURE_PROBLEMS, ...(params.tls === undefined ? [] : TLS_PROBLEMS)];
+  const tlsProblems = params.tls === undefined ? [] : TLS_PROBLEMS;
+  // The problems of other probes may appear in a list, next to one that can occur.
+  const aliases = Object.fromEntries([...FAILURE_PROBLEMS, ...INCONCLUSIVE_PROBLEMS].map((problem) => [problem, []]));
   const sessionSignals: readonly SignalSpec[] = [
     {
       ...stateSpec,
       path: `${id}.session`,
       about: 'state of the connection: open, or how it was lost; the probe then reconnects',
-      states: ['connecting', 'open', ...failures],
+      states: ['connecting', 'open', ...CONNECTION_PROBLEMS, ...tlsProblems],
+      aliases,
     },
     {
       ...countSpec,
@@ -110,7 +128,8 @@ export function requestSignals(
       ...stateSpec,
       path: `${id}.problem`,
       about: "why the last request failed or has no result; 'none' if it succeeded",
-      states: ['none', ...failures, ...INCONCLUSIVE_PROBLEMS],
+      states: ['none', ...problems, ...(params.session === true ? ['stalled'] : []), ...tlsProblems],
+      aliases,
     },
     ...(params.session === true ? sessionSignals : []),
   ];

@@ -20,6 +20,8 @@ probes:
   v4: { dns: { from: client-a, to: server, name: www.example.com, sites: { east: 10.0.0.7 } } }
   v6: { dns: { from: client-a, to: server, name: www.example.com, type: AAAA } }
   web: { http: { from: client-a, to: server } }
+  held: { tcp: { from: client-a, to: server, session: true } }
+  script: { command: { from: client-a, run: [pg_isready] } }
 `;
 const timeline = 'timeline:\n  - { id: cut, at: 1s, for: 1s, black-hole: { link: dci } }\n';
 const withNeverCheck = (condition) => `${head}${timeline}expect:\n  - name: check\n    never: ${condition}\n`;
@@ -65,6 +67,10 @@ const rejected = [
   ['fib.loops == ¶3', /never be 3/, '2'],
   ['fib.unreachable == ¶7', /never be 7/, '6'],
   ['cache.misled == ¶2', /never be 2/, '1'],
+  ['held.session == ¶stalled', /not a state/, undefined],
+  ['web.problem == ¶stalled', /not a state/, undefined],
+  ['script.problem == ¶refused', /not a state/, undefined],
+  ['v4.problem == ¶closed', /not a state/, undefined],
 ];
 
 const accepted = [
@@ -73,6 +79,7 @@ const accepted = [
   'mesh.cut in [none, "fw-a, fw-b > server; server > fw-a, fw-b"]',
   'v4.answer in [none, "192.0.2.1"] or v6.answer == "2001:db8::1"',
   'gw.master == vip.holder',
+  'held.problem == stalled or held.session in [stalled, reset]',
   'gw.masters > $n / 2',
   'gw.masters >= 0 and web.loss <= 100% and web.loss == 100%',
   'web.loss > $total',
