@@ -4,6 +4,7 @@ import { hasResponseData, type DaemonResponse } from '../clients/daemon-session.
 import type { MemberRole } from './quorum.ts';
 import { describeClusterMismatch, type ClusterMembership } from '../clients/cluster-membership.ts';
 import { withMonotonicTime, type SetSignal } from '../observations.ts';
+import { OverlapFilter } from '../overlap-filter.ts';
 import { instancePath, splitSignalPath } from '../signal-path.ts';
 
 /** A cluster membership, as one member sees it. */
@@ -56,6 +57,7 @@ export class QuorumReducer {
   readonly #hasLeader: boolean;
   /** The membership from each node's last response. A member that is down keeps its membership. */
   readonly #memberships = new Map<string, ClusterMembership>();
+  readonly #overlaps = new OverlapFilter(['leaders', 'majorities']);
   #groupingProblem: string | undefined;
   #unobservedReason: string | undefined;
   #hadQuorum = false;
@@ -122,7 +124,8 @@ export class QuorumReducer {
    * @param sinceNs the time of the queries. A signal that cannot be determined is unknown from this time on.
    */
   onRound(tNs: number, sinceNs: number = tNs): void {
-    const publish = (name: string, value: SignalValue): void => {
+    const publish = (name: string, seen: SignalValue): void => {
+      const value = this.#overlaps.filter(name, seen, tNs - sinceNs);
       this.#setSignal(`${this.#id}.${name}`, value, tNs, value === null ? sinceNs : tNs);
     };
     // List the members in the scenario's order, because the order of their responses varies.

@@ -6,6 +6,7 @@ import { ReplicationHistories, findSharedPosition } from './histories.ts';
 import { hasResponseData, type DaemonResponse } from '../clients/daemon-session.ts';
 import { withMonotonicTime, type SetSignal } from '../observations.ts';
 import type { ReplicationStatus } from './replication-status.ts';
+import { OverlapFilter } from '../overlap-filter.ts';
 import { instancePath, splitSignalPath } from '../signal-path.ts';
 import { WrittenRangeTracker } from './written-data.ts';
 
@@ -39,6 +40,7 @@ export class ReplicationReducer {
   readonly #histories = new ReplicationHistories();
   readonly #nodesWithTimeline = new Set<string>();
   readonly #databases: DatabaseGroups;
+  readonly #overlaps = new OverlapFilter(['primaries']);
   #groupingProblem: string | undefined;
   #unobservedReason: string | undefined;
   /** The start time of the round that is being published. */
@@ -164,7 +166,8 @@ export class ReplicationReducer {
     return `${groupNames} have different databases; list the servers of one database: nodes: [${first.join(', ')}]`;
   }
 
-  #publish(name: string, value: SignalValue, tNs: number): void {
+  #publish(name: string, seen: SignalValue, tNs: number): void {
+    const value = this.#overlaps.filter(name, seen, tNs - this.#roundStartNs);
     this.#setSignal(`${this.#id}.${name}`, value, tNs, value === null ? this.#roundStartNs : tNs);
   }
 

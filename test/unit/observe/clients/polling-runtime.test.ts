@@ -64,6 +64,20 @@ describe('startPolling', () => {
     assert.deepEqual(['db.leaders', 'db.role["c"]', 'db.role["a"]'].map(run.resolutionMs), [340, 340, 100]);
   });
 
+  for (const [title, lastOverlapMs, expected] of [
+    ['does not show a clean handover during a slow response as two leaders', 200, ['1@160', 'null@200', '1@360']],
+    ['shows two leaders that a second slow round confirms', 300, ['1@160', 'null@200', '2@360', '1@460']],
+  ]) {
+    it(title, async () => {
+      const run = pollCluster({
+        getLeader: (ms, node) => (ms > lastOverlapMs || (ms >= 200 && node === 'b') ? 'b' : 'a'),
+        getLatencyMs: (_, node) => (node === 'b' ? 60 : 0),
+      });
+      await run.runUntil(500);
+      assert.deepEqual(run.history('db.leaders'), expected);
+    });
+  }
+
   it('has a value only for times near which the member was sampled', async () => {
     const latency = fc.constantFrom(0, 0, 0, 0, 30, 140, 260, Infinity);
     for (const latencies of fc.sample(fc.array(latency, { minLength: 60, maxLength: 60 }), { seed: 1, numRuns: 20 })) {
