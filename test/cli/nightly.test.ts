@@ -159,6 +159,13 @@ describe('the result of a nightly batch', () => {
     }
   });
 
+  it('does not merge a shard whose next command could not start', async () => {
+    writeShard();
+    await run('report shard', 0);
+    await run('run two-nodes --sedes 1 --shard 1/1 --out shard', 64);
+    assert.match(await run('merge shard', 64), /shard-1-of-1.json is outdated/);
+  });
+
   it('does not pass the gate if the baseline has only the tested runs', async () => {
     await merge({}, 0);
     await run('gate reports@last --baseline reports', 2);

@@ -10,7 +10,7 @@ import { reportBatch } from '../run/output/report-batch.ts';
 import { prepareJunit } from '../run/output/report-outcomes.ts';
 import { announceBatch, findReportsRoot } from '../run/output/update-dashboard.ts';
 import { runOptions } from '../run/run-settings.ts';
-import { findShards } from '../run/shards/find-shards.ts';
+import { checkShardCommands, findShards } from '../run/shards/find-shards.ts';
 import { gatherRuns } from '../run/shards/gather-runs.ts';
 import { describeAbsentShards, readShardResults } from '../run/shards/read-results.ts';
 import { getNewestBatchRuns } from '../../history/batches.ts';
@@ -65,6 +65,7 @@ export const command = defineCommand({
     let results: BatchResults;
     try {
       shards = findShards(settings.directory, findBatchId(settings['batch-id'], io.env));
+      checkShardCommands(shards, root);
       results = readShardResults(shards, settings['allow-inconclusive']);
     } catch (error) {
       printError(error, io);

@@ -56,18 +56,14 @@ export function decideBatch(collected: BatchResults, settings: OutputSettings, r
     results.error ?? (unfinished === undefined ? undefined : { code: 'not-found' as const, message: unfinished });
   const allChecks = [...checks, ...gated.map(({ check }) => check), ...(rerun?.listUnresolved(checks) ?? [])];
   const errorChecks = error === undefined ? [] : [{ ...COMPLETENESS_CHECK, reason: error.message }];
-  const findings = listFindings(results, allChecks, settings['allow-inconclusive'] === true);
-  const { verdict, rulings } = decide(
-    ['command', ...findings.map(({ claim }) => claim)].map((id) => ({ id })),
-    [
-      ...findings,
-      toFinding(
-        'command',
-        error === undefined ? 'pass' : 'inconclusive',
-        error === undefined ? EXIT.pass : exitCodeForError(error.code),
-      ),
-    ],
-  );
+  const findings = [
+    error === undefined
+      ? toFinding('complete', 'pass', EXIT.pass)
+      : toFinding('complete', 'inconclusive', exitCodeForError(error.code)),
+    ...listFindings(results, allChecks, settings['allow-inconclusive'] === true),
+  ];
+  const claims = findings.map(({ claim }) => ({ id: claim }));
+  const { verdict, rulings } = decide(claims, findings);
   const exitCode = combineExitCodes(rulings.map(({ finding }) => finding?.cause.exitCode ?? EXIT.inconclusive));
   return {
     ...results,

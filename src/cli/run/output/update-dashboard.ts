@@ -57,6 +57,8 @@ export function recordBatch(batch: DecidedBatch, root: string, settings: OutputS
   // recorded, so that its old result does not count as the latest.
   const hasSeveralEntries = batch.outcomes.length + batch.rejected.length > 1 && !wasStoppedBeforeAnyRun;
   const notRun = hasSeveralEntries || hasRunBefore(batch.notRun, stored) ? batch.notRun : [];
+  // A shard can be complete without any run.
+  if (settings.shard !== undefined) markCommandFinished(root);
   if (!hasFinishedRun && notRun.length === 0) return undefined;
   // An empty record is needed only to show that a scenario no longer has its earlier checks.
   const checked = new Set(selectLatestChecks(stored.records).map(({ check }) => check.scenario));

@@ -1,8 +1,9 @@
 import { realpathSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { formatCount } from '../../../check/format.ts';
 import { ChaosError } from '../../../errors/chaos-error.ts';
+import { describeUnfinishedCommand } from '../../../runner/unfinished-command.ts';
 import { readShardFile, type ShardFile } from './shard-file.ts';
 import { formatShard } from './shard.ts';
 import { summarizeError } from '../../print-error.ts';
@@ -55,6 +56,17 @@ export function findShards(
   throw new ChaosError('not-found', `there are no shards in ${paths.join(', ')}`, {
     hint: 'chaos run --shard 3/8 writes shard-3-of-8.json next to its run directories; keep that file with them, and extract zip or tar files first',
   });
+}
+
+/**
+ * Rejects a shard that a later command was to replace, but did not.
+ * @param root the directory of the merge, which has a marker of its own
+ */
+export function checkShardCommands(shards: readonly FoundShard[], root: string): void {
+  for (const { path, directory, results } of shards) {
+    const problem = results === null || resolve(directory) === root ? undefined : describeUnfinishedCommand(directory);
+    if (problem !== undefined) throw new ChaosError('usage', `${path} is outdated: ${problem}`);
+  }
 }
 
 function listShardFiles(path: string): readonly string[] {
