@@ -28,7 +28,7 @@ describe('the result of a nightly batch', () => {
       const report = {
         ...golden,
         claims: undefined,
-        run: { ...golden.run, id: digest, scenario, file, seed, startedAt, batchId: `${night}`, sources: undefined },
+        run: { ...golden.run, id: digest, scenario, file, seed, startedAt, sources: undefined },
         verdict: { ...golden.verdict, outcome: outcome === 'known' ? 'pass' : outcome },
         host: { ...golden.host, outcome: 'valid' },
         dose: { outcome: 'delivered', problems: [] },

@@ -80,7 +80,8 @@ export const command = defineCommand({
     try {
       makeDirectory(batchDirectory);
       const invokedAt = new Date().toISOString();
-      const outcomes = gatherRuns(results.outcomes, { batchDirectory, root, invokedAt }, io);
+      const batchId = shards[0].batch.id ?? undefined;
+      const outcomes = gatherRuns(results.outcomes, { batchDirectory, root, invokedAt, batchId }, io);
       const absent = describeAbsentShards(shards);
       // A missing shard shows in its missing runs, unless there are more shards than runs.
       const isShown = absent === undefined || outcomes.some(({ type }) => type === 'lost');

@@ -25,6 +25,8 @@ interface Destination {
   readonly root: string;
   /** The time of the merge. All runs get it, which makes them the latest batch, whenever their shards ran. */
   readonly invokedAt: string;
+  /** The ID of the shards. The runs of older versions do not record it themselves. */
+  readonly batchId: string | undefined;
 }
 
 /**
@@ -32,7 +34,7 @@ interface Destination {
  * because a copy would count twice.
  */
 export function gatherRuns(outcomes: readonly RunOutcome[], destination: Destination, io: Io): readonly RunOutcome[] {
-  const { batchDirectory, root, invokedAt } = destination;
+  const { batchDirectory, root, invokedAt, batchId } = destination;
   const known = new Map(
     (exists(root) ? readHistory(root) : [])
       .filter(({ isGone, directory }) => isGone !== true && basename(dirname(directory)) !== 'previous')
@@ -62,7 +64,7 @@ export function gatherRuns(outcomes: readonly RunOutcome[], destination: Destina
     const directory = existing ?? copyRun(outcome, join(batchDirectory, outcome.run.name), io);
     const readReport = (): Report => {
       const report = outcome.readReport();
-      return { ...report, run: { ...report.run, invokedAt } };
+      return { ...report, run: { ...report.run, invokedAt, batchId } };
     };
     storeBatchTime(directory, readReport(), invokedAt);
     return { ...outcome, directory, readReport };
@@ -97,7 +99,7 @@ function copyRun({ directory: source, run }: FinishedOutcome, target: string, io
 
 function storeBatchTime(directory: string, report: Report, invokedAt: string): void {
   if (!isRunDirectory(directory)) return replaceFile(join(directory, RUN_SUMMARY_FILE), `${JSON.stringify(report)}\n`);
-  const run = `${JSON.stringify({ ...readRunFile(directory), invokedAt }, null, 2)}\n`;
+  const run = `${JSON.stringify({ ...readRunFile(directory), invokedAt, batchId: report.run.batchId }, null, 2)}\n`;
   replaceFile(join(directory, 'run.json'), run, OWNER_ONLY_MODE.file);
   replaceFile(join(directory, 'report.json'), toSafeJson(report));
 }
