@@ -32,6 +32,7 @@ describe('chaos run --shard and chaos merge', () => {
   before(() => {
     original = mkdtempSync(join(tmpdir(), 'shard-test-'));
     writeScenario(original);
+    run('run pair.yml --seeds 1..2 --out baseline', 0, original);
     for (const [number, keep] of [
       [1, 'all'],
       [2, 'failed'],
@@ -66,7 +67,6 @@ describe('chaos run --shard and chaos merge', () => {
   });
 
   it('fails for a missing shard, also in JUnit and in the gate, until the shard is there', () => {
-    run('merge shards --out baseline');
     const output = run(
       'merge shards/1 shards/3 shards/none --out reports/all --junit junit.xml --allow-inconclusive',
       64,
@@ -81,7 +81,6 @@ describe('chaos run --shard and chaos merge', () => {
   });
 
   it('makes each merge the latest batch, so that the gate sees its failure even after a complete merge', () => {
-    run('merge shards --out baseline');
     run('merge shards');
     for (const incomplete of ['shards/1', 'nowhere']) {
       run(`merge ${incomplete} --junit junit.xml`, 64);
