@@ -42,6 +42,7 @@ interface NodeAddress {
 
 interface AddressedLab {
   readonly routers: ReadonlySet<string>;
+  readonly bridges: ReadonlySet<string>;
   /** The addresses that only one node has, with stable addresses first. */
   readonly addresses: ReadonlyMap<string, readonly NodeAddress[]>;
   readonly anycast: readonly string[];
@@ -82,9 +83,9 @@ export function chooseEndpoints(
     };
   });
   const isUnaddressed = ({ names }: LabElement): boolean =>
-    listSides(labs).every(([side, { leaves, routers, addresses }]) => {
+    listSides(labs).every(([side, { leaves, routers, bridges, addresses }]) => {
       const name = names[side] ?? '';
-      return leaves.has(name) && !routers.has(name) && !addresses.has(name);
+      return leaves.has(name) && !routers.has(name) && !bridges.has(name) && !addresses.has(name);
     });
   return {
     unaddressed: chosen.length > 0 ? [] : match.nodes.filter(isUnaddressed).map(({ name }) => name),
@@ -166,6 +167,7 @@ function readAddresses(survey: LabSurvey, virtual: ReadonlySet<string>): Address
       ...vrrpGroups.map(({ node }) => node),
       ...all.filter(({ address }) => gateways.has(address)).map(({ node }) => node),
     ]),
+    bridges: new Set(topology.nodes.flatMap(({ name, mappedImage }) => (mappedImage === 'bridge' ? name : []))),
     addresses: groupBy(
       own.filter(({ address }) => !isShared(address)).toSorted((a, b) => Number(b.isStable) - Number(a.isStable)),
       ({ node }) => node,

@@ -45,6 +45,11 @@ describe('a review of endpoints without working traffic', () => {
     }
   });
 
+  it('needs no address on a spare switch', async () => {
+    const { report } = await runModeledReview({ new: { links: { ...LINKS, spare: ['sw:eth1', 'r3:eth3'] } } });
+    assert.equal(report.outcome, 'pass');
+  });
+
   it('passes a change that connects the host', async () => {
     const { report } = await runModeledReview({ old: { ...THIRD_HOST, isDead: involves('h3') }, new: THIRD_HOST });
     assert.equal(report.outcome, 'pass');

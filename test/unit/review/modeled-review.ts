@@ -23,7 +23,15 @@ export function createTopology(links: Record<string, string[]> = LINKS, routers:
     nodes: Object.fromEntries(
       names.map((name) => [
         name,
-        { kind: 'linux', image: name.startsWith('r') || routers.includes(name) ? 'chaos/frr' : 'chaos/linux' },
+        {
+          kind: 'linux',
+          image:
+            name.startsWith('r') || routers.includes(name)
+              ? 'chaos/frr'
+              : name === 'sw'
+                ? 'chaos/bridge'
+                : 'chaos/linux',
+        },
       ]),
     ),
     links: Object.entries(links).map(([name, endpoints]) => ({ endpoints, vars: { chaos: { name } } })),
