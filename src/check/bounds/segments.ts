@@ -1,3 +1,5 @@
+import { groupBy } from '../../collections/group-by.ts';
+import { fromCandidates } from '../../scenario/expression/partial-value.ts';
 import { maxOf, minOf, unique } from '../../collections/lists.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import type { Expression, SignalValue } from '../../scenario/expression/ast.ts';
@@ -18,7 +20,7 @@ export interface Sample extends Pick<SignalChange, 'atNs' | 'earliestNs' | 'late
   readonly changes: readonly SignalChange[];
 }
 
-/** With more undated changes at one time, their combinations are not tried. Their signals then count as unknown. */
+/** With more undated changes at one time, their combinations are not tried. Each signal is then a range of values. */
 const MAX_UNDATED_SAMPLES = 5;
 
 /** Groups the changes of all signals into samples, in order of time. */
@@ -91,7 +93,9 @@ function listPossibleValues(
 ): readonly SignalValue[] {
   const changes = undated.flatMap((sample) => sample.changes);
   if (undated.length > MAX_UNDATED_SAMPLES) {
-    for (const { path } of changes) evaluator.set(path, null);
+    for (const [path, ofPath] of groupBy(changes, (change) => change.path)) {
+      evaluator.set(path, fromCandidates([certainValues.get(path) ?? null, ...ofPath.map(({ value }) => value)]));
+    }
     return [evaluator.evaluate()];
   }
   const values = Array.from({ length: 2 ** undated.length }, (_, subset) => {

@@ -1,3 +1,5 @@
+import { minOf } from '../../collections/lists.ts';
+import { collectRequests } from '../probe-log.ts';
 import { partitionPoint } from '../../collections/partition-point.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import { findFaultBoundaryAt } from '../run-times.ts';
@@ -5,6 +7,9 @@ import { findLastChangeIndex, getSignalOwner, listLoggedValues } from '../signal
 import { getEarliestChangeNs, toExactChange, type SignalChange } from './assumptions.ts';
 import { dateByRequest, readAverageChanges, summarizeRequests } from './averages.ts';
 import { findFinalPoll, getSignalTiming, type SignalLog, type SignalTiming } from './signal-log.ts';
+
+/** The log rounds the send times of individual requests to this precision. */
+const SEND_TIME_ERROR_NS = 1000;
 
 /** Returns the changes of a signal that can affect a window, in order. The first one gives the initial value. */
 export function readChanges(path: string, window: TimeSpan, log: SignalLog): readonly SignalChange[] {
@@ -41,11 +46,12 @@ function readSampledChanges(path: string, window: TimeSpan, reachNs: number, log
   const finalPoll = findFinalPoll(path, log);
   const history =
     getSignalTiming(path, log).isSingleRequest === true ? dateByRequest(path, log) : log.histories.get(path);
-  const toNs = Math.max(window.toNs + reachNs, window.toNs >= endNs ? (finalPoll?.t ?? 0) + 1 : 0);
+  const toNs = window.toNs + reachNs;
   let previousNs = -Infinity;
   return listLoggedValues(history, { fromNs: window.fromNs, toNs }).flatMap(([loggedNs, value]) => {
     // The poll after the end of the observation stands for the end itself.
-    const atNs = loggedNs <= (finalPoll?.t ?? -Infinity) ? Math.min(loggedNs, endNs) : loggedNs;
+    const isFinal = loggedNs <= (finalPoll?.t ?? -Infinity) && loggedNs - reachNs < endNs;
+    const atNs = isFinal ? Math.min(loggedNs, endNs) : loggedNs;
     // A source that is shut down afterwards has missed nothing.
     if (atNs > endNs && value === null) return [];
     const lastPollNs = polls[partitionPoint(polls, ({ t }) => t >= loggedNs) - 1]?.since ?? -Infinity;
@@ -63,14 +69,21 @@ function findInFlightStartNs(
   changes: readonly SignalChange[],
   { probe, average, resolutionNs }: SignalTiming,
   { toNs }: TimeSpan,
-  { histories, times }: SignalLog,
+  { histories, times, probes }: SignalLog,
 ): number {
   const boundary = findFaultBoundaryAt(times, toNs);
   if (probe === undefined || boundary === undefined) return Infinity;
   const { fromNs = [], values = [] } = histories.get(`${probe.id}.answered`) ?? histories.get(`${probe.id}.ok`) ?? {};
   const index = findLastChangeIndex(fromNs, toNs - 1);
   const changedNs = fromNs[index] ?? -Infinity;
-  if (values[index] === (boundary.edge === 'end') && changedNs >= toNs - probe.timeoutNs) {
+  const isInFlight = values[index] === (boundary.edge === 'end') && changedNs >= toNs - probe.timeoutNs;
+  // A request from the first half of the remaining time that took less than the other half was answered in time.
+  const halfNs = (toNs - changedNs) / 2;
+  const wasAnsweredInTime = (): boolean => {
+    const span = { fromNs: changedNs - SEND_TIME_ERROR_NS, toNs: changedNs + halfNs };
+    return minOf(collectRequests(probes.seconds.get(probe.id) ?? [], span).delayCounts.keys()) < halfNs;
+  };
+  if (isInFlight && (boundary.edge === 'start' || !wasAnsweredInTime())) {
     return changedNs - (average?.overNs ?? (resolutionNs > probe.intervalNs ? resolutionNs : 0));
   }
   // A signal that is coarser than the requests, such as a ledger's `outage`, is dated from the last good request.

@@ -148,7 +148,10 @@ function createDoubtDescriber(
     const begunCount = partitionPoint(byEarliest, ({ earliestNs }) => earliestNs > toNs);
     const endedCount = partitionPoint(latestTimes, (ns) => ns >= fromNs);
     const hasGap = overlapsAny(gaps, { fromNs, toNs });
-    const hiddenCount = hasGap ? resolutions.length * Math.ceil((toNs - fromNs) / finestNs) : 0;
+    // Without data, each signal can have changed once per sample, and once more at each end.
+    const changeCount = hasGap
+      ? resolutions.length * (Math.ceil((toNs - fromNs) / finestNs) + 2)
+      : begunCount - endedCount;
     const edgeCount = Number(fromNs === window.fromNs) + Number(toNs === window.toNs);
     const changes = byEarliest.slice(endedCount, begunCount).flatMap((sample) => sample.changes);
     return {
@@ -156,7 +159,7 @@ function createDoubtDescriber(
       toNs,
       cause: hasGap || changes.some(({ value }) => value === null) ? 'no-data' : 'timing',
       signals: unique(changes.map(({ path }) => path)),
-      maxChanges: begunCount - endedCount + hiddenCount + edgeCount,
+      maxChanges: changeCount + edgeCount,
     };
   };
 }

@@ -15,7 +15,7 @@ interface CallCache {
  */
 export class IncrementalEvaluator {
   readonly #expression: Expression;
-  readonly #values = new Map<string, SignalValue>();
+  readonly #values = new Map<string, PartialValue>();
   readonly #caches = new Map<AggregateExpression, CallCache>();
   /** For each signal, the functions that invalidate the member values that depend on it. */
   readonly #invalidators = new Map<string, (() => void)[]>();
@@ -26,7 +26,7 @@ export class IncrementalEvaluator {
     this.#expression = expression;
   }
 
-  set(path: string, value: SignalValue): void {
+  set(path: string, value: PartialValue): void {
     this.#values.set(path, value);
     for (const invalidate of this.#invalidators.get(path) ?? []) invalidate();
   }

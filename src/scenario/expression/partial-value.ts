@@ -30,6 +30,12 @@ export function fromBounds(min: number, max: number, isInteger: boolean = false)
   return min === max ? min : { min, max, isInteger };
 }
 
+/** Returns a value that stands for any of these values. */
+export function fromCandidates(values: readonly SignalValue[]): PartialValue {
+  if (values.every((value) => typeof value === 'number')) return enclose(values);
+  return values.every((value) => typeof value === 'string') ? { candidates: values } : null;
+}
+
 export function toBounds(value: PartialValue): NumberBounds | undefined {
   if (typeof value === 'number') return { min: value, max: value };
   return typeof value === 'object' && value !== null && 'min' in value ? value : undefined;

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { evaluateRun } from '../../../src/check/evaluate-run.ts';
+import { evaluateCheck } from '../../../src/check/evaluate-check.ts';
+import { makeProbeRun } from './probe-run.ts';
 import { back, edge, makeRun, S, type RunSpec } from './make-run.ts';
 
 describe('a recovery check on a probe', () => {
@@ -57,5 +59,26 @@ describe('a recovery check on a probe', () => {
 
   it('passes if the observation ends because another fault starts', () => {
     assert.equal(evaluateFailover(1, 3.1, { cut: [2, 9], next: [4, 5] }).outcome, 'pass');
+  });
+});
+
+describe('a failover shortly before the end of its fault', () => {
+  const evaluate = (getRttMs) => {
+    const { context } = makeProbeRun({ getRttMs, steps: { cut: [2, 4] }, timeoutS: 1 });
+    return evaluateCheck(back('ping.answered', edge('cut', 'start'), 5), context).outcome;
+  };
+
+  it('passes if an answer arrived during the fault', () => {
+    assert.equal(
+      evaluate((sentS) => (sentS >= 2 && sentS < 3.7 ? null : 1)),
+      'pass',
+    );
+  });
+
+  it('is inconclusive if the answers waited for the end of the fault', () => {
+    assert.equal(
+      evaluate((sentS) => (sentS < 2 || sentS > 4 ? 1 : sentS < 3.2 ? null : (4.01 - sentS) * 1000)),
+      'inconclusive',
+    );
   });
 });

@@ -40,6 +40,16 @@ describe('an always check on two signals that one event changes', () => {
     assert.match(evaluate('a', 'b', 0.2).notes[0], /^a and b changed too close together/);
   });
 
+  it('passes if many signals change at nearly the same time, but all their values meet the condition', () => {
+    const names = [...'abcdefgh'];
+    const signals = Object.fromEntries(names.map((name, i) => [name, [[-1, 0], [30 + i / 100, 1]]])); // prettier-ignore
+    const { run, events } = makeRun({ signals, resolutionMs: 500 });
+    const outcomes = [8, 7].map(
+      (limit) => evaluateCheck(always(`${names.join(' + ')} <= ${limit}`), createCheckContext(run, events)).outcome,
+    );
+    assert.deepEqual(outcomes, ['pass', 'fail']);
+  });
+
   it('passes if one poll of an observer shows both changes', () => {
     assert.equal(evaluate('app.a', 'app.b', 0.001).outcome, 'pass');
   });

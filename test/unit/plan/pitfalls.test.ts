@@ -39,3 +39,17 @@ describe('conditions that ready already makes true', () => {
     assert.deepEqual(getPitfallMessages(withCheck('back: users-a.ok, of: deaf.start, within: 5s')), []);
   });
 });
+
+describe('a failover check whose limit outlasts its fault', () => {
+  it('gets a warning', () => {
+    for (const form of ['back', 'eventually']) {
+      const messages = getPitfallMessages(withCheck(`${form}: users-a.ok, of: bursts.start + 1m, within: 4m`));
+      assert.match(messages.join('\n'), /^'within' \(4m\) outlasts step 'bursts'/);
+    }
+  });
+
+  it('gets no warning if it counts from the end of the fault, or waits for a new event', () => {
+    assert.deepEqual(getPitfallMessages(withCheck('back: users-a.ok, of: bursts.end, within: 6m')), []);
+    assert.deepEqual(getPitfallMessages(withCheck('eventually: gw.masters == 2, of: bursts.start, within: 6m')), []);
+  });
+});

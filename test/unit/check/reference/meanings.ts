@@ -57,8 +57,9 @@ const toVerdict = (isMet: boolean) => (isMet ? 'pass' : 'fail');
 /** A condition that was false until the fault ended has shown no failover. */
 function lacksFailover(history, holds, world, { side, tick }, minStable: number) {
   const end = world.cut[1];
-  const outageEnd = listEpisodes(history, not(holds), tick, end).at(-1)?.[1];
-  return side === 'start' && outageEnd !== undefined && end - outageEnd < Math.max(1, minStable);
+  const outages = listEpisodes(history, not(holds), tick, end);
+  const needed = outages.length > 1 ? Math.max(1, minStable) : 1;
+  return side === 'start' && outages.length > 0 && end - outages.at(-1)[1] < needed;
 }
 
 const withBudget = (name: string, measure, unit: number) => (world, dice) => {
