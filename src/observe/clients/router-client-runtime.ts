@@ -285,7 +285,7 @@ class RouterClient {
     this.#periodsNs.add(periodNs);
     const poll = (): void => {
       this.#timestampConverter.synchronize();
-      this.#poll(({ listeners }) => getPollPeriodNs(listeners) === periodNs, 'regular');
+      void this.#poll(({ listeners }) => getPollPeriodNs(listeners) === periodNs, 'regular');
     };
     this.#context.every(periodNs, poll, this.#context.linkNamespace.now());
   }
@@ -315,7 +315,7 @@ class RouterClient {
 
   async #startStepReporting(): Promise<void> {
     // The lab may be ready before the first poll.
-    this.#poll(() => true, 'regular');
+    void this.#poll(() => true, 'regular');
     let timer: NodeJS.Timeout | undefined;
     await Promise.race([
       Promise.all(this.#daemons.map((daemon) => daemon.startStepReporting())),

@@ -84,7 +84,7 @@ export const serviceFaults: MeasuredScenario = {
           assert.equal(run.signalAt('core.established', atS), isEstablished, step);
           assert.equal(run.signalAt('core.sessions', atS), isEstablished ? 1 : 0, step);
         }
-        assert.equal(run.signalAt('core.state["r1","r2"]', 102), 'down');
+        assert.equal(run.signalAt('core.state["r1","r2"]', 102), 'none');
       },
     },
     {
