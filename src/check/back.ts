@@ -51,7 +51,8 @@ export function evaluateBack(check: BackCheck, context: CheckContext): CheckFind
     const late = truth.doubts.filter((doubt) => doubt.toNs > deadlineNs);
     const missing = explainMissingTime(late, truth, expression, context, 'at or after the time limit');
     const last = late.at(-1);
-    if (missing !== undefined || last === undefined) return missing ?? '';
+    if (missing !== undefined || last === undefined)
+      return missing ?? explainTooClose(recovery, withinNs, resolutionNs);
     const timeoutNs = getSlowestNs(expression, context, ({ probe }) => probe?.timeoutNs ?? 0);
     const next = last.toNs === toNs && timeoutNs > 0 ? findFaultBoundaryAt(times, toNs)?.edge : undefined;
     if (next === 'start') {

@@ -42,9 +42,7 @@ export function evaluateEventually(check: EventuallyCheck, context: CheckContext
   const toNs = Math.max(endNs, deadlineNs + holdNs, fromNs + keptNs);
   const truth = readTruth(expression, true, { fromNs, toNs }, context);
   const wasTrue = readEarlierValue(check, fromNs, context);
-  // An average shows a new state only when its period is over.
-  const averagingNs = getSlowestNs(expression, context, ({ average }) => average?.overNs ?? 0);
-  const firstHeld = getFirstHeld(truth, { fromNs, holdNs, keptNs, averagingNs, wasTrue });
+  const firstHeld = getFirstHeld(truth, { fromNs, holdNs, keptNs, wasTrue });
   const [first] = truth.seen;
   const stale = wasTrue === true && firstHeld.seen > 0 && first?.fromNs === fromNs ? first : undefined;
   const resolutionNs = getSlowestNs(expression, context);
@@ -63,8 +61,7 @@ export function evaluateEventually(check: EventuallyCheck, context: CheckContext
   const verdict = atMost(firstHeld, withinNs);
   const recovery = { fromNs, recoveredNs: fromNs + firstHeld.high, minStableNs: 0 };
   const doubt = {
-    pass: () =>
-      wasTrue !== false && firstHeld.high > 0 ? explainMissingFailover(check, recovery, context) : undefined,
+    pass: () => (firstHeld.high > 0 ? explainMissingFailover(check, recovery, context) : undefined),
     fail: () => (wasTrue === true ? explainEndedOldValue(check, truth.may[0], fromNs, context) : undefined),
     inconclusive: explainDoubt,
   }[verdict]();
@@ -102,13 +99,12 @@ interface HoldRule {
   readonly holdNs: number;
   /** How long a value from before the boundary must last. */
   readonly keptNs: number;
-  readonly averagingNs: number;
   readonly wasTrue: boolean | null;
 }
 
 /** Returns the time until the first true period that counts. It is infinite if there is none. */
-function getFirstHeld({ must, may, seen, doubts }: Truth, rule: HoldRule): Bounds {
-  const { fromNs, holdNs, keptNs, averagingNs, wasTrue } = rule;
+function getFirstHeld({ may, extent, seen, doubts }: Truth, rule: HoldRule): Bounds {
+  const { fromNs, holdNs, keptNs, wasTrue } = rule;
   /** @param newFromNs The periods that start earlier are the old value. */
   const findFirst = (spans: readonly TimeSpan[], newFromNs: number): number => {
     for (const span of spans) {
@@ -123,10 +119,9 @@ function getFirstHeld({ must, may, seen, doubts }: Truth, rule: HoldRule): Bound
   const restart = doubts.find(
     (doubt) => doubt.toNs <= oldEndNs && countPossibleStarts(doubt, true, doubt.toNs < oldEndNs) > 0,
   );
-  const high = findFirst(must, wasTrue === false ? fromNs : oldEndNs);
   return {
-    low: findFirst(may, wasTrue === true ? (restart?.fromNs ?? oldEndNs) : fromNs),
-    high: high > 0 || wasTrue === false ? high + averagingNs : high,
+    low: findFirst(wasTrue === true ? may : extent.may, wasTrue === true ? (restart?.fromNs ?? oldEndNs) : fromNs),
+    high: findFirst(extent.must, wasTrue === false ? fromNs : oldEndNs),
     seen: findFirst(seen, wasTrue === true ? getOldValueEndNs(seen) : fromNs),
   };
 }

@@ -41,12 +41,12 @@ export function explainMissingTime(
 }
 
 /** Explains that the samples do not show whether the condition had a value in this span. */
-export function explainTiming({ fromNs, signals }: Doubt, expression: Expression, context: CheckContext): string {
+export function explainTiming({ fromNs, toNs, signals }: Doubt, expression: Expression, context: CheckContext): string {
   const resolution = formatNs(getSlowestNs(expression, context));
   if (signals.length > 1) {
     return `${formatList(signals.slice(0, 4))} changed too close together at about ${formatNs(fromNs)} to know their order (resolution ${resolution})`;
   }
-  return `${signals[0] ?? 'the condition'} changed too close to the start or end of the window to know on which side (at about ${formatNs(fromNs)}, resolution ${resolution})`;
+  return `${signals[0] ?? 'the condition'} changed too close to the start or end of the window: at its resolution (${resolution}), its value is not known from ${formatNs(fromNs)} to ${formatNs(toNs)}`;
 }
 
 /** Explains that the bounds of a time lie on both sides of its limit. */

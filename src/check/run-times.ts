@@ -220,10 +220,10 @@ export function findFaultBoundaryAt({ steps, endNs }: RunTimes, atNs: number): F
   if (faultSteps.some(({ startNs, active }) => startNs === atNs || active.some(({ fromNs }) => fromNs === atNs))) {
     return { edge: 'start', beganNs: atNs };
   }
-  const ended = faultSteps.find((step) => {
-    const lastNs = step.active.at(-1)?.toNs ?? 0;
-    return atNs === lastNs || (atNs === step.endNs && lastNs <= atNs);
-  });
+  const ended = faultSteps.find(
+    ({ active, endNs: stepEndNs }) =>
+      active.some(({ toNs }) => toNs === atNs) || (atNs === stepEndNs && active.every(({ toNs }) => toNs <= atNs)),
+  );
   if (ended === undefined) return undefined;
   const isKept = atNs > (ended.endNs ?? Infinity);
   return { edge: 'end', beganNs: isKept ? atNs : Math.min(atNs, ended.scheduled?.end ?? atNs) };

@@ -2,14 +2,14 @@ import { sumBy } from '../collections/lists.ts';
 import { partitionPoint } from '../collections/partition-point.ts';
 import type { TimeSpan } from '../collections/time-span.ts';
 
-/** Joins sorted spans that touch, and drops empty ones. */
+/** Joins sorted spans that touch or overlap, and drops empty ones. */
 export function mergeSpans(spans: readonly TimeSpan[]): readonly TimeSpan[] {
   const merged: TimeSpan[] = [];
   for (const { fromNs, toNs } of spans) {
     if (toNs <= fromNs) continue;
     const last = merged.at(-1);
-    if (last?.toNs === fromNs) merged[merged.length - 1] = { fromNs: last.fromNs, toNs };
-    else merged.push({ fromNs, toNs });
+    if (last === undefined || last.toNs < fromNs) merged.push({ fromNs, toNs });
+    else merged[merged.length - 1] = { fromNs: last.fromNs, toNs: Math.max(last.toNs, toNs) };
   }
   return merged;
 }

@@ -18,7 +18,7 @@ export function atMost({ low, high }: Pick<Bounds, 'low' | 'high'>, limit: numbe
 }
 
 /** Bounds a quantity that never falls when the condition holds for more time. */
-function bound({ must, may, seen }: Truth, quantity: (spans: readonly TimeSpan[]) => number): Bounds {
+function bound({ extent: { must, may }, seen }: Truth, quantity: (spans: readonly TimeSpan[]) => number): Bounds {
   return { low: quantity(must), high: quantity(may), seen: quantity(seen) };
 }
 
@@ -57,6 +57,13 @@ export function countPossibleStarts({ maxChanges }: Doubt, holdsBefore: boolean,
 
 /** Joins the truths of periods that are sorted and do not touch. */
 export function joinTruths(truths: readonly Truth[]): Truth {
-  const join = <Key extends keyof Truth>(key: Key): Truth[Key][number][] => truths.flatMap((truth) => [...truth[key]]);
-  return { must: join('must'), may: join('may'), seen: join('seen'), unknown: join('unknown'), doubts: join('doubts') };
+  const join = <Item>(select: (truth: Truth) => readonly Item[]): readonly Item[] => truths.flatMap(select);
+  return {
+    must: join(({ must }) => must),
+    may: join(({ may }) => may),
+    extent: { must: join(({ extent }) => extent.must), may: join(({ extent }) => extent.may) },
+    seen: join(({ seen }) => seen),
+    unknown: join(({ unknown }) => unknown),
+    doubts: join(({ doubts }) => doubts),
+  };
 }

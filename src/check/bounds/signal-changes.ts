@@ -33,8 +33,8 @@ export function readChanges(path: string, window: TimeSpan, log: SignalLog): rea
 export function readChangesAt(path: string, atNs: number, log: SignalLog): readonly SignalChange[] {
   const { resolutionNs, lagNs, average } = getSignalTiming(path, log);
   const changes = readSampledChanges(path, { fromNs: atNs, toNs: atNs + 1 }, Math.max(resolutionNs, lagNs), log);
-  if (average === undefined || atNs + average.overNs <= log.times.endNs) return changes;
-  // The last second of a run is incomplete, so the signal has no value for it.
+  if (average === undefined) return changes;
+  // The second that ends at this moment can differ from both of the fixed seconds that it overlaps.
   const last = summarizeRequests(path, { fromNs: atNs - average.overNs, toNs: atNs }, log);
   return last === undefined ? changes : [...changes, { ...toExactChange(path, last, Infinity), earliestNs: atNs }];
 }

@@ -19,6 +19,8 @@ export interface Truth {
   readonly must: readonly TimeSpan[];
   /** It may have had the value. This includes `must`. */
   readonly may: readonly TimeSpan[];
+  /** The same for durations and deadlines. It differs only if the condition reads an average. */
+  readonly extent: Pick<Truth, 'must' | 'may'>;
   /** The latest samples showed the value. */
   readonly seen: readonly TimeSpan[];
   /** The latest samples showed no value at all. */
@@ -52,11 +54,12 @@ export function readTruth(expression: Expression, wanted: boolean, window: ReadW
   if (must.length === 0 && window.toNs - window.fromNs < getStalenessNs(expression, log)) {
     const whole = { fromNs: window.fromNs, toNs: window.toNs };
     const doubt = { ...whole, cause: 'short-window', signals: [], maxChanges: Infinity } as const;
-    return { must, may: [whole], seen, unknown, doubts: [doubt] };
+    return { must, may: [whole], extent: { must, may: [whole] }, seen, unknown, doubts: [doubt] };
   }
   const gaps = mergeSpans(counted.filter((segment) => segment.seen === null));
   const describeDoubt = createDoubtDescriber(expression, samples, gaps, window, log);
-  return { must, may, seen, unknown, doubts: subtract(may, must).map(describeDoubt) };
+  const extent = blurAverages({ must, may }, samples, window, log);
+  return { must, may, extent, seen, unknown, doubts: subtract(may, must).map(describeDoubt) };
 }
 
 /** Returns the possible values of any expression in a window, without the states that only touch its edges. */
@@ -130,6 +133,29 @@ function read(expression: Expression, window: ReadWindow, log: SignalLog): Readi
 function getSampledPaths(expression: Expression): readonly string[] {
   const derived = new Set(getDerivedSignalPaths(expression));
   return getSignalPaths(expression).filter((path) => !derived.has(path));
+}
+
+/** An average does not show when in its period a state began or ended. Moves the edges of the spans accordingly. */
+function blurAverages(
+  { must, may }: Truth['extent'],
+  samples: readonly Sample[],
+  window: TimeSpan,
+  log: SignalLog,
+): Truth['extent'] {
+  const periods = new Map<number, number>();
+  for (const { path, atNs } of samples.flatMap(({ changes }) => changes)) {
+    const overNs = getSignalTiming(path, log).average?.overNs;
+    if (overNs !== undefined) for (const ns of [atNs, window.fromNs, window.toNs]) periods.set(ns, overNs);
+  }
+  const getBlurNs = (ns: number): number => periods.get(ns) ?? 0;
+  const widened = may.map(({ fromNs, toNs }) => ({ fromNs: fromNs - getBlurNs(fromNs), toNs: toNs + getBlurNs(toNs) }));
+  return {
+    must: must.map(({ fromNs, toNs }) => {
+      const startNs = Math.min(fromNs + getBlurNs(fromNs), toNs - 1);
+      return { fromNs: startNs, toNs: Math.max(startNs + 1, toNs - getBlurNs(toNs)) };
+    }),
+    may: mergeSpans(widened.map((span) => intersect(span, window)).sort((a, b) => a.fromNs - b.fromNs)),
+  };
 }
 
 function createDoubtDescriber(

@@ -122,11 +122,11 @@ export const CHECKS = {
         ([from, to]) => to - from >= (wasTrue && from === of.tick ? Math.max(within, hold) : hold),
       );
       if (first === undefined || first[0] > of.tick + within) return 'fail';
-      return wasTrue && first[0] >= world.cut[1] && lacksFailover(history, holds, world, of, 0)
+      return holds(history[world.cut[0] - 1]) && first[0] >= world.cut[1] && lacksFailover(history, holds, world, of, 0)
         ? 'inconclusive'
         : 'pass';
     };
-    const causeTick = of.offset === 0 ? of.tick : undefined;
+    const causeTick = of.side === 'start' || of.offset === 0 ? of.tick - of.offset : undefined;
     return { check: eventually(text, of.planned, within * TICK_S, hold * TICK_S), judge, causeTick };
   },
 };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { evaluateCheck } from '../../../../src/check/evaluate-check.ts';
 import { evaluateMeasure } from '../../../../src/check/measures.ts';
-import { always, during, edge, makeMeasure } from '../make-run.ts';
+import { always, back, during, edge, eventually, makeMeasure } from '../make-run.ts';
 import { makeProbeRun } from '../probe-run.ts';
 import { createDice, range } from './world.ts';
 
@@ -18,7 +18,7 @@ function createCase(seed: number, badRttMs: number | null) {
     [{ text: 'recovery', from: edge('cut', 'end'), to: edge('run', 'end') }, cut[1], 7],
   ]);
   const badFromS = pick([fromS, toS]) + (roll(240) - 160) / 100;
-  const bad = [badFromS, badFromS + pick([0.05, 0.3, 1])];
+  const bad = [badFromS, badFromS + pick([0.05, 0.3, 1, 2.1])];
   const rate = pick([5, 20, 100, 100, 500]);
   const run = makeProbeRun({
     getRttMs: (sentS) => (sentS >= bad[0] && sentS < bad[1] ? badRttMs : 1),
@@ -57,12 +57,34 @@ describe('a check on a probe, compared with the packets that were sent in its wi
     });
   }
 
-  it('bounds the true length of an outage that hit a packet', () => {
+  for (const [text, badRttMs] of [
+    ['not ping.answered', null],
+    ['ping.loss > 0%', null],
+    ['ping.rtt-max > 5ms', 20],
+  ] as const) {
+    it(`bounds the true time of a problem that hit a packet, for ${text}`, () => {
+      for (const seed of seeds) {
+        const { context, planned, badSeconds, hasBadPacket, isExcused } = createCase(seed, badRttMs);
+        if (!hasBadPacket || isExcused) continue;
+        const [low, high] = evaluateMeasure(makeMeasure('time', text, planned), context, 'real').bounds;
+        assert.ok(
+          low <= badSeconds + 0.005 && high >= badSeconds - 0.005,
+          `seed ${seed}: ${badSeconds} s, ${low} to ${high}`,
+        );
+      }
+    });
+  }
+
+  it('never passes a failover check if the packets were lost until the fault ended', () => {
     for (const seed of seeds) {
-      const { context, planned, badSeconds, hasBadPacket } = createCase(seed, null);
-      const { bounds } = evaluateMeasure(makeMeasure('time', 'not ping.answered', planned), context, 'real');
-      const [low, high] = hasBadPacket ? [badSeconds + 0.005, badSeconds - 0.005] : [0, 0];
-      assert.ok(bounds[0] <= low && bounds[1] >= high, `seed ${seed}: ${badSeconds} s, ${JSON.stringify(bounds)}`);
+      const { roll, pick } = createDice(seed, 'failover');
+      const [delayS, cut] = [pick([0, 0.001, 0.04]), [2 + roll(100) / 100, 4]];
+      const getRttMs = (sentS: number) =>
+        sentS + delayS >= cut[0] && sentS + delayS < cut[1] ? null : 1 + 2000 * delayS;
+      const { context } = makeProbeRun({ getRttMs, phaseS: roll(1000) / 1000, steps: { cut } });
+      const text = pick(['ping.answered', 'ping.loss < 1%']);
+      const check = pick([back, eventually])(text, edge('cut', 'start', pick([0, 0.1])), 5);
+      assert.equal(evaluateCheck(check, context).outcome, 'inconclusive', `seed ${seed}`);
     }
   });
 });
