@@ -85,4 +85,7 @@ timeline:
   - { id: redis-full, at: 26s, act: { as: redis, argv: [redis-cli, save] } }
   - { id: power-off, at: 29s, for: 2s, node-stop: { node: [pg, redis, etcd] } }
 
+# etcd exits if its database file must grow while the disk is full. The power-off starts it again.
+may-exit: [{ node: etcd, program: etcd, code: 1, during: disk-full }]
+
 recovery: { until: ready, at-most: 60s }
