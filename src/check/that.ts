@@ -1,6 +1,6 @@
 import { maxOf } from '../collections/lists.ts';
 import type { PlannedCheck } from '../plan/plan.ts';
-import type { Expression } from '../scenario/expression/ast.ts';
+import type { Expression, SignalValue } from '../scenario/expression/ast.ts';
 import { describeAggregates } from '../scenario/expression/describe-aggregates.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { getWrittenSignalPaths } from '../scenario/expression/operands.ts';
@@ -31,11 +31,13 @@ export function evaluateThat({ expression, at }: ThatCheck, context: CheckContex
       : seen === true
         ? explainStaleEnd(expression, atNs, context)
         : undefined;
-  const values = getWrittenSignalPaths(expression).map((path) => {
-    const history = histories.get(path);
-    return `${path} = ${formatSignalValue(getSignalValueAt(history, atNs), history?.declared?.valueType)}`;
-  });
-  const aggregates = describeAggregates(expression, (path) => getSignalValueAt(histories.get(path), atNs));
+  // The last poll stands for the end of the run, although a slow response is logged later.
+  const lookUp = (path: string): SignalValue =>
+    getSignalValueAt(histories.get(path), atNs < times.endNs ? atNs : (findFinalPoll(path, context)?.t ?? atNs));
+  const values = getWrittenSignalPaths(expression).map(
+    (path) => `${path} = ${formatSignalValue(lookUp(path), histories.get(path)?.declared?.valueType)}`,
+  );
+  const aggregates = describeAggregates(expression, lookUp);
   const outcome = doubt !== undefined ? 'inconclusive' : seen === true ? 'pass' : 'fail';
   return {
     outcome,

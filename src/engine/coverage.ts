@@ -121,7 +121,7 @@ export class Coverage {
       if (before !== null && before !== value) limitResolution(path, sinceNs - previous.fromNs);
       // A prompt response to the last poll describes the end of the run, and not the time after it.
       const isAtEnd = sinceNs >= this.endNs && sinceNs - this.endNs <= pollNs * MAX_JITTER_RATIO;
-      board.set(path, value, Math.max(atNs, nowNs), isAtEnd ? this.endNs - 1 : sinceNs);
+      board.set(path, value, Math.max(atNs, nowNs), isAtEnd ? this.endNs : sinceNs);
     };
     this.#publish(source, set, publish);
     // A reducer may leave out the values that have not changed.

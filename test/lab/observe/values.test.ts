@@ -55,9 +55,9 @@ describe('the values observer with output that is easy to miss', function () {
     const outcomes = Object.fromEntries(onlyReport(run).checks.map(({ name, outcome }) => [name, outcome]));
     const { reopened, unfinished, crashed, always, end, command } = outcomes;
     assert.deepEqual([reopened, unfinished, crashed], ['fail', 'fail', 'fail'], run.output);
-    // A change in the last interval is within the resolution of the end.
-    assert.deepEqual([always, end, command], ['inconclusive', 'inconclusive', 'inconclusive'], run.output);
-    assert.match(run.output, /"always", "command": the violation may lie outside the window/);
+    // Only the last poll sees this change. It is certain at the end, but may have come at the very end.
+    assert.deepEqual([always, end, command], ['inconclusive', 'fail', 'inconclusive'], run.output);
+    assert.match(run.output, /observed {2}slow\.late\.errors = 1/);
     assert.match(run.output, /link\.late\.\* cannot be read: the file is a link to the program's output/);
   });
 });

@@ -94,11 +94,11 @@ describe('Coverage', () => {
       assert.deepEqual(run.history('db.x'), ['1@0', 'null@100']);
     });
 
-    it('dates only a prompt response to the last poll before the end', async () => {
+    it('dates only a prompt response to the last poll at the end', async () => {
       run.coverage.endNs = 50 * MS;
-      await sample(50, 50, 2);
-      await sample(50, 90, 3);
-      assert.deepEqual(run.history('db.x'), ['1@0', '2@49.999999', '3@90']);
+      await sample(50, 51, 2);
+      await sample(51, 90, 3);
+      assert.deepEqual(run.history('db.x'), ['1@0', '2@50', '3@90']);
     });
   });
 });

@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
+import { mock } from 'node:test';
 import { evaluateRun } from '../../../../src/check/evaluate-run.ts';
 import { invalid, invalidPoll, silentPoll } from '../../../../src/observe/values/poll.ts';
 import { ValueProblems } from '../../../../src/observe/values/value-problems.ts';
 import { ValuesReducer } from '../../../../src/observe/values/values-reducer.ts';
 import { values } from '../../../../src/observe/values/values.ts';
 import { always, healthyHostEvents, makeRun, S } from '../../check/make-run.ts';
+import { MS, simulateWatch } from '../../engine/simulated-watch.ts';
 import { lab, SignalRecorder } from '../two-site-lab.ts';
 
 const params = values.schema.parse({ nodes: ['r1', 'r2'], run: ['x'], signals: { leads: { type: 'boolean' } } });
@@ -69,6 +71,36 @@ describe('ValuesReducer', () => {
     playRound(1, ['r1', invalidPoll('garbage')], ['r2', respond(invalid('wrong type'))]);
     assert.deepEqual([history('r1.responds'), history('r2.responds')], [['true@0', 'null@1'], ['true@0']]);
     assert.deepEqual(history('r2.leads'), ['false@0', 'null@1']);
+  });
+});
+
+describe('a check for one leader', () => {
+  afterEach(() => mock.timers.reset());
+
+  /** r2 leads from the second poll on, and always responds 600 ms after r1. */
+  async function getOutcome(overlappingPolls) {
+    const watch = simulateWatch(values.signals('app', params, lab));
+    const reducer = new ValuesReducer('app', params, watch.context.set, () => undefined);
+    const sampler = watch.context.openSampler(S);
+    for (let poll = 0; poll < 7; poll += 1) {
+      const [fromNs, toNs] = [poll * S, poll * S + 600 * MS];
+      await watch.runUntil(toNs / MS);
+      reducer.onQuery();
+      reducer.onPoll('r1', { ...(poll <= overlappingPolls ? yes : no), queriedNs: fromNs, endedNs: fromNs }, fromNs);
+      reducer.onPoll('r2', { ...(poll === 0 ? no : yes), queriedNs: fromNs, endedNs: toNs }, toNs);
+      sampler.sampled({ fromNs, toNs }, () => reducer.onRound(toNs));
+    }
+    const checks = [always('not (app.r1.leads and app.r2.leads)')];
+    const { run, events } = makeRun({ checks, endS: 6, more: watch.events });
+    return evaluateRun(run, events, healthyHostEvents).checks[0].outcome;
+  }
+
+  it('does not fail for a handover during a slow response', async () => {
+    assert.equal(await getOutcome(1), 'inconclusive');
+  });
+
+  it('fails for an overlap that lasts several polls', async () => {
+    assert.equal(await getOutcome(3), 'fail');
   });
 });
 
