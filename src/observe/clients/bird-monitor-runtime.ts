@@ -54,12 +54,15 @@ export class BirdMonitor {
     this.#node = node;
     this.#context = context;
     this.#protocols = DIALECTS.map((dialect) => new BirdProtocolMonitor(node.name, dialect, context));
-    this.queries = new QueryWatch(context.now, (queriedNs) => {
-      for (const { neighborHistory, tickFinder } of this.#protocols) {
-        neighborHistory.onUnresponsive(queriedNs);
-        tickFinder?.restartSearch(context.now());
-      }
-    });
+    this.queries = new QueryWatch(
+      () => context.now(),
+      (queriedNs) => {
+        for (const { neighborHistory, tickFinder } of this.#protocols) {
+          neighborHistory.onUnresponsive(queriedNs);
+          tickFinder?.restartSearch(context.now());
+        }
+      },
+    );
   }
 
   /** Resolves when the daemon has responded. */

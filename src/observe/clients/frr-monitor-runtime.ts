@@ -62,7 +62,10 @@ export class FrrMonitor {
     this.#node = node;
     this.#dialect = dialect;
     this.#context = context;
-    this.queries = new QueryWatch(context.now, (queriedNs) => this.#neighborHistory?.onUnresponsive(queriedNs));
+    this.queries = new QueryWatch(
+      () => context.now(),
+      (queriedNs) => this.#neighborHistory?.onUnresponsive(queriedNs),
+    );
     this.#stepReader = new RoutingStepReader(dialect.steps);
     this.#timerReader = new RoutingTimerReader(dialect.timers);
     this.#neighborHistory =
