@@ -67,7 +67,7 @@ export function evaluateSettled(run: RunFile, events: readonly RunEvent[], conte
     ...base,
     outcome: failed.length > 0 ? 'fail' : 'inconclusive',
     observed: unmet.map(describe).join('; '),
-    notes: failed.length > 0 ? timeout : unique([...timeout, ...unmet.flatMap(({ notes }) => notes)]),
+    notes: failed.length > 0 ? timeout : unique([...unmet.flatMap(({ notes }) => notes), ...timeout]),
     window,
     violations: failed.length > 0 ? [{ fromNs: times.recoveryFromNs ?? times.endNs, toNs: times.endNs }] : [],
   };
