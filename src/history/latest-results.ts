@@ -26,7 +26,8 @@ type RunAttempt = RunEntry | NotRun;
  * Selects the latest results of each scenario variant (a scenario with its parameters). They consist of:
  * - the runs in the newest batch that requested the variant
  * - every older run that did not pass, unless the same seed ran again later. A run of another file with the same
- *   scenario name does not count, unless the file has moved.
+ *   scenario name does not count, unless the file has moved. A run that was merged later but started earlier does not
+ *   count either.
  * - a "could not run" entry, unless there was a later attempt with that seed. It hides older passes, but never a failure.
  * - the checks over several runs
  */
@@ -38,7 +39,7 @@ export function selectLatestResults(history: LiveHistory): LatestResults {
   const attempts = [...runs, ...unstarted];
 
   const isInNewestBatch = createNewestBatchTest(runs, unstarted);
-  const lastRuns = findLatestByKey(runs, getSeedKey);
+  const lastRuns = findLatestByKey(runs, getSeedKey, getReportTime);
   const getRealPath = ({ file }: RunAttempt): string | undefined => history.realPaths?.get(file ?? '');
   const areOtherFiles = (a: RunAttempt, b: RunAttempt): boolean =>
     getRealPath(a) !== undefined && getRealPath(b) !== undefined && getRealPath(a) !== getRealPath(b);
@@ -58,8 +59,10 @@ export function selectLatestResults(history: LiveHistory): LatestResults {
 
   const isCurrent = (run: RunEntry): boolean => {
     const last = lastRuns.get(getSeedKey(run)) ?? run;
-    if (last !== run)
-      return run.outcome !== 'pass' && areOtherFiles(run, last) && lastRunsOfFiles.get(getFileKey(run)) === run;
+    if (last !== run) {
+      const isRepeated = !areOtherFiles(run, last) && last.startedAt >= run.startedAt;
+      return run.outcome !== 'pass' && !isRepeated && lastRunsOfFiles.get(getFileKey(run)) === run;
+    }
     if (run.outcome !== 'pass') return true;
     const isRejectedSince = (rejection: NotRun): boolean =>
       isSameScenario(run, rejection) && getReportTime(run) < rejection.invokedAt;
@@ -125,12 +128,13 @@ function createNewestBatchTest(
 function findLatestByKey<T extends RunAttempt>(
   attempts: readonly T[],
   getKey: (attempt: T) => string,
+  getTime = getAttemptTime,
 ): ReadonlyMap<string, T> {
   const last = new Map<string, T>();
   for (const attempt of attempts) {
     const key = getKey(attempt);
     const before = last.get(key);
-    if (before === undefined || getAttemptTime(before) <= getAttemptTime(attempt)) last.set(key, attempt);
+    if (before === undefined || getTime(before) <= getTime(attempt)) last.set(key, attempt);
   }
   return last;
 }

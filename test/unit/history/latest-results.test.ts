@@ -39,6 +39,14 @@ describe('latest results', () => {
     assert.deepEqual(latest(runs), ['d1-a-1 fail', 'd2-b-1 pass']);
   });
 
+  it('takes a run that was merged after its retry, and hides the failure of neither', () => {
+    const merged = (outcome) => run(1, 'a', outcome, { invokedAt: timestampOnDay(3) });
+    assert.deepEqual(latest([run(2, 'a', 'pass'), merged('pass')]), ['d1-a-1 pass']);
+    assert.deepEqual(latest([run(2, 'a', 'pass'), merged('fail')]), ['d1-a-1 fail']);
+    assert.deepEqual(latest([run(2, 'a', 'fail'), merged('pass')]), ['d2-a-1 fail', 'd1-a-1 pass']);
+    assert.deepEqual(latest([run(2, 'a', 'fail'), merged('fail'), run(4, 'a', 'pass')]), ['d4-a-1 pass']);
+  });
+
   it('keeps a seed that did not pass until that seed runs again', () => {
     for (const outcome of ['fail', 'not-clean', 'inconclusive', 'unfinished']) {
       const runs = [run(1, 'a', outcome), run(1, 'a', 'pass', { seed: 2 }), run(2, 'a', 'pass', { seed: 3 })];
