@@ -22,6 +22,11 @@ export interface RunDocker {
 export const PROMISED_RECORDS = ['pace', 'seal'] as const;
 export type PromisedRecord = (typeof PROMISED_RECORDS)[number];
 
+/** Returns the end of a replay's ID. The history recognizes stored replays by it, so it must not change. */
+export function getReplayName(scenario: string, seed: number): string {
+  return `replay-${scenario}-${seed}`;
+}
+
 /** SHA-256 checksums of a run's inputs, 16 hex digits each. */
 export interface RunSources {
   /** The scenario file. */

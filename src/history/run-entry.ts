@@ -1,4 +1,4 @@
-import type { RunFile, RunSources } from '../events/run-file.ts';
+import { getReplayName, type RunFile, type RunSources } from '../events/run-file.ts';
 import { isUsable } from '../check/is-usable.ts';
 import type { MeasureStatus } from '../check/result.ts';
 import { getRunVariant } from '../report/build-report.ts';
@@ -113,7 +113,7 @@ export function toRunEntry(report: Report, directory: string, reportFileName: st
     reason: verdict.reason,
     ...(verdict.answer !== undefined && { answer: verdict.answer }),
     file: run.file,
-    ...(run.why.startsWith('replay of ') && { isReplay: true }),
+    ...(run.id.slice('YYYYMMDD-hhmmss-'.length) === getReplayName(run.scenario, run.seed) && { isReplay: true }),
     isAsAsked: isMeasured,
     checks: report.checks.map(({ name, outcome, formerly }) => ({
       name,

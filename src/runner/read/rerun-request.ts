@@ -1,7 +1,7 @@
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
 import { ChaosError } from '../../errors/chaos-error.ts';
-import type { RunFile } from '../../events/run-file.ts';
+import { getReplayName, type RunFile } from '../../events/run-file.ts';
 import { findEventsFile } from '../read-log-file.ts';
 import { readRunFile } from '../run-directory.ts';
 import type { RunRequest } from '../run.ts';
@@ -43,7 +43,7 @@ export function readRerunRequest(directory: string): RerunRequest {
     labText,
     noFaults,
     pauseAt,
-    name: `replay-${plan.name}-${plan.seed}`,
+    name: getReplayName(plan.name, plan.seed),
     plan: { ...plan, topology },
     place: { driver, kernel, clock, docker: toDockerOption(originalRun) },
     command: originalRun.command,
