@@ -173,15 +173,21 @@ function selectChecks({ scenarios }: RunComparison, predicate: (after: CheckCoun
 
 /**
  * Removes the tested runs from the baseline, along with the other runs of the same scenario and command. Comparing a
- * run with itself proves nothing.
+ * run with itself, or with the run that it retries, proves nothing.
  */
 export function excludeCandidateRuns(baseline: RunSet, candidate: RunSet): RunSet {
   const isTested = createMembershipTest(candidate);
-  const runs = [...groupBy(baseline.runs, getVariantKey).values()].flatMap((group) => {
-    const commands = new Set(group.filter(isTested).map(({ invokedAt }) => invokedAt));
+  const gates = new Set(candidate.records?.flatMap(({ gate }) => gate?.since ?? []));
+  const retried = (baseline.records ?? []).flatMap(({ gate, invokedAt }) =>
+    gates.has(gate?.since ?? '') ? invokedAt : [],
+  );
+  const testedVariants = new Set(candidate.runs.map(getVariantKey));
+  const runs = [...groupBy(baseline.runs, getVariantKey)].flatMap(([key, group]) => {
+    if (!testedVariants.has(key)) return group;
+    const commands = new Set([...retried, ...group.filter(isTested).map(({ invokedAt }) => invokedAt)]);
     return group.filter(({ invokedAt }) => !commands.has(invokedAt));
   });
-  const testedCommands = new Set(candidate.runs.map(({ invokedAt }) => invokedAt));
+  const testedCommands = new Set([...retried, ...candidate.runs.map(({ invokedAt }) => invokedAt)]);
   return {
     ...baseline,
     runs,

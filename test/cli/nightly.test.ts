@@ -13,11 +13,18 @@ describe('the result of a nightly batch', () => {
   let night = 0;
 
   /** Writes the only shard of a night, with four seeds of each scenario. No lab is needed to merge it. */
-  function writeShard({ scenarios = ['wan'], outage = 1, outcome = 'pass', reached = 'reached', first = {} } = {}) {
+  function writeShard({
+    scenarios = ['wan'],
+    outage = 1,
+    outcome = 'pass',
+    reached = 'reached',
+    first = {},
+    seeds = [1, 2, 3, 4],
+  } = {}) {
     night += 1;
     const startedAt = new Date().toISOString();
     const runs = scenarios.flatMap((scenario) =>
-      [1, 2, 3, 4].map((seed) => {
+      seeds.map((seed) => {
         const name = `${scenario}-${seed}`;
         return { name, label: name, scenario, file: `${scenario}.yml`, seed, variant: [] };
       }),
@@ -102,10 +109,13 @@ describe('the result of a nightly batch', () => {
   });
 
   it('accepts a new scenario, and reports a removed scenario or check once', async () => {
+    await run('init', 0);
     await merge({}, 0, '--gate');
     await merge({ scenarios: ['wan', 'lan'] }, 0, '--gate');
     assert.match(await merge({}, 2, '--gate'), /INCONCLUSIVE {2}lan .*did not run/);
-    assert.match(await run('run --last-failed', 2), /INCONCLUSIVE {2}lan .*did not run/);
+    for (const command of ['run --last-failed', 'run --last-failed .']) {
+      assert.match(await run(command, 2), /INCONCLUSIVE {2}lan .*did not run/);
+    }
     await merge({}, 0, '--gate');
     assert.match(await merge({ reached: null }, 2, '--gate'), /splits: it was not evaluated/);
     await merge({ reached: null }, 0, '--gate');
@@ -157,6 +167,13 @@ describe('the result of a nightly batch', () => {
       assert.match(await run(`${GATE} --allow-inconclusive`, 2), /has recorded no results/);
       assert.match(await run('run --last-failed', 64), /has recorded no results/);
     }
+  });
+
+  it('names no directory if a repeated merge writes none', async () => {
+    writeShard({ seeds: [1] });
+    assert.match(await run('merge shard', 0), /^runs +reports/m);
+    // Without its runs, the second batch directory is empty and gets removed.
+    assert.doesNotMatch(await run('merge shard', 0), /^runs /m);
   });
 
   it('does not merge a shard whose next command could not start', async () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { evaluateGate } from '../../../src/history/gate.ts';
+import { evaluateGate, excludeCandidateRuns } from '../../../src/history/gate.ts';
 import { renderGateText } from '../../../src/history/format-gate.ts';
 import { makeBatchEntries, makeRunEntry } from './make-run-entries.ts';
 import { createNoiseSources } from './noise-sources.ts';
@@ -36,6 +36,22 @@ describe('the gate', () => {
     );
     assert.equal(gate(old, low).outcome, 'worse');
     assert.equal(gate(old, high).outcome, 'nothing-worse');
+  });
+
+  it('does not compare a retry with the gated command that it repeats', () => {
+    const [good, bad, retry] = [10, 16, 16].map((level, i) =>
+      onDay(21 + i, makeBatchEntries(`r${i}`, 10, noisyValue(level))),
+    );
+    const settings = { since: bad[0].invokedAt, tolerance: 0.1, paths: [] };
+    const withRecord = (runs) => {
+      const { scenario, invokedAt } = runs.at(-1);
+      return {
+        ...toRunSet(runs),
+        records: [{ scenario, invokedAt, variants: [[]], checks: [], distrusted: [], gate: settings }],
+      };
+    };
+    assert.deepEqual(excludeCandidateRuns(withRecord([...good, ...bad]), withRecord(retry)).runs, good);
+    assert.equal(gate(withRecord(bad), withRecord(retry)).outcome, 'unknown');
   });
 
   it('accepts a significant change within the tolerance', () => {

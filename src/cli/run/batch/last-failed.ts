@@ -96,7 +96,7 @@ export async function planLastFailed(
   if (!settings.quiet && unreadable.length === 0) {
     io.err(
       selectedReruns.length === 0
-        ? 'Nothing to rerun: the selected scenarios have no failed or inconclusive latest results.\n'
+        ? 'Nothing to rerun: the selected scenarios have no runs to repeat.\n'
         : `Rerunning ${formatCount(selectedReruns.length, 'run')} that did not pass${checkedRuns.length === 0 ? '' : ' or belong to a check that did not pass'}.\n`,
     );
   }

@@ -32,16 +32,14 @@ export function checkGateOptions(settings: OutputSettings, root: string | undefi
  * and the metrics stay the same from batch to batch.
  */
 export function gateBatch(
-  { gate, scenarios }: GateScope,
+  scope: GateScope,
   own: RunSet,
   root: string,
   history: FoundHistory | undefined,
 ): readonly { readonly check: BatchCheck; readonly gate: GateSettings }[] {
+  const { gate, scenarios } = scope;
   const candidate = scenarios === undefined ? own : withOriginalRuns(own, gate, history);
-  const baseline = excludeCandidateRuns(
-    loadBaseline({ gate, ...(scenarios && { scenarios }) }, candidate, root, history),
-    candidate,
-  );
+  const baseline = excludeCandidateRuns(loadBaseline(scope, candidate, root, history), candidate);
   const isFirstBatch = baseline.runs.length + baseline.unreadable.length === 0;
   const result = evaluateGate(baseline, candidate, gate);
   const compared = new Set(baseline.runs.map(getVariantKey));
@@ -68,6 +66,11 @@ export function gateBatch(
       return toCheck('pass', 'nothing is worse than the baseline');
     return toCheck('skipped', 'there are no earlier runs to compare with, so these runs become the baseline');
   });
+}
+
+/** Returns true if the FILE arguments include a file. No arguments include all files. */
+export function isInPaths(file: string, paths: readonly string[]): boolean {
+  return paths.length === 0 || paths.some((path) => !relative(path, file).startsWith('..'));
 }
 
 function isInRoot(selector: string, root: string): boolean {
@@ -113,10 +116,7 @@ function loadBaseline(scope: GateScope, candidate: RunSet, root: string, history
     : loadSelected(selector, candidate, (at) => !isInRoot(selector, root) || isVisible(at));
   // The baseline may have scenarios that this command was not meant to run.
   const isRequested = ({ file }: RunEntry): boolean =>
-    paths.length === 0 ||
-    file === undefined ||
-    !existsSync(file) ||
-    paths.some((path) => !relative(path, file).startsWith('..'));
+    file === undefined || !existsSync(file) || isInPaths(file, paths);
   const expected = (isDefault ? findPreviousCommand(baseline, candidate) : baseline.runs).filter(isRequested);
   const keys = new Set([...expected, ...candidate.runs, ...candidate.notRun].map(getVariantKey));
   const selectedRuns = baseline.runs.filter((run) => keys.has(getVariantKey(run)));

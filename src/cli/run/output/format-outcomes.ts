@@ -26,7 +26,7 @@ const MAX_LISTED_RUNS = 100;
  * paths.
  */
 export function formatProblemRuns({ outcomes, rejected }: BatchResults, io: Io): string {
-  const problemRuns = listFinished(outcomes).filter((outcome) => !isPass(outcome));
+  const problemRuns = listFinished(outcomes).filter(({ outcome }) => outcome !== 'pass');
   const isShort = problemRuns.length > MAX_DETAILED_RUNS;
   return [
     ...rejected.map(({ file, error }) => `NOT RUN  ${file}  ${summarizeError(error)}`),
@@ -43,10 +43,6 @@ function formatFirstRuns(
   const omittedCount = runs.length - MAX_LISTED_RUNS;
   const rest = omittedCount > 0 ? [`and ${formatCount(omittedCount, 'more run')} ${description}`] : [];
   return [...runs.slice(0, MAX_LISTED_RUNS).flatMap(format), ...rest];
-}
-
-function isPass({ outcome, isBug, problem }: FinishedOutcome): boolean {
-  return outcome === 'pass' && !isBug && problem === undefined;
 }
 
 /** Formats the runs that have no result. Runs with the same reason share one line. */
@@ -96,7 +92,7 @@ export function formatPassedSummary({
   checks = [],
 }: BatchResults & { readonly checks?: readonly BatchCheck[] }): string {
   const finished = listFinished(outcomes);
-  const passedCount = finished.filter(isPass).length;
+  const passedCount = finished.filter(({ outcome }) => outcome === 'pass').length;
   const problems = summarizeBatchChecks(checks);
   const ending = problems === '' ? '.' : `, but ${problems}.`;
   const passedLines =

@@ -1,4 +1,4 @@
-import { closeSync, openSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { toSafeJson } from '../../../errors/chaos-error.ts';
 import { groupBy } from '../../../collections/group-by.ts';
@@ -67,12 +67,14 @@ export function reportOutcomes(results: DecidedBatch, settings: OutputSettings, 
     return;
   }
   const columns = io.outIsTty ? process.stdout.columns : undefined;
+  // The directory is empty if no run could start, or if all runs were merged before. The command then removes it.
+  const hasFiles = batchDirectory !== undefined && readOrDefault([], () => readdirSync(batchDirectory)).length > 0;
   const blocks = [
     formatProblemRuns(results, io),
     ...tables.map((item) => renderRunTableText(item, columns).trimEnd()),
     checkLines,
     formatPassedSummary(results),
-    batchDirectory === undefined ? '' : formatLabeledLine('runs', batchDirectory),
+    hasFiles ? formatLabeledLine('runs', batchDirectory) : '',
   ];
   io.out(`${blocks.filter((block) => block !== '').join('\n\n')}\n`);
 }

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { groupBy } from '../../../collections/group-by.ts';
 import { listCheckedRuns, type RecordedCheck } from '../../../history/batch-records.ts';
 import type { RunSet } from '../../../history/gate.ts';
@@ -5,7 +6,7 @@ import { getSeedKey, selectLatestResults } from '../../../history/latest-results
 import { isProblem, type BatchCheck } from '../../../report/batch-checks.ts';
 import type { FoundHistory } from '../../../runner/read-history.ts';
 import type { OutputSettings } from '../run-settings.ts';
-import type { GateScope } from './batch-gate.ts';
+import { isInPaths, type GateScope } from './batch-gate.ts';
 
 /** The checks over several runs that `--last-failed` must answer for. */
 interface RerunScope {
@@ -22,8 +23,10 @@ export function findRerunScope(history: FoundHistory | undefined, own: RunSet, s
   const { runs: allRuns, ...rest } = history?.data ?? { runs: [] };
   const runs = allRuns.filter(({ invokedAt }) => invokedAt !== own.runs[0]?.invokedAt);
   const latest = selectLatestResults({ ...rest, runs });
-  const isSelected = ({ scenario }: { scenario: string }): boolean =>
-    (settings.file ?? []).length === 0 || scenarios.has(scenario);
+  const { file: paths = [] } = settings;
+  // A deleted scenario has no reruns, but it belongs to the selection if its file did.
+  const isSelected = ({ scenario, file }: BatchCheck): boolean =>
+    paths.length === 0 || scenarios.has(scenario) || (!existsSync(file) && isInPaths(file, paths));
   const declared = latest.checks.filter(({ check }) => check.kind !== 'gate' && isSelected(check));
   const isRepeated = (recorded: RecordedCheck): boolean =>
     listCheckedRuns(recorded, runs).every((run) => seedKeys.has(getSeedKey(run)));
@@ -38,7 +41,8 @@ export function findRerunScope(history: FoundHistory | undefined, own: RunSet, s
   );
   const toRepeat = gated.filter(
     (record) =>
-      isSelected(record) && (failedGates.has(record.scenario) || (settings.gate && scenarios.has(record.scenario))),
+      record.checks.some(isSelected) &&
+      (failedGates.has(record.scenario) || (settings.gate && scenarios.has(record.scenario))),
   );
   return {
     isPartial(scenario) {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { formatProblemRuns, formatPassedSummary } from '../../../../../src/cli/run/output/format-outcomes.ts';
+import { applyDistrust } from '../../../../../src/cli/run/output/outcomes.ts';
 import { ChaosError } from '../../../../../src/errors/chaos-error.ts';
 import { renderReports } from '../../../../../src/report/render-reports.ts';
 import { flakyWanRun } from '../../../../golden/flaky-wan-run.ts';
@@ -59,8 +60,8 @@ describe('the summary of a batch', () => {
     ]);
     assert.equal(formatProblemRuns(results, io), 'NOT RUN  2 runs  not started: interrupted');
     assert.equal(formatPassedSummary(results), '1 of 3 runs passed.');
-    const unwritten = toResults([finishedRun(1, 'pass', { problem: 'reports not written' })]);
-    assert.match(formatProblemRuns(unwritten, io), /^pass {2}x seed 1 .*\(reports not written\)/);
+    const unwritten = toResults([applyDistrust(finishedRun(1, 'pass', { problem: 'reports not written' }))]);
+    assert.match(formatProblemRuns(unwritten, io), /^INCONCLUSIVE {2}x seed 1 .*\(reports not written\)/);
   });
 
   it('does not nest parentheses in a note', () => {
