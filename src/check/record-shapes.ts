@@ -279,7 +279,7 @@ const EVENT_SHAPES: ShapesByRecordType<RunEvent> = {
   'store-closed': { ledger: text },
   'store-problem': { ledger: text, scope: oneOf('run', 'records'), message: text },
   gap: { source: text, lost: number, since: number },
-  polled: { source: text, since: number },
+  polled: { source: text, since: number, signal: optional(text) },
   recovered: { since: number },
   'not-recovered': { conditions },
   settled: { holds: booleanField, conditions },

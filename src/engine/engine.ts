@@ -133,7 +133,7 @@ function createRun(file: EngineFile, resources: LabResources, runner: RunnerChan
     onFrame: (frame) => timeline.onFrame(frame),
     onFailure: abort,
   });
-  const nodeFaults = new NodeFaultInjector({ linkNamespace, log, journal, undoContext });
+  const nodeFaults = new NodeFaultInjector({ linkNamespace, log, journal, undoContext, onPause: watchManager.onPause });
   const programWatch = new ProgramWatch(directory, (event) => log.add(linkNamespace.now(), event));
   // With the real clock, a poll would compete with the fault for the CPU.
   const onStepEdge = (): void => (file.clock === 'warp' ? watchManager.pollAll() : undefined);

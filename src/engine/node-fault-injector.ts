@@ -22,6 +22,8 @@ export interface NodeFaultInjectorContext {
   readonly log: EventLog;
   readonly journal: UndoJournal;
   readonly undoContext: Pick<EngineUndoContext, 'findExitedRestarts' | 'findRestartDifferences' | 'lab'>;
+  /** Called when a fault has paused processes of a node. Returns the function to call just before they resume. */
+  readonly onPause: (node: string) => () => void;
 }
 
 /**
@@ -33,6 +35,8 @@ export class NodeFaultInjector {
   readonly #nodeMutex = new KeyedMutex();
   /** The checks that verify the effect of each active fault, keyed by the fault's owner name in the undo journal. */
   readonly #effectChecks = new Map<string, EffectCheck[]>();
+  /** The results of `onPause`, keyed like the effect checks. */
+  readonly #resumeHooks = new Map<string, () => void>();
   /** The restart failures that were already logged. */
   readonly #reportedNotRecovered = new Set<string>();
   #carrierRestorer: CarrierLossRestorer | undefined;
@@ -125,6 +129,7 @@ export class NodeFaultInjector {
           signal,
           now,
           verifyEffect: (check) => void checks.push(check),
+          reportPause: () => void this.#resumeHooks.set(owner, this.#context.onPause(node)),
           reportNotRecovered: (text) => this.#logNotRecovered([text]),
           notice: (name, text) => log.add(now(), { type: 'notice', node: name, key: fault.kind, message: text }),
         });
@@ -156,6 +161,8 @@ export class NodeFaultInjector {
   }
 
   async #undo(owner: string): Promise<Pick<NodeFaultPartResult, 'messages' | 'problems'>> {
+    this.#resumeHooks.get(owner)?.();
+    this.#resumeHooks.delete(owner);
     const { messages, failures, notRecovered, notReady } = await this.#context.journal.undo(owner);
     this.#logNotRecovered(notRecovered);
     // Programs that are not ready yet are checked again at the end of the run.

@@ -107,6 +107,14 @@ export class WatchManager {
     return this.#watchesById.get(end === -1 ? path : path.slice(0, end))?.explain?.(path) ?? [];
   };
 
+  /** Announces that processes of a node are paused. Returns the function to call just before they resume. */
+  readonly onPause = (node: string): (() => void) => {
+    for (const watch of this.#watches) Promise.resolve(watch.onPause?.(node)).catch(this.#context.onFailure);
+    return () => {
+      for (const watch of this.#watches) watch.onResume?.(node);
+    };
+  };
+
   /** Polls every polled source now, so that checks can tell whether a change came before or after this moment. */
   pollAll(): void {
     if (this.#coverage.endNs < Infinity || this.#context.signal.aborted) return;

@@ -85,8 +85,9 @@ export type RunEventBody =
   /**
    * An extra poll, at a step boundary or at the end of the run. Every known signal of `source` was sampled at or after
    * `since`, and the results are in the log by `t`. A change that is logged after `t` therefore happened after `since`.
+   * With `signal`, this is true only of that signal.
    */
-  | { readonly type: 'polled'; readonly source: string; readonly since: number }
+  | { readonly type: 'polled'; readonly source: string; readonly since: number; readonly signal?: string }
   /**
    * The recovery condition has been true since `since`. If it is not met in time, 'not-recovered' is logged instead.
    */

@@ -6,10 +6,7 @@ import type { SetSignal } from './observations.ts';
 import type { UndoStep } from '../undo/journal.ts';
 import type { ControlFrame } from './decode/frame.ts';
 
-/**
- * After this many polls without a response, a daemon's state becomes unknown. The daemon may be suspended or starved of
- * CPU.
- */
+/** After this many polls without a response, a query times out. The daemon may be suspended or starved of CPU. */
 export const TIMEOUT_POLLS = 3;
 
 /** A source that reports everything that happens, but with a delay, such as the results of a probe's packets. */
@@ -82,6 +79,10 @@ export interface Watch {
    * and with the warp clock at each start and end of a step.
    */
   poll?(isLast: boolean): Promise<void>;
+  /** Called when a fault has paused processes of a node. The watch must query its daemons in that node. */
+  onPause?(node: string): Promise<void> | void;
+  /** Called just before the processes resume. A daemon that has not answered since `onPause` is unknown for that time. */
+  onResume?(node: string): void;
   /**
    * Returns a reason if the subject of a signal, such as a session, never existed. The signal then becomes unknown for
    * the whole run. The engine asks after `stop`, because until then the subject may still appear.

@@ -3,10 +3,10 @@ import { collectRequests } from '../probe-log.ts';
 import { partitionPoint } from '../../collections/partition-point.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import { findFaultBoundaryAt } from '../run-times.ts';
-import { findLastChangeIndex, getSignalOwner, listLoggedValues } from '../signal-history.ts';
+import { findLastChangeIndex, listLoggedValues } from '../signal-history.ts';
 import { getEarliestChangeNs, toExactChange, type SignalChange } from './assumptions.ts';
 import { dateByRequest, readAverageChanges, summarizeRequests } from './averages.ts';
-import { findFinalPoll, getSignalTiming, type SignalLog, type SignalTiming } from './signal-log.ts';
+import { findFinalPoll, getSignalTiming, listPolls, type SignalLog, type SignalTiming } from './signal-log.ts';
 
 /** The log rounds the send times of individual requests to this precision. */
 const SEND_TIME_ERROR_NS = 1000;
@@ -42,7 +42,7 @@ export function readChangesAt(path: string, atNs: number, log: SignalLog): reado
 /** Dates each change between the sample that showed it and the previous sample. */
 function readSampledChanges(path: string, window: TimeSpan, reachNs: number, log: SignalLog): SignalChange[] {
   const { endNs } = log.times;
-  const polls = log.sources.get(getSignalOwner(path))?.polls ?? [];
+  const polls = listPolls(path, log);
   const finalPoll = findFinalPoll(path, log);
   const history =
     getSignalTiming(path, log).isSingleRequest === true ? dateByRequest(path, log) : log.histories.get(path);

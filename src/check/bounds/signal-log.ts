@@ -23,8 +23,8 @@ export interface SignalSource {
   readonly kind: string;
   /** Set for a probe. `okWindowNs` is the length of the trailing window of its `ok` signal. */
   readonly probe?: { readonly timeoutNs: number; readonly okWindowNs: number };
-  /** The extra polls. Each one sampled all signals at or after `since`, and had its results in the log by `t`. */
-  readonly polls: readonly { readonly since: number; readonly t: number }[];
+  /** The extra polls. Each one sampled `signal`, or all signals, at or after `since`, and had its results by `t`. */
+  readonly polls: readonly { readonly since: number; readonly t: number; readonly signal?: string | undefined }[];
 }
 
 /** How the logged times of a signal relate to the times of real events. */
@@ -98,7 +98,11 @@ export function getStalenessNs(expression: Expression, log: SignalLog): number {
   return getSlowestNs(expression, log, ({ resolutionNs, lagNs }) => Math.max(resolutionNs, lagNs));
 }
 
+export function listPolls(path: string, { sources }: SignalLog): SignalSource['polls'] {
+  return sources.get(getSignalOwner(path))?.polls.filter(({ signal = path }) => signal === path) ?? [];
+}
+
 /** Returns the extra poll with which the observation of a signal ended, if there was one. */
-export function findFinalPoll(path: string, { sources, times }: SignalLog): SignalSource['polls'][number] | undefined {
-  return sources.get(getSignalOwner(path))?.polls.find(({ since }) => since >= times.endNs);
+export function findFinalPoll(path: string, log: SignalLog): SignalSource['polls'][number] | undefined {
+  return listPolls(path, log).find(({ since }) => since >= log.times.endNs);
 }

@@ -27,13 +27,14 @@ export const injectNodePause: InjectNodeFault = injectInEachNode(async (node, co
 async function pauseContainer(
   { name, netnsFd }: StartedNode,
   containerRef: ContainerRef,
-  { undo }: NodeFaultContext,
+  { undo, reportPause }: NodeFaultContext,
 ): Promise<string> {
   const container = (await createDockerClient(containerRef.docker)).getContainer(containerRef.id);
   await undo.step({
     about: `${name}: unpause the container`,
     apply: async () => {
       await container.pause();
+      reportPause?.();
     },
     undo: { do: 'container', node: name, container: containerRef, want: 'unpaused' },
   });

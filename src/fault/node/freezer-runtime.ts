@@ -37,7 +37,7 @@ export function createFreezer(name: string, processes: readonly ProcessInfo[]): 
 export async function freezeProcesses(
   node: StartedNode,
   processes: readonly ProcessInfo[],
-  { undo, now }: NodeFaultContext,
+  { undo, now, reportPause }: NodeFaultContext,
 ): Promise<string> {
   const freezer = createFreezer(`${node.name}-${processes[0]?.pid ?? 0}`, processes);
   const processNames = processes.map(formatProcessName).join(', ');
@@ -47,6 +47,7 @@ export async function freezeProcesses(
     apply: async () => {
       await freezer.freeze();
       fromNs = now();
+      reportPause?.();
     },
     undo: freezer.undoAction,
     describeUndo: () => `${node.name}: resumed after ${((now() - fromNs) / 1e9).toFixed(3)} s`,

@@ -15,6 +15,8 @@ export interface DaemonSession<T> {
   cancelQuery?(): void;
   /** For a session that has its own timeout and reports it as a response: whether the last query timed out. */
   hasTimedOut?(): boolean;
+  /** For a session that has its own timeout: ends the pending query of a paused daemon, which is about to resume. */
+  endPause?(): void;
   close(): void;
 }
 

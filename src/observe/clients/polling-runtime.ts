@@ -1,7 +1,9 @@
 import { minOf } from '../../collections/lists.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import type { StartedNode } from '../../lab/lab.ts';
+import { NS_PER_MS } from '../../scenario/units.ts';
 import type { DaemonResponse, DaemonSession } from './daemon-session.ts';
+import { PauseSilence } from './pause-silence.ts';
 import { UnknownReasons, UnsupportedStateError } from '../unknown-reasons.ts';
 import { TIMEOUT_POLLS, type Sampler, type Watch, type WatchContext } from '../watch.ts';
 
@@ -44,6 +46,8 @@ export function startPolling<T>(
   const poller = new Poller(options, context);
   return {
     poll: (isLast) => poller.poll(isLast),
+    onPause: (node) => poller.onPause(node),
+    onResume: (node) => poller.onResume(node),
     explain: () => poller.explain(),
     explainAbsence: (path) => options.reducer.explainAbsence?.(path),
     stop: () => Promise.resolve(poller.stop()),
@@ -82,7 +86,7 @@ class Poller<T> {
   async poll(isLast: boolean): Promise<void> {
     const sinceNs = this.#context.linkNamespace.now();
     while (!this.#isStopped) {
-      const outdated = this.#daemons.filter(({ hasValues, sampledNs }) => hasValues && sampledNs < sinceNs);
+      const outdated = this.#daemons.filter((each) => each.hasValues && (each.sampledNs < sinceNs || each.isQueryDue));
       if (outdated.length === 0) break;
       const isRoundOpen = this.#daemons.some(({ isInRound }) => isInRound);
       if (!isRoundOpen && outdated.some(({ isPending }) => !isPending)) {
@@ -92,6 +96,29 @@ class Poller<T> {
       await new Promise<void>((resolve, reject) => this.#waiters.push({ resolve, reject }));
     }
     if (isLast) this.#stopTicks?.();
+  }
+
+  async onPause(node: string): Promise<void> {
+    const daemon = this.#daemons.find((each) => each.node === node);
+    if (daemon === undefined) return;
+    daemon.silence.onPause(this.#context.linkNamespace.now());
+    daemon.isQueryDue = true;
+    await this.poll(false);
+  }
+
+  onResume(node: string): void {
+    const daemon = this.#daemons.find((each) => each.node === node);
+    if (daemon?.silence.sinceNs === undefined) return;
+    if (daemon.endPause()) this.#onResult(daemon, null, daemon.queriedNs);
+    if (!daemon.isPending) this.#pollSoon();
+  }
+
+  /** Polls the state after a pause. The delay separates this sample from the last sample of the pause. */
+  #pollSoon(): void {
+    const stop = this.#context.every(NS_PER_MS, () => {
+      stop();
+      return this.poll(false);
+    });
   }
 
   explain(): readonly string[] {
@@ -146,6 +173,8 @@ class Poller<T> {
     const { node, unsupportedReason } = daemon;
     this.#unknownReasons.report(node, unsupportedReason && `${node} ${unsupportedReason}`);
     this.#onResult(daemon, response, daemon.isResponsive ? this.#context.linkNamespace.now() : nowNs);
+    if (daemon.isResuming) this.#pollSoon();
+    daemon.isResuming = false;
   }
 
   #onResult(daemon: PolledDaemon<T>, response: DaemonResponse<T>, toNs: number): void {
@@ -193,7 +222,12 @@ class PolledDaemon<T> {
   readonly sampler: Sampler;
   readonly #session: DaemonSession<T>;
   #unansweredPollCount = 0;
+  readonly silence = new PauseSilence();
   isPending = false;
+  /** Whether its node was paused after the last query. */
+  isQueryDue = false;
+  /** Whether it was resumed after its last result. */
+  isResuming = false;
   /** Whether a round is waiting for the pending query. */
   isInRound = false;
   /** Whether the daemon responded to the last query. */
@@ -221,6 +255,8 @@ class PolledDaemon<T> {
   async query(nowNs: number): Promise<DaemonResponse<T>> {
     this.queriedNs = nowNs;
     this.isPending = true;
+    this.isQueryDue = false;
+    const onAnswered = this.silence.onQuery();
     this.#unansweredPollCount = 0;
     this.unsupportedReason = undefined;
     const response = await this.#session.query().catch((error: unknown) => {
@@ -231,15 +267,32 @@ class PolledDaemon<T> {
     this.isPending = false;
     this.hadValues = this.hasValues;
     this.isResponsive = response !== null && this.#session.hasTimedOut?.() !== true;
+    if (this.isResponsive) onAnswered();
     return response;
   }
 
+  /** Handles the end of a pause in which the daemon was silent. Returns true if its signals must become unknown. */
+  endPause(): boolean {
+    this.isResuming = true;
+    this.#session.endPause?.();
+    return this.#giveUp();
+  }
+
   /**
-   * Counts a poll without a response, and cancels the query on timeout. Returns true if the query has just timed out.
+   * Counts a poll without a response, and cancels the query on timeout. Returns true if the signals must become unknown,
+   * because a response that takes a whole interval does not show the state in that interval.
    */
   checkTimeout(): boolean {
-    if (!this.isPending || ++this.#unansweredPollCount !== TIMEOUT_POLLS) return false;
+    if (!this.isPending) return false;
+    if (++this.#unansweredPollCount !== TIMEOUT_POLLS) return this.#giveUp();
     this.#session.cancelQuery?.();
+    this.isResponsive = false;
+    return true;
+  }
+
+  /** Stops waiting for the pending query. A late response is still used. */
+  #giveUp(): boolean {
+    if (!this.isPending || !this.isResponsive || this.#session.hasTimedOut !== undefined) return false;
     this.isResponsive = false;
     return true;
   }

@@ -1,4 +1,5 @@
 import { TIMEOUT_POLLS } from '../watch.ts';
+import { PauseSilence } from './pause-silence.ts';
 
 /** Detects that a routing daemon does not respond to its pending query. */
 export class QueryWatch {
@@ -6,6 +7,7 @@ export class QueryWatch {
   readonly #onTimeout: (queriedNs: number) => void;
   #pending: { readonly queriedNs: number; missedPolls: number } | undefined;
   readonly #waiters = new Set<() => void>();
+  readonly silence: PauseSilence = new PauseSilence();
 
   constructor(now: () => number, onTimeout: (queriedNs: number) => void) {
     this.#now = now;
@@ -14,7 +16,9 @@ export class QueryWatch {
 
   async track<T>(response: Promise<T>): Promise<T> {
     this.#pending = { queriedNs: this.#now(), missedPolls: 0 };
+    const onAnswered = this.silence.onQuery();
     const value = await response;
+    onAnswered();
     this.#pending = undefined;
     return value;
   }
@@ -24,6 +28,12 @@ export class QueryWatch {
     if (this.#pending === undefined || ++this.#pending.missedPolls !== TIMEOUT_POLLS) return;
     this.#onTimeout(this.#pending.queriedNs);
     for (const wake of this.#waiters) wake();
+  }
+
+  /** Call this just before paused processes of the node resume. */
+  onResume(): void {
+    const { sinceNs } = this.silence;
+    if (this.#pending !== undefined && sinceNs !== undefined) this.#onTimeout(sinceNs);
   }
 
   /** Resolves when the queries have ended or one of them has timed out. */

@@ -90,6 +90,8 @@ export function subscribeToRouters<Row extends NeighborRow>(
   const monitor = monitorRouters(nodes, context);
   return {
     poll: () => getClient(context).pollNow(),
+    onPause: (node) => getClient(context).onPause(node),
+    onResume: (node) => getClient(context).onResume(node),
     async stop() {
       await monitor.stop();
       const message = listener.absence.getNotice(context.id, dialect.protocol);
@@ -231,6 +233,18 @@ class RouterClient {
       this.#extraPoll = { sinceNs, done };
     }
     return this.#extraPoll.done;
+  }
+
+  onPause(name: string): void {
+    const isObserved = ({ node, listeners }: MonitoredDaemon): boolean => node === name && listeners.length > 0;
+    for (const monitored of this.#monitored.get(name)?.values() ?? []) {
+      if (isObserved(monitored)) monitored.daemon.queries.silence.onPause(this.#context.linkNamespace.now());
+    }
+    void this.#poll(isObserved, 'extra');
+  }
+
+  onResume(node: string): void {
+    for (const { daemon } of this.#monitored.get(node)?.values() ?? []) daemon.queries.onResume();
   }
 
   stop(): void {

@@ -1,6 +1,7 @@
 import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
 import type { DaemonResponse } from '../clients/daemon-session.ts';
 import { findListeningSocket } from '../clients/listening-sockets-runtime.ts';
+import { PauseSilence } from '../clients/pause-silence.ts';
 import { OvsRpcClient } from './ovs-rpc-runtime.ts';
 import { MONITOR_REQUESTS, OvsTables, type OvsStpStatus } from './ovs-tables.ts';
 
@@ -26,6 +27,7 @@ export class OvsMonitor {
   readonly node: StartedNode;
   readonly #now: () => number;
   readonly #onStatus: OvsStatusListener;
+  readonly #silence = new PauseSilence();
   #connections: OvsConnections | null = null;
   #isCheckPending = false;
   /** When the switch was last known to be alive. Null if it is not alive. */
@@ -49,16 +51,28 @@ export class OvsMonitor {
       return;
     }
     this.#isCheckPending = true;
+    const onAnswered = this.#silence.onQuery();
     connections.vswitchd.call('ofproto/list', [], (bridges) => {
       // All updates that the switch has written so far arrive before the reply to this echo.
       connections.database.call('echo', [], () => {
         this.#isCheckPending = false;
+        onAnswered();
         // Wait until the switch has a bridge. Just after a restart it has none, and the database still shows the status
         // of the previous process.
         if (typeof bridges === 'string' && bridges !== '') this.#reportStatus(connections.tables);
         else if (this.isAlive) this.#reportUnknown(this.lastAliveNs ?? undefined);
       });
     });
+  }
+
+  onPause(): void {
+    this.#silence.onPause(this.#now());
+    if (!this.#isCheckPending) this.check();
+  }
+
+  onResume(): void {
+    const { sinceNs } = this.#silence;
+    if (sinceNs !== undefined && this.isAlive) this.#reportUnknown(sinceNs);
   }
 
   close(): void {

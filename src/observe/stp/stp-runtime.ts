@@ -27,6 +27,8 @@ export const startStp: StartWatch<StpParams> = (params, context) => {
       if (report.type === 'link') reducer.onLink(report);
     },
     onFrame: (frame) => reducer.onFrame(frame),
+    onPause: (name) => monitors.find(({ node }) => node.name === name)?.onPause(),
+    onResume: (name) => monitors.find(({ node }) => node.name === name)?.onResume(),
     explain: () => [
       ...unknownReasons.all,
       ...monitors.flatMap(({ node, isAlive }) => (isAlive ? [] : [`Open vSwitch on ${node.name} does not respond`])),

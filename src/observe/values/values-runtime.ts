@@ -55,6 +55,8 @@ export const startValues: StartWatch<ValuesParams> = (params, context) => {
         addresses.add(report.node, report.interface, toHostAddress(report.address));
       }
     },
+    onPause: (node) => polling.onPause?.(node),
+    onResume: (node) => polling.onResume?.(node),
     explain: (path) => problems.explain(path),
     explainAbsence(path) {
       const node = path.slice(id.length + 1, path.lastIndexOf('.'));
@@ -91,12 +93,16 @@ function openTimedSession(
   { node, port }: { readonly node: StartedNode; readonly port: number | undefined },
   timeoutNs: number,
   onQuery: () => void,
-  { linkNamespace }: WatchContext,
+  context: WatchContext,
 ): DaemonSession<TimedPoll> {
+  const { id, linkNamespace } = context;
   const timeoutMs = Math.floor(timeoutNs / NS_PER_MS);
   const timedOut = failedPoll(`no complete response within ${formatDuration(timeoutMs * NS_PER_MS)} (90% of 'poll')`);
   let controller = new AbortController();
   let hasTimedOut = false;
+  let lastPoll: Poll | undefined;
+  /** Set while a query is pending. Ends it because the node is about to resume, and returns its result. */
+  let endQuery: (() => Poll) | undefined;
   return {
     async query() {
       onQuery();
@@ -112,16 +118,33 @@ function openTimedSession(
         if (isNodeDown(node)) return silentPoll(NODE_DOWN);
         return isPaused() ? silentPoll('the program is paused') : timedOut;
       };
+      let abortedPoll = timedOut;
       const aborted = new Promise<Poll>((resolve) => {
-        signal.addEventListener('abort', () => resolve(source.onTimeout?.() ?? explainTimeout()));
+        signal.addEventListener('abort', () => resolve((abortedPoll = source.onTimeout?.() ?? explainTimeout())));
       });
+      endQuery = () => {
+        // Without a port, a short silence does not show that the paused process is the program.
+        if (port !== undefined || (hasTimedOut && lastPoll?.responds === false)) {
+          isPaused = watchPause(node, port, ended.signal);
+        }
+        controller.abort();
+        return abortedPoll;
+      };
       const poll = await Promise.race([aborted, source.poll(signal)]);
+      endQuery = undefined;
+      lastPoll = poll;
       hasTimedOut = signal.aborted;
       for (const each of [timer, pauseTimer]) clearTimeout(each);
       ended.abort();
       return { ...poll, queriedNs, endedNs: linkNamespace.now() };
     },
     hasTimedOut: () => hasTimedOut,
+    endPause() {
+      if ((endQuery?.() ?? lastPoll)?.responds !== false) return;
+      // This proves that the next response does not describe the pause.
+      const since = linkNamespace.now();
+      context.emit(since, { type: 'polled', source: id, since, signal: getValuePath(id, node.name, RESPONDS) });
+    },
     close() {
       controller.abort();
       source.close?.();

@@ -63,6 +63,7 @@ describe('a frozen source', function () {
           ],
         },
         timeline: [
+          { id: 'short', at: '330ms', for: '100ms', 'node-pause': { node: nodes } },
           { id: 'long', at: '1300ms', for: '5s', 'node-pause': { node: nodes } },
           ...nodes.map((node) => ({ id: `last-${node}`, at: '9300ms', act: { as: node, argv: stopLater } })),
         ],
@@ -73,6 +74,13 @@ describe('a frozen source', function () {
     });
 
     for (const [kind, { signals }] of Object.entries(DAEMON_SOURCES)) {
+      it(`makes the signals of ${kind} unknown during a pause that is shorter than a poll interval`, () => {
+        for (const signal of signals) {
+          const values = [0.34 * S, 0.42 * S].map((ns) => getValueAt(events, signal, ns));
+          assert.deepEqual(values, [null, null], signal);
+        }
+      });
+
       it(`makes the signals of ${kind} unknown, even if it freezes just before the end`, () => {
         for (const signal of signals) {
           const isKnown = [0, 1.4 * S, 6.2 * S, 8.2 * S, endNs].map((ns) => getValueAt(events, signal, ns) !== null);
@@ -80,6 +88,14 @@ describe('a frozen source', function () {
         }
       });
     }
+
+    it('does not respond during a short pause, and proves that up to its end', () => {
+      const signal = 'values.etcd.responds';
+      const values = [0.34 * S, 0.42 * S, 0.5 * S].map((ns) => getValueAt(events, signal, ns));
+      assert.deepEqual(values, [false, false, true]);
+      const proof = events.find((event) => event.type === 'polled' && event.signal === signal);
+      assert.ok(proof.since >= 0.43 * S && proof.since < 0.44 * S, `${proof.since}`);
+    });
 
     it('is polled at each step boundary and at the end', () => {
       for (const kind of Object.keys(DAEMON_SOURCES).filter((each) => each !== 'stp')) {

@@ -57,12 +57,31 @@ describe('startPolling', () => {
     assert.deepEqual(run.watch.explain('db.leader'), ['c does not respond']);
   });
 
-  it('declares the real resolution of a member that is always slow, without unknown time', async () => {
-    const run = pollCluster({ getLatencyMs: (_, node) => (node === 'c' ? 140 : 0) });
-    await run.runUntil(1000);
-    assert.deepEqual(run.history('db.leaders'), ['1@240']);
-    assert.deepEqual(['db.leaders', 'db.role["c"]', 'db.role["a"]'].map(run.resolutionMs), [340, 340, 100]);
+  it('leaves a gap for a response that takes longer than a poll interval', async () => {
+    const run = pollCluster({ getLatencyMs: (ms, node) => (node === 'c' && ms === 200 ? 140 : 0) });
+    await run.runUntil(600);
+    assert.deepEqual(run.history('db.role["c"]'), ['follower@100', 'null@200', 'follower@340']);
+    assert.deepEqual(run.history('db.leaders'), ['1@100', 'null@200', '1@400']);
+    assert.deepEqual(['db.leaders', 'db.role["c"]', 'db.role["a"]'].map(run.resolutionMs), [100, 100, 100]);
   });
+
+  for (const [title, isAffected, role, leaders] of [
+    ['makes a member unknown for a pause between two polls', true, ['null@120', 'follower@150'], ['null@120', '1@151']],
+    ['keeps a member known while another process of its node is paused', false, [], []],
+  ]) {
+    it(title, async () => {
+      const isPaused = (ms, node) => isAffected && node === 'c' && ms >= 120 && ms < 150;
+      const run = pollCluster({ getLatencyMs: (ms, node) => (isPaused(ms, node) ? 150 - ms : 0) });
+      await run.runUntil(120);
+      void run.watch.onPause('c');
+      await run.runUntil(149);
+      run.watch.onResume('c');
+      await run.runUntil(400);
+      assert.deepEqual(run.history('db.role["c"]'), ['follower@100', ...role]);
+      assert.deepEqual(run.history('db.leaders'), ['1@100', ...leaders]);
+      assert.deepEqual(run.history('db.role["a"]'), ['leader@100']);
+    });
+  }
 
   for (const [title, lastOverlapMs, expected] of [
     ['does not show a clean handover during a slow response as two leaders', 200, ['1@160', 'null@200', '1@360']],
