@@ -48,6 +48,9 @@ export function evaluateCheck(check: PlannedCheck, context: CheckContext): Check
 function evaluateSafely(check: PlannedCheck, context: CheckContext): CheckFinding {
   try {
     const finding = evaluateByForm(check, context);
+    if (finding.outcome === 'pass' && check.vacuity !== undefined) {
+      return inconclusiveFinding(check.vacuity, finding.window);
+    }
     const explained = withMemberNotes(check, withRequestFailures(check, finding, context), context);
     return withLedgerProblems(check, explained, context);
   } catch (error) {

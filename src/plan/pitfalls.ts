@@ -15,7 +15,8 @@ export interface ScenarioPitfall {
 
 /**
  * Finds checks, end conditions and triggers that wait for a `ready` condition at the start of a fault. That condition
- * is already true then, so they only test the time before the fault. Also finds failover checks that outlast their fault.
+ * is already true then, so they only test the time before the fault. Also finds failover checks that outlast their fault,
+ * and checks that cannot fail.
  */
 export function findPitfalls({ ready, steps, checks }: Plan): readonly ScenarioPitfall[] {
   const readyTerms = new Set(ready.that.flatMap(({ expression }) => splitConjunction(expression)));
@@ -42,6 +43,11 @@ export function findPitfalls({ ready, steps, checks }: Plan): readonly ScenarioP
   };
 
   const pitfalls: ScenarioPitfall[] = [];
+  for (const { position, vacuity } of checks) {
+    if (vacuity === undefined) continue;
+    const hint = 'the check will be inconclusive; use a stricter limit, or observe more nodes';
+    pitfalls.push({ position, message: vacuity, hint });
+  }
   for (const check of checks) {
     const { position, text, expression } = check;
     const from = check.form === 'eventually' ? check.of : check.form === 'that' ? check.at : undefined;

@@ -1,6 +1,8 @@
 import { checkExpression } from '../scenario/expression/type-check.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
 import { getShortTypeName } from '../scenario/expression/dimensions.ts';
+import { getSignalPaths } from '../scenario/expression/evaluate.ts';
+import { evaluateOverRanges } from '../scenario/expression/literals.ts';
 import { parseExpression } from '../scenario/expression/parse.ts';
 import { expectForms, measureForms, type ExpectData, type MeasureData } from '../scenario/schema-check.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
@@ -136,11 +138,13 @@ function planCheck(
 ): readonly Omit<CheckWithOrigin, 'entry'>[] {
   const condition = parseConditionAt(context, [...path, form], expect[form] ?? '');
   const position = context.scenario.document.positionOf(path);
+  const vacuity = condition && explainVacuity(condition, form !== 'never', context);
   const commonCheckFields = (step: string | null): PlannedCheckBase => ({
     name: withStepSuffix(expect.name ?? `${form} ${condition?.text ?? ''}`, step),
     text: condition?.text ?? '',
     expression: condition?.expression ?? { type: 'boolean', value: false, offset: 0, length: 0 },
     known: expect.known ?? null,
+    ...(vacuity !== undefined && { vacuity }),
     position,
   });
   switch (form) {
@@ -178,6 +182,17 @@ function planCheck(
     default:
       return form satisfies never;
   }
+}
+
+/** Explains why a check cannot fail. A parameter may switch a check off on purpose, so such a check is accepted. */
+function explainVacuity(
+  { text, expression }: Pick<PlannedCheckBase, 'text' | 'expression'>,
+  expected: boolean,
+  { signals }: SignalPlanContext,
+): string | undefined {
+  if (text.includes('$') || getSignalPaths(expression).length === 0) return undefined;
+  if (evaluateOverRanges(expression, signals) !== expected) return undefined;
+  return `this check cannot fail, because ${text} is ${String(expected)} for every value that its signals can have`;
 }
 
 function planBudget(context: SignalPlanContext, path: YamlPath, { budget }: ExpectData): PlannedBudget {

@@ -261,6 +261,8 @@ export interface PlannedCheckBase {
   readonly expression: Expression;
   /** The reason from `known:` if the check is marked as an expected failure. */
   readonly known: string | null;
+  /** Set if every value in the ranges of its signals satisfies the check. It says why the check cannot pass. */
+  readonly vacuity?: string;
   readonly position: SourcePosition;
 }
 

@@ -1,8 +1,9 @@
 import { suggestName } from '../suggest-name.ts';
 import { formatQuantity } from '../quantity-format.ts';
-import type { BinaryOperator, Expression } from './ast.ts';
+import type { BinaryOperator, Expression, SignalValue } from './ast.ts';
 import { evaluate, getSignalPaths } from './evaluate.ts';
 import { ExpressionError } from './expression-error.ts';
+import { fromBounds } from './partial-value.ts';
 import { printExpression } from './print.ts';
 import type { KnownSignal, LiteralProblem } from './scope.ts';
 import { getOwn } from '../../collections/maps.ts';
@@ -43,6 +44,14 @@ export function rejectImpossibleComparison(
   if (first !== undefined && second !== undefined) rejectDisjointStates(first, second, right);
   else if (first !== undefined) rejectImpossibleConstant(first, operator, right);
   else if (second !== undefined) rejectImpossibleConstant(second, SWAPPED_OPERATORS[operator], left);
+}
+
+/** Returns the value that an expression has for all values in the ranges of its signals, or null if it can vary. */
+export function evaluateOverRanges(expression: Expression, signals: ReadonlyMap<string, KnownSignal>): SignalValue {
+  return evaluate(expression, (path) => {
+    const range = signals.get(path)?.range;
+    return range === undefined ? null : fromBounds(range.min, range.max ?? Infinity, range.isInteger);
+  });
 }
 
 /** Returns the type and the possible values of a type-checked expression that is a single signal or a single call. */

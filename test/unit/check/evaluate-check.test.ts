@@ -46,6 +46,15 @@ function testCases(cases: readonly Case[]): void {
   }
 }
 
+describe('a check that cannot fail', () => {
+  it('is inconclusive instead of passing', () => {
+    const [check, spec] = [always('x <= 1'), runWithX([[-1, 1]])];
+    assert.equal(runCheck(check, spec).outcome, 'pass');
+    const { outcome, notes } = runCheck({ ...check, vacuity: 'this check cannot fail' }, spec);
+    assert.deepEqual([outcome, notes], ['inconclusive', ['this check cannot fail']]);
+  });
+});
+
 describe('always, with and without a budget', () => {
   const cases: readonly Case[] = [
     ['a condition that is always true', always('x <= 1'), runWithX(withViolations()), 'pass', /was always true/],

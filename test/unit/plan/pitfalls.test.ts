@@ -53,3 +53,23 @@ describe('a failover check whose limit outlasts its fault', () => {
     assert.deepEqual(getPitfallMessages(withCheck('eventually: gw.masters == 2, of: bursts.start, within: 6m')), []);
   });
 });
+
+describe('checks that cannot fail', () => {
+  for (const check of [
+    'always: gw.masters >= 0',
+    'always: users-a.loss <= 100%',
+    'never: not (gw.masters >= 0)',
+    'always: users-a.ok or gw.masters + 1 >= 1',
+    'back: gw.masters >= 0, of: deaf.end, within: 5s',
+  ]) {
+    it(`warns about ${check}`, () => {
+      assert.match(getPitfallMessages(withCheck(check)).join('\n'), /^this check cannot fail, because/);
+    });
+  }
+
+  for (const check of ['always: gw.masters <= 1', 'always: users-a.ok and gw.masters >= 0', 'never: gw.masters <= 2']) {
+    it(`accepts ${check}`, () => {
+      assert.deepEqual(getPitfallMessages(withCheck(check)), []);
+    });
+  }
+});
