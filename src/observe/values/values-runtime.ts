@@ -46,7 +46,8 @@ export const startValues: StartWatch<ValuesParams> = (params, context) => {
   const openSession = (node: StartedNode): DaemonSession<TimedPoll> => {
     const source = openSource(node);
     sources.set(node.name, source);
-    return openTimedSession(source, { node, port }, params.poll * TIMEOUT_RATIO, () => values.onQuery(), context);
+    const target = { node, port, names: Object.keys(params.signals) };
+    return openTimedSession(source, target, params.poll * TIMEOUT_RATIO, () => values.onQuery(), context);
   };
   const polling = startPolling({ nodes: params.nodes, pollNs: params.poll, openSession, reducer }, context);
   return {
@@ -90,7 +91,7 @@ function createSourceOpener(
 /** Limits the time of each poll, and records when it started and ended. */
 function openTimedSession(
   source: ValueSource,
-  { node, port }: { readonly node: StartedNode; readonly port: number | undefined },
+  { node, port, names }: { readonly node: StartedNode; readonly port: number | undefined; readonly names: string[] },
   timeoutNs: number,
   onQuery: () => void,
   context: WatchContext,
@@ -140,10 +141,13 @@ function openTimedSession(
     },
     hasTimedOut: () => hasTimedOut,
     endPause() {
-      if ((endQuery?.() ?? lastPoll)?.responds !== false) return;
+      const poll = endQuery?.() ?? lastPoll;
+      if (poll?.responds !== false) return;
       // This proves that the next response does not describe the pause.
       const since = linkNamespace.now();
-      context.emit(since, { type: 'polled', source: id, since, signal: getValuePath(id, node.name, RESPONDS) });
+      for (const name of [RESPONDS, ...names.filter((each) => poll.readings?.has(each) !== true)]) {
+        context.emit(since, { type: 'polled', source: id, since, signal: getValuePath(id, node.name, name) });
+      }
     },
     close() {
       controller.abort();

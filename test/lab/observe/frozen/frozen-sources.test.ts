@@ -93,8 +93,11 @@ describe('a frozen source', function () {
       const signal = 'values.etcd.responds';
       const values = [0.34 * S, 0.42 * S, 0.5 * S].map((ns) => getValueAt(events, signal, ns));
       assert.deepEqual(values, [false, false, true]);
-      const proof = events.find((event) => event.type === 'polled' && event.signal === signal);
-      assert.ok(proof.since >= 0.43 * S && proof.since < 0.44 * S, `${proof.since}`);
+      const proofs = events.filter(({ type, since }) => type === 'polled' && since >= 0.43 * S && since < 0.44 * S);
+      assert.deepEqual(
+        proofs.flatMap((proof) => proof.signal ?? []),
+        [signal, 'values.etcd.up'],
+      );
     });
 
     it('is polled at each step boundary and at the end', () => {
