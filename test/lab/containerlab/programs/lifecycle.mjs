@@ -89,6 +89,7 @@ const probe = await startIcmp(
     signal: abort.signal,
     set: (path, value) => values.set(path, value),
     emit: () => undefined,
+    openFeed: () => ({ covered: (publish) => void publish() }),
     every(periodNs, body) {
       const timer = setInterval(body, periodNs / 1e6).unref();
       return () => clearInterval(timer);
