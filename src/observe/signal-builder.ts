@@ -35,3 +35,10 @@ export const eventSignal: SignalBuilder = createSignalBuilder(EVENT_RESOLUTION_N
 
 /** Declares signals that are derived from a routing daemon's log. */
 export const routingSignal: SignalBuilder = createSignalBuilder(ROUTING_RESOLUTION_NS);
+
+/** Returns a signal that names the one node with a role. A single node can never be 'several'. */
+export function createHolderSignal(path: string, nodes: readonly string[], about: string): SignalSpec {
+  return nodes.length > 1
+    ? eventSignal.state(path, [...nodes, 'none', 'several'], about)
+    : eventSignal.state(path, [...nodes, 'none'], about, { several: [] });
+}

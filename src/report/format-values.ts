@@ -81,14 +81,16 @@ export function formatMeasure({ value, unit }: Pick<ReportMeasure, 'value' | 'un
   return unit === '' ? text : `${text} ${unit}`;
 }
 
-/** Formats the uncertainty of a measure as '± 10 ms', which covers its bounds. Returns '' if it is exact or has an open bound. */
-export function formatResolution({ value, bounds, resolution, unit }: ReportMeasure): string {
-  const [low, high] = bounds ?? [];
-  if (low === null || high === null) return '';
-  const error =
-    typeof value === 'number' && low !== undefined && high !== undefined ? Math.max(value - low, high - value) : 0;
-  // The resolution also says how short a state could have been missed.
-  const shown = Math.max(error, resolution ?? 0);
+/** Returns how far the true value of a measure can be from its value. The resolution covers a state that was too short to see. */
+export function getUncertainty({ value, bounds = [null, null], resolution }: ReportMeasure): number {
+  const errors = typeof value === 'number' ? bounds.map((bound) => Math.abs((bound ?? value) - value)) : [];
+  return Math.max(resolution ?? 0, ...errors);
+}
+
+/** Formats the uncertainty of a measure as '± 10 ms'. Returns '' if it is exact or has an open bound. */
+export function formatResolution(measure: ReportMeasure): string {
+  const { unit, bounds } = measure;
+  const shown = bounds?.includes(null) === true ? 0 : getUncertainty(measure);
   if (shown < 1e-9) return '';
   return unit === 's' ? `± ${formatNs(shown * 1e9)}` : `± ${formatDecimal(shown, 3)} ${unit}`.trimEnd();
 }

@@ -1,3 +1,4 @@
+import { getUncertainty } from '../../report/format-values.ts';
 import { mean } from 'simple-statistics';
 import { groupBy } from '../../collections/group-by.ts';
 import { maxOf, unique } from '../../collections/lists.ts';
@@ -39,14 +40,15 @@ export function readMeasuredValues(report: Report, isTrusted: boolean): Readonly
   const entry = toRunEntry(report, '', null);
   const isUsable = isTrusted && isConclusive(entry);
   return new Map(
-    report.measures.flatMap(({ name, form, unit, resolution, value: reported }, index) => {
+    report.measures.flatMap((measure, index) => {
+      const { name, form, unit, value: reported } = measure;
       if (reported !== null && typeof reported !== 'number') return [];
       const value = isUsable ? getComparableValue(entry.measures[index]!) : undefined;
       const measured = {
         value: typeof value === 'number' ? value : null,
         // A convergence time without a change has no unit, but counts as 0 s.
         unit: form === 'convergence' ? 's' : unit,
-        resolution: resolution ?? 0,
+        resolution: getUncertainty(measure),
       };
       return [[name, measured] as const];
     }),

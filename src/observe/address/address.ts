@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Topology } from '../../lab/topology.ts';
-import { eventSignal } from '../signal-builder.ts';
+import { createHolderSignal, eventSignal } from '../signal-builder.ts';
 import { validateNodeNames, listNodeNames } from '../topology-queries.ts';
 import type { ObserverKind } from '../observer.ts';
 import { nameListParam } from '../parameters.ts';
@@ -34,7 +34,7 @@ export const address: ObserverKind<AddressParams> = {
         `number of nodes that have ${params.address} on an interface that is up and has carrier${scope}`,
         nodes.length,
       ),
-      eventSignal.state(`${id}.holder`, [...nodes, 'none', 'several'], `the node that has ${params.address}`),
+      createHolderSignal(`${id}.holder`, nodes, `the node that has ${params.address}`),
       ...nodes.map((node) => eventSignal.boolean(instancePath(`${id}.holds`, node), `${node} has ${params.address}`)),
     ];
   },

@@ -187,7 +187,10 @@ export class QuorumReducer {
       return;
     }
     const [leader, { term }] = found;
-    publish('leader', this.#nodeByMemberId.get(leader) ?? null);
+    const node = this.#nodeByMemberId.get(leader);
+    // Followers name a dead leader until their election timeout. The master of sentinels is not one of the members.
+    const isMember = responses.filter(hasResponseData).every(({ leaderAddress }) => leaderAddress === undefined);
+    publish('leader', isMember && this.#responses.get(node ?? '') === 'down' ? 'none' : (node ?? null));
     const elected = `${leader} ${term}`;
     if (this.#lastElectedLeader !== undefined && this.#lastElectedLeader !== elected) this.#leaderChangeCount += 1;
     this.#lastElectedLeader = elected;

@@ -59,11 +59,12 @@ export const quorum: ObserverKind<QuorumParams> = {
         `${id}.leaders`,
         'members',
         'number of members that claim to be the leader (for Sentinel, the number of different masters reported); more than 1 means that an old leader has not stepped down',
+        members.length,
       ),
       polledSignal.state(
         `${id}.leader`,
         [...new Set([...members, ...redisServers]), 'none'],
-        "the leader that a majority of all members follows, or 'none'",
+        "the leader that a majority of all members follows, or 'none' if there is no such leader or it is not running",
       ),
       polledSignal.count(
         `${id}.changes`,
@@ -78,6 +79,7 @@ export const quorum: ObserverKind<QuorumParams> = {
         `${id}.majorities`,
         'groups',
         'number of groups that each claim to be the majority; more than 1 means split brain',
+        members.length,
       ),
       polledSignal.count(
         `${id}.term`,

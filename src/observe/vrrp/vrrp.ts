@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Topology, TopologyNode } from '../../lab/topology.ts';
 import { count } from '../../scenario/units.ts';
 import { getIpFamily } from '../../net/ip-address.ts';
-import { createSignalBuilder, eventSignal } from '../signal-builder.ts';
+import { createHolderSignal, createSignalBuilder, eventSignal } from '../signal-builder.ts';
 import { isBridge, validateLinkNames, validateNodeNames, listNodeNames } from '../topology-queries.ts';
 import type { ObserverKind } from '../observer.ts';
 import { nameListParam, vlanParam } from '../parameters.ts';
@@ -57,13 +57,13 @@ export const vrrp: ObserverKind<VrrpParams> = {
     const advertSignal = createSignalBuilder(ADVERT_RESOLUTION_NS);
     return [
       eventSignal.count(`${id}.masters`, 'masters', 'number of routers that hold the virtual address', nodes.length),
-      eventSignal.state(`${id}.master`, [...nodes, 'none', 'several'], 'the router that holds the virtual address'),
+      createHolderSignal(`${id}.master`, nodes, 'the router that holds the virtual address'),
       eventSignal.count(
         `${id}.transitions`,
         'transitions',
         'number of times that a router acquired the virtual address, since the start',
       ),
-      advertSignal.count(`${id}.claimants`, 'routers', 'number of routers that advertise as master'),
+      advertSignal.count(`${id}.claimants`, 'routers', 'number of routers that advertise as master', nodes.length),
       ...nodes.flatMap((node) => [
         eventSignal.boolean(instancePath(`${id}.holds`, node), `${node} holds the virtual address`),
         advertSignal.boolean(instancePath(`${id}.advertising`, node), `${node} advertises as master`),

@@ -8,7 +8,9 @@ import {
   type SignalHistory,
 } from '../../check/signal-history.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
-import { readTruth } from '../../check/bounds/truth.ts';
+import { getSignalTiming } from '../../check/bounds/signal-log.ts';
+import { readSignal, readTruth } from '../../check/bounds/truth.ts';
+import type { SignalValue } from '../../scenario/expression/ast.ts';
 import { resolveBoundary } from '../../check/windows.ts';
 import { formatNs } from '../../check/format.ts';
 import type { ChainEvent, SignalOrigin } from '../../observe/chain.ts';
@@ -69,7 +71,11 @@ export function buildChain(check: CheckResult, source: ChainSource): ReportChain
   ];
   const originEvents = origin?.events.map((event): TypedChainEvent => ({ ...event, type: 'seen', by: origin.by }));
   return {
-    events: [...keptEvents, ...(originEvents ?? []), ...collectCheckEvents(check, violation, blamedSignals, shortHold)]
+    events: [
+      ...keptEvents,
+      ...(originEvents ?? []),
+      ...collectCheckEvents(check, violation, blamedSignals, shortHold, source),
+    ]
       .sort((a, b) => a.atNs - b.atNs)
       .map(({ atNs, type, by, text }) => ({ atMs: toMs(atNs), type, ...(by !== undefined && { by }), text })),
     omitted: steps.length + observed.length - keptEvents.length,
@@ -226,11 +232,21 @@ function collectCheckEvents(
   { fromNs, toNs }: TimeSpan,
   blamedSignals: readonly SignalHistory[],
   shortHold: TimeSpan | undefined,
+  { context }: ChainSource,
 ): readonly TypedChainEvent[] {
+  // An average is logged after the period that it describes.
+  const getValue = (history: SignalHistory, atNs: number): SignalValue => {
+    const { average, isSingleRequest } = getSignalTiming(history.name, context);
+    const isDatedLate = window !== null && (average !== undefined || isSingleRequest === true);
+    const interval = isDatedLate
+      ? readSignal(history.name, window, context).find((each) => each.toNs > atNs)
+      : undefined;
+    return interval?.value ?? getSignalValueAt(history, atNs);
+  };
   const createEvent = (atNs: number, label: string): TypedChainEvent => {
     const values = blamedSignals
       .slice(0, MAX_SIGNAL_VALUES_PER_EVENT)
-      .map((history) => `${history.name} = ${formatHistoryValue(getSignalValueAt(history, atNs), history)}`);
+      .map((history) => `${history.name} = ${formatHistoryValue(getValue(history, atNs), history)}`);
     return { atNs, type: 'check', text: values.length === 0 ? label : `${label}: ${values.join(', ')}` };
   };
   if (fromNs === toNs) return [createEvent(fromNs, 'the check fails')];

@@ -216,6 +216,7 @@ describe('back', () => {
     ['a good sample just before the deadline', back('x == 1', cutStart, 3), runWithX([[-1, 1], [20, 2], [22.995, 1]], 10), 'pass'],
     ['a good sample just after the deadline', back('x == 1', cutStart, 3), runWithX([[-1, 1], [20, 2], [23.005, 1]], 10), 'inconclusive'],
     ['a recovery that came only when the fault ended', back('x == 1', cutStart, 45), runWithX([[-1, 1], [20.4, 2], [60.1, 1]]), 'inconclusive'],
+    ['a recovery that came only when a simultaneous fault ended', back('x == 1', cutStart, 10), { ...runWithX([[-1, 1], [20.4, 2], [22.1, 1]]), steps: { cut: [20, 60], other: [20, 22] } }, 'inconclusive'],
     ['a failover within a limit that outlasts the fault', back('x == 1', cutStart, 45), runWithX([[-1, 1], [20.4, 2], [23, 1]]), 'pass'],
     ['a failover with a short outage after the fault', back('x == 1', cutStart, 45), runWithX([[-1, 1], [20.4, 2], [23, 1], [61, 2], [62, 1]]), 'pass'],
     ['missing data after the deadline', back('x == 1', cutStart, 5), runWithX([[-1, 1], [21, 2], [22, 1], [30, null]]), 'inconclusive'],

@@ -104,3 +104,11 @@ describe('readMeasuredValues', () => {
     assert.ok(!hasValues({ measures: report.measures.map((measure) => ({ ...measure, status: 'partial' })) }));
   });
 });
+
+describe('the uncertainty of a compared measure', () => {
+  it('covers its bounds', () => {
+    const { report } = renderReports(flakyWanRun(1));
+    const measures = [{ ...report.measures[0], name: 'slow', value: 2, bounds: [0, 4], resolution: 1 }];
+    assert.equal(readMeasuredValues({ ...report, measures }, true).get('slow').resolution, 2);
+  });
+});

@@ -27,6 +27,11 @@ function parseResponse(text: string): DaemonResponse<QuorumMemberStatus> {
 }
 
 describe('QuorumReducer', () => {
+  it('has no leader while the members follow one that is not running', () => {
+    const recorder = runRounds(['1>1@5', '2>1@5', '3>1@5'], ['down', '2>1@5', '3>1@5'], ['down', '2>2@6', '3>2@6']);
+    assert.deepEqual(recorder.history('db.leader'), [['db-1', 0], ['none', 1], ['db-2', 2]]); // prettier-ignore
+  });
+
   it('does not count leaders while a member is not observed', () => {
     const recorder = new SignalRecorder(quorum.signals('db', params, lab));
     const reducer = new QuorumReducer('db', params.nodes, recorder.set);
