@@ -7,7 +7,8 @@ it('detects an outage at the end of a run, before any probe has timed out', asyn
   const report = onlyReport(run);
   assert.deepEqual(
     report.checks.map(({ outcome }) => outcome),
-    ['fail', 'fail', 'pass'],
+    // The run ends with the fault, so no packet shows that the lab has settled.
+    ['fail', 'fail', 'inconclusive'],
     run.output,
   );
   assert.ok(Math.abs(getMeasure(report, 'no-ping') - 0.8) <= 0.02, run.output);
