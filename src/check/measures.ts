@@ -120,7 +120,7 @@ function measureCondition(planned: PlannedMeasure, window: TimeSpan, context: Ch
     return { ...base, value: n, bounds: toMeasureBounds(getEpisodes(truth), 1), unit: '', resolution: 0 };
   }
   const bounds = planned.form === 'longest' ? getLongest(truth) : getTotal(truth);
-  // This is the typical error, which comparisons of many runs use. The timing errors of episodes are independent.
+  // This is the typical error, not the worst case. The timing errors of episodes are independent.
   const errorNs =
     getSlowestNs(planned.expression, context) * Math.sqrt(planned.form === 'longest' ? 1 : Math.max(1, n));
   if (planned.form === 'percent') {

@@ -1,3 +1,4 @@
+import { maxOf } from '../collections/lists.ts';
 import { formatCount, formatNs, formatDecimal } from '../check/format.ts';
 import type { ReportCheck, ReportMeasure, ReportRun, ReportSpan } from './report.ts';
 
@@ -84,7 +85,7 @@ export function formatMeasure({ value, unit }: Pick<ReportMeasure, 'value' | 'un
 /** Returns how far the true value of a measure can be from its value. The resolution covers a state that was too short to see. */
 export function getUncertainty({ value, bounds = [null, null], resolution }: ReportMeasure): number {
   const errors = typeof value === 'number' ? bounds.map((bound) => Math.abs((bound ?? value) - value)) : [];
-  return Math.max(resolution ?? 0, ...errors);
+  return maxOf([resolution ?? 0, ...errors]);
 }
 
 /** Formats the uncertainty of a measure as '± 10 ms'. Returns '' if it is exact or has an open bound. */
