@@ -60,6 +60,7 @@ export const runRequestSchema = z.strictObject({
   noFaults: z.boolean(),
   pauseAt: z.null(),
   keepsFrames: z.boolean().optional(),
+  startsFromBoot: z.boolean().optional(),
   command: z.array(z.string()),
   invokedAt: z.iso.datetime().optional(),
   batchId: z.string().optional(),

@@ -37,6 +37,8 @@ export interface RunRequest extends Pick<
   readonly repeats?: RunFile;
   /** True for a run of `chaos why` or `chaos hunt`. A lab host does not keep such runs. */
   readonly isTrial?: boolean;
+  /** Whether the run must not start from a checkpoint, because it confirms another run. */
+  readonly startsFromBoot?: boolean;
   /** Whether to capture every packet (`--frames`). */
   readonly keepsFrames?: boolean;
   /** Skips the report files, for a caller that is going to discard the run directory. */
