@@ -34,6 +34,8 @@ export interface GeneratedSchedule {
 
 /** Each entry is equally likely. */
 const STEP_COUNTS = [1, 1, 1, 2, 2, 2, 3, 3, 4, 5] as const;
+/** Runs with the same seed share their start-up, but a lab can start in several ways, so the seed must also change. */
+const SCHEDULES_PER_SEED = 16;
 const MAX_ATTEMPTS = 2000;
 const MAX_ATTEMPTS_PER_STEP = 5;
 /** A known cause or an ineffective fault is still tried sometimes, because it may matter together with other steps. */
@@ -48,6 +50,9 @@ export class ScheduleSource {
   readonly #guidance: Guidance | undefined;
   /** The faults that have made a run inconclusive, such as a slow disk for a daemon that never syncs. */
   readonly #ineffectiveFaults = new Set<string>();
+  /** The first schedules share the seed of the run without faults. */
+  #runSeed = 1;
+  #count = 0;
 
   constructor(inputs: SourceInputs) {
     const { seed, mode, lab, catalog, limits, baseline } = inputs;
@@ -99,7 +104,9 @@ export class ScheduleSource {
   }
 
   #drawSchedule(horizonMs: number): Schedule {
-    let schedule: Schedule = { seed: this.#dice.between(1, 999_999), steps: [] };
+    const nextSeed = this.#dice.between(1, 999_999);
+    if (++this.#count % SCHEDULES_PER_SEED === 0) this.#runSeed = nextSeed;
+    let schedule: Schedule = { seed: this.#runSeed, steps: [] };
     // Lab time is the main cost of a long schedule, so further steps are almost free.
     const count = this.#dice.pick(STEP_COUNTS) + (horizonMs > 600_000 ? 1 : 0);
     for (let attempt = 0; schedule.steps.length < count && attempt < count * MAX_ATTEMPTS_PER_STEP; attempt++) {
