@@ -43,15 +43,20 @@ function writeMesh(directory: string, routers: number, linkCount: number, isChan
   writeFileSync(join(directory, 'mesh.clab.yml'), JSON.stringify({ name: 'mesh', topology }));
 }
 
-function review(routers: number, links: number): ReviewReport {
+/**
+ * Writes two labs of 12 routers into a directory, and returns the arguments of chaos that review them from there. The
+ * review exits with 1, and writes its results to `out`.
+ */
+export function writeReviewLabs(directory: string, linkCount = 20): readonly string[] {
+  writeMesh(join(directory, 'old'), 12, linkCount, false);
+  writeMesh(join(directory, 'new'), 12, linkCount, true);
+  return ['review', 'old', 'new', '--jobs', '2', '--out', 'out'];
+}
+
+function review(linkCount: number): ReviewReport {
   const cwd = mkdtempSync(join(tmpdir(), 'bench-'));
   try {
-    writeMesh(join(cwd, 'old'), routers, links, false);
-    writeMesh(join(cwd, 'new'), routers, links, true);
-    spawnSync(process.execPath, [main, 'review', 'old', 'new', '--jobs', '2', '--out', 'out'], {
-      cwd,
-      stdio: ['ignore', 2, 2],
-    });
+    spawnSync(process.execPath, [main, ...writeReviewLabs(cwd, linkCount)], { cwd, stdio: ['ignore', 2, 2] });
     return JSON.parse(readFileSync(join(cwd, 'out/chaos-review.json'), 'utf8')) as ReviewReport;
   } finally {
     rmSync(cwd, { recursive: true, force: true });
@@ -64,7 +69,7 @@ export const reviewBenchmark: Benchmark = {
   isLong: true,
   skip: skipWithoutKernel,
   run() {
-    const [small, large] = [review(12, 20), review(12, 40)];
+    const [small, large] = [review(20), review(40)];
     const compare = (name: string, unit: string, get: (report: ReviewReport) => number): Measurement =>
       createMeasurement(`40 links: ${name}`, get(large), unit, { name: '20 links', value: get(small) });
     return Promise.resolve([
