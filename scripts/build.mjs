@@ -1,14 +1,26 @@
 #!/usr/bin/env node
-// Builds dist/ from src/: compiles TypeScript, copies other files, and bundles the pages and the engine. It overwrites
+// Builds dist/ from src/: compiles TypeScript, copies other files, and bundles the pages and the programs. It overwrites
 // files in place and then removes stale ones, so that a run in progress keeps its files.
 // `--types` also emits declarations, for the package. This is automatic when npm installs from a Git URL.
 // `--unless-built` does nothing if dist/ was built from the same sources and tools.
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { chmodSync, cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { setFlagsFromString } from 'node:v8';
+import { Script } from 'node:vm';
 import { globSync } from 'tinyglobby';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
@@ -156,39 +168,96 @@ const externalDatabaseClients = (directory) => ({
 });
 
 /** Keeps the runtime parts of plug-ins out of the bundle, because only the engine loads them. */
-const externalRuntimeParts = (directory) => ({
+const externalRuntimeParts = {
   name: 'external-runtime-parts',
   setup: ({ onResolve }) =>
     onResolve({ filter: /-runtime\.ts$/ }, ({ path, kind, importer }) => {
       if (kind !== 'dynamic-import') return undefined;
-      const runtimePart = relative(join(src, directory), join(dirname(importer), path));
-      return { path: runtimePart.replace(/\.ts$/, '.js'), external: true };
+      return { path: `./${relative(src, join(dirname(importer), path)).replace(/\.ts$/, '.js')}`, external: true };
     }),
-});
+};
+
+/** yargs/helpers also loads the code that formats help texts, which takes ten times as long as its parser. */
+const onlyYargsParser = {
+  name: 'only-yargs-parser',
+  setup: ({ onLoad }) =>
+    onLoad({ filter: /yargs\/helpers\/helpers\.mjs$/ }, () => ({
+      contents: "export { default as Parser } from 'yargs-parser';",
+    })),
+};
+
+/** The programs that run outside the sandbox. */
+const COMMANDS = [
+  'cli/dispatch',
+  'cli/remote-command-main',
+  'remote/server/agent-main',
+  'remote/server/job-main',
+  'queue/worker/job-main',
+  'serve/reader-main',
+];
+const COMMANDS_BUNDLE = 'commands.js';
 
 /**
- * Bundles the commands into a few files, because loading 500 modules takes a quarter of a second. Code that only some
- * commands need goes into separate chunks. Packages that load their own files stay external.
+ * Bundles the programs into one script, because Node.js needs a millisecond for each module that it loads. A module's
+ * code still runs only when a command imports it. Packages that load their own files stay external.
  */
-async function bundleCommands(directory, names) {
-  const { metafile } = await bundle({
-    entryPoints: names.map((name) => join(src, directory, `${name}.ts`)),
-    outdir: join(dist, directory),
-    splitting: true,
-    chunkNames: `${CHUNK_PREFIX}[hash]`,
+async function bundleCommands() {
+  const path = join(dist, COMMANDS_BUNDLE);
+  const loaders = COMMANDS.map((name) => `'${name}': () => import('./${name}.ts')`);
+  const { outputFiles } = await bundle({
+    stdin: { contents: `module.exports = { ${loaders.join(', ')} };`, resolveDir: src },
+    outfile: path,
+    write: false,
+    format: 'cjs',
+    // See src/linux/process/load-bundle.ts.
+    banner: { js: '(function (module, require, bundleUrl, IMPORT) { "use strict";' },
+    footer: { js: '})' },
+    define: { 'import.meta.url': 'bundleUrl' },
     minifyWhitespace: true,
     minifySyntax: true,
-    metafile: true,
-    external: ['koffi', 'dockerode', 'yargs', 'log-update', 'bullmq', 'ioredis'],
+    external: ['koffi', 'dockerode', 'log-update', 'bullmq', 'ioredis'],
     plugins: [
-      externalRuntimeParts(directory),
-      transformPlugin((text, path) => rewriteImportMetaUrl(makeZodTreeShakeable(text), path, directory)),
+      externalRuntimeParts,
+      onlyYargsParser,
+      transformPlugin((text, file) => rewriteImportMetaUrl(makeZodTreeShakeable(text), file)),
     ],
   });
-  return Object.keys(metafile.outputs).map((path) => relative(dist, join(process.cwd(), path)));
+  for (const file of outputFiles) {
+    // A script from a code cache cannot call import(). The new name has the same length, so the source map stays valid.
+    replaceFile(file.path, file.path === path ? file.text.replaceAll(/\bimport\((?=")/g, 'IMPORT(') : file.contents);
+  }
+  await writeCodeCache(path);
+  for (const name of COMMANDS) writeCommandLoader(name);
+  return [COMMANDS_BUNDLE, `${COMMANDS_BUNDLE}.map`, `${COMMANDS_BUNDLE}.cache`];
 }
 
-const CHUNK_PREFIX = 'part-';
+/** Compiles every function now. V8 would otherwise compile each one at its first call, in every process. */
+async function writeCodeCache(path) {
+  const { encodeCodeCache } = await import('../dist/linux/process/load-bundle.js');
+  const source = readFileSync(path);
+  setFlagsFromString('--no-lazy');
+  const script = new Script(source.toString(), { filename: path });
+  // The cache is valid only for a process with the same flags.
+  setFlagsFromString('--lazy');
+  replaceFile(`${path}.cache`, encodeCodeCache(source, script.createCachedData()));
+}
+
+/** Replaces the compiled module of a program with one that loads the program from the bundle. */
+function writeCommandLoader(name) {
+  const up = relative(dirname(name), '.');
+  const exported = name === 'cli/dispatch' ? 'export const { dispatch } = ' : '';
+  const lines = [
+    `import { loadBundle } from '${up}/linux/process/load-bundle.js';`,
+    `${exported}await loadBundle(new URL('${up}/${COMMANDS_BUNDLE}', import.meta.url))['${name}']();`,
+  ];
+  writeFileSync(join(dist, `${name}.js`), `${lines.join('\n')}\n`);
+}
+
+/** Writes a file atomically, because a command may be reading it. */
+function replaceFile(path, content) {
+  writeFileSync(`${path}.new`, content);
+  renameSync(`${path}.new`, path);
+}
 
 /** A namespace import lets the bundler drop most of zod, including its messages in 50 languages. */
 function makeZodTreeShakeable(text) {
@@ -196,8 +265,8 @@ function makeZodTreeShakeable(text) {
 }
 
 /** Makes `import.meta.url` point to the module's unbundled location, so that it still finds the files next to it. */
-function rewriteImportMetaUrl(text, path, directory) {
-  const modulePath = relative(directory, relative(src, path)).replace(/\.ts$/, '.js');
+function rewriteImportMetaUrl(text, path) {
+  const modulePath = relative(src, path).replace(/\.ts$/, '.js');
   return text.replaceAll('import.meta.url', `new URL(${JSON.stringify(modulePath)}, import.meta.url).href`);
 }
 
@@ -252,7 +321,7 @@ function removeStale(outputFiles) {
     for (const suffix of SUFFIXES) expected.add(base + suffix);
   }
   for (const file of globSync('**/*', { cwd: dist, dot: true })) {
-    if (!expected.has(file) && !mayBeInUse(file)) rmSync(join(dist, file));
+    if (!expected.has(file)) rmSync(join(dist, file));
   }
 }
 
@@ -297,23 +366,12 @@ const { build, transform } = await import('esbuild').catch((error) => {
   process.exit();
 });
 rmSync(stamp, { force: true });
-/** A run in progress may still load a chunk from an earlier build. A package never includes old chunks. */
-function mayBeInUse(file) {
-  const isChunk = basename(file).startsWith(CHUNK_PREFIX);
-  return isChunk && !withTypes && Date.now() - statSync(join(dist, file)).mtimeMs < 24 * 3600_000;
-}
-
 mkdirSync(dist, { recursive: true });
 await compile();
 emitDeclarations();
 const assets = copyAssets();
 const programs = await bundlePrograms();
-const commands = [
-  ...(await bundleCommands('cli', ['dispatch', 'remote-command-main'])),
-  ...(await bundleCommands('remote/server', ['agent-main', 'job-main'])),
-  ...(await bundleCommands('queue/worker', ['job-main'])),
-  ...(await bundleCommands('serve', ['reader-main'])),
-];
+const commands = await bundleCommands();
 const bundled = await bundlePages();
 removeStale([...assets, ...bundled, ...programs, ...commands, 'build-id']);
 writeFileSync(join(dist, 'build-id'), id);

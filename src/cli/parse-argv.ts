@@ -1,4 +1,4 @@
-import yargs from 'yargs';
+import { Parser } from 'yargs/helpers';
 import { splitRest, checkOptionWords } from './option-words.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { didYouMean } from '../scenario/suggest-name.ts';
@@ -42,8 +42,8 @@ function readOptions(command: CommandSyntax, argv: readonly string[]): YargsResu
     ),
   );
   // A list option takes one value per flag, so that `--set a=1 file.yml` does not consume the file.
-  const parser = yargs()
-    .parserConfiguration({
+  const { argv: options, error } = Parser.detailed(checkOptionWords(command, argv), {
+    configuration: {
       'parse-numbers': false,
       'parse-positional-numbers': false,
       'dot-notation': false,
@@ -51,20 +51,14 @@ function readOptions(command: CommandSyntax, argv: readonly string[]): YargsResu
       'boolean-negation': false,
       'greedy-arrays': false,
       'strip-aliased': true,
-    })
-    .locale('en')
-    .exitProcess(false)
-    .help(false)
-    .version(false)
-    .alias(Object.fromEntries(shortAliases))
-    .string(optionsOfType('string'))
-    .boolean(optionsOfType('boolean'))
-    .array(optionsOfType('list'))
-    .string(optionsOfType('list'))
-    .fail((message: string | null, error: Error | undefined) => {
-      throw new ChaosError('usage', message ?? error?.message ?? 'invalid arguments');
-    });
-  return parser.parseSync(checkOptionWords(command, argv));
+    },
+    alias: Object.fromEntries(shortAliases),
+    string: [...optionsOfType('string'), ...optionsOfType('list')],
+    boolean: optionsOfType('boolean'),
+    array: optionsOfType('list'),
+  });
+  if (error !== null) throw new ChaosError('usage', error.message);
+  return options;
 }
 
 function parseOptionValue(name: string, spec: OptionSpec, value: unknown): unknown {

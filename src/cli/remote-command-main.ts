@@ -32,9 +32,10 @@ async function run(remoteCommand: RemoteCommandRequest): Promise<number> {
 
 // The lab must shut down cleanly even if the client has disconnected.
 process.stdout.on('error', () => undefined);
-try {
-  emit({ type: 'exit', code: await run((await json(process.stdin)) as RemoteCommandRequest) });
-} catch (error) {
-  emit({ type: 'error', error: serializeError(error) });
-}
-process.stdout.write('', () => process.exit());
+void json(process.stdin)
+  .then((request) => run(request as RemoteCommandRequest))
+  .then(
+    (code) => emit({ type: 'exit', code }),
+    (error: unknown) => emit({ type: 'error', error: serializeError(error) }),
+  )
+  .then(() => process.stdout.write('', () => process.exit()));

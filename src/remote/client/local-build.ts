@@ -24,7 +24,8 @@ export function getLocalBuild(): { readonly version: string; readonly id: string
  * the dependencies included, the receiver needs no package registry.
  */
 export function* listBuildArchiveMembers(name: string, root: string = packageRoot): Generator<ArchiveMember, void> {
-  const isWanted = (file: string): boolean => !/^node_modules$|\.(?:map|[cm]?ts)$/u.test(file);
+  // The code cache (`commands.js.cache`) is large, and works only with this machine's Node.js.
+  const isWanted = (file: string): boolean => !/^node_modules$|\.(?:map|[cm]?ts|js\.cache)$/u.test(file);
   // Skip the other labs and the scenarios, because a checkout may contain the user's private files there.
   for (const part of ['package.json', 'LICENSE', 'dist', 'labs/containerlab']) {
     yield* listArchiveMembers(join(root, part), join(name, part), isWanted);

@@ -32,5 +32,4 @@ async function serve(): Promise<void> {
   await Promise.all(pending);
 }
 
-await serve();
-process.exit();
+void serve().then(() => process.exit());

@@ -55,6 +55,6 @@ async function runJob(directory: JobDirectory, interrupts: Interrupts): Promise<
 const interrupts = new Interrupts();
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => interrupts.interrupt(signal));
 process.stdout.write('started\n');
-await text(process.stdin);
-await runJob(new JobDirectory(process.argv[2] ?? ''), interrupts);
-process.exit();
+void text(process.stdin)
+  .then(() => runJob(new JobDirectory(process.argv[2] ?? ''), interrupts))
+  .then(() => process.exit());
