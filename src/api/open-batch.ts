@@ -78,10 +78,10 @@ export async function openBatch(options: OpenBatchOptions = {}): Promise<OpenBat
 
 async function open(options: z.output<typeof optionsSchema>): Promise<OpenBatch> {
   const { out, retries, signal, onEvent, log = () => undefined } = options;
-  const { Batch, openExecutors } = await import('./batch-parts.ts');
+  const { Batch, connectExecutors } = await import('./batch-parts.ts');
   const directory = resolve(createBatchDirectory(out));
   const removeUnusedDirectory = (): void => (out === undefined ? removeIfEmpty(directory) : undefined);
-  const targets = await openExecutors({ ...options, log }).catch((error: unknown) => {
+  const targets = await connectExecutors({ ...options, log }).catch((error: unknown) => {
     removeUnusedDirectory();
     throw error;
   });

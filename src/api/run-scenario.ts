@@ -109,7 +109,7 @@ async function runOnce(scenario: Scenario, options: z.output<typeof optionsSchem
 }
 
 async function openSharedBatch(): Promise<Batch> {
-  const { Batch, openExecutors } = await import('./batch-parts.ts');
+  const { Batch, connectExecutors } = await import('./batch-parts.ts');
   const caller = { environment: process.env, interrupts: new Interrupts(), log: () => undefined };
-  return new Batch({ executors: (await openExecutors({})).executors, caller });
+  return new Batch({ executors: (await connectExecutors({})).executors, caller });
 }

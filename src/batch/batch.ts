@@ -145,6 +145,11 @@ export class Batch {
     }
   }
 
+  /** Resolves when every submitted run has started. */
+  waitForRoom(): Promise<void> {
+    return this.#waitUntil(() => this.#hasRoom());
+  }
+
   /** Runs the requests and finishes the batch, for a caller that needs only the events. */
   async runAll(requests: AsyncIterable<BatchRequest> | Iterable<BatchRequest>): Promise<void> {
     const results = this.map(requests);

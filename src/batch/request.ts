@@ -46,7 +46,8 @@ export function createBatchRequest(run: RunRequest, label: string, keep: KeepPol
 export function computeKey(run: RunRequest, files: readonly RequestFile[]): string {
   const { plan, scenarioText, labText, place, noFaults, pauseAt, keepsFrames = false } = run;
   const digests = files.map(({ digest }) => digest);
-  return shortChecksum(JSON.stringify([plan, scenarioText, labText, place, noFaults, pauseAt, keepsFrames, digests]));
+  const inputs = [plan, scenarioText, labText, place, noFaults, pauseAt, keepsFrames, digests];
+  return shortChecksum(JSON.stringify(run.startsFromBoot === true ? [...inputs, 'from boot'] : inputs));
 }
 
 /** Returns the run with the paths of its mounted files. */

@@ -11,6 +11,8 @@ export interface ScenarioDraft extends YamlSection {
   readonly lab?: YamlSection;
   /** The variant to run, if the scenario has `variants`. It is not part of the file. */
   readonly variant?: string | undefined;
+  /** Whether the run must not start from a checkpoint, because it confirms a result. It is not part of the file. */
+  readonly startsFromBoot?: boolean | undefined;
 }
 
 export interface ReviewRun {
@@ -33,4 +35,9 @@ export interface ReviewRunner {
     read: (run: ReviewRun) => Result,
     explain?: (error: unknown) => never,
   ): Promise<Result>;
+  /**
+   * Lets later runs take the result of `read` from an earlier review with the same settings and the same runs so far.
+   * From here on, `read` must have no side effects, and must return data: JSON values, maps, sets and `Infinity`.
+   */
+  resume?(): Promise<void>;
 }

@@ -104,6 +104,7 @@ export class Review {
     await requireFullKernel(this.#runner, this.topologies, this.settings);
     const setup = await this.#survey();
     if (setup === undefined) return;
+    await this.#runner.resume?.();
     const sampler = new Sampler({ runner: this.#runner, timing: setup.timing, ...this.settings });
     this.setup = setup;
     this.#sampler = sampler;

@@ -1,6 +1,7 @@
+import { getOrCreate } from '../collections/maps.ts';
 import { formatFaultName } from '../fault/fault-name.ts';
 import type { PlannedStep } from '../plan/plan.ts';
-import { countSamples, isFailureRateSignificant, type TrialSample, type Trial } from './trial.ts';
+import { countSamples, findWorstSample, isFailureRateSignificant, type TrialSample, type Trial } from './trial.ts';
 
 /** The result of `chaos why`. A trial is a set of runs of the timeline with some steps removed. */
 export interface CauseFinding {
@@ -40,10 +41,10 @@ export async function findCauses(steps: readonly CandidateStep[], tries: number,
 async function searchForCauses(steps: readonly CandidateStep[], trials: TrialRunner): Promise<CauseConclusion> {
   const ids = steps.map(({ id }) => id);
   if (ids.length === 0) return { answer: 'no-fault', causes: [] };
-  const needed: CandidateStep[] = [];
-  for (const step of steps) if ((await trials.runWithout([step.id])) === 'holds') needed.push(step);
+  const outcomes = await trials.runWithoutEach(ids.map((id) => [id]));
+  const needed = steps.filter((_, index) => outcomes[index] === 'holds');
   if (needed.length === 0) {
-    const withoutAll = await trials.runWithout(ids);
+    const [withoutAll] = await trials.runWithoutEach([ids]);
     if (withoutAll !== 'holds') return { answer: withoutAll === 'fails' ? 'no-fault' : 'unknown', causes: [] };
   }
   const control = await trials.runControl();
@@ -52,33 +53,33 @@ async function searchForCauses(steps: readonly CandidateStep[], trials: TrialRun
 }
 
 async function narrowToFaults(needed: readonly CandidateStep[], trials: TrialRunner): Promise<CauseConclusion> {
-  const causes: string[] = [];
-  for (const step of needed) {
-    const faults: string[] = [];
-    for (const name of step.faults.map((_, index) => formatFaultName(step, index))) {
-      if ((await trials.runWithout([name])) === 'holds') faults.push(name);
-    }
-    causes.push(...(faults.length > 0 ? faults : [step.id]));
-  }
+  const listFaults = (step: CandidateStep): string[] => step.faults.map((_, index) => formatFaultName(step, index));
+  const names = needed.flatMap(listFaults);
+  const outcomes = await trials.runWithoutEach(names.map((name) => [name]));
+  const causes = needed.flatMap((step) => {
+    const faults = listFaults(step).filter((name) => outcomes[names.indexOf(name)] === 'holds');
+    return faults.length > 0 ? faults : [step.id];
+  });
   return { answer: 'needed', causes };
 }
 
 async function tryEachStepAlone(ids: readonly string[], trials: TrialRunner): Promise<CauseConclusion> {
   // A step with an inconclusive trial may still be needed.
   if (trials.hasUnknown()) return { answer: 'unknown', causes: [] };
-  const causes: string[] = [];
-  for (const id of ids) {
-    if ((await trials.runWithout(ids.filter((other) => other !== id))) === 'fails') causes.push(id);
-  }
+  const outcomes = await trials.runWithoutEach(ids.map((id) => ids.filter((other) => other !== id)));
+  const causes = ids.filter((_, index) => outcomes[index] === 'fails');
   if (causes.length > 0) return { answer: 'sufficient', causes };
   return { answer: trials.hasUnknown() ? 'unknown' : 'combined', causes };
 }
 
-/** Runs and caches trials. A trial stops as soon as its result is decided. */
+/**
+ * Runs and caches trials. It asks for many runs at once, but decides only when all of them have ended. The runs and their
+ * order therefore do not depend on the number of cores.
+ */
 class TrialRunner {
   readonly #maxTries: number;
   readonly #run: RunTrial;
-  readonly #cache = new Map<string, Trial>();
+  readonly #cache = new Map<string, Trial & { readonly samples: TrialSample[] }>();
 
   constructor(tries: number, run: RunTrial) {
     this.#maxTries = tries;
@@ -94,31 +95,33 @@ class TrialRunner {
   }
 
   /**
-   * Runs a trial without these steps. Returns 'holds' (passed) if the check passes in every try. A single failure shows
-   * that the check can fail without these steps.
+   * Runs one trial for each list of steps. Its outcome is 'holds' (passed) if the check passes in every try. A single
+   * failure shows that the check can fail without these steps, so the trials get 1 try, then 2 more, then 4 more.
    */
-  async runWithout(names: readonly string[]): Promise<TrialSample['outcome']> {
-    const { samples } = await this.#getOrRun(names, ({ outcome }) => outcome !== 'holds');
-    return samples.at(-1)?.outcome ?? 'unknown';
+  async runWithoutEach(lists: readonly (readonly string[])[]): Promise<readonly TrialSample['outcome'][]> {
+    const trials = lists.map((without) => this.#getTrial(without));
+    for (let tries = 1; tries < 2 * this.#maxTries; tries = 2 * tries + 1) {
+      const open = trials.filter(({ samples }) => samples.every(({ outcome }) => outcome === 'holds'));
+      await Promise.all(open.map(({ without }) => this.#extend(without, Math.min(tries, this.#maxTries))));
+    }
+    return trials.map((trial) => findWorstSample(trial).outcome);
   }
 
   /** Returns 'fails' if the unchanged timeline fails often enough for the absence of the failure to be significant. */
   async runControl(): Promise<'fails' | 'luck' | 'unknown'> {
-    const trial = await this.#getOrRun([], () => false);
+    await this.#extend([], this.#maxTries);
+    const trial = this.#getTrial([]);
     if (isFailureRateSignificant(countSamples(trial, 'fails'), this.#maxTries)) return 'fails';
     return countSamples(trial, 'holds') > 0 ? 'luck' : 'unknown';
   }
 
-  async #getOrRun(without: readonly string[], isDecisive: (sample: TrialSample) => boolean): Promise<Trial> {
-    const key = without.join(' ');
-    const cached = this.#cache.get(key);
-    if (cached !== undefined) return cached;
-    const samples: TrialSample[] = [];
-    while (samples.length < this.#maxTries && !samples.some(isDecisive)) {
-      samples.push(await this.#run(without, samples.length));
-    }
-    const trial = { without, samples };
-    this.#cache.set(key, trial);
-    return trial;
+  async #extend(without: readonly string[], tries: number): Promise<void> {
+    const { samples } = this.#getTrial(without);
+    const missing = [...Array(tries).keys()].slice(samples.length);
+    samples.push(...(await Promise.all(missing.map((tryIndex) => this.#run(without, tryIndex)))));
+  }
+
+  #getTrial(without: readonly string[]): Trial & { readonly samples: TrialSample[] } {
+    return getOrCreate(this.#cache, without.join(' '), () => ({ without, samples: [] }));
   }
 }

@@ -1,31 +1,28 @@
 import { ChaosError, errorMessage, toSafeJson } from '../../errors/chaos-error.ts';
 import { renderHuntText } from '../../hunt/report/hunt-text.ts';
-import type { LabHosts } from '../../remote/client/lab-hosts.ts';
-import { createPaint, toPrintableLine } from '../../report/paint.ts';
+import { createPaint } from '../../report/paint.ts';
 import { HUNT_JOURNAL_FILE } from '../../runner/run-directory.ts';
 import { defineCommand } from '../command.ts';
 import { parseAssignments } from '../common-arguments.ts';
-import { combineExitCodes, exitCodeForOutcome } from '../exit-code.ts';
+import { exitCodeForOutcome } from '../exit-code.ts';
 import { HuntRuns } from '../hunt/hunt-runs.ts';
-import { HuntSession, type SessionInputs } from '../hunt/hunt-session.ts';
+import { HuntSession } from '../hunt/hunt-session.ts';
 import { huntOptions, type HuntSettings } from '../hunt/hunt-settings.ts';
 import { loadControl, loadScenario } from '../hunt/hunt-subject.ts';
-import { prepareHunt } from '../hunt/prepare-hunt.ts';
+import { prepareHunt, type PreparedHunt } from '../hunt/prepare-hunt.ts';
 import type { Io } from '../io.ts';
-import { printError } from '../print-error.ts';
-import { createCaller, ProcessSignals } from '../process-signals.ts';
 import { resolveScenario } from '../resolve-scenario.ts';
 import { checkQueueOptions } from '../run/batch/run-targets.ts';
 import { supportsColor } from '../run/output/print-report.ts';
 import { prepareJunit } from '../run/output/report-outcomes.ts';
-import { createScreenIo, openScreen, startScreenUpdates } from '../run/progress/screen.ts';
 import { ResultsDirectory, type ResultsLayout } from '../trials/results-directory.ts';
-import { TrialAbort } from '../trials/trial-batch.ts';
-import { getTrialMachine, openTrialTargets } from '../trials/trial-targets.ts';
+import { runTrialCommand, type TrialSession } from '../trials/trial-command.ts';
+import type { TrialBatch } from '../trials/trial-batch.ts';
 
 const LAYOUT: ResultsLayout = {
   command: 'hunt',
   marker: HUNT_JOURNAL_FILE,
+  journal: HUNT_JOURNAL_FILE,
   resultPattern:
     /^(?:hunt\.(?:json|html)|junit\.xml|(?:finding|unconfirmed|inconclusive|dropped)-\d+(?:\.yml)?|baseline|control-baseline)$/u,
 };
@@ -49,58 +46,26 @@ export const command = defineCommand({
     }
     if (settings.junit !== undefined) prepareJunit(settings.junit);
   },
-  run: (settings, io, _host, hosts) => hunt({ ...settings, file: resolveScenario(settings.file, io) }, io, hosts),
+  run(args, io, _host, hosts) {
+    const settings = { ...args, file: resolveScenario(args.file, io) };
+    return runTrialCommand(LAYOUT, settings, { io, hosts }, async (host) => {
+      const overrides = { set: parseAssignments(args.set), images: parseAssignments(args.image, '--image') };
+      const main = await loadScenario(settings.file, { ...overrides, variant: args.variant, host });
+      const control =
+        args.control === undefined
+          ? undefined
+          : await loadControl(resolveScenario(args.control, io), { variant: args['control-variant'], host });
+      ResultsDirectory.checkInputs(LAYOUT, args.out, [main.scenario.file, ...(control ? [control.scenario.file] : [])]);
+      const prepared = prepareHunt(main, control, ResultsDirectory.predictPath(args.out));
+      return { subject: main.plan.name, start: (batch) => startHunt(settings, prepared, batch, io) };
+    });
+  },
 });
 
-async function hunt(settings: HuntSettings, io: Io, hosts: LabHosts | undefined): Promise<number> {
-  const { out } = settings;
-  const host = getTrialMachine(settings, io, hosts);
-  const overrides = { set: parseAssignments(settings.set), images: parseAssignments(settings.image, '--image') };
-  const main = await loadScenario(settings.file, { ...overrides, variant: settings.variant, host });
-  const control =
-    settings.control === undefined
-      ? undefined
-      : await loadControl(resolveScenario(settings.control, io), { variant: settings['control-variant'], host });
-  ResultsDirectory.checkInputs(LAYOUT, out, [main.scenario.file, ...(control ? [control.scenario.file] : [])]);
-  // This comes before the directory is touched, so that bad input changes nothing.
-  const prepared = prepareHunt(main, control, ResultsDirectory.predictPath(out));
-  await using targets = await openTrialTargets(settings, io, hosts);
-  const { executors } = targets;
-  using signals = new ProcessSignals();
-  using directory = new ResultsDirectory(LAYOUT, out, main.plan.name);
-  const { session, error } = await runSession({ settings, prepared, directory }, io, (screenIo) => {
-    return new HuntRuns({ executors, directory, subject: prepared.subject, caller: createCaller(screenIo, signals) });
-  });
-  const isInterrupted = signals.exitCode !== undefined && error !== undefined;
-  const report = session.writeReports(isInterrupted ? 'the hunt was interrupted' : error && errorMessage(error));
-  if (settings.json) io.out(toSafeJson(report));
-  else (io.writeRaw ?? io.out)(renderHuntText(report, directory.locate, createPaint(supportsColor(io))));
-  if (isInterrupted) io.err(`to resume the hunt, repeat the command with --out ${directory.path}\n`);
-  const allowInconclusive = settings['allow-inconclusive'];
-  const codes = [exitCodeForOutcome(report.outcome, { allowInconclusive })];
-  if (isInterrupted) codes.push(signals.exitCode);
-  else if (error instanceof TrialAbort) codes.push(error.exitCode);
-  else if (error !== undefined) return printError(error, io);
-  return combineExitCodes(codes);
-}
-
-/** Runs the hunt with live progress. An error is returned, because the results so far must still be reported. */
-async function runSession(
-  inputs: Pick<SessionInputs, 'settings' | 'prepared' | 'directory'>,
-  io: Io,
-  openRuns: (io: Io) => HuntRuns,
-): Promise<{ readonly session: HuntSession; readonly error?: Error }> {
-  const { settings, prepared, directory } = inputs;
-  using screen = await openScreen(io);
-  await using runs = openRuns(createScreenIo(screen, io));
-  const updates = settings.quiet
-    ? undefined
-    : startScreenUpdates(screen, {
-        formatLiveLines: () => session.formatProgress(),
-        formatHeartbeat: () => toPrintableLine(session.formatProgress().join('; ')),
-      });
-  const print = (line: string): void => updates?.print(toPrintableLine(line));
-  const session: HuntSession = new HuntSession({ ...inputs, runs, print });
+function startHunt(settings: HuntSettings, prepared: PreparedHunt, batch: TrialBatch, io: Io): TrialSession {
+  const { directory, print } = batch;
+  const runs = new HuntRuns(batch, prepared.subject);
+  const session = new HuntSession({ settings, prepared, directory, runs, print });
   const kinds = [...prepared.catalog.optionsByKind.keys()].sort().join(', ');
   print(`hunting in ${prepared.subject.plan.name}, ${runs.countSlots()} at a time, in ${directory.path}`);
   print(`faults: ${kinds}`);
@@ -108,12 +73,16 @@ async function runSession(
   for (const exit of prepared.subject.template.unusedExits) {
     print(`not using ${exit} of 'may-exit': it refers to a step of the timeline`);
   }
-  try {
-    await session.run();
-    return { session };
-  } catch (error) {
-    return { session, error: runs.batch.findCause(error) };
-  } finally {
-    updates?.stop();
-  }
+  return {
+    run: () => session.run(),
+    formatProgress: () => session.formatProgress(),
+    finish(end) {
+      const report = session.writeReports(
+        end === 'interrupted' ? 'the hunt was interrupted' : end && errorMessage(end),
+      );
+      if (settings.json) io.out(toSafeJson(report));
+      else (io.writeRaw ?? io.out)(renderHuntText(report, directory.locate, createPaint(supportsColor(io))));
+      return exitCodeForOutcome(report.outcome, { allowInconclusive: settings['allow-inconclusive'] });
+    },
+  };
 }

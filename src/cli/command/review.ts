@@ -4,8 +4,7 @@ import { join } from 'node:path';
 import { formatCount } from '../../check/format.ts';
 import { errorMessage, toSafeJson } from '../../errors/chaos-error.ts';
 import { removeTree } from '../../linux/fs/remove-tree.ts';
-import type { LabHosts } from '../../remote/client/lab-hosts.ts';
-import { createPaint, toPrintableLine } from '../../report/paint.ts';
+import { createPaint } from '../../report/paint.ts';
 import { buildReviewReport } from '../../review/report/build-review-report.ts';
 import { renderReviewHtml } from '../../review/report/review-html.ts';
 import { renderReviewMarkdown } from '../../review/report/review-markdown.ts';
@@ -17,25 +16,23 @@ import { readPageAssets } from '../../runner/evaluate-run-directory.ts';
 import type { TargetMachine } from '../../runner/read/read-lab.ts';
 import { REVIEW_RESULT_FILE } from '../../runner/run-directory.ts';
 import { defineCommand } from '../command.ts';
-import { combineExitCodes, exitCodeForOutcome } from '../exit-code.ts';
+import { exitCodeForOutcome } from '../exit-code.ts';
 import { formatElapsedMs } from '../format-time.ts';
 import type { Io } from '../io.ts';
-import { printError } from '../print-error.ts';
-import { createCaller, ProcessSignals } from '../process-signals.ts';
 import { findLabSources, resolveLabVersions, type LabSource } from '../review/lab-versions.ts';
 import { prepareReview, type PreparedReview } from '../review/prepare-review.ts';
 import { ReviewRuns } from '../review/review-runs.ts';
 import { formatReviewCommand, reviewOptions, type ReviewArguments } from '../review/review-settings.ts';
 import { checkQueueOptions } from '../run/batch/run-targets.ts';
 import { supportsColor } from '../run/output/print-report.ts';
-import { createScreenIo, openScreen, startScreenUpdates, type Screen } from '../run/progress/screen.ts';
 import { ResultsDirectory, type ResultsLayout } from '../trials/results-directory.ts';
-import { TrialAbort, TrialBatch } from '../trials/trial-batch.ts';
-import { getTrialMachine, openTrialTargets } from '../trials/trial-targets.ts';
+import type { TrialBatch } from '../trials/trial-batch.ts';
+import { runTrialCommand, type TrialSession } from '../trials/trial-command.ts';
 
 const LAYOUT: ResultsLayout = {
   command: 'review',
   marker: REVIEW_RESULT_FILE,
+  journal: 'review.ndjson',
   resultPattern: /^(?:review\.(?:html|md)|(?:difference|failure)-\d+(?:-old)?\.yml|(?:old|new)-(?:revision|startup))$/u,
 };
 
@@ -55,50 +52,60 @@ export const command = defineCommand({
   labHostMode: 'start-runs',
   acceptsSeveralHosts: true,
   prepare: (args, io) => checkQueueOptions({ ...args, file: [args.old] }, io),
-  run: (args, io, _host, hosts) => review(args, io, hosts),
+  run: (args, io, _host, hosts) =>
+    runTrialCommand(LAYOUT, args, { io, hosts }, async (host) => {
+      const sources = await findLabSources(args);
+      const labFiles = listSides(sources).map(([, { path }]) => path);
+      ResultsDirectory.checkInputs(LAYOUT, args.out, [...labFiles, ...args.scenario]);
+      const prepared = await validateInputs(args, sources, host);
+      return {
+        subject: prepared.topologies.new?.name.replaceAll(/[^\w.-]/gu, '_') ?? 'lab',
+        start: (batch) => startReview(args, { ...prepared, sources, host }, batch, io),
+      };
+    }),
 });
 
-async function review(args: ReviewArguments, io: Io, hosts: LabHosts | undefined): Promise<number> {
+async function startReview(
+  args: ReviewArguments,
+  inputs: PreparedReview & { readonly sources: PerSide<LabSource>; readonly host: TargetMachine | undefined },
+  batch: TrialBatch,
+  io: Io,
+): Promise<TrialSession> {
+  const { topologies, settings, listUntestedChanges, sources, host } = inputs;
+  const { directory } = batch;
   const startedAt = new Date();
-  const host = getTrialMachine(args, io, hosts);
-  using signals = new ProcessSignals();
-  const sources = await findLabSources(args);
-  ResultsDirectory.checkInputs(LAYOUT, args.out, [...listSides(sources).map(([, { path }]) => path), ...args.scenario]);
-  const { topologies, settings, listUntestedChanges } = await validateInputs(args, sources, host);
-  await using targets = await openTrialTargets(args, io, hosts);
-  using directory = new ResultsDirectory(LAYOUT, args.out, topologies.new?.name.replaceAll(/[^\w.-]/gu, '_') ?? 'lab');
   directory.write(REVIEW_RESULT_FILE, '');
   // The saved scenarios need the files of a revision, so they are checked out again next to them.
   const versions = await resolveLabVersions(sources, directory.path);
-  using screen = await openScreen(io);
-  const caller = createCaller(createScreenIo(screen, io), signals);
-  const batch = new TrialBatch({ executors: targets.executors, directory, caller });
-  const runs = new ReviewRuns({ batch, directory, versions, host });
+  const runs = new ReviewRuns({ batch, settings, versions, host });
   const session = new Review(topologies, settings, runs);
-  const error = await runWithProgress(session, batch, args.quiet ? undefined : screen);
-  const isInterrupted = signals.exitCode !== undefined && error !== undefined;
-  const report = buildReviewReport(session, {
-    header: {
-      labs: mapSides(versions, ({ label }) => label),
-      command: formatReviewCommand(args),
-      startedAt: startedAt.toISOString(),
-      wallMs: Date.now() - startedAt.getTime(),
-      runCount: batch.finishedCount,
+  const getWallMs = (): number => Date.now() - startedAt.getTime();
+  return {
+    run: () => session.run(),
+    formatProgress: () => [
+      `${formatElapsedMs(getWallMs())}, ${formatCount(batch.finishedCount, 'run')}: ${formatStage(session)}`,
+    ],
+    finish(end) {
+      const report = buildReviewReport(session, {
+        header: {
+          labs: mapSides(versions, ({ label }) => label),
+          command: formatReviewCommand(args),
+          startedAt: startedAt.toISOString(),
+          wallMs: getWallMs(),
+          runCount: batch.finishedCount,
+        },
+        problem:
+          end === 'interrupted' ? 'the review was interrupted' : end && `the review ended early: ${errorMessage(end)}`,
+        allowsRemovedNodes: args['allow-removed'],
+        untestedChanges: listUntestedChanges(session.setup?.match.nodes ?? []),
+        save: runs.save,
+      });
+      writeReports(report, session, directory);
+      if (args.json) io.out(toSafeJson(report));
+      else (io.writeRaw ?? io.out)(renderReviewText(report, directory.locate, createPaint(supportsColor(io))));
+      return exitCodeForOutcome(report.outcome, { allowInconclusive: args['allow-inconclusive'] });
     },
-    problem: isInterrupted ? 'the review was interrupted' : error && `the review ended early: ${errorMessage(error)}`,
-    allowsRemovedNodes: args['allow-removed'],
-    untestedChanges: listUntestedChanges(session.setup?.match.nodes ?? []),
-    save: runs.save,
-  });
-  screen[Symbol.dispose]();
-  writeReports(report, session, directory);
-  if (args.json) io.out(toSafeJson(report));
-  else (io.writeRaw ?? io.out)(renderReviewText(report, directory.locate, createPaint(supportsColor(io))));
-  const codes = [exitCodeForOutcome(report.outcome, { allowInconclusive: args['allow-inconclusive'] })];
-  if (isInterrupted) codes.push(signals.exitCode);
-  else if (error instanceof TrialAbort) codes.push(error.exitCode);
-  else if (error !== undefined) return printError(error, io);
-  return combineExitCodes(codes);
+  };
 }
 
 /** Reads revisions from a temporary directory, so that bad input changes nothing. */
@@ -115,37 +122,11 @@ async function validateInputs(
   }
 }
 
-/** Returns the error that ended the review, because the results so far must still be reported. */
-async function runWithProgress(
-  session: Review,
-  batch: TrialBatch,
-  screen: Screen | undefined,
-): Promise<Error | undefined> {
-  await using _batch = batch;
-  const startMs = performance.now();
-  const formatProgress = (): string => {
-    const { done, planned } = session.progress;
-    const [onlySide, otherSide] = session.surveying;
-    const hasOneSideLeft = session.topologies.old !== undefined && onlySide !== undefined && otherSide === undefined;
-    const stage =
-      session.setup === undefined
-        ? `learning how the ${hasOneSideLeft ? `${onlySide} ` : ''}lab behaves without failures`
-        : `${done} of ${planned} planned samples`;
-    return toPrintableLine(
-      `${formatElapsedMs(performance.now() - startMs)}, ${formatCount(batch.finishedCount, 'run')}: ${stage}`,
-    );
-  };
-  const updates =
-    screen &&
-    startScreenUpdates(screen, { formatLiveLines: () => [formatProgress()], formatHeartbeat: formatProgress });
-  try {
-    await session.run();
-    return undefined;
-  } catch (error) {
-    return batch.findCause(error);
-  } finally {
-    updates?.stop();
-  }
+function formatStage({ progress, surveying, topologies, setup }: Review): string {
+  if (setup !== undefined) return `${progress.done} of ${progress.planned} planned samples`;
+  const [onlySide, otherSide] = surveying;
+  const hasOneSideLeft = topologies.old !== undefined && onlySide !== undefined && otherSide === undefined;
+  return `learning how the ${hasOneSideLeft ? `${onlySide} ` : ''}lab behaves without failures`;
 }
 
 function writeReports(report: ReviewReport, { topologies }: Review, directory: ResultsDirectory): void {

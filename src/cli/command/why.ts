@@ -1,21 +1,22 @@
-import { basename } from 'node:path';
+import { basename, join } from 'node:path';
 import { z } from 'zod';
-import { Batch } from '../../batch/batch.ts';
-import { runOne } from '../../batch/run-one.ts';
-import { createRunnerExecutor } from '../../batch/runner-executor.ts';
+import { formatCount } from '../../check/format.ts';
 import { toSafeJson } from '../../errors/chaos-error.ts';
 import { alignColumns } from '../../report/columns.ts';
 import { toPrintableLine } from '../../report/paint.ts';
-import { explainFailure, type FailureExplanation } from '../../runner/explain-failure.ts';
 import { readFailure, type StoredFailure } from '../../runner/read/stored-failure.ts';
-import { localRunner } from '../../runner/run.ts';
-import { TrialCleanupError, TrialRuns } from '../../runner/trial-runs.ts';
+import { TRIALS_DIRECTORY } from '../../runner/run-directory.ts';
 import { TRIAL_OUTCOME_LABELS, formatTrialTally, formatTrialName } from '../../why/format-finding.ts';
 import { findWorstSample, type TrialSample } from '../../why/trial.ts';
 import { defineCommand } from '../command.ts';
 import { quietOption, runArgument, wholeNumber } from '../common-arguments.ts';
 import { EXIT } from '../exit-code.ts';
-import { createCaller, ProcessSignals } from '../process-signals.ts';
+import { runOptions } from '../run/run-settings.ts';
+import { TrialAbort } from '../trials/trial-batch.ts';
+import { runTrialCommand } from '../trials/trial-command.ts';
+import { explainFailure, type FailureExplanation } from '../why/explain-failure.ts';
+
+const LAYOUT = { command: 'why', resultPattern: /^\d+$/u } as const;
 
 const EXIT_CODES: Readonly<Record<FailureExplanation['answer'], number>> = {
   needed: EXIT.pass,
@@ -53,6 +54,7 @@ export const command = defineCommand({
     },
     json: { type: 'boolean', about: 'print the answer and all runs as JSON' },
     quiet: quietOption,
+    jobs: runOptions.jobs,
   },
   examples: [
     [
@@ -64,31 +66,29 @@ export const command = defineCommand({
   prepare({ run, check }) {
     readFailure(run, check);
   },
-  async run({ run, check, tries, json, quiet }, io, host) {
+  run({ run, check, tries, json, quiet, jobs }, io, _host, hosts) {
     const failure = readFailure(run, check);
-    using signals = new ProcessSignals();
-    const caller = createCaller(io, signals);
-    const batch = new Batch({ executors: [createRunnerExecutor(host ?? localRunner)], caller });
-    using runs = new TrialRuns(failure, (request, directory) => runOne(batch, request, { directory }), caller);
-    const print = (line: string): void => {
-      if (!quiet) io.err(`${toPrintableLine(line)}\n`);
-    };
-    print(`why did ${JSON.stringify(failure.check)} fail? Writing runs to ${runs.directory}`);
-    try {
-      const explanation = await explainFailure(failure, runs, tries, (trial, { directory, outcome }) => {
-        print(`  run ${basename(directory)}, ${trial}: ${TRIAL_OUTCOME_LABELS[outcome]}`);
-      });
-      io.out(json ? toSafeJson(explanation) : formatExplanation(explanation, failure));
-      return EXIT_CODES[explanation.answer];
-    } catch (error) {
-      if (signals.exitCode !== undefined) {
-        io.err('interrupted before a cause was found\n');
-        return signals.exitCode;
-      }
-      if (!(error instanceof TrialCleanupError)) throw error;
-      io.err(`${error.message}\n`);
-      return EXIT.notClean;
-    }
+    const out = join(failure.directory, TRIALS_DIRECTORY);
+    // In real time, parallel runs would change each other's timing.
+    const settings = { out, quiet, jobs: jobs ?? (failure.rerunRequest.place.clock === 'warp' ? undefined : 1) };
+    let explanation: FailureExplanation | undefined;
+    return runTrialCommand(LAYOUT, settings, { io, hosts }, () => ({
+      subject: failure.check,
+      start: (batch) => ({
+        async run() {
+          batch.print(`why did ${JSON.stringify(failure.check)} fail? Writing runs to ${out}`);
+          explanation = await explainFailure(failure, batch, tries);
+        },
+        formatProgress: () => [`${formatCount(batch.finishedCount, 'run')} finished`],
+        finish(end) {
+          if (end === 'interrupted') io.err('interrupted before a cause was found\n');
+          else if (end instanceof TrialAbort) io.err(`${end.message}\n`);
+          if (explanation === undefined) return EXIT.inconclusive;
+          io.out(json ? toSafeJson(explanation) : formatExplanation(explanation, failure));
+          return EXIT_CODES[explanation.answer];
+        },
+      }),
+    }));
   },
 });
 

@@ -80,7 +80,7 @@ export class HuntSession {
 
   /** @throws TrialAbort, or the error of a run */
   async run(): Promise<void> {
-    const { prepared, runs, print, directory } = this.#inputs;
+    const { prepared, runs, directory } = this.#inputs;
     if (hasPowerFailures(prepared.catalog)) await runs.requirePowerFailures();
     const baseline = await runs.runBaseline(prepared.subject, 'baseline');
     if (!baseline.isComplete) {
@@ -96,9 +96,7 @@ export class HuntSession {
         `the control does not pass without faults: ${control.reason} (see ${report})`,
       );
     }
-    const { size, foreignCount } = await runs.openJournal();
-    if (size > 0) print(`resuming: the results of ${formatCount(size, 'run')} are known`);
-    else if (foreignCount > 0) print('starting again, because the scenario, the lab or chaos has changed');
+    await runs.openJournal();
     this.#searchStartMs = performance.now();
     await this.#hunt.run(baseline);
   }

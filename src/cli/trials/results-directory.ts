@@ -3,10 +3,13 @@ import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { makeDirectory } from '../../linux/fs/make-directory.ts';
 import { removeTree } from '../../linux/fs/remove-tree.ts';
+import type { Environment } from '../../linux/process/environment.ts';
 import {
   createUniqueDirectory,
   DEFAULT_REPORTS_DIRECTORY,
   formatDirectoryTimestamp,
+  isRunDirectoryLocked,
+  listPendingUndoDirectories,
   lockRunDirectory,
   OWNER_ONLY_MODE,
 } from '../../runner/run-directory.ts';
@@ -16,32 +19,45 @@ const RUNS_DIRECTORY = '.runs';
 
 /** Describes the directory of one command. */
 export interface ResultsLayout {
-  readonly command: 'hunt' | 'review';
-  /** The file that identifies such a directory. */
-  readonly marker: string;
+  readonly command: 'hunt' | 'review' | 'why';
+  /** The file that identifies such a directory, if users can choose it. */
+  readonly marker?: string;
+  /** The file with the results of the runs, if the command can resume. */
+  readonly journal?: string;
   /** The results. A later command in the same directory replaces them, and removes nothing else. */
   readonly resultPattern: RegExp;
 }
 
-/** The directory of one hunt or review, which is locked while the command runs. */
+/** The directory of one `hunt`, `review` or `why`, which is locked while the command runs. */
 export class ResultsDirectory implements Disposable {
-  readonly command: ResultsLayout['command'];
+  readonly layout: ResultsLayout;
   readonly path: string;
   readonly #lock: Disposable;
 
   /** @throws ChaosError 'usage' if the directory has other content, or if another command is using it */
-  constructor({ command, marker, resultPattern }: ResultsLayout, out: string | undefined, subject: string) {
+  constructor(layout: ResultsLayout, out: string | undefined, subject: string, environment: Environment) {
+    const { command, marker, resultPattern } = layout;
     const name = `${formatDirectoryTimestamp(new Date())}-${subject}-${command}`;
-    this.command = command;
+    this.layout = layout;
     this.path = out ?? createUniqueDirectory(DEFAULT_REPORTS_DIRECTORY, name);
     makeDirectory(this.path);
-    if (readdirSync(this.path).length > 0 && !existsSync(this.locate(marker))) {
+    if (marker !== undefined && readdirSync(this.path).length > 0 && !existsSync(this.locate(marker))) {
       throw new ChaosError('usage', `${this.path} is not empty and is not the directory of a ${command}`, {
         hint: 'choose a new or empty directory',
       });
     }
+    if (isRunDirectoryLocked(this.path)) {
+      throw new ChaosError('usage', `another 'chaos ${command}' command is running in ${this.path}`, {
+        hint: 'wait for it to finish',
+      });
+    }
+    if (listPendingUndoDirectories(environment).some((path) => dirname(path) === resolve(this.path))) {
+      throw new ChaosError('usage', `${this.path} contains a run whose changes have not been undone yet`, {
+        hint: 'run: chaos cleanup',
+      });
+    }
     this.#lock = lockRunDirectory(this.path);
-    appendFileSync(this.locate(marker), '', { mode: OWNER_ONLY_MODE.file });
+    if (marker !== undefined) appendFileSync(this.locate(marker), '', { mode: OWNER_ONLY_MODE.file });
     for (const entry of readdirSync(this.path)) {
       if (entry === RUNS_DIRECTORY || resultPattern.test(entry.replace(/\.new$/u, ''))) removeTree(this.locate(entry));
     }

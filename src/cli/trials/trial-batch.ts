@@ -1,18 +1,27 @@
 import { basename, join } from 'node:path';
+import type { z } from 'zod';
 import { Batch } from '../../batch/batch.ts';
-import type { BatchEvent, FinishedResult } from '../../batch/events.ts';
+import type { BatchEvent, BatchResult, FinishedResult } from '../../batch/events.ts';
 import { countSlots, type Executor } from '../../batch/executor.ts';
-import { createBatchRequest } from '../../batch/request.ts';
+import { createBatchRequest, type BatchRequest } from '../../batch/request.ts';
+import { formatCount } from '../../check/format.ts';
+import { isUsable } from '../../check/is-usable.ts';
 import { sumBy } from '../../collections/lists.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { exists } from '../../linux/fs/read-or-default.ts';
+import { removeTree } from '../../linux/fs/remove-tree.ts';
+import { shortChecksum } from '../../linux/hash/short-checksum.ts';
+import { getClaims } from '../../report/report-claims.ts';
 import type { Caller } from '../../runner/caller.ts';
 import { evaluateRunDirectory, writeReports } from '../../runner/evaluate-run-directory.ts';
 import { Interrupts } from '../../runner/interrupts.ts';
+import { chooseKernelConfig } from '../../runner/kernel-needs.ts';
 import type { RunDemand } from '../../runner/machine-capacity.ts';
+import { readRunFile, removeRun } from '../../runner/run-directory.ts';
 import type { RunRequest } from '../../runner/run.ts';
 import { EXIT } from '../exit-code.ts';
 import type { ResultsDirectory } from './results-directory.ts';
+import { TrialJournal } from './trial-journal.ts';
 
 /** Generated runs must be repeatable and fast. */
 export const TRIAL_PLACE = { driver: 'netns', kernel: 'embedded', clock: 'warp', docker: 'auto' } as const;
@@ -29,31 +38,61 @@ export class TrialAbort extends Error {
   }
 }
 
-export interface TrialBatchOptions {
+interface TrialBatchOptions {
   readonly executors: readonly Executor[];
   readonly caller: Caller;
   readonly directory: ResultsDirectory;
+  /** Prints a line of progress. */
+  readonly print: (line: string) => void;
 }
 
-export interface FinishedTrial {
-  readonly result: FinishedResult;
+/** Asks for one run, and says what to learn from it. */
+export interface TrialOrder<Result> {
+  /** Called only when the run is next in line, because plans are large. */
+  readonly plan: () => RunRequest | Promise<RunRequest>;
+  /** Reduces the run to its result. It is not called if the journal has the result. */
+  readonly read: (run: FinishedTrial) => Result;
+  /** Identifies the run in the journal without planning it. Default: the plan, its files and its images do. */
+  readonly key?: string;
+  /** Set this to confirm a finding. The result then never comes from a run that started at a checkpoint. */
+  readonly startsFromBoot?: boolean | undefined;
+  /** The place for a run that stays, with its reports. Any other run is removed after `read`. */
+  readonly directory?: string;
+  /** Replaces an error before it ends the command. */
+  readonly explain?: ((error: unknown) => never) | undefined;
+}
+
+export interface FinishedTrial extends FinishedResult {
   readonly directory: string;
-  /** The digests of the mounted files. */
-  readonly files: readonly string[];
+  readonly request: RunRequest;
+  /** Returns a checksum of the plan, the mounted files, the images, the kernel and the build of chaos. It needs an order without `key`. */
+  readonly identify: () => string;
+  /** Keeps the run under this name, with its reports, and returns its new path. */
+  readonly keep: (name: string) => string;
 }
 
 const MAX_SLOTS = 1024;
 const HOST_RETRIES = 2;
 
-/** Makes the runs that a hunt or a review generates. The first error stops all of them. */
+/**
+ * Makes the runs that `hunt`, `review` and `why` generate. They start in the order of the calls, as slots become free.
+ * The first error stops all of them.
+ */
 export class TrialBatch implements AsyncDisposable {
   /** The number of runs that this command has started and finished. */
   finishedCount = 0;
+  journal: TrialJournal | undefined;
+  readonly directory: ResultsDirectory;
+  readonly print: TrialBatchOptions['print'];
   readonly #options: TrialBatchOptions;
   readonly #batch: Batch;
   readonly #interrupts = new Interrupts();
   readonly #stopListening: () => void;
   readonly #active = new Set<Promise<unknown>>();
+  /** The build that the executors use, by the images and the kernel that a run asks for. */
+  readonly #builds = new Map<string, string>();
+  /** Resolves when the next run may be planned. */
+  #nextTurn: Promise<unknown> = Promise.resolve();
   #startedCount = 0;
   #abortReason: Error | undefined;
 
@@ -61,6 +100,8 @@ export class TrialBatch implements AsyncDisposable {
     const { executors, caller } = options;
     const forward = (signal: 'SIGINT' | 'SIGTERM'): void => this.#interrupts.interrupt(signal);
     this.#options = options;
+    this.directory = options.directory;
+    this.print = options.print;
     this.#stopListening = caller.interrupts.listen({ onFirstInterrupt: forward, onSecondInterrupt: forward });
     this.#batch = new Batch({
       executors,
@@ -83,42 +124,20 @@ export class TrialBatch implements AsyncDisposable {
     );
   }
 
-  throwIfInterrupted(): void {
-    this.#interrupts.signal.throwIfAborted();
+  /**
+   * Reuses and records the results of all later runs. Call it after the first runs, which show the current setup.
+   * @param setup identifies everything besides the run itself on which a result depends
+   */
+  async resume(setup: string, resultSchema?: z.ZodType): Promise<void> {
+    const { directory } = this;
+    this.journal = await TrialJournal.open(directory.locate(directory.layout.journal!), setup, resultSchema);
+    const { results, foreignCount } = this.journal;
+    if (results.size > 0) this.print(`resuming: the results of ${formatCount(results.size, 'run')} are known`);
+    else if (foreignCount > 0) this.print('starting again, because the scenario, the lab or chaos has changed');
   }
 
-  /** @param savedDirectory the place for a run that keeps all its reports */
-  async execute(run: RunRequest, savedDirectory?: string): Promise<FinishedTrial> {
-    const number = (this.#startedCount += 1);
-    const omitsReports = savedDirectory === undefined ? 'always' : undefined;
-    const request = createBatchRequest({ ...run, omitsReports, name: `${run.name}-${number}` }, `run ${number}`);
-    const result = await this.#batch.submit(request, {
-      directory: savedDirectory ?? this.#options.directory.locateRun(number),
-    });
-    this.throwIfInterrupted();
-    if (result.type !== 'finished') throw result.error;
-    const { directory, report, internalErrorLog } = result;
-    if (directory === undefined || !exists(join(directory, 'run.json'))) {
-      throw new ChaosError('cannot-run-here', 'a worker could not send the logs of a run');
-    }
-    if (report.verdict.outcome === 'not-clean' || internalErrorLog !== null) {
-      const kept = this.keep(directory, `aborted-${basename(directory)}-${Date.now()}`);
-      const cause = internalErrorLog === null ? 'not-clean' : 'bug';
-      throw new TrialAbort(cause, `${report.verdict.judgement} (see ${kept})`);
-    }
-    this.finishedCount += 1;
-    return { result, directory, files: request.files.map(({ digest }) => digest) };
-  }
-
-  /** Keeps a run under this name, with its reports. Returns its new path. */
-  keep(directory: string, name: string): string {
-    const kept = this.#options.directory.keepRun(directory, name);
-    writeReports(kept, evaluateRunDirectory(kept));
-    return kept;
-  }
-
-  /** Registers work that uses this batch. If it fails, all runs stop. */
-  track<T>(work: Promise<T>): Promise<T> {
+  run<Result>(order: TrialOrder<Result>): Promise<Result> {
+    const work = this.#runOrReuse(order).catch(order.explain);
     const onEnd = (): boolean => this.#active.delete(work);
     this.#active.add(work);
     work.then(onEnd, (error: unknown) => {
@@ -136,6 +155,94 @@ export class TrialBatch implements AsyncDisposable {
     this.#stopListening();
   }
 
+  async #runOrReuse<Result>(order: TrialOrder<Result>): Promise<Result> {
+    const journal = order.directory === undefined ? this.journal : undefined;
+    const getKey = (request?: BatchRequest): string | undefined => {
+      const key = order.key ?? (request && this.#identify(request));
+      return key && (order.startsFromBoot === true ? `${key} from boot` : key);
+    };
+    const isKnown = (key: string | undefined): key is string => key !== undefined && journal?.results.has(key) === true;
+    const reuse = async (key: string): Promise<Result> => {
+      // Let signals and the progress display in, because a journal can have many thousands of runs.
+      await new Promise(setImmediate);
+      this.#interrupts.signal.throwIfAborted();
+      return journal?.results.get(key) as Result;
+    };
+    const givenKey = getKey();
+    if (isKnown(givenKey)) return await reuse(givenKey);
+    const number = (this.#startedCount += 1);
+    const turn = this.#nextTurn.then(async () => {
+      const request = await this.#plan(order, number);
+      const key = journal && getKey(request);
+      if (isKnown(key)) return { key };
+      const directory = order.directory ?? this.directory.locateRun(number);
+      return { request, submitted: this.#batch.submit(request, { directory }) };
+    });
+    const waitForRoom = (): Promise<void> => this.#batch.waitForRoom();
+    this.#nextTurn = turn.then(waitForRoom, waitForRoom);
+    const { key, request, submitted } = await turn;
+    if (key !== undefined) return await reuse(key);
+    const { value, isReusable } = this.#read(order, request, await submitted);
+    if (isReusable) journal?.addResult(getKey(request)!, value);
+    return value;
+  }
+
+  async #plan({ plan, directory, startsFromBoot }: TrialOrder<unknown>, number: number): Promise<BatchRequest> {
+    this.#interrupts.signal.throwIfAborted();
+    const run = await plan();
+    const options = {
+      name: `${run.name}-${number}`,
+      ...(directory === undefined && ({ isTrial: true, omitsReports: 'always' } as const)),
+      ...(startsFromBoot === true && { startsFromBoot }),
+    };
+    return createBatchRequest({ ...run, ...options }, `run ${number}`);
+  }
+
+  #read<Result>(
+    order: TrialOrder<Result>,
+    request: BatchRequest,
+    result: BatchResult,
+  ): { readonly value: Result; readonly isReusable: boolean } {
+    this.#interrupts.signal.throwIfAborted();
+    if (result.type !== 'finished') throw result.error;
+    const { directory, report, internalErrorLog } = result;
+    if (directory === undefined || !exists(join(directory, 'run.json'))) {
+      throw new ChaosError('cannot-run-here', 'a worker could not send the logs of a run');
+    }
+    let keptAs = order.directory;
+    const keep = (name: string): string => {
+      keptAs = this.directory.keepRun(directory, name);
+      writeReports(keptAs, evaluateRunDirectory(keptAs));
+      return keptAs;
+    };
+    if (report.verdict.outcome === 'not-clean' || internalErrorLog !== null) {
+      const kept = keptAs ?? keep(`aborted-${basename(directory)}-${Date.now()}`);
+      const cause = internalErrorLog === null ? 'not-clean' : 'bug';
+      throw new TrialAbort(cause, `${report.verdict.judgement} (see ${kept})`);
+    }
+    this.finishedCount += 1;
+    if (order.key === undefined) {
+      const { build, versions, buildId } = readRunFile(directory);
+      this.#builds.set(listComponents(request), JSON.stringify([build, versions, buildId]));
+    }
+    const identify = (): string => this.#identify(request)!;
+    const value = order.read({ ...result, directory, request: request.run, identify, keep });
+    if (keptAs === undefined) removeRun(directory);
+    return { value, isReusable: keptAs === undefined && isUsable(getClaims(report), 'repeat') };
+  }
+
+  /** Returns undefined until a run has shown which images and which kernel such a request gets. */
+  #identify(request: BatchRequest): string | undefined {
+    const { plan, scenarioText, labText } = request.run;
+    const inputs = [plan, scenarioText, labText, request.files.map(({ digest }) => digest)];
+    // A resumed command may spell the path of its directory differently.
+    const text = JSON.stringify(inputs, (_key, value: unknown) =>
+      value === plan.file || value === plan.topology.file ? '' : value,
+    );
+    const build = this.#builds.get(listComponents(request));
+    return build && shortChecksum(`${text}${build}`);
+  }
+
   #abort(reason: Error): void {
     this.#abortReason ??= reason;
     this.#stopRuns();
@@ -148,10 +255,16 @@ export class TrialBatch implements AsyncDisposable {
   #handleEvent(event: BatchEvent): void {
     const { caller, directory } = this.#options;
     if (event.type === 'notice') caller.log(event.text);
+    else if (event.type === 'retry' && event.directory !== undefined) removeTree(event.directory);
     else if (event.type === 'executor-lost') caller.log(`lost ${event.executor}; its runs go to the other machines`);
     else if (event.type === 'file-changed') {
-      const message = `${event.path} changed during the ${directory.command}, so later runs would test another lab`;
+      const message = `${event.path} changed during the ${directory.layout.command}, so later runs would test another lab`;
       this.#abort(new ChaosError('usage', message));
     } else if (event.type === 'mismatch') this.#abort(new ChaosError('lab-failed', event.description));
   }
+}
+
+function listComponents({ run: { plan } }: BatchRequest): string {
+  const images = plan.topology.nodes.map(({ image, mappedImage, packages }) => [image, mappedImage, packages]);
+  return JSON.stringify([images, plan.needs.images, chooseKernelConfig(plan)]);
 }

@@ -39,9 +39,10 @@ describe('chaos review', function () {
     assertScenariosDiffer(path(), report.differences[0]);
   });
 
-  it('finds the switch as the single point of failure of a gateway', () => {
+  it('finds the switch as the single point of failure of a gateway, and resumes with the same result', () => {
     PLANTED.vrrpPriority(join(path(), 'lab'));
-    const { failures } = runReview(path(), 'lab --kind node-stop --rate 10/s --hold 10s --moments 1', 1);
+    const args = 'lab --kind node-stop --rate 10/s --hold 10s --moments 1';
+    const { failures, runCount } = runReview(path(), args, 1);
     assert.deepEqual(
       failures.slice(0, 2).map((each) => [each.case, each.severity]),
       [
@@ -49,6 +50,10 @@ describe('chaos review', function () {
         ['node-stop r1', 'outage'],
       ],
     );
+    const resumed = runReview(path(), args, 1);
+    assert.deepEqual(resumed.failures, failures);
+    assert.ok(runCount > 1);
+    assert.equal(resumed.runCount, 1, 'only the survey runs again');
   });
 
   it('does not pass two image tags for which it runs the same built-in image', () => {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { HuntJournal } from '../../../src/cli/hunt/hunt-journal.ts';
+import { trackSuspects } from '../../../src/cli/hunt/hunt-journal.ts';
+import { TrialJournal } from '../../../src/cli/trials/trial-journal.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { failsIf, isFault, prepare, runModeledHunt } from './modeled-hunt.ts';
 
@@ -11,11 +12,10 @@ describe('a resumed hunt', () => {
   const { path } = useTempDirectory();
 
   async function hunt(text, model, { known = [], setup = 'same', seed = 1, ...options } = {}) {
-    const journal = await HuntJournal.open(join(path(), 'hunt.ndjson'), setup);
+    const journal = await TrialJournal.open(join(path(), 'hunt.ndjson'), setup);
     const history = {
       hasResult: (schedule) => known.some((each) => JSON.stringify(each) === JSON.stringify(schedule)),
-      listSuspects: () => journal.listSuspects(seed),
-      addSuspect: (suspect) => journal.addSuspect(seed, suspect),
+      ...trackSuspects({ journal }, seed),
     };
     return runModeledHunt(await prepare(path(), text), model, { runs: 20, seed, history, ...options });
   }

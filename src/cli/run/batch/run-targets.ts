@@ -1,10 +1,8 @@
-import type { Executor } from '../../../batch/executor.ts';
-import { createRunnerExecutor } from '../../../batch/runner-executor.ts';
 import { formatCount } from '../../../check/format.ts';
 import { ChaosError } from '../../../errors/chaos-error.ts';
+import { openExecutors, type OpenExecutors } from '../../../queue/client/open-executors.ts';
 import { isQueueUrl } from '../../../queue/queue-url.ts';
 import type { LabHost } from '../../../remote/client/lab-host.ts';
-import { localRunner } from '../../../runner/run.ts';
 import { NS_PER_MS } from '../../../scenario/units.ts';
 import type { Io } from '../../io.ts';
 import { readQueueUrl } from '../../queue-options.ts';
@@ -15,14 +13,13 @@ import type { PlannedBatch } from './check-runs.ts';
 import { chooseJobs, countParallelRuns } from './concurrency.ts';
 
 /** The machines that make the runs of a command. */
-export interface RunTargets extends AsyncDisposable {
-  readonly executors: readonly Executor[];
+export interface RunTargets extends OpenExecutors {
   readonly isParallel: boolean;
   /** For example, '4 at a time on 2 lab hosts'. */
   readonly description: string;
 }
 
-type QueueSettings = Partial<Pick<RunSettings, 'queue' | 'queue-timeout' | 'cross-check' | 'jobs'>>;
+export type QueueSettings = Partial<Pick<RunSettings, 'queue' | 'queue-timeout' | 'cross-check' | 'jobs'>>;
 
 /** @throws ChaosError 'usage' for an invalid queue URL, or for options that do not work with or without a queue */
 export function checkQueueOptions(settings: QueueSettings & HoldSettings & Pick<RunSettings, 'file'>, io: Io): void {
@@ -46,35 +43,30 @@ export async function openTargets(
   hosts: readonly LabHost[],
   io: Io,
 ): Promise<RunTargets> {
-  const { queue, quiet, shard } = settings;
-  if (queue !== undefined && batch.runs.length > 0) {
-    const targets = await openQueue(queue, settings, io);
+  const url = batch.runs.length > 0 ? settings.queue : undefined;
+  const targets = await connectExecutors({ ...settings, queue: url, jobs: chooseJobs(settings) }, hosts, io);
+  const { executors, queue } = targets;
+  if (queue !== undefined) {
     // A single run has no other progress output.
-    const isAlone = batch.runs.length === 1 && shard === undefined;
-    for (const { name, lost } of targets.executors) {
-      if (isAlone && !quiet && lost?.aborted !== true) io.err(`waiting for a worker of ${name} to make the run\n`);
+    const isAlone = batch.runs.length === 1 && settings.shard === undefined;
+    if (isAlone && !settings.quiet && !queue.lost.aborted) {
+      io.err(`waiting for a worker of ${queue.name} to make the run\n`);
     }
-    return targets;
+    const slots = Math.min(queue.slotCount, settings.jobs ?? Infinity);
+    const description = `${slots === 0 ? '' : `${slots} at a time `}through ${queue.name}`;
+    return { ...targets, isParallel: settings.jobs !== 1, description };
   }
-  const runners = hosts.length === 0 ? [localRunner] : hosts;
-  const executors = runners.map((runner) => createRunnerExecutor(runner, chooseJobs(settings)));
   const jobs = countParallelRuns(batch, executors);
   if (hosts.length === 0) await waitForKernelBuild(batch, settings, jobs, io);
   const hostCount = executors.filter(({ lost }) => lost?.aborted !== true).length;
   const description = `${jobs} at a time${hosts.length > 1 ? ` on ${formatCount(hostCount, 'lab host')}` : ''}`;
-  return { executors, isParallel: jobs > 1, description, [Symbol.asyncDispose]: () => Promise.resolve() };
+  return { ...targets, isParallel: jobs > 1, description };
 }
 
-export async function openQueue(url: string, settings: QueueSettings, io: Io): Promise<RunTargets> {
-  const { QueueExecutor } = await import('../../../queue/client/queue-executor.ts');
-  const { jobs, 'queue-timeout': timeoutNs, 'cross-check': crossCheckRatio } = settings;
+/** Opens the executors that the command-line options select. */
+export function connectExecutors(settings: QueueSettings, hosts: readonly LabHost[], io: Io): Promise<OpenExecutors> {
+  const { queue, jobs, 'queue-timeout': timeoutNs, 'cross-check': crossCheckRatio } = settings;
   const timeoutMs = timeoutNs === undefined ? undefined : timeoutNs / NS_PER_MS;
-  const queue = await QueueExecutor.connect(readQueueUrl(url, io), { jobs, timeoutMs, crossCheckRatio });
-  const slots = Math.min(queue.slotCount, jobs ?? Infinity);
-  return {
-    executors: [queue],
-    isParallel: jobs !== 1,
-    description: `${slots === 0 ? '' : `${slots} at a time `}through ${queue.name}`,
-    [Symbol.asyncDispose]: () => queue[Symbol.asyncDispose](),
-  };
+  const server = queue === undefined ? undefined : readQueueUrl(queue, io);
+  return openExecutors(server, hosts, { jobs, timeoutMs, crossCheckRatio });
 }

@@ -1,0 +1,76 @@
+import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Plan } from '../../plan/plan.ts';
+import { describeBuildDifferences } from '../../runner/compare-logs.ts';
+import type { StoredFailure } from '../../runner/read/stored-failure.ts';
+import { readRunFile } from '../../runner/run-directory.ts';
+import { findCauses, type CauseFinding } from '../../why/find-causes.ts';
+import { describeFinding, formatTrialName, TRIAL_OUTCOME_LABELS } from '../../why/format-finding.ts';
+import { removeFaults } from '../../why/remove-faults.ts';
+import { toTrialSample, type TrialSample } from '../../why/trial.ts';
+import type { TrialBatch } from '../trials/trial-batch.ts';
+
+/** The output of `chaos why --json`. */
+export interface FailureExplanation extends CauseFinding {
+  readonly schema: 'chaos.why/1';
+  readonly check: string;
+  /** The answer, followed by its caveats. */
+  readonly sentences: readonly string[];
+  /** The result of repeating the run unchanged. `sameBytes` is true if its event log is identical to the stored one. */
+  readonly repeat: TrialSample & { readonly sameBytes: boolean };
+}
+
+/**
+ * Reruns a failed run to confirm that the failure repeats. Then reruns it with steps left out, to find the steps that
+ * cause the failure. The runs are stored inside the original run directory, so the history and the gate do not see them.
+ * @param tries the number of runs that must pass without a step
+ */
+export async function explainFailure(
+  failure: StoredFailure,
+  batch: TrialBatch,
+  tries: number,
+): Promise<FailureExplanation> {
+  const { check, pinnedPlan, rerunRequest } = failure;
+  const repeats = { ...rerunRequest.repeats, command: ['chaos', 'why', failure.directory, check] };
+  let runCount = 0;
+  const run = (trial: string, plan: Plan, startsFromBoot = false): Promise<FailureExplanation['repeat']> => {
+    const number = (runCount += 1);
+    return batch.run({
+      directory: batch.directory.locate(String(number)),
+      startsFromBoot,
+      plan: () => ({ ...rerunRequest, plan, repeats, name: `why-${plan.name}`, isTrial: true }),
+      read({ evaluation, report, directory }) {
+        assert(evaluation !== undefined);
+        // A CI job that collects every junit.xml below reports/ would treat this one as a result.
+        rmSync(join(directory, 'junit.xml'), { force: true });
+        const sample = toTrialSample(evaluation, check, directory);
+        batch.print(`  run ${number}, ${trial}: ${TRIAL_OUTCOME_LABELS[sample.outcome]}`);
+        return { ...sample, sameBytes: report.digest === failure.digest };
+      },
+    });
+  };
+  const repeat = await run('unchanged', rerunRequest.plan, true);
+  const finding: CauseFinding =
+    repeat.outcome === 'fails'
+      ? await findCauses(pinnedPlan.steps, tries, async (without, tryIndex) => {
+          // This changes only the randomness of the kernel and the daemons, because the faults keep their own seed.
+          const seed = Number(BigInt.asUintN(53, BigInt(pinnedPlan.seed) + BigInt(tryIndex)));
+          const plan = { ...removeFaults(pinnedPlan, without), seed };
+          const { sameBytes: _sameBytes, ...sample } = await run(formatTrialName(without, pinnedPlan), plan);
+          return sample;
+        })
+      : { answer: repeat.outcome === 'holds' ? 'not-repeated' : 'unknown', causes: [], trials: [] };
+  const caveats = repeat.sameBytes ? [] : [formatNotIdenticalCaveat(failure, repeat)];
+  const sentences = [...describeFinding(finding, pinnedPlan), ...caveats];
+  return { schema: 'chaos.why/1', check, sentences, repeat, ...finding };
+}
+
+function formatNotIdenticalCaveat({ rerunRequest: { repeats } }: StoredFailure, { directory }: TrialSample): string {
+  const buildDifferences = describeBuildDifferences(repeats, readRunFile(directory));
+  const reasons = [
+    ...(repeats.clock === 'real' ? ['runs in real time are never identical'] : []),
+    ...(buildDifferences.length > 0 ? [`the build has changed (${buildDifferences.join('; ')})`] : []),
+  ];
+  return `This result applies to the new runs, not to the stored run: ${reasons.join(', and ') || 'its events were not reproduced'}.`;
+}
