@@ -86,7 +86,7 @@ function requireBuiltInName(text: string): BuiltInImageName {
 
 /** Finds the stored image whose recipe digest matches this version of chaos. */
 function findCurrentBuild(name: BuiltInImageName, { environment, kernel }: StoreOptions): ImageManifest | undefined {
-  return listUsableImages(environment, kernel).find(matchesCurrentRecipe(name));
+  return listUsableImages(environment, kernel, name.name).find(matchesCurrentRecipe(name));
 }
 
 function matchesCurrentRecipe(name: BuiltInImageName): (manifest: ImageManifest) => boolean {
@@ -95,7 +95,7 @@ function matchesCurrentRecipe(name: BuiltInImageName): (manifest: ImageManifest)
 }
 
 function findAnyBuild(name: BuiltInImageName, { environment, kernel }: StoreOptions): ImageManifest | undefined {
-  return listUsableImages(environment, kernel).find((manifest) => isBuildOf(manifest, name));
+  return listUsableImages(environment, kernel, name.name).find((manifest) => isBuildOf(manifest, name));
 }
 
 function isBuildOf(manifest: ImageManifest, { name, release }: BuiltInImageName): boolean {

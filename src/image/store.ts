@@ -66,26 +66,35 @@ export function layerDirectory(digest: string, environment: Environment, kernel?
     .find((path) => existsSync(path));
 }
 
-/** Returns every image that a run may use, starting with this user's. */
-export function listUsableImages(environment: Environment, kernel?: ImageKernel): readonly ImageManifest[] {
-  return imageStorePaths(environment, kernel).flatMap((store) => listUsableImagesIn(store, environment));
+/**
+ * Returns every image that a run may use, starting with this user's.
+ * @param name limits the result to the builds of one image, which avoids reading the other manifests
+ */
+export function listUsableImages(
+  environment: Environment,
+  kernel?: ImageKernel,
+  name?: string,
+): readonly ImageManifest[] {
+  return imageStorePaths(environment, kernel).flatMap((store) => listUsableImagesIn(store, environment, name));
 }
 
 /**
  * Returns the usable images in one store. If CHAOS_DEBIAN_SNAPSHOT is set, built-in images with versions that differ
  * from the lock are left out.
  */
-export function listUsableImagesIn(store: string, environment: Environment): readonly ImageManifest[] {
-  if (snapshotServer(environment) === undefined) return listImagesIn(store);
-  return listImagesIn(store).filter((manifest) => matchesLock(manifest, store));
+export function listUsableImagesIn(store: string, environment: Environment, name?: string): readonly ImageManifest[] {
+  const images = listImagesIn(store, name);
+  return snapshotServer(environment) === undefined ? images : images.filter((manifest) => matchesLock(manifest, store));
 }
 
 /**
  * Returns the images in one store. Each version of chaos builds its own copy of a built-in image, and the copies of
  * this version come first.
  */
-export function listImagesIn(store: string): readonly ImageManifest[] {
-  const manifests = readManifests(join(store, 'images')).map(({ manifest }) => manifest);
+export function listImagesIn(store: string, name?: string): readonly ImageManifest[] {
+  const manifests = readManifests(join(store, 'images'), encodeURIComponent(name ?? ''))
+    .map(({ manifest }) => manifest)
+    .filter((manifest) => name === undefined || manifest.name === name);
   const currentFirst = [
     ...manifests.filter(isCurrentVersion),
     ...manifests.filter((manifest) => !isCurrentVersion(manifest)),
@@ -98,13 +107,14 @@ function isCurrentVersion({ name, release, recipe }: ImageManifest): boolean {
   return builtIn === undefined || imageRecipeDigest(builtIn) === recipe;
 }
 
-/** Returns the name and content of each manifest file in a directory. */
+/** Returns the name and content of each manifest file in a directory whose name starts with `prefix`. */
 export function readManifests(
   directory: string,
+  prefix = '',
 ): readonly { readonly file: string; readonly manifest: ImageManifest }[] {
   if (!existsSync(directory)) return [];
   return readdirSync(directory)
-    .filter((name) => name.endsWith('.json'))
+    .filter((name) => name.startsWith(prefix) && name.endsWith('.json'))
     .sort()
     .flatMap((file) => {
       // Another process may remove an image during the scan.

@@ -29,15 +29,16 @@ interface ProvenanceInputs extends Pick<RunFile, 'kernel' | 'docker' | 'plan'> {
   readonly client?: ClientContext | undefined;
   /** For a replay, the stored run. Its kernel is used if it is still installed. */
   readonly repeats?: RunFile | undefined;
+  readonly isInBatch: boolean;
 }
 
 export async function readProvenance(
-  { kernel, docker, plan, images, client, repeats: originalRun }: ProvenanceInputs,
+  { kernel, docker, plan, images, client, repeats: originalRun, isInBatch }: ProvenanceInputs,
   environment: Environment,
 ): Promise<Provenance> {
   const preferredKernels = originalRun ? [originalRun.build.kernel] : client?.kernels;
   const [git, embeddedKernel] = await Promise.all([
-    client ? client.git : readGitState(process.cwd()),
+    client ? client.git : readRecentGitState(process.cwd(), isInBatch ? GIT_STATE_MAX_AGE_MS : 0),
     kernel === 'embedded' ? findKernel(chooseKernelConfig(plan, docker), preferredKernels) : undefined,
   ]);
   // The images in the host's Docker daemon are not recorded, because they may come from another chaos version.
@@ -120,6 +121,18 @@ export function createLayersHasher({ trees }: LabImages): (layers: readonly stri
 function packageVersions({ trees }: LabImages): Record<string, string> {
   const all = Object.values(trees).flatMap(({ packages }) => Object.entries(packages));
   return Object.fromEntries(all.sort(([a], [b]) => compareText(a, b)));
+}
+
+/** A batch reads its scenarios once, so its runs can also share the state of their repository for a while. */
+const GIT_STATE_MAX_AGE_MS = 10_000;
+let recentGit: { directory: string; readAtMs: number; state: Promise<RunFile['git']> } | undefined;
+
+function readRecentGitState(directory: string, maxAgeMs: number): Promise<RunFile['git']> {
+  const nowMs = performance.now();
+  if (recentGit?.directory !== directory || nowMs >= recentGit.readAtMs + maxAgeMs) {
+    recentGit = { directory, readAtMs: nowMs, state: readGitState(directory) };
+  }
+  return recentGit.state;
 }
 
 export async function readGitState(directory: string): Promise<RunFile['git']> {

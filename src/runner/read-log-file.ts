@@ -9,7 +9,8 @@ import { toFileError } from '../linux/fs/file-error.ts';
 import { CorruptGzipError, gunzipChunks } from '../linux/gunzip/gunzip-chunks.ts';
 import type { RunEvent } from '../events/events.ts';
 
-const CHUNK_BYTES = 8 * 1024 * 1024;
+/** Larger buffers make V8 collect garbage more often, even if the file is short. */
+const CHUNK_BYTES = 64 * 1024;
 
 export interface EventsFile extends ParsedLog<RunEvent> {
   /** The SHA-256 of the uncompressed text. */
@@ -100,12 +101,12 @@ class HashingLogReader {
 }
 
 /** Reads a file of any size. All chunks share one buffer, so use each chunk before you request the next. */
-export function* readChunks(path: string, chunkBytes: number = CHUNK_BYTES): Generator<Buffer, undefined> {
+export function* readChunks(path: string): Generator<Buffer, undefined> {
   const file = openSync(path, 'r');
   try {
-    const chunk = Buffer.allocUnsafe(chunkBytes);
+    const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
     for (;;) {
-      const length = readSync(file, chunk, 0, chunkBytes, null);
+      const length = readSync(file, chunk, 0, CHUNK_BYTES, null);
       if (length === 0) return undefined;
       yield chunk.subarray(0, length);
     }

@@ -239,8 +239,9 @@ export function prepareRunDirectory(path: string): string {
 /** Removes the files that identify a run last, so that an interrupted removal can be repeated. */
 function removeRunFiles(path: string): void {
   const markerFiles = ['engine.json', 'run.json', RUN_SUMMARY_FILE];
+  const existing = readdirSync(path);
   for (const name of [...RUN_FILES.filter((file) => !markerFiles.includes(file)), ...markerFiles]) {
-    removeTree(join(path, name));
+    if (existing.includes(name)) removeTree(join(path, name));
   }
 }
 

@@ -8,8 +8,6 @@ import { readOrDefault } from '../linux/fs/read-or-default.ts';
 import { serializeEngineFile } from '../events/engine-file.ts';
 import type { RunFile, RunSources } from '../events/run-file.ts';
 
-const HASH_CHUNK_BYTES = 2 ** 20;
-
 /**
  * Computes checksums of a run's inputs. When results differ between runs, the checksums show which input changed.
  * @param labDirectory the directory with the copies of the files that are mounted into nodes
@@ -56,5 +54,5 @@ function addDirectoryToHashes(
 }
 
 export function addFileToHash(hash: Hash, path: string): void {
-  for (const chunk of readChunks(path, HASH_CHUNK_BYTES)) hash.update(chunk);
+  for (const chunk of readChunks(path)) hash.update(chunk);
 }

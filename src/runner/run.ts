@@ -143,7 +143,8 @@ export async function resolveRunSetup(request: RunRequest, caller: Caller): Prom
   checkObserverDriver(plan, placement.driver);
   const planWithDate = resolveLabDate(plan, placement, Date.now(), repeats);
   const images = await prepareLabImages(plan, placement, caller, request);
-  const provenance = await readProvenance({ ...placement, plan, images, client, repeats }, environment);
+  const isInBatch = request.isTrial === true || request.invokedAt !== undefined;
+  const provenance = await readProvenance({ ...placement, plan, images, client, repeats, isInBatch }, environment);
   caller.interrupts.signal.throwIfAborted();
   return {
     ...planWithDate,

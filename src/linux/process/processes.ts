@@ -23,10 +23,13 @@ export function listProcesses(): ProcessInfo[] {
 }
 
 function readProcesses(isWanted: (pid: number) => boolean): ProcessInfo[] {
-  return readdirSync('/proc')
-    .map(Number)
+  return listPids()
     .filter(isWanted)
     .flatMap((pid) => readProcess(pid) ?? []);
+}
+
+export function listPids(): number[] {
+  return readdirSync('/proc').map(Number).filter(Number.isInteger);
 }
 
 /** Returns the pid that the kernel assigned most recently. */

@@ -7,7 +7,7 @@ import type { Caller, RunProgress } from '../caller.ts';
 import type { PreparedRun } from '../fill-run-directory.ts';
 import type { HostLog } from '../host-log.ts';
 import { estimateLabSize } from '../lab-size.ts';
-import { SandboxProcessTracker, listNamespacesInUse } from '../machine/host-state.ts';
+import { SandboxProcessTracker, readProcessBaseline } from '../machine/host-state.ts';
 import { OWNER_ONLY_MODE } from '../run-directory.ts';
 import { superviseSandbox, type SandboxEnd } from './supervise-sandbox.ts';
 import { readOomKillCount, detectOutOfMemory } from './out-of-memory.ts';
@@ -37,13 +37,13 @@ export async function runEngineInSandbox(
 ): Promise<EngineRunResult> {
   const { directory, run } = preparedRun;
   const { kernel, clock, plan } = run;
-  const existingNamespaces = listNamespacesInUse();
+  const processBaseline = readProcessBaseline(kernel);
   const oomKillsBefore = readOomKillCount();
   const stallAfterMs = STALL_TIMEOUT_MS + STALL_TIMEOUT_PER_NODE_MS * plan.topology.nodes.length;
   const program = { module: 'engine/engine-main.js', stallAfterMs };
   await using engine = await startEngine(preparedRun, program, environment);
   const { sandbox, hasWatchdog } = engine;
-  const processTracker = new SandboxProcessTracker(sandbox.pid, existingNamespaces);
+  const processTracker = new SandboxProcessTracker(sandbox.pid, processBaseline);
   hostLog.add({ type: 'engine-started', kernel, clock });
   const sandboxEnd = await superviseSandbox({
     directory,

@@ -83,7 +83,8 @@ export async function ensureNodeImages(topology: Topology, options: StoreOptions
   const engineImages = [BASE_IMAGE, ENGINE_IMAGE].map((name) => formatImageName({ name, release: ENGINE_RELEASE }));
   const imageNames = unique([...engineImages, ...names]);
   const builtImages = await ensureBuiltInImages(imageNames, options);
-  const storedImages = listUsableImages(options.environment, options.kernel);
+  const hasThirdPartyImage = names.length < nodeImages.length;
+  const storedImages = hasThirdPartyImage ? listUsableImages(options.environment, options.kernel) : [];
   return nodeImages.map(({ node, builtIn }) => {
     const manifest =
       builtIn === undefined
@@ -119,7 +120,7 @@ export function isImageUsedBy({ nodes }: Topology, manifest: ImageManifest): boo
  * Node.js.
  */
 export function findEngineNodeDirectory(environment: Environment): string | undefined {
-  const engine = listUsableImages(environment, 'embedded').find(({ name }) => name === ENGINE_IMAGE);
+  const [engine] = listUsableImages(environment, 'embedded', ENGINE_IMAGE);
   const layer = engine && layerDirectory(engine.layers[0] ?? '', environment, 'embedded');
   return layer && join(layer, 'bin');
 }
@@ -138,9 +139,7 @@ export function lockImages(
 
 /** Returns the directories of all layers that a run needs, starting with the engine's root filesystem. */
 export function layerDirectories(images: LabImages, environment: Environment, kernel?: ImageKernel): readonly string[] {
-  const base = listUsableImages(environment, kernel).find(
-    ({ name, release }) => name === BASE_IMAGE && release === ENGINE_RELEASE,
-  );
+  const base = listUsableImages(environment, kernel, BASE_IMAGE).find(({ release }) => release === ENGINE_RELEASE);
   return orderLayers(base?.layers ?? [], images).map((digest) => {
     const path = layerDirectory(digest, environment, kernel);
     if (path !== undefined) return path;

@@ -1,11 +1,10 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { closeSync, openSync, readdirSync, readFileSync, readSync } from 'node:fs';
 import { tryParseJson } from '../../collections/try-parse-json.ts';
 import { unique } from '../../collections/lists.ts';
-import { listDirectory } from '../../linux/fs/list-directory.ts';
-import { isResourceExhausted } from '../../linux/fs/read-or-default.ts';
+import { isResourceExhausted, readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { withSystemPath } from '../../linux/paths/system-path.ts';
 import { tryRun } from '../../linux/process/try-run.ts';
+import { NetworkChangeListener } from './network-changes.ts';
 
 /**
  * The host's network and kernel settings, as text lines by category. A line that belongs to a device starts with the
@@ -19,7 +18,8 @@ export const CHAOS_INTERFACE: RegExp = /^(cw-|chaos|w\d+[ab]$)/;
 type CommandJsonObject = Readonly<Record<string, unknown>>;
 
 export async function readHostSettings(): Promise<HostSettings> {
-  const settings = await collectSettings();
+  const others = { sysctl: SYSCTL_DIRECTORIES.flatMap(readSysctlLines), mount: readMountLines() };
+  const settings = { ...(await readNetworkSettings()), ...sortLines(others) };
   cache = { settings, readAtMs: performance.now() };
   return settings;
 }
@@ -35,7 +35,27 @@ export async function readRecentHostSettings(): Promise<HostSettings> {
     : readHostSettings();
 }
 
-async function collectSettings(): Promise<HostSettings> {
+let listener: NetworkChangeListener | undefined;
+let networkSettings: Promise<HostSettings> | undefined;
+
+/** Starts five programs, unless the kernel has announced no change since they last ran. */
+async function readNetworkSettings(): Promise<HostSettings> {
+  listener ??= new NetworkChangeListener();
+  if (listener.mayHaveChanged() || networkSettings === undefined) networkSettings = runNetworkTools();
+  const reading = networkSettings;
+  let isReusable = false;
+  try {
+    const settings = await reading;
+    // A program that has failed may work the next time.
+    const hasAll = ['link', 'route', 'qdisc'].every((name) => name in settings);
+    isReusable = hasAll && 'nft' in settings === listener.coversNftables;
+    return settings;
+  } finally {
+    if (!isReusable && networkSettings === reading) networkSettings = undefined;
+  }
+}
+
+async function runNetworkTools(): Promise<HostSettings> {
   const [links, v4, v6, qdiscs, nft] = await Promise.all([
     // `-d` includes the link details.
     runForJson(['ip', '-j', '-d', 'address', 'show']),
@@ -45,7 +65,7 @@ async function collectSettings(): Promise<HostSettings> {
     runForJson(['nft', '-j', 'list', 'ruleset'], 'nftables'),
   ]);
   const filters = await Promise.all((qdiscs ?? []).map(readFilterLines));
-  const values: Readonly<Record<string, readonly string[] | undefined>> = {
+  return sortLines({
     link: links?.map(formatLinkLine),
     address: links?.flatMap(formatAddressLines),
     route: v4 && v6 && [...v4.routes, ...v6.routes].map(formatRouteLine),
@@ -53,9 +73,10 @@ async function collectSettings(): Promise<HostSettings> {
     qdisc: qdiscs?.map(formatQdiscLine),
     filter: qdiscs && filters.flat(),
     nft: nft?.flatMap(formatNftLines),
-    sysctl: SYSCTL_DIRECTORIES.flatMap(readSysctlLines),
-    mount: readMountLines(),
-  };
+  });
+}
+
+function sortLines(values: Readonly<Record<string, readonly string[] | undefined>>): HostSettings {
   return Object.fromEntries(
     Object.entries(values).flatMap(([name, lines]) => (lines === undefined ? [] : [[name, unique(lines).sort()]])),
   );
@@ -67,11 +88,10 @@ export function diffHostSettings(before: HostSettings, after: HostSettings): rea
     const currentLines = after[name];
     if (currentLines === undefined) return [`? ${name}: readable before the run, but not after it`];
     const knownDevices = listDevices(before);
+    const [previous, current] = [new Set(previousLines), new Set(currentLines)];
     // A sandbox has private mounts, so a host mount that disappears was removed by another program.
-    const removed = name === 'mount' ? [] : previousLines.filter((line) => !currentLines.includes(line));
-    const added = currentLines.filter(
-      (line) => !previousLines.includes(line) && isAttributableToRun(name, line, knownDevices),
-    );
+    const removed = name === 'mount' ? [] : previousLines.filter((line) => !current.has(line));
+    const added = currentLines.filter((line) => !previous.has(line) && isAttributableToRun(name, line, knownDevices));
     return [...removed.map((line) => `- ${name} ${line}`), ...added.map((line) => `+ ${name} ${line}`)];
   });
 }
@@ -215,17 +235,30 @@ const IGNORED_SYSCTLS: readonly string[] = [
 ];
 
 function readSysctlLines(directory: string): readonly string[] {
-  const path = join('/proc/sys', directory);
-  return listDirectory(path).flatMap((name) => {
-    const key = `${directory}/${name}`;
-    if (IGNORED_SYSCTLS.includes(key)) return [];
+  return readOrDefault([], () => readdirSync(`/proc/sys/${directory}`, { withFileTypes: true })).flatMap((entry) => {
+    const key = `${directory}/${entry.name}`;
+    if (entry.isDirectory() || IGNORED_SYSCTLS.includes(key)) return [];
     try {
-      return [`${key} = ${readFileSync(join(path, name), 'utf8').trim()}`];
+      return [`${key} = ${readSysctl(key).trim()}`];
     } catch (error) {
       if (isResourceExhausted(error)) throw error;
-      return []; // The entry is a directory, is write-only, or is not set yet.
+      return []; // The entry is write-only, or is not set yet.
     }
   });
+}
+
+/** The kernel allocates and clears a buffer of the requested size for each read. */
+const sysctlBuffer = Buffer.alloc(512);
+
+/** Reads a short value with a single read(2). Each run reads about 450 values. */
+function readSysctl(key: string): string {
+  const file = openSync(`/proc/sys/${key}`, 'r');
+  try {
+    const length = readSync(file, sysctlBuffer, 0, sysctlBuffer.length, 0);
+    return length < sysctlBuffer.length / 2 ? sysctlBuffer.toString('utf8', 0, length) : readFileSync(file, 'utf8');
+  } finally {
+    closeSync(file);
+  }
 }
 
 function readMountLines(): readonly string[] {

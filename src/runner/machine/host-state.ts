@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { RunFile } from '../../events/run-file.ts';
 import { shortChecksum } from '../../linux/hash/short-checksum.ts';
 import { diffHostSettings, CHAOS_INTERFACE, readHostSettings, type HostSettings } from './host-settings.ts';
 import { listDirectory } from '../../linux/fs/list-directory.ts';
@@ -8,8 +9,10 @@ import { isOwnedEntry } from '../../linux/fs/ownership.ts';
 import {
   descendants,
   isExiting,
+  listPids,
   listProcesses,
   readNamespaceId,
+  readProcess,
   type ProcessInfo,
 } from '../../linux/process/processes.ts';
 
@@ -90,11 +93,18 @@ function findLeftovers(before: HostState, after: HostState): string[] {
 
 const NAMESPACE_KINDS = ['net', 'pid', 'mnt'] as const;
 
-/** Returns the namespaces that contain at least one process. */
-export function listNamespacesInUse(): ReadonlySet<string> {
-  const pids = ['self' as const, ...listProcesses().map(({ pid }) => pid)];
-  const all = pids.flatMap((pid) => NAMESPACE_KINDS.map((kind) => readNamespaceId(pid, kind)));
-  return new Set(all.filter((namespace) => namespace !== undefined));
+/** The processes and namespaces that existed before a sandbox, and therefore do not belong to it. */
+export interface ProcessBaseline {
+  readonly pids: readonly number[];
+  readonly namespaces: ReadonlySet<string>;
+}
+
+export function readProcessBaseline(kernel: RunFile['kernel']): ProcessBaseline {
+  const pids = listPids();
+  // Only a sandbox on the host kernel enters the namespaces of other processes.
+  const owners = ['self' as const, ...(kernel === 'host' ? pids : [])];
+  const all = owners.flatMap((pid) => NAMESPACE_KINDS.map((kind) => readNamespaceId(pid, kind)));
+  return { pids, namespaces: new Set(all.filter((namespace) => namespace !== undefined)) };
 }
 
 /**
@@ -106,16 +116,21 @@ export class SandboxProcessTracker {
   readonly #namespaces = new Set<string>();
   readonly #startTicksByPid = new Map<number, string>();
   readonly #existingNamespaces: ReadonlySet<string>;
+  #olderPids: ReadonlySet<number>;
 
-  /** @param existingNamespaces the namespaces in use before the run. Their processes do not belong to this sandbox. */
-  constructor(sandboxPid: number, existingNamespaces: ReadonlySet<string>) {
+  constructor(sandboxPid: number, baseline: ProcessBaseline) {
     this.#sandboxPid = sandboxPid;
-    this.#existingNamespaces = existingNamespaces;
+    this.#existingNamespaces = baseline.namespaces;
+    this.#olderPids = new Set(baseline.pids.filter((pid) => pid !== sandboxPid));
   }
 
   /** Records the current processes and namespaces. Call it periodically while the sandbox runs. */
   scan(): void {
-    for (const { pid, startTicks } of descendants(this.#sandboxPid, listProcesses())) {
+    const pids = listPids();
+    // The kernel can give the pid of an exited process to a process of the sandbox.
+    this.#olderPids = new Set(pids.filter((pid) => this.#olderPids.has(pid)));
+    const newer = pids.flatMap((pid) => (this.#olderPids.has(pid) ? [] : (readProcess(pid) ?? [])));
+    for (const { pid, startTicks } of descendants(this.#sandboxPid, newer)) {
       if (this.#startTicksByPid.get(pid) === startTicks) continue;
       this.#startTicksByPid.set(pid, startTicks);
       for (const kind of NAMESPACE_KINDS) {

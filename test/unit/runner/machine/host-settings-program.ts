@@ -6,6 +6,9 @@ import { diffHostSettings, readHostSettings } from '../../../../src/runner/machi
  * detects after each one.
  */
 const commands = [
+  'ip link set e0 address 02:00:00:00:00:07',
+  'ip link set e0 promisc on',
+  'ip address add 10.2.0.1/24 dev e0',
   'ip link set e0 up',
   'ip link set e0 mtu 1400',
   'ip address add 10.1.0.1/24 dev e0',
@@ -17,7 +20,15 @@ const commands = [
 ];
 
 // Not every kernel supports these.
-const optionalCommands = ['tc qdisc add dev e0 clsact', 'tc filter add dev e0 ingress matchall action drop'];
+const optionalCommands = [
+  'tc qdisc add dev e0 clsact',
+  'tc filter add dev e0 ingress matchall action drop',
+  'ip -6 address add fd07::1/64 dev e1',
+  'ip -6 route add blackhole fd09::/64',
+  'ip -6 rule add pref 77 to fd09::/64 blackhole',
+  'nft add table inet chaos',
+  'nft delete table inet chaos',
+];
 
 const changes: Record<string, readonly string[]> = {};
 let before = await readHostSettings();

@@ -9,7 +9,7 @@ import {
   hashHostState,
   SandboxProcessTracker,
   readHostState,
-  listNamespacesInUse,
+  readProcessBaseline,
   readStateAfterRun,
 } from '../../../../src/runner/machine/host-state.ts';
 import { descendants, listProcesses } from '../../../../src/linux/process/processes.ts';
@@ -43,12 +43,12 @@ describe('the leftovers of a run', () => {
   });
 
   it('finds a process that left its parent and its session', async () => {
-    const otherNamespaces = listNamespacesInUse();
+    const baseline = readProcessBaseline('embedded');
     // The shell starts a background process in a new session and exits, like a daemon.
     const shell = spawn('sh', ['-c', 'setsid sleep 30 & read line'], {
       stdio: ['pipe', 'ignore', 'ignore'],
     });
-    const tracker = new SandboxProcessTracker(shell.pid ?? 0, otherNamespaces);
+    const tracker = new SandboxProcessTracker(shell.pid ?? 0, baseline);
     const sleepPid = await waitForProcess(shell.pid ?? 0, 'sleep');
     tracker.scan();
     shell.stdin.end('\n');
