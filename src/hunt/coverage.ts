@@ -44,7 +44,7 @@ export class Coverage {
     }
     const injected = schedule.steps.flatMap((step, index) => {
       const times = summary.steps[index];
-      return times == null ? [] : { ...step, ...times };
+      return times == null || summary.blamedSteps.includes(index) ? [] : { ...step, ...times };
     });
     for (const { fault } of injected) increment(this.stepsByKind, fault.kind);
     const overlaps = injected.some((a) =>

@@ -1,6 +1,6 @@
 import type { HuntLimits } from '../plan/plan-hunt.ts';
 import { Coverage } from './coverage.ts';
-import { Experiments, type ScheduleRunner } from './findings/experiments.ts';
+import { Experiments, OutOfTime, type ScheduleRunner } from './findings/experiments.ts';
 import type { Trial } from './findings/shrink.ts';
 import { Triage, type TriageInputs } from './findings/triage.ts';
 import type { HuntedLab } from './hunted-lab.ts';
@@ -11,7 +11,7 @@ import { ScheduleSource, type GeneratedSchedule, type SearchMode } from './searc
 
 /** The record of earlier hunts that this one resumes. A suspect is a schedule that failed or was undecided. */
 export interface HuntHistory {
-  readonly hasResult: (schedule: Schedule) => boolean;
+  readonly hasResult: (schedule: Schedule, place?: 'control') => boolean;
   readonly listSuspects: () => readonly NumberedSchedule[];
   readonly addSuspect: (suspect: NumberedSchedule) => void;
 }
@@ -29,7 +29,7 @@ export interface HuntInputs extends Pick<
   readonly history: HuntHistory;
   readonly maxSchedules: number;
   readonly maxFindings: number;
-  /** Once this returns true, only schedules with a known result start. */
+  /** Once this returns true, the search and the shrinking continue only as far as the results are known. */
   readonly isTimeUp: () => boolean;
 }
 
@@ -62,7 +62,12 @@ export class Hunt {
   constructor(inputs: HuntInputs) {
     const { runner, limits } = inputs;
     this.#inputs = inputs;
-    this.triage = new Triage({ ...inputs, experiments: new Experiments(runner), accepted: limits.accepted });
+    this.triage = new Triage({
+      ...inputs,
+      experiments: new Experiments(runner),
+      timedExperiments: new Experiments(createTimedRunner(inputs)),
+      accepted: limits.accepted,
+    });
   }
 
   /** The number of runs that have failed, but whose cause is not known yet. */
@@ -153,6 +158,15 @@ export class Hunt {
       await this.triage.examine(trial, number);
     }
   }
+}
+
+/** Returns a runner that starts no run after the time limit. */
+function createTimedRunner({ runner, history, isTimeUp }: HuntInputs): ScheduleRunner {
+  const limit =
+    <T>(run: (schedule: Schedule) => Promise<T>, place?: 'control') =>
+    (schedule: Schedule): Promise<T> =>
+      isTimeUp() && !history.hasResult(schedule, place) ? Promise.reject(new OutOfTime()) : run(schedule);
+  return { ...runner, run: limit(runner.run), runControl: runner.runControl && limit(runner.runControl, 'control') };
 }
 
 function getScheduleKey(schedule: Schedule): string {

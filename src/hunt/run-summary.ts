@@ -10,12 +10,22 @@ export const runSummarySchema = z.strictObject({
   isComplete: z.boolean(),
   labMs: z.number(),
   /** The failed checks. In an inconclusive run, the failures are unconfirmed. */
-  failures: z.array(z.strictObject({ check: z.string(), sentence: z.string(), atMs: z.number().nullable() })),
+  failures: z.array(
+    z.strictObject({
+      check: z.string(),
+      sentence: z.string(),
+      atMs: z.number().nullable(),
+      /** The time after which no event could have made the check pass. Absent if the end of the run matters. */
+      decidedAtMs: z.number().optional(),
+    }),
+  ),
   passedChecks: z.array(z.string()),
-  /** The actual times of each step, or null if it was not injected. */
+  /** The actual times of each step, or null if it was not injected, for example because its trigger never fired. */
   steps: z.array(z.strictObject({ atMs: z.number(), forMs: z.number() }).nullable()),
-  /** The indexes of the steps that made the run inconclusive, for example because they had no effect. */
+  /** The indexes of the steps that did not work as planned, for example because they had no effect. */
   blamedSteps: z.array(z.int()),
+  /** The first time at which a `ready` condition was false, if there was one. */
+  unhealthyAtMs: z.number().optional(),
   /** The `reached` checks and the assertions that must be reached, with whether this run did. */
   goals: z.array(z.strictObject({ name: z.string(), type: z.enum(['reached', 'assertion']), isMet: z.boolean() })),
   /** The values that each discrete signal had. */

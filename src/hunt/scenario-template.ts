@@ -3,6 +3,9 @@ import { mapValues } from '../collections/map-values.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { Topology } from '../lab/topology.ts';
 import { makePlan } from '../plan/make-plan.ts';
+import { listMeasureKeys } from '../plan/measure-checks.ts';
+import { ExpressionError } from '../scenario/expression/expression-error.ts';
+import { parseExpression } from '../scenario/expression/parse.ts';
 import { isMap } from '../scenario/is-map.ts';
 import { formatParamValue, type Params } from '../scenario/params.ts';
 import { applyParams, type Scenario } from '../scenario/read-scenario.ts';
@@ -213,8 +216,16 @@ export class ScenarioTemplate {
 
   #findMeasures({ that, at }: ExpectData): Readonly<Record<string, MeasureData>> {
     if (that === undefined || at !== undefined) return {};
-    const keys = new Set(that.match(/(?<![\w"'$-])[\w-]+/gu));
-    return Object.fromEntries(Object.entries(this.#scenario.data.measure ?? {}).filter(([key]) => keys.has(key)));
+    try {
+      const keys = listMeasureKeys(parseExpression(that));
+      return Object.fromEntries(
+        Object.entries(this.#scenario.data.measure ?? {}).filter(([key]) => keys.includes(key)),
+      );
+    } catch (error) {
+      // The planner has not parsed a check that its `only` excludes.
+      if (error instanceof ExpressionError) return {};
+      throw error;
+    }
   }
 
   #isValidWith(parts: Partial<ScenarioData>): boolean {

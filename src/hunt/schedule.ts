@@ -20,7 +20,7 @@ export interface ScheduleStep {
 export interface Schedule {
   readonly seed: number;
   readonly steps: readonly ScheduleStep[];
-  /** For a schedule without steps: the length of the run, instead of the scenario's recovery. */
+  /** The time for which the run continues after the last step, instead of the scenario's recovery. */
   readonly idleMs?: number;
 }
 

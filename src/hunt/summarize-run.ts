@@ -12,10 +12,13 @@ import { unique } from '../collections/lists.ts';
 import { getOrCreate } from '../collections/maps.ts';
 import type { RunEvent } from '../events/events.ts';
 import { listAssertionObservers } from '../plan/assertion-observers.ts';
+import { BUILT_IN_CHECKS } from '../plan/built-in-checks.ts';
+import { isRunEnd } from '../plan/earlier-moments.ts';
 import type { Plan } from '../plan/plan.ts';
 import { getClaims } from '../report/report-claims.ts';
-import type { Report, ReportSpan } from '../report/report.ts';
+import type { Report, ReportCheck, ReportSpan } from '../report/report.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
+import { evaluate, getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { NS_PER_MS } from '../scenario/units.ts';
 import type { RunSummary } from './run-summary.ts';
 import { getStepId, withoutStepSuffix, type Schedule } from './schedule.ts';
@@ -46,7 +49,8 @@ export function summarizeRun(records: RunRecords, schedule: Schedule, plan: Plan
   const decisive = claims.find(({ isDecisive }) => isDecisive === true);
   const passed = isUsable(claims, 'pass') ? checks.filter(({ outcome }) => outcome === 'pass') : [];
   const histories = buildSignalHistories(events, new Set(plan.observers.map(({ id }) => id)));
-  const blamed = verdict.outcome === 'inconclusive' ? findBlamedSteps(report, histories) : [];
+  const blamed = verdict.outcome === 'pass' ? [] : findBlamedSteps(report, histories);
+  const unhealthyAtMs = findOutageMs(plan, histories);
   const discrete = [...histories.values()].filter(({ declared }) =>
     ['boolean', 'state', 'count'].includes(declared?.valueType ?? ''),
   );
@@ -63,10 +67,12 @@ export function summarizeRun(records: RunRecords, schedule: Schedule, plan: Plan
       // The description of a crash ends with the daemon's last output. The report of the run has it.
       sentence: formatFailureSentence({ ...first!, name: check }).replace(/\. Last output: .*$/su, ''),
       atMs: first!.violations[0]?.toMs ?? null,
+      ...findDecision(first!, plan),
     })),
     passedChecks: unique(passed.map(({ name }) => withoutStepSuffix(name))),
     steps: schedule.steps.map((_, index) => findStepTimes(report, getStepId(index))),
     blamedSteps: [...schedule.steps.keys()].filter((index) => blamed.includes(getStepId(index))),
+    ...(unhealthyAtMs !== undefined && { unhealthyAtMs }),
     goals: [
       ...(report.reached ?? []).map(({ name, outcome }) => ({
         name,
@@ -99,6 +105,25 @@ function findBlamedSteps(report: Report, histories: SignalHistories): readonly s
     ),
   );
   return [...faulty.flatMap(({ name }) => name ?? []), ...interfering.map(({ step }) => step)];
+}
+
+/** The first violation decides an invariant without a budget. A crash or a violated assertion is final too. */
+function findDecision({ name, form, violations: [first] }: ReportCheck, { checks }: Plan): { decidedAtMs?: number } {
+  const planned = checks.find((check) => check.name === name);
+  const isInvariant = planned !== undefined && 'during' in planned && !isRunEnd(planned.during.from);
+  const hasBudget = planned?.form === 'always' && Object.keys(planned.budget).length > 0;
+  const isFinal = isInvariant ? !hasBudget : form === 'settled' && name !== BUILT_IN_CHECKS.settled.name;
+  return isFinal && first !== undefined ? { decidedAtMs: first.fromMs } : {};
+}
+
+function findOutageMs({ ready }: Plan, histories: SignalHistories): number | undefined {
+  const timesNs = ready.that.flatMap(({ expression }) => {
+    const changesNs = getSignalPaths(expression).flatMap((path) => histories.get(path)?.fromNs ?? []);
+    const isFalseAt = (atNs: number): boolean =>
+      atNs > 0 && evaluate(expression, (path) => getSignalValueAt(histories.get(path), atNs)) === false;
+    return changesNs.sort((a, b) => a - b).find(isFalseAt) ?? [];
+  });
+  return timesNs.length === 0 ? undefined : Math.min(...timesNs) / NS_PER_MS;
 }
 
 function isKnown(history: SignalHistory | undefined, { fromMs, toMs }: ReportSpan): boolean {

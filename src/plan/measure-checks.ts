@@ -36,6 +36,11 @@ function getMeasureKey(name: string): string {
   return name.split('[', 1)[0] ?? name;
 }
 
+/** Returns the keys under `measure:` that a condition may read. */
+export function listMeasureKeys(parsed: Expression): readonly string[] {
+  return unique(getSignalPaths(parsed).map(getMeasureKey));
+}
+
 /**
  * Plans `that` without `at`. The plain name of a measure that exists for several steps gives one check for each of
  * them. Returns an empty list after reporting a problem.
@@ -48,7 +53,7 @@ export function planMeasureConditions(
 ): readonly MeasureCondition[] {
   const planned = context.problems.attempt(path, () => {
     const parsed = parseExpression(text);
-    const keys = unique(getSignalPaths(parsed).map(getMeasureKey));
+    const keys = listMeasureKeys(parsed);
     // A measure that has a mistake has been reported already.
     if (keys.some((key) => !byKey.has(key) && isMeasureIncluded(context, key) === true)) return [];
     const named = new Map(keys.flatMap((key) => listByPath(key, byKey.get(key) ?? [])));

@@ -91,9 +91,14 @@ export class HuntRuns {
   }
 
   /** Returns the journal's record of earlier hunts with this seed. Call `openJournal` before using it. */
-  getHistory(seed: number): HuntHistory {
+  getHistory(seed: number, control: HuntSubject | undefined): HuntHistory {
+    const isKnown = (subject: HuntSubject, schedule: Schedule): boolean =>
+      this.batch.journal?.results.has(this.#getKey(subject, schedule)) === true;
     return {
-      hasResult: (schedule) => this.batch.journal?.results.has(this.#getKey(this.#subject, schedule)) === true,
+      hasResult: (schedule, place) =>
+        place === 'control' && control !== undefined
+          ? isKnown(control, schedule) || control.planSchedule(schedule) === undefined
+          : isKnown(this.#subject, schedule),
       ...trackSuspects(this.batch, seed),
     };
   }

@@ -54,7 +54,7 @@ export class HuntSession {
       maxFindings: settings['max-findings'] ?? Infinity,
       otherSeedCount: settings['other-seeds'],
       isTimeUp: () => this.#searchMs >= this.#limitMs,
-      history: runs.getHistory(settings.seed),
+      history: runs.getHistory(settings.seed, control),
       runner: {
         run: (schedule) => runs.run(subject, schedule),
         runControl: control && (async (schedule) => control.planSchedule(schedule) && runs.run(control, schedule)),
@@ -154,7 +154,7 @@ export class HuntSession {
     return report;
   }
 
-  /** Runs the saved file itself, which proves that it fails without the hunt. */
+  /** Runs the saved file itself from boot. This proves that it fails without the hunt and without checkpoints. */
   async #saveFinding(finding: Finding): Promise<void> {
     const { prepared, runs, directory, print } = this.#inputs;
     const { schedule } = finding.trial;

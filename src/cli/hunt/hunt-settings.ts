@@ -19,7 +19,7 @@ export const huntOptions = {
   for: {
     type: 'string',
     value: 'DURATION',
-    about: 'start new schedules for this long (default: 10m, unless --runs is given)',
+    about: 'search and shrink for this long (default: 10m, unless --runs is given)',
     schema: duration({ min: NS_PER_S }),
   },
   runs: { type: 'string', value: 'N', about: 'stop after N schedules', schema: positiveNumber },

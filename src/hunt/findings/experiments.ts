@@ -13,6 +13,15 @@ export interface ScheduleRunner {
   readonly countSlots: () => number;
 }
 
+/** An experiment needs a new run, but the hunt has reached its time limit. */
+export class OutOfTime extends Error {}
+
+interface ExperimentOptions {
+  readonly ignoresControl?: true;
+  /** Returns a schedule whose run ends earlier, but probably not before the check has failed. */
+  readonly shorten?: ((schedule: Schedule) => Schedule) | undefined;
+}
+
 /** The questions that a hunt answers with further runs when a check has failed. */
 export class Experiments {
   readonly #runner: ScheduleRunner;
@@ -25,21 +34,27 @@ export class Experiments {
   async findFailing(
     check: string,
     candidates: readonly Schedule[],
-    mode?: 'regardless-of-control',
+    { ignoresControl, shorten }: ExperimentOptions = {},
   ): Promise<Trial | undefined> {
     const { run, isValid, countSlots } = this.#runner;
     const test = async (schedule: Schedule): Promise<Trial | undefined> => {
       if (!isValid(schedule)) return undefined;
-      const summary = await run(schedule);
+      const shorter = this.#shorten(schedule, shorten);
+      const summary = await run(shorter);
       if (!showsFailure(summary, check)) return undefined;
-      const isInControl = mode === undefined && (await this.askControl(check, schedule)) === 'fail';
-      return isInControl ? undefined : { schedule, summary };
+      if (ignoresControl === undefined && (await this.askControl(check, schedule)) === 'fail') return undefined;
+      // Another check may have failed only because the lab had less time to recover.
+      const failures = summary.failures.filter((failure) => shorter === schedule || failure.check === check);
+      return { schedule, summary: { ...summary, failures } };
     };
     // The search uses the other half of the slots.
     const width = Math.max(1, Math.floor(countSlots() / 2));
     for (let start = 0; start < candidates.length; start += width) {
-      const found = (await Promise.all(candidates.slice(start, start + width).map(test))).find(Boolean);
-      if (found !== undefined) return found;
+      // An error matters only if no earlier candidate fails, so that the result does not depend on the width.
+      for (const result of await Promise.allSettled(candidates.slice(start, start + width).map(test))) {
+        if (result.status === 'rejected') throw result.reason;
+        if (result.value !== undefined) return result.value;
+      }
     }
     return undefined;
   }
@@ -64,15 +79,35 @@ export class Experiments {
     return hasFailed(summary, check);
   }
 
-  /** Runs the schedule with other seeds, in the lab or in the control. */
-  async tryOtherSeeds(check: string, schedule: Schedule, total: number, place: 'lab' | 'control'): Promise<SeedCounts> {
-    const run = place === 'lab' ? this.#runner.run : (other: Schedule) => this.#runControl(check, other);
+  /** Runs the schedule with other seeds, in the lab or in the control. All findings use the same seeds. */
+  async tryOtherSeeds(
+    check: string,
+    schedule: Schedule,
+    total: number,
+    place: 'control' | Pick<ExperimentOptions, 'shorten'>,
+  ): Promise<SeedCounts> {
+    const { run, countSlots } = this.#runner;
+    const test = async (other: Schedule): Promise<RunSummary['outcome']> => {
+      if (place === 'control') return getOutcome(await this.#runControl(check, other), check);
+      const shorter = this.#shorten(other, place.shorten);
+      if (shorter !== other && showsFailure(await run(shorter), check)) return 'fail';
+      return getOutcome(await run(other), check);
+    };
     const seeds = Array.from({ length: total + 1 }, (_, index) => index + 1).filter((seed) => seed !== schedule.seed);
-    const outcomes = await Promise.all(
-      seeds.slice(0, total).map(async (seed) => getOutcome(await run({ ...schedule, seed }), check)),
-    );
+    const outcomes: RunSummary['outcome'][] = [];
+    // Runs that wait for a slot would start after the time limit.
+    while (outcomes.length < total) {
+      const next = seeds.slice(outcomes.length, Math.min(total, outcomes.length + countSlots()));
+      outcomes.push(...(await Promise.all(next.map((seed) => test({ ...schedule, seed })))));
+    }
     const count = (wanted: RunSummary['outcome']): number => outcomes.filter((outcome) => outcome === wanted).length;
     return { failed: count('fail'), inconclusive: count('inconclusive'), total };
+  }
+
+  /** The window of another check may need the whole recovery. */
+  #shorten(schedule: Schedule, shorten: ExperimentOptions['shorten']): Schedule {
+    const shorter = shorten?.(schedule) ?? schedule;
+    return shorter === schedule || this.#runner.isValid(shorter) ? shorter : schedule;
   }
 
   /** Returns undefined if the control gives no usable result, for example because it also fails without faults. */

@@ -8,7 +8,7 @@ export interface SavedScenario {
   /** Absent if the hunt was interrupted before the scenario ran. */
   readonly reportFile?: string | undefined;
   readonly chain?: ReportChain | undefined;
-  /** Whether the check failed in the run of the saved file. */
+  /** Whether the check failed when the saved file ran from boot. */
   readonly hasFailed?: boolean | undefined;
 }
 
@@ -28,10 +28,13 @@ export interface Finding {
   trial: Trial;
   /** 'shrinking' remains only if the hunt is interrupted. */
   status: 'shrinking' | 'open' | 'also-in-control';
+  /** False if the hunt has ended before the shrinking. */
+  isShrunk: boolean;
   /** The numbers of all schedules that failed for this cause. */
   readonly schedules: Set<number>;
   /** Other sets of faults that show the same cause. */
   readonly variants: Schedule[];
+  /** Absent if the hunt has ended before these runs. */
   otherSeeds?: SeedCounts;
   /** Absent without a control. */
   control?: 'pass' | 'fail' | 'inconclusive';

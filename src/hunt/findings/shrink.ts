@@ -1,6 +1,9 @@
+import { maxOf } from '../../collections/lists.ts';
+import type { Plan } from '../../plan/plan.ts';
+import { NS_PER_MS } from '../../scenario/units.ts';
 import type { HuntedLab } from '../hunted-lab.ts';
 import type { RunSummary } from '../run-summary.ts';
-import { withoutFaults, withSteps, type Schedule, type ScheduleStep } from '../schedule.ts';
+import { getScheduleEndMs, withoutFaults, withSteps, type Schedule, type ScheduleStep } from '../schedule.ts';
 import { listSimplerFaults } from './simpler-faults.ts';
 
 /** A schedule with the result of its run. */
@@ -24,15 +27,36 @@ const ROUND_TIMES_MS: readonly number[] = [
   ...[1, 2, 5, 10, 20, 30, 60, 120].map((minutes) => minutes * 60_000),
 ];
 const SIMPLEST_MS = 1000;
+/** A shortened run continues for this long after the expected failure, so that the signals can show it. */
+const FAILURE_MARGIN_MS = 5000;
 
-/** Reduces a failing schedule to fewer and simpler steps. Each change is kept only if the run still fails. */
+/**
+ * Returns the schedule with a shorter recovery, if a similar run has shown that the check fails long before its end.
+ * The shorter run equals the start of the full one, so it can miss a failure, but does not add one.
+ */
+export function cutRecovery(schedule: Schedule, check: string, { summary }: Trial, { recovery }: Plan): Schedule {
+  const decidedAtMs = summary.failures.find((failure) => failure.check === check)?.decidedAtMs;
+  if (decidedAtMs === undefined || recovery.type !== 'time' || schedule.steps.length === 0) return schedule;
+  // The failure may follow the last step, or come from a timer that runs regardless of it.
+  const endedMs = maxOf(summary.steps.map((step) => (step === null ? 0 : step.atMs + step.forMs)));
+  const waitMs = Math.max(0, decidedAtMs - Math.min(endedMs, getScheduleEndMs(schedule)));
+  const idleMs = Math.ceil((1.25 * waitMs + FAILURE_MARGIN_MS) / 1000) * 1000;
+  return 2 * idleMs * NS_PER_MS <= recovery.forNs ? { ...schedule, idleMs } : schedule;
+}
+
+/**
+ * Reduces a failing schedule to fewer and simpler steps. Each change is kept only if the run still fails. Later steps
+ * are changed first, because runs with the same earlier steps share a checkpoint.
+ */
 export class Shrinker {
   best: Trial;
+  readonly #check: string;
   readonly #findFailing: FindFailing;
   readonly #lab: HuntedLab;
 
-  constructor(start: Trial, findFailing: FindFailing, lab: HuntedLab) {
+  constructor(check: string, start: Trial, findFailing: FindFailing, lab: HuntedLab) {
     this.best = start;
+    this.#check = check;
     this.#findFailing = findFailing;
     this.#lab = lab;
   }
@@ -41,18 +65,19 @@ export class Shrinker {
     return this.best.schedule.steps;
   }
 
-  /** Removes steps until the failure needs each of the remaining ones. */
+  /** Removes the steps that the failure does not need. */
   async removeSteps(): Promise<void> {
     // A trigger may depend on a step that the failure does not need.
     await this.#try([this.#steps.map((_, index) => this.#withActualTimes(index))]);
-    const failedAtMs = this.best.summary.failures[0]?.atMs ?? Infinity;
-    const earlier = this.#steps.filter(({ atMs }) => atMs <= failedAtMs);
-    if (earlier.length > 0) await this.#try([earlier]);
-    while (this.#steps.length > 1) {
+    await this.#removeTail();
+    while (this.#steps.length >= 4) {
+      const middle = Math.floor(this.#steps.length / 2);
+      if (!(await this.#try([this.#steps.slice(0, middle), this.#steps.slice(middle)]))) break;
+    }
+    for (let untested = this.#steps.toReversed(); this.#steps.length > 1;) {
       const steps = this.#steps;
-      const middle = Math.floor(steps.length / 2);
-      const halves = steps.length < 4 ? [] : [steps.slice(middle), steps.slice(0, middle)];
-      if (!(await this.#try([...halves, ...steps.map((_, index) => steps.toSpliced(index, 1))]))) break;
+      if (!(await this.#try(untested.map((step) => steps.filter((other) => other !== step))))) break;
+      untested = untested.slice(untested.findIndex((step) => !this.#steps.includes(step)) + 1);
     }
     const { schedule, summary } = this.best;
     if (schedule.steps.length === 0) return;
@@ -61,14 +86,15 @@ export class Shrinker {
 
   /** Replaces flaps, triggers and faults with simpler ones. */
   async simplifySteps(): Promise<void> {
-    const simplify = (step: ScheduleStep, index: number): Steps => [
-      this.#withActualTimes(index),
+    const simplify = (step: ScheduleStep): Steps => [
       ...(step.flap ? [step.forMs, step.flap.onMs].map((forMs) => ({ ...step, flap: undefined, forMs })) : []),
       ...listSimplerFaults(step.fault, this.#lab).map((fault) => ({ ...step, fault })),
     ];
-    const listCandidates = (steps: Steps): readonly Steps[] =>
-      steps.flatMap((step, index) => simplify(step, index).map((simpler) => steps.with(index, simpler)));
-    while (await this.#try(listCandidates(this.#steps)));
+    const listIndexes = (): readonly number[] => [...this.#steps.keys()].reverse();
+    while (await this.#try(listIndexes().map((index) => this.#steps.with(index, this.#withActualTimes(index)))));
+    for (const index of listIndexes()) {
+      while (await this.#try(simplify(this.#steps[index]!).map((simpler) => this.#steps.with(index, simpler))));
+    }
   }
 
   /** Makes the steps start earlier and end sooner, at round times. */
@@ -80,13 +106,26 @@ export class Shrinker {
         steps.map((step, i) => (i < index ? step : { ...step, atMs: step.atMs - gapMs + ms })),
       );
     }
-    for (const index of this.#steps.keys()) {
+    for (const index of [...this.#steps.keys()].reverse()) {
       const steps = this.#steps;
       const step = steps[index]!;
       const build = (forMs: number): Steps => steps.with(index, { ...step, forMs });
       // A reader should not think that the fault must be very short, unless that is so.
       if (step.forMs >= SIMPLEST_MS || !(await this.#try([build(SIMPLEST_MS)]))) await this.#reduce(step.forMs, build);
     }
+  }
+
+  /** Removes everything that happens after the failure. */
+  async #removeTail(): Promise<void> {
+    const failure = this.best.summary.failures.find(({ check }) => check === this.#check);
+    const failedAtMs = failure?.decidedAtMs ?? failure?.atMs ?? Infinity;
+    const cut = (step: ScheduleStep): ScheduleStep => {
+      const forMs = Math.ceil(failedAtMs + FAILURE_MARGIN_MS - step.atMs);
+      return 2 * forMs < step.forMs ? { ...step, forMs } : step;
+    };
+    // A probe dates a loss to the time at which it sent the packet, which can be before the step.
+    const earlier = this.#steps.filter(({ atMs }) => atMs <= failedAtMs + SIMPLEST_MS);
+    if (earlier.length > 0) await this.#try([earlier.map(cut), earlier]);
   }
 
   /** Searches the round times below `currentMs`. The simplest one often works, so it comes first. */

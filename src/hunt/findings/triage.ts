@@ -2,14 +2,17 @@ import type { AcceptedFinding } from '../../plan/plan-hunt.ts';
 import type { HuntedLab } from '../hunted-lab.ts';
 import { listFaults, withoutFaults, withSteps, type Schedule, type ScheduleStep } from '../schedule.ts';
 import { ControlSuspects } from './control-suspects.ts';
-import type { Experiments } from './experiments.ts';
+import { OutOfTime, type Experiments } from './experiments.ts';
 import { containsPattern, toExactPattern, toSimilarPattern, type FaultPattern } from './fault-patterns.ts';
 import { listFailedChecks, type Finding } from './finding.ts';
-import { Shrinker, type Trial } from './shrink.ts';
+import { cutRecovery, Shrinker, type FindFailing, type Trial } from './shrink.ts';
 
 export interface TriageInputs {
   readonly lab: HuntedLab;
+  /** For the few runs that decide whether a failure counts. They are made even after the time limit. */
   readonly experiments: Experiments;
+  /** For all other runs. They throw `OutOfTime` after the time limit. */
+  readonly timedExperiments: Experiments;
   readonly accepted: readonly AcceptedFinding[];
   readonly otherSeedCount: number;
   /** Called when a failure is about to be shrunk. */
@@ -44,6 +47,8 @@ export class Triage {
   readonly alsoInControl: Failure[] = [];
   /** The failures in inconclusive runs that no valid run has confirmed. */
   readonly unconfirmed: Failure[] = [];
+  /** The schedules that failed a check which has a finding, when no time was left to look for another cause. */
+  readonly unexamined = new Set<number>();
   readonly #inputs: TriageInputs;
   readonly #acceptedCauses: readonly KnownCause[];
   /** The accepted causes, followed by those of the findings. */
@@ -82,7 +87,12 @@ export class Triage {
       broken?.schedules.add(scheduleNumber);
       if (broken !== undefined || explained.has(check)) continue;
       const failure = { ...trial, check, scheduleNumber };
-      const cause = await (trial.summary.outcome === 'fail' ? this.#explain(failure) : this.#confirm(failure));
+      const explaining = trial.summary.outcome === 'fail' ? this.#explain(failure) : this.#confirm(failure);
+      const cause = await explaining.catch((error: unknown) => {
+        if (!(error instanceof OutOfTime)) throw error;
+        this.unexamined.add(scheduleNumber);
+        return undefined;
+      });
       if (cause === undefined) continue;
       // An accepted cause hides failures, so each of its checks must be shown to fail for this cause.
       for (const name of cause.finding === undefined ? [check] : cause.checks) {
@@ -107,7 +117,7 @@ export class Triage {
     const candidates = [summary.blamedSteps, ...[...schedule.steps.keys()].map((index) => [index])]
       .map(without)
       .filter(({ steps }) => steps.length > 0);
-    const confirmed = await experiments.findFailing(check, candidates, 'regardless-of-control');
+    const confirmed = await experiments.findFailing(check, candidates, { ignoresControl: true });
     if (confirmed !== undefined) return await this.#explain({ ...failure, ...confirmed });
     const accepted = this.#acceptedCauses.find((cause) => isCause(cause, check, schedule));
     if (accepted !== undefined) accepted.schedules.add(failure.scheduleNumber);
@@ -118,15 +128,16 @@ export class Triage {
 
   async #explain(failure: Failure): Promise<KnownCause | undefined> {
     const { check, schedule } = failure;
-    const { experiments, lab } = this.#inputs;
-    if ((await experiments.askControl(check, schedule)) === 'fail') {
+    const { lab } = this.#inputs;
+    if ((await this.#inputs.experiments.askControl(check, schedule)) === 'fail') {
       this.alsoInControl.push(failure);
       if (schedule.steps.length === 1) this.#controlPatterns.push(toSimilarPattern(listFaults(schedule), lab));
       return undefined;
     }
     for (const cause of this.#causes.filter(({ checks }) => checks.includes(check))) {
+      const experiments = cause.finding === undefined ? this.#inputs.experiments : this.#inputs.timedExperiments;
       for (const pattern of cause.patterns.filter((each) => containsPattern(schedule.steps, each))) {
-        if (!(await this.#isSufficient(pattern, failure))) continue;
+        if (!(await this.#isSufficient(pattern, failure, experiments))) continue;
         cause.schedules.add(failure.scheduleNumber);
         cause.finding?.variants.push(withSteps(schedule, selectSteps(schedule, pattern)));
         // The other steps may contain a second cause.
@@ -141,8 +152,11 @@ export class Triage {
   }
 
   /** Returns whether the steps that match the pattern are enough for the failure, and the lab alone is not. */
-  async #isSufficient(pattern: FaultPattern, { check, schedule, summary }: Failure): Promise<boolean> {
-    const { experiments } = this.#inputs;
+  async #isSufficient(
+    pattern: FaultPattern,
+    { check, schedule, summary }: Failure,
+    experiments: Experiments,
+  ): Promise<boolean> {
     const failsWithoutFaults = async (labMs: number): Promise<boolean> =>
       (await experiments.findFailing(check, [withoutFaults(schedule, labMs)])) !== undefined;
     if (pattern.length === 0) return schedule.steps.length === 0 || (await failsWithoutFaults(summary.labMs));
@@ -156,51 +170,95 @@ export class Triage {
   }
 
   async #shrink({ check, scheduleNumber, schedule, summary }: Failure): Promise<KnownCause | undefined> {
-    const { experiments, lab, onShrinking, onKnownCause } = this.#inputs;
+    const { lab, onShrinking, onKnownCause, onFinding } = this.#inputs;
     const finding: Finding = {
       check,
       scheduleNumber,
       originalStepCount: schedule.steps.length,
       trial: { schedule, summary },
       status: 'shrinking',
+      isShrunk: false,
       schedules: new Set([scheduleNumber]),
       variants: [],
     };
     this.findings.push(finding);
     onShrinking(finding);
     const stages: Schedule[] = [];
-    const shrinker = new Shrinker(
-      finding.trial,
-      async (candidates) => {
-        const allowed = candidates.filter((candidate) => !this.#slipsIntoAccepted(check, stages[0], candidate));
-        const found = await experiments.findFailing(check, allowed);
-        finding.trial = found ?? finding.trial;
-        return found;
-      },
-      lab,
-    );
-    for (const stage of ['removeSteps', 'simplifySteps', 'reduceTimes', 'removeSteps'] as const) {
-      await shrinker[stage]();
-      stages.push(shrinker.best.schedule);
-      const known = this.#causes.find((cause) => isCause(cause, check, shrinker.best.schedule, 'exactly'));
-      if (known === undefined) continue;
-      this.findings.pop();
-      known.schedules.add(scheduleNumber);
-      this.#merge(known, stages);
-      onKnownCause(known.finding);
-      return known;
+    try {
+      const known = await this.#reduce(finding, stages, true);
+      if (known !== undefined) {
+        this.findings.pop();
+        known.schedules.add(scheduleNumber);
+        this.#merge(known, stages);
+        onKnownCause(known.finding);
+        return known;
+      }
+      finding.isShrunk = true;
+      await this.#tryOtherSeeds(finding);
+    } catch (error) {
+      if (!(error instanceof OutOfTime)) throw error;
+      // Each finding costs a run from boot, so a check gets only one that is not shrunk.
+      if (!finding.isShrunk && this.findings.filter((other) => other.check === check && !other.isShrunk).length > 1) {
+        this.findings.pop();
+        throw error;
+      }
     }
     const patterns = stages.map((stage) => toSimilarPattern(listFaults(stage), lab));
-    finding.variants.push(stages[0]!);
-    await this.#complete(finding);
-    if (finding.status === 'also-in-control') {
+    finding.variants.push(...stages.slice(0, 1));
+    if (finding.control === 'fail') {
+      finding.status = 'also-in-control';
       this.#controlPatterns.push(...patterns);
       onKnownCause(finding);
       return undefined;
     }
+    finding.status = 'open';
+    await onFinding(finding);
     const cause = { checks: listFailedChecks(finding), patterns, schedules: finding.schedules, finding };
     this.#causes.push(cause);
     return cause;
+  }
+
+  /**
+   * Shrinks the trial of a finding, and stops early if it has a known cause.
+   * @param stages receives the schedule after each stage
+   */
+  async #reduce(finding: Finding, stages: Schedule[], cutsRecovery: boolean): Promise<KnownCause | undefined> {
+    const { experiments, timedExperiments, lab } = this.#inputs;
+    const { check, trial: original } = finding;
+    const shorten = cutsRecovery ? (schedule: Schedule) => this.#shorten(schedule, finding) : undefined;
+    const findFailing: FindFailing = async (candidates) => {
+      // The first two stages show whether a failure is accepted. The time limit must not turn it into a finding.
+      const isDecisive = stages.length < 2 && this.#mayBeAccepted(finding);
+      const allowed = candidates.filter((candidate) => !this.#slipsIntoAccepted(check, stages[0], candidate));
+      const found = await (isDecisive ? experiments : timedExperiments).findFailing(check, allowed, { shorten });
+      finding.trial = found ?? finding.trial;
+      return found;
+    };
+    const shrinker = new Shrinker(check, original, findFailing, lab);
+    for (const stage of ['removeSteps', 'simplifySteps', 'reduceTimes', 'removeSteps'] as const) {
+      await shrinker[stage]();
+      stages.push(shrinker.best.schedule);
+      const known = this.#causes.find((cause) => isCause(cause, check, shrinker.best.schedule, 'exactly'));
+      if (known !== undefined) return known;
+    }
+    if (!cutsRecovery || shrinker.best === original) return undefined;
+    // The rest of the recovery can show other failures, or make the run inconclusive.
+    const complete = await timedExperiments.findFailing(check, [shrinker.best.schedule]);
+    finding.trial = complete ?? original;
+    if (complete !== undefined) return undefined;
+    stages.length = 0;
+    return await this.#reduce(finding, stages, false);
+  }
+
+  #mayBeAccepted({ check, trial }: Finding): boolean {
+    const kinds = listFaults(trial.schedule).map(({ kind }) => kind);
+    return this.accepted.some(
+      ({ checks, faults }) => checks.includes(check) && faults.every(({ kind }) => kinds.includes(kind)),
+    );
+  }
+
+  #shorten(schedule: Schedule, { check, trial }: Finding): Schedule {
+    return cutRecovery(schedule, check, trial, this.#inputs.lab.plan);
   }
 
   /** Other kinds of fault may break the check for another reason. That reason must not get the failure accepted. */
@@ -223,8 +281,8 @@ export class Triage {
     finding.variants.push(stages[0]!);
   }
 
-  async #complete(finding: Finding): Promise<void> {
-    const { experiments, otherSeedCount, onFinding } = this.#inputs;
+  async #tryOtherSeeds(finding: Finding): Promise<void> {
+    const { timedExperiments: experiments, otherSeedCount } = this.#inputs;
     const { check, trial } = finding;
     const control = await experiments.askControl(check, trial.schedule);
     if (control !== undefined) {
@@ -232,15 +290,12 @@ export class Triage {
       const { failed } = await experiments.tryOtherSeeds(check, trial.schedule, otherSeedCount, 'control');
       finding.control = failed > 0 ? 'fail' : control;
     }
-    if (finding.control === 'fail') {
-      finding.status = 'also-in-control';
-      return;
-    }
+    if (finding.control === 'fail') return;
     if (finding.control === 'inconclusive')
       finding.controlProblem = await experiments.explainControl(check, trial.schedule);
-    finding.otherSeeds = await experiments.tryOtherSeeds(check, trial.schedule, otherSeedCount, 'lab');
-    finding.status = 'open';
-    await onFinding(finding);
+    finding.otherSeeds = await experiments.tryOtherSeeds(check, trial.schedule, otherSeedCount, {
+      shorten: (schedule) => this.#shorten(schedule, finding),
+    });
   }
 }
 

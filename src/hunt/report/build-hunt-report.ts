@@ -129,7 +129,7 @@ function formatFaults(faults: readonly WrittenFault[]): string {
 }
 
 function toReportFinding(finding: Finding, index: number): ReportFinding {
-  const { check, trial, saved, status } = finding;
+  const { check, trial, saved, status, isShrunk } = finding;
   const checks = listFailedChecks(finding);
   const faults = listFaults(trial.schedule).map(withoutStrength);
   const variants = finding.variants.map((variant) => listFaults(variant).map(withoutStrength));
@@ -141,11 +141,18 @@ function toReportFinding(finding: Finding, index: number): ReportFinding {
     toFlowYaml({ check: checks.length === 1 ? check : checks, faults: toWritten(each), reason: '...' });
   const notes = [
     ...(status === 'shrinking' ? ['The hunt ended before it had finished with this finding. Resume it to do so.'] : []),
+    ...(status === 'open' && finding.otherSeeds === undefined
+      ? [
+          `Not ${isShrunk ? 'tried with other seeds' : 'fully shrunk'}, because the time was up. Resume the hunt with --out to continue.`,
+        ]
+      : []),
     ...(faults.length === 0
       ? [`The check fails without any fault, within ${formatNs(trial.summary.labMs * NS_PER_MS)}.`]
       : []),
     ...(saved?.hasFailed === false
-      ? ['The saved scenario did not fail when it was run, so the lab is not repeatable.']
+      ? [
+          'The check did not fail in a run from boot. Either the lab is not repeatable, or a checkpoint was wrong. Repeat the hunt in a new directory with CHAOS_CHECKPOINTS=off.',
+        ]
       : []),
     ...(finding.control === 'pass' ? [`The control passes "${check}" with these steps.`] : []),
     ...(finding.controlProblem === undefined ? [] : [toSentence(finding.controlProblem)]),
@@ -158,6 +165,7 @@ function toReportFinding(finding: Finding, index: number): ReportFinding {
     seed: trial.schedule.seed,
     scheduleNumber: finding.scheduleNumber,
     originalStepCount: finding.originalStepCount,
+    isShrunk,
     count: finding.schedules.size,
     otherSeeds: finding.otherSeeds ?? null,
     similar: distinct.slice(1).map(formatFaults),

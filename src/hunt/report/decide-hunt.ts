@@ -19,12 +19,18 @@ export function decideHunt(
   { coverage: { undecidedReasons }, triage, problems: stops, lacksChecks }: HuntEvidence,
 ): Pick<HuntReport, 'outcome' | 'headline' | 'problems'> {
   const required = goals.filter(({ type }) => type !== 'optional-assertion');
+  const unrepeatedCount = triage.findings.filter(({ saved }) => saved?.hasFailed === false).length;
   const conditions = [
     [schedules.total + stops.length + findings.length > 0, 'no schedule ran in the given time'],
     [!lacksChecks, "the hunt has no usable check in 'expect' or 'settled'"],
     [
       triage.unconfirmed.length === 0,
       `${formatCount(triage.unconfirmed.length, 'failure')} in inconclusive runs could not be confirmed`,
+    ],
+    [unrepeatedCount === 0, `${formatCount(unrepeatedCount, 'finding')} did not fail in a run from boot`],
+    [
+      triage.unexamined.size === 0,
+      `the time was up before the cause of ${formatCount(triage.unexamined.size, 'failed schedule')} was found`,
     ],
     [schedules.inconclusive * 2 <= schedules.total, 'most schedules were inconclusive'],
     [

@@ -49,6 +49,8 @@ export interface ReportFinding {
   /** The number of the first schedule that showed it, or 0 for the run without faults. */
   readonly scheduleNumber: number;
   readonly originalStepCount: number;
+  /** False if the hunt ended before it had finished shrinking the steps. */
+  readonly isShrunk: boolean;
   /** The number of schedules that failed for this cause. */
   readonly count: number;
   readonly otherSeeds: SeedCounts | null;

@@ -33,15 +33,15 @@ function isAllowed(fault: PlannedFault, limits: HuntLimits, lab: HuntedLab): boo
   );
 }
 
-/** A fault inside a node cannot be verified while another one has stopped the node, or the same daemon. */
+/** A fault inside a node cannot be verified while another one has stopped the node, the same daemon or the same interface. */
 function competeForNode(faults: readonly PlannedFault[]): boolean {
   const inside = faults.flatMap((fault) => {
-    const { service } = fault.params as { readonly service?: string };
+    const { service, process } = fault.params as { readonly service?: string; readonly process?: string };
     const nodes = getPossibleTargets(fault).flatMap(({ nodes = [], endpoints }) => [
       ...nodes,
       ...endpoints.map((end) => end.slice(0, end.indexOf(':'))),
     ]);
-    return unique(nodes).map((node) => ({ fault, node, service }));
+    return unique(nodes).map((node) => ({ fault, node, service, process }));
   });
   const isWholeNode = ({ kind }: PlannedFault): boolean => kind === 'node-stop' || kind === 'node-pause';
   return inside.some((a) =>
@@ -49,7 +49,11 @@ function competeForNode(faults: readonly PlannedFault[]): boolean {
       (b) =>
         a.fault !== b.fault &&
         a.node === b.node &&
-        (isWholeNode(a.fault) || (a.service !== undefined && a.service === b.service)),
+        (isWholeNode(a.fault) ||
+          (a.service !== undefined && a.service === b.service) ||
+          // A process may belong to any service.
+          (a.process !== undefined && (a.process === b.process || b.service !== undefined)) ||
+          a.fault.target.endpoints.some((end) => b.fault.target.endpoints.includes(end))),
     ),
   );
 }

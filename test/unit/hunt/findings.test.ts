@@ -58,7 +58,8 @@ describe('the findings of a hunt', () => {
   });
 
   it('passes the same schedules with the entries that it offers for hunt.accept', async () => {
-    const model = failsIf((steps) => steps.some((step) => stopsRedis(step) && step.fault.settings.node === 'a1'));
+    // In a schedule with two causes, the second one appears only when the first is accepted.
+    const model = failsIf((steps) => steps.length === 1 && stopsRedis(steps[0]));
     const limits = 'hunt:\n  nodes: a1\n  kinds: [kill, node-stop]\n';
     // The first schedule of this seed has a node-stop, which shrinks to a kill.
     const seed = 2;

@@ -49,7 +49,7 @@ function toSummary(schedule, { failed = [], outcome = failed.length > 0 ? 'fail'
     outcome,
     reason: 'modeled',
     isComplete: true,
-    labMs: idleMs ?? getScheduleEndMs(schedule) + 1000,
+    labMs: getScheduleEndMs(schedule) + (idleMs ?? 1000),
     failures: failed.map((check) => ({ check, sentence: `Failed: "${check}"`, atMs: null })),
     passedChecks: ['safe', 'settled'].filter((check) => !failed.includes(check)),
     steps: steps.map(({ atMs, forMs }) => ({ atMs, forMs })),
@@ -69,7 +69,7 @@ const NO_HISTORY = { hasResult: () => false, listSuspects: () => [], addSuspect:
 /** Returns the report, and the schedules in the order in which they were run. */
 export async function runModeledHunt(prepared, model, options = {}) {
   const { runs = 40, slots = 1, seed = 1, mode = 'guided', control, countTurns = () => 1 } = options;
-  const { history = NO_HISTORY, isTimeUp = () => false } = options;
+  const { history = NO_HISTORY, isTimeUp = () => false, onFinding = () => undefined } = options;
   const schedules = [];
   const runWith = async (chosenModel, schedule) => {
     for (let turns = countTurns(schedule); turns > 0; turns--) await nextTurn();
@@ -82,7 +82,7 @@ export async function runModeledHunt(prepared, model, options = {}) {
     maxSchedules: runs,
     maxFindings: Infinity,
     otherSeedCount: 10,
-    isTimeUp,
+    isTimeUp: () => isTimeUp(schedules),
     history,
     runner: {
       run: (schedule) => (schedules.push(schedule), runWith(model, schedule)),
@@ -92,7 +92,7 @@ export async function runModeledHunt(prepared, model, options = {}) {
     },
     onShrinking: () => undefined,
     onKnownCause: () => undefined,
-    onFinding: () => Promise.resolve(),
+    onFinding: async (finding) => onFinding(finding),
   });
   await hunt.run(toSummary(NO_FAULTS, model(NO_FAULTS)));
   const header = {
