@@ -183,6 +183,28 @@ describe('the claims of a run', () => {
     assert.deepEqual(summarize({ more: [mention] }).passedChecks, []);
   });
 
+  it('tell a hunt when a failure was decided, and which step of a failed run had no effect', () => {
+    const signals = {
+      x: [
+        [-1, 1],
+        [30, 2],
+      ],
+    };
+    const summarize = (check) => {
+      const { report, events, run } = evaluate({ ...CAUSES['no-effect'][0], signals, checks: [check] });
+      const plan = { ...run.plan, ready: { that: [check] } };
+      return summarizeRun({ report, events, logFiles: [], readLog: () => '' }, { steps: [{}] }, plan);
+    };
+    const { outcome, blamedSteps, failures, unhealthyAtMs } = summarize(always('x == 1'));
+    assert.deepEqual([outcome, blamedSteps, failures[0].decidedAtMs, unhealthyAtMs], ['fail', [0], 30_000, 30_000]);
+    for (const check of [{ ...always('x == 1'), budget: { longestNs: 5 * S } }, back('x == 1', edge(STEP, 'end'), 5)]) {
+      assert.deepEqual(
+        summarize(check).failures.map(({ decidedAtMs }) => decidedAtMs),
+        [undefined],
+      );
+    }
+  });
+
   it('expect the same result from every worker unless the host ended the run', () => {
     const unrepeatable = Object.keys(CAUSES).filter(
       (cause) => !isUsable(evaluate(CAUSES[cause][0]).report.claims, 'repeat'),
