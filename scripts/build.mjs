@@ -189,6 +189,7 @@ const onlyYargsParser = {
 /** The programs that run outside the sandbox. */
 const COMMANDS = [
   'cli/dispatch',
+  'cli/lab/background-main',
   'cli/remote-command-main',
   'remote/server/agent-main',
   'remote/server/job-main',
@@ -215,6 +216,8 @@ async function bundleCommands() {
     define: { 'import.meta.url': 'bundleUrl' },
     minifyWhitespace: true,
     minifySyntax: true,
+    // Node.js prints the source line of an uncaught error.
+    lineLimit: 200,
     external: ['koffi', 'dockerode', 'log-update', 'bullmq', 'ioredis'],
     plugins: [
       externalRuntimeParts,

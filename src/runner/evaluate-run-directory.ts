@@ -2,6 +2,7 @@ import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { computeLogChecksum } from '../check/log-state.ts';
+import { getOrCreate } from '../collections/maps.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { makeDirectory } from '../linux/fs/make-directory.ts';
 import { exists } from '../linux/fs/read-or-default.ts';
@@ -52,8 +53,14 @@ const NO_EVENTS: EventsFile = { records: [], cut: false, digest: computeLogCheck
 export function readPageAssets(folder = 'report/html'): PageAssets | undefined {
   const assetPath = (name: string): string => fileURLToPath(new URL(`../${folder}/${name}`, import.meta.url));
   if (!exists(assetPath('page.js'))) return undefined;
-  return { script: readText(assetPath('page.js')), style: readText(assetPath('page.css')) };
+  return getOrCreate(assetsByFolder, folder, () => ({
+    script: readText(assetPath('page.js')),
+    style: readText(assetPath('page.css')),
+  }));
 }
+
+/** Like its code, a process keeps the assets that it has loaded, even if chaos is rebuilt meanwhile. */
+const assetsByFolder = new Map<string, PageAssets>();
 
 function readText(path: string): string {
   return readFileSync(path, 'utf8');

@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunRecords } from '../../hunt/summarize-run.ts';
 import { readFileStart } from '../../linux/fs/read-file-start.ts';
@@ -17,7 +17,10 @@ export function readRunRecords(report: Report, directory: string): RunRecords {
     report,
     events: eventsFile === undefined ? [] : readEventsFile(eventsFile).records,
     logFiles: nodes.flatMap((node) => listSorted(join(logs, node), 'isFile').map((name) => `${node}/${name}`)),
-    readLog: (file) => readFileStart(join(logs, file), MAX_LOG_BYTES).toString('latin1'),
+    readLog: (file) => {
+      const path = join(logs, file);
+      return readFileStart(path, Math.min(statSync(path).size, MAX_LOG_BYTES)).toString('latin1');
+    },
   };
 }
 
