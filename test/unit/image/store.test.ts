@@ -32,6 +32,12 @@ describe('stored images in snapshot mode', () => {
     assert.deepEqual(usable({ CHAOS_DEBIAN_SNAPSHOT: 'http://127.0.0.1:1' }), ['bird']);
   });
 
+  it('finds the builds of one image, but not those of an image whose name starts in the same way', () => {
+    for (const name of ['linux', 'linux+chrony', 'frr']) store(name, '1');
+    const find = (wanted) => listUsableImagesIn(path(), {}, wanted).map(({ name }) => name);
+    assert.deepEqual([find('linux'), find('linux+chrony'), find('bird')], [['linux'], ['linux+chrony'], []]);
+  });
+
   it('has a snapshot time for every built-in lock', () => {
     const files = readdirSync(new URL('../../../src/image', import.meta.url));
     for (const release of RELEASES) {

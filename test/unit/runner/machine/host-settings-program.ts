@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { diffHostSettings, readHostSettings } from '../../../../src/runner/machine/host-settings.ts';
 
@@ -32,6 +33,8 @@ const optionalCommands = [
 
 const changes: Record<string, readonly string[]> = {};
 let before = await readHostSettings();
+// Only reused settings have the same array. Without reuse, the loop would not test the kernel's notifications.
+if ('nft' in before) assert.equal((await readHostSettings())['link'], before['link']);
 for (const command of [...commands, ...optionalCommands, 'ip link delete e0']) {
   const [program = '', ...args] = command.split(' ');
   const { status } = spawnSync(program, args, { stdio: ['ignore', 'ignore', 'inherit'] });
