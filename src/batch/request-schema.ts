@@ -61,6 +61,7 @@ export const runRequestSchema = z.strictObject({
   pauseAt: z.null(),
   keepsFrames: z.boolean().optional(),
   startsFromBoot: z.boolean().optional(),
+  sharedUntilNs: z.array(z.number()).optional(),
   command: z.array(z.string()),
   invokedAt: z.iso.datetime().optional(),
   batchId: z.string().optional(),

@@ -308,7 +308,7 @@ const EVENT_SHAPES: ShapesByRecordType<RunEvent> = {
 
 const HOST_EVENT_SHAPES: ShapesByRecordType<HostEvent> = {
   started: { argv: stringList, pid: number },
-  'engine-started': { kernel: text, clock: text },
+  'engine-started': { kernel: text, clock: text, checkpoint: optional(value) },
   progress: {},
   stall: { wallMs: number, culprit: text, busiest: optional(listOf(number)) },
   late: { count: number, maxMs: number },

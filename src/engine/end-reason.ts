@@ -1,7 +1,7 @@
 import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
 import { isResourceExhausted } from '../linux/fs/read-or-default.ts';
 import { toFileError } from '../linux/fs/file-error.ts';
-import type { EngineFile } from '../events/engine-file.ts';
+import type { SetupInput } from '../events/engine-input.ts';
 import type { RunEndReason } from '../events/events.ts';
 import type { LinkNamespaceReport } from '../wire/link-namespace.ts';
 
@@ -11,7 +11,7 @@ import type { LinkNamespaceReport } from '../wire/link-namespace.ts';
  */
 export function toLinkNamespaceError(
   { message, isLimit = false }: Extract<LinkNamespaceReport, { type: 'error' }>,
-  { plan }: EngineFile,
+  { plan }: SetupInput,
 ): Error {
   if (isLimit) return new ChaosError('lab-failed', message);
   if (plan.topology.attached === undefined) return new Error(`link namespace: ${message}`);

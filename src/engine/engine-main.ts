@@ -1,9 +1,7 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { ChaosError } from '../errors/chaos-error.ts';
-import type { EngineFile } from '../events/engine-file.ts';
 import { executeRunInEngine } from './engine.ts';
+import { InputReader } from './input-reader.ts';
 import { createRunnerChannel } from './runner-channel.ts';
 
 /**
@@ -21,9 +19,11 @@ function optimizeOnlyHotCode(): void {
 async function main(): Promise<void> {
   const runDirectory = process.argv[2];
   if (runDirectory === undefined) throw new ChaosError('usage', 'engine-main: no run directory');
-  const run = JSON.parse(readFileSync(join(runDirectory, 'engine.json'), 'utf8')) as EngineFile;
-  if (run.clock === 'warp') optimizeOnlyHotCode();
-  await executeRunInEngine(run, runDirectory, createRunnerChannel());
+  const runner = createRunnerChannel();
+  const input = new InputReader(runDirectory);
+  const setup = input.readSetup();
+  if (setup.clock === 'warp') optimizeOnlyHotCode();
+  await executeRunInEngine(setup, input, runDirectory, runner);
 }
 
 main().then(

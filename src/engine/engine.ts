@@ -8,6 +8,7 @@ import { findAddressConflicts } from '../lab/address-conflicts.ts';
 import { collectServiceNotices } from '../lab/service-notices.ts';
 import type { LabEvent, StartedLab } from '../lab/lab.ts';
 import { getSettingsIgnoredBy, mergeEqualNotices } from '../lab/topology.ts';
+import type { PlannedRecovery } from '../plan/plan.ts';
 import { listAssertionObservers } from '../plan/assertion-observers.ts';
 import { listNodesWithObservedOutput } from '../plan/observed-output.ts';
 import type { AssertionCollector } from '../observe/assertions/collector-runtime.ts';
@@ -20,7 +21,8 @@ import { FRAMES_FILE } from '../linux/packet/frame-file.ts';
 import { LOG_TIMES_FILE } from '../events/log-times.ts';
 import { LabHold } from './lab-hold.ts';
 import type { RunnerChannel } from './runner-channel.ts';
-import type { EngineFile } from '../events/engine-file.ts';
+import type { SetupInput } from '../events/engine-input.ts';
+import type { InputReader } from './input-reader.ts';
 import { SignalBoard } from './signal-board.ts';
 import {
   tearDownLab,
@@ -56,7 +58,7 @@ const RECOVERY_CONFIRMATION_NS = 1_000_000_000;
 
 /** The state that all phases of a run share. */
 interface EngineRun extends LabResources {
-  readonly engineFile: EngineFile;
+  readonly setup: SetupInput;
   readonly runner: RunnerChannel;
   readonly eventLog: EventLog;
   readonly signalBoard: SignalBoard;
@@ -72,19 +74,24 @@ interface EngineRun extends LabResources {
 }
 
 /** Executes a run inside its sandbox, from creating the link namespace to closing events.ndjson. */
-export async function executeRunInEngine(file: EngineFile, directory: string, runner: RunnerChannel): Promise<void> {
+export async function executeRunInEngine(
+  file: SetupInput,
+  input: InputReader,
+  directory: string,
+  runner: RunnerChannel,
+): Promise<void> {
   const resources = openLabResources(directory, {
     sendAhead: file.kernel === 'embedded',
     frames: chooseFrameWriter(file, directory),
   });
   const { linkNamespace } = resources;
-  const isLiveEvent = createLiveEventFilter(file.plan);
   const log = new EventLog(join(directory, 'events.ndjson'), (event: RunEvent) => {
     if (!isLiveEvent(event)) return;
     const formattedValue = event.type === 'signal' ? run.signalBoard.formatValue(event.signal, event.value) : undefined;
     runner.send({ type: 'event', event, ...(formattedValue !== undefined && { shown: formattedValue }) });
   });
-  const run = createRun(file, resources, runner, log);
+  const run = createRun(file, input, resources, runner, log);
+  const isLiveEvent = createLiveEventFilter(run.timeline.liveSignals);
   const stopHeartbeat = startHeartbeat(run);
   let assertions: AssertionCollector | undefined;
   let lab: StartedLab | undefined;
@@ -115,18 +122,24 @@ export async function executeRunInEngine(file: EngineFile, directory: string, ru
   runner.send({ type: 'done', reason, digest: checksum });
 }
 
-function chooseFrameWriter({ clock }: EngineFile, directory: string): LinkNamespaceOptions['frames'] {
+function chooseFrameWriter({ clock }: SetupInput, directory: string): LinkNamespaceOptions['frames'] {
   // With the warp clock, the kernel writes the captured frames, so that they use none of the guest's memory.
   if (clock === 'warp') return { by: 'kernel' };
   const path = join(directory, FRAMES_FILE);
   return existsSync(path) ? { by: 'worker', path } : undefined;
 }
 
-function createRun(file: EngineFile, resources: LabResources, runner: RunnerChannel, log: EventLog): EngineRun {
+function createRun(
+  file: SetupInput,
+  input: InputReader,
+  resources: LabResources,
+  runner: RunnerChannel,
+  log: EventLog,
+): EngineRun {
   const { directory, linkNamespace, journal, undoContext } = resources;
   const abortController = new AbortController();
   const { plan } = file;
-  const board = new SignalBoard(log, listSignals(plan));
+  const board = new SignalBoard(log, listSignals({ ...plan, steps: file.guardedSteps }));
   const abort = (reason: unknown): void => abortController.abort(reason);
   const watchManager = new WatchManager({
     plan,
@@ -143,7 +156,7 @@ function createRun(file: EngineFile, resources: LabResources, runner: RunnerChan
   const programWatch = new ProgramWatch(directory, (event) => log.add(linkNamespace.now(), event));
   // With the real clock, a poll would compete with the fault for the CPU.
   const onStepEdge = (): void => (file.clock === 'warp' ? watchManager.pollAll() : undefined);
-  const timeline = new TimelinePlayer({ file, linkNamespace, log, board, nodeFaults, onStepEdge });
+  const timeline = new TimelinePlayer({ file, input, linkNamespace, log, board, nodeFaults, onStepEdge });
   const paceMonitor = file.clock === 'real' ? createPaceMonitor(linkNamespace, runner) : undefined;
   const labHold = new LabHold({
     file,
@@ -164,7 +177,7 @@ function createRun(file: EngineFile, resources: LabResources, runner: RunnerChan
   });
   return {
     ...resources,
-    engineFile: file,
+    setup: file,
     runner,
     abortController,
     labHold,
@@ -181,7 +194,7 @@ function createRun(file: EngineFile, resources: LabResources, runner: RunnerChan
 
 /** Returns undefined if the scenario reads no assertions. */
 async function createAssertionCollector(run: EngineRun): Promise<AssertionCollector | undefined> {
-  const nodes = listAssertionObservers(run.engineFile.plan).flatMap((observer) => observer.nodes);
+  const nodes = listAssertionObservers(run.setup.plan).flatMap((observer) => observer.nodes);
   if (nodes.length === 0) return undefined;
   const { AssertionCollector: Collector } = await import('../observe/assertions/collector-runtime.ts');
   return new Collector(nodes, (event) => {
@@ -191,8 +204,8 @@ async function createAssertionCollector(run: EngineRun): Promise<AssertionCollec
 }
 
 /** A step's command may have caused an attempt, even through a daemon, and the step then did not have its effect. */
-function createClockGuard({ engineFile, eventLog, linkNamespace }: EngineRun): ClockGuard {
-  const hasCommands = engineFile.plan.steps.some(
+function createClockGuard({ setup, eventLog, linkNamespace }: EngineRun): ClockGuard {
+  const hasCommands = setup.timeline.steps.some(
     ({ act, faults }) => act !== undefined || faults.some(({ kind }) => kind === 'exec'),
   );
   return new ClockGuard(
@@ -203,8 +216,8 @@ function createClockGuard({ engineFile, eventLog, linkNamespace }: EngineRun): C
 
 /** Starts the lab, the observers and the probes. The lab may not be ready yet. */
 async function setUp(run: EngineRun, assertions: AssertionCollector | undefined): Promise<StartedLab> {
-  const { engineFile, linkNamespace, eventLog, runner, abortController } = run;
-  const { plan } = engineFile;
+  const { setup, linkNamespace, eventLog, runner, abortController } = run;
+  const { plan } = setup;
   const startedNs = linkNamespace.now();
   eventLog.add(startedNs, { type: 'run-started', scenario: plan.name, seed: plan.seed });
   linkNamespace.watchLogs({
@@ -217,7 +230,7 @@ async function setUp(run: EngineRun, assertions: AssertionCollector | undefined)
   await run.timeline.prepare();
   const nodeCount = plan.topology.nodes.length;
   runner.send({ type: 'progress', text: `starting ${nodeCount} node${nodeCount === 1 ? '' : 's'}` });
-  const ignoredSettings = mergeEqualNotices(getSettingsIgnoredBy(plan.topology, engineFile.driver));
+  const ignoredSettings = mergeEqualNotices(getSettingsIgnoredBy(plan.topology, setup.driver));
   for (const { node, key, message, otherLab } of ignoredSettings) {
     eventLog.add(linkNamespace.now(), {
       type: 'notice',
@@ -228,15 +241,15 @@ async function setUp(run: EngineRun, assertions: AssertionCollector | undefined)
     });
   }
   const topology = assertions?.addEnvironment(plan.topology) ?? plan.topology;
-  const lab = await startLabWithDriver(run, topology, engineFile.driver, {
+  const lab = await startLabWithDriver(run, topology, setup.driver, {
     signal: abortController.signal,
-    ...(engineFile.kernel === 'host' && getFaultEnvironment(engineFile)),
-    ...(engineFile.clock === 'warp' && { getStartOffsetMs: (node) => getStartOffsetMs(plan.seed, node) }),
-    blockDiskNodes: plan.needs.blockDiskNodes,
+    ...(setup.kernel === 'host' && getFaultEnvironment(setup.timeline.steps)),
+    ...(setup.clock === 'warp' && { getStartOffsetMs: (node) => getStartOffsetMs(plan.seed, node) }),
+    blockDiskNodes: setup.blockDiskNodes,
     observedOutputNodes: listNodesWithObservedOutput(plan),
-    ...locateImageLayers(engineFile.images, process.env['CHAOS_LAYERS']),
+    ...locateImageLayers(setup.images, process.env['CHAOS_LAYERS']),
     isHostRoot: process.env['CHAOS_ROOT_OF'] === 'machine',
-    clockGuard: engineFile.kernel === 'embedded' ? undefined : createClockGuard(run),
+    clockGuard: setup.kernel === 'embedded' ? undefined : createClockGuard(run),
     onNodeBoot: (node) => {
       getClockSkews(node.name).followBoot(node);
       run.refusedSettings.onNodeBoot(node);
@@ -256,17 +269,16 @@ async function setUp(run: EngineRun, assertions: AssertionCollector | undefined)
   runner.send({ type: 'progress', text: 'lab is up; starting observers and probes' });
   await run.timeline.prepareLinkFaults();
   await run.watchManager.start(lab);
-  if (!engineFile.noFaults) await run.nodeFaults.prepare(plan.steps);
+  await run.nodeFaults.prepare(setup.timeline.steps);
   return lab;
 }
 
 async function runScenario(run: EngineRun, lab: StartedLab): Promise<RunEndReason> {
-  const { plan } = run.engineFile;
   if (!(await waitUntilReady(run, lab))) return 'never-ready';
-  await run.timeline.play(lab, run.abortController.signal, () => run.labHold.pause(lab));
-  await observeRecovery(run);
+  const end = await run.timeline.play(lab, run.abortController.signal, () => run.labHold.pause(lab));
+  await observeRecovery(run, end.recovery);
   // A check's window may extend beyond an early recovery.
-  await run.timeline.waitForCheckWindows(run.abortController.signal);
+  await run.timeline.waitForCheckWindows(end, run.abortController.signal);
   await run.labHold.released();
   run.abortController.signal.throwIfAborted();
   const observationEndNs = run.linkNamespace.now();
@@ -277,7 +289,7 @@ async function runScenario(run: EngineRun, lab: StartedLab): Promise<RunEndReaso
   await run.watchManager.stop();
   // Stopping includes a ledger's final read, which an interrupt cuts short.
   run.abortController.signal.throwIfAborted();
-  const conditions = getConditionStates(plan.settled, run.signalBoard, run.watchManager.explain);
+  const conditions = getConditionStates(end.settled, run.signalBoard, run.watchManager.explain);
   run.eventLog.add(run.linkNamespace.now(), {
     type: 'settled',
     holds: conditions.every((condition) => condition.value === true),
@@ -289,7 +301,7 @@ async function runScenario(run: EngineRun, lab: StartedLab): Promise<RunEndReaso
 
 async function waitUntilReady(run: EngineRun, lab: StartedLab): Promise<boolean> {
   const { linkNamespace, eventLog, signalBoard, runner, abortController } = run;
-  const { ready } = run.engineFile.plan;
+  const { ready } = run.setup.plan;
   runner.send({ type: 'progress', text: 'waiting until the lab is ready' });
   const readySinceNs = await waitForConditions({
     conditions: ready.that,
@@ -310,6 +322,7 @@ async function waitUntilReady(run: EngineRun, lab: StartedLab): Promise<boolean>
     });
     return false;
   }
+  await run.timeline.readFirstSteps();
   eventLog.setOrigin(originNs);
   eventLog.add(originNs, { type: 'ready' });
   run.timeline.startAt(originNs);
@@ -322,19 +335,15 @@ async function waitUntilReady(run: EngineRun, lab: StartedLab): Promise<boolean>
  * Returns the time for t = 0. With the warp clock it is a whole millisecond, like the engine's timers. Otherwise it
  * would depend on which observer woke the engine, and steps could start in the same nanosecond as a probe's packets.
  */
-async function prepareTimeline(
-  { engineFile, linkNamespace, watchManager }: EngineRun,
-  readyNs: number,
-): Promise<number> {
-  if (engineFile.clock !== 'warp') return watchManager.prepare(readyNs);
+async function prepareTimeline({ setup, linkNamespace, watchManager }: EngineRun, readyNs: number): Promise<number> {
+  if (setup.clock !== 'warp') return watchManager.prepare(readyNs);
   const alignedNs = Math.ceil(readyNs / NS_PER_MS) * NS_PER_MS;
   while (linkNamespace.now() < alignedNs) await wait(1);
   return watchManager.prepare(alignedNs);
 }
 
-async function observeRecovery(run: EngineRun): Promise<void> {
+async function observeRecovery(run: EngineRun, recovery: PlannedRecovery): Promise<void> {
   const { linkNamespace, eventLog, signalBoard, abortController } = run;
-  const { recovery } = run.engineFile.plan;
   const startNs = linkNamespace.now();
   run.timeline.startRecovery(startNs);
   if (recovery.type === 'time') {
@@ -374,7 +383,7 @@ function createPaceMonitor(linkNamespace: LinkNamespace, runner: RunnerChannel):
 
 /** Periodically flushes events and reports lab time to the runner. Returns a function that stops both. */
 function startHeartbeat(run: EngineRun): () => void {
-  const { clock } = run.engineFile;
+  const { clock } = run.setup;
   const flushTimer = setInterval(() => {
     const { eventLog, linkNamespace, abortController } = run;
     eventLog.flush(linkNamespace.now());

@@ -1,13 +1,11 @@
 import { getPossibleTargets } from '../fault/planned-fault.ts';
 import { faultKinds } from '../fault/registry.ts';
 import type { LabContext } from '../lab/lab.ts';
-import type { EngineFile } from '../events/engine-file.ts';
+import type { PlannedStep } from '../plan/plan.ts';
 
 /** Returns the lab options that give daemons the environment variables that the planned faults need. */
-export function getFaultEnvironment({
-  plan,
-}: Pick<EngineFile, 'plan'>): Required<Pick<LabContext, 'extraEnvironment'>> {
-  const faults = plan.steps.flatMap((step) => step.faults);
+export function getFaultEnvironment(steps: readonly PlannedStep[]): Required<Pick<LabContext, 'extraEnvironment'>> {
+  const faults = steps.flatMap((step) => step.faults);
   return {
     extraEnvironment(node, service) {
       const nodeFaults = faults.filter((fault) =>

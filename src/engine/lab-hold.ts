@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { StartedLab } from '../lab/lab.ts';
-import type { EngineFile } from '../events/engine-file.ts';
+import type { SetupInput } from '../events/engine-input.ts';
 import { KEEP_LAB_FILE, type HoldCause } from '../events/engine-message.ts';
 import type { RunEndReason } from '../events/events.ts';
 import { serveLabViaRunner } from './lab-server.ts';
@@ -33,7 +33,7 @@ function setKernelTimeOrigin(monotonicNs: number): void {
 }
 
 export interface LabHoldContext {
-  readonly file: EngineFile;
+  readonly file: SetupInput;
   readonly directory: string;
   readonly runner: RunnerChannel;
   /** Stops the timeline permanently. */

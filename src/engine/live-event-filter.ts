@@ -1,21 +1,11 @@
 import { isLogOnlyEvent } from '../events/log-only-event.ts';
-import type { Plan } from '../plan/plan.ts';
-import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import type { RunEvent } from '../events/events.ts';
 
 /**
  * Returns a filter for the events to show live: transitions of steps, of services, and of the signals that the scenario
  * uses.
  */
-export function createLiveEventFilter(plan: Plan): (event: RunEvent) => boolean {
-  const triggers = plan.steps.flatMap(({ starts, ends, guard }) => [
-    ...(guard?.conditions ?? []),
-    ...(starts?.type === 'when' ? starts.conditions : []),
-    ...(ends?.type === 'condition' ? ends.conditions : []),
-  ]);
-  const { ready, settled, measures, checks, reached = [] } = plan;
-  const conditions = [...ready.that, ...settled, ...measures, ...checks, ...reached, ...triggers];
-  const usedSignals = new Set(conditions.flatMap((condition) => getSignalPaths(condition.expression)));
+export function createLiveEventFilter(usedSignals: ReadonlySet<string>): (event: RunEvent) => boolean {
   return (event) => {
     if (isLogOnlyEvent(event)) return false;
     switch (event.type) {

@@ -66,14 +66,15 @@ export class NodeFaultInjector {
   }
 
   /**
-   * Imports the code of all planned fault kinds in advance, because importing it later would delay the timeline. If a
+   * Imports the code of the steps' fault kinds in advance, because importing it later would delay the timeline. If a
    * fault causes carrier loss, this also starts the `CarrierLossRestorer`.
    */
   async prepare(steps: readonly PlannedStep[]): Promise<void> {
     const kinds = new Set(steps.flatMap(({ faults }) => faults.map(({ kind }) => kind)));
     for (const kind of kinds) await loadNodeFault(kind);
     const { linkNamespace, undoContext } = this.#context;
-    if (undoContext.lab === null || !steps.some(({ faults }) => faults.some(dropsCarrier))) return;
+    if (this.#carrierRestorer !== undefined || undoContext.lab === null) return;
+    if (!steps.some(({ faults }) => faults.some(dropsCarrier))) return;
     const restorer = new CarrierLossRestorer(undoContext.lab);
     this.#carrierRestorer = restorer;
     linkNamespace.onReport((reports) => {

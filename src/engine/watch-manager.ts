@@ -18,7 +18,7 @@ import { repeat } from './repeat.ts';
 import type { SignalBoard } from './signal-board.ts';
 
 export interface WatchManagerContext {
-  readonly plan: Plan;
+  readonly plan: Pick<Plan, 'topology' | 'observers' | 'probes'>;
   readonly linkNamespace: LinkNamespace;
   readonly log: EventLog;
   readonly logDirectory: string;

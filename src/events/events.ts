@@ -219,7 +219,13 @@ export interface OutOfMemory {
  */
 export type HostEvent = { readonly wall: number } & (
   | { readonly type: 'started'; readonly argv: readonly string[]; readonly pid: number }
-  | { readonly type: 'engine-started'; readonly kernel: string; readonly clock: string }
+  | {
+      readonly type: 'engine-started';
+      readonly kernel: string;
+      readonly clock: string;
+      /** Where the run left a checkpoint: after the engine had loaded, or at this time in ns since ready. */
+      readonly checkpoint?: 'engine' | number;
+    }
   /** The lab time at this wall time, in ns since ready. */
   | { readonly type: 'progress'; readonly t: number }
   | {

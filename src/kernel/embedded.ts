@@ -4,6 +4,7 @@ import { dirname } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { dieWithParent } from '../linux/process/die-with-parent.ts';
+import { startGuest, type CheckpointChannel, type GuestLauncher } from './checkpoint/start-guest.ts';
 import { buildConfinementRules } from './confinement.ts';
 import { kernelBuildHint, findKernel, findKernelByDigest, type EmbeddedKernel } from './find-kernel.ts';
 import { GUEST_FD, buildKernelArguments, buildKernelEnvironment } from './guest-command.ts';
@@ -37,7 +38,7 @@ export async function startEmbeddedSandbox(options: SandboxOptions): Promise<San
       hint: 'run: chaos kernel build',
     });
   const reservation = await reserveCpu();
-  const sandbox = await spawnKernel(kernel, options, reservation.cpu).catch((error: unknown) => {
+  const sandbox = await launchKernel(kernel, options, reservation.cpu).catch((error: unknown) => {
     reservation.release();
     throw error;
   });
@@ -57,52 +58,85 @@ function engineCommand(options: SandboxOptions): readonly string[] {
   return [module, '/run-dir', ...options.args];
 }
 
-async function spawnKernel(
+async function launchKernel(
   kernel: EmbeddedKernel,
   options: SandboxOptions,
   cpu: number | undefined,
 ): Promise<SandboxProcess> {
-  const cpuPinPrefix = cpu === undefined ? [] : ['taskset', '--cpu-list', String(cpu)];
-  const noAslr = canDisableAslr() ? ['setarch', '-R'] : [];
+  // The series that has seccomp also has checkpoints (kernel patch 0028).
+  const checkpoints = options.clock === 'warp' && kernel.seccomp ? options.checkpoints : undefined;
   const guest = buildKernelArguments({ ...options, kernel, engine: engineCommand(options) });
-  const [program, ...argv] = dieWithParent([...cpuPinPrefix, ...noAslr, kernel.path, ...guest]);
+  const command = [
+    ...(cpu === undefined ? [] : ['taskset', '--cpu-list', String(cpu)]),
+    ...(canDisableAslr() ? ['setarch', '-R'] : []),
+    kernel.path,
+    ...guest,
+  ];
+  const environment = buildKernelEnvironment(options.clock, options.seed, checkpoints !== undefined);
+  const launcher: GuestLauncher = {
+    runDirectory: options.runDirectory,
+    description: [kernel.digest, guest],
+    sharedDirectories: listGuestPaths(options)
+      .concat(options.layers ?? [])
+      .filter((path) => path !== options.runDirectory),
+    spawn: (channel) => spawnKernel(command, environment, options, channel),
+  };
+  // Saved memory holds addresses, so it needs the same address space.
+  if (checkpoints !== undefined && canDisableAslr()) return startGuest(launcher, checkpoints);
+  return (await launcher.spawn()).sandbox;
+}
+
+async function spawnKernel(
+  command: readonly string[],
+  environment: Readonly<Record<string, string>>,
+  options: SandboxOptions,
+  channel: CheckpointChannel | undefined,
+): ReturnType<GuestLauncher['spawn']> {
+  const [program, ...argv] = dieWithParent(command);
   const guestFds = openGuestDescriptors(options);
+  // A kernel that restores must have the same descriptors as the one that saved, so unused ones are given too.
+  const repliesFd = GUEST_FD.init + guestFds.length;
+  const [stagingFd, restoreFd] = [repliesFd + 1, channel?.restoreFd === undefined ? -1 : repliesFd + 2];
+  const unusedFd = openDevNull();
   try {
+    const checkpointFds = channel
+      ? (['pipe', channel.stagingFd ?? unusedFd, channel.restoreFd ?? unusedFd] as const)
+      : [];
     const child = spawn(program, argv, {
-      stdio: ['ignore', 'pipe', 'pipe', 'pipe', ...guestFds],
+      stdio: ['ignore', 'pipe', 'pipe', 'pipe', ...guestFds, ...checkpointFds],
       detached: true,
       cwd: '/',
       env: {
-        ...buildKernelEnvironment(options.clock, options.seed),
+        ...environment,
         ...(options.realTimeAfterNs !== undefined && { UML_REAL_TIME_AFTER: String(options.realTimeAfterNs) }),
-        UML_CONFINED_TO: buildConfinementRules(options),
+        ...(channel && {
+          UML_CHECKPOINT_FDS: [GUEST_FD.console, repliesFd, stagingFd, restoreFd].join(' '),
+          UML_CHECKPOINT_STOPS: channel.stops.join(' '),
+        }),
+        UML_CONFINED_TO: buildConfinementRules(options, channel?.stagingFd === undefined ? undefined : stagingFd),
         TMPDIR: requireMemoryDirectory(options.memoryMb),
       },
     });
     const pid = await waitForSpawn(child);
     const console = child.stdio[GUEST_FD.console] as Duplex;
+    const replies = channel ? (child.stdio.at(repliesFd) as Duplex).on('error', () => undefined).resume() : console;
     const diagnostics = [child.stdout, child.stderr].filter((stream) => stream !== null);
-    return new SandboxProcess(pid, child, {
-      messages: console,
-      input: console,
-      diagnostics,
-      ignoredLines: ROUTINE_OUTPUT,
-    });
+    const streams = { messages: console, input: console, diagnostics, ignoredLines: ROUTINE_OUTPUT };
+    return { sandbox: new SandboxProcess(pid, child, streams), replies };
   } finally {
-    for (const fd of guestFds) closeSync(fd);
+    for (const fd of [...guestFds, unusedFd]) closeSync(fd);
   }
 }
 
+/** Returns the directories from `GUEST_FD.init` to `GUEST_FD.node`. */
+function listGuestPaths({ runDirectory, node = dirname(process.execPath) }: SandboxOptions): string[] {
+  return [kernelFilesDirectory, distDirectory(), modulesDirectory(), runDirectory, node];
+}
+
 /** Opens the directories and files, in the order of their numbers in `GUEST_FD`. */
-function openGuestDescriptors({
-  runDirectory,
-  captureFile,
-  docker,
-  layers = [],
-  node = dirname(process.execPath),
-}: SandboxOptions): number[] {
-  const paths = [kernelFilesDirectory, distDirectory(), modulesDirectory(), runDirectory, node];
-  const opened = paths.map((path) => openSync(path, 'r'));
+function openGuestDescriptors(options: SandboxOptions): number[] {
+  const { captureFile, docker, layers = [] } = options;
+  const opened = listGuestPaths(options).map((path) => openSync(path, 'r'));
   // The kernel's arguments refer to later descriptors by number, so unused positions are filled with /dev/null.
   opened.push(captureFile === undefined ? openDevNull() : openSync(captureFile, 'w'));
   if (docker !== undefined) {

@@ -107,10 +107,15 @@ export function buildKernelArguments(options: GuestOptions): readonly string[] {
 /**
  * Returns the complete environment of the kernel process. The seed is hashed, so that consecutive seeds give unrelated
  * random streams.
+ * @param isSeedLate whether the seed acts only after the first point for checkpoints, which then serves all seeds
  */
-export function buildKernelEnvironment(clock: ClockName, seed: number): Record<string, string> {
+export function buildKernelEnvironment(clock: ClockName, seed: number, isSeedLate = false): Record<string, string> {
   const fixed = { PATH: SYSTEM_PATH };
   if (clock === 'real') return fixed;
-  const digest = createHash('sha256').update(`chaos ${seed}`).digest();
-  return { ...fixed, UML_SEED: (digest.readBigUInt64BE() >> 2n).toString() };
+  if (isSeedLate) return { ...fixed, UML_SEED: hashSeed(0), UML_LATE_SEED: hashSeed(seed) };
+  return { ...fixed, UML_SEED: hashSeed(seed) };
+}
+
+function hashSeed(seed: number): string {
+  return (createHash('sha256').update(`chaos ${seed}`).digest().readBigUInt64BE() >> 2n).toString();
 }

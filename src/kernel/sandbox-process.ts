@@ -43,6 +43,11 @@ export class SandboxProcess implements Sandbox {
   /** The engine's exit code as reported by the guest, for cases where the child's exit code does not show it. */
   engineExitCode: number | null = null;
   stall: SandboxExit['stall'] = null;
+  restoredPoint: number | undefined;
+  /** Whether the runner has sent a line. */
+  hasInput = false;
+  /** Sees every line of output first, and returns false to consume it. */
+  filterLine: (line: string) => boolean = () => true;
 
   private readonly child: ChildProcess;
   private readonly input: Writable;
@@ -93,6 +98,7 @@ export class SandboxProcess implements Sandbox {
   }
 
   send(line: SandboxLine): void {
+    this.hasInput = true;
     if (this.queuedInput !== null) this.queuedInput.push(line);
     else if (this.input.writable) this.input.write(`${line}\n`);
   }
@@ -110,11 +116,12 @@ export class SandboxProcess implements Sandbox {
   }
 
   /** Messages that arrive before the first listener are buffered for it. */
-  private handleLine(line: string): void {
+  handleLine(line: string): void {
     if (!line.startsWith('{')) {
       this.handleDiagnostic(line);
       return;
     }
+    if (!this.filterLine(line)) return;
     const queuedInput = this.queuedInput ?? [];
     this.queuedInput = null;
     for (const queued of queuedInput) this.send(queued);
@@ -124,6 +131,7 @@ export class SandboxProcess implements Sandbox {
   }
 
   private handleDiagnostic(line: string): void {
+    if (!this.filterLine(line)) return;
     for (const listener of this.diagnosticListeners) listener(line);
     if (line === '' || this.ignoredLines.test(line)) return;
     this.recentOutput += `${line}\n`;

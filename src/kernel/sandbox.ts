@@ -28,6 +28,8 @@ export interface SandboxOptions {
   readonly captureFile?: string;
   /** Embedded kernel only. The digest of the kernel to use, instead of the default kernel for labs or for Docker. */
   readonly kernelDigest?: string;
+  /** Warp clock only. Set for a program that marks the points at which the kernel can save a checkpoint. */
+  readonly checkpoints?: CheckpointOptions;
   /** Embedded kernel only. Starts a private Docker daemon in the guest. */
   readonly docker?: GuestDocker;
   /**
@@ -46,6 +48,22 @@ export interface SandboxOptions {
    * when the engine exits.
    */
   readonly containers?: 'own' | 'host';
+}
+
+export interface CheckpointOptions {
+  readonly directory: string;
+  /** The points that may be saved or restored, from the first one on. */
+  readonly points: readonly CheckpointPoint[];
+  readonly mayRestore: boolean;
+}
+
+export interface CheckpointPoint {
+  /** JSON that stands for everything that has acted on the program since the previous point. */
+  readonly input: unknown;
+  /** Whether a later run will part from this one here. */
+  readonly sharing: 'certain' | 'likely' | 'unlikely';
+  /** The point is not saved if the kernel has used less CPU time since the previous checkpoint. */
+  readonly minCpuMs: number;
 }
 
 /** The files that the guest's init script mounts for Docker. */
@@ -77,6 +95,8 @@ export interface SandboxExit {
 /** The isolated environment in which the engine runs a lab. */
 export interface Sandbox {
   readonly pid: number;
+  /** The point at which the guest was restored from a checkpoint. Absent if it booted. */
+  readonly restoredPoint?: number | undefined;
   /** Calls the listener with each line of the engine's standard output that is a JSON object. */
   onLine(listener: (line: string) => void): void;
   /** Returns the end of all other output, such as kernel messages and stack traces, for the error report. */

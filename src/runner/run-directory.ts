@@ -6,6 +6,7 @@ import { tryLock } from '../linux/fs/file-lock.ts';
 import { FRAMES_FILE } from '../linux/packet/frame-file.ts';
 import { writeFileWithPathInError } from '../linux/fs/full-disk.ts';
 import { serializeEngineFile } from '../events/engine-file.ts';
+import { INPUT_DIRECTORY } from '../events/engine-input.ts';
 import { JEPSEN_DIRECTORY } from '../report/jepsen-files.ts';
 import { LOG_TIMES_FILE } from '../events/log-times.ts';
 import { KEEP_LAB_FILE } from '../events/engine-message.ts';
@@ -90,6 +91,7 @@ const RUN_FILES = [
   ...RUN_REPORT_FILES,
   ...RECORD_FILES,
   'events.ndjson.gz.new',
+  INPUT_DIRECTORY,
   FRAMES_REPLAY_DIRECTORY,
   TRIALS_DIRECTORY,
   'frames.pcapng',

@@ -7,6 +7,7 @@ import { checkFaultRequirements } from './check-faults.ts';
 import { checkObserverDriver } from './check-observers.ts';
 import { prepareDocker } from './docker/docker-setup.ts';
 import type { PlacementRequest } from './driver.ts';
+import { areCheckpointsOn, type SharedPast } from './engine/engine-input.ts';
 import { runEngineInSandbox } from './engine/run-engine.ts';
 import { fillRunDirectory } from './fill-run-directory.ts';
 import { requestKeepLab } from './held-lab/run-holds.ts';
@@ -21,10 +22,8 @@ import { requestFrameCapture, acquireRunDirectory, formatDirectoryTimestamp } fr
 import { readMachineCapacity, type MachineCapacity } from './machine-capacity.ts';
 
 /** A request to run a plan, or to repeat an earlier run. */
-export interface RunRequest extends Pick<
-  RunFile,
-  'plan' | 'scenarioText' | 'labText' | 'noFaults' | 'pauseAt' | 'holdAtNs'
-> {
+export interface RunRequest
+  extends SharedPast, Pick<RunFile, 'plan' | 'scenarioText' | 'labText' | 'noFaults' | 'pauseAt' | 'holdAtNs'> {
   /** For example, `flaky-wan-3`. The run's ID is the start time followed by this name. */
   readonly name: string;
   /** The requested driver, kernel, clock and Docker daemon. */
@@ -35,10 +34,6 @@ export interface RunRequest extends Pick<
   readonly home?: ClientContext | undefined;
   /** For a replay, the stored run that is repeated. Its images are used if they are still installed. */
   readonly repeats?: RunFile;
-  /** True for a run of `chaos why` or `chaos hunt`. A lab host does not keep such runs. */
-  readonly isTrial?: boolean;
-  /** Whether the run must not start from a checkpoint, because it confirms another run. */
-  readonly startsFromBoot?: boolean;
   /** Whether to capture every packet (`--frames`). */
   readonly keepsFrames?: boolean;
   /** Skips the report files, for a caller that is going to discard the run directory. */
@@ -120,7 +115,9 @@ export async function executeRun(
   const hostLog = new HostLog(directory, Date.now);
   hostLog.add({ type: 'started', argv: run.command, pid: process.pid });
   const checkLeftovers = await startLeftoverCheck(preparedRun, hostLog);
-  const engineResult = await runEngineInSandbox(preparedRun, caller, progress, hostLog);
+  // A replay shows whether a run repeats, so it makes all of it again.
+  const isReplay = request.repeats !== undefined && request.isTrial !== true;
+  const engineResult = await runEngineInSandbox(preparedRun, caller, progress, hostLog, isReplay ? undefined : request);
   await checkLeftovers(engineResult.processTracker);
   hostLog.end(engineResult.eventsChecksum);
   const evaluated = evaluateRunDirectory(directory, { host: hostLog.readText(), isFinished: true });
@@ -138,6 +135,8 @@ export async function executeRun(
 export async function resolveRunSetup(request: RunRequest, caller: Caller): Promise<RunSetup> {
   const { plan, scenarioText, labText, noFaults, pauseAt, holdAtNs, repeats, home: client } = request;
   const { environment } = caller;
+  // Rejects an invalid value before the run directory exists.
+  areCheckpointsOn(environment);
   const placement = await choosePlacement(plan, request.place, noFaults, environment);
   checkFaultRequirements(plan, placement);
   checkObserverDriver(plan, placement.driver);

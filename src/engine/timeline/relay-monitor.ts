@@ -26,12 +26,12 @@ const INSPECTION_PERIOD_MS = 5000;
  * tunnel, MPLS or NAT has changed. So this class reads the kernel state of the nodes on no side while the fault is active.
  */
 export class RelayMonitor {
-  readonly #steps: Map<string, Pick<PlannedStep, 'id' | 'faults'>>;
+  readonly #steps = new Map<string, Pick<PlannedStep, 'id' | 'faults'>>();
   readonly #watches = new Map<string, PartitionWatch>();
   #lab: StartedLab | undefined;
 
-  constructor(steps: readonly PlannedStep[]) {
-    this.#steps = new Map(steps.map((step) => [step.id, step]));
+  add(steps: readonly PlannedStep[]): void {
+    for (const step of steps) this.#steps.set(step.id, step);
   }
 
   onReady(lab: StartedLab): void {

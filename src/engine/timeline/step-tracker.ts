@@ -27,7 +27,7 @@ interface WatchedConditions {
  * delay. If the condition becomes false before then, the step is rescheduled. Times are in ns since ready.
  */
 export class StepTracker {
-  readonly #steps: readonly PlannedStep[];
+  #steps: readonly PlannedStep[] = [];
   readonly #board: SignalBoard;
   readonly #startTriggers = new Map<string, WatchedConditions>();
   readonly #endTriggers = new Map<string, WatchedConditions>();
@@ -40,10 +40,15 @@ export class StepTracker {
   /** When the faults of steps with `keep` are cleared. It is set at the end of the run. */
   releaseNs: number | undefined;
 
-  constructor(steps: readonly PlannedStep[], board: SignalBoard, plan: Pick<Plan, 'seed' | 'topology' | 'groups'>) {
-    this.#steps = steps;
+  constructor(board: SignalBoard, plan: Pick<Plan, 'seed' | 'topology'>) {
     this.#board = board;
-    this.targets = new TargetResolver(steps, plan, board);
+    this.targets = new TargetResolver(plan, board);
+  }
+
+  /** Adds the next steps of the plan. Their triggers must not be armed yet. */
+  add(steps: readonly PlannedStep[], groups?: Plan['groups']): void {
+    this.#steps = [...this.#steps, ...steps];
+    this.targets.add(steps, groups);
     for (const { id, starts, ends, guard } of steps) {
       if (guard) this.#guards.set(id, { ...watchConditions(guard.conditions, guard.holdNs), guard });
       if (starts?.type === 'when') {
@@ -57,7 +62,7 @@ export class StepTracker {
 
   /** Whether any step's time or target depends on a signal. */
   get dependsOnSignals(): boolean {
-    return this.#allWatches().length > 0 || this.targets.dependsOnSignals;
+    return this.#startTriggers.size + this.#endTriggers.size + this.#guards.size > 0 || this.targets.dependsOnSignals;
   }
 
   /** Reads the signal values that apply from `atNs` on. Returns whether a trigger or a target has changed. */

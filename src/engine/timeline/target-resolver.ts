@@ -3,13 +3,14 @@ import { findFaultConflict } from '../../desired-state/conflicts.ts';
 import type { PlannedFault } from '../../fault/planned-fault.ts';
 import { createRandomStream } from '../../fault/random.ts';
 import { faultKinds } from '../../fault/registry.ts';
-import { getLiveSelectors, type LiveSelector, type SelectedKey } from '../../fault/target-selector.ts';
+import type { LiveSelector, SelectedKey } from '../../fault/target-selector.ts';
 import { parseFaultName } from '../../fault/fault-name.ts';
 import type { Plan, PlannedStep } from '../../plan/plan.ts';
 import { getStepEffects } from '../../plan/steps/fault-conflicts.ts';
 import { findTargetName } from '../../plan/target/parse-selectors.ts';
 import { getHitNodes, getNodeOfPort, getTargetLab, tryResolveSelectedFault } from '../../plan/target/resolve-roles.ts';
 import type { TargetLab } from '../../plan/target/resolve-roles.ts';
+import { getStepSelectors } from '../../plan/target/step-selectors.ts';
 import { drawAtRandom, selectNames } from '../../plan/target/select-names.ts';
 import type { SelectorMatches, TargetSelection } from '../../plan/target/select-names.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';
@@ -37,13 +38,14 @@ interface FaultResolution {
  * until it starts, and then stay. If one fault of a step has no target, none of its faults is injected.
  */
 export class TargetResolver {
-  readonly #plan: Pick<Plan, 'seed' | 'topology' | 'groups'>;
+  readonly #plan: Pick<Plan, 'seed' | 'topology'>;
+  #groups: Plan['groups'] | undefined;
   readonly #board: SignalBoard;
   /** The steps that have such targets. */
-  readonly #steps: ReadonlyMap<string, PlannedStep>;
+  readonly #steps = new Map<string, PlannedStep>();
   /** One function for each distinct signal or condition that selects a target. */
   readonly #readers = new Map<string, () => unknown>();
-  readonly #hasRoles: boolean;
+  #hasRoles = false;
   readonly #latest = new Map<string, StepTargets>();
   readonly #final = new Map<string, StepTargets>();
   /** The last resolution of each fault. Resolving a partition is too slow to repeat at every change of a signal. */
@@ -53,15 +55,20 @@ export class TargetResolver {
   #lastValues = '';
   #cachedLab: TargetLab | undefined;
 
-  constructor(steps: readonly PlannedStep[], plan: Pick<Plan, 'seed' | 'topology' | 'groups'>, board: SignalBoard) {
+  constructor(plan: Pick<Plan, 'seed' | 'topology'>, board: SignalBoard) {
     this.#plan = plan;
     this.#board = board;
-    const liveSteps = steps.filter((step) => getSelectors(step).length > 0 || step.faults.some(({ live }) => live));
-    this.#steps = new Map(liveSteps.map((step) => [step.id, step]));
-    this.#hasRoles = liveSteps.some(({ faults }) => faults.some(({ roles }) => roles !== undefined));
+  }
+
+  /** @param groups required if a step has selectors */
+  add(steps: readonly PlannedStep[], groups: Plan['groups'] | undefined): void {
+    this.#groups ??= groups;
+    const liveSteps = steps.filter((step) => getStepSelectors(step).length > 0 || step.faults.some(({ live }) => live));
+    this.#hasRoles ||= liveSteps.some(({ faults }) => faults.some(({ roles }) => roles !== undefined));
     for (const step of liveSteps) {
+      this.#steps.set(step.id, step);
       for (const { live } of step.faults) if (live) this.#readers.set(live.signal, () => this.#readSignal(live));
-      for (const selector of getSelectors(step)) {
+      for (const selector of getStepSelectors(step)) {
         if (selector.type !== 'hit-by') this.#readers.set(selector.text, () => this.#read(selector, new Map()));
       }
     }
@@ -84,7 +91,7 @@ export class TargetResolver {
     const step = this.#steps.get(id);
     if (step === undefined) return;
     this.#recent.set(id, { startNs, names: this.#readAll(step).flatMap(({ keys }) => keys) });
-    for (const selector of getSelectors(step)) {
+    for (const selector of getStepSelectors(step)) {
       const targets = selector.type === 'hit-by' && !this.#final.has(selector.step) && this.#latest.get(selector.step);
       if (targets) this.#final.set(selector.step, targets);
     }
@@ -95,7 +102,7 @@ export class TargetResolver {
     const step = this.#steps.get(id);
     return (
       step !== undefined &&
-      (step.faults.some(({ live }) => live) || getSelectors(step).some(({ type }) => type !== 'hit-by'))
+      (step.faults.some(({ live }) => live) || getStepSelectors(step).some(({ type }) => type !== 'hit-by'))
     );
   }
 
@@ -127,7 +134,7 @@ export class TargetResolver {
       const paths = live.expression ? getSignalPaths(live.expression) : [live.signal];
       return toReading(live.signal, paths, Object.hasOwn(live.choices, value) ? [value] : []);
     });
-    const selectors = getSelectors(step).flatMap((selector) => {
+    const selectors = getStepSelectors(step).flatMap((selector) => {
       if (selector.type === 'hit-by') return [];
       const matches = this.#read(selector, new Map());
       const paths = getSignalPaths(selector.type === 'signal' ? selector.expression : selector.call);
@@ -162,7 +169,7 @@ export class TargetResolver {
   }
 
   get #lab(): TargetLab {
-    return (this.#cachedLab ??= getTargetLab(this.#plan));
+    return (this.#cachedLab ??= getTargetLab({ topology: this.#plan.topology, groups: this.#groups ?? {} }));
   }
 
   #resolveStep(step: PlannedStep, earlier: ReadonlyMap<string, PlacedStep>): StepTargets {
@@ -256,10 +263,6 @@ export class TargetResolver {
   #readSignal({ signal, expression }: NonNullable<PlannedFault['live']>): SignalValue {
     return expression === undefined ? this.#board.get(signal) : evaluate(expression, (path) => this.#board.get(path));
   }
-}
-
-function getSelectors({ faults, act }: PlannedStep): readonly LiveSelector[] {
-  return [...faults.flatMap(({ roles }) => roles?.keys ?? []), ...(act?.as ? [act.as] : [])].flatMap(getLiveSelectors);
 }
 
 function explainValue(signal: string, value: SignalValue): string {

@@ -21,13 +21,15 @@ import { Agenda } from './agenda.ts';
 import { ActionRunner } from './action-runner.ts';
 import { toPlannedNs, shiftByPause, toActualNs, type TimelinePause } from './pause.ts';
 import type { PlacedStep, TimelinePlacement } from './place-steps.ts';
-import type { EngineFile } from '../../events/engine-file.ts';
+import { getPointTimeNs, type SetupInput, type TimelineEnd, type TimelineInput } from '../../events/engine-input.ts';
+import type { InputReader } from '../input-reader.ts';
 import type { SignalBoard } from '../signal-board.ts';
 import { TimelineRecorder } from './timeline-recorder.ts';
 import { NS_PER_US } from '../../scenario/units.ts';
 
 export interface TimelinePlayerContext {
-  readonly file: EngineFile;
+  readonly file: SetupInput;
+  readonly input: InputReader;
   readonly linkNamespace: LinkNamespace;
   readonly log: EventLog;
   readonly board: SignalBoard;
@@ -55,11 +57,16 @@ const POLL_LEAD_NS = 50e6;
  * `originNs`, which are absolute lab times.
  */
 export class TimelinePlayer {
+  /** The signals whose changes the terminal shows. */
+  readonly liveSignals = new Set<string>();
   readonly #context: TimelinePlayerContext;
-  readonly #steps: readonly PlannedStep[];
+  /** The steps that have been read so far. */
+  #steps: readonly PlannedStep[] = [];
+  /** Set when all steps have been read. */
+  #end: TimelineEnd | undefined;
   readonly #tracker: StepTracker;
   readonly #reactionMonitor = new ReactionMonitor();
-  readonly #relayMonitor: RelayMonitor;
+  readonly #relayMonitor = new RelayMonitor();
   readonly #recorder: TimelineRecorder;
   readonly #nodeChangeRunner: NodeChangeRunner;
   readonly #actionRunner: ActionRunner;
@@ -75,14 +82,11 @@ export class TimelinePlayer {
 
   constructor(context: TimelinePlayerContext) {
     this.#context = context;
-    const { plan, noFaults } = context.file;
-    this.#steps = noFaults ? [] : plan.steps;
-    this.#tracker = new StepTracker(this.#steps, context.board, plan);
-    this.#relayMonitor = new RelayMonitor(this.#steps);
+    this.#tracker = new StepTracker(context.board, context.file.plan);
     this.#recorder = new TimelineRecorder(
       context.log,
       this.#tracker,
-      new VerificationCollector(plan, this.#reactionMonitor, this.#relayMonitor),
+      new VerificationCollector(this.#reactionMonitor, this.#relayMonitor),
     );
     this.#nodeChangeRunner = new NodeChangeRunner(context.nodeFaults);
     this.#actionRunner = new ActionRunner({
@@ -106,9 +110,9 @@ export class TimelinePlayer {
       },
       onProgress: () => this.#onChange?.(),
     });
-    if (!this.#tracker.dependsOnSignals) return;
+    this.#add(context.file.timeline);
     context.board.onSettled((labNs) => {
-      if (this.#sender === null) return;
+      if (this.#sender === null || !this.#tracker.dependsOnSignals) return;
       // A probe reports at the instant of one of its packets. A step that this triggers must not share such an instant.
       const seenNs = context.file.clock === 'warp' ? Math.ceil(labNs / NS_PER_US) * NS_PER_US : labNs;
       if (!this.#tracker.updateFromSignals(seenNs - this.#originNs)) return;
@@ -129,9 +133,13 @@ export class TimelinePlayer {
 
   /** Call this when the links exist. Creating the rules for filters and partitions is too slow for a step at t = 0. */
   async prepareLinkFaults(): Promise<void> {
-    const { linkNamespace, file } = this.#context;
-    warmUpDesiredStates(linkNamespace, computeBoundaries(this.#steps, file.plan.seed));
-    await linkNamespace.flush();
+    this.#warmUp(this.#steps);
+    await this.#context.linkNamespace.flush();
+  }
+
+  /** Call this when the lab is ready. */
+  async readFirstSteps(): Promise<void> {
+    if (this.#end === undefined) await this.#readStage();
   }
 
   /** Starts the timeline, with `originNs` as t = 0. */
@@ -141,7 +149,7 @@ export class TimelinePlayer {
     this.#recorder.originNs = originNs;
     this.#sender = new BoundarySender(linkNamespace, originNs);
     log.add(originNs, { type: 'phase', phase: 'timeline' });
-    for (const { path } of buildGuardSignals(file.plan.steps)) board.set(path, false, originNs);
+    for (const { path } of buildGuardSignals(file.guardedSteps)) board.set(path, false, originNs);
     this.#tracker.updateFromSignals(0);
   }
 
@@ -154,9 +162,9 @@ export class TimelinePlayer {
    * Resolves when the last step has ended.
    * @param pause called at the time of `--pause-at`; resolves when the run may continue
    */
-  async play(lab: StartedLab, signal: AbortSignal, pause: () => Promise<void>): Promise<void> {
-    const { pauseAt, plan } = this.#context.file;
-    const pauseNs = pauseAt === null ? undefined : getPauseTimeNs(plan.steps, pauseAt);
+  async play(lab: StartedLab, signal: AbortSignal, pause: () => Promise<void>): Promise<TimelineEnd> {
+    const { pauseAt } = this.#context.file;
+    const pauseNs = pauseAt === null ? undefined : getPauseTimeNs(this.#plannedSteps, pauseAt);
     if (pauseNs !== undefined) this.#pause = { fromNs: pauseNs, durationNs: null };
     this.#reactionMonitor.onReady(lab, () => this.#context.linkNamespace.now());
     this.#relayMonitor.onReady(lab);
@@ -168,12 +176,14 @@ export class TimelinePlayer {
     for (const each of [nodeFailure, actionsDone]) each.catch(() => undefined);
     this.#refresh();
     if (pauseNs !== undefined) await this.#pauseAt(pauseNs, pause, signal);
-    await Promise.race([this.#waitUntilAllApplied(signal), actionsDone, nodeFailure]);
+    const allApplied = this.#readOtherSteps(signal).then(() => this.#waitUntilAllApplied(signal));
+    await Promise.race([allApplied, actionsDone, nodeFailure]);
     this.#actionRunner.finish();
     this.#pollAgenda.plan([]);
     this.#pollAgenda.finish();
     await Promise.race([Promise.all([actionsDone, this.#nodeChangeRunner.waitForPending()]), nodeFailure]);
     await this.sleepUntil(this.#lastEndNs(), signal);
+    return this.#end!;
   }
 
   /** Clears the faults of steps with `keep`, which also verifies them. Call this after the last observation. */
@@ -198,7 +208,7 @@ export class TimelinePlayer {
 
   onReport(report: LinkNamespaceReport): void {
     this.#reactionMonitor.onReport(report);
-    if (report.type === 'verification') this.#recorder.verificationCollector.add(report);
+    if (report.type === 'verification') this.#recorder.verificationCollector.onReport(report);
     if (report.type === 'storm-aborted') this.#recorder.logStormAborted(report);
     if (report.type !== 'boundary') return;
     const applied = this.#sender?.markApplied(report);
@@ -255,16 +265,53 @@ export class TimelinePlayer {
   }
 
   /** Waits until all check windows and deadlines have passed, which may be after the lab has recovered. */
-  async waitForCheckWindows(signal: AbortSignal): Promise<void> {
-    const untilNs = getObservationEndNs(this.#context.file.plan, (edge) => this.#boundaryNs(edge));
+  async waitForCheckWindows(end: TimelineEnd, signal: AbortSignal): Promise<void> {
+    const untilNs = getObservationEndNs(end, (edge) => this.#boundaryNs(edge));
     await this.sleepUntil(untilNs, signal);
+  }
+
+  get #plannedSteps(): readonly PlannedStep[] {
+    return [...this.#steps, ...(this.#end?.omittedSteps ?? [])];
+  }
+
+  async #readOtherSteps(signal: AbortSignal): Promise<void> {
+    while (this.#end === undefined) {
+      await this.sleepUntil(getPointTimeNs(this.#context.input.nextPoint), signal);
+      if (!(await this.#readStage())) continue;
+      this.#tracker.updateFromSignals(this.#nowNs());
+      this.#refresh();
+    }
+  }
+
+  /** Returns false if the stage is empty. With the warp clock, preparing its steps takes no lab time. */
+  async #readStage(): Promise<boolean> {
+    const stage = this.#context.input.readTimeline();
+    if (stage === undefined) return false;
+    await this.#context.nodeFaults.prepare(stage.steps);
+    this.#add(stage);
+    this.#warmUp(stage.steps);
+    return true;
+  }
+
+  #add({ steps, groups, liveSignals = [], end }: TimelineInput): void {
+    this.#steps = [...this.#steps, ...steps];
+    this.#end = end;
+    this.#tracker.add(steps, groups);
+    this.#relayMonitor.add(steps);
+    this.#recorder.verificationCollector.add(steps);
+    for (const path of liveSignals) this.liveSignals.add(path);
+  }
+
+  #warmUp(steps: readonly PlannedStep[]): void {
+    const { linkNamespace, file } = this.#context;
+    warmUpDesiredStates(linkNamespace, computeBoundaries(steps, file.plan.seed));
   }
 
   #boundaryNs({ of: stepId, edge, offsetNs }: WindowBoundary): number | undefined {
     if (stepId === 'ready' || (stepId === 'run' && edge === 'start')) return offsetNs;
     if (stepId === 'recovery' && edge === 'start') return (this.#recoveryFromNs ?? 0) + offsetNs;
     if (stepId === LAST_FAULT) {
-      return findLastFaultNs(this.#context.file.plan.steps, ({ id }) => this.#boundaryNs({ of: id, edge, offsetNs }));
+      return findLastFaultNs(this.#plannedSteps, ({ id }) => this.#boundaryNs({ of: id, edge, offsetNs }));
     }
     const step = this.#getPlacedStep(stepId);
     return step && toActualNs(step[`${edge}Ns` as const], this.#pause) + offsetNs;
@@ -277,8 +324,7 @@ export class TimelinePlayer {
   #getPlacedStep(id: string): PlacedStep | undefined {
     const placed = this.#placement.get(id);
     if (placed !== undefined) return placed.type === 'placed' ? placed.step : undefined;
-    const { noFaults, plan } = this.#context.file;
-    return plan.steps.find((step) => noFaults && step.id === id && step.starts === undefined);
+    return this.#end?.omittedSteps.find((step) => step.id === id && step.starts === undefined);
   }
 
   /** Returns true if a step has started with targets that a later change of a signal has already replaced. */
@@ -289,7 +335,7 @@ export class TimelinePlayer {
   }
 
   #lastEndNs(): number {
-    const ends = this.#context.file.plan.steps.map(({ id }) => this.#getPlacedStep(id)?.endNs ?? 0);
+    const ends = this.#plannedSteps.map(({ id }) => this.#getPlacedStep(id)?.endNs ?? 0);
     return toActualNs(Math.max(0, maxOf(ends)), this.#pause);
   }
 

@@ -2,7 +2,7 @@ import { omitUndefined } from '../../collections/omit-undefined.ts';
 import type { FaultSpan } from '../../fault/fault.ts';
 import { faultKinds } from '../../fault/registry.ts';
 import { formatFaultName, parseFaultName } from '../../fault/fault-name.ts';
-import type { Plan } from '../../plan/plan.ts';
+import type { PlannedStep } from '../../plan/plan.ts';
 import { computeMeasuredEffect } from '../../desired-state/measured-effect.ts';
 import type { ExpectedEffect } from '../../desired-state/desired-effect.ts';
 import type { VerificationReport } from '../../wire/link-namespace.ts';
@@ -21,9 +21,12 @@ export class VerificationCollector {
   readonly #reactions: ReactionMonitor;
   readonly #relays: RelayMonitor;
 
-  constructor({ steps }: Pick<Plan, 'steps'>, reactions: ReactionMonitor, relays: RelayMonitor) {
+  constructor(reactions: ReactionMonitor, relays: RelayMonitor) {
     this.#relays = relays;
     this.#reactions = reactions;
+  }
+
+  add(steps: readonly PlannedStep[]): void {
     for (const step of steps) {
       for (const [index, fault] of step.faults.entries()) {
         const effects = faultKinds[fault.kind]?.getExpectedEffects?.(fault.params) ?? [];
@@ -33,7 +36,7 @@ export class VerificationCollector {
   }
 
   /** Stores a report. Counters are cumulative within a step, so it replaces earlier reports. */
-  add(report: VerificationReport): void {
+  onReport(report: VerificationReport): void {
     (report.isAtStepEnd ? this.#reportsAtStepEnd : this.#reports).set(getReportKey(report), report);
   }
 

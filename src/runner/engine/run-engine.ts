@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isExternalSignal } from '../../check/unlogged-end.ts';
+import { getPointTimeNs, POINT } from '../../events/engine-input.ts';
 import { isDiskFull } from '../../linux/fs/full-disk.ts';
 import type { Sandbox } from '../../kernel/sandbox.ts';
 import type { Caller, RunProgress } from '../caller.ts';
@@ -9,6 +10,7 @@ import type { HostLog } from '../host-log.ts';
 import { estimateLabSize } from '../lab-size.ts';
 import { SandboxProcessTracker, readProcessBaseline } from '../machine/host-state.ts';
 import { OWNER_ONLY_MODE } from '../run-directory.ts';
+import { writeEngineInput, type SharedPast } from './engine-input.ts';
 import { superviseSandbox, type SandboxEnd } from './supervise-sandbox.ts';
 import { readOomKillCount, detectOutOfMemory } from './out-of-memory.ts';
 import { startEngine } from './start-engine.ts';
@@ -28,23 +30,30 @@ export interface EngineRunResult {
   readonly internalErrorLog: string | null;
 }
 
-/** Runs the engine, which starts the lab and executes the timeline. Waits until it ends for any reason. */
+/**
+ * Runs the engine, which starts the lab and executes the timeline. Waits until it ends for any reason.
+ * @param past undefined if the run must neither restore nor save a checkpoint
+ */
 export async function runEngineInSandbox(
   preparedRun: PreparedRun,
   { environment, interrupts }: Caller,
   progress: RunProgress,
   hostLog: HostLog,
+  past: SharedPast | undefined,
 ): Promise<EngineRunResult> {
   const { directory, run } = preparedRun;
   const { kernel, clock, plan } = run;
   const processBaseline = readProcessBaseline(kernel);
   const oomKillsBefore = readOomKillCount();
   const stallAfterMs = STALL_TIMEOUT_MS + STALL_TIMEOUT_PER_NODE_MS * plan.topology.nodes.length;
-  const program = { module: 'engine/engine-main.js', stallAfterMs };
+  using input = writeEngineInput(preparedRun, past, environment);
+  const program = { module: 'engine/engine-main.js', stallAfterMs, checkpoints: input.checkpoints };
   await using engine = await startEngine(preparedRun, program, environment);
   const { sandbox, hasWatchdog } = engine;
   const processTracker = new SandboxProcessTracker(sandbox.pid, processBaseline);
-  hostLog.add({ type: 'engine-started', kernel, clock });
+  const point = sandbox.restoredPoint;
+  const checkpoint = point === undefined ? undefined : point === POINT.loaded ? 'engine' : getPointTimeNs(point);
+  hostLog.add({ type: 'engine-started', kernel, clock, ...(checkpoint !== undefined && { checkpoint }) });
   const sandboxEnd = await superviseSandbox({
     directory,
     run,

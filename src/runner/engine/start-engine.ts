@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { exists } from '../../linux/fs/read-or-default.ts';
 import { FRAMES_FILE } from '../../linux/packet/frame-file.ts';
-import type { Sandbox } from '../../kernel/sandbox.ts';
+import type { CheckpointOptions, Sandbox } from '../../kernel/sandbox.ts';
 import { startSandbox } from '../../kernel/start-sandbox.ts';
 import type { Environment } from '../../linux/process/environment.ts';
 import type { JournalReplayResult } from '../../undo/replay-journal.ts';
@@ -25,6 +25,7 @@ export interface EngineProgram {
   /** The path of the entry module, relative to dist/. */
   readonly module: string;
   readonly stallAfterMs: number;
+  readonly checkpoints?: CheckpointOptions;
 }
 
 /**

@@ -14,7 +14,7 @@ function createEnvironment(): ReturnType<typeof getFaultEnvironment> {
   const steps = [
     { faults: [{ ...fault('clock-skew', { service: 'bgpd', ahead: 1 }), live }] },
   ] as unknown as readonly PlannedStep[];
-  return getFaultEnvironment({ plan: { steps } as unknown as Plan });
+  return getFaultEnvironment(steps as unknown as Plan['steps']);
 }
 
 describe('getFaultEnvironment', () => {

@@ -60,10 +60,16 @@ function startStep(tracker: StepTracker, id: string, nowS: number): boolean {
   return tracker.markStarted(placed.step);
 }
 
+function createTracker(steps, board, plan): StepTracker {
+  const tracker = new StepTracker(board, plan);
+  tracker.add(steps, plan.groups);
+  return tracker;
+}
+
 describe('StepTracker', () => {
   it('ends a step when its guard has held long enough, but not if the hold is interrupted', () => {
     const signals = createBoard();
-    const tracker = new StepTracker([guardedStep('heal'), step('b', 8, 9)], signals, plan);
+    const tracker = createTracker([guardedStep('heal'), step('b', 8, 9)], signals, plan);
     startStep(tracker, 'a', 1);
     setSignal(signals, tracker, 2, 3);
     assert.deepEqual(formatPlacement(tracker, 3), ['a 1..5', 'b 8..9']);
@@ -77,7 +83,7 @@ describe('StepTracker', () => {
 
   it('holds back steps while a guard may stop the timeline, and releases them if it does not', () => {
     const signals = createBoard();
-    const tracker = new StepTracker([guardedStep('stop'), step('b', 4, 7), step('c', 6, 7)], signals, plan);
+    const tracker = createTracker([guardedStep('stop'), step('b', 4, 7), step('c', 6, 7)], signals, plan);
     startStep(tracker, 'a', 1);
     setSignal(signals, tracker, 2, 3);
     assert.deepEqual(formatPlacement(tracker, 3), ['a 1..5', 'b 4..5', 'c waiting']);
@@ -92,7 +98,7 @@ describe('StepTracker', () => {
 
   it('waits without polling until a due guard is reported', () => {
     const signals = createBoard();
-    const tracker = new StepTracker([guardedStep('stop'), step('b', 6, 7)], signals, plan);
+    const tracker = createTracker([guardedStep('stop'), step('b', 6, 7)], signals, plan);
     startStep(tracker, 'a', 1);
     setSignal(signals, tracker, 2, 3);
     // The guard is due, but the link namespace has not reported the boundary yet.
@@ -104,7 +110,7 @@ describe('StepTracker', () => {
     const signals = createBoard();
     const a = guardedStep('stop');
     const guard = { ...(a.guard ?? assert.fail()), holdNs: 0 };
-    const tracker = new StepTracker([{ ...a, guard }, step('b', 6, 7)], signals, plan);
+    const tracker = createTracker([{ ...a, guard }, step('b', 6, 7)], signals, plan);
     setSignal(signals, tracker, 2, 0);
     assert.deepEqual(formatPlacement(tracker, 0), ['a 1..1.000001', 'b waiting']);
     startStep(tracker, 'a', 1);
@@ -115,7 +121,7 @@ describe('StepTracker', () => {
 
   it('truncates running steps and skips later ones after a stop', () => {
     const signals = createBoard();
-    const tracker = new StepTracker([guardedStep('stop'), step('b', 4, 20), step('c', 8, 9)], signals, plan);
+    const tracker = createTracker([guardedStep('stop'), step('b', 4, 20), step('c', 8, 9)], signals, plan);
     startStep(tracker, 'a', 1);
     startStep(tracker, 'b', 4);
     setSignal(signals, tracker, 2, 5);
@@ -129,7 +135,7 @@ describe('StepTracker', () => {
     const target = (link: string) => ({ directions: [{ link, direction: 'a>b' as const }], endpoints: [] });
     const live = { key: 'end', signal: 'x.name', choices: { r1: target('l1'), r2: target('l2') } };
     const fault = { kind: 'black-hole', params: {}, target: { directions: [], endpoints: [] }, live };
-    const tracker = new StepTracker([step('a', 5, 9, { faults: [fault] })], signals, plan);
+    const tracker = createTracker([step('a', 5, 9, { faults: [fault] })], signals, plan);
     const targetLinkAt = (nowS: number): string | undefined => {
       const placed = tracker.place(nowS * S).get('a');
       assert.ok(placed?.type === 'placed');
@@ -155,7 +161,7 @@ describe('StepTracker', () => {
       target: { directions: [], endpoints: [] },
       live,
     };
-    const tracker = new StepTracker([step('a', 5, 9, { faults: [fault] })], signals, plan);
+    const tracker = createTracker([step('a', 5, 9, { faults: [fault] })], signals, plan);
     setSignal(signals, tracker, 'none', 1);
     assert.equal(startStep(tracker, 'a', 5), false);
     assert.deepEqual(formatPlacement(tracker, 5), ['a skipped']);

@@ -23,7 +23,8 @@ export function withSignals(signals) {
 export function startSteps(plan, specs, getValues) {
   const board = new SignalBoard({ add: () => undefined }, specs);
   const { steps, ...rest } = JSON.parse(JSON.stringify(plan));
-  const tracker = new StepTracker(steps, board, rest);
+  const tracker = new StepTracker(board, rest);
+  tracker.add(steps, rest.groups);
   const started = {};
   for (const { id, startNs } of steps) {
     for (const [path, value] of Object.entries(getValues(id))) board.set(path, value, startNs);
