@@ -13,6 +13,8 @@ export interface ScenarioDraft extends YamlSection {
   readonly variant?: string | undefined;
   /** Whether the run must not start from a checkpoint, because it confirms a result. It is not part of the file. */
   readonly startsFromBoot?: boolean | undefined;
+  /** Whether the run overtakes the waiting runs. It is not part of the file. */
+  readonly isUrgent?: boolean | undefined;
 }
 
 export interface ReviewRun {

@@ -17,19 +17,25 @@ import {
   type TrafficPlan,
 } from './lab/traffic-indicators.ts';
 import { listUnreachedEndpoints } from './lab/unreached-endpoints.ts';
+import { listFailingSamples } from './report/build-audit.ts';
 import { requireFullKernel } from './require-full-kernel.ts';
 import type { ReviewRunner } from './review-runner.ts';
+import { findDisagreement, type BootCheck } from './sampling/boot-check.ts';
 import {
+  FIRST_FOLLOW_UP,
+  findMainDifference,
+  findWorstSample,
   getMaxPValue,
   judgeCase,
   planRounds,
   type CaseJudgement,
-  type JudgeSettings,
+  type ConfirmedByPrediction,
   type OldValues,
 } from './sampling/judge.ts';
 import { LabExperiment, STEADY_MS } from './sampling/lab-experiment.ts';
+import { testPredictions } from './sampling/prediction-test.ts';
 import type { CaseSample, ReviewCase } from './sampling/sample.ts';
-import { getRoundSeed, Sampler, type FailureCase } from './sampling/sampler.ts';
+import { getRoundSeed, Sampler } from './sampling/sampler.ts';
 import { draftUserScenario, readUserRun, type UserScenario } from './sampling/user-scenario.ts';
 import { listSides, mapSides, mapSidesAsync, type PerSide, type Side } from './sides.ts';
 
@@ -58,10 +64,17 @@ export interface ScheduledCase {
   readonly reviewCase: ReviewCase;
   readonly failure?: LabFailure;
   readonly scenario?: UserScenario;
-  readonly takeSample?: (side: Side, round: number) => Promise<void>;
   rounds: number;
   plannedRounds: number;
+  predicted?: ConfirmedByPrediction | undefined;
+  bootCheck?: BootCheck;
 }
+
+/** Is told about a case as soon as a run from boot has confirmed its difference. */
+export type DifferenceListener = (scheduled: ScheduledCase, judgement: CaseJudgement, timing: ReviewTiming) => void;
+
+/** The highest finite value of the old side, by the kinds of failure and the key of the value. */
+type References = ReadonlyMap<string, ReadonlyMap<string, number>>;
 
 /** If no flow always crosses a link, the flows that may cross it get this many chances in total. */
 const CHANCES_PER_LINK = 6;
@@ -83,20 +96,25 @@ export class Review {
   /** The endpoints whose traffic does not work in any of the labs, even without failures. */
   unreached: readonly string[] = [];
   readonly #runner: ReviewRunner;
+  readonly #onDifference: DifferenceListener | undefined;
   #sampler: Sampler | undefined;
   #experiments: PerSide<LabExperiment> = {};
 
-  constructor(topologies: PerSide<Topology>, settings: ReviewSettings, runner: ReviewRunner) {
+  constructor(
+    topologies: PerSide<Topology>,
+    settings: ReviewSettings,
+    runner: ReviewRunner,
+    onDifference?: DifferenceListener,
+  ) {
     this.topologies = topologies;
     this.settings = settings;
     this.#runner = runner;
+    this.#onDifference = onDifference;
   }
 
   /** The samples so far, and the samples that are planned so far. */
   get progress(): { readonly done: number; readonly planned: number } {
-    const countSides = ({ failure }: ScheduledCase): number =>
-      listSides(this.topologies).filter(([side]) => failure === undefined || existsOn(failure, side)).length;
-    const planned = sumBy(this.cases, (each) => each.plannedRounds * countSides(each));
+    const planned = sumBy(this.cases, ({ plannedRounds, reviewCase }) => plannedRounds * reviewCase.sides.length);
     return { done: this.#sampler?.sampleCount ?? 0, planned };
   }
 
@@ -105,44 +123,127 @@ export class Review {
     const setup = await this.#survey();
     if (setup === undefined) return;
     await this.#runner.resume?.();
-    const sampler = new Sampler({ runner: this.#runner, timing: setup.timing, ...this.settings });
     this.setup = setup;
-    this.#sampler = sampler;
+    this.#sampler = new Sampler(this.#runner, setup.timing, this.settings.seeds);
     const indicators = mapSides(setup.surveys, (survey, side) => {
       const flows = listTrafficIndicators(side, setup);
       return [...flows, ...listServiceIndicators(survey, side, setup.traffic, flows)];
     });
-    const steady = this.#addSteadyCase(setup, sampler, indicators);
-    await this.#runPlannedRounds(sampler);
+    const steady = this.#addSteadyCase(setup, indicators);
+    await this.#takePlannedRounds();
     this.#addFailureCases(setup, indicators, steady);
-    for (const scenario of this.settings.scenarios) this.#addScenarioCase(scenario, sampler);
-    do {
-      await this.#runPlannedRounds(sampler);
-      if (this.topologies.old === undefined) return;
-      const settings = this.#getJudgeSettings();
-      for (const [each, judgement] of this.judge()) each.plannedRounds = planRounds(judgement, each.rounds, settings);
-    } while (this.cases.some(({ rounds, plannedRounds }) => plannedRounds > rounds));
+    for (const scenario of this.settings.scenarios) this.#addScenarioCase(scenario);
+    if (this.topologies.old === undefined) {
+      await this.#takePlannedRounds();
+      await Promise.all(
+        listFailingSamples(this, setup).map(([each, twin]) => this.#checkFromBoot(each, twin, 'worse')),
+      );
+    } else {
+      await this.#screen();
+      await this.#followSuspects();
+    }
   }
 
   /** Compares the sides in every case, with the samples so far. */
   judge(): ReadonlyMap<ScheduledCase, CaseJudgement> {
-    const settings = this.#getJudgeSettings();
-    const references = this.#findReferences();
-    return new Map(
-      this.cases.map((each) => {
-        const { failure, reviewCase } = each;
-        if (failure === undefined || existsOn(failure, 'old')) return [each, judgeCase(reviewCase.samples, settings)];
-        // The failure of a new element is compared with the worst failure of the same kind that the old lab survived.
-        const getOldValues: OldValues = (of) => {
-          if (of.phase !== 'run' && (of.phase !== 'failure' || of.indicator?.type !== 'traffic')) return undefined;
-          const worst = references.get(getKinds(failure))?.get(of.key) ?? 0;
-          const reference = of.type === 'outage' && worst === 0 ? (this.setup?.timing.holdMs ?? 0) : worst;
-          return reviewCase.samples.new.map(() => reference);
-        };
-        const { differences, gaps } = judgeCase(reviewCase.samples, settings, getOldValues);
-        return [each, { differences: differences.filter(({ change }) => change === 'worse'), gaps }];
-      }),
+    const [maxPValue, references] = [this.#getMaxPValue(), this.#findReferences()];
+    return new Map(this.cases.map((each) => [each, this.#judgeCase(each, maxPValue, references)]));
+  }
+
+  /** @param maxPValue the threshold of the exceedance test. With 0, only predictions confirm a difference. */
+  #judgeCase(
+    { failure, reviewCase, predicted }: ScheduledCase,
+    maxPValue: number,
+    references: References | undefined,
+  ): CaseJudgement {
+    const settings = { minSamples: this.settings.moments, tolerance: this.settings.tolerance, maxPValue, predicted };
+    if (failure === undefined || existsOn(failure, 'old')) return judgeCase(reviewCase.samples, settings);
+    // The failure of a new element is compared with the worst failure of the same kind that the old lab survived.
+    const getOldValues: OldValues = (of) => {
+      if (of.phase !== 'run' && (of.phase !== 'failure' || of.indicator?.type !== 'traffic')) return undefined;
+      const worst = references?.get(getKinds(failure))?.get(of.key) ?? 0;
+      const reference = of.type === 'outage' && worst === 0 ? (this.setup?.timing.holdMs ?? 0) : worst;
+      return reviewCase.samples.new.map(() => reference);
+    };
+    const { differences, gaps } = judgeCase(reviewCase.samples, settings, getOldValues);
+    return { differences: differences.filter(({ change }) => change === 'worse'), gaps };
+  }
+
+  /**
+   * Gives each case its first round, and follows a difference up at once. A case waits only for the results of earlier
+   * cases, so the set of runs does not depend on the order in which they end.
+   */
+  async #screen(): Promise<void> {
+    const byRank = [...groupBy(this.cases, (each) => this.#rank(each))].sort(([a], [b]) => a - b);
+    const work: Promise<unknown>[] = [];
+    let missCount = Promise.resolve(0);
+    let references: Promise<References> | undefined;
+    for (const each of byRank.flatMap(([, cases]) => cases)) {
+      if (!each.reviewCase.sides.includes('old')) references ??= missCount.then(() => this.#findReferences());
+      const [earlierMissCount, ownReferences] = [missCount, references];
+      const screened = Promise.all([ownReferences, each.rounds === 0 && this.#takeRound(each, 0)]).then(
+        async ([known]) => {
+          const result = await testPredictions({
+            listDifferences: () => this.#judgeCase(each, 0, known).differences,
+            takeRound: () => this.#takeRound(each, each.rounds, true),
+            tolerance: this.settings.tolerance,
+            earlierMissCount,
+          });
+          each.predicted = result.confirmed;
+          if (result.missCount > 0) each.plannedRounds = Math.max(each.plannedRounds, FIRST_FOLLOW_UP);
+          return { ...result, judgement: this.#judgeCase(each, 0, known) };
+        },
+      );
+      missCount = Promise.all([earlierMissCount, screened]).then(([earlier, own]) => earlier + own.missCount);
+      work.push(screened.then(({ judgement }) => this.#confirmDifference(each, judgement)));
+    }
+    await Promise.all([missCount, ...work]);
+  }
+
+  /** Returns a lower number for a case that is more likely to differ. Failures of new elements need all others first. */
+  #rank({ failure }: ScheduledCase): number {
+    if (failure === undefined) return 0;
+    if (!existsOn(failure, 'old')) return 6;
+    if (failure.parts.length > 1) return 5;
+    const [before, after] = listSides(this.#experiments).map(([, experiment]) =>
+      JSON.stringify(
+        (['always', 'by-chance'] as const).map((how) => experiment.listExposedFlows(failure, how).map(getIndicatorKey)),
+      ),
     );
+    // Only a timer detects a silent failure, so it causes the longest outages.
+    return (before === after ? 3 : 1) + Number(getKinds(failure) !== 'black-hole');
+  }
+
+  /** Takes the planned rounds, and adds more until each difference is confirmed or gone. */
+  async #followSuspects(): Promise<void> {
+    do {
+      await this.#takePlannedRounds();
+      const settings = { minSamples: this.settings.moments, maxPValue: this.#getMaxPValue() };
+      const judged = [...this.judge()];
+      for (const [each, judgement] of judged) each.plannedRounds = planRounds(judgement, each.rounds, settings);
+      await Promise.all(judged.map(([each, judgement]) => this.#confirmDifference(each, judgement)));
+    } while (this.cases.some(({ rounds, plannedRounds }) => plannedRounds > rounds));
+  }
+
+  /** Repeats the worst sample of a confirmed difference from boot, unless that has been done. */
+  async #confirmDifference(scheduled: ScheduledCase, judgement: CaseJudgement): Promise<void> {
+    const main = findMainDifference(judgement);
+    if (main === undefined || scheduled.bootCheck?.change === main.change) return;
+    const twin = findWorstSample(scheduled.reviewCase.samples[main.change === 'better' ? 'old' : 'new'], main.of)!;
+    if (await this.#checkFromBoot(scheduled, twin, main.change))
+      this.#onDifference?.(scheduled, judgement, this.setup!.timing);
+  }
+
+  /** Returns true if the run from boot agrees with its twin. A disagreement is never replaced by a later check. */
+  async #checkFromBoot(scheduled: ScheduledCase, twin: CaseSample, change: BootCheck['change']): Promise<boolean> {
+    const fromBoot = await this.#sampler!.repeatFromBoot(
+      scheduled.reviewCase,
+      change === 'better' ? 'old' : 'new',
+      twin,
+    );
+    const disagreement = scheduled.bootCheck?.disagreement ?? findDisagreement(twin, fromBoot, this.settings.tolerance);
+    scheduled.bootCheck = { change, disagreement };
+    return disagreement === undefined;
   }
 
   async #survey(): Promise<ReviewSetup | undefined> {
@@ -172,7 +273,7 @@ export class Review {
     };
   }
 
-  #addSteadyCase(setup: ReviewSetup, sampler: Sampler, indicators: PerSide<readonly Indicator[]>): ReviewCase {
+  #addSteadyCase(setup: ReviewSetup, indicators: PerSide<readonly Indicator[]>): ReviewCase {
     const { old: oldSurvey, new: newSurvey } = setup.surveys;
     const labs = oldSurvey &&
       newSurvey && {
@@ -186,20 +287,12 @@ export class Review {
     });
     const reviewCase: ReviewCase = {
       id: 'no failure',
+      sides: listSides(experiments).map(([side]) => side),
       samples: { old: [], new: [] },
-      draftScenario: (side, { seed }, limits) => experiments[side]!.draftWithChecks([], seed, limits),
+      draftScenario: (side, origin, limits) => experiments[side]!.draft(undefined, origin, limits),
+      readRun: (side, run) => experiments[side]!.readSteady(run),
     };
-    const takeSample = async (side: Side, round: number): Promise<void> => {
-      const experiment = experiments[side]!;
-      const draft = experiment.draft([], sampler.getSeed(side, round));
-      sampler.add(reviewCase, side, round, await this.#runner.run(side, draft, (run) => experiment.readSteady(run)));
-    };
-    this.cases.push({
-      reviewCase,
-      takeSample,
-      rounds: 0,
-      plannedRounds: Math.max(MIN_STEADY_ROUNDS, this.settings.moments),
-    });
+    this.cases.push({ reviewCase, rounds: 0, plannedRounds: Math.max(MIN_STEADY_ROUNDS, this.settings.moments) });
     return reviewCase;
   }
 
@@ -242,9 +335,10 @@ export class Review {
     for (const failure of listFailures([...match.links, ...match.nodes], this.settings)) {
       const reviewCase: ReviewCase = {
         id: failure.id,
+        sides: steady.sides.filter((side) => existsOn(failure, side)),
         samples: { old: [], new: [] },
-        draftScenario: (side, { seed, momentMs }, limits) =>
-          this.#experiments[side]!.draftWithChecks([{ failure, momentMs }], seed, limits),
+        draftScenario: (side, origin, limits) => this.#experiments[side]!.draft(failure, origin, limits),
+        readRun: (side, run) => this.#experiments[side]!.readFailure(run, failure),
       };
       const plannedRounds = Math.max(this.settings.moments, this.#countRoundsToHit(failure));
       this.cases.push({ reviewCase, failure, rounds: 0, plannedRounds });
@@ -260,50 +354,37 @@ export class Review {
     return flowCount === 0 ? 1 : Math.ceil(CHANCES_PER_LINK / flowCount);
   }
 
-  #addScenarioCase(scenario: UserScenario, sampler: Sampler): void {
+  #addScenarioCase(scenario: UserScenario): void {
     const reviewCase: ReviewCase = {
       id: `scenario ${scenario.label}`,
+      sides: listSides(this.topologies).map(([side]) => side),
       samples: { old: [], new: [] },
       draftScenario: (_side, { seed, momentMs }) => draftUserScenario(scenario, seed, momentMs),
+      readRun: (_side, { report }) => readUserRun(report),
     };
-    const takeSample = async (side: Side, round: number): Promise<void> => {
-      const draft = draftUserScenario(
-        scenario,
-        sampler.getSeed(side, round),
-        sampler.getMomentMs(reviewCase.id, round),
-      );
-      sampler.add(reviewCase, side, round, await this.#runner.run(side, draft, ({ report }) => readUserRun(report)));
-    };
-    this.cases.push({ reviewCase, scenario, takeSample, rounds: 0, plannedRounds: this.settings.moments });
+    this.cases.push({ reviewCase, scenario, rounds: 0, plannedRounds: this.settings.moments });
   }
 
-  async #runPlannedRounds(sampler: Sampler): Promise<void> {
+  async #takeRound(scheduled: ScheduledCase, round: number, isUrgent = false): Promise<void> {
+    scheduled.plannedRounds = Math.max(scheduled.plannedRounds, round + 1);
+    await this.#sampler!.takeRound(scheduled.reviewCase, round, isUrgent);
+    scheduled.rounds += 1;
+  }
+
+  /** Asks for the runs round by round, because the runs of one round share their checkpoints. */
+  async #takePlannedRounds(): Promise<void> {
     const due = this.cases.flatMap((each) =>
       Array.from({ length: each.plannedRounds - each.rounds }, (_, i) => ({ each, round: each.rounds + i })),
     );
-    const work = [...groupBy(due, ({ round }) => round)].flatMap(([round, entries]) => {
-      const failureCases = entries.flatMap(({ each: { reviewCase, failure } }): FailureCase[] =>
-        failure === undefined ? [] : [{ ...reviewCase, failure }],
-      );
-      return [
-        sampler.sampleFailures(failureCases, round, this.#experiments),
-        ...entries.flatMap(({ each }) =>
-          listSides(this.topologies).flatMap(([side]) => each.takeSample?.(side, round) ?? []),
-        ),
-      ];
-    });
-    await Promise.all(work);
-    for (const each of this.cases) each.rounds = each.plannedRounds;
+    await Promise.all(due.sort((a, b) => a.round - b.round).map(({ each, round }) => this.#takeRound(each, round)));
   }
 
-  #getJudgeSettings(): JudgeSettings {
-    const { moments: minSamples, tolerance } = this.settings;
+  #getMaxPValue(): number {
     const cases = this.cases.map(({ reviewCase }) => reviewCase);
-    return { minSamples, tolerance, maxPValue: getMaxPValue(cases, tolerance) };
+    return getMaxPValue(cases, this.settings.tolerance);
   }
 
-  /** Returns the highest finite value of the old side, by the kinds of failure and the key of the value. */
-  #findReferences(): ReadonlyMap<string, ReadonlyMap<string, number>> {
+  #findReferences(): References {
     const byKinds = groupBy(this.cases, ({ failure }) => (failure ? getKinds(failure) : ''));
     return new Map(
       [...byKinds].map(([kinds, cases]) => {

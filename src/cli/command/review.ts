@@ -5,6 +5,7 @@ import { formatCount } from '../../check/format.ts';
 import { errorMessage, toSafeJson } from '../../errors/chaos-error.ts';
 import { removeTree } from '../../linux/fs/remove-tree.ts';
 import { createPaint } from '../../report/paint.ts';
+import { announceDifference } from '../../review/report/build-differences.ts';
 import { buildReviewReport } from '../../review/report/build-review-report.ts';
 import { renderReviewHtml } from '../../review/report/review-html.ts';
 import { renderReviewMarkdown } from '../../review/report/review-markdown.ts';
@@ -78,7 +79,7 @@ async function startReview(
   // The saved scenarios need the files of a revision, so they are checked out again next to them.
   const versions = await resolveLabVersions(sources, directory.path);
   const runs = new ReviewRuns({ batch, settings, versions, host });
-  const session = new Review(topologies, settings, runs);
+  const session = new Review(topologies, settings, runs, (...found) => batch.print(announceDifference(...found)));
   const getWallMs = (): number => Date.now() - startedAt.getTime();
   return {
     run: () => session.run(),

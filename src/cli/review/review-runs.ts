@@ -47,6 +47,7 @@ export class ReviewRuns implements ReviewRunner {
     const { batch } = this.#options;
     return batch.run({
       startsFromBoot: draft.startsFromBoot,
+      isUrgent: draft.isUrgent,
       plan: () => this.#plan(side, draft),
       read: (run) => {
         if (batch.journal === undefined) this.#firstRuns.push(`${side} ${run.identify()}`);
@@ -87,7 +88,15 @@ export class ReviewRuns implements ReviewRunner {
   }
 
   #render(side: Side, draft: ScenarioDraft): string {
-    const { name, about, lab = {}, variant: _variant, startsFromBoot: _startsFromBoot, ...rest } = draft;
+    const {
+      name,
+      about,
+      lab = {},
+      variant: _variant,
+      startsFromBoot: _startsFromBoot,
+      isUrgent: _isUrgent,
+      ...rest
+    } = draft;
     const { batch, versions } = this.#options;
     const version = versions[side]!;
     const file = toScenarioPath(batch.directory.path, version.file);

@@ -56,6 +56,8 @@ export interface TrialOrder<Result> {
   readonly key?: string;
   /** Set this to confirm a finding. The result then never comes from a run that started at a checkpoint. */
   readonly startsFromBoot?: boolean | undefined;
+  /** An urgent run overtakes the other runs that wait for a slot. */
+  readonly isUrgent?: boolean | undefined;
   /** The place for a run that stays, with its reports. Any other run is removed after `read`. */
   readonly directory?: string;
   /** Replaces an error before it ends the command. */
@@ -91,6 +93,7 @@ export class TrialBatch implements AsyncDisposable {
   readonly #active = new Set<Promise<unknown>>();
   /** The build that the executors use, by the images and the kernel that a run asks for. */
   readonly #builds = new Map<string, string>();
+  readonly #waiting: Record<'urgent' | 'other', (() => Promise<void>)[]> = { urgent: [], other: [] };
   /** Resolves when the next run may be planned. */
   #nextTurn: Promise<unknown> = Promise.resolve();
   #startedCount = 0;
@@ -171,20 +174,27 @@ export class TrialBatch implements AsyncDisposable {
     const givenKey = getKey();
     if (isKnown(givenKey)) return await reuse(givenKey);
     const number = (this.#startedCount += 1);
-    const turn = this.#nextTurn.then(async () => {
+    const { key, request, submitted } = await this.#takeTurn(order, async () => {
       const request = await this.#plan(order, number);
       const key = journal && getKey(request);
       if (isKnown(key)) return { key };
       const directory = order.directory ?? this.directory.locateRun(number);
       return { request, submitted: this.#batch.submit(request, { directory }) };
     });
-    const waitForRoom = (): Promise<void> => this.#batch.waitForRoom();
-    this.#nextTurn = turn.then(waitForRoom, waitForRoom);
-    const { key, request, submitted } = await turn;
     if (key !== undefined) return await reuse(key);
     const { value, isReusable } = this.#read(order, request, await submitted);
     if (isReusable) journal?.addResult(getKey(request)!, value);
     return value;
+  }
+
+  #takeTurn<Value>({ isUrgent }: TrialOrder<unknown>, submit: () => Promise<Value>): Promise<Value> {
+    const { urgent, other } = this.#waiting;
+    const startNext = (): unknown => (urgent.shift() ?? other.shift())?.();
+    const waitForRoom = (): Promise<void> => this.#batch.waitForRoom();
+    this.#nextTurn = this.#nextTurn.then(startNext).then(waitForRoom, waitForRoom);
+    return new Promise((resolve, reject) =>
+      (isUrgent === true ? urgent : other).push(() => submit().then(resolve, reject)),
+    );
   }
 
   async #plan({ plan, directory, startsFromBoot }: TrialOrder<unknown>, number: number): Promise<BatchRequest> {

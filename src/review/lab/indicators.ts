@@ -22,8 +22,8 @@ export interface Indicator {
   /** The share of the time for which it is violated even without failures, such as on a lossy link. */
   readonly backgroundRatio?: number | undefined;
   /** The entries of `observe` or `probes` that provide the signal. */
-  readonly observe?: YamlSection;
-  readonly probes?: YamlSection;
+  readonly observe?: YamlSection | undefined;
+  readonly probes?: YamlSection | undefined;
 }
 
 export function getIndicatorKey({ subject, problem }: Indicator): string {

@@ -4,7 +4,7 @@ import type { LabSurvey } from './survey.ts';
 
 /** The durations of a review. Both sides use the same ones, so that their timers are in the same phase. */
 export interface ReviewTiming {
-  /** From the start of the lab to the first failure. */
+  /** From the start of the lab to the start of the timeline, without the moment. */
   readonly warmupMs: number;
   /** How long a failure lasts. */
   readonly holdMs: number;
@@ -52,14 +52,9 @@ export function deriveTiming(
 }
 
 /** Returns the offset of a failure in the hello interval. Any number of rounds covers the interval evenly. */
-export function getMomentMs({ periodMs }: ReviewTiming, seed: number, id: string, round: number): number {
-  const first = uniform(createRandomStream(seed, 'review', 'moment', id));
+export function getMomentMs({ periodMs }: ReviewTiming, seed: number, round: number): number {
+  const first = uniform(createRandomStream(seed, 'review', 'moment'));
   return Math.floor(((first + round * GOLDEN_RATIO) % 1) * periodMs);
-}
-
-/** Returns the first time from `earliestMs` on that has this offset in the hello interval. */
-export function alignToMoment({ periodMs }: ReviewTiming, earliestMs: number, momentMs: number): number {
-  return momentMs + Math.ceil((earliestMs - momentMs) / periodMs) * periodMs;
 }
 
 function roundUp(ms: number): number {

@@ -2,6 +2,7 @@ import { unique } from '../../collections/lists.ts';
 import { groupLinksByNode } from '../../lab/topology.ts';
 import { listStoppedNodes, type LabFailure } from '../lab/failures.ts';
 import type { Review, ReviewSetup, ScheduledCase } from '../review.ts';
+import { explainUnconfirmed } from '../sampling/boot-check.ts';
 import { describeUnknownValue, getToleratedOutageMs } from '../sampling/judge.ts';
 import type { CaseSample, ValueReading } from '../sampling/sample.ts';
 import type { SaveScenario } from './build-differences.ts';
@@ -36,29 +37,8 @@ export function buildAudit(
   setup: ReviewSetup,
   save: SaveScenario,
 ): Pick<ReviewFindings, 'failures' | 'undecided'> {
-  const links = groupLinksByNode(setup.surveys.new?.topology.links ?? []);
-  // A host that is tested at the address of one link does not use its other links for that traffic.
-  const isAccessLink: AccessLinkTest = (node, link) =>
-    links.get(node)?.length === 1 ||
-    setup.traffic.endpoints.some(({ node: { name }, isRouter, interfaces }) => {
-      const { a, b } = links.get(node)?.find(({ id }) => id === link) ?? {};
-      return name === node && !isRouter && [a, b].some((end) => end?.node === node && end.interface === interfaces.new);
-    });
-  const all = review.cases.flatMap((scheduled) =>
-    scheduled.failure === undefined || scheduled.reviewCase.samples.new.length === 0
-      ? []
-      : assess(scheduled, scheduled.failure, isAccessLink),
-  );
-  const cutAlone = new Map(
-    all.filter(({ failure }) => failure.parts.length === 1).map((each) => [each.failure.parts[0], listCutKeys(each)]),
-  );
-  const assessments = all
-    .flatMap((each) => {
-      if (each.failure.parts.length === 1) return each;
-      // A pair is of interest only for the harm that neither of its failures does alone.
-      const known = new Set(each.failure.parts.flatMap((part) => cutAlone.get(part) ?? []));
-      return assess(each.scheduled, each.failure, () => false, known);
-    })
+  const assessments = assessFailures(review, setup)
+    .map(requireBootCheck)
     .sort(
       (a, b) =>
         SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity) ||
@@ -76,6 +56,49 @@ export function buildAudit(
       gap === undefined ? [] : `${describeCase(scheduled)}, ${gap.replace(/\.$/u, '')}.`,
     ),
   };
+}
+
+/** Lists the cases that would fail an audit, each with the sample that shows why. */
+export function listFailingSamples(
+  review: Review,
+  setup: ReviewSetup,
+): readonly (readonly [ScheduledCase, CaseSample])[] {
+  return assessFailures(review, setup)
+    .filter(({ severity }) => FAILING_SEVERITIES.includes(severity))
+    .map(({ scheduled, evidence }) => [scheduled, evidence[0]!.sample]);
+}
+
+function requireBootCheck(assessment: Assessment): Assessment {
+  const { scheduled, severity, evidence } = assessment;
+  const doubt = explainUnconfirmed(scheduled.bootCheck, 'worse');
+  if (!FAILING_SEVERITIES.includes(severity) || doubt === undefined) return assessment;
+  const { subject, problem } = evidence[0]!.of;
+  return { ...assessment, severity: 'unknown', evidence: [], gap: `${subject} is ${problem}. However, ${doubt}` };
+}
+
+function assessFailures(review: Review, setup: ReviewSetup): readonly Assessment[] {
+  const links = groupLinksByNode(setup.surveys.new?.topology.links ?? []);
+  // A host that is tested at the address of one link does not use its other links for that traffic.
+  const isAccessLink: AccessLinkTest = (node, link) =>
+    links.get(node)?.length === 1 ||
+    setup.traffic.endpoints.some(({ node: { name }, isRouter, interfaces }) => {
+      const { a, b } = links.get(node)?.find(({ id }) => id === link) ?? {};
+      return name === node && !isRouter && [a, b].some((end) => end?.node === node && end.interface === interfaces.new);
+    });
+  const all = review.cases.flatMap((scheduled) =>
+    scheduled.failure === undefined || scheduled.reviewCase.samples.new.length === 0
+      ? []
+      : assess(scheduled, scheduled.failure, isAccessLink),
+  );
+  const cutAlone = new Map(
+    all.filter(({ failure }) => failure.parts.length === 1).map((each) => [each.failure.parts[0], listCutKeys(each)]),
+  );
+  return all.flatMap((each) => {
+    if (each.failure.parts.length === 1) return each;
+    // A pair is of interest only for the harm that neither of its failures does alone.
+    const known = new Set(each.failure.parts.flatMap((part) => cutAlone.get(part) ?? []));
+    return assess(each.scheduled, each.failure, () => false, known);
+  });
 }
 
 function assess(

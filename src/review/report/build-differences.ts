@@ -3,9 +3,16 @@ import { existsOn } from '../lab/failures.ts';
 import type { ReviewTiming } from '../lab/timing.ts';
 import type { ScenarioDraft } from '../review-runner.ts';
 import type { Review, ScheduledCase } from '../review.ts';
-import { getToleratedLimit, toBadness, type CaseJudgement, type ValueDifference } from '../sampling/judge.ts';
+import { explainUnconfirmed } from '../sampling/boot-check.ts';
+import {
+  CHANGE_ORDER,
+  findWorstSample,
+  getToleratedLimit,
+  type CaseJudgement,
+  type ValueDifference,
+} from '../sampling/judge.ts';
 import { STEADY_MS } from '../sampling/lab-experiment.ts';
-import { getValue, type CaseSample, type ReviewedValue } from '../sampling/sample.ts';
+import type { CaseSample, ReviewedValue } from '../sampling/sample.ts';
 import { mapSides, type PerSide, type Side } from '../sides.ts';
 import {
   toReportedValue,
@@ -20,7 +27,6 @@ export type SaveScenario = (name: string, side: Side, draft: ScenarioDraft, abou
 
 const MAX_EFFECTS = 20;
 const MAX_TIMELINE_ROWS = 8;
-const CHANGE_ORDER: readonly ValueDifference['change'][] = ['worse', 'changed', 'better'];
 
 /** Turns the judgements of a comparison into its differences and open questions. */
 export function buildDifferences(
@@ -28,11 +34,16 @@ export function buildDifferences(
   timing: ReviewTiming,
   save: SaveScenario,
 ): Pick<ReviewFindings, 'differences' | 'undecided'> {
-  const judged = [...review.judge()].map(([scheduled, judgement]) => ({
-    scheduled,
-    judgement,
-    effects: listEffects(judgement),
-  }));
+  const judged = [...review.judge()].map(([scheduled, judgement]) => {
+    const effects = listEffects(judgement);
+    const [main] = effects;
+    const doubt =
+      main === undefined ? scheduled.bootCheck?.disagreement : explainUnconfirmed(scheduled.bootCheck, main.change);
+    if (doubt === undefined) return { scheduled, judgement, effects };
+    const claim =
+      main === undefined ? `${describeCase(scheduled)},` : `${describeEffect(scheduled, main, timing)} However,`;
+    return { scheduled, judgement, effects: [], question: `${claim} ${doubt.replace(/\.$/u, '')}.` };
+  });
   const differences = judged
     .flatMap(({ scheduled, effects }) => (effects[0] === undefined ? [] : { scheduled, effects, main: effects[0] }))
     .sort(
@@ -78,8 +89,15 @@ export function buildDifferences(
     });
   const undecided = judged
     .filter(({ effects }) => effects.every(({ change }) => change === 'better'))
-    .flatMap(({ scheduled, judgement }) => listOpenQuestions(scheduled, judgement, timing));
+    .flatMap(({ scheduled, judgement, question }) => question ?? listOpenQuestions(scheduled, judgement, timing));
   return { differences, undecided };
+}
+
+/** Returns the line that announces a confirmed difference while the review continues. */
+export function announceDifference(scheduled: ScheduledCase, judgement: CaseJudgement, timing: ReviewTiming): string {
+  const main = listEffects(judgement)[0]!;
+  const noun = { worse: 'a regression', changed: 'a difference', better: 'an improvement' }[main.change];
+  return `found ${noun}: ${describeEffect(scheduled, main, timing)}`;
 }
 
 /** A case is unfinished only in an interrupted review. Its missing samples need no explanation. */
@@ -137,17 +155,6 @@ function compareEffects(a: ValueDifference, b: ValueDifference): number {
   };
   const isService = ({ of }: ValueDifference): number => Number(of.indicator?.type === 'service');
   return getSize(b) - getSize(a) || isService(b) - isService(a);
-}
-
-function findWorstSample(samples: readonly CaseSample[], of: ReviewedValue): CaseSample | undefined {
-  const getBadness = (sample: CaseSample): number => {
-    const value = getValue(sample, of);
-    return value === null ? -Infinity : toBadness(value, of);
-  };
-  return samples.reduce<CaseSample | undefined>(
-    (worst, sample) => (worst === undefined || getBadness(sample) > getBadness(worst) ? sample : worst),
-    undefined,
-  );
 }
 
 /** Returns a limit that the better side meets and the other side exceeds. */

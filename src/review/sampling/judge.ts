@@ -15,6 +15,14 @@ export interface JudgeSettings {
   readonly tolerance: number;
   /** The p-value at which a difference is confirmed. */
   readonly maxPValue: number;
+  readonly predicted?: ConfirmedByPrediction | undefined;
+}
+
+/** The differences of a case that the prediction test has confirmed. */
+export interface ConfirmedByPrediction {
+  /** `hasRisen`, by the key of the value. */
+  readonly risesByKey: ReadonlyMap<string, boolean>;
+  readonly pValue: number;
 }
 
 /** A value whose worst cases differ by more than the tolerance. */
@@ -24,6 +32,10 @@ export interface ValueDifference {
   /** The worst case of each side. */
   readonly old: number;
   readonly new: number;
+  /** True if the new side is higher, on the scale of `toBadness`. */
+  readonly hasRisen: boolean;
+  /** The range between the two sides on that scale, if every sample has a value and the sides do not overlap. */
+  readonly gap?: readonly [low: number, high: number];
   readonly pValue: number;
   readonly isConfirmed: boolean;
 }
@@ -39,12 +51,12 @@ export type OldValues = (of: ReviewedValue) => readonly (number | null)[] | unde
 
 type SideValues = Readonly<Record<'old' | 'new', readonly (number | null)[]>>;
 
-/** The significance level for a whole review. */
-const FAMILY_ERROR_RATE = 0.05;
+/** The significance level for a whole review is 5 %. The prediction test uses 1/32, and the exceedance test the rest. */
+const FAMILY_ERROR_RATE = 0.05 - 1 / 32;
 /** A value is tested in both directions, and `planRounds` gives it up to five sample sizes that can confirm it. */
 const TESTS_PER_VALUE = 2 * 5;
 /** Even a small lab gets a strict threshold. */
-const MIN_FAMILY_SIZE = 50;
+const MAX_P_VALUE = 0.001;
 /** One lost packet more or less is no difference. */
 const RESOLUTIONS_PER_DIFFERENCE = 2.5;
 /** All nodes share one simulated processor, so shorter times say little about real routers. */
@@ -65,7 +77,7 @@ export function getMaxPValue(cases: readonly ReviewCase[], tolerance: number): n
       return samples.old.length === 0 || maxOf(values) > getToleratedLimit(minOf(values), of, tolerance);
     }).length;
   });
-  return FAMILY_ERROR_RATE / Math.max(MIN_FAMILY_SIZE, TESTS_PER_VALUE * valueCount);
+  return Math.min(MAX_P_VALUE, FAMILY_ERROR_RATE / (TESTS_PER_VALUE * valueCount));
 }
 
 /**
@@ -79,7 +91,7 @@ export function computeExceedancePValue(exceeding: number, sideCount: number, ot
 }
 
 /** Returns the number of samples per side with which a complete separation is confirmed. */
-export function countNeededSamples(maxPValue: number): number {
+function countNeededSamples(maxPValue: number): number {
   let count = 1;
   while (computeExceedancePValue(count, count, count) > maxPValue) count += 1;
   return count;
@@ -125,10 +137,10 @@ export function judgeCase(
       const unknown = samples[side].find((sample) => sample.problem === undefined && getValue(sample, of) === null);
       if (lacks[side] && unknown !== undefined) gaps.push(describeUnknownValue(of, unknown, ` in the ${side} lab`));
     }
-    const difference = compareWorstCases(of, listKnown(estimated.old, of), listKnown(estimated.new, of), settings);
+    const difference = compareWorstCases(of, estimated, settings);
     if (difference === undefined) continue;
     // Estimates save rounds, but only a measured difference is reported.
-    const measured = compareWorstCases(of, oldKnown, newKnown, settings);
+    const measured = compareWorstCases(of, values, settings);
     if (measured?.change !== difference.change) differences.push({ ...difference, isConfirmed: false });
     else differences.push({ ...difference, old: measured.old, new: measured.new });
   }
@@ -160,10 +172,10 @@ function findSampleGaps(samples: Readonly<Record<'old' | 'new', readonly CaseSam
 
 function compareWorstCases(
   of: ReviewedValue,
-  oldValues: readonly number[],
-  newValues: readonly number[],
-  { tolerance, maxPValue }: JudgeSettings,
+  values: SideValues,
+  { tolerance, maxPValue, predicted }: JudgeSettings,
 ): ValueDifference | undefined {
+  const [oldValues, newValues] = [listKnown(values.old, of), listKnown(values.new, of)];
   if (oldValues.length === 0 || newValues.length === 0) return undefined;
   const [oldWorst, newWorst] = [maxOf(oldValues), maxOf(newValues)];
   const hasRisen = newWorst > oldWorst;
@@ -173,35 +185,58 @@ function compareWorstCases(
   if (of.better === 'role' && !hasRisen) return undefined;
   const exceeding = high.filter((value) => value > lowWorst + of.resolution).length;
   const pValue = computeExceedancePValue(exceeding, high.length, low.length);
+  const isPredicted = predicted?.risesByKey.get(of.key) === hasRisen;
+  const isSeparated = exceeding === high.length && !values.old.includes(null) && !values.new.includes(null);
   const hasDirection = of.better === 'lower' || of.better === 'higher';
   return {
     of,
     change: hasDirection ? (hasRisen ? 'worse' : 'better') : 'changed',
     old: toBadness(oldWorst, of),
     new: toBadness(newWorst, of),
-    pValue,
-    isConfirmed: pValue <= maxPValue,
+    hasRisen,
+    ...(isSeparated && { gap: [lowWorst, minOf(high)] }),
+    pValue: isPredicted ? predicted.pValue : pValue,
+    isConfirmed: isPredicted || pValue <= maxPValue,
   };
 }
 
 /** The most rounds that a review spends on one case, unless more are required by `minSamples`. */
-const MAX_ROUNDS = 24;
+export const MAX_ROUNDS = 24;
 /** Most differences that are due to chance are gone after this many rounds. */
-const FIRST_FOLLOW_UP = 3;
+export const FIRST_FOLLOW_UP = 3;
 const EXTRA_ROUNDS = 5;
 
 /** Returns the number of rounds that a case should have next. The current number means that the case is finished. */
-export function planRounds({ differences, gaps }: CaseJudgement, rounds: number, settings: JudgeSettings): number {
-  const { minSamples, maxPValue } = settings;
-  if (differences.some(({ isConfirmed, change }) => isConfirmed && change !== 'better')) return rounds;
+export function planRounds(
+  { differences, gaps }: CaseJudgement,
+  rounds: number,
+  { minSamples, maxPValue }: Pick<JudgeSettings, 'minSamples' | 'maxPValue'>,
+): number {
+  // An improvement that is not confirmed cannot change the outcome.
+  const suspects = differences.filter(({ change }) => change !== 'better');
+  if (suspects.some(({ isConfirmed }) => isConfirmed)) return rounds;
   const needed = countNeededSamples(maxPValue);
-  const suspects = differences.filter(({ isConfirmed }) => !isConfirmed);
-  const limit = Math.max(
-    gaps.length > 0 ? 2 * minSamples : 0,
-    suspects.some(({ change }) => change !== 'better') ? MAX_ROUNDS : 0,
-    // An improvement that is not confirmed cannot change the outcome.
-    suspects.length > 0 && suspects.length === differences.length ? needed : 0,
-  );
+  const limit = Math.max(gaps.length > 0 ? 2 * minSamples : 0, suspects.length > 0 ? MAX_ROUNDS : 0);
   const next = rounds < FIRST_FOLLOW_UP ? FIRST_FOLLOW_UP : rounds < needed ? needed : rounds + EXTRA_ROUNDS;
   return Math.max(rounds, Math.min(next, limit));
+}
+
+export const CHANGE_ORDER: readonly ValueDifference['change'][] = ['worse', 'changed', 'better'];
+
+/** Returns a confirmed difference with the most severe kind of change. */
+export function findMainDifference({ differences }: CaseJudgement): ValueDifference | undefined {
+  return CHANGE_ORDER.flatMap(
+    (change) => differences.find((each) => each.isConfirmed && each.change === change) ?? [],
+  )[0];
+}
+
+export function findWorstSample(samples: readonly CaseSample[], of: ReviewedValue): CaseSample | undefined {
+  const getBadness = (sample: CaseSample): number => {
+    const value = getValue(sample, of);
+    return value === null ? -Infinity : toBadness(value, of);
+  };
+  return samples.reduce<CaseSample | undefined>(
+    (worst, sample) => (worst === undefined || getBadness(sample) > getBadness(worst) ? sample : worst),
+    undefined,
+  );
 }

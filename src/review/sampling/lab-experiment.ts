@@ -8,7 +8,7 @@ import { listStoppedNodes, toStepFaults, type LabFailure } from '../lab/failures
 import { FlowPaths, type FlowExposure } from '../lab/flow-paths.ts';
 import { collectWatches, formatCondition, getIndicatorKey, type Indicator } from '../lab/indicators.ts';
 import { STATE_OBSERVER, SURVEY_OBSERVERS, type LabSurvey } from '../lab/survey.ts';
-import { alignToMoment, type ReviewTiming } from '../lab/timing.ts';
+import type { ReviewTiming } from '../lab/timing.ts';
 import type { ReviewRun, ScenarioDraft, YamlSection } from '../review-runner.ts';
 import type { Side } from '../sides.ts';
 import {
@@ -19,25 +19,20 @@ import {
   readUnusableRun,
   toOutageValue,
 } from './read-run.ts';
-import { createEvent, toReadings, type ValueReading, type SampleContent, type ValueLimit } from './sample.ts';
-
-/** A failure at an offset in the hello interval. */
-export interface TimedFailure {
-  readonly failure: LabFailure;
-  readonly momentMs: number;
-}
-
-export interface SlotResult extends SampleContent {
-  /** False if the lab did not return to its initial state, so that no other failure can follow in the same run. */
-  readonly isRestored: boolean;
-  /** False if earlier failures of the run have left some routes with fewer equal-cost next hops. */
-  readonly wasFresh: boolean;
-}
+import {
+  createEvent,
+  toReadings,
+  type ValueReading,
+  type SampleContent,
+  type SampleOrigin,
+  type ValueLimit,
+} from './sample.ts';
 
 /** How long a lab is observed without failures. */
 export const STEADY_MS = 20_000;
 /** Before a failure, the lab must have been healthy and unchanged for this long. */
 const QUIET_MS = 3000;
+const FAILURE_START_MS = QUIET_MS + IN_FLIGHT_MS;
 /** Probes need this time after the last window to learn the fate of their packets. */
 const TAIL_MS = 3000;
 /** The time until a booted router is reachable varies by one or two retransmission intervals of 5 s. */
@@ -54,7 +49,7 @@ export class LabExperiment {
   readonly #side: Side;
   readonly #topology: Topology;
   readonly #timing: ReviewTiming;
-  readonly #stateObservers: YamlSection;
+  readonly #watches: Readonly<Record<'observe' | 'probes', YamlSection>>;
   readonly #indicators: readonly Indicator[];
   readonly #paths: FlowPaths;
   /** The condition that the lab has the addresses, routes and roles that it had in the survey. */
@@ -65,10 +60,14 @@ export class LabExperiment {
     this.#side = side;
     this.#topology = survey.topology;
     this.#timing = timing;
-    this.#stateObservers = { ...STATE_OBSERVER, ...(hasTree && { tree: SURVEY_OBSERVERS.tree }) };
+    const { observe, probes } = collectWatches(indicators);
+    this.#watches = {
+      observe: { ...STATE_OBSERVER, ...(hasTree && { tree: SURVEY_OBSERVERS.tree }), ...observe },
+      probes,
+    };
     this.#indicators = indicators;
     this.#paths = new FlowPaths(side, survey);
-    const observers = this.#listObservers();
+    const observers = new Set(Object.keys(this.#watches.observe));
     // Chance decides the leader of a cluster, so the survey does not predict it.
     const roles = [...survey.signals].flatMap(([name, value]) =>
       STATE_SIGNAL.test(name) && !name.endsWith('leader') && value !== null && observers.has(name.split('.')[0] ?? '')
@@ -83,30 +82,34 @@ export class LabExperiment {
     return this.#indicators.filter(({ flow }) => flow && this.#paths.getExposure(flow, failure) === exposure);
   }
 
-  /** Without failures, the scenario observes the steady state. */
-  draft(failures: readonly TimedFailure[], seed: number): ScenarioDraft {
+  /**
+   * Without a failure, the scenario observes the steady state. Nothing before the timeline may depend on the failure,
+   * not even the name, so that all runs with one origin can start from one checkpoint.
+   */
+  draft(
+    failure: LabFailure | undefined,
+    { seed, momentMs }: SampleOrigin,
+    limits: readonly ValueLimit[],
+  ): ScenarioDraft {
     const { warmupMs, holdMs, recoveryMs } = this.#timing;
-    const { observe, probes } = collectWatches(this.#indicators);
-    const starts = this.#listStarts(failures);
+    const step = { id: 'failure', at: toDuration(FAILURE_START_MS), for: toDuration(holdMs) };
     return {
-      name: failures.length === 0 ? 'steady' : 'failures',
-      observe: { ...this.#stateObservers, ...observe },
-      probes,
-      ready: { that: ['state.known'], hold: toDuration(warmupMs), within: toDuration(2 * warmupMs + 120_000) },
-      timeline: failures.map(({ failure }, index) => ({
-        id: failures.length === 1 ? 'failure' : `failure-${index + 1}`,
-        at: toDuration(starts[index] ?? 0),
-        for: toDuration(holdMs),
-        ...toStepFaults(failure, this.#side, this.#topology),
-      })),
-      recovery: toDuration((failures.length === 0 ? STEADY_MS : recoveryMs) + TAIL_MS),
+      name: 'sample',
+      ...this.#watches,
+      ready: {
+        that: ['state.known'],
+        hold: toDuration(warmupMs + momentMs),
+        within: toDuration(2 * warmupMs + momentMs + 120_000),
+      },
+      timeline: failure === undefined ? [] : [{ ...step, ...toStepFaults(failure, this.#side, this.#topology) }],
+      recovery: toDuration((failure === undefined ? STEADY_MS : recoveryMs) + TAIL_MS),
       settled: [],
+      expect: this.#draftChecks(limits),
       sweep: { seeds: seed },
     };
   }
 
-  /** Returns a scenario for users, with a check for each limit. */
-  draftWithChecks(failures: readonly TimedFailure[], seed: number, limits: readonly ValueLimit[]): ScenarioDraft {
+  #draftChecks(limits: readonly ValueLimit[]): readonly YamlSection[] {
     const { holdMs, recoveryMs } = this.#timing;
     const windows = {
       steady: `run.start .. run.start + ${toDuration(STEADY_MS)}`,
@@ -115,7 +118,7 @@ export class LabExperiment {
       run: 'run',
     };
     const longestMs = { steady: STEADY_MS, failure: holdMs, recovery: recoveryMs, run: Infinity };
-    const expect = limits.flatMap(({ of, limit }): YamlSection[] => {
+    return limits.flatMap(({ of, limit }): YamlSection[] => {
       if (of.key === NOT_RESTORED.key) {
         return [{ name: 'the lab returns to its initial state', that: this.#initialState, at: 'run.end' }];
       }
@@ -129,8 +132,6 @@ export class LabExperiment {
       const check = { name: `${of.subject} is ${claim}${when}`, always: formatCondition(indicator) };
       return [{ ...check, during: windows[of.phase], budget: { total: toDuration(limitMs) } }];
     });
-    const { sweep, ...draft } = this.draft(failures, seed);
-    return { ...draft, expect, sweep };
   }
 
   readSteady(run: ReviewRun): SampleContent {
@@ -140,33 +141,22 @@ export class LabExperiment {
     return readUnusableRun(run.report) ?? { readings: toReadings([...outages, ...readChecks(run.report)]) };
   }
 
-  /** Returns a result for each failure, or undefined if an earlier failure of the run may have affected it. */
-  readFailures(run: ReviewRun, failures: readonly TimedFailure[]): readonly (SlotResult | undefined)[] {
-    const isAlone = failures.length === 1;
-    // It is not clear to which failure a crash or another problem belongs.
-    if (!isAlone && run.report.verdict.outcome !== 'pass') return failures.map(() => undefined);
-    const unusable = readUnusableRun(run.report);
-    if (unusable !== undefined) return failures.map(() => ({ ...unusable, isRestored: false, wasFresh: true }));
-    const { signals } = run;
-    const starts = this.#listStarts(failures);
-    return failures.map(({ failure }, index) => {
-      const startMs = starts[index] ?? 0;
-      const flaw = this.#findFlaw(signals, startMs);
-      if (flaw !== undefined)
-        return isAlone ? { ...createUnreadySample(flaw), isRestored: false, wasFresh: true } : undefined;
-      const outages = this.#readOutages(signals, failure, startMs);
-      const detail = findStateChange(signals, startMs + this.#timing.holdMs + this.#timing.recoveryMs);
-      const isRestored = detail === undefined;
-      const leftovers = isRestored ? [] : [{ of: NOT_RESTORED, value: 1, detail }];
-      const checks = isAlone ? readChecks(run.report) : [];
-      const wasFresh =
-        index === 0 || getSignalValueAt(signals.histories.get('state.unchanged'), (startMs - 1) * NS_PER_MS) === true;
-      const readings = toReadings([...outages, ...leftovers, ...checks]);
-      return { readings, estimates: toReadings(this.#estimateOutages(failure, outages)), isRestored, wasFresh };
-    });
+  readFailure({ report, signals }: ReviewRun, failure: LabFailure): SampleContent {
+    const unusable = readUnusableRun(report);
+    if (unusable !== undefined) return unusable;
+    const flaw = this.#findFlaw(signals);
+    if (flaw !== undefined) return createUnreadySample(flaw);
+    const outages = this.#readOutages(signals, failure);
+    const detail = findStateChange(signals, FAILURE_START_MS + this.#timing.holdMs + this.#timing.recoveryMs);
+    const leftovers = detail === undefined ? [] : [{ of: NOT_RESTORED, value: 1, detail }];
+    return {
+      readings: toReadings([...outages, ...leftovers, ...readChecks(report)]),
+      estimates: toReadings(this.#estimateOutages(failure, outages)),
+    };
   }
 
-  #readOutages(signals: SignalLog, failure: LabFailure, originMs: number): readonly ValueReading[] {
+  #readOutages(signals: SignalLog, failure: LabFailure): readonly ValueReading[] {
+    const originMs = FAILURE_START_MS;
     const endMs = originMs + this.#timing.holdMs;
     const during = { phase: 'failure', fromMs: originMs, toMs: endMs, originMs } as const;
     const after = { phase: 'recovery', fromMs: endMs, toMs: endMs + this.#timing.recoveryMs, originMs } as const;
@@ -211,31 +201,16 @@ export class LabExperiment {
     });
   }
 
-  #findFlaw(signals: SignalLog, startMs: number): string | undefined {
-    const toMs = startMs - IN_FLIGHT_MS;
-    const window = { phase: 'steady', fromMs: toMs - QUIET_MS, toMs, originMs: 0 } as const;
+  #findFlaw(signals: SignalLog): string | undefined {
+    const window = { phase: 'steady', fromMs: 0, toMs: QUIET_MS, originMs: 0 } as const;
     const reading = this.#indicators
       .flatMap((indicator) => readOutage(signals, indicator, window) ?? [])
       .find(({ of, value }) => of.indicator?.backgroundRatio === undefined || !Number.isFinite(value));
     if (reading !== undefined) {
       return `${reading.of.subject} was ${reading.value === null ? 'unknown' : reading.of.problem} before the failure`;
     }
-    const isQuiet = [window.fromMs, startMs - 1].every((atMs) => findStateChange(signals, atMs) === undefined);
+    const isQuiet = [0, FAILURE_START_MS - 1].every((atMs) => findStateChange(signals, atMs) === undefined);
     return isQuiet ? undefined : 'routes or roles still changed before the failure';
-  }
-
-  #listObservers(): ReadonlySet<string> {
-    return new Set([this.#stateObservers, collectWatches(this.#indicators).observe].flatMap(Object.keys));
-  }
-
-  #listStarts(failures: readonly TimedFailure[]): readonly number[] {
-    const { holdMs, recoveryMs } = this.#timing;
-    let earliestMs = QUIET_MS + IN_FLIGHT_MS;
-    return failures.map(({ momentMs }) => {
-      const startMs = alignToMoment(this.#timing, earliestMs, momentMs);
-      earliestMs = startMs + holdMs + recoveryMs + IN_FLIGHT_MS;
-      return startMs;
-    });
   }
 }
 

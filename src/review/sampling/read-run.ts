@@ -62,7 +62,8 @@ export function toOutageValue(indicator: Indicator, phase: ReviewedValue['phase'
     problem,
     better: type === 'role' ? 'role' : 'lower',
     resolution,
-    indicator,
+    // Samples are stored, and the definition of a probe is large.
+    indicator: { ...indicator, observe: undefined, probes: undefined },
   };
 }
 

@@ -1,5 +1,5 @@
 import type { Indicator } from '../lab/indicators.ts';
-import type { ScenarioDraft } from '../review-runner.ts';
+import type { ReviewRun, ScenarioDraft } from '../review-runner.ts';
 import type { Side } from '../sides.ts';
 
 /** Something that a review compares between the sides. */
@@ -33,11 +33,15 @@ export interface ValueReading {
   readonly detail?: string;
 }
 
-/** The result of one case on one side, with one seed and at one moment. */
-export interface CaseSample {
+export interface SampleOrigin {
   readonly round: number;
   readonly seed: number;
+  /** The offset in the hello interval by which the timeline is delayed. */
   readonly momentMs: number;
+}
+
+/** The result of one case on one side, with one seed and at one moment. */
+export interface CaseSample extends SampleOrigin {
   /** An outage or an event without a reading is 0, unless the sample has a problem. */
   readonly readings: ReadonlyMap<string, ValueReading>;
   /** The outages that flows would have had on another one of their equal-cost paths. They were not measured. */
@@ -51,9 +55,12 @@ export type SampleContent = Pick<CaseSample, 'readings' | 'estimates' | 'problem
 /** One question of a review: the lab without failures, one failure, or one scenario of the user. */
 export interface ReviewCase {
   readonly id: string;
+  /** The sides on which the case can be tried. */
+  readonly sides: readonly Side[];
   readonly samples: Record<Side, CaseSample[]>;
-  /** Returns a scenario that repeats a sample, and fails if a value exceeds its limit. */
-  readonly draftScenario: (side: Side, sample: CaseSample, limits: readonly ValueLimit[]) => ScenarioDraft;
+  /** Returns the scenario of a sample. It fails if a value exceeds its limit. */
+  readonly draftScenario: (side: Side, origin: SampleOrigin, limits: readonly ValueLimit[]) => ScenarioDraft;
+  readonly readRun: (side: Side, run: ReviewRun) => SampleContent;
 }
 
 export interface ValueLimit {

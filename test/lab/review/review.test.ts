@@ -1,11 +1,15 @@
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { listBuiltKernels } from '../../../src/kernel/find-kernel.ts';
+import { chaos } from '../../cli/chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
-import { soakIt } from '../../soak.ts';
+import { IS_SOAK, soakIt } from '../../soak.ts';
 import { edit, PLANTED, writeBothLabs, writeLan } from './planted-mistakes.ts';
 import { assertScenariosDiffer, listCases, runReview } from './run-review.ts';
 
@@ -16,30 +20,54 @@ describe('chaos review', function () {
   this.timeout(1_500_000);
   const { path } = useTempDirectory();
 
-  soakIt('compares a lab with a git revision, and saves scenarios that show each difference', () => {
+  it('confirms a difference from a git revision, after an interrupt', async () => {
     const git = (...args: string[]) =>
       execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@example.com', ...args], {
         cwd: path(),
         stdio: 'pipe',
       });
     PLANTED.vrrpPriority(join(path(), 'lab'));
+    edit(join(path(), 'lab/gateway-pair.clab.yml'), 'chaos/linux', 'alpine:3.19');
     git('init');
     git('add', '.');
     git('commit', '-m', 'Add the lab');
-    // Each failure that differs costs at least 14 runs, so this mistake affects only one.
+    // Each failure that differs costs at least 9 runs, so this mistake affects only one.
     edit(join(path(), 'lab/gateway-pair.clab.yml'), '150, ADVERT: ${ADVERT:=0.3}', '150, ADVERT: 1');
+    const args =
+      `review HEAD lab --kind node-stop --rate 10/s --hold 10s --moments 1 --new-image alpine:3.19=alpine:3.20 --out out`.split(
+        ' ',
+      );
+    const read = (name: string) => readFileSync(join(path(), 'out', name), 'utf8');
+    const listRecordedRuns = (): string[] =>
+      existsSync(join(path(), 'out/review.ndjson')) ? (read('review.ndjson').match(/"schedule":"[^"]+"/g) ?? []) : [];
 
-    const report = runReview(path(), 'HEAD lab --kind node-stop --rate 10/s --hold 10s --moments 1', 1);
+    const child = spawn(process.execPath, [MAIN, ...args], { cwd: path(), stdio: ['ignore', 'pipe', 'ignore'] });
+    const output = text(child.stdout);
+    const exit = once(child, 'exit');
+    while (child.exitCode === null && listRecordedRuns().length < 6) await sleep(50);
+    child.kill('SIGINT');
+    assert.deepEqual(await exit, [130, null], await output);
+    assert.equal(JSON.parse(read('chaos-review.json')).outcome, 'inconclusive');
+    const recordedCount = listRecordedRuns().length;
+
+    const { code, stderr } = chaos(args, path(), { timeoutMs: 1_500_000 });
+    const report = JSON.parse(read('chaos-review.json'));
+    assert.equal(code, 1, stderr);
+    assert.ok(stderr.includes(`resuming: the results of ${recordedCount} runs are known`), stderr);
+    assert.equal(new Set(listRecordedRuns()).size, listRecordedRuns().length, 'no run was made twice');
+    assert.equal(listRecordedRuns().filter((key) => key.includes('from boot')).length, 1);
+    assert.match(stderr, /found a regression: When node r1 is powered off/);
+    assert.match(report.undecided.join(), /^The change from alpine:3\.19 to alpine:3\.20 was not tested/);
     assert.deepEqual(
       ['worse', 'changed', 'better'].map((change) => listCases(report, change)),
       [['node-stop r1'], [], []],
     );
     assert.deepEqual(report.labs, { old: 'HEAD:lab/gateway-pair.clab.yml', new: 'lab/gateway-pair.clab.yml' });
-    assert.ok(readFileSync(join(path(), 'out/review.md'), 'utf8').includes(report.differences[0].effects[0].sentence));
-    assertScenariosDiffer(path(), report.differences[0]);
+    assert.ok(read('review.md').includes(report.differences[0].effects[0].sentence));
+    if (IS_SOAK) assertScenariosDiffer(path(), report.differences[0]);
   });
 
-  it('finds the switch as the single point of failure of a gateway, and resumes with the same result', () => {
+  soakIt('finds the switch as the single point of failure of a gateway, and resumes with the same result', () => {
     PLANTED.vrrpPriority(join(path(), 'lab'));
     const args = 'lab --kind node-stop --rate 10/s --hold 10s --moments 1';
     const { failures, runCount } = runReview(path(), args, 1);
@@ -56,7 +84,7 @@ describe('chaos review', function () {
     assert.equal(resumed.runCount, 1, 'only the survey runs again');
   });
 
-  it('does not pass two image tags for which it runs the same built-in image', () => {
+  soakIt('does not pass two image tags for which it runs the same built-in image', () => {
     writeLan(join(path(), 'pair.clab.yml'), { a: { image: 'alpine:3.19' }, b: {} });
     const options = `--new-image alpine:3.19=alpine:3.20 ${SHORT_OPTIONS}`;
     const { undecided } = runReview(path(), `pair.clab.yml ${options}`, 2);

@@ -21,11 +21,42 @@ describe('the error rate of a review in simulations', () => {
           }),
         }),
       });
-      const scenarios = Array.from({ length: scenarioCount }, (_, i) => ({ label: `s${i}`, source: { name: 'mine' } }));
+      const scenarios = Array.from({ length: scenarioCount }, (_, i) => ({
+        label: `s${i}`,
+        source: { name: 'mine', about: `s${i}` },
+      }));
       await assertRateAtMost(0.05, countTrials(better === 'neither' ? 100 : 10), async () => {
         const labs = { old: createLab(missingRatio), new: createLab(0) };
         return (await runModeledReview(labs, { scenarios, kinds: [] })).report.outcome === 'fail';
       });
     });
   }
+
+  // A measure with two equally likely values is the worst case for a prediction, and further ones offer more choice.
+  it('fails at most 5 % of reviews of equal labs whose results are like coin flips', async () => {
+    const { exponential } = createNoiseSources(SEED);
+    const lab = measuring(() => (exponential() < Math.LN2 ? 1 : 30), 4);
+    await assertRateAtMost(0.05, countTrials(30), async () => (await review(lab, lab, 8)).outcome === 'fail');
+  });
+
+  it('misses at most 5 % of the changes that make an outage of 30 to 40 s longer by 15 s', async () => {
+    const { exponential } = createNoiseSources(SEED);
+    const [before, after] = [30, 45].map((least) => measuring(() => least + 10 * Math.exp(-exponential()), 1));
+    await assertRateAtMost(0.05, countTrials(30), async () => (await review(before, after, 1)).outcome !== 'fail');
+  });
 });
+
+function measuring(getValue: () => number, count: number) {
+  const createMeasure = (_, i) => ({ name: `m${i}`, unit: 's', notes: [], better: 'neither', value: getValue() });
+  return {
+    report: (_failures, name) => ({ measures: Array.from({ length: name === 'mine' ? count : 0 }, createMeasure) }),
+  };
+}
+
+async function review(before, after, scenarioCount: number) {
+  const scenarios = Array.from({ length: scenarioCount }, (_, i) => ({
+    label: `s${i}`,
+    source: { name: 'mine', about: `s${i}` },
+  }));
+  return (await runModeledReview({ old: before, new: after }, { scenarios, kinds: [] })).report;
+}

@@ -2,6 +2,7 @@ import { createCheckContext } from '../../../src/check/evaluate-run.ts';
 import { uniform, createRandomStream } from '../../../src/fault/random.ts';
 import { readTopology } from '../../../src/lab/clab/read-topology.ts';
 import { FAILURE_KINDS } from '../../../src/review/lab/failures.ts';
+import { announceDifference } from '../../../src/review/report/build-differences.ts';
 import { buildReviewReport } from '../../../src/review/report/build-review-report.ts';
 import { Review } from '../../../src/review/review.ts';
 import { mapSides } from '../../../src/review/sides.ts';
@@ -51,14 +52,13 @@ export interface LabModel {
   /** Returns true for a flow that never works. */
   isDead?: (from: string, to: string) => boolean;
   /** Returns the outage of all flows in ms. `chance` is a random number that depends on the seed and the failure. */
-  outage?: (failure: string, chance: number, isFirst: boolean) => number | 'unknown';
+  outage?: (failure: string, chance: number, startsFromBoot: boolean) => number | 'unknown';
   /** Returns the outage of large packets in ms. If it is set, the lab has two different MTUs. */
   largeOutage?: (failure: string) => number;
   /** How long an infinite outage continues after its failure. */
   overrunMs?: number;
-  /** The failures after which the lab does not return to its initial state, or loses an equal-cost path. */
+  /** The failures after which the lab does not return to its initial state. */
   lasting?: string[];
-  eroding?: string[];
   isBroken?: boolean;
   /** Further events of every run. */
   events?: object[];
@@ -103,14 +103,14 @@ function simulate(model: LabModel, draft) {
       set(flow, atMs + 20, true);
     }
   }
-  for (const signal of ['state.restored', 'state.unchanged']) set(signal, -1, true);
-  const failures = (draft.timeline ?? []).map(({ id: _id, at, for: hold, ...step }, index) => {
+  set('state.restored', -1, true);
+  const failures = (draft.timeline ?? []).map(({ id: _id, at, for: hold, ...step }) => {
     const parts = (step.faults ?? [step])
       .flatMap(Object.entries)
       .map(([kind, { link, node }]) => `${kind} ${link ?? node}`);
     const failure = parts.join(' + ');
     const chance = uniform(createRandomStream(draft.sweep.seeds, failure));
-    const outage = model.outage?.(failure, chance, index === 0) ?? 0;
+    const outage = model.outage?.(failure, chance, draft.startsFromBoot === true) ?? 0;
     for (const flow of outage === 0 ? [] : flows) {
       set(flow, parseMs(at), outage === 'unknown' ? null : false);
       set(
@@ -125,7 +125,6 @@ function simulate(model: LabModel, draft) {
       set(flow, parseMs(at) + largeOutage, true);
     }
     if (model.lasting?.includes(failure)) set('state.restored', parseMs(at), false);
-    if (model.eroding?.includes(failure)) set('state.unchanged', parseMs(at), false);
     return failure;
   });
   const report = {
@@ -144,18 +143,37 @@ function simulate(model: LabModel, draft) {
 
 /** Runs a whole review against models of the labs. */
 export async function runModeledReview(models: { old?: LabModel; new: LabModel }, options: object = {}) {
-  const runs: { side: string; failures: string[] }[] = [];
+  const runs: { side: string; failures: string[]; draft }[] = [];
+  const announced: { line: string; runCount: number }[] = [];
   const saved = new Map<string, object>();
   const topologies = mapSides(models, ({ links, routers }) => createTopology(links, routers));
   const defaults = { kinds: FAILURE_KINDS, depth: 1, moments: 2, tolerance: 0.2, holdMs: 60_000 };
   const settings = { ...defaults, seeds: { old: 1, new: 1 }, endpoints: [], scenarios: [], ...options };
-  const review = new Review(topologies, settings, {
+  const reports = new Map<string, object>();
+  const waiting: { draft; start: () => void }[] = [];
+  // Like the real runner with one job, it starts urgent runs first.
+  const startNext = () => {
+    const urgent = waiting.findIndex(({ draft }) => draft.isUrgent === true);
+    waiting.splice(settings.isLastFirst === true ? -1 : Math.max(0, urgent), 1)[0].start();
+    if (waiting.length > 0) setImmediate(startNext);
+  };
+  const runner = {
     async run(side, draft, read) {
+      await new Promise<void>((start) => {
+        if (waiting.push({ draft, start }) === 1) setImmediate(startNext);
+      });
       const run = simulate(models[side], draft);
-      runs.push({ side, failures: run.failures });
-      return read(await Promise.resolve(run));
+      // A model may draw its report at random, but a run from boot must equal its twin.
+      const key = JSON.stringify([side, draft.about, draft.name, draft.sweep, draft.timeline]);
+      if (draft.startsFromBoot === true) run.report = reports.get(key);
+      reports.set(key, run.report);
+      runs.push({ side, failures: run.failures, draft });
+      return read(run);
     },
-  });
+  };
+  const review = new Review(topologies, settings, runner, (...args) =>
+    announced.push({ line: announceDifference(...args), runCount: runs.length }),
+  );
   await review.run();
   const report = buildReviewReport(review, {
     header: { labs: mapSides(models, (_, side) => `${side}.clab.yml`), command: ['chaos'], startedAt: '', runCount: 1 },
@@ -165,5 +183,5 @@ export async function runModeledReview(models: { old?: LabModel; new: LabModel }
   });
   const sentences = report.differences.map(({ effects }) => effects[0].sentence);
   const countSamples = (failure: string) => review.cases.find(({ reviewCase }) => reviewCase.id === failure).rounds;
-  return { review, report, sentences, runs, saved, countSamples, topology: topologies.new };
+  return { review, report, sentences, runs, announced, saved, countSamples, topology: topologies.new };
 }

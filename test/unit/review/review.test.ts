@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { LINKS, runModeledReview } from './modeled-review.ts';
 
-const only = (failure: string, outage) => (each, chance, isFirst) =>
-  each === failure ? (typeof outage === 'function' ? outage(chance, isFirst) : outage) : 0;
+const only = (failure: string, outage) => (each, chance, startsFromBoot) =>
+  each === failure ? (typeof outage === 'function' ? outage(chance, startsFromBoot) : outage) : 0;
 const THREE_HOSTS = {
   links: { ...LINKS, third: ['h3:eth1', 'r3:eth3'] },
   addresses: { h1: '10.0.1.10/24', h2: '10.0.2.10/24', h3: '10.0.3.10/24' },
@@ -22,7 +22,7 @@ describe('a review of two labs', () => {
     assert.deepEqual(sentences, [
       'When link core fails silently, traffic from h1 to h2 is now lost for 41 s instead of 0.3 s.',
     ]);
-    assert.deepEqual([countSamples(CORE), countSamples('black-hole up')], [7, 2]);
+    assert.deepEqual([countSamples(CORE), countSamples('black-hole up')], [4, 2]);
     assert.deepEqual(report.differences[0].timeline.rows[0].spans, { old: [[0, 300]], new: [[0, 41_000]] });
     assert.deepEqual([...saved.keys()], ['difference-1-old', 'difference-1']);
     assert.deepEqual(saved.get('difference-1').expect[0].budget, { total: '400ms' });
@@ -195,7 +195,7 @@ describe('a review of two labs', () => {
     assert.deepEqual([report.outcome, report.headline], ['inconclusive', 'Not tested.']);
   });
 
-  it('finds the failure that causes a crash in a shared run', async () => {
+  it('finds the failure that causes a crash', async () => {
     const check = { name: 'no program crashes', outcome: 'fail', observed: 'r1: ospfd exited', budget: [] };
     const crash = { verdict: { outcome: 'fail', checks: 'fail' }, checks: [check] };
     const { sentences } = await runModeledReview({
@@ -209,7 +209,7 @@ describe('a review of two labs', () => {
     );
   });
 
-  it('reports a lab that no longer returns to its state, and tries no failure after that one in the same run', async () => {
+  it('reports a lab that no longer returns to its state', async () => {
     const { report, sentences, countSamples } = await runModeledReview({ old: {}, new: { lasting: [CORE] } });
     assert.deepEqual(sentences, [
       'After link core recovers from a silent failure, the lab is now left with other routes or roles (an address or a route differs).',
@@ -218,13 +218,62 @@ describe('a review of two labs', () => {
     assert.equal(countSamples('node-stop r3'), 2);
   });
 
-  it('does not report an outage that only follows from earlier failures in the same run', async () => {
-    const eroding = Object.keys(LINKS).map((link) => `black-hole ${link}`);
-    const outage = only('node-stop r3', (_chance, isFirst) => (isFirst ? 0 : 9000));
-    const { report, runs } = await runModeledReview({ old: { eroding }, new: { eroding, outage } });
-    assert.equal(report.outcome, 'pass');
-    assert.ok(runs.some(({ failures }) => failures.join() === 'node-stop r3'));
+  it('tries one failure in each run, and gives all runs of a side and round the same past', async () => {
+    const { runs } = await runModeledReview({ old: {}, new: {} });
+    const pasts = runs.slice(2).map(({ side, draft: { timeline, recovery: _recovery, ...past } }) => {
+      assert.ok(timeline.length <= 1);
+      return JSON.stringify([side, past]);
+    });
+    assert.deepEqual([pasts.length, new Set(pasts).size], [2 * 2 * 16, 2 * 2]);
   });
+
+  it('announces a difference before it has tried the other failures, and after a run from boot', async () => {
+    const { runs, announced } = await runModeledReview({
+      old: { outage: only(CORE, 1000) },
+      new: { outage: only(CORE, Infinity) },
+    });
+    const [{ line, runCount }] = announced;
+    assert.equal(announced.length, 1);
+    assert.match(
+      line,
+      /^found a regression: When link core fails silently, .* until the link recovers instead of for 1 s/,
+    );
+    const { side, failures, draft } = runs[runCount - 1];
+    assert.deepEqual([side, failures, draft.startsFromBoot], ['new', [CORE], true]);
+    assert.equal(runs.filter((run) => run.draft.startsFromBoot).length, 1);
+    assert.ok(new Set(runs.slice(0, runCount).flatMap((run) => run.failures)).size <= 6);
+  });
+
+  it('needs more rounds for a prediction after earlier ones were wrong', async () => {
+    let count = 0;
+    const outage = (failure) => (failure === CORE || (failure === 'black-hole left' && count++ === 0) ? 9000 : 0);
+    const { report, countSamples } = await runModeledReview({ old: {}, new: { outage } });
+    assert.deepEqual([countSamples(CORE), report.differences[0].effects[0].pValue], [5, 1 / 256]);
+  });
+
+  it('makes the same runs and the same report in whichever order the runs end', async () => {
+    const outage = (failure, chance) => (failure.startsWith('black-hole') && chance < 0.5 ? 9000 : 0);
+    const labs = { old: { outage }, new: { outage: (...args) => (args[0] === CORE ? 40_000 : outage(...args)) } };
+    const results = [];
+    for (const isLastFirst of [false, true]) {
+      const { runs, report } = await runModeledReview(labs, { seeds: { old: 1, new: 2 }, isLastFirst });
+      results.push([runs.map((run) => JSON.stringify(run)).sort(), report]);
+    }
+    assert.deepEqual(results[0], results[1]);
+  });
+
+  for (const [title, side, fromBoot] of [
+    ['a regression', 'new', 0],
+    ['a regression', 'new', 'unknown'],
+    ['an improvement', 'old', 0],
+  ] as const) {
+    it(`is inconclusive if ${title} has the outage ${fromBoot} in a run from boot`, async () => {
+      const outage = only(CORE, (_chance, startsFromBoot) => (startsFromBoot ? fromBoot : 9000));
+      const { report, announced } = await runModeledReview({ old: {}, new: {}, [side]: { outage } });
+      assert.deepEqual([report.outcome, report.differences, announced], ['inconclusive', [], []]);
+      assert.match(report.headline, /^When link core fails silently, .* However, a run from boot disagrees/);
+    });
+  }
 
   it('tries pairs, except a link together with its own node', async () => {
     const pair = 'black-hole core + black-hole up';
@@ -442,12 +491,20 @@ describe('an audit of one lab', () => {
 
   it('is inconclusive if a run without failures has no result', async () => {
     const { report } = await runModeledReview({
-      new: { report: (_failures, name) => (name === 'steady' ? inconclusive('no log') : {}) },
+      new: { report: (failures, name) => (name === 'sample' && failures.length === 0 ? inconclusive('no log') : {}) },
     });
     assert.deepEqual(
       [report.outcome, report.headline],
       ['inconclusive', 'Without any failure, a run has no result: no log.'],
     );
+  });
+
+  it('is inconclusive if a run from boot does not show a single point of failure', async () => {
+    const { report } = await runModeledReview({
+      new: { outage: only(CORE, (_chance, startsFromBoot) => (startsFromBoot ? 0 : Infinity)) },
+    });
+    assert.deepEqual([report.outcome, report.failures[0].severity], ['inconclusive', 'unknown']);
+    assert.match(report.headline, /traffic from h1 to h2 is lost\. However, a run from boot disagrees/);
   });
 
   it('is inconclusive if the effect of a failure is unknown', async () => {

@@ -28,7 +28,7 @@ describe('deriveTiming', () => {
   }
 
   it('spreads five moments over all quarters of the hello interval', () => {
-    const moments = [0, 1, 2, 3, 4].map((round) => getMomentMs({ periodMs: 10_000 }, 1, 'black-hole core', round));
+    const moments = [0, 1, 2, 3, 4].map((round) => getMomentMs({ periodMs: 10_000 }, 1, round));
     assert.equal(new Set(moments.map((ms) => Math.floor(ms / 2500))).size, 4);
   });
 });

@@ -1,0 +1,70 @@
+import { getToleratedLimit, MAX_ROUNDS, type ConfirmedByPrediction, type ValueDifference } from './judge.ts';
+
+/** The case that `testPredictions` examines. */
+export interface PredictedCase {
+  /** Returns the differences in the samples so far. */
+  readonly listDifferences: () => readonly ValueDifference[];
+  readonly takeRound: () => Promise<void>;
+  readonly tolerance: number;
+  /** The number of wrong predictions in all earlier cases of the review. */
+  readonly earlierMissCount: Promise<number>;
+}
+
+export interface PredictionResult {
+  readonly confirmed: ConfirmedByPrediction | undefined;
+  readonly missCount: number;
+}
+
+type SeparatedDifference = ValueDifference & Required<Pick<ValueDifference, 'gap'>>;
+
+/** If both sides exceed a threshold with the probability q, only a given one does so with q(1 - q), which is at most 1/4. */
+const CHANCE_PER_ROUND = 1 / 4;
+const MIN_PREDICTED_ROUNDS = 3;
+
+/**
+ * Returns the number of rounds for which a prediction must be right. One prediction gets 3 rounds, the next two get 4,
+ * the next four get 5, and so on, so their chances add up to 1/32. A confirmed prediction passes its share on to the next
+ * one, as in the fallback procedure for multiple tests.
+ */
+function countPredictedRounds(missCount: number): number {
+  return MIN_PREDICTED_ROUNDS + Math.floor(Math.log2(missCount + 1));
+}
+
+/**
+ * Confirms a difference that every round shows. It puts a threshold between the samples of the two sides, and predicts
+ * that further rounds will stay on their sides of it. Only those rounds count as evidence, so the test needs no
+ * correction for the number of values from which the difference was chosen.
+ */
+export async function testPredictions(subject: PredictedCase): Promise<PredictionResult> {
+  const { listDifferences, takeRound, tolerance, earlierMissCount } = subject;
+  const listSeparated = (): readonly SeparatedDifference[] =>
+    listDifferences().filter((each): each is SeparatedDifference => each.gap !== undefined);
+  let [missCount, roundCount] = [0, 0];
+  while (roundCount < MAX_ROUNDS / 2) {
+    const [lead] = listSeparated().toSorted((a, b) => compareLeads(a, b, tolerance));
+    if (lead === undefined) break;
+    const threshold = Math.min((lead.gap[0] + lead.gap[1]) / 2, Number.MAX_VALUE);
+    const isRight = ({ of, hasRisen, gap: [low, high] }: SeparatedDifference): boolean =>
+      of.key === lead.of.key && hasRisen === lead.hasRisen && low <= threshold && threshold < high;
+    for (let count = 1; ; count += 1) {
+      await takeRound();
+      roundCount += 1;
+      const separated = listSeparated();
+      if (!separated.some(isRight)) break;
+      if (count < MIN_PREDICTED_ROUNDS || count < countPredictedRounds(missCount + (await earlierMissCount))) continue;
+      // The sides differ in this case. Its other differences are reported too if every round has shown them.
+      const effects = separated.filter(({ change }) => lead.change !== 'better' || change === 'better');
+      const risesByKey = new Map(effects.map(({ of, hasRisen }) => [of.key, hasRisen]));
+      return { confirmed: { risesByKey, pValue: CHANCE_PER_ROUND ** count }, missCount };
+    }
+    missCount += 1;
+  }
+  return { confirmed: undefined, missCount };
+}
+
+/** Sorts improvements last, and otherwise the widest gap first, in multiples of the tolerated change. */
+function compareLeads(a: SeparatedDifference, b: SeparatedDifference, tolerance: number): number {
+  const getWidth = ({ of, gap: [low, high] }: SeparatedDifference): number =>
+    Math.min((high - low) / (getToleratedLimit(low, of, tolerance) - low), Number.MAX_VALUE);
+  return Number(a.change === 'better') - Number(b.change === 'better') || getWidth(b) - getWidth(a);
+}
