@@ -2,21 +2,13 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { CORE_SCHEMA, dump, load } from 'js-yaml';
 import type { HuntReport, ReportCoverage } from '../src/hunt/report/hunt-report.ts';
 import { packageRoot } from '../src/kernel/package-paths.ts';
 import { createMeasurement, median, skipWithoutKernel, type Benchmark, type Measurement } from './benchmark.ts';
+import { QUICK_BUGS, readWithoutChecks } from './hunt.ts';
 
-const FOLDERS = ['01-redis-empty-master', '02-keepalived-pause', '03-ospf-external-route-lost'];
 const SEEDS = [1, 2, 3];
 const SCHEDULE_COUNT = 120;
-
-/** Removes the checks, so that no finding changes the course of the search. */
-function readWithoutChecks(folder: string): string {
-  const directory = join(packageRoot, 'bench', 'known-bugs', folder);
-  const scenario = load(readFileSync(join(directory, 'search.yml'), 'utf8'), { schema: CORE_SCHEMA }) as object;
-  return dump({ ...scenario, lab: join(directory, 'lab.clab.yml'), settled: true, expect: [] });
-}
 
 async function runHunt(folder: string, search: string, seed: number): Promise<ReportCoverage> {
   const cwd = mkdtempSync(join(tmpdir(), 'bench-'));
@@ -58,7 +50,7 @@ export const huntCoverageBenchmark: Benchmark = {
   skip: skipWithoutKernel,
   async run() {
     const measurements: Measurement[] = [];
-    for (const folder of FOLDERS) measurements.push(...(await measure(folder)));
+    for (const { folder } of QUICK_BUGS) measurements.push(...(await measure(folder)));
     return measurements;
   },
 };

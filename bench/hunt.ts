@@ -1,9 +1,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { CORE_SCHEMA, dump, load } from 'js-yaml';
+import { sumBy } from '../src/collections/lists.ts';
 import type { HuntReport } from '../src/hunt/report/hunt-report.ts';
 import { packageRoot } from '../src/kernel/package-paths.ts';
 import { TestCgroup } from '../test/lab/cli/cgroup.ts';
@@ -15,6 +17,7 @@ import {
   type Benchmark,
   type Measurement,
 } from './benchmark.ts';
+import { geometricMean, prepareRelease, RELEASE, releaseBenchmark } from './release.ts';
 
 interface KnownBug {
   readonly name: string;
@@ -22,98 +25,176 @@ interface KnownBug {
   readonly folder: string;
   /** A hunt that has found nothing after this much CPU time is stopped. */
   readonly limitMinutes: number;
-  readonly seeds: readonly number[];
+  /** The default is 5. */
+  readonly seedCount?: number;
   /** True if a run takes so long that only the first hunt shrinks its finding. */
   readonly isSlow?: true;
   /** For a bug without a control: the checks whose failure shows the bug. The hunt continues after other findings. */
   readonly checks?: RegExp;
 }
 
-const FIVE_SEEDS = [1, 2, 3, 4, 5];
+/** The labs in which speed and coverage are measured. */
+export const QUICK_BUGS: readonly KnownBug[] = [
+  { name: 'redis', folder: '01-redis-empty-master', limitMinutes: 10 },
+  { name: 'keepalived', folder: '02-keepalived-pause', limitMinutes: 10 },
+  { name: 'ospf-external', folder: '03-ospf-external-route-lost', limitMinutes: 10 },
+];
 
 const KNOWN_BUGS: readonly KnownBug[] = [
-  { name: 'redis', folder: '01-redis-empty-master', limitMinutes: 10, seeds: FIVE_SEEDS },
-  { name: 'keepalived', folder: '02-keepalived-pause', limitMinutes: 10, seeds: FIVE_SEEDS },
-  { name: 'ospf-external', folder: '03-ospf-external-route-lost', limitMinutes: 10, seeds: FIVE_SEEDS },
-  { name: 'ospf-summary', folder: '04-ospf-summary-ages-out', limitMinutes: 30, seeds: FIVE_SEEDS, isSlow: true },
-  { name: 'etcd', folder: '05-etcd-stale-read', limitMinutes: 60, seeds: [1], checks: /^no read|linearizable$/u },
+  ...QUICK_BUGS,
+  { name: 'ospf-summary', folder: '04-ospf-summary-ages-out', limitMinutes: 30, isSlow: true },
+  { name: 'etcd', folder: '05-etcd-stale-read', limitMinutes: 60, seedCount: 1, checks: /^no read|linearizable$/u },
 ];
+
+/** One side of a comparison. */
+interface Hunter {
+  readonly name: string;
+  readonly checkout: string;
+  readonly search: 'guided' | 'random';
+}
+
+const GUIDED: Hunter = { name: 'guided', checkout: packageRoot, search: 'guided' };
+
+interface HuntRequest {
+  readonly bug: KnownBug;
+  readonly hunter: Hunter;
+  readonly seed: number;
+  readonly limitSeconds: number;
+  /** `speed` hunts without checks until the limit. `find` stops at the bug, and `shrink` stops after shrinking it. */
+  readonly goal: 'speed' | 'find' | 'shrink';
+}
 
 interface HuntResult {
   /** The CPU time until the failure was seen and the control had passed, or Infinity if there was no finding. */
   readonly cpuSeconds: number;
+  readonly totalCpuSeconds: number;
+  readonly scheduleCount: number;
   /** The number of steps after shrinking. */
   readonly stepCount: number | undefined;
   readonly coverage: HuntReport['coverage'];
 }
 
+function readCount(variable: string, defaultCount: number): number {
+  const text = process.env[variable] ?? String(defaultCount);
+  if (!/^[1-9]\d*$/u.test(text)) throw new Error(`${variable} must be a whole number of at least 1, not '${text}'`);
+  return Number(text);
+}
+
+/** Returns the current checkout, and then the baseline that CHAOS_BENCH_AGAINST selects. */
+function listHunters(defaultBaseline: string): readonly Hunter[] {
+  const baseline = process.env['CHAOS_BENCH_AGAINST'] ?? defaultBaseline;
+  if (baseline === 'none') return [GUIDED];
+  if (baseline === 'random') return [GUIDED, { name: 'random', checkout: packageRoot, search: 'random' }];
+  if (baseline === 'release') return [GUIDED, { name: RELEASE, checkout: prepareRelease(), search: 'guided' }];
+  throw new Error(`CHAOS_BENCH_AGAINST must be random, release or none, not '${baseline}'`);
+}
+
+/** Removes the checks and the faults that make daemons exit, so that no finding changes the course of the search. */
+export function readWithoutChecks(folder: string): string {
+  const directory = join(packageRoot, 'bench', 'known-bugs', folder);
+  const scenario = load(readFileSync(join(directory, 'search.yml'), 'utf8'), { schema: CORE_SCHEMA }) as object;
+  const hunt = { 'except-kinds': ['disk-full', 'memory-pressure'] };
+  return dump({ ...scenario, lab: join(directory, 'lab.clab.yml'), settled: true, expect: [], hunt });
+}
+
 /** The search gets only search.yml. The control decides whether a failure is the known bug. */
-async function runHunt(bug: KnownBug, search: string, seed: number): Promise<HuntResult> {
-  const cwd = join(packageRoot, 'bench', 'known-bugs', bug.folder);
-  const out = mkdtempSync(join(tmpdir(), 'bench-'));
+async function runHunt({ bug, hunter, seed, limitSeconds, goal }: HuntRequest): Promise<HuntResult> {
+  const home = mkdtempSync(join(tmpdir(), 'bench-'));
+  const out = join(home, 'hunt');
+  const cwd = goal === 'speed' ? home : join(packageRoot, 'bench', 'known-bugs', bug.folder);
+  if (goal === 'speed') writeFileSync(join(home, 'search.yml'), readWithoutChecks(bug.folder));
   const cgroup = new TestCgroup();
-  const control = bug.checks === undefined ? ['--control', 'control.yml', '--max-findings', '1'] : [];
-  const isBug = (check: string): boolean => bug.checks?.test(check) ?? true;
-  const shouldShrink = bug.isSlow !== true || (search === 'guided' && seed === bug.seeds[0]);
+  const hasControl = goal !== 'speed' && bug.checks === undefined;
+  const isBug = (check: string): boolean => goal !== 'speed' && (bug.checks?.test(check) ?? true);
   const [program = '', ...args] = cgroup.wrapCommand([
-    ...[process.execPath, join(packageRoot, 'dist/cli/main.js'), 'hunt', 'search.yml', ...control],
-    ...['--seed', String(seed), '--search', search, '--for', '24h'],
+    ...[process.execPath, join(hunter.checkout, 'dist/cli/main.js'), 'hunt', 'search.yml'],
+    ...(hasControl ? ['--control', 'control.yml', '--max-findings', '1'] : []),
+    ...['--seed', String(seed), '--search', hunter.search, '--for', '24h'],
     ...['--other-seeds', bug.isSlow ? '0' : '2', '--jobs', '1', '--out', out],
   ]);
-  const child = spawn(program, args, { cwd, stdio: ['ignore', 'ignore', 'pipe'] });
+  // With its own home directory, a hunt cannot use the checkpoints of another hunt. Root's kernels and images are elsewhere.
+  const child = spawn(program, args, { cwd, env: { ...process.env, HOME: home }, stdio: ['ignore', 'ignore', 'pipe'] });
   const secondsBySchedule = new Map<number, number>();
   let isShrinkingBug = false;
+  let lastLine = '';
   const stop = (): void => void (child.killed || child.kill('SIGINT'));
   createInterface({ input: child.stderr }).on('line', (line) => {
+    lastLine = line;
     const [, schedule, check = ''] = /^schedule (\d+) fails "(.*)";/u.exec(line) ?? [];
     if (schedule !== undefined) secondsBySchedule.set(Number(schedule), cgroup.readCpuSeconds());
     // An indented line reports the result of the shrinking.
     if (schedule !== undefined || line.startsWith('  ')) isShrinkingBug = schedule !== undefined && isBug(check);
-    if (isShrinkingBug && (!shouldShrink || line.startsWith('saved '))) stop();
+    if (isShrinkingBug && (goal === 'find' || line.startsWith('saved '))) stop();
   });
   const timer = setInterval(() => {
-    if (cgroup.readCpuSeconds() > bug.limitMinutes * 60 && !isShrinkingBug) stop();
-  }, 1000);
+    if (cgroup.readCpuSeconds() > limitSeconds && !isShrinkingBug) stop();
+  }, 250);
   try {
     await once(child, 'close');
-    const { findings, schedules, coverage } = JSON.parse(readFileSync(join(out, 'hunt.json'), 'utf8')) as HuntReport;
+    const title = `${bug.name}, ${hunter.name}, seed ${seed}`;
+    if (!existsSync(join(out, 'hunt.json'))) throw new Error(`${title}: the hunt wrote no report: ${lastLine}`);
+    const report = JSON.parse(readFileSync(join(out, 'hunt.json'), 'utf8')) as HuntReport;
+    const { findings, schedules, coverage } = report;
     const finding = findings.find(({ checks }) => checks.some(isBug));
+    if (!finding && !child.killed) throw new Error(`${title}: the hunt ended early: ${report.problems.join(' ')}`);
     const cpuSeconds = (finding && secondsBySchedule.get(finding.scheduleNumber)) ?? Infinity;
+    const totalCpuSeconds = cgroup.readCpuSeconds();
     const found = finding ? `schedule ${finding.scheduleNumber} after ${cpuSeconds.toFixed(0)} s` : 'nothing';
-    const total = `${schedules.total} schedules, ${cgroup.readCpuSeconds().toFixed(0)} s in total`;
-    console.error(`${bug.name}, ${search}, seed ${seed}: ${found} (${total}) ${finding?.steps.join(' ') ?? ''}`);
-    return { cpuSeconds, stepCount: shouldShrink ? finding?.steps.length : undefined, coverage };
+    const counts = `${schedules.total} schedules, ${schedules.fail} failed, ${schedules.inconclusive} inconclusive`;
+    console.error(`${title}: ${found} (${counts}, ${totalCpuSeconds.toFixed(0)} s) ${finding?.steps.join(' ') ?? ''}`);
+    const stepCount = goal === 'shrink' ? finding?.steps.length : undefined;
+    return { cpuSeconds, totalCpuSeconds, scheduleCount: schedules.total, stepCount, coverage };
   } finally {
     clearInterval(timer);
     await cgroup.remove();
-    rmSync(out, { recursive: true, force: true });
+    rmSync(home, { recursive: true, force: true });
   }
 }
 
-async function measure(bug: KnownBug): Promise<readonly Measurement[]> {
-  const results = { guided: [] as HuntResult[], random: [] as HuntResult[] };
-  const pending = bug.seeds.flatMap((seed) => (['guided', 'random'] as const).map((search) => ({ search, seed })));
+/** Lets the hunters take turns with each seed, on all cores. Returns the results of each hunter. */
+async function runInTurns(
+  hunters: readonly Hunter[],
+  defaultSeedCount: number,
+  run: (hunter: Hunter, seed: number) => Promise<HuntResult>,
+): Promise<readonly (readonly HuntResult[])[]> {
+  const sides = hunters.map((hunter) => ({ hunter, results: [] as HuntResult[] }));
+  const seeds = Array.from({ length: readCount('CHAOS_BENCH_SEEDS', defaultSeedCount) }, (_, index) => index + 1);
+  const pending = seeds.flatMap((seed) => sides.map((side) => ({ ...side, seed })));
   const work = async (): Promise<void> => {
     for (let next = pending.shift(); next !== undefined; next = pending.shift()) {
-      results[next.search].push(await runHunt(bug, next.search, next.seed));
+      next.results.push(await run(next.hunter, next.seed));
     }
   };
   await Promise.all(Array.from({ length: availableParallelism() }, work));
-  const compare = (name: string, unit: string, read: (result: HuntResult) => number): Measurement =>
-    createMeasurement(`hunt ${bug.name}: ${name}, guided`, median(results.guided.map(read)), unit, {
-      name: 'random',
-      value: median(results.random.map(read)),
-    });
-  const all = [...results.guided, ...results.random];
-  const stepCounts = all.flatMap(({ stepCount }) => stepCount ?? []);
+  return sides.map(({ results }) => results);
+}
+
+/** @param values one value for each hunter */
+function compare(name: string, unit: string, hunters: readonly Hunter[], values: readonly number[]): Measurement {
+  const [value = NaN, baseline = NaN] = values;
+  return createMeasurement(name, value, unit, hunters[1] && { name: hunters[1].name, value: baseline });
+}
+
+async function measureTimeToBug(bug: KnownBug): Promise<readonly Measurement[]> {
+  const hunters = listHunters('random');
+  const limitSeconds = readCount('CHAOS_BENCH_SECONDS', bug.limitMinutes * 60);
+  const sides = await runInTurns(hunters, bug.seedCount ?? 5, (hunter, seed) => {
+    const shouldShrink = hunters[1]?.search === 'random' && (bug.isSlow !== true || (hunter === GUIDED && seed === 1));
+    return runHunt({ bug, hunter, seed, limitSeconds, goal: shouldShrink ? 'shrink' : 'find' });
+  });
+  const compareMedians = (name: string, unit: string, read: (result: HuntResult) => number): Measurement => {
+    const medians = sides.map((results) => median(results.map(read)));
+    return compare(`hunt ${bug.name}: ${name}, guided`, unit, hunters, medians);
+  };
+  const stepCounts = sides.flat().flatMap(({ stepCount }) => stepCount ?? []);
   return [
-    compare('median time to the finding', 'CPU s', ({ cpuSeconds }) => cpuSeconds),
+    compareMedians('median time to the finding', 'CPU s', ({ cpuSeconds }) => cpuSeconds),
     // Coverage is comparable only if all hunts have run for the same time.
-    ...(all.some(({ cpuSeconds }) => cpuSeconds < Infinity)
+    ...(sides.flat().some(({ cpuSeconds }) => cpuSeconds < Infinity)
       ? []
       : [
-          compare('signal coverage', 'combinations', ({ coverage }) => coverage.combinations),
-          compare('log coverage', 'messages', ({ coverage }) => coverage.logMessages),
+          compareMedians('signal coverage', 'combinations', ({ coverage }) => coverage.combinations),
+          compareMedians('log coverage', 'messages', ({ coverage }) => coverage.logMessages),
         ]),
     ...(stepCounts.length === 0
       ? []
@@ -121,9 +202,36 @@ async function measure(bug: KnownBug): Promise<readonly Measurement[]> {
   ];
 }
 
-export const huntBenchmarks: readonly Benchmark[] = KNOWN_BUGS.map((bug) => ({
-  name: `hunt-${bug.name}`,
-  isLong: true,
-  skip: () => skipWithoutKernel() ?? skipWithoutCgroup(),
-  run: () => measure(bug),
-}));
+async function measureSpeed(): Promise<readonly Measurement[]> {
+  const hunters = listHunters('release');
+  const limitSeconds = readCount('CHAOS_BENCH_SECONDS', 60);
+  const measurements: Measurement[] = [];
+  const ratesByLab: (readonly number[])[] = [];
+  for (const bug of QUICK_BUGS) {
+    const sides = await runInTurns(hunters, 3, (hunter, seed) =>
+      runHunt({ bug, hunter, seed, limitSeconds, goal: 'speed' }),
+    );
+    const getRates = (read: (result: HuntResult) => number): readonly number[] =>
+      sides.map((results) => sumBy(results, read) / sumBy(results, ({ totalCpuSeconds }) => totalCpuSeconds));
+    const rates = getRates(({ scheduleCount }) => scheduleCount);
+    // A hunt could make more schedules only because they are shorter.
+    const labRates = getRates(({ coverage }) => coverage.labMs / 1000);
+    ratesByLab.push(rates);
+    measurements.push(
+      compare(`hunt ${bug.name}: schedules`, 'per CPU s', hunters, rates),
+      compare(`hunt ${bug.name}: lab time`, 's per CPU s', hunters, labRates),
+    );
+  }
+  const means = hunters.map((_, index) => geometricMean(ratesByLab.map((rates) => rates[index] ?? NaN)));
+  return [...measurements, compare('hunt: schedules, geometric mean', 'per CPU s', hunters, means)];
+}
+
+export const huntBenchmarks: readonly Benchmark[] = [
+  { name: 'hunt-speed', isLong: true, skip: () => releaseBenchmark.skip?.(), run: measureSpeed },
+  ...KNOWN_BUGS.map((bug): Benchmark => ({
+    name: `hunt-${bug.name}`,
+    isLong: true,
+    skip: () => skipWithoutKernel() ?? skipWithoutCgroup(),
+    run: () => measureTimeToBug(bug),
+  })),
+];

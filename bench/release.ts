@@ -7,7 +7,7 @@ import { packageRoot } from '../src/kernel/package-paths.ts';
 import { TestCgroup } from '../test/lab/cli/cgroup.ts';
 import { createMeasurement, skipWithoutCgroup, skipWithoutKernel, type Benchmark } from './benchmark.ts';
 
-const RELEASE = 'f0dc46d9';
+export const RELEASE = 'f0dc46d9';
 
 /** The number of runs in one batch. Short scenarios have more, so that the start of the command does not dominate. */
 const BATCH_SIZES = {
@@ -25,7 +25,7 @@ const SETTINGS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Returns a built checkout of the release. The first call also builds its kernel and images, which takes minutes. */
-function prepareRelease(): string {
+export function prepareRelease(): string {
   const checkout = join(packageRoot, 'node_modules', '.cache', `chaos-${RELEASE}`);
   const run = (program: string, ...args: readonly string[]): void => {
     execFileSync(program, args, { cwd: existsSync(checkout) ? checkout : packageRoot, stdio: ['ignore', 2, 2] });
@@ -59,7 +59,7 @@ function measureBatch(cgroup: TestCgroup, checkout: string, scenario: string, ru
   }
 }
 
-function geometricMean(values: readonly number[]): number {
+export function geometricMean(values: readonly number[]): number {
   return Math.exp(sumBy(values, Math.log) / values.length);
 }
 
