@@ -17,7 +17,7 @@ import {
   type Benchmark,
   type Measurement,
 } from './benchmark.ts';
-import { geometricMean, prepareRelease, RELEASE, releaseBenchmark } from './release.ts';
+import { geometricMean, prepareRelease, RELEASE, skipWithoutRelease } from './release.ts';
 
 interface KnownBug {
   readonly name: string;
@@ -227,7 +227,7 @@ async function measureSpeed(): Promise<readonly Measurement[]> {
 }
 
 export const huntBenchmarks: readonly Benchmark[] = [
-  { name: 'hunt-speed', isLong: true, skip: () => releaseBenchmark.skip?.(), run: measureSpeed },
+  { name: 'hunt-speed', isLong: true, skip: skipWithoutRelease, run: measureSpeed },
   ...KNOWN_BUGS.map((bug): Benchmark => ({
     name: `hunt-${bug.name}`,
     isLong: true,

@@ -10,7 +10,7 @@ import { mininetBenchmark } from './mininet.ts';
 import { clustersBenchmark, warpSpeedBenchmark } from './warp-speed.ts';
 import { largeSweepBenchmark } from './large-sweep.ts';
 import { queueBenchmark, workersBenchmark } from './queue.ts';
-import { releaseBenchmark } from './release.ts';
+import { releaseBenchmarks } from './release.ts';
 import { reportBenchmark } from './report.ts';
 import { reviewBenchmark } from './review.ts';
 import { observedRoutersBenchmark, routersBenchmark } from './routers.ts';
@@ -27,7 +27,7 @@ const benchmarks: readonly Benchmark[] = [
   mininetBenchmark,
   warpSpeedBenchmark,
   clustersBenchmark,
-  releaseBenchmark,
+  ...releaseBenchmarks,
   routersBenchmark,
   observedRoutersBenchmark,
   valuesBenchmark,

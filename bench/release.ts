@@ -1,28 +1,61 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { sumBy } from '../src/collections/lists.ts';
 import { packageRoot } from '../src/kernel/package-paths.ts';
 import { TestCgroup } from '../test/lab/cli/cgroup.ts';
 import { createMeasurement, skipWithoutCgroup, skipWithoutKernel, type Benchmark } from './benchmark.ts';
+import { writeReviewLabs } from './review.ts';
 
-export const RELEASE = 'f0dc46d9';
+export const RELEASE = '837b6b6c';
 
-/** The number of runs in one batch. Short scenarios have more, so that the start of the command does not dominate. */
-const BATCH_SIZES = {
-  'two-nodes': 8,
-  'vrrp-loss': 4,
-  'flaky-wan': 2,
-  'two-sites-and-a-witness': 2,
-  'postgres-two-primaries': 2,
-  'galera-two-sites': 2,
-};
+/** The arguments of the commands that one checkout runs. Only `measured` counts. */
+interface Commands {
+  readonly before?: readonly (readonly string[])[];
+  readonly measured: readonly (readonly string[])[];
+}
 
-/** Options that select one combination of a scenario's sweep. */
-const SETTINGS: Readonly<Record<string, readonly string[]>> = {
-  'vrrp-loss': ['--set', 'loss=50%', '--set', 'advert=1s'],
-};
+interface Task {
+  readonly name: string;
+  /** Each checkout runs its own copy of a scenario. `directory` is empty, and is the working directory. */
+  getCommands(getScenario: (name: string) => string, directory: string): Commands;
+}
+
+const runOnce = (file: string, seed: number): string[] => ['run', file, '--seed', String(seed), '--out', 'out'];
+
+/** Two runs with other seeds come first, as on any machine that has run the lab before. */
+function defineSingleRuns(name: string, count: number): Task {
+  return {
+    name,
+    getCommands: (getScenario) => ({
+      before: [1, 2].map((seed) => [...runOnce(getScenario(name), seed), '--no-faults']),
+      measured: Array.from({ length: count }, (_, index) => runOnce(getScenario(name), 3 + index)),
+    }),
+  };
+}
+
+const TASKS: readonly Task[] = [
+  defineSingleRuns('two-nodes', 6),
+  { name: 'flaky-wan', getCommands: (getScenario) => ({ measured: [runOnce(getScenario('flaky-wan'), 1)] }) },
+  {
+    name: 'why',
+    getCommands: (getScenario) => ({
+      before: [runOnce(getScenario('flaky-wan'), 1)],
+      measured: [['why', 'out', 'site B users reach the server while their own firewall is master']],
+    }),
+  },
+  {
+    name: 'sweep',
+    getCommands(getScenario, directory) {
+      const file = getScenario('postgres-two-primaries');
+      const text = readFileSync(file, 'utf8').replaceAll('../labs/', `${join(file, '../../labs')}/`);
+      writeFileSync(join(directory, 'sweep.yml'), `${text}\nsweep: { loss: { from: 5%, to: 40%, step: 5% } }\n`);
+      return { measured: [[...runOnce('sweep.yml', 1), '--jobs', '1']] };
+    },
+  },
+  { name: 'review', getCommands: (_, directory) => ({ measured: [writeReviewLabs(directory)] }) },
+];
 
 /** Returns a built checkout of the release. The first call also builds its kernel and images, which takes minutes. */
 export function prepareRelease(): string {
@@ -42,20 +75,26 @@ export function prepareRelease(): string {
   return checkout;
 }
 
-/** Returns the CPU time per run of a batch. Each checkout runs its own copy of the scenario. */
-function measureBatch(cgroup: TestCgroup, checkout: string, scenario: string, runCount: number): number {
-  const out = mkdtempSync(join(tmpdir(), 'bench-'));
-  try {
-    const options = ['--seeds', `1..${runCount}`, '--clock', 'warp', '--quiet', '--out', join(out, 'runs')];
-    const command = [process.execPath, 'dist/cli/main.js', 'run', `scenarios/${scenario}.yml`, ...options];
-    const [program = '', ...args] = cgroup.wrapCommand([...command, ...(SETTINGS[scenario] ?? [])]);
-    const before = cgroup.readCpuSeconds();
-    const { status, stdout, stderr } = spawnSync(program, args, { cwd: checkout, encoding: 'utf8' });
+/** Returns the CPU time per measured command. The cache of checkpoints is empty at the start. */
+function measureTask(cgroup: TestCgroup, checkout: string, task: Task): number {
+  const cwd = mkdtempSync(join(tmpdir(), 'bench-'));
+  const env = { ...process.env, XDG_CACHE_HOME: join(cwd, '.cache') };
+  const execute = (args: readonly string[]): void => {
+    const command = cgroup.wrapCommand([process.execPath, join(checkout, 'dist/cli/main.js'), ...args, '--quiet']);
+    const { status, stdout, stderr } = spawnSync(command[0]!, command.slice(1), { cwd, env, encoding: 'utf8' });
     // A failed check is a complete run. An inconclusive run may have ended early.
-    if (status !== 0 && status !== 1) throw new Error(`${scenario} in ${checkout}:\n${stdout}${stderr}`);
-    return (cgroup.readCpuSeconds() - before) / runCount;
+    if (status !== 0 && status !== 1 && !args.includes('--no-faults')) {
+      throw new Error(`${task.name} in ${checkout}:\n${stdout}${stderr}`);
+    }
+  };
+  try {
+    const { before = [], measured } = task.getCommands((name) => join(checkout, 'scenarios', `${name}.yml`), cwd);
+    before.forEach(execute);
+    const startSeconds = cgroup.readCpuSeconds();
+    measured.forEach(execute);
+    return (cgroup.readCpuSeconds() - startSeconds) / measured.length;
   } finally {
-    rmSync(out, { recursive: true, force: true });
+    rmSync(cwd, { recursive: true, force: true });
   }
 }
 
@@ -63,33 +102,29 @@ export function geometricMean(values: readonly number[]): number {
   return Math.exp(sumBy(values, Math.log) / values.length);
 }
 
-/** Compares the CPU time of batches with that of an earlier release, in turns. */
-export const releaseBenchmark: Benchmark = {
-  name: 'release',
-  skip() {
-    const hasRelease = spawnSync('git', ['cat-file', '-e', RELEASE], { cwd: packageRoot }).status === 0;
-    return skipWithoutKernel() ?? skipWithoutCgroup() ?? (hasRelease ? undefined : `it needs the commit ${RELEASE}`);
-  },
+export function skipWithoutRelease(): string | undefined {
+  const hasRelease = spawnSync('git', ['cat-file', '-e', RELEASE], { cwd: packageRoot }).status === 0;
+  return skipWithoutKernel() ?? skipWithoutCgroup() ?? (hasRelease ? undefined : `it needs the commit ${RELEASE}`);
+}
+
+/** Compares the CPU time of each task with that of an earlier release. `CHAOS_BENCH_TURNS` repeats the pair. */
+export const releaseBenchmarks: readonly Benchmark[] = TASKS.map((task) => ({
+  name: `release-${task.name}`,
+  ...(['why', 'review'].includes(task.name) && { isLong: true }),
+  skip: skipWithoutRelease,
   async run() {
     const release = prepareRelease();
     const cgroup = new TestCgroup();
     try {
-      const results = Object.entries(BATCH_SIZES).map(([scenario, runCount]) => {
-        const measure = (checkout: string): number => measureBatch(cgroup, checkout, scenario, runCount);
-        const first = measure(release);
-        const current = (measure(packageRoot) + measure(packageRoot)) / 2;
-        return { name: scenario, current, released: (first + measure(release)) / 2 };
-      });
-      const mean = {
-        name: 'geometric mean',
-        current: geometricMean(results.map(({ current }) => current)),
-        released: geometricMean(results.map(({ released }) => released)),
-      };
-      return [...results, mean].map(({ name, current, released }) =>
-        createMeasurement(`${name}: CPU time per run`, current, 's', { name: RELEASE, value: released }),
-      );
+      const turns = Array.from({ length: Number(process.env['CHAOS_BENCH_TURNS'] ?? 2) }, () => ({
+        released: measureTask(cgroup, release, task),
+        current: measureTask(cgroup, packageRoot, task),
+      }));
+      const against = { name: RELEASE, value: geometricMean(turns.map(({ released }) => released)) };
+      const value = geometricMean(turns.map(({ current }) => current));
+      return [createMeasurement(`${task.name}: CPU time`, value, 's', against)];
     } finally {
       await cgroup.remove();
     }
   },
-};
+}));
