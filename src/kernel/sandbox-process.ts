@@ -46,7 +46,7 @@ export class SandboxProcess implements Sandbox {
   restoredPoint: number | undefined;
   /** Whether the runner has sent a line. */
   hasInput = false;
-  /** Sees every line of output first, and returns false to consume it. */
+  /** Sees every message first, and returns false to consume it. */
   filterLine: (line: string) => boolean = () => true;
 
   private readonly child: ChildProcess;
@@ -131,7 +131,6 @@ export class SandboxProcess implements Sandbox {
   }
 
   private handleDiagnostic(line: string): void {
-    if (!this.filterLine(line)) return;
     for (const listener of this.diagnosticListeners) listener(line);
     if (line === '' || this.ignoredLines.test(line)) return;
     this.recentOutput += `${line}\n`;

@@ -26,7 +26,7 @@ import type { RunFileCopy } from './run-files.ts';
 /** What a checkpoint holds besides the guest's memory. */
 export interface CheckpointRecord {
   readonly files: readonly RunFileCopy[];
-  /** The lines that the sandbox has printed. */
+  /** The messages that the engine has sent. */
   readonly lines: readonly string[];
 }
 

@@ -4,7 +4,7 @@ import type { Writable } from 'node:stream';
 import { tryParseJson } from '../../collections/try-parse-json.ts';
 import type { SandboxProcess } from '../sandbox-process.ts';
 import type { CheckpointOptions } from '../sandbox.ts';
-import { CheckpointCache } from './cache.ts';
+import { CheckpointCache, type CheckpointRecord } from './cache.ts';
 import { GuestFiles } from './run-files.ts';
 import { CheckpointSaver, type CheckpointStop, type KernelReport } from './saver.ts';
 
@@ -26,7 +26,7 @@ export interface GuestLauncher {
 
 const REPORT_PREFIX = '{"checkpoint":';
 
-/** The lines that a checkpoint repeats to the runner are limited, like its files. */
+/** The messages that a checkpoint repeats to the runner are limited, like its files. */
 const MAX_LINES = 200_000;
 
 interface Branching {
@@ -47,10 +47,9 @@ export async function startGuest(launcher: GuestLauncher, options: CheckpointOpt
   for (let point = options.mayRestore ? keys.length - 1 : -1; point >= 0; point -= 1) {
     const key = keys[point]!;
     if (!cache.has(key)) continue;
-    const checkpoint = attempt(() => cache.open(key));
+    const checkpoint = attempt(() => openCheckpoint(branching, key));
     try {
-      const hasFiles = checkpoint !== undefined && attempt(() => files.restore(checkpoint.files), false) !== false;
-      const sandbox = hasFiles ? await launch(launcher, branching, { ...checkpoint, point }) : undefined;
+      const sandbox = checkpoint && (await launch(launcher, branching, { ...checkpoint, point }));
       if (sandbox?.restoredPoint !== undefined) return sandbox;
     } finally {
       if (checkpoint !== undefined) closeSync(checkpoint.fd);
@@ -59,6 +58,17 @@ export async function startGuest(launcher: GuestLauncher, options: CheckpointOpt
     files.remove();
   }
   return launch(launcher, branching);
+}
+
+function openCheckpoint({ cache, files }: Branching, key: string): ReturnType<CheckpointCache['open']> {
+  const checkpoint = cache.open(key);
+  try {
+    files.restore(checkpoint.files);
+    return checkpoint;
+  } catch (error) {
+    closeSync(checkpoint.fd);
+    throw error;
+  }
 }
 
 function prepareBranching(launcher: GuestLauncher, { directory, points }: CheckpointOptions): Branching | undefined {
@@ -101,13 +111,16 @@ async function launch(
     });
   const ended = sandbox.exited.then(() => saver?.[Symbol.dispose]());
   const lines: string[] = [];
-  const readRecord = (): ReturnType<Parameters<CheckpointSaver['handle']>[2]> => {
-    // An interrupt is not part of the key.
-    const copies = sandbox.hasInput || lines.length === MAX_LINES ? undefined : files.copy();
+  let outputOfBoot: string | undefined;
+  const readRecord = (): CheckpointRecord | undefined => {
+    // No key covers an interrupt, or an event on the host that the kernel complains about, such as a killed process.
+    const isDisturbed = sandbox.hasInput || sandbox.getRecentOutput() !== outputOfBoot;
+    const copies = isDisturbed || lines.length === MAX_LINES ? undefined : files.copy();
     return copies && { files: copies, lines };
   };
   const restored = new Promise<void>((resolve) => {
     sandbox.filterLine = (line) => {
+      outputOfBoot ??= sandbox.getRecentOutput();
       if (!line.startsWith(REPORT_PREFIX)) {
         if (saver !== undefined && lines.length < MAX_LINES) lines.push(line);
         return true;
@@ -127,10 +140,10 @@ async function launch(
 }
 
 /** Runs work on the cache, which may be full, damaged or not writable. */
-function attempt<T, F = undefined>(work: () => T, fallback?: F): T | F {
+function attempt<T>(work: () => T): T | undefined {
   try {
     return work();
   } catch {
-    return fallback as F;
+    return undefined;
   }
 }

@@ -160,9 +160,8 @@ export class QueueExecutor implements Executor, AsyncDisposable {
       return this.#crossChecks.addSkipped('only complete runs on the warp clock with a fixed date repeat exactly');
     }
     try {
-      job.onDuplicate(
-        await this.#submitter!.submit({ ...job, content: { ...content, keep: 'none' }, excluded: [worker.id] }),
-      );
+      const repetition = { ...content, run: { ...content.run, startsFromBoot: true }, keep: 'none' } as const;
+      job.onDuplicate(await this.#submitter!.submit({ ...job, content: repetition, excluded: [worker.id] }));
       this.#crossChecks.addMade();
     } catch (error) {
       interrupts.signal.throwIfAborted();

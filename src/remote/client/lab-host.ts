@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { areCheckpointsOn } from '../../runner/engine/engine-input.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { readLabLock, addToLabLock, writeLabLock } from '../../image/lab-lock.ts';
 import { listUsableImages } from '../../image/store.ts';
@@ -96,6 +97,7 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
       home,
       // The lab host keeps its own copy of the run.
       omitsReports: undefined,
+      ...(!areCheckpointsOn(caller.environment) && { startsFromBoot: true }),
     };
     if (this.#installer)
       await this.installImages(topology, await this.connection.call('placement', remoteRequest), caller);

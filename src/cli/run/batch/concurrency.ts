@@ -1,8 +1,10 @@
 import { countSlots, type Executor } from '../../../batch/executor.ts';
-import { sumBy } from '../../../collections/lists.ts';
+import { sumBy, unique } from '../../../collections/lists.ts';
 import { mayPauseOrKeepLab, type HoldSettings } from '../hold-options.ts';
 import type { RunSettings } from '../run-settings.ts';
 import { estimateLargestDemand, type EstimatedRun, type PlannedBatch } from './check-runs.ts';
+
+const SEEDS_PER_GROUP = 8;
 
 /** Returns the fixed number of parallel runs per machine, or undefined if its cores and memory decide. */
 export function chooseJobs(settings: Pick<RunSettings, 'jobs'> & HoldSettings): number | undefined {
@@ -24,11 +26,15 @@ export function countParallelRuns(
 /**
  * Returns the indexes of the runs in the order in which they should start. With parallel runs, the longest runs start
  * first, because a long run that starts last leaves the other cores idle. The duration is estimated as lab time
- * multiplied by the number of nodes.
+ * multiplied by the number of nodes. Seeds are taken in groups, so that the runs of one seed start close together and
+ * can share their past.
  */
-export function chooseStartOrder(runs: readonly Pick<EstimatedRun, 'estimate'>[], isParallel: boolean): number[] {
-  const indexes = [...runs.keys()];
-  if (!isParallel) return indexes;
-  const costs = runs.map(({ estimate }) => estimate.labTimeNs * estimate.nodeCount);
-  return indexes.sort((a, b) => (costs[b] ?? 0) - (costs[a] ?? 0));
+export function chooseStartOrder(
+  runs: readonly Pick<EstimatedRun, 'estimate' | 'seed'>[],
+  isParallel: boolean,
+): number[] {
+  const ranks = new Map(unique(runs.map(({ seed }) => seed)).map((seed, rank) => [seed, rank]));
+  const groups = runs.map(({ seed }) => Math.floor(ranks.get(seed)! / SEEDS_PER_GROUP));
+  const costs = runs.map(({ estimate }) => (isParallel ? estimate.labTimeNs * estimate.nodeCount : 0));
+  return [...runs.keys()].sort((a, b) => groups[a]! - groups[b]! || costs[b]! - costs[a]!);
 }

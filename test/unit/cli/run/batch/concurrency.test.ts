@@ -43,4 +43,9 @@ describe('chooseStartOrder', () => {
     assert.deepEqual(chooseStartOrder(plannedRuns, true), [2, 1, 0, 3]));
 
   it('keeps the order of sequential runs', () => assert.deepEqual(chooseStartOrder(plannedRuns, false), [0, 1, 2, 3]));
+
+  it('finishes all values of a sweep with eight seeds before it takes more seeds', () => {
+    const sweep = [10, 20].flatMap((time) => [...Array(10).keys()].map((seed) => ({ ...run(time, 2), seed })));
+    assert.deepEqual(chooseStartOrder(sweep, false).slice(6), [6, 7, 10, 11, 12, 13, 14, 15, 16, 17, 8, 9, 18, 19]);
+  });
 });
