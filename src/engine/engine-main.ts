@@ -1,5 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 import { ChaosError } from '../errors/chaos-error.ts';
+import { preloadLinkWorker } from '../wire/namespace/client.ts';
 import { executeRunInEngine } from './engine.ts';
 import { InputReader } from './input-reader.ts';
 import { createRunnerChannel } from './runner-channel.ts';
@@ -21,6 +22,7 @@ async function main(): Promise<void> {
   if (runDirectory === undefined) throw new ChaosError('usage', 'engine-main: no run directory');
   const runner = createRunnerChannel();
   const input = new InputReader(runDirectory);
+  if (input.hasCheckpoints) await preloadLinkWorker();
   const setup = input.readSetup();
   if (setup.clock === 'warp') optimizeOnlyHotCode();
   await executeRunInEngine(setup, input, runDirectory, runner);

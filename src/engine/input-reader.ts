@@ -11,7 +11,7 @@ export class InputReader {
   /** The point of the next stage. */
   nextPoint = 0;
   readonly #directory: string;
-  readonly #hasCheckpoints = existsSync(PASS_POINT_FILE);
+  readonly hasCheckpoints: boolean = existsSync(PASS_POINT_FILE);
 
   constructor(runDirectory: string) {
     this.#directory = join(runDirectory, INPUT_DIRECTORY);
@@ -27,7 +27,7 @@ export class InputReader {
   }
 
   #read(): string {
-    if (this.#hasCheckpoints) writeFileSync(PASS_POINT_FILE, 'Y');
+    if (this.hasCheckpoints) writeFileSync(PASS_POINT_FILE, 'Y');
     return readFileSync(join(this.#directory, `${this.nextPoint++}.json`), 'utf8');
   }
 }

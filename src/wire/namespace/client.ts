@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { MessageChannel, type MessagePort, type Worker } from 'node:worker_threads';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { openEventFd, signalEventFd } from '../../linux/syscall/epoll.ts';
@@ -23,6 +24,21 @@ import type { DesiredEffect } from '../../desired-state/desired-effect.ts';
  */
 export function startLinkNamespace(origin: bigint, options: LinkNamespaceOptions): LinkNamespace {
   return new LinkNamespaceClient(Number(origin), options);
+}
+
+let preloadedWorker: Worker | undefined;
+
+/**
+ * Loads the worker for the next `startLinkNamespace`, so that a checkpoint can include it. Call both functions in the
+ * same network namespace.
+ */
+export async function preloadLinkWorker(): Promise<void> {
+  preloadedWorker = createWorker();
+  await once(preloadedWorker, 'message');
+}
+
+function createWorker(): Worker {
+  return startWorker('./worker', import.meta.url, {});
 }
 
 type WithoutCallId<C> = C extends LinkWorkerCall ? Omit<C, 'callId'> : never;
@@ -54,10 +70,9 @@ class LinkNamespaceClient implements LinkNamespace {
     const { port1, port2 } = new MessageChannel();
     this.#port = port1;
     const start: LinkWorkerData = { originNs, eventFd: this.#eventFd, stop: this.#stopFlag, options };
-    this.#worker = startWorker('./worker', import.meta.url, {
-      workerData: { start, port: port2 },
-      transferList: [port2],
-    });
+    this.#worker = preloadedWorker ?? createWorker();
+    preloadedWorker = undefined;
+    this.#worker.postMessage({ start, port: port2 }, [port2]);
     this.started = new Promise((resolve, reject) => {
       this.#resolveStarted = resolve;
       this.#rejectStarted = reject;
