@@ -17,9 +17,9 @@ import {
   type TrafficPlan,
 } from './lab/traffic-indicators.ts';
 import { listUnreachedEndpoints } from './lab/unreached-endpoints.ts';
-import { listFailingSamples } from './report/build-audit.ts';
 import { requireFullKernel } from './require-full-kernel.ts';
 import type { ReviewRunner } from './review-runner.ts';
+import { assessFailures, FAILING_SEVERITIES } from './sampling/assess-failures.ts';
 import { findDisagreement, type BootCheck } from './sampling/boot-check.ts';
 import {
   FIRST_FOLLOW_UP,
@@ -29,13 +29,13 @@ import {
   judgeCase,
   planRounds,
   type CaseJudgement,
-  type ConfirmedByPrediction,
   type OldValues,
 } from './sampling/judge.ts';
 import { LabExperiment, STEADY_MS } from './sampling/lab-experiment.ts';
 import { testPredictions } from './sampling/prediction-test.ts';
 import type { CaseSample, ReviewCase } from './sampling/sample.ts';
 import { getRoundSeed, Sampler } from './sampling/sampler.ts';
+import type { ScheduledCase } from './sampling/scheduled-case.ts';
 import { draftUserScenario, readUserRun, type UserScenario } from './sampling/user-scenario.ts';
 import { listSides, mapSides, mapSidesAsync, type PerSide, type Side } from './sides.ts';
 
@@ -57,17 +57,6 @@ export interface ReviewSetup extends TrafficPlan {
   readonly match: LabMatch;
   readonly timing: ReviewTiming;
   readonly routeDifferences: readonly RouteDifference[];
-}
-
-/** A case with the number of rounds that it has had, and the number that it should get. */
-export interface ScheduledCase {
-  readonly reviewCase: ReviewCase;
-  readonly failure?: LabFailure;
-  readonly scenario?: UserScenario;
-  rounds: number;
-  plannedRounds: number;
-  predicted?: ConfirmedByPrediction | undefined;
-  bootCheck?: BootCheck;
 }
 
 /** Is told about a case as soon as a run from boot has confirmed its difference. */
@@ -135,8 +124,11 @@ export class Review {
     for (const scenario of this.settings.scenarios) this.#addScenarioCase(scenario);
     if (this.topologies.old === undefined) {
       await this.#takePlannedRounds();
+      const findings = assessFailures(this.cases, setup).filter(({ severity }) =>
+        FAILING_SEVERITIES.includes(severity),
+      );
       await Promise.all(
-        listFailingSamples(this, setup).map(([each, twin]) => this.#checkFromBoot(each, twin, 'worse')),
+        findings.map(({ scheduled, evidence }) => this.#checkFromBoot(scheduled, evidence[0]!.sample, 'worse')),
       );
     } else {
       await this.#screen();

@@ -68,12 +68,13 @@ export class ReviewRuns implements ReviewRunner {
     return `${name}.yml`;
   };
 
-  #plan(side: Side, draft: ScenarioDraft): Promise<RunRequest> {
+  async #plan(side: Side, draft: ScenarioDraft): Promise<RunRequest> {
     const { batch, host } = this.#options;
     const scenario = readScenario(this.#render(side, draft), batch.directory.locate(`${draft.name}.yml`));
     const settings = { place: TRIAL_PLACE, noFaults: false, pauseAt: null };
     const [cell] = expandSweep(scenario, { variants: draft.variant === undefined ? [] : [draft.variant] });
-    return planRun(scenario, cell!, { host, cache: this.#caches[side] }, settings);
+    const request = await planRun(scenario, cell!, { host, cache: this.#caches[side] }, settings);
+    return draft.sharesStart === true ? { ...request, sharedUntilNs: [0] } : request;
   }
 
   #readRecords({ report, request, directory, keep }: FinishedTrial): ReviewRun {
@@ -95,6 +96,7 @@ export class ReviewRuns implements ReviewRunner {
       variant: _variant,
       startsFromBoot: _startsFromBoot,
       isUrgent: _isUrgent,
+      sharesStart: _sharesStart,
       ...rest
     } = draft;
     const { batch, versions } = this.#options;

@@ -2,7 +2,8 @@ import { formatCount } from '../../check/format.ts';
 import { existsOn } from '../lab/failures.ts';
 import type { ReviewTiming } from '../lab/timing.ts';
 import type { ScenarioDraft } from '../review-runner.ts';
-import type { Review, ScheduledCase } from '../review.ts';
+import type { ScheduledCase } from '../sampling/scheduled-case.ts';
+import type { Review } from '../review.ts';
 import { explainUnconfirmed } from '../sampling/boot-check.ts';
 import {
   CHANGE_ORDER,

@@ -6,7 +6,8 @@ import { toHostAddress } from '../../net/ip-prefix.ts';
 import { formatLinkProperties, LINK_NOTE_PREFIX } from '../../plan/describe/describe-links.ts';
 import { formatBitRate } from '../../scenario/quantity-format.ts';
 import { listOwnAddresses, type LabElement } from '../lab/match-labs.ts';
-import type { ReviewSetup, ScheduledCase } from '../review.ts';
+import type { ScheduledCase } from '../sampling/scheduled-case.ts';
+import type { ReviewSetup } from '../review.ts';
 import { mapSides } from '../sides.ts';
 import { formatOutage } from './sentences.ts';
 

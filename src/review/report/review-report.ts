@@ -1,4 +1,5 @@
 import type { FailureKind } from '../lab/failures.ts';
+import type { AuditSeverity } from '../sampling/assess-failures.ts';
 import type { RelativeSpan } from '../sampling/sample.ts';
 import type { PerSide } from '../sides.ts';
 
@@ -79,16 +80,6 @@ export interface ReportedTimeline {
   readonly totalMs: number;
   readonly rows: readonly { readonly label: string; readonly spans: PerSide<readonly RelativeSpan[]> }[];
 }
-
-/**
- * - single-point: something stays down until the failure ends
- * - no-recovery: something stays down, or a program crashes, even after the failure
- * - double: like 'single-point', for two failures that are each survived alone
- * - access: only the node behind the link is cut off, and its tested address has no other link
- */
-export const SEVERITIES = ['single-point', 'no-recovery', 'double', 'unknown', 'outage', 'access', 'none'] as const;
-
-export type AuditSeverity = (typeof SEVERITIES)[number];
 
 export interface AuditedFailure {
   readonly case: string;

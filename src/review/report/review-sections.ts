@@ -1,5 +1,6 @@
 import { formatCount } from '../../check/format.ts';
-import type { AuditSeverity, ReportedDifference, ReviewReport } from './review-report.ts';
+import type { AuditSeverity } from '../sampling/assess-failures.ts';
+import type { ReportedDifference, ReviewReport } from './review-report.ts';
 
 /** A list in the terminal and in Markdown. */
 export interface ReviewSection {

@@ -3,7 +3,7 @@ import { maxOf } from '../../collections/lists.ts';
 import { formatMeasure } from '../../report/format-values.ts';
 import { describeFailure, type LabFailure } from '../lab/failures.ts';
 import type { ReviewTiming } from '../lab/timing.ts';
-import type { ScheduledCase } from '../review.ts';
+import type { ScheduledCase } from '../sampling/scheduled-case.ts';
 import type { ValueDifference } from '../sampling/judge.ts';
 import type { CaseSample, ReviewedValue } from '../sampling/sample.ts';
 
