@@ -103,6 +103,7 @@ const EVENT_SHAPES: ShapesByRecordType<RunEvent> = {
     end: optional(objectWith({ code: number, signal: orNull(text), outOfMemory: booleanField })),
   },
   'service-started': { node: text, service: text },
+  'program-running': { node: text, program: text },
   'service-exited': {
     node: text,
     service: text,

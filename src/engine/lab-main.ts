@@ -49,7 +49,7 @@ async function main(): Promise<void> {
   });
   const reportEvent = (event: LabEvent): void => {
     if (event.type === 'node-up' || event.type === 'node-down' || event.type === 'program-exited') return;
-    if (event.type === 'assertion' || event.type === 'assertion-output') return;
+    if (event.type === 'assertion' || event.type === 'assertion-output' || event.type === 'program-running') return;
     const description =
       event.type === 'notice' ? event.message : `${event.service} ${event.type.replace('service-', '')}`;
     runner.send({ type: 'progress', text: `${event.node ?? 'lab'}: ${description}` });

@@ -24,6 +24,8 @@ export type LabEvent =
       readonly count: number;
       readonly delayMs: number;
     }
+  /** At the end of a run: a program that a node's `exec` lines or `cmd` have started, and that has run most of the time. */
+  | { readonly type: 'program-running'; readonly node: string; readonly program: string }
   | ProgramExited
   | AnyAssertionEvent
   /** A setting of the lab that was not applied as configured. */

@@ -4,6 +4,7 @@ const LOG_ONLY_TYPES = [
   'run-started',
   'node-up',
   'service-started',
+  'program-running',
   'signal-declared',
   'polled',
   'in-force',

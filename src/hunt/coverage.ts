@@ -1,6 +1,7 @@
 import { getOrCreate, increment } from '../collections/maps.ts';
 import type { Trial } from './findings/shrink.ts';
 import { isUndecided, type RunSummary } from './run-summary.ts';
+import type { ScheduleSource } from './search/schedule-source.ts';
 
 /** Inconclusive runs with a similar reason. */
 export interface InconclusiveGroup {
@@ -20,6 +21,8 @@ export class Coverage {
   readonly values = new Map<string, Set<string>>();
   readonly combinations = new Set<number>();
   readonly logMessages = new Set<number>();
+  /** Absent until the run without faults has ended. */
+  source: Pick<ScheduleSource, 'catalog' | 'pass'> | undefined;
   labMs = 0;
   longestRunMs = 0;
   overlappingCount = 0;

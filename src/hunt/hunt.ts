@@ -5,7 +5,7 @@ import type { Trial } from './findings/shrink.ts';
 import { Triage, type TriageInputs } from './findings/triage.ts';
 import type { HuntedLab } from './hunted-lab.ts';
 import { isUndecided, type RunSummary } from './run-summary.ts';
-import { toTimeline, type NumberedSchedule, type Schedule } from './schedule.ts';
+import { BASELINE_SEED, toTimeline, type NumberedSchedule, type Schedule } from './schedule.ts';
 import type { FaultCatalog } from './search/catalog.ts';
 import { ScheduleSource, type GeneratedSchedule, type SearchMode } from './search/schedule-source.ts';
 
@@ -34,7 +34,7 @@ export interface HuntInputs extends Pick<
 }
 
 /** The schedule of the first run, which shows whether the lab passes its checks when nothing goes wrong. */
-export const NO_FAULTS: Schedule = { seed: 1, steps: [] };
+export const NO_FAULTS: Schedule = { seed: BASELINE_SEED, steps: [] };
 
 /**
  * Returns the number of results from which the schedule with this index is generated. It depends on the index alone,
@@ -84,6 +84,7 @@ export class Hunt {
       hasKnownCause: (steps) => this.triage.hasKnownCause(steps),
     });
     try {
+      this.coverage.source = source;
       this.coverage.addStates(baseline);
       await this.triage.examine({ schedule: NO_FAULTS, summary: baseline }, 0);
       while (this.#wantsFindings) {

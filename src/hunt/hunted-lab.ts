@@ -1,3 +1,4 @@
+import { groupBy } from '../collections/group-by.ts';
 import { getOrCreate } from '../collections/maps.ts';
 import {
   groupLinksByNode,
@@ -10,12 +11,15 @@ import {
 import type { SignalSpec } from '../observe/observer.ts';
 import { listSignals } from '../observe/signals.ts';
 import type { Plan } from '../plan/plan.ts';
+import type { RunSummary } from './run-summary.ts';
 
 /** The daemons and disks of a node. They depend on its image and on mounted files, so the caller looks them up. */
 export interface NodeContents {
   readonly services: readonly string[];
   /** True if the lab file or a third-party image gives the node a command. */
   readonly hasOwnCommand: boolean;
+  /** The other programs, by process name. Only a run shows them. */
+  readonly programs?: readonly string[];
   readonly diskPaths: readonly string[];
 }
 
@@ -47,7 +51,7 @@ export class HuntedLab {
       const contents = getContents(node);
       const links = linksByNode.get(node.name) ?? [];
       const isSwitch = isBridge(node);
-      const isPlainHost = contents.services.length === 0 && links.length < 2 && !isSwitch;
+      const isPlainHost = !hasProcesses(contents) && links.length < 2 && !isSwitch;
       return { ...contents, node, name: node.name, links, isSwitch, isPlainHost };
     });
     this.#nodesByName = new Map(this.nodes.map((node) => [node.name, node]));
@@ -55,6 +59,24 @@ export class HuntedLab {
       for (const name of listLinkNames(link)) this.#linksByName.set(name, link);
     }
     for (const link of plan.topology.links) this.#linksByName.set(link.id, link);
+  }
+
+  /**
+   * Returns the lab with the processes that the run without faults has shown. A node with its own command may not start
+   * the services of its image.
+   */
+  withProcesses({ logFiles, programs }: RunSummary): HuntedLab {
+    const files = new Set(logFiles);
+    const programsByNode = groupBy(programs, (each) => each.slice(0, each.indexOf('/')));
+    return new HuntedLab(this.plan, ({ name }) => {
+      const { services, hasOwnCommand, diskPaths } = this.findNode(name)!;
+      return {
+        services: services.filter((service) => !hasOwnCommand || files.has(`${name}/${service}.log`)),
+        programs: (programsByNode.get(name) ?? []).map((each) => each.slice(name.length + 1)).sort(),
+        hasOwnCommand,
+        diskPaths,
+      };
+    });
   }
 
   findNode(name: unknown): HuntedNode | undefined {
@@ -76,7 +98,21 @@ export class HuntedLab {
   getRole(name: string): string {
     return getOrCreate(this.#roles, name, () => {
       const found = this.findNode(name);
-      return found === undefined ? name : [found.node.image, found.links.length, ...found.services].join(' ');
+      return found === undefined ? name : `${found.links.length} ${describeSoftware(found)}`;
     });
   }
+
+  /** Groups the given nodes by the software that they run. Each group is usually a cluster. */
+  listClusters(names: ReadonlySet<string>): readonly (readonly HuntedNode[])[] {
+    const servers = this.nodes.filter((node) => names.has(node.name) && !node.isSwitch && hasProcesses(node));
+    return [...groupBy(servers, describeSoftware).values()].filter((members) => members.length > 1);
+  }
+}
+
+export function hasProcesses({ services, programs = [] }: NodeContents): boolean {
+  return services.length + programs.length > 0;
+}
+
+function describeSoftware({ node, services, programs = [] }: HuntedNode): string {
+  return [node.image, ...services, ...programs].join(' ');
 }

@@ -1,7 +1,19 @@
 import { z } from 'zod';
 
+const momentSchema = z.strictObject({
+  atMs: z.number(),
+  /** The nodes at which it happened, as far as they are known. */
+  nodes: z.array(z.string()),
+  /** Hashes of the new signal values and log messages. */
+  events: z.array(z.number()),
+  /** A hash of the values of all signals. Absent if no signal has changed. */
+  state: z.number().optional(),
+});
+
+export type Moment = z.output<typeof momentSchema>;
+
 /** The facts about one run that a hunt needs. The run's directory is removed once they are known. */
-export const runSummarySchema = z.strictObject({
+export const runSummarySchema = z.object({
   outcome: z.enum(['pass', 'fail', 'inconclusive']),
   reason: z.string(),
   /** A tag that runs with a similar reason share. Absent for a pass, and in older journals. */
@@ -28,7 +40,7 @@ export const runSummarySchema = z.strictObject({
   unhealthyAtMs: z.number().optional(),
   /** The `reached` checks and the assertions that must be reached, with whether this run did. */
   goals: z.array(z.strictObject({ name: z.string(), type: z.enum(['reached', 'assertion']), isMet: z.boolean() })),
-  /** The values that each discrete signal had. */
+  /** The values that each discrete signal had, starting with the value at t = 0. */
   values: z.array(z.tuple([z.string(), z.array(z.string())])),
   /** Hashes of the signal values and of the pairs of values that occurred together. */
   combinations: z.array(z.number()),
@@ -36,8 +48,10 @@ export const runSummarySchema = z.strictObject({
   logMessages: z.array(z.number()),
   /** The log files, such as `r1/zebra.log`. They show which services ran. Empty for a schedule with steps. */
   logFiles: z.array(z.string()),
-  /** Some changes of signals, as conditions that became true. */
-  changes: z.array(z.strictObject({ condition: z.string(), atMs: z.number() })),
+  /** The programs that ran besides the services, such as `r1/nginx`. */
+  programs: z.array(z.string()).default([]),
+  /** The times after t = 0 at which something happened for the first time in this run, in order. */
+  moments: z.array(momentSchema).default([]),
 });
 
 export type RunSummary = Readonly<z.output<typeof runSummarySchema>>;

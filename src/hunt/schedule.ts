@@ -24,6 +24,9 @@ export interface Schedule {
   readonly idleMs?: number;
 }
 
+/** The seed of the run without faults. */
+export const BASELINE_SEED = 1;
+
 /** A schedule with its position in a hunt, from 1. */
 export interface NumberedSchedule {
   readonly number: number;

@@ -7,9 +7,7 @@ import {
   type SignalHistory,
 } from '../check/signal-history.ts';
 import { groupBy } from '../collections/group-by.ts';
-import { hashText } from '../collections/hash-text.ts';
 import { unique } from '../collections/lists.ts';
-import { getOrCreate } from '../collections/maps.ts';
 import type { RunEvent } from '../events/events.ts';
 import { listAssertionObservers } from '../plan/assertion-observers.ts';
 import { BUILT_IN_CHECKS } from '../plan/built-in-checks.ts';
@@ -17,25 +15,16 @@ import { isRunEnd } from '../plan/earlier-moments.ts';
 import type { Plan } from '../plan/plan.ts';
 import { getClaims } from '../report/report-claims.ts';
 import type { Report, ReportCheck, ReportSpan } from '../report/report.ts';
-import type { SignalValue } from '../scenario/expression/ast.ts';
 import { evaluate, getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { NS_PER_MS } from '../scenario/units.ts';
 import type { RunSummary } from './run-summary.ts';
 import { getStepId, withoutStepSuffix, type Schedule } from './schedule.ts';
+import { traceRun, type RunLogs } from './trace-run.ts';
 
-export interface RunRecords {
+export interface RunRecords extends RunLogs {
   readonly report: Report;
   readonly events: readonly RunEvent[];
-  /** The log files, such as `r1/zebra.log`, in the same order on every machine. */
-  readonly logFiles: readonly string[];
-  readonly readLog: (file: string) => string;
 }
-
-const MAX_VALUES_PER_SIGNAL = 32;
-/** A changed signal is paired with this many other changed signals at most, so that large labs stay cheap. */
-const MAX_PAIRED_SIGNALS = 16;
-const MAX_FEATURES = 4000;
-const MAX_CHANGES = 24;
 
 /** @param plan the plan of the user's scenario */
 export function summarizeRun(records: RunRecords, schedule: Schedule, plan: Plan): RunSummary {
@@ -81,8 +70,8 @@ export function summarizeRun(records: RunRecords, schedule: Schedule, plan: Plan
       })),
       ...listAssertionGoals(events, plan),
     ],
-    ...traceSignals(discrete),
-    logMessages: hashLogMessages(records),
+    ...traceRun(discrete, records, plan.topology),
+    programs: events.flatMap((event) => (event.type === 'program-running' ? `${event.node}/${event.program}` : [])),
     logFiles: schedule.steps.length === 0 ? [...logFiles] : [],
   };
 }
@@ -149,63 +138,4 @@ function listAssertionGoals(events: readonly RunEvent[], plan: Plan): RunSummary
       isMet: group.some(({ state }) => state === 'satisfied' || state === 'violated'),
     }));
   });
-}
-
-/** Follows the signals from t = 0, and notes which values occur while which other signals differ from their start. */
-function traceSignals(histories: readonly SignalHistory[]): Pick<RunSummary, 'values' | 'combinations' | 'changes'> {
-  const initial = new Map(histories.map((history) => [history.name, getSignalValueAt(history, 0)]));
-  const values = new Map([...initial].map(([name, value]) => [name, new Set(value === null ? [] : [String(value)])]));
-  const timeline = histories
-    .flatMap(({ name, fromNs, values }) => fromNs.map((atNs, i) => ({ name, atNs, value: values[i] ?? null })))
-    .filter(({ atNs }) => atNs > 0)
-    .sort((a, b) => a.atNs - b.atNs);
-  const changed = new Map<string, number>();
-  const combinations = new Set<number>();
-  const changes = new Map<string, number>();
-  for (const { name, atNs, value } of timeline) {
-    const seen = getOrCreate(values, name, () => new Set());
-    if (value !== null && seen.size < MAX_VALUES_PER_SIGNAL) seen.add(String(value));
-    changed.delete(name);
-    const feature = hashText(`${name}=${toBucket(value)}`);
-    if (combinations.size < MAX_FEATURES) {
-      combinations.add(feature);
-      for (const other of changed.values()) combinations.add((feature + other) | 0);
-    }
-    if (value !== initial.get(name) && changed.size < MAX_PAIRED_SIGNALS) changed.set(name, feature);
-    const condition = toCondition(name, value);
-    if (condition !== undefined && !changes.has(condition)) changes.set(condition, atNs / NS_PER_MS);
-  }
-  const spacing = Math.ceil(changes.size / MAX_CHANGES);
-  return {
-    values: [...values].map(([name, seen]) => [name, [...seen]]),
-    combinations: [...combinations],
-    changes: [...changes].flatMap(([condition, atMs], i) => (i % spacing === 0 ? { condition, atMs } : [])),
-  };
-}
-
-/** Counters grow without limit, so only their order of magnitude can be new. */
-function toBucket(value: SignalValue): string {
-  return typeof value === 'number' && value > 4 ? `2^${Math.ceil(Math.log2(value))}` : String(value);
-}
-
-function toCondition(name: string, value: SignalValue): string | undefined {
-  if (typeof value === 'boolean') return value ? name : `not ${name}`;
-  if (value === null || (typeof value === 'number' && value > 4)) return undefined;
-  return `${name} == ${JSON.stringify(value)}`;
-}
-
-function hashLogMessages({ logFiles, readLog }: RunRecords): number[] {
-  const hashes = new Set<number>();
-  for (const file of logFiles) {
-    const daemon = file.slice(file.indexOf('/'));
-    for (const line of readLog(file).split('\n')) {
-      // Words with a digit are times, addresses, counters and IDs.
-      const words = line
-        .slice(0, 300)
-        .split(/[\s,=]+/u)
-        .filter((word) => !/\d/u.test(word) && !/^(?:[A-Z][a-z]{2})?$/u.test(word));
-      if (words.length > 0 && hashes.size < MAX_FEATURES) hashes.add(hashText(`${daemon} ${words.join(' ')}`));
-    }
-  }
-  return [...hashes];
 }

@@ -25,10 +25,8 @@ export function readDaemonLines(
   events: readonly RunEvent[],
   report: Report,
 ): readonly PageLine[] {
-  const timesPath = join(directory, LOG_TIMES_FILE);
-  const startEvent = events.find(({ type }) => type === 'run-started');
-  if (startEvent === undefined || !exists(timesPath)) return [];
-  const chunks = selectLogChunks(toLogChunks(readLogTimes(timesPath), startEvent.t), report);
+  const chunks = selectLogChunks(readLogChunks(directory, events), report);
+  if (chunks.length === 0) return [];
   const mask = createSecretMasker([...collectRunSecrets(run), ...findBoundPasswords(directory)]);
   const descriptorsByLog = new Map<string, number | undefined>();
   const readChunk = ({ log, fromByte, toByte }: DaemonLogChunk): string => {
@@ -42,6 +40,13 @@ export function readDaemonLines(
   } finally {
     for (const file of descriptorsByLog.values()) if (file !== undefined) closeSync(file);
   }
+}
+
+/** Reads when each part of a run's daemon logs was written. */
+export function readLogChunks(directory: string, events: readonly RunEvent[]): readonly DaemonLogChunk[] {
+  const timesPath = join(directory, LOG_TIMES_FILE);
+  const startEvent = events.find(({ type }) => type === 'run-started');
+  return startEvent === undefined || !exists(timesPath) ? [] : toLogChunks(readLogTimes(timesPath), startEvent.t);
 }
 
 function openIfExists(path: string): number | undefined {

@@ -43,7 +43,7 @@ export const huntOptions = {
   search: {
     type: 'string',
     value: 'MODE',
-    about: 'prefer schedules that reach new states and log messages, or draw all of them at random',
+    about: 'try single faults systematically and branch from rare states, or draw all schedules at random',
     choices: ['guided', 'random'],
     default: 'guided',
   },

@@ -5,7 +5,7 @@ import { ChaosError } from '../../errors/chaos-error.ts';
 import { HuntedLab } from '../../hunt/hunted-lab.ts';
 import { listCheckNames } from '../../hunt/report/build-hunt-report.ts';
 import type { Schedule } from '../../hunt/schedule.ts';
-import { buildCatalog, type FaultCatalog } from '../../hunt/search/catalog.ts';
+import { buildCatalog, mayHaveProgramTargets, type FaultCatalog } from '../../hunt/search/catalog.ts';
 import { isWithinLimits } from '../../hunt/search/within-limits.ts';
 import { runsCommand } from '../../lab/node-command.ts';
 import { allKinds } from '../../plan/kinds.ts';
@@ -62,7 +62,7 @@ export function prepareHunt(
   const samplePlan = planSample(subject, main);
   const timeline = (scenario.data.timeline ?? []).filter(({ only }) => !belongsToOtherVariant(only, params));
   const catalog = buildCatalog({ lab, limits, isValid, timeline });
-  if (catalog.optionsByKind.size === 0) {
+  if (catalog.optionsByKind.size === 0 && !mayHaveProgramTargets(lab, limits)) {
     const allowed = catalog.unusedKinds.filter(({ kind }) => limits.kinds.has(kind));
     const reasons = [...groupBy(allowed, ({ reason }) => reason)].map(
       ([reason, kinds]) => `${kinds.map(({ kind }) => kind).join(', ')}: ${reason}`,

@@ -4,6 +4,7 @@ import type { RunRecords } from '../../hunt/summarize-run.ts';
 import { readFileStart } from '../../linux/fs/read-file-start.ts';
 import { exists } from '../../linux/fs/read-or-default.ts';
 import type { Report } from '../../report/report.ts';
+import { readLogChunks } from '../../runner/daemon-logs.ts';
 import { findEventsFile, readEventsFile } from '../../runner/read-log-file.ts';
 
 const MAX_LOG_BYTES = 2 ** 20;
@@ -13,9 +14,11 @@ export function readRunRecords(report: Report, directory: string): RunRecords {
   const eventsFile = findEventsFile(directory);
   const logs = join(directory, 'logs');
   const nodes = exists(logs) ? listSorted(logs, 'isDirectory') : [];
+  const events = eventsFile === undefined ? [] : readEventsFile(eventsFile).records;
   return {
     report,
-    events: eventsFile === undefined ? [] : readEventsFile(eventsFile).records,
+    events,
+    logChunks: readLogChunks(directory, events),
     logFiles: nodes.flatMap((node) => listSorted(join(logs, node), 'isFile').map((name) => `${node}/${name}`)),
     readLog: (file) => {
       const path = join(logs, file);

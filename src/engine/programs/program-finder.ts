@@ -15,7 +15,7 @@ import {
   type ProcessInfo,
 } from '../../linux/process/processes.ts';
 import type { StartedNode } from '../../lab/lab.ts';
-import { COMMAND_SERVICE } from '../../lab/node-command.ts';
+import { COMMAND_SERVICE, isInteractiveShell } from '../../lab/node-command.ts';
 import type { ProgramRole } from '../../events/exit-events.ts';
 import { findOutputSources, type OutputSource } from './last-output.ts';
 
@@ -46,6 +46,7 @@ export interface FoundProgram {
    * Until this value of `performance.now()`, the process may be a short-lived helper of a daemon and counts as a child.
    */
   readonly helperUntilMs: number;
+  readonly foundAtMs: number;
 }
 
 /**
@@ -62,6 +63,7 @@ export class ProgramFinder {
    */
   #commandProcesses: readonly ProcessInfo[] = [];
   #lastPid: number | undefined;
+  readonly #startMs = performance.now();
 
   constructor(nodes: readonly StartedNode[], logDirectory: string) {
     this.#nodes = nodes;
@@ -93,6 +95,24 @@ export class ProgramFinder {
       ({ pid, parent }) => parent !== process.pid && readStatusField(pid, 'NSpid').length > 1,
     );
     return added;
+  }
+
+  /**
+   * Returns the programs that a fault can select only by their process name, and that have run for at least half of the
+   * time. The workers of a daemon are left out, and so are shells, whose name selects too much.
+   */
+  listLasting(): readonly { readonly node: string; readonly program: string }[] {
+    const halfTimeMs = (this.#startMs + performance.now()) / 2;
+    const lasting = [...this.#programsByPid.values()].flatMap(({ node, process, role, foundAtMs }) => {
+      // The process may have called execve(2) since it was found.
+      const current = foundAtMs <= halfTimeMs && isAlive(process) ? readProcess(process.pid) : undefined;
+      if (current === undefined || (role === 'child' && !isShell(current.parent))) return [];
+      const program = current.command;
+      const isService = node.services.some(({ pid }) => pid !== null && readProcess(pid)?.command === program);
+      if (isService || IDLE_PROGRAMS.includes(program) || isInteractiveShell([program])) return [];
+      return [[`${node.name} ${program}`, { node: node.name, program }] as const];
+    });
+    return [...new Map(lasting).values()];
   }
 
   forget({ process }: FoundProgram): void {
@@ -127,11 +147,12 @@ export class ProgramFinder {
     const isBackground = candidate.parent === init.pid ? isOrphan(node, init, candidate) : isShellJob(candidate);
     const outputSources = findOutputSources(candidate.pid, init.pid, logs);
     const mayBeHelper = !isFromSetup && node.services.some(({ name }) => name !== COMMAND_SERVICE);
-    const helperUntilMs = mayBeHelper ? performance.now() + HELPER_LIFETIME_MS : 0;
+    const foundAtMs = performance.now();
+    const helperUntilMs = mayBeHelper ? foundAtMs + HELPER_LIFETIME_MS : 0;
     const role = isBackground ? 'background' : 'child';
     const command = node.services.find(({ name }) => name === COMMAND_SERVICE)?.process;
     const terminalOwner = command?.pid === candidate.sessionId ? command : undefined;
-    return { node, init, process: candidate, role, terminalOwner, outputSources, helperUntilMs };
+    return { node, init, process: candidate, role, terminalOwner, outputSources, helperUntilMs, foundAtMs };
   }
 }
 

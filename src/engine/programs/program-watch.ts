@@ -57,6 +57,7 @@ export class ProgramWatch {
     clearInterval(this.#timer);
     for (const exit of this.#exitMonitor.takeExits()) this.#processExited(exit);
     for (const send of this.#pendingReports) send();
+    for (const program of this.#finder?.listLasting() ?? []) this.#emit({ type: 'program-running', ...program });
     this.#exitMonitor.close();
     this.#nodes = [];
   }

@@ -18,6 +18,10 @@ function listAlternatives({ kind, settings }: WrittenFault, lab: HuntedLab): rea
   if (isMap(node)) {
     return lab.listNamedNodes(node['now']).map(({ name }) => ({ kind, settings: { ...settings, node: name } }));
   }
+  if (Array.isArray(node)) {
+    const smaller = node.map((_, index) => node.toSpliced(index, 1) as readonly unknown[]);
+    return smaller.map((rest) => ({ kind, settings: { ...settings, node: rest.length === 1 ? rest[0] : rest } }));
+  }
   const found = lab.findNode(node);
   const forEachService = (simpler: string): readonly WrittenFault[] =>
     (found?.services ?? []).map((name) => ({ kind: simpler, settings: { node, service: name } }));

@@ -14,6 +14,7 @@ import type { HuntedLab } from '../hunted-lab.ts';
 import { toFlowYaml } from '../scenario-template.ts';
 import { listFaults, toTimeline, withoutStepSuffix, type Schedule } from '../schedule.ts';
 import type { FaultCatalog } from '../search/catalog.ts';
+import type { PassCase } from '../search/systematic-pass.ts';
 import { decideHunt } from './decide-hunt.ts';
 import {
   HUNT_SCHEMA,
@@ -22,6 +23,7 @@ import {
   type ReportExample,
   type ReportFinding,
   type ReportGoal,
+  type ReportSystematicPass,
 } from './hunt-report.ts';
 
 export interface HuntRecord {
@@ -212,7 +214,17 @@ function listGoals({ coverage, samplePlan, lab }: HuntRecord): readonly ReportGo
   });
 }
 
-function toReportCoverage({ coverage, catalog, lab }: HuntRecord): ReportCoverage {
+function toReportPass(cases: readonly PassCase[]): ReportSystematicPass {
+  const tested = cases.filter(({ status }) => status === 'tested').length;
+  const untested = cases.flatMap(({ faults, length, status }) =>
+    status === 'tested' || status === 'invalid' ? [] : { faults: formatFaults(faults), length, status },
+  );
+  return { total: tested + untested.length, tested, untested };
+}
+
+function toReportCoverage(record: HuntRecord): ReportCoverage {
+  const { coverage, lab } = record;
+  const { catalog = record.catalog, pass } = coverage.source ?? {};
   const unreachedStates = lab.signals.flatMap(({ path, valueType, states }) => {
     const possible = valueType === 'boolean' ? ['true', 'false'] : (states ?? []);
     const values = possible.filter((value) => coverage.values.get(path)?.has(value) !== true);
@@ -227,6 +239,7 @@ function toReportCoverage({ coverage, catalog, lab }: HuntRecord): ReportCoverag
       .sort()
       .map((kind) => ({ kind, steps: coverage.stepsByKind.get(kind) ?? 0 })),
     unusedKinds: catalog.unusedKinds,
+    ...(pass && { systematic: toReportPass(pass.cases) }),
     combinations: coverage.combinations.size,
     logMessages: coverage.logMessages.size,
     unreachedStates,

@@ -1,5 +1,5 @@
 import type { HuntReport, ReportExample } from './hunt-report.ts';
-import { describeAccepted, describeGoal } from './sentences.ts';
+import { describeAccepted, describeGoal, listUntested } from './sentences.ts';
 
 /** A list that both the terminal and the HTML page show. */
 export interface HuntList {
@@ -22,6 +22,7 @@ export function getHuntLists(report: HuntReport): readonly HuntList[] {
       title: 'Checks that the hunt did not use',
       items: report.unusedChecks.map(({ name, reason }) => `"${name}": ${reason}`),
     },
+    { title: 'Not tested by the systematic pass', items: report.schedules.total === 0 ? [] : listUntested(report) },
     {
       title: 'States that no run reached',
       items: unreached.map(({ signal, values }) => `${signal}: ${values.join(', ')}`),

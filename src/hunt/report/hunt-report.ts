@@ -2,6 +2,7 @@ import type { ReportChain } from '../../report/report.ts';
 import type { SeedCounts } from '../findings/finding.ts';
 import type { UnusedCheck } from '../scenario-template.ts';
 import type { FaultCatalog } from '../search/catalog.ts';
+import type { FaultLength } from '../search/fault-lengths.ts';
 import type { SearchMode } from '../search/schedule-source.ts';
 
 export const HUNT_SCHEMA = 'chaos.hunt/1';
@@ -95,10 +96,27 @@ export interface ReportCoverage {
   readonly triggeredSchedules: number;
   readonly kinds: readonly { readonly kind: string; readonly steps: number }[];
   readonly unusedKinds: FaultCatalog['unusedKinds'];
+  /** Absent with `--search random`, and in the reports of older versions. */
+  readonly systematic?: ReportSystematicPass;
   readonly combinations: number;
   readonly logMessages: number;
   /** The possible values that a signal never had. */
   readonly unreachedStates: readonly { readonly signal: string; readonly values: readonly string[] }[];
   /** The counts that always had the same value. */
   readonly constantCounts: readonly string[];
+}
+
+/** The progress of the systematic pass. A case is one fault on one class of targets, for one length. */
+export interface ReportSystematicPass {
+  readonly total: number;
+  /** The number of cases that have passed or failed. */
+  readonly tested: number;
+  /** The other cases, in the order of the pass. */
+  readonly untested: readonly {
+    /** One line of YAML. */
+    readonly faults: string;
+    readonly length: FaultLength;
+    /** A case is `skipped` if its fault has had no effect in another run. */
+    readonly status: 'not-run' | 'inconclusive' | 'skipped';
+  }[];
 }

@@ -1,7 +1,10 @@
 import { formatCount } from '../../check/format.ts';
+import { groupBy } from '../../collections/group-by.ts';
 import { sumBy } from '../../collections/lists.ts';
 import { formatScenarioMs } from '../schedule.ts';
-import type { HuntReport, ReportAccepted, ReportFinding, ReportGoal } from './hunt-report.ts';
+import type { HuntReport, ReportAccepted, ReportFinding, ReportGoal, ReportSystematicPass } from './hunt-report.ts';
+
+const STATUS_LABELS = { 'not-run': 'not run yet', inconclusive: 'inconclusive', skipped: 'skipped as ineffective' };
 
 /** Describes how a finding was found, and how reliably it fails. */
 export function describeFinding(finding: ReportFinding): readonly string[] {
@@ -32,12 +35,30 @@ export function describeCoverage({ coverage, checks }: HuntReport): readonly str
   return [
     `${formatLabTime(coverage.labMs)} of lab time, at most ${formatLabTime(coverage.longestRunMs)} in one run`,
     `${formatCount(stepCount, 'fault')} of ${formatCount(used.length, 'kind')}; faults overlapped in ${formatCount(coverage.overlappingSchedules, 'schedule')}, and followed a state change in ${coverage.triggeredSchedules}`,
+    ...(coverage.systematic === undefined ? [] : [describePass(coverage.systematic)]),
     ...(untried.length > 0 ? [`not tested yet: ${untried.join(', ')}`] : []),
     `${formatCount(coverage.combinations, 'combination')} of signal values, ${formatCount(coverage.logMessages, 'different log message')}`,
     checks.length === 0
       ? 'no checks, so only a crash can be found'
       : `checks: ${checks.map(({ name, evaluated }) => `"${name}" in ${evaluated}`).join(', ')} of these schedules`,
   ];
+}
+
+function describePass({ total, tested, untested }: ReportSystematicPass): string {
+  const others = [...groupBy(untested, ({ status }) => status)].map(
+    ([status, { length }]) => `, ${length} ${STATUS_LABELS[status]}`,
+  );
+  return `systematic pass: ${tested} of ${formatCount(total, 'case')} tested${others.join('')}`;
+}
+
+/** Lists the faults and targets that the systematic pass has not tested, the most promising first. */
+export function listUntested({ coverage }: HuntReport): readonly string[] {
+  return [...groupBy(coverage.systematic?.untested ?? [], ({ faults }) => faults)].map(([faults, cases]) => {
+    const lengths = cases.map(({ length, status }) =>
+      status === 'not-run' ? length : `${length} (${STATUS_LABELS[status]})`,
+    );
+    return `${faults.slice(1, -1)}: ${lengths.join(', ')}`;
+  });
 }
 
 export function describeGoal({ name, type, count }: ReportGoal): string {

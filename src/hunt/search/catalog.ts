@@ -7,7 +7,7 @@ import type { StepData } from '../../scenario/schema-step.ts';
 import type { HuntedLab } from '../hunted-lab.ts';
 import type { Schedule } from '../schedule.ts';
 import { Dice } from './dice.ts';
-import type { FaultOption } from './fault-options.ts';
+import { toFaults, type FaultOption } from './fault-options.ts';
 import { listLinkOptions } from './link-options.ts';
 import { listNodeOptions } from './node-options.ts';
 
@@ -15,6 +15,8 @@ import { listNodeOptions } from './node-options.ts';
 export interface FaultCatalog {
   readonly optionsByKind: ReadonlyMap<string, readonly FaultOption[]>;
   readonly unusedKinds: readonly { readonly kind: string; readonly reason: string }[];
+  /** Returns the catalog for the same lab with other processes. */
+  readonly rebuild: (lab: HuntedLab) => FaultCatalog;
 }
 
 export interface CatalogInputs {
@@ -28,13 +30,17 @@ export interface CatalogInputs {
 /** These kinds need settings that chaos cannot derive from a lab, such as a command or a prefix. */
 const KINDS_FROM_TIMELINE: readonly string[] = ['config', 'dns', 'exec', 'loop', 'move', 'rogue-vrrp', 'route'];
 
+/** These kinds can select a program by its process name. */
+const PROGRAM_KINDS: readonly string[] = ['kill', 'pause', 'memory-pressure', 'disk-slow'];
+
 /** A kind counts as unusable if this many of its options are invalid. */
 const MAX_TESTED_OPTIONS = 40;
 
-export function buildCatalog({ lab, limits, timeline, isValid }: CatalogInputs): FaultCatalog {
+export function buildCatalog(inputs: CatalogInputs): FaultCatalog {
+  const { lab, limits, timeline, isValid } = inputs;
   const dice = new Dice(0, 'catalog');
-  const isUsable = ({ kind, settings, vary }: FaultOption): boolean => {
-    const fault = { kind, settings: { ...settings, ...vary?.(dice) } };
+  const isUsable = (option: FaultOption): boolean => {
+    const fault = toFaults(option, option.vary?.(dice))[0]!;
     return isValid({ seed: 1, steps: [{ fault, atMs: 500, forMs: Math.min(1000, limits.longestFaultMs) }] });
   };
   const examples = listTimelineOptions(timeline);
@@ -52,7 +58,17 @@ export function buildCatalog({ lab, limits, timeline, isValid }: CatalogInputs):
       : "used only if the scenario's timeline has an example";
   };
   const unused = Object.keys(faultKinds).filter((kind) => !optionsByKind.has(kind));
-  return { optionsByKind, unusedKinds: unused.map((kind) => ({ kind, reason: explain(kind) })) };
+  return {
+    optionsByKind,
+    unusedKinds: unused.map((kind) => ({ kind, reason: explain(kind) })),
+    rebuild: (other) => buildCatalog({ ...inputs, lab: other }),
+  };
+}
+
+/** Returns whether an `exec` line may start a program that faults can hit. Only a run shows whether it does. */
+export function mayHaveProgramTargets(lab: HuntedLab, { nodes, kinds }: HuntLimits): boolean {
+  const commands = lab.nodes.flatMap(({ name, node }) => (nodes.has(name) ? node.exec : []));
+  return PROGRAM_KINDS.some((kind) => kinds.has(kind)) && commands.some(([program]) => program !== 'ip');
 }
 
 /** Returns true if a schedule can contain a power failure, which needs another kernel than the other faults. */
@@ -68,5 +84,7 @@ function listTimelineOptions(timeline: readonly StepData[]): readonly FaultOptio
     ...(step.faults ?? []).flatMap((fault) => Object.entries(fault)),
   ]);
   const distinct = new Map(faults.map((fault) => [JSON.stringify(fault), fault]));
-  return [...distinct.values()].flatMap(([kind, settings]) => (isMap(settings) ? [{ kind, settings, near: [] }] : []));
+  return [...distinct.values()].flatMap(([kind, settings]) =>
+    isMap(settings) ? [{ kind, settings, near: [], isExample: true }] : [],
+  );
 }

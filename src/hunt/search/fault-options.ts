@@ -11,6 +11,23 @@ export interface FaultOption extends WrittenFault {
   readonly vary?: (dice: Dice) => WrittenFault['settings'];
   /** True if `vary` can draw a power failure. */
   readonly mayLosePower?: boolean;
+  /** The further settings that the systematic pass tries. Default: one result of `vary`. */
+  readonly typical?: readonly WrittenFault['settings'][];
+  /** Set if the option differs in nature from a fault on one target, so that it deserves its own turn. */
+  readonly shape?: 'group' | 'all-processes' | 'one-way';
+  /** With the shape `all-processes`: the settings that select each process. Each one makes a step. */
+  readonly parts?: readonly WrittenFault['settings'][];
+  /** True for a fault from the scenario's timeline. */
+  readonly isExample?: true;
+}
+
+export function toFaults({ kind, settings, parts = [{}] }: FaultOption, more?: object): readonly WrittenFault[] {
+  return parts.map((part) => ({ kind, settings: { ...settings, ...part, ...more } }));
+}
+
+/** Returns whether a signal selects the target when the step starts. */
+export function isLiveTarget({ settings }: WrittenFault): boolean {
+  return JSON.stringify(settings).includes('{"now":');
 }
 
 /** How the generator uses one kind of fault. */

@@ -1,100 +1,112 @@
-import { sumBy } from '../../collections/lists.ts';
-import { increment } from '../../collections/maps.ts';
-import type { RunSummary } from '../run-summary.ts';
-import { withSteps, type Schedule, type ScheduleStep } from '../schedule.ts';
+import type { Moment, RunSummary } from '../run-summary.ts';
+import { getStepEndMs, withSteps, type Schedule, type ScheduleStep } from '../schedule.ts';
 import type { Dice } from './dice.ts';
 import type { StepGenerator } from './step-generator.ts';
 
-/** A schedule that was the first to show some behavior. */
-interface Parent {
-  readonly schedule: Schedule;
-  readonly horizonMs: number;
-  readonly newFeatures: readonly number[];
-  readonly changes: RunSummary['changes'];
-  childCount: number;
+/** A moment of a passing run, from which other schedules can continue. */
+export interface BranchPoint {
+  readonly moment: Moment;
+  /** The seed, and the steps that had started by then. */
+  readonly past: Schedule;
+  /** Shared by the points of one run, because they resemble each other. */
+  readonly run: { useCount: number };
+  useCount: number;
+}
+
+/** An event or a state, with the simplest known way to reach it. */
+interface Feature {
+  /** The number of runs that have reached it by themselves, and not by repeating another run. */
+  runCount: number;
+  point: BranchPoint;
 }
 
 const MAX_STEPS = 8;
-const MAX_PARENTS = 500;
-/** The number of recent random schedules from which the guidance estimates how much is left to find at random. */
-const RECENT_RUNS = 20;
+const MAX_FEATURES = 10_000;
+/** Almost every schedule reaches a new combination of signal values, so only every Nth point is chosen for one. */
+const STATE_TURN = 4;
 
 /**
- * Remembers the schedules that reached new combinations of signal values or new log messages, and derives further
- * schedules from them. It takes over as random schedules stop reaching anything new.
+ * Remembers the moments at which passing runs reached rare states, and continues them with other faults. A branch has
+ * the same past as its run, so it is certain to reach that state again.
  */
 export class Guidance {
   readonly #dice: Dice;
   readonly #steps: StepGenerator;
-  readonly #runCounts = new Map<number, number>();
-  #parents: Parent[] = [];
-  /** For each recent random schedule, whether it reached something new. */
-  readonly #recentNovelty: boolean[] = [];
+  readonly #baseCostMs: number;
+  readonly #events = new Map<number, Feature>();
+  readonly #states = new Map<number, Feature>();
+  #choiceCount = 0;
 
-  constructor(dice: Dice, steps: StepGenerator) {
+  /** @param baseCostMs the cost of a run without faults, in lab time */
+  constructor(dice: Dice, steps: StepGenerator, baseCostMs: number) {
+    this.#baseCostMs = baseCostMs;
     this.#dice = dice;
     this.#steps = steps;
   }
 
-  learn(schedule: Schedule, horizonMs: number, summary: RunSummary, isRandom: boolean): void {
-    // The children of a schedule that fails or is inconclusive would mostly do the same. What it has reached stays new
-    // for the schedules that pass.
+  /** @param origin the point from which the schedule has branched */
+  learn(schedule: Schedule, summary: RunSummary, origin?: BranchPoint): void {
+    // The branches of a run that fails or is inconclusive would mostly do the same. What it has reached stays new for
+    // the runs that pass.
     if (summary.outcome !== 'pass') return;
-    const features = [...summary.combinations, ...summary.logMessages];
-    const newFeatures = features.filter((feature) => !this.#runCounts.has(feature));
-    for (const feature of features) increment(this.#runCounts, feature);
-    if (isRandom && this.#recentNovelty.push(newFeatures.length > 0) > RECENT_RUNS) this.#recentNovelty.shift();
-    if (newFeatures.length === 0 || schedule.steps.length === 0) return;
-    this.#parents.push({ schedule, horizonMs, newFeatures, changes: summary.changes, childCount: 0 });
-    if (this.#parents.length <= MAX_PARENTS) return;
-    this.#parents = this.#parents.toSorted((a, b) => this.#rate(b) - this.#rate(a)).slice(0, MAX_PARENTS / 2);
+    const run = { useCount: 0 };
+    const seen = new Set<Feature>();
+    const add = (features: Map<number, Feature>, hash: number, point: BranchPoint): void => {
+      const feature = features.get(hash) ?? { runCount: 0, point };
+      if (features.size < MAX_FEATURES) features.set(hash, feature);
+      if (!seen.has(feature)) feature.runCount += 1;
+      seen.add(feature);
+      if (countStages(point) >= countStages(feature.point)) return;
+      point.useCount = Math.max(point.useCount, feature.point.useCount);
+      feature.point = point;
+    };
+    for (const moment of summary.moments.filter(({ atMs }) => atMs > (origin?.moment.atMs ?? 0))) {
+      const steps = schedule.steps.filter((_, index) => (summary.steps[index]?.atMs ?? Infinity) <= moment.atMs);
+      const point = { moment, past: withSteps(schedule, steps), run, useCount: 0 };
+      for (const event of moment.events) add(this.#events, event, point);
+      if (moment.state !== undefined) add(this.#states, moment.state, point);
+    }
   }
 
-  /** Returns a variation of an earlier schedule of this time scale, or undefined if it is the turn of a random one. */
-  propose(horizonMs: number): Schedule | undefined {
-    const parents = this.#parents.filter((parent) => parent.horizonMs === horizonMs);
-    const staleShare = this.#recentNovelty.filter((isNew) => !isNew).length / RECENT_RUNS;
-    if (parents.length === 0 || !this.#dice.chance(0.2 + 0.5 * staleShare)) return undefined;
-    const parent = this.#dice.pickWeighted(parents, (each) => this.#rate(each));
-    parent.childCount += 1;
-    return withSteps(parent.schedule, this.#mutate(parent));
+  /** Returns the most promising point, which then counts as used. */
+  choosePoint(): BranchPoint | undefined {
+    const isStateTurn = ++this.#choiceCount % STATE_TURN === 0;
+    const point = (isStateTurn ? this.#findBest(this.#states) : undefined) ?? this.#findBest(this.#events);
+    if (point === undefined) return undefined;
+    point.useCount += 1;
+    point.run.useCount += 1;
+    return point;
   }
 
-  /** Prefers parents whose behavior is still rare, and that have few children. */
-  #rate({ newFeatures, childCount }: Parent): number {
-    const rarity = sumBy(newFeatures, (feature) => 1 / this.#runCounts.get(feature)!);
-    return Math.log1p(rarity) / (1 + childCount);
-  }
-
-  #mutate({ schedule, horizonMs, changes }: Parent): readonly ScheduleStep[] {
+  /** Returns a schedule with the point's past, and a further fault at its moment or soon after. */
+  branch({ moment, past }: BranchPoint): Schedule {
     const dice = this.#dice;
-    const chosen = dice.pick(schedule.steps);
-    const others = schedule.steps.filter((step) => step !== chosen);
-    const kept = schedule.steps.length < MAX_STEPS ? schedule.steps : others;
-    const scale = (ms: number): number => Math.round((ms * dice.logBetween(25, 400)) / 100);
-    const add = (): readonly ScheduleStep[] => [...kept, ...this.#steps.drawSteps(kept, horizonMs)];
-    const addAtChange = (): readonly ScheduleStep[] => {
-      if (changes.length === 0) return add();
-      const { condition, atMs } = dice.pick(changes);
-      const fault = this.#steps.drawFault(dice.chance(0.5) ? chosen : undefined);
-      // The run repeats its parent until the new step starts, so the trigger will fire.
-      const when = { that: condition, atMostMs: 5000 };
-      const forMs = this.#steps.drawDuration(fault.kind, horizonMs);
-      return [...kept, { fault, forMs, when, atMs: Math.max(0, Math.floor(atMs) - 1) }];
-    };
-    const resize = (): readonly ScheduleStep[] => {
-      const forMs = this.#steps.clampDuration(chosen.fault.kind, Math.min(scale(chosen.forMs), horizonMs));
-      return [...others, { ...chosen, forMs, flap: undefined }];
-    };
-    const repeat = (): readonly ScheduleStep[] => [
-      ...kept,
-      { ...chosen, when: undefined, atMs: chosen.atMs + scale(chosen.forMs) },
-    ];
-    const replace = (): readonly ScheduleStep[] => {
-      const fault = this.#steps.drawFault(chosen);
-      const forMs = this.#steps.clampDuration(fault.kind, chosen.forMs);
-      return [...others, { fault, forMs, atMs: chosen.atMs }];
-    };
-    return dice.pick([add, add, addAtChange, addAtChange, resize, repeat, replace])();
+    const added = this.#steps.drawBranchSteps(moment, past.steps);
+    const { atMs } = added[0]!;
+    // The limits may forbid an overlap, and a fault that ends at a bad moment is a test too.
+    const shouldEnd = dice.chance(0.2);
+    const end = (step: ScheduleStep): ScheduleStep =>
+      shouldEnd && getStepEndMs(step) >= atMs && (step.when ?? step.flap) === undefined
+        ? { ...step, forMs: Math.max(1, atMs - step.atMs - 1) }
+        : step;
+    return withSteps(past, [...past.steps.map(end), ...added]);
   }
+
+  /** Prefers rare features, those that take several faults to reach, and points that are cheap and little used. */
+  #findBest(features: ReadonlyMap<number, Feature>): BranchPoint | undefined {
+    let [best, bestRating]: [BranchPoint | undefined, number] = [undefined, 0];
+    for (const { runCount, point } of features.values()) {
+      const { moment, past, run, useCount } = point;
+      const cost = (1 + useCount + run.useCount / 2) * (1 + moment.atMs / this.#baseCostMs);
+      // The rating is 0 for a feature that needs no fault.
+      const rating = Math.min(countStages(point), 3) / Math.sqrt(runCount) / cost;
+      if (rating > bestRating && past.steps.length < MAX_STEPS) [best, bestRating] = [point, rating];
+    }
+    return best;
+  }
+}
+
+/** Steps that start together count once. */
+function countStages({ past: { steps } }: BranchPoint): number {
+  return steps.filter(({ atMs }, index) => atMs !== steps[index - 1]?.atMs).length;
 }

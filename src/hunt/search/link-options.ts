@@ -5,7 +5,8 @@ import { createLanLookup, endpointName, type TopologyEndpoint, type TopologyLink
 import type { HuntLimits } from '../../plan/plan-hunt.ts';
 import type { HuntedLab } from '../hunted-lab.ts';
 import type { FaultOption } from './fault-options.ts';
-import { drawImpairment } from './node-options.ts';
+import { listSites } from './failure-groups.ts';
+import { IMPAIRMENTS } from './node-options.ts';
 
 /** The traffic classes that a lab carries if it has this observer. */
 const PROTOCOLS_BY_OBSERVER: Readonly<Record<string, readonly string[]>> = {
@@ -36,22 +37,25 @@ export function listLinkOptions(lab: HuntedLab, limits: HuntLimits): readonly Fa
 function listOptionsFor(link: TopologyLink, lab: HuntedLab, watches: readonly string[]): FaultOption[] {
   const near = [link.a.node, link.b.node];
   const isAccessLink = near.some((name) => lab.findNode(name)?.isPlainHost === true);
-  const option = (kind: string, settings: FaultOption['settings'], vary?: FaultOption['vary']): FaultOption => ({
+  const option = (kind: string, settings: FaultOption['settings'], more: Partial<FaultOption> = {}): FaultOption => ({
     kind,
     settings,
     near,
     weight: isAccessLink ? 1 : 3,
-    ...(vary && { vary }),
+    ...more,
   });
   const whole = { link: link.id };
   const directions = [link.a, link.b].map((end) => ({ end: endpointName(end), direction: 'in' }));
+  const oneWay = { shape: 'one-way', weight: isAccessLink ? 1 : 2 } as const;
   const protocols = isAccessLink ? [] : watches.flatMap((kind) => PROTOCOLS_BY_OBSERVER[kind] ?? []);
   const switchPorts = [link.a, link.b].filter(({ node }) => lab.findNode(node)?.isSwitch === true);
   // A plain host has no daemon that would restore its routes afterwards.
   const daemonEnds = [link.a, link.b].filter(({ node }) => (lab.findNode(node)?.services.length ?? 0) > 0);
   return [
-    ...[whole, whole, ...directions].map((target) => option('black-hole', target)),
-    ...[whole, ...directions].map((target) => option('impair', target, drawImpairment)),
+    option('black-hole', whole),
+    ...directions.map((target) => option('black-hole', target, oneWay)),
+    option('impair', whole, IMPAIRMENTS),
+    ...directions.map((target) => option('impair', target, { ...IMPAIRMENTS, ...oneWay })),
     option('carrier-loss', whole),
     ...daemonEnds.map((end) => option('admin-down', { end: endpointName(end) })),
     ...protocols.map((protocol) => option('drop', { ...whole, protocol })),
@@ -59,7 +63,10 @@ function listOptionsFor(link: TopologyLink, lab: HuntedLab, watches: readonly st
     // Frames come from the host on an access port.
     ...(switchPorts.length === 1 ? switchPorts : []).flatMap((port) => {
       const target = { end: endpointName(port), direction: 'in' };
-      const storm = option('storm', target, (dice) => ({ rate: `${dice.logBetween(100, 2000)}/s` }));
+      const storm = option('storm', target, {
+        vary: (dice) => ({ rate: `${dice.logBetween(100, 2000)}/s` }),
+        typical: [{ rate: '500/s' }],
+      });
       const rogueKinds = watches.includes('stp') ? ['superior-bpdu', 'topology-change'] : [];
       return [storm, ...rogueKinds.map((kind) => option(kind, target))];
     }),
@@ -69,6 +76,7 @@ function listOptionsFor(link: TopologyLink, lab: HuntedLab, watches: readonly st
 /** Lets each host on a switch claim the addresses of the next host in its LAN. */
 function listSpoofingOptions(links: readonly TopologyLink[], lab: HuntedLab): FaultOption[] {
   const isSwitch = ({ node }: TopologyEndpoint): boolean => lab.findNode(node)?.isSwitch === true;
+  const hasUnicast = lab.plan.probes.length > 0 || lab.plan.observers.some(({ kind }) => TCP_WATCHES.includes(kind));
   const hostEnds = links.flatMap(({ a, b }) => (isSwitch(a) === isSwitch(b) ? [] : [isSwitch(a) ? b : a]));
   return [...groupBy(hostEnds, createLanLookup(lab.topology)).values()]
     .filter((ends) => ends.length > 1)
@@ -78,7 +86,8 @@ function listSpoofingOptions(links: readonly TopologyLink[], lab: HuntedLab): Fa
         const { node } = lab.findNode(victim.node)!;
         const target = { end: endpointName(end), direction: 'out' };
         const near = [victim.node];
-        const addresses = [...(node.addresses ?? []), ...listExecAddresses(node)]
+        // Without unicast traffic, no ARP cache has the address.
+        const addresses = (hasUnicast ? [...(node.addresses ?? []), ...listExecAddresses(node)] : [])
           .filter((each) => each.interface === victim.interface)
           .map(({ address }) => address.replace(/\/\d+$/u, ''));
         return [
@@ -89,15 +98,15 @@ function listSpoofingOptions(links: readonly TopologyLink[], lab: HuntedLab): Fa
     );
 }
 
-/** Divides the nodes that run the same daemons, which are usually the members of a cluster. */
+/** Divides each cluster, and cuts each site off from the other nodes. */
 function listPartitions(lab: HuntedLab, limits: HuntLimits): FaultOption[] {
-  const servers = lab.nodes.filter(
-    ({ name, services, isSwitch }) => limits.nodes.has(name) && services.length > 0 && !isSwitch,
-  );
-  const clusters = [...groupBy(servers, ({ services }) => services.join()).values()];
-  return clusters.flatMap((members) => {
+  const sites = listSites(lab, limits).map((site): FaultOption => {
+    const near = site.map(({ name }) => name);
+    const rest = lab.nodes.filter((node) => !node.isSwitch && !site.includes(node)).map(({ name }) => name);
+    return { kind: 'partition', settings: { groups: [near, rest] }, near, shape: 'group' };
+  });
+  const clusters = lab.listClusters(limits.nodes).map((members): FaultOption => {
     const near = members.map(({ name }) => name);
-    if (near.length < 2) return [];
     const vary: FaultOption['vary'] = (dice) => {
       const rest = [...near];
       const take = (count: number): string[] =>
@@ -107,6 +116,16 @@ function listPartitions(lab: HuntedLab, limits: HuntLimits): FaultOption[] {
       if (rest.length > 1 && dice.chance(0.3)) take(1);
       return { groups: [minority, rest] };
     };
-    return [{ kind: 'partition', settings: {}, near, vary }];
+    // Between routers, a fault on a link or on a node does the same. Each member is cut off from all the others, and
+    // from the next one only.
+    const areRouters = members.some(({ links }) =>
+      links.some(({ a, b }) => near.includes(a.node) && near.includes(b.node)),
+    );
+    const typical = (areRouters ? [] : near).flatMap((name, index) => [
+      { groups: [[name], near.toSpliced(index, 1)] },
+      { groups: [[name], [near[(index + 1) % near.length]]] },
+    ]);
+    return { kind: 'partition', settings: {}, near, weight: 3, vary, typical };
   });
+  return [...clusters, ...sites];
 }

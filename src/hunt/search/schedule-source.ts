@@ -1,14 +1,25 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { HuntLimits } from '../../plan/plan-hunt.ts';
 import { isMap } from '../../scenario/is-map.ts';
-import { withoutStrength } from '../findings/fault-patterns.ts';
 import type { HuntedLab } from '../hunted-lab.ts';
 import type { RunSummary } from '../run-summary.ts';
-import { getScheduleEndMs, withSteps, type Schedule, type ScheduleStep } from '../schedule.ts';
+import {
+  BASELINE_SEED,
+  getScheduleEndMs,
+  getStepEndMs,
+  withSteps,
+  type Schedule,
+  type ScheduleStep,
+} from '../schedule.ts';
+import { WasteFilter } from '../waste-filter.ts';
 import type { FaultCatalog } from './catalog.ts';
 import { Dice } from './dice.ts';
-import { Guidance } from './guidance.ts';
+import { isLiveTarget } from './fault-options.ts';
+import { Guidance, type BranchPoint } from './guidance.ts';
+import { LabTimers } from './lab-timers.ts';
 import { StepGenerator } from './step-generator.ts';
+import { SystematicPass, type PassCase } from './systematic-pass.ts';
+import { TargetClasses } from './target-classes.ts';
 import { TimeScales } from './time-scales.ts';
 
 export type SearchMode = 'guided' | 'random';
@@ -28,106 +39,175 @@ export interface SourceInputs {
 
 export interface GeneratedSchedule {
   readonly schedule: Schedule;
-  readonly horizonMs: number;
-  readonly isRandom: boolean;
+  readonly passCase?: PassCase;
+  readonly origin?: BranchPoint;
 }
 
-/** Each entry is equally likely. */
-const STEP_COUNTS = [1, 1, 1, 2, 2, 2, 3, 3, 4, 5] as const;
+/** A guided search begins with this many cases of the systematic pass. */
+const OPENING_COUNT = 32;
+/**
+ * It then repeats this round, so that a hunt of any length also combines faults. The branches of a round share one
+ * point, and therefore one checkpoint. When the pass is over, its turns go to the branches of a second point.
+ */
+const ROUND = [
+  ...['branch', 'branch', 'branch', 'branch'],
+  ...['random', 'random', 'random'],
+  ...['pass', 'pass', 'pass', 'pass'],
+] as const;
+const BRANCHES_PER_POINT = 4;
 /** Runs with the same seed share their start-up, but a lab can start in several ways, so the seed must also change. */
 const SCHEDULES_PER_SEED = 16;
+/** Each entry is equally likely. */
+const STEP_COUNTS = [1, 1, 1, 2, 2, 2, 3, 3, 4, 5] as const;
 const MAX_ATTEMPTS = 2000;
+const MAX_FILTERED_ATTEMPTS = 100;
+const MAX_ATTEMPTS_PER_BRANCH = 30;
 const MAX_ATTEMPTS_PER_STEP = 5;
-/** A known cause or an ineffective fault is still tried sometimes, because it may matter together with other steps. */
+/** A known cause is still tried sometimes, because it may matter together with other steps. */
 const RETRY_CHANCE = 0.15;
 
 /** Generates the schedules of a hunt. The sequence depends only on the seed and on the calls of `learn`. */
 export class ScheduleSource {
+  /** It includes the processes that only a run shows. */
+  readonly catalog: FaultCatalog;
+  readonly pass: SystematicPass | undefined;
   readonly #inputs: SourceInputs;
   readonly #dice: Dice;
   readonly #steps: StepGenerator;
   readonly #scales: TimeScales;
+  readonly #waste: WasteFilter;
   readonly #guidance: Guidance | undefined;
-  /** The faults that have made a run inconclusive, such as a slow disk for a daemon that never syncs. */
-  readonly #ineffectiveFaults = new Set<string>();
-  /** The first schedules share the seed of the run without faults. */
-  #runSeed = 1;
-  #count = 0;
+  #point: BranchPoint | undefined;
+  #runSeed = BASELINE_SEED;
+  readonly #counts = { all: 0, branch: 0, random: 0 };
 
   constructor(inputs: SourceInputs) {
-    const { seed, mode, lab, catalog, limits, baseline } = inputs;
-    const { plan } = lab;
+    const { seed, mode, limits, baseline } = inputs;
+    const lab = inputs.lab.withProcesses(baseline);
+    const hasOtherProcesses = lab.nodes.some(({ name }) => lab.getRole(name) !== inputs.lab.getRole(name));
+    const catalog = hasOtherProcesses ? inputs.catalog.rebuild(lab) : inputs.catalog;
+    if (catalog.optionsByKind.size === 0) {
+      throw new ChaosError(
+        'usage',
+        "no fault fits the limits in the 'hunt' block, because its nodes run no such program",
+        {
+          hint: 'allow more kinds or targets',
+        },
+      );
+    }
+    const dice = new Dice(seed, 'schedules');
+    const timers = new LabTimers(lab);
+    this.catalog = catalog;
     this.#inputs = inputs;
-    this.#dice = new Dice(seed, 'schedules');
-    const healthConditions = plan.ready.that.map(({ text }) => text);
-    this.#steps = new StepGenerator(this.#dice, catalog, limits, healthConditions);
-    this.#scales = new TimeScales(plan, limits.longestScheduleMs);
-    this.#guidance = mode === 'guided' ? new Guidance(new Dice(seed, 'guidance'), this.#steps) : undefined;
-    this.#guidance?.learn({ seed, steps: [] }, 0, baseline, false);
+    this.#dice = dice;
+    this.#steps = new StepGenerator({ dice, catalog, limits, timers, plan: lab.plan });
+    this.#scales = new TimeScales(timers, limits.longestScheduleMs);
+    this.#waste = new WasteFilter(lab);
+    if (mode === 'random') return;
+    this.pass = new SystematicPass({ dice, catalog, limits, timers, classes: new TargetClasses(lab, baseline) });
+    this.#guidance = new Guidance(dice, this.#steps, timers.baseCostMs);
+    this.#guidance.learn({ seed: BASELINE_SEED, steps: [] }, baseline);
+    this.#changeSeed();
   }
 
   /** @throws ChaosError 'usage' if the limits leave no valid schedule */
   next(): GeneratedSchedule {
-    const scale = this.#scales.choose();
-    const { horizonMs } = scale;
+    const index = this.#counts.all++ - OPENING_COUNT;
+    const turn = index < 0 ? 'pass' : ROUND[index % ROUND.length];
+    return (
+      (turn === 'pass' ? this.#nextOfPass() : undefined) ??
+      (turn === 'random' ? undefined : this.#nextBranch()) ??
+      this.#nextRandom()
+    );
+  }
+
+  learn({ schedule, passCase, origin }: GeneratedSchedule, summary: RunSummary): void {
+    this.#waste.learn(schedule, summary);
+    if (passCase !== undefined) this.pass?.learn(passCase, schedule.steps[0]!, summary);
+    this.#guidance?.learn(schedule, summary, origin);
+  }
+
+  /** The pass keeps the seed of the run without faults, because only that run has shown the role of each node. */
+  #nextOfPass(): GeneratedSchedule | undefined {
+    const { hasKnownCause, isValid } = this.#inputs;
+    for (let next = this.pass?.take(hasKnownCause); next !== undefined; next = this.pass?.take(hasKnownCause)) {
+      const { passCase, steps } = next;
+      const schedule = { seed: BASELINE_SEED, steps };
+      if (!isValid(schedule)) passCase.status = 'invalid';
+      else if (!this.#waste.allows(schedule)) passCase.status = 'skipped';
+      else return { schedule, passCase };
+    }
+    return undefined;
+  }
+
+  #nextBranch(): GeneratedSchedule | undefined {
+    const guidance = this.#guidance;
+    if (guidance === undefined) return undefined;
+    if (this.#point === undefined || this.#counts.branch >= BRANCHES_PER_POINT) {
+      this.#point = guidance.choosePoint();
+      this.#counts.branch = 0;
+    }
+    const origin = this.#point;
+    this.#counts.branch += 1;
+    for (let attempt = 0; origin !== undefined && attempt < MAX_ATTEMPTS_PER_BRANCH; attempt++) {
+      const schedule = guidance.branch(origin);
+      if (this.#waste.allows(schedule) && this.#isWanted(schedule, origin.past)) return { schedule, origin };
+    }
+    this.#point = undefined;
+    return undefined;
+  }
+
+  #nextRandom(): GeneratedSchedule {
+    if (++this.#counts.random % SCHEDULES_PER_SEED === 0) this.#changeSeed();
+    const { horizonMs, charge } = this.#scales.choose();
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      const derived = this.#guidance?.propose(horizonMs);
-      const schedule = derived ?? this.#drawSchedule(horizonMs);
-      if (schedule.steps.length === 0 || (derived !== undefined && !this.#isWanted(derived))) continue;
-      this.#scales.charge(scale, getScheduleEndMs(schedule));
-      return { schedule, horizonMs, isRandom: derived === undefined };
+      // If all faults are ineffective, the hunt must go on, so that it ends as inconclusive.
+      const schedule = this.#drawSchedule(horizonMs, attempt < MAX_FILTERED_ATTEMPTS);
+      if (schedule.steps.length === 0) continue;
+      charge(getScheduleEndMs(schedule));
+      return { schedule };
     }
     throw new ChaosError('usage', "no schedule fits the limits in the 'hunt' block");
   }
 
-  learn({ schedule, horizonMs, isRandom }: GeneratedSchedule, summary: RunSummary): void {
-    for (const { fault, when, until } of summary.blamedSteps.flatMap((index) => schedule.steps[index] ?? [])) {
-      if ((when ?? until) === undefined) this.#ineffectiveFaults.add(getPlaceKey(fault));
-    }
-    this.#guidance?.learn(schedule, horizonMs, summary, isRandom);
+  #changeSeed(): void {
+    this.#runSeed = this.#dice.between(BASELINE_SEED + 1, 999_999);
   }
 
-  /**
-   * Only a run shows which targets exist. A signal may name no node even in a healthy lab, such as the holder of an
-   * anycast address. A node with its own command may not start the services of its image.
-   */
-  #hasTarget({ settings: { node, service } }: ScheduleStep['fault']): boolean {
-    const { lab, baseline } = this.#inputs;
-    const signal = isMap(node) ? node['now'] : undefined;
-    const names = baseline.values.find(([path]) => path === signal)?.[1] ?? [node];
-    const nodes = names.flatMap((name) => lab.findNode(name) ?? []);
-    if (nodes.length === 0) return names[0] === node;
-    return nodes.some(
-      ({ name, hasOwnCommand }) =>
-        typeof service !== 'string' || !hasOwnCommand || baseline.logFiles.includes(`${name}/${service}.log`),
-    );
-  }
-
-  #drawSchedule(horizonMs: number): Schedule {
-    const nextSeed = this.#dice.between(1, 999_999);
-    if (++this.#count % SCHEDULES_PER_SEED === 0) this.#runSeed = nextSeed;
+  #drawSchedule(horizonMs: number, avoidsWaste: boolean): Schedule {
     let schedule: Schedule = { seed: this.#runSeed, steps: [] };
-    // Lab time is the main cost of a long schedule, so further steps are almost free.
-    const count = this.#dice.pick(STEP_COUNTS) + (horizonMs > 600_000 ? 1 : 0);
+    // The pass tries the single steps. Lab time is the main cost of a long schedule, so further steps are almost free.
+    const minCount = this.pass?.isOver === false ? 2 : 1;
+    const count = Math.max(minCount, this.#dice.pick(STEP_COUNTS)) + (horizonMs > 600_000 ? 1 : 0);
     for (let attempt = 0; schedule.steps.length < count && attempt < count * MAX_ATTEMPTS_PER_STEP; attempt++) {
       const longer = withSteps(schedule, [...schedule.steps, ...this.#steps.drawSteps(schedule.steps, horizonMs)]);
-      if (this.#isWanted(longer, schedule)) schedule = longer;
+      if ((!avoidsWaste || this.#waste.allows(longer)) && this.#isWanted(longer, schedule)) schedule = longer;
     }
     return schedule;
   }
 
-  #isWanted(schedule: Schedule, before?: Schedule): boolean {
+  #isWanted(schedule: Schedule, before: Schedule): boolean {
     const { hasKnownCause, isValid } = this.#inputs;
-    const isWasteful = ({ steps }: Schedule): boolean =>
-      hasKnownCause(steps) || steps.some(({ fault }) => this.#ineffectiveFaults.has(getPlaceKey(fault)));
-    // After another step, an end condition could be true from the start.
-    if (schedule.steps.slice(1).some(({ until }) => until !== undefined)) return false;
-    if (schedule.steps.some(({ fault }) => !this.#hasTarget(fault))) return false;
-    const becomesWasteful = isWasteful(schedule) && !(before !== undefined && isWasteful(before));
-    return (!becomesWasteful || this.#dice.chance(RETRY_CHANCE)) && isValid(schedule);
+    if (!schedule.steps.every((step) => this.#hasTarget(step, schedule))) return false;
+    const repeatsCause = hasKnownCause(schedule.steps) && !hasKnownCause(before.steps);
+    return (!repeatsCause || this.#dice.chance(RETRY_CHANCE)) && isValid(schedule);
   }
-}
 
-function getPlaceKey(fault: ScheduleStep['fault']): string {
-  return JSON.stringify(withoutStrength(fault));
+  /**
+   * A signal may name no node even in a healthy lab, such as the holder of an anycast address. The planner cannot tell
+   * whether an impairment of the chosen node conflicts with another fault on its links, so they must not overlap.
+   */
+  #hasTarget(step: ScheduleStep, { steps }: Schedule): boolean {
+    if (!isLiveTarget(step.fault)) return true;
+    const { lab, baseline } = this.#inputs;
+    const { node } = step.fault.settings;
+    const values = baseline.values.find(([path]) => isMap(node) && path === node['now'])?.[1];
+    if (values?.every((value) => lab.findNode(value) === undefined) === true) return false;
+    const canConflict = (other: ScheduleStep): boolean =>
+      other !== step &&
+      ((step.fault.kind === 'impair' && other.fault.kind === 'impair') || other.fault.kind === 'move') &&
+      other.atMs <= getStepEndMs(step) &&
+      step.atMs <= getStepEndMs(other);
+    return !steps.some(canConflict);
+  }
 }

@@ -1,8 +1,20 @@
-import type { HuntLimits } from '../../plan/plan-hunt.ts';
+import type { HuntLimits, WrittenFault } from '../../plan/plan-hunt.ts';
+import type { Plan } from '../../plan/plan.ts';
+import type { Moment } from '../run-summary.ts';
 import { getStepEndMs, type ScheduleStep } from '../schedule.ts';
 import type { FaultCatalog } from './catalog.ts';
 import { Deck, type Dice } from './dice.ts';
-import { getKindUsage, type FaultOption } from './fault-options.ts';
+import { clampDuration, getFaultTimes, listLengths, type FaultLength } from './fault-lengths.ts';
+import { getKindUsage, isLiveTarget, toFaults, type FaultOption } from './fault-options.ts';
+import type { LabTimers } from './lab-timers.ts';
+
+export interface GeneratorInputs {
+  readonly dice: Dice;
+  readonly catalog: FaultCatalog;
+  readonly limits: HuntLimits;
+  readonly timers: LabTimers;
+  readonly plan: Pick<Plan, 'ready' | 'settled'>;
+}
 
 const MAX_FLAP_CYCLES = 12;
 /** The longest wait of a trigger for the lab to recover. */
@@ -12,31 +24,48 @@ const RECOVERY_WAIT_MS = 120_000;
 export class StepGenerator {
   readonly #dice: Dice;
   readonly #limits: HuntLimits;
+  readonly #timers: LabTimers;
   readonly #healthConditions: readonly string[];
-  readonly #options: readonly FaultOption[];
+  readonly #recoveryConditions: readonly string[];
+  readonly #optionsByKind: FaultCatalog['optionsByKind'];
   readonly #kinds: Deck<string>;
+  /** For branches. There are few of them for each state, so they keep to the most promising faults. */
+  readonly #branchKinds: Deck<{ readonly kind: string; readonly length: FaultLength; readonly priority: number }>;
   readonly #decks: ReadonlyMap<string, Deck<FaultOption>>;
-  readonly #origins = new WeakMap<ScheduleStep['fault'], FaultOption>();
+  readonly #origins = new WeakMap<WrittenFault, FaultOption>();
 
-  /** @param healthConditions the conditions that are true while the lab is healthy */
-  constructor(dice: Dice, { optionsByKind }: FaultCatalog, limits: HuntLimits, healthConditions: readonly string[]) {
+  constructor({ dice, catalog: { optionsByKind }, limits, timers, plan }: GeneratorInputs) {
     this.#dice = dice;
     this.#limits = limits;
-    this.#healthConditions = healthConditions;
-    this.#options = [...optionsByKind.values()].flat();
-    this.#kinds = new Deck([...optionsByKind.keys()], (kind) => getKindUsage(kind).weight);
+    this.#timers = timers;
+    this.#healthConditions = plan.ready.that.map(({ text }) => text);
+    this.#recoveryConditions = plan.settled.map(({ text }) => text).filter((text) => text.trim() !== 'true');
+    this.#optionsByKind = optionsByKind;
+    const kinds = [...optionsByKind.keys()];
+    this.#kinds = new Deck(kinds, (kind) => getKindUsage(kind).weight);
+    this.#branchKinds = new Deck(
+      kinds.flatMap((kind) =>
+        listLengths(kind).flatMap(([length, priority]) =>
+          length === 'short' || length === 'long' ? { kind, length, priority } : [],
+        ),
+      ),
+      ({ priority }) => Math.round(priority ** 2 / 2),
+    );
     this.#decks = new Map(
       [...optionsByKind].map(([kind, options]) => [kind, new Deck(options, ({ weight = 2 }) => weight)]),
     );
   }
 
-  /** Returns one new step, or several if the fault builds up in stages. */
+  /** Returns one new step, or several if the fault builds up in stages or hits all processes of a node. */
   drawSteps(existing: readonly ScheduleStep[], horizonMs: number): readonly ScheduleStep[] {
     const dice = this.#dice;
     const related = existing.length === 0 ? undefined : dice.pick(existing);
-    const fault = this.drawFault(dice.chance(0.35) ? related : undefined);
-    const forMs = this.drawDuration(fault.kind, horizonMs);
+    const near = related !== undefined && dice.chance(0.35) ? this.#origins.get(related.fault)?.near : undefined;
+    const faults = this.#drawFaults(this.#kinds.draw(dice), near);
+    const fault = faults[0]!;
+    const forMs = this.#drawDuration(fault.kind, horizonMs);
     const step = { fault, forMs, atMs: this.#drawStart(related, horizonMs, forMs) };
+    if (faults.length > 1) return faults.map((each) => ({ ...step, fault: each }));
     if (related !== undefined && dice.chance(0.2)) return [this.#withTrigger(step, related)];
     if (forMs < 1000) return [step];
     if (fault.kind === 'impair' && dice.chance(0.25)) return this.#buildUp(step);
@@ -50,21 +79,36 @@ export class StepGenerator {
     return [{ ...step, until: `not (${dice.pick(this.#healthConditions)})` }];
   }
 
-  /** @param neighbor a step at whose nodes the fault should aim */
-  drawFault(neighbor?: ScheduleStep): ScheduleStep['fault'] {
+  /** Returns a fault that starts at a moment of a run, or soon after it. */
+  drawBranchSteps({ atMs: momentMs, nodes }: Moment, past: readonly ScheduleStep[]): readonly ScheduleStep[] {
     const dice = this.#dice;
-    const kind = this.#kinds.draw(dice);
-    const near = (neighbor && this.#origins.get(neighbor.fault)?.near) ?? [];
+    // A state may last for a millisecond, or until a timer expires.
+    const atMs = momentMs + dice.logBetween(1, dice.chance(0.5) ? 10 : this.#timers.failoverMs / 2);
+    const last = past.at(-1)!;
+    // A recovery often fails if the same fault interrupts it.
+    if (getStepEndMs(last) < atMs && !isLiveTarget(last.fault) && dice.chance(0.15)) {
+      return [{ fault: last.fault, atMs, forMs: last.forMs }];
+    }
+    const { kind, length } = this.#branchKinds.draw(dice);
+    const { forMs } = getFaultTimes(kind, length, this.#timers, this.#limits)!;
+    const variedMs = clampDuration(kind, dice.logBetween(forMs, forMs * (length === 'long' ? 1.5 : 4)), this.#limits);
+    return this.#drawFaults(kind, dice.chance(0.5) ? nodes : []).map((fault) => ({ fault, atMs, forMs: variedMs }));
+  }
+
+  /** @param near the nodes at which the fault should aim */
+  #drawFaults(kind: string, near: readonly string[] = []): readonly WrittenFault[] {
+    const dice = this.#dice;
     const node = near.length === 0 ? undefined : dice.pick(near);
-    const nearby = node === undefined ? [] : this.#options.filter((o) => o.kind === kind && o.near.includes(node));
-    const option = nearby.length > 0 ? dice.pick(nearby) : this.#decks.get(kind)!.draw(dice);
-    const fault = { kind, settings: { ...option.settings, ...option.vary?.(dice) } };
-    this.#origins.set(fault, option);
-    return fault;
+    const nearby = node === undefined ? [] : this.#optionsByKind.get(kind)!.filter((each) => each.near.includes(node));
+    const option =
+      nearby.length > 0 ? dice.pickWeighted(nearby, ({ weight = 2 }) => weight) : this.#decks.get(kind)!.draw(dice);
+    const faults = toFaults(option, option.vary?.(dice));
+    for (const fault of faults) this.#origins.set(fault, option);
+    return faults;
   }
 
   /** Durations range from a millisecond to half the horizon. Most are long, because short ones fit any schedule. */
-  drawDuration(kind: string, horizonMs: number): number {
+  #drawDuration(kind: string, horizonMs: number): number {
     const longestMs = Math.min(horizonMs / 2, this.#limits.longestFaultMs);
     const [fromMs, toMs] = this.#dice.pickWeighted(
       [
@@ -74,18 +118,16 @@ export class StepGenerator {
       ] as const,
       ([, , weight]) => weight,
     );
-    return this.clampDuration(kind, this.#dice.logBetween(fromMs, toMs));
-  }
-
-  clampDuration(kind: string, ms: number): number {
-    const { minMs = 1, maxMs = Infinity } = getKindUsage(kind);
-    return Math.min(Math.max(Math.round(ms), minMs), maxMs, this.#limits.longestFaultMs);
+    return clampDuration(kind, this.#dice.logBetween(fromMs, toMs), this.#limits);
   }
 
   #drawStart(related: ScheduleStep | undefined, horizonMs: number, forMs: number): number {
     const dice = this.#dice;
-    const anywhereMs = dice.between(Math.min(500, horizonMs / 4), Math.max(500, horizonMs - forMs) * 0.75);
-    if (related === undefined || dice.chance(0.3)) return anywhereMs;
+    // Idle time before the first step matters only to slow timers, which a short schedule does not reach.
+    if (related === undefined) {
+      const isLate = horizonMs > this.#timers.refreshMs && dice.chance(0.6);
+      return isLate ? dice.between(500, (horizonMs - forMs) * 0.75) : dice.between(100, Math.min(2000, horizonMs / 4));
+    }
     const overlaps = this.#limits.atOnce > 1 || this.#limits.failureDomains.length > 0;
     if (overlaps && dice.chance(0.6)) return related.atMs + dice.between(0, related.forMs);
     return getStepEndMs(related) + dice.logBetween(10, horizonMs / 4);
@@ -94,12 +136,12 @@ export class StepGenerator {
   /** Starts the step when the related step has shown its effect, or when the lab has just recovered from it. */
   #withTrigger(step: ScheduleStep, related: ScheduleStep): ScheduleStep {
     const conditions = this.#healthConditions;
-    if (conditions.length === 0) return step;
-    if (related.forMs >= 3000 && this.#dice.chance(0.4)) {
+    if (conditions.length > 0 && related.forMs >= 3000 && this.#dice.chance(0.4)) {
       const that = conditions.map((condition) => `not (${condition})`).join(' or ');
       return { ...step, atMs: related.atMs, when: { that, atMostMs: related.forMs } };
     }
-    const when = { that: this.#dice.pick(conditions), atMostMs: RECOVERY_WAIT_MS };
+    if (this.#recoveryConditions.length === 0) return step;
+    const when = { that: this.#dice.pick(this.#recoveryConditions), atMostMs: RECOVERY_WAIT_MS };
     return { ...step, atMs: getStepEndMs(related) + 1, when };
   }
 

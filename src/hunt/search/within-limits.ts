@@ -1,4 +1,4 @@
-import { unique } from '../../collections/lists.ts';
+import { sumBy, unique } from '../../collections/lists.ts';
 import { getPossibleTargets, type PlannedFault } from '../../fault/planned-fault.ts';
 import type { HuntLimits } from '../../plan/plan-hunt.ts';
 import type { Plan, PlannedStep } from '../../plan/plan.ts';
@@ -14,11 +14,16 @@ export function isWithinLimits(schedule: Schedule, plan: Plan, limits: HuntLimit
     fromMs: step.atMs,
     toMs: getStepEndMs(step),
     fault: planned.get(getStepId(index))!.faults[0]!,
+    failureCount: Array.isArray(step.fault.settings['node']) ? step.fault.settings['node'].length : 1,
   }));
   if (!steps.every(({ fault }) => isAllowed(fault, limits, lab))) return false;
   return steps.every(({ fromMs: atMs }) => {
-    const active = steps.filter(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs).map(({ fault }) => fault);
-    return !competeForNode(active) && isWithinAtOnce(active, limits, lab);
+    const active = steps.filter(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs);
+    const faults = active.map(({ fault }) => fault);
+    if (competeForNode(faults)) return false;
+    // Without failure domains, each fault is one failure, or one for each node in its list.
+    if (limits.failureDomains.length === 0) return sumBy(active, ({ failureCount }) => failureCount) <= limits.atOnce;
+    return fitsIntoDomains(faults, limits, lab);
   });
 }
 
@@ -59,12 +64,11 @@ function competeForNode(faults: readonly PlannedFault[]): boolean {
 }
 
 /**
- * Without failure domains, each fault is one failure. With them, the faults must fit into the allowed number of
- * domains. A link between two domains counts for either. Any target outside the domains is a failure of its own.
+ * Returns whether the faults fit into the allowed number of failure domains. A link between two domains counts for
+ * either. Any target outside the domains is a failure of its own.
  */
-function isWithinAtOnce(faults: readonly PlannedFault[], limits: HuntLimits, lab: HuntedLab): boolean {
+function fitsIntoDomains(faults: readonly PlannedFault[], limits: HuntLimits, lab: HuntedLab): boolean {
   const { atOnce, failureDomains } = limits;
-  if (failureDomains.length === 0) return faults.length <= atOnce;
   const findDomains = (target: string, nodes: readonly string[]): readonly string[] => {
     const found = failureDomains.flatMap((domain, index) =>
       nodes.some((node) => domain.has(node)) ? `#${index}` : [],

@@ -118,7 +118,8 @@ describe('the findings of a hunt', () => {
       const model = ({ steps }) => ({
         failed: [...(failsFirst(steps) ? ['safe'] : []), ...(needsBoth(steps) ? ['settled'] : [])],
       });
-      const { findings } = await hunt(accept(faults).replace('safe', '[safe, settled]'), model, { runs: 100 });
+      const text = accept(faults).replace('safe', '[safe, settled]').replace(', node-stop, black-hole', '');
+      const { findings } = await hunt(text, model, { runs: 100, maxFindings: 1 });
       assert.deepEqual([findings[0]?.checks[0], findings[0]?.steps.length], ['settled', 2]);
     });
   }

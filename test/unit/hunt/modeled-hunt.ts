@@ -59,7 +59,8 @@ function toSummary(schedule, { failed = [], outcome = failed.length > 0 ? 'fail'
     combinations: steps.map(({ fault, forMs }) => fault.kind.length * 100 + Math.round(Math.log(forMs))),
     logMessages: [],
     logFiles: [],
-    changes: [{ condition: 'not copies.in-sync', atMs: 2000 }],
+    programs: [],
+    moments: steps.map(({ fault, atMs, forMs }) => ({ atMs: atMs + forMs, nodes: [], events: [fault.kind.length] })),
     ...fields,
   };
 }
@@ -80,7 +81,7 @@ export async function runModeledHunt(prepared, model, options = {}) {
     seed,
     mode,
     maxSchedules: runs,
-    maxFindings: Infinity,
+    maxFindings: options.maxFindings ?? Infinity,
     otherSeedCount: 10,
     isTimeUp: () => isTimeUp(schedules),
     history,

@@ -36,7 +36,7 @@ describe('a resumed hunt', () => {
   });
 
   it('reports an earlier schedule without a verdict', async () => {
-    const model = ({ steps }) => (steps.length === 3 ? { outcome: 'inconclusive' } : {});
+    const model = ({ steps }) => (steps.some((step) => isFault(step, 'pause')) ? { outcome: 'inconclusive' } : {});
     await hunt(KINDS, model);
     const { report } = await hunt(KINDS, model, { isTimeUp });
     assert.match(report.problems.join(), /had no verdict although the faults worked/);

@@ -3,8 +3,11 @@ import { faultKinds } from '../../../src/fault/registry.ts';
 import { getScheduleEndMs, getStepEndMs } from '../../../src/hunt/schedule.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { failsIf, isFault, overlap, prepare, runModeledHunt } from './modeled-hunt.ts';
+import { needsRareEvents } from './rare-states.ts';
 
 const passes = () => ({});
+/** The planner takes most of the time of a modeled hunt. Without limits, it rejects only overlapping faults. */
+const withoutPlanner = (prepared) => ({ ...prepared, isValid: () => true });
 
 describe('the schedules of a hunt', () => {
   const { path } = useTempDirectory();
@@ -30,8 +33,8 @@ describe('the schedules of a hunt', () => {
   });
 
   it('uses every kind that fits, short and long faults, overlaps, triggers and the current primary', async () => {
-    const prepared = await prepare(path());
-    const { schedules, report } = await runModeledHunt(prepared, passes, { runs: 700, mode: 'random' });
+    const prepared = withoutPlanner(await prepare(path()));
+    const { schedules, report } = await runModeledHunt(prepared, passes, { runs: 3000, mode: 'random' });
     const steps = schedules.flatMap((schedule) => schedule.steps);
     const { kinds, unusedKinds } = report.coverage;
     assert.deepEqual([...kinds, ...unusedKinds].map(({ kind }) => kind).sort(), Object.keys(faultKinds).sort());
@@ -42,6 +45,7 @@ describe('the schedules of a hunt', () => {
     assert.ok(schedules.some((schedule) => listOverlaps(schedule).length > 0));
     for (const key of ['when', 'until', 'flap']) assert.ok(steps.some((step) => step[key] !== undefined));
     assert.ok(steps.some(({ fault }) => fault.settings.node?.now === 'copies.primary'));
+    assert.equal(new Set(schedules.slice(0, 160).map(({ seed }) => seed)).size, 11);
   });
 
   it("uses the faults of the scenario's timeline", async () => {
@@ -72,7 +76,7 @@ describe('the schedules of a hunt', () => {
     const pairs = (await generate(`hunt: ${limits}\n`)).flatMap(listOverlaps);
     const names = pairs.map((pair) => pair.map(({ fault }) => fault.settings.node));
     assert.ok(names.some(([a, b]) => a !== b));
-    for (const [a, b] of names) assert.equal(a[0], b[0]);
+    for (const pair of names) assert.equal(new Set(pair.flat().map((name) => name[0])).size, 1);
   });
 
   it('does not aim at a signal that names no node in the healthy lab', async () => {
@@ -89,13 +93,36 @@ describe('the schedules of a hunt', () => {
     assert.deepEqual(new Set(services), new Set(['cmd']));
   });
 
+  it('finds a bug that needs three rare events by branching, but not at random', async () => {
+    const prepared = withoutPlanner(await prepare(path()));
+    const count = async (mode, runs) => {
+      const hunts = [1, 2].map((seed) =>
+        runModeledHunt(prepared, needsRareEvents(3), { seed, mode, runs, maxFindings: 1 }),
+      );
+      return (await Promise.all(hunts)).filter(({ report }) => report.findings.length > 0).length;
+    };
+    assert.deepEqual([await count('guided', 1500), await count('random', 1500)], [2, 0]);
+  });
+
+  it('lets consecutive branches repeat a run up to a rare moment', async () => {
+    const isCause = (step) => isFault(step, 'kill', { node: 'a1', service: 'redis' }) && step.forMs === 200;
+    const model = ({ steps }) => ({ moments: steps.some(isCause) ? [{ atMs: 5000, nodes: [], events: [1] }] : [] });
+    const prepared = await prepare(path(), 'hunt: { nodes: [a1, b1], kinds: [kill, pause] }\n');
+    const { schedules } = await runModeledHunt(prepared, model, { runs: 36 });
+    const parent = schedules.find(({ steps }) => isCause(steps[0]));
+    for (const { seed, steps } of schedules.slice(32)) {
+      assert.deepEqual({ seed, steps: steps.filter(({ atMs }) => atMs <= 5000) }, parent);
+      assert.ok(steps.length > 1);
+    }
+  });
+
   it('tries a fault less often if the schedules that contain it fail in the control too', async () => {
-    const prepared = await prepare(path(), 'hunt: { kinds: [kill, pause, black-hole] }\n');
+    const prepared = withoutPlanner(await prepare(path(), 'hunt: { kinds: [kill, pause, black-hole] }\n'));
     const hasKill = (steps) => steps.some((step) => isFault(step, 'kill'));
     // A failure with one step would name its cause.
     const model = failsIf((steps) => steps.length > 1 && hasKill(steps));
     const getShare = async (control) => {
-      const { schedules } = await runModeledHunt(prepared, control ?? passes, { control, runs: 100 });
+      const { schedules } = await runModeledHunt(prepared, control ?? passes, { control, runs: 500, mode: 'random' });
       return schedules.filter(({ steps }) => hasKill(steps)).length / schedules.length;
     };
     assert.ok((await getShare(model)) < (await getShare(undefined)) / 2);
