@@ -3,10 +3,12 @@ import { errorMessage } from '../errors/chaos-error.ts';
 import { formatWindowBoundary } from '../plan/describe/format-window-boundary.ts';
 import { getCheckedSignals } from '../plan/measure-checks.ts';
 import type { PlannedBudget, PlannedCheck, PlannedMeasure } from '../plan/plan.ts';
+import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { findEarlierValues } from '../scenario/expression/operands.ts';
 import { printExpression } from '../scenario/expression/print.ts';
 import { evaluateAlways } from './always.ts';
 import { evaluateBack } from './back.ts';
+import { withOpenTotals } from './bounds/ledger-totals.ts';
 import { inconclusiveFinding, type CheckContext, type CheckFinding } from './check-context.ts';
 import { toConditionSubject } from './condition-subject.ts';
 import { withEarlierValues } from './earlier-notes.ts';
@@ -18,6 +20,9 @@ import { withRequestFailures } from './request-failures.ts';
 import type { CheckResult } from './result.ts';
 import { evaluateThat } from './that.ts';
 import { formatCount, formatNs, formatList } from './format.ts';
+
+const EARLY_TOTAL =
+  "a ledger's total is known only at the end of the run, and may have been different before. Check it with 'at: run.end'";
 
 /**
  * Evaluates one check. If the evaluation throws, the check is inconclusive and reports the error. Other checks are not
@@ -55,11 +60,23 @@ function evaluateSafely(check: PlannedCheck, context: CheckContext): CheckFindin
     if (finding.outcome === 'pass' && check.vacuity !== undefined) {
       return inconclusiveFinding(check.vacuity, finding.window);
     }
+    const open = finding.outcome === 'pass' ? withOpenTotals(listTimedSignals(check), context) : undefined;
+    if (open !== undefined && evaluateByForm(check, open).outcome !== 'pass') {
+      return inconclusiveFinding(EARLY_TOTAL, finding.window);
+    }
     const explained = withMemberNotes(check, withRequestFailures(check, finding, context), context);
     return withLedgerProblems(check, explained, context);
   } catch (error) {
     return inconclusiveFinding(`internal error in this check: ${errorMessage(error)}`);
   }
+}
+
+/** The planner allows a measure of a bare total only where it equals the final value. */
+function listTimedSignals(check: PlannedCheck): readonly string[] {
+  if (!('measures' in check)) return getCheckedSignals(check);
+  return Object.values(check.measures).flatMap(({ expression }) =>
+    expression.type === 'signal' ? [] : getSignalPaths(expression),
+  );
 }
 
 function evaluateByForm(check: PlannedCheck, context: CheckContext): CheckFinding {

@@ -1,6 +1,7 @@
 import type { PlannedReached } from '../plan/plan.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
+import { withOpenTotals } from './bounds/ledger-totals.ts';
 import { getSlowestNs } from './bounds/signal-log.ts';
 import { readTruth } from './bounds/truth.ts';
 import type { CheckContext } from './check-context.ts';
@@ -17,9 +18,10 @@ export function evaluateReached(entry: PlannedReached, context: CheckContext): R
   const window = resolvePeriods(during, expression, context);
   if (!window.found || hasUnreliableSignal(expression, context)) return toUnknownReached(entry);
   const lagNs = getSlowestNs(expression, context, (timing) => timing.lagNs);
+  const log = withOpenTotals(getSignalPaths(expression), context) ?? context;
   let isRuledOut = context.times.reason === 'completed' && window.incompleteReason === undefined;
   for (const period of window.periods) {
-    const { must, may } = readTruth(expression, true, period, context);
+    const { must, may } = readTruth(expression, true, period, log);
     // A probe's `ok` can still describe the time before the window.
     const first = must.find(({ fromNs, toNs }) => fromNs > period.fromNs || toNs - fromNs >= lagNs);
     if (first !== undefined) return { name, condition: text, outcome: 'reached', atNs: first.fromNs };

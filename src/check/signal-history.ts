@@ -73,7 +73,7 @@ export function buildSignalHistories(
   return new Map([...histories].map(([name, history]) => [name, toSignalHistory(history)]));
 }
 
-function toSignalHistory(reported: MutableSignalHistory): SignalHistory {
+export function toSignalHistory(reported: MutableSignalHistory): SignalHistory {
   if (!reported.values.some(isIncomplete)) return reported as SignalHistory;
   const history: MutableSignalHistory = { ...reported, fromNs: [], values: [] };
   reported.values.forEach((value, i) => appendValue(history, reported.fromNs[i]!, isIncomplete(value) ? null : value));

@@ -46,7 +46,7 @@ export function findPitfalls({ ready, steps, checks }: Plan): readonly ScenarioP
   const pitfalls: ScenarioPitfall[] = [];
   for (const { position, vacuity } of checks) {
     if (vacuity === undefined) continue;
-    const hint = 'the check will be inconclusive; use a stricter limit, observe more nodes, or test a total at run.end';
+    const hint = 'the check will be inconclusive; use a stricter limit, or observe more nodes';
     pitfalls.push({ position, message: vacuity, hint });
   }
   for (const check of checks) {

@@ -1,24 +1,17 @@
 import { checkExpression, checkExpressionAs } from '../scenario/expression/type-check.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
 import { getShortTypeName } from '../scenario/expression/dimensions.ts';
-import { evaluate, getSignalPaths } from '../scenario/expression/evaluate.ts';
+import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { ExpressionError } from '../scenario/expression/expression-error.ts';
 import { evaluateOverRanges } from '../scenario/expression/literals.ts';
 import { parseExpression } from '../scenario/expression/parse.ts';
 import type { ExpressionScope } from '../scenario/expression/scope.ts';
 import { expectForms, measureForms, type ExpectData, type MeasureData } from '../scenario/schema-check.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
-import { isRunEnd, planInWindows } from './earlier-moments.ts';
+import { planInWindows } from './earlier-moments.ts';
 import { withFormerNames, type CheckWithOrigin } from './former-names.ts';
 import { groupMeasures, planMeasureConditions } from './measure-checks.ts';
-import type {
-  MeasureForm,
-  PlannedBudget,
-  PlannedCheck,
-  PlannedCheckBase,
-  PlannedMeasure,
-  PlannedWindow,
-} from './plan.ts';
+import type { MeasureForm, PlannedBudget, PlannedCheck, PlannedCheckBase, PlannedMeasure } from './plan.ts';
 import { evaluateParamAt, isIncluded, parseDurationAt, type SignalPlanContext } from './plan-context.ts';
 import type { ExpandedWindow, WindowResolver } from './window-resolver.ts';
 import { suggestName } from '../scenario/suggest-name.ts';
@@ -170,9 +163,8 @@ function planCheck(
   ): readonly (ExpandedWindow & { base: PlannedCheckBase })[] => {
     const wanted = form !== 'never';
     const planned = planInWindows(context, windows, { path: [...path, form], text, wanted, reachNs, periodKey }, found);
-    const cannotFail = planned[0] && explainVacuity({ text, ...planned[0] }, wanted, context);
+    const vacuity = planned[0] && explainVacuity({ text, ...planned[0] }, wanted, context);
     return planned.map(({ window, step, expression }) => {
-      const vacuity = cannotFail ?? explainEarlyTotal(expression, wanted, window, context);
       const name = getName(step);
       return {
         window,
@@ -246,27 +238,6 @@ function explainVacuity(
   if (text.includes('$') || getSignalPaths(expression).length === 0) return undefined;
   if (evaluateOverRanges(expression, signals) !== expected) return undefined;
   return `this check cannot fail, because ${text} is ${String(expected)} for every value that its signals can have`;
-}
-
-/**
- * A total that is computed at the end of the run has that value for the whole run. Explains why it cannot show that
- * something had happened by an earlier time. Only `lost` is dated.
- */
-function explainEarlyTotal(
-  expression: Expression,
-  wanted: boolean,
-  { to }: PlannedWindow,
-  { signals }: SignalPlanContext,
-): string | undefined {
-  const isTotal = (path: string): boolean =>
-    signals.get(path)?.isFinal === true && signals.get(path)?.valueType !== 'boolean' && !path.endsWith('.lost');
-  const total = getSignalPaths(expression).find(isTotal);
-  if (total === undefined || isRunEnd(to)) return undefined;
-  const [atZero, atMost] = [0, Infinity].map((value) => evaluate(expression, (path) => (isTotal(path) ? value : null)));
-  const needsTotal = atZero === !wanted || (atZero !== wanted && atMost === wanted);
-  return needsTotal
-    ? `${total} is the total of the whole run, so it shows nothing about a time before run.end`
-    : undefined;
 }
 
 function planBudget(context: SignalPlanContext, path: YamlPath, { budget }: ExpectData): PlannedBudget {

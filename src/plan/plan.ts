@@ -265,7 +265,7 @@ export interface PlannedCheckBase {
   readonly expression: Expression;
   /** The reason from `known:` if the check is marked as an expected failure. */
   readonly known: string | null;
-  /** Set if a pass would prove nothing, for example because every possible value satisfies the check. It says why. */
+  /** Set if every value in the ranges of its signals satisfies the check. It says why the check cannot pass. */
   readonly vacuity?: string;
   readonly position: SourcePosition;
 }

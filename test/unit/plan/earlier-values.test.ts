@@ -98,23 +98,6 @@ describe('earlier values in a plan', () => {
       );
     }
     assert.equal(plan(`${scenario}  - { that: total / total > 0.5 }\n`, options).checks.length, 2);
-    const canPass = (entry: string): boolean =>
-      plan(`${scenario}  - { ${entry} }\n`, options).checks[1]!.vacuity === undefined;
-    for (const entry of [
-      'that: orders.acked > 300, at: deaf.start',
-      'that: orders.acked > 300 or users-a.ok, at: deaf.start',
-      'eventually: orders.acked == 300 and users-a.ok, of: deaf.start, within: 1s',
-      'never: orders.acked < 300, during: deaf',
-    ]) {
-      assert.equal(canPass(entry), false, entry);
-    }
-    for (const entry of [
-      'that: orders.acked > 300, at: run.end',
-      'always: orders.duplicated == 0 and users-a.ok, during: deaf',
-      'eventually: orders.lost > 0, of: deaf.start, within: 1s',
-    ]) {
-      assert.equal(canPass(entry), true, entry);
-    }
   });
 
   it("still reads 'at' and 'previous' as names", () => {
