@@ -30,7 +30,7 @@ export function toPinnedPlan(
   );
   const steps = plan.steps.flatMap((step) => {
     const stepBoundaries = boundaries.get(step.id);
-    return stepBoundaries === undefined ? [] : [pinKeptFaults(toPinnedStep(step, stepBoundaries, plan.seed), times)];
+    return stepBoundaries === undefined ? [] : [pinKeptFaults(toPinnedStep(step, stepBoundaries), times)];
   });
   return {
     ...plan,
@@ -62,7 +62,7 @@ function pinKeptFaults(step: PlannedStep, times: RunTimes): PlannedStep {
   return span.toNs > step.endNs ? step : rest;
 }
 
-function toPinnedStep(step: PlannedStep, boundaries: readonly StepBoundaryEvent[], seed: number): PlannedStep {
+function toPinnedStep(step: PlannedStep, boundaries: readonly StepBoundaryEvent[]): PlannedStep {
   const { starts, ends, latest: _latest, guard: _guard, ...rest } = step;
   const hasTriggers = starts !== undefined || ends !== undefined;
   const getTimes = (kind: StepBoundaryEvent['edge']): readonly number[] =>
@@ -77,10 +77,7 @@ function toPinnedStep(step: PlannedStep, boundaries: readonly StepBoundaryEvent[
     startNs,
     endNs,
     active: getTimes('on').map((fromNs, i) => ({ fromNs, toNs: offTimes[i] ?? endNs })),
-    faults: step.faults.map(({ live: _live, roles: _roles, ...fault }, index) => ({
-      drawnAs: { seed, index },
-      ...fault,
-    })),
+    faults: step.faults.map(({ live: _live, roles: _roles, ...fault }) => fault),
     ...(step.act !== undefined && { act: withFixedNode(step.act), ends: { type: 'act' } }),
   };
 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { parseFaultName } from '../../fault/fault-name.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { describeBuildDifferences } from '../../runner/compare-logs.ts';
 import type { StoredFailure } from '../../runner/read/stored-failure.ts';
@@ -10,6 +11,9 @@ import { describeFinding, formatTrialName, TRIAL_OUTCOME_LABELS } from '../../wh
 import { removeFaults } from '../../why/remove-faults.ts';
 import { toTrialSample, type TrialSample } from '../../why/trial.ts';
 import type { TrialBatch } from '../trials/trial-batch.ts';
+
+/** The cache holds only a few checkpoints, so further ones would displace these before a run uses them. */
+const MAX_SHARED_PASTS = 5;
 
 /** The output of `chaos why --json`. */
 export interface FailureExplanation extends CauseFinding {
@@ -34,12 +38,13 @@ export async function explainFailure(
   const { check, pinnedPlan, rerunRequest } = failure;
   const repeats = { ...rerunRequest.repeats, command: ['chaos', 'why', failure.directory, check] };
   let runCount = 0;
-  const run = (trial: string, plan: Plan, startsFromBoot = false): Promise<FailureExplanation['repeat']> => {
+  const run = (trial: string, plan: Plan, sharedUntilNs: readonly number[]): Promise<FailureExplanation['repeat']> => {
     const number = (runCount += 1);
     return batch.run({
       directory: batch.directory.locate(String(number)),
-      startsFromBoot,
-      plan: () => ({ ...rerunRequest, plan, repeats, name: `why-${plan.name}`, isTrial: true }),
+      // The first run shows whether the failure repeats.
+      startsFromBoot: number === 1,
+      plan: () => ({ ...rerunRequest, plan, repeats, sharedUntilNs, name: `why-${plan.name}`, isTrial: true }),
       read({ evaluation, report, directory }) {
         assert(evaluation !== undefined);
         // A CI job that collects every junit.xml below reports/ would treat this one as a result.
@@ -50,14 +55,21 @@ export async function explainFailure(
       },
     });
   };
-  const repeat = await run('unchanged', rerunRequest.plan, true);
+  const { steps } = pinnedPlan;
+  const startsNs = steps.slice(-MAX_SHARED_PASTS).map(({ startNs }) => startNs);
+  const repeat = await run('unchanged', rerunRequest.plan, startsNs);
   const finding: CauseFinding =
     repeat.outcome === 'fails'
-      ? await findCauses(pinnedPlan.steps, tries, async (without, tryIndex) => {
-          // This changes only the randomness of the kernel and the daemons, because the faults keep their own seed.
-          const seed = Number(BigInt.asUintN(53, BigInt(pinnedPlan.seed) + BigInt(tryIndex)));
-          const plan = { ...removeFaults(pinnedPlan, without), seed };
-          const { sameBytes: _sameBytes, ...sample } = await run(formatTrialName(without, pinnedPlan), plan);
+      ? await findCauses(steps, tries, async (without, tryIndex) => {
+          const plan = removeFaults(pinnedPlan, without, tryIndex);
+          const firstChanged = steps.find(({ id }) => without.some((name) => parseFaultName(name).step === id));
+          // The control run with this seed is the same until that step.
+          const sharedUntilNs = firstChanged && tryIndex < MAX_SHARED_PASTS ? [firstChanged.startNs] : [];
+          const { sameBytes: _sameBytes, ...sample } = await run(
+            formatTrialName(without, pinnedPlan),
+            plan,
+            sharedUntilNs,
+          );
           return sample;
         })
       : { answer: repeat.outcome === 'holds' ? 'not-repeated' : 'unknown', causes: [], trials: [] };

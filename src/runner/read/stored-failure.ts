@@ -3,6 +3,7 @@ import { labOutlivesRun } from '../../check/restart-failures.ts';
 import { explainEarlyEnd } from '../../check/run-times.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { Plan } from '../../plan/plan.ts';
+import { dropLateSteps } from '../../why/drop-late-steps.ts';
 import { findFailedCheck } from '../../why/failed-check.ts';
 import { toPinnedPlan } from '../../why/pinned-plan.ts';
 import { evaluateRunDirectory } from '../evaluate-run-directory.ts';
@@ -56,6 +57,6 @@ export function readFailure(directory: string, name: string | undefined): Stored
   }
   const rerunRequest = readRerunRequest(directory);
   const executedPlan = { ...rerunRequest.plan, steps: run.plan.steps };
-  const pinnedPlan = toPinnedPlan(executedPlan, events, context.times, check);
+  const pinnedPlan = dropLateSteps(toPinnedPlan(executedPlan, events, context.times, check), check, context);
   return { directory, check: check.name, digest, rerunRequest, pinnedPlan };
 }

@@ -10,6 +10,7 @@ import { listBuiltKernels } from '../../../src/kernel/find-kernel.ts';
 import { chaos } from '../../cli/chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { IS_SOAK, soakIt } from '../../soak.ts';
+import { waitFor } from '../queue/queue-testbed.ts';
 import { edit, PLANTED, writeBothLabs, writeLan } from './planted-mistakes.ts';
 import { assertScenariosDiffer, listCases, runReview } from './run-review.ts';
 
@@ -82,6 +83,28 @@ describe('chaos review', function () {
     assert.deepEqual(resumed.failures, failures);
     assert.ok(runCount > 1);
     assert.equal(resumed.runCount, 1, 'only the survey runs again');
+  });
+
+  soakIt('resumes after a kill, but not after a change of a bound file or an option', async () => {
+    writeFileSync(join(path(), 'motd'), 'one');
+    writeLan(join(path(), 'pair.clab.yml'), { a: { binds: ['motd:/etc/motd'] }, b: {} });
+    const args = `pair.clab.yml ${SHORT_OPTIONS} --jobs 1`;
+    const journal = join(path(), 'out/review.ndjson');
+    const countResults = () =>
+      existsSync(journal) ? (readFileSync(journal, 'utf8').match(/^\{.*\n/gm)?.length ?? 0) : 0;
+    const argv = [MAIN, ...`review ${args} --out out`.split(' ')];
+    const child = spawn(process.execPath, argv, { cwd: path(), stdio: 'ignore' });
+    const exit = once(child, 'exit');
+    await waitFor(() => countResults() > 0, 'a finished run');
+    child.kill('SIGKILL');
+    await exit;
+    const knownCount = countResults();
+    const resumed = runReview(path(), args, 0);
+    writeFileSync(join(path(), 'motd'), 'two');
+    const fresh = runReview(path(), args, 0);
+    assert.deepEqual(resumed.failures, fresh.failures);
+    assert.equal(resumed.runCount, fresh.runCount - knownCount);
+    assert.equal(runReview(path(), `${args} --tolerance 7%`, 0).runCount, fresh.runCount);
   });
 
   soakIt('does not pass two image tags for which it runs the same built-in image', () => {

@@ -49,7 +49,10 @@ describe('toPinnedPlan', () => {
     const getTimes = (steps, seed) => computeBoundaries(steps, seed).map(({ atNs }) => atNs);
     const original = getTimes([{ ...plan.steps[0], faults }], plan.seed);
     assert.ok(original.length > 20);
-    assert.deepEqual(getTimes(removeFaults(plan, ['cut#0']).steps, plan.seed + 1), original);
+    assert.deepEqual(getTimes(removeFaults(plan, ['cut#0'], 1).steps, plan.seed + 1), original);
+    assert.deepEqual(getTimes(removeFaults(plan, ['cut#0']).steps, plan.seed), original);
+    assert.deepEqual(getTimes(removeFaults(plan, [], 1).steps, plan.seed + 1), original);
+    assert.equal(removeFaults(plan, []).steps[0], plan.steps[0]);
     assert.deepEqual(getTimes(removeFaults(plan, ['cut']).steps, plan.seed), [10 * S, 30 * S]);
   });
 });
