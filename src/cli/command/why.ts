@@ -11,6 +11,7 @@ import { findWorstSample, type TrialSample } from '../../why/trial.ts';
 import { defineCommand } from '../command.ts';
 import { quietOption, runArgument, wholeNumber } from '../common-arguments.ts';
 import { EXIT } from '../exit-code.ts';
+import { formatElapsedMs } from '../format-time.ts';
 import { runOptions } from '../run/run-settings.ts';
 import { TrialAbort } from '../trials/trial-batch.ts';
 import { runTrialCommand } from '../trials/trial-command.ts';
@@ -71,6 +72,7 @@ export const command = defineCommand({
     const out = join(failure.directory, TRIALS_DIRECTORY);
     // In real time, parallel runs would change each other's timing.
     const settings = { out, quiet, jobs: jobs ?? (failure.rerunRequest.place.clock === 'warp' ? undefined : 1) };
+    const startMs = performance.now();
     let explanation: FailureExplanation | undefined;
     return runTrialCommand(LAYOUT, settings, { io, hosts }, () => ({
       subject: failure.check,
@@ -79,7 +81,9 @@ export const command = defineCommand({
           batch.print(`why did ${JSON.stringify(failure.check)} fail? Writing runs to ${out}`);
           explanation = await explainFailure(failure, batch, tries);
         },
-        formatProgress: () => [`${formatCount(batch.finishedCount, 'run')} finished`],
+        formatProgress: () => [
+          `${formatElapsedMs(performance.now() - startMs)}, ${formatCount(batch.finishedCount, 'run')}`,
+        ],
         finish(end) {
           if (end === 'interrupted') io.err('interrupted before a cause was found\n');
           else if (end instanceof TrialAbort) io.err(`${end.message}\n`);

@@ -40,20 +40,21 @@ export async function explainFailure(
   let runCount = 0;
   const run = (trial: string, plan: Plan, sharedUntilNs: readonly number[]): Promise<FailureExplanation['repeat']> => {
     const number = (runCount += 1);
-    return batch.run({
-      directory: batch.directory.locate(String(number)),
+    const directory = batch.directory.locate(String(number));
+    const sampled = batch.run({
+      directory,
       // The first run shows whether the failure repeats.
       startsFromBoot: number === 1,
       plan: () => ({ ...rerunRequest, plan, repeats, sharedUntilNs, name: `why-${plan.name}`, isTrial: true }),
-      read({ evaluation, report, directory }) {
+      read({ evaluation, report }) {
         assert(evaluation !== undefined);
-        // A CI job that collects every junit.xml below reports/ would treat this one as a result.
-        rmSync(join(directory, 'junit.xml'), { force: true });
         const sample = toTrialSample(evaluation, check, directory);
         batch.print(`  run ${number}, ${trial}: ${TRIAL_OUTCOME_LABELS[sample.outcome]}`);
         return { ...sample, sameBytes: report.digest === failure.digest };
       },
     });
+    // A CI job that collects every junit.xml below reports/ would treat this one as a result.
+    return sampled.finally(() => rmSync(join(directory, 'junit.xml'), { force: true }));
   };
   const { steps } = pinnedPlan;
   const startsNs = steps.slice(-MAX_SHARED_PASTS).map(({ startNs }) => startNs);
