@@ -82,6 +82,7 @@ export async function executeRunInEngine(
 ): Promise<void> {
   const resources = openLabResources(directory, {
     sendAhead: file.kernel === 'embedded',
+    isWarpClock: file.clock === 'warp',
     frames: chooseFrameWriter(file, directory),
   });
   const { linkNamespace } = resources;

@@ -129,7 +129,7 @@ export class WatchManager {
   async finish(endNs: number): Promise<void> {
     const { linkNamespace, signal } = this.#context;
     this.#coverage.endNs = endNs;
-    const flushed = linkNamespace.flush();
+    const flushed = linkNamespace.flush(true);
     const pending = [...this.#watchesById].map(async ([id, watch]) => {
       await Promise.all([this.#poll(id, watch, true), flushed.then(() => watch.waitUntilKnown?.(endNs))]);
     });

@@ -61,8 +61,11 @@ export interface LinkNamespace {
   /** Resolves when all messages that the socket has received so far have been reported. */
   drainNetlink(fd: number): Promise<void>;
   closeNetlink(fd: number): void;
-  /** Resolves when all frames and interface changes so far have been reported. */
-  flush(): Promise<void>;
+  /**
+   * Resolves when all frames and interface changes so far have been reported.
+   * @param isLast announces that the streams will stop soon, so that they can stop without delay
+   */
+  flush(isLast?: boolean): Promise<void>;
   onReport(listener: (reports: readonly LinkNamespaceReport[]) => void): void;
   close(): Promise<void>;
 }
@@ -91,6 +94,8 @@ export interface LinkNamespaceOptions {
    * at its deadline.
    */
   readonly sendAhead: boolean;
+  /** With the warp clock, no deadline can be missed. The worker then needs fewer wake-ups and system calls. */
+  readonly isWarpClock?: boolean;
   /**
    * Selects whether the kernel or the worker stores all frames in the frame file. The embedded kernel is always told to
    * export the frames, and the runner outside decides whether they are written. Capturing therefore does not change the

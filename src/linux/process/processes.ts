@@ -1,4 +1,4 @@
-import { fstatSync, readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
+import { fstatSync, openSync, readdirSync, readFileSync, readlinkSync, readSync, statSync } from 'node:fs';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { groupBy } from '../../collections/group-by.ts';
@@ -32,9 +32,15 @@ export function listPids(): number[] {
   return readdirSync('/proc').map(Number).filter(Number.isInteger);
 }
 
+/** The file is polled, so it stays open. */
+let loadavgFd: number | undefined;
+const loadavgBuffer = Buffer.alloc(128);
+
 /** Returns the pid that the kernel assigned most recently. */
 export function lastPid(): number {
-  return Number(readFileSync('/proc/loadavg', 'utf8').trim().split(' ').at(-1));
+  loadavgFd ??= openSync('/proc/loadavg', 'r');
+  const text = loadavgBuffer.toString('latin1', 0, readSync(loadavgFd, loadavgBuffer, 0, loadavgBuffer.length, 0));
+  return Number(text.slice(text.lastIndexOf(' ')));
 }
 
 /** Returns the processes that were created after pid `after`, up to pid `upTo`. The range may wrap around. */

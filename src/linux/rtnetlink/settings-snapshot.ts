@@ -1,5 +1,6 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { readOrDefault } from '../fs/read-or-default.ts';
+import type { NetlinkRequest } from '../netlink/message.ts';
 import type { NetlinkSocket } from '../netlink/socket.ts';
 import { inNetns } from '../syscall/namespaces.ts';
 import { decodeLinkStates } from './device.ts';
@@ -17,7 +18,7 @@ const FILES: ReadonlyMap<string, (text: string) => string> = new Map([
   ['/proc/thread-self/net/ip_tables_names', String],
   ['/proc/thread-self/net/ip6_tables_names', String],
   ['/proc/thread-self/net/snmp', selectIpv4Redirects],
-  ['/proc/thread-self/net/snmp6', (text: string) => /^Icmp6InRedirects\s+(\d+)$/m.exec(text)?.[1] ?? text],
+  ['/proc/thread-self/net/snmp6', (text: string) => /\nIcmp6InRedirects\s+(\d+)/.exec(text)?.[1] ?? text],
 ]);
 
 /** The kernel returns each of these files in one read. The largest has about 4 kB. */
@@ -29,14 +30,14 @@ const readBuffer = Buffer.alloc(32 * 1024);
  */
 export class SettingsSnapshotReader {
   readonly #netnsFd: number;
-  readonly #nsid: number;
+  readonly #linksRequest: NetlinkRequest;
   readonly #fdByPath = new Map<string, number>();
   #links: { readonly bytes: Buffer; readonly text: string } | undefined;
 
   /** @param nsid the ID that the namespace has in the namespace of the socket that is passed to `read` */
   constructor(netnsFd: number, nsid: number) {
     this.#netnsFd = netnsFd;
-    this.#nsid = nsid;
+    this.#linksRequest = dumpLinks(nsid);
   }
 
   /** Returns a text that is only meant for comparison with an earlier snapshot. */
@@ -57,7 +58,7 @@ export class SettingsSnapshotReader {
   }
 
   #readLinks(socket: NetlinkSocket): string {
-    const bodies = socket.dump(dumpLinks(this.#nsid), ({ body }) => Buffer.from(body));
+    const bodies = socket.dump(this.#linksRequest, ({ body }) => Buffer.from(body));
     const bytes = Buffer.concat(bodies);
     // Different bytes do not prove a change, because the messages also contain counters and timers.
     if (this.#links?.bytes.equals(bytes) !== true) {
@@ -77,6 +78,6 @@ export class SettingsSnapshotReader {
 
 /** /proc/net/snmp has a line of names and a line of values for each protocol. */
 function selectIpv4Redirects(text: string): string {
-  const [, names = '', values = ''] = /^Icmp: (.*)\nIcmp: (.*)$/m.exec(text) ?? [];
-  return values.split(' ')[names.split(' ').indexOf('InRedirects')] ?? text;
+  const [, names = '', values = ''] = /\nIcmp: (.*) InRedirects .*\nIcmp: (.*)/.exec(text) ?? [];
+  return names === '' ? text : (values.split(' ')[names.split(' ').length] ?? text);
 }

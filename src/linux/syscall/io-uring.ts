@@ -1,5 +1,6 @@
 import koffi from 'koffi';
-import { ERRNO, lastErrno, SystemCallError } from './libc.ts';
+import { writeTimespec } from './clock.ts';
+import { bufferAddress, ERRNO, lastErrno, SystemCallError } from './libc.ts';
 import { MappedMemory } from './mapped-memory.ts';
 
 /**
@@ -9,6 +10,9 @@ import { MappedMemory } from './mapped-memory.ts';
 
 const SYSCALL = { SETUP: 425, ENTER: 426 } as const;
 const ENTER_GETEVENTS = 1;
+/** Passes a struct io_uring_getevents_arg, whose last field is the address of a timeout. */
+const ENTER_EXT_ARG = 1 << 3;
+const EXT_ARG = { bytes: 24, timeout: 16 } as const;
 /**
  * Places the rings in this process's memory (Linux 6.5). User-Mode Linux cannot fork a process that has mapped kernel
  * memory.
@@ -52,7 +56,7 @@ interface IoUringCalls {
     submit: number,
     wait: number,
     flags: number,
-    mask: null,
+    argument: Buffer | null,
     size: number,
   ) => number;
   readonly close: (fd: number) => number;
@@ -94,10 +98,13 @@ export class IoUring {
   /** Offsets of the fields of the submission queue and the completion queue. */
   readonly #sq: { readonly tail: number; readonly mask: number; readonly array: number };
   readonly #cq: { readonly head: number; readonly tail: number; readonly mask: number; readonly cqes: number };
+  readonly #timeout = Buffer.alloc(16);
+  readonly #waitArgument = Buffer.alloc(EXT_ARG.bytes);
   #queuedCount = 0;
 
   /** @throws if the kernel lacks or forbids io_uring, or is older than 6.5 */
   constructor(entries: number) {
+    this.#waitArgument.writeBigUInt64LE(bufferAddress(this.#timeout), EXT_ARG.timeout);
     const params = Buffer.alloc(PARAMS_BYTES);
     params.writeUInt32LE(SETUP_NO_MMAP, PARAMS.flags);
     params.writeBigUInt64LE(BigInt(this.#sqeMemory.address), PARAMS.sq + USER_ADDRESS);
@@ -157,6 +164,18 @@ export class IoUring {
     this.#sqes[sqe + SQE.flags] = POLLIN;
   }
 
+  /**
+   * Queues a one-shot poll, followed by a wait for the duration at the address `timespec`. The end of the wait produces
+   * a completion with `waitTag`.
+   */
+  pollThenWait(fd: number, timespec: number, pollTag: number, waitTag: number): void {
+    const poll = this.#queueRequest(OP.POLL_ADD, SQE_HARDLINK | SQE_SKIP_SUCCESS, fd, pollTag);
+    this.#sqes[poll + SQE.flags] = POLLIN;
+    const wait = this.#queueRequest(OP.TIMEOUT, 0, -1, waitTag);
+    this.#setAddress(wait, timespec);
+    this.#sqes[wait + SQE.length] = 1;
+  }
+
   #queueRequest(operation: number, flags: number, fd: number, tag: number): number {
     if (this.freeEntries === 0) throw new Error('io_uring: the submission queue is full');
     const tail = this.#rings[this.#sq.tail] ?? 0;
@@ -180,26 +199,30 @@ export class IoUring {
 
   /** Submits the queued requests. */
   submit(): void {
-    this.#enter(0, 0);
+    this.#enter(0, 0, null);
   }
 
   /**
-   * Submits the queued requests and blocks until this ring has a completion. The request chains of all rings of this
+   * Submits the queued requests and blocks until this ring has a completion, or until the timeout. The request chains of all rings of this
    * thread keep running in the meantime. A timeout request on this ring also ends the wait, but one on another ring
    * does not.
    */
-  wait(onCompletion: (completion: IoUringCompletion) => void): void {
-    this.#enter(1, ENTER_GETEVENTS);
+  wait(onCompletion: (completion: IoUringCompletion) => void, timeoutNs: number = Infinity): void {
+    if (timeoutNs === Infinity) this.#enter(1, ENTER_GETEVENTS, null);
+    else {
+      writeTimespec(this.#timeout, 0, Math.max(0, Math.ceil(timeoutNs)));
+      this.#enter(1, ENTER_GETEVENTS | ENTER_EXT_ARG, this.#waitArgument);
+    }
     this.drainCompletions(onCompletion);
   }
 
-  #enter(waitFor: number, flags: number): void {
+  #enter(waitFor: number, flags: number, argument: Buffer | null): void {
     const submit = this.#queuedCount;
     this.#queuedCount = 0;
-    const result = loadCalls().enter(SYSCALL.ENTER, this.#fd, submit, waitFor, flags, null, 0);
-    if (result < 0 && lastErrno() !== ERRNO.EINTR) {
-      throw new SystemCallError('io_uring_enter', [submit], lastErrno());
-    }
+    if (loadCalls().enter(SYSCALL.ENTER, this.#fd, submit, waitFor, flags, argument, argument?.length ?? 0) >= 0)
+      return;
+    const errno = lastErrno();
+    if (errno !== ERRNO.EINTR && errno !== ERRNO.ETIME) throw new SystemCallError('io_uring_enter', [submit], errno);
   }
 
   /** Reports and consumes the pending completions. */

@@ -19,7 +19,9 @@ const OVERFLOW_RISK_LINES = 64;
 
 /** The sockets of a node at one poll. They are listed on demand. */
 export interface NodeSockets {
-  /** Returns the file names in /run/frr. */
+  /** Whether an observer reads the daemon's table. Only then do other programs that run its protocol matter. */
+  readonly isObserved: boolean;
+  /** Returns the file names in /run/frr. The same array means that they have not changed. */
   listVtyFiles(): readonly string[];
   /** Returns the paths of all listening sockets. */
   listListeningPaths(): readonly string[];
@@ -54,6 +56,8 @@ export class FrrMonitor {
   #hasAnswered = false;
   /** Why this daemon's table does not cover all of the node's neighbors. */
   #unsupportedReason: string | undefined;
+  /** The listing in which the daemon's socket was last missing. */
+  #absentFromFiles: readonly string[] | undefined;
   #isReportingSteps = false;
   #isTableDue = false;
   /** When to query the protocol timers again. */
@@ -87,8 +91,11 @@ export class FrrMonitor {
    */
   async poll(sockets: NodeSockets): Promise<void> {
     const isAbsent = this.#connection === undefined && !sockets.listVtyFiles().includes(`${this.#dialect.daemon}.vty`);
+    // A router runs only a few of FRR's daemons, so this is the common case.
+    if (isAbsent && !sockets.isObserved && this.#absentFromFiles === sockets.listVtyFiles()) return;
     this.#unsupportedReason = this.#findUnsupportedReason(sockets, isAbsent);
     if (isAbsent) {
+      this.#absentFromFiles = sockets.listVtyFiles();
       if (this.#unsupportedReason === undefined) this.#neighborHistory?.onDown(this.#context.now());
       else this.#neighborHistory?.onUnsupported(this.#unsupportedReason, this.#context.now());
       return;
@@ -138,7 +145,7 @@ export class FrrMonitor {
     if (this.#neighborHistory === undefined) return undefined;
     const instance = sockets.listVtyFiles().find((file) => file.startsWith(`${daemon}-`) && file.endsWith('.vty'));
     if (instance !== undefined) return `runs a numbered instance of ${daemon} (${instance}), which is not observed`;
-    return isAbsent && !this.#hasAnswered
+    return isAbsent && sockets.isObserved && !this.#hasAnswered
       ? describeUnobservedSpeaker(sockets.listListeningPaths(), this.#dialect)
       : undefined;
   }

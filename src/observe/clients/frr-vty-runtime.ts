@@ -1,7 +1,5 @@
-import { readdirSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { ChaosError } from '../../errors/chaos-error.ts';
-import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import { runDaemonQuery, type DaemonSession, type DaemonQuery } from './daemon-session.ts';
 import { toNodePath } from '../../linux/fs/node-path.ts';
@@ -17,9 +15,9 @@ export interface VtyResponse {
 /** A response ends with three NUL bytes and the return code. */
 const TRAILER_BYTES = 4;
 
-/** Lists the directory of the vty sockets (the CLI sockets of the FRR daemons). */
-export function listVtyDirectory({ initPid }: StartedNode): readonly string[] {
-  return readOrDefault([], () => toNodePath(initPid, '/run/frr').use((directory) => readdirSync(directory)));
+/** Returns the directory of the vty sockets (the CLI sockets of the FRR daemons). */
+export function getVtyDirectory({ initPid }: StartedNode): ConfinedPath {
+  return toNodePath(initPid, '/run/frr');
 }
 
 export function getVtyPath({ initPid }: StartedNode, daemon: string): ConfinedPath {

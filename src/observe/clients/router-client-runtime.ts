@@ -1,4 +1,6 @@
 import { minOf } from '../../collections/lists.ts';
+import { getOrCreate } from '../../collections/maps.ts';
+import { CachedListing } from '../../linux/fs/cached-listing.ts';
 import { readNodeClock } from '../../linux/process/node-clock.ts';
 import { skewFilePath } from '../../fault/clock-skew/clock-skew.ts';
 import { monotonicNs, TimestampConverter } from '../../linux/syscall/clock.ts';
@@ -21,7 +23,7 @@ import type { DaemonResponse } from './daemon-session.ts';
 import { FrrMonitor } from './frr-monitor-runtime.ts';
 import type { NeighborRow } from './dialect.ts';
 import { findProtocolSpeaker, type FrrDialect } from './frr-dialect.ts';
-import { listVtyDirectory } from './frr-vty-runtime.ts';
+import { getVtyDirectory } from './frr-vty-runtime.ts';
 import { zebraDialect } from './frr-zebra.ts';
 import { listListeningSockets } from './listening-sockets-runtime.ts';
 import type { ResponseReducer } from './polling-runtime.ts';
@@ -189,6 +191,7 @@ class RouterClient {
   readonly #timestampConverter: TimestampConverter;
   /** The monitored daemons, by node and then by daemon name. */
   readonly #monitored = new Map<string, ReadonlyMap<string, MonitoredDaemon>>();
+  readonly #vtyListings = new Map<string, CachedListing>();
   readonly #periodsNs = new Set<number>();
   readonly #bufferedUpdates: NeighborTableUpdate[] = [];
   #timer: NodeJS.Timeout | undefined;
@@ -308,19 +311,22 @@ class RouterClient {
     const responses: PendingResponse[] = [];
     for (const [node, daemons] of this.#monitored) {
       let files: readonly string[] | undefined;
-      const listVtyFiles = (): readonly string[] => (files ??= listVtyDirectory(this.#context.lab.node(node)));
+      const listVtyFiles = (): readonly string[] => (files ??= this.#listVtyFiles(node));
+      const listListeningPaths = (): readonly string[] => listListeningSockets(this.#context.lab.node(node));
       for (const monitored of daemons.values()) {
         if (!isDue(monitored)) continue;
-        // The socket list is used to detect other programs that run the same protocol. That matters only if an observer
-        // reads this daemon's table.
-        const listListeningPaths = (): readonly string[] =>
-          monitored.listeners.length === 0 ? [] : listListeningSockets(this.#context.lab.node(node));
         const { daemon, listeners } = monitored;
-        const response = daemon.poll({ listVtyFiles, listListeningPaths });
+        const response = daemon.poll({ isObserved: listeners.length > 0, listVtyFiles, listListeningPaths });
         if (listeners.length > 0) responses.push([daemon, response]);
       }
     }
     return responses;
+  }
+
+  #listVtyFiles(node: string): readonly string[] {
+    const { lab, linkNamespace } = this.#context;
+    const listing = getOrCreate(this.#vtyListings, node, () => new CachedListing());
+    return listing.list(getVtyDirectory(lab.node(node)), linkNamespace.now());
   }
 
   async #startStepReporting(): Promise<void> {

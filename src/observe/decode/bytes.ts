@@ -16,7 +16,7 @@ export function readMacAddress(bytes: Uint8Array, offset: number): string {
 }
 
 export function readIpv4Address(bytes: Uint8Array, offset: number): string {
-  return bytes.subarray(offset, offset + 4).join('.');
+  return `${bytes[offset]!}.${bytes[offset + 1]!}.${bytes[offset + 2]!}.${bytes[offset + 3]!}`;
 }
 
 /** Returns the canonical form, such as 'fe80::1'. */
@@ -25,11 +25,13 @@ export function readIpv6Address(bytes: Uint8Array, offset: number): string {
   return canonicalAddress(groups.join(':'));
 }
 
+const HEX_BYTES = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
+
 export function readHexString(bytes: Uint8Array, offset: number, length: number, separator = ''): string {
   let text = '';
   for (let i = offset; i < offset + length; i += 1) {
     if (i > offset) text += separator;
-    text += (bytes[i] ?? 0).toString(16).padStart(2, '0');
+    text += HEX_BYTES[bytes[i] ?? 0]!;
   }
   return text;
 }

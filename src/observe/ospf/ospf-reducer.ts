@@ -414,10 +414,11 @@ function matchesHelloSender(port: UnderlyingPort, { interface: name, location = 
 
 type OspfNeighborTable = readonly OspfNeighbor[] | null | undefined;
 
+const COMPARED_FIELDS = ['routerId', 'address', 'interface', 'localAddress', 'state'] as const;
+
 function isSameTable(a: OspfNeighborTable, b: OspfNeighborTable): boolean {
-  const serialize = (table: OspfNeighborTable): string =>
-    JSON.stringify(table, ['routerId', 'address', 'interface', 'localAddress', 'state']);
-  return serialize(a) === serialize(b);
+  if (a == null || b == null) return a === b;
+  return a.length === b.length && a.every((row, i) => COMPARED_FIELDS.every((field) => row[field] === b[i]![field]));
 }
 
 /**

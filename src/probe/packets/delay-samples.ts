@@ -9,7 +9,7 @@
  * Bucket i holds the delays that round to (1.01^i - 1) µs. At high rates, one slot holds all packets of 100 ms.
  */
 
-import { getOrCreate, increment } from '../../collections/maps.ts';
+import { increment } from '../../collections/maps.ts';
 
 const BUCKET_GROWTH = 0.01;
 const MAX_INDIVIDUAL_PACKETS = 250;
@@ -38,26 +38,34 @@ export interface DelaySample extends PacketDelay {
 export function encodeDelays(packets: readonly PacketDelay[]): EncodedDelays {
   const isGrouped = packets.length > MAX_INDIVIDUAL_PACKETS;
   const slotUs = isGrouped ? SLOT_US : 1;
-  const slots = new Map<number, Map<number, number>>();
-  for (const { offsetNs, delayNs } of packets) {
-    const startUs = Math.floor(Math.round(offsetNs / 1e3) / slotUs) * slotUs;
-    const counts = getOrCreate(slots, startUs, () => new Map());
-    increment(counts, delayNs === null ? LOST : toBucket(delayNs));
-  }
-  const runs: { readonly text: string; repeats: number }[] = [];
+  const getSlotUs = (i: number): number => Math.floor(Math.round(packets[i]!.offsetNs / 1e3) / slotUs) * slotUs;
+  // A slot with one packet has its bucket instead of a text, because most such slots only repeat the previous one.
+  const runs: { readonly gapUs: number; readonly histogram: string | number; repeats: number }[] = [];
   let previousUs = 0;
-  for (const [startUs, counts] of slots) {
-    const text = `${startUs - previousUs}:${formatHistogram(counts)}`;
+  for (let first = 0, end = 1; first < packets.length; first = end++) {
+    const startUs = getSlotUs(first);
+    while (end < packets.length && getSlotUs(end) === startUs) end += 1;
+    const histogram = end - first === 1 ? getBucket(packets[first]!) : formatHistogram(packets.slice(first, end));
+    const gapUs = startUs - previousUs;
     previousUs = startUs;
-    const last = runs.at(-1);
-    if (last?.text === text) last.repeats += 1;
-    else runs.push({ text, repeats: 1 });
+    const last = runs[runs.length - 1];
+    if (last?.gapUs === gapUs && last.histogram === histogram) last.repeats += 1;
+    else runs.push({ gapUs, histogram, repeats: 1 });
   }
-  const delays = runs.map(({ text, repeats }) => (repeats === 1 ? text : `${text}*${repeats}`));
+  const delays = runs.map(
+    ({ gapUs, histogram, repeats }) =>
+      `${gapUs}:${histogram === LOST ? '-' : histogram}${repeats === 1 ? '' : `*${repeats}`}`,
+  );
   return { delays: delays.join(' '), ...(isGrouped && { delaySlotNs: SLOT_US * 1e3 }) };
 }
 
-function formatHistogram(counts: ReadonlyMap<number, number>): string {
+function getBucket({ delayNs }: PacketDelay): number {
+  return delayNs === null ? LOST : toBucket(delayNs);
+}
+
+function formatHistogram(packets: readonly PacketDelay[]): string {
+  const counts = new Map<number, number>();
+  for (const packet of packets) increment(counts, getBucket(packet));
   let previous = 0;
   const entries = [...counts]
     .sort(([a], [b]) => a - b)

@@ -9,6 +9,10 @@ export class PacketOrderTracker {
   #highestSequence = -1;
 
   add({ receivedSequence, receivedNs }: PacketBatch): PacketDisorder | undefined {
+    if (isInOrder(receivedSequence, receivedNs, this.#highestSequence)) {
+      this.#highestSequence = receivedSequence.at(-1) ?? this.#highestSequence;
+      return undefined;
+    }
     let disorder: PacketDisorder | undefined;
     const arrivals = Array.from(receivedSequence, (sequence, i) => ({ sequence, atNs: receivedNs[i] ?? 0 }));
     // The batch lists the packets of each receiving socket in turn, so sort them by arrival time.
@@ -18,4 +22,12 @@ export class PacketOrderTracker {
     }
     return disorder;
   }
+}
+
+/** Recognizes the usual batch without sorting it. */
+function isInOrder(sequences: Uint32Array, timesNs: Float64Array, highestSequence: number): boolean {
+  for (let i = 1; i < sequences.length; i += 1) {
+    if (sequences[i]! <= sequences[i - 1]! || timesNs[i]! < timesNs[i - 1]!) return false;
+  }
+  return (sequences[0] ?? Infinity) > highestSequence;
 }

@@ -129,7 +129,8 @@ export class PacketTracker {
     if (batch.firstSequence !== this.#packets.endSequence) {
       throw new Error(`expected packet ${this.#packets.endSequence}, but got packet ${batch.firstSequence}`);
     }
-    for (const sentNs of batch.sentNs) {
+    for (let i = 0; i < batch.sentNs.length; i += 1) {
+      const sentNs = batch.sentNs[i]!;
       const bucket = this.#getOrCreateBucket(sentNs);
       const gapNs = findSendGap(this.#lastSentNs, sentNs, this.#options.intervalNs);
       if (gapNs !== undefined) for (const each of this.#buckets) if (each.startNs + NS_PER_S > gapNs) each.unknown += 1;
@@ -281,10 +282,11 @@ export class PacketTracker {
       if (state === PACKET_STATE.unknown) this.#windowUnknown -= 1;
       else if (state !== PACKET_STATE.received) this.#windowLost -= 1;
     }
-    const isOk = (lost: number): boolean => lost / this.#windowSent < this.#options.lossBelow;
+    const { lossBelow } = this.#options;
     // The result is known only if it is the same whether the inconclusive packets count as received or as lost.
-    const isOkAtBest = isOk(this.#windowLost);
-    return isOkAtBest === isOk(this.#windowLost + this.#windowUnknown) ? isOkAtBest : null;
+    const isOkAtBest = this.#windowLost / this.#windowSent < lossBelow;
+    const isOkAtWorst = (this.#windowLost + this.#windowUnknown) / this.#windowSent < lossBelow;
+    return isOkAtBest === isOkAtWorst ? isOkAtBest : null;
   }
 
   #reportBuckets(sentToNs: number, completeToNs: number): void {

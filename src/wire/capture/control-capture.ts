@@ -7,6 +7,7 @@ import { inNetns } from '../../linux/syscall/namespaces.ts';
 import { NodeCapture } from './node-capture.ts';
 import { FloodGate } from './flood-gate.ts';
 import type { LinkNamespaceReport, ReportSink, WireEndSpec } from '../link-namespace.ts';
+import type { RingWaiter } from '../namespace/ring-waiter.ts';
 import { bothEnds, isDirectWire, type Wire } from '../links/wire.ts';
 import { oppositeDirection, type WireDirection } from '../../desired-state/desired-effect.ts';
 
@@ -30,6 +31,7 @@ export interface WireCapturePoint extends WireDirection {
 export class ControlCapture {
   readonly #clock: TimestampConverter;
   readonly #epoll: Epoll;
+  readonly #waiter: RingWaiter | undefined;
   readonly #capture: PacketCapture;
   /** The link direction of the frames that arrive on each device. */
   readonly #pointsByIfindex = new Map<number, WireDirection>();
@@ -39,15 +41,28 @@ export class ControlCapture {
   readonly #nodeCaptures = new Map<string, NodeCapture>();
   readonly #fds = new Set<number>();
   readonly #floodGate = new FloodGate();
+  #isWaitingInRing = false;
   #lastDrainNs = 0;
   /** When to drain the sockets next, or Infinity if no frame is pending. */
   dueNs: number = Infinity;
 
-  constructor(clock: TimestampConverter, epoll: Epoll) {
+  constructor(clock: TimestampConverter, epoll: Epoll, waiter: RingWaiter | undefined) {
     this.#clock = clock;
     this.#epoll = epoll;
     this.#capture = new PacketCapture(clock, CONTROL_TRAFFIC_FILTER, BUFFER_BYTES);
-    this.#watch(this.#capture.fd);
+    this.#waiter = waiter;
+    if (waiter === undefined) this.#watch(this.#capture.fd);
+    this.#waitInRing();
+  }
+
+  /** Lets the kernel wait for the first frame and then for the rest of the batch, which saves a wake-up. */
+  #waitInRing(): void {
+    if (this.#isWaitingInRing) return;
+    this.#isWaitingInRing = true;
+    this.#waiter?.afterReadable(this.#capture.fd, BATCH_DELAY_NS, () => {
+      this.#isWaitingInRing = false;
+      this.dueNs = 0;
+    });
   }
 
   #watch(fd: number): void {
@@ -117,6 +132,7 @@ export class ControlCapture {
     for (const node of this.#nodeCaptures.values()) node.drain(nowNs, reportRateLimited);
     this.#floodGate.reportOmitted(nowNs, report);
     for (const fd of this.#fds) this.#epoll.modify(fd, EPOLL.IN + EPOLL.ONESHOT);
+    this.#waitInRing();
   }
 
   close(): void {

@@ -17,7 +17,7 @@ interface FloodState {
   windowStartNs: number;
   frameCount: number;
   /** When each frame was last reported, keyed by its content. */
-  lastReportedNsByContent: Map<string, number>;
+  readonly lastReportedNsByContent: Map<string, number>;
   omittedCount: number;
   firstOmittedNs: number;
 }
@@ -30,6 +30,7 @@ interface FloodState {
 export class FloodGate {
   /** Four entries per link: two directions with two stages each. */
   readonly #floods = new Map<string, (FloodState | undefined)[]>();
+  readonly #withOmittedFrames = new Set<FloodState>();
 
   /** Reports a copy of the frame, unless it is a duplicate in a flood. */
   reportUnlessDuplicate(frame: FrameReport, report: ReportSink): void {
@@ -38,9 +39,9 @@ export class FloodGate {
     if (tNs >= flood.windowStartNs + WINDOW_NS) {
       flood.windowStartNs = tNs;
       flood.frameCount = 0;
-      flood.lastReportedNsByContent = new Map(
-        [...flood.lastReportedNsByContent].filter(([, atNs]) => tNs < atNs + DUPLICATE_WINDOW_NS),
-      );
+      flood.lastReportedNsByContent.forEach((atNs, content, all) => {
+        if (tNs >= atNs + DUPLICATE_WINDOW_NS) all.delete(content);
+      });
     }
     flood.frameCount += 1;
     const buffer = Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -49,6 +50,7 @@ export class FloodGate {
     if (flood.frameCount > MAX_FRAMES_PER_WINDOW && tNs < lastReportedNs + DUPLICATE_WINDOW_NS) {
       if (flood.omittedCount === 0) flood.firstOmittedNs = tNs;
       flood.omittedCount += 1;
+      this.#withOmittedFrames.add(flood);
       return;
     }
     flood.lastReportedNsByContent.set(content, tNs);
@@ -71,11 +73,11 @@ export class FloodGate {
 
   /** Reports how many frames were omitted since the last call. */
   reportOmitted(nowNs: number, report: ReportSink): void {
-    for (const flood of [...this.#floods.values()].flat()) {
-      if (flood === undefined || flood.omittedCount === 0) continue;
+    for (const flood of this.#withOmittedFrames) {
       const { capturePoint, omittedCount, firstOmittedNs } = flood;
       report({ type: 'frames-left-out', ...capturePoint, count: omittedCount, sinceNs: firstOmittedNs, tNs: nowNs });
       flood.omittedCount = 0;
+      this.#withOmittedFrames.delete(flood);
     }
   }
 }

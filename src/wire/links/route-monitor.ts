@@ -32,9 +32,11 @@ const EXPIRY_POLL_NS = 2e6;
 
 /**
  * The kernel does not announce ICMP redirects or changes to legacy iptables and some sysctls. The nodes are therefore
- * polled in turn, one per interval.
+ * polled in turn, on average one per interval.
  */
 const SETTINGS_POLL_NS = 250e6;
+/** Several nodes share a wake-up. Their number divides the number of nodes, so that each is polled at a fixed period. */
+const NODES_PER_POLL = [4, 3, 2];
 
 interface NodeRoutingState {
   readonly mirror: RouteMirror;
@@ -120,9 +122,13 @@ export class RouteMonitor {
   }
 
   #pollSettings(tNs: number): void {
-    this.#settingsDueNs = tNs + SETTINGS_POLL_NS;
     const nodes = [...this.#nodes.keys()];
-    const node = nodes[this.#settingsPolls++ % nodes.length];
+    const count = NODES_PER_POLL.find((each) => nodes.length % each === 0) ?? 1;
+    this.#settingsDueNs = tNs + count * SETTINGS_POLL_NS;
+    for (let k = 0; k < count; k++) this.#pollNode(nodes[this.#settingsPolls++ % nodes.length]);
+  }
+
+  #pollNode(node: WatchedNode | undefined): void {
     if (node === undefined) return;
     if (needsFullPoll(this.#nodes.get(node))) this.releaseNode(node);
     else if (!this.#changeDetector.mayHaveChanged(node)) return;

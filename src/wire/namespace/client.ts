@@ -152,8 +152,8 @@ class LinkNamespaceClient implements LinkNamespace {
     this.#send({ type: 'close-netlink', fd });
   }
 
-  flush(): Promise<void> {
-    return this.#call({ type: 'flush' });
+  flush(isLast: boolean = false): Promise<void> {
+    return this.#call({ type: 'flush', isLast });
   }
 
   onReport(listener: (reports: readonly LinkNamespaceReport[]) => void): void {

@@ -110,6 +110,7 @@ export class LinkCommandHandler {
         done();
         return;
       case 'flush':
+        if (command.isLast) components.streams.usesLongChains = false;
         components.network.drain();
         components.capture.drain(this.#context.now(), this.#context.report);
         done();

@@ -2,6 +2,7 @@ import { closeSync, openSync } from 'node:fs';
 import type { TimestampConverter } from '../../linux/syscall/clock.ts';
 import type { Epoll } from '../../linux/syscall/epoll.ts';
 import { detectQdiscSupport } from './detect-qdisc-support.ts';
+import type { RingWaiter } from './ring-waiter.ts';
 import { StateApplier } from './state-applier.ts';
 import { LogTimeRecorder } from '../logs/log-time-recorder.ts';
 import { StreamScheduler } from '../stream/stream-scheduler.ts';
@@ -47,6 +48,8 @@ export interface LinkNamespaceComponents {
 export interface ComponentsContext {
   readonly clock: TimestampConverter;
   readonly epoll: Epoll;
+  /** Set if the event loop waits in io_uring. */
+  readonly waiter: RingWaiter | undefined;
   /** The CLOCK_MONOTONIC time that corresponds to lab time 0. */
   readonly originNs: number;
   /** Returns the current lab time. */
@@ -94,7 +97,7 @@ export function createComponents(context: ComponentsContext): LinkNamespaceCompo
   const rejecter = new Rejecter({ clock, epoll: context.epoll, wires, now });
   const meter = new TimingMeter({ clock, wires, now });
   const applier = new StateApplier({ wires, qdiscSupport, now, injector, announcer, rejecter, meter });
-  const capture = new ControlCapture(clock, context.epoll);
+  const capture = new ControlCapture(clock, context.epoll, context.waiter);
   const { frames } = context.options;
   if (frames?.by === 'kernel') capture.exportToHost(context.originNs);
   const fullCapture = frames?.by === 'worker' ? new FullCapture(clock, frames.path) : undefined;

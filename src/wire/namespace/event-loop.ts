@@ -3,9 +3,9 @@ import { receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
 import { TimestampConverter, monotonicNs } from '../../linux/syscall/clock.ts';
 import { DeadlineTimer, EPOLL, Epoll, clearEventFd } from '../../linux/syscall/epoll.ts';
 import { libc, SystemCallError } from '../../linux/syscall/libc.ts';
-import { transferableBuffers } from '../stream/stream-state.ts';
 import { LinkCommandHandler } from './command-handler.ts';
 import { createComponents, type LinkNamespaceComponents } from './components.ts';
+import { tryCreateRingWaiter, type RingWaiter } from './ring-waiter.ts';
 import type { LinkNamespaceReport } from '../link-namespace.ts';
 import type { LinkWorkerCommand, LinkWorkerMessage, LinkWorkerData } from './protocol.ts';
 
@@ -24,6 +24,7 @@ export class LinkNamespaceLoop {
   readonly #stopFlag: Int32Array;
   readonly #epoll = new Epoll();
   readonly #timer = new DeadlineTimer();
+  readonly #waiter: RingWaiter | undefined;
   readonly #clock: TimestampConverter;
   readonly #components: LinkNamespaceComponents;
   readonly #commands: LinkCommandHandler;
@@ -39,10 +40,12 @@ export class LinkNamespaceLoop {
     this.#stopFlag = new Int32Array(start.stop);
     this.#clock = new TimestampConverter(start.originNs);
     this.#nextClockSyncNs = this.#now() + CLOCK_SYNC_INTERVAL_NS;
+    this.#waiter = start.options.sendAhead ? tryCreateRingWaiter(this.#epoll) : undefined;
     const shared = { epoll: this.#epoll, now: this.#now, report: this.#report };
     this.#components = createComponents({
       ...shared,
       clock: this.#clock,
+      waiter: this.#waiter,
       originNs: start.originNs,
       options: start.options,
     });
@@ -61,18 +64,18 @@ export class LinkNamespaceLoop {
 
   /** Runs until the link namespace is closed or the process exits. */
   run(): void {
-    const { network, streams, logTimes } = this.#components;
+    const { network, logTimes } = this.#components;
     this.#epoll.add(this.#workerData.eventFd, EPOLL.IN);
     this.#epoll.add(network.fd, EPOLL.IN);
     if (logTimes.fd !== undefined) this.#epoll.add(logTimes.fd, EPOLL.IN + EPOLL.EDGE);
     this.#epoll.add(this.#timer.fd, EPOLL.IN + EPOLL.EDGE);
     while (this.#isOpen && Atomics.load(this.#stopFlag, 0) === 0) {
-      this.#armTimer();
-      (streams.sendChain ?? this.#epoll).wait(this.#onReady);
+      this.#wait();
       this.#runAndReportErrors(this.#runDueWork);
       this.#flushReports();
     }
     this.#components.close();
+    this.#waiter?.close();
     this.#timer.close();
     this.#epoll.close();
   }
@@ -146,7 +149,7 @@ export class LinkNamespaceLoop {
     this.#components.capture.drain(nowNs, this.#report);
   }
 
-  #armTimer(): void {
+  #wait(): void {
     const { boundaries, applier, streams, capture, carrierWait, injector, traffic, meter, logTimes } = this.#components;
     const nextDueNs = Math.min(
       streams.nextNs,
@@ -161,6 +164,14 @@ export class LinkNamespaceLoop {
       logTimes.dueNs,
       this.#components.network.dueNs,
     );
+    const waiter = this.#waiter;
+    // A timeout saves two system calls. With the real clock, any delay before the call would be added to it.
+    if (waiter && this.#workerData.options.isWarpClock) return waiter.wait(this.#onReady, nextDueNs - this.#now());
+    this.#armTimer(nextDueNs);
+    (waiter ?? this.#epoll).wait(this.#onReady);
+  }
+
+  #armTimer(nextDueNs: number): void {
     if (this.#armedNs === nextDueNs) return;
     this.#armedNs = nextDueNs;
     if (nextDueNs === Infinity) this.#timer.disarm();
@@ -183,7 +194,8 @@ export class LinkNamespaceLoop {
     const reports = this.#reports;
     this.#reports = [];
     const message: LinkWorkerMessage = { type: 'reports', reports };
-    this.#port.postMessage(message, transferableBuffers(reports));
+    // The buffers are small, so copying them costs less than transferring them.
+    this.#port.postMessage(message);
   }
 
   /** Flushes pending reports first, so that a reply arrives after the events that led to it. */

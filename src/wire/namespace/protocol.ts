@@ -40,7 +40,7 @@ export type LinkWorkerCommand =
   | { readonly type: 'watch-netlink'; readonly id: string; readonly fd: number }
   | { readonly type: 'drain-netlink'; readonly callId: number; readonly fd: number }
   | { readonly type: 'close-netlink'; readonly fd: number }
-  | { readonly type: 'flush'; readonly callId: number }
+  | { readonly type: 'flush'; readonly callId: number; readonly isLast: boolean }
   | { readonly type: 'close'; readonly callId: number };
 
 export type LinkWorkerCall = Extract<LinkWorkerCommand, { callId: number }>;

@@ -1,27 +1,23 @@
 import { writeTimespec } from '../../linux/syscall/clock.ts';
-import type { Epoll } from '../../linux/syscall/epoll.ts';
 import { IoUring } from '../../linux/syscall/io-uring.ts';
 import { MappedMemory } from '../../linux/syscall/mapped-memory.ts';
 import { MAX_SEND_DELAY_NS, SENT_LATE } from '../link-namespace.ts';
+import type { RingWaiter } from '../namespace/ring-waiter.ts';
 import { type StreamState, SEND_FLAGS } from './stream-state.ts';
 
 const RING_ENTRIES = 1024;
-/** Special tags. The tag of a send is its index in the chain. */
-const TAG = { POLL: 0xffff_ffff, TIMEOUT: 0xffff_fffe, ARRIVED: 0xffff_fffd } as const;
+/** The tag of a send is its index in the chain. */
+const TIMEOUT_TAG = 0xffff_ffff;
 
 /**
- * Submits the probe packets of the next 100 ms as one chain of linked io_uring timeouts and sends. This saves system
+ * Submits the next probe packets as one chain of linked io_uring timeouts and sends. This saves system
  * calls: in the embedded kernel each one takes at least 20 us of wall time, while sending a packet takes a tenth of
  * that.
  */
 export class SendChain {
-  /**
-   * Chains run in the first ring. The thread waits on a second ring, because every timeout of a chain would wake a
-   * thread that waits on the first.
-   */
+  /** The waiter has another ring, because every timeout of a chain would wake a thread that waits on this one. */
   readonly #ring = new IoUring(RING_ENTRIES);
-  readonly #waitRing = new IoUring(8);
-  readonly #epoll: Epoll;
+  readonly #waiter: RingWaiter;
   readonly #originNs: number;
   /** The chain is stored as parallel arrays, to avoid an allocation per packet. */
   readonly #streams: StreamState[] = [];
@@ -30,13 +26,12 @@ export class SendChain {
   /** The kernel reads both regions while a chain runs. */
   readonly #timespecs: MappedMemory = new MappedMemory(16 * RING_ENTRIES);
   #packets: MappedMemory = new MappedMemory(65536);
-  #isPolling = false;
   /** True from the submission of a chain until its end. */
   isRunning = false;
 
   /** @throws if io_uring is not available */
-  constructor(epoll: Epoll, originNs: number) {
-    this.#epoll = epoll;
+  constructor(waiter: RingWaiter, originNs: number) {
+    this.#waiter = waiter;
     this.#originNs = originNs;
   }
 
@@ -69,11 +64,12 @@ export class SendChain {
     let offset = 0;
     let waitCount = 0;
     let lastNs = -Infinity;
-    for (const [k, { packet, spec }] of this.#streams.entries()) {
+    for (let k = 0; k < this.#streams.length; k++) {
+      const { packet, spec } = this.#streams[k]!;
       const atNs = this.#atNs[k] ?? 0;
       if (atNs !== lastNs) {
         writeTimespec(timespecs, 16 * waitCount, atNs + this.#originNs);
-        this.#ring.queueTimeout(timespecsAddress + 16 * waitCount, TAG.TIMEOUT);
+        this.#ring.queueTimeout(timespecsAddress + 16 * waitCount, TIMEOUT_TAG);
         waitCount++;
         lastNs = atNs;
       }
@@ -82,22 +78,8 @@ export class SendChain {
       this.#ring.send(spec.sendFd, packetsAddress + offset, packet.length, SEND_FLAGS, k);
       offset += packet.length;
     }
-    this.#ring.notify(this.#waitRing, TAG.ARRIVED);
+    this.#waiter.endChain(this.#ring, () => (this.isRunning = false));
     this.#ring.submit();
-  }
-
-  /** Blocks until the chain ends or a descriptor in the epoll instance is ready. */
-  wait(onReady: (fd: number) => void): void {
-    // Waiting on the ring needs a second system call to learn which descriptors are ready.
-    if (!this.isRunning && !this.#isPolling) return this.#epoll.wait(onReady);
-    if (!this.#isPolling) this.#waitRing.poll(this.#epoll.fd, TAG.POLL);
-    this.#isPolling = true;
-    const tags: number[] = [];
-    this.#waitRing.wait(({ tag }) => tags.push(tag));
-    if (tags.includes(TAG.ARRIVED)) this.isRunning = false;
-    if (!tags.includes(TAG.POLL)) return;
-    this.#isPolling = false;
-    this.#epoll.wait(onReady, 0);
   }
 
   /** Records the sends of a finished chain. Each packet was sent at its deadline, and the last one before `nowNs`. */
@@ -107,7 +89,8 @@ export class SendChain {
     });
     const last = this.#streams.length - 1;
     const lateNs = nowNs - (this.#atNs[last] ?? nowNs);
-    for (const [k, stream] of this.#streams.entries()) {
+    for (let k = 0; k <= last; k++) {
+      const stream = this.#streams[k]!;
       stream.recordSent(this.#atNs[k] ?? 0, lateNs);
       if (lateNs > MAX_SEND_DELAY_NS) stream.recordSendError(this.#sequences[k] ?? 0, SENT_LATE);
     }
@@ -133,7 +116,6 @@ export class SendChain {
 
   close(): void {
     this.#ring.close();
-    this.#waitRing.close();
     this.#timespecs.release();
     this.#packets.release();
   }

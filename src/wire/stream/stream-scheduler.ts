@@ -1,22 +1,23 @@
 import { minOf } from '../../collections/lists.ts';
 import type { TimestampConverter } from '../../linux/syscall/clock.ts';
-import type { Epoll } from '../../linux/syscall/epoll.ts';
 import { libcUnchecked, lastErrno } from '../../linux/syscall/libc.ts';
+import type { RingWaiter } from '../namespace/ring-waiter.ts';
 import { StreamReceiver, StreamState, SEND_FLAGS } from './stream-state.ts';
 import type { PacketTracer } from './packet-tracer.ts';
 import { SendChain } from './send-chain.ts';
 import type { StreamSpec, LinkNamespaceOptions, ReportSink } from '../link-namespace.ts';
 
 /**
- * How far ahead packets are submitted to io_uring. Starting or stopping a stream waits until the submitted packets are
+ * How far ahead packets are at least submitted to io_uring. Starting or stopping a stream waits until the submitted packets are
  * sent.
  */
 const SEND_AHEAD_NS = 100e6;
+const NS_PER_S = 1e9;
 
 export interface StreamSchedulerContext {
   readonly clock: TimestampConverter;
   readonly now: () => number;
-  readonly epoll: Epoll;
+  readonly waiter: RingWaiter | undefined;
   readonly originNs: number;
   readonly options: LinkNamespaceOptions;
   readonly tracer: PacketTracer;
@@ -27,25 +28,25 @@ export class StreamScheduler {
   readonly #now: () => number;
   readonly #receiver: StreamReceiver;
   readonly #tracer: PacketTracer;
-  /**
-   * The io_uring sender. If it exists, the event loop must wait on it instead of on the epoll instance, which it also
-   * polls. Otherwise packets are sent one by one.
-   */
-  readonly sendChain: SendChain | undefined;
+  /** Without it, packets are sent one by one. */
+  readonly #sendChain: SendChain | undefined;
   #streams: readonly StreamState[] = [];
+  /** Long chains save wake-ups, but need the warp clock: a late send is only noticed at the end of its chain. */
+  usesLongChains: boolean;
   /** When to call `tick` next. Infinity while waiting for a send chain to finish. */
   nextNs: number = Infinity;
 
-  constructor({ clock, now, epoll, originNs, options, tracer }: StreamSchedulerContext) {
+  constructor({ clock, now, waiter, originNs, options, tracer }: StreamSchedulerContext) {
     this.#tracer = tracer;
     this.#now = now;
     this.#receiver = new StreamReceiver(clock);
-    if (options.sendAhead) this.sendChain = tryCreateSendChain(epoll, originNs);
+    this.usesLongChains = options.isWarpClock ?? false;
+    this.#sendChain = waiter && tryCreateSendChain(waiter, originNs);
   }
 
   /** Returns true if the scheduler has work to do. */
   isDue(nowNs: number): boolean {
-    return this.nextNs <= nowNs || this.sendChain?.isFinished === true;
+    return this.nextNs <= nowNs || this.#sendChain?.isFinished === true;
   }
 
   start(spec: StreamSpec, nowNs: number): void {
@@ -63,11 +64,11 @@ export class StreamScheduler {
 
   /** Sends the due packets, and reads and reports received packets for each stream that is due. */
   tick(nowNs: number, report: ReportSink): void {
-    if (this.sendChain === undefined) for (const stream of this.#streams) this.#sendDue(stream, nowNs);
-    else if (this.sendChain.isFinished) this.sendChain.recordSends(nowNs);
+    if (this.#sendChain === undefined) for (const stream of this.#streams) this.#sendDue(stream, nowNs);
+    else if (this.#sendChain.isFinished) this.#sendChain.recordSends(nowNs);
     this.#scheduleNextSend(nowNs);
     for (const stream of this.#streams) {
-      const isFinished = stream.isStopping && this.sendChain?.includes(stream) !== true;
+      const isFinished = stream.isStopping && this.#sendChain?.includes(stream) !== true;
       if (!isFinished && stream.nextDrainNs > nowNs) continue;
       stream.nextDrainNs += stream.spec.drainEveryNs;
       this.#receiveAndReport(stream, report, isFinished);
@@ -80,13 +81,26 @@ export class StreamScheduler {
     const active = this.#streams.filter(({ isStopping }) => !isStopping);
     const firstSendNs = minOf(active.map(({ nextNs }) => nextNs));
     this.nextNs = firstSendNs;
-    if (this.sendChain === undefined) return;
-    if (this.sendChain.isRunning) this.nextNs = Infinity;
+    if (this.#sendChain === undefined) return;
+    if (this.#sendChain.isRunning) this.nextNs = Infinity;
     else if (firstSendNs > nowNs + SEND_AHEAD_NS) this.nextNs = firstSendNs - SEND_AHEAD_NS / 2;
     else {
-      this.sendChain.submitDuePackets(active, nowNs, firstSendNs + SEND_AHEAD_NS);
+      this.#sendChain.submitDuePackets(
+        active,
+        nowNs,
+        Math.max(firstSendNs + SEND_AHEAD_NS, this.#getLongChainEndNs(nowNs)),
+      );
       this.nextNs = Infinity;
     }
+  }
+
+  /** A long chain runs until the next report. It ends before the next whole second, because probes start then. */
+  #getLongChainEndNs(nowNs: number): number {
+    if (!this.usesLongChains) return -Infinity;
+    const drainsNs = this.#streams.map(({ nextDrainNs, spec }) =>
+      nextDrainNs > nowNs ? nextDrainNs : nextDrainNs + spec.drainEveryNs,
+    );
+    return Math.min(minOf(drainsNs) + SEND_AHEAD_NS, Math.ceil(nowNs / NS_PER_S) * NS_PER_S);
   }
 
   #sendDue(stream: StreamState, nowNs: number): void {
@@ -106,21 +120,22 @@ export class StreamScheduler {
 
   /** While a chain is running, its sends are unconfirmed, so the report is complete only up to the chain's start. */
   #receiveAndReport(stream: StreamState, report: ReportSink, isLast: boolean): void {
-    const completeToNs = Math.min(this.#now(), this.sendChain?.completeToNs ?? Infinity);
+    const completeToNs = Math.min(this.#now(), this.#sendChain?.completeToNs ?? Infinity);
     this.#receiver.receive(stream);
     const trace = this.#tracer.takeTrace(stream.spec.id);
-    report({ ...stream.takeReport(completeToNs, isLast), ...(trace && { trace }) });
+    const results = stream.takeReport(completeToNs, isLast);
+    report(trace === undefined ? results : { ...results, trace });
   }
 
   close(): void {
-    this.sendChain?.close();
+    this.#sendChain?.close();
   }
 }
 
-/** Returns undefined if the kernel lacks or forbids io_uring. Each packet then costs a system call. */
-function tryCreateSendChain(epoll: Epoll, originNs: number): SendChain | undefined {
+/** Returns undefined if the ring exceeds this user's limit for locked memory. Each packet then costs a system call. */
+function tryCreateSendChain(waiter: RingWaiter, originNs: number): SendChain | undefined {
   try {
-    return new SendChain(epoll, originNs);
+    return new SendChain(waiter, originNs);
   } catch {
     return undefined;
   }

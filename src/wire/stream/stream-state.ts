@@ -3,13 +3,7 @@ import { DatagramReceiver } from '../../linux/socket/datagram-receiver.ts';
 import { isReassembled } from '../../linux/socket/ip-options.ts';
 import { ERRNO, lastErrno } from '../../linux/syscall/libc.ts';
 import { AF, MSG } from '../../linux/socket/socket-options.ts';
-import {
-  LATE_SEND_NS,
-  type ReassembledPacket,
-  type StreamReport,
-  type StreamSpec,
-  type LinkNamespaceReport,
-} from '../link-namespace.ts';
+import { LATE_SEND_NS, type ReassembledPacket, type StreamReport, type StreamSpec } from '../link-namespace.ts';
 
 const BATCH_SIZE = 128;
 /** Sequence numbers are near the start of a packet, so the rest is not read. */
@@ -120,7 +114,7 @@ export class StreamState {
       firstSequence,
       sentNs,
       sendErrors,
-      receivedSequence: Uint32Array.from(sequences),
+      receivedSequence: new Uint32Array(sequences),
       receivedNs: times,
       receiverIndexes: socketIndexes,
       ...(sources.length > 0 && { sources }),
@@ -202,14 +196,4 @@ function readSource(receiver: DatagramReceiver, k: number): string {
   const offset = receiver.senderAddressOffset(k);
   const [start, end] = receiver.senderAddresses.readUInt16LE(offset) === AF.INET ? [4, 8] : [8, 24];
   return receiver.senderAddresses.toString('hex', offset + start, offset + end);
-}
-
-/** Returns the buffers of reports that can be transferred instead of copied. */
-export function transferableBuffers(reports: readonly LinkNamespaceReport[]): ArrayBuffer[] {
-  return reports.flatMap((report) => {
-    if (report.type === 'frame') return [report.bytes.buffer as ArrayBuffer];
-    if (report.type !== 'stream') return [];
-    const { sentNs, receivedSequence, receivedNs, receiverIndexes } = report;
-    return [sentNs, receivedSequence, receivedNs, receiverIndexes].map(({ buffer }) => buffer as ArrayBuffer);
-  });
 }
