@@ -4,6 +4,15 @@ export function getOrCreate<Key, Value>(map: Map<Key, Value>, key: Key, create: 
   return map.get(key) as Value;
 }
 
+/** Caches the results of a pure function by the identity of its argument, which must never change. */
+export function memoizeByIdentity<Key extends object, Value>(compute: (key: Key) => Value): (key: Key) => Value {
+  const results = new WeakMap<Key, Value>();
+  return (key) => {
+    if (!results.has(key)) results.set(key, compute(key));
+    return results.get(key) as Value;
+  };
+}
+
 /** Appends an item to the list for a key. */
 export function appendTo<Key, Item>(map: Map<Key, Item[]>, key: Key, item: Item): void {
   getOrCreate(map, key, () => []).push(item);

@@ -59,6 +59,7 @@ function findFreeBit(assigned: ReadonlyMap<number, MarkedTrafficClass>): number 
  */
 export function bandNetems(classes: readonly MarkedTrafficClass[]): ReadonlyMap<number, NetemSettings> {
   const netems = new Map<number, NetemSettings>();
+  if (classes.length === 0) return netems;
   for (let mark = 1; mark <= BAND_MASK; mark++) {
     const members = classes.filter(({ bit }) => (mark & (1 << bit)) !== 0);
     if (members.reduce((bits, { bit }) => bits | (1 << bit), 0) !== mark) continue;

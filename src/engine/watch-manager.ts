@@ -48,6 +48,8 @@ export class WatchManager {
   readonly #earlyAssertions: LabEvent[] = [];
   /** When the last extra poll of each watch began. */
   readonly #polledNs = new Map<string, number>();
+  /** The reports of a frame that crosses several links share their bytes. */
+  #lastDecoded: { readonly bytes: Uint8Array; readonly frame: ControlFrame | undefined } | undefined;
   #bufferedReports: LinkNamespaceReport[] | null = [];
 
   constructor(context: WatchManagerContext) {
@@ -177,8 +179,11 @@ export class WatchManager {
     for (const watch of this.#watches) watch.onReport?.(report);
     if (report.type === 'frames-left-out') this.#frameLog.addOmitted(report);
     if (report.type !== 'frame') return;
-    const frame = decodeFrame(report);
-    if (frame === undefined) return;
+    const { tNs, link, direction, stage, bytes } = report;
+    if (bytes !== this.#lastDecoded?.bytes) this.#lastDecoded = { bytes, frame: decodeFrame(report) };
+    if (this.#lastDecoded.frame === undefined) return;
+    const { sourceMac, vlans, body } = this.#lastDecoded.frame;
+    const frame = { tNs, link, direction, stage, sourceMac, vlans, body };
     this.#frameLog.add(frame);
     this.#context.onFrame(frame);
     for (const watch of this.#watches) watch.onFrame?.(frame);

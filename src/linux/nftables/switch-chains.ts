@@ -1,4 +1,5 @@
-import { NLM_F, attribute, nestedAttribute, encodeCString } from '../netlink/message.ts';
+import { getOrCreate } from '../../collections/maps.ts';
+import { NLM_F, attribute, nestedAttribute, encodeCString, type NetlinkRequest } from '../netlink/message.ts';
 import type { NetlinkSocket } from '../netlink/socket.ts';
 import { NFNL_SUBSYS_NFTABLES, encodeU32BigEndian, nftMessage } from './message.ts';
 
@@ -17,6 +18,10 @@ const NFTA_VERDICT = { CODE: 1, CHAIN: 2 } as const;
 const NFT_REG_VERDICT = 0;
 const NFT_JUMP = -3;
 
+/** Burst loss and flapping repeat the same few switches. */
+const requestCache = new Map<string, readonly NetlinkRequest[]>();
+const MAX_CACHED_SWITCHES = 4096;
+
 /** Replaces all rules of the chain `from` with a jump to `to`, or empties the chain if `to` is null. */
 export interface ChainSwitch {
   readonly from: string;
@@ -29,17 +34,22 @@ export interface ChainSwitch {
  * @throws NetlinkError, in which case nothing was changed
  */
 export function switchChains(socket: NetlinkSocket, table: string, switches: readonly ChainSwitch[]): void {
-  const requests = switches.flatMap(({ from, to }) => {
-    const chainAttributes = [
-      attribute(NFTA_RULE.TABLE, encodeCString(table)),
-      attribute(NFTA_RULE.CHAIN, encodeCString(from)),
-    ];
-    const flush = nftMessage(NFT_MSG.DELRULE, `flush chain ${from}`, 0, chainAttributes);
-    if (to === null) return [flush];
-    const jump = nestedAttribute(NFTA_RULE.EXPRESSIONS, [nestedAttribute(NFTA_LIST_ELEM, jumpExpression(to))]);
-    return [flush, nftMessage(NFT_MSG.NEWRULE, `${from}: jump ${to}`, NLM_F.CREATE, [...chainAttributes, jump])];
-  });
+  if (requestCache.size > MAX_CACHED_SWITCHES) requestCache.clear();
+  const requests = switches.flatMap((each) =>
+    getOrCreate(requestCache, `${table} ${each.from} ${each.to ?? ''}`, () => buildRequests(table, each)),
+  );
   if (requests.length > 0) socket.transaction(NFNL_SUBSYS_NFTABLES, requests);
+}
+
+function buildRequests(table: string, { from, to }: ChainSwitch): readonly NetlinkRequest[] {
+  const chainAttributes = [
+    attribute(NFTA_RULE.TABLE, encodeCString(table)),
+    attribute(NFTA_RULE.CHAIN, encodeCString(from)),
+  ];
+  const flush = nftMessage(NFT_MSG.DELRULE, `flush chain ${from}`, 0, chainAttributes);
+  if (to === null) return [flush];
+  const jump = nestedAttribute(NFTA_RULE.EXPRESSIONS, [nestedAttribute(NFTA_LIST_ELEM, jumpExpression(to))]);
+  return [flush, nftMessage(NFT_MSG.NEWRULE, `${from}: jump ${to}`, NLM_F.CREATE, [...chainAttributes, jump])];
 }
 
 function jumpExpression(chain: string): Buffer[] {

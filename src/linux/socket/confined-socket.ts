@@ -1,12 +1,13 @@
-import { Socket } from 'node:net';
+import { Socket, type OnReadOpts, type SocketConstructorOpts } from 'node:net';
 import type { ConfinedPath } from '../fs/confined-path.ts';
 
 /** A client for a Unix socket in a node. `connect` ignores its arguments, so that a database library can call it. */
 export class ConfinedSocket extends Socket {
   readonly #path: ConfinedPath;
 
-  constructor(path: ConfinedPath) {
-    super();
+  /** @param onread receives the data instead of the stream, which costs less */
+  constructor(path: ConfinedPath, onread?: OnReadOpts) {
+    super({ onread } as SocketConstructorOpts);
     this.#path = path;
   }
 

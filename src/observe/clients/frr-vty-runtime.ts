@@ -14,6 +14,7 @@ export interface VtyResponse {
 
 /** A response ends with three NUL bytes and the return code. */
 const TRAILER_BYTES = 4;
+const readBuffer = Buffer.alloc(65536);
 
 /** Returns the directory of the vty sockets (the CLI sockets of the FRR daemons). */
 export function getVtyDirectory({ initPid }: StartedNode): ConfinedPath {
@@ -70,10 +71,11 @@ export class FrrVty {
   }
 
   #open(): Socket {
-    const socket = new ConfinedSocket(this.#getSocketPath()).connect();
-    socket.on('data', (data) => {
-      if (socket === this.#socket) this.#onData(data);
-    });
+    const callback = (length: number): boolean => {
+      if (socket === this.#socket) this.#onData(Buffer.from(readBuffer.subarray(0, length)));
+      return true;
+    };
+    const socket: Socket = new ConfinedSocket(this.#getSocketPath(), { buffer: readBuffer, callback }).connect();
     // The 'close' event follows and handles the failure.
     socket.on('error', () => undefined);
     socket.on('close', () => this.#onClosed(socket));

@@ -286,7 +286,7 @@ export class StpReducer {
 
   #expire(cutoffNs: number, atNs: number): void {
     const expired: { readonly untilNs: number; readonly expire: () => void }[] = [];
-    for (const [node, bridge] of [...this.#trees.values()].flatMap((tree) => [...tree])) {
+    const collect = (bridge: StpTreeMember, node: string): void => {
       const { advertised } = bridge;
       if (advertised !== null && advertised.expiresNs <= cutoffNs) {
         const expire = (): void => {
@@ -306,7 +306,8 @@ export class StpReducer {
         };
         expired.push({ untilNs: received.expiresNs, expire });
       }
-    }
+    };
+    for (const tree of this.#trees.values()) tree.forEach(collect);
     const untilNs = this.#rstpChangeUntilNs;
     if (untilNs !== null && untilNs <= cutoffNs) {
       const expire = (): void => {

@@ -118,8 +118,11 @@ export class VrrpReducer {
     if (body.protocol !== 'vrrp' || body.vrid !== this.#params.group) return;
     const location = this.#locator.locateFrame(frame);
     // Advertisements may omit the address in the parameters.
-    const addresses = new Set([...body.addresses, this.#address ?? '']);
-    this.#wasAdvertised ||= this.#isSelected({ family: body.family, locations: new Set([location]), addresses });
+    this.#wasAdvertised ||= this.#isSelected({
+      family: body.family,
+      locations: new Set([location]),
+      addresses: new Set([...body.addresses, this.#address ?? '']),
+    });
     const node = this.#getLinkEnds(frame)?.from.node;
     if (node === undefined || frame.stage !== 'in' || !this.#routers.has(node)) {
       if (this.#groups.onForwarded(body, location)) this.#onGroupsChanged(frame.tNs);
@@ -214,11 +217,13 @@ export class VrrpReducer {
    * advertisement was due.
    */
   #expire(cutoffNs: number, atNs: number): void {
-    const expired = this.#groups.all
-      .flatMap(({ claims }) => [...claims].map(([node, claim]) => ({ claims, node, ...claim })))
-      .filter(({ dueNs, graceNs }) => dueNs + graceNs <= cutoffNs)
-      .sort((a, b) => a.dueNs - b.dueNs);
-    for (const { claims, node, dueNs } of expired) {
+    const expired: { readonly claims: VrrpGroup['claims']; readonly node: string; readonly dueNs: number }[] = [];
+    for (const { claims } of this.#groups.all) {
+      claims.forEach(({ dueNs, graceNs }, node) => {
+        if (dueNs + graceNs <= cutoffNs) expired.push({ claims, node, dueNs });
+      });
+    }
+    for (const { claims, node, dueNs } of expired.sort((a, b) => a.dueNs - b.dueNs)) {
       claims.delete(node);
       this.#setClaims(atNs, dueNs);
     }

@@ -75,6 +75,7 @@ export class FlowPublisher {
       if (firstSequence === 0 && sentNs[0] !== undefined) setTotal(0, toSignalTimeNs(sentNs[0]));
       for (const { atNs, total } of this.#duplicates.add(report)) setTotal(total, atNs);
     }
+    if (unsent.length === 0) return this.#tracker.add(report);
     return this.#tracker.add({ ...report, unknown: [...unknown, ...unsent.map(({ sequence }) => sequence)] });
   }
 

@@ -122,9 +122,10 @@ export class ControlCapture {
       else report(each);
     };
     this.#capture.drain((frame) => {
-      const capturePoint = this.locateFrame(frame);
-      if (capturePoint !== undefined)
-        reportRateLimited({ type: 'frame', tNs: frame.tNs, ...capturePoint, bytes: frame.bytes });
+      const point = this.locateFrame(frame);
+      if (point === undefined) return;
+      const { link, direction, stage } = point;
+      reportRateLimited({ type: 'frame', tNs: frame.tNs, link, direction, stage, bytes: frame.bytes });
     });
     const lost = this.#capture.takeDropCount();
     if (lost > 0) report({ type: 'gap', source: 'capture', lost, sinceNs: this.#lastDrainNs, tNs: nowNs });

@@ -31,10 +31,12 @@ export class FloodGate {
   /** Four entries per link: two directions with two stages each. */
   readonly #floods = new Map<string, (FloodState | undefined)[]>();
   readonly #withOmittedFrames = new Set<FloodState>();
+  /** A frame usually crosses several links at once. Its reports share one copy, which is then decoded only once. */
+  #lastCopy = { content: '', bytes: new Uint8Array(0) };
 
   /** Reports a copy of the frame, unless it is a duplicate in a flood. */
   reportUnlessDuplicate(frame: FrameReport, report: ReportSink): void {
-    const { tNs, bytes } = frame;
+    const { tNs, link, direction, stage, bytes } = frame;
     const flood = this.#stateFor(frame);
     if (tNs >= flood.windowStartNs + WINDOW_NS) {
       flood.windowStartNs = tNs;
@@ -54,7 +56,8 @@ export class FloodGate {
       return;
     }
     flood.lastReportedNsByContent.set(content, tNs);
-    report({ ...frame, bytes: new Uint8Array(bytes) });
+    if (content !== this.#lastCopy.content) this.#lastCopy = { content, bytes: new Uint8Array(bytes) };
+    report({ type: 'frame', tNs, link, direction, stage, bytes: this.#lastCopy.bytes });
   }
 
   #stateFor({ tNs, link, direction, stage }: FrameReport): FloodState {

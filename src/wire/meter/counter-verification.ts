@@ -1,5 +1,5 @@
 import { sumBy, unique } from '../../collections/lists.ts';
-import { getOrCreate, increment } from '../../collections/maps.ts';
+import { getOrCreate, increment, memoizeByIdentity } from '../../collections/maps.ts';
 import { omitUndefined } from '../../collections/omit-undefined.ts';
 import { readNftCounters } from '../../linux/nftables/counters.ts';
 import { faultDirectionKey } from '../../desired-state/direction-state.ts';
@@ -44,6 +44,17 @@ export class CounterVerification {
     after: LinkDirectionState | undefined,
   ): void {
     if (before !== undefined) this.#updateExpectedLoss(before);
+    // Loss bursts change the state thousands of times, but not the faults to which netem's drops belong.
+    const hasSameNetemFaults = before && after && describeNetemFaults(before) === describeNetemFaults(after);
+    if (!hasSameNetemFaults) this.readNetemDrops(direction, before, after);
+  }
+
+  /** Credits the drops since the last call to the faults of `before`, and starts counting for those of `after`. */
+  readNetemDrops(
+    direction: DirectionQueue,
+    before: LinkDirectionState | undefined,
+    after: LinkDirectionState | undefined,
+  ): void {
     if ((before?.impairRules.length ?? 0) + (after?.impairRules.length ?? 0) === 0) return;
     const drops = direction.netemDrops();
     if (before !== undefined) this.#updateNetemDrops(before, drops);
@@ -132,6 +143,10 @@ export class CounterVerification {
     });
   }
 }
+
+const describeNetemFaults = memoizeByIdentity(({ impairRules, markedClasses }: LinkDirectionState) =>
+  JSON.stringify([impairRules, markedClasses]),
+);
 
 function reportHeader(state: LinkDirectionState): Pick<VerificationReport, 'type' | 'link' | 'direction'> {
   return { type: 'verification', link: state.link, direction: state.direction };

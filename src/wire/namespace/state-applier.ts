@@ -1,5 +1,5 @@
 import { groupBy } from '../../collections/group-by.ts';
-import { getOrCreate } from '../../collections/maps.ts';
+import { getOrCreate, memoizeByIdentity } from '../../collections/maps.ts';
 import type { NetlinkRequest } from '../../linux/netlink/message.ts';
 import { queuedPackets } from '../../linux/rtnetlink/qdisc.ts';
 import { composeDirection, composeStates } from '../../desired-state/compose.ts';
@@ -180,6 +180,7 @@ export class StateApplier {
     if (keptFaults === undefined) return [];
     const isKept = (fault: string): boolean => keptFaults.includes(fault);
     const keptStates = [...states.values()].filter((state) => [...activeFaults(state)].some(isKept));
+    for (const state of keptStates) this.#verification.readNetemDrops(this.#getQueue(state), state, state);
     return [
       ...this.#verification.getVerificationReports(keptStates, isKept),
       ...this.#context.announcer.getVerificationReports(isKept),
@@ -236,6 +237,7 @@ export class StateApplier {
   /** Restores the qdisc settings on a wire's recreated devices. The rules still exist. */
   onWireBuilt(wire: Wire): void {
     this.#senders.onWireBuilt(wire);
+    this.#rules.forgetDevices();
     const group = DIRECTIONS.filter((direction) => getQdiscEnd(wire, direction).isBuilt).flatMap(
       (direction) => this.#queues.get(directionKey({ link: wire.link, direction })) ?? [],
     );
@@ -258,8 +260,9 @@ export class StateApplier {
       if (state === undefined) continue;
       const queue = this.#getQueue(state);
       const markedClasses = assignClassBits(before?.markedClasses ?? [], state, (bit) => queue.isDrained(bit));
-      const after = { ...state, markedClasses };
+      const after = markedClasses.length === 0 ? withoutClasses(state) : { ...state, markedClasses };
       if (desired.has(key) || markedClasses.length > 0) states.set(key, after);
+      if (after === before) continue;
       const changes = queue.buildChangeRequests(after);
       requests.push(...toQueueRequests(queue, changes));
       if (changes.length > 0 || !isSameState(before ?? this.#getIdleState(after), after)) changedQueues.push(queue);
@@ -315,17 +318,28 @@ function sendRequests(all: readonly QueueRequest[]): void {
     netns.socket.request(group.map((each) => each.request));
 }
 
+/** Returns the same object each time, so that all work for a state that recurs can be cached. */
+const withoutClasses = memoizeByIdentity((state: DirectionState): LinkDirectionState => ({
+  ...state,
+  markedClasses: [],
+}));
+
 /** Returns the names of all faults that contribute to a state. */
 function activeFaults(state: LinkDirectionState | undefined): ReadonlySet<string> {
-  if (state === undefined) return new Set();
+  return state === undefined ? new Set() : listFaults(state);
+}
+
+const listFaults = memoizeByIdentity((state: LinkDirectionState): ReadonlySet<string> => {
   const { carrier, cut, drops, duplicates, impairRules, mirrorRules, redirects, sendRules } = state;
   const rules = [...drops, ...duplicates, ...impairRules, ...mirrorRules, ...redirects, ...sendRules];
   return new Set([...carrier, ...cut, ...rules.map(({ fault }) => fault)]);
-}
+});
+
+const serializeState = memoizeByIdentity((state: LinkDirectionState) => JSON.stringify(state));
 
 /** Compares by value. Both states are plain data with a fixed key order. */
 function isSameState(before: LinkDirectionState, after: LinkDirectionState): boolean {
-  return JSON.stringify(before) === JSON.stringify(after);
+  return serializeState(before) === serializeState(after);
 }
 
 /**

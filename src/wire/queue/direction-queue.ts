@@ -52,7 +52,7 @@ export class DirectionQueue {
   #rateBitPerSec: number;
   #limitPackets: number;
   #isInstalled: boolean;
-  /** True if an active fault needs the tree. */
+  /** True if the tree is permanent, or an active fault needs it. */
   #isNeeded = false;
 
   constructor(wire: Wire, direction: Direction, qdiscSupport: QdiscSupport) {
@@ -90,7 +90,7 @@ export class DirectionQueue {
 
   /** Returns the requests that bring the tree to `state`. */
   buildChangeRequests(state: LinkDirectionState): NetlinkRequest[] {
-    this.#isNeeded = needsTree(state);
+    this.#isNeeded = !isDirectWire(this.#wire) || needsTree(state);
     if (!this.#isInstalled && !this.#isNeeded) return [];
     const requests = this.#isInstalled ? [] : this.#install();
     requests.push(...this.#rateAndLimitRequests(state));

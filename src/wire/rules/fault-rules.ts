@@ -1,6 +1,6 @@
 import { groupBy } from '../../collections/group-by.ts';
 import { unique } from '../../collections/lists.ts';
-import { getOrCreate } from '../../collections/maps.ts';
+import { getOrCreate, memoizeByIdentity } from '../../collections/maps.ts';
 import type { ChainSwitch } from '../../linux/nftables/switch-chains.ts';
 import type { LinkDirectionState } from '../../desired-state/steering.ts';
 import { stateCounterNames } from './fault-counters.ts';
@@ -27,7 +27,8 @@ const MAX_CHAINS_PER_HOOK = 256;
  */
 interface DesiredRules {
   readonly state: LinkDirectionState;
-  readonly hooks: readonly HookRules[];
+  /** `text` is the rules as one string, which identifies their chain. */
+  readonly hooks: readonly (HookRules & { readonly text: string })[];
 }
 
 /** The chains of one hook, keyed by their rules, with the most recently used last. */
@@ -49,6 +50,8 @@ export class FaultRules {
   readonly #hooks = new Map<string, HookState>();
   readonly #createdCounters = new Set<string>();
   readonly #createdSharedRules = new Map<NetnsHandle, Set<string>>();
+  /** Burst loss alternates between the same two states thousands of times. */
+  #desiredRules = this.#createRulesCache();
 
   constructor(getNetns: (at: WireDirection) => NetnsHandle, lookUpDevices: WireDevicesLookup) {
     this.#getNetns = getNetns;
@@ -60,8 +63,16 @@ export class FaultRules {
     this.#createChains([...states].map((state) => this.#desiredRules(state)));
   }
 
-  #desiredRules(state: LinkDirectionState): DesiredRules {
-    return { state, hooks: hookRules(state, this.#lookUpDevices) };
+  /** Call it when a wire has new devices, because rules can contain their indexes. */
+  forgetDevices(): void {
+    this.#desiredRules = this.#createRulesCache();
+  }
+
+  #createRulesCache(): (state: LinkDirectionState) => DesiredRules {
+    return memoizeByIdentity((state) => ({
+      state,
+      hooks: hookRules(state, this.#lookUpDevices).map((each) => ({ ...each, text: each.rules.join('\n') })),
+    }));
   }
 
   #createChains(desired: readonly DesiredRules[]): void {
@@ -96,9 +107,9 @@ export class FaultRules {
     }
   }
 
-  #switchHook({ hook: from, rules }: HookRules): ChainSwitch[] {
+  #switchHook({ hook: from, text }: DesiredRules['hooks'][number]): ChainSwitch[] {
     const hook = this.#getHookState(from);
-    const desired = rules.length === 0 ? null : rules.join('\n');
+    const desired = text === '' ? null : text;
     if (desired === hook.activeRules) return [];
     hook.activeRules = desired;
     if (desired === null) return [{ from, to: null }];
@@ -110,9 +121,8 @@ export class FaultRules {
   #missingChainCommands({ state, hooks }: DesiredRules, table: string): string {
     const { ingressDevice } = this.#lookUpDevices(state.link, state.direction);
     return hooks
-      .map(({ hook: name, rules }) => {
+      .map(({ hook: name, rules, text: key }) => {
         const hook = this.#getHookState(name);
-        const key = rules.join('\n');
         if (rules.length === 0 || findChainAndMarkUsed(hook, key) !== undefined) return '';
         const chain = `${name}_${++hook.chainCount}`;
         hook.chains.set(key, chain);

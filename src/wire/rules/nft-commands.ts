@@ -84,7 +84,7 @@ function deviceChains(ingressDevice: string, egressDevice: string): readonly str
     `add rule ${FAULTS_TABLE} ${ingressDevice} counter name "seen_${ingressDevice}"`,
     `add rule ${FAULTS_TABLE} ${ingressDevice} jump f_${ingressDevice}`,
     `add rule ${FAULTS_TABLE} ${ingressDevice} ${PRIORITIZE_BPDUS}`,
-    `add rule ${FAULTS_TABLE} ${ingressDevice} ${SELECT_BAND_STATEMENT}`,
+    `add rule ${FAULTS_TABLE} ${ingressDevice} ${IS_MARKED} ${SELECT_BAND_STATEMENT}`,
     `add rule ${FAULTS_TABLE} ${ingressDevice} jump d_${ingressDevice}`,
   ];
 }
@@ -234,7 +234,9 @@ function toMacSet(macs: readonly string[]): string {
  * Restores the priority that the bridge gave its BPDUs, which is lost on the wire. The link's qdisc tree sends them
  * first.
  */
-const PRIORITIZE_BPDUS = `ether daddr 01:80:c2:00:00:00 meta priority set 0:${TC_PRIO_CONTROL}`;
+const PRIORITIZE_BPDUS = `@ll,0,48 0x0180c2000000 meta priority set 0:${TC_PRIO_CONTROL}`;
+/** Nearly all frames have no mark, and this test costs less than a lookup in the map. */
+const IS_MARKED = 'meta mark != 0';
 const SELECT_BAND_STATEMENT = `meta priority set meta mark & ${BAND_MASK} map @bands`;
 
 /**

@@ -117,12 +117,12 @@ export class StreamState {
       receivedSequence: new Uint32Array(sequences),
       receivedNs: times,
       receiverIndexes: socketIndexes,
-      ...(sources.length > 0 && { sources }),
-      ...(reassembled.length > 0 && { reassembled }),
       completeToNs,
       maxLateNs,
       lateSends,
       isLast,
+      ...(sources.length > 0 && { sources }),
+      ...(reassembled.length > 0 && { reassembled }),
     };
   }
 
