@@ -66,6 +66,21 @@ describe('IoUring', () => {
     libc.close(event);
   });
 
+  it('ends a wait at its timeout, and starts a delay when the descriptor becomes readable', () => {
+    const event = openEventFd();
+    const delay = timespecs([5e6]);
+    const tags: number[] = [];
+    ring.pollThenWait(event, Number(bufferAddress(delay)), 1, 2);
+    ring.wait(({ tag }) => tags.push(tag), 10e6);
+    assert.equal(tags.length, 0);
+    const readableNs = monotonicNs();
+    signalEventFd(event);
+    while (tags.length === 0) ring.wait(({ tag }) => tags.push(tag));
+    assert.deepEqual(tags, [2]);
+    assert.ok(monotonicNs() >= readableNs + 5e6, 'does not finish early');
+    libc.close(event);
+  });
+
   it('runs a chain of waits and sends, then notifies another ring', () => {
     const receive = libc.socket(AF_INET, UDP_SOCKET_TYPE, 0);
     const address = loopbackAddress(0);
