@@ -20,7 +20,7 @@ import { listUnreachedEndpoints } from './lab/unreached-endpoints.ts';
 import { requireFullKernel } from './require-full-kernel.ts';
 import type { ReviewRunner } from './review-runner.ts';
 import { assessFailures, FAILING_SEVERITIES } from './sampling/assess-failures.ts';
-import { findDisagreement, type BootCheck } from './sampling/boot-check.ts';
+import { explainUnconfirmed, findDisagreement, type BootCheck } from './sampling/boot-check.ts';
 import {
   FIRST_FOLLOW_UP,
   findMainDifference,
@@ -206,14 +206,20 @@ export class Review {
     return (before === after ? 3 : 1) + Number(getKinds(failure) !== 'black-hole');
   }
 
-  /** Takes the planned rounds, and adds more until each difference is confirmed or gone. */
+  /** Takes the planned rounds, and adds more until the review has failed or each suspect is gone. */
   async #followSuspects(): Promise<void> {
     do {
       await this.#takePlannedRounds();
-      const settings = { minSamples: this.settings.moments, maxPValue: this.#getMaxPValue() };
       const judged = [...this.judge()];
-      for (const [each, judgement] of judged) each.plannedRounds = planRounds(judgement, each.rounds, settings);
       await Promise.all(judged.map(([each, judgement]) => this.#confirmDifference(each, judgement)));
+      // Further rounds are the most expensive part of a review, and they cannot change a failure.
+      const hasFailed = judged.some(([{ bootCheck }, judgement]) => {
+        const change = findMainDifference(judgement)?.change ?? 'better';
+        return change !== 'better' && explainUnconfirmed(bootCheck, change) === undefined;
+      });
+      if (hasFailed) return;
+      const settings = { minSamples: this.settings.moments, maxPValue: this.#getMaxPValue() };
+      for (const [each, judgement] of judged) each.plannedRounds = planRounds(judgement, each.rounds, settings);
     } while (this.cases.some(({ rounds, plannedRounds }) => plannedRounds > rounds));
   }
 

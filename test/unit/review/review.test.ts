@@ -251,6 +251,14 @@ describe('a review of two labs', () => {
     assert.deepEqual([countSamples(CORE), report.differences[0].effects[0].pValue], [5, 1 / 256]);
   });
 
+  it('lists a rare outage as an open question, without further rounds, if the review fails anyway', async () => {
+    let count = 0;
+    const outage = (failure) => (failure === CORE || (failure === 'node-stop r3' && count++ === 0) ? 9000 : 0);
+    const { report, countSamples } = await runModeledReview({ old: {}, new: { outage } });
+    assert.deepEqual([report.outcome, countSamples('node-stop r3')], ['fail', 3]);
+    assert.match(report.undecided.join(), /^When node r3 is powered off, .* 3 rounds did not rule out chance\.$/);
+  });
+
   it('makes the same runs and the same report in whichever order the runs end', async () => {
     const outage = (failure, chance) => (failure.startsWith('black-hole') && chance < 0.5 ? 9000 : 0);
     const labs = { old: { outage }, new: { outage: (...args) => (args[0] === CORE ? 40_000 : outage(...args)) } };
