@@ -15,9 +15,7 @@ export function loadBundle(url: URL): unknown {
     module,
     createRequire(url),
     url.href,
-    (specifier: string) =>
-      // eslint-disable-next-line @typescript-eslint/no-unsafe-return -- the bundle knows the types of its imports
-      import(specifier.startsWith('.') ? new URL(specifier, url).href : specifier),
+    (specifier: string) => import(specifier.startsWith('.') ? new URL(specifier, url).href : specifier),
   );
   return module.exports;
 }

@@ -17,22 +17,15 @@ export const CHAOS_INTERFACE: RegExp = /^(cw-|chaos|w\d+[ab]$)/;
 
 type CommandJsonObject = Readonly<Record<string, unknown>>;
 
-export async function readHostSettings(): Promise<HostSettings> {
-  const others = { sysctl: SYSCTL_DIRECTORIES.flatMap(readSysctlLines), mount: readMountLines() };
-  const settings = { ...(await readNetworkSettings()), ...sortLines(others) };
-  cache = { settings, readAtMs: performance.now() };
-  return settings;
-}
+let recentSysctls: { readonly lines: readonly string[]; readonly readAtMs: number } | undefined;
 
-/** For consecutive runs, the state after one run is reused as the state before the next. */
-const CACHE_MAX_AGE_MS = 200;
-let cache: { readonly settings: HostSettings; readonly readAtMs: number } | undefined;
-
-/** Returns the settings that were read a moment ago, or reads them now. */
-export async function readRecentHostSettings(): Promise<HostSettings> {
-  return cache !== undefined && performance.now() < cache.readAtMs + CACHE_MAX_AGE_MS
-    ? cache.settings
-    : readHostSettings();
+/** @param maxSysctlAgeMs allows sysctl values from an earlier call, because reading them is the slowest part */
+export async function readHostSettings(maxSysctlAgeMs = 0): Promise<HostSettings> {
+  if (recentSysctls === undefined || performance.now() >= recentSysctls.readAtMs + maxSysctlAgeMs) {
+    recentSysctls = { lines: SYSCTL_DIRECTORIES.flatMap(readSysctlLines), readAtMs: performance.now() };
+  }
+  const others = sortLines({ sysctl: recentSysctls.lines, mount: readMountLines() });
+  return { ...(await readNetworkSettings()), ...others };
 }
 
 let listener: NetworkChangeListener | undefined;

@@ -33,12 +33,9 @@ export interface HostState {
   readonly files: readonly string[];
 }
 
-export async function readHostState(
-  runDirectory: string,
-  readSettings: () => Promise<HostSettings> = readHostSettings,
-): Promise<HostState> {
+export async function readHostState(runDirectory: string, maxSysctlAgeMs = 0): Promise<HostState> {
   return {
-    facts: await readSettings(),
+    facts: await readHostSettings(maxSysctlAgeMs),
     interfaces: listDirectory('/sys/class/net').filter((name) => CHAOS_INTERFACE.test(name)),
     namespaces: listDirectory('/run/netns').filter((name) => name.startsWith('chaos')),
     mounts: listChaosMounts(runDirectory),

@@ -8,7 +8,9 @@ import {
   readStateAfterRun,
   type SandboxProcessTracker,
 } from './host-state.ts';
-import { readRecentHostSettings } from './host-settings.ts';
+
+/** For consecutive runs, the sysctl values after one run also serve as the values before the next. */
+const MAX_SYSCTL_AGE_MS = 1000;
 
 /**
  * Takes a snapshot of the host before a run. For an existing lab, also takes a snapshot of its nodes. Call the returned
@@ -18,7 +20,7 @@ export async function startLeftoverCheck(
   { directory, run }: PreparedRun,
   hostLog: HostLog,
 ): Promise<(processTracker: SandboxProcessTracker) => Promise<void>> {
-  const before = await readHostState(directory, readRecentHostSettings);
+  const before = await readHostState(directory, MAX_SYSCTL_AGE_MS);
   hostLog.add({ type: 'fingerprint', when: 'before', digest: hashHostState(before) });
   const { attached } = run.plan.topology;
   const findLabChanges = attached && (await startLabChangeCheck(attached));
