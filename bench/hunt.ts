@@ -44,6 +44,9 @@ const KNOWN_BUGS: readonly KnownBug[] = [
   ...QUICK_BUGS,
   { name: 'ospf-summary', folder: '04-ospf-summary-ages-out', limitMinutes: 30, isSlow: true },
   { name: 'etcd', folder: '05-etcd-stale-read', limitMinutes: 60, seedCount: 1, checks: /^no read|linearizable$/u },
+  { name: 'ospf-nssa', folder: '06-ospf-nssa-route-lost', limitMinutes: 30 },
+  { name: 'redis-replica', folder: '07-redis-stale-replica', limitMinutes: 30 },
+  { name: 'static-route', folder: '08-zebra-static-route-lost', limitMinutes: 10 },
 ];
 
 /** One side of a comparison. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { readTopology } from '../../../src/lab/clab/read-topology.ts';
 import { makePlan } from '../../../src/plan/make-plan.ts';
@@ -11,12 +11,17 @@ import { readScenario } from '../../../src/scenario/read-scenario.ts';
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 export const scenarioDirectory = join(root, 'scenarios');
 
-/** Plans a scenario whose paths are relative to scenarios/. */
-export function planScenarioText(text: string, file: string, set: Record<string, string> = {}): Plan {
+/** Plans a scenario whose paths are relative to `directory`. */
+export function planScenarioText(
+  text: string,
+  file: string,
+  set: Record<string, string> = {},
+  directory = scenarioDirectory,
+): Plan {
   const scenario = readScenario(text, file);
   assert.ok(scenario.lab.type === 'file');
   const files = (name: string): { path: string; text: string } => {
-    const path = join(scenarioDirectory, name);
+    const path = join(directory, name);
     return { path, text: readFileSync(path, 'utf8') };
   };
   const labFile = files(scenario.lab.file);
@@ -26,5 +31,5 @@ export function planScenarioText(text: string, file: string, set: Record<string,
 
 /** @param file a path such as scenarios/two-nodes.yml */
 export function planBundledScenario(file: string, set: Record<string, string> = {}): Plan {
-  return planScenarioText(readFileSync(join(root, file), 'utf8'), file, set);
+  return planScenarioText(readFileSync(join(root, file), 'utf8'), file, set, dirname(join(root, file)));
 }

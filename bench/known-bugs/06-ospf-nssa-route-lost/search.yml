@@ -1,0 +1,19 @@
+name: ospf-branch-search
+about: Two OSPF routers and a server. Does core reach the server once the faults are over?
+lab: lab.clab.yml
+
+observe:
+  igp: { ospf: {} }
+  fib: { routes: { nodes: [core], prefixes: [10.9.0.1/32] } }
+
+ready: { within: 60s, hold: 10s, that: [igp.neighbors == 1, fib.complete] }
+
+timeline:
+  - { id: slow, at: 1s, for: 5s, impair: { link: uplink, delay: 5ms } }
+
+recovery: 45s
+
+expect:
+  - name: the route is there from 30 s after the last fault on
+    always: fib.complete
+    during: recovery.start + 30s .. run.end

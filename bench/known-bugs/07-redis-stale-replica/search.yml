@@ -1,0 +1,21 @@
+name: redis-pair-search
+about: Redis with one replica and Sentinel. Do writes that both servers had stay?
+lab: lab.clab.yml
+
+observe:
+  copies: { replication: {} }
+probes:
+  orders: { ledger: { store: redis, from: client, to: [redis1, redis2], rate: 5/s } }
+
+ready: { within: 60s, hold: 5s, that: [copies.in-sync, orders.ok] }
+
+timeline:
+  - { id: slow, at: 1s, for: 5s, impair: { link: redis2~sw, delay: 5ms } }
+
+recovery: 30s
+
+expect:
+  # replication is asynchronous, so writes during a fault may be lost; older ones may not
+  - name: no write that was acknowledged before the first fault is lost
+    that: orders.lost == 0
+    at: 0s
