@@ -54,8 +54,10 @@ export class WasteFilter {
     const [first, second] = steps;
     const outageMs = summary.unhealthyAtMs;
     if (first === undefined || outageMs === undefined || first.when !== undefined) return;
-    if (first.atMs <= outageMs && outageMs < (second?.atMs ?? Infinity))
-      this.#outageDelaysMs.set(JSON.stringify(first.fault), outageMs - first.atMs);
+    if (outageMs < first.atMs || outageMs >= (second?.atMs ?? Infinity)) return;
+    this.#outageDelaysMs.set(JSON.stringify(first.fault), outageMs - first.atMs);
+    // The fault has certainly acted when the outage begins.
+    if (!summary.blamedSteps.includes(0)) this.#learnEffect(first, outageMs - first.atMs);
   }
 
   allows({ steps }: Schedule): boolean {

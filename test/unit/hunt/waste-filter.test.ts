@@ -50,6 +50,8 @@ describe('the waste filter of a hunt', () => {
     learn([skew('a2', 1, 5)]);
     assert.ok(allows(skew('a1', 1, 20), cut(10)) && allows(cut(1), skew('a1', 30)));
     assert.ok(!allows(skew('a1', 1, 20), cut(2)) && !allows(cut(1), skew('a1', 12)));
+    learn([skew('a2', 1, 5)], { unhealthyAtMs: 1500 });
+    assert.ok(allows(skew('a1', 1, 20), cut(2)));
   });
 
   it('blames a combination, and keeps its faults', async () => {
