@@ -41,7 +41,8 @@ export class HuntRuns {
    */
   runBaseline(subject: HuntSubject, name: string): Promise<RunSummary> {
     return this.batch.run({
-      plan: () => subject.createRequest(NO_FAULTS),
+      // The first schedules have the same seed, so they continue from the start-up of this run.
+      plan: async () => ({ ...(await subject.createRequest(NO_FAULTS)), sharedUntilNs: [0] }),
       read: (run) => {
         const summary = summarize(run, subject, NO_FAULTS);
         this.#setups.push(run.identify());
