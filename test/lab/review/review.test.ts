@@ -63,7 +63,10 @@ describe('chaos review', function () {
       ['worse', 'changed', 'better'].map((change) => listCases(report, change)),
       [['node-stop r1'], [], []],
     );
-    assert.deepEqual(report.labs, { old: 'HEAD:lab/gateway-pair.clab.yml', new: 'lab/gateway-pair.clab.yml' });
+    assert.deepEqual(report.labs, {
+      old: 'HEAD:lab/gateway-pair.clab.yml',
+      new: 'lab/gateway-pair.clab.yml with alpine:3.19=alpine:3.20',
+    });
     assert.ok(read('review.md').includes(report.differences[0].effects[0].sentence));
     if (IS_SOAK) assertScenariosDiffer(path(), report.differences[0]);
   });
