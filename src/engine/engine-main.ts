@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import { setFlagsFromString } from 'node:v8';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { preloadLinkWorker } from '../wire/namespace/client.ts';
@@ -20,6 +21,8 @@ function optimizeOnlyHotCode(): void {
 async function main(): Promise<void> {
   const runDirectory = process.argv[2];
   if (runDirectory === undefined) throw new ChaosError('usage', 'engine-main: no run directory');
+  // Every node and probe listens to the run's abort signal. A warning about that would prevent checkpoints.
+  setMaxListeners(0);
   const runner = createRunnerChannel();
   const input = new InputReader(runDirectory);
   if (input.hasCheckpoints) await preloadLinkWorker();
