@@ -47,7 +47,7 @@ interface TrialBatchOptions {
 }
 
 /** Asks for one run, and says what to learn from it. */
-export interface TrialOrder<Result> {
+interface TrialOrder<Result> {
   /** Called only when the run is next in line, because plans are large. */
   readonly plan: () => RunRequest | Promise<RunRequest>;
   /** Reduces the run to its result. It is not called if the journal has the result. */
