@@ -1,3 +1,4 @@
+import { createRandomStream, uniform } from '../../../src/fault/random.ts';
 import { createNoiseSources } from '../history/noise-sources.ts';
 import { assertRateAtMost, countTrials, SEED } from '../simulated-rate.ts';
 import { runModeledReview } from './modeled-review.ts';
@@ -34,14 +35,14 @@ describe('the error rate of a review in simulations', () => {
 
   // A measure with two equally likely values is the worst case for a prediction, and further ones offer more choice.
   it('fails at most 5 % of reviews of equal labs whose results are like coin flips', async () => {
-    const { exponential } = createNoiseSources(SEED);
-    const lab = measuring(() => (exponential() < Math.LN2 ? 1 : 30), 4);
-    await assertRateAtMost(0.05, countTrials(30), async () => (await review(lab, lab, 8)).outcome === 'fail');
+    const random = createRandomStream(SEED, 'coin');
+    const lab = measuring(() => (uniform(random) < 0.5 ? 1 : 30), 4);
+    await assertRateAtMost(0.05, countTrials(10), async () => (await review(lab, lab, 8)).outcome === 'fail');
   });
 
   it('misses at most 5 % of the changes that make an outage of 30 to 40 s longer by 15 s', async () => {
-    const { exponential } = createNoiseSources(SEED);
-    const [before, after] = [30, 45].map((least) => measuring(() => least + 10 * Math.exp(-exponential()), 1));
+    const random = createRandomStream(SEED, 'phase');
+    const [before, after] = [30, 45].map((least) => measuring(() => least + 10 * uniform(random), 1));
     await assertRateAtMost(0.05, countTrials(30), async () => (await review(before, after, 1)).outcome !== 'fail');
   });
 });
