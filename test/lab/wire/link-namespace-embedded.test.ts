@@ -58,11 +58,17 @@ describe('the link namespace with netem in the embedded kernel', function () {
   });
 
   it('counts the frames that a loss model drops', () => {
-    for (const name of ['gemodel', 'four-state']) {
+    for (const name of ['gemodel', 'four-state', 'kept']) {
       const { lost, verifications } = resultFor(name);
       const report = verifications.findLast(({ quantity }) => quantity === 'impair');
       assert.equal(report?.hit, lost);
     }
+  });
+
+  it('counts the drops of a kept loss model up to the end of its step', () => {
+    const { outcomes, verifications } = resultFor('kept');
+    const report = verifications.find(({ isAtStepEnd }) => isAtStepEnd);
+    assert.equal(report?.hit, outcomes.split('x').length - 1);
   });
 
   const chains: Readonly<Record<string, LossChain>> = {

@@ -2,6 +2,7 @@
 // packets per second.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Impairment, DesiredEffect } from '../../../../src/desired-state/desired-effect.ts';
+import type { ScheduledBoundary } from '../../../../src/wire/link-namespace.ts';
 import { LinkLab, type BoundaryReport } from '../link-lab.ts';
 import { JITTERS_NS } from '../statistics.ts';
 
@@ -29,7 +30,7 @@ let port = 7000;
 async function runStream(
   name: string,
   seconds: number,
-  plan: (startNs: number) => readonly { readonly atNs: number; readonly effects: readonly DesiredEffect[] }[],
+  plan: (startNs: number) => readonly Omit<ScheduledBoundary, 'id'>[],
   includePackets = false,
 ): Promise<void> {
   const { send, receive } = lab.udp('n1', 'n2', '10.0.0.2', ++port);
@@ -152,6 +153,13 @@ const runForStatistics = (name: string, effects: readonly DesiredEffect[]): Prom
 await runForStatistics('loss', [{ ...A_TO_B, kind: 'drop', match: {}, ratio: 0.3 }]);
 const gemodel = { p: 0.05, r: 0.2, lossBad: 0.9, lossGood: 0.01 };
 await runForStatistics('gemodel', [impair({ gemodel })]);
+const kept = { ...impair({ gemodel }), fault: 'kept' };
+const keptPlan = (atNs: number): readonly Omit<ScheduledBoundary, 'id'>[] => [
+  { atNs, effects: [kept] },
+  { atNs: atNs + 300e6, effects: [kept], keptFaults: ['kept'] },
+  { atNs: atNs + 400e6, effects: [kept, { ...A_TO_B, fault: 'other', kind: 'drop', match: {}, ratio: 0 }] },
+];
+await runStream('kept', 0.5, keptPlan, true);
 const fourState = { p13: 0.04, p31: 0.2, p32: 0.1, p23: 0.3, p14: 0.02 };
 await runForStatistics('four-state', [impair({ fourState })]);
 // Four times the jitter is less than half of the packet interval, so no packet waits for another.
