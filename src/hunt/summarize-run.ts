@@ -7,7 +7,7 @@ import {
   type SignalHistory,
 } from '../check/signal-history.ts';
 import { groupBy } from '../collections/group-by.ts';
-import { unique } from '../collections/lists.ts';
+import { minOf, unique } from '../collections/lists.ts';
 import type { RunEvent } from '../events/events.ts';
 import { listAssertionObservers } from '../plan/assertion-observers.ts';
 import { BUILT_IN_CHECKS } from '../plan/built-in-checks.ts';
@@ -112,7 +112,7 @@ function findOutageMs({ ready }: Plan, histories: SignalHistories): number | und
       atNs > 0 && evaluate(expression, (path) => getSignalValueAt(histories.get(path), atNs)) === false;
     return changesNs.sort((a, b) => a - b).find(isFalseAt) ?? [];
   });
-  return timesNs.length === 0 ? undefined : Math.min(...timesNs) / NS_PER_MS;
+  return timesNs.length === 0 ? undefined : minOf(timesNs) / NS_PER_MS;
 }
 
 function isKnown(history: SignalHistory | undefined, { fromMs, toMs }: ReportSpan): boolean {

@@ -1,3 +1,4 @@
+import { maxOf } from '../collections/lists.ts';
 import { increment } from '../collections/maps.ts';
 import type { WrittenFault } from '../plan/plan-hunt.ts';
 import { isMap } from '../scenario/is-map.ts';
@@ -92,7 +93,7 @@ export class WasteFilter {
     }
     if (wasSkipped && step !== steps[0]) {
       // The lab had not recovered from an earlier step.
-      const gapMs = step.atMs - Math.max(...steps.slice(0, steps.indexOf(step)).map(getStepEndMs));
+      const gapMs = step.atMs - maxOf(steps.slice(0, steps.indexOf(step)).map(getStepEndMs));
       this.#settlingMs = Math.min(2 * gapMs, RETRY_FACTOR * this.#settlingMs);
       return;
     }
@@ -106,7 +107,7 @@ export class WasteFilter {
 
   #getMinDurationMs(fault: WrittenFault): number {
     const keys = [this.#getRoleKey(fault), getPlaceKey(fault)];
-    return Math.max(...keys.map((key) => this.#minDurationsMs.get(key) ?? 0));
+    return maxOf(keys.map((key) => this.#minDurationsMs.get(key) ?? 0));
   }
 
   #willStart({ when, atMs }: ScheduleStep, neighbors: readonly ScheduleStep[]): boolean {
