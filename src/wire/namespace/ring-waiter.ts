@@ -39,10 +39,14 @@ export class RingWaiter {
 
   /** Blocks until the timeout has passed, a callback is due, or a descriptor in the epoll instance is ready. */
   wait(onReady: (fd: number) => void, timeoutNs: number = Infinity): void {
-    if (!this.#isPolling) this.#ring.poll(this.#epoll.fd, TAG.EPOLL_READY);
-    this.#isPolling = true;
+    this.#startPolling();
     this.#ring.wait(this.#onCompletion, timeoutNs);
     if (!this.#isPolling) this.#epoll.wait(onReady, 0);
+  }
+
+  #startPolling(): void {
+    if (!this.#isPolling) this.#ring.poll(this.#epoll.fd, TAG.EPOLL_READY);
+    this.#isPolling = true;
   }
 
   readonly #onCompletion = ({ tag }: IoUringCompletion): void => {
