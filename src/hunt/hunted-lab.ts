@@ -63,16 +63,16 @@ export class HuntedLab {
 
   /**
    * Returns the lab with the processes that the run without faults has shown. A node with its own command may not start
-   * the services of its image.
+   * the services of its image, and only some versions of an image have a daemon such as FRR's mgmtd.
    */
-  withProcesses({ logFiles, programs }: RunSummary): HuntedLab {
-    const files = new Set(logFiles);
+  withProcesses({ programs }: RunSummary): HuntedLab {
     const programsByNode = groupBy(programs, (each) => each.slice(0, each.indexOf('/')));
     return new HuntedLab(this.plan, ({ name }) => {
       const { services, hasOwnCommand, diskPaths } = this.findNode(name)!;
+      const running = (programsByNode.get(name) ?? []).map((each) => each.slice(name.length + 1));
       return {
-        services: services.filter((service) => !hasOwnCommand || files.has(`${name}/${service}.log`)),
-        programs: (programsByNode.get(name) ?? []).map((each) => each.slice(name.length + 1)).sort(),
+        services: services.filter((service) => !hasOwnCommand || running.includes(service)),
+        programs: running.filter((program) => !services.includes(program)).sort(),
         hasOwnCommand,
         diskPaths,
       };

@@ -46,9 +46,7 @@ export const runSummarySchema = z.object({
   combinations: z.array(z.number()),
   /** Hashes of the daemons' log messages, without their variable parts. */
   logMessages: z.array(z.number()),
-  /** The log files, such as `r1/zebra.log`. They show which services ran. Empty for a schedule with steps. */
-  logFiles: z.array(z.string()),
-  /** The programs that ran besides the services, such as `r1/nginx`. */
+  /** The services and other programs that ran, such as `r1/zebra`. Empty for a schedule with steps. */
   programs: z.array(z.string()).default([]),
   /** The times after t = 0 at which something happened for the first time in this run, in order. */
   moments: z.array(momentSchema).default([]),

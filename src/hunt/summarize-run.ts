@@ -28,7 +28,7 @@ export interface RunRecords extends RunLogs {
 
 /** @param plan the plan of the user's scenario */
 export function summarizeRun(records: RunRecords, schedule: Schedule, plan: Plan): RunSummary {
-  const { report, events, logFiles } = records;
+  const { report, events } = records;
   const { verdict, checks, run } = report;
   const failed = groupBy(
     checks.filter(({ outcome }) => outcome === 'fail'),
@@ -71,8 +71,7 @@ export function summarizeRun(records: RunRecords, schedule: Schedule, plan: Plan
       ...listAssertionGoals(events, plan),
     ],
     ...traceRun(discrete, records, plan.topology),
-    programs: events.flatMap((event) => (event.type === 'program-running' ? `${event.node}/${event.program}` : [])),
-    logFiles: schedule.steps.length === 0 ? [...logFiles] : [],
+    programs: schedule.steps.length === 0 ? listPrograms(events) : [],
   };
 }
 
@@ -124,6 +123,14 @@ function findStepTimes({ faults }: Report, id: string): RunSummary['steps'][numb
   const { startMs = null, endMs = null } = faults.find(({ step }) => step === id) ?? {};
   if (startMs === null || endMs === null) return null;
   return { atMs: Math.round(startMs), forMs: Math.max(1, Math.round(endMs - startMs)) };
+}
+
+function listPrograms(events: readonly RunEvent[]): string[] {
+  const names = events.flatMap((event) => {
+    if (event.type === 'service-started') return `${event.node}/${event.service}`;
+    return event.type === 'program-running' ? `${event.node}/${event.program}` : [];
+  });
+  return unique(names);
 }
 
 function listAssertionGoals(events: readonly RunEvent[], plan: Plan): RunSummary['goals'] {

@@ -21,7 +21,7 @@ const PRIORITIES_BY_KIND: Readonly<Record<string, Priorities>> = {
   kill: { short: 6, long: 4, refresh: 1.5, expiry: 1 },
   restart: { short: 4.5 },
   pause: { short: 1.2, long: 5 },
-  'node-stop': { short: 4, long: 4, refresh: 7, expiry: 2 },
+  'node-stop': { short: 4, long: 4, refresh: 8, expiry: 2 },
   'node-pause': { short: 0.8, long: 2.5 },
   'carrier-loss': { short: 4.5, long: 3 },
   'admin-down': { short: 3.5, long: 2 },

@@ -91,11 +91,12 @@ function listCases({ catalog, classes, timers, limits, dice }: PassInputs): Rank
     const importance = (option.weight ?? 2) * (hitsLeader && option.shape !== 'group' ? 1.3 : 1);
     const cases = listLengths(option.kind).flatMap(([length, priority]) => {
       const times = getFaultTimes(option.kind, length, timers, limits);
-      if (times === undefined) return [];
+      // Slow timers act on the state that the other nodes keep, and a group leaves few of them.
+      if (times === undefined || (option.shape === 'group' && (length === 'refresh' || length === 'expiry'))) return [];
       const costRatio = 1 + (times.atMs + times.forMs) / timers.baseCostMs;
       // Chance decides between equals, so that short hunts with different seeds try different cases.
       const luck = dice.between(90, 110);
-      const rank = (priority * importance * luck) / (1 + (costRatio / AFFORDABLE_COST_RATIO) ** 2);
+      const rank = (priority * importance * luck) / (1 + (costRatio / AFFORDABLE_COST_RATIO) ** 3);
       return { times, ranked: { option, faults, length, priority: rank, status: 'not-run' as const } };
     });
     // The limits can make two lengths equal.

@@ -153,7 +153,11 @@ describe('the claims of a run', () => {
   it('tell a hunt which step is to blame, whatever the messages say', () => {
     const summarize = (spec) => {
       const { report, events, run } = evaluate(spec);
-      return summarizeRun({ report, events, logFiles: [], readLog: () => '' }, { steps: [{}] }, run.plan);
+      return summarizeRun(
+        { report, events, logFiles: [], logChunks: [], readLog: () => '' },
+        { steps: [{}] },
+        run.plan,
+      );
     };
     for (const cause of ['skipped', 'no-effect', 'wrong-effect']) {
       assert.deepEqual(summarize(CAUSES[cause][0]).blamedSteps, [0], cause);
@@ -193,7 +197,7 @@ describe('the claims of a run', () => {
     const summarize = (check) => {
       const { report, events, run } = evaluate({ ...CAUSES['no-effect'][0], signals, checks: [check] });
       const plan = { ...run.plan, ready: { that: [check] } };
-      return summarizeRun({ report, events, logFiles: [], readLog: () => '' }, { steps: [{}] }, plan);
+      return summarizeRun({ report, events, logFiles: [], logChunks: [], readLog: () => '' }, { steps: [{}] }, plan);
     };
     const { outcome, blamedSteps, failures, unhealthyAtMs } = summarize(always('x == 1'));
     assert.deepEqual([outcome, blamedSteps, failures[0].decidedAtMs, unhealthyAtMs], ['fail', [0], 30_000, 30_000]);

@@ -58,7 +58,6 @@ function toSummary(schedule, { failed = [], outcome = failed.length > 0 ? 'fail'
     values: [],
     combinations: steps.map(({ fault, forMs }) => fault.kind.length * 100 + Math.round(Math.log(forMs))),
     logMessages: [],
-    logFiles: [],
     programs: [],
     moments: steps.map(({ fault, atMs, forMs }) => ({ atMs: atMs + forMs, nodes: [], events: [fault.kind.length] })),
     ...fields,

@@ -88,7 +88,7 @@ describe('the schedules of a hunt', () => {
   it("does not aim at an image's service that a node's own command has replaced", async () => {
     const editLab = (text) => text.replace('a1: { ', 'a1: { cmd: sleep 1000, ');
     const prepared = await prepare(path(), 'hunt: { nodes: a1, kinds: kill }\n', { editLab });
-    const { schedules } = await runModeledHunt(prepared, () => ({ logFiles: ['a1/cmd.log'] }));
+    const { schedules } = await runModeledHunt(prepared, () => ({ programs: ['a1/cmd'] }));
     const services = schedules.flatMap(({ steps }) => steps.map(({ fault }) => fault.settings.service));
     assert.deepEqual(new Set(services), new Set(['cmd']));
   });
