@@ -21,6 +21,7 @@ interface Feature {
 }
 
 const MAX_STEPS = 8;
+const IMMEDIATE_MS = 20;
 const MAX_FEATURES = 10_000;
 /** Almost every schedule reaches a new combination of signal values, so only every Nth point is chosen for one. */
 const STATE_TURN = 4;
@@ -98,8 +99,10 @@ export class Guidance {
     for (const { runCount, point } of features.values()) {
       const { moment, past, run, useCount } = point;
       const cost = (1 + useCount + run.useCount / 2) * (1 + moment.atMs / this.#baseCostMs);
+      // The immediate effect of a fault says less than the later reaction of the lab.
+      const weight = past.steps.some(({ atMs }) => Math.abs(moment.atMs - atMs) < IMMEDIATE_MS) ? 0.4 : 1;
       // The rating is 0 for a feature that needs no fault.
-      const rating = Math.min(countStages(point), 3) / Math.sqrt(runCount) / cost;
+      const rating = (weight * Math.min(countStages(point), 3)) / Math.sqrt(runCount) / cost;
       if (rating > bestRating && past.steps.length < MAX_STEPS) [best, bestRating] = [point, rating];
     }
     return best;

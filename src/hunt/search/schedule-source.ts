@@ -163,7 +163,8 @@ export class ScheduleSource {
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       // If all faults are ineffective, the hunt must go on, so that it ends as inconclusive.
       const schedule = this.#drawSchedule(horizonMs, attempt < MAX_FILTERED_ATTEMPTS);
-      if (schedule.steps.length === 0) continue;
+      const repeatsPass = schedule.steps.length === 1 && this.pass?.isOver === false && attempt < MAX_ATTEMPTS_PER_STEP;
+      if (schedule.steps.length === 0 || repeatsPass) continue;
       charge(getScheduleEndMs(schedule));
       return { schedule };
     }
