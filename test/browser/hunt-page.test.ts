@@ -21,7 +21,7 @@ describe('the page of a hunt in a browser', () => {
   it('has no axe violation and cuts nothing off', async () => {
     const model = ({ steps }) => ({
       failed: steps.some((step) => isFault(step, 'pause')) ? ['safe'] : [],
-      ...(steps.length > 3 && { outcome: 'inconclusive' }),
+      ...(steps.length > 1 && { outcome: 'inconclusive' }),
     });
     const { report } = await runModeledHunt(await prepare(path()), model);
     const html = renderHuntHtml(report, (await bundlePage('src/report/html/page')).style);

@@ -30,7 +30,8 @@ describe('the findings of a hunt', () => {
   it('keeps both steps of a failure that needs an overlap', async () => {
     const needsBoth = (steps) =>
       steps.some((a) => isFault(a, 'kill') && steps.some((b) => isFault(b, 'pause') && overlap(a, b)));
-    const { findings } = await hunt('hunt: { kinds: [kill, pause], nodes: [a1, b1] }', failsIf(needsBoth));
+    const options = { runs: 300, maxFindings: 1 };
+    const { findings } = await hunt('hunt: { kinds: [kill, pause], nodes: [a1, b1] }', failsIf(needsBoth), options);
     assert.ok(findings.length > 0);
     for (const { steps } of findings) assert.equal(steps.length, 2);
   });
@@ -202,7 +203,7 @@ describe('the findings of a hunt', () => {
     [
       'one schedule has no verdict although its faults worked',
       KINDS,
-      ({ steps }) => (steps.length === 4 ? { outcome: 'inconclusive', reason: 'a signal is unknown' } : {}),
+      ({ steps }) => (steps.length > 1 ? { outcome: 'inconclusive', reason: 'a signal is unknown' } : {}),
       /had no verdict although the faults worked: a signal is unknown/,
     ],
     ['a check was never evaluated', '', () => ({ passedChecks: ['settled'] }), /"safe" could not be evaluated/],
@@ -238,7 +239,7 @@ describe('the findings of a hunt', () => {
     ['was not injected', { steps: [null, null, null, null] }],
   ]) {
     it(`passes if a few schedules are inconclusive because a step ${title}`, async () => {
-      const model = ({ steps }) => (steps.length === 4 ? { outcome: 'inconclusive', ...fields } : {});
+      const model = ({ steps }) => (steps.length > 1 ? { outcome: 'inconclusive', ...fields } : {});
       const { outcome, schedules } = await hunt(KINDS, model);
       assert.ok(schedules.inconclusive > 0);
       assert.equal(outcome, 'pass');
@@ -274,7 +275,7 @@ expect: [{ name: lost, reached: not ping.ok }]
   it('fails if only inconclusive runs get into the state of a reached check', async () => {
     const text = '  - { name: split, reached: copies.primaries == 0 }\n';
     const reachIn = (outcome) => (schedule) =>
-      schedule.steps.length === 3 ? { outcome, goals: [{ name: 'split', type: 'reached', isMet: true }] } : {};
+      schedule.steps.length > 1 ? { outcome, goals: [{ name: 'split', type: 'reached', isMet: true }] } : {};
     assert.equal((await hunt(text, reachIn('pass'))).outcome, 'pass');
     const { outcome, headline } = await hunt(text, reachIn('inconclusive'));
     assert.equal(outcome, 'fail');
