@@ -146,13 +146,13 @@ export class Hunt {
     if (trial.summary.failures.length > 0) this.#unexaminedFailureCount -= 1;
   }
 
-  /** A change of the `hunt` block or the control leads to other schedules. It must not hide the earlier failures. */
+  /** Another `hunt` block or control, or a lower `--runs`, gives other schedules. It must not hide the earlier failures. */
   async #examineEarlierSuspects(): Promise<void> {
-    const { history, runner, maxSchedules } = this.#inputs;
+    const { history, runner } = this.#inputs;
     for (const { number, schedule } of history.listSuspects()) {
       const key = getScheduleKey(schedule);
       if (!this.#wantsFindings) return;
-      if (number > maxSchedules || this.#examinedSuspects.has(key) || !runner.isValid(schedule)) continue;
+      if (this.#examinedSuspects.has(key) || !runner.isValid(schedule)) continue;
       this.#examinedSuspects.add(key);
       const trial = { schedule, summary: await runner.run(schedule) };
       if (isUndecided(trial.summary)) this.coverage.addInconclusive(trial);

@@ -5,6 +5,7 @@ import { createLanLookup, endpointName, type TopologyEndpoint, type TopologyLink
 import type { HuntLimits } from '../../plan/plan-hunt.ts';
 import type { HuntedLab } from '../hunted-lab.ts';
 import type { FaultOption } from './fault-options.ts';
+import { mayChangeInterfaces } from './within-limits.ts';
 import { listSites } from './failure-groups.ts';
 import { IMPAIRMENTS } from './node-options.ts';
 
@@ -28,13 +29,18 @@ export function listLinkOptions(lab: HuntedLab, limits: HuntLimits): readonly Fa
   const links = lab.topology.links.filter(({ id }) => limits.links.has(id));
   const watches = unique([...lab.plan.observers, ...lab.plan.probes].map(({ kind }) => kind));
   return [
-    ...links.flatMap((link) => listOptionsFor(link, lab, watches)),
+    ...links.flatMap((link) => listOptionsFor(link, lab, limits, watches)),
     ...listSpoofingOptions(links, lab),
     ...listPartitions(lab, limits),
   ];
 }
 
-function listOptionsFor(link: TopologyLink, lab: HuntedLab, watches: readonly string[]): FaultOption[] {
+function listOptionsFor(
+  link: TopologyLink,
+  lab: HuntedLab,
+  limits: HuntLimits,
+  watches: readonly string[],
+): FaultOption[] {
   const near = [link.a.node, link.b.node];
   const isAccessLink = near.some((name) => lab.findNode(name)?.isPlainHost === true);
   const option = (kind: string, settings: FaultOption['settings'], more: Partial<FaultOption> = {}): FaultOption => ({
@@ -50,7 +56,9 @@ function listOptionsFor(link: TopologyLink, lab: HuntedLab, watches: readonly st
   const protocols = isAccessLink ? [] : watches.flatMap((kind) => PROTOCOLS_BY_OBSERVER[kind] ?? []);
   const switchPorts = [link.a, link.b].filter(({ node }) => lab.findNode(node)?.isSwitch === true);
   // A plain host has no daemon that would restore its routes afterwards.
-  const daemonEnds = [link.a, link.b].filter(({ node }) => (lab.findNode(node)?.services.length ?? 0) > 0);
+  const daemonEnds = [link.a, link.b].filter(
+    ({ node }) => (lab.findNode(node)?.services.length ?? 0) > 0 && mayChangeInterfaces(node, limits),
+  );
   return [
     option('black-hole', whole),
     ...directions.map((target) => option('black-hole', target, oneWay)),

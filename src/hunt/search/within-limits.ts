@@ -27,11 +27,18 @@ export function isWithinLimits(schedule: Schedule, plan: Plan, limits: HuntLimit
   });
 }
 
+/** `admin-down` acts inside a node. If the limits name only links, both of their ends are allowed. */
+export function mayChangeInterfaces(node: string, { nodes }: HuntLimits): boolean {
+  return nodes.size === 0 || nodes.has(node);
+}
+
 function isAllowed(fault: PlannedFault, limits: HuntLimits, lab: HuntedLab): boolean {
   return (
     limits.kinds.has(fault.kind) &&
     getPossibleTargets(fault).every(({ nodes, directions, endpoints }) => {
       if (nodes !== undefined) return nodes.every((node) => limits.nodes.has(node));
+      const isInAllowedNode = (end: string): boolean => mayChangeInterfaces(end.slice(0, end.indexOf(':')), limits);
+      if (fault.kind === 'admin-down' && !endpoints.every(isInAllowedNode)) return false;
       const links = [...directions.map(({ link }) => link), ...endpoints.map((end) => lab.findLink(end)?.id ?? '')];
       return links.every((link) => limits.links.has(link));
     })

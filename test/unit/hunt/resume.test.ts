@@ -35,6 +35,12 @@ describe('a resumed hunt', () => {
     assert.match(report.findings[0].steps.join(), /pause/);
   });
 
+  it('reports an earlier failure beyond a lower number of runs', async () => {
+    const first = await hunt(KINDS, failsOnPause);
+    assert.ok(first.report.findings.length > 0);
+    assert.equal((await hunt(KINDS, failsOnPause, { runs: 0 })).report.outcome, 'fail');
+  });
+
   it('reports an earlier schedule without a verdict', async () => {
     const model = ({ steps }) => (steps.some((step) => isFault(step, 'pause')) ? { outcome: 'inconclusive' } : {});
     await hunt(KINDS, model);

@@ -25,6 +25,12 @@ describe('the systematic pass of a hunt', () => {
     return schedules;
   };
 
+  it('takes interfaces down only in the allowed nodes', async () => {
+    const { schedules } = await hunt('kinds: admin-down, links: [a1:eth1, a2:eth1], nodes: a1', () => ({}), 6);
+    const ends = schedules.flatMap(({ steps }) => steps.map(({ fault }) => fault.settings.end));
+    assert.deepEqual([...new Set(ends)], ['a1:eth1']);
+  });
+
   it('hits the leader, one of two equal followers, the majorities and the cluster, below and above the timers', async () => {
     const schedules = await runPass('nodes: [a1, a2, b1], kinds: node-pause', withRoles, { editLab: withoutLabels });
     const cases = schedules.map(({ steps: [{ fault, forMs }] }) => {
