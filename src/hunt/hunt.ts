@@ -5,7 +5,7 @@ import type { Trial } from './findings/shrink.ts';
 import { Triage, type TriageInputs } from './findings/triage.ts';
 import type { HuntedLab } from './hunted-lab.ts';
 import { isUndecided, type RunSummary } from './run-summary.ts';
-import { BASELINE_SEED, toTimeline, type NumberedSchedule, type Schedule } from './schedule.ts';
+import { BASELINE_SEED, getScheduleKey, type NumberedSchedule, type Schedule } from './schedule.ts';
 import type { FaultCatalog } from './search/catalog.ts';
 import { ScheduleSource, type GeneratedSchedule, type SearchMode } from './search/schedule-source.ts';
 
@@ -168,8 +168,4 @@ function createTimedRunner({ runner, history, isTimeUp }: HuntInputs): ScheduleR
     (schedule: Schedule): Promise<T> =>
       isTimeUp() && !history.hasResult(schedule, place) ? Promise.reject(new OutOfTime()) : run(schedule);
   return { ...runner, run: limit(runner.run), runControl: runner.runControl && limit(runner.runControl, 'control') };
-}
-
-function getScheduleKey(schedule: Schedule): string {
-  return JSON.stringify([schedule.seed, toTimeline(schedule)]);
 }

@@ -100,3 +100,8 @@ export function toTimeline({ steps }: Pick<Schedule, 'steps'>): readonly Readonl
     [fault.kind]: fault.settings,
   }));
 }
+
+/** Returns a text that is equal for schedules that give the same run. */
+export function getScheduleKey(schedule: Schedule): string {
+  return JSON.stringify([schedule.seed, toTimeline(schedule)]);
+}

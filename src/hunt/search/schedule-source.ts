@@ -6,6 +6,7 @@ import type { RunSummary } from '../run-summary.ts';
 import {
   BASELINE_SEED,
   getScheduleEndMs,
+  getScheduleKey,
   getStepEndMs,
   withSteps,
   type Schedule,
@@ -77,6 +78,7 @@ export class ScheduleSource {
   readonly #scales: TimeScales;
   readonly #waste: WasteFilter;
   readonly #guidance: Guidance | undefined;
+  readonly #generatedKeys = new Set<string>();
   #point: BranchPoint | undefined;
   #runSeed = BASELINE_SEED;
   readonly #counts = { all: 0, branch: 0, random: 0 };
@@ -114,11 +116,12 @@ export class ScheduleSource {
   next(): GeneratedSchedule {
     const index = this.#counts.all++ - OPENING_COUNT;
     const turn = index < 0 ? 'pass' : ROUND[index % ROUND.length];
-    return (
+    const generated =
       (turn === 'pass' ? this.#nextOfPass() : undefined) ??
       (turn === 'random' ? undefined : this.#nextBranch()) ??
-      this.#nextRandom()
-    );
+      this.#nextRandom();
+    this.#generatedKeys.add(getScheduleKey(generated.schedule));
+    return generated;
   }
 
   learn({ schedule, passCase, origin }: GeneratedSchedule, summary: RunSummary): void {
@@ -151,6 +154,7 @@ export class ScheduleSource {
     this.#counts.branch += 1;
     for (let attempt = 0; origin !== undefined && attempt < MAX_ATTEMPTS_PER_BRANCH; attempt++) {
       const schedule = guidance.branch(origin);
+      if (this.#generatedKeys.has(getScheduleKey(schedule))) continue;
       if (this.#waste.allows(schedule) && this.#isWanted(schedule, origin.past)) return { schedule, origin };
     }
     this.#point = undefined;
@@ -164,7 +168,7 @@ export class ScheduleSource {
       // If all faults are ineffective, the hunt must go on, so that it ends as inconclusive.
       const schedule = this.#drawSchedule(horizonMs, attempt < MAX_FILTERED_ATTEMPTS);
       const repeatsPass = schedule.steps.length === 1 && this.pass?.isOver === false && attempt < MAX_ATTEMPTS_PER_STEP;
-      if (schedule.steps.length === 0 || repeatsPass) continue;
+      if (schedule.steps.length === 0 || repeatsPass || this.#generatedKeys.has(getScheduleKey(schedule))) continue;
       charge(getScheduleEndMs(schedule));
       return { schedule };
     }

@@ -159,7 +159,7 @@ function listGaps(
       `The effect of failures on traffic is unknown, because ${reason}.`,
     hasTraffic &&
       unreached.length > 0 &&
-      `The traffic of ${abbreviate(unreached)} was not tested, because it does not get through even without failures. Repair the lab, or choose other nodes with --endpoint.`,
+      `The traffic of ${abbreviate(unreached)} was not fully tested, because it reaches no other host even without failures. Repair the lab, or choose other nodes with --endpoint.`,
     followed.length > 0 &&
       unaddressed.length > 0 &&
       `No traffic was sent to ${abbreviate(unaddressed)}. Give each host an IP address of its own, or choose other nodes with --endpoint.`,

@@ -25,6 +25,12 @@ describe('the systematic pass of a hunt', () => {
     return schedules;
   };
 
+  it('is followed only by new schedules, even if there are few faults to choose from', async () => {
+    const model = ({ steps }) => ({ moments: steps.map(({ atMs }) => ({ atMs, nodes: ['a1'], events: [atMs] })) });
+    const { schedules } = await hunt('kinds: restart, nodes: a1, longest-schedule: 3s', model, 90);
+    assert.equal(new Set(schedules.map((schedule) => JSON.stringify(schedule))).size, 90);
+  });
+
   it('takes interfaces down only in the allowed nodes', async () => {
     const { schedules } = await hunt('kinds: admin-down, links: [a1:eth1, a2:eth1], nodes: a1', () => ({}), 6);
     const ends = schedules.flatMap(({ steps }) => steps.map(({ fault }) => fault.settings.end));
