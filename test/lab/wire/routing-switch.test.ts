@@ -26,7 +26,8 @@ describe('a partition in an existing lab', () => {
       };
       const inLab = { deaf: [['b', ['a']]], silences: [{ link: 'b', direction: 'b>a', from: ['02:00:00:00:00:0a'] }] };
       const step = { id: 'cut', faults: [{ kind: 'partition', params: { inLab } }] };
-      const monitor = new RelayMonitor([step]);
+      const monitor = new RelayMonitor();
+      monitor.add([step]);
       monitor.onReady({ topology, node: () => ({ inNet: (body) => namespace.runInside(body) }) });
       const runPartition = (frames) => {
         monitor.onStepChange({ step: 'cut', edge: 'on' });
