@@ -2,9 +2,9 @@ import type { SourcePosition } from '../errors/chaos-error.ts';
 import type { RunFile } from './run-file.ts';
 
 /**
- * The content of engine.json, from which the engine's input is taken. Its checksum tells whether two runs had the same plan, so it
- * omits everything that does not define the run, such as paths, dates, commits, descriptions and the topology drawing.
- * Those are in run.json.
+ * The content of engine.json, from which the engine's input is taken. Its checksum tells whether two runs had the same
+ * plan, so it omits everything that does not define the run, such as paths, dates, commits, descriptions and the topology
+ * drawing. Those are in run.json.
  */
 export type EngineFile = Pick<
   RunFile,

@@ -1,6 +1,5 @@
 import { resolveFiles, type BatchRequest } from '../../batch/request.ts';
 import { getOrCreate } from '../../collections/maps.ts';
-import { areCheckpointsOn } from '../../runner/engine/engine-input.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { ClientContextReader } from '../../remote/client/client-context.ts';
 import { formatMegabytes, QUEUE_LIMITS, type JobContent } from '../protocol.ts';
@@ -22,8 +21,7 @@ export class JobBuilder {
   async build(request: BatchRequest): Promise<{ content: JobContent; packs: ReadonlyMap<string, SourcePack> }> {
     const { label, keep } = request;
     // A worker neither keeps its runs nor writes their reports.
-    const { isTrial: _, omitsReports: __, ...ownRun } = request.run;
-    const run = areCheckpointsOn(process.env) ? ownRun : { ...ownRun, startsFromBoot: true };
+    const { isTrial: _, omitsReports: __, ...run } = request.run;
     const { topology } = resolveFiles(request).plan;
     if (topology.attached !== undefined) throw existingLabError(topology.attached.lab);
     const packs = this.#packFiles(request);

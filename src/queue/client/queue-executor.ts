@@ -15,6 +15,7 @@ import { JobBuilder } from './job-builder.ts';
 import { ProgressCounter } from './progress-counter.ts';
 import { receiveRun } from './receive-run.ts';
 import { Submitter, type Delivery, type Submission } from './submitter.ts';
+import { areCheckpointsOn } from '../../runner/engine/engine-input.ts';
 import { CrossChecks } from './cross-checks.ts';
 
 export interface QueueOptions {
@@ -96,10 +97,11 @@ export class QueueExecutor implements Executor, AsyncDisposable {
 
   async run(request: BatchRequest, execution: Execution): Promise<ExecutedRun> {
     const { label, run, keep } = request;
-    const { interrupts } = execution.caller;
+    const { interrupts, environment } = execution.caller;
     // With `date: now`, each worker starts the lab at another date.
     const compare = run.plan.date === LAB_DATE_NOW ? () => undefined : this.#createComparison(run.name, label);
-    const job = { ...(await this.#builder.build(request)), interrupts, onDuplicate: compare };
+    const sent = areCheckpointsOn(environment) ? request : { ...request, run: { ...run, startsFromBoot: true } };
+    const job = { ...(await this.#builder.build(sent)), interrupts, onDuplicate: compare };
     const delivery = await this.#submitter!.submit(job);
     const { worker, report, archive, archiveProblem, isBug } = delivery;
     if (report.run.scenario !== run.plan.name || report.run.seed !== run.plan.seed) {

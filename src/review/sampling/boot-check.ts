@@ -1,3 +1,4 @@
+import { maxOf, minOf } from '../../collections/lists.ts';
 import { getToleratedLimit, toBadness, type ValueDifference } from './judge.ts';
 import { getValue, listReviewedValues, type CaseSample } from './sample.ts';
 
@@ -17,7 +18,7 @@ export function findDisagreement(twin: CaseSample, fromBoot: CaseSample, toleran
     const [first, second] = [getValue(twin, of), getValue(fromBoot, of)];
     if (first === null || second === null) return first !== second;
     const values = [toBadness(first, of), toBadness(second, of)];
-    return Math.max(...values) > getToleratedLimit(Math.min(...values), of, tolerance);
+    return maxOf(values) > getToleratedLimit(minOf(values), of, tolerance);
   });
   return (
     differing &&
