@@ -31,6 +31,8 @@ export interface HuntInputs extends Pick<
   readonly maxFindings: number;
   /** Once this returns true, the search and the shrinking continue only as far as the results are known. */
   readonly isTimeUp: () => boolean;
+  /** Is called for each suspect of an earlier hunt that the limits no longer allow. */
+  readonly onExcludedSuspect: (scheduleNumber: number) => void;
 }
 
 /** The schedule of the first run, which shows whether the lab passes its checks when nothing goes wrong. */
@@ -148,12 +150,16 @@ export class Hunt {
 
   /** Another `hunt` block or control, or a lower `--runs`, gives other schedules. It must not hide the earlier failures. */
   async #examineEarlierSuspects(): Promise<void> {
-    const { history, runner } = this.#inputs;
+    const { history, runner, onExcludedSuspect } = this.#inputs;
     for (const { number, schedule } of history.listSuspects()) {
       const key = getScheduleKey(schedule);
       if (!this.#wantsFindings) return;
-      if (this.#examinedSuspects.has(key) || !runner.isValid(schedule)) continue;
+      if (this.#examinedSuspects.has(key)) continue;
       this.#examinedSuspects.add(key);
+      if (!runner.isValid(schedule)) {
+        onExcludedSuspect(number);
+        continue;
+      }
       const trial = { schedule, summary: await runner.run(schedule) };
       if (isUndecided(trial.summary)) this.coverage.addInconclusive(trial);
       await this.triage.examine(trial, number);

@@ -71,7 +71,8 @@ export class WasteFilter {
         !this.#wastedCombinations.has(this.#getCombinationKey(step, neighbors)) &&
         this.#willStart(step, neighbors) &&
         this.#willHaveTarget(step, neighbors) &&
-        this.#willGetReaction(step, steps, neighbors)
+        this.#willGetReaction(step, steps, neighbors) &&
+        this.#willExit(step, steps)
       );
     });
   }
@@ -151,6 +152,13 @@ export class WasteFilter {
     const neededMs = this.#effectiveDurationsMs.get(this.#getRoleKey(step.fault));
     if (neededMs === undefined) return steps.length === 1;
     return neighbors.every(({ atMs }) => atMs >= step.atMs + neededMs);
+  }
+
+  /** A clean shutdown may wait for the other nodes, and `kill` then gives up. `restart` does not, so it can be combined. */
+  #willExit(step: ScheduleStep, steps: readonly ScheduleStep[]): boolean {
+    if (step.fault.settings['signal'] !== 'TERM') return true;
+    const shutdown = { ...step, forMs: this.#settlingMs };
+    return this.#listNeighbors(shutdown, steps).every((other) => other === step);
   }
 
   #isRecoveryTrigger({ that }: NonNullable<ScheduleStep['when']>): boolean {

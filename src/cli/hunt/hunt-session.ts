@@ -70,6 +70,8 @@ export class HuntSession {
         else if (finding.status === 'also-in-control') print('  the control fails too, with another seed');
         else print(`  it has the cause of ${this.#getName(finding)}`);
       },
+      onExcludedSuspect: (number) =>
+        print(`schedule ${number} of an earlier hunt did not pass, but the 'hunt' block now excludes it`),
       onFinding: (finding) => this.#saveFinding(finding),
     });
   }

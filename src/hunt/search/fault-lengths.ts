@@ -4,12 +4,13 @@ import type { LabTimers } from './lab-timers.ts';
 
 /**
  * The length of a fault, relative to the lab's timers.
+ * - instant: so brief that a daemon can read its start and its end together
  * - short: over before the lab can fail over
  * - long: lasts until the lab has failed over
  * - refresh: starts after one refresh of the slowest state, such as OSPF LSAs, and lasts beyond the next one
  * - expiry: lasts until that state has expired
  */
-export type FaultLength = 'short' | 'long' | 'refresh' | 'expiry';
+export type FaultLength = 'instant' | 'short' | 'long' | 'refresh' | 'expiry';
 
 type Priorities = Readonly<Partial<Record<FaultLength, number>>>;
 
@@ -23,8 +24,8 @@ const PRIORITIES_BY_KIND: Readonly<Record<string, Priorities>> = {
   pause: { short: 1.2, long: 5 },
   'node-stop': { short: 4, long: 4, refresh: 8, expiry: 2 },
   'node-pause': { short: 0.8, long: 2.5 },
-  'carrier-loss': { short: 4.5, long: 3 },
-  'admin-down': { short: 3.5, long: 2 },
+  'carrier-loss': { instant: 4, short: 4.5, long: 3 },
+  'admin-down': { instant: 3, short: 3.5, long: 2 },
   'black-hole': { short: 1.2, long: 4.5, refresh: 1.5, expiry: 1 },
   partition: { short: 1, long: 4 },
   'bgp-reset': { short: 4.5 },
@@ -49,6 +50,10 @@ export function listLengths(kind: string): readonly (readonly [FaultLength, numb
   return Object.entries(PRIORITIES_BY_KIND[kind] ?? { long: 1.5 }) as [FaultLength, number][];
 }
 
+export function isSlow(length: FaultLength): length is 'refresh' | 'expiry' {
+  return length === 'refresh' || length === 'expiry';
+}
+
 export function isSilent(kind: string): boolean {
   return SILENT_KINDS.includes(kind);
 }
@@ -62,9 +67,9 @@ export function getFaultTimes(
 ): { readonly atMs: number; readonly forMs: number } | undefined {
   const atMs = length === 'refresh' ? refreshMs : Math.min(START_MS, Math.floor(limits.longestScheduleMs / 4));
   const longestMs = Math.min(limits.longestFaultMs, limits.longestScheduleMs - atMs);
-  if (length === 'short' || length === 'long') {
-    const shortMs = isSilent(kind) ? failoverMs / 8 : BLIP_MS;
-    return { atMs, forMs: Math.min(clampDuration(kind, length === 'long' ? failoverMs : shortMs, limits), longestMs) };
+  if (!isSlow(length)) {
+    const wantedMs = { instant: 1, short: isSilent(kind) ? failoverMs / 8 : BLIP_MS, long: failoverMs }[length];
+    return { atMs, forMs: Math.min(clampDuration(kind, wantedMs, limits), longestMs) };
   }
   const forMs = length === 'refresh' ? refreshMs : 2 * refreshMs;
   return forMs > longestMs ? undefined : { atMs, forMs };

@@ -4,7 +4,7 @@ import type { Moment } from '../run-summary.ts';
 import { getStepEndMs, type ScheduleStep } from '../schedule.ts';
 import type { FaultCatalog } from './catalog.ts';
 import { Deck, type Dice } from './dice.ts';
-import { clampDuration, getFaultTimes, listLengths, type FaultLength } from './fault-lengths.ts';
+import { clampDuration, getFaultTimes, isSlow, listLengths, type FaultLength } from './fault-lengths.ts';
 import { getKindUsage, isLiveTarget, toFaults, type FaultOption } from './fault-options.ts';
 import type { LabTimers } from './lab-timers.ts';
 
@@ -45,9 +45,7 @@ export class StepGenerator {
     this.#kinds = new Deck(kinds, (kind) => getKindUsage(kind).weight);
     this.#branchKinds = new Deck(
       kinds.flatMap((kind) =>
-        listLengths(kind).flatMap(([length, priority]) =>
-          length === 'short' || length === 'long' ? { kind, length, priority } : [],
-        ),
+        listLengths(kind).flatMap(([length, priority]) => (isSlow(length) ? [] : { kind, length, priority })),
       ),
       ({ priority }) => Math.round(priority ** 2 / 2),
     );

@@ -5,7 +5,7 @@ import type { RunSummary } from '../run-summary.ts';
 import type { ScheduleStep } from '../schedule.ts';
 import type { FaultCatalog } from './catalog.ts';
 import type { Dice } from './dice.ts';
-import { getFaultTimes, isSilent, listLengths, type FaultLength } from './fault-lengths.ts';
+import { getFaultTimes, isSilent, isSlow, listLengths, type FaultLength } from './fault-lengths.ts';
 import { isLiveTarget, toFaults, type FaultOption } from './fault-options.ts';
 import type { LabTimers } from './lab-timers.ts';
 import type { TargetClasses } from './target-classes.ts';
@@ -92,7 +92,7 @@ function listCases({ catalog, classes, timers, limits, dice }: PassInputs): Rank
     const cases = listLengths(option.kind).flatMap(([length, priority]) => {
       const times = getFaultTimes(option.kind, length, timers, limits);
       // Slow timers act on the state that the other nodes keep, and a group leaves few of them.
-      if (times === undefined || (option.shape === 'group' && (length === 'refresh' || length === 'expiry'))) return [];
+      if (times === undefined || (option.shape === 'group' && isSlow(length))) return [];
       const costRatio = 1 + (times.atMs + times.forMs) / timers.baseCostMs;
       // Chance decides between equals, so that short hunts with different seeds try different cases.
       const luck = dice.between(90, 110);

@@ -71,6 +71,7 @@ export async function runModeledHunt(prepared, model, options = {}) {
   const { runs = 40, slots = 1, seed = 1, mode = 'guided', control, countTurns = () => 1 } = options;
   const { history = NO_HISTORY, isTimeUp = () => false, onFinding = () => undefined } = options;
   const schedules = [];
+  const excluded = [];
   const runWith = async (chosenModel, schedule) => {
     for (let turns = countTurns(schedule); turns > 0; turns--) await nextTurn();
     return toSummary(schedule, chosenModel(schedule));
@@ -92,6 +93,7 @@ export async function runModeledHunt(prepared, model, options = {}) {
     },
     onShrinking: () => undefined,
     onKnownCause: () => undefined,
+    onExcludedSuspect: (number) => excluded.push(number),
     onFinding: async (finding) => onFinding(finding),
   });
   await hunt.run(toSummary(NO_FAULTS, model(NO_FAULTS)));
@@ -101,7 +103,8 @@ export async function runModeledHunt(prepared, model, options = {}) {
   };
   const { coverage, triage } = hunt;
   const saveExample = (name) => `${name}.yml`;
-  return { schedules, report: buildHuntReport({ ...prepared, header, coverage, triage, problems: [], saveExample }) };
+  const report = buildHuntReport({ ...prepared, header, coverage, triage, problems: [], saveExample });
+  return { schedules, excluded, report };
 }
 
 /** Returns a model in which the check `safe` fails if the predicate is true for the steps. */

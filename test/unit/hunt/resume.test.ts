@@ -38,7 +38,17 @@ describe('a resumed hunt', () => {
   it('reports an earlier failure beyond a lower number of runs', async () => {
     const first = await hunt(KINDS, failsOnPause);
     assert.ok(first.report.findings.length > 0);
-    assert.equal((await hunt(KINDS, failsOnPause, { runs: 0 })).report.outcome, 'fail');
+    const { report } = await hunt(KINDS, failsOnPause, { runs: 0 });
+    assert.equal(report.outcome, 'fail');
+    assert.match(report.findings[0].notes.join(), /An earlier hunt/);
+    assert.doesNotMatch(first.report.findings[0].notes.join(), /An earlier hunt/);
+  });
+
+  it('names the earlier failures that the new limits exclude', async () => {
+    const first = await hunt(KINDS, failsOnPause);
+    const { excluded } = await hunt('hunt: { kinds: kill }\n', failsOnPause, { isTimeUp });
+    assert.equal(excluded.length, first.report.schedules.fail);
+    assert.ok(excluded.includes(first.report.findings[0].scheduleNumber));
   });
 
   it('reports an earlier schedule without a verdict', async () => {

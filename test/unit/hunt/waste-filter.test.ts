@@ -54,6 +54,13 @@ describe('the waste filter of a hunt', () => {
     assert.ok(allows(skew('a1', 1, 20), cut(2)));
   });
 
+  it('keeps other faults away from a clean shutdown', async () => {
+    const { allows } = await create();
+    const stop = (atS) => step('kill', { node: 'a1', service: 'redis', signal: 'TERM' }, atS, 60);
+    assert.ok(allows(stop(1)) && allows(stop(1), cut(12)) && allows(cut(1), stop(30)));
+    assert.ok(!allows(stop(1), cut(5)) && !allows(cut(1), stop(12)));
+  });
+
   it('blames a combination, and keeps its faults', async () => {
     const { allows, learn } = await create();
     learn([cut(), kill('a1', 2)], { blamedSteps: [1] });
