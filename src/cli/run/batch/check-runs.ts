@@ -2,6 +2,7 @@ import { maxOf, sumBy } from '../../../collections/lists.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import { estimateDemand, type RunDemand } from '../../../runner/machine-capacity.ts';
 import { withUniqueNames, type ListedRun } from '../../../runner/read/planned-runs.ts';
+import { markSharedPasts } from '../../../runner/read/shared-pasts.ts';
 import type { RunRequest } from '../../../runner/run.ts';
 import type { Io } from '../../io.ts';
 import { checkPlanSupportsHold, type HoldSettings } from '../hold-options.ts';
@@ -75,18 +76,20 @@ async function checkGroup(
 ): Promise<Omit<PlannedBatch, 'rejected'>> {
   // The sample includes the first and the last run, because the ends of a range are the most likely to be invalid.
   const spacing = Math.max(1, Math.ceil((group.length - 1) / Math.max(1, sampleCount - 1)));
-  const runs: EstimatedRun[] = [];
-  const samples: RunRequest[] = [];
-  for (const [index, run] of group.entries()) {
-    const previous = runs.at(-1);
-    if (previous !== undefined && index % spacing !== 0 && index !== group.length - 1) {
-      runs.push({ ...run, estimate: previous.estimate });
-      continue;
-    }
+  const sampledRuns = group.filter((_, index) => index % spacing === 0 || index === group.length - 1);
+  const requests: RunRequest[] = [];
+  for (const run of sampledRuns) {
     const request = await run.plan();
     checkPlanSupportsHold(request.plan, settings);
-    samples.push(request);
-    runs.push({ ...run, plan: () => Promise.resolve(request), estimate: estimateRun(request.plan) });
+    requests.push(request);
+  }
+  const samples = markSharedPasts(requests);
+  const samplesByRun = new Map(sampledRuns.map((run, index) => [run, samples[index]!]));
+  const runs: EstimatedRun[] = [];
+  for (const run of group) {
+    const request = samplesByRun.get(run);
+    if (request === undefined) runs.push({ ...run, estimate: runs.at(-1)!.estimate });
+    else runs.push({ ...run, plan: () => Promise.resolve(request), estimate: estimateRun(request.plan) });
   }
   return { runs, samples };
 }

@@ -17,7 +17,7 @@ describe('planBatch', () => {
     });
   }
 
-  describe('with a large sweep', () => {
+  describe('with a sweep', () => {
     const { path } = useTempDirectory();
     const plan = (sweep: string) => {
       const file = join(path(), 'sweep.yml');
@@ -35,6 +35,13 @@ describe('planBatch', () => {
       writeFileSync(join(path(), 'lab.yml'), 'edited in the meantime');
       const request = await runs[4].plan();
       assert.deepEqual([request.plan.seed, request.labText], [5, samples[0].labText]);
+    });
+
+    it('lets the first run of each seed save the past that the next one shares', async () => {
+      const listHints = async (sweep: string) =>
+        Promise.all((await plan(sweep)).runs.map(async (run) => (await run.plan()).sharedUntilNs));
+      assert.deepEqual(await listHints('{ early: [2s, 1s], seeds: 1..2 }'), [[0, 8e9], [0, 8e9], undefined, undefined]);
+      assert.deepEqual(await listHints('{ seeds: 1..2 }'), [undefined, undefined]);
     });
 
     it('rejects the scenario if the end of a range is invalid', async () => {
