@@ -30,9 +30,11 @@ import {
   planRounds,
   type CaseJudgement,
   type OldValues,
+  type ValueDifference,
 } from './sampling/judge.ts';
 import { LabExperiment, STEADY_MS } from './sampling/lab-experiment.ts';
 import { testPredictions } from './sampling/prediction-test.ts';
+import { RouteEvidence } from './sampling/route-evidence.ts';
 import type { CaseSample, ReviewCase } from './sampling/sample.ts';
 import { getRoundSeed, Sampler } from './sampling/sampler.ts';
 import type { ScheduledCase } from './sampling/scheduled-case.ts';
@@ -168,6 +170,7 @@ export class Review {
   async #screen(): Promise<void> {
     const byRank = [...groupBy(this.cases, (each) => this.#rank(each))].sort(([a], [b]) => a - b);
     const work: Promise<unknown>[] = [];
+    const routes = new RouteEvidence(this.#runner, this.#sampler!, this.#experiments);
     let missCount = Promise.resolve(0);
     let references: Promise<References> | undefined;
     for (const each of byRank.flatMap(([, cases]) => cases)) {
@@ -175,8 +178,11 @@ export class Review {
       const [earlierMissCount, ownReferences] = [missCount, references];
       const screened = Promise.all([ownReferences, each.rounds === 0 && this.#takeRound(each, 0)]).then(
         async ([known]) => {
+          const listDifferences = (): readonly ValueDifference[] => this.#judgeCase(each, 0, known).differences;
+          const isExplained = routes.explains(each.failure, listDifferences());
           const result = await testPredictions({
-            listDifferences: () => this.#judgeCase(each, 0, known).differences,
+            listDifferences,
+            checkRoutes: isExplained ? (round) => routes.holdsIn(round) : undefined,
             takeRound: () => this.#takeRound(each, each.rounds, true),
             tolerance: this.settings.tolerance,
             earlierMissCount,

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { getOrCreate } from '../../collections/maps.ts';
 import { endpointName, type TopologyEndpoint } from '../../lab/topology.ts';
 import { coveringPrefixes, isInPrefix, toHostAddress, toNetworkPrefix } from '../../net/ip-prefix.ts';
@@ -10,6 +11,11 @@ import type { LabSurvey } from './survey.ts';
 interface PathElements {
   readonly onSome: ReadonlySet<string>;
   readonly onAll: ReadonlySet<string>;
+}
+
+interface Flow {
+  readonly from: string;
+  readonly address: string;
 }
 
 /** With 'by-chance', a hash decides whether the flow takes a path that crosses the failure. */
@@ -37,11 +43,19 @@ export class FlowPaths {
     }
   }
 
-  getExposure(flow: { readonly from: string; readonly address: string }, { parts }: LabFailure): FlowExposure {
+  getExposure(flow: Flow, { parts }: LabFailure): FlowExposure {
     const { onSome, onAll } = this.#trace(flow.from, flow.address);
     const failed = parts.map(({ element }) => `${element.type} ${element.names[this.#side]}`);
     if (failed.some((element) => onAll.has(element))) return 'always';
     return failed.some((element) => onSome.has(element)) ? 'by-chance' : 'not-seen';
+  }
+
+  /** Returns true if these flows can cross the same nodes and links with other addresses and routes. */
+  arePathsEqual(flows: readonly Flow[], tables: Pick<LabSurvey, 'addresses' | 'routes'>): boolean {
+    const other = new FlowPaths(this.#side, { ...this.#survey, ...tables });
+    return flows.every(({ from, address }) =>
+      isDeepStrictEqual(this.#trace(from, address), other.#trace(from, address)),
+    );
   }
 
   /** Returns true if the failure takes down a link in the subnet of this interface address. */

@@ -152,7 +152,7 @@ function readSurvey({ report, events }: ReviewRun, topology: Topology): LabSurve
   };
 }
 
-function replayInventory(events: readonly InventoryEvent[]): Pick<LabSurvey, 'addresses' | 'routes'> {
+export function replayInventory(events: readonly InventoryEvent[]): Pick<LabSurvey, 'addresses' | 'routes'> {
   const addresses = new Map<string, NonNullable<InventoryEvent['addresses']>>();
   const routes = new Map<string, Map<string, readonly string[]>>();
   for (const event of events) {

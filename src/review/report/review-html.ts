@@ -86,7 +86,7 @@ function renderDifference(difference: ReportedDifference): string {
 <h3>${number}. ${escape(main)}</h3>
 ${timeline === null ? '' : renderTimelines(timeline)}
 ${renderList([...others, ...rest].map(escape), true)}
-<p>Confirmed in ${rounds} rounds (p = ${effects[0]?.pValue.toPrecision(1)}). ${links.join(' · ')}</p>
+<p>Measured in ${formatCount(rounds, 'round')}, and confirmed (p = ${effects[0]?.pValue.toPrecision(1)}). ${links.join(' · ')}</p>
 </article>`;
 }
 

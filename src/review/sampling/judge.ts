@@ -38,6 +38,8 @@ export interface ValueDifference {
   readonly gap?: readonly [low: number, high: number];
   readonly pValue: number;
   readonly isConfirmed: boolean;
+  /** Set if only the estimates differ. */
+  readonly isEstimated?: true;
 }
 
 export interface CaseJudgement {
@@ -141,7 +143,8 @@ export function judgeCase(
     if (difference === undefined) continue;
     // Estimates save rounds, but only a measured difference is reported.
     const measured = compareWorstCases(of, values, settings);
-    if (measured?.change !== difference.change) differences.push({ ...difference, isConfirmed: false });
+    if (measured?.change !== difference.change)
+      differences.push({ ...difference, isConfirmed: false, isEstimated: true });
     else differences.push({ ...difference, old: measured.old, new: measured.new });
   }
   return { differences, gaps };

@@ -7,7 +7,7 @@ import { NS_PER_MS } from '../../scenario/units.ts';
 import { listStoppedNodes, toStepFaults, type LabFailure } from '../lab/failures.ts';
 import { FlowPaths, type FlowExposure } from '../lab/flow-paths.ts';
 import { collectWatches, formatCondition, getIndicatorKey, type Indicator } from '../lab/indicators.ts';
-import { STATE_OBSERVER, SURVEY_OBSERVERS, type LabSurvey } from '../lab/survey.ts';
+import { replayInventory, STATE_OBSERVER, SURVEY_OBSERVERS, type LabSurvey } from '../lab/survey.ts';
 import type { ReviewTiming } from '../lab/timing.ts';
 import type { ReviewRun, ScenarioDraft, YamlSection } from '../review-runner.ts';
 import type { Side } from '../sides.ts';
@@ -140,6 +140,13 @@ export class LabExperiment {
     const window = { phase: 'steady', fromMs: 0, toMs: STEADY_MS, originMs: 0 } as const;
     const outages = this.#indicators.flatMap((indicator) => readOutage(signals, indicator, window) ?? []);
     return readUnusableRun(run.report) ?? { readings: toReadings([...outages, ...readChecks(run.report)]) };
+  }
+
+  /** Returns true if all flows have the paths of the survey at the end of a run without failures. */
+  hasSurveyedPaths({ report, events }: ReviewRun): boolean {
+    const flows = this.#indicators.flatMap(({ flow }) => flow ?? []);
+    const tables = replayInventory(events.filter((event) => event.type === 'inventory'));
+    return readUnusableRun(report) === undefined && this.#paths.arePathsEqual(flows, tables);
   }
 
   readFailure({ report, signals }: ReviewRun, failure: LabFailure): SampleContent {

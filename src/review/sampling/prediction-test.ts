@@ -5,6 +5,8 @@ export interface PredictedCase {
   /** Returns the differences in the samples so far. */
   readonly listDifferences: () => readonly ValueDifference[];
   readonly takeRound: () => Promise<void>;
+  /** Set if the routes explain the first round's differences. Returns true if a later round has the same routes. */
+  readonly checkRoutes?: ((round: number) => Promise<boolean>) | undefined;
   readonly tolerance: number;
   /** The number of wrong predictions in all earlier cases of the review. */
   readonly earlierMissCount: Promise<number>;
@@ -33,31 +35,44 @@ function countPredictedRounds(missCount: number): number {
 /**
  * Confirms a difference that every round shows. It puts a threshold between the samples of the two sides, and predicts
  * that further rounds will stay on their sides of it. Only those rounds count as evidence, so the test needs no
- * correction for the number of values from which the difference was chosen.
+ * correction for the number of values from which the difference was chosen. If the routes explain the difference, it
+ * first predicts the routes, which is cheaper.
  */
 export async function testPredictions(subject: PredictedCase): Promise<PredictionResult> {
-  const { listDifferences, takeRound, tolerance, earlierMissCount } = subject;
+  const { listDifferences, takeRound, checkRoutes, tolerance, earlierMissCount } = subject;
   const listSeparated = (): readonly SeparatedDifference[] =>
     listDifferences().filter((each): each is SeparatedDifference => each.gap !== undefined);
   let [missCount, roundCount] = [0, 0];
+  /** Returns the p-value, or undefined if the prediction is wrong. */
+  const predict = async (isRightIn: (count: number) => Promise<boolean>): Promise<number | undefined> => {
+    for (let count = 1; await isRightIn(count); count += 1) {
+      if (count < MIN_PREDICTED_ROUNDS || count < countPredictedRounds(missCount + (await earlierMissCount))) continue;
+      return CHANCE_PER_ROUND ** count;
+    }
+    missCount += 1;
+    return undefined;
+  };
+  const confirm = (effects: readonly SeparatedDifference[], pValue: number): PredictionResult => ({
+    confirmed: { risesByKey: new Map(effects.map(({ of, hasRisen }) => [of.key, hasRisen])), pValue },
+    missCount,
+  });
+  const routesPValue = checkRoutes && (await predict(checkRoutes));
+  if (routesPValue !== undefined) return confirm(listSeparated(), routesPValue);
   while (roundCount < MAX_ROUNDS / 2) {
     const [lead] = listSeparated().toSorted((a, b) => compareLeads(a, b, tolerance));
     if (lead === undefined) break;
     const threshold = Math.min((lead.gap[0] + lead.gap[1]) / 2, Number.MAX_VALUE);
     const isRight = ({ of, hasRisen, gap: [low, high] }: SeparatedDifference): boolean =>
       of.key === lead.of.key && hasRisen === lead.hasRisen && low <= threshold && threshold < high;
-    for (let count = 1; ; count += 1) {
+    const pValue = await predict(async () => {
       await takeRound();
       roundCount += 1;
-      const separated = listSeparated();
-      if (!separated.some(isRight)) break;
-      if (count < MIN_PREDICTED_ROUNDS || count < countPredictedRounds(missCount + (await earlierMissCount))) continue;
-      // The sides differ in this case. Its other differences are reported too if every round has shown them.
-      const effects = separated.filter(({ change }) => lead.change !== 'better' || change === 'better');
-      const risesByKey = new Map(effects.map(({ of, hasRisen }) => [of.key, hasRisen]));
-      return { confirmed: { risesByKey, pValue: CHANCE_PER_ROUND ** count }, missCount };
-    }
-    missCount += 1;
+      return listSeparated().some(isRight);
+    });
+    if (pValue === undefined) continue;
+    // The sides differ in this case. Its other differences are reported too if every round has shown them.
+    const effects = listSeparated().filter(({ change }) => lead.change !== 'better' || change === 'better');
+    return confirm(effects, pValue);
   }
   return { confirmed: undefined, missCount };
 }

@@ -23,13 +23,16 @@ export class Sampler {
     this.#seeds = seeds;
   }
 
+  getOrigin(side: Side, round: number): SampleOrigin {
+    const momentMs = getMomentMs(this.#timing, this.#seeds.old, round);
+    return { round, seed: getRoundSeed(this.#seeds[side], round), momentMs };
+  }
+
   /** Adds one sample to each side of a case. */
   async takeRound(reviewCase: ReviewCase, round: number, isUrgent: boolean): Promise<void> {
-    const momentMs = getMomentMs(this.#timing, this.#seeds.old, round);
-    const pending = reviewCase.sides.map(async (side) => {
-      const origin = { round, seed: getRoundSeed(this.#seeds[side], round), momentMs };
-      return [side, await this.#run(reviewCase, side, origin, { isUrgent })] as const;
-    });
+    const pending = reviewCase.sides.map(
+      async (side) => [side, await this.#run(reviewCase, side, this.getOrigin(side, round), { isUrgent })] as const,
+    );
     for (const [side, sample] of await Promise.all(pending)) {
       reviewCase.samples[side].push(sample);
       reviewCase.samples[side].sort((a, b) => a.round - b.round);

@@ -1,7 +1,7 @@
 import { createRandomStream, uniform } from '../../../src/fault/random.ts';
 import { createNoiseSources } from '../history/noise-sources.ts';
 import { assertRateAtMost, countTrials, SEED } from '../simulated-rate.ts';
-import { runModeledReview } from './modeled-review.ts';
+import { routedLab, runModeledReview } from './modeled-review.ts';
 
 describe('the error rate of a review in simulations', () => {
   for (const [scenarioCount, measureCount, better, missingRatio] of [
@@ -38,6 +38,15 @@ describe('the error rate of a review in simulations', () => {
     const random = createRandomStream(SEED, 'coin');
     const lab = measuring(() => (uniform(random) < 0.5 ? 1 : 30), 4);
     await assertRateAtMost(0.05, countTrials(10), async () => (await review(lab, lab, 8)).outcome === 'fail');
+  });
+
+  it('fails at most 5 % of reviews of equal labs whose routes are like coin flips', async () => {
+    const lab = routedLab((seed) => uniform(createRandomStream(seed, SEED, 'path')) < 0.5);
+    let seed = 0;
+    await assertRateAtMost(0.05, countTrials(20), async () => {
+      const options = { kinds: ['black-hole'], moments: 1, seeds: { old: ++seed, new: ++seed } };
+      return (await runModeledReview({ old: lab, new: lab }, options)).report.outcome === 'fail';
+    });
   });
 
   it('misses at most 5 % of the changes that make an outage of 30 to 40 s longer by 15 s', async () => {

@@ -52,7 +52,7 @@ export interface LabModel {
   /** Returns true for a flow that never works. */
   isDead?: (from: string, to: string) => boolean;
   /** Returns the outage of all flows in ms. `chance` is a random number that depends on the seed and the failure. */
-  outage?: (failure: string, chance: number, startsFromBoot: boolean) => number | 'unknown';
+  outage?: (failure: string, chance: number, startsFromBoot: boolean, seed: number) => number | 'unknown';
   /** Returns the outage of large packets in ms. If it is set, the lab has two different MTUs. */
   largeOutage?: (failure: string) => number;
   /** How long an infinite outage continues after its failure. */
@@ -62,10 +62,25 @@ export interface LabModel {
   isBroken?: boolean;
   /** Further events of every run. */
   events?: object[];
+  /** Returns the outgoing interfaces of each node by prefix, in a run with this seed. */
+  routes?: (seed: number) => Record<string, Record<string, string[]>>;
   /** If true, each flow loses a packet every four seconds. */
   isLossy?: boolean;
   /** Returns changes to the report of a run with these failures. */
   report?: (failures: string[], name: string) => object;
+}
+
+/** A lab whose flows take the direct path or the detour, depending on the seed. A failure on that path costs 30 s. */
+export function routedLab(takesDetour: (seed: number) => boolean): LabModel {
+  const routes = (seed: number) => ({
+    h1: { '0.0.0.0/0': ['eth1'] },
+    h2: { '0.0.0.0/0': ['eth1'] },
+    r1: { '10.0.1.0/24': ['eth1'], '10.0.2.0/24': [takesDetour(seed) ? 'eth3' : 'eth2'] },
+    r2: { '10.0.2.0/24': ['eth1'], '10.0.1.0/24': [takesDetour(seed) ? 'eth3' : 'eth2'] },
+    r3: { '10.0.1.0/24': ['eth1'], '10.0.2.0/24': ['eth2'] },
+  });
+  const isOnPath = (failure: string, seed: number) => (takesDetour(seed) ? / (up|down|r3)$/ : / core$/).test(failure);
+  return { routes, outage: (failure, _chance, _fromBoot, seed) => (isOnPath(failure, seed) ? 30_000 : 0) };
 }
 
 const parseMs = (text: string) => parseFloat(text) * (text.endsWith('ms') ? 1 : 1000);
@@ -83,6 +98,14 @@ function simulate(model: LabModel, draft) {
     };
   });
   events.push(...(model.events ?? []));
+  for (const [node, table] of Object.entries(model.routes?.(draft.sweep.seeds) ?? {})) {
+    const routes = Object.entries(table).map(([prefix, via]) => ({
+      table: 254,
+      prefix,
+      via: via.map((device) => `${device} fe80::1`),
+    }));
+    events.push({ t: 0, type: 'inventory', node, routes });
+  }
   const set = (signal: string, atMs: number, value) =>
     events.push({ t: atMs * NS_PER_MS, type: 'signal', signal, value });
   const hosts = draft.probes?.ipv4?.matrix.from ?? [];
@@ -110,7 +133,7 @@ function simulate(model: LabModel, draft) {
       .map(([kind, { link, node }]) => `${kind} ${link ?? node}`);
     const failure = parts.join(' + ');
     const chance = uniform(createRandomStream(draft.sweep.seeds, failure));
-    const outage = model.outage?.(failure, chance, draft.startsFromBoot === true) ?? 0;
+    const outage = model.outage?.(failure, chance, draft.startsFromBoot === true, draft.sweep.seeds) ?? 0;
     for (const flow of outage === 0 ? [] : flows) {
       set(flow, parseMs(at), outage === 'unknown' ? null : false);
       set(

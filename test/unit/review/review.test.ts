@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { LINKS, runModeledReview } from './modeled-review.ts';
+import { LINKS, routedLab, runModeledReview } from './modeled-review.ts';
 
 const only = (failure: string, outage) => (each, chance, startsFromBoot) =>
   each === failure ? (typeof outage === 'function' ? outage(chance, startsFromBoot) : outage) : 0;
@@ -242,6 +242,39 @@ describe('a review of two labs', () => {
     assert.deepEqual([side, failures, draft.startsFromBoot], ['new', [CORE], true]);
     assert.equal(runs.filter((run) => run.draft.startsFromBoot).length, 1);
     assert.ok(new Set(runs.slice(0, runCount).flatMap((run) => run.failures)).size <= 6);
+  });
+
+  describe('whose routes differ', () => {
+    const options = { kinds: ['black-hole'], moments: 1 };
+    const [direct, detour] = [routedLab(() => false), routedLab(() => true)];
+
+    it('confirms all differences that the routes explain with three more runs of each side', async () => {
+      const { report, runs, countSamples } = await runModeledReview({ old: direct, new: detour }, options);
+      assert.deepEqual(report.differences.map((each) => `${each.case} ${each.change}`).sort(), [
+        'black-hole core better',
+        'black-hole down worse',
+        'black-hole up worse',
+      ]);
+      assert.deepEqual(
+        ['core', 'up', 'down'].map((link) => countSamples(`black-hole ${link}`)),
+        [1, 1, 1],
+      );
+      assert.equal(runs.filter(({ draft }) => draft.recovery === '1s').length, 6);
+    });
+
+    it('repeats a failure that has an effect which the routes do not explain', async () => {
+      const outage = (failure, ...rest) => (failure === 'black-hole core' ? 5000 : detour.outage(failure, ...rest));
+      const { countSamples } = await runModeledReview({ old: direct, new: { ...detour, outage } }, options);
+      assert.deepEqual(
+        ['core', 'up'].map((link) => countSamples(`black-hole ${link}`)),
+        [4, 1],
+      );
+    });
+
+    it('finds no difference if the seed decides the routes of both sides', async () => {
+      const labs = { old: routedLab((seed) => seed % 3 === 2), new: routedLab((seed) => seed % 3 !== 0) };
+      assert.deepEqual((await runModeledReview(labs, options)).report.differences, []);
+    });
   });
 
   it('needs more rounds for a prediction after earlier ones were wrong', async () => {
