@@ -13,8 +13,8 @@ export interface ScenarioDraft extends YamlSection {
   readonly variant?: string | undefined;
   /** Whether the run must not start from a checkpoint, because it confirms a result. It is not part of the file. */
   readonly startsFromBoot?: boolean | undefined;
-  /** Whether later runs are the same as this one until the timeline starts. It is not part of the file. */
-  readonly sharesStart?: boolean;
+  /** Later runs are the same as this one until a step starts at this time. It is not part of the file. */
+  readonly sharedUntilMs?: number;
   /** Whether the run overtakes the waiting runs. It is not part of the file. */
   readonly isUrgent?: boolean | undefined;
 }

@@ -15,6 +15,7 @@ import { readScenario } from '../../scenario/read-scenario.ts';
 import { withoutAbsences } from '../../check/signal-history.ts';
 import { createCheckContext } from '../../check/evaluate-run.ts';
 import { expandSweep } from '../../scenario/sweep.ts';
+import { NS_PER_MS } from '../../scenario/units.ts';
 import { formatScenarioYaml } from '../../scenario/write-scenario.ts';
 import { toScenarioPath } from '../trials/results-directory.ts';
 import { TRIAL_PLACE, type FinishedTrial, type TrialBatch } from '../trials/trial-batch.ts';
@@ -74,7 +75,8 @@ export class ReviewRuns implements ReviewRunner {
     const settings = { place: TRIAL_PLACE, noFaults: false, pauseAt: null };
     const [cell] = expandSweep(scenario, { variants: draft.variant === undefined ? [] : [draft.variant] });
     const request = await planRun(scenario, cell!, { host, cache: this.#caches[side] }, settings);
-    return draft.sharesStart === true ? { ...request, sharedUntilNs: [0] } : request;
+    const { sharedUntilMs } = draft;
+    return sharedUntilMs === undefined ? request : { ...request, sharedUntilNs: [sharedUntilMs * NS_PER_MS] };
   }
 
   #readRecords({ report, request, directory, keep }: FinishedTrial): ReviewRun {
@@ -96,7 +98,7 @@ export class ReviewRuns implements ReviewRunner {
       variant: _variant,
       startsFromBoot: _startsFromBoot,
       isUrgent: _isUrgent,
-      sharesStart: _sharesStart,
+      sharedUntilMs: _sharedUntilMs,
       ...rest
     } = draft;
     const { batch, versions } = this.#options;

@@ -95,7 +95,7 @@ export class LabExperiment {
     const step = { id: 'failure', at: toDuration(FAILURE_START_MS), for: toDuration(holdMs) };
     return {
       name: 'sample',
-      sharesStart: true,
+      sharedUntilMs: FAILURE_START_MS,
       ...this.#watches,
       ready: {
         that: ['state.known'],
