@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
 import { getOrCreate } from '../../collections/maps.ts';
 import { endpointName, type TopologyEndpoint } from '../../lab/topology.ts';
 import { coveringPrefixes, isInPrefix, toHostAddress, toNetworkPrefix } from '../../net/ip-prefix.ts';
@@ -53,8 +52,10 @@ export class FlowPaths {
   /** Returns true if these flows can cross the same nodes and links with other addresses and routes. */
   arePathsEqual(flows: readonly Flow[], tables: Pick<LabSurvey, 'addresses' | 'routes'>): boolean {
     const other = new FlowPaths(this.#side, { ...this.#survey, ...tables });
-    return flows.every(({ from, address }) =>
-      isDeepStrictEqual(this.#trace(from, address), other.#trace(from, address)),
+    const describe = ({ onSome, onAll }: PathElements): string =>
+      JSON.stringify([[...onSome].sort(), [...onAll].sort()]);
+    return flows.every(
+      ({ from, address }) => describe(this.#trace(from, address)) === describe(other.#trace(from, address)),
     );
   }
 
