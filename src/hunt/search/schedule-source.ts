@@ -52,7 +52,7 @@ const OPENING_COUNT = 32;
  */
 const ROUND = [
   ...['branch', 'branch', 'branch', 'branch'],
-  ...['random', 'random', 'random'],
+  ...['combination', 'combination', 'combination', 'random', 'random'],
   ...['pass', 'pass', 'pass', 'pass'],
 ] as const;
 const BRANCHES_PER_POINT = 4;
@@ -60,6 +60,7 @@ const BRANCHES_PER_POINT = 4;
 const SCHEDULES_PER_SEED = 16;
 /** Each entry is equally likely. */
 const STEP_COUNTS = [1, 1, 1, 2, 2, 2, 3, 3, 4, 5] as const;
+const FIRST_STEP_MS = 500;
 const MAX_ATTEMPTS = 2000;
 const MAX_FILTERED_ATTEMPTS = 100;
 const MAX_ATTEMPTS_PER_BRANCH = 30;
@@ -81,7 +82,7 @@ export class ScheduleSource {
   readonly #generatedKeys = new Set<string>();
   #point: BranchPoint | undefined;
   #runSeed = BASELINE_SEED;
-  readonly #counts = { all: 0, branch: 0, random: 0 };
+  readonly #counts = { all: 0, branch: 0, seedUses: 0 };
 
   constructor(inputs: SourceInputs) {
     const { seed, mode, limits, baseline } = inputs;
@@ -118,7 +119,8 @@ export class ScheduleSource {
     const turn = index < 0 ? 'pass' : ROUND[index % ROUND.length];
     const generated =
       (turn === 'pass' ? this.#nextOfPass() : undefined) ??
-      (turn === 'random' ? undefined : this.#nextBranch()) ??
+      (turn === 'pass' || turn === 'branch' ? this.#nextBranch() : undefined) ??
+      (turn === 'random' ? undefined : this.#nextCombination()) ??
       this.#nextRandom();
     this.#generatedKeys.add(getScheduleKey(generated.schedule));
     return generated;
@@ -155,18 +157,30 @@ export class ScheduleSource {
     for (let attempt = 0; origin !== undefined && attempt < MAX_ATTEMPTS_PER_BRANCH; attempt++) {
       const schedule = guidance.branch(origin);
       if (this.#generatedKeys.has(getScheduleKey(schedule))) continue;
-      if (this.#waste.allows(schedule) && this.#isWanted(schedule, origin.past)) return { schedule, origin };
+      if (!this.#waste.allows(schedule) || !this.#isWanted(schedule, origin.past)) continue;
+      return { schedule: this.#combine(schedule, this.#dice.between(0, 2), origin.moment.atMs + 1), origin };
     }
     this.#point = undefined;
     return undefined;
   }
 
+  /** Each further fault adds little to the cost of a run, but forms a pair with every other one. */
+  #nextCombination(): GeneratedSchedule | undefined {
+    if (this.#guidance === undefined) return undefined;
+    const schedule = this.#combine({ seed: this.#takeSeed(), steps: [] }, this.#dice.between(3, 5), FIRST_STEP_MS);
+    return schedule.steps.length < 2 || this.#generatedKeys.has(getScheduleKey(schedule)) ? undefined : { schedule };
+  }
+
+  #combine(start: Schedule, count: number, notBeforeMs: number): Schedule {
+    return this.#extend(start, count, (steps) => this.#steps.drawCombinedSteps(steps, notBeforeMs));
+  }
+
   #nextRandom(): GeneratedSchedule {
-    if (++this.#counts.random % SCHEDULES_PER_SEED === 0) this.#changeSeed();
+    const seed = this.#takeSeed();
     const { horizonMs, charge } = this.#scales.choose();
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       // If all faults are ineffective, the hunt must go on, so that it ends as inconclusive.
-      const schedule = this.#drawSchedule(horizonMs, attempt < MAX_FILTERED_ATTEMPTS);
+      const schedule = this.#drawSchedule(seed, horizonMs, attempt < MAX_FILTERED_ATTEMPTS);
       const repeatsPass = schedule.steps.length === 1 && this.pass?.isOver === false && attempt < MAX_ATTEMPTS_PER_STEP;
       if (schedule.steps.length === 0 || repeatsPass || this.#generatedKeys.has(getScheduleKey(schedule))) continue;
       charge(getScheduleEndMs(schedule));
@@ -175,17 +189,33 @@ export class ScheduleSource {
     throw new ChaosError('usage', "no schedule fits the limits in the 'hunt' block");
   }
 
+  #takeSeed(): number {
+    if (++this.#counts.seedUses % SCHEDULES_PER_SEED === 0) this.#changeSeed();
+    return this.#runSeed;
+  }
+
   #changeSeed(): void {
     this.#runSeed = this.#dice.between(BASELINE_SEED + 1, 999_999);
   }
 
-  #drawSchedule(horizonMs: number, avoidsWaste: boolean): Schedule {
-    let schedule: Schedule = { seed: this.#runSeed, steps: [] };
+  #drawSchedule(seed: number, horizonMs: number, avoidsWaste: boolean): Schedule {
     // The pass tries the single steps. Lab time is the main cost of a long schedule, so further steps are almost free.
     const minCount = this.pass?.isOver === false ? 2 : 1;
     const count = Math.max(minCount, this.#dice.pick(STEP_COUNTS)) + (horizonMs > 600_000 ? 1 : 0);
-    for (let attempt = 0; schedule.steps.length < count && attempt < count * MAX_ATTEMPTS_PER_STEP; attempt++) {
-      const longer = withSteps(schedule, [...schedule.steps, ...this.#steps.drawSteps(schedule.steps, horizonMs)]);
+    return this.#extend({ seed, steps: [] }, count, (steps) => this.#steps.drawSteps(steps, horizonMs), avoidsWaste);
+  }
+
+  /** Adds about `count` steps. It adds fewer if the limits reject most draws. */
+  #extend(
+    start: Schedule,
+    count: number,
+    draw: (steps: readonly ScheduleStep[]) => readonly ScheduleStep[],
+    avoidsWaste = true,
+  ): Schedule {
+    let schedule = start;
+    const wantedCount = start.steps.length + count;
+    for (let attempt = 0; schedule.steps.length < wantedCount && attempt < count * MAX_ATTEMPTS_PER_STEP; attempt++) {
+      const longer = withSteps(schedule, [...schedule.steps, ...draw(schedule.steps)]);
       if ((!avoidsWaste || this.#waste.allows(longer)) && this.#isWanted(longer, schedule)) schedule = longer;
     }
     return schedule;

@@ -29,8 +29,8 @@ export class StepGenerator {
   readonly #recoveryConditions: readonly string[];
   readonly #optionsByKind: FaultCatalog['optionsByKind'];
   readonly #kinds: Deck<string>;
-  /** For branches. There are few of them for each state, so they keep to the most promising faults. */
-  readonly #branchKinds: Deck<{ readonly kind: string; readonly length: FaultLength; readonly priority: number }>;
+  /** For branches and combinations. A hunt can try few of the possible ones, so they keep to the most promising faults. */
+  readonly #likelyKinds: Deck<{ readonly kind: string; readonly length: FaultLength; readonly priority: number }>;
   readonly #decks: ReadonlyMap<string, Deck<FaultOption>>;
   readonly #origins = new WeakMap<WrittenFault, FaultOption>();
 
@@ -43,7 +43,7 @@ export class StepGenerator {
     this.#optionsByKind = optionsByKind;
     const kinds = [...optionsByKind.keys()];
     this.#kinds = new Deck(kinds, (kind) => getKindUsage(kind).weight);
-    this.#branchKinds = new Deck(
+    this.#likelyKinds = new Deck(
       kinds.flatMap((kind) =>
         listLengths(kind).flatMap(([length, priority]) => (isSlow(length) ? [] : { kind, length, priority })),
       ),
@@ -87,10 +87,30 @@ export class StepGenerator {
     if (getStepEndMs(last) < atMs && !isLiveTarget(last.fault) && dice.chance(0.15)) {
       return [{ fault: last.fault, atMs, forMs: last.forMs }];
     }
-    const { kind, length } = this.#branchKinds.draw(dice);
+    return this.#drawLikelySteps(atMs, dice.chance(0.5) ? nodes : []);
+  }
+
+  /** Returns a promising fault that starts during one of the steps, or while the lab recovers from it. */
+  drawCombinedSteps(existing: readonly ScheduleStep[], notBeforeMs: number): readonly ScheduleStep[] {
+    const dice = this.#dice;
+    const active = existing.filter((step) => getStepEndMs(step) >= notBeforeMs);
+    if (active.length === 0) return this.#drawLikelySteps(notBeforeMs, []);
+    // A long fault has more room for others.
+    const related = dice.pickWeighted(active, ({ forMs }) => Math.sqrt(forMs));
+    const fromMs = Math.max(related.atMs, notBeforeMs);
+    const atMs = dice.chance(0.75)
+      ? dice.between(fromMs, (fromMs + getStepEndMs(related)) / 2)
+      : getStepEndMs(related) + dice.logBetween(10, this.#timers.failoverMs / 4);
+    return this.#drawLikelySteps(atMs, []);
+  }
+
+  #drawLikelySteps(atMs: number, near: readonly string[]): readonly ScheduleStep[] {
+    const dice = this.#dice;
+    const { kind, length } = this.#likelyKinds.draw(dice);
     const { forMs } = getFaultTimes(kind, length, this.#timers, this.#limits)!;
-    const variedMs = clampDuration(kind, dice.logBetween(forMs, forMs * (length === 'long' ? 1.5 : 4)), this.#limits);
-    return this.#drawFaults(kind, dice.chance(0.5) ? nodes : []).map((fault) => ({ fault, atMs, forMs: variedMs }));
+    const longestMs = length === 'long' ? forMs * 1.5 : Math.min(forMs * 25, this.#timers.failoverMs / 2);
+    const variedMs = clampDuration(kind, dice.logBetween(forMs, longestMs), this.#limits);
+    return this.#drawFaults(kind, near).map((fault) => ({ fault, atMs, forMs: variedMs }));
   }
 
   /** @param near the nodes at which the fault should aim */
