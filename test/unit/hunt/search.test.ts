@@ -104,6 +104,20 @@ describe('the schedules of a hunt', () => {
     assert.deepEqual([await count('guided', 1500), await count('random', 1500)], [2, 0]);
   });
 
+  it('tries more pairs of overlapping outages than a random search does', async () => {
+    const prepared = withoutPlanner(await prepare(path()));
+    const outages = ['kill', 'pause', 'node-stop', 'carrier-loss', 'black-hole'];
+    const countPairs = async (mode) => {
+      const { schedules } = await runModeledHunt(prepared, passes, { runs: 200, mode });
+      const pairs = schedules
+        .flatMap(listOverlaps)
+        .filter(([a, b]) => a.atMs !== b.atMs && [a, b].every(({ fault }) => outages.includes(fault.kind)));
+      return new Set(pairs.map((pair) => JSON.stringify(pair.map(({ fault }) => fault)))).size;
+    };
+    const [guided, random] = [await countPairs('guided'), await countPairs('random')];
+    assert.ok(guided > random, `${guided} and ${random}`);
+  });
+
   it('lets consecutive branches repeat a run up to a rare moment', async () => {
     const isCause = (step) => isFault(step, 'kill', { node: 'a1', service: 'redis' }) && step.forMs === 200;
     const model = ({ steps }) => ({ moments: steps.some(isCause) ? [{ atMs: 5000, nodes: [], events: [1] }] : [] });
