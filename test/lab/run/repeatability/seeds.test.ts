@@ -10,6 +10,13 @@ const SEED_COUNT = 6;
 const WRITERS = ['x', 'y', 'z'].map((name) => `seq 200 | while read line; do printf ${name} >>/tmp/race; done &`);
 const RACE = `${WRITERS.join(' ')} wait; cksum /tmp/race`;
 
+/** Asks for the next hop to eight addresses behind a route with two of them. */
+const HASH = [
+  'ip link add v0 up type veth peer name v1 && ip link set v1 up && ip address add 10.7.0.1/24 dev v0',
+  'ip route add 10.8.0.0/24 nexthop via 10.7.0.2 nexthop via 10.7.0.3',
+  'seq 8 | xargs -I N ip route get 10.8.0.N',
+].join(' && ');
+
 const lab = { nodes: NODES, exec: ["sh -c 'date +%s%N >/tmp/started'"] };
 
 const scenario = {
@@ -17,6 +24,7 @@ const scenario = {
   timeline: [
     ...NODES.map((node) => ({ id: `start-${node}`, at: '0s', act: { as: node, argv: ['cat', '/tmp/started'] } })),
     { id: 'race', at: '1s', act: { as: 'a', argv: ['sh', '-c', RACE] } },
+    { id: 'hash', at: '2s', act: { as: 'b', argv: ['sh', '-c', HASH] } },
   ],
   recovery: '1s',
 };
@@ -43,6 +51,10 @@ describe('what the seed varies', function () {
 
   it('the phase of the lab against whole seconds', () => {
     assertVaries((run) => (getStartNs(run, 'a') % 1_000_000_000n) / 50_000_000n);
+  });
+
+  it('the equal-cost paths that flows take', () => {
+    assertVaries((run) => run.actionOutput('hash'));
   });
 
   it('the order in which processes run', () => {
