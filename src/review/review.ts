@@ -21,6 +21,7 @@ import { requireFullKernel } from './require-full-kernel.ts';
 import type { ReviewRunner } from './review-runner.ts';
 import { assessFailures, FAILING_SEVERITIES } from './sampling/assess-failures.ts';
 import { explainUnconfirmed, findDisagreement, type BootCheck } from './sampling/boot-check.ts';
+import { Crossings } from './sampling/crossings.ts';
 import {
   FIRST_FOLLOW_UP,
   findMainDifference,
@@ -67,8 +68,6 @@ export type DifferenceListener = (scheduled: ScheduledCase, judgement: CaseJudge
 /** The highest finite value of the old side, by the kinds of failure and the key of the value. */
 type References = ReadonlyMap<string, ReadonlyMap<string, number>>;
 
-/** If no flow always crosses a link, the flows that may cross it get this many chances in total. */
-const CHANCES_PER_LINK = 6;
 /** These samples decide which indicators are followed. An indicator that depends on the seed must be noticed here. */
 const MIN_STEADY_ROUNDS = 2;
 
@@ -90,6 +89,7 @@ export class Review {
   readonly #onDifference: DifferenceListener | undefined;
   #sampler: Sampler | undefined;
   #experiments: PerSide<LabExperiment> = {};
+  #crossings = new Crossings({});
 
   constructor(
     topologies: PerSide<Topology>,
@@ -109,6 +109,11 @@ export class Review {
     return { done: this.#sampler?.sampleCount ?? 0, planned };
   }
 
+  /** The failures that the flows may have missed in every round. */
+  get missedFailures(): readonly LabFailure[] {
+    return this.cases.flatMap((each) => (this.#crossings.isMissed(each) ? each.failure! : []));
+  }
+
   async run(): Promise<void> {
     await requireFullKernel(this.#runner, this.topologies, this.settings);
     const setup = await this.#survey();
@@ -125,6 +130,8 @@ export class Review {
     this.#addFailureCases(setup, indicators, steady);
     for (const scenario of this.settings.scenarios) this.#addScenarioCase(scenario);
     if (this.topologies.old === undefined) {
+      await Promise.all(this.cases.flatMap((each) => (each.rounds === 0 ? this.#takeCrossedRound(each) : [])));
+      this.#crossings.planRounds(this.cases);
       await this.#takePlannedRounds();
       const findings = assessFailures(this.cases, setup).filter(({ severity }) =>
         FAILING_SEVERITIES.includes(severity),
@@ -134,6 +141,7 @@ export class Review {
       );
     } else {
       await this.#screen();
+      this.#crossings.planRounds(this.cases);
       await this.#followSuspects();
     }
   }
@@ -149,17 +157,18 @@ export class Review {
     { failure, reviewCase, predicted }: ScheduledCase,
     maxPValue: number,
     references: References | undefined,
+    samples = reviewCase.samples,
   ): CaseJudgement {
     const settings = { minSamples: this.settings.moments, tolerance: this.settings.tolerance, maxPValue, predicted };
-    if (failure === undefined || existsOn(failure, 'old')) return judgeCase(reviewCase.samples, settings);
+    if (failure === undefined || existsOn(failure, 'old')) return judgeCase(samples, settings);
     // The failure of a new element is compared with the worst failure of the same kind that the old lab survived.
     const getOldValues: OldValues = (of) => {
       if (of.phase !== 'run' && (of.phase !== 'failure' || of.indicator?.type !== 'traffic')) return undefined;
       const worst = references?.get(getKinds(failure))?.get(of.key) ?? 0;
       const reference = of.type === 'outage' && worst === 0 ? (this.setup?.timing.holdMs ?? 0) : worst;
-      return reviewCase.samples.new.map(() => reference);
+      return samples.new.map(() => reference);
     };
-    const { differences, gaps } = judgeCase(reviewCase.samples, settings, getOldValues);
+    const { differences, gaps } = judgeCase(samples, settings, getOldValues);
     return { differences: differences.filter(({ change }) => change === 'worse'), gaps };
   }
 
@@ -176,14 +185,15 @@ export class Review {
     for (const each of byRank.flatMap(([, cases]) => cases)) {
       if (!each.reviewCase.sides.includes('old')) references ??= missCount.then(() => this.#findReferences());
       const [earlierMissCount, ownReferences] = [missCount, references];
-      const screened = Promise.all([ownReferences, each.rounds === 0 && this.#takeRound(each, 0)]).then(
+      const screened = Promise.all([ownReferences, each.rounds === 0 && this.#takeCrossedRound(each)]).then(
         async ([known]) => {
-          const listDifferences = (): readonly ValueDifference[] => this.#judgeCase(each, 0, known).differences;
+          const listDifferences = (): readonly ValueDifference[] =>
+            this.#judgeCase(each, 0, known, this.#crossings.listSamples(each)).differences;
           const isExplained = routes.explains(each.failure, listDifferences());
           const result = await testPredictions({
             listDifferences,
             checkRoutes: isExplained ? (round) => routes.holdsIn(round) : undefined,
-            takeRound: () => this.#takeRound(each, each.rounds, true),
+            takeRound: () => this.#takeCrossedRound(each, true),
             tolerance: this.settings.tolerance,
             earlierMissCount,
           });
@@ -336,6 +346,7 @@ export class Review {
             .map((each) => ({ ...each, backgroundRatio: getBackgroundRatio(each) })),
         ),
     );
+    this.#crossings = new Crossings(this.#experiments);
     for (const failure of listFailures([...match.links, ...match.nodes], this.settings)) {
       const reviewCase: ReviewCase = {
         id: failure.id,
@@ -344,18 +355,8 @@ export class Review {
         draftScenario: (side, origin, limits) => this.#experiments[side]!.draft(failure, origin, limits),
         readRun: (side, run) => this.#experiments[side]!.readFailure(run, failure),
       };
-      const plannedRounds = Math.max(this.settings.moments, this.#countRoundsToHit(failure));
-      this.cases.push({ reviewCase, failure, rounds: 0, plannedRounds });
+      this.cases.push({ reviewCase, failure, rounds: 0, plannedRounds: this.settings.moments });
     }
-  }
-
-  /** With equal-cost paths, a failure can miss all flows. One kind of failure is enough to notice a new path. */
-  #countRoundsToHit(failure: LabFailure): number {
-    const experiment = this.#experiments.new;
-    const kind = this.settings.kinds.includes('black-hole') ? 'black-hole' : this.settings.kinds[0];
-    if (getKinds(failure) !== kind || experiment?.listExposedFlows(failure, 'always').length !== 0) return 1;
-    const flowCount = experiment.listExposedFlows(failure, 'by-chance').length;
-    return flowCount === 0 ? 1 : Math.ceil(CHANCES_PER_LINK / flowCount);
   }
 
   #addScenarioCase(scenario: UserScenario): void {
@@ -373,6 +374,10 @@ export class Review {
     scheduled.plannedRounds = Math.max(scheduled.plannedRounds, round + 1);
     await this.#sampler!.takeRound(scheduled.reviewCase, round, isUrgent);
     scheduled.rounds += 1;
+  }
+
+  #takeCrossedRound(scheduled: ScheduledCase, isUrgent = false): Promise<boolean> {
+    return this.#crossings.takeRounds(scheduled, () => this.#takeRound(scheduled, scheduled.rounds, isUrgent));
   }
 
   /** Asks for the runs round by round, because the runs of one round share their checkpoints. */

@@ -136,7 +136,7 @@ function listLostAddresses(setup: ReviewSetup | undefined): readonly LabProblem[
 
 /** Lists the parts of the lab about which the review has learned nothing. */
 function listGaps(
-  { setup, followed, unreached, cases, settings }: Review,
+  { setup, followed, unreached, missedFailures, cases, settings }: Review,
   { allowsRemovedNodes }: ReportInputs,
 ): readonly string[] {
   if (setup === undefined) return [];
@@ -151,6 +151,7 @@ function listGaps(
       ? 'fewer than two nodes have an IP address of their own'
       : 'no test traffic gets through without failures');
   const hasTraffic = followed.some(({ type }) => type === 'traffic');
+  const missed = missedFailures.map(({ parts }) => `link ${parts[0]!.element.name}`);
   const gaps = [
     followed.length === 0 && `No failure was tried, because ${reason}.`,
     followed.length > 0 &&
@@ -166,6 +167,8 @@ function listGaps(
     followed.length > 0 &&
       cases.every(({ failure }) => failure === undefined) &&
       'The lab has no failure of the chosen kinds.',
+    missed.length > 0 &&
+      `No flow lost a packet in a silent failure of ${abbreviate(missed)}, so the flows may have taken other equal-cost paths in every round. Add nodes with --endpoint, or raise --rate.`,
     unused.length > 0 &&
       `No traffic was sent to ${abbreviate(unused)}. An endpoint needs an IP address of its own in each lab.`,
     removed.length > 0 &&

@@ -4,7 +4,8 @@ import { getToleratedLimit, MAX_ROUNDS, type ConfirmedByPrediction, type ValueDi
 export interface PredictedCase {
   /** Returns the differences in the samples so far. */
   readonly listDifferences: () => readonly ValueDifference[];
-  readonly takeRound: () => Promise<void>;
+  /** Returns false if it could not add a sample. */
+  readonly takeRound: () => Promise<boolean>;
   /** Set if the routes explain the first round's differences. Returns true if a later round has the same routes. */
   readonly checkRoutes?: ((round: number) => Promise<boolean>) | undefined;
   readonly tolerance: number;
@@ -65,9 +66,8 @@ export async function testPredictions(subject: PredictedCase): Promise<Predictio
     const isRight = ({ of, hasRisen, gap: [low, high] }: SeparatedDifference): boolean =>
       of.key === lead.of.key && hasRisen === lead.hasRisen && low <= threshold && threshold < high;
     const pValue = await predict(async () => {
-      await takeRound();
-      roundCount += 1;
-      return listSeparated().some(isRight);
+      roundCount = (await takeRound()) ? roundCount + 1 : Infinity;
+      return roundCount < Infinity && listSeparated().some(isRight);
     });
     if (pValue === undefined) continue;
     // The sides differ in this case. Its other differences are reported too if every round has shown them.

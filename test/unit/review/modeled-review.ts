@@ -83,6 +83,23 @@ export function routedLab(takesDetour: (seed: number) => boolean): LabModel {
   return { routes, outage: (failure, _chance, _fromBoot, seed) => (isOnPath(failure, seed) ? 30_000 : 0) };
 }
 
+/**
+ * A lab with two equal-cost paths, in which the flows take the detour only with some seeds.
+ * @param getOutage returns the outage of a failure on the detour. A failure of the direct path costs 3 s.
+ */
+export function equalCostLab(takesDetour: (seed: number) => boolean, getOutage: (failure: string) => number): LabModel {
+  const { routes, outage } = routedLab(takesDetour);
+  const both = ['eth2', 'eth3'];
+  return {
+    routes: (seed) => {
+      const { r1, r2, ...others } = routes(seed);
+      return { ...others, r1: { ...r1, '10.0.2.0/24': both }, r2: { ...r2, '10.0.1.0/24': both } };
+    },
+    outage: (failure, chance, fromBoot, seed) =>
+      outage(failure, chance, fromBoot, seed) === 0 ? 0 : takesDetour(seed) ? getOutage(failure) : 3000,
+  };
+}
+
 const parseMs = (text: string) => parseFloat(text) * (text.endsWith('ms') ? 1 : 1000);
 
 /** Produces the events that the engine would log for a generated scenario, in a lab that behaves like the model. */

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { LINKS, routedLab, runModeledReview } from './modeled-review.ts';
+import { equalCostLab, LINKS, routedLab, runModeledReview } from './modeled-review.ts';
 
 const only = (failure: string, outage) => (each, chance, startsFromBoot) =>
   each === failure ? (typeof outage === 'function' ? outage(chance, startsFromBoot) : outage) : 0;
@@ -274,6 +274,51 @@ describe('a review of two labs', () => {
     it('finds no difference if the seed decides the routes of both sides', async () => {
       const labs = { old: routedLab((seed) => seed % 3 === 2), new: routedLab((seed) => seed % 3 !== 0) };
       assert.deepEqual((await runModeledReview(labs, options)).report.differences, []);
+    });
+  });
+
+  describe('with equal-cost paths', () => {
+    const sometimes = (seed) => seed % 5 === 4;
+    const withOutage = (slow, ms) => equalCostLab(sometimes, (failure) => (failure === slow ? ms : 3000));
+    const old = withOutage('none', 0);
+
+    it('confirms a longer silent failure of a link that the flows use in few rounds', async () => {
+      const { report } = await runModeledReview({ old, new: withOutage('black-hole up', 9000) });
+      assert.deepEqual([report.outcome, report.differences.map((each) => each.case)], ['fail', ['black-hole up']]);
+    });
+
+    for (const failure of ['carrier-loss up', 'node-stop r3']) {
+      it(`does not pass a longer outage in '${failure}'`, async () => {
+        const { report } = await runModeledReview({ old, new: withOutage(failure, 9000) });
+        assert.match(report.undecided.join(), /lost for 9 s instead of 3 s/);
+      });
+    }
+
+    it('does not pass a longer outage if silent failures are not tried', async () => {
+      const models = { old, new: withOutage('carrier-loss up', 9000) };
+      assert.equal((await runModeledReview(models, { kinds: ['carrier-loss'] })).report.outcome, 'inconclusive');
+    });
+
+    it('passes equal labs as soon as the flows have used each link', async () => {
+      const { report, countSamples } = await runModeledReview({ old, new: old });
+      assert.deepEqual(
+        [report.outcome, countSamples('black-hole up'), countSamples('black-hole core')],
+        ['pass', 5, 2],
+      );
+    });
+
+    it('finds a single point of failure in an audit', async () => {
+      const { report } = await runModeledReview({ new: withOutage('black-hole up', Infinity) });
+      assert.equal(report.failures.find((each) => each.case === 'black-hole up').severity, 'single-point');
+    });
+
+    it('is inconclusive if the flows never use a link', async () => {
+      const lab = equalCostLab(() => false, Number);
+      for (const models of [{ old: lab, new: lab }, { new: lab }]) {
+        const { report } = await runModeledReview(models);
+        assert.equal(report.outcome, 'inconclusive');
+        assert.match(report.headline, /^No flow lost a packet in a silent failure of link up and link down,/);
+      }
     });
   });
 
