@@ -69,6 +69,13 @@ export class Hunt {
       experiments: new Experiments(runner),
       timedExperiments: new Experiments(createTimedRunner(inputs)),
       accepted: limits.accepted,
+      onFinding: (finding) => {
+        // Narrower limits may allow the shrunk schedule, but not the original one.
+        const { schedule } = finding.trial;
+        this.#examinedSuspects.add(getScheduleKey(schedule));
+        inputs.history.addSuspect({ number: finding.scheduleNumber, schedule });
+        return inputs.onFinding(finding);
+      },
     });
   }
 
@@ -151,18 +158,22 @@ export class Hunt {
   /** Another `hunt` block or control, or a lower `--runs`, gives other schedules. It must not hide the earlier failures. */
   async #examineEarlierSuspects(): Promise<void> {
     const { history, runner, onExcludedSuspect } = this.#inputs;
-    for (const { number, schedule } of history.listSuspects()) {
+    const { findings } = this.triage;
+    const ownCount = findings.length;
+    const suspects = history.listSuspects();
+    const allowed = suspects.filter(({ schedule }) => runner.isValid(schedule));
+    const excluded = new Set(suspects.map(({ number }) => number));
+    for (const { number } of allowed) excluded.delete(number);
+    for (const number of excluded) onExcludedSuspect(number);
+    for (const { number, schedule } of allowed) {
       const key = getScheduleKey(schedule);
       if (!this.#wantsFindings) return;
       if (this.#examinedSuspects.has(key)) continue;
       this.#examinedSuspects.add(key);
-      if (!runner.isValid(schedule)) {
-        onExcludedSuspect(number);
-        continue;
-      }
       const trial = { schedule, summary: await runner.run(schedule) };
       if (isUndecided(trial.summary)) this.coverage.addInconclusive(trial);
       await this.triage.examine(trial, number);
+      for (const finding of findings.slice(ownCount)) finding.isEarlier = true;
     }
   }
 }

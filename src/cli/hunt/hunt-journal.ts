@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { unique } from '../../collections/lists.ts';
 import type { HuntHistory } from '../../hunt/hunt.ts';
 import { scheduleSchema } from '../../hunt/schedule.ts';
 import type { TrialJournal } from '../trials/trial-journal.ts';
@@ -8,17 +9,23 @@ const noteSchema = z.object({
   suspect: z.strictObject({ number: z.int(), schedule: scheduleSchema }),
 });
 
+interface JournalSource {
+  readonly journal: TrialJournal | undefined;
+}
+
+function listNotes({ journal }: JournalSource): readonly z.infer<typeof noteSchema>[] {
+  return [...(journal?.notes.values() ?? [])].flatMap((note) => noteSchema.safeParse(note).data ?? []);
+}
+
+/** Lists the other seeds whose hunts have left suspects in the journal. */
+export function listOtherSeeds(source: JournalSource, seed: number): readonly number[] {
+  return unique(listNotes(source).flatMap((note) => (note.seed === seed ? [] : note.seed)));
+}
+
 /** Keeps the suspects of the hunts with this seed as notes in the journal. */
-export function trackSuspects(
-  source: { readonly journal: TrialJournal | undefined },
-  seed: number,
-): Omit<HuntHistory, 'hasResult'> {
+export function trackSuspects(source: JournalSource, seed: number): Omit<HuntHistory, 'hasResult'> {
   return {
-    listSuspects: () =>
-      [...(source.journal?.notes.values() ?? [])].flatMap((note) => {
-        const { data } = noteSchema.safeParse(note);
-        return data?.seed === seed ? data.suspect : [];
-      }),
+    listSuspects: () => listNotes(source).flatMap((note) => (note.seed === seed ? note.suspect : [])),
     addSuspect: (suspect) => source.journal?.addNote({ seed, suspect }),
   };
 }

@@ -16,6 +16,7 @@ import { NS_PER_MS } from '../../scenario/units.ts';
 import { formatElapsedMs } from '../format-time.ts';
 import type { ResultsDirectory } from '../trials/results-directory.ts';
 import { TrialAbort } from '../trials/trial-batch.ts';
+import { listOtherSeeds } from './hunt-journal.ts';
 import type { HuntRuns } from './hunt-runs.ts';
 import { DEFAULT_HUNT_NS, type HuntSettings } from './hunt-settings.ts';
 import type { PreparedHunt } from './prepare-hunt.ts';
@@ -82,7 +83,7 @@ export class HuntSession {
 
   /** @throws TrialAbort, or the error of a run */
   async run(): Promise<void> {
-    const { prepared, runs, directory } = this.#inputs;
+    const { settings, prepared, runs, directory, print } = this.#inputs;
     if (hasPowerFailures(prepared.catalog)) await runs.requirePowerFailures();
     const baseline = await runs.runBaseline(prepared.subject, 'baseline');
     if (!baseline.isComplete) {
@@ -99,6 +100,8 @@ export class HuntSession {
       );
     }
     await runs.openJournal();
+    for (const seed of listOtherSeeds(runs.batch, settings.seed))
+      print(`an earlier hunt with --seed ${seed} had runs that did not pass; repeat it here to get its results again`);
     this.#searchStartMs = performance.now();
     await this.#hunt.run(baseline);
   }
@@ -138,7 +141,10 @@ export class HuntSession {
         controlFile: settings.control ?? null,
         seed: settings.seed,
         search: settings.search,
-        command: formatCommand(settings, coverage.scheduleCount),
+        command: [
+          ...formatCommand(settings, coverage.scheduleCount),
+          ...(triage.findings.some(({ isEarlier }) => isEarlier) ? ['--out', directory.path] : []),
+        ],
         startedAt: this.#startedAt.toISOString(),
         wallMs: Date.now() - this.#startedAt.getTime(),
         unusedChecks: prepared.subject.template.unusedChecks,

@@ -41,6 +41,8 @@ export interface Finding {
   /** The reason why the control is inconclusive. */
   controlProblem?: string;
   saved?: SavedScenario;
+  /** Set if only an earlier hunt in the same directory has generated its schedule. */
+  isEarlier?: true;
 }
 
 /** Returns the check of a finding, followed by the other checks that fail in its run. */

@@ -56,7 +56,7 @@ export function listCheckNames({ checks, settled }: Plan): readonly string[] {
 
 export function buildHuntReport(record: HuntRecord): HuntReport {
   const { header, coverage, triage, samplePlan } = record;
-  const findings = listReportedFindings(triage).map((each, index) => toReportFinding(each, index, coverage));
+  const findings = listReportedFindings(triage).map(toReportFinding);
   const checks = unique([...listCheckNames(samplePlan), ...coverage.evaluatedChecks.keys()]).map((name) => ({
     name,
     evaluated: coverage.evaluatedChecks.get(name) ?? 0,
@@ -130,7 +130,7 @@ function formatFaults(faults: readonly WrittenFault[]): string {
   return toFlowYaml(toWritten(faults));
 }
 
-function toReportFinding(finding: Finding, index: number, { scheduleCount }: Coverage): ReportFinding {
+function toReportFinding(finding: Finding, index: number): ReportFinding {
   const { check, trial, saved, status, isShrunk } = finding;
   const checks = listFailedChecks(finding);
   const faults = listFaults(trial.schedule).map(withoutStrength);
@@ -142,7 +142,7 @@ function toReportFinding(finding: Finding, index: number, { scheduleCount }: Cov
   const toAcceptEntry = (each: readonly WrittenFault[]): string =>
     toFlowYaml({ check: checks.length === 1 ? check : checks, faults: toWritten(each), reason: '...' });
   const notes = [
-    ...(finding.scheduleNumber > scheduleCount
+    ...(finding.isEarlier === true
       ? ['An earlier hunt in this directory ran that schedule, so the coverage does not include it.']
       : []),
     ...(status === 'shrinking' ? ['The hunt ended before it had finished with this finding. Resume it to do so.'] : []),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { trackSuspects } from '../../../src/cli/hunt/hunt-journal.ts';
+import { listOtherSeeds, trackSuspects } from '../../../src/cli/hunt/hunt-journal.ts';
 import { TrialJournal } from '../../../src/cli/trials/trial-journal.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { failsIf, isFault, prepare, runModeledHunt } from './modeled-hunt.ts';
@@ -42,6 +42,22 @@ describe('a resumed hunt', () => {
     assert.equal(report.outcome, 'fail');
     assert.match(report.findings[0].notes.join(), /An earlier hunt/);
     assert.doesNotMatch(first.report.findings[0].notes.join(), /An earlier hunt/);
+  });
+
+  it('reports an earlier finding if the new limits allow only its shrunk schedule', async () => {
+    const model = failsIf((steps) => steps.some((step) => isFault(step, 'pause') && step.forMs >= 5000));
+    const first = await hunt(KINDS, model, { maxFindings: 1 });
+    assert.match(first.report.findings[0].steps.join(), /for: 5s/);
+    const { report, excluded } = await hunt(`${KINDS}  longest-fault: 5s\n`, model, { runs: 0 });
+    assert.deepEqual(report.findings[0].steps, first.report.findings[0].steps);
+    assert.ok(!excluded.includes(first.report.findings[0].scheduleNumber));
+  });
+
+  it('knows the other seeds whose hunts did not pass', async () => {
+    await hunt(KINDS, failsOnPause, { seed: 2 });
+    await hunt(KINDS, () => ({}), { seed: 3 });
+    const journal = await TrialJournal.open(join(path(), 'hunt.ndjson'), 'same');
+    assert.deepEqual([listOtherSeeds({ journal }, 1), listOtherSeeds({ journal }, 2)], [[2], []]);
   });
 
   it('names the earlier failures that the new limits exclude', async () => {
