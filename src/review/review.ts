@@ -85,11 +85,11 @@ export class Review {
   unfollowed: readonly Indicator[] = [];
   /** The endpoints whose traffic does not work in any of the labs, even without failures. */
   unreached: readonly string[] = [];
+  crossings = new Crossings({});
   readonly #runner: ReviewRunner;
   readonly #onDifference: DifferenceListener | undefined;
   #sampler: Sampler | undefined;
   #experiments: PerSide<LabExperiment> = {};
-  #crossings = new Crossings({});
 
   constructor(
     topologies: PerSide<Topology>,
@@ -109,11 +109,6 @@ export class Review {
     return { done: this.#sampler?.sampleCount ?? 0, planned };
   }
 
-  /** The failures that the flows may have missed in every round. */
-  get missedFailures(): readonly LabFailure[] {
-    return this.cases.flatMap((each) => (this.#crossings.isMissed(each) ? each.failure! : []));
-  }
-
   async run(): Promise<void> {
     await requireFullKernel(this.#runner, this.topologies, this.settings);
     const setup = await this.#survey();
@@ -131,7 +126,7 @@ export class Review {
     for (const scenario of this.settings.scenarios) this.#addScenarioCase(scenario);
     if (this.topologies.old === undefined) {
       await Promise.all(this.cases.flatMap((each) => (each.rounds === 0 ? this.#takeCrossedRound(each) : [])));
-      this.#crossings.planRounds(this.cases);
+      this.crossings.planRounds(this.cases);
       await this.#takePlannedRounds();
       const findings = assessFailures(this.cases, setup).filter(({ severity }) =>
         FAILING_SEVERITIES.includes(severity),
@@ -141,7 +136,7 @@ export class Review {
       );
     } else {
       await this.#screen();
-      this.#crossings.planRounds(this.cases);
+      this.crossings.planRounds(this.cases);
       await this.#followSuspects();
     }
   }
@@ -188,7 +183,7 @@ export class Review {
       const screened = Promise.all([ownReferences, each.rounds === 0 && this.#takeCrossedRound(each)]).then(
         async ([known]) => {
           const listDifferences = (): readonly ValueDifference[] =>
-            this.#judgeCase(each, 0, known, this.#crossings.listSamples(each)).differences;
+            this.#judgeCase(each, 0, known, this.crossings.listSamples(each)).differences;
           const isExplained = routes.explains(each.failure, listDifferences());
           const result = await testPredictions({
             listDifferences,
@@ -346,7 +341,7 @@ export class Review {
             .map((each) => ({ ...each, backgroundRatio: getBackgroundRatio(each) })),
         ),
     );
-    this.#crossings = new Crossings(this.#experiments);
+    this.crossings = new Crossings(this.#experiments);
     for (const failure of listFailures([...match.links, ...match.nodes], this.settings)) {
       const reviewCase: ReviewCase = {
         id: failure.id,
@@ -377,7 +372,7 @@ export class Review {
   }
 
   #takeCrossedRound(scheduled: ScheduledCase, isUrgent = false): Promise<boolean> {
-    return this.#crossings.takeRounds(scheduled, () => this.#takeRound(scheduled, scheduled.rounds, isUrgent));
+    return this.crossings.takeRounds(scheduled, () => this.#takeRound(scheduled, scheduled.rounds, isUrgent));
   }
 
   /** Asks for the runs round by round, because the runs of one round share their checkpoints. */

@@ -5,6 +5,7 @@ import type { ScenarioDraft } from '../review-runner.ts';
 import type { ScheduledCase } from '../sampling/scheduled-case.ts';
 import type { Review } from '../review.ts';
 import { explainUnconfirmed } from '../sampling/boot-check.ts';
+import type { Crossings } from '../sampling/crossings.ts';
 import {
   CHANGE_ORDER,
   findWorstSample,
@@ -90,7 +91,10 @@ export function buildDifferences(
     });
   const undecided = judged
     .filter(({ effects }) => effects.every(({ change }) => change === 'better'))
-    .flatMap(({ scheduled, judgement, question }) => question ?? listOpenQuestions(scheduled, judgement, timing));
+    .flatMap(
+      ({ scheduled, judgement, question }) =>
+        question ?? listOpenQuestions(scheduled, judgement, timing, review.crossings),
+    );
   return { differences, undecided };
 }
 
@@ -110,14 +114,21 @@ function listOpenQuestions(
   scheduled: ScheduledCase,
   { differences, gaps }: CaseJudgement,
   timing: ReviewTiming,
+  crossings: Crossings,
 ): string[] {
+  const roundCount = scheduled.reviewCase.samples.new.length;
+  const crossedCount = crossings.listSamples(scheduled).new.length;
+  const advice =
+    crossedCount < roundCount
+      ? ` The flows used that link in only ${crossedCount} of them, so more endpoints would help.`
+      : '';
   const [suspect] = differences.filter(({ change }) => change !== 'better').sort(compareEffects);
   const more = gaps.length > 1 ? ` (and ${formatCount(gaps.length - 1, 'similar problem')})` : '';
   return [
     ...(suspect === undefined
       ? []
       : [
-          `${describeEffect(scheduled, suspect, timing)} ${formatCount(scheduled.reviewCase.samples.new.length, 'round')} did not rule out chance.`,
+          `${describeEffect(scheduled, suspect, timing)} ${formatCount(roundCount, 'round')} did not rule out chance.${advice}`,
         ]),
     ...gaps
       .slice(0, isFinished(scheduled) ? 1 : 0)

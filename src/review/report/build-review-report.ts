@@ -136,7 +136,7 @@ function listLostAddresses(setup: ReviewSetup | undefined): readonly LabProblem[
 
 /** Lists the parts of the lab about which the review has learned nothing. */
 function listGaps(
-  { setup, followed, unreached, missedFailures, cases, settings }: Review,
+  { setup, followed, unreached, crossings, cases, settings }: Review,
   { allowsRemovedNodes }: ReportInputs,
 ): readonly string[] {
   if (setup === undefined) return [];
@@ -151,7 +151,9 @@ function listGaps(
       ? 'fewer than two nodes have an IP address of their own'
       : 'no test traffic gets through without failures');
   const hasTraffic = followed.some(({ type }) => type === 'traffic');
-  const missed = missedFailures.map(({ parts }) => `link ${parts[0]!.element.name}`);
+  const missed = cases.flatMap((each) =>
+    crossings.isMissed(each) ? `link ${each.failure!.parts[0]!.element.name}` : [],
+  );
   const gaps = [
     followed.length === 0 && `No failure was tried, because ${reason}.`,
     followed.length > 0 &&
@@ -168,7 +170,7 @@ function listGaps(
       cases.every(({ failure }) => failure === undefined) &&
       'The lab has no failure of the chosen kinds.',
     missed.length > 0 &&
-      `No flow lost a packet in a silent failure of ${abbreviate(missed)}, so the flows may have taken other equal-cost paths in every round. Add nodes with --endpoint, or raise --rate.`,
+      `No flow lost a packet in a silent failure of ${abbreviate(missed)}, so the flows may have taken other equal-cost paths in every round. Add endpoints, raise --rate, or remove a fixed fib_multipath_hash_seed from the lab.`,
     unused.length > 0 &&
       `No traffic was sent to ${abbreviate(unused)}. An endpoint needs an IP address of its own in each lab.`,
     removed.length > 0 &&

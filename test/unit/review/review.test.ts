@@ -299,6 +299,20 @@ describe('a review of two labs', () => {
       assert.equal((await runModeledReview(models, { kinds: ['carrier-loss'] })).report.outcome, 'inconclusive');
     });
 
+    it('says that the flows have used a link too rarely to confirm its regression', async () => {
+      const withRareOutage = (ms) =>
+        equalCostLab(
+          (seed) => seed % 12 === 4,
+          () => ms,
+        );
+      const models = { old: withRareOutage(3000), new: withRareOutage(9000) };
+      const { report } = await runModeledReview(models, { kinds: ['black-hole'] });
+      assert.match(
+        report.undecided[0],
+        /24 rounds did not rule out chance. The flows used that link in only 2 of them/,
+      );
+    });
+
     it('passes equal labs as soon as the flows have used each link', async () => {
       const { report, countSamples } = await runModeledReview({ old, new: old });
       assert.deepEqual(
