@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { appendFileSync, chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
+import { faultKinds } from '../../../../src/fault/registry.ts';
 import { IS_SOAK } from '../../../soak.ts';
 import { SEED } from '../chaos-run.ts';
 import { ETCD, FIREWALLS } from '../repeatability/subjects.ts';
@@ -22,7 +23,6 @@ const PAIR = {
     { impair: { link: 'to-r2', delay: '20ms', jitter: '5ms', loss: '40%' } },
     { 'carrier-loss': { link: 'to-r1' } },
     { partition: { groups: [['r1'], ['r2']] } },
-    { storm: { end: 'r2:eth1', direction: 'out', of: 'broadcast', rate: '100/s' } },
     { kill: { node: { now: 'gw.master' }, service: 'keepalived' } },
     { pause: { node: 'r1', service: 'keepalived' } },
     { 'clock-skew': { node: 'r2', ahead: '1h' } },
@@ -74,7 +74,14 @@ const CHANGES: Record<string, [number, (parent: Experiment, fault: object) => Ex
   'another date': [-1, (parent) => withScenario(parent, { date: '2030-01-01T00:00:00Z' })],
 };
 
-const FILE_CHANGES: typeof CHANGES = {
+const PAIR_CHANGES: typeof CHANGES = {
+  'a storm, whose reaction is observed from the start': [
+    0,
+    (parent) =>
+      CHANGES['another last step'][1](parent, {
+        storm: { end: 'r2:eth1', direction: 'out', of: 'broadcast', rate: '100/s' },
+      }),
+  ],
   'another bound file': [
     0,
     (parent) => ({ ...parent, editFiles: (lab) => appendFileSync(join(lab, 'config/r2.conf'), 'unknown_word\n') }),
@@ -90,7 +97,9 @@ const CHANGES_IN_CI = 3;
 
 for (const subject of IS_SOAK ? [PAIR, FIREWALLS, ETCD] : [PAIR]) {
   // The engine reads these kinds earlier than the points that this test expects.
-  const fault = fc.constantFrom(...subject.laterFaults.filter((each) => !('topology-change' in each)));
+  const fault = fc.constantFrom(
+    ...subject.laterFaults.filter((each) => !faultKinds[Object.keys(each)[0]].reactionCheck),
+  );
   const earlyFault = fault.filter((each) => !('partition' in each));
   const samples = fc.sample(
     fc.record({
@@ -122,7 +131,7 @@ for (const subject of IS_SOAK ? [PAIR, FIREWALLS, ETCD] : [PAIR]) {
         assert.deepEqual(saving, await lab.run(parent, { mode: 'boot' }));
       });
 
-      const changes = Object.entries({ ...CHANGES, ...(subject === PAIR && FILE_CHANGES) });
+      const changes = Object.entries({ ...CHANGES, ...(subject === PAIR && PAIR_CHANGES) });
       for (const [index, [title, [point, change]]] of changes.entries()) {
         const branch = change(parent, faults[3]);
         if (IS_SOAK || index < CHANGES_IN_CI || point < 0 || title === 'another seed') {
