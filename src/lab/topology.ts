@@ -74,9 +74,14 @@ export interface IgnoredSetting {
   readonly position: SourcePosition;
 }
 
+/** A vendor's system runs as processes in the node's container, or in a virtual machine inside that container. */
+export type VendorRuntime = 'container' | 'vm';
+
 export interface TopologyNode {
   readonly name: string;
   readonly kind: string;
+  /** Set if the node runs a vendor's network operating system. */
+  readonly vendor?: VendorRuntime;
   /** The image reference, such as 'quay.io/frrouting/frr:10.5.1'. Empty for kinds without an image. */
   readonly image: string;
   /** The original image name in the lab file, if `--image` or the scenario replaced it. */

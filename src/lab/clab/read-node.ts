@@ -12,7 +12,7 @@ import { parseEnvFile } from './env-file.ts';
 import { readExec } from './exec.ts';
 import { InheritedNode } from './inherited-node.ts';
 import { findIgnoredKeys } from './ignored-keys.ts';
-import { nodeKinds, vendorKinds } from './node-kinds.ts';
+import { findVendorRuntime, nodeKinds, vendorKinds } from './node-kinds.ts';
 import { readNodeSettings, readRestartPolicy } from './node-settings.ts';
 import type { LabFile } from './lab-file.ts';
 import { checkNodeName } from './node-name.ts';
@@ -101,9 +101,11 @@ class NodeReader {
     if (kind === undefined || image === undefined) return undefined;
     const originalImage = kind === 'linux' ? this.#node.getString('image')?.text : undefined;
     const isMapped = originalImage !== undefined && originalImage !== this.#requestedImage()?.text;
+    const vendor = this.#context.isRunning ? findVendorRuntime(kind, originalImage ?? '') : undefined;
     const node: TopologyNode = {
       name: this.#node.name,
       kind,
+      ...(vendor !== undefined && { vendor }),
       image: kind === 'linux' ? (this.#requestedImage()?.text ?? '') : '',
       ...(isMapped && { writtenImage: originalImage }),
       mappedImage: image.name,
