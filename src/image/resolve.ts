@@ -1,7 +1,8 @@
 import type { IgnoredSetting, Topology, TopologyNode } from '../lab/topology.ts';
 import { RECIPES, type BuiltInImageName } from './recipes.ts';
 import { DEFAULT_RELEASE, RELEASES } from '../service/release.ts';
-import { parseImageReference, parseImageRelease } from '../service/image-reference.ts';
+import { getRepository, parseImageReference, parseImageRelease } from '../service/image-reference.ts';
+import { OFFICIAL_IMAGES_WITH_BUILT_IN_NAME } from '../service/public-images.ts';
 import { findBuiltInImage } from '../service/registry.ts';
 import { getPublicImage } from '../service/replacement.ts';
 
@@ -12,8 +13,9 @@ import { getPublicImage } from '../service/replacement.ts';
 export type ImageVersionLookup = (name: BuiltInImageName) => string | undefined;
 
 /**
- * Selects the built-in image for a node. If the node requests a version (`frrouting/frr:10.2.1`), it selects the Debian
- * release with the closest version. Returns undefined for a third-party image.
+ * Selects the built-in image for a node. If the node requests a version (`frrouting/frr:9.1`), it selects the oldest
+ * Debian release that has this version or a later one, or else the newest release. Returns undefined for a third-party
+ * image.
  */
 export function resolveBuiltInImage(
   { foreign, image, mappedImage: name }: Pick<TopologyNode, 'foreign' | 'image' | 'mappedImage'>,
@@ -23,21 +25,25 @@ export function resolveBuiltInImage(
   const explicitRelease = parseImageRelease(image);
   if (explicitRelease !== undefined) return { name, release: explicitRelease };
   const requested = parseTagVersion(image);
-  if (requested === undefined) return { name, release: DEFAULT_RELEASE };
-  const others = RELEASES.filter((release) => release !== DEFAULT_RELEASE);
-  return [DEFAULT_RELEASE, ...others]
-    .map((release) => ({ name, release }))
-    .reduce((best, next) => (isCloser(requested, lookUpVersion(next), lookUpVersion(best)) ? next : best));
+  if (requested === undefined && !isRollingTag(image)) return { name, release: DEFAULT_RELEASE };
+  let release = DEFAULT_RELEASE;
+  for (const candidate of RELEASES) {
+    const version = lookUpVersion({ name, release: candidate });
+    if (version === undefined) continue;
+    release = candidate;
+    if (requested !== undefined && !isOlder(version, requested)) break;
+  }
+  return { name, release };
 }
 
-/**
- * Returns the built-in image of a container node. These images are built once for many labs, so a non-default release
- * is used only if it is named (`frr@trixie`).
- */
-export function resolveContainerImage(
-  node: Pick<TopologyNode, 'foreign' | 'image' | 'mappedImage'>,
-): BuiltInImageName | undefined {
-  return resolveBuiltInImage(node, () => undefined);
+/** Checks whether a reference without a version, such as `redis:alpine`, means the newest version of a public image. */
+function isRollingTag(image: string): boolean {
+  const { registry, repository, digest } = parseImageReference(image);
+  // FRR moved to quay.io after 8.4.1, so `latest` on Docker Hub stays at 8.4 (FRRouting/frr#12772).
+  if (digest !== undefined || (registry === 'docker.io' && repository === 'frrouting/frr')) return false;
+  // Without a tag, a name such as `redis` selects the built-in image itself.
+  if (OFFICIAL_IMAGES_WITH_BUILT_IN_NAME.includes(getRepository(image))) return /:[^/]+$/.test(image);
+  return findBuiltInImage(image)?.isExact === false;
 }
 
 /** Returns '10.2.1' for `frrouting/frr:v10.2.1-alpine`, or undefined if the tag has no version. */
@@ -54,16 +60,11 @@ export function upstreamVersion(version: string): string {
     .replace(/[+~].*$/, '');
 }
 
-function isCloser(requested: string, candidate: string | undefined, other: string | undefined): boolean {
-  if (candidate === undefined || other === undefined) return false;
-  const distance = (version: string): number => Math.abs(versionToNumber(version) - versionToNumber(requested));
-  return distance(candidate) < distance(other);
-}
-
-/** Converts a version to a number that sorts in the same order. */
-function versionToNumber(version: string): number {
-  const [major = 0, minor = 0, patch = 0] = version.split('.').map(Number);
-  return (major * 1000 + minor) * 1000 + patch;
+/** Compares only the parts that both versions have: PostgreSQL's package is version 15 for every 15.x. */
+function isOlder(version: string, other: string): boolean {
+  const otherParts = other.split('.').map(Number);
+  const differences = version.split('.').map((part, i) => Number(part) - (otherParts[i] ?? Number(part)));
+  return (differences.find((difference) => difference !== 0) ?? 0) < 0;
 }
 
 /**
@@ -77,16 +78,11 @@ export function getImageVersionNotices(
 ): readonly IgnoredSetting[] {
   const notices = new Map<string, IgnoredSetting>();
   for (const node of topology.nodes) {
-    const nearest = resolveBuiltInImage(node, lookUpVersion);
-    const builtIn = driver === 'containerlab' ? resolveContainerImage(node) : nearest;
+    const builtIn = resolveBuiltInImage(node, lookUpVersion);
     if (builtIn === undefined || notices.has(node.image)) continue;
     const difference = describeVersionDifference(node.image, builtIn, lookUpVersion(builtIn));
     if (difference === undefined) continue;
-    const isNearest = nearest === undefined || nearest.release === builtIn.release;
-    const suggestion = isNearest
-      ? ''
-      : `; use --image ${node.image}=${nearest.name}@${nearest.release} to run ${lookUpVersion(nearest) ?? ''}`;
-    const message = `${node.image}: ${difference}${suggestion}`;
+    const message = `${node.image}: ${difference}`;
     notices.set(node.image, { key: 'image', message, driver, position: node.position });
   }
   return [...notices.values()];
@@ -114,13 +110,9 @@ function isSameVersion(requested: string, actual: string): boolean {
 }
 
 /** Sets `versionAdvice` if the node's built-in image replaces a public image whose version is different or unknown. */
-export function withVersionAdvice(
-  node: TopologyNode,
-  lookUpVersion: ImageVersionLookup,
-  driver = 'netns',
-): TopologyNode {
+export function withVersionAdvice(node: TopologyNode, lookUpVersion: ImageVersionLookup): TopologyNode {
   const { image } = node;
-  const builtIn = driver === 'containerlab' ? resolveContainerImage(node) : resolveBuiltInImage(node, lookUpVersion);
+  const builtIn = resolveBuiltInImage(node, lookUpVersion);
   const actual = builtIn && lookUpVersion(builtIn);
   if (builtIn === undefined || actual === undefined || parseImageRelease(image) !== undefined) return node;
   const requested = parseTagVersion(image);
@@ -129,6 +121,12 @@ export function withVersionAdvice(
   const choices = RELEASES.map((release) => `${name}@${release} is ${lookUpVersion({ name, release }) ?? 'unknown'}`);
   const versionAdvice = `chaos ran ${name} ${actual} instead of ${image}; choose a version with --image ${node.writtenImage ?? image}=${name}@RELEASE: ${choices.join(', ')}`;
   return { ...node, versionAdvice };
+}
+
+/** Sets `release` for a node that runs as a container. The engine names its Docker image, but has no package locks. */
+export function withContainerRelease(node: TopologyNode, lookUpVersion: ImageVersionLookup): TopologyNode {
+  const release = resolveBuiltInImage(node, lookUpVersion)?.release ?? DEFAULT_RELEASE;
+  return release === DEFAULT_RELEASE ? node : { ...node, release };
 }
 
 /** Returns the package that determines an image's version, if the image has a main program. */

@@ -88,6 +88,8 @@ export interface TopologyNode {
   readonly writtenImage?: string;
   /** The name of the built-in image that the node runs, such as 'frr'. Empty for a third-party image. */
   readonly mappedImage: string;
+  /** For a container, the Debian release that the image tag selects, unless it is the default release. */
+  readonly release?: 'bookworm' | 'trixie';
   /**
    * Set if chaos chose a daemon version that may differ from the requested one. It tells the user which version runs,
    * and how to choose another.

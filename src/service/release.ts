@@ -1,4 +1,4 @@
-/** The Debian releases from which built-in images can be built. */
+/** The Debian releases from which built-in images can be built, oldest first. */
 export const RELEASES = ['bookworm', 'trixie'] as const;
 export type DebianRelease = (typeof RELEASES)[number];
 

@@ -29,7 +29,7 @@ export interface DeployOptions {
  */
 export function dockerImageName(node: TopologyNode): string {
   if (node.foreign !== undefined) return node.image;
-  return builtInDockerTag(node.mappedImage, parseImageRelease(node.image));
+  return builtInDockerTag(node.mappedImage, node.release ?? parseImageRelease(node.image));
 }
 
 /** Returns 'chaos/frr:latest' for the default release, and a tag such as 'chaos/frr:trixie' for others. */

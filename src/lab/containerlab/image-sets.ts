@@ -19,9 +19,8 @@ function listDefaultImages(): readonly string[] {
  * third-party image.
  */
 export function listContainerImages({ nodes }: Pick<Topology, 'nodes'>): readonly string[] {
-  return nodes.map(({ foreign, image, mappedImage }) => {
+  return nodes.map(({ foreign, image, mappedImage, release = parseImageRelease(image) ?? DEFAULT_RELEASE }) => {
     if (foreign !== undefined) return image;
-    const release = parseImageRelease(image) ?? DEFAULT_RELEASE;
     return release === DEFAULT_RELEASE ? mappedImage : `${mappedImage}@${release}`;
   });
 }

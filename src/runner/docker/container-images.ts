@@ -7,11 +7,11 @@ import { ChaosError } from '../../errors/chaos-error.ts';
 import { cacheDirectory, makeCacheDirectory, SHARED_CACHE } from '../../linux/paths/cache-directory.ts';
 import { snapshotServer } from '../../linux/debian/debian-mirror.ts';
 import { ensureBuiltInImages } from '../../image/ensure-images.ts';
-import { findPulledImage } from '../../image/known-images.ts';
+import { builtInImageVersion, findPulledImage } from '../../image/known-images.ts';
 import { imageRecipeDigest } from '../../image/recipe-digest.ts';
 import { getPackageLock } from '../../image/package-lock.ts';
 import { parseBuiltInName, RECIPES } from '../../image/recipes.ts';
-import { resolveContainerImage } from '../../image/resolve.ts';
+import { resolveBuiltInImage } from '../../image/resolve.ts';
 import { layerDirectory, formatImageName, listUsableImages } from '../../image/store.ts';
 import type { Environment } from '../../linux/process/environment.ts';
 import { normalizeImageReference, parseImageReference } from '../../service/image-reference.ts';
@@ -42,7 +42,7 @@ export function findContainerImages(
 export function containerPackageVersions({ nodes }: Topology): Readonly<Record<string, string>> {
   const stored = listUsableImages(process.env);
   const versions = nodes.flatMap((node) => {
-    const builtIn = resolveContainerImage(node);
+    const builtIn = resolveBuiltInImage(node, builtInImageVersion);
     if (builtIn === undefined) return [];
     // Prefer the version in the image manifest, because the build may have used a different version than the lock file.
     const manifest = stored.find((image) => formatImageName(image) === formatImageName(builtIn));

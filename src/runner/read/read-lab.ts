@@ -8,7 +8,12 @@ import { ImageMap } from '../../image/image-map.ts';
 import { builtInImageVersion, createPulledImageCheck } from '../../image/known-images.ts';
 import { readLabLock } from '../../image/lab-lock.ts';
 import { readPackageNames } from '../../image/package-names.ts';
-import { resolveBuiltInImage, getImageVersionNotices, withVersionAdvice } from '../../image/resolve.ts';
+import {
+  resolveBuiltInImage,
+  getImageVersionNotices,
+  withContainerRelease,
+  withVersionAdvice,
+} from '../../image/resolve.ts';
 import { listUsableImages } from '../../image/store.ts';
 import { withImageVolumes } from '../../image/volumes.ts';
 import type { ImageManifest } from '../../image/manifest.ts';
@@ -109,6 +114,8 @@ export function readLab(
     ...getServiceNotices(topology),
     ...getReplacementNotices(topology),
   ];
-  const nodes = topology.nodes.map((node) => withVersionAdvice(node, builtInImageVersion, driver));
+  const nodes = topology.nodes
+    .map((node) => withVersionAdvice(node, builtInImageVersion))
+    .map((node) => (driver === 'containerlab' ? withContainerRelease(node, builtInImageVersion) : node));
   return { text, topology: withNodePositions({ ...topology, nodes, notHonoured }, path) };
 }

@@ -2,11 +2,13 @@ import assert from 'node:assert/strict';
 import type { BuiltInImageName } from '../../../src/image/recipes.ts';
 import {
   resolveBuiltInImage,
-  resolveContainerImage,
   upstreamVersion,
   getImageVersionNotices,
+  withContainerRelease,
   withVersionAdvice,
 } from '../../../src/image/resolve.ts';
+import { dockerImageName } from '../../../src/lab/containerlab/deploy-document.ts';
+import { listContainerImages } from '../../../src/lab/containerlab/image-sets.ts';
 import type { Topology } from '../../../src/lab/topology.ts';
 
 const versions: Readonly<Record<string, string>> = {
@@ -14,6 +16,8 @@ const versions: Readonly<Record<string, string>> = {
   'frr@trixie': '10.3',
   'keepalived@bookworm': '2.2.7',
   'keepalived@trixie': '2.3.3',
+  'postgres@bookworm': '15',
+  'postgres@trixie': '17',
 };
 const lookUpVersion = ({ name, release }: BuiltInImageName): string | undefined => versions[`${name}@${release}`];
 
@@ -36,7 +40,18 @@ describe('built-in image resolution', () => {
     ['quay.io/frrouting/frr:10.2.1', 'frr', 'frr', 'trixie'],
     ['frrouting/frr:v8.1.0', 'frr', 'frr', 'bookworm'],
     ['frrouting/frr:7', 'frr', 'frr', 'bookworm'],
-    ['frrouting/frr:9.5', 'frr', 'frr', 'trixie'],
+    ['frrouting/frr:8', 'frr', 'frr', 'bookworm'],
+    ['frrouting/frr:8.4.4', 'frr', 'frr', 'bookworm'],
+    ['quay.io/frrouting/frr:8.4.5', 'frr', 'frr', 'trixie'],
+    ['quay.io/frrouting/frr:9.1.0', 'frr', 'frr', 'trixie'],
+    ['quay.io/frrouting/frr:10.7.1', 'frr', 'frr', 'trixie'],
+    ['quay.io/frrouting/frr:master', 'frr', 'frr', 'trixie'],
+    ['acme/frr', 'frr', 'frr', 'trixie'],
+    ['chaos/frr:latest', 'frr', 'frr', 'bookworm'],
+    ['postgres', 'postgres', 'postgres', 'bookworm'],
+    ['postgres:15.4', 'postgres', 'postgres', 'bookworm'],
+    ['postgres:16-alpine', 'postgres', 'postgres', 'trixie'],
+    ['postgres:latest', 'postgres', 'postgres', 'trixie'],
     ['frrouting/frr', 'frr', 'frr', 'bookworm'],
     ['frrouting/frr:latest', 'frr', 'frr', 'bookworm'],
     ['frr@trixie', 'frr', 'frr', 'trixie'],
@@ -74,30 +89,19 @@ describe('built-in image resolution', () => {
       getImageVersionNotices(topology, lookUpVersion).map(({ message }) => message),
       [
         'frrouting/frr:10.2.1: using the built-in image "frr" 10.3 from Debian trixie instead of 10.2.1',
-        'frrouting/frr:8.40: using the built-in image "frr" 8.4.4 from Debian bookworm instead of 8.40',
+        'frrouting/frr:8.40: using the built-in image "frr" 10.3 from Debian trixie instead of 8.40',
         'frrouting/frr: using the built-in image "frr" 8.4.4 from Debian bookworm instead',
         'alpine:3: using the built-in image "tools" from Debian bookworm instead',
       ],
     );
   });
 
-  it('uses the default release for a container unless another is named, and suggests the closer one', () => {
-    const nodes = [node('frrouting/frr:10.2.1', 'frr'), node('frr@trixie', 'frr')];
-    assert.deepEqual(
-      nodes.map((topologyNode) => resolveContainerImage(topologyNode)?.release),
-      ['bookworm', 'trixie'],
+  it('selects the same release for a container', () => {
+    const nodes = ['frrouting/frr:9.1', 'frrouting/frr:8.1', 'frr@trixie'].map((image) =>
+      withContainerRelease(node(image, 'frr'), lookUpVersion),
     );
-    const topology = { name: 'l', file: 'l', nodes, links: [], notHonoured: [] } as Topology;
-    const notices = getImageVersionNotices(topology, lookUpVersion, 'containerlab');
-    assert.deepEqual(
-      notices.map(({ driver, message }) => [driver, message]),
-      [
-        [
-          'containerlab',
-          'frrouting/frr:10.2.1: using the built-in image "frr" 8.4.4 from Debian bookworm instead of 10.2.1; use --image frrouting/frr:10.2.1=frr@trixie to run 10.3',
-        ],
-      ],
-    );
+    assert.deepEqual(nodes.map(dockerImageName), ['chaos/frr:trixie', 'chaos/frr:latest', 'chaos/frr:trixie']);
+    assert.deepEqual(listContainerImages({ nodes }), ['frr@trixie', 'frr', 'frr@trixie']);
   });
 
   it('extracts the upstream version', () => {
@@ -112,7 +116,7 @@ describe('withVersionAdvice', () => {
   it('marks a node whose requested version is different or unknown', () => {
     assert.equal(
       getAdvice('frrouting/frr:9.1.0'),
-      'chaos ran frr 8.4.4 instead of frrouting/frr:9.1.0; choose a version with --image frrouting/frr:9.1.0=frr@RELEASE: frr@bookworm is 8.4.4, frr@trixie is 10.3',
+      'chaos ran frr 10.3 instead of frrouting/frr:9.1.0; choose a version with --image frrouting/frr:9.1.0=frr@RELEASE: frr@bookworm is 8.4.4, frr@trixie is 10.3',
     );
     for (const image of ['frrouting/frr:7.5', 'frrouting/frr:latest', 'acme/router'])
       assert.ok(getAdvice(image), image);
