@@ -8,6 +8,13 @@ import { digestSource } from './source-digest.ts';
 export const fileNameSchema = z.string().regex(/^(?!\.\.?$)[^/\0]+$/u, 'expected a name without a slash');
 export const digestSchema = z.string().regex(/^[\da-f]{64}$/u, 'expected a SHA-256 digest');
 const objects = z.array(z.looseObject({}));
+const nodeSchema = z.looseObject({
+  name: fileNameSchema,
+  image: z.string(),
+  mappedImage: z.string(),
+  packages: z.array(z.string().regex(/^[a-z\d][a-z\d+.-]+$/u, 'expected a Debian package name')).optional(),
+  binds: z.array(z.looseObject({ source: z.string(), target: z.string() })),
+});
 
 /**
  * Checks every part of a plan that selects a file, a program or a resource outside the sandbox. The other parts are
@@ -22,15 +29,8 @@ const planSchema = z.looseObject({
   topology: z.looseObject({
     name: z.string(),
     file: z.string(),
-    nodes: z.array(
-      z.looseObject({
-        name: fileNameSchema,
-        image: z.string(),
-        mappedImage: z.string(),
-        packages: z.array(z.string().regex(/^[a-z\d][a-z\d+.-]+$/u, 'expected a Debian package name')).optional(),
-        binds: z.array(z.looseObject({ source: z.string(), target: z.string() })),
-      }),
-    ),
+    nodes: z.array(nodeSchema),
+    setup: z.looseObject({ node: nodeSchema }).optional(),
     links: objects,
     notHonoured: objects,
   }),

@@ -1,4 +1,5 @@
 import { groupBy } from '../collections/group-by.ts';
+import { SETUP_HINT_KEY } from '../lab/topology.ts';
 import type { RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
 import { BUILT_IN_CHECKS } from '../plan/built-in-checks.ts';
@@ -164,5 +165,6 @@ function explainNeverReady(events: readonly RunEvent[], times: RunTimes): string
     unmet.length > 0
       ? unmet.map(formatConditionState).join('; ')
       : 'all conditions were true at the end, but not for long enough';
-  return `the lab never became ready: ${detail}`;
+  const hint = events.find((event) => event.type === 'notice' && event.key === SETUP_HINT_KEY);
+  return `the lab never became ready: ${detail}${hint?.type === 'notice' ? `. ${hint.message}` : ''}`;
 }

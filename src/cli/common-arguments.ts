@@ -42,6 +42,12 @@ export const imageOption = {
   schema: z.string().regex(/^[^=\s]+=./, 'expected OLD=NEW'),
 } as const satisfies OptionSpec;
 
+/** For a command that takes a lab file without a scenario. A scenario has the same keys under `lab`. */
+export const labFileOptions = {
+  setup: { type: 'list', value: 'SCRIPT', about: 'with a lab file: a script next to it that configures the nodes' },
+  without: { type: 'list', value: 'NODES', about: "with a lab file: leave out these nodes, such as 'grafana,prom*'" },
+} as const satisfies Record<string, OptionSpec>;
+
 export const seedOption = {
   type: 'string',
   value: 'N',

@@ -4,6 +4,7 @@ import type { LabImages } from '../image/manifest.ts';
 import type { LabContext, StartedLab } from '../lab/lab.ts';
 import { openPowerSwitches } from '../lab/power-switch.ts';
 import { drivers } from '../lab/registry.ts';
+import { SetupRunner } from '../lab/setup/run-setup.ts';
 import type { Topology } from '../lab/topology.ts';
 import { createJournalFile } from '../undo/journal-file.ts';
 import { UndoJournal } from '../undo/journal.ts';
@@ -58,7 +59,7 @@ export function locateImageLayers(
   };
 }
 
-/** Starts a lab with the named driver. */
+/** Starts a lab with the named driver, and runs its setup scripts. */
 export async function startLabWithDriver(
   { directory, linkNamespace, journal, undoContext }: LabResources,
   topology: Topology,
@@ -67,25 +68,34 @@ export async function startLabWithDriver(
 ): Promise<StartedLab> {
   const driver = drivers[driverName];
   if (driver === undefined) throw new ChaosError('bug', `no driver '${driverName}'`);
+  const labJournal = createLabJournal(journal, context.signal);
+  const setup = new SetupRunner({ ...context, linkNamespace, runDirectory: directory, journal: labJournal });
   let lab: StartedLab | undefined;
   try {
-    const labJournal = createLabJournal(journal, context.signal);
-    lab = await driver.start(topology, { ...context, linkNamespace, runDirectory: directory, journal: labJournal });
+    lab = await driver.start(topology, setup.driverContext);
   } finally {
     context.clockGuard?.startReporting(lab);
   }
   undoContext.lab = lab;
   const powerSwitches = openPowerSwitches(lab, context);
-  return {
+  const started: StartedLab = {
     topology: lab.topology,
     node: (name) => lab.node(name),
     // Close the simulated power switches first. Otherwise cluster nodes that are still running would fence (power off)
     // the nodes that have already stopped.
-    stop() {
+    async stop() {
       powerSwitches.close();
-      return lab.stop();
+      await setup.stop();
+      await lab.stop();
     },
   };
+  try {
+    if (topology.setup !== undefined) await setup.run(lab, topology.setup);
+  } catch (error) {
+    await started.stop();
+    throw error;
+  }
+  return started;
 }
 
 /**

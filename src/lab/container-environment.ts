@@ -1,5 +1,5 @@
 import { increment } from '../collections/maps.ts';
-import { listEndpoints, type Topology, type TopologyNode } from './topology.ts';
+import { getContainerPrefix, listEndpoints, type Topology, type TopologyNode } from './topology.ts';
 
 const NO_PROXY_HOSTS = ['localhost', '127.0.0.1', '::1', '*.local'];
 
@@ -13,21 +13,18 @@ export function createEnvironmentBuilder(topology: Topology): (node: TopologyNod
   const allNodeNames = names.join(',');
   const interfaceCounts = new Map<string, number>();
   for (const { node } of listEndpoints(topology)) increment(interfaceCounts, node);
-  return ({ name, kind, env, labels }) => {
+  return (node) => {
+    const { name, env } = node;
     const configuredNoProxy = env['no_proxy'] ?? env['NO_PROXY'];
     const noProxyHosts =
       configuredNoProxy === undefined
         ? NO_PROXY_HOSTS
         : [configuredNoProxy, ...NO_PROXY_HOSTS.filter((host) => !configuredNoProxy.includes(host))];
     const noProxy = [...noProxyHosts, allNodeNames].join(',');
-    const allLabels = {
-      ...labels,
-      containerlab: topology.name,
-      'clab-node-name': name,
-      'clab-node-longname': `clab-${topology.name}-${name}`,
-      'clab-node-kind': kind,
-    };
-    const labelVariables = Object.entries(allLabels).map(([key, value]) => [`CLAB_LABEL_${toEnvKey(key)}`, value]);
+    const labelVariables = Object.entries(listContainerLabels(topology, node)).map(([key, value]) => [
+      `CLAB_LABEL_${toEnvKey(key)}`,
+      value,
+    ]);
     return {
       ...env,
       ...(Object.fromEntries(labelVariables) as Record<string, string>),
@@ -35,6 +32,20 @@ export function createEnvironmentBuilder(topology: Topology): (node: TopologyNod
       no_proxy: noProxy,
       NO_PROXY: noProxy,
     };
+  };
+}
+
+/** Returns the labels that containerlab gives a node's container. */
+export function listContainerLabels(
+  topology: Topology,
+  { name, kind, labels }: TopologyNode,
+): Readonly<Record<string, string>> {
+  return {
+    ...labels,
+    containerlab: topology.name,
+    'clab-node-name': name,
+    'clab-node-longname': getContainerPrefix(topology) + name,
+    'clab-node-kind': kind,
   };
 }
 

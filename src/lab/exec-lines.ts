@@ -11,7 +11,7 @@ import { explainRefusedSysctl } from '../linux/process/refused-sysctl.ts';
  * The timeout for one `exec` line, in minutes. A line that never exits would block the lab's startup, which may take 10
  * minutes of lab time in total.
  */
-const EXEC_TIMEOUT_MIN = 6;
+export const EXEC_TIMEOUT_MIN = 6;
 
 type ExecNode = Pick<StartedNode, 'name' | 'topology' | 'initPid' | 'exec' | 'power'>;
 

@@ -30,6 +30,8 @@ export interface LabContext {
   readonly onNodeBoot?: (node: BootedNode) => void;
   /** Called just before chaos powers a node off. */
   readonly beforePowerOff?: (node: string) => void;
+  /** Called when a node has booted again and its `exec` lines have run. */
+  readonly afterRestart?: (node: string) => void;
   /** Receives an `exec` line together with its output. The same text is also written to a log. */
   onExecOutput?(node: string, text: string): void;
   /**
@@ -61,10 +63,7 @@ export interface LabClockGuard {
   receiveListeners(path: ConfinedPath): () => void;
 }
 
-export interface BootedNode extends Pick<StartedNode, 'name' | 'initPid'> {
-  /** Runs `body` synchronously in all namespaces of the node. */
-  runInNamespaces<T>(body: () => T): T;
-}
+export type BootedNode = Pick<StartedNode, 'name' | 'initPid' | 'runInNamespaces'>;
 
 /** The images of a lab's nodes, and the location of their layers as the engine sees it. */
 export interface AvailableImages extends LabImages {
@@ -107,6 +106,8 @@ export interface StartedNode {
   onNetnsReplaced?(listener: () => void): () => void;
   /** Runs `body` synchronously in the node's network namespace. Sockets opened there stay there. */
   inNet<T>(body: () => T): T;
+  /** Runs `body` synchronously in all namespaces of the node. */
+  runInNamespaces<T>(body: () => T): T;
   /** Starts a process in all namespaces of the node. `argv[0]` is looked up in the node's PATH. */
   spawn(argv: readonly string[], options?: NodeSpawnOptions): ChildProcess;
   /** Runs a command and waits for it to exit. */

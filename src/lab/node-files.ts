@@ -33,7 +33,7 @@ export function readBoundNodeFiles(node: TopologyNode, runDirectory: string): re
   return node.binds.flatMap((bind) => readTree(join(runDirectory, bind.source), bind.target));
 }
 
-function readTree(source: string, target: string): NodeFile[] {
+export function readTree(source: string, target: string): NodeFile[] {
   const stats = lstatSync(source);
   const mode = stats.mode & 0o7777;
   if (stats.isSymbolicLink()) {

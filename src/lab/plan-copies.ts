@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import type { Topology } from './topology.ts';
+import { listNodesWithSetup, type Topology, type TopologyNode } from './topology.ts';
 
 export interface PlannedCopies {
   /** The same lab, with bind sources relative to the run directory. */
@@ -14,7 +14,7 @@ export interface PlannedCopies {
  */
 export function planCopies(topology: Topology): PlannedCopies {
   const destinations = new Map<string, string>();
-  for (const { source } of topology.nodes.flatMap((node) => node.binds)) {
+  for (const { source } of listNodesWithSetup(topology).flatMap((node) => node.binds)) {
     if (!destinations.has(source)) destinations.set(source, `lab/${destinations.size}/${basename(source)}`);
   }
   return {
@@ -24,9 +24,10 @@ export function planCopies(topology: Topology): PlannedCopies {
 }
 
 export function mapBindSources(topology: Topology, mapSource: (source: string) => string): Topology {
-  const nodes = topology.nodes.map((node) => ({
+  const mapNode = (node: TopologyNode): TopologyNode => ({
     ...node,
     binds: node.binds.map((bind) => ({ ...bind, source: mapSource(bind.source) })),
-  }));
-  return { ...topology, nodes };
+  });
+  const { nodes, setup } = topology;
+  return { ...topology, nodes: nodes.map(mapNode), ...(setup && { setup: { ...setup, node: mapNode(setup.node) } }) };
 }

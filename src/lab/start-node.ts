@@ -99,6 +99,7 @@ export async function restartNodeServices(
   // Nodes are powered on again at the end of a run, so the run's abort signal must not cancel this.
   const { signal } = new AbortController();
   await startNodeServices(node, startPlan, { ...context, signal });
+  if (node.power?.isOn !== false) context.afterRestart?.(node.name);
   await waitUntilHealthy(node, startPlan, signal);
 }
 

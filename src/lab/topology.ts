@@ -17,7 +17,31 @@ export interface Topology {
   readonly attached?: AttachedLab;
   /** The node positions from an editor. They are used only for diagrams. */
   readonly drawing?: EditorLayout;
+  /** What containerlab puts before a node's name to name its container. Absent if it is `clab-LAB-`. */
+  readonly containerPrefix?: string;
+  /** The nodes of the lab file that the user has left out. Never empty. */
+  readonly leftOut?: readonly string[];
+  readonly setup?: LabSetup;
 }
+
+/** The user's scripts that configure a lab after its nodes have started. */
+export interface LabSetup {
+  readonly scripts: readonly SetupScript[];
+  /** The node in which the scripts run. It has no links, and is not one of the lab's nodes. */
+  readonly node: TopologyNode;
+  readonly labFileName: string;
+}
+
+export interface SetupScript {
+  /** The path from the lab file's directory. */
+  readonly name: string;
+  /** The command and its working directory in the scripts' node. */
+  readonly argv: readonly string[];
+  readonly directory: string;
+}
+
+/** The key of the notice that names a script which the user may have to declare as the lab's setup. */
+export const SETUP_HINT_KEY = 'setup-script';
 
 /** The layout that topology editors store next to a lab file. */
 export interface EditorLayout {
@@ -259,6 +283,15 @@ export interface TopologyEndpoint {
   readonly altName?: string;
   /** Default: 'aa:c1:ab:' followed by a hash of `node:interface`. */
   readonly mac: string;
+}
+
+export function getContainerPrefix({ name, containerPrefix }: Topology): string {
+  return containerPrefix ?? `clab-${name}-`;
+}
+
+/** Lists the nodes that need an image and their bound files: those of the lab, and that of its setup scripts. */
+export function listNodesWithSetup({ nodes, setup }: Pick<Topology, 'nodes' | 'setup'>): readonly TopologyNode[] {
+  return setup === undefined ? nodes : [...nodes, setup.node];
 }
 
 export function getSettingsIgnoredBy(topology: Topology, driver: string): readonly IgnoredSetting[] {

@@ -5,6 +5,7 @@ import { createTwoFilesPatch, FILE_HEADERS_ONLY } from 'diff';
 import { getOrCreate } from '../collections/maps.ts';
 import type { ChangedFile, ChangedInputs } from '../history/input-changes.ts';
 import type { RunFile } from '../events/run-file.ts';
+import { listNodesWithSetup } from '../lab/topology.ts';
 import { createSecretMasker, collectRunSecrets } from '../report/mask-secrets.ts';
 import { formatQuantity } from '../scenario/quantity-format.ts';
 import { walkBoundEntries, type BoundEntry } from './bound/bound-entries.ts';
@@ -64,7 +65,7 @@ function readInputFiles(run: RunFile, directory: string): ReadonlyMap<string, In
     ['lab', toInputFile(basename(plan.topology.file), labText)],
   ]);
   const contentCache = new Map<string, Omit<InputFile, 'name'>>();
-  for (const node of plan.topology.nodes) {
+  for (const node of listNodesWithSetup(plan.topology)) {
     for (const { source, target } of node.binds) {
       for (const entry of walkBoundEntries(join(directory, source))) {
         if (entry.type !== 'file' && entry.type !== 'link') continue;

@@ -48,10 +48,7 @@ export async function readProvenance(
     build: {
       chaos: chaosVersion(),
       kernel: embeddedKernel?.digest ?? `host ${release()}`,
-      root:
-        images === undefined
-          ? `${computeRootFilesystemDigest()}${containersDigest}`
-          : imagesDigest(images, environment),
+      root: `${images === undefined ? computeRootFilesystemDigest() : imagesDigest(images, environment)}${containersDigest}`,
       engine: engineDigest(),
     },
     buildId: buildId(),

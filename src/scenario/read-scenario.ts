@@ -3,7 +3,7 @@ import { rejectOtherToolFile } from './other-tool-file.ts';
 import { resolveParams, type ParamOverrides, type Params } from './params.ts';
 import { ProblemCollector } from './problem-collector.ts';
 import { checkScenarioRules } from './rules.ts';
-import { paramsSchema, scenarioSchema, type ScenarioData } from './schema.ts';
+import { paramsSchema, scenarioSchema, type LabData, type ScenarioData } from './schema.ts';
 import { parseWithSchema } from './schema-problems.ts';
 import { expandEach } from './template/expand-each.ts';
 import { replaceParams } from './template/replace-params.ts';
@@ -28,7 +28,7 @@ export interface Scenario {
 
 export type ScenarioLab =
   /** A lab file, relative to the scenario file. */
-  | { readonly type: 'file'; readonly file: string }
+  | ({ readonly type: 'file' } & Pick<LabData, 'file' | 'setup' | 'without'>)
   /** An existing lab, identified by its name. */
   | { readonly type: 'attach'; readonly name: string };
 
@@ -92,5 +92,6 @@ function rejectLabFile(problems: ProblemCollector): void {
 function toScenarioLab({ lab }: ScenarioData): ScenarioLab {
   if (typeof lab === 'string') return { type: 'file', file: lab };
   if ('attach' in lab) return { type: 'attach', name: lab.attach };
-  return { type: 'file', file: lab.file };
+  const { file, setup, without } = lab;
+  return { type: 'file', file, ...(setup && { setup }), ...(without && { without }) };
 }

@@ -77,6 +77,10 @@ export interface LabData {
   readonly file: string;
   /** Replacements for the images of the lab file. */
   readonly images?: Readonly<Record<string, string>> | undefined;
+  /** The scripts that configure the lab, each with its arguments. Their paths start at the lab file's directory. */
+  readonly setup?: readonly string[] | undefined;
+  /** The nodes to leave out. */
+  readonly without?: readonly string[] | undefined;
   readonly env?: Readonly<Record<string, string>> | undefined;
 }
 
@@ -184,6 +188,10 @@ const labSchema: z.ZodType<string | LabData | AttachData> = z
       file: z.string().min(1),
       env: envSchema,
       images: z.record(z.string(), z.string().min(1)).optional(),
+      setup: oneOrMore(z.string().min(1))
+        .optional()
+        .describe('the scripts that configure the lab after it starts, relative to the lab file'),
+      without: oneOrMore(z.string().min(1)).optional().describe('the nodes to leave out, such as grafana or prom*'),
     }),
     z.strictObject({ attach: z.string().min(1), env: envSchema }),
   ])

@@ -7,6 +7,7 @@ import {
   imageOption,
   kernelOption,
   labFileArgument,
+  labFileOptions,
   parseAssignments,
   variantOption,
 } from '../common-arguments.ts';
@@ -34,6 +35,7 @@ export const command = defineCommand({
     },
     variant: variantOption,
     image: imageOption,
+    ...labFileOptions,
     driver: driverOption,
     docker: dockerOption,
     kernel: kernelOption,
@@ -47,9 +49,9 @@ export const command = defineCommand({
     if (args.d && args.hold) throw new ChaosError('usage', '-d and --hold cannot be used together');
     await checkDriver(args);
   },
-  async run({ file, d: isBackground, name, variant, image, driver, docker, kernel }, io, host) {
+  async run({ file, d: isBackground, name, variant, image, setup, without, driver, docker, kernel }, io, host) {
     const images = parseAssignments(image, '--image');
-    const lab = await readLabOrScenario(file, io, { variant, driver, images, host });
+    const lab = await readLabOrScenario(file, io, { variant, driver, images, setup, without, host });
     const request = createLabRunRequest(lab, {
       file,
       driver,

@@ -1,10 +1,17 @@
 import { statSync } from 'node:fs';
 import { unique } from '../../collections/lists.ts';
 import { defineCommand } from '../command.ts';
-import { driverOption, imageOption, parseAssignments, setOption, variantsOption } from '../common-arguments.ts';
+import {
+  driverOption,
+  imageOption,
+  labFileOptions,
+  parseAssignments,
+  setOption,
+  variantsOption,
+} from '../common-arguments.ts';
 import { combineExitCodes, EXIT, exitCodeForError } from '../exit-code.ts';
 import type { Io } from '../io.ts';
-import { isLabFile } from '../lab/lab-or-scenario.ts';
+import { isLabFile, rejectLabFileOptions } from '../lab/lab-or-scenario.ts';
 import { readLab } from '../../runner/read/read-lab.ts';
 import { mergeEqualNotices, type Topology } from '../../lab/topology.ts';
 import type { Plan } from '../../plan/plan.ts';
@@ -38,22 +45,24 @@ export const command = defineCommand({
     set: setOption,
     variant: variantsOption,
     image: imageOption,
+    ...labFileOptions,
     driver: driverOption,
   },
   examples: [['chaos validate scenarios/', 'validate all scenarios in a directory']],
   labHostMode: 'pass-connection',
-  async run({ file, seeds, set, variant, image, driver }, io, host) {
+  async run({ file, seeds, set, variant, image, setup, without, driver }, io, host) {
     await checkDriver({ driver });
     const values = parseAssignments(set);
     const images = parseAssignments(image, '--image');
     const labPaths = file.filter(isReadableLabFile);
+    const scenarioPaths = file.filter((path) => !labPaths.includes(path));
+    for (const path of scenarioPaths) rejectLabFileOptions(path, { setup, without });
     const labExitCodes = labPaths.map((path) =>
       runAndReportError(io, () => {
-        printLabNotes(readLab(path, {}, driver, images, host).topology, io.err);
+        printLabNotes(readLab(path, {}, driver, { images, setup, without }, host).topology, io.err);
         io.out(`${path}: valid\n`);
       }),
     );
-    const scenarioPaths = file.filter((path) => !labPaths.includes(path));
     const { scenarios, rejected } = findScenarios(scenarioPaths, [], io);
     const exitCodes = [
       ...(await Promise.all(labExitCodes)),

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { readLab, readUserFile, type LoadedLab } from '../../runner/read/read-lab.ts';
+import { readLab, readUserFile, type LabChanges, type LoadedLab } from '../../runner/read/read-lab.ts';
 import type { Io } from '../io.ts';
 import { resolveScenario } from '../resolve-scenario.ts';
 import { isMap } from '../../scenario/is-map.ts';
@@ -12,14 +12,24 @@ import { selectOneVariant } from '../../scenario/variants.ts';
 export async function readLabOrScenario(
   path: string,
   io: Io,
-  { variant, ...inputs }: LabInputs & { readonly variant?: string | undefined } = {},
+  { variant, ...inputs }: LabInputs & LabChanges & { readonly variant?: string | undefined } = {},
 ): Promise<LoadedLab> {
   if (isLabFile(path)) {
     if (variant !== undefined) throw new ChaosError('usage', `--variant needs a scenario, but ${path} is a lab file`);
-    return readLab(path, {}, inputs.driver, inputs.images, inputs.host);
+    return readLab(path, {}, inputs.driver, inputs, inputs.host);
   }
+  rejectLabFileOptions(path, inputs);
   const scenario = readScenarioFile(resolveScenario(path, io));
   return readScenarioLab(scenario, { ...inputs, set: selectOneVariant(scenario.data, {}, variant) });
+}
+
+/** @throws ChaosError 'usage' if an option that needs a lab file is given with a scenario */
+export function rejectLabFileOptions(scenarioPath: string, changes: LabChanges): void {
+  const option = (['setup', 'without'] as const).find((name) => (changes[name] ?? []).length > 0);
+  if (option === undefined) return;
+  throw new ChaosError('usage', `--${option} needs a lab file, but ${scenarioPath} is not one`, {
+    hint: `in a scenario, write lab: { file: LAB, ${option}: ${JSON.stringify(changes[option])} }`,
+  });
 }
 
 /** Recognizes a lab file by its extension or its `topology` key. A path that does not exist may be a scenario name. */

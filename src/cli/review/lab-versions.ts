@@ -5,6 +5,7 @@ import { formatList } from '../../check/format.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { exists } from '../../linux/fs/read-or-default.ts';
 import { mapSidesAsync, type PerSide, type Side } from '../../review/sides.ts';
+import type { LabChanges } from '../../runner/read/read-lab.ts';
 import { isAtOrBelow } from '../../service/disks.ts';
 import { parseAssignments } from '../common-arguments.ts';
 import { resolveLinks } from '../trials/results-directory.ts';
@@ -19,6 +20,8 @@ export interface LabSource {
   /** The value of `--image` with the replacements for this side. */
   readonly images: Readonly<Record<string, string>>;
   readonly ownImages: readonly string[];
+  /** The values of `--setup` and `--without` that were given. */
+  readonly labKeys: Pick<LabChanges, 'setup' | 'without'>;
 }
 
 /** One side of a review, with its lab file on disk. */
@@ -26,6 +29,7 @@ export interface LabVersion {
   readonly label: string;
   readonly file: string;
   readonly images: LabSource['images'];
+  readonly labKeys: LabSource['labKeys'];
   /** Returns true if this version is a revision, and the path is in the working tree of its repository. */
   readonly isWorkingFile: (path: string) => boolean;
   /** Returns a submodule of this revision that is at or below the path. The checkout lacks its files. */
@@ -40,11 +44,13 @@ const MAX_LISTED_LABS = 5;
 export async function findLabSources(args: ReviewArguments): Promise<PerSide<LabSource>> {
   const hasOwnImages = args['old-image'].length + args['new-image'].length > 0;
   const names = { ...((args.new !== undefined || hasOwnImages) && { old: args.old }), new: args.new ?? args.old };
+  const { setup, without } = args;
+  const labKeys = { ...(setup.length > 0 && { setup }), ...(without.length > 0 && { without }) };
   return await mapSidesAsync(names, async (name, side) => {
     const ownImages = args[`${side}-image`];
     const images = { ...parseAssignments(args.image, '--image'), ...parseAssignments(ownImages, `--${side}-image`) };
     const other = side === 'old' ? names.new : names.old;
-    return { ...(await findSource(name, other, args.lab)), images, ownImages };
+    return { ...(await findSource(name, other, args.lab)), images, ownImages, labKeys };
   });
 }
 
@@ -74,7 +80,7 @@ async function findSource(
 
 /** Finds the lab file of each side. A revision is checked out into `directory`. */
 export function resolveLabVersions(sources: PerSide<LabSource>, directory: string): Promise<PerSide<LabVersion>> {
-  return mapSidesAsync(sources, async ({ path, revision, images, ownImages }, side) => {
+  return mapSidesAsync(sources, async ({ path, revision, images, ownImages, labKeys }, side) => {
     const root = join(directory, getCheckoutName(side));
     const toUserText = (text: string): string =>
       revision === undefined
@@ -101,7 +107,7 @@ export function resolveLabVersions(sources: PerSide<LabSource>, directory: strin
     const isWorkingFile = (other: string): boolean =>
       revision !== undefined && isIn(revision.root, other) && !isIn(root, other);
     const findSubmodule = (parent: string): string | undefined => submodules.find((each) => isIn(parent, each));
-    return { isWorkingFile, findSubmodule, label: `${toUserText(file)}${replaced}`, file, images, toUserText };
+    return { isWorkingFile, findSubmodule, label: `${toUserText(file)}${replaced}`, file, images, labKeys, toUserText };
   });
 }
 

@@ -49,7 +49,13 @@ export async function prepareReview(
           hint: 'give the labs as arguments, and add a scenario with --scenario',
         });
       }
-      const { topology } = readLab(version.file, {}, TRIAL_PLACE.driver, version.images, host);
+      const { topology } = readLab(
+        version.file,
+        {},
+        TRIAL_PLACE.driver,
+        { images: version.images, ...version.labKeys },
+        host,
+      );
       rejectForeignFiles(topology, version);
       return topology;
     } catch (error) {
@@ -141,7 +147,7 @@ async function readUserScenario(
     let ready;
     let needsFullKernel = false;
     for (const [side, version] of listSides(versions)) {
-      const lab = { type: 'file', file: resolve(version.file) } as const;
+      const lab = { ...applied.lab, type: 'file', file: resolve(version.file), ...version.labKeys } as const;
       try {
         const { plan } = await planScenario({ ...applied, lab }, { set: cell.values, images: version.images, host });
         ready = plan.ready;

@@ -105,7 +105,7 @@ export class ReviewRuns implements ReviewRunner {
     const version = versions[side]!;
     const file = toScenarioPath(batch.directory.path, version.file);
     const images = { ...(isMap(lab['images']) && lab['images']), ...version.images };
-    const fullLab = { ...lab, file, ...(Object.keys(images).length > 0 && { images }) };
+    const fullLab = { ...lab, file, ...version.labKeys, ...(Object.keys(images).length > 0 && { images }) };
     return formatScenarioYaml({ name, about, lab: Object.keys(fullLab).length === 1 ? file : fullLab, ...rest });
   }
 }

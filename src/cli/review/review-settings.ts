@@ -3,7 +3,7 @@ import { formatDecimal } from '../../check/format.ts';
 import { FAILURE_KINDS } from '../../review/lab/failures.ts';
 import { duration, NS_PER_S, rate, ratio } from '../../scenario/units.ts';
 import type { OptionSpecs, OptionValues } from '../arguments.ts';
-import { allowInconclusiveOption, imageOption, quietOption, wholeNumber } from '../common-arguments.ts';
+import { allowInconclusiveOption, imageOption, labFileOptions, quietOption, wholeNumber } from '../common-arguments.ts';
 import { runOptions } from '../run/run-settings.ts';
 
 const between = (min: number, max: number): z.ZodType<number> =>
@@ -16,6 +16,7 @@ export const reviewOptions = {
   'old-image': { ...imageOption, about: 'replace a node image in the old lab' },
   'new-image': { ...imageOption, about: 'replace a node image in the new lab' },
   image: { ...imageOption, about: 'replace a node image in both labs' },
+  ...labFileOptions,
   failures: {
     type: 'string',
     value: 'N',
@@ -89,6 +90,7 @@ export type ReviewArguments = OptionValues<typeof reviewOptions> & {
 export function formatReviewCommand(args: ReviewArguments): readonly string[] {
   const values = {
     ...{ lab: args.lab, image: args.image, 'old-image': args['old-image'], 'new-image': args['new-image'] },
+    ...{ setup: args.setup, without: args.without },
     ...{ kind: args.kind, scenario: args.scenario, endpoint: args.endpoint, 'new-seed': args['new-seed'] },
     failures: args.failures === reviewOptions.failures.default ? undefined : args.failures,
     moments: args.moments,

@@ -11,6 +11,7 @@ import type { LabDocument } from './document.ts';
 import { InheritedNode } from './inherited-node.ts';
 import { buildAltNameCommands } from './interface-name.ts';
 import { LabFile } from './lab-file.ts';
+import { findLeftOutNodes, removeLinksOf, removeWaitsFor } from './left-out-nodes.ts';
 import { readLinks } from './links.ts';
 import type { ParsedLinks } from './links.ts';
 import { readNode } from './read-node.ts';
@@ -46,6 +47,8 @@ export interface ReadTopologyOptions {
   readonly directory?: string;
   /** Whether containerlab has deployed the lab. If so, all kinds, images and keys are accepted. */
   readonly isRunning?: boolean;
+  /** The names of the nodes to leave out. Their keys are not read. */
+  readonly without?: readonly string[];
 }
 
 /**
@@ -75,11 +78,17 @@ export function readTopology(text: string, file: string, options: Partial<ReadTo
     reportedUnknownImages: new Set<string>(),
   };
   const names = lab.keysAt(['topology', 'nodes']);
-  const nodes = names.flatMap((node) => readNode(lab, node, context) ?? []);
+  const leftOut = findLeftOutNodes(options.without ?? [], names);
+  const nodes = names
+    .flatMap((node) => (leftOut.has(node) ? [] : (readNode(lab, node, context) ?? [])))
+    .map((node) => removeWaitsFor(leftOut, node));
   const withoutManagement = names.filter(
     (node) => new InheritedNode(lab, node).getString('network-mode')?.text === 'none',
   );
-  const parsedLinks = readLinks(lab, { names, nodesWithoutManagement: new Set(withoutManagement) });
+  const parsedLinks = removeLinksOf(
+    leftOut,
+    readLinks(lab, { names, nodesWithoutManagement: new Set(withoutManagement) }),
+  );
   const lans = isRunning ? [] : parsedLinks.externalLans;
   const switches = lans.map((lan) => createLanSwitch(lab, lan, names));
   const links = assignLinkIds(lab, [...parsedLinks.links, ...switches.flatMap((each) => each.links)]);
@@ -120,7 +129,8 @@ export function readTopology(text: string, file: string, options: Partial<ReadTo
     })),
     ...switches.map(({ node }) => node),
   ];
-  if (isRunning) return { name, file, nodes: topologyNodes, links, notHonoured: [] };
+  const header = { name, file, ...readContainerPrefix(lab, name), ...(leftOut.size > 0 && { leftOut: [...leftOut] }) };
+  if (isRunning) return { ...header, nodes: topologyNodes, links, notHonoured: [] };
   const addressedNodes = assignAddresses(
     lab,
     { nodes: topologyNodes, links },
@@ -128,7 +138,7 @@ export function readTopology(text: string, file: string, options: Partial<ReadTo
   );
   const nameNotices = checkHostNames(lab, addressedNodes);
   lab.throwIfInvalid();
-  return { name, file, nodes: addressedNodes, links, notHonoured: [...notHonoured, ...nameNotices] };
+  return { ...header, nodes: addressedNodes, links, notHonoured: [...notHonoured, ...nameNotices] };
 }
 
 /**
@@ -190,6 +200,13 @@ function readName(lab: LabFile): string {
     lab.reportProblem(['name'], { message: `'${name}' is not a valid lab name`, expected });
   }
   return name ?? '';
+}
+
+/** See core/config.go in containerlab. */
+function readContainerPrefix(lab: LabFile, name: string): Pick<Topology, 'containerPrefix'> {
+  const prefix = (lab.valueAt(['prefix']) ?? null) === null ? 'clab' : (lab.textAt(['prefix']) ?? '');
+  if (prefix === 'clab') return {};
+  return { containerPrefix: prefix === '' ? '' : prefix === '__lab-name' ? `${name}-` : `${prefix}-${name}-` };
 }
 
 function checkNodes(lab: LabFile): void {

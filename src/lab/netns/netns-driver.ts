@@ -10,7 +10,7 @@ import { mergeSysctls, toSysctlNode, setInitialSysctls } from '../set-sysctl.ts'
 import { groupLinksByNode, listNodeInterfaces } from '../topology.ts';
 import type { Topology, TopologyLink, TopologyNode, ThirdPartyImageSettings } from '../topology.ts';
 import { toWireSpecs } from '../wire-specs.ts';
-import { NetnsNode } from './netns-node.ts';
+import { NetnsNode, type NodeRootFiles } from './netns-node.ts';
 import { NetnsNodePower } from './node-power.ts';
 import { toBoundFileReader, readBoundNodeFiles, toNodeFiles, writeNodeFiles } from '../node-files.ts';
 import { createDnsFiles, restartNodeServices, StartupStageTracker, startNodeInStages } from '../start-node.ts';
@@ -56,6 +56,33 @@ async function startLab(topology: Topology, context: LabContext): Promise<Starte
   );
   for (const node of nodes) reportMissingInterfaces(node, context);
   return toStartedLab(topology, nodes);
+}
+
+/** Creates a node without links or daemons beside a lab of any driver. It is in no event. */
+export function createStandaloneNode(topology: TopologyNode, context: LabContext): NetnsNode {
+  const rootFiles = {
+    ...getImageRoot(topology, context),
+    getHostsFile: () => undefined,
+    inMemory: [],
+    hasBlockDisks: false,
+  };
+  const node = new NetnsNode(topology, rootFiles, {});
+  const files = readBoundNodeFiles(topology, context.runDirectory);
+  node.runInNamespaces(() => writeNodeFiles(files));
+  return node;
+}
+
+function getImageRoot(
+  node: TopologyNode,
+  context: LabContext,
+): Pick<NodeRootFiles, 'layers' | 'env' | 'cwd' | 'isHostRoot'> {
+  const { layers, config } = getNodeImage(node, context);
+  return {
+    layers: layers.map((layer) => context.images?.layerDirectory(layer) ?? '').reverse(),
+    env: config.env ?? {},
+    cwd: config.workingDirectory ?? '/',
+    isHostRoot: context.isHostRoot === true,
+  };
 }
 
 /**
@@ -117,11 +144,8 @@ function createNode(
   }
   const files = readBoundNodeFiles(topology, context.runDirectory);
   const rootFiles = {
-    layers: manifest.layers.map((layer) => context.images?.layerDirectory(layer) ?? '').reverse(),
-    env: manifest.config.env ?? {},
-    cwd: manifest.config.workingDirectory ?? '/',
+    ...getImageRoot(topology, context),
     getHostsFile: () => createHostsFile(lab, topology),
-    isHostRoot: context.isHostRoot === true,
     inMemory: image.privateDirectories,
     hasBlockDisks: context.blockDiskNodes?.includes(topology.name) === true,
   };

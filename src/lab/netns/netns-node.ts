@@ -46,7 +46,7 @@ import { getConfiguredTmpfsDirectories, mountNodeRoot, useBusyboxShell } from '.
 import { ConfinedPath } from '../../linux/fs/confined-path.ts';
 
 /** The parts of a node's root file system. */
-interface NodeRootFiles {
+export interface NodeRootFiles {
   /** The layer directories, topmost first. */
   readonly layers: readonly string[];
   /** In-memory directories, in addition to those that every node has. */

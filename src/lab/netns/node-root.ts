@@ -13,8 +13,11 @@ import { ConfinedPath } from '../../linux/fs/confined-path.ts';
 /** The directory in which a node's root is assembled. All nodes use it, each in its own mount namespace. */
 const STAGING_DIRECTORY = '/run/node';
 
+let hasStagingDirectory = false;
+
 /** Mounts a private /run. The engine calls this once, before it creates any node. */
 export function prepareStagingDirectory(): void {
+  hasStagingDirectory = true;
   libc.mount('chaos', '/run', 'tmpfs', 0, 'mode=755');
   mkdirSync(STAGING_DIRECTORY);
 }
@@ -60,6 +63,8 @@ export function mountNodeRoot(
   isForeign: boolean,
 ): number {
   libc.mount('', '/', null, MOUNT_FLAG.REC | MOUNT_FLAG.PRIVATE, null);
+  // Beside containers, the engine needs its own /run, and the setup scripts have the only node of this kind.
+  if (!hasStagingDirectory) prepareStagingDirectory();
   libc.mount('node', STAGING_DIRECTORY, 'tmpfs', 0, 'mode=755');
   const root = `${STAGING_DIRECTORY}/root`;
   const tmpfsRootFd = openSync(STAGING_DIRECTORY, 'r');

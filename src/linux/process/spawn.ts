@@ -27,7 +27,7 @@ export interface NodeSpawnOptions {
 }
 
 export interface NodeExecOptions {
-  readonly input?: string;
+  readonly input?: string | Buffer;
   /** Whether the command restarts a program of the lab. In an existing lab, that program keeps all its privileges. */
   readonly isRestart?: boolean;
   readonly timeoutMs?: number;

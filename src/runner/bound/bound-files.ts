@@ -3,7 +3,7 @@ import { join, relative, resolve } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { decodeText } from '../../linux/fs/decode-text.ts';
 import { toFileError } from '../../linux/fs/file-error.ts';
-import type { IgnoredSetting, Topology, TopologyNode } from '../../lab/topology.ts';
+import { listNodesWithSetup, type IgnoredSetting, type Topology, type TopologyNode } from '../../lab/topology.ts';
 import type { BoundFileReader } from '../../service/service.ts';
 import { walkBoundEntries, findBoundFile } from './bound-entries.ts';
 
@@ -38,7 +38,10 @@ interface BoundFile {
  * would read a byte-order mark as part of the first keyword, and a carriage return as part of the last word of a line.
  */
 export function normalizeBoundFiles(topology: Topology, directory: string): void {
-  for (const { file, pathInNode, type, sizeBytes } of walkBoundFiles(topology, directory)) {
+  for (const { file, pathInNode, type, sizeBytes } of walkBoundFiles(
+    { nodes: listNodesWithSetup(topology) },
+    directory,
+  )) {
     const normalized = type === 'file' && mayBeText(sizeBytes) ? normalizeText(pathInNode, file) : undefined;
     if (normalized?.text === undefined) continue;
     // The copy may be read-only.

@@ -15,7 +15,7 @@ import { resolveBuiltInImage } from '../../image/resolve.ts';
 import { layerDirectory, formatImageName, listUsableImages, type ImageKernel } from '../../image/store.ts';
 import type { ImageManifest, LabImages } from '../../image/manifest.ts';
 import type { SandboxOptions } from '../../kernel/sandbox.ts';
-import type { Topology } from '../../lab/topology.ts';
+import { listNodesWithSetup, type Topology } from '../../lab/topology.ts';
 import type { RunFile } from '../../events/run-file.ts';
 import type { Caller, ClientContext } from '../caller.ts';
 import { withAddedPackages, type NodeWithImage } from './added-packages.ts';
@@ -29,8 +29,8 @@ export const ENGINE_RELEASE = 'bookworm';
 
 /**
  * Returns the images of a lab's nodes. A replay reuses the images of the stored run (`repeats`) if they are still
- * installed. Missing images are built first, and an interrupt aborts that build. Returns undefined for drivers that use
- * Docker images.
+ * installed. Missing images are built first, and an interrupt aborts that build. With a driver that uses Docker
+ * images, only the setup scripts need one.
  */
 export async function prepareLabImages(
   { topology, needs }: Pick<Plan, 'topology' | 'needs'>,
@@ -38,7 +38,8 @@ export async function prepareLabImages(
   { environment, interrupts, log, isImageStoreReadOnly }: Caller,
   { repeats: storedRun, home: client }: { readonly repeats?: RunFile; readonly home?: ClientContext | undefined },
 ): Promise<LabImages | undefined> {
-  if (driver === 'containerlab' || driver === 'attach') return undefined;
+  const usesContainers = driver === 'containerlab' || driver === 'attach';
+  if (usesContainers && topology.setup === undefined) return undefined;
   const manifests = Object.values(storedRun?.images?.trees ?? {});
   const isInstalled = (layer: string): boolean => layerDirectory(layer, environment, kernel) !== undefined;
   if (storedRun?.images && manifests.every(({ layers }) => layers.every(isInstalled))) return storedRun.images;
@@ -46,7 +47,7 @@ export async function prepareLabImages(
   const options = { environment, progress, signal: interrupts.signal, kernel, isReadOnly: isImageStoreReadOnly };
   if (needs.images !== undefined) await ensureNeededImages(needs.images, options);
   const lock = storedRun ? lockFromManifests(manifests) : client && { file: undefined, packages: client.packages };
-  return ensureLabImages(topology, options, lock);
+  return ensureLabImages(usesContainers ? { ...topology, nodes: [] } : topology, options, lock);
 }
 
 /** Checks or builds the images of `needs.images`. */
@@ -75,7 +76,7 @@ export async function ensureLabImages(topology: Topology, options: StoreOptions,
 
 /** Returns the image of each node, without the packages that the lab file adds. */
 export async function ensureNodeImages(topology: Topology, options: StoreOptions): Promise<readonly NodeWithImage[]> {
-  const nodeImages = topology.nodes.map((node) => ({
+  const nodeImages = listNodesWithSetup(topology).map((node) => ({
     node,
     builtIn: resolveBuiltInImage(node, builtInImageVersion),
   }));
@@ -102,9 +103,9 @@ export async function ensureNodeImages(topology: Topology, options: StoreOptions
 /**
  * Returns true if a run of the lab uses the image: for a node, with or without its extra packages, or for the engine.
  */
-export function isImageUsedBy({ nodes }: Topology, manifest: ImageManifest): boolean {
+export function isImageUsedBy(topology: Topology, manifest: ImageManifest): boolean {
   if (manifest.release === ENGINE_RELEASE && [BASE_IMAGE, ENGINE_IMAGE].includes(manifest.name)) return true;
-  return nodes.some((node) => {
+  return listNodesWithSetup(topology).some((node) => {
     const builtIn = resolveBuiltInImage(node, builtInImageVersion);
     if (builtIn === undefined) {
       return manifest.release === '' && normalizeImageReference(manifest.name) === normalizeImageReference(node.image);

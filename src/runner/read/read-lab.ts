@@ -23,6 +23,7 @@ import type { Environment } from '../../linux/process/environment.ts';
 import { getBoundFileNotices } from '../bound/bound-files.ts';
 import { getReplacementNotices, getServiceNotices } from '../bound/service-notices.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
+import { readLabSetup, suggestSetupScript } from './setup-scripts.ts';
 import { withNodePositions } from './with-node-positions.ts';
 import { readTemplateVariables } from './template-variables.ts';
 
@@ -38,6 +39,15 @@ export interface LoadedLab {
 export interface TargetMachine {
   readonly installedImages: readonly ImageManifest[];
   readRunningLab(name: string, environment: Readonly<Record<string, string>>): Promise<LoadedLab>;
+}
+
+/** What a scenario or the command line changes in a lab, without editing its file. */
+export interface LabChanges {
+  readonly images?: Readonly<Record<string, string>> | undefined;
+  /** The setup scripts, with their arguments. */
+  readonly setup?: readonly string[] | undefined;
+  /** The nodes to leave out. */
+  readonly without?: readonly string[] | undefined;
 }
 
 /** Reads a file that the user named. `description` names the file in error messages. */
@@ -82,7 +92,7 @@ export function readLab(
   path: string,
   environment: Readonly<Record<string, string>>,
   driver = 'netns',
-  images: Readonly<Record<string, string>> = {},
+  { images = {}, setup = [], without = [] }: LabChanges = {},
   host?: TargetMachine,
   readText = readUserFile,
 ): LoadedLab {
@@ -94,6 +104,7 @@ export function readLab(
     environment: getLabVariables(environment),
     variables: readTemplateVariables(path),
     exists,
+    without,
     foreignImages: driver === 'containerlab',
     mapImage: imageMap.map,
     isPulled: createPulledImageCheck(storedImages),
@@ -103,7 +114,10 @@ export function readLab(
       return builtIn && readPackageNames(builtIn.release, process.env);
     },
   });
-  const topology = withImageVolumes(parsed, storedImages);
+  const topology = {
+    ...withImageVolumes(parsed, storedImages),
+    ...(setup.length > 0 && { setup: readLabSetup(setup, parsed) }),
+  };
   imageMap.assertAllMappingsUsed(path);
   // Report errors in the lock file before a run needs it.
   if (topology.nodes.some((node) => node.packages !== undefined)) readLabLock(path);
@@ -113,6 +127,7 @@ export function readLab(
     ...getBoundFileNotices(topology),
     ...getServiceNotices(topology),
     ...getReplacementNotices(topology),
+    ...(setup.length === 0 ? suggestSetupScript(topology) : []),
   ];
   const nodes = topology.nodes
     .map((node) => withVersionAdvice(node, builtInImageVersion))

@@ -1,5 +1,6 @@
 import { dirname, isAbsolute, join } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
+import { LabOptionError } from '../../lab/clab/lab-option-error.ts';
 import { makePlan } from '../../plan/make-plan.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { checkVariantEnvironment, labEnvironment, resolveLabImages } from '../../scenario/lab-environment.ts';
@@ -101,16 +102,24 @@ export async function readScenarioLab(
   }
   const path = resolveFromScenario(scenario, lab.file);
   try {
-    return readLab(path, environment, driver, { ...resolveLabImages(scenario, set), ...images }, host, cache?.readText);
+    const changes = { ...lab, images: { ...resolveLabImages(scenario, set), ...images } };
+    return readLab(path, environment, driver, changes, host, cache?.readText);
   } catch (error) {
-    if (!(error instanceof ChaosError && error.code === 'not-found')) throw error;
-    const keyPath = typeof scenario.data.lab === 'string' ? ['lab'] : ['lab', 'file'];
+    if (!(error instanceof ChaosError && (error.code === 'not-found' || error instanceof LabOptionError))) throw error;
+    const keyPath = findLabKey(scenario, error);
     const problem = {
       position: scenario.document.positionOf(keyPath),
       message: error.message,
-      expected: 'a containerlab topology file',
+      ...(error.code === 'not-found' && { expected: 'a containerlab topology file' }),
       ...(error.hint !== undefined && { hint: error.hint }),
     };
     throw new ChaosError('invalid', `${scenario.file}: 1 problem`, { problems: [problem], cause: error });
   }
+}
+
+function findLabKey({ data, document }: Scenario, error: ChaosError): readonly (string | number)[] {
+  if (typeof data.lab === 'string') return ['lab'];
+  if (!(error instanceof LabOptionError)) return ['lab', 'file'];
+  const item = ['lab', error.option, error.index];
+  return document.has(item) ? item : ['lab', error.option];
 }

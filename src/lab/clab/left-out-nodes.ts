@@ -1,0 +1,62 @@
+import { joinFirst } from '../../collections/lists.ts';
+import { suggestName } from '../../scenario/suggest-name.ts';
+import { LabOptionError } from './lab-option-error.ts';
+import type { ParsedLinks } from './links.ts';
+import type { ParsedNode } from './read-node.ts';
+
+/**
+ * Returns the nodes that the entries of `without` name. An entry is a comma-separated list, and `*` stands for any text.
+ * @throws LabOptionError if a name matches no node, or no node remains
+ */
+export function findLeftOutNodes(entries: readonly string[], names: readonly string[]): ReadonlySet<string> {
+  const leftOut = new Set<string>();
+  for (const [index, entry] of entries.entries()) {
+    for (const pattern of entry.split(',').map((text) => text.trim())) {
+      const matches = names.filter((name) => matchesPattern(name, pattern));
+      for (const name of matches) leftOut.add(name);
+      if (matches.length > 0) continue;
+      const near = suggestName(pattern, names);
+      const hint = near === undefined ? `its nodes are ${joinFirst(names, 20)}` : `did you mean ${near}?`;
+      throw new LabOptionError('without', index, `cannot leave out '${pattern}': the lab has no such node`, hint);
+    }
+    if (leftOut.size === names.length)
+      throw new LabOptionError('without', index, 'cannot leave out every node', undefined);
+  }
+  return leftOut;
+}
+
+function matchesPattern(name: string, pattern: string): boolean {
+  const [first = '', ...parts] = pattern.split('*');
+  const last = parts.pop();
+  if (last === undefined || !name.startsWith(first)) return name === pattern;
+  let rest = name.slice(first.length);
+  for (const part of parts) {
+    if (!rest.includes(part)) return false;
+    rest = rest.slice(rest.indexOf(part) + part.length);
+  }
+  return rest.endsWith(last);
+}
+
+/** Removes the links of the nodes. Their neighbors keep the interface, so that their configuration stays valid. */
+export function removeLinksOf(leftOut: ReadonlySet<string>, parsed: ParsedLinks): ParsedLinks {
+  const isKept = ({ node = '' }: { readonly node?: string }): boolean => !leftOut.has(node);
+  const cutEnds = parsed.links
+    .filter(({ a, b }) => !isKept(a) || !isKept(b))
+    .flatMap(({ a, b, mtu }) => [a, b].map((endpoint) => ({ endpoint, mtu })));
+  return {
+    ...parsed,
+    links: parsed.links.filter(({ a, b }) => isKept(a) && isKept(b)),
+    looseEnds: [...parsed.looseEnds, ...cutEnds].filter(({ endpoint }) => isKept(endpoint)),
+    externalLans: parsed.externalLans
+      .map((lan) => ({ ...lan, ends: lan.ends.filter(({ endpoint }) => isKept(endpoint)) }))
+      .filter(({ ends }) => ends.length > 0),
+    ignoredSettings: parsed.ignoredSettings.filter(isKept),
+  };
+}
+
+export function removeWaitsFor(leftOut: ReadonlySet<string>, parsed: ParsedNode): ParsedNode {
+  const { settings } = parsed.node;
+  if (settings?.waitFor === undefined) return parsed;
+  const waitFor = settings.waitFor.filter(({ node }) => !leftOut.has(node));
+  return { ...parsed, node: { ...parsed.node, settings: { ...settings, waitFor } } };
+}

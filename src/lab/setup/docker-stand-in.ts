@@ -1,0 +1,167 @@
+import { existsSync, statSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { getOwn } from '../../collections/maps.ts';
+import { renderTemplate } from '../clab/template.ts';
+import type { TemplateValue } from '../clab/template-functions.ts';
+import { listContainerLabels } from '../container-environment.ts';
+import type { StartedNode } from '../lab.ts';
+import { readTree, writeNodeFiles, type NodeFile } from '../node-files.ts';
+import { getContainerPrefix, type TopologyNode } from '../topology.ts';
+import { parseOptions, UnsupportedCallError } from './parse-options.ts';
+import {
+  createExecCommand,
+  findContainer,
+  listContainers,
+  runInNode,
+  SUCCESS,
+  type ScriptedLab,
+  type StandIn,
+} from './scripted-lab.ts';
+
+const DETACH_MS = 200;
+
+type FileNode = Pick<StartedNode, 'runInNamespaces'>;
+
+const exec: StandIn = async (words, call, lab) => {
+  const specification = 'interactive|i tty|t detach|d privileged user|u= env|e= workdir|w=';
+  const { values, operands } = parseOptions(words, specification, true);
+  const [container = '', ...argv] = operands;
+  const variables = (values.get('env') ?? []).map((text) => /^([^=]+)=(.*)$/su.exec(text)?.slice(1));
+  if (variables.includes(undefined)) throw new UnsupportedCallError('chaos supports --env only as NAME=VALUE');
+  if (argv.length === 0) throw new UnsupportedCallError('the command is missing');
+  const node = findContainer(container, lab);
+  const input = values.has('interactive') && !values.has('detach') ? await call.readInput() : undefined;
+  if (node === undefined) return SUCCESS;
+  const user = values.get('user')?.at(-1);
+  const options = {
+    env: Object.fromEntries(variables as string[][]) as Record<string, string>,
+    directory: values.get('workdir')?.at(-1),
+    ...(user !== undefined && { user }),
+    ...(input !== undefined && { input }),
+  };
+  const reply = runInNode(createExecCommand(node, argv, options, lab), lab);
+  if (!values.has('detach')) return reply;
+  // Scripts detach short commands too, and rely on their order.
+  await Promise.race([reply, sleep(DETACH_MS)]);
+  return SUCCESS;
+};
+
+const copy: StandIn = async (words, { directory }, lab) => {
+  const { operands } = parseOptions(words, 'quiet|q archive|a follow-link|L');
+  const [from, to] = operands.map((text) => {
+    const [, container, path = text] = /^([^/.][^/:]*):(.*)$/su.exec(text) ?? [];
+    const node = container === undefined ? lab.scriptNode : findContainer(container, lab);
+    // Docker copies the content of a directory whose path ends with '/.'.
+    return { node, path: resolve(container === undefined ? directory : '/', path), name: basename(path) };
+  });
+  if (from === undefined || to === undefined || operands.includes('-')) {
+    throw new UnsupportedCallError('chaos supports only a source path and a target path');
+  }
+  const [source, target] = [from.node, to.node];
+  if (source === undefined || target === undefined) return SUCCESS;
+  if (!source.runInNamespaces(() => existsSync(from.path))) {
+    if (source === lab.scriptNode)
+      throw new UnsupportedCallError(`${operands[0] ?? ''} is not among the script's files`);
+    return { code: 1, stderr: `Could not find the file ${from.path}\n` };
+  }
+  const files = source.runInNamespaces(() => readTree(from.path, '/'));
+  const argv = ['docker', 'cp', ...operands];
+  const run = (): Promise<{ argv: string[]; code: number; signal: null; stdout: string; stderr: string }> => {
+    writeCopy(target, files, to.path, from.name);
+    return Promise.resolve({ argv, code: 0, signal: null, stdout: '', stderr: '' });
+  };
+  return target === lab.scriptNode ? run() : runInNode({ node: target, argv, run }, lab);
+};
+
+function writeCopy(node: FileNode, files: readonly NodeFile[], target: string, name: string): void {
+  node.runInNamespaces(() => {
+    const root = statSync(target, { throwIfNoEntry: false })?.isDirectory() === true ? join(target, name) : target;
+    writeNodeFiles(files.map((file) => ({ ...file, path: resolve(root, `.${file.path}`) })));
+  });
+}
+
+const list: StandIn = (words, _call, lab) => {
+  const { values } = parseOptions(words, 'all|a quiet|q no-trunc filter|f= format=');
+  const nodes = selectContainers(values.get('filter') ?? [], lab);
+  const defaultFormat = values.has('quiet') ? '{{.ID}}' : 'table {{.ID}}   {{.Image}}   {{.Status}}   {{.Names}}';
+  const format = values.get('format')?.at(-1) ?? defaultFormat;
+  const rows = nodes.map(({ name, image }) => {
+    const container = getContainerPrefix(lab.lab.topology) + name;
+    return { ID: container, Names: container, Image: image, State: 'running', Status: 'Up' };
+  });
+  const header = { ID: 'CONTAINER ID', Names: 'NAMES', Image: 'IMAGE', State: 'STATE', Status: 'STATUS' };
+  const template = format.replace(/^table */u, '');
+  return { code: 0, stdout: formatLines(template, template === format ? rows : [header, ...rows]) };
+};
+
+/** Filters with the same key are alternatives, except for labels. */
+export function selectContainers(filters: readonly string[], lab: ScriptedLab): readonly TopologyNode[] {
+  const parsed = filters.map((filter) => /^(name|label|status)=(.*)$/su.exec(filter)?.slice(1) ?? []);
+  if (parsed.some(({ length }) => length === 0)) {
+    throw new UnsupportedCallError('chaos supports only the filters name, label and status');
+  }
+  const valuesOf = (key: string): string[] => parsed.flatMap(([each, value = '']) => (each === key ? value : []));
+  const [names, statuses] = [valuesOf('name'), valuesOf('status')];
+  if (statuses.length > 0 && !statuses.includes('running')) return [];
+  return listContainers(lab).filter((node) => {
+    const container = getContainerPrefix(lab.lab.topology) + node.name;
+    const labels = Object.entries(listContainerLabels(lab.lab.topology, node)).flatMap(([k, v]) => [k, `${k}=${v}`]);
+    const isNamed = names.some((pattern) => matchesName(pattern, container));
+    return (names.length === 0 || isNamed) && valuesOf('label').every((label) => labels.includes(label));
+  });
+}
+
+/** Docker takes a regular expression. Only anchors and `.*` are supported, so that a pattern cannot block the engine. */
+function matchesName(pattern: string, container: string): boolean {
+  const [, start, text, end] = /^(\^?)\/?([\w.*-]*)(\$?)$/u.exec(pattern) ?? [];
+  if (text === undefined || text.split('*').length > 4) {
+    throw new UnsupportedCallError(`chaos does not support the pattern '${pattern}'`);
+  }
+  return new RegExp(`${start ?? ''}${text.replace(/^\*/u, '')}${end ?? ''}`, 'u').test(container);
+}
+
+const inspect: StandIn = (words, _call, lab) => {
+  const { values, operands } = parseOptions(words, 'format|f= type=');
+  const containers = operands.map((container) => {
+    const node = findContainer(container, lab)?.topology;
+    const Config = node && { Image: node.image, Labels: listContainerLabels(lab.lab.topology, node) };
+    return { Id: container, Name: `/${container}`, State: { Status: 'running', Running: true }, Config };
+  });
+  const format = values.get('format')?.at(-1);
+  return {
+    code: 0,
+    stdout: format === undefined ? `${JSON.stringify(containers)}\n` : formatLines(format, containers),
+  };
+};
+
+function formatLines(format: string, rows: readonly TemplateValue[]): string {
+  const template = format.replaceAll(String.raw`\t`, '\t');
+  try {
+    return rows.map((row) => `${renderTemplate(template, row, 'format').text}\n`).join('');
+  } catch (cause) {
+    throw new UnsupportedCallError(`chaos does not support the format '${format}'`, { cause });
+  }
+}
+
+/** For commands that prepare images or only inform. The lab has its images already. */
+const ignore: StandIn = () => SUCCESS;
+
+const SUBCOMMANDS: Readonly<Record<string, StandIn>> = {
+  ...{ exec, cp: copy, ps: list, ls: list, inspect },
+  ...Object.fromEntries(
+    ['build', 'buildx', 'pull', 'tag', 'image', 'images', 'info', 'version', '--version', 'logs'].map((name) => [
+      name,
+      ignore,
+    ]),
+  ),
+};
+
+/** Imitates the Docker commands with which scripts configure a lab. */
+export const dockerStandIn: StandIn = (words, call, lab) => {
+  const [name = '', ...rest] = words[0] === 'container' ? words.slice(1) : words;
+  const subcommand = getOwn(SUBCOMMANDS, name);
+  if (subcommand === undefined)
+    throw new UnsupportedCallError('a setup script can use docker exec, cp, ps and inspect');
+  return subcommand(rest, call, lab);
+};

@@ -1,0 +1,134 @@
+import { appendFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { getOwn } from '../../collections/maps.ts';
+import { errorMessage } from '../../errors/chaos-error.ts';
+import { SYSTEM_PATH } from '../../linux/paths/system-path.ts';
+import { EXEC_TIMEOUT_MIN, execLogPath } from '../exec-lines.ts';
+import type { LabContext, StartedLab } from '../lab.ts';
+import { createStandaloneNode } from '../netns/netns-driver.ts';
+import { toNodeFiles, writeNodeFiles } from '../node-files.ts';
+import type { LabSetup, SetupScript } from '../topology.ts';
+import { NodeCommands } from './node-commands.ts';
+import type { ScriptedLab } from './scripted-lab.ts';
+import { serveStandIns, STAND_IN_PROGRAM, type StandInCall, type StandInReply } from './stand-in-server.ts';
+import { MISSING_PROGRAM, STAND_IN_DIRECTORY, STAND_INS } from './stand-ins.ts';
+
+const ENVIRONMENT = {
+  PATH: `${STAND_IN_DIRECTORY}:${SYSTEM_PATH}`,
+  USER: 'root',
+  // Bash imports a function from such a variable. Without it, a script would carry on after a missing program.
+  'BASH_FUNC_command_not_found_handle%%': `() { ${STAND_IN_DIRECTORY}/${MISSING_PROGRAM} "$@"; return 127; }`,
+};
+
+/** About the time that Docker's client takes to start. Scripts rely on it, and a loop without `sleep` needs it. */
+const CALL_MS = 50;
+const MAX_LOG_BYTES = 2 ** 20;
+const MAX_QUOTED_LINES = 3;
+const MAX_REPORTED_CALLS = 10;
+
+/**
+ * Runs a lab's setup scripts in a node of their own, which is connected to nothing. They reach the lab only through
+ * stand-ins for `docker` and `containerlab`. Whatever may have left the lab unconfigured makes the run inconclusive.
+ */
+export class SetupRunner {
+  readonly #context: LabContext;
+  readonly #commands: NodeCommands;
+  readonly #reported = new Set<string>();
+  #stop: (() => Promise<void>) | undefined;
+
+  constructor(context: LabContext) {
+    this.#context = context;
+    this.#commands = new NodeCommands(context);
+  }
+
+  /** The context for the lab's driver, through which a node that boots again is configured again. */
+  get driverContext(): LabContext {
+    return {
+      ...this.#context,
+      afterRestart: (node) => void this.#commands.repeat(node),
+      beforePowerOff: (node) => {
+        this.#commands.cancel(node);
+        this.#context.beforePowerOff?.(node);
+      },
+    };
+  }
+
+  async run(lab: StartedLab, setup: LabSetup): Promise<void> {
+    const scripted = this.#start(lab, setup);
+    for (const script of setup.scripts) {
+      const failure = await this.#runScript(script, scripted);
+      this.#context.signal.throwIfAborted();
+      if (failure === undefined) continue;
+      this.#report(`${script.name} ${failure}`);
+      break;
+    }
+    this.#commands.reportFailures();
+  }
+
+  /** The script's node lives as long as the lab, because a script may leave programs running. */
+  async stop(): Promise<void> {
+    this.#commands.cancel();
+    await this.#stop?.();
+  }
+
+  #start(lab: StartedLab, setup: LabSetup): ScriptedLab {
+    const scriptNode = createStandaloneNode(setup.node, this.#context);
+    const programs = Object.keys(STAND_INS).map((name) => [`${STAND_IN_DIRECTORY}/${name}`, STAND_IN_PROGRAM] as const);
+    scriptNode.runInNamespaces(() => writeNodeFiles(toNodeFiles(Object.fromEntries(programs))));
+    const scripted = { lab, setup, scriptNode, commands: this.#commands, context: this.#context };
+    const close = serveStandIns(scriptNode, (call) => this.#answer(call, scripted));
+    this.#stop = () => {
+      close();
+      return scriptNode.stop();
+    };
+    return scripted;
+  }
+
+  /** Returns why the script failed, or undefined. */
+  async #runScript({ argv, directory }: SetupScript, { scriptNode }: ScriptedLab): Promise<string | undefined> {
+    const { runDirectory, signal } = this.#context;
+    const logPath = execLogPath(runDirectory, scriptNode.name);
+    const timeoutMs = EXEC_TIMEOUT_MIN * 60_000;
+    const startMs = performance.now();
+    let loggedBytes = 0;
+    const onOutput = (chunk: Buffer): void => {
+      loggedBytes += chunk.length;
+      if (loggedBytes <= MAX_LOG_BYTES) appendFileSync(logPath, chunk);
+    };
+    // One stream keeps the order of the output and the errors.
+    const command = ['bash', '-c', 'cd "$0" && exec "$@" 2>&1', directory, ...argv];
+    const { code, stdout } = await scriptNode.exec(command, { env: ENVIRONMENT, timeoutMs, signal, onOutput });
+    if (stdout !== '') this.#context.onExecOutput?.(scriptNode.name, stdout);
+    if (code === 0) return undefined;
+    const isLate = performance.now() >= startMs + timeoutMs - 1000;
+    const end = isLate
+      ? `did not exit within ${EXEC_TIMEOUT_MIN} min`
+      : code === null
+        ? 'was killed'
+        : `exited with code ${code}`;
+    const lines = stdout.split('\n').filter((line) => line.trim() !== '');
+    const output = lines.slice(-MAX_QUOTED_LINES).join('; ').slice(-500);
+    return output === '' ? end : `${end}: ${output} (all output is in logs/${scriptNode.name}/exec.log)`;
+  }
+
+  async #answer(call: StandInCall, scripted: ScriptedLab): Promise<StandInReply> {
+    const [name = '', ...words] = call.argv;
+    try {
+      const standIn = getOwn(STAND_INS, name);
+      if (standIn === undefined) throw new Error('chaos does not imitate a program with this name');
+      await sleep(CALL_MS);
+      return await standIn(words, call, scripted);
+    } catch (error) {
+      const command = (name === MISSING_PROGRAM ? words : call.argv).join(' ').slice(0, 200);
+      const message = `${command}: ${errorMessage(error)}`;
+      this.#report(`the setup script ran ${message}`);
+      return { code: 1, stderr: `${message}\n` };
+    }
+  }
+
+  #report(message: string): void {
+    if (this.#reported.has(message) || this.#reported.size >= MAX_REPORTED_CALLS) return;
+    this.#reported.add(message);
+    this.#context.onEvent({ type: 'notice', key: 'setup', message, otherLab: true });
+  }
+}

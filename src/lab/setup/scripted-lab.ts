@@ -1,0 +1,73 @@
+import { execLogPath } from '../exec-lines.ts';
+import type { LabContext, NodeExecOptions, StartedLab, StartedNode } from '../lab.ts';
+import type { NetnsNode } from '../netns/netns-node.ts';
+import { getContainerPrefix, type LabSetup, type TopologyNode } from '../topology.ts';
+import type { NodeCommand, NodeCommands } from './node-commands.ts';
+import { UnsupportedCallError } from './parse-options.ts';
+import type { StandInCall, StandInReply } from './stand-in-server.ts';
+
+/** The lab as the stand-ins see it. */
+export interface ScriptedLab {
+  readonly lab: StartedLab;
+  readonly setup: LabSetup;
+  /** The node in which the scripts run. */
+  readonly scriptNode: NetnsNode;
+  readonly commands: NodeCommands;
+  readonly context: LabContext;
+}
+
+/** @throws UnsupportedCallError */
+export type StandIn = (
+  words: readonly string[],
+  call: StandInCall,
+  lab: ScriptedLab,
+) => Promise<StandInReply> | StandInReply;
+
+export const SUCCESS = { code: 0 } as const;
+
+/** Lists the nodes that containerlab runs as containers. */
+export function listContainers({ lab }: ScriptedLab): readonly TopologyNode[] {
+  return lab.topology.nodes.filter((node) => !isHostBridge(node));
+}
+
+/** Checks whether containerlab expects the node to be a bridge of the machine. */
+export function isHostBridge({ kind }: TopologyNode): boolean {
+  return kind === 'bridge' || kind === 'ovs-bridge';
+}
+
+/**
+ * Returns the node with a container name, or undefined if the scenario has left it out.
+ * @throws UnsupportedCallError if the lab has no such container
+ */
+export function findContainer(container: string, scripted: ScriptedLab): StartedNode | undefined {
+  const { lab } = scripted;
+  const prefix = getContainerPrefix(lab.topology);
+  const names = listContainers(scripted).map(({ name }) => name);
+  const name = [...names, ...(lab.topology.leftOut ?? [])].find((each) => prefix + each === container);
+  if (name !== undefined) return names.includes(name) ? lab.node(name) : undefined;
+  const example = prefix + (names[0] ?? 'NODE');
+  throw new UnsupportedCallError(
+    `the lab has no container '${container}'; its containers have names such as ${example}`,
+  );
+}
+
+/** Returns a command that runs as it does with `docker exec`. */
+export function createExecCommand(
+  node: StartedNode,
+  argv: readonly string[],
+  { directory, ...options }: NodeExecOptions & { readonly directory?: string | undefined },
+  { context }: ScriptedLab,
+): NodeCommand {
+  const user = node.topology.settings?.user ?? node.topology.foreign?.user;
+  const prefix = directory === undefined ? [] : ['sh', '-c', 'cd "$0" && exec "$@"', directory];
+  const getBackgroundLog = (): string => execLogPath(context.runDirectory, node.name);
+  const run: NodeCommand['run'] = () =>
+    node.exec([...prefix, ...argv], { ...(user !== undefined && { user }), ...options, getBackgroundLog });
+  return { node, argv, run };
+}
+
+export async function runInNode(command: NodeCommand, { commands }: ScriptedLab): Promise<StandInReply> {
+  const { code, stdout, stderr } = await commands.run(command);
+  // Docker reports a killed command with the code of a shell.
+  return { code: code ?? 137, stdout, stderr };
+}

@@ -1,0 +1,95 @@
+import { createServer, type Socket } from 'node:net';
+import { errorMessage } from '../../errors/chaos-error.ts';
+import type { StartedNode } from '../lab.ts';
+
+/** Docker's own port. It is open only in the script's network namespace. */
+const PORT = 2375;
+/** The limit for the arguments or the input of one call, in characters. */
+const MAX_MESSAGE_LENGTH = 64 * 2 ** 20;
+
+/**
+ * The program behind every stand-in. It sends its directory, name and arguments, and then evaluates the shell code that
+ * the engine returns. Each message ends with a null byte. Bash needs no second process for this.
+ */
+export const STAND_IN_PROGRAM = String.raw`#!/bin/bash
+exec 9<>/dev/tcp/127.0.0.1/${PORT} || exit 125
+printf '%s\0' $(($# + 1)) "$PWD" "${'${0##*/}'}" "$@" >&9
+while IFS= read -r -d '' -u 9 code; do eval "$code"; done
+exit 125
+`;
+
+/** One call of a stand-in by a setup script. */
+export interface StandInCall {
+  /** The first word is the stand-in's name, such as `docker`. */
+  readonly argv: readonly string[];
+  /** The working directory of the caller. */
+  readonly directory: string;
+  /** Reads standard input to its end. */
+  readInput(): Promise<Buffer>;
+}
+
+/** What the stand-in prints and returns, or the shell code that it runs instead. */
+export type StandInReply =
+  { readonly code: number; readonly stdout?: string; readonly stderr?: string } | { readonly shellCode: string };
+
+/** Answers the stand-ins in a node. Returns a function that stops this. */
+export function serveStandIns(
+  node: Pick<StartedNode, 'inNet'>,
+  handle: (call: StandInCall) => Promise<StandInReply>,
+): () => void {
+  const sockets = new Set<Socket>();
+  const server = createServer({ noDelay: true }, (socket) => {
+    sockets.add(socket);
+    socket.on('close', () => sockets.delete(socket));
+    socket.on('error', () => undefined);
+    void readCall(socket)
+      .then(handle)
+      .catch((error: unknown) => ({ code: 125, stderr: `${errorMessage(error)}\n` }))
+      .then((reply) => socket.end(`${toShellCode(reply).replaceAll('\0', '')}\0`));
+  });
+  // With a host name, even a numeric one, Node would bind later, outside the namespace.
+  node.inNet(() => server.listen(PORT));
+  return () => {
+    server.close();
+    for (const socket of sockets) socket.destroy();
+  };
+}
+
+async function readCall(socket: Socket): Promise<StandInCall> {
+  const messages = splitMessages(socket);
+  const read = async (): Promise<string> => {
+    const next = await messages.next();
+    if (next.done === true) throw new Error('the caller has exited');
+    return next.value;
+  };
+  const [count, directory] = [Number(await read()), await read()];
+  const argv: string[] = [];
+  while (argv.length < count) argv.push(await read());
+  const readInput = async (): Promise<Buffer> => {
+    socket.write(String.raw`/usr/bin/base64 -w0 >&9; printf '\0' >&9` + '\0');
+    return Buffer.from(await read(), 'base64');
+  };
+  return { argv, directory, readInput };
+}
+
+async function* splitMessages(socket: Socket): AsyncGenerator<string, void> {
+  let [pending, length] = ['', 0];
+  for await (const chunk of socket.setEncoding('utf8') as AsyncIterable<string>) {
+    length += chunk.length;
+    if (length > MAX_MESSAGE_LENGTH) throw new Error('the input is larger than 48 MiB');
+    const [first = '', ...others] = chunk.split('\0');
+    const parts = [pending + first, ...others];
+    pending = parts.pop() ?? '';
+    yield* parts;
+  }
+}
+
+function toShellCode(reply: StandInReply): string {
+  if ('shellCode' in reply) return reply.shellCode;
+  const { code, stdout = '', stderr = '' } = reply;
+  return `printf %s ${quote(stdout)}; printf %s ${quote(stderr)} >&2; exit ${code}`;
+}
+
+export function quote(word: string): string {
+  return `'${word.replaceAll("'", String.raw`'\''`)}'`;
+}

@@ -1,0 +1,72 @@
+import { collectCommandResult, spawnInCurrentNamespaces } from '../../linux/process/spawn.ts';
+import { containerlabStandIn } from './containerlab-stand-in.ts';
+import { dockerStandIn } from './docker-stand-in.ts';
+import { isQuery } from './is-query.ts';
+import type { NodeCommand } from './node-commands.ts';
+import { parseOptions, UnsupportedCallError } from './parse-options.ts';
+import { findContainer, isHostBridge, runInNode, SUCCESS, type ScriptedLab, type StandIn } from './scripted-lab.ts';
+import { quote, type StandInReply } from './stand-in-server.ts';
+
+/** The directory of the stand-ins. It comes first in a script's PATH. */
+export const STAND_IN_DIRECTORY = '/opt/chaos/bin';
+
+/** The name under which bash reports a missing program. */
+export const MISSING_PROGRAM = 'chaos-missing-program';
+
+/** Scripts run as root. */
+const sudo: StandIn = (words) => {
+  const { operands } = parseOptions(words, 'preserve-env|E non-interactive|n set-home|H validate|v stdin|S', true);
+  return operands.length === 0 ? SUCCESS : { shellCode: `exec env -- ${operands.map(quote).join(' ')} 9<&-` };
+};
+
+/** containerlab names each node's network namespace after its container. */
+const ip: StandIn = (words, call, lab) => {
+  const [first = '', second = '', third = ''] = words;
+  if (first === 'netns' && second === 'exec') return runInNetns(third, words.slice(3), call.directory, lab);
+  if (first === '-n' || first === '-netns') return runInNetns(second, ['ip', ...words.slice(2)], call.directory, lab);
+  return machineNetwork(words, call, lab);
+};
+
+/** Runs one of the script's programs in a node's network namespace. */
+async function runInNetns(
+  container: string,
+  argv: readonly string[],
+  cwd: string,
+  lab: ScriptedLab,
+): Promise<StandInReply> {
+  const node = findContainer(container, lab);
+  if (node === undefined) return SUCCESS;
+  const run: NodeCommand['run'] = () => {
+    const spawn = (): ReturnType<typeof spawnInCurrentNamespaces> => spawnInCurrentNamespaces({}, argv, { cwd });
+    const child = lab.scriptNode.runInNamespaces(() => node.inNet(spawn));
+    return collectCommandResult(child, argv);
+  };
+  return runInNode({ node, argv, run }, lab);
+}
+
+/** For a program that configures the machine's network. chaos creates the bridges of `kind: bridge` nodes itself. */
+const machineNetwork: StandIn = (words, { argv }, { lab }) => {
+  const bridges = lab.topology.nodes.filter(isHostBridge).map(({ name }) => name);
+  const others = words.filter((word) => !bridges.includes(word));
+  const isBridgeCommand = others.length < words.length && others.every((word) => BRIDGE_WORD.test(word));
+  if (isBridgeCommand || isQuery(argv)) return SUCCESS;
+  throw new UnsupportedCallError("this configures the machine's network, which is not part of the lab");
+};
+
+const BRIDGE_WORD =
+  /^(?:link|l|add|del|delete|set|name|dev|type|bridge|up|down|(?:add|del)-?br|--(?:may-exist|if-exists))$/u;
+
+/** The programs that chaos imitates for setup scripts, by name. */
+export const STAND_INS: Readonly<Record<string, StandIn>> = {
+  docker: dockerStandIn,
+  containerlab: containerlabStandIn,
+  clab: containerlabStandIn,
+  sudo,
+  ip,
+  ...Object.fromEntries(['tc', 'bridge', 'brctl', 'ovs-vsctl'].map((name) => [name, machineNetwork])),
+  // The kernel has its modules already, and there is no terminal.
+  ...Object.fromEntries(['modprobe', 'clear', 'tput'].map((name) => [name, () => SUCCESS])),
+  [MISSING_PROGRAM]: () => {
+    throw new UnsupportedCallError('the image linux, in which setup scripts run, does not have this program');
+  },
+};

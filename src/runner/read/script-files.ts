@@ -1,0 +1,58 @@
+import { readdirSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { unique } from '../../collections/lists.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { exists, readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { holdsRun } from '../bound/bound-entries.ts';
+import { formatHostPath, readNormalizedText } from '../bound/bound-files.ts';
+
+const MAX_ENTRIES = 5000;
+const MAX_FILE_BYTES = 2 ** 20;
+
+/** Matches hidden files, documents, output and the directories of tools. */
+const UNNEEDED_NAME =
+  /^\.|^(?:node_modules|venv|__pycache__)$|\.(?:md|pdf|html|xml|png|jpe?g|gif|svg|drawio|pcap(?:ng)?|log|out)$/iu;
+/** A directory with one of these files is the output of chaos or of containerlab. */
+const OUTPUT_FILES = ['history.ndjson', 'hunt.ndjson', 'review.ndjson', 'topology-data.json'];
+
+/**
+ * Lists the files that setup scripts can read: those in the given directories, and in the directories beside them that
+ * a script names. Large files, documents and scenarios are left out unless a script names them, because they would be
+ * copied into every run and count as its input.
+ * @param text the text of the scripts
+ * @throws ChaosError 'invalid' if there are too many files
+ */
+export function listScriptFiles(directories: readonly string[], text: string): readonly string[] {
+  const words = new Set(text.split(/[^\p{L}\p{N}_.@+-]+/u));
+  const pathParts = new Set([...text.matchAll(/(?<=\.\.\/)[\w.-]+|[\w.-]+(?=\/)/gu)].map(([part]) => part));
+  const neighbors = directories
+    .map((directory) => dirname(directory))
+    .filter((parent) => dirname(parent) !== parent && (text.includes('..') || directories.length > 1))
+    .flatMap((parent) => listNames(parent).flatMap((name) => (pathParts.has(name) ? join(parent, name) : [])));
+  const visited = new Set<string>();
+  const walk = (path: string, ancestors: readonly number[]): readonly string[] => {
+    const stats = readOrDefault(undefined, () => statSync(path));
+    if (stats === undefined || visited.has(path) || ancestors.includes(stats.ino)) return [];
+    if (visited.add(path).size > MAX_ENTRIES) {
+      const message = `a setup script gets a copy of ${formatHostPath(directories[0] ?? '')}, which has more than ${MAX_ENTRIES} files`;
+      throw new ChaosError('invalid', message, { hint: 'move the lab and its script to a directory of their own' });
+    }
+    const name = basename(path);
+    const isRoot = directories.includes(path);
+    if (!isRoot && !words.has(name) && UNNEEDED_NAME.test(name)) return [];
+    if (!stats.isDirectory()) return stats.isFile() && (words.has(name) || isInput(path, stats.size)) ? [path] : [];
+    if (!isRoot && (holdsRun(path) || OUTPUT_FILES.some((file) => exists(join(path, file))))) return [];
+    return listNames(path).flatMap((child) => walk(join(path, child), [...ancestors, stats.ino]));
+  };
+  return unique([...directories, ...neighbors]).flatMap((path) => walk(path, []));
+}
+
+function isInput(path: string, bytes: number): boolean {
+  if (bytes > MAX_FILE_BYTES) return false;
+  // An unreadable file is not an input either.
+  return readOrDefault(false, () => !(/^lab *:/mu.test(readNormalizedText(path)) && /\.ya?ml$/iu.test(path)));
+}
+
+export function listNames(directory: string): readonly string[] {
+  return readOrDefault([], () => readdirSync(directory).sort());
+}
