@@ -116,7 +116,7 @@ const LAYERS = [
   // Reads lab files, and writes nothing.
   {
     name: 'clab',
-    files: /^lab\/clab\//,
+    files: /^lab\/(clab|netlab)\//,
     may: 'scenario topology service',
     packages: PURE,
     node: 'path crypto fs fs/promises os',

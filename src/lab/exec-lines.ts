@@ -13,7 +13,7 @@ import { explainRefusedSysctl } from '../linux/process/refused-sysctl.ts';
  */
 export const EXEC_TIMEOUT_MIN = 6;
 
-type ExecNode = Pick<StartedNode, 'name' | 'topology' | 'initPid' | 'exec' | 'power'>;
+export type ExecNode = Pick<StartedNode, 'name' | 'topology' | 'initPid' | 'exec' | 'power'>;
 
 /** One `exec` line, split into arguments. */
 type ExecLine = readonly string[];
@@ -67,7 +67,7 @@ export async function runExecLines(
 /**
  * Appends a line's output to logs/<node>/exec.log and passes it to `onExecOutput`. containerlab also shows this output.
  */
-function logOutput(node: ExecNode, { argv, stdout, stderr }: CommandResult, context: LabContext): void {
+export function logOutput(node: ExecNode, { argv, stdout, stderr }: CommandResult, context: LabContext): void {
   if (stdout === '' && stderr === '') return;
   const text = `$ ${argv.join(' ')}\n${[stdout, stderr].map(ensureNewline).join('')}`;
   appendFileSync(execLogPath(context.runDirectory, node.name), text);

@@ -130,6 +130,11 @@ export interface TopologyNode {
   readonly binds: readonly TopologyBind[];
   /** The commands to run once the node is up, split into arguments as containerlab does. */
   readonly exec: readonly (readonly string[])[];
+  /**
+   * The commands that configure the node after its `exec` lines, such as netlab's scripts. If one of them fails, the run
+   * is inconclusive. Never empty.
+   */
+  readonly provisioning?: readonly (readonly string[])[];
   readonly env: Readonly<Record<string, string>>;
   readonly labels: Readonly<Record<string, string>>;
   readonly sysctls: Readonly<Record<string, string>>;

@@ -67,7 +67,7 @@ function explainFullKernelOnly({ topology, needs }: Pick<Plan, 'topology' | 'nee
 }
 
 function usesNetworkStorage(node: TopologyNode): boolean {
-  return listNodeCommands(node, [...node.exec, node.settings?.command ?? []])
+  return listNodeCommands(node, [node.settings?.command ?? []])
     .map((words) => words.join(' ').replace(/(?:^| )#.*/, ''))
     .some(
       (line) =>
@@ -92,10 +92,11 @@ export function findLabKernelFeatures(topology: Topology): readonly KernelFeatur
 }
 
 /**
- * Returns a node's startup commands, each split into words. Includes `lines`, the commands in their shell arguments,
+ * Returns a node's startup commands, each split into words. Includes `moreLines`, the commands in their shell arguments,
  * and the commands in mounted scripts that they run.
  */
-function listNodeCommands(node: TopologyNode, lines = node.exec): readonly (readonly string[])[] {
+function listNodeCommands(node: TopologyNode, moreLines: TopologyNode['exec'] = []): readonly (readonly string[])[] {
+  const lines = [...node.exec, ...(node.provisioning ?? []), ...moreLines];
   const texts = lines.flatMap((argv) => [argv.join(' '), ...argv.map((w) => readBoundScript(node, w))]);
   return texts.flatMap((text) => text.split(/[;&|\n]+/).map((line) => line.trim().split(/\s+/)));
 }

@@ -11,7 +11,7 @@ const CONFIG_PATHS = ['/etc/bird/bird.conf', '/etc/bird.conf', '/usr/local/etc/b
 export const bird: ImageDefinition = {
   name: 'bird',
   about: 'a BIRD 2 router, configured by a bind to /etc/bird/bird.conf',
-  replaces: ['pierky/bird', 'bird2', 'bird-router'],
+  replaces: ['pierky/bird', 'bird2', 'bird-router', 'netlab/bird'],
   isolation: 'pid',
   packages: ['bird2'],
   programs: ['/usr/sbin/bird', '/usr/sbin/birdc'],

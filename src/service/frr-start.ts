@@ -100,9 +100,10 @@ export function planFrrStart(node: TopologyNode, files: BoundFileReader): ImageS
   const config = files(FRR_CONFIG_PATH);
   const defaultDaemonsFile = generateDaemonsFile(node, files);
   const settings = parseDaemonsFile(files(FRR_DAEMONS_PATH) ?? defaultDaemonsFile);
-  const services = DAEMONS.filter((daemon) => shouldStart(daemon, settings, config ?? '')).map((daemon) => ({
+  const allConfig = [config ?? '', ...listConfiguringTexts(node, files)].join('\n');
+  const services = DAEMONS.filter((daemon) => shouldStart(daemon, settings, allConfig)).map((daemon) => ({
     ...createFrrService(daemon, settings),
-    warningPatterns: USES_MPLS.test(config ?? '') ? mplsWarningPatterns : daemonWarningPatterns,
+    warningPatterns: USES_MPLS.test(allConfig) ? mplsWarningPatterns : daemonWarningPatterns,
     ...(daemon === 'mgmtd'
       ? { isOptional: true as const }
       : daemon !== 'zebra' && { missingProgramNotice: 'its configuration has no effect' }),
@@ -120,6 +121,11 @@ export function planFrrStart(node: TopologyNode, files: BoundFileReader): ImageS
     configure: config === undefined ? [] : [['vtysh', '-b']],
     configureWarnings: vtyshWarningPatterns,
   };
+}
+
+/** Returns the scripts that configure a node after it has started. They may pass commands to vtysh. */
+function listConfiguringTexts({ provisioning = [] }: TopologyNode, files: BoundFileReader): readonly string[] {
+  return provisioning.flat().flatMap((word) => files(word) ?? []);
 }
 
 /** Gives a restarted daemon the saved configuration, as watchfrr does. `write memory` may have created that file during the run. */

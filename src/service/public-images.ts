@@ -116,6 +116,7 @@ export const DEFAULT_DAEMONS: readonly DefaultDaemon[] = [
     enablingVariable: 'SENTINEL_WATCHES',
   },
   { repositoryPattern: /^mlabbe\/iperf3$/, name: 'an iperf3 server' },
+  { repositoryPattern: /^netlab\/dnsmasq$/, name: 'dnsmasq' },
 ];
 
 /** Wrappers that only pass control to the rest of the command. */

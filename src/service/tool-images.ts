@@ -36,6 +36,7 @@ export const toolsImage: ImageDefinition = {
     'ipspace/linux',
     'ipspace/python',
     'aninchat/host',
+    'netlab/dnsmasq',
   ],
   isolation: 'net',
   packages: [

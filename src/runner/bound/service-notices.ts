@@ -30,7 +30,10 @@ function getConfigurationNotices(node: TopologyNode): readonly IgnoredSetting[] 
 
 /** Warns about scripts that a node runs but that are not executable. Downloads often lose the file mode. */
 function getScriptNotices(node: TopologyNode): readonly IgnoredSetting[] {
-  const programs = new Set([node.settings?.command?.[0], ...node.exec.map(([first]) => first)]);
+  const programs = new Set([
+    node.settings?.command?.[0],
+    ...[...node.exec, ...(node.provisioning ?? [])].map(([first]) => first),
+  ]);
   return [...programs].flatMap((program = '') => {
     const file = findBoundFile(node, program);
     if (file === undefined) return checkHostProgram(node, program);

@@ -142,7 +142,7 @@ function mayExist(path: string): boolean {
 function suggestScenario(argument: string, name: string, cwd: string, localNames: readonly string[]): string {
   const folder = dirname(argument);
   const files = readOrDefault([], () => readdirSync(resolve(cwd, folder))).filter(
-    (file) => hasYamlExtension(file) && !/\.clab\.ya?ml$/iu.test(file),
+    (file) => hasYamlExtension(file) && !/(?:^|[./])clab\.ya?ml$/iu.test(file),
   );
   const stem = suggestName(name, files.map(stripYamlExtension));
   const file = files.find((candidate) => stripYamlExtension(candidate) === stem);

@@ -18,6 +18,7 @@ import { listUsableImages } from '../../image/store.ts';
 import { withImageVolumes } from '../../image/volumes.ts';
 import type { ImageManifest } from '../../image/manifest.ts';
 import { readTopology } from '../../lab/clab/read-topology.ts';
+import { withNetlabConfiguration } from '../../lab/netlab/configure-nodes.ts';
 import type { Topology } from '../../lab/topology.ts';
 import type { Environment } from '../../linux/process/environment.ts';
 import { getBoundFileNotices } from '../bound/bound-files.ts';
@@ -115,7 +116,7 @@ export function readLab(
     },
   });
   const topology = {
-    ...withImageVolumes(parsed, storedImages),
+    ...withImageVolumes(withNetlabConfiguration(parsed, readTextFileIfExists), storedImages),
     ...(setup.length > 0 && { setup: readLabSetup(setup, parsed) }),
   };
   imageMap.assertAllMappingsUsed(path);

@@ -15,7 +15,7 @@ export interface ScenarioSearchResult {
 }
 
 /** Lab files and their variables files. */
-const LAB_FILE = /(?:\.clab|_vars(?:\..*)?)\.ya?ml$/iu;
+const LAB_FILE = /(?:(?:^|[./])clab|_vars(?:\..*)?)\.ya?ml$/iu;
 /** `clab-*` is containerlab's output directory. */
 const IGNORED_DIRECTORY = /^(?:node_modules$|clab-)/iu;
 

@@ -1,0 +1,154 @@
+import { dirname, join, resolve } from 'node:path';
+import { ChaosError, type Problem } from '../../errors/chaos-error.ts';
+import { formatCount } from '../../scenario/format-count.ts';
+import { getRepository } from '../../service/image-reference.ts';
+import type { Topology, TopologyBind, TopologyNode } from '../topology.ts';
+import { readInventory, RECREATE_HINT, type FileReader, type NetlabHost } from './inventory.ts';
+
+/** netlab writes the files that it binds to this directory. Releases before 25.10 used `clab_files`. */
+const GENERATED_DIRECTORY = /^(?:node|clab)_files\//;
+
+/** netlab lets its LANs forward LLDP and other link-local frames (netsim/utils/linuxbridge.py). */
+const FORWARD_LINK_LOCAL = ['ip', 'link', 'set', 'br0', 'type', 'bridge', 'group_fwd_mask', '65528'];
+
+/** The command of the image netlab/dnsmasq. The lab binds the script. */
+const DNSMASQ_COMMAND = ['/bin/sh', '/etc/netlab-start.sh'];
+
+/** The devices to which Ansible only copies a part of the configuration and runs it (netsim/ansible/tasks). */
+const SCRIPTED_DEVICES = ['frr', 'linux', 'bird', 'dnsmasq'];
+
+const ATTACH_HINT = "start the lab with 'netlab up', and attach to it with lab: {attach: NAME}";
+
+/**
+ * If `netlab create` has written the lab, adds what `netlab up` does after containerlab has started the nodes. Other
+ * labs are returned unchanged.
+ * @throws ChaosError 'invalid' if a node would stay without a part of its configuration
+ */
+export function withNetlabConfiguration(topology: Topology, readFile: FileReader): Topology {
+  const directory = resolve(dirname(topology.file));
+  const hosts = readInventory(directory, topology.name, readFile);
+  if (hosts === undefined) {
+    assertNoGeneratedBinds(topology, directory, readFile);
+    return topology;
+  }
+  for (const [name, { provider }] of hosts) {
+    if (provider === 'clab') continue;
+    throw new ChaosError(
+      'invalid',
+      `netlab runs the node '${name}' with the provider ${provider}, not in a container`,
+      {
+        hint: 'use containerlab for all nodes: netlab create -p clab',
+      },
+    );
+  }
+  const problems: Problem[] = [];
+  const nodes = topology.nodes.map((node) => {
+    const host = hosts.get(node.name);
+    if (host === undefined) return node.kind === 'bridge' ? { ...node, provisioning: [FORWARD_LINK_LOCAL] } : node;
+    const report = (message: string, hint: string): void => {
+      problems.push({ position: node.position, message: `node '${node.name}': ${message}`, hint });
+    };
+    return configureNode(node, host, { directory, readFile, report });
+  });
+  if (problems.length === 0) return { ...topology, nodes };
+  const count = formatCount(problems.length, 'problem');
+  throw new ChaosError('invalid', `the netlab lab ${topology.file} has ${count}`, { problems });
+}
+
+/** Without the inventory, the nodes of a netlab lab would start without their configuration. */
+function assertNoGeneratedBinds({ file, nodes }: Topology, directory: string, readFile: FileReader): void {
+  const node = nodes.find(({ binds }) =>
+    binds.some(({ source }) => GENERATED_DIRECTORY.test(source.slice(directory.length + 1))),
+  );
+  // A lab that was derived from netlab's output may configure its nodes in its own way.
+  if (node === undefined || !/^ {2}ipv4-subnet: [^]*^ {6}mgmt-ipv4: /m.test(readFile(file) ?? '')) return;
+  const message = "netlab configures this node, but netlab's inventory (hosts.yml, group_vars, host_vars) is missing";
+  throw new ChaosError('invalid', `the netlab lab ${file} is incomplete`, {
+    problems: [{ position: node.position, message, hint: RECREATE_HINT }],
+  });
+}
+
+interface NodeContext {
+  readonly directory: string;
+  readonly readFile: FileReader;
+  readonly report: (message: string, hint: string) => void;
+}
+
+/** A part of a node's configuration, and how netlab runs it. */
+interface Script {
+  readonly name: string;
+  /** The path in the node, if the lab file binds the script. */
+  readonly target?: string;
+  /** `sh` and `cp_sh`: as a program; `ns`: with sh(1), in the node's network; `ansible`: with a playbook. */
+  readonly mode: string;
+}
+
+function configureNode(node: TopologyNode, host: NetlabHost, context: NodeContext): TopologyNode {
+  const binds: TopologyBind[] = [...node.binds];
+  const provisioning = host.interfaces.flatMap(buildNetemCommands);
+  for (const [index, { name, target, mode }] of listScripts(host).entries()) {
+    const source = join(context.directory, 'node_files', node.name, name);
+    const text = context.readFile(source);
+    const interpreter = chooseInterpreter(mode, host.device, text ?? '');
+    if (interpreter === undefined) {
+      context.report(`only netlab can deploy the configuration '${name}' to a ${host.device} device`, ATTACH_HINT);
+      break;
+    }
+    if (text === undefined) {
+      context.report(`its configuration node_files/${node.name}/${name} is missing`, RECREATE_HINT);
+      break;
+    }
+    const path = target ?? `/etc/config/${String(index + 1).padStart(2, '0')}-${name.replaceAll('/', '-')}.sh`;
+    if (!binds.some((bind) => bind.target === path)) binds.push({ source, target: path, readOnly: false });
+    provisioning.push([...interpreter, path]);
+  }
+  const needsCommand =
+    getRepository(node.writtenImage ?? node.image) === 'netlab/dnsmasq' &&
+    node.foreign === undefined &&
+    node.settings?.command === undefined;
+  return {
+    ...node,
+    binds,
+    ...(provisioning.length > 0 && { provisioning }),
+    ...(needsCommand && { settings: { ...node.settings, command: DNSMASQ_COMMAND } }),
+  };
+}
+
+/**
+ * Returns the scripts in the order of `netlab initial`: those that netlab runs itself, and then those that it leaves to
+ * Ansible (netsim/cli/initial/deploy.py, netsim/providers/clab/configs.py).
+ */
+function listScripts(host: NetlabHost): readonly Script[] {
+  if (host.isUnprovisioned) return [];
+  const parts = ['initial', ...[...host.module, ...host.config].filter((name) => !host.skip_config.includes(name))];
+  const templates = host.clab?.config_templates ?? [];
+  // A template without a mode is a daemon's configuration file, which the lab file binds.
+  const own = [
+    ...templates.filter(({ source }) => source === 'normalize'),
+    ...templates.filter(({ source }) => parts.includes(source)),
+  ].filter(({ mode }) => !['', 'ro', 'shared'].includes(mode));
+  return [
+    ...own.map(({ source, target, mode }) => ({ name: source, mode, ...(target !== '' && { target }) })),
+    ...parts
+      .filter((name) => !host.netlab_ansible_skip_module.includes(name))
+      .map((name) => ({ name, mode: 'ansible' })),
+  ];
+}
+
+/** Returns the words before the script's path, or undefined if chaos cannot run the script. */
+function chooseInterpreter(mode: string, device: string, text: string): readonly string[] | undefined {
+  if (mode === 'sh' || mode === 'cp_sh') return [];
+  if (mode === 'ns') return ['sh'];
+  if (mode !== 'ansible' || !SCRIPTED_DEVICES.includes(device)) return undefined;
+  return device === 'frr' && !/#!\/bin\/(?:ba)?sh/.test(text) ? ['vtysh', '-f'] : ['bash'];
+}
+
+/** Returns the command for netlab's link attribute `tc` (`tc_netem_set` in netsim/providers/__init__.py). */
+function buildNetemCommands({ ifname, tc = {} }: NetlabHost['interfaces'][number]): (readonly string[])[] {
+  const { delay, jitter } = tc;
+  const words = [
+    ...((delay ?? jitter) === undefined ? [] : ['delay', `${delay ?? 0}ms`, `${jitter ?? 0}ms`]),
+    ...['loss', 'corrupt', 'duplicate', 'reorder', 'rate'].flatMap((key) => (key in tc ? [key, String(tc[key])] : [])),
+  ];
+  return words.length === 0 ? [] : [['tc', 'qdisc', 'add', 'dev', ifname, 'root', 'netem', ...words]];
+}
