@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { accessSync, constants, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { INPUT_DIRECTORY, type SetupInput, type TimelineInput } from '../events/engine-input.ts';
 import { readIfExists } from '../linux/fs/read-or-default.ts';
@@ -11,7 +11,7 @@ export class InputReader {
   /** The point of the next stage. */
   nextPoint = 0;
   readonly #directory: string;
-  readonly hasCheckpoints: boolean = existsSync(PASS_POINT_FILE);
+  readonly hasCheckpoints: boolean = isWritable(PASS_POINT_FILE);
 
   constructor(runDirectory: string) {
     this.#directory = join(runDirectory, INPUT_DIRECTORY);
@@ -29,5 +29,15 @@ export class InputReader {
   #read(): string {
     if (this.hasCheckpoints) writeFileSync(PASS_POINT_FILE, 'Y');
     return readFileSync(join(this.#directory, `${this.nextPoint++}.json`), 'utf8');
+  }
+}
+
+/** The file is read-only in a sandbox whose host kernel is itself the embedded kernel. */
+function isWritable(path: string): boolean {
+  try {
+    accessSync(path, constants.W_OK);
+    return true;
+  } catch {
+    return false;
   }
 }
