@@ -65,6 +65,7 @@ const EXTENDED = [
   'machine/docker-location',
   'machine/killed',
   'machine/lab-commands',
+  'machine/setup-script',
   'observe/assertions/drivers',
   'probe/clusters-seeds',
   'probe/dns-failover',

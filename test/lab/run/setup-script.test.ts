@@ -1,0 +1,89 @@
+import assert from 'node:assert/strict';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { useTempDirectory } from '../../scratch.ts';
+import { soakIt } from '../../soak.ts';
+import { chaosRun, onlyReport } from './chaos-run.ts';
+
+const FIXTURES = 'test/lab/run/scripted';
+
+describe('a setup script', () => {
+  const { path } = useTempDirectory();
+
+  function runScript(script, lab = '{ file: lab.clab.yml, setup: setup.sh }') {
+    const files = {
+      'setup.sh': script,
+      'lab.clab.yml': `name: lab
+topology:
+  defaults: { kind: linux, image: chaos/linux }
+  nodes: { a: {}, b: { exec: [ip address add 10.0.0.2/24 dev eth1] } }
+  links: [{ endpoints: [a:eth1, b:eth1] }]
+`,
+      'scenario.yml': `name: script
+lab: ${lab}
+probes: { ping: { icmp: { from: b, to: 10.0.0.1 } } }
+ready: { within: 3s, hold: 1s, that: ping.ok }
+timeline: [{ id: idle, at: 1s, act: { as: b, argv: ['true'] } }]
+expect: [{ name: the node answers, always: ping.ok }]
+`,
+    };
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(path(), name), text);
+    return chaosRun(join(path(), 'scenario.yml'), '--kernel', 'embedded');
+  }
+
+  const CONFIGURE = 'sudo docker exec -it clab-lab-a ip address add 10.0.0.1/24 dev eth1';
+
+  it('sees what it sees with Docker, and configures a node again after a power loss', async () => {
+    const run = await chaosRun(`${FIXTURES}/scenario.yml`, '--kernel', 'embedded');
+    assert.equal(run.serviceLogs['setup-script/exec.log'], readFileSync(`${FIXTURES}/expected.txt`, 'utf8'));
+    assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
+  });
+
+  it('makes the run inconclusive for each failure that it hides, and cannot reach the machine', async () => {
+    const lines = [
+      CONFIGURE,
+      `mkdir -p ${path()} && touch ${path()}/written`,
+      'sleep 240',
+      'docker exec clab-lab-a mkdir /tmp/first/second',
+      'docker exec clab-lab-a mkdir /tmp/first',
+      'docker exec clab-lab-a mkdir /tmp/first/second',
+      'docker exec clab-lab-a ping -c1 -W1 10.0.0.9',
+      'docker exec clab-lab-a ip route add 10.1.0.0/24 via 10.9.9.9 2>/dev/null || true',
+      'docker exec -d clab-lab-b no-such-daemon',
+      'docker exec clab-lab-c true',
+      'docker network create other 2>/dev/null',
+      'ip address add 10.0.0.3/24 dev br0',
+      'ansible-playbook site.yml',
+      'exit 3',
+    ];
+    const run = await runScript(`\uFEFF#!/bin/sh\r\n${lines.join('\r\n')}\r\n`);
+    assert.equal(onlyReport(run).verdict.outcome, 'inconclusive', run.output);
+    const events = run.logs[0]
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line));
+    const messages = events.filter(({ type }) => type === 'notice').map(({ message }) => message);
+    const expected = [
+      /no container 'clab-lab-c'/,
+      /docker network create/,
+      /machine's network/,
+      /ansible-playbook/,
+      /^setup\.sh exited with code 3/,
+      /^ip route add 10\.1\.0\.0/,
+      /^no-such-daemon/,
+    ];
+    assert.equal(messages.length, expected.length, messages.join('\n'));
+    for (const [index, pattern] of expected.entries()) assert.match(messages[index], pattern);
+    assert.ok(!existsSync(join(path(), 'written')));
+  });
+
+  soakIt('is stopped if it never exits', async () => {
+    const run = await runScript(`${CONFIGURE}\nwhile true; do sleep 60; done\n`);
+    assert.match(run.output, /INCONCLUSIVE.*setup\.sh did not exit within 6 min/);
+  });
+
+  it('is suggested if the lab does not become ready without it', async () => {
+    const run = await runScript(`${CONFIGURE}\n`, 'lab.clab.yml');
+    assert.match(run.output, /INCONCLUSIVE.*never became ready.*'setup: setup\.sh'/);
+  });
+});

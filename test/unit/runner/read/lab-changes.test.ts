@@ -1,0 +1,126 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { readLab } from '../../../../src/runner/read/read-lab.ts';
+import { readScenarioLab } from '../../../../src/runner/read/read-plan.ts';
+import { readScenario } from '../../../../src/scenario/read-scenario.ts';
+import { useTempDirectory } from '../../../scratch.ts';
+
+const LAB = `name: lab
+topology:
+  defaults: { kind: linux, image: chaos/linux }
+  nodes:
+    a: { stages: { create: { wait-for: [{ node: prom-1, stage: create }] } } }
+    b: {}
+    prom-1: {}
+    prom-2: {}
+  links:
+    - endpoints: [a:eth1, b:eth1]
+    - endpoints: [a:eth2, prom-1:eth1]
+    - endpoints: [prom-1:eth2, prom-2:eth1]
+`;
+const CONFIGURE = 'docker exec clab-lab-a ip address add 10.0.0.1/24 dev eth1\n';
+
+describe('changes to a lab', () => {
+  const { path } = useTempDirectory();
+
+  function write(files) {
+    for (const [name, text] of Object.entries({ 'repo/lab/lab.clab.yml': LAB, ...files })) {
+      mkdirSync(dirname(join(path(), name)), { recursive: true });
+      writeFileSync(join(path(), name), text);
+    }
+  }
+  const read = (changes) => readLab(join(path(), 'repo/lab/lab.clab.yml'), {}, 'netns', changes).topology;
+
+  async function findProblem(keys) {
+    const text = `name: s\nlab:\n  file: repo/lab/lab.clab.yml\n  ${keys}\ntimeline: [{ id: cut, at: 1s, for: 1s, black-hole: { link: a~b } }]\n`;
+    const error = await readScenarioLab(readScenario(text, join(path(), 's.yml')), {}).then(assert.fail, (e) => e);
+    assert.equal(error.code, 'invalid');
+    const [{ position, message, hint }] = error.problems;
+    return `${position.line}:${position.column}: ${message}; ${hint}`;
+  }
+
+  describe('without', () => {
+    it('removes nodes with their links and waits, does not read their keys, and keeps the interfaces of neighbors', () => {
+      const broken = 'prom-1: { kind: k8s-kind, image: prom/prometheus, binds: [missing.yml:/etc/x.yml] }';
+      write({ 'repo/lab/lab.clab.yml': LAB.replace('prom-1: {}', broken) });
+      const { nodes, links, leftOut } = read({ without: ['p*m-*'] });
+      assert.deepEqual(leftOut, ['prom-1', 'prom-2']);
+      assert.deepEqual(
+        links.map(({ id }) => id),
+        ['a~b'],
+      );
+      assert.deepEqual(
+        nodes.map(({ name }) => name),
+        ['a', 'b'],
+      );
+      assert.deepEqual(
+        nodes[0].looseEnds.map((end) => end.interface),
+        ['eth2'],
+      );
+      assert.deepEqual(nodes[0].settings.waitFor, []);
+    });
+
+    it('rejects a name that matches no node, and a lab without nodes', async () => {
+      write({});
+      assert.match(await findProblem('without: [b, prom-3]'), /^4:16: cannot leave out 'prom-3'.*did you mean prom-/);
+      assert.match(await findProblem("without: '*'"), /^4:12: cannot leave out every node/);
+    });
+  });
+
+  describe('setup', () => {
+    it('copies the inputs of a script, but no output, secret or unrelated directory', () => {
+      write({
+        'repo/scripts/up.sh': '#!/usr/bin/env bash\n. lab/.env\ndocker cp ../configs/big.bin x:/\n',
+        'repo/configs/big.bin': Buffer.alloc(2 ** 21),
+        'repo/configs/other.bin': Buffer.alloc(2 ** 21),
+        'repo/private/key': '',
+        'repo/lab/.env': '',
+        'repo/lab/.git/config': '',
+        'repo/lab/README.md': '',
+        'repo/lab/first.yml': 'name: first\nlab: lab.clab.yml\n',
+        'repo/lab/r1/frr.conf': '',
+        'repo/lab/reports/history.ndjson': '',
+      });
+      symlinkSync('..', join(path(), 'repo/lab/r1/loop'));
+      const { scripts, node } = read({ setup: ["../scripts/up.sh 'a b'"] }).setup;
+      assert.deepEqual(scripts, [
+        { name: '../scripts/up.sh', argv: ['bash', '/lab/scripts/up.sh', 'a b'], directory: '/lab' },
+      ]);
+      assert.deepEqual(
+        node.binds.map(({ target }) => target.replace('/lab/', '')),
+        ['configs/big.bin', 'lab/.env', 'lab/lab.clab.yml', 'lab/r1/frr.conf', 'scripts/up.sh'],
+      );
+    });
+
+    it("starts a script in the directory that has its files, and accepts a path that includes the lab's directory", () => {
+      write({ 'repo/lab/bin/up.sh': './hosts.sh\n', 'repo/lab/bin/hosts.sh': 'sh bin/up.sh\n' });
+      const { scripts } = read({ setup: ['repo/lab/bin/up.sh', 'bin/hosts.sh'] }).setup;
+      assert.deepEqual(
+        scripts.map(({ directory }) => directory),
+        ['/lab/bin', '/lab'],
+      );
+    });
+
+    it('reports a missing script at its position', async () => {
+      write({ 'repo/lab/setup.sh': CONFIGURE });
+      assert.match(
+        await findProblem('setup: [setup.sh, setpu.sh]'),
+        /^4:21: .*setpu\.sh is not a file; did you mean setup\.sh/,
+      );
+      assert.match(await findProblem('setup: setup.sh "a'), /^4:10: .*never closed/);
+    });
+
+    it('suggests only a script that configures this lab', () => {
+      const suggest = (changes = {}) => read(changes).notHonoured.map(({ message }) => message.split(' ')[0]);
+      write({
+        'repo/lab/test.sh': 'docker exec clab-lab-a ping -c1 10.0.0.2\n',
+        'repo/lab/other.sh': CONFIGURE.replace('clab-lab', 'clab-other'),
+      });
+      assert.deepEqual(suggest(), []);
+      write({ 'repo/lab/scripts/hosts.sh': CONFIGURE });
+      assert.deepEqual(suggest(), ['scripts/hosts.sh']);
+      assert.deepEqual(suggest({ setup: ['scripts/hosts.sh'] }), []);
+    });
+  });
+});
