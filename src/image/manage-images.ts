@@ -65,7 +65,8 @@ export async function pullImages(references: readonly string[], options: StoreOp
 
 const DOCKER_TRANSPORT = 'docker-daemon:';
 
-function parsePullReference(reference: string, { DOCKER_HOST: dockerHost = '' }: Environment): ImageToPull {
+/** @throws ChaosError 'usage' if the text does not name an image in a registry or in Docker */
+export function parsePullReference(reference: string, { DOCKER_HOST: dockerHost = '' }: Environment): ImageToPull {
   const isFromDocker = reference.startsWith(DOCKER_TRANSPORT);
   const name = reference.replace(/^(?:docker-daemon:|docker:\/\/)/, '');
   if (isImageReference(name) && parseBuiltInName(name) === undefined) {

@@ -32,6 +32,11 @@ export function splitCommand(command: string): readonly string[] {
   return words;
 }
 
+/** Joins the arguments of a command, quoted for a shell. */
+export function formatShellCommand(command: readonly string[]): string {
+  return command.map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`)).join(' ');
+}
+
 export class UnclosedQuoteError extends SyntaxError {
   /** The index of the quote or backslash in the command. */
   readonly index: number;

@@ -109,10 +109,7 @@ export function formatRunSpeed({ durationMs, wallMs }: ReportRun): string {
   return `${labTime} in ${formatMs(wallMs)}${speedup}`;
 }
 
-/** Joins the arguments of a command, quoted for a shell. */
-export function formatShellCommand(command: readonly string[]): string {
-  return command.map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`)).join(' ');
-}
+export { formatShellCommand } from '../lab/shlex.ts';
 
 /** The words that follow a number of runs, as in '2 failed'. */
 export const OUTCOME_COUNT_LABELS = {

@@ -6,6 +6,7 @@ import type { TopologyBind } from '../topology.ts';
 
 /** The information that is needed to resolve the host path of a bind mount. */
 export interface BindContext {
+  readonly node: string;
   /** The absolute directory against which relative sources are resolved. */
   readonly directory: string;
   /** The expansion of `~`, or undefined if HOME is not set. */
@@ -47,10 +48,42 @@ export function readNodeBinds(
       reportIgnored(entry, `${message}, so the node has no '${bind.target}'`);
     } else {
       const message = `'${bind.source}' does not exist`;
-      file.reportProblem(entry.path, { message, expected: 'a file or directory, relative to the lab file' });
+      const command =
+        findCopyCommand(bind.source, context) ?? (holdsState(bind) ? ['mkdir', '-p', bind.source] : undefined);
+      file.reportProblem(entry.path, {
+        message,
+        expected: 'a file or directory, relative to the lab file',
+        ...(command === undefined && {
+          hint: `if the lab's scripts generate or build it, do that first; or leave out the node with --without ${context.node}`,
+        }),
+        fix: { node: context.node, type: 'create', command },
+      });
     }
   }
   return validBinds;
+}
+
+/** Returns the command that creates a missing file from the example next to it. */
+export function findCopyCommand(
+  path: string,
+  { pathExists }: Pick<BindContext, 'pathExists'>,
+): readonly string[] | undefined {
+  const example = ['example', 'sample', 'dist'].map((suffix) => `${path}.${suffix}`).find((each) => pathExists?.(each));
+  return example === undefined ? undefined : ['cp', '-r', example, path];
+}
+
+const STATE_WORD =
+  /(?:^|[/_.-])(?:data|logs?|state|pcaps?|captures?|results?|reports?|out(?:put)?s?|tmp|cache|shared?|run|db|storage)(?:$|[/_-])/iu;
+
+/** Checks for a directory that the node writes to. Git does not keep it while it is empty, unlike a configuration. */
+function holdsState({ source, target, readOnly }: TopologyBind): boolean {
+  if (readOnly || [source, target].some((path) => posix.extname(path) !== '')) return false;
+  const lastDirectories = source.split('/').slice(-2).join('/');
+  return (
+    /^\/var\/(?:lib|log|cache|spool)\//u.test(target) ||
+    STATE_WORD.test(target.replace(/^\/usr\/(?:local\/)?share/u, '')) ||
+    STATE_WORD.test(lastDirectories)
+  );
 }
 
 /** Files that a lab may bind before they exist. containerlab generates them in the lab directory (core/config.go). */

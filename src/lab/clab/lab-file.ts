@@ -8,15 +8,17 @@ import type { YamlDocument, YamlPath } from '../../scenario/yaml.ts';
 import type { YamlScalar, YamlNodeRef } from '../../scenario/yaml-node.ts';
 import { toLabDocument } from './document.ts';
 import type { LabDocument } from './document.ts';
+import type { NodeFix } from './fix-command.ts';
 import { labFields } from './lab-fields.ts';
-import { TextLines } from './mapped-text.ts';
+import { TextLines, type MappedText } from './mapped-text.ts';
 import { resolveMergeKeys } from './merge-keys.ts';
+import { relaxYaml } from './relax-yaml.ts';
 import { substitute } from './substitute.ts';
 import type { Environment } from '../../linux/process/environment.ts';
 import { renderTemplate } from './template.ts';
 import type { TemplateValue } from './template-functions.ts';
 
-export type LabFileProblem = Omit<Problem, 'position'>;
+export type LabFileProblem = Omit<Problem, 'position'> & { readonly fix?: NodeFix };
 
 export interface LabFileOptions {
   readonly environment: Environment;
@@ -41,6 +43,8 @@ export class LabFile {
   readonly #document: YamlDocument;
   readonly #toSourcePosition: LabFileParts['toSourcePosition'];
   readonly #problems: Problem[] = [];
+  readonly #fixes: NodeFix[] = [];
+  #hasProblemWithoutFix = false;
 
   constructor({ document, toSourcePosition, warnings }: LabFileParts) {
     this.#document = document;
@@ -60,13 +64,10 @@ export class LabFile {
     const substituted = withSourcePositions(new TextLines(rendered.text, file), positionInFile, () =>
       substitute(rendered.text, options.environment, file),
     );
-    const lines = new TextLines(substituted.text, file);
     const positionFromYaml = (offset: number): SourcePosition => positionInFile(substituted.originalOffset(offset));
-    return withSourcePositions(lines, positionFromYaml, () => {
-      const document = readYaml(substituted.text, file, {
-        yaml11Booleans: true,
-        merge: (root) => resolveMergeKeys(root, { fields: labFields }),
-      });
+    return withSourcePositions(new TextLines(substituted.text, file), positionFromYaml, () => {
+      const { document, originalOffset } = parseLabYaml(substituted.text, file);
+      const lines = new TextLines(document.text, file);
       const droppedTextWarnings = substituted.droppedOperators.map(({ offset, text }) => ({
         position: positionInFile(offset),
         message: `containerlab uses only the variable name in '${text}' and drops the rest`,
@@ -74,14 +75,17 @@ export class LabFile {
       }));
       const scalars = substituted.unsetVariables.length === 0 ? [] : findScalarsOutsideCommands(document.root);
       const unsetVariableWarnings = substituted.unsetVariables
-        .filter(({ offset }) => scalars.some(({ start, end }) => start <= offset && offset < end))
+        .filter(({ offset }) =>
+          scalars.some(({ start, end }) => originalOffset(start) <= offset && offset <= originalOffset(end - 1)),
+        )
         .map(({ offset, name }) => ({
           position: positionFromYaml(offset),
           message: `the variable ${name} is not set, so '$${name}' is left unchanged`,
           hint: `set ${name} in the environment or under lab.env in the scenario, or write $$ for a literal dollar sign`,
         }));
       const warnings = [...droppedTextWarnings, ...unsetVariableWarnings];
-      const toSourcePosition = (position: SourcePosition): SourcePosition => positionFromYaml(lines.offsetOf(position));
+      const toSourcePosition = (position: SourcePosition): SourcePosition =>
+        positionFromYaml(originalOffset(lines.offsetOf(position)));
       return new LabFile({ document, toSourcePosition, warnings });
     });
   }
@@ -156,8 +160,15 @@ export class LabFile {
   }
 
   /** Reports a problem at a position in the lab file, or in another file that it refers to. */
-  reportAt(position: SourcePosition, problem: LabFileProblem): void {
+  reportAt(position: SourcePosition, { fix, ...problem }: LabFileProblem): void {
     this.#problems.push({ position, ...problem });
+    if (fix === undefined) this.#hasProblemWithoutFix = true;
+    else this.addFix(fix);
+  }
+
+  /** Records the fix for a further node that has an already reported problem. */
+  addFix(fix: NodeFix): void {
+    this.#fixes.push(fix);
   }
 
   reportUnknownKey(path: YamlPath, known: readonly string[], context: string): void {
@@ -166,7 +177,7 @@ export class LabFile {
   }
 
   /** @throws ChaosError 'invalid' with all problems, in file order */
-  throwIfInvalid(): void {
+  throwIfInvalid(describeFixes?: (fixes: readonly NodeFix[], hasOtherProblems: boolean) => string | undefined): void {
     if (this.#problems.length === 0) return;
     // A problem in an inherited value is reported once per node, so remove duplicates.
     const unique = new Map(this.#problems.map((problem) => [JSON.stringify(problem), problem]));
@@ -175,7 +186,24 @@ export class LabFile {
         Number(a.file !== this.file) - Number(b.file !== this.file) || a.line - b.line || a.column - b.column,
     );
     const count = formatCount(problems.length, 'problem');
-    throw new ChaosError('invalid', `the lab file ${this.file} has ${count}`, { problems });
+    const hint = describeFixes?.(this.#fixes, this.#hasProblemWithoutFix);
+    throw new ChaosError('invalid', `the lab file ${this.file} has ${count}`, { problems, hint });
+  }
+}
+
+/** Tries YAML 1.2, and then containerlab's more tolerant syntax. If both fail, it reports the first error. */
+function parseLabYaml(text: string, file: string): Pick<MappedText, 'originalOffset'> & { document: YamlDocument } {
+  const parse = (source: string): YamlDocument =>
+    readYaml(source, file, { yaml11Booleans: true, merge: (root) => resolveMergeKeys(root, { fields: labFields }) });
+  try {
+    return { document: parse(text), originalOffset: (offset) => offset };
+  } catch (error) {
+    const relaxed = relaxYaml(text);
+    try {
+      return { document: parse(relaxed.text), originalOffset: relaxed.originalOffset };
+    } catch {
+      throw error;
+    }
   }
 }
 

@@ -16,7 +16,8 @@ export function assignManagementAddresses(
   nodes: readonly Pick<ParsedNode, 'node'>[],
   { isRunning }: { readonly isRunning: boolean },
 ): ReadonlyMap<string, ManagementInterface> {
-  const configuredSubnet = lab.textAt(['mgmt', 'ipv4-subnet']) ?? '';
+  const subnetPath = findKey(lab, ['mgmt'], 'ipv4-subnet');
+  const configuredSubnet = lab.textAt(subnetPath) ?? '';
   // Docker has already accepted the settings of a running lab.
   const subnet = isRunning || ['', 'auto'].includes(configuredSubnet) ? DEFAULT_SUBNET : configuredSubnet;
   const [base = '', prefix = ''] = subnet.split('/');
@@ -24,7 +25,7 @@ export function assignManagementAddresses(
   const prefixLength = Number(prefix);
   if (networkAddress === undefined || !Number.isInteger(prefixLength) || prefixLength < 1 || prefixLength > 30) {
     const message = `'${subnet}' is not a valid IPv4 subnet`;
-    lab.reportProblem(['mgmt', 'ipv4-subnet'], { message, expected: DEFAULT_SUBNET });
+    lab.reportProblem(subnetPath, { message, expected: DEFAULT_SUBNET });
     return new Map();
   }
   // containerlab fails if the subnet is full. chaos enlarges the subnet instead.
@@ -58,7 +59,7 @@ function readConfiguredAddresses(
 ): ReadonlyMap<string, string> {
   const owners = new Map<string, string>();
   for (const { node } of nodes) {
-    const path = ['topology', 'nodes', node.name, 'mgmt-ipv4'];
+    const path = findKey(lab, ['topology', 'nodes', node.name], 'mgmt-ipv4');
     const address = lab.textAt(path) ?? '';
     if (address === '') continue;
     const owner = owners.get(address);
@@ -70,4 +71,9 @@ function readConfiguredAddresses(
     } else owners.set(address, node.name);
   }
   return new Map([...owners].map(([address, name]) => [name, address]));
+}
+
+/** Earlier versions of containerlab wrote these keys with an underscore. */
+function findKey(lab: LabFile, parent: readonly string[], key: string): readonly string[] {
+  return [...parent, lab.keysAt(parent).includes(key) ? key : key.replace('-', '_')];
 }

@@ -42,10 +42,14 @@ const RESOURCE_LIMIT_UNSUPPORTED = {
   ignoredNote: 'the netns driver does not support per-node resource limits; use --driver containerlab',
 };
 const VENDOR_ONLY_NOTE = 'this key applies only to vendor kinds; configure Linux nodes with binds and exec';
+const REMOVED_NOTE = 'containerlab has removed this key; delete it from the lab file';
 const NO_EFFECT = 'no effect on a running lab';
 const SAME_AS_DOCKER = { behavior: 'same as in Docker' };
 
-/** All keys that containerlab 0.79 accepts in a node, a kind, a group and `defaults` (types/node_definition.go). */
+/**
+ * All keys that containerlab 0.79 accepts in a node, a kind, a group and `defaults` (types/node_definition.go), followed
+ * by the keys that only earlier versions accept.
+ */
 export const nodeKeys: Readonly<Record<string, NodeKey>> = {
   kind: supported('text', '`linux`, `bridge` or `ovs-bridge`; other kinds are rejected with an error'),
   group: supported('text', 'the node inherits the settings of the group'),
@@ -171,4 +175,11 @@ export const nodeKeys: Readonly<Record<string, NodeKey>> = {
   ),
   extras: ignored(nestedShapes.extras, VENDOR_ONLY_NOTE),
   components: ignored(nestedShapes.components, VENDOR_ONLY_NOTE),
+  mgmt_ipv4: supported('text', 'the earlier name of `mgmt-ipv4`'),
+  mgmt_ipv6: ignored('text', NO_MANAGEMENT_NETWORK_NOTE),
+  'wait-for': ignored(textList, 'containerlab has removed this key; to delay a node, use `wait-for` under `stages`'),
+  publish: ignored(textList, REMOVED_NOTE),
+  SANs: ignored(textList, REMOVED_NOTE),
+  sandbox: ignored('text', REMOVED_NOTE),
+  kernel: ignored('text', REMOVED_NOTE),
 };

@@ -2,11 +2,12 @@ import { isMap } from '../../scenario/is-map.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
 import { findUnconfiguredDaemons, withAddedDaemons, findMissingDaemons } from '../../service/added-daemons.ts';
+import { isImageReference } from '../../service/image-reference.ts';
 import { thirdPartyImage, findBuiltInImage, images } from '../../service/registry.ts';
 import type { ImageDefinition } from '../../service/service.ts';
 import { listImageDiskPaths } from '../../service/disks.ts';
 import type { DiskSettings, IgnoredSetting, NodeSettings, TopologyNode, ThirdPartyImageSettings } from '../topology.ts';
-import { resolveHostPath, readNodeBinds, type BindContext } from './binds.ts';
+import { findCopyCommand, resolveHostPath, readNodeBinds, type BindContext } from './binds.ts';
 import type { LocatedString } from './node-definition.ts';
 import { parseEnvFile } from './env-file.ts';
 import { readExec } from './exec.ts';
@@ -34,7 +35,7 @@ function readForeignImage(node: InheritedNode): ThirdPartyImageSettings {
   return Object.fromEntries(entries);
 }
 
-export interface ReadNodeContext extends Omit<BindContext, 'expand'> {
+export interface ReadNodeContext extends Omit<BindContext, 'node' | 'expand'> {
   readonly labName: string;
   readonly readFile: ((path: string) => string | undefined) | undefined;
   /** The variables of the env files read so far, by path. */
@@ -91,7 +92,7 @@ class NodeReader {
     const binds = readNodeBinds(
       this.#file,
       this.#node.getList('binds'),
-      { ...this.#context, expand: this.#expandMagicVariables },
+      { ...this.#context, node: this.#node.name, expand: this.#expandMagicVariables },
       (bind, message) => this.#reportIgnored('binds', bind.path, message),
     );
     const exec = readExec(this.#file, this.#node, this.#expandMagicVariables, this.#reportIgnored);
@@ -210,6 +211,7 @@ class NodeReader {
     if (kindSupport !== undefined && typeof kindSupport !== 'string') {
       this.#file.reportProblem(entry.path, {
         message: `kind '${kind}' is not supported: ${kindSupport.unsupportedReason}`,
+        fix: { node: this.#node.name, type: 'leave-out' },
       });
       return undefined;
     }
@@ -283,12 +285,17 @@ class NodeReader {
     const releaseProblem = match && validateImageRelease(text);
     if (match !== undefined && releaseProblem === undefined) return match.image;
     if (imageLabel === undefined && this.#context.allowsForeignImages) return thirdPartyImage;
-    if (this.#context.reportedUnknownImages.has(text)) return undefined;
+    const canPull = imageLabel === undefined && releaseProblem === undefined && isImageReference(text);
+    const fix = canPull ? ({ node: this.#node.name, type: 'pull' } as const) : undefined;
+    if (this.#context.reportedUnknownImages.has(text)) {
+      if (fix !== undefined) this.#file.addFix(fix);
+      return undefined;
+    }
     this.#context.reportedUnknownImages.add(text);
-    const { hint, ...problem } = releaseProblem ?? unknownImageProblem(text, this.#node.name);
+    const { hint, ...problem } = releaseProblem ?? unknownImageProblem(text, this.#node.name, this.#file.file);
     // The hint suggests setting the `chaos.image` label, so omit the hint if the node already has that label.
     const showHint = imageLabel === undefined && hint !== undefined;
-    this.#file.reportProblem(path, showHint ? { ...problem, hint } : problem);
+    this.#file.reportProblem(path, { ...problem, ...(showHint && { hint }), ...(fix && { fix }) });
     return undefined;
   }
 
@@ -300,7 +307,8 @@ class NodeReader {
     const hint = mode.text.startsWith('container:')
       ? `move the exec lines and link endpoints of '${this.#node.name}' to the node whose network it shares`
       : "remove network-mode: a lab never uses the host's network";
-    this.#file.reportProblem(mode.path, { message, expected: "'none', or no network-mode key", hint });
+    const fix = { node: this.#node.name, type: 'leave-out' } as const;
+    this.#file.reportProblem(mode.path, { message, expected: "'none', or no network-mode key", hint, fix });
   }
 
   readonly #reportIgnored = (key: string, path: YamlPath, message: string): void => {
@@ -335,7 +343,8 @@ class NodeReader {
     if (text === undefined) return {};
     if (text === null) {
       const expected = 'a file, relative to the lab file';
-      this.#file.reportProblem(entry.path, { message: `'${path}' does not exist`, expected });
+      const fix = { node: this.#node.name, type: 'create', command: findCopyCommand(path, this.#context) } as const;
+      this.#file.reportProblem(entry.path, { message: `'${path}' does not exist`, expected, fix });
       return {};
     }
     const { variables, problems } = parseEnvFile(text);

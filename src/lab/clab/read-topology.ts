@@ -8,6 +8,7 @@ import type { IgnoredSetting, Topology, TopologyLink, TopologyNode } from '../to
 import { checkHostNames } from './node-name.ts';
 import { assignAddresses } from './assign-addresses.ts';
 import type { LabDocument } from './document.ts';
+import { describeFixes, type LabInvocation, type NodeFix } from './fix-command.ts';
 import { InheritedNode } from './inherited-node.ts';
 import { buildAltNameCommands } from './interface-name.ts';
 import { LabFile } from './lab-file.ts';
@@ -49,6 +50,8 @@ export interface ReadTopologyOptions {
   readonly isRunning?: boolean;
   /** The names of the nodes to leave out. Their keys are not read. */
   readonly without?: readonly string[];
+  /** The options to repeat in the command that an error suggests. */
+  readonly invocation?: LabInvocation;
 }
 
 /**
@@ -103,7 +106,12 @@ export function readTopology(text: string, file: string, options: Partial<ReadTo
     nodes.filter(({ node }) => !isBridge(node) && !withoutManagement.includes(node.name)),
     { isRunning },
   );
-  lab.throwIfInvalid();
+  const getHint = (fixes: readonly NodeFix[], hasOtherProblems: boolean): string | undefined => {
+    const linkedNodes = new Set(links.flatMap(({ a, b }) => [a.node, b.node]));
+    const toFix = { ...options.invocation, file, nodes: names.filter((node) => !leftOut.has(node)), linkedNodes };
+    return describeFixes(fixes, hasOtherProblems, toFix);
+  };
+  lab.throwIfInvalid(getHint);
   const notHonoured = [
     ...lab.warnings.map(({ message, hint, position }) => ({
       key: 'substitution',
@@ -156,7 +164,8 @@ export function readDocument(
   return lab.document();
 }
 
-function openLabFile(
+/** Parses a lab file, and reports its unknown keys and wrong types. */
+export function openLabFile(
   text: string,
   file: string,
   options: Pick<ReadTopologyOptions, 'environment' | 'variables'>,

@@ -17,7 +17,7 @@ import { TemplateError } from './template-lexer.ts';
  */
 export function renderTemplate(source: string, data: TemplateValue, file: string): MappedText {
   try {
-    const renderer = new TemplateRenderer(data);
+    const renderer = new TemplateRenderer(data, source);
     renderer.run(parseTemplate(source));
     return renderer.builder.build();
   } catch (error) {
@@ -50,7 +50,10 @@ class TemplateRenderer {
   /** The value of `.` in the template. */
   #dot: TemplateValue;
 
-  constructor(data: TemplateValue) {
+  readonly #source: string;
+
+  constructor(data: TemplateValue, source: string) {
+    this.#source = source;
     this.#dot = data;
     this.#variables = [{ name: '', value: data }];
   }
@@ -67,6 +70,8 @@ class TemplateRenderer {
       case 'output': {
         const value = this.#evaluatePipeline(node.pipe);
         if (node.pipe.variables.length > 0) return;
+        // A comment may quote a command such as `docker ps --format {{.Names}}`.
+        if (value === undefined && this.#isInCommentLine(node.offset)) return;
         const text = withTemplateErrors(node.pipe.offset, () => formatTemplateValue(value));
         this.builder.add(text, node.offset, false);
         return;
@@ -89,6 +94,10 @@ class TemplateRenderer {
       default:
         node satisfies never;
     }
+  }
+
+  #isInCommentLine(offset: number): boolean {
+    return /^\s*# /u.test(this.#source.slice(this.#source.lastIndexOf('\n', offset) + 1, offset));
   }
 
   #renderRange(node: Extract<TemplateNode, { pipe: TemplatePipeline; body: unknown }>): void {

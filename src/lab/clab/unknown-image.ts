@@ -2,21 +2,23 @@ import { suggestName } from '../../scenario/suggest-name.ts';
 import { isImageReference, getRepository } from '../../service/image-reference.ts';
 import { listKnownImageNames, images } from '../../service/registry.ts';
 import { RELEASES } from '../../service/release.ts';
+import { formatShellCommand } from '../shlex.ts';
 import type { LabFileProblem } from './lab-file.ts';
 
 export const EXPECTED_IMAGES = `one of ${Object.keys(images).join(', ')}, or a public image that they replace (chaos list services)`;
 
 /** Describes an image that is neither pulled nor replaced by a built-in image, and suggests a fix. */
-export function unknownImageProblem(image: string, node: string): LabFileProblem {
+export function unknownImageProblem(image: string, node: string, file: string): LabFileProblem {
   const near = suggestImage(image);
   const options = `--image '${image}=${near ?? 'linux'}', or lab: {images: …} in a scenario, or the label chaos.image`;
+  const cause = image.includes('$') ? 'set its variables in the environment' : 'check for uppercase letters and spaces';
   return {
     message: `no built-in image replaces '${image}' (node '${node}')`,
     expected: EXPECTED_IMAGES,
     ...(near !== undefined && { near }),
     hint: isImageReference(image)
-      ? `chaos images pull ${image} downloads it; or select a built-in image with ${options}`
-      : `this is not a valid image reference (check for uppercase letters and spaces); select a built-in image with ${options}`,
+      ? `install it with ${formatShellCommand(['chaos', 'images', 'pull', file])}, or select a built-in image with ${options}`
+      : `this is not a valid image reference (${cause}); select a built-in image with ${options}`,
   };
 }
 
@@ -37,7 +39,7 @@ export function validateImageRelease(image: string): LabFileProblem | undefined 
 }
 
 /** Custom images are often named after their program, such as `acme/clab-frr` or `frr-ssh`. */
-function suggestImage(reference: string): string | undefined {
+export function suggestImage(reference: string): string | undefined {
   const repository = getRepository(reference).toLowerCase();
   const builtInNames = Object.keys(images);
   const last = repository.split('/').at(-1) ?? '';

@@ -5,6 +5,7 @@ import { createPulledImageCheck } from '../../image/known-images.ts';
 import type { ImageManifest } from '../../image/manifest.ts';
 import { parseBuiltInName, RECIPES, type BuiltInImageName } from '../../image/recipes.ts';
 import { validateImageRelease } from '../../lab/clab/unknown-image.ts';
+import { formatShellCommand } from '../../lab/shlex.ts';
 import type { ProblemDetails } from '../../scenario/expression/expression-error.ts';
 import { ProblemCollector } from '../../scenario/problem-collector.ts';
 import type { Scenario } from '../../scenario/read-scenario.ts';
@@ -44,18 +45,18 @@ export function validateNeededImages(
   const isPulled = createPulledImageCheck(listInstalled());
   for (const [index, entry] of entries.entries()) {
     if (parseNeededBuiltIn(entry) !== undefined || isPulled(entry)) continue;
-    const { message, ...details } = validateImageRelease(entry) ?? describeMissingImage(entry);
+    const { message, ...details } = validateImageRelease(entry) ?? describeMissingImage(entry, document.file);
     problems.add(['needs', 'images', index], message, details);
   }
   problems.throwIfAny();
 }
 
-function describeMissingImage(entry: string): ProblemDetails & { readonly message: string } {
+function describeMissingImage(entry: string, file: string): ProblemDetails & { readonly message: string } {
   const expected = 'a built-in image such as frr or frr@trixie, or an image that has been pulled';
   const name = entry.replace(BUILT_IN_PREFIX, '');
   const near = /[/:]/u.test(name) ? undefined : suggestName(name, Object.keys(RECIPES));
   if (!isImageReference(entry)) return { message: `'${entry}' is not a valid image reference`, expected, near };
-  const hint = `chaos images pull ${entry} downloads it`;
+  const hint = `run: ${formatShellCommand(['chaos', 'images', 'pull', file])}`;
   return { message: `the image '${entry}' is neither built in nor installed`, expected, near, hint };
 }
 

@@ -17,6 +17,8 @@ import {
 import { listUsableImages } from '../../image/store.ts';
 import { withImageVolumes } from '../../image/volumes.ts';
 import type { ImageManifest } from '../../image/manifest.ts';
+import type { LabInvocation } from '../../lab/clab/fix-command.ts';
+import { listLabImages, type LabImages } from '../../lab/clab/lab-images.ts';
 import { readTopology } from '../../lab/clab/read-topology.ts';
 import { withNetlabConfiguration } from '../../lab/netlab/configure-nodes.ts';
 import type { Topology } from '../../lab/topology.ts';
@@ -49,6 +51,8 @@ export interface LabChanges {
   readonly setup?: readonly string[] | undefined;
   /** The nodes to leave out. */
   readonly without?: readonly string[] | undefined;
+  /** Set if the changes come from a scenario. */
+  readonly invocation?: LabInvocation;
 }
 
 /** Reads a file that the user named. `description` names the file in error messages. */
@@ -93,10 +97,11 @@ export function readLab(
   path: string,
   environment: Readonly<Record<string, string>>,
   driver = 'netns',
-  { images = {}, setup = [], without = [] }: LabChanges = {},
+  changes: LabChanges = {},
   host?: TargetMachine,
   readText = readUserFile,
 ): LoadedLab {
+  const { images = {}, setup = [], without = [] } = changes;
   const text = readText(path, 'the lab file');
   const imageMap = new ImageMap(images);
   // Containers run the images of a Docker daemon.
@@ -106,6 +111,7 @@ export function readLab(
     variables: readTemplateVariables(path),
     exists,
     without,
+    invocation: { images, setup, without, driver, ...changes.invocation },
     foreignImages: driver === 'containerlab',
     mapImage: imageMap.map,
     isPulled: createPulledImageCheck(storedImages),
@@ -134,4 +140,22 @@ export function readLab(
     .map((node) => withVersionAdvice(node, builtInImageVersion))
     .map((node) => (driver === 'containerlab' ? withContainerRelease(node, builtInImageVersion) : node));
   return { text, topology: withNodePositions({ ...topology, nodes, notHonoured }, path) };
+}
+
+/** Lists the images of a lab file, which need not be installed. */
+export function readLabImages(
+  path: string,
+  environment: Readonly<Record<string, string>>,
+  { images = {}, without = [] }: LabChanges,
+): LabImages {
+  const imageMap = new ImageMap(images);
+  const found = listLabImages(readUserFile(path, 'the lab file'), path, {
+    environment: getLabVariables(environment),
+    variables: readTemplateVariables(path),
+    without,
+    mapImage: imageMap.map,
+    isPulled: createPulledImageCheck(listUsableImages(process.env)),
+  });
+  imageMap.assertAllMappingsUsed(path);
+  return found;
 }

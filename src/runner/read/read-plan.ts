@@ -6,7 +6,7 @@ import type { Plan } from '../../plan/plan.ts';
 import { checkVariantEnvironment, labEnvironment, resolveLabImages } from '../../scenario/lab-environment.ts';
 import { resolveParams, type ParamOverrides } from '../../scenario/params.ts';
 import { applyParams, readScenario, type Scenario } from '../../scenario/read-scenario.ts';
-import { readLab, readUserFile, type TargetMachine, type LoadedLab } from './read-lab.ts';
+import { readLab, readUserFile, type LabChanges, type TargetMachine, type LoadedLab } from './read-lab.ts';
 import { checkFaultNodes, checkFaultServices } from '../check-faults.ts';
 import { getWarpCertificateNotices } from '../lab-date.ts';
 import { getHostProgramNotices } from '../bound/service-notices.ts';
@@ -86,6 +86,19 @@ function resolveFromScenario({ file }: Scenario, path: string): string {
   return isAbsolute(path) ? path : join(dirname(file), path);
 }
 
+/** Returns the arguments with which a scenario's lab file is read, or undefined for an existing lab. */
+export function locateScenarioLab(
+  source: Scenario,
+  { set = {}, images }: Pick<PlanInputs, 'set' | 'images'>,
+): { path: string; environment: Readonly<Record<string, string>>; changes: LabChanges } | undefined {
+  const scenario = applyParams(source, set);
+  const { lab, file } = scenario;
+  if (lab.type === 'attach') return undefined;
+  const invocation = { scenario: file, images };
+  const changes = { ...lab, images: { ...resolveLabImages(scenario, set), ...images }, invocation };
+  return { path: resolveFromScenario(scenario, lab.file), environment: labEnvironment(scenario, set), changes };
+}
+
 /** Reads a scenario's lab. A missing lab file is reported at its position in the scenario. */
 export async function readScenarioLab(
   source: Scenario,
@@ -100,9 +113,8 @@ export async function readScenarioLab(
     const { readRunningLab } = await import('./read-running-lab.ts');
     return readRunningLab(lab.name, environment);
   }
-  const path = resolveFromScenario(scenario, lab.file);
+  const { path, changes } = locateScenarioLab(source, { set, images })!;
   try {
-    const changes = { ...lab, images: { ...resolveLabImages(scenario, set), ...images } };
     return readLab(path, environment, driver, changes, host, cache?.readText);
   } catch (error) {
     if (!(error instanceof ChaosError && (error.code === 'not-found' || error instanceof LabOptionError))) throw error;

@@ -67,7 +67,7 @@ const CONTAINER_CHECKS: Readonly<Record<string, KeyCheck>> = {
 const UNCHECKED_KEYS: readonly string[] = [
   ...['kind', 'group', 'image', 'labels', 'network-mode', 'cpu-set'],
   ...['type', 'position', 'image-pull-policy', 'restart-policy', 'auto-remove', 'link-apply-mode'],
-  ...['runtime', 'license', 'credentials', 'username', 'password'],
+  ...['runtime', 'license', 'credentials', 'username', 'password', 'mgmt_ipv4'],
 ];
 
 /** Returns a shell expression for a process's start time in seconds since boot (proc(5), field 22, in hundredths). */

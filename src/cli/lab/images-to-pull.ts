@@ -1,0 +1,43 @@
+import { statSync } from 'node:fs';
+import { readFileStart } from '../../linux/fs/read-file-start.ts';
+import { parseNeededBuiltIn } from '../../runner/images/needed-images.ts';
+import { readLabImages, type LabChanges } from '../../runner/read/read-lab.ts';
+import { locateScenarioLab, readScenarioFile } from '../../runner/read/read-plan.ts';
+import type { LabImages } from '../../lab/clab/lab-images.ts';
+import { expandSweep } from '../../scenario/sweep.ts';
+import { selectVariants } from '../../scenario/variants.ts';
+import { isLabFile, rejectLabFileOptions } from './lab-or-scenario.ts';
+
+/** The images of a lab file, with one set of variables. */
+export interface ImagesOfLab extends LabImages {
+  readonly file: string;
+  /** The third-party images of `needs.images`, which a built-in image never replaces. */
+  readonly required: readonly string[];
+}
+
+/** Tells a lab or a scenario from an image reference. `lab.yml` would also be a valid reference. */
+export function isLabOrScenarioFile(argument: string): boolean {
+  if (/\.ya?ml$/iu.test(argument)) return true;
+  const isFile = statSync(argument, { throwIfNoEntry: false })?.isFile() === true;
+  return isFile && !readFileStart(argument, 512).includes(0) && (argument.endsWith('.json') || isLabFile(argument));
+}
+
+/** Lists the images of a lab file, or those of every variant and swept value of a scenario. */
+export function listImagesToPull(
+  path: string,
+  changes: LabChanges,
+  set: Readonly<Record<string, string>>,
+): readonly ImagesOfLab[] {
+  if (isLabFile(path)) return [{ file: path, required: [], ...readLabImages(path, {}, changes) }];
+  rejectLabFileOptions(path, changes);
+  const scenario = readScenarioFile(path);
+  const required = (scenario.data.needs?.images ?? []).filter((entry) => parseNeededBuiltIn(entry) === undefined);
+  const labs = selectVariants(scenario.data, set)
+    .flatMap((assignments) => expandSweep(scenario, { set: assignments }))
+    .flatMap(({ values }) => locateScenarioLab(scenario, { set: values, images: changes.images }) ?? []);
+  return [...new Map(labs.map((lab) => [JSON.stringify(lab), lab])).values()].map((lab) => ({
+    file: lab.path,
+    required,
+    ...readLabImages(lab.path, lab.environment, lab.changes),
+  }));
+}

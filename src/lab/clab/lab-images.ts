@@ -1,0 +1,35 @@
+import { groupBy } from '../../collections/group-by.ts';
+import { InheritedNode } from './inherited-node.ts';
+import { findLeftOutNodes } from './left-out-nodes.ts';
+import { vendorKinds } from './node-kinds.ts';
+import { openLabFile, type ReadTopologyOptions } from './read-topology.ts';
+
+export interface LabImages {
+  /** Whether the lab has vendor nodes. containerlab then runs every node from the user's Docker. */
+  readonly isDeployed: boolean;
+  readonly nodesByImage: ReadonlyMap<string, readonly string[]>;
+}
+
+/** Lists the images of a lab, even if its nodes have other problems. */
+export function listLabImages(text: string, file: string, options: ReadTopologyOptions): LabImages {
+  const { mapImage = (image) => image } = options;
+  const lab = openLabFile(text, file, options);
+  lab.throwIfInvalid();
+  const allNames = lab.keysAt(['topology', 'nodes']);
+  const leftOut = findLeftOutNodes(options.without ?? [], allNames);
+  const names = allNames.filter((name) => !leftOut.has(name));
+  const isDeployed = names.some((name) => vendorKinds.includes(new InheritedNode(lab, name).kind?.text ?? ''));
+  const uses = names.flatMap((name) => {
+    const node = new InheritedNode(lab, name);
+    const written = node.getString('image')?.text;
+    if (
+      written === undefined ||
+      ['bridge', 'ovs-bridge', 'host', 'ext-container'].includes(node.kind?.text.toLowerCase() ?? '')
+    )
+      return [];
+    const image = mapImage(written);
+    return !isDeployed && node.getMap('labels').has('chaos.image') ? [] : [{ name, image }];
+  });
+  const groups = [...groupBy(uses, ({ image }) => image)];
+  return { isDeployed, nodesByImage: new Map(groups.map(([image, nodes]) => [image, nodes.map(({ name }) => name)])) };
+}

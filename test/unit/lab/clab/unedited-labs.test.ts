@@ -1,0 +1,124 @@
+import assert from 'node:assert/strict';
+import { readDocument, readTopology } from '../../../../src/lab/clab/read-topology.ts';
+
+function readError(text, options = {}) {
+  try {
+    readTopology(text, 'my lab.yml', { directory: '/lab', ...options });
+  } catch (error) {
+    return error;
+  }
+  return assert.fail('the lab is valid');
+}
+
+describe('the command that fixes a lab', () => {
+  const lab = (nodes) => `name: l
+topology:
+  defaults: {kind: linux, image: alpine}
+  nodes:
+    b:
+${nodes.map((node) => `    ${node}`).join('\n')}
+  links: [{endpoints: ['a:eth1', 'b:eth1']}]
+`;
+  const exists = (path) => path.endsWith('.env.example');
+  const getCommand = (nodes, options = {}) => readError(lab(nodes), { exists, ...options }).hint?.split('\n')[0];
+  const nodes = [
+    'a: {image: acme/r, binds: [a/logs:/var/log/r, r.env:/r.env]}',
+    'grafana: {image: grafana/grafana, binds: [data:/data]}',
+    'grafana2: {image: grafana/grafana}',
+    'k: {kind: k8s-kind}',
+    'side: {network-mode: "container:a"}',
+  ];
+
+  it('covers all problems, and repeats the options', () => {
+    const target = "'my lab.yml' --image x=y --without old,grafana,grafana2,k,side";
+    assert.equal(
+      getCommand([...nodes, 'old:'], { without: ['old'], invocation: { images: { x: 'y' }, without: ['old'] } }),
+      `run: cp -r /lab/r.env.example /lab/r.env && mkdir -p /lab/a/logs && chaos images pull ${target} && chaos validate ${target}`,
+    );
+    const fixed = { exists: () => true, isPulled: (image) => image === 'acme/r', without: ['grafana*,k,side'] };
+    assert.equal(readTopology(lab(nodes), 'l', fixed).nodes.length, 2);
+  });
+
+  it('names the key of a scenario instead of an option', () => {
+    assert.equal(
+      getCommand(['a: {image: acme/r}', 'k: {kind: k8s-kind}'], { invocation: { scenario: 's.yml' } }),
+      "set without: [k] under 'lab' in s.yml, then run: chaos images pull s.yml",
+    );
+  });
+
+  it('does not offer an empty directory for a configuration, or claim to fix other problems', () => {
+    assert.equal(getCommand(['a: {binds: [r1:/etc/frr, www:/usr/share/nginx/html, data/x.conf:/x.conf]}']), undefined);
+    for (const key of ['binds: [r1:/etc/frr]', 'imag: x']) {
+      assert.equal(
+        getCommand([`a: {image: acme/r, ${key}}`]),
+        "to fix some of them, run: chaos images pull 'my lab.yml'",
+      );
+    }
+  });
+
+  it('keeps all nodes of a lab without links', () => {
+    const { hint } = readError('name: l\ntopology: {nodes: {a: {kind: linux, image: acme/r}, b: {kind: bridge}}}');
+    assert.equal(hint, "run: chaos images pull 'my lab.yml'");
+  });
+});
+
+describe('syntax that containerlab accepts', () => {
+  const text = `name: "l"#comment
+# docker ps --format {{.Names}}
+topology:
+  nodes:
+    a:
+      kind: linux
+      image: 'alpine'#comment
+      cmd: echo
+        "x"#y
+      entrypoint: |
+        ["x"]#y
+      exec:
+      - "echo 'one
+      two' #three"
+      labels: {a: b#c,#comment
+      d: e}#comment
+  links:
+    - endpoints: [
+      "a:eth1", # it's ]
+host:x
+    ]#comment
+`;
+
+  for (const ending of ['\n', '\r\n']) {
+    it(`reads comments without a space and short indentation, with ${JSON.stringify(ending)}`, () => {
+      const exec = ["echo 'one two' #three"];
+      const a = {
+        kind: 'linux',
+        image: 'alpine',
+        cmd: 'echo "x"#y',
+        entrypoint: '["x"]#y\n',
+        exec,
+        labels: { a: 'b#c', d: 'e' },
+      };
+      assert.deepEqual(readDocument(text.replaceAll('\n', ending), 'l', { environment: {} }), {
+        name: 'l',
+        topology: { nodes: { a }, links: [{ endpoints: ['a:eth1', 'host:x'] }] },
+      });
+    });
+  }
+
+  it('reports a problem at its position in the unchanged file', () => {
+    const { line, column } = readError(text.replace('"a:eth1"', '"z:eth1"')).problems[0].position;
+    assert.deepEqual([line, column], [19, 7]);
+  });
+
+  it('reads the keys of earlier versions', () => {
+    const node = '{kind: linux, image: alpine, mgmt_ipv4: 10.9.0.7, publish: [tcp/22]}';
+    const { nodes, notHonoured } = readTopology(
+      `name: l\nmgmt: {ipv4_subnet: 10.9.0.0/16}\ntopology: {nodes: {a: ${node}}}`,
+      'l',
+    );
+    assert.equal(nodes[0].management.address, '10.9.0.7/16');
+    assert.deepEqual(
+      notHonoured.map(({ key }) => key),
+      ['mgmt', 'publish'],
+    );
+  });
+});
