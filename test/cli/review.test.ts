@@ -71,6 +71,8 @@ describe('chaos review, before its first run', () => {
       'HEAD absolute.clab.yml',
       /^HEAD:absolute\.clab\.yml:1:\d+: .*other\.yml leads to a file of the working directory/,
     );
+    write('setup.sh', '');
+    await assertRejected(`HEAD ${LAB} --setup ${join(path(), 'setup.sh')}`, /leads to a file of the working directory/);
   });
 
   it('rejects a revision that would mount an empty submodule', async () => {

@@ -92,9 +92,10 @@ export async function prepareReview(
  * An absolute path or a symbolic link would give a revision the files of the working directory, and a submodule would be
  * empty. Both hide the change.
  */
-function rejectForeignFiles({ nodes, file }: Topology, { isWorkingFile, findSubmodule }: LabVersion): void {
+function rejectForeignFiles({ nodes, file, setup }: Topology, { isWorkingFile, findSubmodule }: LabVersion): void {
+  const scriptFile = setup?.node.binds.find(({ source }) => isWorkingFile(source))?.source ?? [];
   const uses = [
-    { source: file, position: { file, line: 1, column: 1 } },
+    ...[file, scriptFile].flat().map((source) => ({ source, position: { file, line: 1, column: 1 } })),
     ...nodes.flatMap(({ binds, position }) => binds.map(({ source }) => ({ source, position }))),
   ];
   const problems = uses.flatMap(({ source, position }) => {

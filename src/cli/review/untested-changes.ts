@@ -8,10 +8,13 @@ import type { Topology, TopologyNode } from '../../lab/topology.ts';
 import { exists } from '../../linux/fs/read-or-default.ts';
 import type { LabElement } from '../../review/lab/match-labs.ts';
 import { abbreviate } from '../../review/report/list-changes.ts';
-import { mapSides, type PerSide } from '../../review/sides.ts';
+import { listSides, mapSides, type PerSide } from '../../review/sides.ts';
+import { isAtOrBelow } from '../../service/disks.ts';
 
 interface DigestedNode extends TopologyNode {
   readonly files: readonly { readonly target: string; readonly digest: string }[];
+  /** Identifies the lab's setup scripts and their input files, with which they can configure any node. */
+  readonly scripts: readonly string[];
 }
 
 type NodePair = readonly [before: DigestedNode, after: DigestedNode];
@@ -28,13 +31,20 @@ export type ListUntestedChanges = (nodes: readonly Pick<LabElement, 'names'>[]) 
 export function prepareUntestedChanges(topologies: PerSide<Topology>, hasScenarios: boolean): ListUntestedChanges {
   if (topologies.old === undefined) return () => [];
   const digests = new Map<string, string>();
-  const withDigests = (node: TopologyNode): DigestedNode => ({
+  const withDigests = (node: TopologyNode, scripts: readonly string[]): DigestedNode => ({
     ...node,
+    scripts,
     files: (hasScenarios ? [] : node.binds)
       .map(({ source, target }) => ({ target, digest: getOrCreate(digests, source, () => digestSource(source)) }))
       .sort((a, b) => compareText(a.target, b.target)),
   });
-  const labs = mapSides(topologies, ({ nodes }) => new Map(nodes.map((node) => [node.name, withDigests(node)])));
+  const sharedPaths = listSides(topologies).flatMap(([, { setup }]) => setup?.sharedPaths ?? []);
+  const labs = mapSides(topologies, ({ nodes, setup }) => {
+    const scripts = (hasScenarios ? [] : (setup?.node.binds ?? []))
+      .filter(({ target }) => !sharedPaths.some((path) => isAtOrBelow(target, path)))
+      .map(({ source, target }) => `${target} ${digestSource(source)}`);
+    return new Map(nodes.map((node) => [node.name, withDigests(node, scripts)]));
+  });
   const describe = (pairs: readonly NodePair[]): readonly string[] => [
     ...unique(pairs.flatMap(describeReplacedImage)),
     ...(hasScenarios ? [] : describeApplications(pairs)),
@@ -69,15 +79,20 @@ function getBuiltInImage(node: TopologyNode): string | undefined {
 
 function describeApplications(pairs: readonly NodePair[]): readonly string[] {
   const changes = pairs.flatMap((pair) => listChangedApplications(pair).map((name) => ({ name, node: pair[1].name })));
+  const verb = pairs.some(haveOtherScripts) ? 'may have changed' : 'changed';
   return [...groupBy(changes, ({ name }) => name)].map(
     ([name, list]) =>
-      `The setup of ${name} changed on ${abbreviate(unique(list.map(({ node }) => node)))}, but the review sent no requests to it. Add a scenario that does with --scenario.`,
+      `The setup of ${name} ${verb} on ${abbreviate(unique(list.map(({ node }) => node)))}, but the review sent no requests to it. Add a scenario that does with --scenario.`,
   );
+}
+
+function haveOtherScripts([before, after]: NodePair): boolean {
+  return before.scripts.join() !== after.scripts.join();
 }
 
 function listChangedApplications(pair: NodePair): readonly string[] {
   const differs = (read: (node: DigestedNode) => unknown): boolean =>
-    JSON.stringify(read(pair[0])) !== JSON.stringify(read(pair[1]));
+    haveOtherScripts(pair) || JSON.stringify(read(pair[0])) !== JSON.stringify(read(pair[1]));
   const images = unique(pair.map(({ mappedImage }) => mappedImage)).filter(
     (name) =>
       APPLICATION_IMAGES.includes(name) &&

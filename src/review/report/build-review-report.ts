@@ -2,6 +2,7 @@ import { decide, type Claim, type Decision, type Finding } from '../../check/dec
 import type { Verdict } from '../../check/result.ts';
 import { formatCount, formatList, toSentence } from '../../check/format.ts';
 import { unique } from '../../collections/lists.ts';
+import { SETUP_HINT_KEY } from '../../lab/topology.ts';
 import { listHolders } from '../lab/survey.ts';
 import type { Review, ReviewSetup } from '../review.ts';
 import { FAILING_SEVERITIES } from '../sampling/assess-failures.ts';
@@ -136,7 +137,7 @@ function listLostAddresses(setup: ReviewSetup | undefined): readonly LabProblem[
 
 /** Lists the parts of the lab about which the review has learned nothing. */
 function listGaps(
-  { setup, followed, unreached, crossings, cases, settings }: Review,
+  { setup, followed, unreached, crossings, cases, settings, topologies }: Review,
   { allowsRemovedNodes }: ReportInputs,
 ): readonly string[] {
   if (setup === undefined) return [];
@@ -177,7 +178,10 @@ function listGaps(
       !allowsRemovedNodes &&
       `Traffic to ${abbreviate(removed)} cannot be compared, because the new lab has no such node. To accept that, use --allow-removed.`,
   ];
-  return gaps.filter((gap) => gap !== false);
+  const hint = topologies.new?.notHonoured.find(({ key }) => key === SETUP_HINT_KEY);
+  const isUnconfigured = !hasTraffic || unreached.length + unaddressed.length > 0;
+  const advice = hint !== undefined && isUnconfigured ? ` The script ${hint.message}.` : '';
+  return gaps.filter((gap) => gap !== false).map((gap, index) => (index === 0 ? gap + advice : gap));
 }
 
 function formatHeadline(

@@ -3,6 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { prepareUntestedChanges } from '../../../src/cli/review/untested-changes.ts';
 import { readTopology } from '../../../src/lab/clab/read-topology.ts';
+import { withSetupScripts } from '../../../src/runner/read/setup-scripts.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
 const listUntestedChanges = (labs, hasScenarios, matches: object[] = [{ old: 'a', new: 'a' }]) =>
@@ -53,6 +54,25 @@ describe('the untested changes of a review', () => {
       });
     }
   }
+
+  it('reports a changed setup script or input file only in a lab with an application', () => {
+    const compare = (node, changedFile) => {
+      const [old, current] = ['old', 'new'].map((side) => {
+        const lab = createLab(side, { ...node, binds: ['frr.conf:/etc/frr.conf'] });
+        for (const name of ['setup.sh', 'input.sql', 'frr.conf']) {
+          writeFileSync(join(path(), side, name), name === changedFile ? side : '');
+        }
+        return withSetupScripts(lab, ['setup.sh']);
+      });
+      return listUntestedChanges({ old, new: current }, false).join();
+    };
+    for (const file of ['setup.sh', 'input.sql']) {
+      assert.match(compare(redis(0), file), /^The setup of redis may have changed on a,/);
+      assert.equal(compare({ image: 'chaos/frr' }, file), '');
+    }
+    assert.equal(compare(redis(0), undefined), '');
+    assert.equal(compare(withPackages('/etc/x'), 'frr.conf'), '');
+  });
 
   it('ignores the place and the mode of a mounted file', () => {
     const labs = { old: createLab('old', PROXY, 'x', 0o600), new: createLab('new', PROXY, 'x') };
