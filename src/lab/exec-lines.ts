@@ -4,6 +4,7 @@ import { basename, join } from 'node:path';
 import { getMissingProgramAdvice } from '../service/missing-program.ts';
 import type { ServiceSpec } from '../service/service.ts';
 import type { CommandResult, LabContext, NodeExecOptions, StartedNode } from './lab.ts';
+import { skipInstalledPackages } from './package-installs.ts';
 import { diagnoseStartFailure } from './diagnose-start-failure.ts';
 import { explainRefusedSysctl } from '../linux/process/refused-sysctl.ts';
 
@@ -107,7 +108,7 @@ async function runLine(node: ExecNode, line: ExecLine, context: LabContext): Pro
   let result: CommandResult;
   const startMs = performance.now();
   try {
-    result = await node.exec(line, {
+    result = await node.exec(skipInstalledPackages(line, node), {
       ...userOption(node),
       timeoutMs: EXEC_TIMEOUT_MIN * 60_000,
       getBackgroundLog: () => execLogPath(context.runDirectory, node.name),

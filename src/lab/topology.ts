@@ -30,6 +30,8 @@ export interface LabSetup {
   /** The node in which the scripts run. It has no links, and is not one of the lab's nodes. */
   readonly node: TopologyNode;
   readonly labFileName: string;
+  /** The paths in the scripts' node of the lab file and of the files that other nodes mount. */
+  readonly sharedPaths: readonly string[];
 }
 
 export interface SetupScript {
@@ -135,6 +137,8 @@ export interface TopologyNode {
    * is inconclusive. Never empty.
    */
   readonly provisioning?: readonly (readonly string[])[];
+  /** Set if the lab has setup scripts: the commands that they seem to run in the node. It is a guess for planning. */
+  readonly scriptedCommands?: readonly (readonly string[])[];
   readonly env: Readonly<Record<string, string>>;
   readonly labels: Readonly<Record<string, string>>;
   readonly sysctls: Readonly<Record<string, string>>;
@@ -318,11 +322,16 @@ export function mergeEqualNotices(notices: readonly IgnoredSetting[]): readonly 
 
 const MAX_LISTED_NODES = 5;
 
-/** Checks whether a node forwards frames between its interfaces, based on its kind, its image and its `exec` lines. */
+/** Checks whether a node forwards frames between its interfaces, based on its kind, its image and its commands. */
 export function isBridge(node: TopologyNode): boolean {
   if (node.kind === 'bridge' || node.kind === 'ovs-bridge') return true;
   if (node.mappedImage === 'bridge' || node.mappedImage === 'openvswitch') return true;
-  return node.exec.some((argv) => argv.some((word, i) => word === 'type' && argv[i + 1] === 'bridge'));
+  // In a router, a script's bridge usually belongs to a tunnel.
+  const scripted = ['frr', 'bird'].includes(node.mappedImage) ? [] : (node.scriptedCommands ?? []);
+  return (
+    scripted.some((argv) => argv.includes('addbr')) ||
+    [...node.exec, ...scripted].some((argv) => argv.some((word, i) => word === 'type' && argv[i + 1] === 'bridge'))
+  );
 }
 
 /** Checks whether `text` names this endpoint. It may use the interface name from the lab file. */

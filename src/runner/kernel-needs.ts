@@ -96,7 +96,7 @@ export function findLabKernelFeatures(topology: Topology): readonly KernelFeatur
  * and the commands in mounted scripts that they run.
  */
 function listNodeCommands(node: TopologyNode, moreLines: TopologyNode['exec'] = []): readonly (readonly string[])[] {
-  const lines = [...node.exec, ...(node.provisioning ?? []), ...moreLines];
+  const lines = [...node.exec, ...(node.provisioning ?? []), ...(node.scriptedCommands ?? []), ...moreLines];
   const texts = lines.flatMap((argv) => [argv.join(' '), ...argv.map((w) => readBoundScript(node, w))]);
   return texts.flatMap((text) => text.split(/[;&|\n]+/).map((line) => line.trim().split(/\s+/)));
 }

@@ -52,7 +52,9 @@ const MANUAL_START_PATTERN = new RegExp(
   `/etc/frr/daemons|frrinit|frrcommon|watchfrr|docker-start|\\bfrr (?:re)?start|start frr\\b|\\b(?:${Object.keys(DAEMON_PATTERNS).join('|')})\\b`,
 );
 
-/** Checks whether a command in the lab file controls which daemons run. */
-export function startsDaemonsManually({ exec, settings }: TopologyNode): boolean {
-  return [...exec, settings?.command ?? []].some((argv) => MANUAL_START_PATTERN.test(argv.join(' ')));
+/** Checks whether a command in the lab file or in a setup script controls which daemons run. */
+export function startsDaemonsManually({ exec, scriptedCommands = [], settings }: TopologyNode): boolean {
+  return [...exec, ...scriptedCommands, settings?.command ?? []].some((argv) =>
+    MANUAL_START_PATTERN.test(argv.join(' ')),
+  );
 }

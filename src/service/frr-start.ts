@@ -65,7 +65,7 @@ const USES_MPLS = /^\s*(?:mpls\b|.*\blabel \d|segment-routing (?:on|global-block
  * Classifies the errors that vtysh prints for commands that this FRR version does not accept. Unknown logging and
  * management commands are ignored, because they do not affect forwarding.
  */
-const vtyshWarningPatterns: WarningPatterns = {
+export const vtyshWarningPatterns: WarningPatterns = {
   stamp: /^/,
   messages: [
     [
@@ -101,7 +101,8 @@ export function planFrrStart(node: TopologyNode, files: BoundFileReader): ImageS
   const defaultDaemonsFile = generateDaemonsFile(node, files);
   const settings = parseDaemonsFile(files(FRR_DAEMONS_PATH) ?? defaultDaemonsFile);
   const allConfig = [config ?? '', ...listConfiguringTexts(node, files)].join('\n');
-  const services = DAEMONS.filter((daemon) => shouldStart(daemon, settings, allConfig)).map((daemon) => ({
+  const mayHaveStaticRoutes = node.scriptedCommands !== undefined || /^\s*ip(?:v6)? route\s/m.test(allConfig);
+  const services = DAEMONS.filter((daemon) => shouldStart(daemon, settings, mayHaveStaticRoutes)).map((daemon) => ({
     ...createFrrService(daemon, settings),
     warningPatterns: USES_MPLS.test(allConfig) ? mplsWarningPatterns : daemonWarningPatterns,
     ...(daemon === 'mgmtd'
@@ -123,9 +124,10 @@ export function planFrrStart(node: TopologyNode, files: BoundFileReader): ImageS
   };
 }
 
-/** Returns the scripts that configure a node after it has started. They may pass commands to vtysh. */
-function listConfiguringTexts({ provisioning = [] }: TopologyNode, files: BoundFileReader): readonly string[] {
-  return provisioning.flat().flatMap((word) => files(word) ?? []);
+/** Returns the vtysh arguments and the scripts that configure a node after it has started. */
+function listConfiguringTexts({ exec, provisioning = [] }: TopologyNode, files: BoundFileReader): readonly string[] {
+  const vtyshWords = exec.filter(([program = '']) => program.endsWith('vtysh')).flat();
+  return [...vtyshWords, ...[...provisioning.flat(), ...vtyshWords].flatMap((word) => files(word) ?? [])];
 }
 
 /** Gives a restarted daemon the saved configuration, as watchfrr does. `write memory` may have created that file during the run. */
@@ -161,12 +163,12 @@ export function getFrrNotices(node: TopologyNode, files: BoundFileReader): reado
 /**
  * zebra always starts, and so does mgmtd if it exists (FRR 9 and later). Since FRR 10, mgmtd handles interface
  * addresses and static routes, which vtysh silently skips without it. Unlike in frrcommon.sh, staticd starts only if
- * there are static routes, because an idle process costs up to half a second of wall time in the embedded kernel.
+ * there may be static routes, because an idle process costs up to half a second of wall time in the embedded kernel.
  */
-function shouldStart(daemon: string, settings: ReadonlyMap<string, string>, config: string): boolean {
+function shouldStart(daemon: string, settings: ReadonlyMap<string, string>, mayHaveStaticRoutes: boolean): boolean {
   if (daemon === 'zebra' || daemon === 'mgmtd') return true;
   if (!OFF_VALUES.includes(settings.get(daemon) ?? '')) return true;
-  return daemon === 'staticd' && /^\s*ip(?:v6)? route\s/m.test(config);
+  return daemon === 'staticd' && mayHaveStaticRoutes;
 }
 
 function createFrrService(daemon: string, settings: ReadonlyMap<string, string>): ServiceSpec {

@@ -102,7 +102,10 @@ function findPorts(name: string, { nodes, links }: Topology): readonly LinkPort[
 /** A node with one link may put that link into a bridge of its own, as a hypervisor does. */
 function isHostWithBridge(name: string, topology: Topology): boolean {
   const hasOneLink = listEndpoints(topology).filter(({ node }) => node === name).length === 1;
-  return hasOneLink && topology.nodes.some((node) => node.name === name && !isBridge({ ...node, exec: [] }));
+  return (
+    hasOneLink &&
+    topology.nodes.some((node) => node.name === name && !isBridge({ ...node, exec: [], scriptedCommands: [] }))
+  );
 }
 
 function isSwitch(name: string, { nodes }: Topology): boolean {

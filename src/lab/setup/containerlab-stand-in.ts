@@ -23,6 +23,7 @@ export const containerlabStandIn: StandIn = (words, _call, scripted) => {
     case 'destroy':
     case 'des':
       if (isOtherLab) throw new UnsupportedCallError(`this is not the scenario's lab, ${labFileName}`);
+      scripted.isDeployed = !operands[0]?.startsWith('des');
       if (!scripted.commands.hasConfigured) return SUCCESS;
       throw new UnsupportedCallError('this would remove the configuration that the script has applied');
     case 'inspect':

@@ -2,6 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { getOwn } from '../../collections/maps.ts';
+import { toHostAddress } from '../../net/ip-prefix.ts';
 import { renderTemplate } from '../clab/template.ts';
 import type { TemplateValue } from '../clab/template-functions.ts';
 import { listContainerLabels } from '../container-environment.ts';
@@ -10,16 +11,16 @@ import { readTree, writeNodeFiles, type NodeFile } from '../node-files.ts';
 import { getContainerPrefix, type TopologyNode } from '../topology.ts';
 import { parseOptions, UnsupportedCallError } from './parse-options.ts';
 import {
+  BACKGROUND_WAIT_MS,
   createExecCommand,
   findContainer,
+  FIRST_CONTAINER_PID,
   listContainers,
   runInNode,
   SUCCESS,
   type ScriptedLab,
   type StandIn,
 } from './scripted-lab.ts';
-
-const DETACH_MS = 200;
 
 type FileNode = Pick<StartedNode, 'runInNamespaces'>;
 
@@ -31,7 +32,9 @@ const exec: StandIn = async (words, call, lab) => {
   if (variables.includes(undefined)) throw new UnsupportedCallError('chaos supports --env only as NAME=VALUE');
   if (argv.length === 0) throw new UnsupportedCallError('the command is missing');
   const node = findContainer(container, lab);
-  const input = values.has('interactive') && !values.has('detach') ? await call.readInput() : undefined;
+  // With a terminal, Docker accepts no input from a file or a pipe.
+  const hasInput = values.has('interactive') && !values.has('detach') && !values.has('tty');
+  const input = hasInput ? await call.readInput() : undefined;
   if (node === undefined) return SUCCESS;
   const user = values.get('user')?.at(-1);
   const options = {
@@ -43,7 +46,7 @@ const exec: StandIn = async (words, call, lab) => {
   const reply = runInNode(createExecCommand(node, argv, options, lab), lab);
   if (!values.has('detach')) return reply;
   // Scripts detach short commands too, and rely on their order.
-  await Promise.race([reply, sleep(DETACH_MS)]);
+  await Promise.race([reply, sleep(BACKGROUND_WAIT_MS)]);
   return SUCCESS;
 };
 
@@ -126,7 +129,10 @@ const inspect: StandIn = (words, _call, lab) => {
   const containers = operands.map((container) => {
     const node = findContainer(container, lab)?.topology;
     const Config = node && { Image: node.image, Labels: listContainerLabels(lab.lab.topology, node) };
-    return { Id: container, Name: `/${container}`, State: { Status: 'running', Running: true }, Config };
+    const Pid = FIRST_CONTAINER_PID + listContainers(lab).findIndex(({ name }) => name === node?.name);
+    const State = { Status: 'running', Running: true, Pid };
+    const Networks = node?.management && { clab: { IPAddress: toHostAddress(node.management.address) } };
+    return { Id: container, Name: `/${container}`, State, Config, NetworkSettings: { Networks: Networks ?? {} } };
   });
   const format = values.get('format')?.at(-1);
   return {

@@ -3,7 +3,7 @@ import { basename } from 'node:path';
 /** Matches the commands that only read state or send test traffic. */
 const QUERY = new RegExp(
   `^(?:${[
-    String.raw`(?:ping6?|fping|traceroute6?|tracepath|mtr|dig|nslookup|host)\b`,
+    String.raw`(?:ping6?|fping|traceroute6?|tracepath|mtr|dig|nslookup|host)(?: |$)`,
     String.raw`(?:test|\[|true|false|sleep|echo|cat|ls|grep|head|tail|wc|jq|which|command -v|pgrep|pidof|ps|ss|netstat)(?: |$)`,
     String.raw`(?:ip|bridge|tc)(?: -\w+)* \w+(?: (?:show|list|get|sh|ls)\b.*)?$`,
     String.raw`birdc show `,
@@ -20,7 +20,9 @@ const HARMLESS_REDIRECTION = /[\d&]?>>? ?(?:\/dev\/null|&\d)/gu;
 export function isQuery([program = '', ...words]: readonly string[]): boolean {
   const name = basename(program);
   if (name === 'vtysh')
-    return words.length > 0 && words.every((word) => /^(?:-c$|(?:do )?sh(?:ow)? [^\n]*$)/u.test(word));
+    return (
+      words.length > 0 && words.every((word) => /^(?:-c$|(?:do )?(?:sh|show|ping|traceroute) [^\n]*$)/u.test(word))
+    );
   if (!SHELL.test(name)) return QUERY.test([name, ...words].join(' '));
   const script = words[1]?.replaceAll(HARMLESS_REDIRECTION, '');
   if (!/^-l?c$/u.test(words[0] ?? '') || script === undefined || /[>`]|\$\(/u.test(script)) return false;

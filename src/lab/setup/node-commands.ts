@@ -2,6 +2,8 @@ import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { appendTo } from '../../collections/maps.ts';
 import { errorMessage } from '../../errors/chaos-error.ts';
+import { vtyshWarningPatterns } from '../../service/frr-start.ts';
+import { findLogWarnings, type WarningPatterns } from '../../service/log-warnings.ts';
 import { getMissingProgramAdvice } from '../../service/missing-program.ts';
 import { formatCommandFailure } from '../exec-lines.ts';
 import type { CommandResult, LabContext, StartedNode } from '../lab.ts';
@@ -26,6 +28,19 @@ interface RecordedCommand extends NodeCommand {
 
 /** The exit codes of a shell for a program that is not executable or missing. */
 const NOT_STARTED_CODES = [126, 127];
+
+/**
+ * A shell returns only the exit code of its last command, and vtysh ignores errors in its input. These messages show
+ * that the image, the daemon or the kernel lacks something that the script needs.
+ */
+const HIDDEN_ERRORS: WarningPatterns = {
+  stamp: /^(?!\+)/u,
+  messages: [
+    [/: (?:command )?not found$|^\w+d is not running$/u, 'other-lab'],
+    [/^(?:RTNETLINK answers|Error): .*(?:not supported|Unknown device type|kind is unknown)/u, 'other-lab'],
+    ...vtyshWarningPatterns.messages,
+  ],
+};
 
 /**
  * Runs the commands of setup scripts in the nodes, and reports those that fail, like failed `exec` lines. A node loses
@@ -116,7 +131,11 @@ async function runCommand(command: NodeCommand): Promise<CommandResult> {
 
 function describeFailure(result: CommandResult): string | undefined {
   const { argv, code } = result;
-  if (code === 0) return undefined;
+  if (code === 0) {
+    const errors = findLogWarnings(`${result.stdout}\n${result.stderr}`, HIDDEN_ERRORS, true);
+    const stderr = errors.flatMap((error) => (error.makesRunInconclusive ? error.message : [])).join('; ');
+    return stderr === '' ? undefined : formatCommandFailure({ ...result, stderr });
+  }
   const isMissing = NOT_STARTED_CODES.includes(code ?? 0);
   const advice = isMissing ? getMissingProgramAdvice(basename(argv[0] ?? '')) : undefined;
   return `${formatCommandFailure(result)}${advice === undefined ? '' : `; ${advice}`}`;

@@ -1,4 +1,5 @@
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, existsSync } from 'node:fs';
+import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { getOwn } from '../../collections/maps.ts';
 import { errorMessage } from '../../errors/chaos-error.ts';
@@ -6,10 +7,10 @@ import { SYSTEM_PATH } from '../../linux/paths/system-path.ts';
 import { EXEC_TIMEOUT_MIN, execLogPath } from '../exec-lines.ts';
 import type { LabContext, StartedLab } from '../lab.ts';
 import { createStandaloneNode } from '../netns/netns-driver.ts';
-import { toNodeFiles, writeNodeFiles } from '../node-files.ts';
+import { readTree, toNodeFiles, writeNodeFiles } from '../node-files.ts';
 import type { LabSetup, SetupScript } from '../topology.ts';
 import { NodeCommands } from './node-commands.ts';
-import type { ScriptedLab } from './scripted-lab.ts';
+import { BACKGROUND_WAIT_MS, type ScriptedLab } from './scripted-lab.ts';
 import { serveStandIns, STAND_IN_PROGRAM, type StandInCall, type StandInReply } from './stand-in-server.ts';
 import { MISSING_PROGRAM, STAND_IN_DIRECTORY, STAND_INS } from './stand-ins.ts';
 
@@ -25,6 +26,10 @@ const CALL_MS = 50;
 const MAX_LOG_BYTES = 2 ** 20;
 const MAX_QUOTED_LINES = 3;
 const MAX_REPORTED_CALLS = 10;
+
+/** Matches the errors of a shell, of Python and of ip(8) after which a part of a script has not run. */
+const SCRIPT_ERROR =
+  /^\S+: (?:line )?\d+: .*(?:not found|No such file|Permission denied|cannot open|[Ss]yntax error).*|^(?:(?:ba)?sh|env|python3?): .*(?:No such file|Permission denied).*|^(?:\w+Error: |Cannot open network namespace).*/mu;
 
 /**
  * Runs a lab's setup scripts in a node of their own, which is connected to nothing. They reach the lab only through
@@ -55,6 +60,7 @@ export class SetupRunner {
 
   async run(lab: StartedLab, setup: LabSetup): Promise<void> {
     const scripted = this.#start(lab, setup);
+    const sharedFiles = readSharedFiles(scripted);
     for (const script of setup.scripts) {
       const failure = await this.#runScript(script, scripted);
       this.#context.signal.throwIfAborted();
@@ -62,7 +68,19 @@ export class SetupRunner {
       this.#report(`${script.name} ${failure}`);
       break;
     }
+    await sleep(BACKGROUND_WAIT_MS);
     this.#commands.reportFailures();
+    for (const [path, data] of readSharedFiles(scripted)) {
+      if (data.equals(sharedFiles.get(path) ?? Buffer.alloc(0))) continue;
+      this.#report(
+        `the setup script changed ${basename(path)}, but the lab had already started with the old file; create that file before you run chaos`,
+      );
+    }
+    if (this.#reported.size === 0 && !this.#commands.hasConfigured && !scripted.isDeployed) {
+      this.#report(
+        `the setup script configured no node; check its arguments and its output in logs/${setup.node.name}/exec.log`,
+      );
+    }
   }
 
   /** The script's node lives as long as the lab, because a script may leave programs running. */
@@ -75,7 +93,7 @@ export class SetupRunner {
     const scriptNode = createStandaloneNode(setup.node, this.#context);
     const programs = Object.keys(STAND_INS).map((name) => [`${STAND_IN_DIRECTORY}/${name}`, STAND_IN_PROGRAM] as const);
     scriptNode.runInNamespaces(() => writeNodeFiles(toNodeFiles(Object.fromEntries(programs))));
-    const scripted = { lab, setup, scriptNode, commands: this.#commands, context: this.#context };
+    const scripted = { lab, setup, scriptNode, commands: this.#commands, context: this.#context, isDeployed: false };
     const close = serveStandIns(scriptNode, (call) => this.#answer(call, scripted));
     this.#stop = () => {
       close();
@@ -99,7 +117,10 @@ export class SetupRunner {
     const command = ['bash', '-c', 'cd "$0" && exec "$@" 2>&1', directory, ...argv];
     const { code, stdout } = await scriptNode.exec(command, { env: ENVIRONMENT, timeoutMs, signal, onOutput });
     if (stdout !== '') this.#context.onExecOutput?.(scriptNode.name, stdout);
-    if (code === 0) return undefined;
+    if (code === 0) {
+      const [error] = SCRIPT_ERROR.exec(stdout) ?? [];
+      return error && `continued after an error: ${error.trim().slice(0, 500)}`;
+    }
     const isLate = performance.now() >= startMs + timeoutMs - 1000;
     const end = isLate
       ? `did not exit within ${EXEC_TIMEOUT_MIN} min`
@@ -131,4 +152,11 @@ export class SetupRunner {
     this.#reported.add(message);
     this.#context.onEvent({ type: 'notice', key: 'setup', message, otherLab: true });
   }
+}
+
+function readSharedFiles({ setup, scriptNode }: ScriptedLab): ReadonlyMap<string, Buffer> {
+  const files = scriptNode.runInNamespaces(() =>
+    setup.sharedPaths.flatMap((path) => (existsSync(path) ? readTree(path, path) : [])),
+  );
+  return new Map(files.flatMap(({ path, data }) => (data === null ? [] : [[path, data] as const])));
 }

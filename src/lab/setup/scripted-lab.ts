@@ -1,6 +1,7 @@
 import { execLogPath } from '../exec-lines.ts';
 import type { LabContext, NodeExecOptions, StartedLab, StartedNode } from '../lab.ts';
 import type { NetnsNode } from '../netns/netns-node.ts';
+import { skipInstalledPackages } from '../package-installs.ts';
 import { getContainerPrefix, type LabSetup, type TopologyNode } from '../topology.ts';
 import type { NodeCommand, NodeCommands } from './node-commands.ts';
 import { UnsupportedCallError } from './parse-options.ts';
@@ -14,6 +15,8 @@ export interface ScriptedLab {
   readonly scriptNode: NetnsNode;
   readonly commands: NodeCommands;
   readonly context: LabContext;
+  /** Whether a script has called `containerlab deploy`. */
+  isDeployed: boolean;
 }
 
 /** @throws UnsupportedCallError */
@@ -24,6 +27,14 @@ export type StandIn = (
 ) => Promise<StandInReply> | StandInReply;
 
 export const SUCCESS = { code: 0 } as const;
+
+/** How long chaos waits for a command that a script has started in the background. Most of them end at once. */
+export const BACKGROUND_WAIT_MS = 500;
+
+/** `docker inspect` reports PIDs from here on, for `nsenter`. They are above Linux's highest PID. */
+export const FIRST_CONTAINER_PID = 5_000_000;
+
+const MANAGEMENT_ROUTE_REMOVAL = /^ip (?:-4 )?r\w* del\w* default (?:via 172\.20\.20\.1|(?:via \S+ )?dev eth0)(?: |$)/u;
 
 /** Lists the nodes that containerlab runs as containers. */
 export function listContainers({ lab }: ScriptedLab): readonly TopologyNode[] {
@@ -54,10 +65,11 @@ export function findContainer(container: string, scripted: ScriptedLab): Started
 /** Returns a command that runs as it does with `docker exec`. */
 export function createExecCommand(
   node: StartedNode,
-  argv: readonly string[],
+  words: readonly string[],
   { directory, ...options }: NodeExecOptions & { readonly directory?: string | undefined },
   { context }: ScriptedLab,
 ): NodeCommand {
+  const argv = skipInstalledPackages(words, node);
   const user = node.topology.settings?.user ?? node.topology.foreign?.user;
   const prefix = directory === undefined ? [] : ['sh', '-c', 'cd "$0" && exec "$@"', directory];
   const getBackgroundLog = (): string => execLogPath(context.runDirectory, node.name);
@@ -68,6 +80,8 @@ export function createExecCommand(
 
 export async function runInNode(command: NodeCommand, { commands }: ScriptedLab): Promise<StandInReply> {
   const { code, stdout, stderr } = await commands.run(command);
+  // chaos replaces the management network's default route with one that has no gateway and carries no traffic.
+  if (stderr.includes('No such process') && MANAGEMENT_ROUTE_REMOVAL.test(command.argv.join(' '))) return SUCCESS;
   // Docker reports a killed command with the code of a shell.
   return { code: code ?? 137, stdout, stderr };
 }

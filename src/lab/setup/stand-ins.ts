@@ -1,10 +1,20 @@
 import { collectCommandResult, spawnInCurrentNamespaces } from '../../linux/process/spawn.ts';
+import { getContainerPrefix } from '../topology.ts';
 import { containerlabStandIn } from './containerlab-stand-in.ts';
 import { dockerStandIn } from './docker-stand-in.ts';
 import { isQuery } from './is-query.ts';
 import type { NodeCommand } from './node-commands.ts';
 import { parseOptions, UnsupportedCallError } from './parse-options.ts';
-import { findContainer, isHostBridge, runInNode, SUCCESS, type ScriptedLab, type StandIn } from './scripted-lab.ts';
+import {
+  findContainer,
+  FIRST_CONTAINER_PID,
+  isHostBridge,
+  listContainers,
+  runInNode,
+  SUCCESS,
+  type ScriptedLab,
+  type StandIn,
+} from './scripted-lab.ts';
 import { quote, type StandInReply } from './stand-in-server.ts';
 
 /** The directory of the stand-ins. It comes first in a script's PATH. */
@@ -25,6 +35,28 @@ const ip: StandIn = (words, call, lab) => {
   if (first === 'netns' && second === 'exec') return runInNetns(third, words.slice(3), call.directory, lab);
   if (first === '-n' || first === '-netns') return runInNetns(second, ['ip', ...words.slice(2)], call.directory, lab);
   return machineNetwork(words, call, lab);
+};
+
+const nsenter: StandIn = (words, call, lab) => {
+  const { values, operands } = parseOptions(words, 'target|t= net|n', true);
+  const index = Number(values.get('target')?.at(-1)) - FIRST_CONTAINER_PID;
+  const node = listContainers(lab)[index];
+  // All nodes that were left out have this PID.
+  if (index === -1) return SUCCESS;
+  if (node === undefined || !values.has('net')) {
+    throw new UnsupportedCallError('chaos supports only nsenter -t PID -n, with a PID from docker inspect');
+  }
+  return runInNetns(getContainerPrefix(lab.lab.topology) + node.name, operands, call.directory, lab);
+};
+
+const controlService: StandIn = (words) => {
+  if (words.some((word) => /^(?:docker|containerd)(?:\.service)?$/u.test(word))) return SUCCESS;
+  throw new UnsupportedCallError("the machine's services are not part of the lab");
+};
+
+/** Without this, a script would carry on after it has failed to download a file or to configure a node through its API. */
+const useNetwork: StandIn = () => {
+  throw new UnsupportedCallError('a setup script has no network; it reaches the nodes through docker exec');
 };
 
 /** Runs one of the script's programs in a node's network namespace. */
@@ -63,6 +95,10 @@ export const STAND_INS: Readonly<Record<string, StandIn>> = {
   clab: containerlabStandIn,
   sudo,
   ip,
+  nsenter,
+  systemctl: controlService,
+  service: controlService,
+  ...Object.fromEntries(['curl', 'wget', 'nc'].map((name) => [name, useNetwork])),
   ...Object.fromEntries(['tc', 'bridge', 'brctl', 'ovs-vsctl'].map((name) => [name, machineNetwork])),
   // The kernel has its modules already, and there is no terminal.
   ...Object.fromEntries(['modprobe', 'clear', 'tput'].map((name) => [name, () => SUCCESS])),

@@ -146,7 +146,7 @@ export function withOvsAsBridges(topology: Topology): Topology {
 function runsOvs(node: TopologyNode): boolean {
   if (node.mappedImage === 'openvswitch') return true;
   if (isBridge(node)) return false;
-  const words = [node.image, ...(node.packages ?? []), ...node.exec.flat()];
+  const words = [node.image, ...(node.packages ?? []), ...[...node.exec, ...(node.scriptedCommands ?? [])].flat()];
   return words.some((word) => /\b(?:openvswitch|ovs-vsctl)\b/.test(word));
 }
 

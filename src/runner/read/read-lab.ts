@@ -26,7 +26,7 @@ import type { Environment } from '../../linux/process/environment.ts';
 import { getBoundFileNotices } from '../bound/bound-files.ts';
 import { getReplacementNotices, getServiceNotices } from '../bound/service-notices.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
-import { readLabSetup, suggestSetupScript } from './setup-scripts.ts';
+import { suggestSetupScript, withSetupScripts } from './setup-scripts.ts';
 import { withNodePositions } from './with-node-positions.ts';
 import { readTemplateVariables } from './template-variables.ts';
 
@@ -121,10 +121,8 @@ export function readLab(
       return builtIn && readPackageNames(builtIn.release, process.env);
     },
   });
-  const topology = {
-    ...withImageVolumes(withNetlabConfiguration(parsed, readTextFileIfExists), storedImages),
-    ...(setup.length > 0 && { setup: readLabSetup(setup, parsed) }),
-  };
+  const configured = withSetupScripts(withNetlabConfiguration(parsed, readTextFileIfExists), setup);
+  const topology = withImageVolumes(configured, storedImages);
   imageMap.assertAllMappingsUsed(path);
   // Report errors in the lock file before a run needs it.
   if (topology.nodes.some((node) => node.packages !== undefined)) readLabLock(path);

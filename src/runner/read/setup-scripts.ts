@@ -18,6 +18,7 @@ import { isAtOrBelow } from '../../service/disks.ts';
 import { formatHostPath, readNormalizedText } from '../bound/bound-files.ts';
 import { LabOptionError } from '../../lab/clab/lab-option-error.ts';
 import { listNames, listScriptFiles } from './script-files.ts';
+import { withScriptedCommands } from './scripted-commands.ts';
 
 /** Where the script's node has the directory that contains both the lab file and the scripts. */
 const ROOT_IN_NODE = '/lab';
@@ -30,11 +31,12 @@ interface ScriptFile {
 }
 
 /**
- * Describes the scripts that configure a lab, and the node in which they run.
+ * Adds the scripts that configure a lab, and the node in which they run.
  * @param commands paths from the lab file's directory, with arguments
  * @throws LabOptionError
  */
-export function readLabSetup(commands: readonly string[], topology: Topology): LabSetup {
+export function withSetupScripts(topology: Topology, commands: readonly string[]): Topology {
+  if (commands.length === 0) return topology;
   const labDirectory = resolve(dirname(topology.file));
   const scripts = commands.map((command, index) => readScript(command, index, labDirectory));
   const directories = unique([labDirectory, ...scripts.map(({ path }) => dirname(path))]);
@@ -44,8 +46,12 @@ export function readLabSetup(commands: readonly string[], topology: Topology): L
   const toNodePath = (path: string): string => join(ROOT_IN_NODE, relative(root, path));
   let name = 'setup-script';
   while (topology.nodes.some((node) => node.name === name)) name += '_';
-  return {
+  const shared = [topology.file, ...topology.nodes.flatMap(({ binds }) => binds.map(({ source }) => source))];
+  const setup: LabSetup = {
     labFileName: basename(topology.file),
+    sharedPaths: unique(shared.map((path) => resolve(path)))
+      .filter((path) => isAtOrBelow(path, root))
+      .map(toNodePath),
     scripts: scripts.map((script) => ({
       name: relative(labDirectory, script.path),
       argv: [...getInterpreter(script.text), toNodePath(script.path), ...script.args],
@@ -66,6 +72,23 @@ export function readLabSetup(commands: readonly string[], topology: Topology): L
       position: { file: topology.file, line: 1, column: 1 },
     },
   };
+  return { ...topology, setup, nodes: withScriptedCommands(topology.nodes, readWithCalledScripts(scripts, files)) };
+}
+
+/** Returns the text of the scripts, and of the shell scripts that they name. */
+function readWithCalledScripts(scripts: readonly ScriptFile[], files: readonly string[]): string {
+  const text = scripts.map((script) => script.text).join('\n');
+  const words = new Set(text.replaceAll(/^\s*(?:#|echo ).*/gmu, '').match(/[\w.-]+/gu));
+  const called = files.filter(
+    (path) => path.endsWith('.sh') && words.has(basename(path)) && !scripts.some((script) => script.path === path),
+  );
+  return [text, ...called.map(readShellScript)].join('\n');
+}
+
+function readShellScript(path: string): string {
+  return readOrDefault('', () =>
+    isFile(path) && statSync(path).size <= MAX_SCRIPT_BYTES ? readNormalizedText(path) : '',
+  );
 }
 
 function readScript(command: string, index: number, labDirectory: string): ScriptFile {
@@ -144,10 +167,7 @@ export function suggestSetupScript(topology: Topology): readonly IgnoredSetting[
     ...(containerPrefix === '' ? nodes.map((node) => node.name) : [containerPrefix, `"${name}"`, `=${name}\n`]),
   ];
   const scripts = listScripts(labDirectory).filter((script) => {
-    const path = join(labDirectory, script);
-    const text = readOrDefault('', () =>
-      isFile(path) && statSync(path).size <= MAX_SCRIPT_BYTES ? readNormalizedText(path) : '',
-    );
+    const text = readShellScript(join(labDirectory, script));
     return (
       EXEC_CALL.test(text) &&
       text.split('\n').some((line) => CONFIGURATION.test(line.slice(0, 500))) &&

@@ -54,6 +54,10 @@ expect: [{ name: the node answers, always: ping.ok }]
       'docker network create other 2>/dev/null',
       'ip address add 10.0.0.3/24 dev br0',
       'ansible-playbook site.yml',
+      'curl -s http://clab-lab-a/configure || true',
+      'docker exec clab-lab-b sh -c "no-such-tool; true"',
+      'docker exec clab-lab-b /host-setup.sh &',
+      'echo "# more" >> lab.clab.yml',
       'exit 3',
     ];
     const run = await runScript(`\uFEFF#!/bin/sh\r\n${lines.join('\r\n')}\r\n`);
@@ -68,14 +72,46 @@ expect: [{ name: the node answers, always: ping.ok }]
       /docker network create/,
       /machine's network/,
       /ansible-playbook/,
+      /curl .*no network/,
       /^setup\.sh exited with code 3/,
       /^ip route add 10\.1\.0\.0/,
       /^no-such-daemon/,
+      /no-such-tool: not found/,
+      /^\/host-setup\.sh/,
+      /changed lab\.clab\.yml/,
     ];
     assert.equal(messages.length, expected.length, messages.join('\n'));
     for (const [index, pattern] of expected.entries()) assert.match(messages[index], pattern);
     assert.ok(!existsSync(join(path(), 'written')));
   });
+
+  it('configures FRR, installs packages that the image has, and enters a namespace by PID', async () => {
+    const script = `set -e
+      sudo systemctl start docker
+      docker exec clab-lab-a ip route del default via 172.20.20.1 dev eth0
+      docker exec clab-lab-a sh -c 'apk add iproute2 && ip address add 10.0.0.1/32 dev lo'
+      test "$(docker inspect -f '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' clab-lab-a)" = 172.20.20.2
+      nsenter -t "$(docker inspect -f '{{.State.Pid}}' clab-lab-a)" -n ip address add 10.1.0.1/24 dev eth1
+      docker exec clab-lab-a vtysh -c configure -c 'ip route 10.0.0.2/32 eth1'
+    `;
+    const run = await runScript(script, '{ file: lab.clab.yml, setup: setup.sh, images: { chaos/linux: frr } }');
+    assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
+  });
+
+  for (const [problem, script, expected] of [
+    ['configures no node', 'echo "usage: setup.sh up"', /configured no node/],
+    [
+      'continues after an error of its shell',
+      `. ./missing.sh\n${CONFIGURE}`,
+      /continued after an error: .*missing\.sh/,
+    ],
+  ]) {
+    soakIt(`makes the run inconclusive if it ${problem}`, async () => {
+      const run = await runScript(script);
+      assert.equal(onlyReport(run).verdict.outcome, 'inconclusive', run.output);
+      assert.match(run.output, expected);
+    });
+  }
 
   soakIt('is stopped if it never exits', async () => {
     const run = await runScript(`${CONFIGURE}\nwhile true; do sleep 60; done\n`);

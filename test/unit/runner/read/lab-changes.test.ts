@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { isBridge } from '../../../../src/lab/topology.ts';
 import { readLab } from '../../../../src/runner/read/read-lab.ts';
 import { readScenarioLab } from '../../../../src/runner/read/read-plan.ts';
 import { readScenario } from '../../../../src/scenario/read-scenario.ts';
@@ -39,6 +40,24 @@ describe('changes to a lab', () => {
     const [{ position, message, hint }] = error.problems;
     return `${position.line}:${position.column}: ${message}; ${hint}`;
   }
+
+  it('plans with the commands that setup scripts visibly run in a node', () => {
+    write({
+      'repo/lab/start.sh': 'clab deploy\n./switch.sh\necho "now run ./break.sh"\n',
+      'repo/lab/switch.sh': `sudo docker exec -it "\${PREFIX}prom-1" sh -c "
+          ip link add br0 \\
+            type bridge"
+        # docker exec clab-lab-a brctl addbr br0
+        ip netns exec clab-lab-b brctl addbr br0
+        docker exec $node brctl addbr br0`,
+      'repo/lab/break.sh': 'docker exec clab-lab-prom-2 brctl addbr br0\n',
+    });
+    const bridges = read({ setup: ['start.sh'] }).nodes.filter(isBridge);
+    assert.deepEqual(
+      bridges.map(({ name }) => name),
+      ['b', 'prom-1'],
+    );
+  });
 
   describe('without', () => {
     it('removes nodes with their links and waits, does not read their keys, and keeps the interfaces of neighbors', () => {
