@@ -5,8 +5,8 @@ import type { RunTimes } from './run-times.ts';
 import { BUILT_IN_CHECKS } from '../plan/built-in-checks.ts';
 
 /** Returns whether the lab still exists after the run, which is the case if chaos attached to an existing lab. */
-export function labOutlivesRun({ driver }: RunFile): boolean {
-  return driver === 'attach';
+export function labOutlivesRun({ driver, plan }: RunFile): boolean {
+  return driver === 'attach' && plan.topology.attached?.deploy === undefined;
 }
 
 /**

@@ -8,6 +8,7 @@ import { findAddressConflicts } from '../lab/address-conflicts.ts';
 import { collectServiceNotices } from '../lab/service-notices.ts';
 import type { LabEvent, StartedLab } from '../lab/lab.ts';
 import { getSettingsIgnoredBy, mergeEqualNotices } from '../lab/topology.ts';
+import type { Environment } from '../linux/process/environment.ts';
 import type { PlannedRecovery } from '../plan/plan.ts';
 import { listAssertionObservers } from '../plan/assertion-observers.ts';
 import { listNodesWithObservedOutput } from '../plan/observed-output.ts';
@@ -249,6 +250,8 @@ async function setUp(run: EngineRun, assertions: AssertionCollector | undefined)
     blockDiskNodes: setup.blockDiskNodes,
     observedOutputNodes: listNodesWithObservedOutput(plan),
     ...locateImageLayers(setup.images, process.env['CHAOS_LAYERS']),
+    userEnvironment: JSON.parse(process.env['CHAOS_USER_ENVIRONMENT'] ?? '{}') as Environment,
+    onProgress: (text) => runner.send({ type: 'progress', text }),
     isHostRoot: process.env['CHAOS_ROOT_OF'] === 'machine',
     clockGuard: setup.kernel === 'embedded' ? undefined : createClockGuard(run),
     onNodeBoot: (node) => {

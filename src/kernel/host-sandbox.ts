@@ -51,6 +51,7 @@ export async function startHostSandbox(options: SandboxOptions): Promise<Sandbox
       TZ: 'UTC',
       TERM: 'dumb',
       CHAOS_LAYERS: (options.layers ?? []).join(':'),
+      ...(options.userEnvironment && { CHAOS_USER_ENVIRONMENT: JSON.stringify(options.userEnvironment) }),
       ...(isRealRoot(options) && { CHAOS_ROOT_OF: 'machine' }),
     },
   });

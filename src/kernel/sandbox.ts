@@ -1,5 +1,6 @@
 import type { RelayLine } from '../events/relay-line.ts';
 import type { ClockName, KernelName } from '../events/run-file.ts';
+import type { Environment } from '../linux/process/environment.ts';
 
 /** A line that the runner sends to the engine. */
 export type SandboxLine = 'interrupt' | 'resume' | RelayLine;
@@ -48,6 +49,8 @@ export interface SandboxOptions {
    * when the engine exits.
    */
   readonly containers?: 'own' | 'host';
+  /** Host kernel only. The user's environment, which the engine gets as JSON in CHAOS_USER_ENVIRONMENT. */
+  readonly userEnvironment?: Environment;
 }
 
 export interface CheckpointOptions {

@@ -1,5 +1,6 @@
 import type { ChildProcess } from 'node:child_process';
 import type { CommandResult, NodeExecOptions, NodeSpawnOptions } from '../linux/process/spawn.ts';
+import type { Environment } from '../linux/process/environment.ts';
 import type { ProcessInfo } from '../linux/process/processes.ts';
 import type { LabEvent, NodeInitExit, NodeLevel } from '../events/lab-events.ts';
 import type { LinkNamespace } from '../wire/link-namespace.ts';
@@ -26,6 +27,10 @@ export interface LabContext {
   readonly runDirectory: string;
   readonly signal: AbortSignal;
   onEvent(event: LabEvent): void;
+  /** Shows the user what a slow start is waiting for. */
+  readonly onProgress?: (text: string) => void;
+  /** For a lab with vendor nodes: the user's environment, plus the path of containerlab in CHAOS_CONTAINERLAB. */
+  readonly userEnvironment?: Environment;
   /** Called each time a node has a new root file system, before chaos starts any program in it. */
   readonly onNodeBoot?: (node: BootedNode) => void;
   /** Called just before chaos powers a node off. */

@@ -13,7 +13,7 @@ export interface Topology {
   readonly links: readonly TopologyLink[];
   /** The settings in the file that a driver ignores, by node and key. */
   readonly notHonoured: readonly IgnoredSetting[];
-  /** Set for an existing lab, which keeps running after the run. */
+  /** Set for a lab that containerlab deploys unchanged: an existing lab, or a lab with vendor nodes. */
   readonly attached?: AttachedLab;
   /** The node positions from an editor. They are used only for diagrams. */
   readonly drawing?: EditorLayout;
@@ -53,7 +53,7 @@ export interface EditorLayout {
   readonly problem?: string;
 }
 
-/** A lab that the user deployed with containerlab. */
+/** A lab that containerlab deploys. Its links connect the nodes directly. */
 export interface AttachedLab {
   /** The lab's name in containerlab. */
   readonly lab: string;
@@ -62,6 +62,32 @@ export interface AttachedLab {
   readonly nodes: readonly AttachedNode[];
   /** The link endpoints that support no faults, or only packet loss and duplication. */
   readonly limits: readonly EndpointFaultRestriction[];
+  /**
+   * Set if the run deploys and destroys the lab. In the plan, the socket, containers and programs are then empty, and
+   * `limits` has only the limits that follow from the lab file.
+   */
+  readonly deploy?: Deployment;
+}
+
+/** The information that a run needs to deploy a lab with vendor nodes. All paths are absolute. */
+export interface Deployment {
+  readonly file: string;
+  /** The scenario's values for `${NAME}` in the file. */
+  readonly variables?: Readonly<Record<string, string>>;
+  /** The name of the Docker network for management. */
+  readonly network: string;
+  readonly images: readonly DeployedImage[];
+  readonly licenses: readonly string[];
+  /** The files that the lab reads from its clab-NAME directory, relative to the lab file's directory. */
+  readonly labDirectoryFiles: readonly string[];
+  /** The nodes of kind `bridge`, which containerlab expects to find on the host. */
+  readonly bridges: readonly string[];
+}
+
+export interface DeployedImage {
+  readonly node: string;
+  readonly name: string;
+  readonly isNeverPulled?: true;
 }
 
 export interface AttachedNode {

@@ -76,15 +76,19 @@ export function makePlan(source: Scenario, topology: Topology, options: MakePlan
     positive: true,
   });
   if (data.needs?.kernel !== undefined && topology.attached !== undefined) {
-    problems.add(['needs', 'kernel'], 'an existing lab cannot use the embedded kernel', {
-      hint: "remove 'kernel', or name a lab file in 'lab'",
+    problems.add(['needs', 'kernel'], 'an existing lab or a lab with vendor nodes cannot use the embedded kernel', {
+      hint: "remove 'kernel', or name a file with only Linux nodes in 'lab'",
     });
   }
   const images = data.needs?.images ?? [];
   if (images.length > 0 && topology.attached !== undefined) {
-    problems.addAtKey(['needs', 'images'], 'an existing lab is already running, so chaos cannot prepare its images', {
-      hint: "remove 'images', or name a lab file in 'lab'",
-    });
+    problems.addAtKey(
+      ['needs', 'images'],
+      'chaos cannot prepare the images of an existing lab or a lab with vendor nodes',
+      {
+        hint: "remove 'images', or name a file with only Linux nodes in 'lab'",
+      },
+    );
   }
   problems.throwIfAny();
   // This comes last, because it would report a measure that has a mistake as missing.

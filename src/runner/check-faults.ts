@@ -37,6 +37,8 @@ function listNodeFaults(plan: Plan): readonly NodeFaultInStep[] {
  * @throws ChaosError 'invalid' with all problems and their positions
  */
 export function checkFaultServices(plan: Plan): void {
+  // The programs of real images are unknown until they run.
+  if (plan.topology.attached?.deploy !== undefined) return;
   const problems = listNodeFaults(plan).flatMap(({ step, kind, params, nodes }): Problem[] =>
     nodes.flatMap((name) => {
       const services = listNodeServices(name, plan.topology);

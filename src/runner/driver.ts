@@ -1,3 +1,4 @@
+import { joinFirst } from '../collections/lists.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { DockerRequest } from '../lab/containerlab/choose-docker.ts';
 import type { Topology } from '../lab/topology.ts';
@@ -28,7 +29,7 @@ export async function checkDriver({ driver, docker = 'auto' }: DriverRequest): P
   }
 }
 
-/** Returns the driver for a lab. An existing lab always uses `attach`, and conflicting options are rejected. */
+/** Returns the driver for a lab. An existing lab or a lab with vendor nodes always uses `attach`, and conflicting options are rejected. */
 export function resolveDriver(
   { attached }: Topology,
   { driver, kernel = 'auto', clock = 'auto', docker = 'auto' }: DriverRequest,
@@ -40,15 +41,33 @@ export function resolveDriver(
       hint: 'name it in the scenario: lab: {attach: NAME}',
     });
   }
+  const isDeployed = attached.deploy !== undefined;
   const conflicts = [
-    ...(driver === 'netns' || isAttach ? [] : [`--driver ${driver}`]),
+    ...(driver === 'netns' || isAttach || isDeployed ? [] : [`--driver ${driver}`]),
     ...(kernel === 'embedded' ? ['--kernel embedded'] : []),
     ...(clock === 'warp' ? ['--clock warp'] : []),
     ...(docker === 'own' ? ['--docker own'] : []),
   ];
   if (conflicts.length === 0) return 'attach';
+  const reason = isDeployed ? "has vendor nodes, which run in the machine's Docker" : 'is already running';
   throw new ChaosError(
     'usage',
-    `cannot use ${conflicts.join(' ')}: lab '${attached.lab}' is already running, on the host kernel in real time`,
+    `cannot use ${conflicts.join(' ')}: lab '${attached.lab}' ${reason}, on the host kernel in real time`,
+    { hint: `remove ${conflicts.join(' ')}` },
   );
+}
+
+/**
+ * Rejects a lab with vendor nodes for a command other than `chaos run`.
+ * @param reason completes the sentence "LAB has vendor nodes, and ..."
+ */
+export function rejectVendorLab({ file, nodes, attached }: Topology, reason: string, hint?: string): void {
+  if (attached?.deploy === undefined) return;
+  const names = joinFirst(
+    nodes.filter(({ vendor }) => vendor !== undefined).map(({ name }) => name),
+    3,
+  );
+  throw new ChaosError('usage', `${file} has vendor nodes (${names}), and ${reason}`, {
+    hint: hint ?? 'write the faults in a scenario for this lab, and run: sudo chaos run SCENARIO',
+  });
 }

@@ -27,8 +27,12 @@ export async function choosePlacement(
   const driver = resolveDriver(plan.topology, request);
   const requirements = findKernelRequirements(plan, { driver, noFaults, kernel: request.kernel });
   if (driver === 'attach') {
+    const { attached } = plan.topology;
     const hostKernel = await chooseKernel({ netem: requirements.netem }, { kernel: 'host', clock: 'real' });
-    return { ...hostKernel, why: 'the existing lab runs on this kernel', driver, docker: null };
+    const why = attached?.deploy
+      ? 'containerlab deploys this lab, because it has vendor nodes'
+      : 'the existing lab runs on this kernel';
+    return { ...hostKernel, why, driver, docker: null };
   }
   if (driver !== 'containerlab') {
     return { ...(await chooseKernel(requirements, request)), driver, docker: null };

@@ -6,7 +6,7 @@ import type { Caller, ProgressFactory, ClientContext } from './caller.ts';
 import { checkFaultRequirements } from './check-faults.ts';
 import { checkObserverDriver } from './check-observers.ts';
 import { prepareDocker } from './docker/docker-setup.ts';
-import type { PlacementRequest } from './driver.ts';
+import { resolveDriver, type PlacementRequest } from './driver.ts';
 import { areCheckpointsOn, type SharedPast } from './engine/engine-input.ts';
 import { runEngineInSandbox } from './engine/run-engine.ts';
 import { fillRunDirectory } from './fill-run-directory.ts';
@@ -137,6 +137,13 @@ export async function resolveRunSetup(request: RunRequest, caller: Caller): Prom
   const { environment } = caller;
   // Rejects an invalid value before the run directory exists.
   areCheckpointsOn(environment);
+  const { attached } = plan.topology;
+  if (attached?.deploy !== undefined) {
+    // Conflicting options are reported first.
+    resolveDriver(plan.topology, request.place);
+    const { checkDeployment } = await import('./docker/check-deployment.ts');
+    await checkDeployment(attached.lab, attached.deploy, caller);
+  }
   const placement = await choosePlacement(plan, request.place, noFaults, environment);
   checkFaultRequirements(plan, placement);
   checkObserverDriver(plan, placement.driver);

@@ -51,11 +51,23 @@ const RECHECK_DELAY_MS = 500;
 export async function removeContainers({ docker: address, label }: UndoActionOf<'remove-containers'>): Promise<string> {
   const docker = await createDockerClient(address);
   const filters = JSON.stringify({ label: [label] });
+  const count = await removeLabeledContainers(docker, label);
+  const networks = await docker.listNetworks({ filters });
+  for (const { Id } of networks) await nullIfGone(docker.getNetwork(Id).remove());
+  return `${count} container${count === 1 ? '' : 's'} with label ${label} removed`;
+}
+
+/** Returns the number of removed containers. */
+export async function removeLabeledContainers(
+  docker: Dockerode,
+  label: string,
+  isSelected: (container: Dockerode.ContainerInfo) => boolean = () => true,
+): Promise<number> {
   const removed = new Set<string>();
   for (let pass = 0; pass < 2; pass++) {
     if (pass > 0) await sleep(RECHECK_DELAY_MS);
     for (;;) {
-      const containers = await docker.listContainers({ all: true, filters });
+      const containers = (await docker.listContainers({ all: true, filters: { label: [label] } })).filter(isSelected);
       if (containers.length === 0) break;
       await Promise.all(
         containers.map(({ Id }) => nullIfGone(docker.getContainer(Id).remove({ force: true, v: true }))),
@@ -63,9 +75,7 @@ export async function removeContainers({ docker: address, label }: UndoActionOf<
       for (const { Id } of containers) removed.add(Id);
     }
   }
-  const networks = await docker.listNetworks({ filters });
-  for (const { Id } of networks) await nullIfGone(docker.getNetwork(Id).remove());
-  return `${removed.size} container${removed.size === 1 ? '' : 's'} with label ${label} removed`;
+  return removed.size;
 }
 
 /** Returns the HTTP status of a failed Docker request. */

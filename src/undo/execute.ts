@@ -1,4 +1,5 @@
 import { removeCgroup } from '../linux/process/cgroups.ts';
+import { destroyLab } from './destroy-lab.ts';
 import { restoreContainerState, removeContainers, removeDirectories } from './docker.ts';
 import { restoreFile, restoreTmpfsSize, runUndoCommand } from './node-actions.ts';
 import { restoreInterface, removeQdisc, removeTable, restoreRoutes } from './network.ts';
@@ -46,6 +47,8 @@ export async function executeUndo(action: UndoAction, context: UndoContext): Pro
       return restoreContainerState(action);
     case 'remove-containers':
       return removeContainers(action);
+    case 'destroy-lab':
+      return destroyLab(action, context);
     case 'remove-directories':
       return removeDirectories(action);
     case 'remove-control-group':

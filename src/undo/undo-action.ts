@@ -22,6 +22,7 @@ export type UndoAction =
   | PowerOnAction
   | RestoreContainerAction
   | RemoveContainersAction
+  | DestroyLabAction
   | RemoveDirectoriesAction
   | RemoveCgroupAction
   | RemoveRecordsAction;
@@ -268,6 +269,25 @@ interface RemoveContainersAction {
   readonly do: 'remove-containers';
   readonly docker: string;
   readonly label: string;
+}
+
+/** Removes a lab that containerlab deployed for the run, or any part of it. */
+interface DestroyLabAction {
+  readonly do: 'destroy-lab';
+  readonly docker: string;
+  readonly lab: string;
+  /** The run's lab directory. Its containers carry this path in a label, unlike another lab with the same name. */
+  readonly directory: string;
+  /** The management network, unless it existed before the run. */
+  readonly network: string | null;
+  /** The host bridges that the run creates. The MAC address tells them from a later bridge with the same name. */
+  readonly bridges: readonly { readonly name: string; readonly mac: string }[];
+  /** The host's interfaces before the run. */
+  readonly interfaces: readonly string[];
+  /** The lab's nodes, whose names are part of the names of some host interfaces. */
+  readonly nodes: readonly string[];
+  /** The values that containerlab overwrites, by path. */
+  readonly sysctls: Readonly<Record<string, string>>;
 }
 
 /** Removes a run's directories recursively. Each name must start with chaos- or clab-chaos-. */

@@ -15,6 +15,7 @@ import { isLabFile, rejectLabFileOptions } from '../lab/lab-or-scenario.ts';
 import { readLab } from '../../runner/read/read-lab.ts';
 import { mergeEqualNotices, type Topology } from '../../lab/topology.ts';
 import type { Plan } from '../../plan/plan.ts';
+import { describeDeployment } from '../../plan/describe/describe-attached.ts';
 import { findLinkPitfalls } from '../../plan/link-pitfalls.ts';
 import { findPitfalls, type ScenarioPitfall } from '../../plan/pitfalls.ts';
 import { findMisspelledParams } from '../../scenario/template/replace-params.ts';
@@ -126,7 +127,8 @@ function createNotePrinter(io: Io): Io['err'] {
   };
 }
 
-function printLabNotes({ file, notHonoured, drawing }: Topology, print: Io['err']): void {
+function printLabNotes({ file, notHonoured, drawing, attached }: Topology, print: Io['err']): void {
+  if (attached?.deploy !== undefined) print(`${file}: note: ${describeDeployment(attached)}\n`);
   if (drawing?.problem !== undefined) print(`${file}: note: ${drawing.problem}\n`);
   for (const { node, key, message, driver } of mergeEqualNotices(notHonoured)) {
     const location = node === undefined ? key : `${node}: ${key}`;

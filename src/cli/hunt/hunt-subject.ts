@@ -5,6 +5,7 @@ import type { Schedule } from '../../hunt/schedule.ts';
 import { makePlan } from '../../plan/make-plan.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { checkFaultNodes, checkFaultServices, findUnsupportedFaults } from '../../runner/check-faults.ts';
+import { rejectVendorLab } from '../../runner/driver.ts';
 import { InputCache } from '../../runner/read/input-cache.ts';
 import { planRun } from '../../runner/read/planned-runs.ts';
 import type { TargetMachine } from '../../runner/read/read-lab.ts';
@@ -62,6 +63,7 @@ async function planSubject(source: Scenario, { variant, ...given }: SubjectOptio
   }
   const inputs = { ...options, driver: TRIAL_PLACE.driver, cache: new InputCache() };
   const { topology } = await readScenarioLab(scenario, inputs);
+  rejectVendorLab(topology, 'a hunt needs the warp clock, which cannot run them');
   // A scenario that is written only for hunts needs no steps, although its checks refer to the last fault.
   const { timeline = [] } = scenario.data;
   const params = resolveParams(scenario, options.set);

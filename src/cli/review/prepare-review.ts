@@ -12,6 +12,7 @@ import type { UserScenario } from '../../review/sampling/user-scenario.ts';
 import { listSides, mapSides, type PerSide } from '../../review/sides.ts';
 import { chooseKernelConfig } from '../../runner/kernel-needs.ts';
 import { identifyRun } from '../../runner/read/planned-runs.ts';
+import { rejectVendorLab } from '../../runner/driver.ts';
 import { readLab, type TargetMachine } from '../../runner/read/read-lab.ts';
 import { planScenario, readScenarioFile } from '../../runner/read/read-plan.ts';
 import { isMap } from '../../scenario/is-map.ts';
@@ -56,6 +57,7 @@ export async function prepareReview(
         { images: version.images, ...version.labKeys },
         host,
       );
+      rejectVendorLab(topology, 'a review needs the warp clock, which cannot run them');
       rejectForeignFiles(topology, version);
       return topology;
     } catch (error) {

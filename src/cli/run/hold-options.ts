@@ -35,7 +35,7 @@ export function checkHoldOptions(settings: RunSettings, isOnLabHost: boolean): v
 
 /** @throws ChaosError 'usage' if this scenario does not support the given `--pause-at` or `--keep-on-failure` */
 export function checkPlanSupportsHold(plan: Plan, settings: HoldSettings): void {
-  if (settings['keep-on-failure'] === true && plan.topology.attached !== undefined) {
+  if (settings['keep-on-failure'] === true && plan.topology.attached !== undefined && !plan.topology.attached.deploy) {
     throw new ChaosError('usage', `--keep-on-failure: ${plan.file} uses an existing lab, which stays up anyway`);
   }
   if (settings['pause-at'] !== undefined) checkPauseTarget(plan, settings['pause-at']);

@@ -44,7 +44,8 @@ export async function attachToLab(topology: Topology, context: LabContext): Prom
   }
   await connectAttachedNodes(topology, attached.limits, nodes, events, context);
   return {
-    topology,
+    // A bridge on the host is no node that the run could watch or enter.
+    topology: { ...topology, nodes: topology.nodes.filter(({ name }) => nodes.has(name)) },
     node(name: string): StartedNode {
       const node = nodes.get(name);
       if (node === undefined) throw new ChaosError('lab-failed', `node '${name}' is not a container in the lab`);

@@ -2,12 +2,10 @@ import type Docker from 'dockerode';
 import { unique } from '../../collections/lists.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { processesSharingNetns } from '../../linux/process/processes.ts';
+import { KINDS_WITHOUT_CONTAINER } from '../clab/node-kinds.ts';
 import type { AttachedLab, Topology, TopologyNode } from '../topology.ts';
 import type { LabContainer } from './find-lab-containers.ts';
 import { inspectLinks } from './inspect-links.ts';
-
-/** The node kinds for which containerlab creates no container. */
-const KINDS_WITHOUT_CONTAINER: readonly string[] = ['bridge', 'ovs-bridge', 'host', 'ext-container'];
 
 /** A lab that containerlab has deployed, with the Docker connection to reach it. */
 export interface RunningLab {
@@ -50,7 +48,7 @@ export async function readRunningNodes(topology: Topology, running: RunningLab):
     container: byNode.get(name)?.id ?? '',
     programs: unique(processesSharingNetns(pid).map(({ command }) => command)).sort(),
   }));
-  const attached: AttachedLab = { lab, socket, nodes, limits };
+  const attached: AttachedLab = { ...topology.attached, lab, socket, nodes, limits };
   return {
     ...topology,
     // Nothing needs to be mounted, because the containers already have their bind mounts.

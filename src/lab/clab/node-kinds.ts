@@ -17,6 +17,9 @@ export const nodeKinds: Readonly<Record<string, 'image' | 'bridge' | { readonly 
   },
 };
 
+/** The node kinds for which containerlab creates no container. */
+export const KINDS_WITHOUT_CONTAINER: readonly string[] = ['bridge', 'ovs-bridge', 'host', 'ext-container'];
+
 /** The kinds whose network operating system runs as processes in the container. */
 const CONTAINER_KINDS = splitWords(`
   nokia_srlinux srl nokia_srsim arista_ceos ceos juniper_crpd crpd juniper_csrx cisco_xrd xrd cumulus_cvx cvx
@@ -44,7 +47,7 @@ export const vendorKinds: readonly string[] = [...CONTAINER_KINDS, ...VM_KINDS];
 /** vrnetlab names its images `vrnetlab/VENDOR_SYSTEM` or `vrnetlab/vr-SYSTEM`. A private copy may lack the prefix. */
 const VM_IMAGE = /(?:^|\/)(?:vrnetlab\/|vr-[^/]+$)/iu;
 const CONTAINER_IMAGE =
-  /(?:^|\/)(?:ceos(?:64)?(?:-?lab|image)?|srlinux|srsim|crpd|csrx|xrd(?:-control-plane)?|(?:docker-)?sonic-vs|networkop\/cx)$/iu;
+  /(?:^|\/)(?:ceos(?:64)?(?:-?lab|image)?|srlinux|srsim|crpd|csrx|xrd(?:-control-plane)?|(?:docker-)?sonic-vs|vyos(?:-container)?|networkop\/cx)$/iu;
 
 /** Returns how a node runs a vendor's system, or undefined if it has none. Kind `linux` is decided by its image. */
 export function findVendorRuntime(kind: string, image: string): VendorRuntime | undefined {

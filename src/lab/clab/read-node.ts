@@ -40,7 +40,7 @@ export interface ReadNodeContext extends Omit<BindContext, 'node' | 'expand'> {
   readonly readFile: ((path: string) => string | undefined) | undefined;
   /** The variables of the env files read so far, by path. */
   readonly envFileCache: Map<string, Readonly<Record<string, string>>>;
-  /** Whether the lab is already deployed by containerlab. If so, any kind and image is accepted. */
+  /** Whether containerlab deploys the unchanged file, or has done so. If so, any kind and image is accepted. */
   readonly isRunning: boolean;
   readonly allowsForeignImages: boolean;
   readonly mapImage: (image: string) => string;
@@ -56,7 +56,7 @@ export interface ParsedNode {
   readonly ignoredSettings: readonly IgnoredSetting[];
 }
 
-const IMAGE_LABEL = 'chaos.image';
+export const IMAGE_LABEL = 'chaos.image';
 
 /** Reads a node with its inherited settings. If it cannot be started, reports the problems and returns undefined. */
 export function readNode(file: LabFile, name: string, context: ReadNodeContext): ParsedNode | undefined {
@@ -81,7 +81,7 @@ class NodeReader {
   }
 
   read(): ParsedNode | undefined {
-    checkNodeName(this.#file, this.#node.name);
+    if (!this.#context.isRunning) checkNodeName(this.#file, this.#node.name);
     const kind = this.#readKind();
     this.#reportMisspelledGroup();
     const baseImage = kind === undefined ? undefined : this.#resolveImage(kind);
@@ -216,19 +216,15 @@ class NodeReader {
       return undefined;
     }
     if (kindSupport !== undefined) return kind;
-    const isVendorKind = vendorKinds.includes(kind);
-    const message = isVendorKind
-      ? `kind '${kind}' needs a vendor image, which the netns driver cannot run`
-      : `unknown kind '${kind}'`;
-    const near = suggestName(kind, Object.keys(nodeKinds));
+    const near = suggestName(kind, [...Object.keys(nodeKinds), ...vendorKinds]);
     this.#file.reportProblem(entry.path, {
-      message,
-      expected: 'linux or bridge',
+      message: `unknown kind '${kind}'`,
+      expected: 'linux, bridge or a vendor kind of containerlab 0.79',
       // Newer labs use the kind `frr`, which containerlab 0.79 does not have.
-      ...((isVendorKind || kind === 'frr') && {
+      ...(kind === 'frr' && {
         hint: 'you may be able to use FRRouting instead: kind: linux, image: quay.io/frrouting/frr',
       }),
-      ...(!isVendorKind && near !== undefined && { near }),
+      ...(near !== undefined && { near }),
     });
     return undefined;
   }
@@ -355,16 +351,16 @@ class NodeReader {
     return variables;
   }
 
-  /** Expands containerlab's magic variables, such as `__clabNodeName__`. */
-  readonly #expandMagicVariables = (text: string): string => {
-    const { directory, labName } = this.#context;
-    const { name } = this.#node;
-    return text
-      .replaceAll('__clabNodeName__', name)
-      .replaceAll('__clabNodeDir__', `${directory}/clab-${labName}/${name}`)
-      .replaceAll('__clabDir__', `${directory}/clab-${labName}`)
-      .replaceAll('__clabLabName__', `clab-${labName}`);
-  };
+  readonly #expandMagicVariables = (text: string): string => expandMagicVariables(text, this.#node.name, this.#context);
+}
+
+/** Expands containerlab's magic variables, such as `__clabNodeName__`. */
+export function expandMagicVariables(text: string, name: string, { directory, labName }: ReadNodeContext): string {
+  return text
+    .replaceAll('__clabNodeName__', name)
+    .replaceAll('__clabNodeDir__', `${directory}/clab-${labName}/${name}`)
+    .replaceAll('__clabDir__', `${directory}/clab-${labName}`)
+    .replaceAll('__clabLabName__', `clab-${labName}`);
 }
 
 function toStringRecord(map: ReadonlyMap<string, LocatedString>): Readonly<Record<string, string>> {

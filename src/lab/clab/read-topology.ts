@@ -15,6 +15,7 @@ import { LabFile } from './lab-file.ts';
 import { findLeftOutNodes, removeLinksOf, removeWaitsFor } from './left-out-nodes.ts';
 import { readLinks } from './links.ts';
 import type { ParsedLinks } from './links.ts';
+import { needsDeployment, withDeployment } from './read-deployment.ts';
 import { readNode } from './read-node.ts';
 import type { ParsedNode } from './read-node.ts';
 import type { PackageNames } from './packages.ts';
@@ -65,15 +66,13 @@ export function readTopology(text: string, file: string, options: Partial<ReadTo
   const lab = openLabFile(text, file, { ...options, environment });
   const name = readName(lab);
   checkNodes(lab);
-  const isRunning = options.isRunning === true;
-  const context = {
+  const settings = {
     labName: name,
     directory: options.directory ?? resolve(dirname(file)),
     home: environment['HOME'],
     pathExists: options.exists,
     readFile: options.readFile,
     envFileCache: new Map(),
-    isRunning,
     allowsForeignImages: options.foreignImages === true,
     mapImage: options.mapImage ?? ((image: string) => image),
     isPulled: options.isPulled ?? (() => false),
@@ -82,6 +81,10 @@ export function readTopology(text: string, file: string, options: Partial<ReadTo
   };
   const names = lab.keysAt(['topology', 'nodes']);
   const leftOut = findLeftOutNodes(options.without ?? [], names);
+  const isDeployed =
+    options.isRunning !== true && names.some((node) => !leftOut.has(node) && needsDeployment(lab, node, settings));
+  const isRunning = options.isRunning === true || isDeployed;
+  const context = { ...settings, isRunning };
   const nodes = names
     .flatMap((node) => (leftOut.has(node) ? [] : (readNode(lab, node, context) ?? [])))
     .map((node) => removeWaitsFor(leftOut, node));
@@ -90,7 +93,7 @@ export function readTopology(text: string, file: string, options: Partial<ReadTo
   );
   const parsedLinks = removeLinksOf(
     leftOut,
-    readLinks(lab, { names, nodesWithoutManagement: new Set(withoutManagement) }),
+    readLinks(lab, { names, nodesWithoutManagement: new Set(isRunning ? names : withoutManagement) }),
   );
   const lans = isRunning ? [] : parsedLinks.externalLans;
   const switches = lans.map((lan) => createLanSwitch(lab, lan, names));
@@ -111,7 +114,7 @@ export function readTopology(text: string, file: string, options: Partial<ReadTo
     const toFix = { ...options.invocation, file, nodes: names.filter((node) => !leftOut.has(node)), linkedNodes };
     return describeFixes(fixes, hasOtherProblems, toFix);
   };
-  lab.throwIfInvalid(getHint);
+  if (!isDeployed) lab.throwIfInvalid(getHint);
   const notHonoured = [
     ...lab.warnings.map(({ message, hint, position }) => ({
       key: 'substitution',
@@ -138,7 +141,12 @@ export function readTopology(text: string, file: string, options: Partial<ReadTo
     ...switches.map(({ node }) => node),
   ];
   const header = { name, file, ...readContainerPrefix(lab, name), ...(leftOut.size > 0 && { leftOut: [...leftOut] }) };
-  if (isRunning) return { ...header, nodes: topologyNodes, links, notHonoured: [] };
+  if (isRunning) {
+    const unchanged = { ...header, nodes: topologyNodes, links, notHonoured: [] };
+    const topology = isDeployed ? withDeployment(lab, unchanged, context) : unchanged;
+    lab.throwIfInvalid(getHint);
+    return topology;
+  }
   const addressedNodes = assignAddresses(
     lab,
     { nodes: topologyNodes, links },
@@ -257,8 +265,8 @@ function rejectLinkProperties(
     if (properties === undefined) continue;
     lab.reportProblem(path, {
       message:
-        'a link of an existing lab cannot have a permanent delay or loss, because containerlab does not apply them',
-      hint: "name the lab file in 'lab', so that chaos starts the lab, or replace 'delay', 'jitter' and 'loss' with an impair fault",
+        'a link of an existing lab or a lab with vendor nodes cannot have a permanent delay or loss, because containerlab does not apply them',
+      hint: "replace 'delay', 'jitter' and 'loss' with an impair fault",
     });
   }
 }

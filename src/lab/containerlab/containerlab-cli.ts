@@ -82,7 +82,7 @@ async function runContainerlab(
 }
 
 /** Extracts the final ERROR box, which is wrapped at 120 columns, from containerlab's log. */
-function extractErrorMessage(stderr: string): string {
+export function extractErrorMessage(stderr: string): string {
   const plain = stderr.replaceAll(/\u001b\[[\d;]*m/g, '');
   const box = /\n\s*ERROR\s*\n(?<text>.*)$/s.exec(plain)?.groups?.['text'] ?? plain.slice(-2000);
   return box.replaceAll(/\s+/g, ' ').trim();

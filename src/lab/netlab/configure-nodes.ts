@@ -41,6 +41,10 @@ export function withNetlabConfiguration(topology: Topology, readFile: FileReader
       },
     );
   }
+  if (topology.attached !== undefined) {
+    const message = `the netlab lab ${topology.file} has vendor nodes, which only netlab can configure`;
+    throw new ChaosError('invalid', message, { hint: ATTACH_HINT });
+  }
   const problems: Problem[] = [];
   const nodes = topology.nodes.map((node) => {
     const host = hosts.get(node.name);

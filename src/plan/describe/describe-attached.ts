@@ -12,10 +12,16 @@ const GENERAL_LIMITATIONS: readonly string[] = [
 export function describeAttachedLab({ attached }: Pick<Topology, 'attached'>): readonly string[] {
   if (attached === undefined) return [];
   return [
-    `lab ${attached.lab} is already running: chaos does not deploy or destroy it, and removes all faults afterwards`,
+    attached.deploy === undefined
+      ? `lab ${attached.lab} is already running: chaos does not deploy or destroy it, and removes all faults afterwards`
+      : describeDeployment(attached),
     ...GENERAL_LIMITATIONS,
     ...describeLabLimitations(attached),
   ];
+}
+
+export function describeDeployment({ lab }: AttachedLab): string {
+  return `lab ${lab} has vendor nodes: a run deploys the unchanged file with containerlab and destroys it afterwards, which needs root, Docker and the real images`;
 }
 
 /** Describes the limitations of this lab. Endpoints with the same reason share a line. */

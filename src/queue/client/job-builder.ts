@@ -2,6 +2,7 @@ import { resolveFiles, type BatchRequest } from '../../batch/request.ts';
 import { getOrCreate } from '../../collections/maps.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { ClientContextReader } from '../../remote/client/client-context.ts';
+import { rejectVendorLab } from '../../runner/driver.ts';
 import { formatMegabytes, QUEUE_LIMITS, type JobContent } from '../protocol.ts';
 import { FileBudget, measureSource, packSource, type SourcePack } from '../source-pack.ts';
 import { existingLabError } from './queue-target.ts';
@@ -23,6 +24,11 @@ export class JobBuilder {
     // A worker neither keeps its runs nor writes their reports.
     const { isTrial: _, omitsReports: __, ...run } = request.run;
     const { topology } = resolveFiles(request).plan;
+    rejectVendorLab(
+      topology,
+      'a queue worker cannot deploy such a lab',
+      'run it on a machine with Docker, without --queue',
+    );
     if (topology.attached !== undefined) throw existingLabError(topology.attached.lab);
     const packs = this.#packFiles(request);
     const { links: _links, ...client } = await this.#clientContext.read(topology);

@@ -7,6 +7,7 @@ import { silentProgress, type Caller, type ProgressFactory } from '../caller.ts'
 import { readEarlyEnd, type EarlyEnd } from '../early-end.ts';
 import { evaluateRunDirectory } from '../evaluate-run-directory.ts';
 import { findEventsFile, readEventsFile } from '../read-log-file.ts';
+import { rejectVendorLab } from '../driver.ts';
 import { readRerunRequest, type RerunRequest } from '../read/rerun-request.ts';
 import { describeBuildDifferences } from '../compare-logs.ts';
 import { isRunDirectoryLocked, readRunFile } from '../run-directory.ts';
@@ -44,6 +45,7 @@ type LabOpenMessage = Extract<EngineMessage, { type: 'lab-open' }>;
  */
 export async function readDebugTarget(directory: string, at: string | undefined): Promise<DebugTarget> {
   const rerun = readRerunRequest(directory);
+  rejectVendorLab(rerun.plan.topology, 'their runs cannot be repeated', 'run the scenario with --pause-at STEP');
   if (labOutlivesRun(rerun.repeats)) {
     throw new ChaosError('usage', `${directory} ran on an existing lab, which chaos cannot start again`, {
       hint: 'run the scenario with --pause-at STEP',

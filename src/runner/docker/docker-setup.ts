@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { dirname } from 'node:path';
+import { findProgram } from '../../kernel/find-program.ts';
 import type { SandboxOptions } from '../../kernel/sandbox.ts';
-import { requireContainerlab } from '../../lab/containerlab/binary.ts';
+import { findContainerlab, requireContainerlab } from '../../lab/containerlab/binary.ts';
 import {
   readDockerLocation,
   writeDockerLocation,
@@ -11,13 +12,14 @@ import {
 import { listContainerImages } from '../../lab/containerlab/image-sets.ts';
 import { getDockerSocketPath } from '../../lab/containerlab/query-host-docker.ts';
 import type { Topology } from '../../lab/topology.ts';
+import { withSystemPath } from '../../linux/paths/system-path.ts';
 import type { Environment } from '../../linux/process/environment.ts';
 import type { PreparedRun } from '../fill-run-directory.ts';
 import { requireContainerImages } from './container-images.ts';
 
 /** The sandbox requirements of a run's containers. */
 export interface DockerSetup {
-  readonly sandbox: Pick<SandboxOptions, 'docker' | 'containers'>;
+  readonly sandbox: Pick<SandboxOptions, 'docker' | 'containers' | 'userEnvironment'>;
   /** True if the run changes something that outlives its sandbox. A watchdog undoes those changes (undo.ndjson). */
   readonly needsWatchdog: boolean;
 }
@@ -52,10 +54,21 @@ function createDockerConfig(location: DockerLocationName, lab: Topology, environ
   }
 }
 
+/** Prefers the user's containerlab, because a lab with vendor nodes was written for it. */
+export function findUserContainerlab(environment: Environment): string | undefined {
+  return findProgram('containerlab', withSystemPath(environment)['PATH']) ?? findContainerlab(environment);
+}
+
 /** Returns the sandbox options that the run's driver and Docker daemon need. */
 export function resolveDockerSetup({ directory, run }: PreparedRun, environment: Environment): DockerSetup {
   // For an existing lab, the engine runs on the host next to the lab's processes, and must not kill any of them.
-  if (run.driver === 'attach') return { sandbox: { containers: 'host' }, needsWatchdog: true };
+  if (run.driver === 'attach') {
+    const isDeployed = run.plan.topology.attached?.deploy !== undefined;
+    const userEnvironment = isDeployed
+      ? { ...environment, CHAOS_CONTAINERLAB: findUserContainerlab(environment) }
+      : undefined;
+    return { sandbox: { containers: 'host', ...(userEnvironment && { userEnvironment }) }, needsWatchdog: true };
+  }
   if (run.driver !== 'containerlab') return { sandbox: {}, needsWatchdog: false };
   const { place: location } = readDockerLocation(directory);
   if (location !== 'guest') return { sandbox: { containers: location }, needsWatchdog: true };

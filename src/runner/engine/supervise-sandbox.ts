@@ -24,6 +24,9 @@ const TIME_LIMIT_MARGIN_MS = 10 * 60_000;
  */
 const TIME_LIMIT_MARGIN_PER_NODE_MS = 10_000;
 
+/** Extra time to pull and boot vendor images. */
+const DEPLOYMENT_MARGIN_MS = 60 * 60_000;
+
 /**
  * The longest delay of a Node.js timer (about 25 days). A longer timer fires immediately. A scenario with one week of
  * lab time would exceed it.
@@ -116,9 +119,13 @@ export async function superviseSandbox(context: SupervisionContext): Promise<San
  */
 export function computeWallLimitMs(plan: Pick<Plan, 'ready' | 'longestNs' | 'wallLimitNs' | 'topology'>): number {
   const longestMs = (plan.ready.withinNs + plan.ready.holdNs + plan.longestNs) / 1e6;
-  const marginMs = TIME_LIMIT_MARGIN_MS + TIME_LIMIT_MARGIN_PER_NODE_MS * plan.topology.nodes.length;
+  const marginMs = getMarginMs(plan) + TIME_LIMIT_MARGIN_PER_NODE_MS * plan.topology.nodes.length;
   const limitMs = plan.wallLimitNs === null ? 4 * longestMs + marginMs : plan.wallLimitNs / 1e6;
   return Math.min(limitMs, MAX_TIMER_MS);
+}
+
+function getMarginMs({ topology }: Pick<Plan, 'topology'>): number {
+  return TIME_LIMIT_MARGIN_MS + (topology.attached?.deploy === undefined ? 0 : DEPLOYMENT_MARGIN_MS);
 }
 
 /**
@@ -139,7 +146,7 @@ class RunTimeLimits implements Disposable {
   constructor(plan: Plan, stopper: EngineStopper) {
     this.#stopper = stopper;
     this.#remainingWallMs = computeWallLimitMs(plan);
-    this.#labLimitMs = plan.longestNs / 1e6 + TIME_LIMIT_MARGIN_MS;
+    this.#labLimitMs = plan.longestNs / 1e6 + getMarginMs(plan);
     this.#start();
   }
 

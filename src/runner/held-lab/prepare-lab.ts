@@ -7,7 +7,7 @@ import { hasLinkDelay, type Topology } from '../../lab/topology.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { Caller } from '../caller.ts';
 import { prepareDocker } from '../docker/docker-setup.ts';
-import type { PlacementRequest } from '../driver.ts';
+import { rejectVendorLab, type PlacementRequest } from '../driver.ts';
 import { fillRunDirectory, type PreparedRun } from '../fill-run-directory.ts';
 import type { LoadedLab } from '../read/read-lab.ts';
 import { resolveRunSetup, type RunRequest } from '../run.ts';
@@ -29,6 +29,11 @@ export function createLabRunRequest(
   { text, topology }: LoadedLab,
   { name, file, driver, docker, kernel }: LabRunOptions,
 ): RunRequest {
+  rejectVendorLab(
+    topology,
+    'chaos deploys such a lab only for one run',
+    `run: sudo containerlab deploy --topo ${topology.file}`,
+  );
   if (topology.attached !== undefined) {
     throw new ChaosError('usage', `the lab ${topology.attached.lab} is already running`, {
       hint: 'to see its nodes, run: containerlab inspect',

@@ -20,10 +20,12 @@ export async function startLeftoverCheck(
   { directory, run }: PreparedRun,
   hostLog: HostLog,
 ): Promise<(processTracker: SandboxProcessTracker) => Promise<void>> {
-  const before = await readHostState(directory, MAX_SYSCTL_AGE_MS);
-  hostLog.add({ type: 'fingerprint', when: 'before', digest: hashHostState(before) });
   const { attached } = run.plan.topology;
-  const findLabChanges = attached && (await startLabChangeCheck(attached));
+  const state = await readHostState(directory, MAX_SYSCTL_AGE_MS);
+  // Docker and privileged vendor containers change kernel settings, such as IPv6 forwarding and the core pattern.
+  const before = attached?.deploy === undefined ? state : { ...state, facts: {} };
+  hostLog.add({ type: 'fingerprint', when: 'before', digest: hashHostState(before) });
+  const findLabChanges = attached && !attached.deploy ? await startLabChangeCheck(attached) : undefined;
   return async (processTracker) => {
     const after = await readStateAfterRun(before, directory, processTracker);
     const leftovers = [...after.leftovers, ...((await findLabChanges?.()) ?? [])];

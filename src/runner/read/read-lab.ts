@@ -124,6 +124,17 @@ export function readLab(
   const configured = withSetupScripts(withNetlabConfiguration(parsed, readTextFileIfExists), setup);
   const topology = withImageVolumes(configured, storedImages);
   imageMap.assertAllMappingsUsed(path);
+  if (parsed.attached?.deploy !== undefined) {
+    if (host !== undefined) {
+      throw new ChaosError('usage', `${path} has vendor nodes, and chaos cannot deploy such a lab on a lab host`, {
+        hint: `run chaos on that host, or deploy the lab there with containerlab and use lab: {attach: ${parsed.name}}`,
+      });
+    }
+    const attached = { ...parsed.attached, deploy: { ...parsed.attached.deploy, variables: environment } };
+    // containerlab mounts the files itself, so the run copies none.
+    const nodes = topology.nodes.map((node) => ({ ...node, binds: [] }));
+    return { text, topology: withNodePositions({ ...topology, nodes, attached }, path) };
+  }
   // Report errors in the lock file before a run needs it.
   if (topology.nodes.some((node) => node.packages !== undefined)) readLabLock(path);
   const notHonoured = [

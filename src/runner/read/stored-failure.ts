@@ -6,6 +6,7 @@ import type { Plan } from '../../plan/plan.ts';
 import { dropLateSteps } from '../../why/drop-late-steps.ts';
 import { findFailedCheck } from '../../why/failed-check.ts';
 import { toPinnedPlan } from '../../why/pinned-plan.ts';
+import { rejectVendorLab } from '../driver.ts';
 import { evaluateRunDirectory } from '../evaluate-run-directory.ts';
 import { readRerunRequest, type RerunRequest } from './rerun-request.ts';
 
@@ -32,6 +33,11 @@ export function readFailure(directory: string, name: string | undefined): Stored
   const { run, events, context, digest } = reportSource;
   const rerunError = (reason: string, hint: string): ChaosError =>
     new ChaosError('usage', `cannot rerun ${directory}: ${reason}`, { hint });
+  rejectVendorLab(
+    run.plan.topology,
+    'their runs cannot be repeated',
+    'remove steps from the scenario, and run it again',
+  );
   if (labOutlivesRun(run)) {
     throw rerunError(
       'it used an existing lab, so reruns would not start from the same state',

@@ -1,0 +1,81 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { appendFileSync, copyFileSync, existsSync, mkdirSync, openSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { withSystemPath } from '../../linux/paths/system-path.ts';
+import { dieWithParent } from '../../linux/process/die-with-parent.ts';
+import { libc } from '../../linux/syscall/libc.ts';
+import { MOUNT_FLAG } from '../../linux/syscall/mount.ts';
+import { closeNamespaces, createNamespaces, inNamespaces, type NamespaceFds } from '../../linux/syscall/namespaces.ts';
+import { extractErrorMessage } from '../containerlab/containerlab-cli.ts';
+import { coverWithTmpfs, isolateNewEntries } from '../containerlab/cover-mounts.ts';
+import type { LabContext } from '../lab.ts';
+import type { Deployment, Topology } from '../topology.ts';
+
+const LOG_FILE = 'logs/containerlab/deploy.log';
+
+/**
+ * Runs `containerlab deploy`, and shows its log as progress.
+ * @param directory gets the clab-NAME directory and all temporary files
+ * @throws ChaosError 'lab-failed' with containerlab's error message
+ */
+export async function runDeploy(
+  topology: Topology,
+  { file, variables }: Deployment,
+  { socket, directory }: { readonly socket: string; readonly directory: string },
+  { userEnvironment = {}, runDirectory, signal, onProgress }: LabContext,
+): Promise<void> {
+  const [program, ...args] = dieWithParent([
+    userEnvironment['CHAOS_CONTAINERLAB'] ?? 'containerlab',
+    ...['deploy', '--runtime', 'docker', '--topo', file],
+    ...(topology.leftOut === undefined ? [] : ['--node-filter', topology.nodes.map(({ name }) => name).join(',')]),
+  ]);
+  const env = {
+    ...withSystemPath(userEnvironment),
+    ...variables,
+    CLAB_VERSION_CHECK: 'disable',
+    CLAB_LABDIR_BASE: directory,
+    TMPDIR: directory,
+    DOCKER_HOST: `unix://${socket}`,
+  };
+  const logPath = join(runDirectory, LOG_FILE);
+  mkdirSync(dirname(logPath), { recursive: true });
+  signal.throwIfAborted();
+  onProgress?.(`deploying lab ${topology.name} with containerlab`);
+  const namespaces = createDeployNamespaces(directory);
+  const child = inNamespaces(namespaces, () =>
+    spawn(program, args, { cwd: dirname(file), env, stdio: ['ignore', 'ignore', 'pipe'] }),
+  );
+  // After any other signal, containerlab would start its own cleanup.
+  signal.addEventListener('abort', () => child.kill('SIGKILL'), { once: true });
+  let log = '';
+  createInterface({ input: child.stderr }).on('line', (line) => {
+    log += `${line}\n`;
+    appendFileSync(logPath, `${line}\n`);
+    const step = /^\S+ INFO (.+)/u.exec(line)?.[1];
+    if (step !== undefined) onProgress?.(`containerlab: ${step}`);
+  });
+  const [code] = (await once(child, 'close')) as [number | null];
+  closeNamespaces(namespaces);
+  signal.throwIfAborted();
+  if (code !== 0)
+    throw new ChaosError('lab-failed', `containerlab deploy: ${extractErrorMessage(log)} (see ${LOG_FILE})`);
+}
+
+/**
+ * containerlab gets the host's network, because it logs in to some nodes and creates links to the host. Its entries in
+ * /etc/hosts, /etc/ssh and /run/netns go into private mounts, which disappear when it exits.
+ */
+function createDeployNamespaces(directory: string): NamespaceFds {
+  return createNamespaces({ files: true, pid: false, netnsFd: openSync(`/proc/${process.ppid}/ns/net`, 'r') }, () => {
+    isolateNewEntries('/run');
+    for (const path of ['/run/netns', '/etc/ssh/ssh_config.d', '/run/lock']) coverWithTmpfs(path, []);
+    if (existsSync('/etc/hosts')) {
+      copyFileSync('/etc/hosts', join(directory, 'hosts'));
+      libc.mount(join(directory, 'hosts'), '/etc/hosts', null, MOUNT_FLAG.BIND, null);
+    }
+    return undefined;
+  });
+}
