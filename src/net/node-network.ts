@@ -40,7 +40,22 @@ export type DeviceType =
   | { readonly kind: 'macvlan'; readonly lower: number; readonly isBridged: boolean }
   | { readonly kind: 'bridge'; readonly filtersVlans: boolean }
   | { readonly kind: 'vrf'; readonly table: number }
+  | Vxlan
   | Bond;
+
+export interface Vxlan {
+  readonly kind: 'vxlan';
+  readonly vni: number;
+  /** The UDP port and the address family of the outer packets. */
+  readonly port: number;
+  readonly family: IpFamily;
+  /** The source address, if it is fixed. */
+  readonly local: string | null;
+  /** The index of the interface that the outer packets must use, or 0. */
+  readonly lower: number;
+  /** Whether it learns the remote endpoints of MAC addresses from received frames. */
+  readonly learns: boolean;
+}
 
 export interface Bond {
   readonly kind: 'bond';

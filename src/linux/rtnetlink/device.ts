@@ -4,7 +4,7 @@ import type { BondMember, BridgeVlan, NetworkDevice, DeviceType, IpSettings } fr
 import { BR_STATE_FORWARDING } from '../../net/protocol-numbers.ts';
 import { repeatedAttribute, type NetlinkAttributes } from '../netlink/attributes.ts';
 import type { NetlinkSocket } from '../netlink/socket.ts';
-import { decodeAddress, dumpAddressesRequest } from './address.ts';
+import { decodeAddress, dumpAddressesRequest, formatIpBytes } from './address.ts';
 import { AD_INFO, BOND, IFF, IFLA, INFO, MEMBER, readRawLinks, type RawLink } from './raw-link.ts';
 import { AF } from '../socket/socket-options.ts';
 
@@ -22,6 +22,17 @@ const DOT1Q = 0x0081;
 const DOT1AD_TAG_OFFSET = 4096;
 const MACVLAN = { MODE: 1, PRIVATE: 1, VEPA: 2, BRIDGE: 4 } as const;
 const VRF_TABLE = 1;
+const VXLAN = { ID: 1, LINK: 3, LOCAL: 4, LEARNING: 7, PORT: 15, GROUP6: 16, LOCAL6: 17 } as const;
+/** VXLAN options that chaos does not support. Each entry has the attribute and the name in ip-link(8). */
+const VXLAN_OPTIONS = [
+  [11, 'proxy'],
+  [12, 'rsc'],
+  [19, 'udp6zerocsumtx'],
+  [21, 'remcsumtx'],
+  [23, 'gbp'],
+  [25, 'external'],
+  [27, 'gpe'],
+] as const;
 const BRIDGE = { VLAN_FILTERING: 7, VLAN_PROTOCOL: 8 } as const;
 const PORT = { STATE: 1, HAIRPIN: 4, ISOLATED: 33 } as const;
 /** The `unsupported` text of a bridge that filters service VLANs. Its ports still report their VLANs. */
@@ -132,6 +143,8 @@ function decodeDeviceType({ flags, attributes, info }: RawLink): DeviceType | { 
       if (isBridged || mode === MACVLAN.PRIVATE || mode === MACVLAN.VEPA) return { kind, lower, isBridged };
       return { unsupported: 'a macvlan in passthru or source mode' };
     }
+    case 'vxlan':
+      return decodeVxlan(data);
     case 'bridge': {
       const filtersVlans = data.number(BRIDGE.VLAN_FILTERING) !== 0;
       const isDot1ad = filtersVlans && data.number(BRIDGE.VLAN_PROTOCOL) !== DOT1Q;
@@ -147,6 +160,23 @@ function decodeDeviceType({ flags, attributes, info }: RawLink): DeviceType | { 
     default:
       return { unsupported: kind === '' ? 'a physical interface' : `an interface of type ${kind}` };
   }
+}
+
+function decodeVxlan(data: NetlinkAttributes): DeviceType | { readonly unsupported: string } {
+  // Some options are flags without a value.
+  const option = VXLAN_OPTIONS.find(([type]) => data.has(type) && data.bytes(type)[0] !== 0);
+  if (option !== undefined) return { unsupported: `a VXLAN with the option ${option[1]}` };
+  const isIpv6 = data.has(VXLAN.GROUP6) || data.has(VXLAN.LOCAL6);
+  const local = data.bytes(isIpv6 ? VXLAN.LOCAL6 : VXLAN.LOCAL);
+  return {
+    kind: 'vxlan',
+    vni: data.number(VXLAN.ID),
+    port: data.bytes(VXLAN.PORT).readUInt16BE(0),
+    family: isIpv6 ? 'ipv6' : 'ipv4',
+    local: local.length === 0 ? null : formatIpBytes(local),
+    lower: data.number(VXLAN.LINK),
+    learns: data.number(VXLAN.LEARNING) !== 0,
+  };
 }
 
 function unsupportedOption({ flags, attributes, info }: RawLink): string | undefined {

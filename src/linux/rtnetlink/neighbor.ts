@@ -9,8 +9,8 @@ import { AF } from '../socket/socket-options.ts';
 
 const RTM_NEIGHBOR = { NEW: 28, DEL: 29, GET: 30 } as const;
 export const RTNLGRP_NEIGH = 3;
-const NDA = { DST: 1, LLADDR: 2, VLAN: 5, MASTER: 9 } as const;
-const NUD_PERMANENT = 0x80;
+const NDA = { DST: 1, LLADDR: 2, VLAN: 5, PORT: 6, VNI: 7, MASTER: 9, NH_ID: 13 } as const;
+const NUD = { NOARP: 0x40, PERMANENT: 0x80 } as const;
 const FAMILIES: readonly number[] = [AF.INET, AF.INET6, AF.BRIDGE];
 /** The layout of struct ndmsg. */
 const HEADER = { bytes: 12, family: 0, index: 4, state: 8 } as const;
@@ -27,8 +27,16 @@ export interface NeighborMessage {
   readonly vlan: number;
   /** The index of the bridge that has the entry, otherwise 0. */
   readonly bridge: number;
-  /** For a bridge entry, true means that the MAC address is local to the bridge. */
+  /**
+   * For a bridge entry, true means that the MAC address is local to the bridge. For other entries, it means that
+   * received packets never change the entry.
+   */
   readonly isPermanent: boolean;
+  /**
+   * Set for an entry of a VXLAN interface: the address of the remote endpoint. Null if the entry uses a next-hop group,
+   * or has its own port or VNI.
+   */
+  readonly remote?: string | null;
   /** False if the entry was deleted. */
   readonly present: boolean;
 }
@@ -57,17 +65,26 @@ export function decodeNeighbor({ type, body }: NetlinkMessage): readonly Neighbo
   if (type === RTM_NEIGHBOR.GET || !FAMILIES.includes(family)) return [];
   const attributes = decodeAttributes(body, HEADER.bytes);
   const mac = attributes.get(NDA.LLADDR);
+  const bridge = attributes.get(NDA.MASTER)?.readUInt32LE(0) ?? 0;
+  const isBridgeEntry = family === AF.BRIDGE && bridge !== 0;
   return [
     {
       index: body.readInt32LE(HEADER.index),
       address: decodeNeighborAddress(family, attributes.get(NDA.DST)),
       mac: mac?.length === 6 ? formatMac(mac) : '',
       vlan: attributes.get(NDA.VLAN)?.readUInt16LE(0) ?? 0,
-      bridge: attributes.get(NDA.MASTER)?.readUInt32LE(0) ?? 0,
-      isPermanent: (body.readUInt16LE(HEADER.state) & NUD_PERMANENT) !== 0,
+      bridge,
+      isPermanent: (body.readUInt16LE(HEADER.state) & (NUD.PERMANENT | (isBridgeEntry ? 0 : NUD.NOARP))) !== 0,
+      ...(family === AF.BRIDGE && !isBridgeEntry && decodeRemote(attributes)),
       present: type !== RTM_NEIGHBOR.DEL,
     },
   ];
+}
+
+function decodeRemote(attributes: ReadonlyMap<number, Buffer>): Pick<NeighborMessage, 'remote'> {
+  const address = attributes.get(NDA.DST);
+  if (address === undefined) return attributes.has(NDA.NH_ID) ? { remote: null } : {};
+  return { remote: [NDA.PORT, NDA.VNI].some((type) => attributes.has(type)) ? null : formatIpBytes(address) };
 }
 
 function decodeNeighborAddress(family: number, bytes: Buffer = Buffer.alloc(0)): string | null {

@@ -90,7 +90,7 @@ export class InventoryReducer {
 function getMtus(devices: readonly NetworkDevice[]): Readonly<Record<string, number>> {
   const isLocal = ({ type }: NetworkDevice): boolean => ['loopback', 'dummy', 'vrf'].includes(type.kind);
   // The kernel gives each node unused tunnel interfaces, such as sit0. They are down.
-  const isUnused = ({ type, isUp }: NetworkDevice): boolean => type.kind === 'other' && !isUp;
+  const isUnused = ({ type, isUp }: NetworkDevice): boolean => ['other', 'vxlan'].includes(type.kind) && !isUp;
   return Object.fromEntries(
     devices.flatMap((each) => (isLocal(each) || isUnused(each) ? [] : [[each.name, each.mtu]])),
   );

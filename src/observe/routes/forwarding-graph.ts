@@ -1,4 +1,5 @@
 import { increment, getOrCreate } from '../../collections/maps.ts';
+import { ROUTE_TABLE } from '../../net/route.ts';
 import type { RoutingOutcome } from './routes.ts';
 
 /** Bit flags for the problems that some of a node's packets encounter. 0 means that all are delivered. */
@@ -14,9 +15,33 @@ export interface Forwarding {
   readonly via: string | null;
   /** Names the network feature that chaos cannot trace, if `PATH_PROBLEM.UNKNOWN` is set. */
   readonly unsupported?: string;
+  /** Set if the packets or their address resolution may enter a VXLAN tunnel. */
+  readonly isTunneled?: true;
 }
 
 export const NO_ROUTE_FORWARDING: Forwarding = { next: [], problems: PATH_PROBLEM.DROP, via: 'none' };
+
+/** How a packet entered a node. Each ingress is a vertex of the forwarding graph. */
+export interface PacketIngress {
+  /** The table of the VRF, or the main table. */
+  readonly table: number;
+  /** False if the packet arrived on an interface that has IP forwarding turned off. */
+  readonly mayForward: boolean;
+}
+
+export function toVertexKey(node: string, { table, mayForward }: PacketIngress): string {
+  return table === ROUTE_TABLE.MAIN && mayForward ? node : `${node} ${table} ${mayForward}`;
+}
+
+export function parseVertexKey(vertex: string): PacketIngress & { readonly node: string } {
+  const [node = '', table = ROUTE_TABLE.MAIN, mayForward = 'true'] = vertex.split(' ');
+  return { node, table: Number(table), mayForward: mayForward === 'true' };
+}
+
+export function getVertexNode(vertex: string): string {
+  const end = vertex.indexOf(' ');
+  return end < 0 ? vertex : vertex.slice(0, end);
+}
 
 interface ForwardingVertex {
   readonly node: string;

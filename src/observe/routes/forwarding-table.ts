@@ -5,35 +5,26 @@ import { toNetworkPrefix } from '../../net/ip-prefix.ts';
 import type { NetworkDevice } from '../../net/node-network.ts';
 import { ROUTE_TABLE, type NextHop } from '../../net/route.ts';
 import { summarizeNames } from '../aggregate-signal.ts';
-import { PATH_PROBLEM, NO_ROUTE_FORWARDING, type Forwarding } from './forwarding-graph.ts';
+import {
+  PATH_PROBLEM,
+  NO_ROUTE_FORWARDING,
+  parseVertexKey,
+  toVertexKey,
+  type Forwarding,
+  type PacketIngress,
+} from './forwarding-graph.ts';
 import type { LabNetwork, NodeKernelState, DevicePort } from './lab-network.ts';
 import { findNextNodes } from './next-nodes.ts';
 import { toTraceDestination, type TraceDestination, type RouteMatch } from './route-tables.ts';
+import { dependsOnTunnel } from './tunnel-paths.ts';
 
 const DELIVERED_LOCALLY: Forwarding = { next: [], problems: 0, via: 'local' };
 const DISCARDED: Forwarding = { next: [], problems: PATH_PROBLEM.DROP, via: 'none' };
-
-/** How a packet entered a node. Each ingress is a vertex of the forwarding graph. */
-interface PacketIngress {
-  /** The table of the VRF, or the main table. */
-  readonly table: number;
-  /** False if the packet arrived on an interface that has IP forwarding turned off. */
-  readonly mayForward: boolean;
-}
 
 interface ResolvedHop {
   readonly resolve: () => { forwarding: Forwarding; dependencies: ReadonlySet<string> };
   forwarding: Forwarding;
   dependencies: ReadonlySet<string>;
-}
-
-export function toVertexKey(node: string, { table, mayForward }: PacketIngress): string {
-  return table === ROUTE_TABLE.MAIN && mayForward ? node : `${node} ${table} ${mayForward}`;
-}
-
-export function getVertexNode(vertex: string): string {
-  const end = vertex.indexOf(' ');
-  return end < 0 ? vertex : vertex.slice(0, end);
 }
 
 /** Computes how one node forwards packets, from its routes and the state of the lab. */
@@ -74,6 +65,10 @@ export class ForwardingTable {
         return [toVertexKey(node.name, ingress), this.#routeWithFilters(ingress, destination)] as const;
       }),
     );
+  }
+
+  getForwarding(vertex: string, destination: TraceDestination): Forwarding {
+    return this.#routeWithFilters(parseVertexKey(vertex), destination);
   }
 
   #routeWithFilters(ingress: PacketIngress, destination: TraceDestination): Forwarding {
@@ -172,9 +167,10 @@ export class ForwardingTable {
     const nextNodes = findNextNodes(this.#lab, { node, device }, neighbor, family);
     const { reachedPorts, hasLoss, unsupportedFeature: unsupported, holders, dependencies } = nextNodes;
     const nodes = reachedPorts.length > 0 ? reachedPorts.map((end) => end.node.name) : holders;
+    const tunneled = dependsOnTunnel(dependencies) && { isTunneled: true as const };
     if (unsupported !== undefined) {
       const via = reachedPorts.length > 0 ? summarizeNames(nodes) : null;
-      return { forwarding: { next: [], problems: PATH_PROBLEM.UNKNOWN, via, unsupported }, dependencies };
+      return { forwarding: { next: [], problems: PATH_PROBLEM.UNKNOWN, via, unsupported, ...tunneled }, dependencies };
     }
     const next = reachedPorts.map((end) =>
       toVertexKey(end.node.name, {
@@ -183,7 +179,7 @@ export class ForwardingTable {
       }),
     );
     const problems = hasLoss ? PATH_PROBLEM.DROP : 0;
-    return { forwarding: { next: unique(next), problems, via: summarizeNames(nodes) }, dependencies };
+    return { forwarding: { next: unique(next), problems, via: summarizeNames(nodes), ...tunneled }, dependencies };
   }
 
   #createUnknownForwarding(feature: string): Forwarding {
@@ -209,5 +205,6 @@ function mergeEcmpPaths(paths: readonly Forwarding[]): Forwarding {
     problems: paths.reduce((all, { problems }) => all | problems, 0),
     via: vias.every((via) => via !== null) ? summarizeNames(vias) : null,
     ...(unsupported !== undefined && { unsupported }),
+    ...(paths.some(({ isTunneled }) => isTunneled) && { isTunneled: true }),
   };
 }

@@ -1,6 +1,7 @@
 import { endpointName } from '../../lab/topology.ts';
-import type { Bond, NetworkDevice } from '../../net/node-network.ts';
-import { macKey } from '../tables/neighbor-entries.ts';
+import { isMulticast } from '../../net/ip-address.ts';
+import type { Bond, NetworkDevice, Vxlan } from '../../net/node-network.ts';
+import { FLOOD_MAC, macKey, remotesKey, type NeighborEntry } from '../tables/neighbor-entries.ts';
 import { applyVlanIngress, applyVlanEgress } from './bridge-vlans.ts';
 import { matchTracedFrames, type TracedFrame } from './frame-match.ts';
 import type { LabNetwork, NodeKernelState, DevicePort, DirectedLink } from './lab-network.ts';
@@ -28,7 +29,7 @@ export interface TraceOptions {
   readonly usesMacTables?: boolean;
 }
 
-/** Follows a frame through VLANs, bonds, macvlans, bridges and links, to the interfaces that accept it. */
+/** Follows a frame through VLANs, bonds, macvlans, bridges, VXLANs and links, to the interfaces that accept it. */
 export function traceFrame(from: DevicePort, frame: TracedFrame, options: TraceOptions): FrameDelivery {
   const trace = new FrameTrace(from.node.name, options);
   const delivery = trace.send(from, frame);
@@ -74,6 +75,8 @@ class FrameTrace {
         return this.#sendOverBond(port, type, frame);
       case 'bridge':
         return this.#floodBridge(port, device, frame);
+      case 'vxlan':
+        return this.#sendOverVxlan(port, type, frame);
       case 'dummy':
         return NOT_DELIVERED;
       case 'loopback':
@@ -119,6 +122,48 @@ class FrameTrace {
       all,
       `a bond that hashes by MAC address and has a failed member (${formatDevicePort(port)})`,
     );
+  }
+
+  #sendOverVxlan(port: DevicePort, vxlan: Vxlan, frame: TracedFrame): FrameDelivery {
+    const { node, device } = port;
+    const { lab, dependencies, ignoresState = false, usesMacTables = false } = this.#options;
+    const receiveAt = (name: string): FrameDelivery => {
+      dependencies.add(name);
+      const end = lab.nodes.get(name)!;
+      const peer = end.devices.find(({ type }) => type.kind === 'vxlan' && isSameVxlan(type, vxlan));
+      if (peer !== undefined) return this.#receive({ node: end, device: peer }, frame);
+      const unsupported = end.devices.find((each) => each.unsupported?.includes('VXLAN') === true)?.unsupported;
+      return unsupported === undefined ? NOT_DELIVERED : createUntraceableDelivery(`${unsupported} (${name})`);
+    };
+    if (ignoresState) {
+      // Each VXLAN is entered once, which also ends the trace at the receiving interfaces.
+      const key = `vni ${vxlan.vni} ${frame.tags.join('.')}`;
+      if (this.#bridgesOnPath.has(key)) return NOT_DELIVERED;
+      this.#bridgesOnPath.add(key);
+      return mergeFloodedPaths([...lab.nodes.keys()].filter((name) => name !== node.name).map(receiveAt));
+    }
+    if (!node.neighbors.isKnown) {
+      return createUntraceableDelivery(`a MAC table that cannot be read (${formatDevicePort(port)})`);
+    }
+    const listRemotes = (mac: string): readonly NeighborEntry[] => {
+      dependencies.add(toDependencyKey(node.name, remotesKey(device.index, mac)));
+      return node.neighbors.listRemotes(remotesKey(device.index, mac));
+    };
+    const sendToRemote = ({ remote }: NeighborEntry): FrameDelivery => {
+      if (remote == null || isMulticast(remote)) {
+        const feature = remote == null ? 'a next-hop group, or its own port or VNI' : 'a multicast group';
+        return createUntraceableDelivery(`a VXLAN entry with ${feature} (${formatDevicePort(port)})`);
+      }
+      const { ends, hasLoss, unsupportedFeature } = lab.tunnels.get(node, vxlan, remote, dependencies);
+      if (unsupportedFeature !== undefined) return createUntraceableDelivery(unsupportedFeature);
+      return mergeBalancedPaths([...ends.map(receiveAt), ...(hasLoss ? [NOT_DELIVERED] : [])]);
+    };
+    const [entry] = frame.destination === undefined ? [] : listRemotes(frame.destination);
+    // Address resolution corrects a learned entry.
+    const isFixed = entry !== undefined && (usesMacTables || entry.isPermanent || !vxlan.learns);
+    if (isFixed) return sendToRemote(entry);
+    const entries = [...listRemotes(FLOOD_MAC), ...(entry === undefined ? [] : [entry])];
+    return mergeFloodedPaths(entries.map(sendToRemote));
   }
 
   #sendOverVeth(port: DevicePort, peer: number | undefined, frame: TracedFrame): FrameDelivery {
@@ -209,8 +254,11 @@ class FrameTrace {
       return NOT_DELIVERED;
     }
     this.#bridgesOnPath.add(key);
+    // A bridge does not forward frames for its own addresses, such as an anycast gateway that other nodes also have.
+    const isLocal =
+      !ignoresState && entry !== device && this.#findMacEntry(bridge, bridgedVlan.vlan, frame)?.isPermanent;
     const ports = getMembers(node, device).filter(
-      (port) => this.#isPortForwarding(port) && canBridgeBetween(entry, port),
+      (port) => isLocal !== true && this.#isPortForwarding(port) && canBridgeBetween(entry, port),
     );
     const paths = [...ports, ...(entry === device ? [] : [device])].map((exit) => {
       const tags = filtersVlans ? applyVlanEgress(exit, bridgedVlan) : bridgedVlan.tags;
@@ -228,21 +276,24 @@ class FrameTrace {
   }
 
   /** Names the reason why a bridge may not send a frame to this port. */
-  #findMacTableProblem(
-    bridge: DevicePort,
-    vlan: number,
-    exit: NetworkDevice,
-    { destination }: TracedFrame,
-  ): string | undefined {
-    if (this.#options.usesMacTables !== true || destination === undefined) return undefined;
-    const { neighbors } = bridge.node;
-    if (!neighbors.isKnown) return `a MAC table that cannot be read (${formatDevicePort(bridge)})`;
-    const key = macKey(bridge.device.index, vlan, destination);
-    this.#options.dependencies.add(toDependencyKey(bridge.node.name, key));
-    const entry = neighbors.get(key);
+  #findMacTableProblem(bridge: DevicePort, vlan: number, exit: NetworkDevice, frame: TracedFrame): string | undefined {
+    if (this.#options.usesMacTables !== true || frame.destination === undefined) return undefined;
+    if (!bridge.node.neighbors.isKnown) return `a MAC table that cannot be read (${formatDevicePort(bridge)})`;
+    const entry = this.#findMacEntry(bridge, vlan, frame);
     if (entry === undefined || entry.index === exit.index) return undefined;
-    return `a MAC table entry that points away from ${destination} (${formatDevicePort(bridge)})`;
+    return `a MAC table entry that points away from ${frame.destination} (${formatDevicePort(bridge)})`;
   }
+
+  #findMacEntry({ node, device }: DevicePort, vlan: number, { destination }: TracedFrame): NeighborEntry | undefined {
+    if (destination === undefined) return undefined;
+    const key = macKey(device.index, vlan, destination);
+    this.#options.dependencies.add(toDependencyKey(node.name, key));
+    return node.neighbors.get(key);
+  }
+}
+
+function isSameVxlan(a: Vxlan, b: Vxlan): boolean {
+  return a.vni === b.vni && a.port === b.port && a.family === b.family;
 }
 
 export function formatDevicePort({ node, device }: DevicePort): string {

@@ -6,6 +6,7 @@ import type { Obstacle } from '../../desired-state/obstacle.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 import { NeighborTables } from './neighbor-tables.ts';
 import { RouteTables } from './route-tables.ts';
+import type { TunnelPaths } from './tunnel-paths.ts';
 
 /** One direction of a link. */
 export interface DirectedLink extends WireDirection {
@@ -54,11 +55,13 @@ export class NodeKernelState {
  */
 export class LabNetwork {
   readonly nodes: ReadonlyMap<string, NodeKernelState>;
+  readonly tunnels: TunnelPaths;
   readonly #linksByDirection = new Map<string, DirectedLink>();
   readonly #linksBySender = new Map<string, DirectedLink>();
   #obstacles: ReadonlyMap<string, Obstacle> = new Map();
 
-  constructor({ nodes, links }: Topology) {
+  constructor({ nodes, links }: Topology, tunnels: TunnelPaths) {
+    this.tunnels = tunnels;
     this.nodes = new Map(nodes.map((node) => [node.name, new NodeKernelState(node)]));
     const wires = links.flatMap(({ id, a, b }): DirectedLink[] => [
       { link: id, direction: 'a>b', from: a, to: b },

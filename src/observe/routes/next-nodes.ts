@@ -14,6 +14,7 @@ import {
   type FrameDelivery,
 } from './frame-delivery.ts';
 import type { TraceDestination } from './route-tables.ts';
+import { dependsOnTunnel } from './tunnel-paths.ts';
 
 /** The nodes that receive the packets for a next hop. */
 export interface NextNodes extends FrameDelivery {
@@ -134,12 +135,10 @@ class NeighborSearch {
       // If some data packets are already lost, broken address resolution does not change the outcome.
       if (!delivery.hasLoss && ![request, reply].every(isCertainlyDelivered)) {
         const exchange = `${getResolutionProtocol(this.#neighbor.family)} between ${formatDevicePort(from)} and ${formatDevicePort(end)}`;
-        return withPossibleDrop(
-          delivery,
-          request.unsupportedFeature ??
-            reply.unsupportedFeature ??
-            `a fault that stops ${exchange}, but not other packets`,
-        );
+        const cause = dependsOnTunnel(this.dependencies)
+          ? 'a VXLAN that carries packets, but not the ARP or NDP exchange for them'
+          : `a fault that stops ${exchange}, but not other packets`;
+        return withPossibleDrop(delivery, request.unsupportedFeature ?? reply.unsupportedFeature ?? cause);
       }
       const setting = this.#findSourceFilter(end, isCached);
       if (setting !== undefined) return withPossibleDrop(delivery, `${setting} (${formatDevicePort(end)})`);

@@ -11,12 +11,13 @@ import { instancePath, splitSignalPath } from '../signal-path.ts';
 import type { NeighborEntry } from '../tables/neighbor-entries.ts';
 import type { TableReducer } from '../tables/table-mirror.ts';
 import { TrackedPrefixes, type TrackedPrefix, type TracedPrefix } from './tracked-prefixes.ts';
-import type { ForwardingGraph } from './forwarding-graph.ts';
-import { ForwardingTable, getVertexNode, toVertexKey } from './forwarding-table.ts';
+import { getVertexNode, toVertexKey, type ForwardingGraph } from './forwarding-graph.ts';
+import { ForwardingTable } from './forwarding-table.ts';
 import { LabNetwork, type NodeKernelState } from './lab-network.ts';
 import { toDependencyKey } from './neighbor-tables.ts';
 import { describeRouteChanges, isForOwnAddress, isLoggedRoute } from './route-log.ts';
 import { getSourceNodes, type RoutingOutcome, type RoutesParams } from './routes.ts';
+import { TunnelPaths } from './tunnel-paths.ts';
 
 type RoutingProblem = Exclude<RoutingOutcome, 'delivered'> | 'unknown' | 'isolated';
 
@@ -65,7 +66,8 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
   constructor(id: string, params: RoutesParams, topology: Topology, set: SetSignal) {
     this.#id = id;
     this.#setSignal = withMonotonicTime(set);
-    this.#lab = new LabNetwork(topology);
+    const tunnels = new TunnelPaths((vertex, to) => this.#tables.get(getVertexNode(vertex))!.getForwarding(vertex, to));
+    this.#lab = new LabNetwork(topology, tunnels);
     this.#vrf = params.vrf;
     this.#isVrfFound = params.vrf === undefined;
     this.#sourceNodes = new Set(getSourceNodes(params, topology));
@@ -81,7 +83,8 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
 
   onEntry(node: string, entry: NeighborEntry, tNs: number): void {
     const { neighbors } = this.#getNode(node);
-    if (neighbors.apply(entry) && neighbors.isKnown) this.#onPathsChanged([toDependencyKey(node, entry.key)], tNs);
+    const changedKey = neighbors.apply(entry);
+    if (changedKey !== undefined && neighbors.isKnown) this.#onPathsChanged([toDependencyKey(node, changedKey)], tNs);
   }
 
   onSynced(node: string, tNs: number): void {
@@ -119,7 +122,9 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
       // Changes in the local tables can move other nodes' next hops, because a node answers ARP for the addresses in
       // its local routes.
       const mayMoveHops = isReconfigured || changes.some(([table]) => table !== ROUTE_TABLE.MAIN);
-      const reroutedNodes = mayMoveHops ? this.#refreshNextHops([name]) : [];
+      const rerouted = mayMoveHops ? this.#refreshNextHops([name]) : [];
+      const prefixes = isReconfigured || rerouted.length > 0 ? undefined : changes.map(([, prefix]) => prefix);
+      const reroutedNodes = [...rerouted, ...this.#refreshTunnels(prefixes)];
       const nodes = wasVrfFound === this.#isVrfFound ? [name, ...reroutedNodes] : [...this.#tables.keys()];
       const affectsAllPrefixes = isReconfigured || reroutedNodes.length > 0;
       this.#trace(affectsAllPrefixes ? this.#prefixes.traced : affectedPrefixes, unique(nodes), tNs);
@@ -218,9 +223,16 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     return [...this.#tables].filter(([, table]) => table.refreshNextHops(changed)).map(([node]) => node);
   }
 
+  /** Traces the tunnels again after their underlay has changed. Returns the nodes whose next hops have changed. */
+  #refreshTunnels(changedPrefixes?: readonly string[]): readonly string[] {
+    const changed = this.#lab.tunnels.refresh(changedPrefixes && new Set(changedPrefixes));
+    return changed.length === 0 ? [] : this.#refreshNextHops(changed);
+  }
+
   #onPathsChanged(changed: readonly string[], tNs: number): void {
     const reroutedNodes = this.#refreshNextHops(changed);
-    if (reroutedNodes.length > 0) this.#trace(this.#prefixes.traced, reroutedNodes, tNs);
+    if (reroutedNodes.length === 0) return;
+    this.#trace(this.#prefixes.traced, unique([...reroutedNodes, ...this.#refreshTunnels()]), tNs);
   }
 
   /** Updates the forwarding of these nodes for the affected prefixes, and of all nodes for new prefixes. */

@@ -1,7 +1,7 @@
 import { decodeNeighbor, listNeighbors, subscribeToNeighbors } from '../../linux/rtnetlink/neighbor.ts';
 import { monitorRouters } from '../clients/router-client-runtime.ts';
 import { getRouterNodes } from '../clients/router-nodes.ts';
-import { toNeighborEntries, type NeighborEntry } from '../tables/neighbor-entries.ts';
+import { toForwardingEntries, type NeighborEntry } from '../tables/neighbor-entries.ts';
 import { watchTables, type KernelTable } from '../tables/watch-tables-runtime.ts';
 import { listNodeNames } from '../topology-queries.ts';
 import type { StartWatch } from '../watch.ts';
@@ -12,10 +12,11 @@ const NEIGHBOR_TABLE: KernelTable<NeighborEntry> = {
   subscribe: subscribeToNeighbors,
   dump: () =>
     listNeighbors()
-      .flatMap(toNeighborEntries)
+      .flatMap(toForwardingEntries)
       .filter(({ present }) => present),
-  decode: (event) => decodeNeighbor(event).flatMap(toNeighborEntries),
-  hasChanged: (before, after) => before.mac !== after.mac || before.index !== after.index,
+  decode: (event) => decodeNeighbor(event).flatMap(toForwardingEntries),
+  hasChanged: (before, after) =>
+    before.mac !== after.mac || before.index !== after.index || before.remote !== after.remote,
   maxEventsPerSecond: 2500,
 };
 

@@ -11,6 +11,8 @@ export interface NeighborEntry extends TableEntry {
   readonly bridge: number;
   readonly vlan: number;
   readonly isPermanent: boolean;
+  /** For an entry of a VXLAN interface, the address of the remote endpoint. Null if it is not supported. */
+  readonly remote?: string | null;
 }
 
 export function neighborKey(ifindex: number, address: string): string {
@@ -20,6 +22,22 @@ export function neighborKey(ifindex: number, address: string): string {
 /** Returns the key of a MAC table entry. `vlan` is 0 for a bridge without VLAN filtering. */
 export function macKey(bridge: number, vlan: number, mac: string): string {
   return `${bridge} ${vlan} ${mac}`;
+}
+
+/** The MAC address of the VXLAN entries that apply to all addresses without an entry. */
+export const FLOOD_MAC = '00:00:00:00:00:00';
+
+/** Returns the key of the remote endpoints to which a VXLAN interface sends the frames for a MAC address. */
+export function remotesKey(ifindex: number, mac: string): string {
+  return `${ifindex} remotes ${mac}`;
+}
+
+/** Like `toNeighborEntries`, but includes the entries of VXLAN interfaces. */
+export function toForwardingEntries(message: Omit<NeighborEntry, 'key'>): readonly NeighborEntry[] {
+  const { index, mac, remote } = message;
+  if (remote === undefined) return toNeighborEntries(message);
+  // Only the flood list has several endpoints. The kernel replaces a unicast entry without announcing a deletion.
+  return [{ ...message, key: `${remotesKey(index, mac)} ${mac === FLOOD_MAC ? remote : ''}` }];
 }
 
 /** Converts a netlink neighbor message. An unresolved neighbor counts as absent. */

@@ -150,11 +150,8 @@ for (let first = FIRST_SEED; first < FIRST_SEED + SEEDS; first += LABS_PER_RUN) 
     // One or two labs have too few samples for this.
     if (count < 4) return;
     it('reports a known outcome for most delivered bursts and most lost bursts', () => {
-      // Every path through a tunnel is unknown by design.
-      const hasTunnel = ({ segments }) => segments.some(({ kind }) => kind.endsWith('+vxlan'));
-      const withoutTunnel = samples.filter(({ lab }) => !hasTunnel(lab));
       for (const isLost of [false, true]) {
-        const selected = withoutTunnel.filter(({ arrived }) => arrived < FLOWS === isLost);
+        const selected = samples.filter(({ arrived }) => arrived < FLOWS === isLost);
         const known = selected.filter(({ outcome }) => outcome !== null);
         assert.ok(known.length > selected.length / 2, `${known.length} of ${selected.length} are known`);
       }
