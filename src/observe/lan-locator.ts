@@ -62,10 +62,6 @@ export class LanLocator {
     return [...new Set(this.getUnderlyingPorts(node, name).map(({ location }) => location))];
   }
 
-  locateNode(node: string): readonly LanLocation[] {
-    return [...(this.#interfaces.get(node)?.keys() ?? [])].flatMap((name) => this.locateInterface(node, name));
-  }
-
   getUnderlyingPorts(node: string, name: string): readonly UnderlyingPort[] {
     return this.#findPortsBelow(node, name, [], MAX_STACK_DEPTH);
   }

@@ -21,6 +21,9 @@ export interface LinkObservation {
   readonly lower?: number;
   /** The VLAN tag that the interface's frames get on the lower interface, or null if they get none. */
   readonly vlan?: number | null;
+  readonly isVrf?: true;
+  /** The network identifier of a VXLAN interface. */
+  readonly vni?: number;
 }
 
 export function isLinkUp(link: LinkObservation | undefined): boolean {

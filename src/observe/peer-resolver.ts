@@ -2,8 +2,8 @@ import { getOrCreate } from '../collections/maps.ts';
 import { toHostAddress } from '../net/ip-prefix.ts';
 import { endpointName, type Topology, type TopologyEndpoint } from '../lab/topology.ts';
 import { getRouterNodes } from './clients/router-nodes.ts';
-import { findConnectedPairs, findLayer2Segments, type RouterPair } from './topology-queries.ts';
-import { stripVlanTags, LanLocator, type LanLocation } from './lan-locator.ts';
+import { findConnectedPairs, findLayer2Segments, getBridgeNames, type RouterPair } from './topology-queries.ts';
+import { NetworkLocator, PROXIMITY, TUNNEL_NETWORK, type NetworkId } from './network-locator.ts';
 import type { AddressObservation, LinkObservation } from './observations.ts';
 
 /**
@@ -34,8 +34,9 @@ export interface NeighborRef {
 
 /** Resolves the address or interface that a daemon reports to a lab node. */
 export class PeerResolver {
-  readonly #locator: LanLocator;
+  readonly locator: NetworkLocator;
   readonly #routers: ReadonlySet<string>;
+  readonly #bridges: ReadonlySet<string>;
   readonly #segmentByEndpoint = new Map<string, readonly TopologyEndpoint[]>();
   readonly #remoteEnds = new Map<string, TopologyEndpoint>();
   /** The nodes that share a segment with each node. */
@@ -44,7 +45,8 @@ export class PeerResolver {
   readonly #addressOwners = new Map<string, Map<string, Set<string>>>();
 
   constructor(topology: Topology) {
-    this.#locator = new LanLocator(topology);
+    this.locator = new NetworkLocator(topology);
+    this.#bridges = new Set(getBridgeNames(topology));
     this.#routers = new Set(getRouterNodes(undefined, topology));
     for (const { a, b } of topology.links) {
       this.#remoteEnds.set(endpointName(a), b).set(endpointName(b), a);
@@ -60,7 +62,7 @@ export class PeerResolver {
 
   onLink(link: LinkObservation): void {
     // Deleted interfaces are kept, because a session can outlive its interface.
-    if (!link.gone) this.#locator.onLink(link);
+    if (!link.gone) this.locator.onLink(link);
   }
 
   /** Records an IP address, with or without its prefix length, or a MAC address. */
@@ -78,28 +80,29 @@ export class PeerResolver {
     const { address, interface: name = '', hostname } = neighbor;
     const matchesHostname = (node: string): boolean => node === hostname;
     if (address === undefined) {
-      const localLocations = this.#locator.locateInterface(from, name);
+      const network = this.locator.locateNetwork(from, name);
       return narrowCandidates(this.#findNodesBehind(from, name), [
         (node) => this.#routers.has(node),
         matchesHostname,
-        (node) => this.#locator.locateNode(node).some((location) => localLocations.includes(location)),
+        (node) => this.locator.listNodes(network).includes(node),
       ]);
     }
     const owners = this.#addressOwners.get(address) ?? new Map<string, Set<string>>();
     const others = [...owners.keys()].filter((node) => node !== from);
     if (others.length < 2) return others;
     const interfaces = this.#getInterfacesToNeighbor(from, neighbor);
-    const localLocations = this.#getLocations(from, interfaces);
-    const getRemoteLocations = (node: string): readonly LanLocation[] =>
-      this.#getLocations(node, owners.get(node) ?? []);
+    const networks = this.#getNetworks(from, interfaces);
+    const isWithin =
+      (proximity: number) =>
+      (node: string): boolean =>
+        this.#getNetworks(node, owners.get(node) ?? []).some((remote) =>
+          networks.some((local) => this.locator.getProximity(local, remote) >= proximity),
+        );
     const reachable = interfaces.flatMap((each) => this.#findNodesBehind(from, each));
     return narrowCandidates(others, [
       matchesHostname,
-      (node) => getRemoteLocations(node).some((location) => localLocations.includes(location)),
-      (node) =>
-        getRemoteLocations(node).some((location) =>
-          localLocations.map(stripVlanTags).includes(stripVlanTags(location)),
-        ),
+      isWithin(PROXIMITY.SAME),
+      isWithin(PROXIMITY.DOMAIN),
       (node) => reachable.includes(node),
       (node) => this.#adjacentNodes.get(from)?.has(node) === true,
     ]);
@@ -107,27 +110,36 @@ export class PeerResolver {
 
   #getInterfacesToNeighbor(from: string, { interface: name = '', vrf }: NeighborRef): readonly string[] {
     if (name !== '') return [name];
-    return vrf === undefined ? [] : this.#locator.listByMaster(from, vrf === DEFAULT_VRF_NAME ? null : vrf);
+    return vrf === undefined ? [] : this.locator.listByMaster(from, vrf === DEFAULT_VRF_NAME ? null : vrf);
   }
 
-  #getLocations(node: string, interfaces: Iterable<string>): readonly LanLocation[] {
-    return [...interfaces].flatMap((name) => this.#locator.locateInterface(node, name));
+  #getNetworks(node: string, interfaces: Iterable<string>): readonly NetworkId[] {
+    return [...interfaces]
+      .map((name) => this.locator.locateNetwork(node, name))
+      .filter((network) => network !== TUNNEL_NETWORK);
   }
 
   /** Returns the other nodes on the segments of an interface, which may be a VLAN or a bond. */
   #findNodesBehind(from: string, name: string): readonly string[] {
-    const ends = this.#locator.getUnderlyingPorts(from, name).flatMap((port) => {
+    const nodes = this.locator.getUnderlyingPorts(from, name).flatMap((port) => {
       const local = endpointName({ node: from, interface: port.interface });
       const remote = this.#remoteEnds.get(local);
+      const isBridged =
+        this.locator.isBridged(from, port) ||
+        (remote !== undefined && this.locator.isBridged(remote.node, { ...port, interface: remote.interface }));
+      // The lab file does not show the bridges that scripts create.
+      const bridgedRouters = (isBridged ? this.locator.listNodes(this.locator.getNetwork(port.location)) : []).filter(
+        (node) => this.#routers.has(node) && !this.#bridges.has(node),
+      );
       // A router that has a bridge, such as a VTEP, does not bridge the frames of its routed ports.
-      if (remote !== undefined && this.#isRoutedPort(remote)) return [remote];
-      return this.#segmentByEndpoint.get(local) ?? [];
+      const ends = remote !== undefined && this.#isRoutedPort(remote) ? [remote] : this.#segmentByEndpoint.get(local);
+      return [...(ends ?? []).map(({ node }) => node), ...bridgedRouters];
     });
-    return [...new Set(ends.map(({ node }) => node))].filter((node) => node !== from);
+    return [...new Set(nodes)].filter((node) => node !== from);
   }
 
   #isRoutedPort({ node, interface: name }: TopologyEndpoint): boolean {
-    return this.#routers.has(node) && this.#locator.listByMaster(node, null).includes(name);
+    return this.#routers.has(node) && this.locator.listByMaster(node, null).includes(name);
   }
 }
 

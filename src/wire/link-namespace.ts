@@ -285,6 +285,9 @@ export type LinkNamespaceReport =
       readonly lower: number;
       /** The VLAN tag of its frames on the lower interface, or null if they are untagged. */
       readonly vlan: number | null;
+      readonly isVrf?: true;
+      /** The network identifier of a VXLAN interface. */
+      readonly vni?: number;
     }
   /** An IP address was added to a node's interface (`present`) or removed from it. */
   | {

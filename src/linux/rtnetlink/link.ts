@@ -39,6 +39,7 @@ const IFLA = {
 const IFLA_INFO = { KIND: 1, DATA: 2, SLAVE_KIND: 4, SLAVE_DATA: 5 } as const;
 const VETH_INFO_PEER = 1;
 const IFLA_VLAN = { ID: 1, PROTOCOL: 5 } as const;
+const IFLA_VXLAN_ID = 1;
 /** The link kinds whose IFLA_LINK is the lower interface that carries their frames. */
 const STACKED_KINDS = ['vlan', 'macvlan', 'macvtap', 'ipvlan'];
 const IFLA_BRPORT_STATE = 1;
@@ -222,6 +223,10 @@ export interface LinkStack {
   readonly vlan: number | null;
   /** The EtherType of that tag, which differs between 802.1Q and 802.1ad. */
   readonly vlanProtocol?: number;
+  /** True for a VRF device, whose members are not stacked on it. */
+  readonly isVrf?: true;
+  /** The network identifier of a VXLAN interface. */
+  readonly vni?: number;
 }
 
 /** Decodes RTM_NEWLINK or RTM_DELLINK. The family is AF_UNSPEC, or AF.BRIDGE in a bridge's message about its port. */
@@ -252,6 +257,11 @@ export function decodeLinkKind({ body }: NetlinkMessage): string {
 function decodeLinkStack(attributes: Map<number, Buffer>): LinkStack {
   const info = decodeAttributes(attributes.get(IFLA.LINKINFO));
   const kind = decodeCString(info.get(IFLA_INFO.KIND));
+  if (kind === 'vrf') return { lower: 0, vlan: null, isVrf: true };
+  if (kind === 'vxlan') {
+    const vni = decodeAttributes(info.get(IFLA_INFO.DATA)).get(IFLA_VXLAN_ID)?.readUInt32LE(0) ?? 0;
+    return { lower: 0, vlan: null, vni };
+  }
   if (!STACKED_KINDS.includes(kind) || attributes.has(IFLA.LINK_NETNSID)) return { lower: 0, vlan: null };
   const lower = attributes.get(IFLA.LINK)?.readUInt32LE(0) ?? 0;
   if (kind !== 'vlan') return { lower, vlan: null };

@@ -2,7 +2,6 @@ import type { Topology } from '../../lab/topology.ts';
 import { getFrrNodes } from '../clients/frr-nodes.ts';
 import { findConnectedPairs } from '../topology-queries.ts';
 import { PeerResolver } from '../peer-resolver.ts';
-import { stripVlanTags, LanLocator } from '../lan-locator.ts';
 import type { LinkObservation, SetSignal } from '../observations.ts';
 import { SessionReducer, type RoutingSession } from '../session-reducer.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
@@ -21,12 +20,10 @@ export interface IsisAdjacency extends RoutingSession {
 /** Turns the daemons' adjacency tables and the link reports into the signals of the `isis` observer. */
 export class IsisReducer extends SessionReducer<IsisAdjacency> {
   readonly #peers: PeerResolver;
-  readonly #locator: LanLocator;
 
   constructor(id: string, params: IsisParams, topology: Topology, set: SetSignal, reportUnknown?: ReportUnknown) {
     const nodes = getFrrNodes(params.nodes, topology);
     const peers = new PeerResolver(topology);
-    const locator = new LanLocator(topology);
     super(
       id,
       {
@@ -43,19 +40,17 @@ export class IsisReducer extends SessionReducer<IsisAdjacency> {
           return candidates.length === 0 && lan === undefined ? [system] : candidates;
         },
         getSharedId(node, row) {
-          const [location = ''] = locator.locateInterface(node, row.interface);
-          return `${stripVlanTags(location)} ${row.lan?.level ?? ''}`;
+          const { locator } = peers;
+          return `${locator.getDomain(locator.locateNetwork(node, row.interface))} ${row.lan?.level ?? ''}`;
         },
       },
       set,
       reportUnknown,
     );
     this.#peers = peers;
-    this.#locator = locator;
   }
 
   onLink(link: LinkObservation): void {
-    this.#locator.onLink(link);
     this.#peers.onLink(link);
     this.#peers.onAddress({ ...link, address: link.mac, present: !link.gone });
   }

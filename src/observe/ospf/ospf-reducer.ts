@@ -1,7 +1,6 @@
 import { groupBy } from '../../collections/group-by.ts';
 import { maxOf, unique } from '../../collections/lists.ts';
 import { getOrCreate } from '../../collections/maps.ts';
-import { toHostAddress } from '../../net/ip-prefix.ts';
 import { endpointName, type Topology, type TopologyEndpoint } from '../../lab/topology.ts';
 import { hasResponseData, type DaemonResponse } from '../clients/daemon-session.ts';
 import { getRouterNodes } from '../clients/router-nodes.ts';
@@ -16,17 +15,22 @@ import {
 import { REPORT_DELAY_NS } from '../time-resolution.ts';
 import type { OspfNeighbor } from './ospf-neighbors.ts';
 import { OSPF_NEIGHBOR_STATES, type OspfNeighborState, type OspfParams } from './ospf.ts';
-import { stripVlanTags, LanLocator, type LanLocation, type UnderlyingPort } from '../lan-locator.ts';
+import { OspfNeighborResolver } from './neighbor-resolver.ts';
+import type { LanLocation, UnderlyingPort } from '../lan-locator.ts';
+import { NetworkLocator } from '../network-locator.ts';
 import { withMonotonicTime, type AddressObservation, type LinkObservation, type SetSignal } from '../observations.ts';
 import { SessionTally, type RouterContribution } from '../session-tally.ts';
 import { instancePath, splitSignalPath } from '../signal-path.ts';
-
-/** The location of interfaces that lead to no lab link. */
-const UNKNOWN_LOCATION: LanLocation = '-';
+import type { ReportUnknown } from '../unknown-reasons.ts';
 
 /** An endpoint that sends hellos in one VLAN, or in any VLAN if no location is set. */
 interface HelloSender {
   readonly interface: string;
+  readonly location: LanLocation | undefined;
+}
+
+interface Speaker {
+  readonly end: TopologyEndpoint;
   readonly location: LanLocation | undefined;
 }
 
@@ -43,20 +47,14 @@ export class OspfReducer {
   readonly #tables = new Map<string, readonly OspfNeighbor[] | null>();
   /** The routers whose daemon has sent a table. */
   readonly #runningNodes = new Set<string>();
-  readonly #locator: LanLocator;
+  readonly #locator: NetworkLocator;
+  readonly #resolver: OspfNeighborResolver;
+  readonly #reportUnknown: ReportUnknown;
   readonly #version: 2 | 3;
-  /**
-   * The nodes by location and address, and by location and router ID. Addresses and IDs are unique only within one
-   * network.
-   */
-  readonly #nodeByAddress = new Map<string, string>();
-  readonly #nodeByRouterId = new Map<string, string>();
-  /** The nodes by LAN and router ID, for a neighbor behind a switch that changes VLAN tags. */
-  readonly #nodesInLan = new Map<string, Set<string>>();
   readonly #getLinkEnds: LinkEndsLookup;
   readonly #segmentByEndpoint = new Map<string, number>();
-  /** The endpoints that have sent hellos, by segment, and by segment and location. */
-  readonly #helloEndpointsByScope = new Map<string, Map<string, TopologyEndpoint>>();
+  /** The endpoints that have sent hellos, by segment and by network. */
+  readonly #speakersByScope = new Map<string, Map<string, Speaker>>();
   readonly #lastHelloNsByEndpoint = new Map<string, number>();
   /**
    * The hello timing for each pair of receiver and sender, by signal path: the time of the last hello on any link, the
@@ -66,22 +64,30 @@ export class OspfReducer {
   /** The parameters that each endpoint has announced, by endpoint name. */
   readonly #announcedParams = new Map<string, AnnouncedOspfParams>();
   /** For each node, the endpoints that have sent hellos on a segment where another router also sent hellos. */
-  readonly #helloSenders = new Map<string, HelloSender[]>();
-  /** Each node's adjacencies that have ever been Full. */
+  readonly #helloSenders = new Map<string, Map<string, HelloSender>>();
+  /** Each node's adjacencies that have ever been Full, by their local name. */
   readonly #everFullAdjacencies = new Map<string, Set<string>>();
   readonly #pairsByNode: ReadonlyMap<string, readonly RouterPair[]>;
   readonly #tally: SessionTally;
   /** The routers whose contribution to the totals must be recomputed. */
   readonly #dirtyNodes = new Set<string>();
 
-  constructor(id: string, params: OspfParams, topology: Topology, set: SetSignal) {
+  constructor(
+    id: string,
+    params: OspfParams,
+    topology: Topology,
+    set: SetSignal,
+    reportUnknown: ReportUnknown = () => undefined,
+  ) {
     const nodes = getRouterNodes(params.nodes, topology);
     this.#id = id;
     this.#setSignal = withMonotonicTime(set);
     this.#pairs = findConnectedPairs(nodes, topology);
     this.#pairsByNode = groupBy(this.#pairs, ([from]) => from);
     this.#tally = new SessionTally(nodes, { countSignal: `${id}.neighbors`, allUpSignal: `${id}.full` }, set);
-    this.#locator = new LanLocator(topology);
+    this.#locator = new NetworkLocator(topology);
+    this.#resolver = new OspfNeighborResolver(this.#locator);
+    this.#reportUnknown = reportUnknown;
     this.#version = params.version;
     for (const node of nodes) this.#tables.set(node, null);
     this.#getLinkEnds = createLinkEndsLookup(topology);
@@ -91,19 +97,19 @@ export class OspfReducer {
   }
 
   onLink(report: LinkObservation): void {
+    const { joinCount } = this.#locator;
     this.#locator.onLink(report);
     this.#markDirty(report.node);
+    if (this.#locator.joinCount === joinCount) return;
+    const speakers = [...this.#speakersByScope.values()].flatMap((each) => [...each.values()]);
+    this.#speakersByScope.clear();
+    for (const speaker of speakers) this.#addSpeaker(speaker);
+    this.#markAllDirty();
   }
 
   onAddress(report: AddressObservation): void {
-    if (!this.#tables.has(report.node)) return;
-    const address = toHostAddress(report.address);
+    this.#resolver.onAddress(report);
     this.#markDirty(report.node);
-    for (const location of this.#getLocations(report.node, report.interface)) {
-      const key = `${location} ${address}`;
-      if (report.present) this.#nodeByAddress.set(key, report.node);
-      else this.#nodeByAddress.delete(key);
-    }
   }
 
   onFrame(frame: ControlFrame): void {
@@ -111,11 +117,26 @@ export class OspfReducer {
     if (body.protocol !== 'ospf' || body.version !== this.#version) return;
     const ends = this.#getLinkEnds(frame);
     if (ends === undefined) return;
-    if (frame.stage === 'in') this.#recordParams(ends.from, body);
-    if (body.packetType !== 'hello') return;
+    const { routerId } = body;
+    const isHello = body.packetType === 'hello';
     const location = this.#locator.locateFrame(frame);
-    if (frame.stage === 'in') this.#onHelloSent(ends.from, location, body.routerId);
-    else this.#onHelloReceived(ends.to, this.#findNodeByRouterId(ends.to.node, [location], body.routerId), frame.tNs);
+    if (frame.stage === 'out') {
+      const sender = isHello && this.#resolver.resolveIn(ends.to.node, this.#locator.getNetwork(location), routerId);
+      if (sender) this.#onHelloReceived(ends.to, sender.node, frame.tNs);
+      return;
+    }
+    const { node } = ends.from;
+    const owners = this.#resolver.listOwners(body.source);
+    if (this.#locator.isForwarding(node, owners)) {
+      if (owners.length === 1 && this.#resolver.onHello(owners[0]!, routerId, undefined)) this.#markAllDirty();
+      return;
+    }
+    this.#recordParams(ends.from, body);
+    if (!isHello || !(this.#tables.has(node) || owners.includes(node))) return;
+    if (this.#resolver.onHello(node, routerId, location)) this.#markDirty(node);
+    if (!this.#tables.has(node)) return;
+    this.#addSpeaker({ end: ends.from, location: undefined });
+    this.#addSpeaker({ end: ends.from, location });
   }
 
   /** Records that an unobserved router runs OSPF, so the totals are unknown. */
@@ -160,6 +181,10 @@ export class OspfReducer {
     for (const each of [node, ...neighbors, ...connected]) {
       if (this.#tables.has(each)) this.#dirtyNodes.add(each);
     }
+  }
+
+  #markAllDirty(): void {
+    for (const node of this.#tables.keys()) this.#dirtyNodes.add(node);
   }
 
   /** Describes the routers that could be adjacent but are not, with the reason if their packets show it. */
@@ -229,35 +254,26 @@ export class OspfReducer {
     });
   }
 
-  #onHelloSent(end: TopologyEndpoint, location: LanLocation, routerId: string): void {
-    if (!this.#tables.has(end.node)) return;
-    const router = `${location} ${routerId}`;
-    if (this.#nodeByRouterId.get(router) !== end.node) this.#markDirty(end.node);
-    this.#nodeByRouterId.set(router, end.node);
-    getOrCreate(this.#nodesInLan, `${stripVlanTags(location)} ${routerId}`, () => new Set()).add(end.node);
-    this.#addSpeaker(end, undefined);
-    this.#addSpeaker(end, location);
-  }
-
-  #addSpeaker(end: TopologyEndpoint, location: LanLocation | undefined): void {
-    const name = endpointName(end);
-    const segment = this.#segmentByEndpoint.get(name);
+  #addSpeaker(speaker: Speaker): void {
+    const { end, location } = speaker;
+    const segment = this.#segmentByEndpoint.get(endpointName(end));
     if (segment === undefined) return;
-    const speakers = getOrCreate(this.#helloEndpointsByScope, `${segment} ${location ?? ''}`, () => new Map());
-    if (speakers.has(name)) return;
-    speakers.set(name, end);
-    if ([...speakers.values()].every(({ node }) => node === end.node)) return;
-    for (const { node, interface: interfaceName } of speakers.values()) {
-      const others = (this.#helloSenders.get(node) ?? []).filter(
-        (each) => each.interface !== interfaceName || each.location !== location,
-      );
-      this.#helloSenders.set(node, [...others, { interface: interfaceName, location }]);
-      this.#dirtyNodes.add(node);
+    const scope = location === undefined ? `segment ${segment}` : this.#locator.getNetwork(location);
+    const speakers = getOrCreate(this.#speakersByScope, scope, () => new Map());
+    const key = `${endpointName(end)} ${location}`;
+    if (speakers.has(key)) return;
+    speakers.set(key, speaker);
+    if ([...speakers.values()].every((each) => each.end.node === end.node)) return;
+    for (const [each, { end: sender, location }] of speakers) {
+      getOrCreate(this.#helloSenders, sender.node, () => new Map()).set(each, {
+        interface: sender.interface,
+        location,
+      });
+      this.#dirtyNodes.add(sender.node);
     }
   }
 
-  #onHelloReceived(end: TopologyEndpoint, sender: string | undefined, tNs: number): void {
-    if (sender === undefined) return;
+  #onHelloReceived(end: TopologyEndpoint, sender: string, tNs: number): void {
     if (!this.#pairsByNode.get(end.node)?.some(([, to]) => to === sender)) return;
     const key = `${endpointName(end)} ${sender}`;
     const beforeNs = this.#lastHelloNsByEndpoint.get(key);
@@ -284,28 +300,8 @@ export class OspfReducer {
     this.#setSignal(path, silentNs, nowNs, reportedUntilNs);
   }
 
-  /**
-   * Returns the locations of an interface. Interfaces without a known link, such as tunnels, share a special location.
-   */
-  #getLocations(node: string, name: string): readonly LanLocation[] {
-    const found = this.#locator.locateInterface(node, name);
-    return found.length === 0 ? [UNKNOWN_LOCATION] : found;
-  }
-
-  #findNeighborNode(localNode: string, { interface: name, address, routerId }: OspfNeighbor): string | undefined {
-    const locations = this.#getLocations(localNode, name);
-    const owner = locations.map((location) => this.#nodeByAddress.get(`${location} ${address}`)).find(Boolean);
-    return owner ?? this.#findNodeByRouterId(localNode, locations, routerId);
-  }
-
-  #findNodeByRouterId(localNode: string, locations: readonly LanLocation[], routerId: string): string | undefined {
-    const exact = locations.map((location) => this.#nodeByRouterId.get(`${location} ${routerId}`)).find(Boolean);
-    if (exact !== undefined) return exact;
-    const inLan = locations.flatMap((location) => [
-      ...(this.#nodesInLan.get(`${stripVlanTags(location)} ${routerId}`) ?? []),
-    ]);
-    const [first, ...others] = new Set(inLan.filter((node) => node !== localNode));
-    return others.length === 0 ? first : undefined;
+  #findNeighborNode(localNode: string, row: OspfNeighbor): string | undefined {
+    return this.#resolver.resolve(localNode, row)?.node;
   }
 
   #getHighestState(from: string, table: readonly OspfNeighbor[], to: string): OspfNeighborState {
@@ -315,65 +311,66 @@ export class OspfReducer {
     return OSPF_NEIGHBOR_STATES[Math.max(0, maxOf(ranks))]!;
   }
 
-  /** Returns a router's adjacencies whose state matches at both ends, or at one end if the other is not observed. */
-  #listAdjacencies(node: string, matchesState: (state: OspfNeighborState) => boolean): ReadonlySet<string> {
-    const found = new Set<string>();
-    for (const neighbor of this.#tables.get(node) ?? []) {
-      if (!matchesState(neighbor.state)) continue;
-      const other = this.#findNeighborNode(node, neighbor);
-      const otherTable = other === undefined ? undefined : this.#tables.get(other);
-      const peerRow = otherTable?.find(
-        (remoteRow) => matchesState(remoteRow.state) && this.#isSameAdjacency([node, neighbor], [other, remoteRow]),
-      );
-      if (otherTable !== undefined && peerRow === undefined) continue;
-      const { address, routerId } = neighbor;
+  /**
+   * Returns a router's adjacencies whose state matches at both ends, or at one end if the other is not observed. The
+   * key is a local name that never changes, and the value is a name that both ends share.
+   */
+  #listAdjacencies(node: string, matchesState: (state: OspfNeighborState) => boolean): ReadonlyMap<string, string> {
+    const found = new Map<string, string>();
+    for (const row of this.#tables.get(node) ?? []) {
+      if (!matchesState(row.state)) continue;
+      const other = this.#findNeighborNode(node, row);
+      const peerRow = this.#findPeerRow(node, row, matchesState);
+      if (other !== undefined && this.#tables.has(other) && peerRow === undefined) continue;
+      const { address, routerId } = row;
       // BIRD does not report its local address.
-      const localAddress = neighbor.localAddress || (peerRow?.address ?? '');
+      const localAddress = row.localAddress || (peerRow?.address ?? '');
       // OSPFv3 reports no addresses, so the routers identify the ends.
       const ends = address === '' ? [node, other ?? routerId] : [localAddress, address];
       // Both ends must compute the same name, even if they use different VLAN tags.
-      const remoteLocations =
-        other === undefined || peerRow === undefined ? [] : this.#getLocations(other, peerRow.interface);
-      const [location = ''] = [...this.#getLocations(node, neighbor.interface), ...remoteLocations].sort();
-      found.add([location, ...ends.sort()].join(' '));
+      const networks = [this.#locator.locateNetwork(node, row.interface)];
+      if (other !== undefined && peerRow !== undefined)
+        networks.push(this.#locator.locateNetwork(other, peerRow.interface));
+      found.set(`${row.interface} ${address || (other ?? routerId)}`, [networks.sort()[0], ...ends.sort()].join(' '));
     }
     return found;
   }
 
-  /** Returns whether two rows from the tables of two routers describe the same adjacency. */
-  #isSameAdjacency(
-    [node, row]: readonly [string, OspfNeighbor],
-    [other, remoteRow]: readonly [string | undefined, OspfNeighbor],
-  ): boolean {
-    if (other === undefined) return false;
-    const isMutual =
+  /** Returns the row in the neighbor's table that describes the same adjacency. */
+  #findPeerRow(
+    node: string,
+    row: OspfNeighbor,
+    matchesState: (state: OspfNeighborState) => boolean,
+  ): OspfNeighbor | undefined {
+    const other = this.#resolver.resolve(node, row);
+    if (other === undefined) return undefined;
+    const isMutual = (remoteRow: OspfNeighbor): boolean =>
       row.localAddress === ''
-        ? this.#findNeighborNode(other, remoteRow) === node
+        ? this.#findNeighborNode(other.node, remoteRow) === node
         : remoteRow.address === row.localAddress;
-    if (!isMutual) return false;
-    // VRFs and unnumbered links reuse addresses, so the location must match too, unless a switch changes the tags.
-    const localLocations = this.#getLocations(node, row.interface);
-    const remoteLocations = this.#getLocations(other, remoteRow.interface);
-    if (localLocations.some((location) => remoteLocations.includes(location))) return true;
-    const sharesTags = localLocations.some(
-      (location) => this.#nodeByRouterId.get(`${location} ${row.routerId}`) === other,
-    );
-    return (
-      !sharesTags &&
-      localLocations.some((location) => remoteLocations.map(stripVlanTags).includes(stripVlanTags(location)))
-    );
+    // VRFs and unnumbered links reuse addresses, so the row must be as close as the neighbor's closest interface.
+    const network = this.#locator.locateNetwork(node, row.interface);
+    const [closest] = (this.#tables.get(other.node) ?? [])
+      .filter((remoteRow) => matchesState(remoteRow.state) && isMutual(remoteRow))
+      .map((remoteRow) => {
+        const remoteNetwork = this.#locator.locateNetwork(other.node, remoteRow.interface);
+        return { remoteRow, proximity: this.#locator.getProximity(network, remoteNetwork) };
+      })
+      .sort((a, b) => b.proximity - a.proximity);
+    return closest !== undefined && closest.proximity >= other.proximity ? closest.remoteRow : undefined;
   }
 
   /**
    * Computes a router's contribution to the totals. The router counts as complete if no adjacency is still forming, no
    * adjacency that was once Full is missing, and every endpoint that exchanges hellos has a Full adjacency.
    */
-  #getContribution(node: string): RouterContribution | 'silent' {
+  #getContribution(node: string): RouterContribution | 'silent' | null {
     const table = this.#tables.get(node);
     if (table == null) return 'silent';
-    const up = [...this.#listAdjacencies(node, (state) => state === 'full')];
-    const everFull = new Set([...(this.#everFullAdjacencies.get(node) ?? []), ...up]);
-    this.#everFullAdjacencies.set(node, everFull);
+    if (this.#hasUnidentifiedNeighbor(node, table)) return null;
+    const up = this.#listAdjacencies(node, (state) => state === 'full');
+    const everFull = getOrCreate(this.#everFullAdjacencies, node, () => new Set());
+    for (const name of up.keys()) everFull.add(name);
     const stableAdjacencies = this.#listAdjacencies(node, isStableState);
     const fullPorts = table.flatMap((row) =>
       row.state === 'full' ? this.#locator.getUnderlyingPorts(node, row.interface) : [],
@@ -385,10 +382,25 @@ export class OspfReducer {
     const isComplete =
       table.every((row) => isStableState(row.state) || this.#isDuplicate(node, row)) &&
       [...everFull].filter((adjacency) => !stableAdjacencies.has(adjacency)).length <= unconfirmed.length &&
-      (this.#helloSenders.get(node) ?? []).every(hasFull);
+      [...(this.#helloSenders.get(node)?.values() ?? [])].every(hasFull);
     const unconfirmedCount = unconfirmed.filter(({ state }) => state === 'full').length;
     const peers = table.map((row) => this.#findNeighborNode(node, row));
-    return { upSessions: up, unconfirmedCount, peers, isComplete };
+    return { upSessions: unique([...up.values()]), unconfirmedCount, peers, isComplete };
+  }
+
+  /** The other end of such an adjacency may be observed too, so the adjacency could be counted twice. */
+  #hasUnidentifiedNeighbor(node: string, table: readonly OspfNeighbor[]): boolean {
+    const isInTunnel = (row: OspfNeighbor): boolean => this.#locator.locateInterface(node, row.interface).length === 0;
+    const row =
+      this.#version === 3 && this.#tables.size > 1
+        ? table.find((each) => isInTunnel(each) && this.#findNeighborNode(node, each) === undefined)
+        : undefined;
+    this.#reportUnknown(
+      `neighbors of ${node}`,
+      row &&
+        `neighbor ${row.routerId} of ${node} cannot be identified, because its hellos are inside a tunnel. Give that router its router ID as an IPv4 address`,
+    );
+    return row !== undefined;
   }
 
   /**
@@ -397,13 +409,13 @@ export class OspfReducer {
    */
   #isDuplicate(node: string, neighbor: OspfNeighbor): boolean {
     const other = this.#findNeighborNode(node, neighbor);
-    const locations = this.#getLocations(node, neighbor.interface);
+    const network = this.#locator.locateNetwork(node, neighbor.interface);
     return (this.#tables.get(node) ?? []).some(
       (each) =>
         each.state === 'full' &&
         other !== undefined &&
         this.#findNeighborNode(node, each) === other &&
-        this.#getLocations(node, each.interface).some((location) => locations.includes(location)),
+        this.#locator.locateNetwork(node, each.interface) === network,
     );
   }
 }

@@ -10,7 +10,7 @@ import type { OspfParams } from './ospf.ts';
 export const startOspf: StartWatch<OspfParams> = (params, context) => {
   const { topology } = context.lab;
   const unknownReasons = new UnknownReasons(context);
-  const reducer = new OspfReducer(context.id, params, topology, context.set);
+  const reducer = new OspfReducer(context.id, params, topology, context.set, unknownReasons.report);
   const nodes = getRouterNodes(params.nodes, topology);
   const dialect = params.version === 2 ? frrOspfDialect : frrOspf6Dialect;
   return {

@@ -6,7 +6,8 @@ import type { DaemonResponse } from '../clients/daemon-session.ts';
 import type { BpduBody, ControlFrame } from '../decode/frame.ts';
 import { createLinkEndsLookup, type LinkEndsLookup } from '../topology-queries.ts';
 import { REPORT_DELAY_NS } from '../time-resolution.ts';
-import { LanLocator, type LanLocation } from '../lan-locator.ts';
+import type { LanLocation } from '../lan-locator.ts';
+import { NetworkLocator } from '../network-locator.ts';
 import { AggregateSignal, getCommonValue } from '../aggregate-signal.ts';
 import { withMonotonicTime, type LinkObservation, type SetSignal } from '../observations.ts';
 import { instancePath, splitSignalPath } from '../signal-path.ts';
@@ -55,7 +56,7 @@ export class StpReducer {
   readonly #totals: Readonly<Record<'forwarding' | 'changing' | 'roots' | 'root', AggregateSignal>>;
   /** The port states, by bridge. */
   readonly #portStates: ReadonlyMap<string, Map<string, PortState | null>>;
-  readonly #locator: LanLocator;
+  readonly #locator: NetworkLocator;
   readonly #vlan: string | undefined;
   /** Each connected group of bridges has a separate tree, and so does each VLAN with tagged BPDUs. */
   readonly #trees = new Map<LanLocation, Map<string, StpTreeMember>>();
@@ -96,7 +97,7 @@ export class StpReducer {
       roots: aggregate('roots'),
       root: aggregate('root'),
     };
-    this.#locator = new LanLocator(withOvsAsBridges(topology));
+    this.#locator = new NetworkLocator(withOvsAsBridges(topology));
     this.#vlan = params.vlan;
     this.#portStates = new Map(
       getStpBridges(params, topology).map((bridge) => [
@@ -118,6 +119,10 @@ export class StpReducer {
     if (ports === undefined) this.#unobservedMacs?.add(`${link.node} ${link.mac.replaceAll(':', '')}`);
     if (ports === undefined || this.#ovsSwitches.has(link.node)) return;
     this.#locator.onLink(link);
+    // If a new port has joined two trees, the next BPDUs fill the joined tree.
+    for (const network of this.#trees.keys()) {
+      if (this.#locator.getNetwork(network) !== network) this.#trees.delete(network);
+    }
     this.#nodeByMac.set(link.mac.replaceAll(':', ''), link.node);
     const before = ports.get(link.interface);
     if (before === undefined) return this.#onStackedLink(link);
@@ -177,7 +182,7 @@ export class StpReducer {
     if (ends === undefined) return;
     if (this.#vlan !== undefined && this.#vlan !== (frame.vlans.join('.') || '0')) return;
     this.#initialize(frame.tNs);
-    const location = this.#locator.locateFrame(frame);
+    const location = this.#locator.getNetwork(this.#locator.locateFrame(frame));
     if (frame.stage === 'in') this.#onBpduSent(ends.from, location, frame.body, frame.tNs);
     else this.#onBpduReceived(ends.to, location, frame.body, frame.tNs);
   }
@@ -187,10 +192,13 @@ export class StpReducer {
     this.#expire(reportedToNs, nowNs);
   }
 
-  /** Ports forward without spanning tree too, so `state` and `forwarding` always have a subject. */
+  /** Ports forward without spanning tree too, so `state` and `forwarding` need only a bridge. */
   explainAbsence(path: string): string | undefined {
     const [name] = splitSignalPath(path);
-    if (name === 'state' || name === 'forwarding') return undefined;
+    if (name === 'state' || name === 'forwarding') {
+      const hasPorts = (node: string): boolean => this.#ovsSwitches.has(node) || this.#locator.isSwitch(node);
+      return [...this.#portStates.keys()].some(hasPorts) ? undefined : 'no observed node ever had a bridge port';
+    }
     // A bridge without a designated port sends no BPDUs.
     const hasRun =
       this.#hasRun || [...this.#trees.values()].some((tree) => [...tree.values()].some(({ hasBpdu }) => hasBpdu));
@@ -347,7 +355,7 @@ export class StpReducer {
     if ((this.#vlan ?? '0') !== '0') return [...roots.values()];
     for (const { location, rootIds } of this.#ovsSwitches.values()) {
       if (rootIds === null) return null;
-      for (const rootId of rootIds) add(location, rootId);
+      for (const rootId of rootIds) add(this.#locator.getNetwork(location), rootId);
     }
     return [...roots.values()];
   }

@@ -26,7 +26,9 @@ const OVS_RESOLUTION_NS = 40_000_000;
 const HELLO_RESOLUTION_NS = 2_000_000_000;
 
 const schema = z.strictObject({
-  bridges: nameListParam.describe('bridges to observe (default: all bridges in the lab)'),
+  bridges: nameListParam.describe(
+    'bridges to observe (default: all bridges that the lab file shows). List the nodes whose bridge is created by a script',
+  ),
   vlan: vlanParam.optional().describe('observe the tree whose BPDUs use this VLAN ID; 0 means untagged'),
 });
 
@@ -92,9 +94,18 @@ export const stp: ObserverKind<StpParams> = {
   getDiagramSignals,
   validate(params, topology) {
     const known = getStpBridges({}, topology);
-    if (known.length === 0) return { message: 'the lab has no bridge' };
-    return validateNodeNames(params.bridges, topology, ['bridges'], ({ name }) =>
-      known.includes(name) ? undefined : `'${name}' is not a bridge (bridges: ${known.join(', ')})`,
+    const runsScript = (node: TopologyNode): boolean =>
+      topology.setup !== undefined || node.exec.length > 0 || node.provisioning !== undefined;
+    if (known.length === 0 && (params.bridges === undefined || !topology.nodes.some(runsScript))) {
+      return {
+        message: 'the lab has no bridge',
+        hint: "if a script creates the bridges, list their nodes in 'bridges'",
+      };
+    }
+    return validateNodeNames(params.bridges, topology, ['bridges'], (node) =>
+      known.includes(node.name) || runsScript(node)
+        ? undefined
+        : `'${node.name}' is not a bridge (bridges: ${known.join(', ') || 'none'})`,
     );
   },
   buildChain: stpChain,

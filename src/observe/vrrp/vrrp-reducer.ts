@@ -11,6 +11,7 @@ import { setMembership } from '../set-membership.ts';
 import { getLanIndexByLink, createLinkEndsLookup, type LinkEndsLookup } from '../topology-queries.ts';
 import { REPORT_DELAY_NS } from '../time-resolution.ts';
 import { LanLocator, type LanLocation } from '../lan-locator.ts';
+import { NetworkLocator } from '../network-locator.ts';
 import {
   withMonotonicTime,
   isLinkUp,
@@ -53,12 +54,13 @@ export class VrrpReducer {
   readonly #routers: ReadonlyMap<string, VrrpRouterState>;
   readonly #groups: VrrpGroups;
   readonly #locator: LanLocator;
+  readonly #networks: NetworkLocator;
   /** The LAN that the `on` parameter selects. */
   readonly #lan: string | undefined;
   readonly #getLinkEnds: LinkEndsLookup;
   readonly #reportUnknown: ReportUnknown;
-  /** The addresses of nodes that are not observed, as 'node address'. */
-  readonly #unobservedAddresses = new Set<string>();
+  /** The nodes that have ever had each address. */
+  readonly #addressOwners = new Map<string, Set<string>>();
   /** Whether an unobserved node is a router of the group, which makes the totals unknown. */
   #isIncomplete = false;
   /** Whether any node has advertised the group, even one that is not observed. */
@@ -82,6 +84,7 @@ export class VrrpReducer {
     this.#address = params.address === undefined ? undefined : canonicalAddress(params.address);
     this.#groups = new VrrpGroups(this.#address);
     this.#locator = new LanLocator(topology);
+    this.#networks = new NetworkLocator(topology);
     this.#lan = findLan(params.on, topology);
     this.#routers = new Map(
       getVrrpNodes(params, topology).map((node) => [node, { addresses: new Map(), downInterfaces: new Set() }]),
@@ -90,11 +93,9 @@ export class VrrpReducer {
   }
 
   onAddress(report: AddressObservation): void {
+    getOrCreate(this.#addressOwners, toHostAddress(report.address), () => new Set()).add(report.node);
     const router = this.#routers.get(report.node);
-    if (router === undefined) {
-      this.#unobservedAddresses.add(`${report.node} ${toHostAddress(report.address)}`);
-      return;
-    }
+    if (router === undefined) return;
     const addresses = getOrCreate(router.addresses, report.interface, () => new Set());
     setMembership(addresses, toHostAddress(report.address), report.present);
     this.#initialize(report.tNs);
@@ -105,6 +106,7 @@ export class VrrpReducer {
     const router = this.#routers.get(report.node);
     if (router === undefined) return;
     this.#locator.onLink(report);
+    this.#networks.onLink(report);
     if (report.gone) router.addresses.delete(report.interface);
     setMembership(router.downInterfaces, report.interface, !report.gone && !isLinkUp(report));
     this.#initialize(report.tNs);
@@ -124,9 +126,10 @@ export class VrrpReducer {
       addresses: new Set([...body.addresses, this.#address ?? '']),
     });
     const node = this.#getLinkEnds(frame)?.from.node;
-    if (node === undefined || frame.stage !== 'in' || !this.#routers.has(node)) {
+    const isForwarded = node === undefined || this.#networks.isForwarding(node, this.#listOwners(body.source));
+    if (isForwarded || frame.stage !== 'in' || !this.#routers.has(node)) {
       if (this.#groups.onForwarded(body, location)) this.#onGroupsChanged(frame.tNs);
-      if (node !== undefined && frame.stage === 'in') this.#detectUnobservedRouter(node, body, location, frame.tNs);
+      if (!isForwarded && frame.stage === 'in') this.#detectUnobservedRouter(node, body, location, frame.tNs);
       return;
     }
     this.#initialize(frame.tNs);
@@ -164,7 +167,7 @@ export class VrrpReducer {
     }
     const wasAssigned =
       this.#groups.all.some(({ addresses, transitions }) => addresses.has(this.#address!) && transitions > 0) ||
-      [...this.#unobservedAddresses].some((entry) => entry.endsWith(` ${this.#address}`));
+      this.#listOwners(this.#address).some((node) => !this.#routers.has(node));
     return wasAssigned ? undefined : `no node ever held the address ${this.#address}`;
   }
 
@@ -173,7 +176,7 @@ export class VrrpReducer {
    * runs something other than keepalived, such as FRR's vrrpd.
    */
   #detectUnobservedRouter(node: string, advert: VrrpBody, location: LanLocation, tNs: number): void {
-    const hasAddress = (address: string): boolean => this.#unobservedAddresses.has(`${node} ${address}`);
+    const hasAddress = (address: string): boolean => this.#listOwners(address).includes(node);
     // A fault can forge the source address, but only a real router acquires the virtual address.
     const isOwnAdvert = hasAddress(advert.source) && advert.addresses.some(hasAddress);
     if (this.#params.nodes !== undefined || !isOwnAdvert) return;
@@ -188,6 +191,10 @@ export class VrrpReducer {
       `${node} sends VRRP advertisements for group ${advert.vrid} but is not observed. List all routers in \`nodes\``,
     );
     for (const name of ['masters', 'master', 'transitions', 'claimants']) this.#setTotal(name, null, tNs);
+  }
+
+  #listOwners(address: string): readonly string[] {
+    return [...(this.#addressOwners.get(address) ?? [])];
   }
 
   #setTotal(name: string, value: ReportedValue, atNs: number, sinceNs?: number): void {

@@ -85,6 +85,8 @@ export class InterfaceTable {
       portState: state.portState,
       lower: state.stack.lower,
       vlan: state.stack.vlan,
+      ...(state.stack.isVrf && { isVrf: true }),
+      ...(state.stack.vni !== undefined && { vni: state.stack.vni }),
     };
   }
 
