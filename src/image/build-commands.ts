@@ -42,7 +42,8 @@ export function readAssignments(text: string): ReadonlyMap<string, string> {
 }
 
 function expand(text: string, variables: ReadonlyMap<string, string>, active: readonly string[] = []): string {
-  if (active.length > 4) return UNKNOWN;
+  // The limits keep a chain of variables from growing exponentially.
+  if (active.length > 4 || (active.length > 0 && text.split('$').length > 6)) return UNKNOWN;
   const withVariables = text.replace(
     VARIABLE,
     (_, braced?: string, fallback?: string, make?: string, bare?: string) => {

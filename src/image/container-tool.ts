@@ -116,7 +116,8 @@ async function runTool(
   print?: (line: string) => void,
   cwd = process.cwd(),
 ): Promise<void> {
-  const [file, ...argv] = dieWithParent(command);
+  // SIGTERM lets buildah stop the container of a RUN step.
+  const [file, ...argv] = dieWithParent(command, 'TERM');
   const child = execa(file, argv, {
     stdin: 'ignore',
     all: true,

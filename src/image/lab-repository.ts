@@ -5,6 +5,7 @@ import { groupBy } from '../collections/group-by.ts';
 import { compareText } from '../collections/lists.ts';
 import { readOrDefault } from '../linux/fs/read-or-default.ts';
 import { getRepository, normalizeImageReference, parseImageReference } from '../service/image-reference.ts';
+import { findBuiltInImage } from '../service/registry.ts';
 import {
   readAssignments,
   readBuildCommands,
@@ -102,8 +103,12 @@ export class LabRepository {
     const [builds = [], isCertain = false] = levels.find(([found]) => found.length > 0) ?? [];
     const candidates = this.#preferNearest(builds);
     const isComplete = candidates.length === 1 && !JSON.stringify(candidates).includes(UNKNOWN);
+    // A build of another version also claims the name, unless it may only extend a public image.
+    const isClaimed =
+      candidates.length > 0 ||
+      (image.includes('/') && findBuiltInImage(image) === undefined && resolveAll(forRepository).length === 0);
     return {
-      namedIn: (exact[0] ?? (candidates.length > 0 ? forRepository[0] : undefined))?.file,
+      namedIn: (exact[0] ?? (isClaimed ? forRepository[0] : undefined))?.file,
       build: isCertain && isComplete ? candidates[0] : undefined,
       candidates,
     };

@@ -198,8 +198,8 @@ function parseLabYaml(text: string, file: string): Pick<MappedText, 'originalOff
   try {
     return { document: parse(text), originalOffset: (offset) => offset };
   } catch (error) {
-    const relaxed = relaxYaml(text);
     try {
+      const relaxed = relaxYaml(text);
       return { document: parse(relaxed.text), originalOffset: relaxed.originalOffset };
     } catch {
       throw error;

@@ -52,6 +52,7 @@ describe('LabRepository', () => {
     ['a directory that only the script knows', 'acme/r', { 'b.sh': 'cd "$1"\ndocker build -t acme/r .', Dockerfile: FROM }, 'ask'],
     ['a build of another version', 'acme/r:2', { 'b.sh': 'docker build -t acme/r:1 x', 'x/Dockerfile': FROM }, 'ask'],
     ['a build without its Dockerfile', 'acme/r', { 'b.sh': 'echo "run: docker build -t acme/r ."' }, 'ask'],
+    ['another version without its Dockerfile', 'acme/r:2', { 'b.sh': 'docker build -t acme/r:1 x' }, 'ask'],
     ['a similar directory name', 'acme/lab-router', { 'router/Dockerfile': FROM }, 'ask'],
     ['a Dockerfile that extends the image', 'grafana/grafana', { 'grafana/Dockerfile': 'FROM grafana/grafana:11\n' }, 'pull'],
     ['a tag of only variables', 'acme/r', { 'b.sh': 'docker build -t "$1:$2" .', Dockerfile: FROM }, 'pull'],
