@@ -147,6 +147,8 @@ export interface TopologyNode {
    * and how to choose another.
    */
   readonly versionAdvice?: string;
+  /** Set for a node of containerlab's kind `frr`: its key `daemons`. An empty list allows every daemon. */
+  readonly frrDaemons?: readonly string[];
   /** The Debian packages added to the built-in image, sorted. */
   readonly packages?: readonly string[];
   /** The directories that the lab file declares to survive a power-off. Never empty. */

@@ -9,7 +9,7 @@ import {
 import type { BoundFileReader, ImageStartPlan, TmpfsDirectory, ServiceSpec } from './service.ts';
 
 /** The daemons in the order in which frrcommon.sh starts them. */
-const DAEMONS = [
+export const FRR_DAEMONS = [
   'mgmtd',
   'zebra',
   'bgpd',
@@ -102,7 +102,7 @@ export function planFrrStart(node: TopologyNode, files: BoundFileReader): ImageS
   const settings = parseDaemonsFile(files(FRR_DAEMONS_PATH) ?? defaultDaemonsFile);
   const allConfig = [config ?? '', ...listConfiguringTexts(node, files)].join('\n');
   const mayHaveStaticRoutes = node.scriptedCommands !== undefined || /^\s*ip(?:v6)? route\s/m.test(allConfig);
-  const services = DAEMONS.filter((daemon) => shouldStart(daemon, settings, mayHaveStaticRoutes)).map((daemon) => ({
+  const services = FRR_DAEMONS.filter((daemon) => shouldStart(daemon, settings, mayHaveStaticRoutes)).map((daemon) => ({
     ...createFrrService(daemon, settings),
     warningPatterns: USES_MPLS.test(allConfig) ? mplsWarningPatterns : daemonWarningPatterns,
     ...(daemon === 'mgmtd'
@@ -138,25 +138,36 @@ function buildReloadCommand(daemon: string, isBound: boolean): readonly string[]
 
 /** Generates the daemons file for a node that binds none. */
 function generateDaemonsFile(node: TopologyNode, files: BoundFileReader): string {
-  const enabled = startsDaemonsManually(node) ? [] : findRequiredDaemons(files);
-  return DAEMONS.filter((daemon) => !ALWAYS_ENABLED_DAEMONS.includes(daemon))
+  const enabled = listDefaultDaemons(node, files);
+  return FRR_DAEMONS.filter((daemon) => !ALWAYS_ENABLED_DAEMONS.includes(daemon))
     .map((daemon) => `${daemon}=${enabled.includes(daemon) ? 'yes' : 'no'}\n`)
     .join('');
+}
+
+/** Without a list, containerlab's kind `frr` enables all daemons. chaos omits the rare ones that frr.conf does not need. */
+function listDefaultDaemons(node: TopologyNode, files: BoundFileReader): readonly string[] {
+  const { frrDaemons } = node;
+  if (frrDaemons === undefined) return startsDaemonsManually(node) ? [] : findRequiredDaemons(files);
+  return frrDaemons.length > 0
+    ? frrDaemons
+    : ['bgpd', 'ospfd', 'ospf6d', 'isisd', 'bfdd', ...findRequiredDaemons(files)];
 }
 
 /** Warns before the run about daemons that the configuration needs but the daemons file does not enable. */
 export function getFrrNotices(node: TopologyNode, files: BoundFileReader): readonly string[] {
   if (startsDaemonsManually(node)) return [];
-  const daemons = files(FRR_DAEMONS_PATH);
+  const daemons = files(FRR_DAEMONS_PATH) ?? (node.frrDaemons && generateDaemonsFile(node, files));
   const settings = parseDaemonsFile(daemons ?? '');
   const disabled = findRequiredDaemons(files).filter((daemon) => OFF_VALUES.includes(settings.get(daemon) ?? ''));
   if (disabled.length === 0) return [];
   const lines = disabled.map((daemon) => `${daemon}=yes`).join(', ');
   const prefix = `the FRR configuration needs ${disabled.join(', ')}`;
   return [
-    daemons === undefined
-      ? `${prefix}, which chaos started although no ${FRR_DAEMONS_PATH} is bound; outside chaos, that file must contain ${lines}`
-      : `${prefix}, which ${FRR_DAEMONS_PATH} does not enable, so that part has no effect; set ${lines} in that file`,
+    node.frrDaemons !== undefined
+      ? `${prefix}, which the key 'daemons' does not list, so that part has no effect`
+      : daemons === undefined
+        ? `${prefix}, which chaos started although no ${FRR_DAEMONS_PATH} is bound; outside chaos, that file must contain ${lines}`
+        : `${prefix}, which ${FRR_DAEMONS_PATH} does not enable, so that part has no effect; set ${lines} in that file`,
   ];
 }
 

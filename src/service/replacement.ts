@@ -265,7 +265,9 @@ function describeAlternatives(node: TopologyNode, names: readonly string[]): str
   const canPull = publicImage === node.image && node.labels['chaos.image'] === undefined;
   // A name such as acme/frr matches in any namespace, so it may be the lab's own image.
   const repository = getRepository(node.image);
-  const isKnown = [...IMAGES_WITH_KNOWN_ENTRYPOINT, ...(findBuiltInImage(node.image)?.image.replaces ?? [])].includes(repository);
+  const isKnown = [...IMAGES_WITH_KNOWN_ENTRYPOINT, ...(findBuiltInImage(node.image)?.image.replaces ?? [])].includes(
+    repository,
+  );
   const ifOwn = isKnown ? '' : ", or chaos images pull LAB if the lab's repository builds it";
   const pull = canPull ? `run the public image (chaos images pull ${publicImage}${ifOwn}), or ` : '';
   return `${pull}accept the difference with the label ${IGNORE_LABEL}: "${names.join(', ')}"`;

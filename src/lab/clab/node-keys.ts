@@ -48,10 +48,13 @@ const SAME_AS_DOCKER = { behavior: 'same as in Docker' };
 
 /**
  * All keys that containerlab 0.79 accepts in a node, a kind, a group and `defaults` (types/node_definition.go), followed
- * by the keys that only earlier versions accept.
+ * by the keys that only other versions accept.
  */
 export const nodeKeys: Readonly<Record<string, NodeKey>> = {
-  kind: supported('text', '`linux`, `bridge` or `ovs-bridge`; other kinds are rejected with an error'),
+  kind: supported(
+    'text',
+    '`linux`, `bridge`, `ovs-bridge` or [`frr`](lab-files.md#the-kind-frr); other kinds are rejected with an error',
+  ),
   group: supported('text', 'the node inherits the settings of the group'),
   image: perDriver(
     'text',
@@ -175,6 +178,7 @@ export const nodeKeys: Readonly<Record<string, NodeKey>> = {
   ),
   extras: ignored(nestedShapes.extras, VENDOR_ONLY_NOTE),
   components: ignored(nestedShapes.components, VENDOR_ONLY_NOTE),
+  daemons: ignored(textList, 'this key applies only to the kind frr; bind /etc/frr/daemons instead'),
   mgmt_ipv4: supported('text', 'the earlier name of `mgmt-ipv4`'),
   mgmt_ipv6: ignored('text', NO_MANAGEMENT_NETWORK_NOTE),
   'wait-for': ignored(textList, 'containerlab has removed this key; to delay a node, use `wait-for` under `stages`'),

@@ -4,6 +4,8 @@ import type { VendorRuntime } from '../topology.ts';
 /** How each node kind is implemented, or why it is rejected. The other containerlab kinds are in `vendorKinds`. */
 export const nodeKinds: Readonly<Record<string, 'image' | 'bridge' | { readonly unsupportedReason: string }>> = {
   linux: 'image',
+  frr: 'image',
+  frrouting: 'image',
   bridge: 'bridge',
   'ovs-bridge': 'bridge',
   host: {

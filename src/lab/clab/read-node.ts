@@ -11,6 +11,7 @@ import { findCopyCommand, resolveHostPath, readNodeBinds, type BindContext } fro
 import type { LocatedString } from './node-definition.ts';
 import { parseEnvFile } from './env-file.ts';
 import { readExec } from './exec.ts';
+import { FRR_KIND_KEYS, FRR_KINDS, readFrrKind } from './frr-kind.ts';
 import { InheritedNode } from './inherited-node.ts';
 import { findIgnoredKeys } from './ignored-keys.ts';
 import { findVendorRuntime, nodeKinds, vendorKinds } from './node-kinds.ts';
@@ -82,17 +83,22 @@ class NodeReader {
 
   read(): ParsedNode | undefined {
     if (!this.#context.isRunning) checkNodeName(this.#file, this.#node.name);
-    const kind = this.#readKind();
+    const writtenKind = this.#readKind();
+    const isFrr = !this.#context.isRunning && FRR_KINDS.includes(writtenKind ?? '');
+    const kind = isFrr ? 'linux' : writtenKind;
     this.#reportMisspelledGroup();
-    const baseImage = kind === undefined ? undefined : this.#resolveImage(kind);
+    const baseImage = kind === undefined ? undefined : this.#resolveImage(kind, isFrr);
     const packages = baseImage && this.#readPackages(baseImage);
     const image = baseImage && withAddedDaemons(baseImage, packages);
     this.#checkNetworkMode();
-    this.#ignoredSettings.push(...findIgnoredKeys(this.#file, this.#node));
+    const ignoredKeys = findIgnoredKeys(this.#file, this.#node);
+    this.#ignoredSettings.push(...ignoredKeys.filter(({ key }) => !isFrr || !FRR_KIND_KEYS.includes(key)));
+    const bindContext = { ...this.#context, node: this.#node.name, expand: this.#expandMagicVariables };
+    const frr = isFrr ? readFrrKind(this.#file, this.#node, bindContext) : undefined;
     const binds = readNodeBinds(
       this.#file,
-      this.#node.getList('binds'),
-      { ...this.#context, node: this.#node.name, expand: this.#expandMagicVariables },
+      [...this.#node.getList('binds'), ...(frr?.binds ?? [])],
+      bindContext,
       (bind, message) => this.#reportIgnored('binds', bind.path, message),
     );
     const exec = readExec(this.#file, this.#node, this.#expandMagicVariables, this.#reportIgnored);
@@ -110,6 +116,7 @@ class NodeReader {
       image: kind === 'linux' ? (this.#requestedImage()?.text ?? '') : '',
       ...(isMapped && { writtenImage: originalImage }),
       mappedImage: image.name,
+      ...(frr !== undefined && { frrDaemons: frr.daemons }),
       ...(packages !== undefined && { packages }),
       ...(disks.length > 0 && { disks }),
       ...(baseImage === thirdPartyImage && { foreign: readForeignImage(this.#node) }),
@@ -220,10 +227,6 @@ class NodeReader {
     this.#file.reportProblem(entry.path, {
       message: `unknown kind '${kind}'`,
       expected: 'linux, bridge or a vendor kind of containerlab 0.79',
-      // Newer labs use the kind `frr`, which containerlab 0.79 does not have.
-      ...(kind === 'frr' && {
-        hint: 'you may be able to use FRRouting instead: kind: linux, image: quay.io/frrouting/frr',
-      }),
       ...(near !== undefined && { near }),
     });
     return undefined;
@@ -256,7 +259,7 @@ class NodeReader {
     return entry && { ...entry, text: this.#context.mapImage(entry.text) };
   }
 
-  #resolveImage(kind: string): ImageDefinition | undefined {
+  #resolveImage(kind: string, isFrr: boolean): ImageDefinition | undefined {
     if (kind === 'ovs-bridge' && this.#node.kind !== undefined) {
       this.#reportIgnored('kind', this.#node.kind.path, 'using a Linux bridge instead of Open vSwitch');
     }
@@ -275,7 +278,14 @@ class NodeReader {
     }
     // This label, which containerlab ignores, selects the built-in image that replaces a custom image.
     const imageLabel = this.#node.getMap('labels').get(IMAGE_LABEL);
-    if (imageLabel === undefined && this.#context.isPulled(entry.text)) return thirdPartyImage;
+    if (isFrr && findBuiltInImage((imageLabel ?? entry).text)?.image.name !== 'frr') {
+      this.#file.reportProblem(entry.path, {
+        message: `the kind frr needs the built-in FRR image, which does not replace '${entry.text}'`,
+        hint: `use --image '${this.#node.getString('image')?.text}=frr@trixie'`,
+      });
+      return undefined;
+    }
+    if (!isFrr && imageLabel === undefined && this.#context.isPulled(entry.text)) return thirdPartyImage;
     const { text, path } = imageLabel ?? entry;
     const match = findBuiltInImage(text);
     const releaseProblem = match && validateImageRelease(text);

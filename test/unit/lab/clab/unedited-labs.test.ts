@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { readDocument, readTopology } from '../../../../src/lab/clab/read-topology.ts';
+import { getFrrNotices, planFrrStart } from '../../../../src/service/frr-start.ts';
 
 function readError(text, options = {}) {
   try {
@@ -107,6 +108,26 @@ host:x
   it('reports a problem at its position in the unchanged file', () => {
     const { line, column } = readError(text.replace('"a:eth1"', '"z:eth1"')).problems[0].position;
     assert.deepEqual([line, column], [19, 7]);
+  });
+
+  it('starts the daemons of the kind frr with its startup configuration', () => {
+    const lab = `name: l
+topology:
+  defaults: {kind: frr, image: 'quay.io/frrouting/frr:containerlab-10.7.1', startup-config: __clabNodeName__.conf}
+  nodes: {a: {daemons: [ospfd, zebra]}, b: {}}`;
+    const config = 'router rip\n';
+    const { nodes, notHonoured } = readTopology(lab, '/lab/l.yml', { readFile: () => config });
+    assert.deepEqual(notHonoured, []);
+    assert.deepEqual(nodes[0].binds, [{ source: '/lab/a.conf', target: '/etc/frr/frr.conf', readOnly: false }]);
+    const files = (path) => (path === '/etc/frr/frr.conf' ? config : undefined);
+    const [a, b] = nodes.map((node) => planFrrStart(node, files).services.map(({ name }) => name));
+    assert.deepEqual(a, ['mgmtd', 'zebra', 'ospfd']);
+    assert.ok(b.includes('ripd') && b.includes('bgpd'));
+    assert.deepEqual(
+      nodes.map((node) => getFrrNotices(node, files).length),
+      [1, 0],
+    );
+    assert.match(readError(lab, { readFile: () => 'hostname {{ .ShortName }}' }).problems[0].message, /template/);
   });
 
   it('reads the keys of earlier versions', () => {
