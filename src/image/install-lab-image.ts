@@ -42,6 +42,23 @@ export function mayBeOwnImage(name: string, { namedIn, candidates, build }: Buil
   return namedIn !== undefined || build !== undefined || (candidates.length > 0 && getRepository(name).includes('/'));
 }
 
+/** Returns the command that creates an image which no public registry has. */
+export function findLocalImageHint(image: string): string | undefined {
+  const { registry, repository } = parseImageReference(image);
+  if (registry !== 'docker.io') return undefined;
+  if (/^vrnetlab\/|^library\/vr-/u.test(repository)) {
+    return `put the vendor's file for ${image} into its directory of https://github.com/srl-labs/vrnetlab, and run there: make docker-image`;
+  }
+  if (/^(?:library|arista)\/c?eos/u.test(repository)) {
+    return `download cEOS-lab from arista.com, and run: docker import cEOS-lab.tar.xz ${image}`;
+  }
+  if (/^(?:library|nokia|juniper|cisco|ios-xr)\/.*(?:crpd|csrx|xrd|sr-?sim|sonic)/u.test(repository)) {
+    return `download the image from its vendor, and run: docker load -i FILE && docker tag LOADED_IMAGE ${image}`;
+  }
+  const builtIn = repository.startsWith('chaos/') ? findBuiltInImage(image)?.image.name : undefined;
+  return builtIn && `run: sudo chaos lab images build ${builtIn} --docker host`;
+}
+
 /**
  * Installs an image from the user's Docker or buildah, from a Dockerfile in the lab's repository, or from its registry.
  * @throws ChaosError with the command that would provide the image
@@ -60,6 +77,9 @@ export async function installLabImage(name: string, sources: LabImageSources, op
   };
   for (const tool of tools) if ((await findToolImage(tool, name, options)) !== undefined) return installFrom(tool);
   const found = repository.findBuild(name);
+  const localHint = destination === 'docker' && found.build === undefined ? findLocalImageHint(name) : undefined;
+  if (localHint !== undefined)
+    throw new ChaosError('cannot-run-here', 'no public registry has it', { hint: localHint });
   if (!mayBeOwnImage(name, found)) {
     try {
       return await (destination === 'docker' ? pullIntoDocker(name, options) : pullImages([name], options));

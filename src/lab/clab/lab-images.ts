@@ -1,7 +1,9 @@
 import { groupBy } from '../../collections/group-by.ts';
 import { InheritedNode } from './inherited-node.ts';
 import { findLeftOutNodes } from './left-out-nodes.ts';
-import { vendorKinds } from './node-kinds.ts';
+import { KINDS_WITHOUT_CONTAINER } from './node-kinds.ts';
+import { needsDeployment } from './read-deployment.ts';
+import { IMAGE_LABEL } from './read-node.ts';
 import { openLabFile, type ReadTopologyOptions } from './read-topology.ts';
 
 export interface LabImages {
@@ -12,23 +14,21 @@ export interface LabImages {
 
 /** Lists the images of a lab, even if its nodes have other problems. */
 export function listLabImages(text: string, file: string, options: ReadTopologyOptions): LabImages {
-  const { mapImage = (image) => image } = options;
+  const { mapImage = (image) => image, isPulled = () => false } = options;
   const lab = openLabFile(text, file, options);
   lab.throwIfInvalid();
   const allNames = lab.keysAt(['topology', 'nodes']);
   const leftOut = findLeftOutNodes(options.without ?? [], allNames);
   const names = allNames.filter((name) => !leftOut.has(name));
-  const isDeployed = names.some((name) => vendorKinds.includes(new InheritedNode(lab, name).kind?.text ?? ''));
+  const isDeployed = names.some((name) =>
+    needsDeployment(lab, name, { mapImage, isPulled, allowsForeignImages: false }),
+  );
   const uses = names.flatMap((name) => {
     const node = new InheritedNode(lab, name);
     const written = node.getString('image')?.text;
-    if (
-      written === undefined ||
-      ['bridge', 'ovs-bridge', 'host', 'ext-container'].includes(node.kind?.text.toLowerCase() ?? '')
-    )
-      return [];
+    if (written === undefined || KINDS_WITHOUT_CONTAINER.includes(node.kind?.text.toLowerCase() ?? '')) return [];
     const image = mapImage(written);
-    return !isDeployed && node.getMap('labels').has('chaos.image') ? [] : [{ name, image }];
+    return !isDeployed && node.getMap('labels').has(IMAGE_LABEL) ? [] : [{ name, image }];
   });
   const groups = [...groupBy(uses, ({ image }) => image)];
   return { isDeployed, nodesByImage: new Map(groups.map(([image, nodes]) => [image, nodes.map(({ name }) => name)])) };

@@ -3,7 +3,7 @@ import { unique } from '../../collections/lists.ts';
 import { getOwn } from '../../collections/maps.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import { endpointName, type AttachedLab, type DeployedImage, type Topology } from '../topology.ts';
-import { resolveHostPath } from './binds.ts';
+import { findCopyCommand, resolveHostPath } from './binds.ts';
 import { InheritedNode } from './inherited-node.ts';
 import type { LabFile } from './lab-file.ts';
 import { findVendorRuntime, KINDS_WITHOUT_CONTAINER, nodeKinds, vendorKinds } from './node-kinds.ts';
@@ -88,6 +88,7 @@ function checkKind(file: LabFile, { name, kind: entry }: InheritedNode, path: st
     file.reportProblem(entry.path, {
       message: `chaos does not deploy a node of kind '${kind}', because it could not clean up after it`,
       hint: `leave out '${name}' with 'without', or run: sudo containerlab deploy --topo ${path}, and use lab: {attach: NAME}`,
+      fix: { node: name, type: 'leave-out' },
     });
   } else if (getOwn(nodeKinds, kind) === undefined && !vendorKinds.includes(kind)) {
     const near = suggestName(kind, [...Object.keys(nodeKinds), ...vendorKinds]);
@@ -128,7 +129,8 @@ function readFiles(
   });
   if (config !== undefined && context.pathExists?.(config.source) === false) {
     const expected = 'a file, relative to the lab file';
-    file.reportProblem(config.path, { message: `'${config.source}' does not exist`, expected });
+    const fix = { node: node.name, type: 'create', command: findCopyCommand(config.source, context) } as const;
+    file.reportProblem(config.path, { message: `'${config.source}' does not exist`, expected, fix });
   }
   return { config: config?.source, license: license?.source };
 }

@@ -1,6 +1,8 @@
 import { groupBy } from '../../collections/group-by.ts';
 import { joinFirst, unique } from '../../collections/lists.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
+import { findLocalImageHint, mayBeOwnImage } from '../../image/install-lab-image.ts';
+import { LabRepository } from '../../image/lab-repository.ts';
 import { findProgram } from '../../kernel/find-program.ts';
 import { findLabConflict } from '../../lab/attached/deploy-lab.ts';
 import { queryHostDocker, type HostDockerStatus } from '../../lab/containerlab/query-host-docker.ts';
@@ -9,8 +11,7 @@ import { exists } from '../../linux/fs/read-or-default.ts';
 import { withSystemPath } from '../../linux/paths/system-path.ts';
 import { tryRun } from '../../linux/process/try-run.ts';
 import { formatShellCommand } from '../../lab/shlex.ts';
-import { findBuiltInImage } from '../../service/registry.ts';
-import { isImageReference, parseImageReference } from '../../service/image-reference.ts';
+import { isImageReference } from '../../service/image-reference.ts';
 import { nullIfGone } from '../../undo/docker.ts';
 import type { Caller } from '../caller.ts';
 import { findUserContainerlab } from './docker-setup.ts';
@@ -60,11 +61,12 @@ export async function checkDeployment(lab: string, deployment: Deployment, calle
 
 async function findMissingImages(
   { docker }: Exclude<HostDockerStatus, { problem: string }>,
-  { images }: Deployment,
+  { file, images }: Deployment,
   mayPull: boolean,
   caller: Caller,
 ): Promise<readonly Obstacle[]> {
   const obstacles: Obstacle[] = [];
+  let repository: LabRepository | undefined;
   const toPull = new Map<string, string>();
   for (const [name, users] of groupBy(images, (image) => image.name)) {
     const subject = `the image ${name} (${joinFirst(
@@ -74,7 +76,11 @@ async function findMissingImages(
     if (!isImageReference(name)) {
       obstacles.push({ message: `${subject} has an invalid name`, hint: 'correct it, or set the variables in it' });
     } else if ((await nullIfGone(docker.getImage(name).inspect())) === null) {
-      const hint = findLocalImageHint(name);
+      repository ??= new LabRepository(file);
+      const found = repository.findBuild(name);
+      const install = `run: ${formatShellCommand(['chaos', 'images', 'pull', file])}`;
+      const hint =
+        (found.build ? undefined : findLocalImageHint(name)) ?? (mayBeOwnImage(name, found) ? install : undefined);
       if (hint === undefined && !users.some(({ isNeverPulled }) => isNeverPulled)) toPull.set(name, subject);
       else obstacles.push({ message: `${subject} is missing`, hint: hint ?? formatPullHint(name) });
     }
@@ -89,23 +95,6 @@ async function findMissingImages(
 
 function formatPullHint(image: string): string {
   return `run: docker pull ${image}, or build it with: docker build -t ${image} DIRECTORY`;
-}
-
-/** Returns the command that creates an image which no public registry has. */
-function findLocalImageHint(image: string): string | undefined {
-  const { registry, repository } = parseImageReference(image);
-  if (registry !== 'docker.io') return undefined;
-  if (/^vrnetlab\/|^library\/vr-/u.test(repository)) {
-    return `put the vendor's file for ${image} into its directory of https://github.com/srl-labs/vrnetlab, and run there: make docker-image`;
-  }
-  if (/^(?:library|arista)\/c?eos/u.test(repository)) {
-    return `download cEOS-lab from arista.com, and run: docker import cEOS-lab.tar.xz ${image}`;
-  }
-  if (/^(?:library|nokia|juniper|cisco|ios-xr)\/.*(?:crpd|csrx|xrd|sr-?sim|sonic)/u.test(repository)) {
-    return `download the image from its vendor, and run: docker load -i FILE && docker tag LOADED_IMAGE ${image}`;
-  }
-  const builtIn = repository.startsWith('chaos/') ? findBuiltInImage(image)?.image.name : undefined;
-  return builtIn && `run: sudo chaos lab images build ${builtIn} --docker host`;
 }
 
 /** The `docker` command knows the user's registry logins. */
