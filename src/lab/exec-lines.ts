@@ -14,7 +14,7 @@ import { explainRefusedSysctl } from '../linux/process/refused-sysctl.ts';
  */
 export const EXEC_TIMEOUT_MIN = 6;
 
-export type ExecNode = Pick<StartedNode, 'name' | 'topology' | 'initPid' | 'exec' | 'power'>;
+export type ExecNode = Pick<StartedNode, 'name' | 'topology' | 'initPid' | 'exec' | 'power' | 'runInNamespaces'>;
 
 /** One `exec` line, split into arguments. */
 type ExecLine = readonly string[];

@@ -10,7 +10,7 @@ import { predictSignalEffect } from '../linux/process/signal-effect.ts';
 import { isListening, processesInNetns, readProcess, type ProcessInfo } from '../linux/process/processes.ts';
 import { findLogWarnings, type WarningPatterns } from '../service/log-warnings.ts';
 import type { ImageStartPlan, ServiceSpec } from '../service/service.ts';
-import { formatCommandFailure, runExecLinesWithServices } from './exec-lines.ts';
+import { formatCommandFailure, runExecLinesWithServices, type ExecNode } from './exec-lines.ts';
 import { createFaketimeSharedMemory } from './faketime-memory.ts';
 import type { LabContext, NodeService, ServiceWarning, StartedNode } from './lab.ts';
 import { readLogTail } from './log-tail.ts';
@@ -32,7 +32,7 @@ const START_FAILURE_CODES = [126, 127];
 const MAX_LOG_BYTES = 2 ** 20;
 
 /** The parts of a node that are needed to start its services. */
-export interface ServiceNode extends Pick<StartedNode, 'name' | 'topology' | 'initPid' | 'netnsFd' | 'exec' | 'power'> {
+export interface ServiceNode extends ExecNode, Pick<StartedNode, 'netnsFd'> {
   services: readonly NodeService[];
   /** Starts a daemon that logs to a file. The callback is called once, when the daemon's main process exits. */
   startDaemon(

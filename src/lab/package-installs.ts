@@ -1,8 +1,7 @@
+import { existsSync, readFileSync } from 'node:fs';
 import { getOwn } from '../collections/maps.ts';
-import { toNodePath } from '../linux/fs/node-path.ts';
 import { readOrDefault } from '../linux/fs/read-or-default.ts';
 import type { StartedNode } from './lab.ts';
-import { hasProgram } from './node-command.ts';
 
 /** Matches a package manager at the start of a shell command, with its arguments up to a redirection or the end. */
 const PACKAGE_COMMAND =
@@ -31,13 +30,12 @@ const PACKAGE_ALIASES: Readonly<Record<string, string>> = {
  */
 export function skipInstalledPackages(
   argv: readonly string[],
-  { initPid }: Pick<StartedNode, 'initPid'>,
-  readStatus = () => readPackageStatus(initPid),
+  node: Pick<StartedNode, 'runInNamespaces'>,
 ): readonly string[] {
   const skip = (text: string): string =>
     text.replaceAll(PACKAGE_COMMAND, (command) => {
       const [, verb = '', ...names] = command.split(/[\s\\]+/u).filter((word) => /^(?!-|[A-Z_]+=)./u.test(word));
-      const status = `\n${readStatus()}`;
+      const status = `\n${readOrDefault('', () => node.runInNamespaces(readPackageStatus))}`;
       const isInstalled = (name: string): boolean =>
         [name, getOwn(PACKAGE_ALIASES, name) ?? name].some((each) => status.includes(`\nPackage: ${each}\n`));
       const isDone = verb === 'update' || (/^(?:add|install)$/u.test(verb) && names.every(isInstalled));
@@ -51,7 +49,6 @@ export function skipInstalledPackages(
 }
 
 /** Returns dpkg's list of installed packages. It is empty for a node that can install packages itself. */
-function readPackageStatus(initPid: number | null): string {
-  if (hasProgram(initPid, 'apt-get')) return '';
-  return readOrDefault('', () => toNodePath(initPid, '/var/lib/dpkg/status').read().toString());
+function readPackageStatus(): string {
+  return existsSync('/usr/bin/apt-get') ? '' : readFileSync('/var/lib/dpkg/status', 'utf8');
 }

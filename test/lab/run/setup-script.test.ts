@@ -16,7 +16,7 @@ describe('a setup script', () => {
       'lab.clab.yml': `name: lab
 topology:
   defaults: { kind: linux, image: chaos/linux }
-  nodes: { a: {}, b: { exec: [ip address add 10.0.0.2/24 dev eth1] } }
+  nodes: { a: {}, b: { exec: [apk add iputils, ip address add 10.0.0.2/24 dev eth1] } }
   links: [{ endpoints: [a:eth1, b:eth1] }]
 `,
       'scenario.yml': `name: script

@@ -7,7 +7,7 @@ const STATUS = ['curl', 'iproute2', 'iputils-ping', 'frr-doc']
   .join('\n');
 
 describe('package installations in a node', () => {
-  const skip = (argv, status = STATUS) => skipInstalledPackages(argv, { initPid: 0 }, () => status);
+  const skip = (argv, status = STATUS) => skipInstalledPackages(argv, { runInNamespaces: () => status });
 
   it('skips an installation if the node has every package', () => {
     for (const line of ['apk add --no-cache iproute2 iputils', 'apt-get -qq update', 'apt install -y curl']) {
