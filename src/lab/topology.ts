@@ -165,6 +165,8 @@ export interface TopologyNode {
    * is inconclusive. Never empty.
    */
   readonly provisioning?: readonly (readonly string[])[];
+  /** What the provisioning makes of the node. For other nodes, chaos infers this from the `exec` lines. */
+  readonly role?: 'switch' | 'vlan-router';
   /** Set if the lab has setup scripts: the commands that they seem to run in the node. It is a guess for planning. */
   readonly scriptedCommands?: readonly (readonly string[])[];
   readonly env: Readonly<Record<string, string>>;
@@ -350,9 +352,9 @@ export function mergeEqualNotices(notices: readonly IgnoredSetting[]): readonly 
 
 const MAX_LISTED_NODES = 5;
 
-/** Checks whether a node forwards frames between its interfaces, based on its kind, its image and its commands. */
+/** Checks whether a node forwards frames between its interfaces, based on its kind, its role, its image and its commands. */
 export function isBridge(node: TopologyNode): boolean {
-  if (node.kind === 'bridge' || node.kind === 'ovs-bridge') return true;
+  if (node.kind === 'bridge' || node.kind === 'ovs-bridge' || node.role === 'switch') return true;
   if (node.mappedImage === 'bridge' || node.mappedImage === 'openvswitch') return true;
   // In a router, a script's bridge usually belongs to a tunnel.
   const scripted = ['frr', 'bird'].includes(node.mappedImage) ? [] : (node.scriptedCommands ?? []);

@@ -26,6 +26,12 @@ const FORMATS: readonly OtherToolFormat[] = [
     name: 'a Kubernetes manifest (such as a Chaos Mesh or Litmus experiment)',
     hint: 'chaos injects faults into its own labs, not into a cluster. For the available faults: chaos list faults. For an example: chaos init',
   },
+  ...['module', 'provider', 'defaults.device'].map((key) => ({
+    key,
+    matches: (value: unknown) => typeof value === 'string' || Array.isArray(value),
+    name: 'a netlab topology',
+    hint: 'run netlab create -p clab, and use the file clab.yml that it writes',
+  })),
   {
     key: 'method',
     matches: Array.isArray,

@@ -166,9 +166,9 @@ const ADDRESS_COMMAND = /\baddr(?:ess)?\s+(?:add|replace)\s+(\d+\.\d+\.\d+)\.\d+
 
 /** Returns whether a node's commands configure VLANs or several subnets, so that it may route on a single link. */
 function isRouterOnAStick(name: string, { nodes }: Topology): boolean {
-  const { exec = [], scriptedCommands = [] } = nodes.find((node) => node.name === name) ?? {};
+  const { exec = [], scriptedCommands = [], role } = nodes.find((node) => node.name === name) ?? {};
   const text = [...exec, ...scriptedCommands].map((argv) => argv.join(' ')).join('\n');
-  if (/\bvlan\b|\bvconfig\b/u.test(text)) return true;
+  if (role === 'vlan-router' || /\bvlan\b|\bvconfig\b/u.test(text)) return true;
   const addresses = [...text.matchAll(ADDRESS_COMMAND)].filter(([command]) => !/\bdev\s+lo\b/u.test(command));
   return new Set(addresses.map(([, network]) => network)).size > 1;
 }

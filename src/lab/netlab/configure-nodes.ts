@@ -11,13 +11,19 @@ const GENERATED_DIRECTORY = /^(?:node|clab)_files\//;
 /** netlab lets its LANs forward LLDP and other link-local frames (netsim/utils/linuxbridge.py). */
 const FORWARD_LINK_LOCAL = ['ip', 'link', 'set', 'br0', 'type', 'bridge', 'group_fwd_mask', '65528'];
 
+/** netlab's hosts learn their IPv6 routes from router advertisements. These are the defaults of Linux. */
+const ROUTER_DISCOVERY_SYSCTLS = {
+  'net.ipv6.conf.all.accept_ra': '1',
+  'net.ipv6.conf.default.accept_ra': '1',
+  'net.ipv6.conf.default.autoconf': '1',
+  'net.ipv6.conf.default.router_solicitations': '-1',
+};
+
 /** The command of the image netlab/dnsmasq. The lab binds the script. */
 const DNSMASQ_COMMAND = ['/bin/sh', '/etc/netlab-start.sh'];
 
 /** The devices to which Ansible only copies a part of the configuration and runs it (netsim/ansible/tasks). */
 const SCRIPTED_DEVICES = ['frr', 'linux', 'bird', 'dnsmasq'];
-
-const ATTACH_HINT = "start the lab with 'netlab up', and attach to it with lab: {attach: NAME}";
 
 /**
  * If `netlab create` has written the lab, adds what `netlab up` does after containerlab has started the nodes. Other
@@ -41,15 +47,20 @@ export function withNetlabConfiguration(topology: Topology, readFile: FileReader
       },
     );
   }
-  if (topology.attached !== undefined) {
-    const message = `the netlab lab ${topology.file} has vendor nodes, which only netlab can configure`;
-    throw new ChaosError('invalid', message, { hint: ATTACH_HINT });
+  const attachHint = `start the lab with 'netlab up', and use it in a scenario with lab: {attach: ${topology.name}}`;
+  // containerlab alone would deploy such a lab without any configuration.
+  const vendorNode = topology.nodes.find(({ vendor }) => vendor !== undefined);
+  if (vendorNode !== undefined) {
+    const message = `node '${vendorNode.name}' runs a vendor's system, which only netlab can configure`;
+    throw new ChaosError('invalid', `chaos cannot start the netlab lab ${topology.file}`, {
+      problems: [{ position: vendorNode.position, message, hint: attachHint }],
+    });
   }
   const problems: Problem[] = [];
   const nodes = topology.nodes.map((node) => {
     const host = hosts.get(node.name);
     if (host === undefined) return node.kind === 'bridge' ? { ...node, provisioning: [FORWARD_LINK_LOCAL] } : node;
-    const report = (message: string, hint: string): void => {
+    const report = (message: string, hint = attachHint): void => {
       problems.push({ position: node.position, message: `node '${node.name}': ${message}`, hint });
     };
     return configureNode(node, host, { directory, readFile, report });
@@ -75,7 +86,8 @@ function assertNoGeneratedBinds({ file, nodes }: Topology, directory: string, re
 interface NodeContext {
   readonly directory: string;
   readonly readFile: FileReader;
-  readonly report: (message: string, hint: string) => void;
+  /** By default, the hint is to let netlab start the lab. */
+  readonly report: (message: string, hint?: string) => void;
 }
 
 /** A part of a node's configuration, and how netlab runs it. */
@@ -95,7 +107,7 @@ function configureNode(node: TopologyNode, host: NetlabHost, context: NodeContex
     const text = context.readFile(source);
     const interpreter = chooseInterpreter(mode, host.device, text ?? '');
     if (interpreter === undefined) {
-      context.report(`only netlab can deploy the configuration '${name}' to a ${host.device} device`, ATTACH_HINT);
+      context.report(`only netlab can deploy the configuration '${name}' to a ${host.device} device`);
       break;
     }
     if (text === undefined) {
@@ -106,6 +118,7 @@ function configureNode(node: TopologyNode, host: NetlabHost, context: NodeContex
     if (!binds.some((bind) => bind.target === path)) binds.push({ source, target: path, readOnly: false });
     provisioning.push([...interpreter, path]);
   }
+  const role = findRole(host);
   const needsCommand =
     getRepository(node.writtenImage ?? node.image) === 'netlab/dnsmasq' &&
     node.foreign === undefined &&
@@ -113,9 +126,20 @@ function configureNode(node: TopologyNode, host: NetlabHost, context: NodeContex
   return {
     ...node,
     binds,
+    sysctls: { ...ROUTER_DISCOVERY_SYSCTLS, ...node.sysctls },
     ...(provisioning.length > 0 && { provisioning }),
+    ...(role !== undefined && { role }),
     ...(needsCommand && { settings: { ...node.settings, command: DNSMASQ_COMMAND } }),
   };
+}
+
+/** A node that both bridges and routes is not a switch, so that observers and faults treat it as a router. */
+function findRole({ role, interfaces, isUnprovisioned }: NetlabHost): TopologyNode['role'] {
+  if (isUnprovisioned) return undefined;
+  const routed = interfaces.filter(({ type, ipv4, ipv6 }) => type !== 'loopback' && (Boolean(ipv4) || Boolean(ipv6)));
+  if (routed.length === 0 && interfaces.some(({ type }) => type === 'svi')) return 'switch';
+  const routesVlans = role === 'router' && routed.some(({ type }) => type === 'svi' || type === 'vlan_member');
+  return routesVlans ? 'vlan-router' : undefined;
 }
 
 /**

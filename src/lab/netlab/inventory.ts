@@ -22,6 +22,10 @@ function splitTemplate(value: unknown): unknown {
 
 const interfaceSchema = z.object({
   ifname: z.string(),
+  type: z.string().optional(),
+  /** An address, or true for an unnumbered interface. */
+  ipv4: z.unknown().optional(),
+  ipv6: z.unknown().optional(),
   /** The netem settings. */
   tc: z.record(z.string(), z.union([z.number(), z.string(), z.boolean()])).optional(),
 });

@@ -70,8 +70,9 @@ export function readUserFile(path: string, description: string): string {
   }
 }
 
-/** Finds a file with a similar name in the same directory. Returns undefined if the path itself exists. */
+/** Finds a file with a similar name in the same directory, or the lab file in a directory that netlab has created. */
 function findSimilarFile(path: string): string | undefined {
+  if (path !== '' && existsSync(join(path, 'clab.yml'))) return join(path, 'clab.yml');
   if (path === '' || existsSync(path) || !existsSync(dirname(path))) return undefined;
   const files = readdirSync(dirname(path), { withFileTypes: true }).filter((entry) => !entry.isDirectory());
   const name = suggestName(
