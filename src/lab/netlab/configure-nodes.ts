@@ -19,6 +19,12 @@ const ROUTER_DISCOVERY_SYSCTLS = {
   'net.ipv6.conf.default.router_solicitations': '-1',
 };
 
+/**
+ * netlab's scripts end with `do write`, which has no effect in a file that vtysh reads. Without a saved configuration, a
+ * daemon would come back empty after a fault has killed it.
+ */
+const SAVE_FRR_CONFIG = ['vtysh', '--writeconfig'];
+
 /** The command of the image netlab/dnsmasq. The lab binds the script. */
 const DNSMASQ_COMMAND = ['/bin/sh', '/etc/netlab-start.sh'];
 
@@ -118,6 +124,7 @@ function configureNode(node: TopologyNode, host: NetlabHost, context: NodeContex
     if (!binds.some((bind) => bind.target === path)) binds.push({ source, target: path, readOnly: false });
     provisioning.push([...interpreter, path]);
   }
+  if (host.device === 'frr' && !host.isUnprovisioned) provisioning.push(SAVE_FRR_CONFIG);
   const role = findRole(host);
   const needsCommand =
     getRepository(node.writtenImage ?? node.image) === 'netlab/dnsmasq' &&
