@@ -9,7 +9,7 @@ import { readTemplateVariables } from '../../runner/read/template-variables.ts';
 
 export const command = defineCommand({
   name: 'import',
-  about: 'convert a containerlab template or netlab output to a plain lab file, and list unsupported keys',
+  about: 'convert a containerlab template to a plain lab file, and list unsupported keys',
   positionals: [{ name: 'file', about: 'a containerlab topology file', required: true, file: true }],
   options: {
     to: {
@@ -18,7 +18,7 @@ export const command = defineCommand({
       about: 'the file to write, in the directory of the original (default: standard output)',
     },
   },
-  examples: [['chaos lab import clab.yml --to mine.clab.yml', 'convert the output of netlab create']],
+  examples: [['chaos lab import clos.clab.gotmpl --to clos.clab.yml', 'expand a template']],
   run({ file, to }, io) {
     // Relative paths in the lab file must stay valid, so the output must be in the same directory.
     if (to !== undefined && resolve(dirname(to)) !== resolve(dirname(file))) {

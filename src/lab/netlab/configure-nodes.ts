@@ -5,8 +5,9 @@ import { getRepository } from '../../service/image-reference.ts';
 import type { Topology, TopologyBind, TopologyNode } from '../topology.ts';
 import { readInventory, RECREATE_HINT, type FileReader, type NetlabHost } from './inventory.ts';
 
-/** netlab writes the files that it binds to this directory. Releases before 25.10 used `clab_files`. */
-const GENERATED_DIRECTORY = /^(?:node|clab)_files\//;
+/** netlab binds at least one file of each node from this directory, which was `clab_files` in older releases. */
+const GENERATED_FILE = /\/(?:node|clab)_files\//;
+const GENERATED_HEADER = /^mgmt:\r?\n {2}network: .*\r?\n {2}ipv4-subnet: /m;
 
 /** netlab lets its LANs forward LLDP and other link-local frames (netsim/utils/linuxbridge.py). */
 const FORWARD_LINK_LOCAL = ['ip', 'link', 'set', 'br0', 'type', 'bridge', 'group_fwd_mask', '65528'];
@@ -34,13 +35,14 @@ const SCRIPTED_DEVICES = ['frr', 'linux', 'bird', 'dnsmasq'];
 /**
  * If `netlab create` has written the lab, adds what `netlab up` does after containerlab has started the nodes. Other
  * labs are returned unchanged.
+ * @param text the content of the lab file
  * @throws ChaosError 'invalid' if a node would stay without a part of its configuration
  */
-export function withNetlabConfiguration(topology: Topology, readFile: FileReader): Topology {
+export function withNetlabConfiguration(topology: Topology, text: string, readFile: FileReader): Topology {
   const directory = resolve(dirname(topology.file));
   const hosts = readInventory(directory, topology.name, readFile);
   if (hosts === undefined) {
-    assertNoGeneratedBinds(topology, directory, readFile);
+    assertNotGenerated(topology, text);
     return topology;
   }
   for (const [name, { provider }] of hosts) {
@@ -77,12 +79,10 @@ export function withNetlabConfiguration(topology: Topology, readFile: FileReader
 }
 
 /** Without the inventory, the nodes of a netlab lab would start without their configuration. */
-function assertNoGeneratedBinds({ file, nodes }: Topology, directory: string, readFile: FileReader): void {
-  const node = nodes.find(({ binds }) =>
-    binds.some(({ source }) => GENERATED_DIRECTORY.test(source.slice(directory.length + 1))),
-  );
+function assertNotGenerated({ file, nodes }: Topology, text: string): void {
   // A lab that was derived from netlab's output may configure its nodes in its own way.
-  if (node === undefined || !/^ {2}ipv4-subnet: [^]*^ {6}mgmt-ipv4: /m.test(readFile(file) ?? '')) return;
+  const node = nodes.find(({ binds }) => binds.some(({ source }) => GENERATED_FILE.test(source)));
+  if (node === undefined || !GENERATED_HEADER.test(text)) return;
   const message = "netlab configures this node, but netlab's inventory (hosts.yml, group_vars, host_vars) is missing";
   throw new ChaosError('invalid', `the netlab lab ${file} is incomplete`, {
     problems: [{ position: node.position, message, hint: RECREATE_HINT }],

@@ -122,7 +122,7 @@ export function readLab(
       return builtIn && readPackageNames(builtIn.release, process.env);
     },
   });
-  const configured = withSetupScripts(withNetlabConfiguration(parsed, readTextFileIfExists), setup);
+  const configured = withSetupScripts(withNetlabConfiguration(parsed, text, readTextFileIfExists), setup);
   const topology = withImageVolumes(configured, storedImages);
   imageMap.assertAllMappingsUsed(path);
   if (parsed.attached?.deploy !== undefined) {
