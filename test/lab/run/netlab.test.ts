@@ -38,8 +38,8 @@ interface lo
     const run = await runLab(
       '#!/usr/bin/vtysh -f\nip route 10.9.0.1/32 10.0.0.2\n',
       `probes:
-  static: { icmp: { from: r, to: 10.9.0.1, every: 500ms } }
-  advertised: { icmp: { from: h, to: '2001:db8:1::1', every: 500ms } }
+  static: { icmp: { from: r, to: 10.9.0.1, rate: 5/s } }
+  advertised: { icmp: { from: h, to: '2001:db8:1::1', rate: 5/s } }
 ready: { within: 20s, hold: 1s, that: [static.ok, advertised.ok] }
 timeline:
   - { id: crash, at: 1s, for: 1s, kill: { node: r, service: staticd } }

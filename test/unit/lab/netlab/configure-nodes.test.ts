@@ -16,7 +16,9 @@ describe('a directory that netlab has created', () => {
     try {
       body();
     } catch ({ code, message, hint, problems }) {
-      const details = problems.map((each) => `${each.position.file}:${each.position.line}: ${each.message} ${each.hint}`);
+      const details = problems.map(
+        (each) => `${each.position.file}:${each.position.line}: ${each.message} ${each.hint}`,
+      );
       return [code, message, hint, ...details].join('\n');
     }
     return assert.fail('the lab was accepted');
