@@ -63,6 +63,7 @@ const EXTENDED = [
   'containerlab/two-nodes',
   'findings/',
   'images/lab-images',
+  'machine/attached/deploy',
   'machine/attached/ledger',
   'machine/docker-location',
   'machine/killed',

@@ -1,4 +1,5 @@
 import type { RunResult } from '../check/result.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
 import type { RunFile } from '../events/run-file.ts';
 import type { EvaluatedRun } from '../report/render-reports.ts';
 import type { Report } from '../report/report.ts';
@@ -18,6 +19,7 @@ import { resolveLabDate } from './lab-date.ts';
 import { startLeftoverCheck } from './machine/leftover-check.ts';
 import { choosePlacement, type RunPlacement } from './placement.ts';
 import { readProvenance } from './provenance.ts';
+import { readUserFile } from './read/read-lab.ts';
 import { requestFrameCapture, acquireRunDirectory, formatDirectoryTimestamp } from './run-directory.ts';
 import { readMachineCapacity, type MachineCapacity } from './machine-capacity.ts';
 
@@ -141,6 +143,12 @@ export async function resolveRunSetup(request: RunRequest, caller: Caller): Prom
   if (attached?.deploy !== undefined) {
     // Conflicting options are reported first.
     resolveDriver(plan.topology, request.place);
+    // containerlab reads the file again, and a batch may have planned the run hours ago.
+    if (readUserFile(attached.deploy.file, 'the lab file') !== labText) {
+      throw new ChaosError('cannot-run-here', `${plan.topology.file} has changed since the run was planned`, {
+        hint: 'run the command again',
+      });
+    }
     const { checkDeployment } = await import('./docker/check-deployment.ts');
     await checkDeployment(attached.lab, attached.deploy, caller);
   }

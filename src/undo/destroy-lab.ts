@@ -1,5 +1,6 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { closeSync, openSync, writeFileSync } from 'node:fs';
+import { closeSync, existsSync, openSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type Dockerode from 'dockerode';
 import { inNetns } from '../linux/syscall/namespaces.ts';
 import { withSystemPath } from '../linux/paths/system-path.ts';
@@ -9,6 +10,11 @@ import type { UndoContext } from './undo-context.ts';
 
 /** The label that holds a node's directory, which is inside the lab directory. */
 export const NODE_DIRECTORY_LABEL = 'clab-node-lab-dir';
+
+/** The file in the lab directory which shows that containerlab exited by itself. */
+export const DEPLOY_ENDED_FILE = 'deploy-ended';
+/** If containerlab was killed, Docker may still create the network or the containers that it had requested. */
+const PENDING_REQUEST_MS = 3000;
 
 interface HostInterface {
   readonly ifname: string;
@@ -45,8 +51,9 @@ export async function destroyLab(action: UndoActionOf<'destroy-lab'>, { engine }
   const docker = await createDockerClient(action.docker);
   await removeLabeledContainers(
     docker,
-    `containerlab=${action.lab}`,
+    NODE_DIRECTORY_LABEL,
     ({ Labels }) => Labels[NODE_DIRECTORY_LABEL]?.startsWith(`${action.directory}/`) === true,
+    existsSync(join(action.directory, DEPLOY_ENDED_FILE)) ? 0 : PENDING_REQUEST_MS,
   );
   const network = action.network === null ? undefined : await findUnusedNetwork(docker, action.network);
   if (network !== undefined) {

@@ -62,10 +62,11 @@ export async function removeLabeledContainers(
   docker: Dockerode,
   label: string,
   isSelected: (container: Dockerode.ContainerInfo) => boolean = () => true,
+  recheckDelayMs: number = RECHECK_DELAY_MS,
 ): Promise<number> {
   const removed = new Set<string>();
   for (let pass = 0; pass < 2; pass++) {
-    if (pass > 0) await sleep(RECHECK_DELAY_MS);
+    if (pass > 0) await sleep(recheckDelayMs);
     for (;;) {
       const containers = (await docker.listContainers({ all: true, filters: { label: [label] } })).filter(isSelected);
       if (containers.length === 0) break;

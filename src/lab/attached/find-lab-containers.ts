@@ -16,7 +16,12 @@ export interface LabContainer {
 }
 
 /** The labels that containerlab puts on its containers. */
-const LABEL = { lab: 'containerlab', node: 'clab-node-name', file: 'clab-topo-file' } as const;
+const LABEL = {
+  lab: 'containerlab',
+  node: 'clab-node-name',
+  rootNode: 'clab-root-node-name',
+  file: 'clab-topo-file',
+} as const;
 
 type ListedContainer = Pick<Docker.ContainerInfo, 'Id' | 'Names' | 'Labels' | 'State'>;
 
@@ -46,7 +51,7 @@ export function selectLabContainers(
     .map(({ Id, Names, Labels, State }) => ({
       id: Id,
       name: (Names[0] ?? Id).replace(/^\//u, ''),
-      node: Labels[LABEL.node] ?? '',
+      node: getNodeName(Labels),
       state: State,
       file: Labels[LABEL.file] ?? '',
     }))
@@ -62,6 +67,11 @@ export function selectLabContainers(
   throw new ChaosError('cannot-run-here', `some containers of lab '${lab}' are not running: ${list}`, {
     hint: stoppedContainers.map(({ name, state }) => formatRestartHint(name, state)).join('\n  or: '),
   });
+}
+
+/** A Nokia SR-SIM chassis is one node with a container for each card. They share a network namespace. */
+export function getNodeName(labels: ListedContainer['Labels']): string {
+  return labels[LABEL.rootNode] ?? labels[LABEL.node] ?? '';
 }
 
 /** Checks whether a run or `chaos lab up` started the container. Such a lab is deployed as 'chaos-<lab>-<run>'. */

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFileSync, copyFileSync, existsSync, mkdirSync, openSync } from 'node:fs';
+import { appendFileSync, copyFileSync, existsSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { ChaosError } from '../../errors/chaos-error.ts';
@@ -9,6 +9,7 @@ import { dieWithParent } from '../../linux/process/die-with-parent.ts';
 import { libc } from '../../linux/syscall/libc.ts';
 import { MOUNT_FLAG } from '../../linux/syscall/mount.ts';
 import { closeNamespaces, createNamespaces, inNamespaces, type NamespaceFds } from '../../linux/syscall/namespaces.ts';
+import { DEPLOY_ENDED_FILE } from '../../undo/destroy-lab.ts';
 import { extractErrorMessage } from '../containerlab/containerlab-cli.ts';
 import { coverWithTmpfs, isolateNewEntries } from '../containerlab/cover-mounts.ts';
 import type { LabContext } from '../lab.ts';
@@ -25,7 +26,7 @@ export async function runDeploy(
   topology: Topology,
   { file, variables }: Deployment,
   { socket, directory }: { readonly socket: string; readonly directory: string },
-  { userEnvironment = {}, runDirectory, signal, onProgress }: LabContext,
+  { userEnvironment = {}, runDirectory, signal, onProgress, onEvent }: LabContext,
 ): Promise<void> {
   const [program, ...args] = dieWithParent([
     userEnvironment['CHAOS_CONTAINERLAB'] ?? 'containerlab',
@@ -59,9 +60,33 @@ export async function runDeploy(
   });
   const [code] = (await once(child, 'close')) as [number | null];
   closeNamespaces(namespaces);
+  if (code !== null) writeFileSync(join(directory, DEPLOY_ENDED_FILE), '');
   signal.throwIfAborted();
+  for (const failure of parseFailedCommands(log)) onEvent({ type: 'notice', key: 'exec', ...failure });
   if (code !== 0)
-    throw new ChaosError('lab-failed', `containerlab deploy: ${extractErrorMessage(log)} (see ${LOG_FILE})`);
+    throw new ChaosError(
+      'lab-failed',
+      `containerlab deploy: ${extractErrorMessage(log).replace(/\.$/u, '')} (see ${LOG_FILE})`,
+    );
+}
+
+/**
+ * Finds the `exec` lines that failed, which containerlab only logs (exec/exec.go). A value with several lines follows
+ * its key in indented lines. The messages have the format of the other drivers.
+ */
+export function parseFailedCommands(log: string): readonly { readonly node?: string; readonly message: string }[] {
+  return log.split(/^(?=\d\d:\d\d:\d\d )/mu).flatMap((entry) => {
+    if (!/^\S+ ERRO Failed to execute command/u.test(entry)) return [];
+    const [, command, node, code, stderr] = /command=(.*?)\s+node=(\S+)\s+rc=(\d+).*?\sstderr=(.*)/su.exec(entry) ?? [];
+    if (node === undefined) return [{ message: entry.trim() }];
+    const [line, output] = [command, stderr].map((value = '') =>
+      value
+        .trim()
+        .replace(/^"(.*)"$/su, '$1')
+        .replaceAll(/^ *│ ?/gmu, ''),
+    );
+    return [{ node, message: `${line}: exit code ${code}${output === '' ? '' : `: ${output}`}` }];
+  });
 }
 
 /**

@@ -1,12 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
-import { joinFirst } from '../../collections/lists.ts';
+import { joinFirst, unique } from '../../collections/lists.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { LabContext } from '../lab.ts';
 import type { Topology } from '../topology.ts';
+import { getNodeName } from './find-lab-containers.ts';
 
 const POLL_INTERVAL_MS = 1000;
-/** containerlab's manual gives 20 minutes for the slowest VMs. */
+/** containerlab's manual gives up to 25 minutes for a Cisco XRv9k. */
 const BOOT_TIMEOUT_MINUTES = 45;
 const LOG_LINES = 5;
 
@@ -27,19 +28,23 @@ export async function waitUntilHealthy(
     signal.throwIfAborted();
     const booting: string[] = [];
     for (const { Id, Labels } of containers) {
-      const node = Labels['clab-node-name'] ?? '';
+      const node = getNodeName(Labels);
       const container = docker.getContainer(Id);
       const { State, RestartCount, Config } = await container.inspect();
       // A restarted container has lost its links.
       if (!State.Running || State.Restarting || RestartCount > 0) {
         const output = await readLastOutput(container, Config.Tty);
-        throw new ChaosError('lab-failed', `node '${node}': the container exited while the lab started${output}`);
+        throw new ChaosError('lab-failed', `node '${node}': the container exited while the lab started${output}`, {
+          hint: vendorNodes.has(node)
+            ? undefined
+            : `if the scenario does not need it, add to 'lab': without: [${node}]`,
+        });
       }
       const health = State.Health?.Status;
       if (health === 'starting' || (health === 'unhealthy' && vendorNodes.has(node))) booting.push(node);
     }
     if (booting.length === 0) return;
-    const names = joinFirst(booting.sort(), 5);
+    const names = joinFirst(unique(booting).sort(), 5);
     if (performance.now() > deadlineMs) {
       throw new ChaosError('lab-failed', `not healthy after ${BOOT_TIMEOUT_MINUTES} minutes: ${names}`);
     }

@@ -28,6 +28,8 @@ import type { TemplateValue } from './template-functions.ts';
 export interface ReadTopologyOptions {
   /** The values for `${VAR}` in the file. HOME also expands `~`. */
   readonly environment: Environment;
+  /** Under sudo, containerlab expands `~` to the home directory of the user who called sudo (utils/file.go). */
+  readonly sudoUserHome?: string | undefined;
   /** The content of the variables files, if the lab is a Go template. */
   readonly variables?: TemplateValue;
   /** Reads an env file. Returns undefined if it does not exist. */
@@ -84,7 +86,7 @@ export function readTopology(text: string, file: string, options: Partial<ReadTo
   const isDeployed =
     options.isRunning !== true && names.some((node) => !leftOut.has(node) && needsDeployment(lab, node, settings));
   const isRunning = options.isRunning === true || isDeployed;
-  const context = { ...settings, isRunning };
+  const context = { ...settings, isRunning, home: (isRunning ? options.sudoUserHome : undefined) ?? settings.home };
   const nodes = names
     .flatMap((node) => (leftOut.has(node) ? [] : (readNode(lab, node, context) ?? [])))
     .map((node) => removeWaitsFor(leftOut, node));

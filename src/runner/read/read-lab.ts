@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { homedir } from 'node:os';
@@ -90,6 +91,14 @@ export function getLabVariables(scenarioVariables: Readonly<Record<string, strin
   return { ...process.env, HOME: homedir(), ...scenarioVariables };
 }
 
+/** Returns undefined without sudo. getent(1) also knows the users of a directory service. */
+export function findSudoUserHome(): string | undefined {
+  const uid = process.env['SUDO_UID'];
+  if (uid === undefined) return undefined;
+  const { status, stdout } = spawnSync('getent', ['passwd', uid], { encoding: 'utf8' });
+  return status === 0 ? stdout.split(':')[5] : undefined;
+}
+
 /**
  * Reads a containerlab topology file, and collects warnings about the settings and files that chaos cannot use as
  * written.
@@ -109,6 +118,7 @@ export function readLab(
   const storedImages = driver === 'containerlab' ? [] : (host?.installedImages ?? listUsableImages(process.env));
   const parsed = readTopology(text, path, {
     environment: getLabVariables(environment),
+    sudoUserHome: findSudoUserHome(),
     variables: readTemplateVariables(path),
     exists,
     without,

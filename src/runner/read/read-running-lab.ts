@@ -5,7 +5,7 @@ import { readRunningNodes } from '../../lab/attached/read-running-nodes.ts';
 import { readTopology } from '../../lab/clab/read-topology.ts';
 import { queryHostDocker } from '../../lab/containerlab/query-host-docker.ts';
 import { listBackgroundLabs } from '../held-lab/lab-directory.ts';
-import { getLabVariables, readUserFile, type LoadedLab } from './read-lab.ts';
+import { findSudoUserHome, getLabVariables, readUserFile, type LoadedLab } from './read-lab.ts';
 import { withNodePositions } from './with-node-positions.ts';
 import { readTemplateVariables } from './template-variables.ts';
 
@@ -35,6 +35,7 @@ export async function readRunningLab(name: string, environment: Readonly<Record<
   const text = readUserFile(file, `the topology file of lab '${name}'`);
   const topology = readTopology(text, file, {
     environment: getLabVariables(environment),
+    sudoUserHome: findSudoUserHome(),
     variables: readTemplateVariables(file),
     readFile: readTextFileIfExists,
     isRunning: true,

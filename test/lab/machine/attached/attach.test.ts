@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { soakIt } from '../../../soak.ts';
 import { useDockerMachine, type MachineCommandResult } from '../machine-with-docker.ts';
 import { assertRunPassed } from '../../run/assert-run-passed.ts';
+import { LAB, prepareVendorLab, readMachineState } from './vendor-lab.ts';
 
 const FIXTURES = '/opt/chaos/test/lab/machine/attached';
 const NODES = ['r1', 'r2', 'r3'] as const;
@@ -136,6 +137,21 @@ describe('an existing lab', function () {
     assert.ok((silent[0]?.hit ?? 0) >= 7, JSON.stringify(silent));
     assert.deepEqual(await readNodeState(), initialState);
     assert.deepEqual(await machine().readState(), machineBefore);
+  });
+
+  it('is left alone by a run that deploys and destroys a lab with vendor nodes', async () => {
+    await prepareVendorLab(machine());
+    const before = await readMachineState(machine());
+    const result = await machine().chaos('run', `${LAB}/cut.yml`, '--out', '/root/cut');
+    const report = await readReport('/root/cut');
+    // The ping needs the address from the startup configuration.
+    assertRunPassed(report, result);
+    assert.match(result.output, /containerlab deploys this lab, because it has vendor nodes/);
+    assert.deepEqual(report.faults.flatMap(({ doses }) => doses.map(({ way, judged }) => `${way} ${judged}`)).sort(), [
+      'h1:eth1 -> r1:eth1 as-asked',
+      'r1:eth1 -> h1:eth1 as-asked',
+    ]);
+    assert.deepEqual(await readMachineState(machine()), before);
   });
 
   soakIt('is restored after Ctrl-C during a fault', async () => {

@@ -1,22 +1,80 @@
 import assert from 'node:assert/strict';
+import { soakIt } from '../../../soak.ts';
 import { assertRunPassed } from '../../run/assert-run-passed.ts';
 import { useDockerMachine } from '../machine-with-docker.ts';
-import { LAB, prepareVendorLab, readMachineState } from './vendor-lab.ts';
+import { LAB, prepareVendorLab, readMachineState, runOk } from './vendor-lab.ts';
+
+const SCENARIO = `${LAB}/cut.yml`;
+const CONTAINERLAB = 'CLAB_VERSION_CHECK=disable /opt/cache/chaos/containerlab/*/containerlab';
+
+/** The lines of a verbose run after which it is killed. */
+const KILL_POINTS = {
+  'the network': /Creating docker network/,
+  'a container': /Creating container/,
+  'the links': /Created link/,
+  'the health check': /waiting for the health check of r1/,
+};
 
 describe('a lab with vendor nodes', () => {
   const machine = useDockerMachine();
+  const sh = (script) => runOk(machine(), script);
+  const readState = () => readMachineState(machine());
+  let initialState;
 
-  it('is deployed with its startup configuration, receives a fault, and is destroyed', async () => {
+  before(async () => {
     await prepareVendorLab(machine());
-    const before = await readMachineState(machine());
-    const result = await machine().startRun(`${LAB}/cut.yml`, '--out', '/root/cut').ended;
-    const report = JSON.parse(await machine().read('/root/cut/report.json'));
-    assertRunPassed(report, result);
-    assert.match(result.output, /containerlab deploys this lab, because it has vendor nodes/);
-    assert.deepEqual(report.faults.flatMap(({ doses }) => doses.map(({ way, judged }) => `${way} ${judged}`)).sort(), [
-      'h1:eth1 -> r1:eth1 as-asked',
-      'r1:eth1 -> h1:eth1 as-asked',
-    ]);
-    assert.deepEqual(await readMachineState(machine()), before);
+    initialState = await readState();
+  });
+
+  for (const [index, [moment, pattern]] of Object.entries(KILL_POINTS).entries()) {
+    (index % 2 === 1 ? it : soakIt)(
+      `is removed by chaos cleanup after all processes are killed at ${moment}`,
+      async () => {
+        const run = machine().startRun(SCENARIO, '--set', 'boot=600', '--out', '/root/killed');
+        const ended = run.ended;
+        await run.waitForOutput(/deploying lab edge/);
+        const watchdog = Number(await sh('pgrep -f [w]atchdog-main'));
+        await machine().signal({ pid: watchdog }, 'SIGKILL');
+        await run.waitForOutput(pattern);
+        await run.signal('SIGKILL');
+        await ended;
+        assert.notDeepEqual(await readState(), initialState);
+        const cleanup = await machine().chaos('cleanup');
+        assert.equal(cleanup.code, 0, cleanup.output);
+        assert.match(cleanup.output, /lab edge destroyed/);
+        assert.deepEqual(await readState(), initialState);
+      },
+    );
+  }
+
+  it('is removed after Ctrl-C during the deployment', async () => {
+    const run = machine().startRun(SCENARIO, '--set', 'boot=600', '--out', '/root/interrupted');
+    await run.waitForOutput(/Creating container/);
+    await run.signal('SIGINT');
+    const { code, output } = await run.ended;
+    assert.equal(code, 130, output);
+    assert.deepEqual(await readState(), initialState);
+  });
+
+  it('is refused while a lab with its name exists, and keeps the directory, network and bridge of that lab', async () => {
+    await sh(`ip link add lan up type bridge; ${CONTAINERLAB} deploy --topo ${LAB}/edge.clab.yml --node-filter h1,lan`);
+    const containers = await sh('docker ps --quiet');
+    const refused = await machine().chaos('run', SCENARIO);
+    assert.equal(refused.code, 69, refused.output);
+    assert.match(refused.output, /a lab named 'edge' is already deployed.*lab: \{attach: edge\}/s);
+    assert.equal(await sh('docker ps --quiet'), containers);
+    await sh(`${CONTAINERLAB} destroy --topo ${LAB}/edge.clab.yml --keep-mgmt-net`);
+    const before = await readState();
+    assert.match(before.other, /clab-edge/);
+    assert.ok(before.networks.includes('edge-mgmt'));
+    // The two runs of this batch need the same container names.
+    const batch = await machine().chaos('run', SCENARIO, '--seeds', '1..2', '--jobs', '2', '--out', '/root/batch');
+    const reports = (await sh('ls /root/batch/*/report.json')).trim().split('\n');
+    assert.equal(reports.length, 2, batch.output);
+    for (const path of reports) {
+      const report = JSON.parse(await machine().read(path));
+      assertRunPassed(report, { code: report.verdict.outcome === 'pass' ? 0 : batch.code, output: batch.output });
+    }
+    assert.deepEqual(await readState(), before);
   });
 });
