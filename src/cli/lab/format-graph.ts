@@ -15,7 +15,7 @@ export function formatGraph(topology: Topology, format: GraphFormat): string {
 function formatTextGraph(topology: Topology): string {
   const nodes = topology.nodes.map((node) => {
     const labels = Object.entries(node.labels).map(([key, value]) => `${key}=${value}`);
-    return [`  ${node.name}`, node.mappedImage || node.kind, labels.join(' ')];
+    return [`  ${node.name}`, describeImage(node) || node.kind, labels.join(' ')];
   });
   const links = topology.links.map((link) => [
     `  ${link.id}`,
@@ -36,7 +36,7 @@ function quoteLabel({ id, properties }: TopologyLink, lineBreak: string): string
 function formatMermaidGraph(topology: Topology): string {
   const ids = new Map(topology.nodes.map((node, i) => [node.name, `n${i}`]));
   const nodes = topology.nodes.map(
-    (node) => `  ${ids.get(node.name) ?? ''}[${quote(`${node.name}<br>${node.mappedImage}`)}]`,
+    (node) => `  ${ids.get(node.name) ?? ''}[${quote(`${node.name}<br>${describeImage(node)}`)}]`,
   );
   const links = topology.links.map(
     (link) => `  ${ids.get(link.a.node) ?? ''} ---|${quoteLabel(link, '<br>')}| ${ids.get(link.b.node) ?? ''}`,
@@ -46,7 +46,7 @@ function formatMermaidGraph(topology: Topology): string {
 
 function formatDotGraph(topology: Topology): string {
   const nodes = topology.nodes.map(
-    (node) => `  ${quote(node.name)} [label=${quote(`${node.name}\\n${node.mappedImage}`)}];`,
+    (node) => `  ${quote(node.name)} [label=${quote(`${node.name}\\n${describeImage(node)}`)}];`,
   );
   const links = topology.links.map(
     (link) =>
@@ -55,4 +55,8 @@ function formatDotGraph(topology: Topology): string {
   );
   const head = `graph ${quote(topology.name)} {`;
   return [head, '  node [shape=box];', ...nodes, ...links, '}', ''].join('\n');
+}
+
+function describeImage({ vendor, kind, mappedImage }: Topology['nodes'][number]): string {
+  return vendor === undefined ? mappedImage : kind;
 }

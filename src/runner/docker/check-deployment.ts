@@ -55,7 +55,7 @@ export async function checkDeployment(lab: string, deployment: Deployment, calle
   if (obstacles.length === 0) return;
   const reasons = obstacles.map(({ message }) => message).join('; ');
   throw new ChaosError('cannot-run-here', `cannot deploy lab '${lab}', which has vendor nodes: ${reasons}`, {
-    hint: unique(obstacles.map(({ hint }) => hint)).join('\n'),
+    hint: unique(obstacles.map(({ hint }) => hint)).join('\n  and: '),
   });
 }
 

@@ -56,6 +56,25 @@ describe('a lab with vendor nodes', () => {
     assert.deepEqual(await readState(), initialState);
   });
 
+  it('is kept after a failure, while the next run waits, uses the containerlab in PATH, and reports an exit', async () => {
+    await sh(`cd ${LAB}; sed 's/10.0.1.1/10.0.1.9/; s/within: 20s/within: 1s/' cut.yml >never-ready.yml
+      sed 's/$boot/"20; echo out of memory; exit"/; /^params/d' cut.yml >exit.yml
+      printf '#!/bin/sh\\necho "00:00:00 INFO from PATH" >&2; ${CONTAINERLAB} "$@"' >containerlab; chmod +x containerlab`);
+    const before = await readState();
+    const kept = machine().startRun(`${LAB}/never-ready.yml`, '--keep-on-failure', '--out', '/root/kept');
+    await kept.waitForOutput(/chaos lab down/);
+    const command = `PATH=${LAB}:$PATH exec /node/node dist/cli/main.js run ${LAB}/exit.yml --verbose --out /root/exit`;
+    const next = machine().startProcess('sh', '-c', command);
+    await next.waitForOutput(/waiting for another run/);
+    assert.equal((await machine().chaos('lab', 'exec', 'r1', '--', 'ls', '/booted')).stdout, '/booted\n');
+    await machine().chaos('lab', 'down');
+    assert.equal((await kept.ended).code, 2);
+    const { code, output } = await next.ended;
+    assert.equal(code, 2, output);
+    assert.match(output, /containerlab: from PATH.*node 'r1': the container exited.*out of memory/s);
+    assert.deepEqual(await readState(), before);
+  });
+
   it('is refused while a lab with its name exists, and keeps the directory, network and bridge of that lab', async () => {
     await sh(`ip link add lan up type bridge; ${CONTAINERLAB} deploy --topo ${LAB}/edge.clab.yml --node-filter h1,lan`);
     const containers = await sh('docker ps --quiet');
