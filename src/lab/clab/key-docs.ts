@@ -33,6 +33,7 @@ export function renderLabKeyDocs(): string {
     'A lab file is a containerlab topology. chaos accepts every key that containerlab 0.79 accepts. The table shows how each node',
     'key behaves with `--driver netns` and `--driver containerlab`. If your lab uses a key that is marked **ignored**,',
     '`chaos validate` prints a note with the node and the key, and every run records the note in its event log.',
+    'In a [lab with vendor nodes](../guides/existing-labs.md#deploy-a-lab-with-vendor-nodes), containerlab applies all keys itself.',
     '',
     'This page is generated from `src/lab/clab/node-keys.ts` and `key-docs.ts`. The tests in `test/lab/containerlab/keys.test.ts`',
     'and `links.test.ts` verify it on running nodes.',
