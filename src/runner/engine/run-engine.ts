@@ -43,7 +43,9 @@ export async function runEngineInSandbox(
 ): Promise<EngineRunResult> {
   const { directory, run } = preparedRun;
   const { kernel, clock, plan } = run;
-  const processBaseline = readProcessBaseline(kernel);
+  const baseline = readProcessBaseline(kernel);
+  // containerlab's namespaces end long before the run, and the kernel gives their IDs to unrelated processes.
+  const processBaseline = plan.topology.attached?.deploy === undefined ? baseline : { pids: baseline.pids };
   const oomKillsBefore = readOomKillCount();
   const stallAfterMs = STALL_TIMEOUT_MS + STALL_TIMEOUT_PER_NODE_MS * plan.topology.nodes.length;
   using input = writeEngineInput(preparedRun, past, environment);

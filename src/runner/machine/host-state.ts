@@ -93,7 +93,8 @@ const NAMESPACE_KINDS = ['net', 'pid', 'mnt'] as const;
 /** The processes and namespaces that existed before a sandbox, and therefore do not belong to it. */
 export interface ProcessBaseline {
   readonly pids: readonly number[];
-  readonly namespaces: ReadonlySet<string>;
+  /** If absent, processes are not attributed to the sandbox by their namespaces. */
+  readonly namespaces?: ReadonlySet<string>;
 }
 
 export function readProcessBaseline(kernel: RunFile['kernel']): ProcessBaseline {
@@ -112,7 +113,7 @@ export class SandboxProcessTracker {
   readonly #sandboxPid: number;
   readonly #namespaces = new Set<string>();
   readonly #startTicksByPid = new Map<number, string>();
-  readonly #existingNamespaces: ReadonlySet<string>;
+  readonly #existingNamespaces: ReadonlySet<string> | undefined;
   #olderPids: ReadonlySet<number>;
 
   constructor(sandboxPid: number, baseline: ProcessBaseline) {
@@ -132,7 +133,8 @@ export class SandboxProcessTracker {
       this.#startTicksByPid.set(pid, startTicks);
       for (const kind of NAMESPACE_KINDS) {
         const namespace = readNamespaceId(pid, kind);
-        if (namespace !== undefined && !this.#existingNamespaces.has(namespace)) this.#namespaces.add(namespace);
+        if (namespace !== undefined && this.#existingNamespaces?.has(namespace) === false)
+          this.#namespaces.add(namespace);
       }
     }
   }

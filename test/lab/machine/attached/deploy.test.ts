@@ -58,7 +58,7 @@ describe('a lab with vendor nodes', () => {
 
   it('is kept after a failure, while the next run waits, uses the containerlab in PATH, and reports an exit', async () => {
     await sh(`cd ${LAB}; sed 's/10.0.1.1/10.0.1.9/; s/within: 20s/within: 1s/' cut.yml >never-ready.yml
-      sed 's/$boot/"20; echo out of memory; exit"/; /^params/d' cut.yml >exit.yml
+      sed 's/$boot/"10; echo out of memory; exit"/; /^params/d' cut.yml >exit.yml
       printf '#!/bin/sh\\necho "00:00:00 INFO from PATH" >&2; ${CONTAINERLAB} "$@"' >containerlab; chmod +x containerlab`);
     const before = await readState();
     const kept = machine().startRun(`${LAB}/never-ready.yml`, '--keep-on-failure', '--out', '/root/kept');
@@ -68,7 +68,8 @@ describe('a lab with vendor nodes', () => {
     await next.waitForOutput(/waiting for another run/);
     assert.equal((await machine().chaos('lab', 'exec', 'r1', '--', 'ls', '/booted')).stdout, '/booted\n');
     await machine().chaos('lab', 'down');
-    assert.equal((await kept.ended).code, 2);
+    const first = await kept.ended;
+    assert.equal(first.code, 2, first.output);
     const { code, output } = await next.ended;
     assert.equal(code, 2, output);
     assert.match(output, /containerlab: from PATH.*node 'r1': the container exited.*out of memory/s);
