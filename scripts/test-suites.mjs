@@ -65,6 +65,7 @@ const EXTENDED = [
   'images/lab-images',
   'machine/attached/deploy',
   'machine/attached/ledger',
+  'machine/attached/vm',
   'machine/docker-location',
   'machine/killed',
   'machine/lab-commands',

@@ -135,7 +135,9 @@ function findIncompleteFaults(
 ): readonly StepProblem[] {
   const measurements = events
     .filter((event) => event.type === 'dose')
-    .filter(({ undecided = 0, routed = 0, relay }) => undecided + routed > 0 || relay !== undefined);
+    .filter(
+      ({ undecided = 0, routed = 0, bypassed = 0, relay }) => undecided + routed + bypassed > 0 || relay !== undefined,
+    );
   return faults.flatMap(({ step, index, kind }) => {
     const own = measurements.filter((event) => event.step === step && event.fault === index);
     return findEscapedFrames(kind, own, run.plan.topology).map((reason): StepProblem => ({

@@ -6,6 +6,7 @@ import { execLogPath } from '../lab/exec-lines.ts';
 import { COMMAND_SERVICE } from '../lab/node-command.ts';
 import type { StartedLab, StartedNode } from '../lab/lab.ts';
 import { executeUndo } from '../undo/execute.ts';
+import { ExternalUndoContext } from '../undo/external-undo-context.ts';
 import { RestartTracker } from '../undo/restart-tracker.ts';
 import type { NodeRef, UndoAction } from '../undo/undo-action.ts';
 import type { AbsentNode, EngineUndo, UndoNode, UndoContext } from '../undo/undo-context.ts';
@@ -17,6 +18,7 @@ export class EngineUndoContext implements UndoContext, EngineUndo {
   lab: StartedLab | null = null;
   readonly engine: EngineUndo = this;
   readonly #restarts = new RestartTracker(this);
+  readonly #external = new ExternalUndoContext();
   readonly #runDirectory: string | undefined;
 
   /** @param runDirectory without it, the output of restarted programs is not logged */
@@ -47,8 +49,10 @@ export class EngineUndoContext implements UndoContext, EngineUndo {
    * Returns the node, or reports it as absent if it is powered off. A powered-off node needs no undo, because it boots
    * with its original configuration.
    */
-  node({ name }: NodeRef): Promise<UndoNode | AbsentNode> {
-    const node = this.#node(name);
+  node(nodeRef: NodeRef): Promise<UndoNode | AbsentNode> {
+    // The containers of an existing lab are there even if attaching to them has failed.
+    if (this.lab === null && nodeRef.container !== undefined) return this.#external.node(nodeRef);
+    const node = this.#node(nodeRef.name);
     if (node.power?.isOn !== false) return Promise.resolve(node);
     const keepsFiles = node.container !== undefined;
     return Promise.resolve({ absent: true, reason: 'is powered off', keepsFiles });

@@ -10,6 +10,7 @@ import type { LabEvent, StartedLab } from '../lab/lab.ts';
 import { getSettingsIgnoredBy, mergeEqualNotices } from '../lab/topology.ts';
 import type { Environment } from '../linux/process/environment.ts';
 import type { PlannedRecovery } from '../plan/plan.ts';
+import { checkDeployedLab } from '../plan/check-deployed-lab.ts';
 import { listAssertionObservers } from '../plan/assertion-observers.ts';
 import { listNodesWithObservedOutput } from '../plan/observed-output.ts';
 import type { AssertionCollector } from '../observe/assertions/collector-runtime.ts';
@@ -269,6 +270,9 @@ async function setUp(run: EngineRun, assertions: AssertionCollector | undefined)
       run.programWatch.onLabEvent(event);
     },
   });
+  if (plan.topology.attached?.deploy !== undefined) {
+    checkDeployedLab({ ...plan, steps: setup.timeline.steps, groups: setup.timeline.groups ?? {} }, lab.topology);
+  }
   run.programWatch.start(lab, (error) => abortController.abort(error));
   runner.send({ type: 'progress', text: 'lab is up; starting observers and probes' });
   await run.timeline.prepareLinkFaults();

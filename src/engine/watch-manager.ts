@@ -50,6 +50,8 @@ export class WatchManager {
   readonly #polledNs = new Map<string, number>();
   /** The reports of a frame that crosses several links share their bytes. */
   #lastDecoded: { readonly bytes: Uint8Array; readonly frame: ControlFrame | undefined } | undefined;
+  /** The signals that stay unknown whatever their observer sets, with the reasons. */
+  readonly #unobservable = new Map<string, string>();
   #bufferedReports: LinkNamespaceReport[] | null = [];
 
   constructor(context: WatchManagerContext) {
@@ -68,6 +70,11 @@ export class WatchManager {
 
   async start(lab: StartedLab): Promise<void> {
     const { plan } = this.#context;
+    for (const { id, kind, params } of lab.topology.attached === undefined ? [] : plan.observers) {
+      for (const { path, unobservable } of findObserverKind(kind)?.signals(id, params, lab.topology) ?? []) {
+        if (unobservable !== undefined) this.#unobservable.set(path, unobservable);
+      }
+    }
     for (const { id, kind, params } of plan.observers) {
       const start = await findObserverKind(kind)?.load();
       this.#add(id, await start?.(params, this.#createContext(id, lab)));
@@ -107,6 +114,8 @@ export class WatchManager {
 
   /** Returns explanations for a signal's current value. It also works after `stop`. */
   readonly explain = (path: string): readonly string[] => {
+    const reason = this.#unobservable.get(path);
+    if (reason !== undefined) return [reason];
     const end = path.search(/[.[]/);
     return this.#watchesById.get(end === -1 ? path : path.slice(0, end))?.explain?.(path) ?? [];
   };
@@ -169,7 +178,7 @@ export class WatchManager {
     for (const { id, kind, params } of [...plan.observers, ...plan.probes]) {
       for (const { path } of (findObserverKind(kind) ?? findProbeKind(kind))?.signals(id, params, plan.topology) ??
         []) {
-        const absence = this.#watchesById.get(id)?.explainAbsence?.(path);
+        const absence = this.#unobservable.get(path) ?? this.#watchesById.get(id)?.explainAbsence?.(path);
         if (absence !== undefined) board.withdraw(path, absence, linkNamespace.now());
       }
     }
@@ -211,7 +220,9 @@ export class WatchManager {
       linkNamespace,
       signal,
       logDirectory: this.#context.logDirectory,
-      set: this.#coverage.set,
+      set: (path, value, atNs, sinceNs) => {
+        if (!this.#unobservable.has(path)) this.#coverage.set(path, value, atNs, sinceNs);
+      },
       openFeed: (delayNs) => this.#coverage.openFeed(delayNs),
       openSampler: (pollNs) => this.#coverage.openSampler(pollNs),
       emit: (atNs, event) => this.#emit(atNs, event),

@@ -112,6 +112,11 @@ interface FaultKindBase<P> {
    * True if the fault makes interfaces lose carrier. The kernel then deletes the next-hop objects of those interfaces.
    */
   readonly dropsCarrier?: true;
+  /**
+   * The vendor nodes on which the fault does what it says: `all`, only `containers` because it acts on processes, files
+   * or interfaces that a VM does not share, or `none` because it needs Linux's network stack. Default: `none`.
+   */
+  readonly vendorSupport?: 'all' | 'containers' | 'none';
   /** True if the fault can cause a broadcast storm or a forwarding loop, which needs a lot of CPU time. */
   readonly canCauseStorm?: true;
 }

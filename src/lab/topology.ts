@@ -1,6 +1,6 @@
 import { groupBy } from '../collections/group-by.ts';
 import { joinFirst, unique } from '../collections/lists.ts';
-import { appendTo } from '../collections/maps.ts';
+import { appendTo, getOwn } from '../collections/maps.ts';
 import { buildUnionFind } from '../collections/union-find.ts';
 import type { SourcePosition } from '../errors/chaos-error.ts';
 
@@ -96,6 +96,10 @@ export interface AttachedNode {
   readonly container: string;
   /** The names of the programs that run in the node. */
   readonly programs: readonly string[];
+  /** The kernel's names of the link interfaces that the lab file names by an alias. */
+  readonly devices?: Readonly<Record<string, string>>;
+  /** The tap devices of a VM whose frames tc redirects to a link interface, by the kernel's name of that interface. */
+  readonly taps?: Readonly<Record<string, string>>;
 }
 
 /**
@@ -317,6 +321,7 @@ export interface LinkProperties {
 
 export interface TopologyEndpoint {
   readonly node: string;
+  /** In a vendor node, this is the name from the lab file, which may be an alias. See `getDeviceName`. */
   readonly interface: string;
   /** The alternative name (ip-link(8)), if the name in the lab file is not a valid interface name. */
   readonly altName?: string;
@@ -354,6 +359,7 @@ const MAX_LISTED_NODES = 5;
 
 /** Checks whether a node forwards frames between its interfaces, based on its kind, its role, its image and its commands. */
 export function isBridge(node: TopologyNode): boolean {
+  if (node.vendor !== undefined) return false;
   if (node.kind === 'bridge' || node.kind === 'ovs-bridge' || node.role === 'switch') return true;
   if (node.mappedImage === 'bridge' || node.mappedImage === 'openvswitch') return true;
   // In a router, a script's bridge usually belongs to a tunnel.
@@ -369,6 +375,15 @@ export function isEndpoint(text: string, endpoint: TopologyEndpoint): boolean {
   const { node, altName } = endpoint;
   if (text === endpointName(endpoint)) return true;
   return altName !== undefined && text.replaceAll(/[ /]/gu, '-') === `${node}:${altName}`;
+}
+
+/** Returns the kernel's name of a link interface. The name behind an alias is known only while the lab is running. */
+export function getDeviceName(
+  { attached }: Pick<Topology, 'attached'>,
+  end: Pick<TopologyEndpoint, 'node' | 'interface'>,
+): string {
+  const { devices = {} } = attached?.nodes.find(({ name }) => name === end.node) ?? {};
+  return getOwn(devices, end.interface) ?? end.interface;
 }
 
 /** Returns `node:interface`. */

@@ -18,6 +18,8 @@ export interface SignalSpec extends SignalValues {
   readonly resolutionNs: number;
 }
 
+export type KernelNodes = Readonly<Record<string, readonly string[]>>;
+
 /** The static definition of an observer or probe kind. "Watch" is the common term for observers and probes. */
 export interface WatchKind<P> {
   readonly name: string;
@@ -32,6 +34,12 @@ export interface WatchKind<P> {
   readonly preferences: SignalPreferences;
   /** Returns the preferences for the signals that the scenario names. They add to `preferences`. */
   getPreferences?(params: P): SignalPreferences;
+  /**
+   * Returns the nodes in whose kernel the kind reads state or sends traffic, keyed by the parameter that selects them,
+   * or by '' if there is none. A vendor's system does not use that kernel, so the planner rejects vendor nodes here.
+   * It runs before `validate`. A kind without this method is rejected in every lab that has a vendor node.
+   */
+  getKernelNodes?(params: P, topology: Topology): KernelNodes;
   /** Returns all signals of an instance with this ID in this lab. */
   signals(id: string, params: P, topology: Topology): readonly SignalSpec[];
   /** Maps signals to elements of the topology diagram. Absent if the kind has nothing to draw. */

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { getOwn } from '../collections/maps.ts';
 import type { SignalSpec, WatchKind } from '../observe/observer.ts';
+import { validateKernelNodes } from '../observe/vendor-nodes.ts';
 import type { ProbeKind } from '../probe/probe.ts';
 import { evaluateDuration } from '../scenario/expression/time.ts';
 import { parseExpression } from '../scenario/expression/parse.ts';
@@ -99,7 +100,8 @@ function planSource(
       ? resolveReceivers(context, kindPath, result.data)
       : result.data;
   if (params === undefined) return undefined;
-  const problem = kind.validate?.(params, topology);
+  const role = path[0] === 'probes' ? 'probe' : 'observer';
+  const problem = validateKernelNodes(kind, params, topology, role) ?? kind.validate?.(params, topology);
   if (problem !== undefined) {
     problems.addRejection(kindPath, problem);
     return undefined;

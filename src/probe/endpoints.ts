@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { LIMITED_BROADCAST, getIpFamily, isMulticast, type IpFamily } from '../net/ip-address.ts';
 import type { Topology } from '../lab/topology.ts';
 import { validateNodeNames } from '../observe/topology-queries.ts';
+import type { KernelNodes } from '../observe/observer.ts';
 import type { DiagramSignal } from '../observe/diagram-signals.ts';
 import type { ParamRejection } from '../scenario/rejection.ts';
 import { count } from '../scenario/units.ts';
@@ -122,4 +123,9 @@ export function getFlowDisplay(id: string, { from, to }: ProbeEndpoints): readon
       as: { true: { say: 'working', look: 'good' }, false: { say: 'failing', look: 'bad' } },
     },
   ];
+}
+
+/** A probe reads the address of `to` from that node's kernel, unless the scenario gives the address. */
+export function getEndpointKernelNodes({ from, to, address }: ProbeEndpoints): KernelNodes {
+  return { from: [from], to: address === undefined ? [to] : [] };
 }

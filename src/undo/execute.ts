@@ -2,7 +2,7 @@ import { removeCgroup } from '../linux/process/cgroups.ts';
 import { destroyLab } from './destroy-lab.ts';
 import { restoreContainerState, removeContainers, removeDirectories } from './docker.ts';
 import { restoreFile, restoreTmpfsSize, runUndoCommand } from './node-actions.ts';
-import { restoreInterface, removeQdisc, removeTable, restoreRoutes } from './network.ts';
+import { restoreInterface, removeQdisc, removeTable, restoreRoutes, restoreTaps } from './network.ts';
 import { startPrograms } from './programs.ts';
 import { restoreAddressSpaceLimit, resumeProcesses, detachTracers } from './processes.ts';
 import { removeRecords } from './remove-records.ts';
@@ -31,6 +31,8 @@ export async function executeUndo(action: UndoAction, context: UndoContext): Pro
       return withNode(action.node, context, (node) => removeTable(action, node));
     case 'remove-qdisc':
       return withNode(action.node, context, (node) => removeQdisc(action, node));
+    case 'restore-taps':
+      return withNode(action.node, context, (node) => restoreTaps(action, node));
     case 'go-on':
       return resumeProcesses(action);
     case 'untrace':

@@ -1,5 +1,6 @@
 import { NetlinkError, withNetlink, type NetlinkSocket } from '../linux/netlink/socket.ts';
 import { NftError, Nftables } from '../linux/nftables/nftables.ts';
+import { deletePassFilter } from '../linux/rtnetlink/ingress-filter.ts';
 import { deleteQdisc } from '../linux/rtnetlink/qdisc.ts';
 import { setLinkUp, setQueueLength, listLinks } from '../linux/rtnetlink/link.ts';
 import { restoreNetwork } from './network-state/restore.ts';
@@ -74,4 +75,19 @@ export function removeQdisc(action: UndoActionOf<'remove-qdisc'>, node: UndoNode
       socket.request([setQueueLength(device, action.queueLength, action.interface)]);
   });
   return `${node.name}:${action.interface}: fault qdisc removed`;
+}
+
+export function restoreTaps(action: UndoActionOf<'restore-taps'>, node: UndoNode): string {
+  withNodeNetlink(node, (socket) => {
+    for (const { index } of listLinks(socket).filter(({ name }) => action.taps.includes(name))) {
+      try {
+        socket.request([deletePassFilter(index)]);
+      } catch (error) {
+        // EINVAL means that the tap was created again, and has no such filter or no qdisc.
+        if (!(error instanceof NetlinkError) || !['ENOENT', 'EINVAL'].includes(error.code)) throw error;
+      }
+    }
+  });
+  removeTable({ ...action, do: 'remove-table' }, node);
+  return `${node.name}: tc redirects the frames of ${action.taps.join(', ')} again`;
 }

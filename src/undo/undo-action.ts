@@ -17,6 +17,7 @@ export type UndoAction =
   | RestoreRoutesAction
   | RemoveTableAction
   | RemoveQdiscAction
+  | RestoreTapsAction
   | StartServiceAction
   | StartProgramsAction
   | PowerOnAction
@@ -220,6 +221,15 @@ interface RemoveQdiscAction {
   readonly parent: number;
   /** The interface's original queue length, in packets. The kernel increases it from 0 when a qdisc is added. */
   readonly queueLength?: number;
+}
+
+/** Lets tc redirect the frames of a VM's tap devices again, and removes the table that has forwarded them. */
+interface RestoreTapsAction {
+  readonly do: 'restore-taps';
+  readonly node: NodeRef;
+  readonly taps: readonly string[];
+  /** The family and name. */
+  readonly table: string;
 }
 
 /**

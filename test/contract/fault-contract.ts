@@ -66,6 +66,11 @@ export function defineFaultTests(kind: FaultKind<unknown>): void {
       assert.ok(kind.describe(params()).length > 3);
     });
 
+    it('declares on which vendor nodes it works', () => {
+      assert.ok(kind.vendorSupport !== undefined, 'add vendorSupport');
+      assert.ok(kind.dropsCarrier !== true || kind.vendorSupport !== 'all', 'a VM does not see its carrier drop');
+    });
+
     it('has an example with a target', () => {
       if (kind.selectsOwnTarget === true) assert.ok((resolveParams(kind, params()).directions ?? []).length > 0);
       else assert.ok(parseExample(kind).target.length > 0);

@@ -4,6 +4,7 @@ import type { ObserverKind, SignalSpec } from '../../src/observe/observer.ts';
 import { lab as twoSites, createNode } from '../unit/observe/two-site-lab.ts';
 import { assertSignalPreferences } from './directions.ts';
 import { assertValidDiagramSignals, assertValidSignals, withExtraKey } from './signals.ts';
+import { assertDeclaresKernelNodes } from './vendor-nodes.ts';
 
 /** The lab of the examples. It includes database nodes for the observers that query them. */
 const lab = {
@@ -44,6 +45,10 @@ export function defineObserverTests(kind: ObserverKind<unknown>): void {
 
     it('has an example that fits the lab', () => {
       assert.equal(kind.validate?.(kind.schema.parse(params), lab), undefined);
+    });
+
+    it('declares whose kernel it reads', () => {
+      assertDeclaresKernelNodes(kind, kind.schema.parse(params), lab);
     });
 
     it('describes its signals', () => {

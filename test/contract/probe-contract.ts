@@ -5,6 +5,7 @@ import type { ProbeKind } from '../../src/probe/probe.ts';
 import { lab as twoSites } from '../unit/observe/two-site-lab.ts';
 import { assertSignalPreferences } from './directions.ts';
 import { assertValidDiagramSignals, assertValidSignals, withExtraKey } from './signals.ts';
+import { assertDeclaresKernelNodes } from './vendor-nodes.ts';
 
 /** The lab of the examples, with an added server. */
 export const probeLab: Topology = {
@@ -46,6 +47,10 @@ export function defineProbeTests(kind: ProbeKind<unknown>): void {
 
     it('has an example that fits the lab', () => {
       assert.equal(kind.validate?.(parsed, probeLab), undefined);
+    });
+
+    it('declares whose kernel it uses', () => {
+      assertDeclaresKernelNodes(kind, parsed, probeLab);
     });
 
     it('describes its signals, including `ok`', () => {

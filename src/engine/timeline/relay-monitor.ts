@@ -102,6 +102,8 @@ class PartitionWatch {
 
   #inspect(relay: PossibleRelay): string | undefined {
     const { name, isSwitch } = relay;
+    if (this.#lab.node(name).topology.vendor !== undefined)
+      return 'is a vendor node, whose forwarding chaos cannot inspect';
     const tunnel = this.#read(name, findTunnel);
     // Link rules follow a frame through tunnels between switches, so only a tunnel to a host matters there.
     const hasTunnel = (host: string): boolean => this.#read(host, findTunnel) !== undefined;

@@ -91,7 +91,12 @@ export class VerificationCollector {
       seen: seenCount,
       hit: affectedCount,
       ...(nearLimitCount !== undefined && { near: nearLimitCount }),
-      ...omitUndefined({ undecided: report.undecided, routed: report.routed, relay: this.#relays.getFinding(fault) }),
+      ...omitUndefined({
+        undecided: report.undecided,
+        routed: report.routed,
+        bypassed: report.bypassed,
+        relay: this.#relays.getFinding(fault),
+      }),
       ...(interim && { atStepEnd: { seen: interim.seen, hit: interim.hit, near: interim.near ?? 0 } }),
       ...(expectedEffect !== undefined && 'dependence' in expectedEffect && { dependence: expectedEffect.dependence }),
     };

@@ -1,6 +1,6 @@
 import { setLinkUp } from '../../linux/rtnetlink/link.ts';
 import { isPoweredOff, type StartedLab } from '../../lab/lab.ts';
-import { endpointName } from '../../lab/topology.ts';
+import { endpointName, getDeviceName } from '../../lab/topology.ts';
 import { toNodeRef } from '../../undo/refs.ts';
 import { saveInterface } from '../../undo/network-state/save.ts';
 import { withNodeNetlink } from '../../undo/network.ts';
@@ -18,7 +18,7 @@ export const injectAdminDown: InjectNodeFault = async ({ fault, lab, undo, verif
   for (const endpoint of endpoints) {
     const colon = endpoint.indexOf(':');
     const node = lab.node(endpoint.slice(0, colon));
-    const name = endpoint.slice(colon + 1);
+    const name = getDeviceName(lab.topology, { node: node.name, interface: endpoint.slice(colon + 1) });
     const link = findInterface(node, name);
     if (link === undefined) throw new Error(`interface ${endpoint} does not exist`);
     const { index, adminUp: wasUp } = link;

@@ -4,6 +4,7 @@ import type { NodeFaultKind } from '../fault.ts';
 export const adminDown: NodeFaultKind<Record<string, never>> = {
   name: 'admin-down',
   scope: 'node',
+  vendorSupport: 'containers',
   targetType: 'ends',
   disconnects: 'end',
   about:

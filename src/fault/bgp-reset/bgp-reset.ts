@@ -14,6 +14,7 @@ export type BgpResetParams = Readonly<z.output<typeof schema>>;
 export const bgpReset: NodeFaultKind<BgpResetParams> = {
   name: 'bgp-reset',
   scope: 'node',
+  vendorSupport: 'containers',
   targetType: 'nodes',
   about:
     'Resets BGP sessions once, at the start of the fault. chaos runs `clear bgp` in FRR or `restart` in BIRD. The neighbor receives a Cease notification, the routes are removed, and the session reconnects automatically.',

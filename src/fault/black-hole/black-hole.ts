@@ -5,6 +5,7 @@ import type { WireFaultKind } from '../fault.ts';
 export const blackHole: WireFaultKind<Record<string, never>> = {
   name: 'black-hole',
   scope: 'wire',
+  vendorSupport: 'all',
   about: 'Silently drops every packet on a link. Both ends keep carrier, so the nodes get no link-down event.',
   schema: z.strictObject({}),
   example: 'black-hole: { link: dci, toward: west }',

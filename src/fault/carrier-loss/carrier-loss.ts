@@ -5,6 +5,7 @@ import type { WireFaultKind } from '../fault.ts';
 export const carrierLoss: WireFaultKind<Record<string, never>> = {
   name: 'carrier-loss',
   scope: 'wire',
+  vendorSupport: 'containers',
   about:
     'Removes carrier from a link, like a pulled cable. No traffic passes the affected ends. Use `end` to remove carrier on one side only.',
   schema: z.strictObject({}),

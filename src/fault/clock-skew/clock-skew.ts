@@ -29,6 +29,7 @@ export function skewFilePath(service: string): string {
 export const clockSkew: NodeFaultKind<ClockSkewParams> = {
   name: 'clock-skew',
   scope: 'node',
+  vendorSupport: 'none',
   targetType: 'nodes',
   about:
     "Shifts the wall clock of a node, or makes it drift. At the end of the fault, the clock jumps back. The node's programs can correct it in the meantime, and it is wrong again after a boot. Skews of one node add up. The monotonic clock, which most timers use, does not change. Outside the embedded kernel, nodes have no clock of their own: the fault then preloads libfaketime into `service` and shifts only that daemon, within one second.",

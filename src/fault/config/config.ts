@@ -45,6 +45,7 @@ function validateParams({ file, text, reload, vtysh, undo }: ConfigParams): Para
 export const config: NodeFaultKind<ConfigParams> = {
   name: 'config',
   scope: 'node',
+  vendorSupport: 'containers',
   targetType: 'nodes',
   about:
     'Changes the configuration of a node by replacing a file or by running FRR commands. When the fault ends, chaos restores the file byte for byte, or runs the `undo` commands and checks that the running configuration matches the original.',

@@ -16,6 +16,7 @@ export type CpuPressureParams = Readonly<z.output<typeof schema>>;
 export const cpuPressure: NodeFaultKind<CpuPressureParams> = {
   name: 'cpu-pressure',
   scope: 'node',
+  vendorSupport: 'containers',
   targetType: 'nodes',
   about:
     'Throttles the processes of a node. They run for a percentage of each period and are frozen for the rest, as under an exhausted `cpu.max` quota. This also works with the warp clock, where computation takes no lab time.',

@@ -13,6 +13,7 @@ export type DiskFullParams = Readonly<z.output<typeof schema>>;
 export const diskFull: NodeFaultKind<DiskFullParams> = {
   name: 'disk-full',
   scope: 'node',
+  vendorSupport: 'none',
   targetType: 'nodes',
   about:
     'Makes a filesystem of a node full, so that writes fail with ENOSPC. chaos shrinks the filesystem to the size of its content. The private directories of a node are in memory, so the fault uses no disk space on the host. On a [disk](disks.md) that can lose power, chaos reserves the free blocks instead. In a container, you can fill `/run`, `/tmp` and the `tmpfs` mounts from the lab file.',

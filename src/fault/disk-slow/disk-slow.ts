@@ -20,6 +20,7 @@ export type DiskSlowParams = Readonly<z.output<typeof schema>>;
 export const diskSlow: NodeFaultKind<DiskSlowParams> = {
   name: 'disk-slow',
   scope: 'node',
+  vendorSupport: 'containers',
   targetType: 'nodes',
   about:
     'Simulates a slow disk by delaying the sync calls of a daemon. Ordinary reads and writes use the page cache and are not delayed. chaos uses strace, so the daemon can see that it is traced.',

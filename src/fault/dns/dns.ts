@@ -47,6 +47,7 @@ function validateParams({ answer, address, delay, ttl }: DnsFaultParams): ParamR
 export const dns: NodeFaultKind<DnsFaultParams> = {
   name: 'dns',
   scope: 'node',
+  vendorSupport: 'none',
   targetType: 'nodes',
   about:
     'Makes a DNS server return wrong answers, late answers or errors. chaos changes the UDP answers to other nodes as they leave the node. The daemon receives each query unchanged, so GeoDNS, views and ACLs keep working. TCP and routed queries are not affected.',

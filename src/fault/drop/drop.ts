@@ -38,6 +38,7 @@ function validateParams({ match, ratio: dropRatio }: DropParams): ParamRejection
 export const drop: WireFaultKind<DropParams> = {
   name: 'drop',
   scope: 'wire',
+  vendorSupport: 'all',
   hasTrafficFilter: ({ match }) => !isEmptyFrameClass(match),
   about:
     'Silently drops all or some of the packets that match a filter. Other traffic passes. Use `larger-than` to simulate an MTU black hole.',

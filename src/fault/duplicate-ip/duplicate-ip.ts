@@ -26,6 +26,7 @@ export type DuplicateIpParams = Readonly<z.output<typeof schema>>;
 export const duplicateIp: WireFaultKind<DuplicateIpParams> = {
   name: 'duplicate-ip',
   scope: 'wire',
+  vendorSupport: 'all',
   about:
     'Simulates a rogue host that claims an IP address, so that traffic for the address goes to the wrong MAC address. For IPv4, each announcement is a gratuitous ARP request and reply. For IPv6, it is a neighbor advertisement.',
   schema,

@@ -13,6 +13,7 @@ export type ExecParams = Readonly<z.output<typeof schema>>;
 export const exec: NodeFaultKind<ExecParams> = {
   name: 'exec',
   scope: 'node',
+  vendorSupport: 'all',
   targetType: 'nodes',
   about:
     'Runs a command in a node when the fault starts, and an undo command when it ends. Use it when no other fault fits.',

@@ -20,6 +20,7 @@ import { describeTrace, maxTraceDurationNs } from './trace.ts';
 export const impair: WireFaultKind<ImpairParams> = {
   name: 'impair',
   scope: 'wire',
+  vendorSupport: 'all',
   hasTrafficFilter: ({ match }) => !isEmptyFrameClass(match),
   about: 'Degrades a link with delay, jitter, loss, duplication, corruption, reordering or a bandwidth limit.',
   schema: impairSchema,

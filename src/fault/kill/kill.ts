@@ -31,6 +31,7 @@ export type KillParams = Readonly<z.output<typeof schema>>;
 export const kill: NodeFaultKind<KillParams> = {
   name: 'kill',
   scope: 'node',
+  vendorSupport: 'containers',
   targetType: 'nodes',
   about:
     'Sends a signal (SIGKILL by default) to a daemon or another process. If the process exits, it stays down until the fault ends.',

@@ -56,6 +56,7 @@ const schema: z.ZodType<LoopParams> = z
 export const loop: WireFaultKind<LoopParams> = {
   name: 'loop',
   scope: 'wire',
+  vendorSupport: 'all',
   about:
     'Creates a layer 2 loop. `join` connects two switch ports, and spanning tree may block the resulting loop. `deaf` drops the BPDUs toward a port, which defeats spanning tree.',
   schema,

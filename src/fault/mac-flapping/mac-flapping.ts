@@ -32,6 +32,7 @@ const schema: z.ZodType<MacFlappingParams> = z
 export const macFlapping: WireFaultKind<MacFlappingParams> = {
   name: 'mac-flapping',
   scope: 'wire',
+  vendorSupport: 'all',
   about:
     "Sends frames with another host's source MAC address. The switches learn the address on the wrong port and misdirect that host's traffic until it sends a frame itself.",
   schema,

@@ -20,6 +20,7 @@ export type MemoryPressureParams = Readonly<z.output<typeof schema>>;
 export const memoryPressure: NodeFaultKind<MemoryPressureParams> = {
   name: 'memory-pressure',
   scope: 'node',
+  vendorSupport: 'containers',
   targetType: 'nodes',
   about:
     'Limits a daemon to the memory that it already uses. Further allocations fail with ENOMEM. chaos sets RLIMIT_AS for that daemon only, so the fault uses no memory on the host.',

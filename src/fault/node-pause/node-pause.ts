@@ -4,6 +4,7 @@ import type { NodeFaultKind } from '../fault.ts';
 export const nodePause: NodeFaultKind<Record<string, never>> = {
   name: 'node-pause',
   scope: 'node',
+  vendorSupport: 'all',
   targetType: 'nodes',
   about:
     'Freezes a whole node, like a paused virtual machine. Its links keep carrier, but packets sent to it are lost. chaos freezes the processes as in `pause`, or uses `docker pause` for a container.',

@@ -16,6 +16,7 @@ export type NodeStopParams = Readonly<z.output<typeof schema>>;
 export const nodeStop: NodeFaultKind<NodeStopParams> = {
   name: 'node-stop',
   scope: 'node',
+  vendorSupport: 'none',
   targetType: 'nodes',
   disconnects: 'node',
   about:

@@ -11,6 +11,7 @@ import type { ProcessTarget } from '../node/process-target.ts';
 export const pause: NodeFaultKind<ProcessTarget> = {
   name: 'pause',
   scope: 'node',
+  vendorSupport: 'containers',
   targetType: 'nodes',
   about:
     'Freezes a daemon and [everything that it has started](crashes.md#the-nodes-command), as on a stalled host. Its sockets stay open and their buffers fill up. The embedded kernel uses the cgroup freezer, which the processes cannot detect. The host kernel uses SIGSTOP, because a cgroup would outlive the sandbox.',

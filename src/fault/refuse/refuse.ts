@@ -42,6 +42,7 @@ const schema: z.ZodType<RefuseParams> = z
 export const refuse: WireFaultKind<RefuseParams> = {
   name: 'refuse',
   scope: 'wire',
+  vendorSupport: 'all',
   hasTrafficFilter: ({ match }) => !isEmptyFrameClass(match),
   about:
     'Rejects matching packets, like a firewall REJECT rule. The packet is dropped, and the sender receives a TCP reset or an ICMP error. Without a filter, the fault applies to all TCP traffic.',

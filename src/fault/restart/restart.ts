@@ -10,6 +10,7 @@ export type RestartParams = Readonly<z.output<typeof schema>>;
 export const restart: NodeFaultKind<RestartParams> = {
   name: 'restart',
   scope: 'node',
+  vendorSupport: 'containers',
   targetType: 'nodes',
   about:
     'Restarts a daemon once, at the start of the fault. chaos sends SIGTERM, or the `STOPSIGNAL` of a pulled image, and then starts the daemon again immediately. If the daemon has not exited after 10 s, chaos kills it and says so in the event.',

@@ -80,6 +80,7 @@ const schema: z.ZodType<VrrpAdvert> = z
 export const rogueVrrp: WireFaultKind<VrrpAdvert> = {
   name: 'rogue-vrrp',
   scope: 'wire',
+  vendorSupport: 'all',
   about:
     'Sends VRRP advertisements from a rogue router with a higher priority. The real master becomes a backup, and no router serves the virtual address.',
   schema,

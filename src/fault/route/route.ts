@@ -40,6 +40,7 @@ function validateParams(params: RouteParams): ParamRejection | undefined {
 export const route: NodeFaultKind<RouteParams> = {
   name: 'route',
   scope: 'node',
+  vendorSupport: 'none',
   targetType: 'nodes',
   about: 'Makes a router withdraw a prefix, leak a prefix, or black-hole the traffic for a prefix.',
   schema,

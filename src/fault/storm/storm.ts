@@ -51,6 +51,7 @@ export type StormParams = Readonly<z.output<typeof schema>>;
 export const storm: WireFaultKind<StormParams> = {
   name: 'storm',
   scope: 'wire',
+  vendorSupport: 'all',
   about:
     'Injects a broadcast, multicast, unknown unicast or ARP storm, like a faulty port. Every switch floods these frames. chaos counts how often they cross each segment.',
   schema,

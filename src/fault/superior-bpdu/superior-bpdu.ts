@@ -62,6 +62,7 @@ const schema: z.ZodType<ConfigBpdu> = z
 export const superiorBpdu: WireFaultKind<ConfigBpdu> = {
   name: 'superior-bpdu',
   scope: 'wire',
+  vendorSupport: 'all',
   about:
     'Sends superior BPDUs from a rogue root bridge. The spanning tree reconverges toward the rogue, and again after the BPDUs stop.',
   schema,

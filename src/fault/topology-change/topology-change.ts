@@ -16,6 +16,7 @@ export type TopologyChangeParams = Readonly<z.output<typeof schema>>;
 export const topologyChange: WireFaultKind<TopologyChangeParams> = {
   name: 'topology-change',
   scope: 'wire',
+  vendorSupport: 'all',
   about:
     'Sends STP topology change notifications (TCNs) from a rogue switch. While they arrive, all switches age out their MAC tables quickly and flood traffic.',
   schema,

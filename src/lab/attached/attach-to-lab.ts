@@ -7,11 +7,19 @@ import { withNodeNetlink } from '../../undo/network.ts';
 import { ContainerEvents } from '../containerlab/container-events.ts';
 import { ContainerNode } from '../containerlab/container-node.ts';
 import type { LabContext, StartedLab, StartedNode } from '../lab.ts';
-import { endpointName, listNodeInterfaces, type AttachedLab, type Topology } from '../topology.ts';
+import {
+  endpointName,
+  getDeviceName,
+  listNodeInterfaces,
+  type AttachedLab,
+  type Topology,
+  type TopologyEndpoint,
+} from '../topology.ts';
 import { requireInterface } from '../../wire/links/adopt-veth-pairs.ts';
 import { TREE_HANDLE } from '../../wire/queue/qdisc-tree.ts';
 import { toWireSpecs } from '../wire-specs.ts';
 import { AttachedService } from './attached-service.ts';
+import { forwardTaps } from './forward-taps.ts';
 
 /** The links of an existing lab have no rate limit, and a fault's qdisc must not add one. */
 const UNLIMITED_BIT_PER_SEC = 100e9;
@@ -117,10 +125,20 @@ async function connectAttachedNodes(
     });
   }
   const blockedEndpoints = new Set(limits.filter(({ bars }) => bars === 'all').map(({ end }) => end));
+  const toDevice = (end: TopologyEndpoint): TopologyEndpoint => ({ ...end, interface: getDeviceName(topology, end) });
   const links = topology.links
     .filter(({ a, b }) => !blockedEndpoints.has(endpointName(a)) && !blockedEndpoints.has(endpointName(b)))
-    .map((link) => ({ ...link, rateBitPerSec: UNLIMITED_BIT_PER_SEC }));
-  for (const node of nodes.values()) await journalQdiscRemoval(node, listNodeInterfaces(node.name, links), context);
+    .map((link) => ({ ...link, a: toDevice(link.a), b: toDevice(link.b), rateBitPerSec: UNLIMITED_BIT_PER_SEC }));
+  for (const node of nodes.values()) {
+    const devices = listNodeInterfaces(node.name, links);
+    await journalQdiscRemoval(node, devices, context);
+    const { taps = {} } = topology.attached?.nodes.find(({ name }) => name === node.name) ?? {};
+    await forwardTaps(
+      node,
+      Object.entries(taps).filter(([device]) => devices.includes(device)),
+      context,
+    );
+  }
   const netnsFds = new Map([...nodes.values()].map((node) => [node.name, node.netnsFd]));
   await context.linkNamespace.addWires(toWireSpecs({ ...topology, links }, { netnsFds, isDirect: true }));
 }

@@ -1,5 +1,6 @@
 import type Docker from 'dockerode';
 import { unique } from '../../collections/lists.ts';
+import { omitUndefined } from '../../collections/omit-undefined.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { processesSharingNetns } from '../../linux/process/processes.ts';
 import { KINDS_WITHOUT_CONTAINER } from '../clab/node-kinds.ts';
@@ -42,8 +43,9 @@ export async function readRunningNodes(topology: Topology, running: RunningLab):
     if (!topology.nodes.some(({ name }) => name === node)) continue;
     pids.set(node, (await docker.getContainer(id).inspect()).State.Pid);
   }
-  const limits = inspectLinks(topology, pids);
+  const { limits, datapaths } = inspectLinks(topology, pids);
   const nodes = [...pids].map(([name, pid]) => ({
+    ...omitUndefined({ devices: datapaths.get(name)?.devices, taps: datapaths.get(name)?.taps }),
     name,
     container: byNode.get(name)?.id ?? '',
     programs: unique(processesSharingNetns(pid).map(({ command }) => command)).sort(),
@@ -52,11 +54,14 @@ export async function readRunningNodes(topology: Topology, running: RunningLab):
   return {
     ...topology,
     // Nothing needs to be mounted, because the containers already have their bind mounts.
-    nodes: topology.nodes.map((node) => ({
-      ...node,
-      binds: [],
-      mappedImage: detectImage(node, nodes.find(({ name }) => name === node.name)?.programs ?? []),
-    })),
+    nodes: topology.nodes.map((node) => {
+      const programs = nodes.find(({ name }) => name === node.name)?.programs ?? [];
+      const runsQemu = node.vendor !== undefined && programs.some((name) => name.startsWith('qemu-'));
+      const isVm = runsQemu || datapaths.get(node.name)?.hasVm === true;
+      // The plan of a deployed lab has already declared its signals for the image that the file shows.
+      const mappedImage = attached.deploy === undefined ? detectImage(node, programs) : node.mappedImage;
+      return { ...node, binds: [], mappedImage, ...(isVm && { vendor: 'vm' as const }) };
+    }),
     attached,
   };
 }

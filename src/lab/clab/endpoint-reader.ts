@@ -20,6 +20,7 @@ export interface LinkNodes {
   readonly names: readonly string[];
   /** The nodes that have no management interface, and may therefore use eth0 as a link endpoint. */
   readonly nodesWithoutManagement: ReadonlySet<string>;
+  readonly vendorNodes: ReadonlySet<string>;
 }
 
 /** Reads link endpoints and checks that each interface is used only once. */
@@ -113,7 +114,11 @@ export class EndpointReader {
       return undefined;
     }
     this.#firstUseLines.set(id, this.#file.positionOf(interfacePath).line);
-    return { node, ...resolveInterfaceName(node, name), mac: mac ?? deriveMac(node, name) };
+    return {
+      node,
+      ...resolveInterfaceName(node, name, this.#nodes.vendorNodes.has(node)),
+      mac: mac ?? deriveMac(node, name),
+    };
   }
 
   #validateInterface(node: string, name: string): LabFileProblem | undefined {

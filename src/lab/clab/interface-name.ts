@@ -41,12 +41,16 @@ export function validateInterfaceName(name: string): LabFileProblem | undefined 
 /**
  * Returns the kernel name of an interface. As in containerlab, a name that is too long or contains a space or slash is
  * replaced by a generated name. The original name becomes the alternative name, with hyphens in place of spaces and
- * slashes.
+ * slashes. A vendor node keeps the name, because containerlab maps it by a rule of the node's kind.
  */
-export function resolveInterfaceName(node: string, name: string): Pick<TopologyEndpoint, 'interface' | 'altName'> {
+export function resolveInterfaceName(
+  node: string,
+  name: string,
+  isVendor = false,
+): Pick<TopologyEndpoint, 'interface' | 'altName'> {
   if (Buffer.byteLength(name) <= MAX_NAME_BYTES && !/[ /]/u.test(name)) return { interface: name };
   const digest = createHash('sha256').update(`${node}:${name}`).digest('hex');
-  return { interface: `clab-${digest.slice(0, 8)}`, altName: name.replaceAll(/[ /]/gu, '-') };
+  return { interface: isVendor ? name : `clab-${digest.slice(0, 8)}`, altName: name.replaceAll(/[ /]/gu, '-') };
 }
 
 /** Returns the commands that set an interface's alternative name. */

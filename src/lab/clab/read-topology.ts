@@ -95,7 +95,11 @@ export function readTopology(text: string, file: string, options: Partial<ReadTo
   );
   const parsedLinks = removeLinksOf(
     leftOut,
-    readLinks(lab, { names, nodesWithoutManagement: new Set(isRunning ? names : withoutManagement) }),
+    readLinks(lab, {
+      names,
+      nodesWithoutManagement: new Set(isRunning ? names : withoutManagement),
+      vendorNodes: new Set(nodes.flatMap(({ node: { name, vendor } }) => (vendor === undefined ? [] : name))),
+    }),
   );
   const lans = isRunning ? [] : parsedLinks.externalLans;
   const switches = lans.map((lan) => createLanSwitch(lab, lan, names));

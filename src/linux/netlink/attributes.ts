@@ -33,12 +33,17 @@ export class NetlinkAttributes {
 
 /** Returns every attribute of one type, for lists that repeat the type. */
 export function repeatedAttribute(body: Buffer, type: number, start = 0): readonly NetlinkAttributes[] {
-  const found: NetlinkAttributes[] = [];
+  return listAttributePayloads(body, type, start).map((payload) => new NetlinkAttributes(payload));
+}
+
+/** Returns the payloads of all attributes, or of those with one type. */
+export function listAttributePayloads(body: Buffer = EMPTY_BUFFER, type?: number, start = 0): readonly Buffer[] {
+  const found: Buffer[] = [];
   for (let offset = start; offset + 4 <= body.length;) {
     const size = body.readUInt16LE(offset);
     if (size < 4) break;
-    const isWanted = (body.readUInt16LE(offset + 2) & ATTRIBUTE_TYPE_MASK) === type;
-    if (isWanted) found.push(new NetlinkAttributes(body.subarray(offset + 4, offset + size)));
+    const isWanted = type === undefined || (body.readUInt16LE(offset + 2) & ATTRIBUTE_TYPE_MASK) === type;
+    if (isWanted) found.push(body.subarray(offset + 4, offset + size));
     offset += align4(size);
   }
   return found;

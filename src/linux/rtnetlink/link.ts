@@ -1,4 +1,5 @@
 import type { NetlinkSocket } from '../netlink/socket.ts';
+import { listAttributePayloads } from '../netlink/attributes.ts';
 import { macToBytes, formatMac } from '../../net/mac-address.ts';
 import {
   NLM_F,
@@ -29,13 +30,17 @@ const IFLA = {
   TXQLEN: 13,
   PROTINFO: 12,
   LINKINFO: 18,
+  STATS64: 23,
   NET_NS_FD: 28,
   LINK_NETNSID: 37,
   EXT_MASK: 29,
   GSO_MAX_SEGS: 40,
+  XDP: 43,
   TARGET_NETNSID: 46,
   NEW_IFINDEX: 49,
+  PROP_LIST: 52,
 } as const;
+const IFLA_XDP_ATTACHED = 2;
 const IFLA_INFO = { KIND: 1, DATA: 2, SLAVE_KIND: 4, SLAVE_DATA: 5 } as const;
 const VETH_INFO_PEER = 1;
 const IFLA_VLAN = { ID: 1, PROTOCOL: 5 } as const;
@@ -293,6 +298,9 @@ export interface VethInfo {
   readonly mtu: number;
   readonly queueLength: number;
   readonly isVeth: boolean;
+  readonly isTap: boolean;
+  readonly hasXdp: boolean;
+  readonly altNames: readonly string[];
   /** The peer's index in its own namespace. Undefined if the kernel reports no peer. */
   readonly peerIndex: number | undefined;
   /** The ID of the peer's namespace, as seen from this one. Undefined if the peer is in this namespace. */
@@ -308,9 +316,20 @@ export function decodeVeth({ body }: NetlinkMessage): VethInfo {
     mtu: attributes.get(IFLA.MTU)?.readUInt32LE(0) ?? 0,
     queueLength: attributes.get(IFLA.TXQLEN)?.readUInt32LE(0) ?? 0,
     isVeth: decodeCString(kind.get(IFLA_INFO.KIND)) === 'veth',
+    isTap: decodeCString(kind.get(IFLA_INFO.KIND)) === 'tun',
+    hasXdp: (decodeAttributes(attributes.get(IFLA.XDP)).get(IFLA_XDP_ATTACHED)?.readUInt8(0) ?? 0) !== 0,
+    altNames: listAttributePayloads(attributes.get(IFLA.PROP_LIST)).map((name) => decodeCString(name)),
     peerIndex: attributes.get(IFLA.LINK)?.readUInt32LE(0),
     peerNsid: attributes.get(IFLA.LINK_NETNSID)?.readInt32LE(0),
   };
+}
+
+/** Returns the number of frames that an interface has sent: `tx_packets` of struct rtnl_link_stats64. */
+export function readSentFrames(socket: NetlinkSocket, index: number): number {
+  const request = { description: 'read link statistics', type: RTM_LINK.GET, flags: 0, body: interfaceHeader(index) };
+  const decode = ({ body }: NetlinkMessage): number =>
+    Number(decodeAttributes(body, 16).get(IFLA.STATS64)?.readBigUInt64LE(8) ?? 0);
+  return socket.get([request], decode)[0] ?? 0;
 }
 
 /** A bridge reports the state in IFLA_PROTINFO. The port itself reports it in IFLA_INFO_SLAVE_DATA. */

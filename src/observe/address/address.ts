@@ -47,6 +47,7 @@ export const address: ObserverKind<AddressParams> = {
     ),
   validate: ({ nodes }, topology) => validateNodeNames(nodes, topology, ['nodes']),
   buildChain: addressChain,
+  getKernelNodes: (params, topology) => ({ nodes: getAddressNodes(params, topology) }),
   load: async () => (await import('./address-runtime.ts')).startAddress,
 };
 

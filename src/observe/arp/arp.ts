@@ -51,6 +51,12 @@ export const arp: ObserverKind<ArpParams> = {
     validateMac(params, topology) ??
     validateHasTargets(params, topology),
   buildChain: arpChain,
+  getKernelNodes: (params, topology) => ({
+    // Any node may have the address, or own the MAC address to which it resolves.
+    '': params.address === undefined ? [] : listNodeNames(topology),
+    bridges: getArpSwitches(params, topology),
+    mac: listEndpoints(topology).flatMap((end) => (isEndpoint(params.mac ?? '', end) ? end.node : [])),
+  }),
   load: async () => (await import('./arp-runtime.ts')).startArp,
 };
 

@@ -42,5 +42,6 @@ export const assertions: ObserverKind<AssertionsParams> = {
     if (driver !== 'containerlab' || node === undefined) return undefined;
     return `Docker starts the third-party image of node '${node.name}' before chaos can collect its assertions. Use --driver netns`;
   },
+  getKernelNodes: ({ nodes }) => ({ nodes }),
   load: async () => (await import('./assertions-runtime.ts')).startAssertions,
 };

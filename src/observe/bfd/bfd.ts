@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { validateRouterNodes } from '../clients/router-nodes.ts';
+import { getRouterKernelNodes, validateRouterNodes } from '../clients/router-nodes.ts';
 import type { ObserverKind } from '../observer.ts';
 import { nameListParam, pollParam } from '../parameters.ts';
 import { getSessionPairs } from '../peer-resolver.ts';
@@ -82,5 +82,6 @@ export const bfd: ObserverKind<BfdParams> = {
     }),
   validate: ({ nodes }, topology) => validateRouterNodes(nodes, topology),
   buildChain: bfdChain,
+  getKernelNodes: getRouterKernelNodes,
   load: async () => (await import('./bfd-runtime.ts')).startBfd,
 };

@@ -3,7 +3,7 @@ import { hasHostBits, toHostAddress, toNetworkPrefix } from '../../net/ip-prefix
 import type { Topology } from '../../lab/topology.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
-import { getRouterNodes, validateRouterNodes } from '../clients/router-nodes.ts';
+import { getRouterKernelNodes, getRouterNodes, validateRouterNodes } from '../clients/router-nodes.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { nameListParam, pollParam } from '../parameters.ts';
 import { getSessionPairs } from '../peer-resolver.ts';
@@ -106,6 +106,7 @@ export const bgp: ObserverKind<BgpParams> = {
   validate: (params, topology) =>
     validateRouterNodes(params.nodes, topology) ?? validatePrefix(params) ?? validateVrf(params, topology),
   buildChain: bgpChain,
+  getKernelNodes: getRouterKernelNodes,
   load: async () => (await import('./bgp-runtime.ts')).startBgp,
 };
 

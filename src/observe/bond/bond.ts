@@ -74,6 +74,7 @@ export const bond: ObserverKind<BondParams> = {
       getPortNames(topology, name).length === 0 ? `${name} has no links that could be members of a bond` : undefined,
     ),
   buildChain: bondChain,
+  getKernelNodes: ({ nodes }) => ({ nodes }),
   load: async () => (await import('./bond-runtime.ts')).startBond,
 };
 

@@ -19,7 +19,8 @@ export function validateFrrNodes(
 }
 
 /** Returns whether a node uses the FRR image, or has the FRR package or configuration (a firewall, for example). */
-export function runsFrr({ mappedImage, packages = [], binds }: TopologyNode): boolean {
+export function runsFrr({ mappedImage, packages = [], binds, vendor }: TopologyNode): boolean {
+  if (vendor === 'vm') return false;
   const isConfigured = binds.some(({ target }) => /^\/etc\/frr(?:\/|$)/.test(target));
   return mappedImage === 'frr' || isConfigured || packages.includes('frr');
 }

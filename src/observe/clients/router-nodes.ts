@@ -1,5 +1,6 @@
 import type { Topology, TopologyNode } from '../../lab/topology.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
+import type { KernelNodes } from '../observer.ts';
 import { validateNodeNames, listNodeNames } from '../topology-queries.ts';
 import { runsFrr } from './frr-nodes.ts';
 
@@ -8,14 +9,27 @@ export function getRouterNodes(explicitNodes: readonly string[] | undefined, top
   return explicitNodes ?? listNodeNames(topology, isRouter);
 }
 
+/**
+ * Any vendor node may be a router, so the default covers them all. A vendor's container that runs FRR, such as SONiC,
+ * is queried like a Linux node.
+ */
+export function getRouterKernelNodes(
+  { nodes }: { readonly nodes?: readonly string[] | undefined },
+  topology: Topology,
+): KernelNodes {
+  return { nodes: listNodeNames(topology, (node) => !isRouter(node) && nodes?.includes(node.name) !== false) };
+}
+
 /** Validates the `nodes` parameter of an observer that queries FRR and BIRD. */
 export function validateRouterNodes(
   explicitNodes: readonly string[] | undefined,
   topology: Topology,
+  isObservable: (node: TopologyNode) => boolean = isRouter,
 ): ParamRejection | undefined {
-  if (getRouterNodes(explicitNodes, topology).length === 0) return { message: 'no node in the lab runs FRR or BIRD' };
+  if ((explicitNodes ?? listNodeNames(topology, isObservable)).length === 0)
+    return { message: 'no node in the lab runs FRR or BIRD' };
   return validateNodeNames(explicitNodes, topology, ['nodes'], (node) =>
-    isRouter(node) ? undefined : `'${node.name}' does not run FRR or BIRD (its image is '${node.image}')`,
+    isObservable(node) ? undefined : `'${node.name}' does not run FRR or BIRD (its image is '${node.image}')`,
   );
 }
 
@@ -29,6 +43,6 @@ export function runsBird(node: TopologyNode): boolean {
   return (isInstalled || isConfigured) && !runsFrr(node);
 }
 
-function isRouter(node: TopologyNode): boolean {
-  return runsFrr(node) || runsBird(node);
+export function isRouter(node: TopologyNode): boolean {
+  return node.vendor !== 'vm' && (runsFrr(node) || runsBird(node));
 }

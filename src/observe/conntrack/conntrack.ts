@@ -62,6 +62,7 @@ export const conntrack: ObserverKind<ConntrackParams> = {
     validateNodeNames(params.pair, topology, ['pair']) ??
     validateNodeCount(params, topology),
   buildChain: conntrackChain,
+  getKernelNodes: ({ pair = [], nodes = [] }) => ({ pair, nodes }),
   load: async () => (await import('./conntrack-runtime.ts')).startConntrack,
 };
 

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { ObserverKind } from '../observer.ts';
 import { eventSignal } from '../signal-builder.ts';
+import { listNodeNames } from '../topology-queries.ts';
 
 const schema = z.strictObject({});
 
@@ -25,5 +26,6 @@ export const inventory: ObserverKind<InventoryParams> = {
       'like `unchanged`, but a route may lack an equal-cost next hop that other routes of the node still use',
     ),
   ],
+  getKernelNodes: (_, topology) => ({ '': listNodeNames(topology) }),
   load: async () => (await import('./inventory-runtime.ts')).startInventory,
 };

@@ -7,6 +7,7 @@ import { nameListParam, pollParam } from '../parameters.ts';
 import { buildSessionPairSignals, NEIGHBOR_DOWN_ALIASES } from '../session-signals.ts';
 import { toNeighborDiagramSignals } from '../diagram-signals.ts';
 import { isisChain } from './isis-chain.ts';
+import { getRouterKernelNodes } from '../clients/router-nodes.ts';
 
 /** The states in order. An adjacency that the daemon does not list is 'down'. */
 export const ADJACENCY_STATES = ['down', 'initializing', 'up'] as const;
@@ -46,5 +47,6 @@ export const isis: ObserverKind<IsisParams> = {
     ),
   validate: ({ nodes }, topology) => validateFrrNodes(nodes, topology),
   buildChain: isisChain,
+  getKernelNodes: getRouterKernelNodes,
   load: async () => (await import('./isis-runtime.ts')).startIsis,
 };

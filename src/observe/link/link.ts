@@ -42,6 +42,9 @@ export const link: ObserverKind<LinkParams> = {
     return validateLinkNames(params.link, topology, ['link']);
   },
   buildChain: linkChain,
+  getKernelNodes: (params, topology) => ({
+    link: getObservedLinks(params, topology).flatMap(({ a, b }) => [a.node, b.node]),
+  }),
   load: async () => (await import('./link-runtime.ts')).startLink,
 };
 

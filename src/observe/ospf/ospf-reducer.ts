@@ -3,7 +3,6 @@ import { maxOf, unique } from '../../collections/lists.ts';
 import { getOrCreate } from '../../collections/maps.ts';
 import { endpointName, type Topology, type TopologyEndpoint } from '../../lab/topology.ts';
 import { hasResponseData, type DaemonResponse } from '../clients/daemon-session.ts';
-import { getRouterNodes } from '../clients/router-nodes.ts';
 import type { ControlFrame, OspfAdjacencyParams, OspfBody } from '../decode/frame.ts';
 import {
   findConnectedPairs,
@@ -14,7 +13,14 @@ import {
 } from '../topology-queries.ts';
 import { REPORT_DELAY_NS } from '../time-resolution.ts';
 import type { OspfNeighbor } from './ospf-neighbors.ts';
-import { OSPF_NEIGHBOR_STATES, type OspfNeighborState, type OspfParams } from './ospf.ts';
+import { FrameOrigins } from '../frame-origins.ts';
+import {
+  getOspfNodes,
+  listClosedRouters,
+  OSPF_NEIGHBOR_STATES,
+  type OspfNeighborState,
+  type OspfParams,
+} from './ospf.ts';
 import { OspfNeighborResolver } from './neighbor-resolver.ts';
 import type { LanLocation, UnderlyingPort } from '../lan-locator.ts';
 import { NetworkLocator } from '../network-locator.ts';
@@ -47,6 +53,8 @@ export class OspfReducer {
   readonly #tables = new Map<string, readonly OspfNeighbor[] | null>();
   /** The routers whose daemon has sent a table. */
   readonly #runningNodes = new Set<string>();
+  readonly #closedNodes: ReadonlySet<string>;
+  readonly #origins: FrameOrigins;
   readonly #locator: NetworkLocator;
   readonly #resolver: OspfNeighborResolver;
   readonly #reportUnknown: ReportUnknown;
@@ -79,7 +87,9 @@ export class OspfReducer {
     set: SetSignal,
     reportUnknown: ReportUnknown = () => undefined,
   ) {
-    const nodes = getRouterNodes(params.nodes, topology);
+    const nodes = getOspfNodes(params, topology);
+    this.#closedNodes = new Set(listClosedRouters(params, topology));
+    this.#origins = new FrameOrigins(topology);
     this.#id = id;
     this.#setSignal = withMonotonicTime(set);
     this.#pairs = findConnectedPairs(nodes, topology);
@@ -118,6 +128,7 @@ export class OspfReducer {
     const ends = this.#getLinkEnds(frame);
     if (ends === undefined) return;
     const { routerId } = body;
+    if (this.#origins.classify(frame, `${body.packetType} ${routerId} ${body.source}`) !== 'own') return;
     const isHello = body.packetType === 'hello';
     const location = this.#locator.locateFrame(frame);
     if (frame.stage === 'out') {
@@ -135,6 +146,7 @@ export class OspfReducer {
     if (!isHello || !(this.#tables.has(node) || owners.includes(node))) return;
     if (this.#resolver.onHello(node, routerId, location)) this.#markDirty(node);
     if (!this.#tables.has(node)) return;
+    if (this.#closedNodes.has(node)) this.#runningNodes.add(node);
     this.#addSpeaker({ end: ends.from, location: undefined });
     this.#addSpeaker({ end: ends.from, location });
   }
@@ -204,7 +216,8 @@ export class OspfReducer {
         return isExpected && !linkStates.every(isStableState) ? this.#describeNoAdjacency(ends, linkStates, ends) : [];
       });
     });
-    return [...unresponsive.map((node) => `the OSPF daemon on ${node} does not respond`), ...problems];
+    const silent = unresponsive.filter((node) => !this.#closedNodes.has(node));
+    return [...silent.map((node) => `the OSPF daemon on ${node} does not respond`), ...problems];
   }
 
   explainAbsence(path: string): string | undefined {

@@ -124,6 +124,7 @@ export const quorum: ObserverKind<QuorumParams> = {
     );
   },
   buildChain: quorumChain,
+  getKernelNodes: ({ nodes = [] }) => ({ nodes }),
   load: async () => (await import('./quorum-runtime.ts')).startQuorum,
 };
 

@@ -115,6 +115,7 @@ export const replication: ObserverKind<ReplicationParams> = {
     return validateSingleCluster(topology.nodes.filter(({ name }) => servers.includes(name)));
   },
   buildChain: replicationChain,
+  getKernelNodes: ({ nodes = [] }) => ({ nodes }),
   load: async () => (await import('./replication-runtime.ts')).startReplication,
 };
 

@@ -119,6 +119,8 @@ export const routes: ObserverKind<RoutesParams> = {
   validate: ({ nodes, prefixes = [] }, topology) =>
     validateNodeNames(nodes, topology, ['nodes']) ?? validatePrefixes(prefixes),
   buildChain: routesChain,
+  // A path may lead through any node.
+  getKernelNodes: (_, topology) => ({ '': listNodeNames(topology) }),
   load: async () => (await import('./routes-runtime.ts')).startRoutes,
 };
 

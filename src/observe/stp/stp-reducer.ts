@@ -1,5 +1,6 @@
 import { maxOf } from '../../collections/lists.ts';
 import { getOrCreate } from '../../collections/maps.ts';
+import { groupBySharedKeys } from '../../collections/union-find.ts';
 import type { Topology, TopologyEndpoint } from '../../lab/topology.ts';
 import { NS_PER_MS } from '../../scenario/units.ts';
 import type { DaemonResponse } from '../clients/daemon-session.ts';
@@ -8,6 +9,7 @@ import { createLinkEndsLookup, type LinkEndsLookup } from '../topology-queries.t
 import { REPORT_DELAY_NS } from '../time-resolution.ts';
 import type { LanLocation } from '../lan-locator.ts';
 import { NetworkLocator } from '../network-locator.ts';
+import { FrameOrigins } from '../frame-origins.ts';
 import { AggregateSignal, getCommonValue } from '../aggregate-signal.ts';
 import { withMonotonicTime, type LinkObservation, type SetSignal } from '../observations.ts';
 import { instancePath, splitSignalPath } from '../signal-path.ts';
@@ -60,6 +62,11 @@ export class StpReducer {
   readonly #vlan: string | undefined;
   /** Each connected group of bridges has a separate tree, and so does each VLAN with tagged BPDUs. */
   readonly #trees = new Map<LanLocation, Map<string, StpTreeMember>>();
+  readonly #origins: FrameOrigins;
+  /** A vendor node is one bridge on all its links. Keyed by node and VLAN. */
+  readonly #vendorMembers = new Map<string, StpTreeMember>();
+  /** The vendor nodes that have sent or forwarded a BPDU. They join the LANs in which they are members. */
+  readonly #vendorSwitches = new Set<StpTreeMember>();
   readonly #nodeByMac = new Map<string, string>();
   readonly #getLinkEnds: LinkEndsLookup;
   readonly #ovsSwitches = new Map<string, OvsSwitchState>();
@@ -99,6 +106,7 @@ export class StpReducer {
     };
     this.#locator = new NetworkLocator(withOvsAsBridges(topology));
     this.#vlan = params.vlan;
+    this.#origins = new FrameOrigins(topology);
     this.#portStates = new Map(
       getStpBridges(params, topology).map((bridge) => [
         bridge,
@@ -117,7 +125,7 @@ export class StpReducer {
   onLink(link: LinkObservation): void {
     const ports = this.#portStates.get(link.node);
     if (ports === undefined) this.#unobservedMacs?.add(`${link.node} ${link.mac.replaceAll(':', '')}`);
-    if (ports === undefined || this.#ovsSwitches.has(link.node)) return;
+    if (ports === undefined || this.#ovsSwitches.has(link.node) || this.#origins.isVendor(link.node)) return;
     this.#locator.onLink(link);
     // If a new port has joined two trees, the next BPDUs fill the joined tree.
     for (const network of this.#trees.keys()) {
@@ -183,8 +191,12 @@ export class StpReducer {
     if (this.#vlan !== undefined && this.#vlan !== (frame.vlans.join('.') || '0')) return;
     this.#initialize(frame.tNs);
     const location = this.#locator.getNetwork(this.#locator.locateFrame(frame));
-    if (frame.stage === 'in') this.#onBpduSent(ends.from, location, frame.body, frame.tNs);
-    else this.#onBpduReceived(ends.to, location, frame.body, frame.tNs);
+    const { bpduType, bridgeId } = frame.body;
+    const isOwn = bpduType === 'tcn' || this.#origins.classify(frame, bridgeId) === 'own';
+    if (frame.stage === 'out') return this.#onBpduReceived(ends.to, location, frame.body, frame.tNs);
+    const member = this.#origins.isVendor(ends.from.node) ? this.#getTreeMember(location, ends.from.node) : undefined;
+    if (member !== undefined) this.#vendorSwitches.add(member);
+    if (isOwn) this.#onBpduSent(ends.from, location, frame.body, frame.tNs);
   }
 
   /** Expires old BPDUs. Call it periodically, because no event signals the expiry. */
@@ -222,12 +234,15 @@ export class StpReducer {
     const states = this.#portStates.get(node);
     if (states === undefined) return undefined;
     const tree = getOrCreate(this.#trees, location, () => new Map());
-    return getOrCreate(tree, node, () => ({
+    const create = (): StpTreeMember => ({
       ports: new Map([...states].map(([port, state]) => [port, { state, received: null }])),
       hasBpdu: false,
       advertised: null,
       setsTopologyChangeFlag: false,
-    }));
+    });
+    const getShared = (): StpTreeMember =>
+      getOrCreate(this.#vendorMembers, `${node} ${location.split('/')[1] ?? ''}`, create);
+    return getOrCreate(tree, node, this.#origins.isVendor(node) ? getShared : create);
   }
 
   #getPortState(link: LinkObservation, before: PortState | null): PortState | null {
@@ -343,8 +358,9 @@ export class StpReducer {
   #listRoots(): readonly ReadonlySet<string>[] | null {
     if (this.#isIncomplete) return null;
     const roots = new Map<LanLocation, Set<string>>();
+    const treeNames = this.#nameJoinedTrees();
     const add = (location: LanLocation, rootId: string): void => {
-      getOrCreate(roots, location, () => new Set()).add(rootId);
+      getOrCreate(roots, treeNames.get(location) ?? location, () => new Set()).add(rootId);
     };
     for (const [location, tree] of this.#trees) {
       for (const [node, { advertised }] of tree) {
@@ -358,6 +374,17 @@ export class StpReducer {
       for (const rootId of rootIds) add(this.#locator.getNetwork(location), rootId);
     }
     return [...roots.values()];
+  }
+
+  /** Maps the locations that vendor switches join to one of them. The lab file does not show which ports are routed. */
+  #nameJoinedTrees(): ReadonlyMap<LanLocation, LanLocation> {
+    if (this.#vendorSwitches.size === 0) return new Map();
+    const groups = groupBySharedKeys([...this.#trees], ([location, tree]) =>
+      [...tree].flatMap(([node, member]) =>
+        this.#vendorSwitches.has(member) ? `${node} ${location.split('/')[1] ?? ''}` : [],
+      ),
+    );
+    return new Map(groups.flatMap((group) => group.map(([location]) => [location, group[0]![0]] as const)));
   }
 
   /**
@@ -379,7 +406,7 @@ export class StpReducer {
   }
 
   #setRootPort(node: string, atNs: number, sinceNs?: number): void {
-    if (this.#ovsSwitches.has(node)) return;
+    if (this.#ovsSwitches.has(node) || this.#origins.isVendor(node)) return;
     const rootPorts = [...this.#trees.values()].flatMap((tree) => {
       const bridge = tree.get(node);
       return bridge?.hasBpdu === true ? [inferRootPort(bridge.advertised, bridge.ports)] : [];

@@ -1,13 +1,14 @@
 import { z } from 'zod';
 import type { Topology, TopologyNode } from '../../lab/topology.ts';
 import { createSignalBuilder } from '../signal-builder.ts';
-import { getBridgeNames, getNodeEndpoints, isBridge, validateNodeNames, listNodeNames } from '../topology-queries.ts';
+import { getNodeEndpoints, isBridge, validateNodeNames, listNodeNames } from '../topology-queries.ts';
 import { EVENT_RESOLUTION_NS } from '../time-resolution.ts';
 import type { ObserverKind } from '../observer.ts';
 import { nameListParam, vlanParam } from '../parameters.ts';
 import type { DiagramSignal, DiagramSignalState } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
 import { stpChain } from './stp-chain.ts';
+import { explainHiddenFrames, explainHiddenState, isVendor, markUnobservable } from '../vendor-nodes.ts';
 
 /** The values of IFLA_BRPORT_STATE, in numeric order (linux/if_bridge.h). */
 export const PORT_STATES = ['disabled', 'listening', 'learning', 'forwarding', 'blocking'] as const;
@@ -27,7 +28,7 @@ const HELLO_RESOLUTION_NS = 2_000_000_000;
 
 const schema = z.strictObject({
   bridges: nameListParam.describe(
-    'bridges to observe (default: all bridges that the lab file shows). List the nodes whose bridge is created by a script',
+    'bridges to observe (default: all vendor nodes, and all bridges that the lab file shows). List the nodes whose bridge is created by a script',
   ),
   vlan: vlanParam.optional().describe('observe the tree whose BPDUs use this VLAN ID; 0 means untagged'),
 });
@@ -60,34 +61,44 @@ export const stp: ObserverKind<StpParams> = {
     const bridges = getStpBridges(params, topology);
     const ovsBridges = new Set(getOvsBridges(params, topology));
     const signal = createSignalBuilder(ovsBridges.size > 0 ? OVS_RESOLUTION_NS : EVENT_RESOLUTION_NS);
+    const explain = (names: readonly string[]): string | undefined =>
+      explainHiddenState(names, topology, `use ${id}.root, ${id}.roots and ${id}.topology-changes`);
+    const hiddenFrames = explainHiddenFrames(bridges, topology);
     const signals = [
-      signal.count(`${id}.roots`, 'roots', 'number of different root bridges that the bridges of one tree report'),
-      signal.state(
-        `${id}.root`,
-        [...bridges, 'none', 'several', 'other'],
-        "the root bridge, if all bridges agree; 'other' if the root is not an observed bridge",
-      ),
-      signal.count(`${id}.forwarding`, 'ports', 'number of ports in the forwarding state'),
-      signal.count(`${id}.changing`, 'ports', 'number of ports in the listening or learning state'),
-      signal.boolean(`${id}.topology-change`, 'a root bridge has the topology change flag set'),
-      signal.count(
-        `${id}.topology-changes`,
-        'changes',
-        'number of times that a root bridge set the topology change flag, since the start',
-      ),
-      signal.count(`${id}.tcns`, 'frames', 'number of topology change notifications sent, since the start'),
+      ...markUnobservable(hiddenFrames, [
+        signal.count(`${id}.roots`, 'roots', 'number of different root bridges that the bridges of one tree report'),
+        signal.state(
+          `${id}.root`,
+          [...bridges, 'none', 'several', 'other'],
+          "the root bridge, if all bridges agree; 'other' if the root is not an observed bridge",
+        ),
+      ]),
+      ...markUnobservable(explain(bridges), [
+        signal.count(`${id}.forwarding`, 'ports', 'number of ports in the forwarding state'),
+        signal.count(`${id}.changing`, 'ports', 'number of ports in the listening or learning state'),
+      ]),
+      ...markUnobservable(hiddenFrames, [
+        signal.boolean(`${id}.topology-change`, 'a root bridge has the topology change flag set'),
+        signal.count(
+          `${id}.topology-changes`,
+          'changes',
+          'number of times that a root bridge set the topology change flag, since the start',
+        ),
+        signal.count(`${id}.tcns`, 'frames', 'number of topology change notifications sent, since the start'),
+      ]),
     ];
     for (const bridge of bridges) {
       const ports = getBridgeLinkPorts(bridge, topology);
       const rootPortSignal = createSignalBuilder(ovsBridges.has(bridge) ? OVS_RESOLUTION_NS : HELLO_RESOLUTION_NS);
       const about = `the root port of ${bridge}; 'none' if it is the root or has no path to the root`;
-      signals.push(rootPortSignal.state(rootPortPath(id, bridge), [...ports, 'none'], about));
+      const bridgeSignals = [rootPortSignal.state(rootPortPath(id, bridge), [...ports, 'none'], about)];
       for (const port of ports) {
         const portPath = (name: string): string => instancePath(`${id}.${name}`, bridge, port);
-        signals.push(signal.state(portPath('state'), PORT_STATES, `STP state of port ${port} on ${bridge}`));
+        bridgeSignals.push(signal.state(portPath('state'), PORT_STATES, `STP state of port ${port} on ${bridge}`));
         if (!ovsBridges.has(bridge)) continue;
-        signals.push(signal.state(portPath('role'), PORT_ROLES, `STP role of port ${port} on ${bridge}`));
+        bridgeSignals.push(signal.state(portPath('role'), PORT_ROLES, `STP role of port ${port} on ${bridge}`));
       }
+      signals.push(...markUnobservable(explain([bridge]), bridgeSignals));
     }
     return signals;
   },
@@ -109,6 +120,7 @@ export const stp: ObserverKind<StpParams> = {
     );
   },
   buildChain: stpChain,
+  getKernelNodes: () => ({}),
   load: async () => (await import('./stp-runtime.ts')).startStp,
 };
 
@@ -136,7 +148,7 @@ function getDiagramSignals(id: string, params: StpParams, topology: Topology): r
 }
 
 export function getStpBridges(params: StpParams, topology: Topology): readonly string[] {
-  return params.bridges ?? getBridgeNames(withOvsAsBridges(topology));
+  return params.bridges ?? listNodeNames(withOvsAsBridges(topology), (node) => isBridge(node) || isVendor(node));
 }
 
 /** Returns the observed bridges that run Open vSwitch. */
@@ -155,6 +167,7 @@ export function withOvsAsBridges(topology: Topology): Topology {
 }
 
 function runsOvs(node: TopologyNode): boolean {
+  if (isVendor(node)) return false;
   if (node.mappedImage === 'openvswitch') return true;
   if (isBridge(node)) return false;
   const words = [node.image, ...(node.packages ?? []), ...[...node.exec, ...(node.scriptedCommands ?? [])].flat()];

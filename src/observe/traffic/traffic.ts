@@ -7,6 +7,7 @@ import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { nameListParam } from '../parameters.ts';
 import { instancePath } from '../signal-path.ts';
 import { trafficChain } from './traffic-chain.ts';
+import { explainUncapturedEnds, markUnobservable } from '../vendor-nodes.ts';
 
 const schema = z.strictObject({
   links: nameListParam.describe('links to observe (default: all links)'),
@@ -40,7 +41,14 @@ export const traffic: ObserverKind<TrafficParams> = {
       range: { min: 0 },
     });
     const linkPath = (name: string, link: string): string => instancePath(`${id}.${name}`, link);
-    return [
+    const links = getTrafficLinks(params, topology);
+    const explain = (ids: readonly string[]): string | undefined =>
+      topology.attached &&
+      explainUncapturedEnds(
+        topology.links.flatMap((link) => (ids.includes(link.id) ? link.a : [])),
+        topology,
+      );
+    const totals = [
       rateSignal(`${id}.rate`, 'frames per second that enter the observed links'),
       rateSignal(`${id}.storm-rate`, 'storm frames per second that enter the observed links'),
       rateSignal(`${id}.overflow`, 'frames per second that are dropped because a link queue is full'),
@@ -48,19 +56,25 @@ export const traffic: ObserverKind<TrafficParams> = {
         `${id}.amplification`,
         'number of times that storm frames crossed the busiest segment, divided by the number of storm frames sent so far',
       ),
-      ...getTrafficLinks(params, topology).flatMap((link) => [
-        rateSignal(linkPath('rate', link), `frames per second that enter ${link}, in both directions`),
-        rateSignal(linkPath('storm-rate', link), `storm frames per second that enter ${link}`),
-        rateSignal(
-          linkPath('overflow', link),
-          `frames per second that are dropped because the queue of ${link} is full`,
-        ),
-        amplificationSignal(linkPath('amplification', link), `storm amplification on ${link}`),
-      ]),
+    ];
+    return [
+      ...markUnobservable(explain(links), totals),
+      ...links.flatMap((link) =>
+        markUnobservable(explain([link]), [
+          rateSignal(linkPath('rate', link), `frames per second that enter ${link}, in both directions`),
+          rateSignal(linkPath('storm-rate', link), `storm frames per second that enter ${link}`),
+          rateSignal(
+            linkPath('overflow', link),
+            `frames per second that are dropped because the queue of ${link} is full`,
+          ),
+          amplificationSignal(linkPath('amplification', link), `storm amplification on ${link}`),
+        ]),
+      ),
     ];
   },
   validate: ({ links }, topology) => validateLinkNames(links, topology, ['links']),
   buildChain: trafficChain,
+  getKernelNodes: () => ({}),
   load: async () => (await import('./traffic-runtime.ts')).startTraffic,
 };
 

@@ -5,7 +5,7 @@ import { describeValues, getPreference, type DeclaredSignal } from './declared-s
 import { validateValues } from './validate-values.ts';
 import { valuesChain } from './values-chain.ts';
 import { getValuesDiagramSignals } from './values-diagram.ts';
-import { getValuePath, RESPONDS, valuesSchema, type ValuesParams } from './values-schema.ts';
+import { getValuePath, isIpAddress, RESPONDS, valuesSchema, type ValuesParams } from './values-schema.ts';
 
 /** Defines the `values` observer, which reads signals that the scenario declares from any software. */
 export const values: ObserverKind<ValuesParams> = {
@@ -40,6 +40,11 @@ export const values: ObserverKind<ValuesParams> = {
   getDiagramSignals: getValuesDiagramSignals,
   validate: validateValues,
   buildChain: valuesChain,
+  // The scenario says what to ask in the container. Only the address of an interface comes from the kernel.
+  getKernelNodes({ nodes, http, metrics, tcp }) {
+    const address = (http ?? metrics ?? tcp)?.address;
+    return { nodes: address === undefined || isIpAddress(address) ? [] : nodes };
+  },
   load: async () => (await import('./values-runtime.ts')).startValues,
 };
 

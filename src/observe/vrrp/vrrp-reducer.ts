@@ -7,6 +7,7 @@ import { NS_PER_MS } from '../../scenario/units.ts';
 import { getCommonValue, summarizeNames } from '../aggregate-signal.ts';
 import type { ControlFrame, VrrpBody } from '../decode/frame.ts';
 import { canonicalAddress } from '../../net/ip-address.ts';
+import { FrameOrigins } from '../frame-origins.ts';
 import { setMembership } from '../set-membership.ts';
 import { getLanIndexByLink, createLinkEndsLookup, type LinkEndsLookup } from '../topology-queries.ts';
 import { REPORT_DELAY_NS } from '../time-resolution.ts';
@@ -59,6 +60,9 @@ export class VrrpReducer {
   readonly #lan: string | undefined;
   readonly #getLinkEnds: LinkEndsLookup;
   readonly #reportUnknown: ReportUnknown;
+  readonly #origins: FrameOrigins;
+  /** The vendor nodes whose advertisements may be those of another router. */
+  readonly #ambiguousNodes = new Set<string>();
   /** The nodes that have ever had each address. */
   readonly #addressOwners = new Map<string, Set<string>>();
   /** Whether an unobserved node is a router of the group, which makes the totals unknown. */
@@ -83,6 +87,7 @@ export class VrrpReducer {
     this.#params = params;
     this.#address = params.address === undefined ? undefined : canonicalAddress(params.address);
     this.#groups = new VrrpGroups(this.#address);
+    this.#origins = new FrameOrigins(topology);
     this.#locator = new LanLocator(topology);
     this.#networks = new NetworkLocator(topology);
     this.#lan = findLan(params.on, topology);
@@ -126,17 +131,22 @@ export class VrrpReducer {
       addresses: new Set([...body.addresses, this.#address ?? '']),
     });
     const node = this.#getLinkEnds(frame)?.from.node;
-    const isForwarded = node === undefined || this.#networks.isForwarding(node, this.#listOwners(body.source));
+    const intervalNs = body.advertIntervalMs * NS_PER_MS;
+    const origin = this.#origins.classify(frame, body.source, intervalNs / 2);
+    if (origin === 'copy' && node !== undefined && this.#routers.has(node)) this.#onCopy(node, body, frame.tNs);
+    const isForwarded =
+      node === undefined || origin !== 'own' || this.#networks.isForwarding(node, this.#listOwners(body.source));
     if (isForwarded || frame.stage !== 'in' || !this.#routers.has(node)) {
       if (this.#groups.onForwarded(body, location)) this.#onGroupsChanged(frame.tNs);
       if (!isForwarded && frame.stage === 'in') this.#detectUnobservedRouter(node, body, location, frame.tNs);
       return;
     }
     this.#initialize(frame.tNs);
+    // A vendor's switch sends one advertisement on every port of the VLAN, and each port looks like a separate LAN.
+    if (this.#origins.isVendor(node) && this.#groups.onForwarded(body, location)) this.#onGroupsChanged(frame.tNs);
     const { group, isNew } = this.#groups.onSent(frame, body, location);
     if (isNew) this.#updateHolders(frame.tNs);
     const wasClaiming = group.claims.has(node);
-    const intervalNs = body.advertIntervalMs * NS_PER_MS;
     const claim = { source: body.source, dueNs: frame.tNs + intervalNs, graceNs: intervalNs / 2 };
     // A master that resigns advertises priority 0.
     const isClaiming = body.priority > 0;
@@ -191,6 +201,15 @@ export class VrrpReducer {
       `${node} sends VRRP advertisements for group ${advert.vrid} but is not observed. List all routers in \`nodes\``,
     );
     for (const name of ['masters', 'master', 'transitions', 'claimants']) this.#setTotal(name, null, tNs);
+  }
+
+  /** The node may be the end of a tunnel, or a second master with the same source address. */
+  #onCopy(node: string, { source }: VrrpBody, tNs: number): void {
+    this.#isIncomplete = true;
+    this.#ambiguousNodes.add(node);
+    const reason = `${node} and another node both send advertisements from ${source}. List only the routers in \`nodes\``;
+    this.#reportUnknown(node, reason);
+    this.#setClaims(tNs);
   }
 
   #listOwners(address: string): readonly string[] {
@@ -253,7 +272,9 @@ export class VrrpReducer {
   #setClaims(atNs: number, sinceNs?: number): void {
     const claims = this.#getSelectedGroups().map((group) => group.claims);
     for (const node of this.#routers.keys()) {
-      const claiming = getCommonValue(claims.map((entries) => entries.has(node)));
+      const claiming = this.#ambiguousNodes.has(node)
+        ? null
+        : getCommonValue(claims.map((entries) => entries.has(node)));
       this.#setSignal(instancePath(`${this.#id}.advertising`, node), claiming, atNs, sinceNs);
     }
     this.#setTotal('claimants', getWorstCount(claims.map(({ size }) => size)), atNs, sinceNs);

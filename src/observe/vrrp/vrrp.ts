@@ -9,6 +9,7 @@ import { nameListParam, vlanParam } from '../parameters.ts';
 import { toNodeDiagramSignals } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
 import { vrrpChain } from './vrrp-chain.ts';
+import { explainHiddenFrames, explainHiddenState, isVendor, markUnobservable } from '../vendor-nodes.ts';
 
 /**
  * The usual advertisement interval. It limits the time resolution, because the end of a router's advertisements shows
@@ -19,7 +20,7 @@ const ADVERT_RESOLUTION_NS = 1_000_000_000;
 const schema = z.strictObject({
   group: count({ min: 1, max: 255 }).describe('virtual router ID (VRID)'),
   nodes: nameListParam.describe(
-    'routers to observe (default: all nodes that run keepalived; the totals are unknown if another node advertises the group)',
+    'routers to observe (default: all vendor nodes and nodes that run keepalived; the totals are unknown if another node advertises the group)',
   ),
   address: z
     .union([z.ipv4(), z.ipv6()], 'expected an IP address such as 10.0.0.1 or 2001:db8::1')
@@ -55,18 +56,27 @@ export const vrrp: ObserverKind<VrrpParams> = {
   signals(id, params, topology) {
     const nodes = getVrrpNodes(params, topology);
     const advertSignal = createSignalBuilder(ADVERT_RESOLUTION_NS);
+    const advice = `use ${id}.claimants and ${id}.advertising`;
     return [
-      eventSignal.count(`${id}.masters`, 'masters', 'number of routers that hold the virtual address', nodes.length),
-      createHolderSignal(`${id}.master`, nodes, 'the router that holds the virtual address'),
-      eventSignal.count(
-        `${id}.transitions`,
-        'transitions',
-        'number of times that a router acquired the virtual address, since the start',
-      ),
-      advertSignal.count(`${id}.claimants`, 'routers', 'number of routers that advertise as master', nodes.length),
+      ...markUnobservable(explainHiddenState(nodes, topology, advice), [
+        eventSignal.count(`${id}.masters`, 'masters', 'number of routers that hold the virtual address', nodes.length),
+        createHolderSignal(`${id}.master`, nodes, 'the router that holds the virtual address'),
+        eventSignal.count(
+          `${id}.transitions`,
+          'transitions',
+          'number of times that a router acquired the virtual address, since the start',
+        ),
+      ]),
+      ...markUnobservable(explainHiddenFrames(nodes, topology), [
+        advertSignal.count(`${id}.claimants`, 'routers', 'number of routers that advertise as master', nodes.length),
+      ]),
       ...nodes.flatMap((node) => [
-        eventSignal.boolean(instancePath(`${id}.holds`, node), `${node} holds the virtual address`),
-        advertSignal.boolean(instancePath(`${id}.advertising`, node), `${node} advertises as master`),
+        ...markUnobservable(explainHiddenState([node], topology, advice), [
+          eventSignal.boolean(instancePath(`${id}.holds`, node), `${node} holds the virtual address`),
+        ]),
+        ...markUnobservable(explainHiddenFrames([node], topology), [
+          advertSignal.boolean(instancePath(`${id}.advertising`, node), `${node} advertises as master`),
+        ]),
       ]),
     ];
   },
@@ -87,15 +97,17 @@ export const vrrp: ObserverKind<VrrpParams> = {
       : undefined;
   },
   buildChain: vrrpChain,
+  getKernelNodes: () => ({}),
   load: async () => (await import('./vrrp-runtime.ts')).startVrrp,
 };
 
 /**
- * Returns the observed nodes: those listed, or else those configured for keepalived, or else all nodes except bridges.
+ * Returns the observed nodes: those listed, or else the vendor nodes and those configured for keepalived, or else all
+ * nodes except bridges.
  */
 export function getVrrpNodes(params: VrrpParams, topology: Topology): readonly string[] {
   if (params.nodes !== undefined) return params.nodes;
-  const routers = listNodeNames(topology, runsKeepalived);
+  const routers = listNodeNames(topology, (node) => runsKeepalived(node) || isVendor(node));
   return routers.length > 0 ? routers : listNodeNames(topology, (node) => !isBridge(node));
 }
 

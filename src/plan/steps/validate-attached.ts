@@ -7,6 +7,7 @@ import type { DesiredEffect } from '../../desired-state/desired-effect.ts';
 import type { PlannedStep } from '../plan.ts';
 import type { PlanContext } from '../plan-context.ts';
 import { listPossibleFaults } from '../target/resolve-roles.ts';
+import { findVendorProblems } from './vendor-faults.ts';
 
 /**
  * The kinds of link effect that are impossible in an existing lab, whose links connect the nodes directly, with the
@@ -24,22 +25,27 @@ const ATTACHED_ENVIRONMENT = { driver: 'attach', kernel: 'host', clock: 'real' }
 
 /** Reports each step with a fault that existing labs in general, or this lab in particular, cannot support. */
 export function validateAttachedSteps(context: PlanContext, steps: readonly PlannedStep[]): void {
-  const { topology, kinds, problems } = context;
-  const { attached } = topology;
-  if (attached === undefined) return;
   for (const step of steps) {
-    const reasons = step.faults.flatMap((fault, index) => {
-      const kind = kinds.faults[fault.kind];
-      if (kind === undefined) return [];
-      const faultReasons = listPossibleFaults(fault, kind, context).flatMap((possible) =>
-        findUnsupportedReasons(kind, possible, formatFaultName(step, index), topology, attached),
-      );
-      return faultReasons.map((item) => `${fault.kind} ${item}`);
-    });
-    for (const reason of new Set(reasons)) {
-      problems.addAt(step.position, `step '${step.id}': in lab '${attached.lab}', ${reason}`);
-    }
+    for (const message of findAttachedStepProblems(context, step)) context.problems.addAt(step.position, message);
   }
+}
+
+export function findAttachedStepProblems(
+  context: Pick<PlanContext, 'topology' | 'kinds' | 'groups'>,
+  step: PlannedStep,
+): readonly string[] {
+  const { topology, kinds } = context;
+  const { attached } = topology;
+  if (attached === undefined) return [];
+  const reasons = step.faults.flatMap((fault, index) => {
+    const kind = kinds.faults[fault.kind];
+    if (kind === undefined) return [];
+    const faultReasons = listPossibleFaults(fault, kind, context).flatMap((possible) =>
+      findUnsupportedReasons(kind, possible, formatFaultName(step, index), topology, attached),
+    );
+    return faultReasons.map((item) => `${fault.kind} ${item}`);
+  });
+  return [...new Set(reasons)].map((reason) => `step '${step.id}': in lab '${attached.lab}', ${reason}`);
 }
 
 function findUnsupportedReasons(
@@ -49,6 +55,8 @@ function findUnsupportedReasons(
   topology: Topology,
   attached: AttachedLab,
 ): readonly string[] {
+  const vendorProblems = findVendorProblems(kind, fault.target, topology);
+  if (vendorProblems.length > 0) return vendorProblems;
   const { nodes = [], endpoints, directions } = fault.target;
   const kindReason = kind.scope === 'node' ? (kind.checkSupport?.(fault.params, ATTACHED_ENVIRONMENT) ?? null) : null;
   const missingNodes = [...nodes, ...endpoints.map((end) => end.split(':')[0])]

@@ -34,5 +34,6 @@ export const command: ProbeKind<CommandParams> = {
     ]),
   validate: ({ from }, topology) => validateNodeNames(from, topology, ['from']),
   buildChain: requestsChain,
+  getKernelNodes: ({ from }) => ({ from: [from] }),
   load: async () => (await import('./command-runtime.ts')).startCommandProbe,
 };

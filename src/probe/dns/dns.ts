@@ -2,7 +2,14 @@ import { z } from 'zod';
 import { getIpFamily, canonicalAddress } from '../../net/ip-address.ts';
 import { instancePath } from '../../observe/signal-path.ts';
 import { count, duration, NS_PER_S } from '../../scenario/units.ts';
-import { probeAddressSchema, portSchema, endpointsShape, validateEndpoints, getFlowDisplay } from '../endpoints.ts';
+import {
+  getEndpointKernelNodes,
+  probeAddressSchema,
+  portSchema,
+  endpointsShape,
+  validateEndpoints,
+  getFlowDisplay,
+} from '../endpoints.ts';
 import type { ProbeKind } from '../probe.ts';
 import { REQUEST_SIGNAL_PREFERENCES, requestShape, requestSignals } from '../requests/requests.ts';
 import { dnsChain } from './dns-chain.ts';
@@ -103,6 +110,7 @@ export const dns: ProbeKind<DnsProbeParams> = {
     return validateEndpoints(params, topology);
   },
   buildChain: dnsChain,
+  getKernelNodes: getEndpointKernelNodes,
   load: async () => (await import('./dns-runtime.ts')).startDns,
 };
 

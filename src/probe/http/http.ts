@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { count } from '../../scenario/units.ts';
-import { endpointsShape, portSchema, validateEndpoints, getFlowDisplay } from '../endpoints.ts';
+import { getEndpointKernelNodes, endpointsShape, portSchema, validateEndpoints, getFlowDisplay } from '../endpoints.ts';
 import type { ProbeKind } from '../probe.ts';
 import {
   REQUEST_SIGNAL_PREFERENCES,
@@ -48,5 +48,6 @@ export const http: ProbeKind<HttpParams> = {
     return validateHttpRequest(params) ?? validateEndpoints(params, topology);
   },
   buildChain: requestsChain,
+  getKernelNodes: getEndpointKernelNodes,
   load: async () => (await import('./http-runtime.ts')).startHttp,
 };

@@ -3,9 +3,8 @@ import type { SocketEndpoints } from '../../linux/socket/socket-address.ts';
 import { fnv1a, resolveSocketPath } from '../endpoints-runtime.ts';
 import { GroupConnection, sendsToGroup } from '../packets/group-runtime.ts';
 import { applyFragmentPolicy, getPayloadBytes, startPacketProbe } from '../packets/packets-runtime.ts';
-import { DEFAULT_PACKET_BYTES } from '../packets/packets.ts';
 import type { StartProbe } from '../probe.ts';
-import type { IcmpParams } from './icmp.ts';
+import { testsPacketSize, type IcmpParams } from './icmp.ts';
 import { createReplySplitter } from './responders-runtime.ts';
 import { TAG_OFFSET, watchPacketSize } from './size-watch-runtime.ts';
 
@@ -24,7 +23,7 @@ export const startIcmp: StartProbe<IcmpParams> = (params, ok, context) => {
   const socket = openPingSocket(from, target.family, applyFragmentPolicy(params, target.family));
   const packet = Buffer.alloc(getPayloadBytes(params, target.family));
   packet[0] = ECHO_REQUEST[target.family];
-  const testsSize = params.size > DEFAULT_PACKET_BYTES && (params.fragment ?? 'never') === 'never';
+  const testsSize = testsPacketSize(params);
   const tag = fnv1a(context.id);
   if (testsSize) packet.writeUInt32BE(tag, TAG_OFFSET);
   const sizeWatch = testsSize ? watchPacketSize(lab, params, target.family, tag) : undefined;

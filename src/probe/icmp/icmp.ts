@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { PACKET_SIGNAL_PREFERENCES } from '../packets/packets.ts';
+import { DEFAULT_PACKET_BYTES, PACKET_SIGNAL_PREFERENCES } from '../packets/packets.ts';
 import {
   getReceiverDisplay,
   receiverSignals,
@@ -8,6 +8,8 @@ import {
   type ReceiversParams,
 } from '../packets/receivers.ts';
 import type { ProbeKind } from '../probe.ts';
+import { isAddress, isGroupAddress } from '../endpoints.ts';
+import { listNodeNames } from '../../observe/topology-queries.ts';
 
 export type IcmpParams = ReceiversParams;
 
@@ -24,5 +26,19 @@ export const icmp: ProbeKind<IcmpParams> = {
   signals: (id, params) => receiverSignals(id, params, 'rtt', 'round-trip time'),
   getDiagramSignals: getReceiverDisplay,
   validate: validateReceivers,
+  getKernelNodes(params, topology) {
+    const { from, to, address = '' } = params;
+    const isUnicast = typeof to === 'string' && address !== '' && !isGroupAddress(address);
+    // The responder's kernel shows whether a request was fragmented. Any node may respond to an address.
+    const watchesFragments =
+      testsPacketSize(params) && typeof to === 'string' && !(isAddress(to) ? to : address).includes(':');
+    const responders = isAddress(String(to)) ? listNodeNames(topology) : [to].flat();
+    return { from: [from], to: isUnicast ? [] : [to].flat(), size: watchesFragments ? responders : [] };
+  },
   load: async () => (await import('./icmp-runtime.ts')).startIcmp,
 };
+
+/** Returns whether a request counts only if it arrives without fragmentation. */
+export function testsPacketSize({ size, fragment = 'never' }: IcmpParams): boolean {
+  return size > DEFAULT_PACKET_BYTES && fragment === 'never';
+}

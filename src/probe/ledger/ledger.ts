@@ -136,6 +136,11 @@ export const ledger: ProbeKind<LedgerParams> = {
     validateLedger(params, topology) ?? validateReadOnly(params) ?? validateCustomStore(params),
   buildChain: ledgerChain,
   findOrigin: findLedgerOrigin,
+  getKernelNodes: (params) => ({
+    from: params.from,
+    members: params.members ?? [],
+    to: params.from.flatMap((client) => getClientTargets(params, client)),
+  }),
   load: async () => (await import('./ledger-runtime.ts')).startLedger,
 };
 

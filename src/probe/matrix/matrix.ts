@@ -139,5 +139,6 @@ export const matrix: ProbeKind<MatrixParams> = {
     return undefined;
   },
   buildChain: matrixChain,
+  getKernelNodes: ({ from, to = [] }) => ({ from: [from].flat(), to: [to].flat() }),
   load: async () => (await import('./matrix-runtime.ts')).startMatrix,
 };

@@ -123,5 +123,6 @@ export const path: ProbeKind<PathParams> = {
     );
   },
   buildChain: pathChain,
+  getKernelNodes: ({ from, to }) => ({ from: [from], to: [to].flat() }),
   load: async () => (await import('./path-runtime.ts')).startPath,
 };

@@ -1,5 +1,12 @@
 import { z } from 'zod';
-import { endpointsShape, isAddress, portSchema, validateEndpoints, getFlowDisplay } from '../endpoints.ts';
+import {
+  getEndpointKernelNodes,
+  endpointsShape,
+  isAddress,
+  portSchema,
+  validateEndpoints,
+  getFlowDisplay,
+} from '../endpoints.ts';
 import type { ProbeKind } from '../probe.ts';
 import {
   REQUEST_SIGNAL_PREFERENCES,
@@ -53,5 +60,10 @@ export const tcp: ProbeKind<TcpParams> = {
     return validateEndpoints(params, topology);
   },
   buildChain: requestsChain,
+  // Without a port, chaos starts an echo server in `to`.
+  getKernelNodes: (params) => ({
+    ...getEndpointKernelNodes(params),
+    ...(params.port === undefined && { to: [params.to] }),
+  }),
   load: async () => (await import('./tcp-runtime.ts')).startTcp,
 };

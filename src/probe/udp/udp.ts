@@ -42,6 +42,7 @@ export const udp: ProbeKind<UdpParams> = {
     }
     return validateReceivers(params, topology) ?? validateTagSize(params);
   },
+  getKernelNodes: ({ from, to }) => ({ from: [from], to: [to].flat() }),
   load: async () => (await import('./udp-runtime.ts')).startUdp,
 };
 

@@ -8,7 +8,8 @@ import { ChaosError } from '../../errors/chaos-error.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { readArgv, processesSharingNetns } from '../../linux/process/processes.ts';
 import { withSystemPath } from '../../linux/paths/system-path.ts';
-import type { AttachedLab } from '../../lab/topology.ts';
+import { getDeviceName, listNodeInterfaces, type AttachedLab, type Topology } from '../../lab/topology.ts';
+import { TREE_HANDLE } from '../../wire/queue/qdisc-tree.ts';
 import { createDockerClient } from '../../undo/docker.ts';
 import {
   formatAddressSettings,
@@ -57,13 +58,18 @@ for name in $(tc qdisc show | sed -n '/^qdisc noqueue/!s/.* dev \\([^ ]*\\).*/\\
 done`;
 
 const ADDRESS_CATEGORY = 'addresses';
+const STOPPED_SUFFIX = ' (stopped)';
+
+const QDISC_QUERY = jsonQuery('tc -j qdisc show', formatQdiscSettings);
+const FILTER_QUERY: NetworkQuery = { script: FILTERS_SCRIPT, parseOutput: splitLines };
+const LINK_QUERY = jsonQuery('ip -j -details link show', formatLinkSettings);
 
 /** The commands that read a node's network state, by category. The changes in one category are reported as one line. */
 const NETWORK_QUERIES: Readonly<Record<string, NetworkQuery>> = {
   'nftables rules': { script: 'nft --stateless list ruleset', parseOutput: formatNftRules },
-  'queueing disciplines': jsonQuery('tc -j qdisc show', formatQdiscSettings),
-  'tc filters': { script: FILTERS_SCRIPT, parseOutput: splitLines },
-  links: jsonQuery('ip -j -details link show', formatLinkSettings),
+  'queueing disciplines': QDISC_QUERY,
+  'tc filters': FILTER_QUERY,
+  links: LINK_QUERY,
   [ADDRESS_CATEGORY]: jsonQuery('ip -j address show', formatAddressSettings),
   routes: jsonQuery(ROUTES_SCRIPT, formatRouteSettings),
   'routing rules': { script: 'ip -4 rule show && ip -6 rule show', parseOutput: splitLines },
@@ -91,7 +97,7 @@ interface DockerFileChange {
 /** Docker's change kind for a modified file. The other kinds are added (1) and deleted (2). */
 const CHANGE_KIND_MODIFIED = 0;
 
-async function readLabSnapshot(lab: AttachedLab): Promise<LabSnapshot> {
+async function readLabSnapshot(lab: AttachedLab, topology: Topology): Promise<LabSnapshot> {
   const docker = await createDockerClient(`unix://${lab.socket}`);
   const snapshots = new Map<string, NodeSnapshot>();
   for (const { name, container } of lab.nodes) {
@@ -101,11 +107,15 @@ async function readLabSnapshot(lab: AttachedLab): Promise<LabSnapshot> {
       snapshots.set(name, { container: [State.Status] });
       continue;
     }
+    const isVendor = topology.nodes.some((node) => node.name === name && node.vendor !== undefined);
     // If no file differs from the image, Docker responds with 'null', and dockerode returns that as raw bytes.
-    const response: unknown = await handle.changes();
+    const response: unknown = isVendor ? null : await handle.changes();
     const changes = Array.isArray(response) ? (response as readonly DockerFileChange[]) : [];
     try {
-      snapshots.set(name, await readNodeSnapshot(name, State.Pid, changes));
+      const snapshot = isVendor
+        ? readVendorSnapshot(name, State, topology)
+        : readNodeSnapshot(name, State.Pid, changes);
+      snapshots.set(name, await snapshot);
     } catch (error) {
       const { State: now } = await handle.inspect();
       if (now.Running && now.Pid === State.Pid) throw error;
@@ -134,6 +144,41 @@ async function readNodeSnapshot(
     mounts: mounts.map((line) => line.split(' ').slice(3).join(' ')),
     processes: listCommandLines(pid),
     files: listChangedFiles(pid, changes),
+  };
+}
+
+/**
+ * Reads only the things that chaos changes in a vendor node. The vendor's system changes its files, processes, routes
+ * and rules by itself.
+ */
+async function readVendorSnapshot(
+  node: string,
+  { Pid: pid, Status: status }: { readonly Pid: number; readonly Status: string },
+  topology: Topology,
+): Promise<NodeSnapshot> {
+  const devices = listNodeInterfaces(node, topology.links).map((name) =>
+    getDeviceName(topology, { node, interface: name }),
+  );
+  const taps = Object.values(topology.attached?.nodes.find(({ name }) => name === node)?.taps ?? {});
+  const read = async (
+    { script, parseOutput }: NetworkQuery,
+    isOurs: (line: string) => boolean,
+  ): Promise<readonly string[]> => parseOutput(await runInNetworkNamespace(node, pid, script)).filter(isOurs);
+  const linkSettings = devices.flatMap((device) => [`${device}: up`, `${device}: txqlen`]);
+  return {
+    container: [`${status}, pid ${pid}`],
+    'nftables rules': await read({ script: 'nft list tables', parseOutput: splitLines }, (line) =>
+      / chaos/u.test(line),
+    ),
+    'queueing disciplines': await read(QDISC_QUERY, (line) =>
+      line.includes(` handle ${TREE_HANDLE.RATE.toString(16)}:`),
+    ),
+    'tc filters': await read(
+      FILTER_QUERY,
+      (line) => taps.some((tap) => line.startsWith(`${tap} `)) && / pref 1 /u.test(line),
+    ),
+    links: await read(LINK_QUERY, (line) => linkSettings.some((setting) => line.startsWith(setting))),
+    processes: listCommandLines(pid).filter((line) => line.endsWith(STOPPED_SUFFIX)),
   };
 }
 
@@ -166,7 +211,7 @@ function listCommandLines(pid: number): readonly string[] {
     const argv = readArgv(entry.pid);
     const line = argv.join(' ').trim();
     const title = (argv.length === 1 && PROCESS_TITLE_PREFIX.exec(line)?.[0]) || line;
-    return title === '' ? [] : [`${title}${entry.state === 'T' ? ' (stopped)' : ''}`];
+    return title === '' ? [] : [`${title}${entry.state === 'T' ? STOPPED_SUFFIX : ''}`];
   });
   return unique(titles).sort();
 }
@@ -266,15 +311,18 @@ const POLL_INTERVAL_MS = 200;
  * Takes snapshots of a lab's nodes. The returned function lists the changes since then, after giving the daemons time
  * to settle.
  */
-export async function startLabChangeCheck(lab: AttachedLab): Promise<() => Promise<readonly string[]>> {
-  const before = [await readLabSnapshot(lab)];
+export async function startLabChangeCheck(
+  lab: AttachedLab,
+  topology: Topology,
+): Promise<() => Promise<readonly string[]>> {
+  const before = [await readLabSnapshot(lab, topology)];
   await sleep(POLL_INTERVAL_MS);
-  before.push(await readLabSnapshot(lab));
+  before.push(await readLabSnapshot(lab, topology));
   return async () => {
     const deadline = performance.now() + SETTLE_TIMEOUT_MS;
     const after: LabSnapshot[] = [];
     for (;;) {
-      after.push(await readLabSnapshot(lab));
+      after.push(await readLabSnapshot(lab, topology));
       const changes = diffLabSnapshots(before, after);
       if (changes.length === 0 || performance.now() > deadline) return changes;
       await sleep(POLL_INTERVAL_MS);

@@ -25,7 +25,8 @@ export async function startLeftoverCheck(
   // Docker and privileged vendor containers change kernel settings, such as IPv6 forwarding and the core pattern.
   const before = attached?.deploy === undefined ? state : { ...state, facts: {} };
   hostLog.add({ type: 'fingerprint', when: 'before', digest: hashHostState(before) });
-  const findLabChanges = attached && !attached.deploy ? await startLabChangeCheck(attached) : undefined;
+  const findLabChanges =
+    attached && !attached.deploy ? await startLabChangeCheck(attached, run.plan.topology) : undefined;
   return async (processTracker) => {
     const after = await readStateAfterRun(before, directory, processTracker);
     const leftovers = [...after.leftovers, ...((await findLabChanges?.()) ?? [])];

@@ -23,6 +23,8 @@ export interface SignalValues {
   readonly role?: 'convergence';
   /** Set if the value is computed at the end of the run. The log dates it back, so it has no earlier values. */
   readonly isFinal?: true;
+  /** The reason why chaos cannot observe the signal in this lab. It is always unknown, so expressions cannot use it. */
+  readonly unobservable?: string;
 }
 
 export interface TextFormat {
@@ -110,4 +112,10 @@ export function unknownSignalError(
   const hint =
     signalsOfSameSource.length > 0 ? undefined : 'to list the signals of this scenario, run: chaos list signals FILE';
   return new ExpressionError(offset, `unknown signal '${path}'`, { near, expected, hint });
+}
+
+/** @throws ExpressionError if chaos cannot observe the signal in this lab */
+export function rejectUnobservable(offset: number, { path, unobservable }: KnownSignal): void {
+  if (unobservable === undefined) return;
+  throw new ExpressionError(offset, `'${path}' is always unknown in this lab: ${unobservable}`);
 }

@@ -13,7 +13,13 @@ import {
 } from './literals.ts';
 import { findEarlierValues } from './operands.ts';
 import { printExpression } from './print.ts';
-import { unknownSignalError, type ExpressionScope, type ExpressionType, type ParamValue } from './scope.ts';
+import {
+  unknownSignalError,
+  rejectUnobservable,
+  type ExpressionScope,
+  type ExpressionType,
+  type ParamValue,
+} from './scope.ts';
 import { expandWildcards, hasWildcard } from './wildcards.ts';
 
 /**
@@ -170,6 +176,7 @@ class TypeChecker {
       });
     }
     if (signal === undefined) throw unknownSignalError(expression, this.#scope.signals);
+    rejectUnobservable(expression.offset, signal);
     const { definition } = signal;
     return { expression: { ...expression, ...(definition && { definition }) }, type: signal.valueType };
   }

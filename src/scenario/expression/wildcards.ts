@@ -3,7 +3,7 @@ import { suggestName } from '../suggest-name.ts';
 import type { AggregateExpression, AggregateMember } from './ast.ts';
 import { ExpressionError } from './expression-error.ts';
 import { getOperands } from './operands.ts';
-import type { KnownSignal, SignalValues } from './scope.ts';
+import { rejectUnobservable, type KnownSignal, type SignalValues } from './scope.ts';
 
 type KnownSignals = ReadonlyMap<string, KnownSignal>;
 
@@ -46,6 +46,7 @@ export function expandWildcards(call: AggregateExpression, signals: KnownSignals
   const members = names.map((name) => {
     const paths = patterns.map(({ path, offset, matches }): [string, string] => {
       const signal = matches.get(name);
+      if (signal !== undefined) rejectUnobservable(offset, signal);
       if (signal !== undefined) return [path, signal.path];
       throw new ExpressionError(offset, `'${path}' does not exist for ${name}, but another signal in this call does`, {
         expected: 'signals that exist for the same nodes',

@@ -130,7 +130,10 @@ export class ControlCapture {
     const lost = this.#capture.takeDropCount();
     if (lost > 0) report({ type: 'gap', source: 'capture', lost, sinceNs: this.#lastDrainNs, tNs: nowNs });
     this.#lastDrainNs = nowNs;
-    for (const node of this.#nodeCaptures.values()) node.drain(nowNs, reportRateLimited);
+    const nodeReports: LinkNamespaceReport[] = [];
+    for (const node of this.#nodeCaptures.values()) node.drain(nowNs, (each) => void nodeReports.push(each));
+    const getTimeNs = (each: LinkNamespaceReport): number => (each.type === 'frame' ? each.tNs : nowNs);
+    for (const each of nodeReports.sort((a, b) => getTimeNs(a) - getTimeNs(b))) reportRateLimited(each);
     this.#floodGate.reportOmitted(nowNs, report);
     for (const fd of this.#fds) this.#epoll.modify(fd, EPOLL.IN + EPOLL.ONESHOT);
     this.#waitInRing();

@@ -2,7 +2,7 @@ import type { TimestampConverter } from '../../linux/syscall/clock.ts';
 import { NflogSocket } from '../../linux/nftables/nflog-socket.ts';
 import { CONTROL_TRAFFIC_FILTER, PacketCapture } from '../../linux/packet/packet-capture.ts';
 import { CONTROL_LOG_GROUP } from '../rules/node-ruleset.ts';
-import type { ReportSink } from '../link-namespace.ts';
+import type { LinkNamespaceReport, ReportSink } from '../link-namespace.ts';
 import { oppositeDirection, type Direction, type WireDirection } from '../../desired-state/desired-effect.ts';
 
 const BUFFER_BYTES = 4 << 20;
@@ -33,10 +33,12 @@ export class NodeCapture {
     this.#pointsByIfindex.set(ifindex, { link, direction });
   }
 
+  /** Reports received frames first, so that a forwarded frame has arrived before it is sent. */
   drain(nowNs: number, report: ReportSink): void {
+    const sent: LinkNamespaceReport[] = [];
     this.#nflogSocket.drain(nowNs, ({ tNs, ifindex, bytes }) => {
       const point = this.#pointsByIfindex.get(ifindex);
-      if (point !== undefined) report({ type: 'frame', tNs, ...point, stage: 'in', bytes });
+      if (point !== undefined) sent.push({ type: 'frame', tNs, ...point, stage: 'in', bytes });
     });
     this.#capture.drain(({ tNs, ifindex, isOutgoing, bytes }) => {
       const point = this.#pointsByIfindex.get(ifindex);
@@ -44,6 +46,7 @@ export class NodeCapture {
       const direction = oppositeDirection(point.direction);
       report({ type: 'frame', tNs, link: point.link, direction, stage: 'out', bytes });
     });
+    for (const each of sent) report(each);
     const lost = this.#capture.takeDropCount() + this.#nflogSocket.takeOverflowCount();
     if (lost > 0) report({ type: 'gap', source: 'capture', lost, sinceNs: this.#lastDrainNs, tNs: nowNs });
     this.#lastDrainNs = nowNs;

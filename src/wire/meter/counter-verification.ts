@@ -11,6 +11,7 @@ import { getIngressEnd } from '../links/wire.ts';
 import type { WireSet } from '../links/wire-set.ts';
 import type { VerificationReport } from '../link-namespace.ts';
 import { frameClassKey } from '../../desired-state/frame-class-key.ts';
+import type { BypassDetector } from './bypass-detector.ts';
 
 /** The number of frames that a netem qdisc dropped while a fault was active on it. */
 interface NetemDropTally {
@@ -26,6 +27,7 @@ interface NetemDropTally {
  */
 export class CounterVerification {
   readonly #wires: WireSet;
+  readonly #bypasses: BypassDetector;
   /** Keyed by direction and fault. */
   readonly #netemDropTallies = new Map<string, NetemDropTally>();
   /** For rules whose loss ratio varies: the frames matched and the expected number of drops, by direction and fault. */
@@ -33,7 +35,8 @@ export class CounterVerification {
   /** The number of frames discarded on carrier loss, by direction and fault. */
   readonly #flushedFrameCounts = new Map<string, number>();
 
-  constructor(wires: WireSet) {
+  constructor(wires: WireSet, bypasses: BypassDetector) {
+    this.#bypasses = bypasses;
     this.#wires = wires;
   }
 
@@ -130,6 +133,7 @@ export class CounterVerification {
       const key = faultDirectionKey(state, fault);
       const dropped = this.#netemDropTallies.get(key)?.droppedCount ?? 0;
       const expected = quantity === 'loss' ? this.#expectedLossTallies.get(key) : undefined;
+      const bypassed = this.#bypasses.countBypassed(state, fault);
       return {
         ...reportHeader(state),
         fault,
@@ -138,6 +142,7 @@ export class CounterVerification {
         hit: hit === null ? dropped : (counters.get(hit) ?? 0),
         ...(near !== undefined && { near: counters.get(near) ?? 0 }),
         ...omitUndefined({ undecided: readIfAny(undecided), routed: readIfAny(routed) }),
+        ...(bypassed > 0 && { bypassed }),
         ...(expected !== undefined && expected.seen > 0 && { asked: expected.hits / expected.seen }),
       };
     });

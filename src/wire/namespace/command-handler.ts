@@ -113,6 +113,7 @@ export class LinkCommandHandler {
         if (command.isLast) components.streams.usesLongChains = false;
         components.network.drain();
         components.capture.drain(this.#context.now(), this.#context.report);
+        if (command.isLast) this.#reportUncapturedFrames();
         done();
         return;
       case 'close':
@@ -122,6 +123,12 @@ export class LinkCommandHandler {
       default:
         command satisfies never;
     }
+  }
+
+  #reportUncapturedFrames(): void {
+    const { components, now, report } = this.#context;
+    const lost = components.applier.bypasses.countUncaptured();
+    if (lost > 0) report({ type: 'gap', source: 'capture', lost, sinceNs: 0, tNs: now() });
   }
 
   #addWires(specs: readonly WireSpec[], done: (failure?: string) => void): void {

@@ -7,6 +7,7 @@ import { findObstacles } from '../../desired-state/obstacle.ts';
 import { directionKey, type DirectionState } from '../../desired-state/direction-state.ts';
 import type { WireDevices } from '../rules/nft-commands.ts';
 import { DirectionQueue } from '../queue/direction-queue.ts';
+import { BypassDetector } from '../meter/bypass-detector.ts';
 import { CounterVerification } from '../meter/counter-verification.ts';
 import { FaultRules } from '../rules/fault-rules.ts';
 import { SenderTracker } from '../rules/sender-tracker.ts';
@@ -65,6 +66,7 @@ interface StateTransition {
 export class StateApplier {
   readonly #context: StateApplierContext;
   readonly #verification: CounterVerification;
+  readonly bypasses: BypassDetector;
   readonly #rules: FaultRules;
   readonly #senders: SenderTracker;
   readonly #queues = new Map<string, DirectionQueue>();
@@ -78,7 +80,8 @@ export class StateApplier {
   constructor(context: StateApplierContext) {
     this.#context = context;
     const { wires } = context;
-    this.#verification = new CounterVerification(wires);
+    this.bypasses = new BypassDetector(wires);
+    this.#verification = new CounterVerification(wires, this.bypasses);
     this.#senders = new SenderTracker(wires);
     this.#rules = new FaultRules(
       ({ link, direction }) => getIngressEnd(wires.get(link), direction).netns,
@@ -198,7 +201,12 @@ export class StateApplier {
       const current = states.get(key);
       this.#verification.onStateChange(queue, old, current);
       const stillActive = activeFaults(current);
-      const ended = [...activeFaults(old)].filter((fault) => !stillActive.has(fault));
+      const wasActive = activeFaults(old);
+      this.bypasses.onStateChange(
+        queue,
+        [...stillActive].filter((fault) => !wasActive.has(fault)),
+      );
+      const ended = [...wasActive].filter((fault) => !stillActive.has(fault));
       if (old !== undefined && ended.length > 0) {
         reports.push(...this.#verification.getVerificationReports([old], (fault) => ended.includes(fault)));
         const isEnded = (fault: string, wireDirection: WireDirection): boolean =>
@@ -237,6 +245,7 @@ export class StateApplier {
   /** Restores the qdisc settings on a wire's recreated devices. The rules still exist. */
   onWireBuilt(wire: Wire): void {
     this.#senders.onWireBuilt(wire);
+    this.bypasses.onWireBuilt(wire);
     this.#rules.forgetDevices();
     const group = DIRECTIONS.filter((direction) => getQdiscEnd(wire, direction).isBuilt).flatMap(
       (direction) => this.#queues.get(directionKey({ link: wire.link, direction })) ?? [],

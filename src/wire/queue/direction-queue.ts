@@ -52,6 +52,7 @@ export class DirectionQueue {
   #rateBitPerSec: number;
   #limitPackets: number;
   #isInstalled: boolean;
+  #installCount = 0;
   /** True if the tree is permanent, or an active fault needs it. */
   #isNeeded = false;
 
@@ -83,6 +84,11 @@ export class DirectionQueue {
     return getQdiscEnd(this.#wire, this.direction).deviceIfindex;
   }
 
+  /** Identifies the installed tree, whose counters began at 0. Undefined while there is none. */
+  get treeNumber(): number | undefined {
+    return this.#isInstalled ? this.#installCount : undefined;
+  }
+
   /** The namespace that has the tree. */
   get netns(): NetnsHandle {
     return getQdiscEnd(this.#wire, this.direction).netns;
@@ -104,6 +110,7 @@ export class DirectionQueue {
 
   #install(): NetlinkRequest[] {
     this.#isInstalled = true;
+    this.#installCount += 1;
     const { rateBitPerSec, queueLimitPackets } = this.#wire.spec;
     const { mtu } = getQdiscEnd(this.#wire, this.direction).spec;
     const tree = { device: this.#device, rateBitPerSec, queueLimitPackets, mtu, hasLinkDelay: false };

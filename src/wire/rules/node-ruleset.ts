@@ -5,6 +5,9 @@ import { NODE_RULES } from './rule-location.ts';
 /** The nfnetlink_log group for control frames in nodes. The number is high to avoid conflicts with ulogd. */
 export const CONTROL_LOG_GROUP = 51717;
 
+/** The kernel may split a larger frame into segments after the rules have counted it. TCP's default MSS is 536. */
+export const MIN_SEGMENT_BYTES = 512;
+
 /**
  * A node's interface in an existing lab, whose links bypass the link namespace. `name` is used for its chains and
  * counters, for example 'w1a'.
@@ -16,7 +19,8 @@ export interface DirectWireEnd {
 
 /**
  * Returns the idempotent base ruleset for a node of an existing lab, on its egress hooks. It logs each control frame to
- * `CONTROL_LOG_GROUP` before any fault. Duplicates that a fault created bypass all rules.
+ * `CONTROL_LOG_GROUP` before any fault. Duplicates that a fault created bypass all rules. The last chain counts the
+ * frames that are left, for `BypassDetector`.
  */
 export function nodeRuleset(ends: readonly DirectWireEnd[]): string {
   const { table } = NODE_RULES;
@@ -38,6 +42,12 @@ export function nodeRuleset(ends: readonly DirectWireEnd[]): string {
       ),
       `add rule ${qualifiedTable} ${name} jump f_${name}`,
       `add rule ${qualifiedTable} ${name} jump d_${name}`,
+      `add counter ${qualifiedTable} passed_${name}`,
+      `add counter ${qualifiedTable} large_${name}`,
+      `add chain ${qualifiedTable} p_${name} { type filter hook egress device "${device}" priority 2147483647 ; }`,
+      `flush chain ${qualifiedTable} p_${name}`,
+      `add rule ${qualifiedTable} p_${name} counter name "passed_${name}"`,
+      `add rule ${qualifiedTable} p_${name} meta length > ${MIN_SEGMENT_BYTES} counter name "large_${name}"`,
     ]),
   ]);
 }

@@ -20,6 +20,8 @@ export interface DockerMachineOptions {
   readonly docker: 'with built-in images' | 'empty' | 'none';
   /** Selects a separately built set of images, as in `chaos lab images build etcd linux`. */
   readonly images?: readonly string[];
+  /** More host directories to mount. Their base names must differ. */
+  readonly mounts?: readonly { readonly from: string; readonly to: string }[];
 }
 
 /** A snapshot of everything that a run could leave behind on a machine. */
@@ -57,7 +59,7 @@ export class MachineWithDocker {
   #lastId = 0;
 
   /** @throws if the embedded kernel, containerlab or the image disk is missing; check `findTestGuestDocker` first */
-  static async start({ docker, images }: DockerMachineOptions): Promise<MachineWithDocker> {
+  static async start({ docker, images, mounts: extraMounts = [] }: DockerMachineOptions): Promise<MachineWithDocker> {
     const guest = findTestGuestDocker(images);
     assert.ok(guest !== undefined, 'a machine with Docker cannot be started here');
     const directory = mkdtempSync(join(tmpdir(), 'machine-'));
@@ -67,6 +69,7 @@ export class MachineWithDocker {
       { from: dirname(guest.programsDirectory), to: `${CACHE_PATH}/chaos/containerlab` },
       { from: dirname(dirname(guest.diskImage)), to: `${CACHE_PATH}/chaos/images` },
       { from: userStorePath(process.env), to: `${CACHE_PATH}/chaos/trees` },
+      ...extraMounts,
     ];
     writeFileSync(join(directory, 'machine.json'), JSON.stringify({ mounts, docker }));
     copyFileSync(program, join(directory, 'machine.mjs'));
