@@ -54,7 +54,7 @@ export function readNodeBinds(
         message,
         expected: 'a file or directory, relative to the lab file',
         ...(command === undefined && {
-          hint: `if the lab's scripts generate or build it, do that first; or leave out the node with --without ${context.node}`,
+          hint: "containerlab also needs it; if the lab's scripts generate or build it, do that first",
         }),
         fix: { node: context.node, type: 'create', command },
       });

@@ -30,8 +30,19 @@ export interface LabToFix extends LabInvocation {
  * because it could only use the management network. Monitoring stacks are the usual case.
  */
 export function describeFixes(fixes: readonly NodeFix[], hasOtherProblems: boolean, lab: LabToFix): string | undefined {
+  const preferred = describeCommand(fixes, hasOtherProblems, lab);
+  const withoutFiles = fixes.map((fix): NodeFix => (hasCommand(fix) ? fix : { node: fix.node, type: 'leave-out' }));
+  const fallback = describeCommand(withoutFiles, hasOtherProblems, lab);
+  if (hasOtherProblems || fallback === undefined || fallback === preferred) return preferred;
+  return [preferred ?? [], `to leave out the nodes whose files are missing, ${fallback}`].flat().join('\n        ');
+}
+
+function hasCommand(fix: NodeFix): boolean {
+  return fix.type !== 'create' || fix.command !== undefined;
+}
+
+function describeCommand(fixes: readonly NodeFix[], hasOtherProblems: boolean, lab: LabToFix): string | undefined {
   const isUnreachable = (node: string): boolean => lab.linkedNodes.size > 0 && !lab.linkedNodes.has(node);
-  const hasCommand = (fix: NodeFix): boolean => fix.type !== 'create' || fix.command !== undefined;
   const isDropped = (fix: NodeFix): boolean =>
     fix.type === 'leave-out' || (isUnreachable(fix.node) && (fix.type === 'pull' || !hasCommand(fix)));
   const leftOut = unique(fixes.filter(isDropped).map(({ node }) => node));

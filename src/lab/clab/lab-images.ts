@@ -14,7 +14,7 @@ export interface LabImages {
 
 /** Lists the images of a lab, even if its nodes have other problems. */
 export function listLabImages(text: string, file: string, options: ReadTopologyOptions): LabImages {
-  const { mapImage = (image) => image, isPulled = () => false } = options;
+  const { mapImage = (image: string): string => image, isPulled = () => false } = options;
   const lab = openLabFile(text, file, options);
   lab.throwIfInvalid();
   const allNames = lab.keysAt(['topology', 'nodes']);

@@ -5,6 +5,7 @@ import { rejectOtherToolFile } from '../../scenario/other-tool-file.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import { endpointName, groupLinksByNode, isBridge } from '../topology.ts';
 import type { IgnoredSetting, Topology, TopologyLink, TopologyNode } from '../topology.ts';
+import { formatShellCommand } from '../shlex.ts';
 import { checkHostNames } from './node-name.ts';
 import { assignAddresses } from './assign-addresses.ts';
 import type { LabDocument } from './document.ts';
@@ -214,8 +215,11 @@ function withExtraInterfaces(
 function readName(lab: LabFile): string {
   const name = lab.textAt(['name']);
   const expected = "a name with only letters, digits, '.', '_' and '-'";
-  if (name === undefined || name === '') lab.reportProblem([], { message: 'the lab has no name', expected });
-  else if (/__git(?:Branch|Hash)__/.test(name)) {
+  if (name === undefined || name === '') {
+    const canAppend = name === undefined && /\.ya?ml$/u.test(lab.file);
+    const hint = `run: printf '\\nname: lab\\n' >> ${formatShellCommand([lab.file])}`;
+    lab.reportProblem([], { message: 'the lab has no name', expected, ...(canAppend && { hint }) });
+  } else if (/__git(?:Branch|Hash)__/.test(name)) {
     lab.reportProblem(['name'], {
       message: "__gitBranch__ and __gitHash__ are not supported: a lab's name must not change",
     });

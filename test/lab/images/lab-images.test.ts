@@ -126,6 +126,21 @@ describe('chaos images pull with a lab', function () {
     assert.equal((await chaos(['validate', 'a/lab.clab.yml', ...without], variables)).exitCode, 0);
   });
 
+  it('builds the images of a vendor lab into Docker, which a run does not pull', async () => {
+    const cache = { XDG_CACHE_HOME: join(work, 'cache-vendor') };
+    write({
+      'v/lab.clab.yml':
+        'name: v\ntopology:\n  nodes: {r: {kind: ceos, image: ceos}, h: {kind: linux, image: acme/host}}\n  links: [{endpoints: [r:eth1, h:eth1]}]\n',
+      'v/host/Dockerfile': 'FROM scratch\nCOPY Dockerfile /\n',
+      'v/s.yml': 'name: s\nlab: lab.clab.yml\ntimeline: [{id: cut, at: 1s, for: 1s, black-hole: {link: r~h}}]\n',
+    });
+    assert.match((await chaos(['run', 'v/s.yml'], cache)).stderr, /run: chaos images pull \S+\/v\/lab.clab.yml/);
+    const { stderr } = await chaos(['images', 'pull', 'v/s.yml'], cache);
+    assert.match(stderr, /docker import cEOS-lab[^]*1 of 2 images could not be installed: ceos$/);
+    assert.equal(run('docker', 'image', 'inspect', 'acme/host').status, 0);
+    assert.equal(findPulledImage('acme/host', cache), undefined);
+  });
+
   it("builds with buildah if Docker is not running, with a scenario's variables and replacements", async () => {
     const environment = { XDG_CACHE_HOME: join(work, 'cache-buildah'), DOCKER_HOST: `unix://${work}/none.sock` };
     write({

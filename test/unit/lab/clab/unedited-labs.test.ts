@@ -48,7 +48,10 @@ ${nodes.map((node) => `    ${node}`).join('\n')}
   });
 
   it('does not offer an empty directory for a configuration, or claim to fix other problems', () => {
-    assert.equal(getCommand(['a: {binds: [r1:/etc/frr, www:/usr/share/nginx/html, data/x.conf:/x.conf]}']), undefined);
+    assert.equal(
+      getCommand(['a: {binds: [r1:/etc/frr, www:/usr/share/nginx/html, data/x.conf:/x.conf]}']),
+      "to leave out the nodes whose files are missing, run: chaos validate 'my lab.yml' --without a",
+    );
     for (const key of ['binds: [r1:/etc/frr]', 'imag: x']) {
       assert.equal(
         getCommand([`a: {image: acme/r, ${key}}`]),
