@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import type { DesiredEffect } from '../../../src/desired-state/desired-effect.ts';
+import { forwardTaps } from '../../../src/lab/attached/forward-taps.ts';
+import { restoreTaps } from '../../../src/undo/network.ts';
 import { arp, bpdu, ipv4, udp } from './frames.ts';
 import { LinkLab, type VerificationReport } from './link-lab.ts';
 
@@ -179,6 +181,53 @@ print(s.connect_ex(("10.0.0.2", 9)))`;
     await lab.applyBoundary('2', []);
     assert.match(ping(), /3 received/);
     runIn('n1', 'nft', '-f', '-');
+  });
+
+  it('count the frames that tc redirects around a fault, until their tap is forwarded', async () => {
+    lab.ip('n1', 'tuntap', 'add', 'tap1', 'mode', 'tap');
+    lab.ip('n1', 'link', 'set', 'tap1', 'up');
+    runIn('n1', 'tc', 'qdisc', 'add', 'dev', 'tap1', 'clsact');
+    runIn(
+      'n1',
+      'tc',
+      ...'filter add dev tap1 ingress u32 match u8 0 0 action mirred egress redirect dev eth1'.split(' '),
+    );
+    const writeToTap = `import fcntl, os, struct
+fd = os.open("/dev/net/tun", os.O_RDWR)
+fcntl.ioctl(fd, 0x400454ca, struct.pack("16sH", b"tap1", 0x1002))
+for _ in range(5): os.write(fd, bytes.fromhex("ffffffffffff02000000000188b5") + bytes(46))`;
+    const countArrivals = (): number =>
+      JSON.parse(runIn('n2', 'ip', '-j', '-s', 'link', 'show', 'eth1'))[0].stats64.rx.packets;
+    const sendDuringCut = async (fault: string): Promise<readonly unknown[]> => {
+      await lab.applyBoundary(fault, [{ ...A_TO_B, fault, kind: 'cut' }]);
+      const before = countArrivals();
+      runIn('n1', 'python3', '-c', writeToTap);
+      return [countArrivals() - before, (await clearFaults())[0]?.bypassed];
+    };
+    assert.deepEqual(await sendDuringCut('redirected'), [5, 5]);
+    const node = { name: 'n1', initPid: null, inNet: (body) => lab.in('n1', body) };
+    const undoActions = [];
+    await forwardTaps(node, [['eth1', 'tap1']], { journal: (_, action) => undoActions.push(action) });
+    assert.deepEqual(await sendDuringCut('forwarded'), [0, undefined]);
+    // An undo action may run twice.
+    for (const action of [...undoActions, ...undoActions]) restoreTaps(action, node);
+    assert.deepEqual(await sendDuringCut('restored'), [5, 5]);
+  });
+
+  it('do not take TCP segmentation after the rules for a bypass', async () => {
+    runIn('n1', 'ethtool', '-K', 'eth1', 'tx', 'off');
+    await lab.applyBoundary('1', [{ ...A_TO_B, kind: 'drop', match: { protocol: 'udp' }, ratio: 1 }]);
+    const transfer = `import os, socket, sys, ctypes, threading
+client = socket.socket()
+ctypes.CDLL(None).setns(os.open(sys.argv[1], os.O_RDONLY), 0)
+server = socket.create_server(("10.0.0.2", 9000))
+client.connect(("10.0.0.2", 9000))
+threading.Thread(target=client.sendall, args=[bytes(2000000)]).start()
+print(len(server.accept()[0].recv(2000000, socket.MSG_WAITALL)))`;
+    const peer = `/proc/${String(process.pid)}/fd/${String(lab.getNodeNetnsFd('n2'))}`;
+    assert.equal(runIn('n1', 'python3', '-c', transfer, peer).trim(), '2000000');
+    const [report] = await clearFaults();
+    assert.deepEqual([report?.quantity, report?.bypassed], ['loss', undefined]);
   });
 
   it("restore the nodes' configuration exactly", async () => {
