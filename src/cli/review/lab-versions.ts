@@ -121,8 +121,11 @@ function findLabFile(path: string, label: string): string {
   const ignore = ['**/node_modules/**', '**/reports/**', '**/clab-*/**', '**/{old,new}-{revision,startup}/**'];
   const search = (pattern: string): string[] =>
     globSync(pattern, { cwd: path, ignore, caseSensitiveMatch: false, followSymbolicLinks: false }).sort();
-  const direct = search('{clab.yml,*.clab.{yml,yaml}}');
-  const found = direct.length > 0 ? direct : search('**/{clab.yml,*.clab.{yml,yaml}}');
+  let found: string[] = [];
+  // netlab calls its lab file clab.yml.
+  for (const pattern of ['*.clab.{yml,yaml}', 'clab.yml', '**/*.clab.{yml,yaml}', '**/clab.yml']) {
+    if (found.length === 0) found = search(pattern);
+  }
   const [first, second] = found;
   if (first !== undefined && second === undefined) return join(path, first);
   const hint = 'name the lab file with --lab PATH';

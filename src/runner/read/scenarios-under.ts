@@ -73,6 +73,8 @@ const ANY_SCENARIO_KEY = new RegExp(`\\b(?:${SCENARIO_KEYS.join('|')})["']?\\s*:
 function isScenario(path: string): boolean {
   try {
     const text = readTextFile(path);
+    // netlab's inventory has a key for each group of nodes, such as `probes`.
+    if (text.startsWith('# Ansible inventory created from ')) return false;
     if (!ANY_SCENARIO_KEY.test(text) && isOtherToolFile(text, path)) return false;
     const { value } = readYaml(text, path);
     if (!isMap(value) && !Array.isArray(value)) return true;

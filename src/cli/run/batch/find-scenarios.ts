@@ -73,7 +73,9 @@ function expandPath(path: string, io: Io): readonly string[] {
     io.err(`skipped files that are not scenarios: ${joinFirst(otherFiles, MAX_LISTED_FILES)}\n`);
   }
   if (scenarios.length === 0) {
-    throw new ChaosError('not-found', `there are no scenarios in ${path}`);
+    const lab = join(path, 'clab.yml');
+    const hint = `write a scenario with 'lab: clab.yml', check the lab with chaos validate ${lab}, or run: chaos review ${lab}`;
+    throw new ChaosError('not-found', `there are no scenarios in ${path}`, existsSync(lab) ? { hint } : {});
   }
   return scenarios;
 }
