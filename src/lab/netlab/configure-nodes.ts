@@ -21,6 +21,12 @@ const ROUTER_DISCOVERY_SYSCTLS = {
 };
 
 /**
+ * FRR's first script moves the default route of the management network into a VRF. It fails on the route without a
+ * gateway that stands in for that route (loose-end.ts).
+ */
+const REMOVE_MANAGEMENT_ROUTE = ['ip', 'route', 'flush', 'type', 'throw'];
+
+/**
  * netlab's scripts end with `do write`, which has no effect in a file that vtysh reads. Without a saved configuration, a
  * daemon would come back empty after a fault has killed it.
  */
@@ -107,7 +113,9 @@ interface Script {
 
 function configureNode(node: TopologyNode, host: NetlabHost, context: NodeContext): TopologyNode {
   const binds: TopologyBind[] = [...node.binds];
+  const configuresFrr = host.device === 'frr' && !host.isUnprovisioned;
   const provisioning = host.interfaces.flatMap(buildNetemCommands);
+  if (configuresFrr) provisioning.push(REMOVE_MANAGEMENT_ROUTE);
   for (const [index, { name, target, mode }] of listScripts(host).entries()) {
     const source = join(context.directory, 'node_files', node.name, name);
     const text = context.readFile(source);
@@ -124,7 +132,7 @@ function configureNode(node: TopologyNode, host: NetlabHost, context: NodeContex
     if (!binds.some((bind) => bind.target === path)) binds.push({ source, target: path, readOnly: false });
     provisioning.push([...interpreter, path]);
   }
-  if (host.device === 'frr' && !host.isUnprovisioned) provisioning.push(SAVE_FRR_CONFIG);
+  if (configuresFrr) provisioning.push(SAVE_FRR_CONFIG);
   const role = findRole(host);
   const needsCommand =
     getRepository(node.writtenImage ?? node.image) === 'netlab/dnsmasq' &&

@@ -38,6 +38,7 @@ describe('a directory that netlab has created', () => {
     const [router] = read({ r1: { device: 'frr', files, vars, clab: { exec: ['sleep 1'] } } }).nodes;
     assert.deepEqual(router.exec, [['sleep', '1']]);
     assert.deepEqual(listCommands(router), [
+      'ip route flush type throw',
       '/etc/config/02-vlan.sh',
       '/etc/cfg-01.sh',
       'bash /etc/config/03-tunnel.sh',
