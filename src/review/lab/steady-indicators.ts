@@ -65,8 +65,9 @@ function listSessions({ surveys, match }: SurveyedLabs, side: Side): readonly In
         observe,
       };
     });
-    // Sessions between loopback addresses have no signal of their own.
-    return changed.length > 0 ? changed : expectSameCount({ surveys, match }, `${id}.sessions`, plural, observe);
+    // Sessions between loopback addresses, or through a tunnel, have no signal of their own.
+    const count = `${id}.${id === 'bgp' || id === 'bfd' ? 'sessions' : 'neighbors'}`;
+    return changed.length > 0 ? changed : expectSameCount({ surveys, match }, count, plural, observe);
   });
 }
 

@@ -114,7 +114,7 @@ describe('a review of two labs', () => {
   for (const [signal, before, after, expected] of [
     ['database.in-sync', true, false, 'a database replica is now out of sync'],
     ['cluster.quorate', 5, 4, 'the number of cluster members with quorum is now below 5'],
-    ['ospf.sessions', 3, 2, 'the number of OSPF adjacencies is now below 3'],
+    ['ospf.neighbors', 3, 2, 'the number of OSPF adjacencies is now below 3'],
   ] as const) {
     it(`reports that ${expected}`, async () => {
       const withValue = (value) => ({ events: [{ t: -1, type: 'signal', signal, value }] });
