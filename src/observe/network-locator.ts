@@ -29,11 +29,7 @@ export class NetworkLocator extends LanLocator {
   #nodesByNetwork: Map<NetworkId, Set<string>> | undefined;
 
   constructor(topology: Topology) {
-    // The ports of a switch with a bridge for each VLAN are not one LAN. The link reports show which belong together.
-    super({
-      ...topology,
-      nodes: topology.nodes.map((node) => (addsSeveralBridges(node) ? { ...node, exec: [] } : node)),
-    });
+    super(withSplitSwitches(topology));
   }
 
   override onLink(link: LinkObservation): void {
@@ -116,8 +112,17 @@ export class NetworkLocator extends LanLocator {
   }
 }
 
-function addsSeveralBridges({ exec }: TopologyNode): boolean {
-  return exec.filter((argv) => / add .*\btype bridge\b/.test(argv.join(' '))).length > 1;
+/**
+ * Returns a copy of the topology in which a switch with a bridge for each VLAN is an ordinary node. Its ports are not
+ * one LAN, and only the link reports show which of them belong together.
+ */
+export function withSplitSwitches(topology: Topology): Topology {
+  const nodes = topology.nodes.map(({ role, scriptedCommands = [], ...node }): TopologyNode => {
+    const lines = [...node.exec, ...scriptedCommands].map((argv) => argv.join(' '));
+    const bridgeCount = lines.filter((line) => / addbr | add .*\btype bridge\b/.test(line)).length;
+    return role === 'switch' || bridgeCount > 1 ? { ...node, exec: [] } : { ...node, scriptedCommands };
+  });
+  return { ...topology, nodes };
 }
 
 function toInterfaceKey(node: string, name: string): string {

@@ -22,7 +22,7 @@ import {
   type OspfParams,
 } from './ospf.ts';
 import { OspfNeighborResolver } from './neighbor-resolver.ts';
-import type { LanLocation, UnderlyingPort } from '../lan-locator.ts';
+import { stripVlanTags, type LanLocation, type UnderlyingPort } from '../lan-locator.ts';
 import { NetworkLocator } from '../network-locator.ts';
 import { withMonotonicTime, type AddressObservation, type LinkObservation, type SetSignal } from '../observations.ts';
 import { SessionTally, type RouterContribution } from '../session-tally.ts';
@@ -37,7 +37,7 @@ interface HelloSender {
 
 interface Speaker {
   readonly end: TopologyEndpoint;
-  readonly location: LanLocation | undefined;
+  readonly location: LanLocation;
 }
 
 type NamePair = readonly [string, string];
@@ -61,7 +61,7 @@ export class OspfReducer {
   readonly #version: 2 | 3;
   readonly #getLinkEnds: LinkEndsLookup;
   readonly #segmentByEndpoint = new Map<string, number>();
-  /** The endpoints that have sent hellos, by segment and by network. */
+  /** The endpoints that have sent hellos, by LAN and by network. */
   readonly #speakersByScope = new Map<string, Map<string, Speaker>>();
   readonly #lastHelloNsByEndpoint = new Map<string, number>();
   /**
@@ -147,7 +147,6 @@ export class OspfReducer {
     if (this.#resolver.onHello(node, routerId, location)) this.#markDirty(node);
     if (!this.#tables.has(node)) return;
     if (this.#closedNodes.has(node)) this.#runningNodes.add(node);
-    this.#addSpeaker({ end: ends.from, location: undefined });
     this.#addSpeaker({ end: ends.from, location });
   }
 
@@ -267,22 +266,23 @@ export class OspfReducer {
     });
   }
 
+  /** A speaker expects an adjacency in its VLAN, and in any VLAN if another router in the LAN sends hellos. */
   #addSpeaker(speaker: Speaker): void {
     const { end, location } = speaker;
-    const segment = this.#segmentByEndpoint.get(endpointName(end));
-    if (segment === undefined) return;
-    const scope = location === undefined ? `segment ${segment}` : this.#locator.getNetwork(location);
-    const speakers = getOrCreate(this.#speakersByScope, scope, () => new Map());
+    if (!this.#segmentByEndpoint.has(endpointName(end))) return;
     const key = `${endpointName(end)} ${location}`;
-    if (speakers.has(key)) return;
-    speakers.set(key, speaker);
-    if ([...speakers.values()].every((each) => each.end.node === end.node)) return;
-    for (const [each, { end: sender, location }] of speakers) {
-      getOrCreate(this.#helloSenders, sender.node, () => new Map()).set(each, {
-        interface: sender.interface,
-        location,
-      });
-      this.#dirtyNodes.add(sender.node);
+    for (const isAnyVlan of [true, false]) {
+      const scope = isAnyVlan ? `LAN ${stripVlanTags(location)}` : this.#locator.getNetwork(location);
+      const speakers = getOrCreate(this.#speakersByScope, scope, () => new Map());
+      if (speakers.has(key)) continue;
+      speakers.set(key, speaker);
+      if ([...speakers.values()].every((each) => each.end.node === end.node)) continue;
+      for (const each of speakers.values()) {
+        const sender = { interface: each.end.interface, location: isAnyVlan ? undefined : each.location };
+        const senders = getOrCreate(this.#helloSenders, each.end.node, () => new Map());
+        senders.set(`${sender.interface} ${sender.location}`, sender);
+        this.#dirtyNodes.add(each.end.node);
+      }
     }
   }
 

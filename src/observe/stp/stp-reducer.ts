@@ -5,7 +5,7 @@ import type { Topology, TopologyEndpoint } from '../../lab/topology.ts';
 import { NS_PER_MS } from '../../scenario/units.ts';
 import type { DaemonResponse } from '../clients/daemon-session.ts';
 import type { BpduBody, ControlFrame } from '../decode/frame.ts';
-import { createLinkEndsLookup, type LinkEndsLookup } from '../topology-queries.ts';
+import { createLinkEndsLookup, getBridgeNames, type LinkEndsLookup } from '../topology-queries.ts';
 import { REPORT_DELAY_NS } from '../time-resolution.ts';
 import type { LanLocation } from '../lan-locator.ts';
 import { NetworkLocator } from '../network-locator.ts';
@@ -59,6 +59,8 @@ export class StpReducer {
   /** The port states, by bridge. */
   readonly #portStates: ReadonlyMap<string, Map<string, PortState | null>>;
   readonly #locator: NetworkLocator;
+  /** The nodes whose bridges join trees, including the bridges that are not observed. */
+  readonly #linuxBridges: ReadonlySet<string>;
   readonly #vlan: string | undefined;
   /** Each connected group of bridges has a separate tree, and so does each VLAN with tagged BPDUs. */
   readonly #trees = new Map<LanLocation, Map<string, StpTreeMember>>();
@@ -105,6 +107,7 @@ export class StpReducer {
       root: aggregate('root'),
     };
     this.#locator = new NetworkLocator(withOvsAsBridges(topology));
+    this.#linuxBridges = new Set([...getBridgeNames(topology), ...(params.bridges ?? [])]);
     this.#vlan = params.vlan;
     this.#origins = new FrameOrigins(topology);
     this.#portStates = new Map(
@@ -123,14 +126,14 @@ export class StpReducer {
   }
 
   onLink(link: LinkObservation): void {
-    const ports = this.#portStates.get(link.node);
-    if (ports === undefined) this.#unobservedMacs?.add(`${link.node} ${link.mac.replaceAll(':', '')}`);
-    if (ports === undefined || this.#ovsSwitches.has(link.node) || this.#origins.isVendor(link.node)) return;
-    this.#locator.onLink(link);
+    if (this.#linuxBridges.has(link.node) && !this.#origins.isVendor(link.node)) this.#locator.onLink(link);
     // If a new port has joined two trees, the next BPDUs fill the joined tree.
     for (const network of this.#trees.keys()) {
       if (this.#locator.getNetwork(network) !== network) this.#trees.delete(network);
     }
+    const ports = this.#portStates.get(link.node);
+    if (ports === undefined) this.#unobservedMacs?.add(`${link.node} ${link.mac.replaceAll(':', '')}`);
+    if (ports === undefined || this.#ovsSwitches.has(link.node) || this.#origins.isVendor(link.node)) return;
     this.#nodeByMac.set(link.mac.replaceAll(':', ''), link.node);
     const before = ports.get(link.interface);
     if (before === undefined) return this.#onStackedLink(link);

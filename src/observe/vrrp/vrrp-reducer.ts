@@ -11,8 +11,8 @@ import { FrameOrigins } from '../frame-origins.ts';
 import { setMembership } from '../set-membership.ts';
 import { getLanIndexByLink, createLinkEndsLookup, type LinkEndsLookup } from '../topology-queries.ts';
 import { REPORT_DELAY_NS } from '../time-resolution.ts';
-import { LanLocator, type LanLocation } from '../lan-locator.ts';
-import { NetworkLocator } from '../network-locator.ts';
+import type { LanLocation } from '../lan-locator.ts';
+import { NetworkLocator, withSplitSwitches } from '../network-locator.ts';
 import {
   withMonotonicTime,
   isLinkUp,
@@ -54,8 +54,7 @@ export class VrrpReducer {
   readonly #address: string | undefined;
   readonly #routers: ReadonlyMap<string, VrrpRouterState>;
   readonly #groups: VrrpGroups;
-  readonly #locator: LanLocator;
-  readonly #networks: NetworkLocator;
+  readonly #locator: NetworkLocator;
   /** The LAN that the `on` parameter selects. */
   readonly #lan: string | undefined;
   readonly #getLinkEnds: LinkEndsLookup;
@@ -88,9 +87,8 @@ export class VrrpReducer {
     this.#address = params.address === undefined ? undefined : canonicalAddress(params.address);
     this.#groups = new VrrpGroups(this.#address);
     this.#origins = new FrameOrigins(topology);
-    this.#locator = new LanLocator(topology);
-    this.#networks = new NetworkLocator(topology);
-    this.#lan = findLan(params.on, topology);
+    this.#locator = new NetworkLocator(topology);
+    this.#lan = findLan(params.on, withSplitSwitches(topology));
     this.#routers = new Map(
       getVrrpNodes(params, topology).map((node) => [node, { addresses: new Map(), downInterfaces: new Set() }]),
     );
@@ -111,7 +109,6 @@ export class VrrpReducer {
     const router = this.#routers.get(report.node);
     if (router === undefined) return;
     this.#locator.onLink(report);
-    this.#networks.onLink(report);
     if (report.gone) router.addresses.delete(report.interface);
     setMembership(router.downInterfaces, report.interface, !report.gone && !isLinkUp(report));
     this.#initialize(report.tNs);
@@ -135,7 +132,7 @@ export class VrrpReducer {
     const origin = this.#origins.classify(frame, body.source, intervalNs / 2);
     if (origin === 'copy' && node !== undefined && this.#routers.has(node)) this.#onCopy(node, body, frame.tNs);
     const isForwarded =
-      node === undefined || origin !== 'own' || this.#networks.isForwarding(node, this.#listOwners(body.source));
+      node === undefined || origin !== 'own' || this.#locator.isForwarding(node, this.#listOwners(body.source));
     if (isForwarded || frame.stage !== 'in' || !this.#routers.has(node)) {
       if (this.#groups.onForwarded(body, location)) this.#onGroupsChanged(frame.tNs);
       if (!isForwarded && frame.stage === 'in') this.#detectUnobservedRouter(node, body, location, frame.tNs);

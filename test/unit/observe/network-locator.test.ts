@@ -123,3 +123,34 @@ describe('OSPFv3 inside a tunnel', () => {
     assert.deepEqual(read('neighbors', 'full'), [1, true]);
   });
 });
+
+describe('a switch with a bridge for each VLAN', () => {
+  /** r1 has two access ports on the switch, and r2 has a port in the first VLAN. */
+  const [link] = lab.links;
+  const ends = ['r1:eth1', 'r2:eth1', 'r1:eth2'].map((end) => end.split(':'));
+  const topology = {
+    ...lab,
+    nodes: [createNode('r1', 'frr'), createNode('r2', 'frr'), { ...createNode('sw', 'linux'), role: 'switch' }],
+    links: ends.map(([node, name], i) => ({
+      ...link,
+      id: `l${i}`,
+      a: { node, interface: name },
+      b: { node: 'sw', interface: `eth${i}` },
+    })),
+  };
+
+  it('expects an adjacency in the shared VLAN, but not in a stub VLAN', () => {
+    const params = { poll: S, version: 3 };
+    const recorder = new SignalRecorder(ospf.signals('x', params, topology));
+    const reducer = new OspfReducer('x', params, topology, recorder.set);
+    for (const [i, [node]] of ends.entries()) {
+      reducer.onLink(createLinkObservation(0, `sw:eth${i}`, { bridge: i < 2 ? 'red' : 'blue', portState: 3 }));
+      const hello = { protocol: 'ospf', version: 3, packetType: 'hello', routerId: node, area: '0', source: '' };
+      reducer.onFrame(createFrame(0, [`l${i}`, 'a>b', 'in'], hello));
+    }
+    const row = { interface: 'eth1', localAddress: '', address: '', state: 'full' };
+    reducer.onResponse('r1', [{ ...row, routerId: 'r2' }], S);
+    reducer.onResponse('r2', [{ ...row, routerId: 'r1' }], S);
+    assert.deepEqual([recorder.get('x.neighbors'), recorder.get('x.full')], [1, true]);
+  });
+});
