@@ -1,10 +1,12 @@
 import { isAbsolute, relative } from 'node:path';
 import { joinFirst, unique } from '../../collections/lists.ts';
 import { formatShellCommand } from '../shlex.ts';
+import { suggestImage } from './unknown-image.ts';
 
 /** How a problem of a node can be fixed without editing the lab file. */
 export type NodeFix = { readonly node: string } & (
-  | { readonly type: 'leave-out' | 'pull' }
+  | { readonly type: 'leave-out' }
+  | { readonly type: 'pull'; readonly image: string }
   /** `command` creates the missing file or directory. It is absent if the content is unknown. */
   | { readonly type: 'create'; readonly command?: readonly string[] | undefined }
 );
@@ -33,8 +35,36 @@ export function describeFixes(fixes: readonly NodeFix[], hasOtherProblems: boole
   const preferred = describeCommand(fixes, hasOtherProblems, lab);
   const withoutFiles = fixes.map((fix): NodeFix => (hasCommand(fix) ? fix : { node: fix.node, type: 'leave-out' }));
   const fallback = describeCommand(withoutFiles, hasOtherProblems, lab);
-  if (hasOtherProblems || fallback === undefined || fallback === preferred) return preferred;
-  return [preferred ?? [], `to leave out the nodes whose files are missing, ${fallback}`].flat().join('\n        ');
+  if (hasOtherProblems || fallback === undefined) return preferred;
+  const alternative =
+    fallback === preferred
+      ? describeReplacement(fixes, lab)
+      : `to leave out the nodes whose files are missing, ${fallback}`;
+  return [preferred ?? [], alternative ?? []].flat().join('\n        ');
+}
+
+/** An image such as `frr-ssh` is in no registry, and its Dockerfile may be missing. Its name shows what can replace it. */
+function describeReplacement(fixes: readonly NodeFix[], lab: LabToFix): string | undefined {
+  const pairs = fixes.flatMap((fix) => {
+    const builtIn = fix.type === 'pull' && !fix.image.includes('/') && suggestImage(fix.image);
+    return builtIn ? [[fix.image, builtIn] as const] : [];
+  });
+  if (pairs.length === 0 || pairs.length < fixes.length) return undefined;
+  const replaced = { ...lab, images: { ...lab.images, ...Object.fromEntries(pairs) } };
+  const command = ['chaos', 'validate', ...listTarget(replaced, lab.without ?? []), ...listValidateOptions(lab)];
+  return `to use built-in images instead, run: ${formatShellCommand(command)}`;
+}
+
+function listTarget({ scenario, file, images = {} }: LabToFix, without: readonly string[]): readonly string[] {
+  return [
+    scenario ?? file,
+    ...Object.entries(images).flatMap(([from, to]) => ['--image', `${from}=${to}`]),
+    ...(scenario === undefined && without.length > 0 ? ['--without', without.join(',')] : []),
+  ];
+}
+
+function listValidateOptions({ setup = [], driver = 'netns' }: LabToFix): readonly string[] {
+  return [...setup.flatMap((script) => ['--setup', script]), ...(driver === 'netns' ? [] : ['--driver', driver])];
 }
 
 function hasCommand(fix: NodeFix): boolean {
@@ -48,17 +78,9 @@ function describeCommand(fixes: readonly NodeFix[], hasOtherProblems: boolean, l
   const leftOut = unique(fixes.filter(isDropped).map(({ node }) => node));
   if (leftOut.length === lab.nodes.length) return undefined;
   const remaining = fixes.filter(({ node }) => !leftOut.includes(node));
-  const { scenario, file, images = {}, setup = [], driver = 'netns' } = lab;
+  const { scenario } = lab;
   const without = [...(lab.without ?? []), ...leftOut];
-  const target = [
-    scenario ?? file,
-    ...Object.entries(images).flatMap(([from, to]) => ['--image', `${from}=${to}`]),
-    ...(scenario === undefined && without.length > 0 ? ['--without', without.join(',')] : []),
-  ];
-  const validateOptions = [
-    ...setup.flatMap((script) => ['--setup', script]),
-    ...(driver === 'netns' ? [] : ['--driver', driver]),
-  ];
+  const target = listTarget(lab, without);
   const creations = remaining.flatMap((fix) =>
     fix.type === 'create' && fix.command ? [fix.command.map(shortenPath)] : [],
   );
@@ -68,7 +90,9 @@ function describeCommand(fixes: readonly NodeFix[], hasOtherProblems: boolean, l
       ...creations.filter(([program]) => program !== 'mkdir'),
       ...(directories.length > 0 ? [['mkdir', '-p', ...directories]] : []),
       ...(remaining.some(({ type }) => type === 'pull') ? [['chaos', 'images', 'pull', ...target]] : []),
-      ...(scenario === undefined && leftOut.length > 0 ? [['chaos', 'validate', ...target, ...validateOptions]] : []),
+      ...(scenario === undefined && leftOut.length > 0
+        ? [['chaos', 'validate', ...target, ...listValidateOptions(lab)]]
+        : []),
     ].map(formatShellCommand),
   );
   const key = `without: [${without.map((name) => (/^[\w.-]+$/u.test(name) ? name : `'${name}'`)).join(', ')}]`;

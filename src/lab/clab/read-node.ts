@@ -292,7 +292,7 @@ class NodeReader {
     if (match !== undefined && releaseProblem === undefined) return match.image;
     if (imageLabel === undefined && this.#context.allowsForeignImages) return thirdPartyImage;
     const canPull = imageLabel === undefined && releaseProblem === undefined && isImageReference(text);
-    const fix = canPull ? ({ node: this.#node.name, type: 'pull' } as const) : undefined;
+    const fix = canPull ? ({ node: this.#node.name, type: 'pull', image: text } as const) : undefined;
     if (this.#context.reportedUnknownImages.has(text)) {
       if (fix !== undefined) this.#file.addFix(fix);
       return undefined;

@@ -60,6 +60,15 @@ ${nodes.map((node) => `    ${node}`).join('\n')}
     }
   });
 
+  it('also offers built-in images if the names of all missing images suggest one', () => {
+    const getOffer = (images) => readError(lab(images)).hint.split('\n')[1]?.trim();
+    assert.equal(
+      getOffer(['a: {image: "frr-ssh:latest"}']),
+      "to use built-in images instead, run: chaos validate 'my lab.yml' --image frr-ssh:latest=frr",
+    );
+    assert.equal(getOffer(['a: {image: acme-router}']), undefined);
+  });
+
   it('keeps all nodes of a lab without links', () => {
     const { hint } = readError('name: l\ntopology: {nodes: {a: {kind: linux, image: acme/r}, b: {kind: bridge}}}');
     assert.equal(hint, "run: chaos images pull 'my lab.yml'");
