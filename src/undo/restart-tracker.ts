@@ -127,7 +127,11 @@ export class RestartTracker {
       case 'start-service':
         return [toRestartedDaemon(action.node, action.service)];
       case 'turn-on':
-        return (engine?.listDaemons(action.node) ?? []).map((service) => toRestartedDaemon(action.node, service));
+        return (engine?.listDaemons(action.node) ?? []).map((service) => {
+          const daemon = toRestartedDaemon(action.node, service);
+          // A setup script may replace a daemon after the boot, for example with `frrinit.sh restart`.
+          return { ...daemon, isRunning: (node) => daemon.isRunning(node) || hasProcessNamed(service, node) };
+        });
       default:
         return [];
     }

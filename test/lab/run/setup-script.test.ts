@@ -113,6 +113,20 @@ expect: [{ name: the node answers, always: ping.ok }]
     });
   }
 
+  soakIt('restarts FRR again after a power loss, which does not count as a failed start', async () => {
+    writeFileSync(
+      join(path(), 'lab.clab.yml'),
+      'name: lab\ntopology: { nodes: { a: { kind: linux, image: chaos/frr } } }\n',
+    );
+    writeFileSync(join(path(), 'setup.sh'), 'docker exec clab-lab-a /usr/lib/frr/frrinit.sh restart\n');
+    const timeline = '[{ id: stop, at: 1s, for: 2s, node-stop: { node: a } }]';
+    const scenario = `name: restart\nlab: { file: lab.clab.yml, setup: setup.sh }\ntimeline: ${timeline}\nrecovery: 10s\n`;
+    writeFileSync(join(path(), 'scenario.yml'), scenario);
+    const run = await chaosRun(join(path(), 'scenario.yml'), '--kernel', 'embedded');
+    assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
+    assert.match(run.output, /zebra exited with code 0/);
+  });
+
   soakIt('is stopped if it never exits', async () => {
     const run = await runScript(`${CONFIGURE}\nwhile true; do sleep 60; done\n`);
     assert.match(run.output, /INCONCLUSIVE.*setup\.sh did not exit within 6 min/);
