@@ -3,10 +3,11 @@ import { basename } from 'node:path';
 /** Matches the commands that only read state or send test traffic. */
 const QUERY = new RegExp(
   `^(?:${[
-    String.raw`(?:ping6?|fping|traceroute6?|tracepath|mtr|dig|nslookup|host)(?: |$)`,
+    String.raw`(?:ping6?|arping|fping|traceroute6?|tracepath|mtr|dig|nslookup|host)(?: |$)`,
     String.raw`(?:test|\[|true|false|sleep|echo|cat|ls|grep|head|tail|wc|jq|which|command -v|pgrep|pidof|ps|ss|netstat)(?: |$)`,
     String.raw`(?:ip|bridge|tc)(?: -\w+)* \w+(?: (?:show|list|get|sh|ls)\b.*)?$`,
-    String.raw`birdc show `,
+    String.raw`(?:birdc|brctl|wg) show\b|nc -\w*z|iperf3? (?:.* )?-c |wget .*(?:--spider|O ?-(?: |$))`,
+    String.raw`curl (?!(?:.* )?(?:-[a-zA-Z]*[XdFTO]|-[a-zA-Z]*o(?! /dev/null)|--(?:request|data|form|upload|json|output|remote)))`,
   ].join('|')})`,
   'u',
 );
@@ -19,6 +20,7 @@ const HARMLESS_REDIRECTION = /[\d&]?>>? ?(?:\/dev\/null|&\d)/gu;
  */
 export function isQuery([program = '', ...words]: readonly string[]): boolean {
   const name = basename(program);
+  if (name === 'timeout') return isQuery(words.slice(1));
   if (name === 'vtysh')
     return (
       words.length > 0 && words.every((word) => /^(?:-c$|(?:do )?(?:sh|show|ping|traceroute) [^\n]*$)/u.test(word))

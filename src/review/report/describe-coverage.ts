@@ -32,7 +32,7 @@ export function describeCoverage(
   const moments =
     most === 1 ? 'once' : `at ${fewest === most ? most : `${fewest} to ${most}`} moments with different seeds`;
   const flows = [
-    ...(flowCount === 0 ? [] : [`${formatCount(flowCount, 'flow')} at ${rate} packets per second`]),
+    ...(flowCount === 0 ? [] : [`${formatCount(flowCount, 'flow')} at ${formatCount(rate, 'packet')} per second`]),
     ...(largeCount === 0 ? [] : [`${formatCount(largeCount, 'flow')} with packets of ${largePacketBytes} bytes`]),
   ];
   const isStuck = (samples: readonly CaseSample[]): boolean =>

@@ -20,13 +20,13 @@ const SHORT_OPTIONS = '--kind carrier-loss --rate 2/s --hold 10s --moments 1';
 describe('chaos review', function () {
   this.timeout(1_500_000);
   const { path } = useTempDirectory();
+  const git = (...args: string[]) =>
+    execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@example.com', ...args], {
+      cwd: path(),
+      stdio: 'pipe',
+    });
 
   it('confirms a difference from a git revision, after an interrupt', async () => {
-    const git = (...args: string[]) =>
-      execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@example.com', ...args], {
-        cwd: path(),
-        stdio: 'pipe',
-      });
     PLANTED.vrrpPriority(join(path(), 'lab'));
     edit(join(path(), 'lab/gateway-pair.clab.yml'), 'chaos/linux', 'alpine:3.19');
     git('init');
@@ -129,6 +129,26 @@ describe('chaos review', function () {
     });
     assert.equal(status, 69, stdout + stderr);
     assert.match(stderr, /cannot start a review with power failures[^]*chaos kernel build --full[^]*--kind/);
+  });
+
+  soakIt('suggests a setup script, and compares two revisions of a file that only the script reads', () => {
+    const nodes = Object.fromEntries(['a', 'b', 'c'].map((name) => [name, { kind: 'linux', image: 'chaos/linux' }]));
+    const links = [{ endpoints: ['a:eth1', 'b:eth1'] }];
+    const files = {
+      'lab.clab.yml': JSON.stringify({ name: 'lab', topology: { nodes, links } }),
+      'setup.sh':
+        'while read -r node line; do docker exec clab-lab-$node ip address add $line dev eth1; done < addresses\n',
+      addresses: 'a 10.0.0.1/24\nb 10.0.0.2/24\n',
+    };
+    for (const [name, content] of Object.entries(files)) writeFileSync(join(path(), name), content);
+    git('init');
+    git('add', '.');
+    git('commit', '-m', 'Add the lab');
+    assert.match(runReview(path(), `. ${SHORT_OPTIONS}`, 2).headline, /No failure was tried.*--setup setup\.sh/);
+    edit(join(path(), 'addresses'), '10.0.0.2/24', '10.0.0.2/31');
+    const report = runReview(path(), `HEAD . --setup setup.sh --without c ${SHORT_OPTIONS}`, 1);
+    assert.deepEqual(listCases(report, 'worse'), ['no failure']);
+    assertScenariosDiffer(path(), report.differences[0]);
   });
 
   soakIt('reports a link whose permanent loss has grown', () => {
