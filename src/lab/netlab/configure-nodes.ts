@@ -1,8 +1,8 @@
 import { dirname, join, resolve } from 'node:path';
 import { ChaosError, type Problem } from '../../errors/chaos-error.ts';
 import { formatCount } from '../../scenario/format-count.ts';
-import { getRepository } from '../../service/image-reference.ts';
 import type { Topology, TopologyBind, TopologyNode } from '../topology.ts';
+import { findDnsmasqCommand } from './dnsmasq.ts';
 import { readInventory, RECREATE_HINT, type FileReader, type NetlabHost } from './inventory.ts';
 
 /** netlab binds at least one file of each node from this directory, which was `clab_files` in older releases. */
@@ -31,9 +31,6 @@ const REMOVE_MANAGEMENT_ROUTE = ['ip', 'route', 'flush', 'type', 'throw'];
  * daemon would come back empty after a fault has killed it.
  */
 const SAVE_FRR_CONFIG = ['vtysh', '--writeconfig'];
-
-/** The command of the image netlab/dnsmasq. The lab binds the script. */
-const DNSMASQ_COMMAND = ['/bin/sh', '/etc/netlab-start.sh'];
 
 /** The devices to which Ansible only copies a part of the configuration and runs it (netsim/ansible/tasks). */
 const SCRIPTED_DEVICES = ['frr', 'linux', 'bird', 'dnsmasq'];
@@ -134,17 +131,14 @@ function configureNode(node: TopologyNode, host: NetlabHost, context: NodeContex
   }
   if (configuresFrr) provisioning.push(SAVE_FRR_CONFIG);
   const role = findRole(host);
-  const needsCommand =
-    getRepository(node.writtenImage ?? node.image) === 'netlab/dnsmasq' &&
-    node.foreign === undefined &&
-    node.settings?.command === undefined;
+  const command = findDnsmasqCommand(node, context.readFile);
   return {
     ...node,
     binds,
     sysctls: { ...ROUTER_DISCOVERY_SYSCTLS, ...node.sysctls },
     ...(provisioning.length > 0 && { provisioning }),
     ...(role !== undefined && { role }),
-    ...(needsCommand && { settings: { ...node.settings, command: DNSMASQ_COMMAND } }),
+    ...(command !== undefined && { settings: { ...node.settings, command } }),
   };
 }
 

@@ -51,13 +51,22 @@ describe('a directory that netlab has created', () => {
 
   it('starts BIRD and dnsmasq from built-in images, and does not run their configuration files', () => {
     const files = [INITIAL, ['ospf', '/etc/bird/ospf.mod.conf', '']];
+    const DNSMASQ = '/usr/sbin/dnsmasq -R -C /etc/dnsmasq.conf --no-daemon';
+    const START = `#!/bin/sh\necho "Starting"\n${DNSMASQ} &\n/usr/sbin/rsyslogd -n &\n`;
+    const withStartScript = (text) => ({
+      device: 'dnsmasq',
+      files: [INITIAL, ['start', '/etc/netlab-start.sh', '', text]],
+    });
     const { nodes, notHonoured } = read({
       b: { device: 'bird', files, vars: { module: ['ospf'] } },
-      d: { device: 'dnsmasq', files: [INITIAL, ['start', '/etc/netlab-start.sh', '']] },
+      standard: withStartScript(START),
+      custom: withStartScript(`${START}/usr/sbin/in.tftpd &\n`),
+      old: { device: 'dnsmasq', files: [INITIAL] },
     });
     assert.equal(nodes[0].mappedImage, 'bird');
     assert.deepEqual(listCommands(nodes[0]), ['sh /etc/config/01-initial.sh']);
-    assert.deepEqual(nodes[1].settings.command, ['/bin/sh', '/etc/netlab-start.sh']);
+    const commands = nodes.slice(1).map(({ settings }) => settings.command.join(' '));
+    assert.deepEqual(commands, [DNSMASQ, '/bin/sh /etc/netlab-start.sh', DNSMASQ]);
     assert.ok(notHonoured.every(({ otherLab }) => otherLab === undefined));
   });
 
