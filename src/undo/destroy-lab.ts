@@ -63,8 +63,10 @@ export async function destroyLab(action: UndoActionOf<'destroy-lab'>, { engine }
     );
     await nullIfGone(docker.getNetwork(network.Id).remove());
   }
+  // Before a late cleanup, the user may have deployed the same lab, which uses the same interface names.
+  const successors = await docker.listContainers({ all: true, filters: { label: [`containerlab=${action.lab}`] } });
   onHost(() => {
-    removeInterfaces(action);
+    if (successors.length === 0) removeInterfaces(action);
     for (const [path, value] of Object.entries(action.sysctls)) writeFileSync(path, value);
   });
   return `lab ${action.lab} destroyed`;

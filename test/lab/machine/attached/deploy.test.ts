@@ -73,17 +73,33 @@ describe('a lab with vendor nodes', () => {
     const { code, output } = await next.ended;
     assert.equal(code, 2, output);
     assert.match(output, /containerlab: from PATH.*node 'r1': the container exited.*out of memory/s);
+    await sh('rmdir /tmp/chaos-labs-0');
+    assert.deepEqual(await readState(), before);
+  });
+
+  it('is refused before anything is deployed if an image or a license is missing', async () => {
+    await sh(`mkdir /root/missing; cp ${LAB}/* /root/missing; cd /root/missing
+      sed -i 's/image: crpd:stand-in/image: crpd:24\\n      license: r1.key/' edge.clab.yml`);
+    const before = await readState();
+    const { code, output } = await machine().chaos('run', '/root/missing/cut.yml');
+    assert.equal(code, 69, output);
+    assert.match(output, /r1\.key does not exist; the image crpd:24 \(r1\) is missing.*docker load/s);
     assert.deepEqual(await readState(), before);
   });
 
   it('is refused while a lab with its name exists, and keeps the directory, network and bridge of that lab', async () => {
-    await sh(`ip link add lan up type bridge; ${CONTAINERLAB} deploy --topo ${LAB}/edge.clab.yml --node-filter h1,lan`);
+    await sh(`ip link add lan address 02:00:00:00:00:01 up type bridge
+      ${CONTAINERLAB} deploy --topo ${LAB}/edge.clab.yml --node-filter r1,lan`);
     const containers = await sh('docker ps --quiet');
     const refused = await machine().chaos('run', SCENARIO);
     assert.equal(refused.code, 69, refused.output);
     assert.match(refused.output, /a lab named 'edge' is already deployed.*lab: \{attach: edge\}/s);
     assert.equal(await sh('docker ps --quiet'), containers);
     await sh(`${CONTAINERLAB} destroy --topo ${LAB}/edge.clab.yml --keep-mgmt-net`);
+    // The kernel updates the state of a bridge up to a second after it has lost its last port.
+    const waitForBridges = () =>
+      sh(`timeout 20 sh -c 'while ip link show type bridge | grep -q "state UP"; do sleep 0.2; done'`);
+    await waitForBridges();
     const before = await readState();
     assert.match(before.other, /clab-edge/);
     assert.ok(before.networks.includes('edge-mgmt'));
@@ -95,6 +111,7 @@ describe('a lab with vendor nodes', () => {
       const report = JSON.parse(await machine().read(path));
       assertRunPassed(report, { code: report.verdict.outcome === 'pass' ? 0 : batch.code, output: batch.output });
     }
+    await waitForBridges();
     assert.deepEqual(await readState(), before);
   });
 });
