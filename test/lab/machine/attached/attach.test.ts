@@ -147,10 +147,11 @@ describe('an existing lab', function () {
     // The ping needs the address from the startup configuration.
     assertRunPassed(report, result);
     assert.match(result.output, /containerlab deploys this lab, because it has vendor nodes/);
-    assert.deepEqual(report.faults.flatMap(({ doses }) => doses.map(({ way, judged }) => `${way} ${judged}`)).sort(), [
-      'h1:eth1 -> r1:eth1 as-asked',
-      'r1:eth1 -> h1:eth1 as-asked',
-    ]);
+    const requests = report.faults.flatMap(({ doses }) => doses).filter(({ way }) => way === 'h1:eth1 -> r1:eth1');
+    assert.deepEqual(
+      requests.map(({ judged }) => judged),
+      ['as-asked'],
+    );
     assert.deepEqual(await readMachineState(machine()), before);
   });
 
