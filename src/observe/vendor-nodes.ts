@@ -10,7 +10,7 @@ export function isVendor({ vendor }: TopologyNode): boolean {
 }
 
 /** Returns the vendor nodes among these names. */
-export function selectVendors(names: readonly string[], topology: Topology): readonly string[] {
+function selectVendors(names: readonly string[], topology: Topology): readonly string[] {
   if (topology.attached === undefined) return [];
   const vendors = new Set(listNodeNames(topology, isVendor));
   return names.filter((name) => vendors.has(name));

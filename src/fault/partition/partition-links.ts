@@ -1,7 +1,8 @@
 import { unique } from '../../collections/lists.ts';
 import { appendTo } from '../../collections/maps.ts';
 import type { Topology, TopologyLink } from '../../lab/topology.ts';
-import { getBridgeNames, getLanIndexByLink } from '../../observe/topology-queries.ts';
+import { getBridgeNames, getLanIndexByLink, listNodeNames } from '../../observe/topology-queries.ts';
+import { isVendor } from '../../observe/vendor-nodes.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 import { directionKey } from '../../desired-state/direction-state.ts';
 import type { BlockedSenders } from './partition-sides.ts';
@@ -82,6 +83,7 @@ interface PeerPort {
 interface PartitionTopologyIndex {
   readonly portsByNode: ReadonlyMap<string, readonly PeerPort[]>;
   readonly switches: ReadonlySet<string>;
+  readonly vendors: ReadonlySet<string>;
   /** Maps each link to its network number. Links joined by switches share a network. */
   readonly networkByLink: ReadonlyMap<string, number>;
 }
@@ -92,6 +94,7 @@ function getTopologyIndex(topology: Topology): PartitionTopologyIndex {
   const index = topologyIndexes.get(topology) ?? {
     portsByNode: indexPorts(topology),
     switches: new Set(getBridgeNames(topology)),
+    vendors: new Set(listNodeNames(topology, isVendor)),
     networkByLink: getLanIndexByLink(topology),
   };
   topologyIndexes.set(topology, index);
@@ -134,13 +137,14 @@ function findSendersBehind(
   { blocked, members }: { readonly blocked: BlockedSenders; readonly members: readonly string[] },
   topology: Topology,
 ): readonly ReachedSender[] {
-  const { portsByNode, switches, networkByLink } = getTopologyIndex(topology);
+  const { portsByNode, switches, vendors, networkByLink } = getTopologyIndex(topology);
   const found: ReachedSender[] = [];
   const visited = new Set<string>();
   const queue = [start];
   for (let hop = queue.shift(); hop !== undefined; hop = queue.shift()) {
     const isSwitch = switches.has(hop.node);
-    if (!isSwitch && members.includes(hop.node)) continue;
+    // A vendor node that hears both sides may forward between them.
+    if (!isSwitch && !vendors.has(hop.node) && members.includes(hop.node)) continue;
     const blockedHere = blocked.get(hop.node);
     const senders = blockedHere ? new Set([...hop.senders].filter((node) => !blockedHere.has(node))) : hop.senders;
     const router = hop.router ?? (isSwitch ? null : hop.node);

@@ -142,6 +142,9 @@ function resolvePartition(
   const cuts = findPartitionCuts(blockedPairs, members, lab.topology);
   if ('router' in cuts) {
     const { receiver, sender, router } = cuts;
+    if (members.includes(router)) {
+      return { message: `${sender} can also reach ${receiver} through the vendor node ${router}, which reaches both` };
+    }
     return {
       message: `${sender} can also reach ${receiver} through ${router}, which is not on any side of the partition`,
       hint: `add ${router} to one of the sides; a partition cannot block the packets that another node routes`,

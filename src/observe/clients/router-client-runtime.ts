@@ -115,8 +115,9 @@ function reportUnobservedRouters<Row extends NeighborRow>(
   { nodes, dialect, reducer, unknownReasons }: RouterSubscription<Row>,
   { lab, linkNamespace }: WatchContext,
 ): void {
-  for (const { name } of lab.topology.nodes) {
-    if (nodes.includes(name)) continue;
+  for (const { name, vendor } of lab.topology.nodes) {
+    // The plan has already accounted for vendor nodes.
+    if (nodes.includes(name) || vendor !== undefined) continue;
     const speaker = findProtocolSpeaker(listListeningSockets(lab.node(name)), dialect);
     if (speaker === undefined) continue;
     reducer.onUnobserved(name, linkNamespace.now());

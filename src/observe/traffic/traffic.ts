@@ -48,6 +48,7 @@ export const traffic: ObserverKind<TrafficParams> = {
         topology.links.flatMap((link) => (ids.includes(link.id) ? link.a : [])),
         topology,
       );
+    const hidden = explain(links);
     const totals = [
       rateSignal(`${id}.rate`, 'frames per second that enter the observed links'),
       rateSignal(`${id}.storm-rate`, 'storm frames per second that enter the observed links'),
@@ -58,7 +59,7 @@ export const traffic: ObserverKind<TrafficParams> = {
       ),
     ];
     return [
-      ...markUnobservable(explain(links), totals),
+      ...markUnobservable(hidden && `${hidden}; list the other links in 'links'`, totals),
       ...links.flatMap((link) =>
         markUnobservable(explain([link]), [
           rateSignal(linkPath('rate', link), `frames per second that enter ${link}, in both directions`),

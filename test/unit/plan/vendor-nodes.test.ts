@@ -142,7 +142,8 @@ describe('a plan for a lab with vendor nodes', () => {
       ['admin-down: { end: "frr:eth1" }', /would not reach 'xr'/u],
       ['kill: { node: xr, process: qemu }', /not on the VM in it/u],
       ['route: { node: srl, black-hole: 10.0.0.0/24 }', /not on the vendor's system/u],
-      ['partition: { groups: [[h1], [xr, frr, h2]] }', /srl/u],
+      ['partition: { groups: [[h1], [xr, frr, h2]] }', /through srl, which is not on any side/u],
+      ['partition: { of: [h1, srl, xr], into: bridge, middle: srl }', /through the vendor node srl/u],
     ]) {
       assert.match(findProblem({ fault }), pattern);
     }
