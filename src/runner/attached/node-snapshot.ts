@@ -9,7 +9,6 @@ import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { readArgv, processesSharingNetns } from '../../linux/process/processes.ts';
 import { withSystemPath } from '../../linux/paths/system-path.ts';
 import { getDeviceName, listNodeInterfaces, type AttachedLab, type Topology } from '../../lab/topology.ts';
-import { TREE_HANDLE } from '../../wire/queue/qdisc-tree.ts';
 import { createDockerClient } from '../../undo/docker.ts';
 import {
   formatAddressSettings,
@@ -171,7 +170,7 @@ async function readVendorSnapshot(
       / chaos/u.test(line),
     ),
     'queueing disciplines': await read(QDISC_QUERY, (line) =>
-      line.includes(` handle ${TREE_HANDLE.RATE.toString(16)}:`),
+      devices.some((device) => line.includes(` dev ${device} root`)),
     ),
     'tc filters': await read(
       FILTER_QUERY,
