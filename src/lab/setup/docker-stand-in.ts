@@ -126,6 +126,10 @@ function matchesName(pattern: string, container: string): boolean {
 
 const inspect: StandIn = (words, _call, lab) => {
   const { values, operands } = parseOptions(words, 'format|f= type=');
+  // Scripts also test whether something outside the lab exists.
+  const prefixes = ['clab-', getContainerPrefix(lab.lab.topology)];
+  const other = operands.find((name) => !prefixes.some((prefix) => name.startsWith(prefix)));
+  if (other !== undefined) return { code: 1, stderr: `Error: No such object: ${other}\n` };
   const containers = operands.map((container) => {
     const node = findContainer(container, lab)?.topology;
     const Config = node && { Image: node.image, Labels: listContainerLabels(lab.lab.topology, node) };

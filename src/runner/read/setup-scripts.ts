@@ -26,6 +26,8 @@ const MAX_SCRIPT_BYTES = 2 ** 20;
 
 interface ScriptFile {
   readonly path: string;
+  /** The NAME=VALUE words before the path. */
+  readonly variables: readonly string[];
   readonly args: readonly string[];
   readonly text: string;
 }
@@ -54,7 +56,7 @@ export function withSetupScripts(topology: Topology, commands: readonly string[]
       .map(toNodePath),
     scripts: scripts.map((script) => ({
       name: relative(labDirectory, script.path),
-      argv: [...getInterpreter(script.text), toNodePath(script.path), ...script.args],
+      argv: ['env', ...script.variables, ...getInterpreter(script.text), toNodePath(script.path), ...script.args],
       directory: toNodePath(chooseWorkingDirectory(script, labDirectory)),
     })),
     node: {
@@ -93,9 +95,14 @@ function readShellScript(path: string): string {
 
 function readScript(command: string, index: number, labDirectory: string): ScriptFile {
   try {
-    const [name = '', ...args] = isFile(resolve(labDirectory, command)) ? [command] : splitCommand(command);
+    const words = isFile(resolve(labDirectory, command)) ? [command] : splitCommand(command);
+    const variables = words.slice(
+      0,
+      words.findIndex((word) => !/^\w+=/u.test(word)),
+    );
+    const [name = '', ...args] = words.slice(variables.length);
     const path = findScript(name, labDirectory);
-    return { path, args, text: readTextFile(path, { label: 'the setup script' }) };
+    return { path, variables, args, text: readTextFile(path, { label: 'the setup script' }) };
   } catch (error) {
     throw new LabOptionError('setup', index, errorMessage(error), error instanceof ChaosError ? error.hint : undefined);
   }

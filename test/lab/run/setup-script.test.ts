@@ -87,6 +87,8 @@ expect: [{ name: the node answers, always: ping.ok }]
 
   it('configures FRR, installs packages that the image has, and enters a namespace by PID', async () => {
     const script = `set -e
+      test "$MODE" = 'two words'
+      docker inspect grafana && exit 1
       sudo systemctl start docker
       docker exec clab-lab-a ip route del default via 172.20.20.1 dev eth0
       docker exec clab-lab-a sh -c 'apk add iproute2 && ip address add 10.0.0.1/32 dev lo'
@@ -94,7 +96,10 @@ expect: [{ name: the node answers, always: ping.ok }]
       nsenter -t "$(docker inspect -f '{{.State.Pid}}' clab-lab-a)" -n ip address add 10.1.0.1/24 dev eth1
       docker exec clab-lab-a vtysh -c configure -c 'ip route 10.0.0.2/32 eth1'
     `;
-    const run = await runScript(script, '{ file: lab.clab.yml, setup: setup.sh, images: { chaos/linux: frr } }');
+    const run = await runScript(
+      script,
+      '{ file: lab.clab.yml, setup: MODE="two words" setup.sh, images: { chaos/linux: frr } }',
+    );
     assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
   });
 

@@ -104,7 +104,7 @@ describe('changes to a lab', () => {
       symlinkSync('..', join(path(), 'repo/lab/r1/loop'));
       const { scripts, node } = read({ setup: ["../scripts/up.sh 'a b'"] }).setup;
       assert.deepEqual(scripts, [
-        { name: '../scripts/up.sh', argv: ['bash', '/lab/scripts/up.sh', 'a b'], directory: '/lab' },
+        { name: '../scripts/up.sh', argv: ['env', 'bash', '/lab/scripts/up.sh', 'a b'], directory: '/lab' },
       ]);
       assert.deepEqual(
         node.binds.map(({ target }) => target.replace('/lab/', '')),
