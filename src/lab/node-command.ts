@@ -13,7 +13,7 @@ export const COMMAND_SERVICE = 'cmd';
  * Matches a shell's errors about a missing program. The script continues after such an error, but no longer works as
  * intended, so the run is inconclusive.
  */
-const shellWarningPatterns: WarningPatterns = {
+export const shellWarningPatterns: WarningPatterns = {
   stamp: /^(?=\S+: (?:line )?\d+: )/,
   messages: [[/: (?:not found|command not found|No such file or directory|Permission denied)$/, 'other-lab']],
 };

@@ -4,6 +4,7 @@ import { findLogWarnings, type WarningPatterns } from '../service/log-warnings.t
 import { diagnoseStartFailure } from './diagnose-start-failure.ts';
 import { EXEC_TIMEOUT_MIN, execLogPath, logOutput, type ExecNode } from './exec-lines.ts';
 import type { CommandResult, LabContext } from './lab.ts';
+import { shellWarningPatterns } from './node-command.ts';
 
 const MAX_QUOTED_LINES = 4;
 
@@ -34,14 +35,16 @@ export async function provisionNode(node: ExecNode, context: LabContext, pattern
   }
 }
 
-/** A script may continue after vtysh has rejected a line, so the exit code alone does not prove success. */
+/** A script may continue after a rejected line or a missing program, so the exit code alone does not prove success. */
 function describeFailure(
   { code, signal, stdout, stderr }: CommandResult,
   patterns?: WarningPatterns,
 ): string | undefined {
   // With `set -x`, the shell prints each command after a plus sign.
   const lines = unique(`${stdout}\n${stderr}`.split('\n').filter((line) => line.trim() !== ''));
-  const rejected = findLogWarnings(lines.filter((line) => !line.startsWith('+')).join('\n'), patterns, true)
+  const output = lines.filter((line) => !line.startsWith('+')).join('\n');
+  const rejected = [patterns, shellWarningPatterns]
+    .flatMap((each) => findLogWarnings(output, each, true))
     .filter(({ makesRunInconclusive }) => makesRunInconclusive)
     .map(({ message }) => message);
   if (rejected.length > 0) return rejected.join('; ');

@@ -50,13 +50,8 @@ export function withNetlabConfiguration(topology: Topology, text: string, readFi
   }
   for (const [name, { provider }] of hosts) {
     if (provider === 'clab') continue;
-    throw new ChaosError(
-      'invalid',
-      `netlab runs the node '${name}' with the provider ${provider}, not in a container`,
-      {
-        hint: 'use containerlab for all nodes: netlab create -p clab',
-      },
-    );
+    const message = `netlab runs the node '${name}' with the provider ${provider}, not in a container`;
+    throw new ChaosError('invalid', message, { hint: 'use containerlab for all nodes: netlab create -p clab' });
   }
   const attachHint = `start the lab with 'netlab up', and use it in a scenario with lab: {attach: ${topology.name}}`;
   // containerlab alone would deploy such a lab without any configuration.
@@ -70,11 +65,12 @@ export function withNetlabConfiguration(topology: Topology, text: string, readFi
   const problems: Problem[] = [];
   const nodes = topology.nodes.map((node) => {
     const host = hosts.get(node.name);
-    if (host === undefined) return node.kind === 'bridge' ? { ...node, provisioning: [FORWARD_LINK_LOCAL] } : node;
     const report = (message: string, hint = attachHint): void => {
       problems.push({ position: node.position, message: `node '${node.name}': ${message}`, hint });
     };
-    return configureNode(node, host, { directory, readFile, report });
+    if (host !== undefined) return configureNode(node, host, { directory, readFile, report });
+    if (bindsGeneratedFile(node)) report("netlab's inventory does not list it", RECREATE_HINT);
+    return node.kind === 'bridge' ? { ...node, provisioning: [FORWARD_LINK_LOCAL] } : node;
   });
   if (problems.length === 0) return { ...topology, nodes };
   const count = formatCount(problems.length, 'problem');
@@ -84,12 +80,16 @@ export function withNetlabConfiguration(topology: Topology, text: string, readFi
 /** Without the inventory, the nodes of a netlab lab would start without their configuration. */
 function assertNotGenerated({ file, nodes }: Topology, text: string): void {
   // A lab that was derived from netlab's output may configure its nodes in its own way.
-  const node = nodes.find(({ binds }) => binds.some(({ source }) => GENERATED_FILE.test(source)));
+  const node = nodes.find(bindsGeneratedFile);
   if (node === undefined || !GENERATED_HEADER.test(text)) return;
   const message = "netlab configures this node, but netlab's inventory (hosts.yml, group_vars, host_vars) is missing";
   throw new ChaosError('invalid', `the netlab lab ${file} is incomplete`, {
     problems: [{ position: node.position, message, hint: RECREATE_HINT }],
   });
+}
+
+function bindsGeneratedFile({ binds }: TopologyNode): boolean {
+  return binds.some(({ source }) => GENERATED_FILE.test(source));
 }
 
 interface NodeContext {

@@ -51,13 +51,16 @@ expect: [{ name: the route returns, back: static.ok, of: power.end, within: 5s }
     assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
   });
 
-  it('is inconclusive if a script hides that FRR has rejected a line', async () => {
+  it('is inconclusive if a script hides a line that FRR has rejected, or a missing program', async () => {
     const run = await runLab(
-      '#!/bin/sh\necho "ip rout-map 10.9.0.1/32" > /tmp/c\nvtysh -f /tmp/c\nexit 0\n',
+      '#!/bin/sh\necho "ip rout-map 10.9.0.1/32" > /tmp/c\nvtysh -f /tmp/c\nno-such-program\nexit 0\n',
       "timeline: [{ id: idle, at: 0s, act: { as: h, argv: ['true'] } }]\n",
     );
     const { outcome, reason } = onlyReport(run).verdict;
     assert.equal(outcome, 'inconclusive');
-    assert.match(reason, /r: \/etc\/config\/02-routing\.sh: .*Unknown command.*ip rout-map/);
+    assert.match(
+      reason,
+      /r: \/etc\/config\/02-routing\.sh: .*Unknown command.*ip rout-map.*no-such-program: not found/,
+    );
   });
 });

@@ -113,6 +113,7 @@ describe('a directory that netlab has created', () => {
     ['a missing script', { h: HOST }, { 'node_files/h/initial': undefined }, /clab\.yml:7: .*node_files\/h\/initial is missing .*netlab create/],
     ['a missing inventory', { r: ROUTER }, { 'hosts.yml': undefined }, /clab\.yml:7: .*inventory .* is missing .*netlab create/],
     ['missing group variables', { r: ROUTER }, { 'group_vars/all/topology.json': undefined }, /inventory .* is missing/],
+    ['an outdated inventory', { r: ROUTER }, { 'hosts.yml': 'frr: {hosts: {}}' }, /node 'r': .*does not list it .*netlab create/],
     ['missing variables', { h: HOST }, { 'host_vars/h/topology.json': undefined }, /host_vars\/h is missing\n.*netlab create/],
     ['malformed variables', { h: { ...HOST, vars: { module: 'ospf' } } }, {}, /topology\.json:\d+: .*expected array/],
     ['another provider', { h: { ...HOST, vars: { provider: 'libvirt' } } }, {}, /provider libvirt[^]*netlab create -p clab/],
