@@ -26,8 +26,8 @@ const LOCK_RETRY_MS = 500;
  * destroys the lab. Returns the topology with the state of the running lab.
  */
 export async function deployLab(topology: Topology, deployment: Deployment, context: LabContext): Promise<Topology> {
-  const { journal, userEnvironment = {} } = context;
-  if (journal === undefined) throw new ChaosError('bug', 'cannot deploy a lab without an undo journal');
+  const { userEnvironment = {} } = context;
+  if (context.journal === undefined) throw new ChaosError('bug', 'cannot deploy a lab without an undo journal');
   const host = await queryHostDocker(userEnvironment);
   if ('problem' in host) throw new ChaosError('lab-failed', host.problem);
   const { docker, socket } = host;
@@ -42,8 +42,8 @@ export async function deployLab(topology: Topology, deployment: Deployment, cont
     .filter((name) => !interfaces.includes(name))
     .map((name) => ({ name, mac: `02${randomBytes(5).toString('hex').replaceAll(/../gu, ':$&')}` }));
   const hasNetwork = (await nullIfGone(docker.getNetwork(deployment.network).inspect())) !== null;
-  await journal(`remove ${directory}`, { do: 'remove-directories', paths: [directory] });
-  await journal(`destroy lab ${lab}`, {
+  await context.journal(`remove ${directory}`, { do: 'remove-directories', paths: [directory] });
+  await context.journal(`destroy lab ${lab}`, {
     do: 'destroy-lab',
     docker: `unix://${socket}`,
     lab,

@@ -26,8 +26,9 @@ export async function runDeploy(
   topology: Topology,
   { file, variables }: Deployment,
   { socket, directory }: { readonly socket: string; readonly directory: string },
-  { userEnvironment = {}, runDirectory, signal, onProgress, onEvent }: LabContext,
+  context: LabContext,
 ): Promise<void> {
+  const { userEnvironment = {}, runDirectory, signal, onProgress } = context;
   const [program, ...args] = dieWithParent([
     userEnvironment['CHAOS_CONTAINERLAB'] ?? 'containerlab',
     ...['deploy', '--runtime', 'docker', '--topo', file],
@@ -62,7 +63,7 @@ export async function runDeploy(
   closeNamespaces(namespaces);
   if (code !== null) writeFileSync(join(directory, DEPLOY_ENDED_FILE), '');
   signal.throwIfAborted();
-  for (const failure of parseFailedCommands(log)) onEvent({ type: 'notice', key: 'exec', ...failure });
+  for (const failure of parseFailedCommands(log)) context.onEvent({ type: 'notice', key: 'exec', ...failure });
   if (code !== 0)
     throw new ChaosError(
       'lab-failed',
