@@ -152,8 +152,13 @@ function findLabProblem({ events, times }: RunEvidence): Cause | undefined {
   const setupProblems = findSetupFailures(events)
     .slice(0, 1)
     .map((failure) => `the lab setup was incomplete: ${failure}`);
-  if (!times.ready)
-    return { type: 'never-ready', text: [explainNeverReady(events, times), ...setupProblems].join('; ') };
+  if (!times.ready) {
+    const hints = events.flatMap((event) =>
+      event.type === 'notice' && event.key === SETUP_HINT_KEY ? event.message : [],
+    );
+    const causes = setupProblems.length > 0 || times.reason !== 'never-ready' ? setupProblems : hints;
+    return { type: 'never-ready', text: [explainNeverReady(events, times), ...causes].join('; ') };
+  }
   return setupProblems[0] === undefined ? undefined : { type: 'setup-failed', text: setupProblems[0] };
 }
 
@@ -165,6 +170,5 @@ function explainNeverReady(events: readonly RunEvent[], times: RunTimes): string
     unmet.length > 0
       ? unmet.map(formatConditionState).join('; ')
       : 'all conditions were true at the end, but not for long enough';
-  const hint = events.find((event) => event.type === 'notice' && event.key === SETUP_HINT_KEY);
-  return `the lab never became ready: ${detail}${hint?.type === 'notice' ? `. ${hint.message}` : ''}`;
+  return `the lab never became ready: ${detail}`;
 }

@@ -78,6 +78,11 @@ export function checkOptionWords(command: CommandSyntax, argv: readonly string[]
 
 function unknownOptionError(command: CommandSyntax, flag: string): ChaosError {
   if (flag === '--help') return new ChaosError('usage', '--help does not take a value');
+  if (['--setup', '--without'].includes(flag) && Object.hasOwn(command.options, 'image')) {
+    return new ChaosError('usage', `unknown option ${flag}`, {
+      hint: `in the scenario, write lab: { file: LAB, ${flag.slice(2)}: ... }`,
+    });
+  }
   const names = [...Object.keys(command.options), 'help'];
   return new ChaosError('usage', `unknown option ${flag}`, {
     hint: topologyOptionHint(flag, command) ?? didYouMean(flag.replace(/^-+/u, ''), names, formatFlag),

@@ -284,6 +284,7 @@ async function setUp(run: EngineRun, assertions: AssertionCollector | undefined)
 async function runScenario(run: EngineRun, lab: StartedLab): Promise<RunEndReason> {
   if (!(await waitUntilReady(run, lab))) return 'never-ready';
   const end = await run.timeline.play(lab, run.abortController.signal, () => run.labHold.pause(lab));
+  if (lab.waitUntilConfigured !== undefined) await lab.waitUntilConfigured();
   await observeRecovery(run, end.recovery);
   // A check's window may extend beyond an early recovery.
   await run.timeline.waitForCheckWindows(end, run.abortController.signal);

@@ -81,6 +81,7 @@ export async function startLabWithDriver(
   const started: StartedLab = {
     topology: lab.topology,
     node: (name) => lab.node(name),
+    ...(topology.setup && { waitUntilConfigured: () => setup.waitUntilConfigured() }),
     // Close the simulated power switches first. Otherwise cluster nodes that are still running would fence (power off)
     // the nodes that have already stopped.
     async stop() {

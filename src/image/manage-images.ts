@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { Environment } from '../linux/process/environment.ts';
@@ -89,6 +89,9 @@ function hintForInvalidName(name: string): string {
   if (parseBuiltInName(name) !== undefined) {
     const [imageName = '', release] = name.split('@');
     return `chaos images build ${imageName}${release === undefined ? '' : ` --release ${release}`}`;
+  }
+  if (existsSync(name) && statSync(name).isDirectory() && !existsSync(`${name}/oci-layout`)) {
+    return 'to install the images of a lab, name its lab file';
   }
   if (existsSync(name)) return `chaos images import ${name}`;
   const lowercase = name.toLowerCase();

@@ -4,6 +4,7 @@ import { basename, join } from 'node:path';
 import { getMissingProgramAdvice } from '../service/missing-program.ts';
 import type { ServiceSpec } from '../service/service.ts';
 import type { CommandResult, LabContext, NodeExecOptions, StartedNode } from './lab.ts';
+import { findHiddenErrors } from './hidden-errors.ts';
 import { skipInstalledPackages } from './package-installs.ts';
 import { diagnoseStartFailure } from './diagnose-start-failure.ts';
 import { explainRefusedSysctl } from '../linux/process/refused-sysctl.ts';
@@ -122,7 +123,8 @@ async function runLine(node: ExecNode, line: ExecLine, context: LabContext): Pro
   // The output of a failed line goes into its notice instead.
   if (result.code === 0) {
     logOutput(node, result, context);
-    return undefined;
+    const stderr = findHiddenErrors(result).join('; ');
+    return stderr === '' ? undefined : formatCommandFailure({ ...result, stderr });
   }
   // Allow a margin of 1 s when checking for a timeout, because timers can fire slightly early.
   if (performance.now() < startMs + EXEC_TIMEOUT_MIN * 60_000 - 1000) return formatCommandFailure(result);

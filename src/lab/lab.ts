@@ -78,6 +78,8 @@ export interface AvailableImages extends LabImages {
 export interface StartedLab {
   readonly topology: Topology;
   node(name: string): StartedNode;
+  /** Resolves when the commands of the setup scripts have been repeated in every node that has booted again. */
+  waitUntilConfigured?(): Promise<unknown>;
   stop(): Promise<void>;
 }
 

@@ -3,6 +3,7 @@ import { errorMessage } from '../errors/chaos-error.ts';
 import { findLogWarnings, type WarningPatterns } from '../service/log-warnings.ts';
 import { diagnoseStartFailure } from './diagnose-start-failure.ts';
 import { EXEC_TIMEOUT_MIN, execLogPath, logOutput, type ExecNode } from './exec-lines.ts';
+import { findHiddenErrors } from './hidden-errors.ts';
 import type { CommandResult, LabContext } from './lab.ts';
 import { shellWarningPatterns } from './node-command.ts';
 
@@ -36,10 +37,8 @@ export async function provisionNode(node: ExecNode, context: LabContext, pattern
 }
 
 /** A script may continue after a rejected line or a missing program, so the exit code alone does not prove success. */
-function describeFailure(
-  { code, signal, stdout, stderr }: CommandResult,
-  patterns?: WarningPatterns,
-): string | undefined {
+function describeFailure(result: CommandResult, patterns?: WarningPatterns): string | undefined {
+  const { code, signal, stdout, stderr } = result;
   // With `set -x`, the shell prints each command after a plus sign.
   const lines = unique(`${stdout}\n${stderr}`.split('\n').filter((line) => line.trim() !== ''));
   const output = lines.filter((line) => !line.startsWith('+')).join('\n');
@@ -48,6 +47,6 @@ function describeFailure(
     .filter(({ makesRunInconclusive }) => makesRunInconclusive)
     .map(({ message }) => message);
   if (rejected.length > 0) return rejected.join('; ');
-  if (code === 0) return undefined;
+  if (code === 0) return findHiddenErrors(result).join('; ') || undefined;
   return [signal ?? `exit code ${String(code)}`, ...lines.slice(-MAX_QUOTED_LINES)].join('; ');
 }

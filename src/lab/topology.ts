@@ -30,6 +30,8 @@ export interface LabSetup {
   /** The node in which the scripts run. It has no links, and is not one of the lab's nodes. */
   readonly node: TopologyNode;
   readonly labFileName: string;
+  /** Set if the first script deploys the lab, and therefore expects that it is not running yet. */
+  readonly deploys?: true;
   /** The paths in the scripts' node of the lab file and of the files that other nodes mount. */
   readonly sharedPaths: readonly string[];
 }

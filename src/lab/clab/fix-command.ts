@@ -1,12 +1,12 @@
 import { isAbsolute, relative } from 'node:path';
 import { joinFirst, unique } from '../../collections/lists.ts';
 import { formatShellCommand } from '../shlex.ts';
-import { suggestImage } from './unknown-image.ts';
 
 /** How a problem of a node can be fixed without editing the lab file. */
 export type NodeFix = { readonly node: string } & (
   | { readonly type: 'leave-out' }
-  | { readonly type: 'pull'; readonly image: string }
+  /** `builtIn` is the built-in image that the image's name suggests. */
+  | { readonly type: 'pull'; readonly image: string; readonly builtIn: string | undefined }
   /** `command` creates the missing file or directory. It is absent if the content is unknown. */
   | { readonly type: 'create'; readonly command?: readonly string[] | undefined }
 );
@@ -46,7 +46,7 @@ export function describeFixes(fixes: readonly NodeFix[], hasOtherProblems: boole
 /** An image such as `frr-ssh` is in no registry, and its Dockerfile may be missing. Its name shows what can replace it. */
 function describeReplacement(fixes: readonly NodeFix[], lab: LabToFix): string | undefined {
   const pairs = fixes.flatMap((fix) => {
-    const builtIn = fix.type === 'pull' && !fix.image.includes('/') && suggestImage(fix.image);
+    const builtIn = fix.type === 'pull' && !fix.image.includes('/') && fix.builtIn;
     return builtIn ? [[fix.image, builtIn] as const] : [];
   });
   if (pairs.length === 0 || pairs.length < fixes.length) return undefined;
@@ -101,7 +101,10 @@ function describeCommand(fixes: readonly NodeFix[], hasOtherProblems: boolean, l
     ...(commands.length > 0 ? [`run: ${commands.join(' && ')}`] : []),
   ];
   if (steps.length === 0) return undefined;
-  const unreachable = leftOut.filter(isUnreachable);
+  // A node that cannot run may have been connected in another way, for example through a shared network namespace.
+  const unreachable = leftOut.filter(
+    (name) => !fixes.some(({ node, type }) => node === name && type === 'leave-out') && isUnreachable(name),
+  );
   return [
     `${hasOtherProblems || !remaining.every(hasCommand) ? 'to fix some of them, ' : ''}${steps.join(', then ')}`,
     ...(unreachable.length > 0

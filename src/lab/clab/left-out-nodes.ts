@@ -1,4 +1,5 @@
 import { joinFirst } from '../../collections/lists.ts';
+import { matchesWildcards } from '../../collections/wildcards.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import { LabOptionError } from './lab-option-error.ts';
 import type { ParsedLinks } from './links.ts';
@@ -12,7 +13,7 @@ export function findLeftOutNodes(entries: readonly string[], names: readonly str
   const leftOut = new Set<string>();
   for (const [index, entry] of entries.entries()) {
     for (const pattern of entry.split(',').map((text) => text.trim())) {
-      const matches = names.filter((name) => matchesPattern(name, pattern));
+      const matches = names.filter((name) => matchesWildcards(name, pattern));
       for (const name of matches) leftOut.add(name);
       if (matches.length > 0) continue;
       const near = suggestName(pattern, names);
@@ -23,18 +24,6 @@ export function findLeftOutNodes(entries: readonly string[], names: readonly str
       throw new LabOptionError('without', index, 'cannot leave out every node', undefined);
   }
   return leftOut;
-}
-
-function matchesPattern(name: string, pattern: string): boolean {
-  const [first = '', ...parts] = pattern.split('*');
-  const last = parts.pop();
-  if (last === undefined || !name.startsWith(first)) return name === pattern;
-  let rest = name.slice(first.length);
-  for (const part of parts) {
-    if (!rest.includes(part)) return false;
-    rest = rest.slice(rest.indexOf(part) + part.length);
-  }
-  return rest.endsWith(last);
 }
 
 /** Removes the links of the nodes. Their neighbors keep the interface, so that their configuration stays valid. */

@@ -20,7 +20,7 @@ import type { LabFile } from './lab-file.ts';
 import { checkNodeName } from './node-name.ts';
 import { checkPackageNames, findChaosVarsPaths, readPackages, type PackageNames } from './packages.ts';
 import { readDisks } from './read-disks.ts';
-import { EXPECTED_IMAGES, unknownImageProblem, validateImageRelease } from './unknown-image.ts';
+import { EXPECTED_IMAGES, suggestImage, unknownImageProblem, validateImageRelease } from './unknown-image.ts';
 
 const FOREIGN_IMAGE_KEYS = ['image-pull-policy', 'entrypoint', 'cmd', 'user'] as const;
 
@@ -292,7 +292,9 @@ class NodeReader {
     if (match !== undefined && releaseProblem === undefined) return match.image;
     if (imageLabel === undefined && this.#context.allowsForeignImages) return thirdPartyImage;
     const canPull = imageLabel === undefined && releaseProblem === undefined && isImageReference(text);
-    const fix = canPull ? ({ node: this.#node.name, type: 'pull', image: text } as const) : undefined;
+    const fix = canPull
+      ? ({ node: this.#node.name, type: 'pull', image: text, builtIn: suggestImage(text) } as const)
+      : undefined;
     if (this.#context.reportedUnknownImages.has(text)) {
       if (fix !== undefined) this.#file.addFix(fix);
       return undefined;

@@ -44,11 +44,13 @@ export function suggestImage(reference: string): string | undefined {
   const builtInNames = Object.keys(images);
   const last = repository.split('/').at(-1) ?? '';
   const isPath = repository.includes('/');
+  const isSimilar = (name: string): boolean => name === last || suggestName(last, [name]) !== undefined;
   return (
     last.split(/[-_.]/).find((word) => builtInNames.includes(word)) ??
     suggestName(
       repository,
-      listKnownImageNames().filter((name) => name.includes('/') === isPath),
+      // A common owner alone must not make two names similar.
+      listKnownImageNames().filter((name) => name.includes('/') === isPath && isSimilar(name.split('/').at(-1) ?? '')),
     ) ??
     suggestName(last, builtInNames)
   );

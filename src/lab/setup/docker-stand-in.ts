@@ -17,6 +17,7 @@ import {
   FIRST_CONTAINER_PID,
   listContainers,
   runInNode,
+  seemsDeployed,
   SUCCESS,
   type ScriptedLab,
   type StandIn,
@@ -86,7 +87,7 @@ function writeCopy(node: FileNode, files: readonly NodeFile[], target: string, n
 
 const list: StandIn = (words, _call, lab) => {
   const { values } = parseOptions(words, 'all|a quiet|q no-trunc filter|f= format=');
-  const nodes = selectContainers(values.get('filter') ?? [], lab);
+  const nodes = seemsDeployed(lab) ? selectContainers(values.get('filter') ?? [], lab) : [];
   const defaultFormat = values.has('quiet') ? '{{.ID}}' : 'table {{.ID}}   {{.Image}}   {{.Status}}   {{.Names}}';
   const format = values.get('format')?.at(-1) ?? defaultFormat;
   const rows = nodes.map(({ name, image }) => {
@@ -130,6 +131,7 @@ const inspect: StandIn = (words, _call, lab) => {
   const prefixes = ['clab-', getContainerPrefix(lab.lab.topology)];
   const other = operands.find((name) => !prefixes.some((prefix) => name.startsWith(prefix)));
   if (other !== undefined) return { code: 1, stderr: `Error: No such object: ${other}\n` };
+  if (!seemsDeployed(lab)) return { code: 1, stderr: 'Error: No such object\n' };
   const containers = operands.map((container) => {
     const node = findContainer(container, lab)?.topology;
     const Config = node && { Image: node.image, Labels: listContainerLabels(lab.lab.topology, node) };

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { appendTo } from '../../collections/maps.ts';
@@ -6,6 +7,7 @@ import { vtyshWarningPatterns } from '../../service/frr-start.ts';
 import { findLogWarnings, type WarningPatterns } from '../../service/log-warnings.ts';
 import { getMissingProgramAdvice } from '../../service/missing-program.ts';
 import { formatCommandFailure } from '../exec-lines.ts';
+import { findHiddenErrors } from '../hidden-errors.ts';
 import type { CommandResult, LabContext, StartedNode } from '../lab.ts';
 import { isQuery } from './is-query.ts';
 
@@ -29,17 +31,10 @@ interface RecordedCommand extends NodeCommand {
 /** The exit codes of a shell for a program that is not executable or missing. */
 const NOT_STARTED_CODES = [126, 127];
 
-/**
- * A shell returns only the exit code of its last command, and vtysh ignores errors in its input. These messages show
- * that the image, the daemon or the kernel lacks something that the script needs.
- */
-const HIDDEN_ERRORS: WarningPatterns = {
+/** vtysh ignores errors in its input. */
+const VTYSH_ERRORS: WarningPatterns = {
   stamp: /^(?!\+)/u,
-  messages: [
-    [/: (?:command )?not found$|^\w+d is not running$/u, 'other-lab'],
-    [/^(?:RTNETLINK answers|Error): .*(?:not supported|Unknown device type|kind is unknown)/u, 'other-lab'],
-    ...vtyshWarningPatterns.messages,
-  ],
+  messages: [[/^\w+d is not running$/u, 'other-lab'], ...vtyshWarningPatterns.messages],
 };
 
 /**
@@ -47,13 +42,14 @@ const HIDDEN_ERRORS: WarningPatterns = {
  * its configuration with its power, so the commands are repeated after each boot.
  */
 export class NodeCommands {
-  readonly #context: Pick<LabContext, 'onEvent'>;
+  readonly #context: Pick<LabContext, 'onEvent' | 'signal'>;
   readonly #commandsByNode = new Map<string, RecordedCommand[]>();
   /** Aborted when the node loses power or the lab stops. */
   readonly #boots = new Map<string, AbortController>();
   #hasScriptEnded = false;
+  #isStopped = false;
 
-  constructor(context: Pick<LabContext, 'onEvent'>) {
+  constructor(context: Pick<LabContext, 'onEvent' | 'signal'>) {
     this.#context = context;
   }
 
@@ -76,8 +72,9 @@ export class NodeCommands {
     appendTo(this.#commandsByNode, name, recorded);
     const result = await runCommand(command);
     recorded.isRunning = false;
-    // A fault may end a program that the script has left running.
-    if (!this.#hasScriptEnded) recorded.failure = describeFailure(result);
+    // A fault may end a program that the script has left running, so the exit code then shows nothing.
+    recorded.failure = this.#hasScriptEnded ? describePrintedErrors(result) : describeFailure(result);
+    if (this.#hasScriptEnded && !this.#isStopped) this.#report(name, recorded.failure);
     return result;
   }
 
@@ -97,20 +94,24 @@ export class NodeCommands {
     const boot = new AbortController();
     this.#boots.set(node, boot);
     const offsetMs = performance.now() - (commands[0]?.startMs ?? 0);
-    const isCanceled = (): boolean => boot.signal.aborted;
+    const signal = AbortSignal.any([boot.signal, this.#context.signal]);
+    const isCanceled = (): boolean => signal.aborted;
+    const canceled = once(signal, 'abort').then(() => undefined);
     for (const command of commands) {
       const delayMs = command.startMs + offsetMs - performance.now();
-      if (delayMs >= 1) await sleep(delayMs, undefined, { signal: boot.signal }).catch(() => undefined);
+      if (delayMs >= 1) await sleep(delayMs, undefined, { signal }).catch(() => undefined);
       if (isCanceled()) return;
       const result = runCommand(command);
       if (command.isInBackground) continue;
-      const failure = describeFailure(await result);
-      if (!isCanceled() && command.failure === undefined) this.#report(node, failure);
+      const ended = await Promise.race([result, canceled]);
+      if (ended !== undefined && !isCanceled() && command.failure === undefined)
+        this.#report(node, describeFailure(ended));
     }
   }
 
   /** Stops repeating the commands of a node, or of all nodes. */
   cancel(node?: string): void {
+    this.#isStopped ||= node === undefined;
     for (const [name, boot] of this.#boots) if (node === undefined || name === node) boot.abort();
   }
 
@@ -131,12 +132,17 @@ async function runCommand(command: NodeCommand): Promise<CommandResult> {
 
 function describeFailure(result: CommandResult): string | undefined {
   const { argv, code } = result;
-  if (code === 0) {
-    const errors = findLogWarnings(`${result.stdout}\n${result.stderr}`, HIDDEN_ERRORS, true);
-    const stderr = errors.flatMap((error) => (error.makesRunInconclusive ? error.message : [])).join('; ');
-    return stderr === '' ? undefined : formatCommandFailure({ ...result, stderr });
-  }
+  if (code === 0) return describePrintedErrors(result);
   const isMissing = NOT_STARTED_CODES.includes(code ?? 0);
   const advice = isMissing ? getMissingProgramAdvice(basename(argv[0] ?? '')) : undefined;
   return `${formatCommandFailure(result)}${advice === undefined ? '' : `; ${advice}`}`;
+}
+
+function describePrintedErrors(result: CommandResult): string | undefined {
+  const rejected = findLogWarnings(`${result.stdout}\n${result.stderr}`, VTYSH_ERRORS, true);
+  const errors = [
+    ...findHiddenErrors(result),
+    ...rejected.flatMap((each) => (each.makesRunInconclusive ? each.message : [])),
+  ];
+  return errors.length === 0 ? undefined : formatCommandFailure({ ...result, stderr: errors.join('; ') });
 }

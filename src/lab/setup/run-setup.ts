@@ -12,13 +12,15 @@ import type { LabSetup, SetupScript } from '../topology.ts';
 import { NodeCommands } from './node-commands.ts';
 import { BACKGROUND_WAIT_MS, type ScriptedLab } from './scripted-lab.ts';
 import { serveStandIns, STAND_IN_PROGRAM, type StandInCall, type StandInReply } from './stand-in-server.ts';
-import { MISSING_PROGRAM, STAND_IN_DIRECTORY, STAND_INS } from './stand-ins.ts';
+import { MISSING_PROGRAM, QUESTION, STAND_IN_DIRECTORY, STAND_INS } from './stand-ins.ts';
 
 const ENVIRONMENT = {
   PATH: `${STAND_IN_DIRECTORY}:${SYSTEM_PATH}`,
   USER: 'root',
   // Bash imports a function from such a variable. Without it, a script would carry on after a missing program.
   'BASH_FUNC_command_not_found_handle%%': `() { ${STAND_IN_DIRECTORY}/${MISSING_PROGRAM} "$@"; return 127; }`,
+  // Nobody can answer a question, and the script would take that as a refusal. A pause is harmless.
+  'BASH_FUNC_read%%': `() { builtin read "$@" && return; [[ ! /dev/stdin -ef /dev/null || " $*" =~ \\ -[a-z]*[ut]|[Pp]ress ]] || ${STAND_IN_DIRECTORY}/${QUESTION} read "$@"; return 1; }`,
 };
 
 /** About the time that Docker's client takes to start. Scripts rely on it, and a loop without `sleep` needs it. */
@@ -29,7 +31,7 @@ const MAX_REPORTED_CALLS = 10;
 
 /** Matches the errors of a shell, of Python and of ip(8) after which a part of a script has not run. */
 const SCRIPT_ERROR =
-  /^\S+: (?:line )?\d+: .*(?:not found|No such file|Permission denied|cannot open|[Ss]yntax error).*|^(?:(?:ba)?sh|env|python3?): .*(?:No such file|Permission denied).*|^(?:\w+Error: |Cannot open network namespace).*/mu;
+  /^\S+: (?:line )?\d+: .*(?:not found|No such file|Permission denied|cannot open|[Ss]yntax error).*|^(?!rm:)[\w.-]+: .*(?:No such file|Permission denied|cannot open).*|^(?:\w+Error: |Cannot open network namespace).*/mu;
 
 /**
  * Runs a lab's setup scripts in a node of their own, which is connected to nothing. They reach the lab only through
@@ -39,6 +41,7 @@ export class SetupRunner {
   readonly #context: LabContext;
   readonly #commands: NodeCommands;
   readonly #reported = new Set<string>();
+  readonly #repetitions = new Map<string, Promise<void>>();
   #stop: (() => Promise<void>) | undefined;
 
   constructor(context: LabContext) {
@@ -50,7 +53,7 @@ export class SetupRunner {
   get driverContext(): LabContext {
     return {
       ...this.#context,
-      afterRestart: (node) => void this.#commands.repeat(node),
+      afterRestart: (node) => this.#repetitions.set(node, this.#commands.repeat(node)),
       beforePowerOff: (node) => {
         this.#commands.cancel(node);
         this.#context.beforePowerOff?.(node);
@@ -81,6 +84,10 @@ export class SetupRunner {
         `the setup script configured no node; check its arguments and its output in logs/${setup.node.name}/exec.log`,
       );
     }
+  }
+
+  waitUntilConfigured(): Promise<unknown> {
+    return Promise.all(this.#repetitions.values());
   }
 
   /** The script's node lives as long as the lab, because a script may leave programs running. */
@@ -114,7 +121,7 @@ export class SetupRunner {
       if (loggedBytes <= MAX_LOG_BYTES) appendFileSync(logPath, chunk);
     };
     // One stream keeps the order of the output and the errors.
-    const command = ['bash', '-c', 'cd "$0" && exec "$@" 2>&1', directory, ...argv];
+    const command = ['bash', '-c', 'cd "$0" && exec "$@" </dev/null 2>&1', directory, ...argv];
     const { code, stdout } = await scriptNode.exec(command, { env: ENVIRONMENT, timeoutMs, signal, onOutput });
     if (stdout !== '') this.#context.onExecOutput?.(scriptNode.name, stdout);
     if (code === 0) {
@@ -140,7 +147,7 @@ export class SetupRunner {
       await sleep(CALL_MS);
       return await standIn(words, call, scripted);
     } catch (error) {
-      const command = (name === MISSING_PROGRAM ? words : call.argv).join(' ').slice(0, 200);
+      const command = ([MISSING_PROGRAM, QUESTION].includes(name) ? words : call.argv).join(' ').slice(0, 200);
       const message = `${command}: ${errorMessage(error)}`;
       this.#report(`the setup script ran ${message}`);
       return { code: 1, stderr: `${message}\n` };

@@ -36,6 +36,11 @@ export const FIRST_CONTAINER_PID = 5_000_000;
 
 const MANAGEMENT_ROUTE_REMOVAL = /^ip (?:-4 )?r\w* del\w* default (?:via 172\.20\.20\.1|(?:via \S+ )?dev eth0)(?: |$)/u;
 
+/** The lab is always running, but a script that deploys it may skip its configuration if it finds the containers. */
+export function seemsDeployed({ setup, isDeployed, commands }: ScriptedLab): boolean {
+  return setup.deploys !== true || isDeployed || commands.hasConfigured;
+}
+
 /** Lists the nodes that containerlab runs as containers. */
 export function listContainers({ lab }: ScriptedLab): readonly TopologyNode[] {
   return lab.topology.nodes.filter((node) => !isHostBridge(node));

@@ -14,7 +14,7 @@ const MAX_MESSAGE_LENGTH = 64 * 2 ** 20;
 export const STAND_IN_PROGRAM = String.raw`#!/bin/bash
 exec 9<>/dev/tcp/127.0.0.1/${PORT} || exit 125
 printf '%s\0' $(($# + 1)) "$PWD" "${'${0##*/}'}" "$@" >&9
-while IFS= read -r -d '' -u 9 code; do eval "$code"; done
+while IFS= builtin read -r -d '' -u 9 code; do eval "$code"; done
 exit 125
 `;
 

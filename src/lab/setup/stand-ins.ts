@@ -11,6 +11,7 @@ import {
   isHostBridge,
   listContainers,
   runInNode,
+  seemsDeployed,
   SUCCESS,
   type ScriptedLab,
   type StandIn,
@@ -23,6 +24,9 @@ export const STAND_IN_DIRECTORY = '/opt/chaos/bin';
 /** The name under which bash reports a missing program. */
 export const MISSING_PROGRAM = 'chaos-missing-program';
 
+/** The name under which bash reports that a script waits for the user's answer. */
+export const QUESTION = 'chaos-question';
+
 /** Scripts run as root. */
 const sudo: StandIn = (words) => {
   const { operands } = parseOptions(words, 'preserve-env|E non-interactive|n set-home|H validate|v stdin|S', true);
@@ -33,6 +37,10 @@ const sudo: StandIn = (words) => {
 const ip: StandIn = (words, call, lab) => {
   const [first = '', second = '', third = ''] = words;
   if (first === 'netns' && second === 'exec') return runInNetns(third, words.slice(3), call.directory, lab);
+  if (first === 'netns' && /^(?:l\w*|show|)$/u.test(second)) {
+    const names = seemsDeployed(lab) ? listContainers(lab).map(({ name }) => name) : [];
+    return { code: 0, stdout: names.map((name) => `${getContainerPrefix(lab.lab.topology)}${name}\n`).join('') };
+  }
   if (first === '-n' || first === '-netns') return runInNetns(second, ['ip', ...words.slice(2)], call.directory, lab);
   return machineNetwork(words, call, lab);
 };
@@ -102,6 +110,9 @@ export const STAND_INS: Readonly<Record<string, StandIn>> = {
   ...Object.fromEntries(['tc', 'bridge', 'brctl', 'ovs-vsctl'].map((name) => [name, machineNetwork])),
   // The kernel has its modules already, and there is no terminal.
   ...Object.fromEntries(['modprobe', 'clear', 'tput'].map((name) => [name, () => SUCCESS])),
+  [QUESTION]: () => {
+    throw new UnsupportedCallError('nobody can answer a question; use a script that pipes the answer into this one');
+  },
   [MISSING_PROGRAM]: () => {
     throw new UnsupportedCallError('the image linux, in which setup scripts run, does not have this program');
   },

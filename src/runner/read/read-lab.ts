@@ -27,7 +27,8 @@ import type { Environment } from '../../linux/process/environment.ts';
 import { getBoundFileNotices } from '../bound/bound-files.ts';
 import { getReplacementNotices, getServiceNotices } from '../bound/service-notices.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
-import { suggestSetupScript, withSetupScripts } from './setup-scripts.ts';
+import { suggestSetupScript } from './nearby-scripts.ts';
+import { withSetupScripts } from './setup-scripts.ts';
 import { withNodePositions } from './with-node-positions.ts';
 import { readTemplateVariables } from './template-variables.ts';
 
@@ -154,7 +155,7 @@ export function readLab(
     ...getBoundFileNotices(topology),
     ...getServiceNotices(topology),
     ...getReplacementNotices(topology),
-    ...(setup.length === 0 ? suggestSetupScript(topology) : []),
+    ...suggestSetupScript(topology),
   ];
   const nodes = topology.nodes
     .map((node) => withVersionAdvice(node, builtInImageVersion))

@@ -1,6 +1,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { unique } from '../../collections/lists.ts';
+import { matchesWildcards } from '../../collections/wildcards.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { exists, readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { holdsRun } from '../bound/bound-entries.ts';
@@ -29,6 +30,15 @@ export function listScriptFiles(directories: readonly string[], text: string): r
     .map((directory) => dirname(directory))
     .filter((parent) => dirname(parent) !== parent && (text.includes('..') || directories.length > 1))
     .flatMap((parent) => listNames(parent).flatMap((name) => (pathParts.has(name) ? join(parent, name) : [])));
+  // A variable in a path may stand for anything.
+  const globs = unique(
+    text
+      .replaceAll(/\$\{[^}\n]*\}|\$\w+/gu, '*')
+      .replaceAll('"', '')
+      .match(/[\w./*-]+/gu) ?? [],
+  )
+    .filter((word) => /\*[^/]*$/u.test(word) && /\w.*\/|\./u.test(word))
+    .map((word) => word.split('/').slice(-2));
   const visited = new Set<string>();
   const walk = (path: string, ancestors: readonly number[]): readonly string[] => {
     const stats = readOrDefault(undefined, () => statSync(path));
@@ -39,12 +49,20 @@ export function listScriptFiles(directories: readonly string[], text: string): r
     }
     const name = basename(path);
     const isRoot = directories.includes(path);
-    if (!isRoot && !words.has(name) && UNNEEDED_NAME.test(name)) return [];
-    if (!stats.isDirectory()) return stats.isFile() && (words.has(name) || isInput(path, stats.size)) ? [path] : [];
+    const isNamed = words.has(name) || (stats.isFile() && globs.some((glob) => matchesGlob(path, glob)));
+    if (!isRoot && !isNamed && UNNEEDED_NAME.test(name)) return [];
+    if (!stats.isDirectory()) return stats.isFile() && (isNamed || isInput(path, stats.size)) ? [path] : [];
     if (!isRoot && (holdsRun(path) || OUTPUT_FILES.some((file) => exists(join(path, file))))) return [];
     return listNames(path).flatMap((child) => walk(join(path, child), [...ancestors, stats.ino]));
   };
   return unique([...directories, ...neighbors]).flatMap((path) => walk(path, []));
+}
+
+/** Compares the last one or two parts of a path. As in a shell, a leading dot must be matched explicitly. */
+function matchesGlob(path: string, glob: readonly string[]): boolean {
+  const parts = path.split('/').slice(-glob.length);
+  if (basename(path).startsWith('.') && glob.at(-1)?.startsWith('.') !== true) return false;
+  return glob.every((pattern, index) => /^\.+$/u.test(pattern) || matchesWildcards(parts[index] ?? '', pattern));
 }
 
 function isInput(path: string, bytes: number): boolean {

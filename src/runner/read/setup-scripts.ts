@@ -1,28 +1,23 @@
-import { statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { unique } from '../../collections/lists.ts';
 import { ChaosError, errorMessage } from '../../errors/chaos-error.ts';
 import { splitCommand } from '../../lab/shlex.ts';
-import {
-  getContainerPrefix,
-  SETUP_HINT_KEY,
-  type IgnoredSetting,
-  type LabSetup,
-  type Topology,
-} from '../../lab/topology.ts';
-import { exists, readOrDefault } from '../../linux/fs/read-or-default.ts';
-import { readTextFile } from '../../linux/fs/text-file.ts';
-import { formatShellCommand } from '../../report/format-values.ts';
+import type { LabSetup, Topology } from '../../lab/topology.ts';
+import { exists } from '../../linux/fs/read-or-default.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import { isAtOrBelow } from '../../service/disks.ts';
 import { formatHostPath, readNormalizedText } from '../bound/bound-files.ts';
 import { LabOptionError } from '../../lab/clab/lab-option-error.ts';
-import { listNames, listScriptFiles } from './script-files.ts';
+import { isFile, listScripts, readShellScript } from './nearby-scripts.ts';
+import { listScriptFiles } from './script-files.ts';
 import { withScriptedCommands } from './scripted-commands.ts';
 
 /** Where the script's node has the directory that contains both the lab file and the scripts. */
 const ROOT_IN_NODE = '/lab';
-const MAX_SCRIPT_BYTES = 2 ** 20;
+const SHELL_OPERATOR = /^(?:&&?|\|\|?|;|[<>].*)$|;$/u;
+/** Matches `containerlab deploy` as a command, but not in a comment or a message. */
+const DEPLOY_CALL =
+  /^(?![ \t]*(?:#|echo |printf ))(?:[^"'\n]{0,200}[ \t])?(?:containerlab|clab) +(?:re)?dep(?:loy)?\b/mu;
 
 interface ScriptFile {
   readonly path: string;
@@ -51,6 +46,7 @@ export function withSetupScripts(topology: Topology, commands: readonly string[]
   const shared = [topology.file, ...topology.nodes.flatMap(({ binds }) => binds.map(({ source }) => source))];
   const setup: LabSetup = {
     labFileName: basename(topology.file),
+    ...(scripts.slice(0, 1).some(deploysLab) && { deploys: true }),
     sharedPaths: unique(shared.map((path) => resolve(path)))
       .filter((path) => isAtOrBelow(path, root))
       .map(toNodePath),
@@ -87,12 +83,6 @@ function readWithCalledScripts(scripts: readonly ScriptFile[], files: readonly s
   return [text, ...called.map(readShellScript)].join('\n');
 }
 
-function readShellScript(path: string): string {
-  return readOrDefault('', () =>
-    isFile(path) && statSync(path).size <= MAX_SCRIPT_BYTES ? readNormalizedText(path) : '',
-  );
-}
-
 function readScript(command: string, index: number, labDirectory: string): ScriptFile {
   try {
     const words = isFile(resolve(labDirectory, command)) ? [command] : splitCommand(command);
@@ -101,11 +91,40 @@ function readScript(command: string, index: number, labDirectory: string): Scrip
       words.findIndex((word) => !/^\w+=/u.test(word)),
     );
     const [name = '', ...args] = words.slice(variables.length);
+    if (args.some((word) => SHELL_OPERATOR.test(word)) || (/^(?:sudo|(?:ba)?sh)$/u.test(name) && args.length > 0)) {
+      throw new ChaosError(
+        'usage',
+        `'${command}' is a shell command, but chaos expects a script's path and its arguments`,
+        {
+          hint: 'leave out sudo and bash. To run several scripts, list them, or repeat --setup',
+        },
+      );
+    }
     const path = findScript(name, labDirectory);
-    return { path, variables, args, text: readTextFile(path, { label: 'the setup script' }) };
+    return { path, variables, args, text: readScriptText(path) };
   } catch (error) {
-    throw new LabOptionError('setup', index, errorMessage(error), error instanceof ChaosError ? error.hint : undefined);
+    if (error instanceof ChaosError) throw new LabOptionError('setup', index, error.message, error.hint);
+    throw new LabOptionError(
+      'setup',
+      index,
+      `cannot use the setup script ${command}: ${errorMessage(error)}`,
+      undefined,
+    );
   }
+}
+
+function readScriptText(path: string): string {
+  const text = readNormalizedText(path);
+  if (text.includes('\0')) throw new Error('it is a binary file');
+  const [interpreter = ''] = getInterpreter(text);
+  if (/^(?:bash|dash|python3|busybox)$/u.test(interpreter)) return text;
+  throw new ChaosError(
+    'usage',
+    `the setup script ${formatHostPath(path)} needs '${interpreter}', which chaos does not provide`,
+    {
+      hint: 'start it with #!/bin/bash or #!/usr/bin/env python3',
+    },
+  );
 }
 
 /** Also accepts `lab/setup.sh` for a lab in the directory `lab`, which is how a shell completes the path. */
@@ -122,10 +141,6 @@ function findScript(name: string, labDirectory: string): string {
         ? "give the script's path from the directory of the lab file, and then its arguments"
         : `did you mean ${near}?`,
   });
-}
-
-function isFile(path: string): boolean {
-  return readOrDefault(false, () => statSync(path).isFile());
 }
 
 /** The interpreter is named, because a checkout may have lost the script's execute permission. */
@@ -151,42 +166,7 @@ function findCommonDirectory([first = '/', ...others]: readonly string[]): strin
   return common;
 }
 
-/** Lists the shell scripts near a lab file, as paths from its directory. */
-function listScripts(labDirectory: string): readonly string[] {
-  const below = listNames(labDirectory).filter((name) => !/^(?:\.|clab-|node_modules$)/u.test(name));
-  return ['.', ...below.slice(0, 50), '..', '../scripts']
-    .flatMap((directory) => listNames(join(labDirectory, directory)).map((name) => join(directory, name)))
-    .filter((path) => /\.(?:ba)?sh$/u.test(path));
-}
-
-const EXEC_CALL = /\b(?:docker|containerlab|clab|ip netns) +exec\b|\bdocker +cp\b/u;
-const CONFIGURATION =
-  /\bip\b.* (?:add|set|replace) |\bvtysh\b.*(?:conf|-f|-b|<)|\b(?:ifconfig|route add|sysctl|docker cp)\b|\bexec\b.*\.sh\b/u;
-const SETUP_NAME = /setup|deploy|start|run|init|conf|up\b/iu;
-
-/** Returns a notice if a script near the lab file seems to configure the lab's containers. */
-export function suggestSetupScript(topology: Topology): readonly IgnoredSetting[] {
-  const { name, file, nodes } = topology;
-  const containerPrefix = getContainerPrefix(topology);
-  const labDirectory = dirname(file);
-  const names = [
-    basename(file),
-    ...(containerPrefix === '' ? nodes.map((node) => node.name) : [containerPrefix, `"${name}"`, `=${name}\n`]),
-  ];
-  const scripts = listScripts(labDirectory).filter((script) => {
-    const text = readShellScript(join(labDirectory, script));
-    return (
-      EXEC_CALL.test(text) &&
-      text.split('\n').some((line) => CONFIGURATION.test(line.slice(0, 500))) &&
-      names.some((each) => text.includes(each))
-    );
-  });
-  const [best, ...others] = scripts.toSorted(
-    (a, b) => Number(SETUP_NAME.test(basename(b))) - Number(SETUP_NAME.test(basename(a))),
-  );
-  if (best === undefined) return [];
-  const script = formatShellCommand([best]);
-  const more = others.length === 0 ? '' : `. Other such scripts: ${others.slice(0, 5).join(', ')}`;
-  const message = `${best} seems to configure this lab, but chaos does not run it. To run it, add 'setup: ${script}' to the scenario's 'lab', or use --setup ${script} with a lab file${more}`;
-  return [{ key: SETUP_HINT_KEY, message, position: { file, line: 1, column: 1 } }];
+/** A script with subcommands deploys the lab only in some of them. */
+function deploysLab({ text, args }: ScriptFile): boolean {
+  return DEPLOY_CALL.test(text) && (args.length === 0 || args.some((word) => /^-*(?:up|start|deploy)$/u.test(word)));
 }

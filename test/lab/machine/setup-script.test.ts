@@ -12,7 +12,7 @@ describe('a setup script on a machine with Docker', function () {
 
   it('prints the expected output with the real Docker and containerlab', async () => {
     const script = `cp -r ${FIXTURES} /root && cd /root/scripted && export CLAB_VERSION_CHECK=disable &&
-      PATH=$PATH:$(ls -d /opt/cache/chaos/containerlab/*/) && bash scripts/setup.sh 'two words' &&
+      PATH=$PATH:$(ls -d /opt/cache/chaos/containerlab/*/) && bash scripts/setup.sh up 'two words' &&
       containerlab destroy --cleanup -t scripted.clab.yml >/dev/null 2>&1`;
     const result = await machine().run('sh', '-c', script);
     assert.equal(result.code, 0, result.output);

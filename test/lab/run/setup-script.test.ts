@@ -5,12 +5,13 @@ import { useTempDirectory } from '../../scratch.ts';
 import { soakIt } from '../../soak.ts';
 import { chaosRun, onlyReport } from './chaos-run.ts';
 
+const IDLE_STEP = "{ id: idle, at: 1s, act: { as: b, argv: ['true'] } }";
 const FIXTURES = 'test/lab/run/scripted';
 
 describe('a setup script', () => {
   const { path } = useTempDirectory();
 
-  function runScript(script, lab = '{ file: lab.clab.yml, setup: setup.sh }') {
+  function runScript(script, lab = '{ file: lab.clab.yml, setup: setup.sh }', step = IDLE_STEP) {
     const files = {
       'setup.sh': script,
       'lab.clab.yml': `name: lab
@@ -23,7 +24,7 @@ topology:
 lab: ${lab}
 probes: { ping: { icmp: { from: b, to: 10.0.0.1 } } }
 ready: { within: 3s, hold: 1s, that: ping.ok }
-timeline: [{ id: idle, at: 1s, act: { as: b, argv: ['true'] } }]
+timeline: [${step}]
 expect: [{ name: the node answers, always: ping.ok }]
 `,
     };
@@ -54,6 +55,10 @@ expect: [{ name: the node answers, always: ping.ok }]
       'docker network create other 2>/dev/null',
       'ip address add 10.0.0.3/24 dev br0',
       'ansible-playbook site.yml',
+      'read -p "Press Enter"; echo y | read -r answer; read -p "Apply? " answer',
+      `docker exec clab-lab-b sh -c 'ip link set eth9 up; ip link set eth1 up'`,
+      `docker exec clab-lab-b sh -c 'ip link del eth8; ip link set eth1 up'`,
+      `docker exec -d clab-lab-b sh -c 'sleep 1.5; ip link set eth7 up'`,
       'curl -s http://clab-lab-a/configure || true',
       'docker exec clab-lab-b sh -c "no-such-tool; true"',
       'docker exec clab-lab-b /host-setup.sh &',
@@ -72,13 +77,16 @@ expect: [{ name: the node answers, always: ping.ok }]
       /docker network create/,
       /machine's network/,
       /ansible-playbook/,
+      /read -p Apply/,
       /curl .*no network/,
       /^setup\.sh exited with code 3/,
       /^ip route add 10\.1\.0\.0/,
       /^no-such-daemon/,
+      /Cannot find device "eth9"/,
       /no-such-tool: not found/,
       /^\/host-setup\.sh/,
       /changed lab\.clab\.yml/,
+      /Cannot find device "eth7"/,
     ];
     assert.equal(messages.length, expected.length, messages.join('\n'));
     for (const [index, pattern] of expected.entries()) assert.match(messages[index], pattern);
@@ -130,6 +138,13 @@ expect: [{ name: the node answers, always: ping.ok }]
     const run = await chaosRun(join(path(), 'scenario.yml'), '--kernel', 'embedded');
     assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
     assert.match(run.output, /zebra exited with code 0/);
+  });
+
+  it('delays the recovery until its commands have been repeated after a boot', async () => {
+    const script = `${CONFIGURE}\nsleep 60\ndocker exec clab-lab-a mkdir /tmp/late\n`;
+    const run = await runScript(script, undefined, '{ id: stop, at: 1s, for: 1s, node-stop: { node: a } }');
+    const { t } = JSON.parse(/^.*"phase":"recovery".*$/mu.exec(run.logs[0])[0]);
+    assert.ok(t >= 62e9 && t < 63e9, run.output);
   });
 
   soakIt('is stopped if it never exits', async () => {

@@ -90,7 +90,7 @@ describe('changes to a lab', () => {
   describe('setup', () => {
     it('copies the inputs of a script, but no output, secret or unrelated directory', () => {
       write({
-        'repo/scripts/up.sh': '#!/usr/bin/env bash\n. lab/.env\ndocker cp ../configs/big.bin x:/\n',
+        'repo/scripts/up.sh': '#!/usr/bin/env bash\n. lab/.env\ndocker cp ../configs/big.bin x:/\ncat lab/r1/"$n".md\n',
         'repo/configs/big.bin': Buffer.alloc(2 ** 21),
         'repo/configs/other.bin': Buffer.alloc(2 ** 21),
         'repo/private/key': '',
@@ -99,6 +99,7 @@ describe('changes to a lab', () => {
         'repo/lab/README.md': '',
         'repo/lab/first.yml': 'name: first\nlab: lab.clab.yml\n',
         'repo/lab/r1/frr.conf': '',
+        'repo/lab/r1/rules.md': '',
         'repo/lab/reports/history.ndjson': '',
       });
       symlinkSync('..', join(path(), 'repo/lab/r1/loop'));
@@ -108,7 +109,7 @@ describe('changes to a lab', () => {
       ]);
       assert.deepEqual(
         node.binds.map(({ target }) => target.replace('/lab/', '')),
-        ['configs/big.bin', 'lab/.env', 'lab/lab.clab.yml', 'lab/r1/frr.conf', 'scripts/up.sh'],
+        ['configs/big.bin', 'lab/.env', 'lab/lab.clab.yml', 'lab/r1/frr.conf', 'lab/r1/rules.md', 'scripts/up.sh'],
       );
     });
 
@@ -127,6 +128,7 @@ describe('changes to a lab', () => {
         await findProblem('setup: [setup.sh, setpu.sh]'),
         /^4:21: .*setpu\.sh is not a file; did you mean setup\.sh/,
       );
+      assert.match(await findProblem('setup: setup.sh && setup.sh'), /is a shell command/);
       assert.match(await findProblem('setup: setup.sh "a'), /^4:10: .*never closed/);
     });
 
@@ -140,6 +142,11 @@ describe('changes to a lab', () => {
       write({ 'repo/lab/scripts/hosts.sh': CONFIGURE });
       assert.deepEqual(suggest(), ['scripts/hosts.sh']);
       assert.deepEqual(suggest({ setup: ['scripts/hosts.sh'] }), []);
+      write({ 'repo/lab/scripts/routes.sh': CONFIGURE });
+      assert.match(read({ setup: ['scripts/hosts.sh'] }).notHonoured[0].message, /does not run scripts\/routes\.sh/);
+      write({ 'repo/lab/all.sh': 'clab deploy -t lab.clab.yml\nscripts/hosts.sh\nscripts/routes.sh\n' });
+      assert.deepEqual(suggest(), ['all.sh']);
+      assert.deepEqual(suggest({ setup: ['all.sh'] }), []);
     });
   });
 });

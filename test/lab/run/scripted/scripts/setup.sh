@@ -1,8 +1,9 @@
 #!/bin/bash
 # Docker prints expected.txt for this script. test/lab/machine/setup-script.test.ts checks that.
 set -e
+if docker ps | grep -q my-scripted-left; then exit; fi
 containerlab deploy -t scripted.clab.yml --reconfigure >/dev/null 2>&1
-echo "argument: $1"
+echo "argument: $2"
 docker exec -d my-scripted-left ip address add 10.0.0.1/24 dev eth1
 docker cp files/address.sh my-scripted-right:/tmp/
 docker exec -i my-scripted-right sh <<'END'
@@ -29,4 +30,5 @@ docker ps --filter label=role=host --filter name=scripted --format '{{.Names}}' 
 docker inspect -f '{{.Name}} {{.State.Running}}' my-scripted-left
 containerlab exec -t scripted.clab.yml --label role=host --cmd 'touch /tmp/marked' >/dev/null 2>&1
 docker exec my-scripted-right ls /tmp/marked
+ip netns list | grep -c my-scripted-right
 ip netns exec my-scripted-right ip -o -4 address show dev eth1 | awk '{print $4}'
