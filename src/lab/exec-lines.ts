@@ -4,6 +4,7 @@ import { basename, join } from 'node:path';
 import { getMissingProgramAdvice } from '../service/missing-program.ts';
 import type { ServiceSpec } from '../service/service.ts';
 import type { CommandResult, LabContext, NodeExecOptions, StartedNode } from './lab.ts';
+import { trackConfiguration } from './unfinished-boots.ts';
 import { findHiddenErrors } from './hidden-errors.ts';
 import { skipInstalledPackages } from './package-installs.ts';
 import { diagnoseStartFailure } from './diagnose-start-failure.ts';
@@ -38,7 +39,7 @@ export async function runExecLinesWithServices(
     if (end === nextLine) return;
     const lines = exec.slice(nextLine, end);
     nextLine = end;
-    await runExecLines(node, context, lines);
+    await trackConfiguration(node, () => runExecLines(node, context, lines));
   };
   const lateServices = services.filter(({ spec }) => spec.afterExec === true);
   for (const service of lateServices.sort((a, b) => startPosition(a) - startPosition(b))) {

@@ -15,6 +15,7 @@ import { createFaketimeSharedMemory } from './faketime-memory.ts';
 import type { LabContext, NodeService, ServiceWarning, StartedNode } from './lab.ts';
 import { readLogTail } from './log-tail.ts';
 import { COMMAND_SERVICE, hasProgram } from './node-command.ts';
+import { trackConfiguration } from './unfinished-boots.ts';
 import { provisionNode } from './provision-node.ts';
 import { diagnoseStartFailure } from './diagnose-start-failure.ts';
 import { SERVICE_VARIABLE, ServiceProcesses } from './service-processes.ts';
@@ -78,7 +79,7 @@ export async function startServices(node: ServiceNode, startPlan: ImageStartPlan
   for (const service of services.filter(({ spec }) => spec.afterExec !== true)) await service.launch(context.signal);
   for (const argv of startPlan.configure) await runConfigureCommand(node, argv, context, startPlan.configureWarnings);
   await runExecLinesWithServices(node, services, context);
-  await provisionNode(node, context, startPlan.configureWarnings);
+  await trackConfiguration(node, () => provisionNode(node, context, startPlan.configureWarnings));
 }
 
 /**

@@ -101,15 +101,15 @@ describe('the public API', () => {
     const images = Object.values(chaos.images);
     assert.equal(
       listMembers(Object.values(chaos.faultKinds)),
-      'about acts asks describe environmentOf example explainMissingEffect heeded inLab knownBy load longest name needs needsBlockDisks ofClass on phases refuse refuseWhere saysWhere schema services storms takes takesCarrier targetParams unfold validateNode variesOverTime wants',
+      'about acts asks describe environmentOf example explainMissingEffect heeded inLab knownBy load longest name needs needsBlockDisks ofClass on phases refuse refuseWhere saysWhere schema services storms takes takesCarrier targetParams unfold validateNode variesOverTime vendorSupport wants',
     );
     assert.equal(
       listMembers(Object.values(chaos.observerKinds)),
-      'about better chain checkDriver example getPreferences load name refuse schema selectsNodes shows signals',
+      'about better chain checkDriver example getKernelNodes getPreferences load name refuse schema selectsNodes shows signals',
     );
     assert.equal(
       listMembers(Object.values(chaos.probeKinds)),
-      'about better chain example load name origin reaches refuse schema selectsReceivers shows signals',
+      'about better chain example getKernelNodes load name origin reaches refuse schema selectsReceivers shows signals',
     );
     assert.equal(
       listMembers(images),

@@ -108,7 +108,7 @@ function readImage(file: LabFile, node: InheritedNode, { mapImage }: ReadNodeCon
   if (replacement !== image.text) {
     file.reportProblem(image.path, {
       message: `cannot replace the image of '${node.name}', because containerlab deploys a lab with vendor nodes unchanged`,
-      hint: `run: docker tag ${replacement} ${image.text}, or write the image as \${VARIABLE} and set it in the scenario's lab.env`,
+      hint: "write the image as ${VARIABLE} and set it in the scenario's lab.env. To test only the Linux nodes, leave out the others with 'without'",
     });
   }
   const isNeverPulled = node.getString('image-pull-policy')?.text.toLowerCase() === 'never';
