@@ -16,6 +16,7 @@ import { planHunt } from './plan-hunt.ts';
 import { planReached } from './plan-reached.ts';
 import { reportFaultConflicts, getStepImpairments } from './steps/fault-conflicts.ts';
 import { planReady, planRecovery, planSettled } from './conditions.ts';
+import { explainLeftOutNodes } from './left-out-hint.ts';
 import { NodeGroups } from './node-groups.ts';
 import { allKinds, type PluginKinds } from './kinds.ts';
 import type { Plan } from './plan.ts';
@@ -48,7 +49,7 @@ export function makePlan(source: Scenario, topology: Topology, options: MakePlan
   }
   const params = resolveParams(source, set);
   const scenario = applyParams(source, params);
-  const problems = new ProblemCollector(scenario.document);
+  const problems = new ProblemCollector(scenario.document, (problem) => explainLeftOutNodes(problem, topology));
   const groups = new NodeGroups(topology, scenario.data.groups ?? {}, problems);
   const baseContext: PlanContext = { scenario, seed, topology, kinds, params, problems, groups, readFile };
   const { observers, probes, signals: sourceSignals } = planSignalSources(baseContext);

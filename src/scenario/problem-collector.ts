@@ -20,9 +20,12 @@ export class ProblemCollector {
   readonly document: YamlDocument;
   readonly #problems: ItemProblem[] = [];
   #currentItem: string | undefined;
+  readonly #amend: (problem: Problem) => Problem;
 
-  constructor(document: YamlDocument) {
+  /** @param amend adds what only the caller knows to each problem */
+  constructor(document: YamlDocument, amend = (problem: Problem): Problem => problem) {
     this.document = document;
+    this.#amend = amend;
   }
 
   get count(): number {
@@ -54,7 +57,7 @@ export class ProblemCollector {
 
   #addFor(path: YamlPath, position: Problem['position'], message: string, details: ProblemDetails): void {
     const { expected, near, hint = this.#explainReference(path) } = details;
-    const problem = { position, message, ...omitUndefined({ expected, near, hint }) };
+    const problem = this.#amend({ position, message, ...omitUndefined({ expected, near, hint }) });
     this.#problems.push({ problem, item: this.#currentItem ?? this.document.itemOf(path) });
   }
 

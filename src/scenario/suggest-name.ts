@@ -1,5 +1,17 @@
 /** Returns the candidate that the user most likely meant by `word`, or undefined if none is close enough. */
 export function suggestName(word: string, candidates: Iterable<string>): string | undefined {
+  if (!/:.*\d/u.test(word)) return findClosest(word, candidates);
+  // A port can have several names, such as srl:e1-1 and srl:ethernet-1/1. A name with other numbers is another port.
+  const names = [...candidates];
+  const samePorts = names.filter((name) => reduceToPortNumbers(name) === reduceToPortNumbers(word));
+  return findClosest(word, samePorts) ?? samePorts[0] ?? findClosest(word, names);
+}
+
+function reduceToPortNumbers(name: string): string {
+  return name.replaceAll(/:[^~]*/gu, (port) => `:${port.match(/\d+/gu)?.join('/') ?? port}`);
+}
+
+function findClosest(word: string, candidates: Iterable<string>): string | undefined {
   let best: string | undefined;
   let bestDistance = Infinity;
   const input = word.toLowerCase();

@@ -4,6 +4,7 @@ import { checkDeployedLab } from '../../../src/plan/check-deployed-lab.ts';
 import { allKinds } from '../../../src/plan/kinds.ts';
 import { makePlan } from '../../../src/plan/make-plan.ts';
 import { readScenario } from '../../../src/scenario/read-scenario.ts';
+import { suggestName } from '../../../src/scenario/suggest-name.ts';
 import { vendorLab } from '../observe/vendor-lab.ts';
 
 const DEFAULTS = {
@@ -45,6 +46,28 @@ describe('a plan for a lab with vendor nodes', () => {
       const [{ faults }] = plan({ fault: `black-hole: { link: "${link}", toward: "xr:Gi0/0/0/1" }` }).steps;
       assert.deepEqual(faults[0].target.directions, [{ link: 'srl~xr', direction: 'a>b' }]);
     }
+  });
+
+  it('suggests the port with the same numbers for another alias', () => {
+    const names = ['srl:ethernet-1/2', 'xr:e1-1', 'srl:e1-1', 'a:eth1~srl:ethernet-1/2', 'a:eth1~srl:e1-1'];
+    assert.equal(suggestName('srl:ethernet-1/1', names), 'srl:e1-1');
+    assert.equal(suggestName('a:eth1~srl:ethernet-1/1', names), 'a:eth1~srl:e1-1');
+    assert.equal(suggestName('srl:ethernet-1/3', names), 'srl:ethernet-1/2');
+  });
+
+  it('says that a missing node or link was left out', () => {
+    const lab = { ...vendorLab, leftOut: ['ceos'] };
+    for (const parts of [
+      { fault: 'black-hole: { link: h1~ceos }' },
+      { fault: 'admin-down: { end: "ceos:eth1" }' },
+      { fault: 'partition: { groups: [h1, ceos] }' },
+      { probe: 'icmp: { from: ceos, to: h2 }' },
+      { observer: 'bgp: { nodes: [ceos] }' },
+    ]) {
+      assert.match(findProblem(parts, lab), /; 'without' leaves out the node ceos and its links$/u);
+    }
+    assert.match(findProblem({ fault: 'black-hole: { link: "h1:eth7" }' }, lab), /leaves out the links of ceos$/u);
+    assert.doesNotMatch(findProblem({ fault: 'node-pause: { node: ceos2 }' }, lab), /without/u);
   });
 
   it('accepts what needs only frames, Linux nodes or the CLI', () => {
