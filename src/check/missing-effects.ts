@@ -68,23 +68,30 @@ export function findEscapedFrames(
       : 'may have crossed the partition, because their source MAC address is not that of the interface; put the switches on the sides too';
   };
   return unique(
-    measurements.flatMap(({ link, direction, quantity, undecided = 0, routed = 0, bypassed = 0, relay }) => {
-      const path = formatLinkDirection(link, direction, topology);
-      return [
-        ...(undecided > 0 ? [`frames on ${path} (n = ${undecided}) ${explain(quantity)}`] : []),
-        ...(routed > 0
-          ? [`packets on ${path} (n = ${routed}) were routed across the partition; add the router to one side`]
-          : []),
-        ...(bypassed > 0
-          ? [
-              `frames on ${path} (n = ${bypassed}) bypassed the fault; the node sends them around nftables or qdiscs, as XDP, tc redirects and some raw sockets do`,
-            ]
-          : []),
-        ...(relay === undefined
-          ? []
-          : [`${relay}, so packets may have crossed the partition; add the node to one side`]),
-      ];
-    }),
+    measurements.flatMap(
+      ({ link, direction, quantity, undecided = 0, routed = 0, misdirected = 0, bypassed = 0, relay }) => {
+        const path = formatLinkDirection(link, direction, topology);
+        return [
+          ...(undecided > 0 ? [`frames on ${path} (n = ${undecided}) ${explain(quantity)}`] : []),
+          ...(routed > 0
+            ? [`packets on ${path} (n = ${routed}) were routed across the partition; add the router to one side`]
+            : []),
+          ...(misdirected > 0
+            ? [
+                `frames on ${path} (n = ${misdirected}) were sent to a shared MAC address that the switch had learned from the other side; put the switch on one side, or use black holes`,
+              ]
+            : []),
+          ...(bypassed > 0
+            ? [
+                `frames on ${path} (n = ${bypassed}) bypassed the fault; the node sends them around nftables or qdiscs, as XDP, tc redirects and some raw sockets do`,
+              ]
+            : []),
+          ...(relay === undefined
+            ? []
+            : [`${relay}, so packets may have crossed the partition; add the node to one side`]),
+        ];
+      },
+    ),
   );
 }
 

@@ -207,6 +207,7 @@ const EVENT_SHAPES: ShapesByRecordType<RunEvent> = {
     near: optional(number),
     undecided: optional(number),
     routed: optional(number),
+    misdirected: optional(number),
     bypassed: optional(number),
     relay: optional(text),
     atStepEnd: optional(objectWith({ seen: number, hit: number, near: number })),

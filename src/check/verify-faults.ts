@@ -136,7 +136,8 @@ function findIncompleteFaults(
   const measurements = events
     .filter((event) => event.type === 'dose')
     .filter(
-      ({ undecided = 0, routed = 0, bypassed = 0, relay }) => undecided + routed + bypassed > 0 || relay !== undefined,
+      ({ undecided = 0, routed = 0, misdirected = 0, bypassed = 0, relay }) =>
+        undecided + routed + misdirected + bypassed > 0 || relay !== undefined,
     );
   return faults.flatMap(({ step, index, kind }) => {
     const own = measurements.filter((event) => event.step === step && event.fault === index);

@@ -27,6 +27,8 @@ export interface FrameClass {
   readonly sourceMacs?: readonly string[];
   /** Matches no frame, and counts each frame from any other source MAC address as undecided. */
   readonly expectedMacs?: readonly string[];
+  /** Matches no frame, and counts each frame to a shared MAC address that one of these nodes has used last. */
+  readonly competitors?: readonly string[];
   /** Matches only TCP segments that open a connection (SYN without ACK). Established connections are not affected. */
   readonly opens?: true;
 }

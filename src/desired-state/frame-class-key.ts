@@ -17,6 +17,7 @@ export function frameClassKey(match: FrameClass): string {
     ['macs=', match.sourceMacs?.join()],
     ['senders=', match.senders?.join()],
     ['expected-macs=', match.expectedMacs?.join()],
+    ['competitors=', match.competitors?.join()],
     ['connections=', match.opens && 'new'],
   ];
   return parts

@@ -187,6 +187,8 @@ export interface FaultVerificationEvent extends WireDirection {
   readonly undecided?: number;
   /** For a partition: the packets that a router carried from one side to the other. Absent if there were none. */
   readonly routed?: number;
+  /** For a partition: the frames to a shared MAC address that the other side had used last. Absent if there were none. */
+  readonly misdirected?: number;
   /** In an existing lab: the frames that the node sent around the fault's rules or qdiscs. Absent if there were none. */
   readonly bypassed?: number;
   /** For a partition: why a node on no side may have carried packets across, such as 'hub has an IPsec tunnel'. */

@@ -403,6 +403,8 @@ export interface VerificationReport extends WireDirection {
   readonly undecided?: number;
   /** For a partition, the packets that a router carried from one side to the other. */
   readonly routed?: number;
+  /** For a partition: the frames to a shared MAC address that the other side had used last. Absent if there were none. */
+  readonly misdirected?: number;
   /** In an existing lab, the frames that the node sent around the fault's rules or qdiscs. */
   readonly bypassed?: number;
   /** True for the interim counts of a kept fault, taken when its step ends. */

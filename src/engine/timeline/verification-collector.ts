@@ -94,6 +94,7 @@ export class VerificationCollector {
       ...omitUndefined({
         undecided: report.undecided,
         routed: report.routed,
+        misdirected: report.misdirected,
         bypassed: report.bypassed,
         relay: this.#relays.getFinding(fault),
       }),

@@ -1,9 +1,9 @@
 import { unique } from '../../collections/lists.ts';
 import { appendTo } from '../../collections/maps.ts';
-import type { Topology, TopologyLink } from '../../lab/topology.ts';
+import { isBridge, type Topology, type TopologyLink, type TopologyNode } from '../../lab/topology.ts';
 import { getBridgeNames, getLanIndexByLink, listNodeNames } from '../../observe/topology-queries.ts';
 import { isVendor } from '../../observe/vendor-nodes.ts';
-import type { WireDirection } from '../../desired-state/desired-effect.ts';
+import { oppositeDirection, type WireDirection } from '../../desired-state/desired-effect.ts';
 import { directionKey } from '../../desired-state/direction-state.ts';
 import type { BlockedSenders } from './partition-sides.ts';
 
@@ -18,6 +18,11 @@ export interface PartitionCut extends WireDirection {
   readonly senders?: readonly string[];
   /** In an existing lab, set on the link from a blocked node to a switch. It verifies that `from` is complete. */
   readonly isAddressCheck?: true;
+  /**
+   * Set on the link from a node to a switch, where it drops nothing. It verifies that these blocked nodes do not attract
+   * the node's frames with a shared MAC address.
+   */
+  readonly competitors?: readonly string[];
 }
 
 /** A path around the partition that no link rule can block. */
@@ -30,7 +35,8 @@ export interface PartitionBypass {
 /**
  * Returns the link directions on which frames must be dropped to implement a partition. There are three cases:
  * - Two separated nodes are directly linked: all frames in that direction are dropped.
- * - A switch that hears both is between them: the sender's frames are dropped on the receiver's link.
+ * - A switch that hears both is between them: the sender's frames are dropped on the receiver's link. If no node behind
+ * the switch hears the sender, its own link is cut too, so that the switch does not learn its MAC addresses.
  * - A router outside the partition is between them: the router sends new frames, so the path cannot be
  * blocked. The function then returns that bypass instead.
  * Any node with links to two networks is treated as a possible router.
@@ -41,7 +47,8 @@ export function findPartitionCuts(
   topology: Topology,
 ): readonly PartitionCut[] | PartitionBypass {
   const cuts: PartitionCut[] = [];
-  const addressChecks = new Map<string, PartitionCut>();
+  const senderPorts = new Set<PeerPort>();
+  const switchedPaths: { readonly toSwitch: WireDirection; readonly ports: readonly PeerPort[] }[] = [];
   const isAttached = topology.attached !== undefined;
   for (const [receiver, blockedSenders] of blocked) {
     if (blockedSenders.size === 0) continue;
@@ -51,24 +58,66 @@ export function findPartitionCuts(
         continue;
       }
       const start = { node: peer, viaLink: link, router: null, senders: blockedSenders };
-      const sourceMacs: string[] = [];
+      const ports: PeerPort[] = [];
       for (const { port, router } of findSendersBehind(receiver, start, { blocked, members }, topology)) {
         if (router !== null) return { receiver, sender: port.peer, router };
-        sourceMacs.push(port.peerMac);
-        const check = {
-          link: port.link.id,
-          direction: port.direction,
-          from: [port.peerMac],
-          isAddressCheck: true as const,
-        };
-        if (isAttached) addressChecks.set(directionKey(check), check);
+        ports.push(port);
+        senderPorts.add(port);
       }
-      if (sourceMacs.length === 0) continue;
+      if (ports.length === 0) continue;
       const senders = isAttached ? {} : { senders: [...blockedSenders] };
-      cuts.push({ link: link.id, direction, from: unique(sourceMacs).sort(), ...senders });
+      cuts.push({ link: link.id, direction, from: unique(ports.map(({ peerMac }) => peerMac)).sort(), ...senders });
+      switchedPaths.push({ toSwitch: { link: link.id, direction: oppositeDirection(direction) }, ports });
     }
   }
-  return [...cuts, ...addressChecks.values()];
+  const unheardPorts = new Set<PeerPort>();
+  for (const port of senderPorts) {
+    const toSwitch = { link: port.link.id, direction: port.direction };
+    // In an existing lab, a switch may have receivers that chaos does not know. The check notices shared addresses too.
+    if (isAttached) cuts.push({ ...toSwitch, from: [port.peerMac], isAddressCheck: true });
+    else if (isUnheard(port, blocked, members, topology)) {
+      cuts.push({ ...toSwitch, from: null });
+      unheardPorts.add(port);
+    }
+  }
+  if (isAttached) return cuts;
+  const usedDirections = new Set(cuts.map(directionKey));
+  for (const { toSwitch, ports } of switchedPaths) {
+    const competitors = unique(ports.filter((port) => !unheardPorts.has(port)).map(({ peer }) => peer));
+    if (competitors.length === 0 || usedDirections.has(directionKey(toSwitch))) continue;
+    cuts.push({ ...toSwitch, from: [], competitors });
+  }
+  return cuts;
+}
+
+/** Returns whether the frames that the port's peer sends into a switch have no receiver left. */
+function isUnheard(
+  { link, peer: sender }: PeerPort,
+  blocked: BlockedSenders,
+  members: readonly string[],
+  topology: Topology,
+): boolean {
+  const { portsByNode, switches, plainSwitches } = getTopologyIndex(topology);
+  // Even a plain switch receives the BPDUs of another switch.
+  if (switches.has(sender)) return false;
+  const reached = new Set([link.a.node, link.b.node]);
+  for (const node of reached) {
+    if (node === sender || blocked.get(node)?.has(sender) === true) continue;
+    if (!plainSwitches.has(node) || members.includes(node)) return false;
+    for (const { peer } of portsByNode.get(node) ?? []) reached.add(peer);
+  }
+  return true;
+}
+
+/** Returns whether nothing in the lab could give a switch an address, a bond or a tunnel of its own. */
+function hasOnlyBridgeSettings(node: TopologyNode): boolean {
+  const { exec, binds, provisioning = [], scriptedCommands = [], addresses = [], settings } = node;
+  const commands = [...exec, ...provisioning, ...scriptedCommands].map((argv) => argv.join(' '));
+  return (
+    binds.length + addresses.length === 0 &&
+    settings?.command === undefined &&
+    commands.every((command) => /^ip link (?:set |add .*\btype bridge\b)/u.test(command))
+  );
 }
 
 interface PeerPort {
@@ -83,6 +132,8 @@ interface PeerPort {
 interface PartitionTopologyIndex {
   readonly portsByNode: ReadonlyMap<string, readonly PeerPort[]>;
   readonly switches: ReadonlySet<string>;
+  /** The switches that only forward frames. */
+  readonly plainSwitches: ReadonlySet<string>;
   readonly vendors: ReadonlySet<string>;
   /** Maps each link to its network number. Links joined by switches share a network. */
   readonly networkByLink: ReadonlyMap<string, number>;
@@ -94,6 +145,7 @@ function getTopologyIndex(topology: Topology): PartitionTopologyIndex {
   const index = topologyIndexes.get(topology) ?? {
     portsByNode: indexPorts(topology),
     switches: new Set(getBridgeNames(topology)),
+    plainSwitches: new Set(listNodeNames(topology, (node) => isBridge(node) && hasOnlyBridgeSettings(node))),
     vendors: new Set(listNodeNames(topology, isVendor)),
     networkByLink: getLanIndexByLink(topology),
   };

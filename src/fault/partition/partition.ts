@@ -93,7 +93,7 @@ export const partition: WireFaultKind<PartitionParams> = {
   schema,
   example: 'partition: { groups: [east, west] }',
   verificationMethod:
-    'chaos counts the dropped packets. If a node may have carried a packet across the partition (by routing, a tunnel, MPLS or NAT), or the sender of a frame is unknown, the run is inconclusive',
+    'chaos counts the dropped packets. If a node may have carried a packet across the partition (by routing, a tunnel, MPLS or NAT), a switch may have sent a frame to the wrong side because of a shared MAC address, or the sender of a frame is unknown, the run is inconclusive',
   selectsOwnTarget: true,
   targetParams: { groups: 'sides', of: 'nodes', middle: 'name', toward: 'nodes' },
   describe,
@@ -106,10 +106,11 @@ export const partition: WireFaultKind<PartitionParams> = {
 };
 
 function toDesiredState(
-  { link, direction, from, senders, isAddressCheck }: PartitionCut,
+  { link, direction, from, senders, isAddressCheck, competitors }: PartitionCut,
   fault: string,
 ): DesiredEffect {
   if (from === null) return { kind: 'cut', link, direction, fault };
+  if (competitors) return { kind: 'drop', link, direction, fault, match: { competitors }, ratio: 0 };
   if (isAddressCheck) return { kind: 'drop', link, direction, fault, match: { expectedMacs: from }, ratio: 0 };
   return { kind: 'drop', link, direction, fault, match: { sourceMacs: from, ...(senders && { senders }) }, ratio: 1 };
 }

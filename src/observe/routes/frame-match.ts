@@ -27,7 +27,8 @@ const CONTROL_PROTOCOLS: ReadonlySet<string> = new Set(
  * `some` if the filter cannot be evaluated.
  */
 export function matchTracedFrames(match: FrameClass, frame: TracedFrame, sender: string): FrameMatchExtent {
-  const { protocol, sourceMacs, senders, ...otherCriteria } = match;
+  const { protocol, sourceMacs, senders, competitors, ...otherCriteria } = match;
+  if (competitors !== undefined) return 'none';
   if ((senders?.includes(sender) ?? sourceMacs?.includes(frame.source)) === false) return 'none';
   const addresses = [match.flow?.source, match.flow?.destination].filter((each) => each !== undefined);
   if (addresses.some((address) => getIpFamily(address) !== frame.family)) return 'none';

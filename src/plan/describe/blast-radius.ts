@@ -171,8 +171,8 @@ function toImpacts(desired: DesiredEffect): readonly DirectionImpact[] {
         { ...wireDirection, direction: oppositeDirection(desired.direction), effect: 'cut' },
       ];
     case 'drop': {
-      const { sourceMacs, senders: _, expectedMacs, ...others } = desired.match;
-      if (expectedMacs !== undefined) return [];
+      const { sourceMacs, senders: _, expectedMacs, competitors, ...others } = desired.match;
+      if (expectedMacs !== undefined || competitors !== undefined) return [];
       if (desired.ratio < 1 || Object.keys(others).length > 0) return [{ ...wireDirection, effect: 'impaired' }];
       return [{ ...wireDirection, effect: 'cut', ...(sourceMacs && { sources: sourceMacs }) }];
     }

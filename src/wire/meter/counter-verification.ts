@@ -129,23 +129,29 @@ export class CounterVerification {
     const names = faultCounterNames.flatMap(flattenCounterNames);
     const counters = readNftCounters(netns.netfilter, netns.ruleLocation.table, unique(names));
     const readIfAny = (name: string): number | undefined => (counters.get(name) === 0 ? undefined : counters.get(name));
-    return faultCounterNames.map(({ fault, quantity, seen, hit, near, undecided = '', routed = '' }) => {
-      const key = faultDirectionKey(state, fault);
-      const dropped = this.#netemDropTallies.get(key)?.droppedCount ?? 0;
-      const expected = quantity === 'loss' ? this.#expectedLossTallies.get(key) : undefined;
-      const bypassed = this.#bypasses.countBypassed(state, fault);
-      return {
-        ...reportHeader(state),
-        fault,
-        quantity,
-        seen: counters.get(seen) ?? 0,
-        hit: hit === null ? dropped : (counters.get(hit) ?? 0),
-        ...(near !== undefined && { near: counters.get(near) ?? 0 }),
-        ...omitUndefined({ undecided: readIfAny(undecided), routed: readIfAny(routed) }),
-        ...(bypassed > 0 && { bypassed }),
-        ...(expected !== undefined && expected.seen > 0 && { asked: expected.hits / expected.seen }),
-      };
-    });
+    return faultCounterNames.map(
+      ({ fault, quantity, seen, hit, near, undecided = '', routed = '', misdirected = '' }) => {
+        const key = faultDirectionKey(state, fault);
+        const dropped = this.#netemDropTallies.get(key)?.droppedCount ?? 0;
+        const expected = quantity === 'loss' ? this.#expectedLossTallies.get(key) : undefined;
+        const bypassed = this.#bypasses.countBypassed(state, fault);
+        return {
+          ...reportHeader(state),
+          fault,
+          quantity,
+          seen: counters.get(seen) ?? 0,
+          hit: hit === null ? dropped : (counters.get(hit) ?? 0),
+          ...(near !== undefined && { near: counters.get(near) ?? 0 }),
+          ...omitUndefined({
+            undecided: readIfAny(undecided),
+            routed: readIfAny(routed),
+            misdirected: readIfAny(misdirected),
+          }),
+          ...(bypassed > 0 && { bypassed }),
+          ...(expected !== undefined && expected.seen > 0 && { asked: expected.hits / expected.seen }),
+        };
+      },
+    );
   }
 }
 

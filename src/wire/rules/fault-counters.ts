@@ -27,7 +27,9 @@ export type CounterKind =
   /** Frames for which a filter could not find a header that it needs, or the sender. */
   | 'undecided'
   /** Packets that a router carried across a partition. */
-  | 'routed';
+  | 'routed'
+  /** Frames to a shared MAC address that a switch has learned from the other side of a partition. */
+  | 'misdirected';
 
 const COUNTER_PREFIX: Readonly<Record<CounterKind, string>> = {
   cut: 'c',
@@ -41,6 +43,7 @@ const COUNTER_PREFIX: Readonly<Record<CounterKind, string>> = {
   'near-limit': 'n',
   undecided: 'x',
   routed: 'o',
+  misdirected: 'm',
 };
 
 /** Returns the counter statement for a rule. */
@@ -72,6 +75,8 @@ export interface FaultCounters {
   readonly undecided?: string;
   /** For a fault that selects frames by their sender. */
   readonly routed?: string;
+  /** For a partition, on the link from a node to a switch. */
+  readonly misdirected?: string;
 }
 
 /**
@@ -122,6 +127,7 @@ export function listFaultCounters(state: DirectionState, entryDevice: string): r
       ...(match !== undefined && { undecided: nameFor('undecided', each.fault) }),
       ...(match?.largerThanBytes !== undefined && { near: nameFor('near-limit', each.fault) }),
       ...(match?.senders !== undefined && { routed: nameFor('routed', each.fault) }),
+      ...(match?.competitors !== undefined && { misdirected: nameFor('misdirected', each.fault) }),
     };
   });
 }
@@ -131,6 +137,13 @@ export function stateCounterNames(state: DirectionState, entryDevice: string): r
   return unique(listFaultCounters(state, entryDevice).flatMap(flattenCounterNames));
 }
 
-export function flattenCounterNames({ seen, hit, near, undecided, routed }: FaultCounters): readonly string[] {
-  return [seen, hit, near, undecided, routed].filter((name) => typeof name === 'string');
+export function flattenCounterNames({
+  seen,
+  hit,
+  near,
+  undecided,
+  routed,
+  misdirected,
+}: FaultCounters): readonly string[] {
+  return [seen, hit, near, undecided, routed, misdirected].filter((name) => typeof name === 'string');
 }

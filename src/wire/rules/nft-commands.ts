@@ -28,6 +28,8 @@ export interface SenderMatches {
   readonly isSentBy: string;
   /** The frame holds a packet of one of the nodes, which another node has routed. */
   readonly isRoutedFrom: string;
+  /** The frame is addressed to a MAC address that several nodes use, and one of the nodes has used it last. */
+  readonly isAttractedBy: string;
 }
 
 /** The priority that the sender tracker gives a frame whose sender is unknown. */
@@ -203,8 +205,8 @@ function dropAndMarkRules(state: LinkDirectionState, devices: WireDevices): read
 
 /** Returns the rules that apply a statement to the frames of a class. */
 function filterRules(match: FrameClass, statement: string, { location, matchSenders }: WireDevices): readonly string[] {
-  const { senders, sourceMacs, expectedMacs } = match;
-  if (expectedMacs !== undefined) return [];
+  const { senders, sourceMacs, expectedMacs, competitors } = match;
+  if (expectedMacs !== undefined || competitors !== undefined) return [];
   const byAddress = sourceMacs === undefined ? '' : `${SOURCE_MAC} ${toMacSet(sourceMacs)}`;
   const source = senders === undefined ? byAddress : matchSenders(senders).isSentBy;
   const chain = buildFilterChain(match, location.hook);
@@ -212,11 +214,12 @@ function filterRules(match: FrameClass, statement: string, { location, matchSend
   return [`jump ${chain.name}`, joinParts(source, FRAME_MATCHES, statement)];
 }
 
-/** Returns the rules that count the frames which may have crossed a partition. */
+/** Returns the rules that count the frames which may have crossed a partition, or gone to its wrong side. */
 function leakRules({ fault, match }: Pick<DropRule, 'fault' | 'match'>, devices: WireDevices): readonly string[] {
-  const { senders, expectedMacs } = match;
+  const { senders, expectedMacs, competitors } = match;
   const count = (kind: CounterKind): string => counterStatement(kind, fault, devices.ingressDevice);
   if (expectedMacs !== undefined) return [`${SOURCE_MAC} != ${toMacSet(expectedMacs)} ${count('undecided')}`];
+  if (competitors !== undefined) return [`${devices.matchSenders(competitors).isAttractedBy} ${count('misdirected')}`];
   if (senders === undefined) return [];
   return [
     `meta priority ${UNKNOWN_SENDER} ${count('undecided')}`,

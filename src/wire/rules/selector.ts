@@ -44,7 +44,7 @@ const DESTINATION_MAC = '@ll,0,48';
  * filter has no condition on the frame's content.
  */
 export function buildFilterChain(match: FrameClass, hook: RuleLocation['hook']): SharedRules | undefined {
-  const { sourceMacs: _macs, senders: _senders, expectedMacs: _expected, ...filter } = match;
+  const { sourceMacs: _macs, senders: _senders, expectedMacs: _expected, competitors: _competitors, ...filter } = match;
   const key = frameClassKey(filter);
   if (key === '') return undefined;
   // The name appears in the read-back of a fault.

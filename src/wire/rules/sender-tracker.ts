@@ -3,7 +3,15 @@ import { unique } from '../../collections/lists.ts';
 import type { DirectionState } from '../../desired-state/direction-state.ts';
 import type { NetnsHandle } from '../links/netns-handle.ts';
 import type { WireSet } from '../links/wire-set.ts';
-import { bothEnds, getEgressEnd, hasPermanentDelay, isDirectWire, type Wire, type WireEnd } from '../links/wire.ts';
+import {
+  bothEnds,
+  getEgressEnd,
+  getIngressEnd,
+  hasPermanentDelay,
+  isDirectWire,
+  type Wire,
+  type WireEnd,
+} from '../links/wire.ts';
 import { switchChains } from '../../linux/nftables/switch-chains.ts';
 import { chainCommands } from './frame-parser.ts';
 import { UNKNOWN_SENDER, type SenderMatches } from './nft-commands.ts';
@@ -15,6 +23,8 @@ const TABLE = `netdev ${TABLE_NAME}`;
 const DYNAMIC = 'flags dynamic , timeout ; timeout 5s ; size 1048576';
 /** Identifies a frame. The mark is a hash of its first bytes, without VLAN tags. */
 const FRAME = 'ether saddr . meta mark';
+/** Set in the mark of a frame to a shared MAC address, next to the node that has used the address last. */
+const SHARED_BIT = 0x20000000;
 const TAG_TYPES = '{ 0x8100 , 0x88a8 }';
 
 /**
@@ -32,6 +42,9 @@ const IP_VERSIONS = [
  * The kernel clears all metadata when a frame enters a node. So each link from a node to a switch records the frame,
  * and each link from a switch looks it up. The sender is then in the frame's priority, for the fault rules. For a
  * routed packet, the original sender is in the mark. Tracking starts when the first fault that needs it is prepared.
+ *
+ * A switch has one MAC table for all sides of a partition. So the tracker also learns addresses as a switch does, and
+ * marks each frame to an address that several nodes in one switched network have used.
  */
 export class SenderTracker {
   readonly #wires: WireSet;
@@ -40,6 +53,7 @@ export class SenderTracker {
   #hasDelay = false;
   #hasLinkDelay = false;
   #blockedAtSwitches = ' / ';
+  #cutDevices = '';
 
   constructor(wires: WireSet) {
     this.#wires = wires;
@@ -50,6 +64,7 @@ export class SenderTracker {
     return {
       isSentBy: `meta priority { ${numbers.map(toPriority).join(' , ')} }`,
       isRoutedFrom: `meta mark { ${numbers.map(toMark).join(' , ')} }`,
+      isAttractedBy: `meta mark { ${numbers.map(toSharedMark).join(' , ')} }`,
     };
   }
 
@@ -69,6 +84,7 @@ export class SenderTracker {
     this.#hasLinkDelay = wires.some((wire) => isTracked(wire) && hasPermanentDelay(wire));
     this.#run([
       ...sharedCommands(),
+      ...networkCommands(wires),
       ...[...groupBy(ends, ({ spec }) => spec.node)].flatMap(([node, group]) =>
         nodeCommands(this.#getNumber(node), group, (mac) => endsByMac.get(mac)?.length !== 1),
       ),
@@ -107,6 +123,7 @@ export class SenderTracker {
       ]);
     }
     this.#hasDelay = hasDelay;
+    this.#updateCutDevices(states);
     // A switch cannot have forwarded the frame of a sender that it does not hear.
     const blocked = states.flatMap(({ link, direction, drops }) => {
       const { node, isSwitch } = getEgressEnd(this.#wires.get(link), direction).spec;
@@ -126,6 +143,17 @@ export class SenderTracker {
     ]);
   }
 
+  /** A switch learns nothing from a link that is cut. */
+  #updateCutDevices(states: readonly DirectionState[]): void {
+    const devices = states
+      .filter(({ link, cut }) => cut.length > 0 && isTracked(this.#wires.get(link)))
+      .map(({ link, direction }) => `"${getIngressEnd(this.#wires.get(link), direction).device}"`)
+      .join(' , ');
+    if (devices === this.#cutDevices) return;
+    this.#cutDevices = devices;
+    this.#run([`flush set ${TABLE} cut`, ...(devices === '' ? [] : [`add element ${TABLE} cut { ${devices} }`])]);
+  }
+
   /** Restores the hooks of recreated devices. */
   onWireBuilt(wire: Wire): void {
     if (this.#netns !== undefined) this.#run(this.#hookCommands(wire));
@@ -136,7 +164,9 @@ export class SenderTracker {
     return bothEnds(wire).flatMap(({ device, spec }) => [
       `add chain ${TABLE} ${device} { type filter hook ingress device "${device}" priority -5 ; }`,
       `flush chain ${TABLE} ${device}`,
-      `add rule ${TABLE} ${device} goto node_${this.#getNumber(spec.node)}`,
+      `add rule ${TABLE} ${device} jump node_${this.#getNumber(spec.node)}`,
+      // The rules on a link from a switch need the mark of a routed packet.
+      `add rule ${TABLE} ${device} ${spec.isSwitch ? 'meta mark 0 ' : ''}iifname @networks goto mark_shared`,
     ]);
   }
 
@@ -158,6 +188,33 @@ function toMark(node: number): number {
   return node << 8;
 }
 
+function toSharedMark(node: number): number {
+  return toMark(node) | SHARED_BIT;
+}
+
+/** Gives each device that leads into a switch the number of its switched network. Networks may reuse an address. */
+function networkCommands(wires: readonly Wire[]): readonly string[] {
+  const ports = wires.flatMap(({ ends: { a, b } }) => [{ from: a, to: b }, { from: b, to: a }]); // prettier-ignore
+  const portsBySwitch = groupBy(
+    ports.filter(({ to }) => to.spec.isSwitch),
+    ({ to }) => to.spec.node,
+  );
+  const visited = new Set<string>();
+  return [...portsBySwitch.keys()].flatMap((start, network) => {
+    if (visited.has(start)) return [];
+    const switches = new Set([start]);
+    const elements: string[] = [];
+    for (const node of switches) {
+      visited.add(node);
+      for (const { from } of portsBySwitch.get(node) ?? []) {
+        if (from.spec.isSwitch) switches.add(from.spec.node);
+        elements.push(`"${from.device}" : ${network}`);
+      }
+    }
+    return `add element ${TABLE} networks { ${elements.join(' , ')} }`;
+  });
+}
+
 function sharedCommands(): readonly string[] {
   return [
     `add table ${TABLE}`,
@@ -171,6 +228,15 @@ function sharedCommands(): readonly string[] {
     `add set ${TABLE} blocked { type mark ; }`,
     // Pairs of a sender and a switch that a partition separates.
     `add set ${TABLE} unheard { type classid . mark ; }`,
+    `add map ${TABLE} networks { type ifname : mark ; }`,
+    `add set ${TABLE} cut { type ifname ; }`,
+    // The last user of each address in each network, and the same for the addresses that have had several users.
+    `add map ${TABLE} users { type ether_addr . mark : classid ; flags dynamic ; size 1048576 ; }`,
+    `add map ${TABLE} shared { type ether_addr . mark : mark ; flags dynamic ; size 1048576 ; }`,
+    ...chainCommands(TABLE, 'mark_shared', [
+      'meta mark set iifname map @networks meta mark set ether daddr . meta mark map @shared return',
+      'meta mark set 0',
+    ]),
     ...IP_VERSIONS.flatMap(({ name, source, ttl }) => [
       `add map ${TABLE} ${name}_senders { typeof ${source} . meta mark : meta mark ; ${DYNAMIC} ; }`,
       `add set ${TABLE} ${name}_unrouted { typeof ${source} . meta mark . ${ttl} ; ${DYNAMIC} ; }`,
@@ -218,6 +284,13 @@ function nodeCommands(node: number, ends: readonly WireEnd[], isShared: (mac: st
     `meta mark set ${toMark(node)} meta priority . meta mark @unheard jump record_${node}`,
     `meta mark set ${toMark(node)} meta mark @blocked meta priority != ${UNKNOWN_SENDER} jump trunks_${node}`,
   ];
+  const address = 'ether saddr . meta mark';
+  const sharedEntry = `{ ${address} : ${toSharedMark(node)} }`;
+  const learningRules = [
+    'meta mark set iifname map @networks',
+    `meta priority set ${address} map @users meta priority != ${self} delete @users { ${address} : ${self} } delete @shared ${sharedEntry} add @shared ${sharedEntry}`,
+    `meta priority set ${self} add @users { ${address} : ${self} }`,
+  ];
   // A known packet with another TTL has passed a router.
   const routingRules = IP_VERSIONS.flatMap(({ name, source, invariant, ttl }) => {
     const packet = `${source} . meta mark`;
@@ -233,9 +306,11 @@ function nodeCommands(node: number, ends: readonly WireEnd[], isShared: (mac: st
       isShared(mac) ? `add element ${TABLE} borrowed { ${mac} }` : `add element ${TABLE} owners { ${mac} : ${self} }`,
     ),
     ...chainCommands(TABLE, `record_${node}`, recordRules),
+    ...chainCommands(TABLE, `learn_${node}`, learningRules),
     `add chain ${TABLE} trunks_${node}`,
     ...chainCommands(TABLE, `node_${node}`, [
       ...(ends.some(({ spec }) => spec.isSwitch) ? switchRules : hostRules),
+      `meta priority ${self} iifname @networks iifname != @cut jump learn_${node}`,
       ...routingRules,
       'meta mark set 0',
     ]),

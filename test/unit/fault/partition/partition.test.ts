@@ -24,8 +24,9 @@ function formatCuts(result: ResolveResult): readonly string[] {
     partition.getDesiredEffects(result.params, direction, 'p'),
   );
   return desiredStates.map((desired) => {
-    const effect = desired.kind === 'drop' ? desired.match.sourceMacs?.join(' ') : desired.kind;
-    return `${desired.link} ${desired.direction}: ${effect ?? ''}`;
+    const { sourceMacs, competitors = [] } = desired.match ?? {};
+    const effect = desired.kind === 'drop' ? (sourceMacs ?? ['check', ...competitors]).join(' ') : desired.kind;
+    return `${desired.link} ${desired.direction}: ${effect}`;
   });
 }
 
@@ -59,14 +60,28 @@ describe('partition', () => {
       'n1~sw b>a: 02:00:00:00:01:01 02:00:00:00:02:01',
       'n2~sw b>a: 02:00:00:00:00:01',
       'n3~sw b>a: 02:00:00:00:00:01',
+      'n1~sw a>b: cut',
     ]);
   });
 
   it('drops by source address behind two switches', () => {
     const twoSwitches = createFaultTopology(['n1', 'n2', 'sw1', 'sw2'], ['n1 sw1', 'sw1 sw2', 'sw2 n2']);
     assert.deepEqual(formatCuts(resolvePartition(twoSwitches, { groups: ['n1', 'n2'] })), [
-      'n1~sw1 b>a: 02:00:00:00:01:01', 'sw2~n2 a>b: 02:00:00:00:00:01',
+      'n1~sw1 b>a: 02:00:00:00:01:01', 'sw2~n2 a>b: 02:00:00:00:00:01', 'sw2~n2 b>a: cut', 'n1~sw1 a>b: cut',
     ]); // prettier-ignore
+  });
+
+  it('cuts off an isolated node before a switch that has only bridge settings', () => {
+    const provisioning = ['ip link set br0 type bridge group_fwd_mask 65528'.split(' ')];
+    const nodes = star.nodes.map((node) => ({ ...node, provisioning }));
+    const cuts = formatCuts(resolvePartition({ ...star, nodes }, { groups: ['n1', ['n2', 'n3']] }));
+    assert.deepEqual(cuts.slice(3), ['n1~sw a>b: cut']);
+  });
+
+  it('lets an isolated node reach a switch that may have an address', () => {
+    const nodes = star.nodes.map((node) => ({ ...node, exec: [['ip', 'a', 'add', '10.0.0.9/24', 'dev', 'br0']] }));
+    const cuts = formatCuts(resolvePartition({ ...star, nodes }, { groups: ['n1', ['n2', 'n3']] }));
+    assert.deepEqual(cuts.slice(3), ['n1~sw a>b: check n2 n3', 'n2~sw a>b: check n1', 'n3~sw a>b: check n1']);
   });
 
   it('cuts off a switch together with its side', () => {
@@ -90,12 +105,19 @@ describe('partition', () => {
     assert.deepEqual(formatCuts(resolvePartition(lan, { groups: ['a', 'b'] })), [
       'a~sw b>a: 02:00:00:00:01:01',
       'b~sw b>a: 02:00:00:00:00:01',
+      'a~sw a>b: check b',
+      'b~sw a>b: check a',
     ]);
   });
 
   it('separates two nodes behind a switch that is the middle of a bridge', () => {
     const result = resolvePartition(lan, { of: ['a', 'sw', 'b'], into: 'bridge' });
-    assert.deepEqual(formatCuts(result), ['a~sw b>a: 02:00:00:00:01:01', 'b~sw b>a: 02:00:00:00:00:01']);
+    assert.deepEqual(formatCuts(result), [
+      'a~sw b>a: 02:00:00:00:01:01',
+      'b~sw b>a: 02:00:00:00:00:01',
+      'a~sw a>b: check b',
+      'b~sw a>b: check a',
+    ]);
   });
 
   it("drops by address in an existing lab, and checks the senders' addresses", () => {
@@ -132,7 +154,7 @@ describe('partition', () => {
   it('treats a node with a loopback address and one link as a host', () => {
     const exec = ['ip address add 10.0.1.1/24 dev eth1', 'ip address add 10.9.9.9/32 dev lo'];
     const nodes = lan.nodes.map((node) => ({ ...node, exec: exec.map((line) => line.split(' ')) }));
-    assert.equal(formatCuts(resolvePartition({ ...lan, nodes }, { groups: ['a', 'b'] })).length, 2);
+    assert.equal(formatCuts(resolvePartition({ ...lan, nodes }, { groups: ['a', 'b'] })).length, 4);
   });
 
   it('detects a bypass through two routers in a row', () => {
@@ -186,7 +208,10 @@ describe('partition', () => {
       partition.getDesiredEffects(result.params, direction, 'p'),
     );
     const states = composeStates(desiredStates);
-    assert.equal(states.size, 100);
-    for (const { drops } of states.values()) assert.equal(drops[0]?.match.sourceMacs?.length, 50);
+    assert.equal(states.size, 200);
+    for (const {
+      drops: [{ match }],
+    } of states.values())
+      assert.equal((match.sourceMacs ?? match.competitors).length, 50);
   });
 });
