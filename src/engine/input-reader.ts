@@ -1,5 +1,6 @@
-import { accessSync, constants, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { errorCode } from '../errors/chaos-error.ts';
 import { INPUT_DIRECTORY, type SetupInput, type TimelineInput } from '../events/engine-input.ts';
 import { readIfExists } from '../linux/fs/read-or-default.ts';
 
@@ -11,7 +12,7 @@ export class InputReader {
   /** The point of the next stage. */
   nextPoint = 0;
   readonly #directory: string;
-  readonly hasCheckpoints: boolean = isWritable(PASS_POINT_FILE);
+  readonly hasCheckpoints: boolean = existsSync(PASS_POINT_FILE);
 
   constructor(runDirectory: string) {
     this.#directory = join(runDirectory, INPUT_DIRECTORY);
@@ -27,17 +28,16 @@ export class InputReader {
   }
 
   #read(): string {
-    if (this.hasCheckpoints) writeFileSync(PASS_POINT_FILE, 'Y');
+    if (this.hasCheckpoints) passPoint();
     return readFileSync(join(this.#directory, `${this.nextPoint++}.json`), 'utf8');
   }
 }
 
-/** The file is read-only in a sandbox whose host kernel is itself the embedded kernel. */
-function isWritable(path: string): boolean {
+function passPoint(): void {
   try {
-    accessSync(path, constants.W_OK);
-    return true;
-  } catch {
-    return false;
+    writeFileSync(PASS_POINT_FILE, 'Y');
+  } catch (error) {
+    // The embedded kernel refuses the write if it only serves as the host kernel of a sandbox.
+    if (errorCode(error) !== 'EROFS') throw error;
   }
 }
