@@ -39,7 +39,8 @@ export function readTree(source: string, target: string): NodeFile[] {
   if (stats.isSymbolicLink()) {
     return [{ path: target, data: null, mode, symlinkTarget: readlinkSync(source) }];
   }
-  if (!stats.isDirectory()) return [{ path: target, data: readFileSync(source), mode }];
+  // Reading a pipe would block the engine.
+  if (!stats.isDirectory()) return stats.isFile() ? [{ path: target, data: readFileSync(source), mode }] : [];
   const names = readdirSync(source).sort();
   const children = names.flatMap((name) => readTree(join(source, name), join(target, name)));
   return [{ path: target, data: null, mode }, ...children];

@@ -29,7 +29,8 @@ export interface LabSetup {
   readonly scripts: readonly SetupScript[];
   /** The node in which the scripts run. It has no links, and is not one of the lab's nodes. */
   readonly node: TopologyNode;
-  readonly labFileName: string;
+  /** The path of the lab file in that node. */
+  readonly labFile: string;
   /** Set if the first script deploys the lab, and therefore expects that it is not running yet. */
   readonly deploys?: true;
   /** The paths in the scripts' node of the lab file and of the files that other nodes mount. */

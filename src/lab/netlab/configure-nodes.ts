@@ -51,7 +51,9 @@ export function withNetlabConfiguration(topology: Topology, text: string, readFi
   for (const [name, { provider }] of hosts) {
     if (provider === 'clab') continue;
     const message = `netlab runs the node '${name}' with the provider ${provider}, not in a container`;
-    throw new ChaosError('invalid', message, { hint: 'use containerlab for all nodes: netlab create -p clab' });
+    throw new ChaosError('invalid', message, {
+      hint: "remove each node's own 'provider' from netlab's topology, and run: netlab create -p clab",
+    });
   }
   const attachHint = `start the lab with 'netlab up', and use it in a scenario with lab: {attach: ${topology.name}}`;
   // containerlab alone would deploy such a lab without any configuration.

@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import { splitCommand } from '../shlex.ts';
 import { selectContainers } from './docker-stand-in.ts';
 import { parseOptions, UnsupportedCallError } from './parse-options.ts';
-import { createExecCommand, SUCCESS, type ScriptedLab, type StandIn } from './scripted-lab.ts';
+import { createExecCommand, createLabDirectory, SUCCESS, type ScriptedLab, type StandIn } from './scripted-lab.ts';
 import type { StandInReply } from './stand-in-server.ts';
 
 const OPTIONS =
@@ -11,7 +11,7 @@ const OPTIONS =
 /** Imitates containerlab for a lab that is already running. */
 export const containerlabStandIn: StandIn = (words, _call, scripted) => {
   const { values, operands } = parseOptions(words, OPTIONS);
-  const { labFileName } = scripted.setup;
+  const labFileName = basename(scripted.setup.labFile);
   const file = basename(values.get('topo')?.at(-1) ?? '');
   const isOtherLab = /\.ya?ml$/iu.test(file) && file !== labFileName;
   switch (operands[0] ?? '') {
@@ -24,6 +24,7 @@ export const containerlabStandIn: StandIn = (words, _call, scripted) => {
     case 'des':
       if (isOtherLab) throw new UnsupportedCallError(`this is not the scenario's lab, ${labFileName}`);
       scripted.isDeployed = !operands[0]?.startsWith('des');
+      if (scripted.isDeployed) createLabDirectory(scripted);
       if (!scripted.commands.hasConfigured) return SUCCESS;
       throw new UnsupportedCallError('this would remove the configuration that the script has applied');
     case 'inspect':

@@ -1,6 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { unique } from '../../collections/lists.ts';
 import { getOwn } from '../../collections/maps.ts';
 import { toHostAddress } from '../../net/ip-prefix.ts';
 import { renderTemplate } from '../clab/template.ts';
@@ -156,21 +157,33 @@ function formatLines(format: string, rows: readonly TemplateValue[]): string {
   }
 }
 
+/** Lists the images under the names that the lab file uses. */
+const listImages: StandIn = (words, _call, lab) => {
+  const { values, operands } = parseOptions(words, 'all|a quiet|q format=');
+  const names = unique(listContainers(lab).map(({ image, writtenImage = image }) => writtenImage));
+  const rows = names
+    .map((name) => {
+      const [, Repository = name, Tag = 'latest'] = /^(.*):([^/:]+)$/u.exec(name) ?? [];
+      return { Repository, Tag, ID: name };
+    })
+    .filter(({ Repository, Tag }) => operands.every((name) => [Repository, `${Repository}:${Tag}`].includes(name)));
+  const format = values.get('format')?.at(-1) ?? (values.has('quiet') ? '{{.ID}}' : '{{.Repository}}   {{.Tag}}');
+  return { code: 0, stdout: formatLines(format.replace(/^table */u, ''), rows) };
+};
+
 /** For commands that prepare images or only inform. The lab has its images already. */
 const ignore: StandIn = () => SUCCESS;
 
 const SUBCOMMANDS: Readonly<Record<string, StandIn>> = {
-  ...{ exec, cp: copy, ps: list, ls: list, inspect },
+  ...{ exec, cp: copy, ps: list, ls: list, inspect, images: listImages },
   ...Object.fromEntries(
-    ['build', 'buildx', 'pull', 'tag', 'image', 'images', 'info', 'version', '--version', 'logs'].map((name) => [
-      name,
-      ignore,
-    ]),
+    ['build', 'buildx', 'pull', 'tag', 'image', 'info', 'version', '--version', 'logs'].map((name) => [name, ignore]),
   ),
 };
 
 /** Imitates the Docker commands with which scripts configure a lab. */
 export const dockerStandIn: StandIn = (words, call, lab) => {
+  if (/^image l(?:s|ist)$/u.test(words.slice(0, 2).join(' '))) return listImages(words.slice(2), call, lab);
   const [name = '', ...rest] = words[0] === 'container' ? words.slice(1) : words;
   const subcommand = getOwn(SUBCOMMANDS, name);
   if (subcommand === undefined)

@@ -74,7 +74,9 @@ export class NodeCommands {
     recorded.isRunning = false;
     // A fault may end a program that the script has left running, so the exit code then shows nothing.
     recorded.failure = this.#hasScriptEnded ? describePrintedErrors(result) : describeFailure(result);
-    if (this.#hasScriptEnded && !this.#isStopped) this.#report(name, recorded.failure);
+    if (this.#hasScriptEnded && !this.#isStopped && recorded.failure !== undefined) {
+      this.#context.onEvent({ type: 'notice', key: 'setup', message: `${name}: ${recorded.failure}`, otherLab: true });
+    }
     return result;
   }
 

@@ -10,7 +10,7 @@ import { createStandaloneNode } from '../netns/netns-driver.ts';
 import { readTree, toNodeFiles, writeNodeFiles } from '../node-files.ts';
 import type { LabSetup, SetupScript } from '../topology.ts';
 import { NodeCommands } from './node-commands.ts';
-import { BACKGROUND_WAIT_MS, type ScriptedLab } from './scripted-lab.ts';
+import { BACKGROUND_WAIT_MS, createLabDirectory, type ScriptedLab } from './scripted-lab.ts';
 import { serveStandIns, STAND_IN_PROGRAM, type StandInCall, type StandInReply } from './stand-in-server.ts';
 import { MISSING_PROGRAM, QUESTION, STAND_IN_DIRECTORY, STAND_INS } from './stand-ins.ts';
 
@@ -20,7 +20,7 @@ const ENVIRONMENT = {
   // Bash imports a function from such a variable. Without it, a script would carry on after a missing program.
   'BASH_FUNC_command_not_found_handle%%': `() { ${STAND_IN_DIRECTORY}/${MISSING_PROGRAM} "$@"; return 127; }`,
   // Nobody can answer a question, and the script would take that as a refusal. A pause is harmless.
-  'BASH_FUNC_read%%': `() { builtin read "$@" && return; [[ ! /dev/stdin -ef /dev/null || " $*" =~ \\ -[a-z]*[ut]|[Pp]ress ]] || ${STAND_IN_DIRECTORY}/${QUESTION} read "$@"; return 1; }`,
+  'BASH_FUNC_read%%': `() { builtin read "$@" && return; [[ /dev/stdin -ef /dev/null && ! " $*" =~ \\ -[a-z]*[ut] ]] || return; [[ $* =~ [Pp]ress ]] || ${STAND_IN_DIRECTORY}/${QUESTION} read "$@"; }`,
 };
 
 /** About the time that Docker's client takes to start. Scripts rely on it, and a loop without `sleep` needs it. */
@@ -32,6 +32,10 @@ const MAX_REPORTED_CALLS = 10;
 /** Matches the errors of a shell, of Python and of ip(8) after which a part of a script has not run. */
 const SCRIPT_ERROR =
   /^\S+: (?:line )?\d+: .*(?:not found|No such file|Permission denied|cannot open|[Ss]yntax error).*|^(?!rm:)[\w.-]+: .*(?:No such file|Permission denied|cannot open).*|^(?:\w+Error: |Cannot open network namespace).*/mu;
+
+/** A script may send its output to a log file. */
+const READ_NEW_FILES =
+  `find /lab /tmp /var/log -type f -newer ${STAND_IN_DIRECTORY}/docker -size -1024k -exec cat {} +`.split(' ');
 
 /**
  * Runs a lab's setup scripts in a node of their own, which is connected to nothing. They reach the lab only through
@@ -101,6 +105,7 @@ export class SetupRunner {
     const programs = Object.keys(STAND_INS).map((name) => [`${STAND_IN_DIRECTORY}/${name}`, STAND_IN_PROGRAM] as const);
     scriptNode.runInNamespaces(() => writeNodeFiles(toNodeFiles(Object.fromEntries(programs))));
     const scripted = { lab, setup, scriptNode, commands: this.#commands, context: this.#context, isDeployed: false };
+    if (setup.deploys !== true) createLabDirectory(scripted);
     const close = serveStandIns(scriptNode, (call) => this.#answer(call, scripted));
     this.#stop = () => {
       close();
@@ -125,7 +130,8 @@ export class SetupRunner {
     const { code, stdout } = await scriptNode.exec(command, { env: ENVIRONMENT, timeoutMs, signal, onOutput });
     if (stdout !== '') this.#context.onExecOutput?.(scriptNode.name, stdout);
     if (code === 0) {
-      const [error] = SCRIPT_ERROR.exec(stdout) ?? [];
+      const logs = await scriptNode.exec(READ_NEW_FILES, { timeoutMs, signal });
+      const [error] = SCRIPT_ERROR.exec(`${stdout}\n${logs.stdout}`) ?? [];
       return error && `continued after an error: ${error.trim().slice(0, 500)}`;
     }
     const isLate = performance.now() >= startMs + timeoutMs - 1000;

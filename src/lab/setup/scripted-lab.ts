@@ -1,3 +1,5 @@
+import { mkdirSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { execLogPath } from '../exec-lines.ts';
 import type { LabContext, NodeExecOptions, StartedLab, StartedNode } from '../lab.ts';
 import type { NetnsNode } from '../netns/netns-node.ts';
@@ -39,6 +41,12 @@ const MANAGEMENT_ROUTE_REMOVAL = /^ip (?:-4 )?r\w* del\w* default (?:via 172\.20
 /** The lab is always running, but a script that deploys it may skip its configuration if it finds the containers. */
 export function seemsDeployed({ setup, isDeployed, commands }: ScriptedLab): boolean {
   return setup.deploys !== true || isDeployed || commands.hasConfigured;
+}
+
+/** Creates containerlab's directory for the lab, for which scripts test. It stays empty. */
+export function createLabDirectory({ lab, setup, scriptNode }: ScriptedLab): void {
+  const path = join(dirname(setup.labFile), `clab-${lab.topology.name}`);
+  scriptNode.runInNamespaces(() => mkdirSync(path, { recursive: true }));
 }
 
 /** Lists the nodes that containerlab runs as containers. */

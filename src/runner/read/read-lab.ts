@@ -28,6 +28,7 @@ import { getBoundFileNotices } from '../bound/bound-files.ts';
 import { getReplacementNotices, getServiceNotices } from '../bound/service-notices.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import { suggestSetupScript } from './nearby-scripts.ts';
+import { findNewerNetlabSource } from './netlab-source.ts';
 import { withSetupScripts } from './setup-scripts.ts';
 import { withNodePositions } from './with-node-positions.ts';
 import { readTemplateVariables } from './template-variables.ts';
@@ -156,6 +157,7 @@ export function readLab(
     ...getServiceNotices(topology),
     ...getReplacementNotices(topology),
     ...suggestSetupScript(topology),
+    ...findNewerNetlabSource(topology),
   ];
   const nodes = topology.nodes
     .map((node) => withVersionAdvice(node, builtInImageVersion))

@@ -45,7 +45,7 @@ export function withSetupScripts(topology: Topology, commands: readonly string[]
   while (topology.nodes.some((node) => node.name === name)) name += '_';
   const shared = [topology.file, ...topology.nodes.flatMap(({ binds }) => binds.map(({ source }) => source))];
   const setup: LabSetup = {
-    labFileName: basename(topology.file),
+    labFile: toNodePath(resolve(topology.file)),
     ...(scripts.slice(0, 1).some(deploysLab) && { deploys: true }),
     sharedPaths: unique(shared.map((path) => resolve(path)))
       .filter((path) => isAtOrBelow(path, root))

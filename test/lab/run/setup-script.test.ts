@@ -147,6 +147,13 @@ expect: [{ name: the node answers, always: ping.ok }]
     assert.ok(t >= 62e9 && t < 63e9, run.output);
   });
 
+  soakIt('makes the run inconclusive if its own log shows a missing file', async () => {
+    const run = await runScript(
+      `exec >setup.log 2>&1\n${CONFIGURE}\ncat missing.rules | docker exec -i clab-lab-a sh\n`,
+    );
+    assert.match(run.output, /INCONCLUSIVE.*missing\.rules: No such file/);
+  });
+
   soakIt('is stopped if it never exits', async () => {
     const run = await runScript(`${CONFIGURE}\nwhile true; do sleep 60; done\n`);
     assert.match(run.output, /INCONCLUSIVE.*setup\.sh did not exit within 6 min/);

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isBridge } from '../../../../src/lab/topology.ts';
 import { readLab } from '../../../../src/runner/read/read-lab.ts';
@@ -128,6 +129,18 @@ describe('a directory that netlab has created', () => {
       assert.match(text, expected);
     });
   }
+
+  it("notes that netlab's topology was edited after the lab was created", () => {
+    const file = writeNetlabDirectory(path(), { h1: HOST });
+    const source = join(path(), 'topology.yml');
+    const findNotice = () => readLab(file, {}).topology.notHonoured.find(({ key }) => key === 'netlab');
+    writeFileSync(source, '');
+    utimesSync(source, 1, 1);
+    assert.equal(findNotice(), undefined);
+    utimesSync(file, 1, 1);
+    utimesSync(source, 60, 60);
+    assert.match(findNotice().message, /run: netlab create topology\.yml/);
+  });
 
   it('names clab.yml when it gets the directory or the netlab topology', () => {
     read({ h: HOST }, [], { 'topology.yml': 'provider: clab\nnodes: [h]\n' });

@@ -27,6 +27,8 @@ docker exec my-scripted-left find /opt /srv /new -name '*.txt'
 docker cp my-scripted-left:/new/nested.txt /tmp/copy.txt && cat /tmp/copy.txt
 
 docker ps --filter label=role=host --filter name=scripted --format '{{.Names}}' | sort
+test -d clab-scripted
+docker images --format '{{.Repository}}:{{.Tag}}' chaos/linux:latest
 docker inspect -f '{{.Name}} {{.State.Running}}' my-scripted-left
 containerlab exec -t scripted.clab.yml --label role=host --cmd 'touch /tmp/marked' >/dev/null 2>&1
 docker exec my-scripted-right ls /tmp/marked

@@ -1,0 +1,22 @@
+import assert from 'node:assert/strict';
+import { findHiddenErrors } from '../../../src/lab/hidden-errors.ts';
+
+describe('findHiddenErrors', () => {
+  const cases = [
+    ['tc qdisc add dev eth1 root netem dealy 1ms; true', 'What is "dealy"?', true],
+    ['echo 1 > /proc/sys/x; true', 'sh: 1: cannot create /proc/sys/x: Directory nonexistent', true],
+    ['ip link set eth9 up; true', 'Cannot find device "eth9"', true],
+    ['ip link add x type team || true', 'Error: Unknown device type.', true],
+    ['teamd -d || true', 'sh: 1: teamd: not found', true],
+    ['ip link del eth9; true', 'Cannot find device "eth9"', false],
+    ['ip address add 10.0.0.1/24 dev eth1; true', 'RTNETLINK answers: File exists', false],
+    ['until ip link set eth9 up; do sleep 1; done', 'Cannot find device "eth9"', false],
+    ['modprobe 8021q; true', 'sh: 1: modprobe: not found', false],
+  ];
+  for (const [script, error, isReported] of cases) {
+    it(`${isReported ? 'reports' : 'accepts'} '${error}' of: ${script}`, () => {
+      const result = { argv: ['sh', '-c', script], code: 0, signal: null, stdout: '', stderr: `${error}\n` };
+      assert.deepEqual(findHiddenErrors(result), isReported ? [error] : []);
+    });
+  }
+});
