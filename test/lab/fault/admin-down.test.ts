@@ -26,7 +26,7 @@ class TestNode {
   get lab(): StartedLab {
     const inNet: StartedNode['inNet'] = (body) => this.inNet(body);
     const node: Partial<StartedNode> = { name: 'r1', initPid: null, power: null, inNet };
-    const lab: Partial<StartedLab> = { node: () => node as StartedNode };
+    const lab: Partial<StartedLab> = { topology: {} as StartedLab['topology'], node: () => node as StartedNode };
     return lab as StartedLab;
   }
 

@@ -28,7 +28,7 @@ describe('a partition in an existing lab', () => {
       const step = { id: 'cut', faults: [{ kind: 'partition', params: { inLab } }] };
       const monitor = new RelayMonitor();
       monitor.add([step]);
-      monitor.onReady({ topology, node: () => ({ inNet: (body) => namespace.runInside(body) }) });
+      monitor.onReady({ topology, node: () => ({ topology: {}, inNet: (body) => namespace.runInside(body) }) });
       const runPartition = (frames) => {
         monitor.onStepChange({ step: 'cut', edge: 'on' });
         namespace.send('n1', frames);
