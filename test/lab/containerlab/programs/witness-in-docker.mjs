@@ -71,5 +71,9 @@ for (const { fault, edge, ask } of JSON.parse(readFileSync(`${runDirectory}/step
   if (ask === undefined) await FAULTS[fault][edge]();
   else execFileSync('nsenter', ['-t', peerPid, '-m', 'sh', '-c', ask], { timeout: 300_000 });
 }
-for (const [node, container] of Object.entries({ app, worker, peer })) await printLog(node, container);
+for (const [node, container] of Object.entries({ app, worker })) await printLog(node, container);
+// Docker copies output to the log in the background. The peer's last answer is certainly there only after it has exited.
+await peer.kill();
+await peer.wait();
+await printLog('peer', peer);
 process.exit(0);
