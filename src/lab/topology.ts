@@ -17,7 +17,7 @@ export interface Topology {
   readonly attached?: AttachedLab;
   /** The node positions from an editor. They are used only for diagrams. */
   readonly drawing?: EditorLayout;
-  /** What containerlab puts before a node's name to name its container. Absent if it is `clab-LAB-`. */
+  /** The prefix of the lab's container names. Absent if it is `clab-LAB-`. */
   readonly containerPrefix?: string;
   /** The nodes of the lab file that the user has left out. Never empty. */
   readonly leftOut?: readonly string[];

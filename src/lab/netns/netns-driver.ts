@@ -58,7 +58,7 @@ async function startLab(topology: Topology, context: LabContext): Promise<Starte
   return toStartedLab(topology, nodes);
 }
 
-/** Creates a node without links or daemons beside a lab of any driver. It is in no event. */
+/** Creates a node without links or daemons for use with any driver. It is not logged in events. */
 export function createStandaloneNode(topology: TopologyNode, context: LabContext): NetnsNode {
   const rootFiles = {
     ...getImageRoot(topology, context),

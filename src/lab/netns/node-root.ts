@@ -63,7 +63,7 @@ export function mountNodeRoot(
   isForeign: boolean,
 ): number {
   libc.mount('', '/', null, MOUNT_FLAG.REC | MOUNT_FLAG.PRIVATE, null);
-  // Beside containers, the engine needs its own /run, and the setup scripts have the only node of this kind.
+  // With a container driver, the engine's /run holds Docker's socket. The setup node then mounts /run only for itself.
   if (!hasStagingDirectory) prepareStagingDirectory();
   libc.mount('node', STAGING_DIRECTORY, 'tmpfs', 0, 'mode=755');
   const root = `${STAGING_DIRECTORY}/root`;

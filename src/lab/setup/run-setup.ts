@@ -19,7 +19,7 @@ const ENVIRONMENT = {
   USER: 'root',
   // Bash imports a function from such a variable. Without it, a script would carry on after a missing program.
   'BASH_FUNC_command_not_found_handle%%': `() { ${STAND_IN_DIRECTORY}/${MISSING_PROGRAM} "$@"; return 127; }`,
-  // Nobody can answer a question, and the script would take that as a refusal. A pause is harmless.
+  // A prompt gets no input, so the script might skip its configuration. 'Press Enter' is harmless.
   'BASH_FUNC_read%%': `() { builtin read "$@" && return; [[ /dev/stdin -ef /dev/null && ! " $*" =~ \\ -[a-z]*[ut] ]] || return; [[ $* =~ [Pp]ress ]] || ${STAND_IN_DIRECTORY}/${QUESTION} read "$@"; }`,
 };
 
@@ -38,8 +38,8 @@ const READ_NEW_FILES =
   `find /lab /tmp /var/log -type f -newer ${STAND_IN_DIRECTORY}/docker -size -1024k -exec cat {} +`.split(' ');
 
 /**
- * Runs a lab's setup scripts in a node of their own, which is connected to nothing. They reach the lab only through
- * stand-ins for `docker` and `containerlab`. Whatever may have left the lab unconfigured makes the run inconclusive.
+ * Runs a lab's setup scripts in a separate node without links. They reach the lab only through
+ * stand-ins for `docker` and `containerlab`. An error that may leave the lab unconfigured makes the run inconclusive.
  */
 export class SetupRunner {
   readonly #context: LabContext;

@@ -1,6 +1,7 @@
 import { createServer, type Socket } from 'node:net';
 import { errorMessage } from '../../errors/chaos-error.ts';
 import type { StartedNode } from '../lab.ts';
+import { formatShellCommand } from '../shlex.ts';
 
 /** Docker's own port. It is open only in the script's network namespace. */
 const PORT = 2375;
@@ -28,7 +29,7 @@ export interface StandInCall {
   readInput(): Promise<Buffer>;
 }
 
-/** What the stand-in prints and returns, or the shell code that it runs instead. */
+/** The stand-in's output and exit code, or shell code for it to run. */
 export type StandInReply =
   { readonly code: number; readonly stdout?: string; readonly stderr?: string } | { readonly shellCode: string };
 
@@ -87,9 +88,5 @@ async function* splitMessages(socket: Socket): AsyncGenerator<string, void> {
 function toShellCode(reply: StandInReply): string {
   if ('shellCode' in reply) return reply.shellCode;
   const { code, stdout = '', stderr = '' } = reply;
-  return `printf %s ${quote(stdout)}; printf %s ${quote(stderr)} >&2; exit ${code}`;
-}
-
-export function quote(word: string): string {
-  return `'${word.replaceAll("'", String.raw`'\''`)}'`;
+  return `printf %s ${formatShellCommand([stdout])}; printf %s ${formatShellCommand([stderr])} >&2; exit ${code}`;
 }

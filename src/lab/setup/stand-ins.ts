@@ -1,4 +1,5 @@
 import { collectCommandResult, spawnInCurrentNamespaces } from '../../linux/process/spawn.ts';
+import { formatShellCommand } from '../shlex.ts';
 import { getContainerPrefix } from '../topology.ts';
 import { containerlabStandIn } from './containerlab-stand-in.ts';
 import { dockerStandIn } from './docker-stand-in.ts';
@@ -16,7 +17,7 @@ import {
   type ScriptedLab,
   type StandIn,
 } from './scripted-lab.ts';
-import { quote, type StandInReply } from './stand-in-server.ts';
+import type { StandInReply } from './stand-in-server.ts';
 
 /** The directory of the stand-ins. It comes first in a script's PATH. */
 export const STAND_IN_DIRECTORY = '/opt/chaos/bin';
@@ -30,7 +31,7 @@ export const QUESTION = 'chaos-question';
 /** Scripts run as root. */
 const sudo: StandIn = (words) => {
   const { operands } = parseOptions(words, 'preserve-env|E non-interactive|n set-home|H validate|v stdin|S', true);
-  return operands.length === 0 ? SUCCESS : { shellCode: `exec env -- ${operands.map(quote).join(' ')} 9<&-` };
+  return operands.length === 0 ? SUCCESS : { shellCode: `exec env -- ${formatShellCommand(operands)} 9<&-` };
 };
 
 /** containerlab names each node's network namespace after its container. */
