@@ -1,6 +1,9 @@
 import { groupBy } from '../../collections/group-by.ts';
 import { unique } from '../../collections/lists.ts';
 import type { DirectionState } from '../../desired-state/direction-state.ts';
+import { withNetlink } from '../../linux/netlink/socket.ts';
+import { decodeLink, dumpLinks } from '../../linux/rtnetlink/link.ts';
+import { inNetns } from '../../linux/syscall/namespaces.ts';
 import type { NetnsHandle } from '../links/netns-handle.ts';
 import type { WireSet } from '../links/wire-set.ts';
 import {
@@ -25,6 +28,8 @@ const DYNAMIC = 'flags dynamic , timeout ; timeout 5s ; size 1048576';
 const FRAME = 'ether saddr . meta mark';
 /** Set in the mark of a frame to a shared MAC address, next to the node that has used the address last. */
 const SHARED_BIT = 0x20000000;
+/** Excludes the addresses of the loopback interface and of IP tunnels. */
+const MAC_ADDRESS = /^(?!(?:00:){5}00$)(?:\w\w:){5}\w\w$/u;
 const TAG_TYPES = '{ 0x8100 , 0x88a8 }';
 
 /**
@@ -84,12 +89,29 @@ export class SenderTracker {
     this.#hasLinkDelay = wires.some((wire) => isTracked(wire) && hasPermanentDelay(wire));
     this.#run([
       ...sharedCommands(),
-      ...networkCommands(wires),
+      ...listSwitchedNetworks(wires).flatMap((ports, network) => this.#networkCommands(ports, network)),
       ...[...groupBy(ends, ({ spec }) => spec.node)].flatMap(([node, group]) =>
         nodeCommands(this.#getNumber(node), group, (mac) => endsByMac.get(mac)?.length !== 1),
       ),
       ...wires.flatMap((wire) => [...this.#trunkCommands(wire, wires), ...this.#hookCommands(wire)]),
     ]);
+  }
+
+  /**
+   * Gives each device that leads into a switched network the number of that network, because networks may reuse an
+   * address. The owners of each address count as its earlier users, because they may have sent before tracking started.
+   */
+  #networkCommands(ports: readonly WireEnd[], network: number): readonly string[] {
+    const hosts = new Map(ports.flatMap(({ spec }) => (spec.isSwitch ? [] : [[spec.node, spec.netnsFd] as const])));
+    const users = new Map<string, string>();
+    for (const [node, netnsFd] of hosts) {
+      const self = toPriority(this.#getNumber(node));
+      for (const mac of listActiveMacs(netnsFd)) users.set(mac, users.has(mac) ? UNKNOWN_SENDER : self);
+    }
+    return [
+      `add element ${TABLE} networks { ${ports.map(({ device }) => `"${device}" : ${network}`).join(' , ')} }`,
+      ...[...users].map(([mac, user]) => `add element ${TABLE} users { ${mac} . ${network} : ${user} }`),
+    ];
   }
 
   /** A switch can have forwarded only the frames of nodes behind it. Any other frame is its own, even if identical. */
@@ -192,26 +214,32 @@ function toSharedMark(node: number): number {
   return toMark(node) | SHARED_BIT;
 }
 
-/** Gives each device that leads into a switch the number of its switched network. Networks may reuse an address. */
-function networkCommands(wires: readonly Wire[]): readonly string[] {
+/** Returns the MAC addresses of a node's interfaces that have carrier. */
+function listActiveMacs(netnsFd: number): readonly string[] {
+  const links = inNetns(netnsFd, () => withNetlink((socket) => socket.dump(dumpLinks(), decodeLink)));
+  return unique(links.flatMap(({ mac = '', carrier }) => (carrier && MAC_ADDRESS.test(mac) ? mac : [])));
+}
+
+/** Returns the wire ends that lead into a switch, for each switched network. */
+function listSwitchedNetworks(wires: readonly Wire[]): readonly (readonly WireEnd[])[] {
   const ports = wires.flatMap(({ ends: { a, b } }) => [{ from: a, to: b }, { from: b, to: a }]); // prettier-ignore
   const portsBySwitch = groupBy(
     ports.filter(({ to }) => to.spec.isSwitch),
     ({ to }) => to.spec.node,
   );
   const visited = new Set<string>();
-  return [...portsBySwitch.keys()].flatMap((start, network) => {
+  return [...portsBySwitch.keys()].flatMap((start) => {
     if (visited.has(start)) return [];
     const switches = new Set([start]);
-    const elements: string[] = [];
+    const ends: WireEnd[] = [];
     for (const node of switches) {
       visited.add(node);
       for (const { from } of portsBySwitch.get(node) ?? []) {
         if (from.spec.isSwitch) switches.add(from.spec.node);
-        elements.push(`"${from.device}" : ${network}`);
+        ends.push(from);
       }
     }
-    return `add element ${TABLE} networks { ${elements.join(' , ')} }`;
+    return [ends];
   });
 }
 

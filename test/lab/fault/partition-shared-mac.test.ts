@@ -22,8 +22,9 @@ const gateway = {
 /** Like a VRRP advertisement, the broadcast makes the switch learn the shared address. */
 const ADVERTISE = 'ping -b -c 1 -W 0.1 10.0.0.255; true';
 
-/** In each case, r1 advertises, then a rival does, and then h1 pings the gateway. r3 is in another LAN. */
+/** In each case but the first, r1 advertises. Then a rival does, and h1 pings the gateway. r3 is in another LAN. */
 const CASES = {
+  silent: { groups: [['h1', 'r1'], ['h2', 'r2']], rival: 'r2' },
   alone: { groups: [['h1', 'h2', 'r1'], ['r2']], rival: 'r2' },
   shared: { groups: [['h1', 'r1'], ['h2', 'r2']], rival: 'r2' },
   'other-lan': { groups: [['h1', 'r1'], ['h2', 'r2', 'r3']], rival: 'r3' },
@@ -50,7 +51,7 @@ describe('a partition between routers with the same MAC address', () => {
       });
       return [
         { id, at: `${6 * i + 1}s`, for: '5s', partition: { groups } },
-        act('r1', 2, ADVERTISE),
+        act('r1', 2, i === 0 ? 'true' : ADVERTISE),
         act(rival, 3, ADVERTISE),
         act('h1', 4, 'ping -c 1 -W 1 10.0.0.254; true'),
       ];
@@ -60,13 +61,13 @@ describe('a partition between routers with the same MAC address', () => {
       run.assertCompleted();
       assert.deepEqual(
         Object.keys(CASES).filter((id) => !run.actionOutput(`${id}-h1`).includes(' 1 received')),
-        ['shared'],
+        ['silent', 'shared'],
       );
       assert.equal(run.exitCode, 2);
-      assert.equal(run.faultProblems.length, 1, run.faultProblems.join('\n'));
-      assert.match(
-        run.faultProblems[0],
-        /^step 'shared' could not be verified: frames on h1:eth1 .* shared MAC address/u,
+      const problem = /^step '(\w+)' could not be verified: frames on h1:eth1 .* shared MAC address.*/u;
+      assert.deepEqual(
+        run.faultProblems.map((text) => text.replace(problem, '$1')),
+        ['silent', 'shared'],
       );
     } finally {
       rmSync(directory, { recursive: true });
