@@ -83,7 +83,7 @@ export function findEscapedFrames(
             : []),
           ...(bypassed > 0
             ? [
-                `frames on ${path} (n = ${bypassed}) bypassed the fault; the node sends them around nftables or qdiscs, as XDP, tc redirects and some raw sockets do`,
+                `frames on ${path} (n = ${bypassed}) may have bypassed the fault; the node can send frames around nftables or qdiscs, as XDP, tc redirects and some raw sockets do; use a black hole, or the other direction`,
               ]
             : []),
           ...(relay === undefined

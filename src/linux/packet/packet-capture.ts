@@ -204,14 +204,14 @@ export function insertVlanTag(frame: Uint8Array, protocol: number, tci: number):
   return tagged;
 }
 
-/** Opens a packet socket on all interfaces. It receives the frames that match the filter, with timestamps. */
-export function openCaptureSocket(filter: readonly BpfStep[], bufferBytes: number): number {
+/** Opens a packet socket, by default on all interfaces. It receives the frames that match the filter, with timestamps. */
+export function openCaptureSocket(filter: readonly BpfStep[], bufferBytes: number, ifindex = 0): number {
   // With protocol 0 the socket receives nothing until bind, so no frame arrives before the filter is attached.
   const fd = libc.socket(AF.PACKET, SOCK.RAW | SOCK.CLOEXEC | SOCK.NONBLOCK, 0);
   attachFilter(fd, assembleBpf(filter));
   setReceiveBuffer(fd, bufferBytes);
   setSocketOption(fd, SO.TIMESTAMPNS, 1);
-  bindPacketSocket(fd, ETH_P_ALL);
+  bindPacketSocket(fd, ETH_P_ALL, ifindex);
   return fd;
 }
 
@@ -229,7 +229,16 @@ const statisticsLength = Buffer.alloc(4);
 
 /** Returns how many frames overflowed a packet socket's buffer since the last call. */
 export function takeSocketDrops(fd: number): number {
+  return takeStatistics(fd).readUInt32LE(4);
+}
+
+/** Returns how many frames matched a packet socket's filter since the last call, even if they overflowed its buffer. */
+export function takeSocketMatches(fd: number): number {
+  return takeStatistics(fd).readUInt32LE(0);
+}
+
+function takeStatistics(fd: number): Buffer {
   statisticsLength.writeUInt32LE(8);
   libc.getsockopt(fd, SOL.PACKET, PACKET_STATISTICS, statistics, statisticsLength);
-  return statistics.readUInt32LE(4);
+  return statistics;
 }

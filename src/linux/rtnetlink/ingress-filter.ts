@@ -9,12 +9,18 @@ import {
   type NetlinkRequest,
 } from '../netlink/message.ts';
 import type { NetlinkSocket } from '../netlink/socket.ts';
+import { ERRNO, lastErrno, libcUnchecked } from '../syscall/libc.ts';
+import { getSystemCallNumber } from '../syscall/numbers.ts';
+import { decodeVeth, dumpLinks } from './link.ts';
 
 /** Reads and changes the tc filters of an `ingress` or `clsact` qdisc. See linux/pkt_cls.h and tc_act/tc_mirred.h. */
 
 const RTM_FILTER = { NEW: 44, DEL: 45, GET: 46 } as const;
 const HEADER = { bytes: 20, index: 4, parent: 12, protocol: 16, priority: 18 } as const;
 const INGRESS_PARENT = 0xfffffff2;
+const EGRESS_PARENT = 0xfffffff3;
+/** See linux/bpf.h. tcx programs run at the same hooks as filters, but netlink does not list them. */
+const TCX = { PROG_QUERY: 16, hooks: [46, 47], queryBytes: 64, hookAt: 4, countAt: 24 } as const;
 const ETH_P_ALL = 3;
 const TCA = { KIND: 1, OPTIONS: 2 } as const;
 const U32 = { SELECTOR: 5, TERMINAL: 1, selectorBytes: 16, keyBytes: 16 } as const;
@@ -37,11 +43,46 @@ export interface IngressRedirect {
 
 /** Returns the interfaces through which `mirred` actions send the frames that arrive on an interface. */
 export function listIngressRedirects(socket: NetlinkSocket, index: number): readonly IngressRedirect[] {
-  const request = { description: 'list tc filters', type: RTM_FILTER.GET, flags: 0, body: filterHeader(index) };
-  const actions = socket.dump(request, decodeActions).flat();
+  const actions = socket.dump(dumpFilters(index, INGRESS_PARENT), decodeActions).flat();
   return actions
     .filter(({ toIndex }) => toIndex !== 0)
     .map((each) => ({ ...each, isPlain: each.isPlain && actions.length === 1 }));
+}
+
+/**
+ * Returns whether a tc filter or a tcx program may redirect frames to an interface. An unknown action may do so. Call it
+ * in the socket's network namespace.
+ */
+export function mayRedirectTo(socket: NetlinkSocket, target: number): boolean {
+  const hasFilter = (index: number, parent: number): boolean => {
+    const filters = socket.dump(dumpFilters(index, parent), (message) => ({
+      priority: message.body.readUInt16LE(HEADER.priority),
+      actions: decodeActions(message),
+    }));
+    const actions = filters.flatMap((filter) => filter.actions);
+    const hasPassFilter = actions.length === 1 && filters.some(({ priority }) => priority === PASS_PRIORITY);
+    return actions.some(({ toIndex, isPlain }) => [0, target].includes(toIndex) && !(isPlain && hasPassFilter));
+  };
+  // An `ingress` qdisc lists its filters for either parent.
+  return socket
+    .dump(dumpLinks(), decodeVeth)
+    .some(({ index }) => hasFilter(index, INGRESS_PARENT) || hasFilter(index, EGRESS_PARENT) || hasTcxProgram(index));
+}
+
+function hasTcxProgram(index: number): boolean {
+  return TCX.hooks.some((hook) => {
+    const query = Buffer.alloc(TCX.queryBytes);
+    query.writeUInt32LE(index);
+    query.writeUInt32LE(hook, TCX.hookAt);
+    const result = libcUnchecked.bpf(getSystemCallNumber('bpf'), TCX.PROG_QUERY, query, query.length);
+    if (result === 0) return query.readUInt32LE(TCX.countAt) > 0;
+    // These errors mean that the kernel has no tcx, or that the interface has no programs.
+    return ![ERRNO.ENOSYS, ERRNO.EINVAL, ERRNO.ENOENT, ERRNO.ENODEV].includes(lastErrno());
+  });
+}
+
+function dumpFilters(index: number, parent: number): NetlinkRequest {
+  return { description: 'list tc filters', type: RTM_FILTER.GET, flags: 0, body: filterHeader(index, parent) };
 }
 
 /** Returns one entry for each action of a filter. `toIndex` is 0 unless the action is a redirect. */
@@ -82,16 +123,16 @@ export function deletePassFilter(index: number): NetlinkRequest {
 }
 
 function passFilterHeader(index: number): Buffer {
-  const header = filterHeader(index);
+  const header = filterHeader(index, INGRESS_PARENT);
   header.writeUInt16BE(ETH_P_ALL, HEADER.protocol);
   header.writeUInt16LE(PASS_PRIORITY, HEADER.priority);
   return Buffer.concat([header, attribute(TCA.KIND, encodeCString('u32'))]);
 }
 
 /** Encodes a struct tcmsg. */
-function filterHeader(index: number): Buffer {
+function filterHeader(index: number, parent: number): Buffer {
   const header = Buffer.alloc(HEADER.bytes);
   header.writeInt32LE(index, HEADER.index);
-  header.writeUInt32LE(INGRESS_PARENT, HEADER.parent);
+  header.writeUInt32LE(parent, HEADER.parent);
   return header;
 }

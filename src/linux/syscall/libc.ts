@@ -205,6 +205,7 @@ export interface FallibleCalls {
   readonly flock: (fd: number, operation: number) => number;
   readonly fcntl: (fd: number, command: number, value: number) => number;
   readonly epoll_wait: (epoll: number, events: Uint8Array, count: number, timeoutMs: number) => number;
+  readonly bpf: (call: number, command: number, attributes: Uint8Array, length: number) => number;
 }
 
 export const libcUnchecked: FallibleCalls = {
@@ -218,6 +219,7 @@ export const libcUnchecked: FallibleCalls = {
   flock: declareUnchecked('int flock(int fd, int op)'),
   fcntl: declareUnchecked('int fcntl(int fd, int c, long v)'),
   epoll_wait: declareUnchecked('int epoll_wait(int e, void *ev, int n, int t)'),
+  bpf: declareUnchecked('long syscall(long n, long cmd, void *a, long size)'),
 };
 
 /** The xattr(7) calls that do not follow symlinks. They return -1 and set `lastErrno()` if the attribute is missing. */

@@ -1,5 +1,6 @@
 /** The numbers of system calls on x86-64 and arm64, for code that cannot use the C library. */
 const NUMBERS = {
+  bpf: [321, 280],
   capset: [126, 91],
   chdir: [80, 49],
   close: [3, 57],

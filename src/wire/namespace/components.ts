@@ -131,6 +131,7 @@ export function createComponents(context: ComponentsContext): LinkNamespaceCompo
         announcer,
         rejecter,
         meter,
+        applier.bypasses,
         capture,
         logTimes,
         network,

@@ -66,7 +66,7 @@ interface StateTransition {
 export class StateApplier {
   readonly #context: StateApplierContext;
   readonly #verification: CounterVerification;
-  readonly bypasses: BypassDetector;
+  readonly bypasses: BypassDetector = new BypassDetector();
   readonly #rules: FaultRules;
   readonly #senders: SenderTracker;
   readonly #queues = new Map<string, DirectionQueue>();
@@ -80,7 +80,6 @@ export class StateApplier {
   constructor(context: StateApplierContext) {
     this.#context = context;
     const { wires } = context;
-    this.bypasses = new BypassDetector(wires);
     this.#verification = new CounterVerification(wires, this.bypasses);
     this.#senders = new SenderTracker(wires);
     this.#rules = new FaultRules(

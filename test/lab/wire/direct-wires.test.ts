@@ -183,40 +183,30 @@ print(s.connect_ex(("10.0.0.2", 9)))`;
     runIn('n1', 'nft', '-f', '-');
   });
 
-  it('count the frames that tc redirects around a fault, until their tap is forwarded', async () => {
+  function addTap(): void {
     lab.ip('n1', 'tuntap', 'add', 'tap1', 'mode', 'tap');
     lab.ip('n1', 'link', 'set', 'tap1', 'up');
-    runIn('n1', 'tc', 'qdisc', 'add', 'dev', 'tap1', 'clsact');
-    runIn(
-      'n1',
-      'tc',
-      ...'filter add dev tap1 ingress u32 match u8 0 0 action mirred egress redirect dev eth1'.split(' '),
-    );
-    const writeToTap = `import fcntl, os, struct
-fd = os.open("/dev/net/tun", os.O_RDWR)
-fcntl.ioctl(fd, 0x400454ca, struct.pack("16sH", b"tap1", 0x1002))
-for _ in range(5): os.write(fd, bytes.fromhex("ffffffffffff02000000000188b5") + bytes(46))`;
-    const countArrivals = (): number =>
-      JSON.parse(runIn('n2', 'ip', '-j', '-s', 'link', 'show', 'eth1'))[0].stats64.rx.packets;
-    const sendDuringCut = async (fault: string): Promise<readonly unknown[]> => {
-      await lab.applyBoundary(fault, [{ ...A_TO_B, fault, kind: 'cut' }]);
-      const before = countArrivals();
-      runIn('n1', 'python3', '-c', writeToTap);
-      return [countArrivals() - before, (await clearFaults())[0]?.bypassed];
-    };
-    assert.deepEqual(await sendDuringCut('redirected'), [5, 5]);
-    const node = { name: 'n1', initPid: null, inNet: (body) => lab.in('n1', body) };
-    const undoActions = [];
-    await forwardTaps(node, [['eth1', 'tap1']], { journal: (_, action) => undoActions.push(action) });
-    assert.deepEqual(await sendDuringCut('forwarded'), [0, undefined]);
-    // An undo action may run twice.
-    for (const action of [...undoActions, ...undoActions]) restoreTaps(action, node);
-    assert.deepEqual(await sendDuringCut('restored'), [5, 5]);
-  });
+  }
 
-  it('do not take TCP segmentation after the rules for a bypass', async () => {
-    runIn('n1', 'ethtool', '-K', 'eth1', 'tx', 'off');
-    await lab.applyBoundary('1', [{ ...A_TO_B, kind: 'drop', match: { protocol: 'udp' }, ratio: 1 }]);
+  function redirectTap(hook = 'ingress'): void {
+    runIn('n1', 'tc', 'qdisc', 'add', 'dev', 'tap1', 'clsact');
+    const filter = `filter add dev tap1 ${hook} u32 match u8 0 0 action mirred egress redirect dev eth1`;
+    runIn('n1', 'tc', ...filter.split(' '));
+  }
+
+  /** Sends five frames with `programs/send-around.py`. Returns how many arrived. */
+  function sendAround(method: string): number {
+    const countArrivals = (): number =>
+      Number(/packets (\d+)/u.exec(runIn('n2', 'nft', 'list', 'counter', 'netdev', 'arrivals', 'test'))?.[1]);
+    const chain = 'chain in { type filter hook ingress device eth1 priority 0; ether type 0x88b5 counter name test; }';
+    runIn('n2', 'nft', `table netdev arrivals { counter test {}; ${chain}; }`);
+    runIn('n1', 'python3', 'test/lab/wire/programs/send-around.py', method);
+    const count = countArrivals();
+    runIn('n2', 'nft', 'delete table netdev arrivals');
+    return count;
+  }
+
+  function transferWithTcp(): void {
     const transfer = `import os, socket, sys, ctypes, threading
 client = socket.socket()
 ctypes.CDLL(None).setns(os.open(sys.argv[1], os.O_RDONLY), 0)
@@ -226,6 +216,53 @@ threading.Thread(target=client.sendall, args=[bytes(2000000)]).start()
 print(len(server.accept()[0].recv(2000000, socket.MSG_WAITALL)))`;
     const peer = `/proc/${String(process.pid)}/fd/${String(lab.getNodeNetnsFd('n2'))}`;
     assert.equal(runIn('n1', 'python3', '-c', transfer, peer).trim(), '2000000');
+  }
+
+  const forwardTap = (journal?: unknown): Promise<void> =>
+    forwardTaps({ name: 'n1', initPid: null, inNet: (body) => lab.in('n1', body) }, [['eth1', 'tap1']], { journal });
+
+  it('count the frames that tc redirects around a fault, until their tap is forwarded', async () => {
+    addTap();
+    redirectTap();
+    const sendDuringCut = async (fault: string): Promise<readonly unknown[]> => {
+      await lab.applyBoundary(fault, [{ ...A_TO_B, fault, kind: 'cut' }]);
+      return [sendAround('tap'), (await clearFaults())[0]?.bypassed];
+    };
+    assert.deepEqual(await sendDuringCut('redirected'), [5, 5]);
+    const undoActions = [];
+    await forwardTap((_, action) => undoActions.push(action));
+    assert.deepEqual(await sendDuringCut('forwarded'), [0, undefined]);
+    const node = { name: 'n1', initPid: null, inNet: (body) => lab.in('n1', body) };
+    // An undo action may run twice.
+    for (const action of [...undoActions, ...undoActions]) restoreTaps(action, node);
+    assert.deepEqual(await sendDuringCut('restored'), [5, 5]);
+  });
+
+  const DROP_UDP = { ...A_TO_B, kind: 'drop', match: { protocol: 'udp' }, ratio: 1 } as const;
+
+  for (const [path, method, hook] of [
+    ['a tc filter on ingress', 'tap', 'ingress'],
+    ['a tc filter on egress', 'socket', 'egress'],
+    ['an XDP program on another interface', 'xdp'],
+    ['a tcx program', 'tcx'],
+  ]) {
+    it(`notice five frames from ${path} among TCP traffic`, async () => {
+      addTap();
+      if (hook !== undefined) redirectTap(hook);
+      await lab.applyBoundary('1', [DROP_UDP]);
+      transferWithTcp();
+      assert.equal(sendAround(method), 5);
+      assert.equal((await clearFaults())[0]?.bypassed, 5);
+    });
+  }
+
+  it('do not take TCP segmentation after the rules for a bypass, even beside a forwarded tap', async () => {
+    addTap();
+    redirectTap();
+    await forwardTap();
+    runIn('n1', 'ethtool', '-K', 'eth1', 'tx', 'off');
+    await lab.applyBoundary('1', [DROP_UDP]);
+    transferWithTcp();
     const [report] = await clearFaults();
     assert.deepEqual([report?.quantity, report?.bypassed], ['loss', undefined]);
   });

@@ -132,8 +132,8 @@ describe('a lab with QEMU guests behind the datapath of vrnetlab', function () {
       assertResult(
         await machine.chaos('run', scenario, '--out', `${LAB}/bypass.run`),
         2,
-        /'s0' could not be verified: frames on box:eth2 -> h2:eth2 \(n = \d+\) bypassed the fault/u,
-        /'s1' could not be verified: frames on box:uplink\/1 -> h1:eth3 \(n = \d+\) bypassed the fault/u,
+        /'s0' could not be verified: frames on box:eth2 -> h2:eth2 \(n = \d+\) may have bypassed the fault/u,
+        /'s1' could not be verified: frames on box:uplink\/1 -> h1:eth3 \(n = \d+\) may have bypassed the fault/u,
       );
       const enter = 'nsenter --net=/proc/$(docker inspect -f {{.State.Pid}} clab-vms-box)/ns/net';
       const validate = `nsenter --net=/proc/1/ns/net /node/node /opt/chaos/dist/cli/main.js validate ${scenario}`;
