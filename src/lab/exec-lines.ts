@@ -5,10 +5,10 @@ import { getMissingProgramAdvice } from '../service/missing-program.ts';
 import type { ServiceSpec } from '../service/service.ts';
 import type { CommandResult, LabContext, NodeExecOptions, StartedNode } from './lab.ts';
 import { trackConfiguration } from './unfinished-boots.ts';
-import { findHiddenErrors } from './hidden-errors.ts';
+import { listFailures } from './command-failures.ts';
+import { execTraced, type TracedResult } from './traced-shell.ts';
 import { skipInstalledPackages } from './package-installs.ts';
 import { diagnoseStartFailure } from './diagnose-start-failure.ts';
-import { explainRefusedSysctl } from '../linux/process/refused-sysctl.ts';
 
 /**
  * The timeout for one `exec` line, in minutes. A line that never exits would block the lab's startup, which may take 10
@@ -60,10 +60,10 @@ export async function runExecLines(
   lines: readonly ExecLine[] = node.topology.exec,
 ): Promise<void> {
   for (const group of groupExecLines(lines)) {
-    const message = await runGroup(node, group, context);
+    const messages = await runGroup(node, group, context);
     // A power-off during the boot kills the line, which is not a failure of the lab file.
     if (node.power?.isOn === false) return;
-    if (message !== undefined) context.onEvent({ type: 'notice', node: node.name, key: 'exec', message });
+    for (const message of messages) context.onEvent({ type: 'notice', node: node.name, key: 'exec', message });
   }
 }
 
@@ -88,29 +88,29 @@ function ensureNewline(text: string): string {
   return text === '' || text.endsWith('\n') ? text : `${text}\n`;
 }
 
-/** Returns the failure message, or undefined if all lines succeeded. */
-async function runGroup(node: ExecNode, lines: readonly ExecLine[], context: LabContext): Promise<string | undefined> {
+/** Returns a message for each failure. */
+async function runGroup(node: ExecNode, lines: readonly ExecLine[], context: LabContext): Promise<readonly string[]> {
   const [firstLine] = lines;
-  if (firstLine === undefined) return undefined;
+  if (firstLine === undefined) return [];
   if (lines.length === 1) return runLine(node, firstLine, context);
   const input = lines.map(([, ...words]) => `${words.join(' ')}\n`).join('');
   let result: CommandResult;
   try {
     result = await node.exec(['ip', '-force', '-batch', '-'], { ...userOption(node), input });
   } catch (error) {
-    return errorMessage(error);
+    return [errorMessage(error)];
   }
-  if (result.code === 0) return undefined;
+  if (result.code === 0) return [];
   // `ip -batch` prints the number of each failed line after its error message.
   const output = result.stderr.replace(/^Command failed -:(\d+)$/gm, (_, n) => lines[Number(n) - 1]?.join(' ') ?? '');
-  return output.trim();
+  return [output.trim()];
 }
 
-async function runLine(node: ExecNode, line: ExecLine, context: LabContext): Promise<string | undefined> {
-  let result: CommandResult;
+async function runLine(node: ExecNode, line: ExecLine, context: LabContext): Promise<readonly string[]> {
+  let result: TracedResult;
   const startMs = performance.now();
   try {
-    result = await node.exec(skipInstalledPackages(line, node), {
+    result = await execTraced(node, skipInstalledPackages(line, node), {
       ...userOption(node),
       timeoutMs: EXEC_TIMEOUT_MIN * 60_000,
       getBackgroundLog: () => execLogPath(context.runDirectory, node.name),
@@ -119,17 +119,15 @@ async function runLine(node: ExecNode, line: ExecLine, context: LabContext): Pro
     // The program is missing or not executable.
     const reason = diagnoseStartFailure(node.initPid, line[0] ?? '') ?? errorMessage(error);
     const advice = getMissingProgramAdvice(basename(line[0] ?? ''));
-    return advice === undefined ? reason : `${reason}; ${advice}`;
+    return [advice === undefined ? reason : `${reason}; ${advice}`];
   }
   // The output of a failed line goes into its notice instead.
-  if (result.code === 0) {
-    logOutput(node, result, context);
-    const stderr = findHiddenErrors(result).join('; ');
-    return stderr === '' ? undefined : formatCommandFailure({ ...result, stderr });
-  }
+  if (result.code === 0) logOutput(node, result, context);
   // Allow a margin of 1 s when checking for a timeout, because timers can fire slightly early.
-  if (performance.now() < startMs + EXEC_TIMEOUT_MIN * 60_000 - 1000) return formatCommandFailure(result);
-  return `${line.join(' ')}: did not exit within ${EXEC_TIMEOUT_MIN} min; start long-running commands in the background: sh -c '... &'`;
+  if (result.code === 0 || performance.now() < startMs + EXEC_TIMEOUT_MIN * 60_000 - 1000) return listFailures(result);
+  return [
+    `${line.join(' ')}: did not exit within ${EXEC_TIMEOUT_MIN} min; start long-running commands in the background: sh -c '... &'`,
+  ];
 }
 
 function userOption({ topology }: ExecNode): Pick<NodeExecOptions, 'user'> {
@@ -156,11 +154,4 @@ function groupExecLines(lines: readonly ExecLine[]): readonly (readonly ExecLine
  */
 function isBatchable([program, ...words]: ExecLine): boolean {
   return program === 'ip' && words.length > 0 && words.every((word) => /^[^-\s"'\\#][^\s"'\\#]*$/.test(word));
-}
-
-/** Example: `ip link add x: exit code 2: RTNETLINK answers: File exists`. */
-export function formatCommandFailure(result: CommandResult): string {
-  const reason = result.signal ?? `exit code ${result.code}`;
-  const output = (result.stderr.trim() || result.stdout.trim()).slice(0, 2000);
-  return `${result.argv.join(' ')}: ${reason}${output === '' ? '' : `: ${output}`}${explainRefusedSysctl(output)}`;
 }

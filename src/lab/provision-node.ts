@@ -3,7 +3,7 @@ import { errorMessage } from '../errors/chaos-error.ts';
 import { findLogWarnings, type WarningPatterns } from '../service/log-warnings.ts';
 import { diagnoseStartFailure } from './diagnose-start-failure.ts';
 import { EXEC_TIMEOUT_MIN, execLogPath, logOutput, type ExecNode } from './exec-lines.ts';
-import { findHiddenErrors } from './hidden-errors.ts';
+import { findHiddenErrors } from './command-failures.ts';
 import type { CommandResult, LabContext } from './lab.ts';
 import { shellWarningPatterns } from './node-command.ts';
 

@@ -3,7 +3,7 @@ import { appendTo } from '../collections/maps.ts';
 import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
 import { DEFAULT_START_INTERVAL_S, HEALTH_CHECK_DEFAULTS } from '../service/health-check.ts';
 import type { ImageStartPlan } from '../service/service.ts';
-import { formatCommandFailure } from './exec-lines.ts';
+import { formatCommandFailure } from './command-failures.ts';
 import type { LabContext, LabEvent, NodeExecOptions } from './lab.ts';
 import { COMMAND_SERVICE, applyNodeCommand } from './node-command.ts';
 import { startServices, type ServiceNode } from './node-services.ts';

@@ -5,15 +5,21 @@ const BOOT_WAIT_MS = 20_000;
 
 /** The nodes that are running their `exec` lines or configuration scripts. */
 const bootsByNode = new WeakMap<object, { readonly startMs: number }>();
+const endsByNode = new WeakMap<object, number>();
 
-export async function trackConfiguration(node: object, configure: () => Promise<void>): Promise<void> {
+export async function trackConfiguration<T>(node: object, configure: () => Promise<T>): Promise<T> {
   const boot = { startMs: performance.now() };
   bootsByNode.set(node, boot);
   try {
-    await configure();
+    return await configure();
   } finally {
+    endsByNode.set(node, performance.now());
     if (bootsByNode.get(node) === boot) bootsByNode.delete(node);
   }
+}
+
+export function wasConfiguredWithin(node: object, ms: number): boolean {
+  return bootsByNode.has(node) || performance.now() - (endsByNode.get(node) ?? -Infinity) <= ms;
 }
 
 /** Reports the nodes that have booted again, but lack a part of their configuration at the end of a run. */

@@ -1,10 +1,11 @@
 import { join } from 'node:path';
-import { findCrashSignal, type ExitStatus } from '../../errors/exit-status.ts';
+import { findCrashSignal, findStopSignal, type ExitStatus } from '../../errors/exit-status.ts';
 import { ExitMonitor, type MonitoredExit } from '../../linux/process/exit-monitor.ts';
 import { endedWithNode, wasKilled } from '../../linux/process/kill-tree.ts';
 import { isAlive, type ProcessInfo } from '../../linux/process/processes.ts';
 import type { LabEvent, StartedLab, StartedNode } from '../../lab/lab.ts';
 import { COMMAND_SERVICE } from '../../lab/node-command.ts';
+import { wasConfiguredWithin } from '../../lab/unfinished-boots.ts';
 import { formatProgramExit, type ProgramExited } from '../../events/exit-events.ts';
 import { readLastOutputLines, logFileSource, type OutputSource } from './last-output.ts';
 import { ProgramFinder, readInitProcess, type FoundProgram } from './program-finder.ts';
@@ -113,6 +114,9 @@ export class ProgramWatch {
     const role = performance.now() < helperUntilMs ? 'child' : foundProgram.role;
     const status = end ?? { code: null, signal: null };
     if (status.code === 0 || wasKilled(process, status) || endedWithNode(init, status)) return;
+    // The commands that configure a node may stop programs after each boot. The exit is noticed at the next poll.
+    const isStopped = (findStopSignal(status) ?? 'SIGKILL') !== 'SIGKILL';
+    if (isStopped && wasConfiguredWithin(node, 2 * POLL_MS)) return;
     // The exit of `cmd` is reported instead.
     if (status.signal === 'SIGHUP' && terminalOwner !== undefined && !isAlive(terminalOwner)) return;
     // Report a child process only if it crashed with a signal. Its parent handles any other exit status; for example, a

@@ -1,22 +1,21 @@
 import { once } from 'node:events';
-import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { appendTo } from '../../collections/maps.ts';
 import { errorMessage } from '../../errors/chaos-error.ts';
 import { vtyshWarningPatterns } from '../../service/frr-start.ts';
 import { findLogWarnings, type WarningPatterns } from '../../service/log-warnings.ts';
-import { getMissingProgramAdvice } from '../../service/missing-program.ts';
-import { formatCommandFailure } from '../exec-lines.ts';
-import { findHiddenErrors } from '../hidden-errors.ts';
+import { listFailures } from '../command-failures.ts';
+import { isQuery } from '../is-query.ts';
 import type { CommandResult, LabContext, StartedNode } from '../lab.ts';
-import { isQuery } from './is-query.ts';
+import type { TracedResult } from '../traced-shell.ts';
+import { trackConfiguration } from '../unfinished-boots.ts';
 
 /** Something that a setup script does in a node. */
 export interface NodeCommand {
   readonly node: StartedNode;
   readonly argv: readonly string[];
   /** Rejects if the command cannot be started. */
-  run(): Promise<CommandResult>;
+  run(): Promise<TracedResult>;
 }
 
 interface RecordedCommand extends NodeCommand {
@@ -24,12 +23,14 @@ interface RecordedCommand extends NodeCommand {
   isRunning: boolean;
   /** Whether the script went on to the node's next command before this one had ended. */
   isInBackground: boolean;
-  /** Undefined if the command has not failed. */
-  failure?: string | undefined;
+  readonly isQuery: boolean;
+  /** Whether a later command of the script may have killed this one. */
+  mayBeKilled: boolean;
+  failures: readonly string[];
 }
 
-/** The exit codes of a shell for a program that is not executable or missing. */
-const NOT_STARTED_CODES = [126, 127];
+const KILL_COMMAND = /\b(?:p?kill|killall)\b/u;
+const BACKGROUND_JOB = /(?<![&>])&(?![&>])/u;
 
 /** vtysh ignores errors in its input. */
 const VTYSH_ERRORS: WarningPatterns = {
@@ -55,28 +56,32 @@ export class NodeCommands {
 
   /** Whether a command may have changed a node. */
   get hasConfigured(): boolean {
-    return this.#commandsByNode.size > 0;
+    return [...this.#commandsByNode.values()].some((commands) => commands.some(({ isQuery }) => !isQuery));
   }
 
   async run(command: NodeCommand): Promise<CommandResult> {
-    if (isQuery(command.argv)) return runCommand(command);
     const { name } = command.node;
-    const previous = this.#commandsByNode.get(name)?.at(-1);
+    const text = command.argv.join(' ');
+    const earlier = this.#commandsByNode.get(name) ?? [];
+    const previous = earlier.at(-1);
     if (previous?.isRunning === true) previous.isInBackground = true;
+    if (KILL_COMMAND.test(text)) for (const each of earlier) each.mayBeKilled ||= each.isRunning;
     const recorded: RecordedCommand = {
       ...command,
       startMs: performance.now(),
       isRunning: true,
       isInBackground: false,
+      isQuery: isQuery(command.argv),
+      mayBeKilled: false,
+      failures: [],
     };
     appendTo(this.#commandsByNode, name, recorded);
     const result = await runCommand(command);
     recorded.isRunning = false;
-    // A fault may end a program that the script has left running, so the exit code then shows nothing.
-    recorded.failure = this.#hasScriptEnded ? describePrintedErrors(result) : describeFailure(result);
-    if (this.#hasScriptEnded && !this.#isStopped && recorded.failure !== undefined) {
-      this.#context.onEvent({ type: 'notice', key: 'setup', message: `${name}: ${recorded.failure}`, otherLab: true });
-    }
+    if (recorded.isQuery) return result;
+    const mayBeStopped = this.#hasScriptEnded || recorded.mayBeKilled;
+    recorded.failures = mayBeStopped ? listPrintedErrors(result) : listCommandFailures(result);
+    if (this.#hasScriptEnded && !this.#isStopped) this.#report(name, recorded.failures);
     return result;
   }
 
@@ -85,14 +90,19 @@ export class NodeCommands {
     this.#hasScriptEnded = true;
     for (const [node, commands] of this.#commandsByNode) {
       for (const command of commands) command.isInBackground ||= command.isRunning;
-      const lastAttempts = new Map(commands.map(({ argv, failure }) => [JSON.stringify(argv), failure]));
-      for (const failure of lastAttempts.values()) this.#report(node, failure);
+      const lastAttempts = new Map(commands.map(({ argv, failures }) => [JSON.stringify(argv), failures]));
+      for (const failures of lastAttempts.values()) this.#report(node, failures);
     }
   }
 
-  /** Repeats a node's commands with the pauses that the script made, because it may have waited for a daemon. */
+  /**
+   * Repeats a node's commands with the pauses that the script made, because it may have waited for a daemon. A query is
+   * repeated only if it ran in the background, as a `ping` that generates traffic does.
+   */
   async repeat(node: string): Promise<void> {
-    const commands = this.#commandsByNode.get(node) ?? [];
+    const commands = (this.#commandsByNode.get(node) ?? []).filter(
+      ({ argv, isQuery, isInBackground }) => !isQuery || isInBackground || BACKGROUND_JOB.test(argv.join(' ')),
+    );
     const boot = new AbortController();
     this.#boots.set(node, boot);
     const offsetMs = performance.now() - (commands[0]?.startMs ?? 0);
@@ -105,9 +115,12 @@ export class NodeCommands {
       if (isCanceled()) return;
       const result = runCommand(command);
       if (command.isInBackground) continue;
-      const ended = await Promise.race([result, canceled]);
-      if (ended !== undefined && !isCanceled() && command.failure === undefined)
-        this.#report(node, describeFailure(ended));
+      const ended = await trackConfiguration(command.node, () => Promise.race([result, canceled]));
+      if (ended === undefined || isCanceled() || command.isQuery) continue;
+      this.#report(
+        node,
+        listCommandFailures(ended).filter((failure) => !command.failures.includes(failure)),
+      );
     }
   }
 
@@ -117,12 +130,19 @@ export class NodeCommands {
     for (const [name, boot] of this.#boots) if (node === undefined || name === node) boot.abort();
   }
 
-  #report(node: string, message: string | undefined): void {
-    if (message !== undefined) this.#context.onEvent({ type: 'notice', node, key: 'exec', message });
+  /** Returns the commands that have not exited yet. */
+  listRunning(): readonly string[] {
+    return [...this.#commandsByNode].flatMap(([node, commands]) =>
+      commands.flatMap(({ argv, isRunning }) => (isRunning ? `${node}: ${argv.join(' ')}` : [])),
+    );
+  }
+
+  #report(node: string, messages: readonly string[]): void {
+    for (const message of messages) this.#context.onEvent({ type: 'notice', node, key: 'exec', message });
   }
 }
 
-async function runCommand(command: NodeCommand): Promise<CommandResult> {
+async function runCommand(command: NodeCommand): Promise<TracedResult> {
   const { argv } = command;
   try {
     return { ...(await command.run()), argv };
@@ -132,19 +152,15 @@ async function runCommand(command: NodeCommand): Promise<CommandResult> {
   }
 }
 
-function describeFailure(result: CommandResult): string | undefined {
-  const { argv, code } = result;
-  if (code === 0) return describePrintedErrors(result);
-  const isMissing = NOT_STARTED_CODES.includes(code ?? 0);
-  const advice = isMissing ? getMissingProgramAdvice(basename(argv[0] ?? '')) : undefined;
-  return `${formatCommandFailure(result)}${advice === undefined ? '' : `; ${advice}`}`;
+function listCommandFailures(result: TracedResult): readonly string[] {
+  const rejected = findLogWarnings(`${result.stdout}\n${result.stderr}`, VTYSH_ERRORS, true);
+  return listFailures(
+    result,
+    rejected.flatMap((each) => (each.makesRunInconclusive ? each.message : [])),
+  );
 }
 
-function describePrintedErrors(result: CommandResult): string | undefined {
-  const rejected = findLogWarnings(`${result.stdout}\n${result.stderr}`, VTYSH_ERRORS, true);
-  const errors = [
-    ...findHiddenErrors(result),
-    ...rejected.flatMap((each) => (each.makesRunInconclusive ? each.message : [])),
-  ];
-  return errors.length === 0 ? undefined : formatCommandFailure({ ...result, stderr: errors.join('; ') });
+/** For a command that was stopped on purpose or by a fault, whose exit codes show nothing. */
+function listPrintedErrors(result: TracedResult): readonly string[] {
+  return listCommandFailures(result.code === 0 ? result : { ...result, code: 0, signal: null, innerFailures: [] });
 }

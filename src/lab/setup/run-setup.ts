@@ -85,7 +85,7 @@ export class SetupRunner {
     }
     if (this.#reported.size === 0 && !this.#commands.hasConfigured && !scripted.isDeployed) {
       this.#report(
-        `the setup script configured no node; check its arguments and its output in logs/${setup.node.name}/exec.log`,
+        `the setup script configured no node before it exited; check its arguments and its output in logs/${setup.node.name}/exec.log`,
       );
     }
   }
@@ -135,8 +135,9 @@ export class SetupRunner {
       return error && `continued after an error: ${error.trim().slice(0, 500)}`;
     }
     const isLate = performance.now() >= startMs + timeoutMs - 1000;
+    const running = this.#commands.listRunning().at(-1);
     const end = isLate
-      ? `did not exit within ${EXEC_TIMEOUT_MIN} min`
+      ? `did not exit within ${EXEC_TIMEOUT_MIN} min${running === undefined ? '' : ` (still running in ${running})`}`
       : code === null
         ? 'was killed'
         : `exited with code ${code}`;

@@ -4,6 +4,7 @@ import { execLogPath } from '../exec-lines.ts';
 import type { LabContext, NodeExecOptions, StartedLab, StartedNode } from '../lab.ts';
 import type { NetnsNode } from '../netns/netns-node.ts';
 import { skipInstalledPackages } from '../package-installs.ts';
+import { execTraced } from '../traced-shell.ts';
 import { getContainerPrefix, type LabSetup, type TopologyNode } from '../topology.ts';
 import type { NodeCommand, NodeCommands } from './node-commands.ts';
 import { UnsupportedCallError } from './parse-options.ts';
@@ -87,7 +88,7 @@ export function createExecCommand(
   const prefix = directory === undefined ? [] : ['sh', '-c', 'cd "$0" && exec "$@"', directory];
   const getBackgroundLog = (): string => execLogPath(context.runDirectory, node.name);
   const run: NodeCommand['run'] = () =>
-    node.exec([...prefix, ...argv], { ...(user !== undefined && { user }), ...options, getBackgroundLog });
+    execTraced(node, argv, { ...(user !== undefined && { user }), ...options, getBackgroundLog }, prefix);
   return { node, argv, run };
 }
 

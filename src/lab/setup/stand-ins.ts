@@ -3,7 +3,7 @@ import { formatShellCommand } from '../shlex.ts';
 import { getContainerPrefix } from '../topology.ts';
 import { containerlabStandIn } from './containerlab-stand-in.ts';
 import { dockerStandIn } from './docker-stand-in.ts';
-import { isQuery } from './is-query.ts';
+import { isQuery } from '../is-query.ts';
 import type { NodeCommand } from './node-commands.ts';
 import { parseOptions, UnsupportedCallError } from './parse-options.ts';
 import {

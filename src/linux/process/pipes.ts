@@ -37,11 +37,13 @@ export function createPipe(): { readonly read: number; readonly write: number } 
 /** How long to wait for output after a command has exited. Its background processes may hold the pipes open forever. */
 const OUTPUT_GRACE_MS = 1000;
 
+type OutputPipes = Pick<ChildProcess, 'stdout' | 'stderr'>;
+
 /**
  * Waits until the output of an exited process has been read. Resolves to 'held' if its children still have the pipes
  * open. The caller must then keep reading, or those processes would block or die when they write.
  */
-export function waitForOutput(child: ChildProcess, graceMs: number = OUTPUT_GRACE_MS): Promise<'closed' | 'held'> {
+export function waitForOutput(child: OutputPipes, graceMs: number = OUTPUT_GRACE_MS): Promise<'closed' | 'held'> {
   return new Promise((resolve) => {
     // In a busy process the timer can fire late. The immediate runs only after the data now in the pipes has been read.
     const grace = setTimeout(() => setImmediate(resolve, 'held'), graceMs);
@@ -52,8 +54,14 @@ export function waitForOutput(child: ChildProcess, graceMs: number = OUTPUT_GRAC
   });
 }
 
+/** Like `waitForOutput`, but takes only the data that is already in stderr once stdout has closed. */
+export async function waitForStdout(child: OutputPipes): Promise<'closed' | 'held'> {
+  await waitForOutput({ stdout: child.stdout, stderr: null });
+  return waitForOutput(child, 0);
+}
+
 /** Waits until no process holds the child's output pipes open. */
-async function waitForOutputClose(child: ChildProcess): Promise<void> {
+async function waitForOutputClose(child: OutputPipes): Promise<void> {
   await Promise.all(
     [child.stdout, child.stderr].map(
       (stream) =>

@@ -4,7 +4,7 @@ import { unique } from '../../collections/lists.ts';
 import { errorCode } from '../../errors/chaos-error.ts';
 import { followBackgroundOutput } from './background-output.ts';
 import { killTree } from './kill-tree.ts';
-import { createStdioPipes, waitForOutput } from './pipes.ts';
+import { createStdioPipes, waitForOutput, waitForStdout } from './pipes.ts';
 import { inNamespaces, inNetns, type NamespaceFds } from '../syscall/namespaces.ts';
 import { SYSTEM_PATH } from '../paths/system-path.ts';
 import { toNodePath } from '../fs/node-path.ts';
@@ -40,6 +40,8 @@ export interface NodeExecOptions {
   readonly onOutput?: (chunk: Buffer) => void;
   /** Returns the file for the output of background processes. It is called if any remain when the command has exited. */
   readonly getBackgroundLog?: () => string;
+  /** Set if every background process keeps stderr open, so that waiting for its end is pointless. */
+  readonly isStderrInherited?: boolean;
 }
 
 /** The result of a command that was started, whether it succeeded or failed. */
@@ -193,7 +195,8 @@ export function collectCommandResult(
     });
     child.once('exit', (code, signal) => {
       clearTimeout(timer);
-      void waitForOutput(child).then((output) => {
+      const waited = options.isStderrInherited === true ? waitForStdout(child) : waitForOutput(child);
+      void waited.then((output) => {
         removeAbortListener();
         // Keep reading the output, but do not let it keep this process alive.
         if (output === 'held') {

@@ -82,7 +82,7 @@ expect: [{ name: the node answers, always: ping.ok }]
       /^setup\.sh exited with code 3/,
       /^ip route add 10\.1\.0\.0/,
       /^no-such-daemon/,
-      /Cannot find device "eth9"/,
+      /^ip link set eth9 up: .*Cannot find device "eth9"/,
       /no-such-tool: not found/,
       /^\/host-setup\.sh/,
       /changed lab\.clab\.yml/,
@@ -138,6 +138,26 @@ expect: [{ name: the node answers, always: ping.ok }]
     const run = await chaosRun(join(path(), 'scenario.yml'), '--kernel', 'embedded');
     assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
     assert.match(run.output, /zebra exited with code 0/);
+  });
+
+  it('starts its background programs again after a boot, and may stop them', async () => {
+    const inNode = (text) => `docker exec clab-lab-a sh -c '${text}'`;
+    const script = [
+      CONFIGURE,
+      'docker exec -d clab-lab-a ping 10.0.0.2',
+      inNode('ping 10.0.0.2 >/dev/null 2>&1 &'),
+      inNode('sleep 1000 >/dev/null 2>&1 & echo $! >/tmp/pid'),
+      'docker exec -d clab-lab-a sh -c \'trap "exit 1" TERM; echo $$ >>/tmp/pid; while :; do sleep 1 & wait; done\'',
+      'sleep 2',
+      inNode('kill $(cat /tmp/pid)'),
+    ];
+    const steps = [
+      '{ id: stop, at: 1s, for: 1s, node-stop: { node: a } }',
+      `{ id: count, at: 20s, act: { as: a, argv: [sh, -c, 'echo pings=$(pgrep -c ping)'] } }`,
+    ];
+    const run = await runScript(`${script.join('\n')}\n`, undefined, steps.join());
+    assert.match(run.logs[0], /pings=2/u);
+    assert.doesNotMatch(run.logs[0], /"program-exited"|"key":"exec"/u);
   });
 
   it('delays the recovery until its commands have been repeated after a boot', async () => {

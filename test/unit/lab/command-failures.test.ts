@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { findHiddenErrors } from '../../../src/lab/hidden-errors.ts';
+import { findHiddenErrors } from '../../../src/lab/command-failures.ts';
 
 describe('findHiddenErrors', () => {
   const cases = [
@@ -8,6 +8,13 @@ describe('findHiddenErrors', () => {
     ['ip link set eth9 up; true', 'Cannot find device "eth9"', true],
     ['ip link add x type team || true', 'Error: Unknown device type.', true],
     ['teamd -d || true', 'sh: 1: teamd: not found', true],
+    ['ip link del d0; ip link set eth9 up; true', 'Cannot find device "eth9"', true],
+    [
+      'ip link del d0 || true; ip route add 10.9.0.0/24 via 10.7.7.7; true',
+      'Error: Nexthop has invalid gateway.',
+      true,
+    ],
+    ['ip link set eth9 up; echo try again if needed', 'Cannot find device "eth9"', true],
     ['ip link del eth9; true', 'Cannot find device "eth9"', false],
     ['ip address add 10.0.0.1/24 dev eth1; true', 'RTNETLINK answers: File exists', false],
     ['until ip link set eth9 up; do sleep 1; done', 'Cannot find device "eth9"', false],

@@ -1,0 +1,89 @@
+import { basename } from 'node:path';
+import { unique } from '../collections/lists.ts';
+import { explainRefusedSysctl } from '../linux/process/refused-sysctl.ts';
+import { getMissingProgramAdvice } from '../service/missing-program.ts';
+import { isQuery } from './is-query.ts';
+import type { CommandResult } from './lab.ts';
+import type { TracedResult } from './traced-shell.ts';
+
+/** Matches the errors that show that the image or the kernel lacks something. No module has to be loaded. */
+const MISSING_FEATURE_ERROR =
+  /^(?!.*modprobe)[^+\s].{0,200}: (?:command )?not found$|^(?:RTNETLINK answers|Error): .*(?:not supported|Unknown device type|kind is unknown)/u;
+/** Matches the other errors of a shell, and of the programs that configure a node's network. */
+const ERROR =
+  /^(?!.*modprobe)\S*sh: (?:line )?\d+: |^sh: can't |^(?:RTNETLINK answers: |Error: |Cannot find device |What is "|Illegal "|Unknown (?:qdisc|filter|action) |Command line is not complete|(?:Object|Command) ".*" is unknown|sysctl: |(?:ip6?tables|ebtables)\b.*: |ip: |SIOC\w+: )/u;
+/** Matches the errors for something that exists already, or that was removed already. */
+const HARMLESS_ERROR =
+  /File exists|already (?:assigned|exists)|No such process|Cannot assign requested address|[Aa]ddress not found|Cannot delete qdisc|Bad rule|Terminated|Killed/u;
+const MISSING_OBJECT_ERROR = /Cannot find|can't find|No such (?:file|device)|does not exist|Invalid handle|No chain/u;
+const REMOVAL = /\b(?:del|delete|flush)\b| -[DFX] /u;
+const ERROR_HANDLING = /\|\||^\W*(?:(?:then|else|do) +)?(?:if|elif|until|while) /u;
+const NETWORK_COMMAND = /^\s*(?:(?:then|else|do) +)?(?:ip|tc|bridge|sysctl|ip6?tables|ebtables|ifconfig|route) /u;
+/** Matches the commands in a shell whose exit code is an answer, or whose failure changes nothing. */
+const HARMLESS_COMMAND =
+  /^(?:\w+\+?=(?:\$\(.*\)|"\$\(.*\)")$|\(\(|\[\[ |(?:\S*\/)?(?:modprobe|wait|read|let|expr|shift|return|type|hash|id|getent|cmp|diff)(?: |$))/su;
+/** The exit codes of a shell for a program that is not executable or missing. */
+const NOT_STARTED_CODES = [126, 127];
+/** Matches the lines of curl's progress meter. */
+const PROGRESS_METER = /^ *(?:% Total|Dload) .* (?:Current|Speed)$|\r.*--:--:--/u;
+const MAX_ERRORS = 4;
+
+/**
+ * Describes the failures of a command that configures a node. Returns an empty list if it succeeded.
+ * @param otherErrors error lines that the caller has recognized in the output
+ */
+export function listFailures(result: TracedResult, otherErrors: readonly string[] = []): readonly string[] {
+  if (result.code !== 0) return [formatCommandFailure(result)];
+  const inner = (result.innerFailures ?? []).filter((failure) => !isExpectedFailure(failure)).map(formatCommandFailure);
+  const printed = [...findHiddenErrors(result), ...otherErrors].filter(
+    (line) => !inner.some((text) => text.includes(line.replace(/^\S*sh: /u, ''))),
+  );
+  return unique([
+    ...inner,
+    ...(printed.length > 0 ? [formatCommandFailure({ ...result, stderr: printed.join('; ') })] : []),
+  ]);
+}
+
+function isExpectedFailure({ argv: [command = ''], code, stderr }: CommandResult): boolean {
+  if (HARMLESS_COMMAND.test(command) || (/^(?:mkdir|ln) /u.test(command) && stderr.includes('File exists')))
+    return true;
+  if (code === 127) return false;
+  const isGone = stderr === '' || MISSING_OBJECT_ERROR.test(stderr) || HARMLESS_ERROR.test(stderr);
+  return (REMOVAL.test(command) && isGone) || isQuery(['sh', '-c', command]);
+}
+
+/** Example: `ip link add x: exit code 2: RTNETLINK answers: File exists`. */
+export function formatCommandFailure({ argv, code, signal, stdout, stderr }: CommandResult): string {
+  const lines = (stderr.trim() || stdout.trim()).split('\n').filter((line) => !PROGRESS_METER.test(line));
+  const output = lines.join('\n').slice(0, 2000);
+  const program = basename(argv[0]?.split(' ', 1)[0] ?? '');
+  const advice = NOT_STARTED_CODES.includes(code ?? 0) ? getMissingProgramAdvice(program) : undefined;
+  const details = `${output === '' ? '' : `: ${output}`}${explainRefusedSysctl(output)}${advice === undefined ? '' : `; ${advice}`}`;
+  return `${argv.join(' ')}: ${signal ?? `exit code ${code}`}${details}`;
+}
+
+/**
+ * Returns the known error messages of a command that exited with 0. They show the failures that tracing cannot see: in
+ * pipelines, subshells and other scripts, and in a shell that was not traced.
+ */
+export function findHiddenErrors({ argv, stdout, stderr, innerFailures }: TracedResult): readonly string[] {
+  const lines = `${stdout}\n${stderr}`.split('\n').map((line) => line.slice(0, 500).trimEnd());
+  // With `set -x`, the output shows the commands of a script file.
+  const statements = [
+    argv.join(' ').replace(/^\S*sh -\w*c /u, ''),
+    ...lines.filter((line) => line.startsWith('+')),
+  ].flatMap((text) => text.split(/[;\n]/u));
+  const removals = statements.filter((text) => REMOVAL.test(text));
+  const isUnguarded = (text: string): boolean =>
+    NETWORK_COMMAND.test(text) && !text.includes('||') && !REMOVAL.test(text) && !isQuery(['sh', '-c', text]);
+  const handlesErrors =
+    statements.some((text) => ERROR_HANDLING.test(text)) &&
+    (innerFailures !== undefined || !statements.some(isUnguarded));
+  const isRemoved = (line: string): boolean => {
+    const [, name = ''] = /"(.+?)"/u.exec(line) ?? [];
+    return MISSING_OBJECT_ERROR.test(line) && removals.some((text) => text.includes(name) || text.includes('$'));
+  };
+  const isExpected = (line: string): boolean => handlesErrors || HARMLESS_ERROR.test(line) || isRemoved(line);
+  const errors = lines.filter((line) => MISSING_FEATURE_ERROR.test(line) || (ERROR.test(line) && !isExpected(line)));
+  return unique(errors).slice(0, MAX_ERRORS);
+}
