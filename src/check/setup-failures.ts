@@ -64,6 +64,8 @@ function parseFailures(message: string): readonly CommandFailure[] {
 }
 
 function isHarmless({ command, output }: CommandFailure): boolean {
+  // The commands after `&&` may not have run.
+  if (command.includes('&&')) return false;
   if (ADDRESS_EXISTS_ERROR.test(output) && /\b(a|addr|address)\b/.test(command)) return true;
   if (REMOVAL_DENIED_ERROR.test(output)) return false;
   // In a shell line, the commands after the failed one may not have run, so all of them must be removals.

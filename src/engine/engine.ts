@@ -6,6 +6,7 @@ import { getClockSkews } from '../fault/clock-skew/active-skews-runtime.ts';
 import { RefusedSettings } from '../lab/refused-settings.ts';
 import { findAddressConflicts } from '../lab/address-conflicts.ts';
 import { findUnfinishedBoots } from '../lab/unfinished-boots.ts';
+import { findUnsharedWrites } from '../lab/unshared-binds.ts';
 import { collectServiceNotices } from '../lab/service-notices.ts';
 import type { LabEvent, StartedLab } from '../lab/lab.ts';
 import { getSettingsIgnoredBy, mergeEqualNotices } from '../lab/topology.ts';
@@ -294,7 +295,8 @@ async function runScenario(run: EngineRun, lab: StartedLab): Promise<RunEndReaso
   const observationEndNs = run.linkNamespace.now();
   // By now, a second owner of an address can be the result of a failover, so it does not invalidate the run.
   for (const event of findAddressConflicts(lab)) run.eventLog.add(observationEndNs, event);
-  for (const event of findUnfinishedBoots(lab)) run.eventLog.add(observationEndNs, event);
+  for (const event of [...findUnfinishedBoots(lab), ...findUnsharedWrites(lab, run.directory)])
+    run.eventLog.add(observationEndNs, event);
   run.eventLog.add(observationEndNs, { type: 'phase', phase: 'settled' });
   await run.watchManager.finish(observationEndNs);
   await run.watchManager.stop();

@@ -7,7 +7,7 @@ import type { CommandResult } from './lab.ts';
 import type { TracedResult } from './traced-shell.ts';
 
 /** Matches the errors that show that the image or the kernel lacks something. No module has to be loaded. */
-const MISSING_FEATURE_ERROR =
+export const MISSING_FEATURE_ERROR: RegExp =
   /^(?!.*modprobe)[^+\s].{0,200}: (?:command )?not found$|^(?:RTNETLINK answers|Error): .*(?:not supported|Unknown device type|kind is unknown)/u;
 /** Matches the other errors of a shell, and of the programs that configure a node's network. */
 const ERROR =
@@ -18,14 +18,16 @@ const HARMLESS_ERROR =
 const MISSING_OBJECT_ERROR = /Cannot find|can't find|No such (?:file|device)|does not exist|Invalid handle|No chain/u;
 const REMOVAL = /\b(?:del|delete|flush)\b| -[DFX] /u;
 const ERROR_HANDLING = /\|\||^\W*(?:(?:then|else|do) +)?(?:if|elif|until|while) /u;
+/** Matches a command after `&&` that would be skipped by an error that is otherwise harmless. */
+const FRAGILE_CHAIN = /\b(?:ip|tc) [^&]*\b(?:add|del|delete)\b[^&]*&&/u;
 const NETWORK_COMMAND = /^\s*(?:(?:then|else|do) +)?(?:ip|tc|bridge|sysctl|ip6?tables|ebtables|ifconfig|route) /u;
 /** Matches the commands in a shell whose exit code is an answer, or whose failure changes nothing. */
 const HARMLESS_COMMAND =
   /^(?:\w+\+?=(?:\$\(.*\)|"\$\(.*\)")$|\(\(|\[\[ |(?:\S*\/)?(?:modprobe|wait|read|let|expr|shift|return|type|hash|id|getent|cmp|diff)(?: |$))/su;
 /** The exit codes of a shell for a program that is not executable or missing. */
 const NOT_STARTED_CODES = [126, 127];
-/** Matches the lines of curl's progress meter. */
-const PROGRESS_METER = /^ *(?:% Total|Dload) .* (?:Current|Speed)$|\r.*--:--:--/u;
+/** Matches the progress lines of vtysh and curl. */
+const PROGRESS_METER = /^\[\d+\|\w+\] (?:done|sending)|^ *(?:% Total|Dload) .* (?:Current|Speed)$|\r.*--:--:--/u;
 const MAX_ERRORS = 4;
 
 /**
@@ -83,7 +85,11 @@ export function findHiddenErrors({ argv, stdout, stderr, innerFailures }: Traced
     const [, name = ''] = /"(.+?)"/u.exec(line) ?? [];
     return MISSING_OBJECT_ERROR.test(line) && removals.some((text) => text.includes(name) || text.includes('$'));
   };
-  const isExpected = (line: string): boolean => handlesErrors || HARMLESS_ERROR.test(line) || isRemoved(line);
+  const mayHaveSkipped = statements.some(
+    (text) => FRAGILE_CHAIN.test(text.slice(0, 500)) && !ERROR_HANDLING.test(text),
+  );
+  const isExpected = (line: string): boolean =>
+    handlesErrors || (!mayHaveSkipped && (HARMLESS_ERROR.test(line) || isRemoved(line)));
   const errors = lines.filter((line) => MISSING_FEATURE_ERROR.test(line) || (ERROR.test(line) && !isExpected(line)));
   return unique(errors).slice(0, MAX_ERRORS);
 }

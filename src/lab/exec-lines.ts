@@ -7,6 +7,7 @@ import type { CommandResult, LabContext, NodeExecOptions, StartedNode } from './
 import { trackConfiguration } from './unfinished-boots.ts';
 import { listFailures } from './command-failures.ts';
 import { execTraced, type TracedResult } from './traced-shell.ts';
+import { adaptRouteRemoval } from './management-route.ts';
 import { skipInstalledPackages } from './package-installs.ts';
 import { diagnoseStartFailure } from './diagnose-start-failure.ts';
 
@@ -110,7 +111,7 @@ async function runLine(node: ExecNode, line: ExecLine, context: LabContext): Pro
   let result: TracedResult;
   const startMs = performance.now();
   try {
-    result = await execTraced(node, skipInstalledPackages(line, node), {
+    result = await execTraced(node, skipInstalledPackages(adaptRouteRemoval(line, node.topology), node), {
       ...userOption(node),
       timeoutMs: EXEC_TIMEOUT_MIN * 60_000,
       getBackgroundLog: () => execLogPath(context.runDirectory, node.name),

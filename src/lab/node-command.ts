@@ -2,6 +2,7 @@ import { SYSTEM_PATH } from '../linux/paths/system-path.ts';
 import type { WarningPatterns } from '../service/log-warnings.ts';
 import { missingCommandNotice } from '../service/replacement.ts';
 import type { ImageStartPlan } from '../service/service.ts';
+import { MISSING_FEATURE_ERROR } from './command-failures.ts';
 import type { TopologyNode } from './topology.ts';
 import type { LabContext, StartedNode } from './lab.ts';
 import { toNodePath } from '../linux/fs/node-path.ts';
@@ -13,9 +14,13 @@ export const COMMAND_SERVICE = 'cmd';
  * Matches a shell's errors about a missing program. The script continues after such an error, but no longer works as
  * intended, so the run is inconclusive.
  */
-export const shellWarningPatterns: WarningPatterns = {
-  stamp: /^(?=\S+: (?:line )?\d+: )/,
-  messages: [[/: (?:not found|command not found|No such file or directory|Permission denied)$/, 'other-lab']],
+const shellWarningPatterns: WarningPatterns = {
+  stamp: /^(?=\S+: (?:line )?\d+: |\S*sh: |RTNETLINK answers: |Error: |Cannot find device )/,
+  messages: [
+    [MISSING_FEATURE_ERROR, 'other-lab'],
+    [/^\S+: (?:line )?\d+: .*(?:not found|No such file or directory|Permission denied)$/, 'other-lab'],
+    [/^(?:RTNETLINK answers: |Error: |Cannot find device )/, 'notice'],
+  ],
 };
 
 /**

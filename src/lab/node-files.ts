@@ -46,6 +46,15 @@ export function readTree(source: string, target: string): NodeFile[] {
   return [{ path: target, data: null, mode }, ...children];
 }
 
+/** Lists the regular files below a directory, without following symbolic links. */
+export function listTree(path: string): readonly { readonly path: string; readonly bytes: number }[] {
+  const stats = lstatSync(path, { throwIfNoEntry: false });
+  if (stats?.isDirectory() !== true) return stats?.isFile() === true ? [{ path, bytes: stats.size }] : [];
+  return readdirSync(path)
+    .sort()
+    .flatMap((name) => listTree(join(path, name)));
+}
+
 export function toBoundFileReader(files: readonly NodeFile[]): BoundFileReader {
   const byPath = new Map(files.map((file) => [file.path, file]));
   return (path) => byPath.get(path)?.data?.toString('utf8');

@@ -33,8 +33,13 @@ export interface LabSetup {
   readonly labFile: string;
   /** Set if the first script deploys the lab, and therefore expects that it is not running yet. */
   readonly deploys?: true;
-  /** The paths in the scripts' node of the lab file and of the files that other nodes mount. */
+  /** The variables that the lab file uses, with the values that chaos has substituted. */
+  readonly variables?: Readonly<Record<string, string>>;
+  /** The paths in the scripts' node of the lab file and of the files that it names. */
   readonly sharedPaths: readonly string[];
+  /** The directories in that node that lack some of their files, and those that have no file. */
+  readonly incompleteDirectories?: readonly string[];
+  readonly emptyDirectories?: readonly string[];
 }
 
 export interface SetupScript {

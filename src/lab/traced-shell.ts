@@ -1,5 +1,4 @@
-import { posix } from 'node:path';
-import { toNodePath } from '../linux/fs/node-path.ts';
+import { existsSync, readlinkSync, statSync } from 'node:fs';
 import { readFileStart } from '../linux/fs/read-file-start.ts';
 import { readOrDefault } from '../linux/fs/read-or-default.ts';
 import type { CommandResult, NodeExecOptions, StartedNode } from './lab.ts';
@@ -9,13 +8,14 @@ export interface TracedResult extends CommandResult {
   readonly innerFailures?: readonly CommandResult[];
 }
 
-type ShellNode = Pick<StartedNode, 'topology' | 'initPid' | 'exec'>;
+type ShellNode = Pick<StartedNode, 'topology' | 'runInNamespaces' | 'exec'>;
 
 const BASH = '/bin/bash';
-const SHELL = /^(?:(?:\/usr)?\/bin\/)?((?:ba)?sh)$/u;
+const SHELL = /^(?:(?:\/usr)?\/bin\/)?((?:ba|a)?sh)$/u;
 const SHEBANG = /^#! ?(?:\/usr\/bin\/env +)?(\S+)(?: +(-\w+))? *\n/u;
-/** Makes Bash read a script that was written for dash or BusyBox. */
-const SH_OPTIONS = ['+B', '-O', 'xpg_echo', '-O', 'inherit_errexit', '-O', 'expand_aliases'];
+/** Makes Bash read a script that was written for dash or BusyBox. Only the `echo` of dash expands escapes. */
+const SH_OPTIONS = ['+B', '-O', 'inherit_errexit', '-O', 'expand_aliases'];
+const DASH_OPTIONS = [...SH_OPTIONS, '-O', 'xpg_echo'];
 
 /**
  * Writes a line to the original stderr for each failure that would stop a shell with `set -e`, for each missing program
@@ -57,7 +57,12 @@ export async function execTraced(
     env,
     isStderrInherited: true,
   });
-  return { ...result, argv, stderr: result.stderr.replaceAll(REPORT, ''), innerFailures: parseReports(result.stderr) };
+  return takeReports({ ...result, argv });
+}
+
+/** Moves the reports of a traced shell from its stderr to `innerFailures`. */
+export function takeReports(result: CommandResult): TracedResult {
+  return { ...result, stderr: result.stderr.replaceAll(REPORT, ''), innerFailures: parseReports(result.stderr) };
 }
 
 interface TracedCommand {
@@ -74,12 +79,15 @@ function toTracedCommand(
   const start = argv[0] === 'env' ? argv.findIndex((word, i) => i > 0 && !/^\w+=/u.test(word)) : 0;
   const [program = '', ...words] = withInterpreter(node, argv.slice(start));
   const [, name] = SHELL.exec(program) ?? [];
-  if (name === undefined || (name === 'sh' && node.topology.mappedImage === '')) return undefined;
+  if (name === undefined || (name !== 'bash' && node.topology.mappedImage === '')) return undefined;
   const operandsAt = words.findIndex((word) => !/^-[celsuvx]+$/u.test(word));
   const flags = words.slice(0, operandsAt < 0 ? undefined : operandsAt);
   const [first = '', ...rest] = words.slice(flags.length);
-  if (/^[-+]/u.test(first) || !toNodePath(node.initPid, BASH).exists()) return undefined;
-  const shell = [...argv.slice(0, start), BASH, '--norc', ...(name === 'sh' ? SH_OPTIONS : []), ...flags];
+  if (/^[-+]/u.test(first) || !node.runInNamespaces(() => existsSync(BASH))) return undefined;
+  const isDash =
+    name === 'sh' && node.runInNamespaces(() => readOrDefault('', () => readlinkSync('/bin/sh'))) === 'dash';
+  const shellOptions = isDash ? DASH_OPTIONS : name === 'bash' ? [] : SH_OPTIONS;
+  const shell = [...argv.slice(0, start), BASH, '--norc', ...shellOptions, ...flags];
   // Faults select processes by name.
   const prelude = `${PRELUDE}; printf ${name} 2>/dev/null >/proc/self/comm || true`;
   if (flags.join().includes('c')) {
@@ -95,11 +103,14 @@ function toTracedCommand(
 }
 
 /** Puts the interpreter before an executable script, as the kernel does. */
-function withInterpreter({ initPid }: ShellNode, argv: readonly string[]): readonly string[] {
+function withInterpreter(node: ShellNode, argv: readonly string[]): readonly string[] {
   const [program = ''] = argv;
-  const file = posix.isAbsolute(program) ? toNodePath(initPid, program) : undefined;
-  if (file === undefined || (readOrDefault(0, () => file.stat()?.mode ?? 0) & 0o111) === 0) return argv;
-  const head = readOrDefault('', () => file.useFile((each) => readFileStart(each, 64)).toString('latin1'));
+  if (!program.startsWith('/')) return argv;
+  const readHead = (): string => {
+    const stats = statSync(program);
+    return stats.isFile() && (stats.mode & 0o111) !== 0 ? readFileStart(program, 64).toString('latin1') : '';
+  };
+  const head = readOrDefault('', () => node.runInNamespaces(readHead));
   const [, interpreter, flag] = SHEBANG.exec(head) ?? [];
   return interpreter === undefined ? argv : [interpreter, ...(flag === undefined ? [] : [flag]), ...argv];
 }

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { readLab, readUserFile, type LabChanges, type LoadedLab } from '../../runner/read/read-lab.ts';
 import type { Io } from '../io.ts';
 import { resolveScenario } from '../resolve-scenario.ts';
@@ -28,7 +29,9 @@ export function rejectLabFileOptions(scenarioPath: string, changes: LabChanges):
   const option = (['setup', 'without'] as const).find((name) => (changes[name] ?? []).length > 0);
   if (option === undefined) return;
   throw new ChaosError('usage', `--${option} needs a lab file, but ${scenarioPath} is not one`, {
-    hint: `in a scenario, write lab: { file: LAB, ${option}: ${JSON.stringify(changes[option])} }`,
+    hint: existsSync(join(scenarioPath, 'clab.yml'))
+      ? `name the file: ${join(scenarioPath, 'clab.yml')}`
+      : `in a scenario, write lab: { file: LAB, ${option}: ${JSON.stringify(changes[option])} }`,
   });
 }
 

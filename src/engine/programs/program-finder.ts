@@ -14,6 +14,7 @@ import {
   readProcess,
   type ProcessInfo,
 } from '../../linux/process/processes.ts';
+import { findAdoptingNode } from '../../lab/adopted-programs.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import { COMMAND_SERVICE, isInteractiveShell } from '../../lab/node-command.ts';
 import type { ProgramRole } from '../../events/exit-events.ts';
@@ -82,7 +83,10 @@ export class ProgramFinder {
     // Parents come before their children.
     for (const process of candidates.toSorted((a, b) => Number(a.startTicks) - Number(b.startTicks))) {
       if (process.state === 'Z' || nodeByRootPid.has(process.pid) || this.#programsByPid.has(process.pid)) continue;
-      const node = nodeByRootPid.get(process.parent) ?? this.#programsByPid.get(process.parent)?.node;
+      const node =
+        nodeByRootPid.get(process.parent) ??
+        this.#programsByPid.get(process.parent)?.node ??
+        findAdoptingNode(process.pid);
       const program = node && this.#toFoundProgram(node, process, isFromSetup);
       if (program === undefined) unassignedProcesses.push(process);
       else {
@@ -144,7 +148,9 @@ export class ProgramFinder {
       join(this.#logDirectory, node.name, 'exec.log'),
       ...node.services.flatMap(({ logPath }) => logPath ?? []),
     ];
-    const isBackground = candidate.parent === init.pid ? isOrphan(node, init, candidate) : isShellJob(candidate);
+    const isBackground =
+      findAdoptingNode(candidate.pid) !== undefined ||
+      (candidate.parent === init.pid ? isOrphan(node, init, candidate) : isShellJob(candidate));
     const outputSources = findOutputSources(candidate.pid, init.pid, logs);
     const mayBeHelper = !isFromSetup && node.services.some(({ name }) => name !== COMMAND_SERVICE);
     const foundAtMs = performance.now();

@@ -77,7 +77,8 @@ const STATE_WORD =
 
 /** Checks for a directory that the node writes to. Git does not keep it while it is empty, unlike a configuration. */
 function holdsState({ source, target, readOnly }: TopologyBind): boolean {
-  if (readOnly || [source, target].some((path) => posix.extname(path) !== '')) return false;
+  if (readOnly || target.startsWith('/etc/') || [source, target].some((path) => posix.extname(path) !== ''))
+    return false;
   const lastDirectories = source.split('/').slice(-2).join('/');
   return (
     /^\/var\/(?:lib|log|cache|spool)\//u.test(target) ||
@@ -87,7 +88,7 @@ function holdsState({ source, target, readOnly }: TopologyBind): boolean {
 }
 
 /** Files that a lab may bind before they exist. containerlab generates them in the lab directory (core/config.go). */
-const GENERATED_FILES = ['ansible-inventory.yml', 'topology-data.json', '.tls/ca'];
+const GENERATED_FILES = ['ansible-inventory.yml', 'authorized_keys', 'topology-data.json', '.tls/ca'];
 
 function isGenerated(source: string, { expand }: BindContext): boolean {
   return GENERATED_FILES.some((name) => resolve(expand('__clabDir__'), name) === source);

@@ -37,7 +37,7 @@ export function describeFixes(fixes: readonly NodeFix[], hasOtherProblems: boole
   const fallback = describeCommand(withoutFiles, hasOtherProblems, lab);
   if (hasOtherProblems || fallback === undefined) return preferred;
   const alternative =
-    fallback === preferred
+    fallback.split('\n', 1)[0] === preferred?.split('\n', 1)[0]
       ? describeReplacement(fixes, lab)
       : `to leave out the nodes whose files are missing, ${fallback}`;
   return [preferred ?? [], alternative ?? []].flat().join('\n        ');

@@ -12,7 +12,10 @@ import type { ParsedNode } from './read-node.ts';
 export function findLeftOutNodes(entries: readonly string[], names: readonly string[]): ReadonlySet<string> {
   const leftOut = new Set<string>();
   for (const [index, entry] of entries.entries()) {
-    for (const pattern of entry.split(',').map((text) => text.trim())) {
+    for (const pattern of entry
+      .replace(/,\s*$/u, '')
+      .split(',')
+      .map((text) => text.trim())) {
       const matches = names.filter((name) => matchesWildcards(name, pattern));
       for (const name of matches) leftOut.add(name);
       if (matches.length > 0) continue;

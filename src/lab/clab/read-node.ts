@@ -44,6 +44,8 @@ export interface ReadNodeContext extends Omit<BindContext, 'node' | 'expand'> {
   /** Whether containerlab deploys the unchanged file, or has done so. If so, any kind and image is accepted. */
   readonly isRunning: boolean;
   readonly allowsForeignImages: boolean;
+  /** A script may select nodes by containerlab's label for their group. */
+  readonly hasSetupScript: boolean;
   readonly mapImage: (image: string) => string;
   readonly isPulled: (image: string) => boolean;
   readonly getAvailablePackages: (node: Pick<TopologyNode, 'image' | 'mappedImage'>) => PackageNames;
@@ -109,6 +111,7 @@ class NodeReader {
     const originalImage = kind === 'linux' ? this.#node.getString('image')?.text : undefined;
     const isMapped = originalImage !== undefined && originalImage !== this.#requestedImage()?.text;
     const vendor = this.#context.isRunning ? findVendorRuntime(kind, originalImage ?? '') : undefined;
+    const group = this.#context.hasSetupScript ? this.#node.group : undefined;
     const node: TopologyNode = {
       name: this.#node.name,
       kind,
@@ -123,7 +126,7 @@ class NodeReader {
       binds,
       exec,
       env,
-      labels: toStringRecord(this.#node.getMap('labels')),
+      labels: { ...toStringRecord(this.#node.getMap('labels')), ...(group && { 'clab-node-group': group.text }) },
       sysctls: { ...image.sysctls, ...toStringRecord(this.#node.getMap('sysctls')) },
       ...(settings !== undefined && { settings }),
       position: this.#file.positionOf(this.#path, 'key'),

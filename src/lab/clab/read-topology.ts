@@ -77,6 +77,7 @@ export function readTopology(text: string, file: string, options: Partial<ReadTo
     readFile: options.readFile,
     envFileCache: new Map(),
     allowsForeignImages: options.foreignImages === true,
+    hasSetupScript: (options.invocation?.setup ?? []).length > 0,
     mapImage: options.mapImage ?? ((image: string) => image),
     isPulled: options.isPulled ?? (() => false),
     getAvailablePackages: options.packageNames ?? (() => undefined),

@@ -1,6 +1,7 @@
 import { dirname, join, resolve } from 'node:path';
 import { ChaosError, type Problem } from '../../errors/chaos-error.ts';
 import { formatCount } from '../../scenario/format-count.ts';
+import { REMOVE_MANAGEMENT_ROUTE } from '../management-route.ts';
 import type { Topology, TopologyBind, TopologyNode } from '../topology.ts';
 import { findDnsmasqCommand } from './dnsmasq.ts';
 import { readInventory, RECREATE_HINT, type FileReader, type NetlabHost } from './inventory.ts';
@@ -19,12 +20,6 @@ const ROUTER_DISCOVERY_SYSCTLS = {
   'net.ipv6.conf.default.autoconf': '1',
   'net.ipv6.conf.default.router_solicitations': '-1',
 };
-
-/**
- * FRR's first script moves the default route of the management network into a VRF. It fails on the route without a
- * gateway that stands in for that route (loose-end.ts).
- */
-const REMOVE_MANAGEMENT_ROUTE = ['ip', 'route', 'flush', 'type', 'throw'];
 
 /**
  * netlab's scripts end with `do write`, which has no effect in a file that vtysh reads. Without a saved configuration, a
@@ -114,7 +109,8 @@ function configureNode(node: TopologyNode, host: NetlabHost, context: NodeContex
   const binds: TopologyBind[] = [...node.binds];
   const configuresFrr = host.device === 'frr' && !host.isUnprovisioned;
   const provisioning = host.interfaces.flatMap(buildNetemCommands);
-  if (configuresFrr) provisioning.push(REMOVE_MANAGEMENT_ROUTE);
+  // FRR's first script moves the default route into a VRF, which fails for a route without a gateway.
+  if (configuresFrr) provisioning.push([...REMOVE_MANAGEMENT_ROUTE]);
   for (const [index, { name, target, mode }] of listScripts(host).entries()) {
     const source = join(context.directory, 'node_files', node.name, name);
     const text = context.readFile(source);

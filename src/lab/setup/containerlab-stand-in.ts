@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import { splitCommand } from '../shlex.ts';
+import { assertSameLab } from './deployed-files.ts';
 import { selectContainers } from './docker-stand-in.ts';
 import { parseOptions, UnsupportedCallError } from './parse-options.ts';
 import { createExecCommand, createLabDirectory, SUCCESS, type ScriptedLab, type StandIn } from './scripted-lab.ts';
@@ -7,12 +8,15 @@ import type { StandInReply } from './stand-in-server.ts';
 
 const OPTIONS =
   'topo|t= name= label= cmd= format|f= reconfigure|c cleanup all|a yes|y debug|d log-level= timeout= max-workers= keep-mgmt-net graceful';
+const SUPPORTED = 'a setup script can use containerlab exec, deploy and destroy';
 
 /** Imitates containerlab for a lab that is already running. */
-export const containerlabStandIn: StandIn = (words, _call, scripted) => {
+export const containerlabStandIn: StandIn = async (words, call, scripted) => {
+  if (words[0] === 'tools') throw new UnsupportedCallError(SUPPORTED);
   const { values, operands } = parseOptions(words, OPTIONS);
   const labFileName = basename(scripted.setup.labFile);
-  const file = basename(values.get('topo')?.at(-1) ?? '');
+  const path = values.get('topo')?.at(-1) ?? labFileName;
+  const file = basename(path);
   const isOtherLab = /\.ya?ml$/iu.test(file) && file !== labFileName;
   switch (operands[0] ?? '') {
     case 'exec':
@@ -24,7 +28,10 @@ export const containerlabStandIn: StandIn = (words, _call, scripted) => {
     case 'des':
       if (isOtherLab) throw new UnsupportedCallError(`this is not the scenario's lab, ${labFileName}`);
       scripted.isDeployed = !operands[0]?.startsWith('des');
-      if (scripted.isDeployed) createLabDirectory(scripted);
+      if (scripted.isDeployed) {
+        createLabDirectory(scripted);
+        await assertSameLab(path, call, scripted);
+      }
       if (!scripted.commands.hasConfigured) return SUCCESS;
       throw new UnsupportedCallError('this would remove the configuration that the script has applied');
     case 'inspect':
@@ -32,7 +39,7 @@ export const containerlabStandIn: StandIn = (words, _call, scripted) => {
       if (values.has('format')) throw new UnsupportedCallError('chaos does not support the option --format');
       return SUCCESS;
     default:
-      throw new UnsupportedCallError('a setup script can use containerlab exec, deploy and destroy');
+      throw new UnsupportedCallError(SUPPORTED);
   }
 };
 
@@ -43,11 +50,11 @@ async function exec(values: ReadonlyMap<string, readonly string[]>, scripted: Sc
     labels.flatMap((list) => list.split(',')).map((label) => `label=${label}`),
     scripted,
   );
-  const isLeftOut = scripted.lab.topology.leftOut?.some((name) => labels.includes(`clab-node-name=${name}`)) === true;
-  if (nodes.length === 0 && !isLeftOut) throw new UnsupportedCallError('no node has these labels');
+  if (nodes.length === 0) throw new UnsupportedCallError('no node has these labels');
   if (values.get('format')?.at(-1) === 'json') throw new UnsupportedCallError('chaos does not support JSON output');
   let stdout = '';
   for (const { name } of nodes) {
+    if (scripted.lab.topology.leftOut?.includes(name) === true) continue;
     for (const command of values.get('cmd') ?? []) {
       const argv = splitCommand(command);
       const result = await scripted.commands.run(createExecCommand(scripted.lab.node(name), argv, {}, scripted));

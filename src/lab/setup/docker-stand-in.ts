@@ -3,10 +3,12 @@ import { basename, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { unique } from '../../collections/lists.ts';
 import { getOwn } from '../../collections/maps.ts';
+import { isAtOrBelow } from '../../service/disks.ts';
 import { toHostAddress } from '../../net/ip-prefix.ts';
 import { renderTemplate } from '../clab/template.ts';
 import type { TemplateValue } from '../clab/template-functions.ts';
 import { listContainerLabels } from '../container-environment.ts';
+import { isQuery } from '../is-query.ts';
 import type { StartedNode } from '../lab.ts';
 import { readTree, writeNodeFiles, type NodeFile } from '../node-files.ts';
 import { getContainerPrefix, type TopologyNode } from '../topology.ts';
@@ -37,6 +39,9 @@ const exec: StandIn = async (words, call, lab) => {
   // With a terminal, Docker accepts no input from a file or a pipe.
   const hasInput = values.has('interactive') && !values.has('detach') && !values.has('tty');
   const input = hasInput ? await call.readInput() : undefined;
+  if (node === undefined && call.isOutputRead && isQuery(argv)) {
+    throw new UnsupportedCallError("the script reads the output, but 'without' leaves out this node");
+  }
   if (node === undefined) return SUCCESS;
   const user = values.get('user')?.at(-1);
   const options = {
@@ -45,7 +50,7 @@ const exec: StandIn = async (words, call, lab) => {
     ...(user !== undefined && { user }),
     ...(input !== undefined && { input }),
   };
-  const reply = runInNode(createExecCommand(node, argv, options, lab), lab);
+  const reply = runInNode({ ...createExecCommand(node, argv, options, lab), isDetached: values.has('detach') }, lab);
   if (!values.has('detach')) return reply;
   // Scripts detach short commands too, and rely on their order.
   await Promise.race([reply, sleep(BACKGROUND_WAIT_MS)]);
@@ -70,6 +75,12 @@ const copy: StandIn = async (words, { directory }, lab) => {
       throw new UnsupportedCallError(`${operands[0] ?? ''} is not among the script's files`);
     return { code: 1, stderr: `Could not find the file ${from.path}\n` };
   }
+  const { incompleteDirectories = [] } = lab.setup;
+  if (source === lab.scriptNode && incompleteDirectories.some((path) => isAtOrBelow(path, from.path))) {
+    throw new UnsupportedCallError(
+      "the script's copy of this directory lacks hidden files, documents or large files; copy a subdirectory by its name",
+    );
+  }
   const files = source.runInNamespaces(() => readTree(from.path, '/'));
   const argv = ['docker', 'cp', ...operands];
   const run = (): Promise<{ argv: string[]; code: number; signal: null; stdout: string; stderr: string }> => {
@@ -93,7 +104,7 @@ const list: StandIn = (words, _call, lab) => {
   const format = values.get('format')?.at(-1) ?? defaultFormat;
   const rows = nodes.map(({ name, image }) => {
     const container = getContainerPrefix(lab.lab.topology) + name;
-    return { ID: container, Names: container, Image: image, State: 'running', Status: 'Up' };
+    return { ID: container, Names: container, Image: image, State: 'running', Status: 'Up 1 second' };
   });
   const header = { ID: 'CONTAINER ID', Names: 'NAMES', Image: 'IMAGE', State: 'STATE', Status: 'STATUS' };
   const template = format.replace(/^table */u, '');
@@ -108,6 +119,8 @@ export function selectContainers(filters: readonly string[], lab: ScriptedLab): 
   }
   const valuesOf = (key: string): string[] => parsed.flatMap(([each, value = '']) => (each === key ? value : []));
   const [names, statuses] = [valuesOf('name'), valuesOf('status')];
+  const unknown = valuesOf('label').find((label) => /^clab-(?!node-(?:name|longname|kind|group)(?:=|$))/u.test(label));
+  if (unknown !== undefined) throw new UnsupportedCallError(`chaos does not know the label ${unknown}`);
   if (statuses.length > 0 && !statuses.includes('running')) return [];
   return listContainers(lab).filter((node) => {
     const container = getContainerPrefix(lab.lab.topology) + node.name;
@@ -126,7 +139,7 @@ function matchesName(pattern: string, container: string): boolean {
   return new RegExp(`${start ?? ''}${text.replace(/^\*/u, '')}${end ?? ''}`, 'u').test(container);
 }
 
-const inspect: StandIn = (words, _call, lab) => {
+const inspect: StandIn = (words, call, lab) => {
   const { values, operands } = parseOptions(words, 'format|f= type=');
   // Scripts also test whether something outside the lab exists.
   const prefixes = ['clab-', getContainerPrefix(lab.lab.topology)];
@@ -135,13 +148,22 @@ const inspect: StandIn = (words, _call, lab) => {
   if (!seemsDeployed(lab)) return { code: 1, stderr: 'Error: No such object\n' };
   const containers = operands.map((container) => {
     const node = findContainer(container, lab)?.topology;
-    const Config = node && { Image: node.image, Labels: listContainerLabels(lab.lab.topology, node) };
-    const Pid = FIRST_CONTAINER_PID + listContainers(lab).findIndex(({ name }) => name === node?.name);
+    const Config = node && {
+      Hostname: node.name,
+      Image: node.image,
+      Labels: listContainerLabels(lab.lab.topology, node),
+    };
+    const Pid =
+      FIRST_CONTAINER_PID +
+      listContainers(lab).findIndex(({ name }) => getContainerPrefix(lab.lab.topology) + name === container);
     const State = { Status: 'running', Running: true, Pid };
     const Networks = node?.management && { clab: { IPAddress: toHostAddress(node.management.address) } };
     return { Id: container, Name: `/${container}`, State, Config, NetworkSettings: { Networks: Networks ?? {} } };
   });
   const format = values.get('format')?.at(-1);
+  if (format === undefined && call.isOutputRead) {
+    throw new UnsupportedCallError('chaos knows only some of the fields; select them with --format');
+  }
   return {
     code: 0,
     stdout: format === undefined ? `${JSON.stringify(containers)}\n` : formatLines(format, containers),
@@ -151,6 +173,7 @@ const inspect: StandIn = (words, _call, lab) => {
 function formatLines(format: string, rows: readonly TemplateValue[]): string {
   const template = format.replaceAll(String.raw`\t`, '\t');
   try {
+    if (format === 'json') throw new Error('JSON has unknown fields');
     return rows.map((row) => `${renderTemplate(template, row, 'format').text}\n`).join('');
   } catch (cause) {
     throw new UnsupportedCallError(`chaos does not support the format '${format}'`, { cause });

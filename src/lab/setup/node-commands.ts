@@ -4,6 +4,8 @@ import { appendTo } from '../../collections/maps.ts';
 import { errorMessage } from '../../errors/chaos-error.ts';
 import { vtyshWarningPatterns } from '../../service/frr-start.ts';
 import { findLogWarnings, type WarningPatterns } from '../../service/log-warnings.ts';
+import { adoptProgram } from '../adopted-programs.ts';
+import { diagnoseStartFailure } from '../diagnose-start-failure.ts';
 import { listFailures } from '../command-failures.ts';
 import { isQuery } from '../is-query.ts';
 import type { CommandResult, LabContext, StartedNode } from '../lab.ts';
@@ -15,7 +17,11 @@ export interface NodeCommand {
   readonly node: StartedNode;
   readonly argv: readonly string[];
   /** Rejects if the command cannot be started. */
-  run(): Promise<TracedResult>;
+  run(onSpawn: (pid: number) => void): Promise<TracedResult>;
+  /** Set for `docker exec -d`. */
+  readonly isDetached?: boolean;
+  /** Returns the output so far, as if the command had succeeded. */
+  peek?(): TracedResult;
 }
 
 interface RecordedCommand extends NodeCommand {
@@ -30,6 +36,7 @@ interface RecordedCommand extends NodeCommand {
 }
 
 const KILL_COMMAND = /\b(?:p?kill|killall)\b/u;
+const ENDLESS_LOOP = /\bwhile (?:true|:|sleep|\[ (?:1|true) \])/u;
 const BACKGROUND_JOB = /(?<![&>])&(?![&>])/u;
 
 /** vtysh ignores errors in its input. */
@@ -71,17 +78,19 @@ export class NodeCommands {
       startMs: performance.now(),
       isRunning: true,
       isInBackground: false,
-      isQuery: isQuery(command.argv),
+      // A detached command is started for its effect. A ping has that effect even without a reply.
+      isQuery: isQuery(command.argv) && (command.isDetached !== true || /\b\w*ping6?\b/u.test(text)),
       mayBeKilled: false,
       failures: [],
     };
     appendTo(this.#commandsByNode, name, recorded);
-    const result = await runCommand(command);
+    const result = await runCommand(command, () => recorded.isInBackground);
     recorded.isRunning = false;
     if (recorded.isQuery) return result;
     const mayBeStopped = this.#hasScriptEnded || recorded.mayBeKilled;
-    recorded.failures = mayBeStopped ? listPrintedErrors(result) : listCommandFailures(result);
-    if (this.#hasScriptEnded && !this.#isStopped) this.#report(name, recorded.failures);
+    const failures = mayBeStopped ? listPrintedErrors(result) : listCommandFailures(result);
+    if (this.#hasScriptEnded && !this.#isStopped && recorded.failures.length === 0) this.#report(name, failures);
+    if (failures.length > 0) recorded.failures = failures;
     return result;
   }
 
@@ -89,7 +98,10 @@ export class NodeCommands {
   reportFailures(): void {
     this.#hasScriptEnded = true;
     for (const [node, commands] of this.#commandsByNode) {
-      for (const command of commands) command.isInBackground ||= command.isRunning;
+      for (const command of commands.filter(({ isRunning }) => isRunning)) {
+        command.isInBackground = true;
+        command.failures = listEarlyFailures(command);
+      }
       const lastAttempts = new Map(commands.map(({ argv, failures }) => [JSON.stringify(argv), failures]));
       for (const failures of lastAttempts.values()) this.#report(node, failures);
     }
@@ -113,7 +125,7 @@ export class NodeCommands {
       const delayMs = command.startMs + offsetMs - performance.now();
       if (delayMs >= 1) await sleep(delayMs, undefined, { signal }).catch(() => undefined);
       if (isCanceled()) return;
-      const result = runCommand(command);
+      const result = runCommand(command, () => command.isInBackground);
       if (command.isInBackground) continue;
       const ended = await trackConfiguration(command.node, () => Promise.race([result, canceled]));
       if (ended === undefined || isCanceled() || command.isQuery) continue;
@@ -142,13 +154,20 @@ export class NodeCommands {
   }
 }
 
-async function runCommand(command: NodeCommand): Promise<TracedResult> {
-  const { argv } = command;
+async function runCommand(command: NodeCommand, isInBackground: () => boolean): Promise<TracedResult> {
+  const { argv, node } = command;
+  let forget = (): void => undefined;
+  const onSpawn = (pid: number): void => {
+    forget = adoptProgram(pid, () => (isInBackground() ? node : undefined));
+  };
   try {
-    return { ...(await command.run()), argv };
+    return { ...(await command.run(onSpawn)), argv };
   } catch (error) {
-    const reason = errorMessage(error).replace(`${argv.join(' ')}: `, '');
+    const reason =
+      diagnoseStartFailure(node.initPid, argv[0] ?? '') ?? errorMessage(error).replace(`${argv.join(' ')}: `, '');
     return { argv, code: 127, signal: null, stdout: '', stderr: `${reason}\n` };
+  } finally {
+    forget();
   }
 }
 
@@ -158,6 +177,15 @@ function listCommandFailures(result: TracedResult): readonly string[] {
     result,
     rejected.flatMap((each) => (each.makesRunInconclusive ? each.message : [])),
   );
+}
+
+/** For a command that is still running. A loop that generates traffic fails until the network has converged. */
+function listEarlyFailures(command: RecordedCommand): readonly string[] {
+  const result = command.isQuery ? undefined : command.peek?.();
+  if (result === undefined) return [];
+  const isLoop = ENDLESS_LOOP.test(command.argv.join(' '));
+  const innerFailures = (result.innerFailures ?? []).filter(({ code }) => !isLoop || code === 127);
+  return listCommandFailures({ ...result, innerFailures });
 }
 
 /** For a command that was stopped on purpose or by a fault, whose exit codes show nothing. */

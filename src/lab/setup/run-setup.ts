@@ -1,5 +1,4 @@
-import { appendFileSync, existsSync } from 'node:fs';
-import { basename } from 'node:path';
+import { appendFileSync, mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { getOwn } from '../../collections/maps.ts';
 import { errorMessage } from '../../errors/chaos-error.ts';
@@ -7,8 +6,9 @@ import { SYSTEM_PATH } from '../../linux/paths/system-path.ts';
 import { EXEC_TIMEOUT_MIN, execLogPath } from '../exec-lines.ts';
 import type { LabContext, StartedLab } from '../lab.ts';
 import { createStandaloneNode } from '../netns/netns-driver.ts';
-import { readTree, toNodeFiles, writeNodeFiles } from '../node-files.ts';
+import { toNodeFiles, writeNodeFiles } from '../node-files.ts';
 import type { LabSetup, SetupScript } from '../topology.ts';
+import { findChangedFiles, readLabFiles } from './deployed-files.ts';
 import { NodeCommands } from './node-commands.ts';
 import { BACKGROUND_WAIT_MS, createLabDirectory, type ScriptedLab } from './scripted-lab.ts';
 import { serveStandIns, STAND_IN_PROGRAM, type StandInCall, type StandInReply } from './stand-in-server.ts';
@@ -31,7 +31,7 @@ const MAX_REPORTED_CALLS = 10;
 
 /** Matches the errors of a shell, of Python and of ip(8) after which a part of a script has not run. */
 const SCRIPT_ERROR =
-  /^\S+: (?:line )?\d+: .*(?:not found|No such file|Permission denied|cannot open|[Ss]yntax error).*|^(?!rm:)[\w.-]+: .*(?:No such file|Permission denied|cannot open).*|^(?:\w+Error: |Cannot open network namespace).*/mu;
+  /^\S+: (?:line )?\d+: .*(?:not found|No such file|Permission denied|cannot open|[Ss]yntax error).*|^(?!rm:)[\w.-]+: .*(?:No such file|Permission denied|cannot open).*|^(?:\w+Error: |m?awk: line |Cannot open network namespace).*/mu;
 
 /** A script may send its output to a log file. */
 const READ_NEW_FILES =
@@ -67,7 +67,6 @@ export class SetupRunner {
 
   async run(lab: StartedLab, setup: LabSetup): Promise<void> {
     const scripted = this.#start(lab, setup);
-    const sharedFiles = readSharedFiles(scripted);
     for (const script of setup.scripts) {
       const failure = await this.#runScript(script, scripted);
       this.#context.signal.throwIfAborted();
@@ -77,12 +76,7 @@ export class SetupRunner {
     }
     await sleep(BACKGROUND_WAIT_MS);
     this.#commands.reportFailures();
-    for (const [path, data] of readSharedFiles(scripted)) {
-      if (data.equals(sharedFiles.get(path) ?? Buffer.alloc(0))) continue;
-      this.#report(
-        `the setup script changed ${basename(path)}, but the lab had already started with the old file; create that file before you run chaos`,
-      );
-    }
+    for (const change of findChangedFiles(scripted)) this.#report(`the setup script ${change}`);
     if (this.#reported.size === 0 && !this.#commands.hasConfigured && !scripted.isDeployed) {
       this.#report(
         `the setup script configured no node before it exited; check its arguments and its output in logs/${setup.node.name}/exec.log`,
@@ -103,8 +97,25 @@ export class SetupRunner {
   #start(lab: StartedLab, setup: LabSetup): ScriptedLab {
     const scriptNode = createStandaloneNode(setup.node, this.#context);
     const programs = Object.keys(STAND_INS).map((name) => [`${STAND_IN_DIRECTORY}/${name}`, STAND_IN_PROGRAM] as const);
-    scriptNode.runInNamespaces(() => writeNodeFiles(toNodeFiles(Object.fromEntries(programs))));
-    const scripted = { lab, setup, scriptNode, commands: this.#commands, context: this.#context, isDeployed: false };
+    scriptNode.runInNamespaces(() => {
+      writeNodeFiles(toNodeFiles(Object.fromEntries(programs)));
+      for (const path of setup.emptyDirectories ?? []) mkdirSync(path, { recursive: true });
+      for (const name of ['docker', 'containerlab', 'clab'])
+        symlinkSync(`${STAND_IN_DIRECTORY}/${name}`, `/usr/bin/${name}`);
+      // Only Bash reports a missing program.
+      rmSync('/usr/bin/sh');
+      symlinkSync('bash', '/usr/bin/sh');
+    });
+    const labFiles = readLabFiles({ setup, scriptNode });
+    const scripted = {
+      lab,
+      setup,
+      scriptNode,
+      labFiles,
+      commands: this.#commands,
+      context: this.#context,
+      isDeployed: false,
+    };
     if (setup.deploys !== true) createLabDirectory(scripted);
     const close = serveStandIns(scriptNode, (call) => this.#answer(call, scripted));
     this.#stop = () => {
@@ -115,7 +126,7 @@ export class SetupRunner {
   }
 
   /** Returns why the script failed, or undefined. */
-  async #runScript({ argv, directory }: SetupScript, { scriptNode }: ScriptedLab): Promise<string | undefined> {
+  async #runScript({ argv, directory }: SetupScript, { scriptNode, setup }: ScriptedLab): Promise<string | undefined> {
     const { runDirectory, signal } = this.#context;
     const logPath = execLogPath(runDirectory, scriptNode.name);
     const timeoutMs = EXEC_TIMEOUT_MIN * 60_000;
@@ -127,7 +138,9 @@ export class SetupRunner {
     };
     // One stream keeps the order of the output and the errors.
     const command = ['bash', '-c', 'cd "$0" && exec "$@" </dev/null 2>&1', directory, ...argv];
-    const { code, stdout } = await scriptNode.exec(command, { env: ENVIRONMENT, timeoutMs, signal, onOutput });
+    const variables = Object.entries(setup.variables ?? {}).filter(([, value]) => value !== '');
+    const env = { ...Object.fromEntries(variables), ...ENVIRONMENT };
+    const { code, stdout } = await scriptNode.exec(command, { env, timeoutMs, signal, onOutput });
     if (stdout !== '') this.#context.onExecOutput?.(scriptNode.name, stdout);
     if (code === 0) {
       const logs = await scriptNode.exec(READ_NEW_FILES, { timeoutMs, signal });
@@ -166,11 +179,4 @@ export class SetupRunner {
     this.#reported.add(message);
     this.#context.onEvent({ type: 'notice', key: 'setup', message, otherLab: true });
   }
-}
-
-function readSharedFiles({ setup, scriptNode }: ScriptedLab): ReadonlyMap<string, Buffer> {
-  const files = scriptNode.runInNamespaces(() =>
-    setup.sharedPaths.flatMap((path) => (existsSync(path) ? readTree(path, path) : [])),
-  );
-  return new Map(files.flatMap(({ path, data }) => (data === null ? [] : [[path, data] as const])));
 }

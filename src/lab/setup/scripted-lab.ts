@@ -1,11 +1,14 @@
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execLogPath } from '../exec-lines.ts';
 import type { LabContext, NodeExecOptions, StartedLab, StartedNode } from '../lab.ts';
 import type { NetnsNode } from '../netns/netns-node.ts';
+import { BoundedOutput } from '../../linux/process/spawn.ts';
+import { adaptRouteRemoval } from '../management-route.ts';
 import { skipInstalledPackages } from '../package-installs.ts';
-import { execTraced } from '../traced-shell.ts';
+import { execTraced, takeReports } from '../traced-shell.ts';
 import { getContainerPrefix, type LabSetup, type TopologyNode } from '../topology.ts';
+import type { LabFiles } from './deployed-files.ts';
 import type { NodeCommand, NodeCommands } from './node-commands.ts';
 import { UnsupportedCallError } from './parse-options.ts';
 import type { StandInCall, StandInReply } from './stand-in-server.ts';
@@ -16,6 +19,8 @@ export interface ScriptedLab {
   readonly setup: LabSetup;
   /** The node in which the scripts run. */
   readonly scriptNode: NetnsNode;
+  /** The lab's input files before the first script. */
+  readonly labFiles: LabFiles;
   readonly commands: NodeCommands;
   readonly context: LabContext;
   /** Whether a script has called `containerlab deploy`. */
@@ -37,22 +42,26 @@ export const BACKGROUND_WAIT_MS = 500;
 /** `docker inspect` reports PIDs from here on, for `nsenter`. They are above Linux's highest PID. */
 export const FIRST_CONTAINER_PID = 5_000_000;
 
-const MANAGEMENT_ROUTE_REMOVAL = /^ip (?:-4 )?r\w* del\w* default (?:via 172\.20\.20\.1|(?:via \S+ )?dev eth0)(?: |$)/u;
-
 /** The lab is always running, but a script that deploys it may skip its configuration if it finds the containers. */
 export function seemsDeployed({ setup, isDeployed, commands }: ScriptedLab): boolean {
   return setup.deploys !== true || isDeployed || commands.hasConfigured;
 }
 
-/** Creates containerlab's directory for the lab, for which scripts test. It stays empty. */
-export function createLabDirectory({ lab, setup, scriptNode }: ScriptedLab): void {
+/** Creates containerlab's directory for the lab and the names of the namespaces, for which scripts test. They stay empty. */
+export function createLabDirectory(scripted: ScriptedLab): void {
+  const { lab, setup, scriptNode } = scripted;
   const path = join(dirname(setup.labFile), `clab-${lab.topology.name}`);
-  scriptNode.runInNamespaces(() => mkdirSync(path, { recursive: true }));
+  scriptNode.runInNamespaces(() => {
+    for (const directory of [path, '/run/netns']) mkdirSync(directory, { recursive: true });
+    for (const { name } of listContainers(scripted))
+      writeFileSync(`/run/netns/${getContainerPrefix(lab.topology)}${name}`, '');
+  });
 }
 
-/** Lists the nodes that containerlab runs as containers. */
-export function listContainers({ lab }: ScriptedLab): readonly TopologyNode[] {
-  return lab.topology.nodes.filter((node) => !isHostBridge(node));
+/** Lists the nodes that containerlab runs as containers. Of a node that was left out, only the name is known. */
+export function listContainers({ lab, setup }: ScriptedLab): readonly TopologyNode[] {
+  const { nodes, leftOut = [] } = lab.topology;
+  return [...nodes.filter((node) => !isHostBridge(node)), ...leftOut.map((name) => ({ ...setup.node, name }))];
 }
 
 /** Checks whether containerlab expects the node to be a bridge of the machine. */
@@ -68,8 +77,8 @@ export function findContainer(container: string, scripted: ScriptedLab): Started
   const { lab } = scripted;
   const prefix = getContainerPrefix(lab.topology);
   const names = listContainers(scripted).map(({ name }) => name);
-  const name = [...names, ...(lab.topology.leftOut ?? [])].find((each) => prefix + each === container);
-  if (name !== undefined) return names.includes(name) ? lab.node(name) : undefined;
+  const name = names.find((each) => prefix + each === container);
+  if (name !== undefined) return lab.topology.leftOut?.includes(name) === true ? undefined : lab.node(name);
   const example = prefix + (names[0] ?? 'NODE');
   throw new UnsupportedCallError(
     `the lab has no container '${container}'; its containers have names such as ${example}`,
@@ -83,19 +92,26 @@ export function createExecCommand(
   { directory, ...options }: NodeExecOptions & { readonly directory?: string | undefined },
   { context }: ScriptedLab,
 ): NodeCommand {
-  const argv = skipInstalledPackages(words, node);
+  const argv = skipInstalledPackages(adaptRouteRemoval(words, node.topology), node);
   const user = node.topology.settings?.user ?? node.topology.foreign?.user;
   const prefix = directory === undefined ? [] : ['sh', '-c', 'cd "$0" && exec "$@"', directory];
   const getBackgroundLog = (): string => execLogPath(context.runDirectory, node.name);
-  const run: NodeCommand['run'] = () =>
-    execTraced(node, argv, { ...(user !== undefined && { user }), ...options, getBackgroundLog }, prefix);
-  return { node, argv, run };
+  const output = new BoundedOutput();
+  const onOutput = (chunk: Buffer): void => output.add(chunk);
+  const peek: NodeCommand['peek'] = () =>
+    takeReports({ argv, code: 0, signal: null, stdout: '', stderr: output.text() });
+  const run: NodeCommand['run'] = (onSpawn) =>
+    execTraced(
+      node,
+      argv,
+      { ...(user !== undefined && { user }), ...options, getBackgroundLog, onOutput, onSpawn },
+      prefix,
+    );
+  return { node, argv, run, peek };
 }
 
 export async function runInNode(command: NodeCommand, { commands }: ScriptedLab): Promise<StandInReply> {
   const { code, stdout, stderr } = await commands.run(command);
-  // chaos replaces the management network's default route with one that has no gateway and carries no traffic.
-  if (stderr.includes('No such process') && MANAGEMENT_ROUTE_REMOVAL.test(command.argv.join(' '))) return SUCCESS;
   // Docker reports a killed command with the code of a shell.
   return { code: code ?? 137, stdout, stderr };
 }

@@ -9,12 +9,13 @@ const PORT = 2375;
 const MAX_MESSAGE_LENGTH = 64 * 2 ** 20;
 
 /**
- * The program behind every stand-in. It sends its directory, name and arguments, and then evaluates the shell code that
+ * The program behind every stand-in. It sends its directory, whether a pipe or a file takes its output, its name and its arguments, and then evaluates the shell code that
  * the engine returns. Each message ends with a null byte. Bash needs no second process for this.
  */
 export const STAND_IN_PROGRAM = String.raw`#!/bin/bash
 exec 9<>/dev/tcp/127.0.0.1/${PORT} || exit 125
-printf '%s\0' $(($# + 1)) "$PWD" "${'${0##*/}'}" "$@" >&9
+[[ -S /dev/stdout || /dev/stdout -ef /dev/null ]]
+printf '%s\0' $? $(($# + 1)) "$PWD" "${'${0##*/}'}" "$@" >&9
 while IFS= builtin read -r -d '' -u 9 code; do eval "$code"; done
 exit 125
 `;
@@ -25,8 +26,11 @@ export interface StandInCall {
   readonly argv: readonly string[];
   /** The working directory of the caller. */
   readonly directory: string;
+  /** False if the output is discarded, or goes to the script's own output. */
+  readonly isOutputRead: boolean;
   /** Reads standard input to its end. */
   readInput(): Promise<Buffer>;
+  readEnvironment(): Promise<ReadonlyMap<string, string>>;
 }
 
 /** The stand-in's output and exit code, or shell code for it to run. */
@@ -63,14 +67,18 @@ async function readCall(socket: Socket): Promise<StandInCall> {
     if (next.done === true) throw new Error('the caller has exited');
     return next.value;
   };
-  const [count, directory] = [Number(await read()), await read()];
+  const [isOutputRead, count, directory] = [(await read()) !== '0', Number(await read()), await read()];
   const argv: string[] = [];
   while (argv.length < count) argv.push(await read());
-  const readInput = async (): Promise<Buffer> => {
-    socket.write(String.raw`/usr/bin/base64 -w0 >&9; printf '\0' >&9` + '\0');
+  const readInput = async (pipe = ''): Promise<Buffer> => {
+    socket.write(String.raw`${pipe}/usr/bin/base64 -w0 >&9; printf '\0' >&9` + '\0');
     return Buffer.from(await read(), 'base64');
   };
-  return { argv, directory, readInput };
+  const readEnvironment = async (): Promise<ReadonlyMap<string, string>> => {
+    const text = (await readInput('/usr/bin/env -0 | ')).toString();
+    return new Map([...text.matchAll(/([^=\0]+)=([^\0]*)/gu)].map(([, name = '', value = '']) => [name, value]));
+  };
+  return { argv, directory, isOutputRead, readInput, readEnvironment };
 }
 
 async function* splitMessages(socket: Socket): AsyncGenerator<string, void> {

@@ -31,8 +31,28 @@ export const QUESTION = 'chaos-question';
 /** Scripts run as root. */
 const sudo: StandIn = (words) => {
   const { operands } = parseOptions(words, 'preserve-env|E non-interactive|n set-home|H validate|v stdin|S', true);
-  return operands.length === 0 ? SUCCESS : { shellCode: `exec env -- ${formatShellCommand(operands)} 9<&-` };
+  return operands.length === 0
+    ? SUCCESS
+    : runWrapped(
+        ['env', '--', ...operands],
+        operands.find((word) => !word.includes('=')),
+      );
 };
+
+/** For a program that starts another one after its options and a duration. */
+const wrapper: StandIn = (words, { argv: [name = ''] }) =>
+  runWrapped(
+    [`/usr/bin/${name}`, ...words],
+    words.find((word) => !/^(?:-|[\d.]+[smhd]?$|[A-Z]+$)/u.test(word)),
+  );
+
+/** Bash does not notice that the program which a wrapper starts is missing. */
+function runWrapped(argv: readonly string[], program = 'true'): StandInReply {
+  const name = formatShellCommand([program]);
+  return {
+    shellCode: `exec 9<&-; type -P ${name} >/dev/null || exec ${STAND_IN_DIRECTORY}/${MISSING_PROGRAM} ${name}; exec ${formatShellCommand(argv)}`,
+  };
+}
 
 /** containerlab names each node's network namespace after its container. */
 const ip: StandIn = (words, call, lab) => {
@@ -50,8 +70,6 @@ const nsenter: StandIn = (words, call, lab) => {
   const { values, operands } = parseOptions(words, 'target|t= net|n', true);
   const index = Number(values.get('target')?.at(-1)) - FIRST_CONTAINER_PID;
   const node = listContainers(lab)[index];
-  // All nodes that were left out have this PID.
-  if (index === -1) return SUCCESS;
   if (node === undefined || !values.has('net')) {
     throw new UnsupportedCallError('chaos supports only nsenter -t PID -n, with a PID from docker inspect');
   }
@@ -77,10 +95,10 @@ async function runInNetns(
 ): Promise<StandInReply> {
   const node = findContainer(container, lab);
   if (node === undefined) return SUCCESS;
-  const run: NodeCommand['run'] = () => {
+  const run: NodeCommand['run'] = (onSpawn) => {
     const spawn = (): ReturnType<typeof spawnInCurrentNamespaces> => spawnInCurrentNamespaces({}, argv, { cwd });
     const child = lab.scriptNode.runInNamespaces(() => node.inNet(spawn));
-    return collectCommandResult(child, argv);
+    return collectCommandResult(child, argv, { onSpawn });
   };
   return runInNode({ node, argv, run }, lab);
 }
@@ -100,9 +118,12 @@ const BRIDGE_WORD =
 /** The programs that chaos imitates for setup scripts, by name. */
 export const STAND_INS: Readonly<Record<string, StandIn>> = {
   docker: dockerStandIn,
+  podman: dockerStandIn,
   containerlab: containerlabStandIn,
   clab: containerlabStandIn,
   sudo,
+  timeout: wrapper,
+  nohup: wrapper,
   ip,
   nsenter,
   systemctl: controlService,

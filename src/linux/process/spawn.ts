@@ -40,6 +40,7 @@ export interface NodeExecOptions {
   readonly onOutput?: (chunk: Buffer) => void;
   /** Returns the file for the output of background processes. It is called if any remain when the command has exited. */
   readonly getBackgroundLog?: () => string;
+  readonly onSpawn?: (pid: number) => void;
   /** Set if every background process keeps stderr open, so that waiting for its end is pointless. */
   readonly isStderrInherited?: boolean;
 }
@@ -169,6 +170,7 @@ export function collectCommandResult(
   options: NodeExecOptions = {},
 ): Promise<CommandResult> {
   return new Promise((resolve, reject) => {
+    if (child.pid !== undefined) options.onSpawn?.(child.pid);
     const stdoutBuffer = new BoundedOutput(options.onOutput);
     const stderrBuffer = new BoundedOutput(options.onOutput);
     child.stdout?.on('data', (chunk: Buffer) => {

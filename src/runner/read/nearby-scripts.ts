@@ -9,9 +9,9 @@ import { listNames } from './script-files.ts';
 
 const MAX_SCRIPT_BYTES = 2 ** 20;
 const MAX_LISTED_SCRIPTS = 5;
-const EXEC_CALL = /\b(?:docker|containerlab|clab|ip netns) +exec\b|\bdocker +cp\b/u;
+const EXEC_CALL = /\b(?:docker|podman|containerlab|clab|ip netns)\W+(?:exec|cp|tools netem)\b|\bip -n /iu;
 const CONFIGURATION =
-  /\bip\b.* (?:add|set|replace) |\bvtysh\b.*(?:conf|-f|-b|<)|\b(?:ifconfig|route add|sysctl|docker cp)\b|\bexec\b.*\.sh\b/u;
+  /\bip\b.* (?:add|set|replace) |\bvtysh\b.*(?:conf|-f|-b|<)|\b(?:ifconfig|route add|sysctl|docker cp|netem)\b|\bexec\b.*\.sh\b/u;
 const SETUP_NAME = /setup|deploy|start|run|init|conf|up\b/iu;
 const EXPERIMENT_NAME = /test|verify|valid|check|demo|fault|fail|break|stop|clean|destroy|down/iu;
 
@@ -90,16 +90,21 @@ function configuresLab({ code }: NearbyScript, topology: Topology): boolean {
   );
 }
 
-/** Lists the shell scripts near a lab file, as paths from its directory. */
+/** Lists the scripts near a lab file, as paths from its directory. */
 export function listScripts(labDirectory: string): readonly string[] {
   const below = listNames(labDirectory).filter((name) => !/^(?:\.|clab-|node_modules$)/u.test(name));
   const paths = [
     '.',
     ...below.slice(0, 50),
+    ...listNames(join(labDirectory, 'scripts'))
+      .slice(0, 50)
+      .map((name) => join('scripts', name)),
     '..',
     ...(below.includes('scripts') || basename(labDirectory) === 'scripts' ? [] : ['../scripts']),
   ].flatMap((directory) => listNames(join(labDirectory, directory)).map((name) => join(directory, name)));
-  return paths.filter((path) => /\.(?:ba)?sh$/u.test(path));
+  const isScript = (name: string): boolean =>
+    /\.(?:ba)?sh$/u.test(name) || /^(?:setup|deploy|configure)[\w-]*(?:\.py)?$/u.test(name);
+  return paths.filter((path) => isScript(basename(path)));
 }
 
 export function readShellScript(path: string): string {

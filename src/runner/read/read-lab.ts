@@ -134,7 +134,12 @@ export function readLab(
       return builtIn && readPackageNames(builtIn.release, process.env);
     },
   });
-  const configured = withSetupScripts(withNetlabConfiguration(parsed, text, readTextFileIfExists), setup);
+  const configured = withSetupScripts(
+    withNetlabConfiguration(parsed, text, readTextFileIfExists),
+    setup,
+    text,
+    getLabVariables(environment),
+  );
   const topology = withImageVolumes(configured, storedImages);
   imageMap.assertAllMappingsUsed(path);
   if (parsed.attached?.deploy !== undefined) {

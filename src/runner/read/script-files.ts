@@ -16,15 +16,31 @@ const UNNEEDED_NAME =
 /** A directory with one of these files is the output of chaos or of containerlab. */
 const OUTPUT_FILES = ['history.ndjson', 'hunt.ndjson', 'review.ndjson', 'topology-data.json'];
 
+export interface ScriptFiles {
+  readonly files: readonly string[];
+  /** The directories of which files were left out. */
+  readonly incompleteDirectories: readonly string[];
+  /** The directories without files that a script names. */
+  readonly emptyDirectories: readonly string[];
+}
+
 /**
  * Lists the files that setup scripts can read: those in the given directories, and in the directories beside them that
- * a script names. Large files, documents and scenarios are left out unless a script names them, because they would be
+ * a script names. Large files, documents and scenarios are left out unless a script names them or copies their directory, because they would be
  * copied into every run and count as its input.
  * @param text the text of the scripts
  * @throws ChaosError 'invalid' if there are too many files
  */
-export function listScriptFiles(directories: readonly string[], text: string): readonly string[] {
-  const words = new Set(text.split(/[^\p{L}\p{N}_.@+-]+/u));
+export function listScriptFiles(directories: readonly string[], text: string): ScriptFiles {
+  const words = toWords(text);
+  const copiedNames = toWords(
+    text
+      .match(/\b(?:cp|tar|rsync) .*/gu)
+      ?.join(' ')
+      .replaceAll(/\S*:\S*|[^\s/]*\/(?=\w|\$)/gu, '') ?? '',
+  );
+  const incompleteDirectories = new Set(directories);
+  const emptyDirectories: string[] = [];
   const pathParts = new Set([...text.matchAll(/(?<=\.\.\/)[\w.-]+|[\w.-]+(?=\/)/gu)].map(([part]) => part));
   const neighbors = directories
     .map((directory) => dirname(directory))
@@ -40,7 +56,7 @@ export function listScriptFiles(directories: readonly string[], text: string): r
     .filter((word) => /\*[^/]*$/u.test(word) && /\w.*\/|\./u.test(word))
     .map((word) => word.split('/').slice(-2));
   const visited = new Set<string>();
-  const walk = (path: string, ancestors: readonly number[]): readonly string[] => {
+  const walk = (path: string, ancestors: readonly number[], isCopied: boolean): readonly string[] => {
     const stats = readOrDefault(undefined, () => statSync(path));
     if (stats === undefined || visited.has(path) || ancestors.includes(stats.ino)) return [];
     if (visited.add(path).size > MAX_ENTRIES) {
@@ -49,13 +65,24 @@ export function listScriptFiles(directories: readonly string[], text: string): r
     }
     const name = basename(path);
     const isRoot = directories.includes(path);
-    const isNamed = words.has(name) || (stats.isFile() && globs.some((glob) => matchesGlob(path, glob)));
-    if (!isRoot && !isNamed && UNNEEDED_NAME.test(name)) return [];
-    if (!stats.isDirectory()) return stats.isFile() && (isNamed || isInput(path, stats.size)) ? [path] : [];
+    const isNamed = isCopied || words.has(name) || (stats.isFile() && globs.some((glob) => matchesGlob(path, glob)));
+    if (!isRoot && !isNamed && (UNNEEDED_NAME.test(name) || (stats.isFile() && !isInput(path, stats.size)))) {
+      incompleteDirectories.add(dirname(path));
+      return [];
+    }
+    if (!stats.isDirectory()) return stats.isFile() ? [path] : [];
     if (!isRoot && (holdsRun(path) || OUTPUT_FILES.some((file) => exists(join(path, file))))) return [];
-    return listNames(path).flatMap((child) => walk(join(path, child), [...ancestors, stats.ino]));
+    const copiesAll = isCopied || (!isRoot && copiedNames.has(name));
+    const files = listNames(path).flatMap((child) => walk(join(path, child), [...ancestors, stats.ino], copiesAll));
+    if (files.length === 0 && isNamed) emptyDirectories.push(path);
+    return files;
   };
-  return unique([...directories, ...neighbors]).flatMap((path) => walk(path, []));
+  const files = unique([...directories, ...neighbors]).flatMap((path) => walk(path, [], false));
+  return { files, incompleteDirectories: [...incompleteDirectories], emptyDirectories };
+}
+
+function toWords(text: string): ReadonlySet<string> {
+  return new Set(text.split(/[^\p{L}\p{N}_.@+-]+/u));
 }
 
 /** Compares the last one or two parts of a path. As in a shell, a leading dot must be matched explicitly. */

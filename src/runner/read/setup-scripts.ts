@@ -1,4 +1,5 @@
 import { basename, dirname, join, relative, resolve } from 'node:path';
+import { groupBy } from '../../collections/group-by.ts';
 import { unique } from '../../collections/lists.ts';
 import { ChaosError, errorMessage } from '../../errors/chaos-error.ts';
 import { splitCommand } from '../../lab/shlex.ts';
@@ -18,6 +19,8 @@ const SHELL_OPERATOR = /^(?:&&?|\|\|?|;|[<>].*)$|;$/u;
 /** Matches `containerlab deploy` as a command, but not in a comment or a message. */
 const DEPLOY_CALL =
   /^(?![ \t]*(?:#|echo |printf ))(?:[^"'\n]{0,200}[ \t])?(?:containerlab|clab) +(?:re)?dep(?:loy)?\b/mu;
+/** Matches the name of a variable in a lab file, except for those that describe the script's node. */
+const LAB_VARIABLE = /(?<=(?<!\$)\$\{?)(?!(?:PWD|PATH|HOME|USER|HOSTNAME|SHLVL|_)\b)[A-Za-z_]\w*/gu;
 
 interface ScriptFile {
   readonly path: string;
@@ -30,26 +33,49 @@ interface ScriptFile {
 /**
  * Adds the scripts that configure a lab, and the node in which they run.
  * @param commands paths from the lab file's directory, with arguments
+ * @param environment the variables for the lab file
  * @throws LabOptionError
  */
-export function withSetupScripts(topology: Topology, commands: readonly string[]): Topology {
+export function withSetupScripts(
+  topology: Topology,
+  commands: readonly string[],
+  labText: string,
+  environment: Readonly<Record<string, string | undefined>>,
+): Topology {
   if (commands.length === 0) return topology;
   const labDirectory = resolve(dirname(topology.file));
   const scripts = commands.map((command, index) => readScript(command, index, labDirectory));
   const directories = unique([labDirectory, ...scripts.map(({ path }) => dirname(path))]);
-  const text = scripts.map((script) => [script.path, ...script.args, script.text].join(' ')).join('\n');
-  const files = unique([...scripts.map(({ path }) => path), ...listScriptFiles(directories, text)]).sort();
-  const root = findCommonDirectory([...directories, ...files.map((path) => dirname(path))]);
+  const commandLines = scripts.map(({ path, args }) => [path, ...args].join(' ')).join('\n');
+  const ownText = scripts.map(({ text }) => text).join('\n');
+  const text = readWithCalledScripts(scripts, listScriptFiles(directories, `${commandLines}\n${ownText}`).files);
+  const { emptyDirectories, incompleteDirectories, ...listed } = listScriptFiles(
+    directories,
+    `${commandLines}\n${text}`,
+  );
+  const files = unique([...scripts.map(({ path }) => path), ...listed.files]).sort();
+  const root = findCommonDirectory([...directories, ...[...files, ...emptyDirectories].map((path) => dirname(path))]);
   const toNodePath = (path: string): string => join(ROOT_IN_NODE, relative(root, path));
   let name = 'setup-script';
   while (topology.nodes.some((node) => node.name === name)) name += '_';
-  const shared = [topology.file, ...topology.nodes.flatMap(({ binds }) => binds.map(({ source }) => source))];
+  const labCode = labText.replaceAll(/(?:^|\s)#.*/gmu, '');
+  const labWords = new Set(labCode.match(/[\w.-]+/gu));
+  const envFiles = labCode.includes('env-files') ? files.filter((path) => labWords.has(basename(path))) : [];
+  const variables = unique(labCode.match(LAB_VARIABLE) ?? []).map((name) => [name, environment[name] ?? ''] as const);
+  const shared = [
+    topology.file,
+    ...envFiles,
+    ...topology.nodes.flatMap(({ binds }) => binds.map(({ source }) => source)),
+  ];
   const setup: LabSetup = {
     labFile: toNodePath(resolve(topology.file)),
     ...(scripts.slice(0, 1).some(deploysLab) && { deploys: true }),
+    ...(variables.length > 0 && { variables: Object.fromEntries(variables) }),
     sharedPaths: unique(shared.map((path) => resolve(path)))
       .filter((path) => isAtOrBelow(path, root))
       .map(toNodePath),
+    incompleteDirectories: incompleteDirectories.filter((path) => isAtOrBelow(path, root)).map(toNodePath),
+    ...(emptyDirectories.length > 0 && { emptyDirectories: emptyDirectories.map(toNodePath) }),
     scripts: scripts.map((script) => ({
       name: relative(labDirectory, script.path),
       argv: ['env', ...script.variables, ...getInterpreter(script.text), toNodePath(script.path), ...script.args],
@@ -68,17 +94,23 @@ export function withSetupScripts(topology: Topology, commands: readonly string[]
       position: { file: topology.file, line: 1, column: 1 },
     },
   };
-  return { ...topology, setup, nodes: withScriptedCommands(topology.nodes, readWithCalledScripts(scripts, files)) };
+  return { ...topology, setup, nodes: withScriptedCommands(topology.nodes, text) };
 }
 
-/** Returns the text of the scripts, and of the shell scripts that they name. */
+/** Returns the text of the scripts, and of the shell scripts that they name, directly or through other scripts. */
 function readWithCalledScripts(scripts: readonly ScriptFile[], files: readonly string[]): string {
-  const text = scripts.map((script) => script.text).join('\n');
-  const words = new Set(text.replaceAll(/^\s*(?:#|echo ).*/gmu, '').match(/[\w.-]+/gu));
-  const called = files.filter(
-    (path) => path.endsWith('.sh') && words.has(basename(path)) && !scripts.some((script) => script.path === path),
+  const textsByPath = new Map(scripts.map(({ path, text }) => [path, text]));
+  const candidates = groupBy(
+    files.filter((path) => /\.(?:ba)?sh$/u.test(path)),
+    (path) => basename(path),
   );
-  return [text, ...called.map(readShellScript)].join('\n');
+  for (const text of textsByPath.values()) {
+    const words = text.replaceAll(/^\s*(?:#|echo ).*/gmu, '').match(/[\w.-]+/gu) ?? [];
+    for (const path of words.flatMap((word) => candidates.get(word) ?? [])) {
+      if (!textsByPath.has(path)) textsByPath.set(path, readShellScript(path));
+    }
+  }
+  return [...textsByPath.values()].join('\n');
 }
 
 function readScript(command: string, index: number, labDirectory: string): ScriptFile {
@@ -114,6 +146,8 @@ function readScript(command: string, index: number, labDirectory: string): Scrip
 function readScriptText(path: string): string {
   const text = readNormalizedText(path);
   if (text.includes('\0')) throw new Error('it is a binary file');
+  if (/^(?:GNU)?makefile$/iu.test(basename(path)))
+    throw new Error("it is a Makefile; put the target's commands into a script");
   const [interpreter = ''] = getInterpreter(text);
   if (/^(?:bash|dash|python3|busybox)$/u.test(interpreter)) return text;
   throw new ChaosError(

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { useTempDirectory } from '../../scratch.ts';
 import { soakIt } from '../../soak.ts';
 import { chaosRun, onlyReport } from './chaos-run.ts';
@@ -11,7 +11,7 @@ const FIXTURES = 'test/lab/run/scripted';
 describe('a setup script', () => {
   const { path } = useTempDirectory();
 
-  function runScript(script, lab = '{ file: lab.clab.yml, setup: setup.sh }', step = IDLE_STEP) {
+  function runScript(script, lab = '{ file: lab.clab.yml, setup: setup.sh }', step = IDLE_STEP, otherFiles = {}) {
     const files = {
       'setup.sh': script,
       'lab.clab.yml': `name: lab
@@ -27,9 +27,23 @@ ready: { within: 3s, hold: 1s, that: ping.ok }
 timeline: [${step}]
 expect: [{ name: the node answers, always: ping.ok }]
 `,
+      ...otherFiles,
     };
-    for (const [name, text] of Object.entries(files)) writeFileSync(join(path(), name), text);
+    for (const [name, text] of Object.entries(files)) {
+      mkdirSync(dirname(join(path(), name)), { recursive: true });
+      writeFileSync(join(path(), name), text);
+    }
     return chaosRun(join(path(), 'scenario.yml'), '--kernel', 'embedded');
+  }
+
+  function assertNotices(run, expected) {
+    const events = run.logs[0]
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line));
+    const messages = events.filter(({ type }) => type === 'notice').map(({ message }) => message);
+    assert.equal(messages.length, expected.length, messages.join('\n'));
+    for (const [index, pattern] of expected.entries()) assert.match(messages[index], pattern);
   }
 
   const CONFIGURE = 'sudo docker exec -it clab-lab-a ip address add 10.0.0.1/24 dev eth1';
@@ -67,12 +81,7 @@ expect: [{ name: the node answers, always: ping.ok }]
     ];
     const run = await runScript(`\uFEFF#!/bin/sh\r\n${lines.join('\r\n')}\r\n`);
     assert.equal(onlyReport(run).verdict.outcome, 'inconclusive', run.output);
-    const events = run.logs[0]
-      .trim()
-      .split('\n')
-      .map((line) => JSON.parse(line));
-    const messages = events.filter(({ type }) => type === 'notice').map(({ message }) => message);
-    const expected = [
+    assertNotices(run, [
       /no container 'clab-lab-c'/,
       /docker network create/,
       /machine's network/,
@@ -87,10 +96,79 @@ expect: [{ name: the node answers, always: ping.ok }]
       /^\/host-setup\.sh/,
       /changed lab\.clab\.yml/,
       /Cannot find device "eth7"/,
-    ];
-    assert.equal(messages.length, expected.length, messages.join('\n'));
-    for (const [index, pattern] of expected.entries()) assert.match(messages[index], pattern);
+    ]);
     assert.ok(!existsSync(join(path(), 'written')));
+  });
+
+  const LAB_WITH_INPUTS = {
+    'lab.clab.yml': `name: lab
+topology:
+  defaults: { kind: linux, image: chaos/linux }
+  nodes:
+    a: { group: edge, binds: [keys:/keys], env-files: [a.env], env: { MODE: '\${MODE:=one}' } }
+    b:
+      binds: [keys:/keys]
+      exec: [sh -c 'ip route del default via 172.20.20.1 dev eth0 && ip address add 10.0.0.2/24 dev eth1']
+    monitor: {}
+  links: [{ endpoints: [a:eth1, b:eth1] }]
+`,
+    'a.env': 'A=1\n',
+    'keys/known': '',
+    'lib.sh': '[ -f .settings ] && . ./.settings\n',
+    '.settings': 'ADDRESS=10.0.0.1/24\n',
+    'www/index.html': 'page',
+    'www/.hidden': 'x',
+    'manual/a.md': 'x',
+    'logs/.gitkeep': '',
+  };
+
+  it('sees the files, variables and containers that it sees with Docker', async () => {
+    const script = `set -e
+      . ./lib.sh
+      export MODE=\${MODE:-three}
+      /usr/bin/containerlab deploy -t lab.clab.yml >logs/deploy.log
+      docker exec "$(docker ps -q --filter label=clab-node-group=edge)" ip address add "$ADDRESS" dev eth1
+      docker ps | grep 'Up [0-9].*clab-lab-monitor'
+      test -e /var/run/netns/clab-lab-a
+      docker cp www clab-lab-a:/tmp/
+      timeout 5 docker exec clab-lab-a cat /tmp/www/index.html /tmp/www/.hidden
+      docker exec clab-lab-a touch /keys/a.log
+    `;
+    const lab = '{ file: lab.clab.yml, setup: setup.sh, without: [monitor], env: { MODE: two } }';
+    const run = await runScript(script, lab, undefined, LAB_WITH_INPUTS);
+    assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
+  });
+
+  it('makes the run inconclusive where it would get another lab or other answers from Docker', async () => {
+    const lines = [
+      'MODE=two containerlab deploy -t lab.clab.yml',
+      'sed s/one/two/ lab.clab.yml >/tmp/lab.clab.yml; containerlab deploy -t /tmp/lab.clab.yml',
+      'cp a.env /tmp/; echo A=2 >a.env; containerlab deploy; cp /tmp/a.env .',
+      CONFIGURE,
+      'docker ps --filter label=clab-topo-file',
+      'docker inspect clab-lab-a | grep Mounts',
+      'docker exec clab-lab-monitor cat /rules | cat',
+      'for name in man*; do docker cp "$name" clab-lab-a:/tmp/; done',
+      'sudo no-such-a 2>/dev/null; timeout 1 no-such-b 2>/dev/null; sh -c no-such-c 2>/dev/null',
+      `docker exec -d clab-lab-a sh -c 'ip link set eth9 up 2>/dev/null; sleep 1000'`,
+      `docker exec -d clab-lab-a sh -c 'sleep 2; kill -SEGV $$'`,
+      'docker exec clab-lab-a touch /keys/a.pub',
+    ];
+    const lab = '{ file: lab.clab.yml, setup: setup.sh, without: [monitor] }';
+    const run = await runScript(`${lines.join('\n')}\n`, lab, undefined, LAB_WITH_INPUTS);
+    assertNotices(run, [
+      /sets MODE/,
+      /this file differs/,
+      /changed a\.env/,
+      /label clab-topo-file/,
+      /only some of the fields/,
+      /'without' leaves out/,
+      /lacks hidden files/,
+      ...['a', 'b', 'c'].map((name) => new RegExp(`no-such-${name}: .*does not have`)),
+      /^ip link set eth9 up/,
+      /wrote \/keys\/a\.pub, which b cannot see/,
+    ]);
+    assert.match(run.logs[0], /"program-exited".*"SIGSEGV"/u);
   });
 
   it('configures FRR, installs packages that the image has, and enters a namespace by PID', async () => {

@@ -13,7 +13,7 @@ function createNode(mappedImage = 'linux') {
     const child = spawn(argv[0], argv.slice(1), { env: { PATH: process.env.PATH, ...options.env } });
     return collectCommandResult(child, argv, options);
   };
-  return { initPid: process.pid, topology: { mappedImage }, exec };
+  return { runInNamespaces: (body) => body(), topology: { mappedImage }, exec };
 }
 
 const FAILING = 'cp /no/such/file /no/such/copy';

@@ -62,7 +62,7 @@ describe('the untested changes of a review', () => {
         for (const name of ['setup.sh', 'input.sql', 'frr.conf']) {
           writeFileSync(join(path(), side, name), name === changedFile ? side : '');
         }
-        return withSetupScripts(lab, ['setup.sh']);
+        return withSetupScripts(lab, ['setup.sh'], '', {});
       });
       return listUntestedChanges({ old, new: current }, false).join();
     };
