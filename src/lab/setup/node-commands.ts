@@ -29,6 +29,7 @@ interface RecordedCommand extends NodeCommand {
   isRunning: boolean;
   /** Whether the script went on to the node's next command before this one had ended. */
   isInBackground: boolean;
+  hasOutlivedScript: boolean;
   readonly isQuery: boolean;
   /** Whether a later command of the script may have killed this one. */
   mayBeKilled: boolean;
@@ -78,13 +79,14 @@ export class NodeCommands {
       startMs: performance.now(),
       isRunning: true,
       isInBackground: false,
+      hasOutlivedScript: false,
       // A detached command is started for its effect. A ping has that effect even without a reply.
       isQuery: isQuery(command.argv) && (command.isDetached !== true || /\b\w*ping6?\b/u.test(text)),
       mayBeKilled: false,
       failures: [],
     };
     appendTo(this.#commandsByNode, name, recorded);
-    const result = await runCommand(command, () => recorded.isInBackground);
+    const result = await runCommand(command, () => recorded.hasOutlivedScript);
     recorded.isRunning = false;
     if (recorded.isQuery) return result;
     const mayBeStopped = this.#hasScriptEnded || recorded.mayBeKilled;
@@ -100,6 +102,7 @@ export class NodeCommands {
     for (const [node, commands] of this.#commandsByNode) {
       for (const command of commands.filter(({ isRunning }) => isRunning)) {
         command.isInBackground = true;
+        command.hasOutlivedScript = true;
         command.failures = listEarlyFailures(command);
       }
       const lastAttempts = new Map(commands.map(({ argv, failures }) => [JSON.stringify(argv), failures]));
@@ -125,7 +128,7 @@ export class NodeCommands {
       const delayMs = command.startMs + offsetMs - performance.now();
       if (delayMs >= 1) await sleep(delayMs, undefined, { signal }).catch(() => undefined);
       if (isCanceled()) return;
-      const result = runCommand(command, () => command.isInBackground);
+      const result = runCommand(command, () => command.hasOutlivedScript);
       if (command.isInBackground) continue;
       const ended = await trackConfiguration(command.node, () => Promise.race([result, canceled]));
       if (ended === undefined || isCanceled() || command.isQuery) continue;
@@ -154,11 +157,11 @@ export class NodeCommands {
   }
 }
 
-async function runCommand(command: NodeCommand, isInBackground: () => boolean): Promise<TracedResult> {
+async function runCommand(command: NodeCommand, isAdopted: () => boolean): Promise<TracedResult> {
   const { argv, node } = command;
   let forget = (): void => undefined;
   const onSpawn = (pid: number): void => {
-    forget = adoptProgram(pid, () => (isInBackground() ? node : undefined));
+    forget = adoptProgram(pid, () => (isAdopted() ? node : undefined));
   };
   try {
     return { ...(await command.run(onSpawn)), argv };

@@ -119,6 +119,7 @@ topology:
     'www/index.html': 'page',
     'www/.hidden': 'x',
     'manual/a.md': 'x',
+    'manual/a.conf': 'x',
     'logs/.gitkeep': '',
   };
 
