@@ -1,6 +1,7 @@
 import { existsSync, readlinkSync, statSync } from 'node:fs';
 import { readFileStart } from '../linux/fs/read-file-start.ts';
 import { readOrDefault } from '../linux/fs/read-or-default.ts';
+import { OUTPUT_LIMIT_BYTES } from '../linux/process/spawn.ts';
 import type { CommandResult, NodeExecOptions, StartedNode } from './lab.ts';
 
 export interface TracedResult extends CommandResult {
@@ -62,7 +63,13 @@ export async function execTraced(
 
 /** Moves the reports of a traced shell from its stderr to `innerFailures`. */
 export function takeReports(result: CommandResult): TracedResult {
-  return { ...result, stderr: result.stderr.replaceAll(REPORT, ''), innerFailures: parseReports(result.stderr) };
+  const { argv, stderr } = result;
+  const overflow = { argv, code: 0, signal: null, stdout: '', stderr: 'it printed too many errors to be checked' };
+  const innerFailures = [
+    ...parseReports(stderr),
+    ...(Buffer.byteLength(stderr) >= OUTPUT_LIMIT_BYTES ? [overflow] : []),
+  ];
+  return { ...result, stderr: stderr.replaceAll(REPORT, ''), innerFailures };
 }
 
 interface TracedCommand {

@@ -26,15 +26,23 @@ export async function execInContainer(
     AttachStdin: hasInput,
   });
   const stream = await exec.start({ hijack: hasInput, stdin: hasInput });
-  const stdout = new BoundedOutput(options.onOutput);
-  const stderr = new BoundedOutput(options.onOutput);
+  const stdout = new BoundedOutput('stdout', options.onOutput);
+  const stderr = new BoundedOutput('stderr', options.onOutput);
   demux(container, stream, toWritable(stdout), toWritable(stderr));
   if (hasInput) stream.end(options.input);
+  // The stream reports it if the container has gone.
+  const spawned =
+    options.onSpawn &&
+    waitForPid(exec).then(
+      (pid) => pid !== null && options.onSpawn?.(pid),
+      () => undefined,
+    );
   const stopWaiting = killOnTimeoutOrAbort(() => {
     killExec(exec);
   }, options);
   await waitForStreamEnd(stream);
   stopWaiting();
+  await spawned;
   const code = await waitForExitCode(exec);
   const startError = code === 126 || code === 127 ? EXEC_FAILED_PATTERN.exec(stdout.text())?.[0] : undefined;
   if (startError !== undefined) throw new Error(`${argv.join(' ')}: could not start: ${startError.trim()}`);

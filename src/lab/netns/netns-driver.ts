@@ -54,7 +54,7 @@ async function startLab(topology: Topology, context: LabContext): Promise<Starte
       startNodeInStages(createdNode.node, prepareFiles(createdNode, true), context, stages),
     ),
   );
-  for (const node of nodes) reportMissingInterfaces(node, context);
+  for (const node of nodes) if (node.topology.exec.length > 0) reportMissingInterfaces(node, context);
   return toStartedLab(topology, nodes);
 }
 
@@ -86,11 +86,14 @@ function getImageRoot(
 }
 
 /**
- * Logs a notice for each link interface that an `exec` line deleted or moved. chaos can track an interface only while
+ * Logs a notice for each link interface that a command has deleted or moved. chaos can track an interface only while
  * it is in the node's network namespace.
  */
-function reportMissingInterfaces({ name, power, topology }: NetnsNode, context: LabContext): void {
-  if (topology.exec.length === 0 || !(power instanceof NetnsNodePower) || !power.isOn) return;
+export function reportMissingInterfaces(
+  { name, power }: Pick<StartedNode, 'name' | 'power'>,
+  context: LabContext,
+): void {
+  if (!(power instanceof NetnsNodePower) || !power.isOn) return;
   for (const interfaceName of power.findMissingInterfaces()) {
     const message = `${interfaceName} was deleted or moved to another network namespace, so its link has no carrier. chaos cannot follow an interface into a nested namespace. Use a VRF or a separate node.`;
     context.onEvent({ type: 'notice', node: name, key: 'links', message, otherLab: true });

@@ -50,7 +50,11 @@ const exec: StandIn = async (words, call, lab) => {
     ...(user !== undefined && { user }),
     ...(input !== undefined && { input }),
   };
-  const reply = runInNode({ ...createExecCommand(node, argv, options, lab), isDetached: values.has('detach') }, lab);
+  const reply = runInNode(
+    { ...createExecCommand(node, argv, options, lab), isDetached: values.has('detach') },
+    lab,
+    values.has('detach') ? undefined : call,
+  );
   if (!values.has('detach')) return reply;
   // Scripts detach short commands too, and rely on their order.
   await Promise.race([reply, sleep(BACKGROUND_WAIT_MS)]);

@@ -1,15 +1,15 @@
-import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { appendTo } from '../../collections/maps.ts';
 import { errorMessage } from '../../errors/chaos-error.ts';
+import { BoundedOutput } from '../../linux/process/spawn.ts';
 import { vtyshWarningPatterns } from '../../service/frr-start.ts';
 import { findLogWarnings, type WarningPatterns } from '../../service/log-warnings.ts';
 import { adoptProgram } from '../adopted-programs.ts';
 import { diagnoseStartFailure } from '../diagnose-start-failure.ts';
 import { listFailures } from '../command-failures.ts';
 import { isQuery } from '../is-query.ts';
-import type { CommandResult, LabContext, StartedNode } from '../lab.ts';
-import type { TracedResult } from '../traced-shell.ts';
+import type { CommandResult, LabContext, NodeExecOptions, StartedNode } from '../lab.ts';
+import { takeReports, type TracedResult } from '../traced-shell.ts';
 import { trackConfiguration } from '../unfinished-boots.ts';
 
 /** Something that a setup script does in a node. */
@@ -17,11 +17,9 @@ export interface NodeCommand {
   readonly node: StartedNode;
   readonly argv: readonly string[];
   /** Rejects if the command cannot be started. */
-  run(onSpawn: (pid: number) => void): Promise<TracedResult>;
+  run(hooks: Pick<NodeExecOptions, 'onSpawn' | 'onOutput'>): Promise<TracedResult>;
   /** Set for `docker exec -d`. */
   readonly isDetached?: boolean;
-  /** Returns the output so far, as if the command had succeeded. */
-  peek?(): TracedResult;
 }
 
 interface RecordedCommand extends NodeCommand {
@@ -34,8 +32,12 @@ interface RecordedCommand extends NodeCommand {
   /** Whether a later command of the script may have killed this one. */
   mayBeKilled: boolean;
   failures: readonly string[];
+  /** The error output so far, while the command runs. */
+  stderr?: BoundedOutput | undefined;
 }
 
+/** A repeated command may wait for something that another node did only once. */
+const REPEAT_TIMEOUT_MIN = 3;
 const KILL_COMMAND = /\b(?:p?kill|killall)\b/u;
 const ENDLESS_LOOP = /\bwhile (?:true|:|sleep|\[ (?:1|true) \])/u;
 const BACKGROUND_JOB = /(?<![&>])&(?![&>])/u;
@@ -67,7 +69,7 @@ export class NodeCommands {
     return [...this.#commandsByNode.values()].some((commands) => commands.some(({ isQuery }) => !isQuery));
   }
 
-  async run(command: NodeCommand): Promise<CommandResult> {
+  async run(command: NodeCommand, onStdout?: (chunk: Buffer) => void): Promise<CommandResult> {
     const { name } = command.node;
     const text = command.argv.join(' ');
     const earlier = this.#commandsByNode.get(name) ?? [];
@@ -84,10 +86,14 @@ export class NodeCommands {
       isQuery: isQuery(command.argv) && (command.isDetached !== true || /\b\w*ping6?\b/u.test(text)),
       mayBeKilled: false,
       failures: [],
+      stderr: new BoundedOutput('stderr'),
     };
     appendTo(this.#commandsByNode, name, recorded);
-    const result = await runCommand(command, () => recorded.hasOutlivedScript);
+    const result = await runCommand(recorded, (chunk, stream) =>
+      stream === 'stdout' ? onStdout?.(chunk) : recorded.stderr?.add(chunk),
+    );
     recorded.isRunning = false;
+    recorded.stderr = undefined;
     if (recorded.isQuery) return result;
     const mayBeStopped = this.#hasScriptEnded || recorded.mayBeKilled;
     const failures = mayBeStopped ? listPrintedErrors(result) : listCommandFailures(result);
@@ -123,15 +129,26 @@ export class NodeCommands {
     const offsetMs = performance.now() - (commands[0]?.startMs ?? 0);
     const signal = AbortSignal.any([boot.signal, this.#context.signal]);
     const isCanceled = (): boolean => signal.aborted;
-    const canceled = once(signal, 'abort').then(() => undefined);
     for (const command of commands) {
       const delayMs = command.startMs + offsetMs - performance.now();
       if (delayMs >= 1) await sleep(delayMs, undefined, { signal }).catch(() => undefined);
       if (isCanceled()) return;
-      const result = runCommand(command, () => command.hasOutlivedScript);
+      const result = runCommand(command);
       if (command.isInBackground) continue;
-      const ended = await trackConfiguration(command.node, () => Promise.race([result, canceled]));
-      if (ended === undefined || isCanceled() || command.isQuery) continue;
+      const done = new AbortController();
+      const late = sleep(REPEAT_TIMEOUT_MIN * 60_000, undefined, {
+        signal: AbortSignal.any([signal, done.signal]),
+      }).catch(() => undefined);
+      const ended = await trackConfiguration(command.node, () => Promise.race([result, late]));
+      done.abort();
+      if (isCanceled()) return;
+      if (ended === undefined) {
+        this.#report(node, [
+          `the setup script's command did not exit within ${REPEAT_TIMEOUT_MIN} min: ${command.argv.join(' ')}`,
+        ]);
+        return;
+      }
+      if (command.isQuery) continue;
       this.#report(
         node,
         listCommandFailures(ended).filter((failure) => !command.failures.includes(failure)),
@@ -157,14 +174,17 @@ export class NodeCommands {
   }
 }
 
-async function runCommand(command: NodeCommand, isAdopted: () => boolean): Promise<TracedResult> {
+async function runCommand(
+  command: RecordedCommand,
+  onOutput: NodeExecOptions['onOutput'] = () => undefined,
+): Promise<TracedResult> {
   const { argv, node } = command;
   let forget = (): void => undefined;
   const onSpawn = (pid: number): void => {
-    forget = adoptProgram(pid, () => (isAdopted() ? node : undefined));
+    forget = adoptProgram(pid, () => (command.hasOutlivedScript ? node : undefined));
   };
   try {
-    return { ...(await command.run(onSpawn)), argv };
+    return { ...(await command.run({ onSpawn, onOutput })), argv };
   } catch (error) {
     const reason =
       diagnoseStartFailure(node.initPid, argv[0] ?? '') ?? errorMessage(error).replace(`${argv.join(' ')}: `, '');
@@ -184,8 +204,14 @@ function listCommandFailures(result: TracedResult): readonly string[] {
 
 /** For a command that is still running. A loop that generates traffic fails until the network has converged. */
 function listEarlyFailures(command: RecordedCommand): readonly string[] {
-  const result = command.isQuery ? undefined : command.peek?.();
-  if (result === undefined) return [];
+  if (command.isQuery) return [];
+  const result = takeReports({
+    argv: command.argv,
+    code: 0,
+    signal: null,
+    stdout: '',
+    stderr: command.stderr?.text() ?? '',
+  });
   const isLoop = ENDLESS_LOOP.test(command.argv.join(' '));
   const innerFailures = (result.innerFailures ?? []).filter(({ code }) => !isLoop || code === 127);
   return listCommandFailures({ ...result, innerFailures });

@@ -5,7 +5,7 @@ import { errorMessage } from '../../errors/chaos-error.ts';
 import { SYSTEM_PATH } from '../../linux/paths/system-path.ts';
 import { EXEC_TIMEOUT_MIN, execLogPath } from '../exec-lines.ts';
 import type { LabContext, StartedLab } from '../lab.ts';
-import { createStandaloneNode } from '../netns/netns-driver.ts';
+import { createStandaloneNode, reportMissingInterfaces } from '../netns/netns-driver.ts';
 import { toNodeFiles, writeNodeFiles } from '../node-files.ts';
 import type { LabSetup, SetupScript } from '../topology.ts';
 import { findChangedFiles, readLabFiles } from './deployed-files.ts';
@@ -46,6 +46,7 @@ export class SetupRunner {
   readonly #commands: NodeCommands;
   readonly #reported = new Set<string>();
   readonly #repetitions = new Map<string, Promise<void>>();
+  readonly #callsReadingInput = new Set<StandInCall>();
   #stop: (() => Promise<void>) | undefined;
 
   constructor(context: LabContext) {
@@ -76,6 +77,12 @@ export class SetupRunner {
     }
     await sleep(BACKGROUND_WAIT_MS);
     this.#commands.reportFailures();
+    for (const { argv } of this.#callsReadingInput) {
+      this.#report(
+        `the setup script ran ${argv.join(' ')}, whose input has not ended; chaos starts a command only after that`,
+      );
+    }
+    for (const { name } of lab.topology.nodes) reportMissingInterfaces(lab.node(name), this.#context);
     for (const change of findChangedFiles(scripted)) this.#report(`the setup script ${change}`);
     if (this.#reported.size === 0 && !this.#commands.hasConfigured && !scripted.isDeployed) {
       this.#report(
@@ -165,7 +172,11 @@ export class SetupRunner {
       const standIn = getOwn(STAND_INS, name);
       if (standIn === undefined) throw new Error('chaos does not imitate a program with this name');
       await sleep(CALL_MS);
-      return await standIn(words, call, scripted);
+      const readInput = (): Promise<Buffer> => {
+        this.#callsReadingInput.add(call);
+        return call.readInput().finally(() => this.#callsReadingInput.delete(call));
+      };
+      return await standIn(words, { ...call, readInput }, scripted);
     } catch (error) {
       const command = ([MISSING_PROGRAM, QUESTION].includes(name) ? words : call.argv).join(' ').slice(0, 200);
       const message = `${command}: ${errorMessage(error)}`;

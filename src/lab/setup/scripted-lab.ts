@@ -3,10 +3,9 @@ import { dirname, join } from 'node:path';
 import { execLogPath } from '../exec-lines.ts';
 import type { LabContext, NodeExecOptions, StartedLab, StartedNode } from '../lab.ts';
 import type { NetnsNode } from '../netns/netns-node.ts';
-import { BoundedOutput } from '../../linux/process/spawn.ts';
 import { adaptRouteRemoval } from '../management-route.ts';
 import { skipInstalledPackages } from '../package-installs.ts';
-import { execTraced, takeReports } from '../traced-shell.ts';
+import { execTraced } from '../traced-shell.ts';
 import { getContainerPrefix, type LabSetup, type TopologyNode } from '../topology.ts';
 import type { LabFiles } from './deployed-files.ts';
 import type { NodeCommand, NodeCommands } from './node-commands.ts';
@@ -96,22 +95,19 @@ export function createExecCommand(
   const user = node.topology.settings?.user ?? node.topology.foreign?.user;
   const prefix = directory === undefined ? [] : ['sh', '-c', 'cd "$0" && exec "$@"', directory];
   const getBackgroundLog = (): string => execLogPath(context.runDirectory, node.name);
-  const output = new BoundedOutput();
-  const onOutput = (chunk: Buffer): void => output.add(chunk);
-  const peek: NodeCommand['peek'] = () =>
-    takeReports({ argv, code: 0, signal: null, stdout: '', stderr: output.text() });
-  const run: NodeCommand['run'] = (onSpawn) =>
-    execTraced(
-      node,
-      argv,
-      { ...(user !== undefined && { user }), ...options, getBackgroundLog, onOutput, onSpawn },
-      prefix,
-    );
-  return { node, argv, run, peek };
+  const run: NodeCommand['run'] = (hooks) =>
+    execTraced(node, argv, { ...(user !== undefined && { user }), ...options, ...hooks, getBackgroundLog }, prefix);
+  return { node, argv, run };
 }
 
-export async function runInNode(command: NodeCommand, { commands }: ScriptedLab): Promise<StandInReply> {
-  const { code, stdout, stderr } = await commands.run(command);
+/** @param call given if the caller waits for the output */
+export async function runInNode(
+  command: NodeCommand,
+  { commands }: ScriptedLab,
+  call?: StandInCall,
+): Promise<StandInReply> {
+  const onStdout = call?.isOutputRead === true ? call.write : undefined;
+  const { code, stdout, stderr } = await commands.run(command, onStdout);
   // Docker reports a killed command with the code of a shell.
-  return { code: code ?? 137, stdout, stderr };
+  return { code: code ?? 137, stdout: onStdout === undefined ? stdout : '', stderr };
 }

@@ -7,6 +7,7 @@ import { formatShellCommand } from '../shlex.ts';
 const PORT = 2375;
 /** The limit for the arguments or the input of one call, in characters. */
 const MAX_MESSAGE_LENGTH = 64 * 2 ** 20;
+const OUTPUT_BATCH_MS = 20;
 
 /**
  * The program behind every stand-in. It sends its directory, whether a pipe or a file takes its output, its name and its arguments, and then evaluates the shell code that
@@ -20,6 +21,9 @@ while IFS= builtin read -r -d '' -u 9 code; do eval "$code"; done
 exit 125
 `;
 
+/** The name under which a stand-in reports that it has lost output. */
+export const OVERFLOW = 'chaos-overflow';
+
 /** One call of a stand-in by a setup script. */
 export interface StandInCall {
   /** The first word is the stand-in's name, such as `docker`. */
@@ -30,6 +34,8 @@ export interface StandInCall {
   readonly isOutputRead: boolean;
   /** Reads standard input to its end. */
   readInput(): Promise<Buffer>;
+  /** Sends bytes to standard output while the command runs. If the caller reads too slowly, the call fails. */
+  readonly write: (chunk: Buffer) => void;
   readEnvironment(): Promise<ReadonlyMap<string, string>>;
 }
 
@@ -47,9 +53,11 @@ export function serveStandIns(
     sockets.add(socket);
     socket.on('close', () => sockets.delete(socket));
     socket.on('error', () => undefined);
-    void readCall(socket)
+    const output = new OutputSender(socket);
+    void readCall(socket, output.write)
       .then(handle)
       .catch((error: unknown) => ({ code: 125, stderr: `${errorMessage(error)}\n` }))
+      .finally(output.flush)
       .then((reply) => socket.end(`${toShellCode(reply).replaceAll('\0', '')}\0`));
   });
   // With a host name, even a numeric one, Node would bind later, outside the namespace.
@@ -60,7 +68,29 @@ export function serveStandIns(
   };
 }
 
-async function readCall(socket: Socket): Promise<StandInCall> {
+/** Sends a command's output in batches, because the stand-in starts a process for each one. */
+class OutputSender {
+  readonly #socket: Socket;
+  #chunks: Buffer[] = [];
+
+  constructor(socket: Socket) {
+    this.#socket = socket;
+  }
+
+  readonly write = (chunk: Buffer): void => {
+    if (this.#socket.writable && this.#chunks.push(chunk) === 1) setTimeout(this.flush, OUTPUT_BATCH_MS);
+  };
+
+  readonly flush = (): void => {
+    const data = Buffer.concat(this.#chunks);
+    this.#chunks = [];
+    if (data.length === 0 || !this.#socket.writable) return;
+    if (this.#socket.writableLength > MAX_MESSAGE_LENGTH) this.#socket.end(`exec ${OVERFLOW}\0`);
+    else this.#socket.write(Buffer.concat([Buffer.from(`/usr/bin/head -c ${data.length} <&9 || exit 141\0`), data]));
+  };
+}
+
+async function readCall(socket: Socket, write: StandInCall['write']): Promise<StandInCall> {
   const messages = splitMessages(socket);
   const read = async (): Promise<string> => {
     const next = await messages.next();
@@ -78,7 +108,7 @@ async function readCall(socket: Socket): Promise<StandInCall> {
     const text = (await readInput('/usr/bin/env -0 | ')).toString();
     return new Map([...text.matchAll(/([^=\0]+)=([^\0]*)/gu)].map(([, name = '', value = '']) => [name, value]));
   };
-  return { argv, directory, isOutputRead, readInput, readEnvironment };
+  return { argv, directory, isOutputRead, readInput, readEnvironment, write };
 }
 
 async function* splitMessages(socket: Socket): AsyncGenerator<string, void> {

@@ -17,7 +17,7 @@ import {
   type ScriptedLab,
   type StandIn,
 } from './scripted-lab.ts';
-import type { StandInReply } from './stand-in-server.ts';
+import { OVERFLOW, type StandInCall, type StandInReply } from './stand-in-server.ts';
 
 /** The directory of the stand-ins. It comes first in a script's PATH. */
 export const STAND_IN_DIRECTORY = '/opt/chaos/bin';
@@ -57,12 +57,12 @@ function runWrapped(argv: readonly string[], program = 'true'): StandInReply {
 /** containerlab names each node's network namespace after its container. */
 const ip: StandIn = (words, call, lab) => {
   const [first = '', second = '', third = ''] = words;
-  if (first === 'netns' && second === 'exec') return runInNetns(third, words.slice(3), call.directory, lab);
+  if (first === 'netns' && second === 'exec') return runInNetns(third, words.slice(3), call, lab);
   if (first === 'netns' && /^(?:l\w*|show|)$/u.test(second)) {
     const names = seemsDeployed(lab) ? listContainers(lab).map(({ name }) => name) : [];
     return { code: 0, stdout: names.map((name) => `${getContainerPrefix(lab.lab.topology)}${name}\n`).join('') };
   }
-  if (first === '-n' || first === '-netns') return runInNetns(second, ['ip', ...words.slice(2)], call.directory, lab);
+  if (first === '-n' || first === '-netns') return runInNetns(second, ['ip', ...words.slice(2)], call, lab);
   return machineNetwork(words, call, lab);
 };
 
@@ -73,7 +73,7 @@ const nsenter: StandIn = (words, call, lab) => {
   if (node === undefined || !values.has('net')) {
     throw new UnsupportedCallError('chaos supports only nsenter -t PID -n, with a PID from docker inspect');
   }
-  return runInNetns(getContainerPrefix(lab.lab.topology) + node.name, operands, call.directory, lab);
+  return runInNetns(getContainerPrefix(lab.lab.topology) + node.name, operands, call, lab);
 };
 
 const controlService: StandIn = (words) => {
@@ -90,17 +90,18 @@ const useNetwork: StandIn = () => {
 async function runInNetns(
   container: string,
   argv: readonly string[],
-  cwd: string,
+  call: StandInCall,
   lab: ScriptedLab,
 ): Promise<StandInReply> {
   const node = findContainer(container, lab);
   if (node === undefined) return SUCCESS;
-  const run: NodeCommand['run'] = (onSpawn) => {
-    const spawn = (): ReturnType<typeof spawnInCurrentNamespaces> => spawnInCurrentNamespaces({}, argv, { cwd });
+  const run: NodeCommand['run'] = (hooks) => {
+    const spawn = (): ReturnType<typeof spawnInCurrentNamespaces> =>
+      spawnInCurrentNamespaces({}, argv, { cwd: call.directory });
     const child = lab.scriptNode.runInNamespaces(() => node.inNet(spawn));
-    return collectCommandResult(child, argv, { onSpawn });
+    return collectCommandResult(child, argv, hooks);
   };
-  return runInNode({ node, argv, run }, lab);
+  return runInNode({ node, argv, run }, lab, call);
 }
 
 /** For a program that configures the machine's network. chaos creates the bridges of `kind: bridge` nodes itself. */
@@ -132,6 +133,9 @@ export const STAND_INS: Readonly<Record<string, StandIn>> = {
   ...Object.fromEntries(['tc', 'bridge', 'brctl', 'ovs-vsctl'].map((name) => [name, machineNetwork])),
   // The kernel has its modules already, and there is no terminal.
   ...Object.fromEntries(['modprobe', 'clear', 'tput'].map((name) => [name, () => SUCCESS])),
+  [OVERFLOW]: () => {
+    throw new UnsupportedCallError('a command printed over 64 MiB more than the script had read');
+  },
   [QUESTION]: () => {
     throw new UnsupportedCallError('nobody can answer a question; use a script that pipes the answer into this one');
   },

@@ -26,6 +26,8 @@ export interface NodeSpawnOptions {
   readonly canSetClock?: boolean;
 }
 
+type OutputStream = 'stdout' | 'stderr';
+
 export interface NodeExecOptions {
   readonly input?: string | Buffer;
   /** Whether the command restarts a program of the lab. In an existing lab, that program keeps all its privileges. */
@@ -37,7 +39,7 @@ export interface NodeExecOptions {
   readonly user?: string;
   readonly env?: Readonly<Record<string, string>>;
   /** Receives stdout and stderr as they arrive, including output beyond the limit. */
-  readonly onOutput?: (chunk: Buffer) => void;
+  readonly onOutput?: (chunk: Buffer, stream: OutputStream) => void;
   /** Returns the file for the output of background processes. It is called if any remain when the command has exited. */
   readonly getBackgroundLog?: () => string;
   readonly onSpawn?: (pid: number) => void;
@@ -62,7 +64,7 @@ export const BASE_ENVIRONMENT: Readonly<Record<string, string>> = {
   TERM: 'dumb',
 };
 
-const OUTPUT_LIMIT_BYTES = 1 << 20;
+export const OUTPUT_LIMIT_BYTES: number = 1 << 20;
 
 /** The user and group of a process. Missing IDs are inherited from this process. */
 export interface ProcessOwner {
@@ -171,8 +173,8 @@ export function collectCommandResult(
 ): Promise<CommandResult> {
   return new Promise((resolve, reject) => {
     if (child.pid !== undefined) options.onSpawn?.(child.pid);
-    const stdoutBuffer = new BoundedOutput(options.onOutput);
-    const stderrBuffer = new BoundedOutput(options.onOutput);
+    const stdoutBuffer = new BoundedOutput('stdout', options.onOutput);
+    const stderrBuffer = new BoundedOutput('stderr', options.onOutput);
     child.stdout?.on('data', (chunk: Buffer) => {
       stdoutBuffer.add(chunk);
     });
@@ -222,15 +224,17 @@ export function collectCommandResult(
 /** Collects output up to a limit and drops the rest. */
 export class BoundedOutput {
   readonly #chunks: Buffer[] = [];
+  readonly #stream: OutputStream;
   readonly #onOutput: NodeExecOptions['onOutput'];
   #length = 0;
 
-  constructor(onOutput?: NodeExecOptions['onOutput']) {
+  constructor(stream: OutputStream, onOutput?: NodeExecOptions['onOutput']) {
+    this.#stream = stream;
     this.#onOutput = onOutput;
   }
 
   add(chunk: Buffer): void {
-    this.#onOutput?.(chunk);
+    this.#onOutput?.(chunk, this.#stream);
     if (this.#length >= OUTPUT_LIMIT_BYTES) return;
     this.#chunks.push(chunk);
     this.#length += chunk.length;

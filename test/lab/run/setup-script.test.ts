@@ -66,6 +66,7 @@ expect: [{ name: the node answers, always: ping.ok }]
       'docker exec clab-lab-a ip route add 10.1.0.0/24 via 10.9.9.9 2>/dev/null || true',
       'docker exec -d clab-lab-b no-such-daemon',
       'docker exec clab-lab-c true',
+      'docker ps --filter label=clab-topo-file',
       'docker network create other 2>/dev/null',
       'ip address add 10.0.0.3/24 dev br0',
       'ansible-playbook site.yml',
@@ -83,6 +84,7 @@ expect: [{ name: the node answers, always: ping.ok }]
     assert.equal(onlyReport(run).verdict.outcome, 'inconclusive', run.output);
     assertNotices(run, [
       /no container 'clab-lab-c'/,
+      /label clab-topo-file/,
       /docker network create/,
       /machine's network/,
       /ansible-playbook/,
@@ -146,14 +148,14 @@ topology:
       'sed s/one/two/ lab.clab.yml >/tmp/lab.clab.yml; containerlab deploy -t /tmp/lab.clab.yml',
       'cp a.env /tmp/; echo A=2 >a.env; containerlab deploy; cp /tmp/a.env .',
       CONFIGURE,
-      'docker ps --filter label=clab-topo-file',
       'docker inspect clab-lab-a | grep Mounts',
       'docker exec clab-lab-monitor cat /rules | cat',
       'for name in man*; do docker cp "$name" clab-lab-a:/tmp/; done',
       'sudo no-such-a 2>/dev/null; timeout 1 no-such-b 2>/dev/null; sh -c no-such-c 2>/dev/null',
       `docker exec -d clab-lab-a sh -c 'ip link set eth9 up 2>/dev/null; sleep 1000'`,
-      `docker exec -d clab-lab-a sh -c 'sleep 2; kill -SEGV $$'`,
+      `docker exec -d clab-lab-a sh -c 'sleep 3; kill -SEGV $$'`,
       'docker exec clab-lab-a touch /keys/a.pub',
+      'sleep 1000 | docker exec -i clab-lab-a sh &',
     ];
     const lab = '{ file: lab.clab.yml, setup: setup.sh, without: [monitor] }';
     const run = await runScript(`${lines.join('\n')}\n`, lab, undefined, LAB_WITH_INPUTS);
@@ -161,12 +163,12 @@ topology:
       /sets MODE/,
       /this file differs/,
       /changed a\.env/,
-      /label clab-topo-file/,
       /only some of the fields/,
       /'without' leaves out/,
       /lacks hidden files/,
       ...['a', 'b', 'c'].map((name) => new RegExp(`no-such-${name}: .*does not have`)),
       /^ip link set eth9 up/,
+      /input has not ended/,
       /wrote \/keys\/a\.pub, which b cannot see/,
     ]);
     assert.match(run.logs[0], /"program-exited".*"SIGSEGV"/u);
@@ -251,6 +253,21 @@ topology:
       `exec >setup.log 2>&1\n${CONFIGURE}\ncat missing.rules | docker exec -i clab-lab-a sh\n`,
     );
     assert.match(run.output, /INCONCLUSIVE.*missing\.rules: No such file/);
+  });
+
+  soakIt('names a repeated command that never exits, and ends although the script keeps calling Docker', async () => {
+    const script = `${CONFIGURE}
+      docker exec -d clab-lab-b timeout 3 nc -lk 80
+      docker exec clab-lab-a sh -c 'until nc -z 10.0.0.2 80; do sleep 1; done; mkdir /tmp/x'
+      while true; do docker exec clab-lab-a touch /tmp/y; sleep 5; done &`;
+    const run = await runScript(script, undefined, '{ id: stop, at: 5s, for: 1s, node-stop: { node: a } }');
+    assert.match(run.output, /did not exit within 3 min: sh -c until nc/);
+    assert.match(run.logs[0], /"run-ended","reason":"completed"/u);
+  });
+
+  soakIt('names a link interface that it has moved to a nested namespace', async () => {
+    const run = await runScript("docker exec clab-lab-a sh -c 'ip netns add n && ip link set eth1 netns n'\n");
+    assert.match(run.output, /INCONCLUSIVE.*eth1 was deleted or moved/);
   });
 
   soakIt('is stopped if it never exits', async () => {

@@ -18,6 +18,10 @@ docker exec -e 'TEXT=a "b"' -u nobody -w /tmp my-scripted-left sh -c 'echo "$TEX
 docker exec my-scripted-left test -e /missing || echo "exit code $?"
 docker exec my-scripted-left cat /missing 2>&1 >/dev/null | grep -c missing
 printf 'a\0\377' | docker exec -i my-scripted-left od -An -tx1
+docker exec my-scripted-left printf 'a\0\377' | od -An -tx1
+docker exec my-scripted-left seq 200000 | wc -l
+docker exec my-scripted-left sh -c 'echo first; until [ -e /tmp/read ]; do sleep 0.2; done; echo second' |
+  while read -r line; do docker exec my-scripted-left touch /tmp/read; echo "$line"; done
 printf '1\n2\n' | while read -r line; do docker exec my-scripted-left echo "line $line"; done
 
 docker cp files my-scripted-left:/opt
