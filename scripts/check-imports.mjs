@@ -26,7 +26,8 @@ const LAYERS = [
   { name: 'desired-state', files: /^desired-state\// },
   {
     name: 'topology',
-    files: /^(lab\/(topology|exec-addresses|plan-copies|shlex|container-environment)|image\/manifest)\.ts$/,
+    files:
+      /^(lab\/(topology|management-route|exec-addresses|plan-copies|shlex|container-environment)|image\/manifest)\.ts$/,
     node: 'path',
   },
   { name: 'event-types', files: /^events\/([\w-]+-)?events\.ts$/, may: 'scenario desired-state' },
@@ -152,7 +153,7 @@ const LAYERS = [
     name: 'lab',
     files: /^lab\//,
     may: 'topology lab-api link-namespace wire linux service clab undo layer',
-    packages: `${PURE} dockerode execa`,
+    packages: `${PURE} dockerode execa unbash`,
     node: '*',
   },
   { name: 'kernel', files: /^kernel\//, may: 'linux events', node: '*' },

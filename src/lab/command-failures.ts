@@ -4,7 +4,7 @@ import { explainRefusedSysctl } from '../linux/process/refused-sysctl.ts';
 import { getMissingProgramAdvice } from '../service/missing-program.ts';
 import { isQuery } from './is-query.ts';
 import type { CommandResult } from './lab.ts';
-import type { TracedResult } from './traced-shell.ts';
+import type { InnerFailure, TracedResult } from './traced-shell.ts';
 
 /** Matches the errors that show that the image or the kernel lacks something. No module has to be loaded. */
 export const MISSING_FEATURE_ERROR: RegExp =
@@ -15,15 +15,18 @@ const ERROR =
 /** Matches the errors for something that exists already, or that was removed already. */
 const HARMLESS_ERROR =
   /File exists|already (?:assigned|exists)|No such process|Cannot assign requested address|[Aa]ddress not found|Cannot delete qdisc|Bad rule|Terminated|Killed/u;
-const MISSING_OBJECT_ERROR = /Cannot find|can't find|No such (?:file|device)|does not exist|Invalid handle|No chain/u;
-const REMOVAL = /\b(?:del|delete|flush)\b| -[DFX] /u;
+const MISSING_OBJECT_ERROR =
+  /Cannot find|can't find|No such (?:file|device)|does not exist|Invalid handle|No chain|not mounted|no mount point|doesn't exist|no process/u;
+const REMOVAL = /\b(?:del(?:ete|-?br|if|-port)?|flush|umount|rm|rmdir|p?kill|killall)\b| -[DFX] /u;
 const ERROR_HANDLING = /\|\||^\W*(?:(?:then|else|do) +)?(?:if|elif|until|while) /u;
 /** Matches a command after `&&` that would be skipped by an error that is otherwise harmless. */
 const FRAGILE_CHAIN = /\b(?:ip|tc) [^&]*\b(?:add|del|delete)\b[^&]*&&/u;
 const NETWORK_COMMAND = /^\s*(?:(?:then|else|do) +)?(?:ip|tc|bridge|sysctl|ip6?tables|ebtables|ifconfig|route) /u;
 /** Matches the commands in a shell whose exit code is an answer, or whose failure changes nothing. */
-const HARMLESS_COMMAND =
-  /^(?:\w+\+?=(?:\$\(.*\)|"\$\(.*\)")$|\(\(|\[\[ |(?:\S*\/)?(?:modprobe|wait|read|let|expr|shift|return|type|hash|id|getent|cmp|diff)(?: |$))/su;
+const HARMLESS_COMMAND = /^(?:\S*\/)?(?:modprobe|expr|id|getent|cmp|diff|mountpoint)(?: |$)|\bstatus(?: *[\d&]?>|$)/u;
+/** The exit codes after timeout(1), SIGINT, SIGKILL, SIGPIPE and SIGTERM. */
+const STOPPED_CODES = [124, 130, 137, 141, 143];
+const EXISTS_ERROR = /File exists|already (?:assigned|exists)/u;
 /** The exit codes of a shell for a program that is not executable or missing. */
 const NOT_STARTED_CODES = [126, 127];
 /** Matches the progress lines of vtysh and curl. */
@@ -36,9 +39,9 @@ const MAX_ERRORS = 4;
  */
 export function listFailures(result: TracedResult, otherErrors: readonly string[] = []): readonly string[] {
   if (result.code !== 0) return [formatCommandFailure(result)];
-  const inner = (result.innerFailures ?? []).filter((failure) => !isExpectedFailure(failure)).map(formatCommandFailure);
+  const inner = (result.innerFailures ?? []).filter((failure) => !isExpectedFailure(failure)).map(formatInnerFailure);
   const printed = [...findHiddenErrors(result), ...otherErrors].filter(
-    (line) => !inner.some((text) => text.includes(line.replace(/^\S*sh: /u, ''))),
+    (line) => !inner.some((text) => text.includes(line)),
   );
   return unique([
     ...inner,
@@ -46,12 +49,22 @@ export function listFailures(result: TracedResult, otherErrors: readonly string[
   ]);
 }
 
-function isExpectedFailure({ argv: [command = ''], code, stderr }: CommandResult): boolean {
-  if (HARMLESS_COMMAND.test(command) || (/^(?:mkdir|ln) /u.test(command) && stderr.includes('File exists')))
-    return true;
-  if (code === 127) return false;
-  const isGone = stderr === '' || MISSING_OBJECT_ERROR.test(stderr) || HARMLESS_ERROR.test(stderr);
-  return (REMOVAL.test(command) && isGone) || isQuery(['sh', '-c', command]);
+function isExpectedFailure({ argv: [command = ''], code, stderr, isHandled, isMuted }: InnerFailure): boolean {
+  if (HARMLESS_COMMAND.test(command) || STOPPED_CODES.includes(code ?? 0)) return true;
+  if (code === 127 || stderr.split('\n').some((line) => MISSING_FEATURE_ERROR.test(line))) return false;
+  // A background job is started for its effect. A ping has that effect even without a reply.
+  if (command.endsWith('&')) return /\b\w*ping6?\b|\b(?:p?kill|killall)\b/u.test(command);
+  if (isHandled || isQuery(['sh', '-c', command.replace(/ && \.\.\.$/u, '')])) return true;
+  if (command.endsWith('&& ...')) return false;
+  // A script that discards such an error was written to run twice.
+  if (EXISTS_ERROR.test(stderr)) return isMuted || /^(?:mkdir|ln) /u.test(command);
+  return REMOVAL.test(command) && (stderr === '' || MISSING_OBJECT_ERROR.test(stderr) || HARMLESS_ERROR.test(stderr));
+}
+
+function formatInnerFailure(failure: InnerFailure): string {
+  const { code, stderr, isMuted } = failure;
+  const reason = code === 127 ? 'not found' : isMuted ? 'its errors are discarded; add || true if it may fail' : '';
+  return formatCommandFailure({ ...failure, stderr: stderr || reason });
 }
 
 /** Example: `ip link add x: exit code 2: RTNETLINK answers: File exists`. */
@@ -66,7 +79,7 @@ export function formatCommandFailure({ argv, code, signal, stdout, stderr }: Com
 
 /**
  * Returns the known error messages of a command that exited with 0. They show the failures that tracing cannot see: in
- * pipelines, subshells and other scripts, and in a shell that was not traced.
+ * command substitutions, background jobs and other scripts, and in a shell that was not traced.
  */
 export function findHiddenErrors({ argv, stdout, stderr, innerFailures }: TracedResult): readonly string[] {
   const lines = `${stdout}\n${stderr}`.split('\n').map((line) => line.slice(0, 500).trimEnd());
@@ -78,6 +91,10 @@ export function findHiddenErrors({ argv, stdout, stderr, innerFailures }: Traced
   const removals = statements.filter((text) => REMOVAL.test(text));
   const isUnguarded = (text: string): boolean =>
     NETWORK_COMMAND.test(text) && !text.includes('||') && !REMOVAL.test(text) && !isQuery(['sh', '-c', text]);
+  const handled = (innerFailures ?? [])
+    .filter(isExpectedFailure)
+    .map((failure) => failure.stderr)
+    .join('\n');
   const handlesErrors =
     statements.some((text) => ERROR_HANDLING.test(text)) &&
     (innerFailures !== undefined || !statements.some(isUnguarded));
@@ -85,11 +102,11 @@ export function findHiddenErrors({ argv, stdout, stderr, innerFailures }: Traced
     const [, name = ''] = /"(.+?)"/u.exec(line) ?? [];
     return MISSING_OBJECT_ERROR.test(line) && removals.some((text) => text.includes(name) || text.includes('$'));
   };
-  const mayHaveSkipped = statements.some(
-    (text) => FRAGILE_CHAIN.test(text.slice(0, 500)) && !ERROR_HANDLING.test(text),
-  );
+  const mayHaveSkipped =
+    innerFailures === undefined &&
+    statements.some((text) => FRAGILE_CHAIN.test(text.slice(0, 500)) && !ERROR_HANDLING.test(text));
   const isExpected = (line: string): boolean =>
-    handlesErrors || (!mayHaveSkipped && (HARMLESS_ERROR.test(line) || isRemoved(line)));
+    handlesErrors || handled.includes(line) || (!mayHaveSkipped && (HARMLESS_ERROR.test(line) || isRemoved(line)));
   const errors = lines.filter((line) => MISSING_FEATURE_ERROR.test(line) || (ERROR.test(line) && !isExpected(line)));
   return unique(errors).slice(0, MAX_ERRORS);
 }

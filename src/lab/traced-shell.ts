@@ -1,144 +1,147 @@
-import { existsSync, readlinkSync, statSync } from 'node:fs';
-import { readFileStart } from '../linux/fs/read-file-start.ts';
+import { readFileSync, statSync } from 'node:fs';
+import { basename } from 'node:path';
 import { readOrDefault } from '../linux/fs/read-or-default.ts';
 import { OUTPUT_LIMIT_BYTES } from '../linux/process/spawn.ts';
+import { instrumentScript, type WatchedCommand } from './instrument-script.ts';
 import type { CommandResult, NodeExecOptions, StartedNode } from './lab.ts';
+import { formatShellCommand } from './shlex.ts';
+
+export interface InnerFailure extends CommandResult, Omit<WatchedCommand, 'text'> {}
 
 export interface TracedResult extends CommandResult {
   /** The commands that failed inside the shell. Absent if the command was not traced. */
-  readonly innerFailures?: readonly CommandResult[];
+  readonly innerFailures?: readonly InnerFailure[];
 }
 
-type ShellNode = Pick<StartedNode, 'topology' | 'runInNamespaces' | 'exec'>;
+/** A command that configures a node. */
+export interface TracedCommand {
+  readonly argv: readonly string[];
+  readonly options: NodeExecOptions;
+  /** Moves the shell's reports from stderr to `innerFailures`. */
+  readonly takeReports: (result: Omit<CommandResult, 'argv'>) => TracedResult;
+}
 
-const BASH = '/bin/bash';
-const SHELL = /^(?:(?:\/usr)?\/bin\/)?((?:ba|a)?sh)$/u;
+type ShellNode = Pick<StartedNode, 'runInNamespaces'>;
+
+const SHELL = /^(?:\S*\/)?(?:ba|da|a)?sh$/u;
 const SHEBANG = /^#! ?(?:\/usr\/bin\/env +)?(\S+)(?: +(-\w+))? *\n/u;
-/** Makes Bash read a script that was written for dash or BusyBox. Only the `echo` of dash expands escapes. */
-const SH_OPTIONS = ['+B', '-O', 'inherit_errexit', '-O', 'expand_aliases'];
-const DASH_OPTIONS = [...SH_OPTIONS, '-O', 'xpg_echo'];
-
-/**
- * Writes a line to the original stderr for each failure that would stop a shell with `set -e`, for each missing program
- * and for each background job that fails at once. Redirections do not hide these lines.
- */
-const PRELUDE = String.raw`unset CHAOS_PRELUDE; exec 59>&2
-chaos_report() { printf '\036%s %s\036\n' "$1" "$2" >&59; }
-command_not_found_handle() { echo "$0: $1: not found" >&2; chaos_report missing "$*"; return 127; }
-chaos_check_jobs() {
-  [ -z "$!" ] || sleep 0.1
-  for chaos_job in $(jobs -p) $!; do
-    kill -0 $chaos_job || wait $chaos_job || { chaos_code=$?; [ $chaos_code -gt 127 ] || chaos_report $chaos_code '&'; }
-  done
-}
-trap '{ chaos_code=$?; [ $BASH_SUBSHELL != 0 ] || chaos_report $chaos_code "$BASH_COMMAND"; } 2>/dev/null' ERR
-trap '{ set +eu; chaos_check_jobs; } 2>/dev/null' EXIT
-set -E`;
-const RUN_PRELUDE = 'eval "$CHAOS_PRELUDE"';
-// eslint-disable-next-line no-control-regex -- The prelude encloses each report in record separators.
-const REPORT = /\x1e(\w+) ([^\x1e]*)\x1e\n/gu;
+/** Matches an absolute path outside the directories of a distribution's own scripts, which expect some failures. */
+const USER_PATH = /^\/(?!(?:usr\/)?(?:s?bin|lib\w*|share)\/|etc\/init\.d\/)/u;
+/** Linux limits an argument or a variable to 128 KiB. */
+const MAX_SCRIPT_BYTES = 120_000;
+const RUN_PRELUDE = 'eval "$CHAOS_PRELUDE"; ';
+// eslint-disable-next-line no-control-regex -- Record separators enclose each report.
+const REPORT = /\x1e(\w+) (\d+)\x1e\n/u;
+const OWN_TRACE_LINE = /^\++ .*\bchaos_(?:report|status|job|check).*\n/gmu;
 const MAX_ERROR_LINES = 2;
 
-/**
- * Runs a command that configures a node. A shell returns only the exit code of its last command, so a shell script runs
- * under Bash, which can report the other failures. A third-party image keeps its own `sh`.
- */
+/** Defines the functions that an instrumented script calls. They write to a copy of stderr, which no redirection hides. */
+function buildPrelude(fd: number): string {
+  return String.raw`chaos_script=${'${CHAOS_SCRIPT-}'} chaos_jobs=; unset CHAOS_PRELUDE CHAOS_SCRIPT; exec ${fd}>&2
+chaos_report() { printf '\036%s %s\036\n' $1 $2 >&${fd}; return $2; } 2>/dev/null
+chaos_status() { [ $2 = 0 ] || chaos_report $1 $2; } 2>/dev/null
+chaos_job() { chaos_jobs="$chaos_jobs $1 $2"; } 2>/dev/null
+chaos_check() {
+  set +e; IFS=' '; set -- $chaos_jobs; [ $# = 0 ] || sleep 0.1
+  while [ $# != 0 ]; do kill -0 $2 || wait $2 || chaos_report $1 $?; shift 2; done
+} 2>/dev/null`;
+}
+
+/** Runs a command that configures a node. */
 export async function execTraced(
-  node: ShellNode,
+  node: ShellNode & Pick<StartedNode, 'exec'>,
   argv: readonly string[],
   options: NodeExecOptions,
-  prefix: readonly string[] = [],
 ): Promise<TracedResult> {
-  const traced = toTracedCommand(node, argv, options.input);
-  if (traced === undefined) return { ...(await node.exec([...prefix, ...argv], options)), argv };
-  const env = { ...options.env, CHAOS_PRELUDE: traced.prelude };
-  const result = await node.exec([...prefix, ...traced.argv], {
-    ...options,
-    ...traced.options,
-    env,
-    isStderrInherited: true,
-  });
-  return takeReports({ ...result, argv });
+  const traced = traceCommand(node, argv, options);
+  return traced.takeReports(await node.exec(traced.argv, traced.options));
 }
 
-/** Moves the reports of a traced shell from its stderr to `innerFailures`. */
-export function takeReports(result: CommandResult): TracedResult {
-  const { argv, stderr } = result;
-  const overflow = { argv, code: 0, signal: null, stdout: '', stderr: 'it printed too many errors to be checked' };
-  const innerFailures = [
-    ...parseReports(stderr),
-    ...(Buffer.byteLength(stderr) >= OUTPUT_LIMIT_BYTES ? [overflow] : []),
-  ];
-  return { ...result, stderr: stderr.replaceAll(REPORT, ''), innerFailures };
-}
-
-interface TracedCommand {
-  readonly argv: readonly string[];
-  readonly prelude: string;
-  readonly options?: Pick<NodeExecOptions, 'input'>;
-}
-
-function toTracedCommand(
-  node: ShellNode,
-  argv: readonly string[],
-  input: NodeExecOptions['input'],
-): TracedCommand | undefined {
+/**
+ * A shell returns only the exit code of its last command. If the command is a shell script, this makes the node's own shell
+ * report the other failures too.
+ */
+export function traceCommand(node: ShellNode, argv: readonly string[], options: NodeExecOptions): TracedCommand {
+  const untraced: TracedCommand = { argv, options, takeReports: (result) => ({ ...result, argv }) };
   const start = argv[0] === 'env' ? argv.findIndex((word, i) => i > 0 && !/^\w+=/u.test(word)) : 0;
-  const [program = '', ...words] = withInterpreter(node, argv.slice(start));
-  const [, name] = SHELL.exec(program) ?? [];
-  if (name === undefined || (name !== 'bash' && node.topology.mappedImage === '')) return undefined;
-  const operandsAt = words.findIndex((word) => !/^-[celsuvx]+$/u.test(word));
-  const flags = words.slice(0, operandsAt < 0 ? undefined : operandsAt);
-  const [first = '', ...rest] = words.slice(flags.length);
-  if (/^[-+]/u.test(first) || !node.runInNamespaces(() => existsSync(BASH))) return undefined;
-  const isDash =
-    name === 'sh' && node.runInNamespaces(() => readOrDefault('', () => readlinkSync('/bin/sh'))) === 'dash';
-  const shellOptions = isDash ? DASH_OPTIONS : name === 'bash' ? [] : SH_OPTIONS;
-  const shell = [...argv.slice(0, start), BASH, '--norc', ...shellOptions, ...flags];
-  // Faults select processes by name.
-  const prelude = `${PRELUDE}; printf ${name} 2>/dev/null >/proc/self/comm || true`;
-  if (flags.join().includes('c')) {
-    if (!/[;&|\n]|\/dev\/null/u.test(first)) return undefined;
-    return { prelude, argv: [...shell, `${RUN_PRELUDE}; ${first}`, ...(rest.length > 0 ? rest : [program])] };
-  }
-  if (first === '' || flags.join().includes('s')) {
-    const script = Buffer.concat([Buffer.from(`${RUN_PRELUDE}; `), Buffer.from(input ?? '')]);
-    return { prelude, argv: [...shell, ...words.slice(flags.length)], options: { input: script } };
-  }
-  const source = first.includes('/') ? '. "$0"' : '. "./$0"';
-  return { prelude, argv: [...shell, '-c', `${RUN_PRELUDE}; ${source}`, first, ...rest] };
-}
+  const [, interpreter, flag] = SHEBANG.exec(readScript(node, argv[start] ?? '', 0o111) ?? '') ?? [];
+  const [program = '', ...words] = [interpreter ?? [], flag ?? [], argv.slice(start)].flat();
+  const flagCount = [...words, ''].findIndex((word) => !/^-[celsu]+$/u.test(word));
+  const flags = words.slice(0, flagCount).join('');
+  const [first, ...rest] = words.slice(flagCount);
+  if (!SHELL.test(program) || /^[-+]/u.test(first ?? '')) return untraced;
+  const from = flags.includes('c') ? 'argument' : first === undefined || flags.includes('s') ? 'input' : 'file';
+  const source =
+    from === 'argument' ? first : from === 'input' ? decode(options.input) : readScript(node, first ?? '', 0o444);
+  // A file's script runs through `eval`, which changes these variables.
+  if (source === undefined || (from === 'file' && /BASH_SOURCE|LINENO/u.test(source))) return untraced;
+  const fd = [9, 8, 7, 6, 5].find((n) => !new RegExp(`${n}[<>]|(?:&|fd/)${n}`, 'u').test(source));
+  const script = fd === undefined ? undefined : instrumentScript(source, fd, flags.includes('e'));
+  if (fd === undefined || script === undefined || Buffer.byteLength(script.text) > MAX_SCRIPT_BYTES) return untraced;
 
-/** Puts the interpreter before an executable script, as the kernel does. */
-function withInterpreter(node: ShellNode, argv: readonly string[]): readonly string[] {
-  const [program = ''] = argv;
-  if (!program.startsWith('/')) return argv;
-  const readHead = (): string => {
-    const stats = statSync(program);
-    return stats.isFile() && (stats.mode & 0o111) !== 0 ? readFileStart(program, 64).toString('latin1') : '';
+  const prelude = [
+    buildPrelude(fd),
+    ...(script.commands.some(({ text }) => text.endsWith('&')) ? ['trap chaos_check EXIT'] : []),
+    // Faults select processes by name, and the kernel names an executable script's process after the file.
+    ...(interpreter === undefined
+      ? []
+      : [`printf %s ${formatShellCommand([basename(first ?? '')])} 2>/dev/null >/proc/self/comm || :`]),
+  ];
+  const operands = {
+    argument: [RUN_PRELUDE + script.text, ...rest],
+    input: words.slice(flagCount),
+    file: ['-c', `${RUN_PRELUDE}eval "$chaos_script"`, ...words.slice(flagCount)],
+  }[from];
+  return {
+    argv: [...argv.slice(0, start), program, ...words.slice(0, flagCount), ...operands],
+    options: {
+      ...options,
+      ...(from === 'input' && { input: RUN_PRELUDE + script.text }),
+      env: { ...options.env, CHAOS_PRELUDE: prelude.join('\n'), ...(from === 'file' && { CHAOS_SCRIPT: script.text }) },
+      isStderrInherited: true,
+    },
+    takeReports: (result) => ({ ...result, argv, ...parseReports(result.stderr, script.commands) }),
   };
-  const head = readOrDefault('', () => node.runInNamespaces(readHead));
-  const [, interpreter, flag] = SHEBANG.exec(head) ?? [];
-  return interpreter === undefined ? argv : [interpreter, ...(flag === undefined ? [] : [flag]), ...argv];
 }
 
-function parseReports(stderr: string): readonly CommandResult[] {
-  const failures: CommandResult[] = [];
-  let [position, previous] = [0, ''];
-  for (const { 0: whole, 1: status = '', 2: command = '', index } of stderr.matchAll(REPORT)) {
-    const output = stderr.slice(position, index).trim().split('\n').slice(-MAX_ERROR_LINES).join('\n');
-    // The shell also reports the exit code of a missing program.
-    const isRepeated = previous === 'missing' && status === '127';
-    [position, previous] = [index + whole.length, status];
-    if (isRepeated) continue;
-    const isMissing = status === 'missing';
-    failures.push({
-      argv: [command === '&' ? 'a background command' : command],
-      code: isMissing ? 127 : Number(status),
-      signal: null,
-      stdout: '',
-      stderr: isMissing ? `${command.split(' ', 1).join()}: not found` : command.includes('/dev/null') ? '' : output,
-    });
+/** Returns a small text file of the user that has one of the permission bits. */
+function readScript(node: ShellNode, path: string, permissions: number): string | undefined {
+  const read = (): string | undefined => {
+    const stats = statSync(path);
+    return stats.isFile() && (stats.mode & permissions) !== 0 && stats.size < MAX_SCRIPT_BYTES
+      ? decode(readFileSync(path))
+      : undefined;
+  };
+  return USER_PATH.test(path) ? readOrDefault(undefined, () => node.runInNamespaces(read)) : undefined;
+}
+
+function decode(data: string | Buffer | undefined): string | undefined {
+  const text = data?.toString();
+  return text === undefined || text.length > MAX_SCRIPT_BYTES || /[\0\uFFFD]/u.test(text) ? undefined : text;
+}
+
+function parseReports(
+  output: string,
+  commands: readonly WatchedCommand[],
+): Required<Pick<TracedResult, 'stderr' | 'innerFailures'>> {
+  const innerFailures: InnerFailure[] = [];
+  const add = ({ text, ...command }: WatchedCommand, code: number, stderr: string): void => {
+    innerFailures.push({ ...command, argv: [text], code, signal: null, stdout: '', stderr });
+  };
+  // Each report follows the text that was printed before it.
+  const parts = output.replaceAll(OWN_TRACE_LINE, '').split(REPORT);
+  let stderr = '';
+  for (let i = 0; i < parts.length; i += 3) {
+    const [text = '', id, code = '0'] = parts.slice(i, i + 3);
+    const isCaptured = parts[i - 2] === 'mute';
+    if (!isCaptured) stderr += text;
+    const command = commands[Number(id)];
+    if (command === undefined || code === '0') continue;
+    const lines = text.split('\n').filter((line) => /^[^+]/u.test(line));
+    add(command, Number(code), command.isMuted && !isCaptured ? '' : lines.slice(-MAX_ERROR_LINES).join('\n'));
   }
-  return failures;
+  if (Buffer.byteLength(output) >= OUTPUT_LIMIT_BYTES) {
+    add({ text: 'a shell', isHandled: false, isMuted: false }, 0, 'it printed too many errors to be checked');
+  }
+  return { stderr, innerFailures };
 }

@@ -7,10 +7,11 @@ import { UnsupportedCallError } from './parse-options.ts';
 import type { ScriptedLab } from './scripted-lab.ts';
 import type { StandInCall } from './stand-in-server.ts';
 
-/** The content of the lab's input files, by their paths in the script's node. */
-export type LabFiles = ReadonlyMap<string, Buffer>;
-
-export function readLabFiles({ setup, scriptNode }: Pick<ScriptedLab, 'setup' | 'scriptNode'>): LabFiles {
+/** Returns the content of the lab's input files, by their paths in the script's node. */
+export function readLabFiles({
+  setup,
+  scriptNode,
+}: Pick<ScriptedLab, 'setup' | 'scriptNode'>): ScriptedLab['labFiles'] {
   const files = scriptNode.runInNamespaces(() =>
     setup.sharedPaths.flatMap((path) => (existsSync(path) ? readTree(path, path) : [])),
   );

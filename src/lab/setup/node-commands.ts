@@ -9,7 +9,7 @@ import { diagnoseStartFailure } from '../diagnose-start-failure.ts';
 import { listFailures } from '../command-failures.ts';
 import { isQuery } from '../is-query.ts';
 import type { CommandResult, LabContext, NodeExecOptions, StartedNode } from '../lab.ts';
-import { takeReports, type TracedResult } from '../traced-shell.ts';
+import type { TracedCommand, TracedResult } from '../traced-shell.ts';
 import { trackConfiguration } from '../unfinished-boots.ts';
 
 /** Something that a setup script does in a node. */
@@ -17,7 +17,8 @@ export interface NodeCommand {
   readonly node: StartedNode;
   readonly argv: readonly string[];
   /** Rejects if the command cannot be started. */
-  run(hooks: Pick<NodeExecOptions, 'onSpawn' | 'onOutput'>): Promise<TracedResult>;
+  run(hooks: Pick<NodeExecOptions, 'onSpawn' | 'onOutput'>): Promise<CommandResult>;
+  readonly takeReports?: TracedCommand['takeReports'];
   /** Set for `docker exec -d`. */
   readonly isDetached?: boolean;
 }
@@ -38,6 +39,8 @@ interface RecordedCommand extends NodeCommand {
 
 /** A repeated command may wait for something that another node did only once. */
 const REPEAT_TIMEOUT_MIN = 3;
+/** Matches the commands whose exit code is not 0 at their normal end. */
+const MAY_FAIL = /\btimeout |ping6? (?:[^;&|]* )?-[cw]/u;
 const KILL_COMMAND = /\b(?:p?kill|killall)\b/u;
 const ENDLESS_LOOP = /\bwhile (?:true|:|sleep|\[ (?:1|true) \])/u;
 const BACKGROUND_JOB = /(?<![&>])&(?![&>])/u;
@@ -181,10 +184,10 @@ async function runCommand(
   const { argv, node } = command;
   let forget = (): void => undefined;
   const onSpawn = (pid: number): void => {
-    forget = adoptProgram(pid, () => (command.hasOutlivedScript ? node : undefined));
+    forget = adoptProgram(pid, () => (command.hasOutlivedScript && !MAY_FAIL.test(argv.join(' ')) ? node : undefined));
   };
   try {
-    return { ...(await command.run({ onSpawn, onOutput })), argv };
+    return takeReports(command, await command.run({ onSpawn, onOutput }));
   } catch (error) {
     const reason =
       diagnoseStartFailure(node.initPid, argv[0] ?? '') ?? errorMessage(error).replace(`${argv.join(' ')}: `, '');
@@ -192,6 +195,10 @@ async function runCommand(
   } finally {
     forget();
   }
+}
+
+function takeReports(command: NodeCommand, result: Omit<CommandResult, 'argv'>): TracedResult {
+  return command.takeReports?.(result) ?? { ...result, argv: command.argv };
 }
 
 function listCommandFailures(result: TracedResult): readonly string[] {
@@ -205,8 +212,7 @@ function listCommandFailures(result: TracedResult): readonly string[] {
 /** For a command that is still running. A loop that generates traffic fails until the network has converged. */
 function listEarlyFailures(command: RecordedCommand): readonly string[] {
   if (command.isQuery) return [];
-  const result = takeReports({
-    argv: command.argv,
+  const result = takeReports(command, {
     code: 0,
     signal: null,
     stdout: '',

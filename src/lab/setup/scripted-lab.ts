@@ -5,9 +5,8 @@ import type { LabContext, NodeExecOptions, StartedLab, StartedNode } from '../la
 import type { NetnsNode } from '../netns/netns-node.ts';
 import { adaptRouteRemoval } from '../management-route.ts';
 import { skipInstalledPackages } from '../package-installs.ts';
-import { execTraced } from '../traced-shell.ts';
+import { traceCommand } from '../traced-shell.ts';
 import { getContainerPrefix, type LabSetup, type TopologyNode } from '../topology.ts';
-import type { LabFiles } from './deployed-files.ts';
 import type { NodeCommand, NodeCommands } from './node-commands.ts';
 import { UnsupportedCallError } from './parse-options.ts';
 import type { StandInCall, StandInReply } from './stand-in-server.ts';
@@ -19,7 +18,7 @@ export interface ScriptedLab {
   /** The node in which the scripts run. */
   readonly scriptNode: NetnsNode;
   /** The lab's input files before the first script. */
-  readonly labFiles: LabFiles;
+  readonly labFiles: ReadonlyMap<string, Buffer>;
   readonly commands: NodeCommands;
   readonly context: LabContext;
   /** Whether a script has called `containerlab deploy`. */
@@ -95,9 +94,9 @@ export function createExecCommand(
   const user = node.topology.settings?.user ?? node.topology.foreign?.user;
   const prefix = directory === undefined ? [] : ['sh', '-c', 'cd "$0" && exec "$@"', directory];
   const getBackgroundLog = (): string => execLogPath(context.runDirectory, node.name);
-  const run: NodeCommand['run'] = (hooks) =>
-    execTraced(node, argv, { ...(user !== undefined && { user }), ...options, ...hooks, getBackgroundLog }, prefix);
-  return { node, argv, run };
+  const traced = traceCommand(node, argv, { ...(user !== undefined && { user }), ...options, getBackgroundLog });
+  const run: NodeCommand['run'] = (hooks) => node.exec([...prefix, ...traced.argv], { ...traced.options, ...hooks });
+  return { node, argv, run, takeReports: traced.takeReports };
 }
 
 /** @param call given if the caller waits for the output */

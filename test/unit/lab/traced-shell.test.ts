@@ -7,14 +7,17 @@ import { execTraced } from '../../../src/lab/traced-shell.ts';
 import { collectCommandResult } from '../../../src/linux/process/spawn.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
+/** At level 1, Bash reads ~/.bashrc if its input is a socket. */
+const ENVIRONMENT = { PATH: process.env.PATH, SHLVL: '2' };
+
 /** The machine's own shells stand in for those of a node. */
-function createNode(mappedImage = 'linux') {
-  const exec = (argv, options) => {
-    const child = spawn(argv[0], argv.slice(1), { env: { PATH: process.env.PATH, ...options.env } });
+const node = {
+  runInNamespaces: (body) => body(),
+  exec(argv, options) {
+    const child = spawn(argv[0], argv.slice(1), { env: { ...ENVIRONMENT, ...options.env } });
     return collectCommandResult(child, argv, options);
-  };
-  return { runInNamespaces: (body) => body(), topology: { mappedImage }, exec };
-}
+  },
+};
 
 const FAILING = 'cp /no/such/file /no/such/copy';
 
@@ -22,62 +25,104 @@ const FAILING = 'cp /no/such/file /no/such/copy';
 const CONTEXTS = [
   '%',
   '% 2>/dev/null',
+  '% >/dev/null 2>&1 # comment',
   '{ %; } >/dev/null 2>&1',
-  'exec 2>/dev/null; %',
+  'exec 2>/dev/null 9>/dev/null; %',
   'false || true; %',
   'if true; then %; fi',
   'for i in 1 2; do %; done',
+  'case x in x) % ;; esac',
+  '(%; :)',
   'f() { %; :; }; f',
   'true && %',
+  'echo | %',
+  '% <<END\ntext; $0\nEND',
   "trap 'echo bye' EXIT; %",
   '# if this fails || not\n%',
   '% || true',
-  '% && true',
-  'if %; then :; fi',
+  '% && echo yes || echo no',
+  'if %; then :; elif %; then :; fi',
   '! %',
   'until % 2>/dev/null; do break; done',
+  'for i in 1; do % && break; done',
   'f() { %; }; f || :',
 ];
+
+/** Bash and dash print different text for this. */
+const SHELL_SPECIFIC = String.raw`echo "$? $#$1" 'é\tb' {1,2}; GROUPS=eth1 2>/dev/null; echo $GROUPS`;
 
 describe('execTraced', () => {
   const { path } = useTempDirectory();
 
   for (const context of CONTEXTS) {
     it(`reports the failures at which sh -e stops, and keeps the output: ${JSON.stringify(context)}`, async () => {
-      const script = `${context.replace('%', FAILING)}\necho 'a\\tb' {1,2} "$#$1"\n`;
+      const script = `${context.replaceAll('%', FAILING)}\n\n: é\n${SHELL_SPECIFIC}\n`;
       const file = join(path(), 'script.sh');
-      writeFileSync(file, `#!/bin/sh\n${script}`, { mode: 0o755 });
-      const stops = spawnSync('dash', ['-ec', script]).status !== 0;
-      const expected = spawnSync('dash', [file, 'x'], { encoding: 'utf8' }).stdout;
-      for (const [argv, input] of [
-        [['sh', '-c', script, 'sh', 'x']],
-        [['env', 'A=1', 'sh', file, 'x']],
-        [[file, 'x']],
-        [['sh', '-s', 'x'], script],
-      ]) {
-        const result = await execTraced(createNode(), argv, { input });
-        const commands = listFailures(result).map((text) => text.slice(0, FAILING.length));
-        assert.deepEqual([result.code, result.stdout, commands], [0, expected, stops ? [FAILING] : []], argv.join(' '));
+      for (const shell of ['/bin/sh', '/bin/bash']) {
+        writeFileSync(file, `#!${shell}\n${script}`, { mode: 0o755 });
+        const stops = spawnSync(shell, ['-ec', `${context.replaceAll('%', FAILING)}\n:`]).status !== 0;
+        const { stdout, stderr } = spawnSync(file, ['x'], { encoding: 'utf8', env: ENVIRONMENT });
+        for (const [argv, input] of [
+          [[shell, '-c', script, 'sh', 'x']],
+          [['env', 'A=1', shell, file, 'x']],
+          [[file, 'x']],
+          [[shell, '-s', 'x'], script],
+        ]) {
+          const result = await execTraced(node, argv, { input });
+          const commands = listFailures(result).map((text) => text.slice(0, FAILING.length));
+          assert.deepEqual(
+            [result.code, result.stdout, result.stderr, commands],
+            [0, stdout, stderr, stops ? [FAILING] : []],
+            argv.join(' '),
+          );
+        }
       }
     });
   }
 
   for (const [script, expected] of [
-    ['no-such-tool -x 2>/dev/null || true', ['no-such-tool -x: exit code 127: no-such-tool: not found']],
-    ['no-such-tool; true', ['no-such-tool: exit code 127: no-such-tool: not found']],
-    ['nohup no-such-daemon >/dev/null 2>&1 & sleep 1', ['a background command: exit code 127']],
+    ['no-such-tool -x 2>/dev/null || true', ['no-such-tool -x 2>/dev/null: exit code 127: not found']],
+    ['no-such-tool; true', ['no-such-tool: exit code 127: dash: 1: no-such-tool: not found']],
+    ['nohup no-such 2>/dev/null & sleep 1', ['nohup no-such 2>/dev/null &: exit code 127: not found']],
+    [
+      'mkdir /tmp 2>/dev/null && echo new; :',
+      ["mkdir /tmp 2>/dev/null && ...: exit code 1: mkdir: cannot create directory '/tmp': File exists"],
+    ],
+    [
+      'sed x/ 2>/dev/null | cat',
+      ['sed x/ 2>/dev/null: exit code 1: its errors are discarded; add || true if it may fail'],
+    ],
     ['sleep 9 >/dev/null & kill $!', []],
     ['command -v no-such-tool >/dev/null || echo missing', []],
-    ['grep -q x /dev/null; n=$(false); mkdir /tmp; true', []],
-    ['true; exit 3', ['sh -c true; exit 3: exit code 3']],
+    ['grep -q x /dev/null; n=$(false); mkdir /tmp 2>/dev/null; rm /no/such; timeout 0.01 tail -f /dev/null; true', []],
+    [`${FAILING}; [ $? = 0 ] || echo no`, []],
+    [`try() { "$@"; true; }; try ${FAILING}`, []],
+    [
+      `set -e; f() { ${FAILING} 2>/dev/null; exit 7; }; f; true`,
+      [`dash -c set -e; f() { ${FAILING} 2>/dev/null; exit 7; }; f; true: exit code 1`],
+    ],
+    ['sync; exit 3', ['dash -c sync; exit 3: exit code 3']],
   ]) {
     it(`finds ${expected.length} failures in: ${script}`, async () => {
-      assert.deepEqual(listFailures(await execTraced(createNode(), ['sh', '-c', script], {})), expected);
+      assert.deepEqual(listFailures(await execTraced(node, ['dash', '-c', script], {})), expected);
     });
   }
 
-  it('keeps the sh of a third-party image', async () => {
-    const { stdout } = await execTraced(createNode(''), ['sh', '-c', 'true; readlink /proc/$$/exe; true'], {});
-    assert.equal(stdout, spawnSync('readlink', ['-f', '/bin/sh'], { encoding: 'utf8' }).stdout);
+  it('keeps set -e in effect in a function of a sourced file', async () => {
+    writeFileSync(join(path(), 'lib.sh'), 'set -e\nconfigure() { false; echo continued; }\n');
+    const { code, stdout } = await execTraced(node, ['dash', '-c', `. ${path()}/lib.sh; configure; true`], {});
+    assert.deepEqual([code, stdout], [1, '']);
+  });
+
+  it("keeps the process name of an executable script, and hides its own lines from the script's trace", async () => {
+    const file = join(path(), 'named.sh');
+    writeFileSync(file, '#!/bin/sh\nset -x\ncat /proc/$$/comm\nrm /no/such 2>/dev/null\ntrue\n', { mode: 0o755 });
+    const { stdout, stderr } = await execTraced(node, [file], {});
+    assert.deepEqual(
+      [stdout, stderr],
+      ['named.sh\n', '+ cat /proc/PID/comm\n+ rm /no/such\n+ true\n'].map((text) =>
+        text.replace('PID', /\d+/u.exec(stderr)?.[0]),
+      ),
+    );
   });
 });

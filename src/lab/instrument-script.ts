@@ -1,0 +1,121 @@
+import { forEachChild, parse, type Command, type Statement, type SyntaxNode } from 'unbash';
+
+/** A command whose failure the instrumented script reports. */
+export interface WatchedCommand {
+  /** Ends with `&` for a background job, and with `&& ...` if a failure skips other commands. */
+  readonly text: string;
+  /** Whether the script tests for the failure, as with `||`, `if` or `$?`. */
+  readonly isHandled: boolean;
+  /** Whether the script discards the command's error messages. */
+  readonly isMuted: boolean;
+}
+
+export interface InstrumentedScript {
+  readonly text: string;
+  /** The reports refer to these by index. */
+  readonly commands: readonly WatchedCommand[];
+}
+
+/** Matches the built-in commands that only test something or control the shell. */
+const SHELL_COMMAND =
+  /^(?:[.:[]|"?\$[@*]"?|source|eval|exec|exit|return|break|continue|shift|set|shopt|trap|export|local|declare|typeset|readonly|unset|read|wait|let|test|true|false|command|type|hash|getopts)$/u;
+const FLOW_COMMAND = /^(?:break|continue|exit|return|)$/u;
+/** Matches the commands that leave no daemon behind, which could keep writing to its stderr. */
+const SHORT_COMMAND =
+  /^(?:\S*\/)?(?:ip(?! .*\bexec\b)|tc|bridge|brctl|ifconfig|route|vconfig|ethtool|sysctl|ip6?tables|nft|ovs-vsctl|mkdir|ln|mknod|cp|mv|(?:user|group)add|add(?:user|group)) /su;
+const EXIT_ON_ERROR = /\bset +(?:-\w+ +)*(?:-\w*e|-o +errexit)/u;
+
+interface Context {
+  readonly isHandled: boolean;
+  /** Whether `&&` follows. */
+  readonly isChained?: boolean;
+}
+
+/**
+ * Adds calls of the shell functions in traced-shell.ts to a script. The script keeps its output, exit codes and
+ * line numbers. Returns undefined if it has a syntax error or no command to watch.
+ * @param fd a copy of the original stderr
+ */
+export function instrumentScript(source: string, fd: number, exitsOnError: boolean): InstrumentedScript | undefined {
+  const script = parse(source);
+  if ((script.errors ?? []).length > 0) return undefined;
+  const isStrict = exitsOnError || EXIT_ON_ERROR.test(source);
+  const waitsForJobs = /(?:^|[;&|{(]|\b(?:then|do|else))\s*wait\b/mu.test(source);
+  const functions = new Set<string>();
+  const handledFunctions = new Set<string>();
+  let edits: (readonly [from: number, to: number, text: string])[] = [];
+  let commands: WatchedCommand[] = [];
+
+  const watchCommand = (command: Command, { isHandled, isChained = false }: Context): void => {
+    const name = command.name?.text ?? ':';
+    const text = source.slice(command.pos, command.end);
+    if (isHandled) handledFunctions.add(name);
+    // The shell reports the last command itself, and may replace itself with it.
+    const isLast = command.end === script.commands.at(-1)?.end && script.commands.at(-1)?.command.type !== 'Pipeline';
+    if (SHELL_COMMAND.test(name) || functions.has(name) || isLast || (isStrict && !isHandled && !isChained)) return;
+    const muting = findMuting(command);
+    const index =
+      commands.push({ text: isChained ? `${text} && ...` : text, isHandled, isMuted: muting !== undefined }) - 1;
+    if (muting === undefined || !SHORT_COMMAND.test(text) || text.includes('$?')) {
+      edits.push([command.pos, command.pos, '{ '], [command.end, command.end, `; chaos_status ${index} $?; }`]);
+      return;
+    }
+    edits.push([command.pos, command.pos, '{ chaos_report mute 0; '], [muting.pos, muting.end, `2>&${fd}`]);
+    edits.push([command.end, command.end, ` && chaos_report ${index} 0 || chaos_report ${index} $?; }`]);
+  };
+
+  const watchStatements = (statements: readonly Statement[], context: Context): void => {
+    for (const [i, { command, background, end }] of statements.entries()) {
+      const next = statements[i + 1];
+      const testsStatus = next !== undefined && /^.*(?:\$\?|PIPESTATUS)/u.test(source.slice(next.pos, next.pos + 200));
+      if (background !== true)
+        visit(
+          command,
+          testsStatus ? { isHandled: true } : i + 1 < statements.length ? { isHandled: context.isHandled } : context,
+        );
+      // A job's exit code can be collected only once.
+      else if (!waitsForJobs) {
+        const index = commands.push({ text: source.slice(command.pos, end), isHandled: false, isMuted: false }) - 1;
+        edits.push([end, end, ` chaos_job ${index} $!;`]);
+      }
+    }
+  };
+
+  const visit = (node: SyntaxNode, context: Context): void => {
+    if (node.type === 'Command') watchCommand(node, context);
+    else if (node.type === 'Script' || node.type === 'CompoundList') watchStatements(node.commands, context);
+    else if (node.type === 'AndOr') {
+      for (const [i, member] of node.commands.entries()) {
+        const next = node.commands[i + 1];
+        const branches = next?.type === 'Command' && FLOW_COMMAND.test(next.name?.text ?? '');
+        const isHandled = context.isHandled || branches || node.operators.includes('||', i);
+        visit(member, next === undefined ? context : { isHandled, isChained: !isHandled });
+      }
+    } else if (node.type === 'Function') {
+      functions.add(node.name.text);
+      visit(node.body, { isHandled: handledFunctions.has(node.name.text) });
+    } else if (!['Word', 'HereDoc', 'Coproc'].includes(node.type)) {
+      const isNegated = node.type === 'Pipeline' && node.prefixes.some(({ type }) => type === 'Negation');
+      forEachChild(node, (child) => {
+        visit(child, isNegated || ('clause' in node && child === node.clause) ? { isHandled: true } : context);
+      });
+    }
+  };
+
+  // The first pass finds the functions, and the calls whose failure is handled.
+  visit(script, { isHandled: false });
+  [edits, commands] = [[], []];
+  visit(script, { isHandled: false });
+  if (commands.length === 0) return undefined;
+  const parts = edits.map(([from, , text], i) => source.slice(edits[i - 1]?.[1] ?? 0, from) + text);
+  return { text: parts.join('') + source.slice(edits.at(-1)?.[1]), commands };
+}
+
+/** Returns the redirection that sends stderr to /dev/null: `2>/dev/null`, or `2>&1` after `>/dev/null`. */
+function findMuting({ redirects }: Command): Command['redirects'][number] | undefined {
+  const texts = redirects.map((each) => {
+    const fd = each.descriptor?.type === 'FileDescriptor' ? each.descriptor.value : '';
+    return each.type === 'Redirect' ? `${fd}${each.operator}${each.target?.text ?? ''}` : '';
+  });
+  return /(?:^|,)(?:2>\/dev\/null|1?>\/dev\/null,2>&1)$/u.test(texts.join()) ? redirects.at(-1) : undefined;
+}
