@@ -30,7 +30,6 @@ const USER_PATH = /^\/(?!(?:usr\/)?(?:s?bin|lib\w*|share)\/|etc\/init\.d\/)/u;
 /** Linux limits an argument or a variable to 128 KiB. */
 const MAX_SCRIPT_BYTES = 120_000;
 const RUN_PRELUDE = 'eval "$CHAOS_PRELUDE"; ';
-// eslint-disable-next-line no-control-regex -- Record separators enclose each report.
 const REPORT = /\x1e(\w+) (\d+)\x1e\n/u;
 const OWN_TRACE_LINE = /^\++ .*\bchaos_(?:report|status|job|check).*\n/gmu;
 const MAX_ERROR_LINES = 2;
