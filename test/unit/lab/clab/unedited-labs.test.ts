@@ -60,6 +60,12 @@ ${nodes.map((node) => `    ${node}`).join('\n')}
     }
   });
 
+  it('does not offer a directory for a file in /etc, or the same command twice', () => {
+    assert.doesNotMatch(getCommand(['a: {binds: [data/daemons:/etc/frr/daemons]}']), /mkdir/u);
+    const { hint } = readError(lab(['a: {image: acme/r}', 'prom: {binds: [prom.yml:/prom.yml]}']), { exists });
+    assert.equal(hint.match(/run: /gu).length, 1);
+  });
+
   it('also offers built-in images if the names of all missing images suggest one', () => {
     const getOffer = (images) => readError(lab(images)).hint.split('\n')[1]?.trim();
     assert.equal(
