@@ -51,10 +51,12 @@ export function listFailures(result: TracedResult, otherErrors: readonly string[
 
 function isExpectedFailure({ argv: [command = ''], code, stderr, isHandled, isMuted }: InnerFailure): boolean {
   if (HARMLESS_COMMAND.test(command) || STOPPED_CODES.includes(code ?? 0)) return true;
+  if (isHandled && / --?(?:version|help)\b/u.test(command)) return true;
   if (code === 127 || stderr.split('\n').some((line) => MISSING_FEATURE_ERROR.test(line))) return false;
   // A background job is started for its effect. A ping has that effect even without a reply.
   if (command.endsWith('&')) return /\b\w*ping6?\b|\b(?:p?kill|killall)\b/u.test(command);
-  if (isHandled || isQuery(['sh', '-c', command.replace(/ && \.\.\.$/u, '')])) return true;
+  const isTest = isQuery(['sh', '-c', command.replace(/ && \.\.\.$/u, '')]) && (isMuted || !command.startsWith('cat '));
+  if (isHandled || isTest) return true;
   if (command.endsWith('&& ...')) return false;
   // A script that discards such an error was written to run twice.
   if (EXISTS_ERROR.test(stderr)) return isMuted || /^(?:mkdir|ln) /u.test(command);
@@ -105,8 +107,11 @@ export function findHiddenErrors({ argv, stdout, stderr, innerFailures }: Traced
   const mayHaveSkipped =
     innerFailures === undefined &&
     statements.some((text) => FRAGILE_CHAIN.test(text.slice(0, 500)) && !ERROR_HANDLING.test(text));
+  // In a traced shell, its own error comes from a redirection that no command can handle.
   const isExpected = (line: string): boolean =>
-    handlesErrors || handled.includes(line) || (!mayHaveSkipped && (HARMLESS_ERROR.test(line) || isRemoved(line)));
+    (handlesErrors && !(innerFailures && /^\S*sh: /u.test(line))) ||
+    handled.includes(line) ||
+    (!mayHaveSkipped && (HARMLESS_ERROR.test(line) || isRemoved(line)));
   const errors = lines.filter((line) => MISSING_FEATURE_ERROR.test(line) || (ERROR.test(line) && !isExpected(line)));
   return unique(errors).slice(0, MAX_ERRORS);
 }

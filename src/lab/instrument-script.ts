@@ -18,11 +18,17 @@ export interface InstrumentedScript {
 
 /** Matches the built-in commands that only test something or control the shell. */
 const SHELL_COMMAND =
-  /^(?:[.:[]|"?\$[@*]"?|source|eval|exec|exit|return|break|continue|shift|set|shopt|trap|export|local|declare|typeset|readonly|unset|read|wait|let|test|true|false|command|type|hash|getopts)$/u;
+  /^(?:[.:[]|"?\$[@*]"?|source|exec|jobs|unalias|exit|return|break|continue|shift|set|shopt|trap|export|local|declare|typeset|readonly|unset|read|wait|let|test|true|false|command|type|hash|getopts)$/u;
+/** Matches the programs that read standard input even if they have arguments. */
+const READER =
+  /(?:^|\/)(?:read|mapfile|exec|su|sudo|chroot|tee|xargs|dd|head|\w*sh|birdc|python\d?|mysql|psql|redis-cli|sqlite3)$/u;
 const FLOW_COMMAND = /^(?:break|continue|exit|return|)$/u;
 /** Matches the commands that leave no daemon behind, which could keep writing to its stderr. */
 const SHORT_COMMAND =
   /^(?:\S*\/)?(?:ip(?! .*\bexec\b)|tc|bridge|brctl|ifconfig|route|vconfig|ethtool|sysctl|ip6?tables|nft|ovs-vsctl|mkdir|ln|mknod|cp|mv|(?:user|group)add|add(?:user|group)) /su;
+/** Matches the features with which a script would notice the added calls. */
+const INTROSPECTION =
+  /\$\{?_\b|\b(?:export|declare|typeset) +-\w*f|\btrap .*\b(?:ERR|DEBUG|RETURN)\b|\bset +-\w*v|FUNCNAME/u;
 const EXIT_ON_ERROR = /\bset +(?:-\w+ +)*(?:-\w*e|-o +errexit)/u;
 
 interface Context {
@@ -33,14 +39,14 @@ interface Context {
 
 /**
  * Adds calls of the shell functions in traced-shell.ts to a script. The script keeps its output, exit codes and
- * line numbers. Returns undefined if it has a syntax error or no command to watch.
+ * line numbers. Returns undefined if it has a syntax error, inspects itself or has no command to watch.
  * @param fd a copy of the original stderr
  */
 export function instrumentScript(source: string, fd: number, exitsOnError: boolean): InstrumentedScript | undefined {
   const script = parse(source);
-  if ((script.errors ?? []).length > 0) return undefined;
+  if ((script.errors ?? []).length > 0 || INTROSPECTION.test(source)) return undefined;
   const isStrict = exitsOnError || EXIT_ON_ERROR.test(source);
-  const waitsForJobs = /(?:^|[;&|{(]|\b(?:then|do|else))\s*wait\b/mu.test(source);
+  const managesJobs = /(?:^|[;&|{(]|\b(?:then|do|else))\s*(?:wait|p?kill|killall)\b/mu.test(source);
   const functions = new Set<string>();
   const handledFunctions = new Set<string>();
   let edits: (readonly [from: number, to: number, text: string])[] = [];
@@ -67,14 +73,12 @@ export function instrumentScript(source: string, fd: number, exitsOnError: boole
   const watchStatements = (statements: readonly Statement[], context: Context): void => {
     for (const [i, { command, background, end }] of statements.entries()) {
       const next = statements[i + 1];
-      const testsStatus = next !== undefined && /^.*(?:\$\?|PIPESTATUS)/u.test(source.slice(next.pos, next.pos + 200));
-      if (background !== true)
-        visit(
-          command,
-          testsStatus ? { isHandled: true } : i + 1 < statements.length ? { isHandled: context.isHandled } : context,
-        );
-      // A job's exit code can be collected only once.
-      else if (!waitsForJobs) {
+      const nextText = next === undefined ? '' : source.slice(next.pos, Math.min(next.end, next.pos + 200));
+      const testsStatus = /^(?!echo |printf ).*(?:\$\?|PIPESTATUS)/u.test(nextText);
+      // The code around a list can handle only the failure of its last command.
+      if (background !== true) visit(command, next === undefined ? context : { isHandled: testsStatus });
+      // A script that waits for its jobs or stops them expects their exit codes.
+      else if (!managesJobs) {
         const index = commands.push({ text: source.slice(command.pos, end), isHandled: false, isMuted: false }) - 1;
         edits.push([end, end, ` chaos_job ${index} $!;`]);
       }
@@ -118,4 +122,26 @@ function findMuting({ redirects }: Command): Command['redirects'][number] | unde
     return each.type === 'Redirect' ? `${fd}${each.operator}${each.target?.text ?? ''}` : '';
   });
   return /(?:^|,)(?:2>\/dev\/null|1?>\/dev\/null,2>&1)$/u.test(texts.join()) ? redirects.at(-1) : undefined;
+}
+
+/** Returns whether a command of a script that a shell reads from standard input may take the following lines as its data. */
+export function mayReadScript(source: string): boolean {
+  const functions = new Set<string>();
+  const reads = (node: SyntaxNode): boolean => {
+    if (node.type === 'Function') functions.add(node.name.text);
+    if ('redirects' in node && node.redirects.some(({ operator }) => operator.startsWith('<'))) return false;
+    if (node.type === 'Pipeline') return node.commands.slice(0, 1).some(reads);
+    if (node.type === 'Command') {
+      const words = [node.name ?? [], node.args].flat().map(({ text }) => text);
+      const isConfigured = words.some((word) => /^-\w*[cef]$/u.test(word)) && !words.includes('-');
+      if (words.length === 1 && !/^(?:echo|sync|pwd|date|ls)$/u.test(words.join())) {
+        return !SHELL_COMMAND.test(words.join()) && !functions.has(words.join());
+      }
+      return !isConfigured && (READER.test(words[0] ?? '') || words.includes('-'));
+    }
+    let found = false;
+    forEachChild(node, (child) => void (found ||= reads(child)));
+    return found;
+  };
+  return reads(parse(source));
 }

@@ -2,7 +2,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { readOrDefault } from '../linux/fs/read-or-default.ts';
 import { OUTPUT_LIMIT_BYTES } from '../linux/process/spawn.ts';
-import { instrumentScript, type WatchedCommand } from './instrument-script.ts';
+import { instrumentScript, mayReadScript, type WatchedCommand } from './instrument-script.ts';
 import type { CommandResult, NodeExecOptions, StartedNode } from './lab.ts';
 import { formatShellCommand } from './shlex.ts';
 
@@ -65,8 +65,13 @@ export function traceCommand(node: ShellNode, argv: readonly string[], options: 
   const start = argv[0] === 'env' ? argv.findIndex((word, i) => i > 0 && !/^\w+=/u.test(word)) : 0;
   const [, interpreter, flag] = SHEBANG.exec(readScript(node, argv[start] ?? '', 0o111) ?? '') ?? [];
   const [program = '', ...words] = [interpreter ?? [], flag ?? [], argv.slice(start)].flat();
-  const flagCount = [...words, ''].findIndex((word) => !/^-[celsu]+$/u.test(word));
-  const flags = words.slice(0, flagCount).join('');
+  const flagCount = [...words, ''].findIndex((word) => !/^(?:-[celosux]+|pipefail)$/u.test(word));
+  const flags = words.slice(0, flagCount).join(' ').replace('pipefail', '');
+  // The script turns on tracing itself, after the prelude.
+  const shellFlags = words
+    .slice(0, flagCount)
+    .map((word) => word.replace('x', ''))
+    .filter((word) => word !== '-');
   const [first, ...rest] = words.slice(flagCount);
   if (!SHELL.test(program) || /^[-+]/u.test(first ?? '')) return untraced;
   const from = flags.includes('c') ? 'argument' : first === undefined || flags.includes('s') ? 'input' : 'file';
@@ -74,29 +79,31 @@ export function traceCommand(node: ShellNode, argv: readonly string[], options: 
     from === 'argument' ? first : from === 'input' ? decode(options.input) : readScript(node, first ?? '', 0o444);
   // A file's script runs through `eval`, which changes these variables.
   if (source === undefined || (from === 'file' && /BASH_SOURCE|LINENO/u.test(source))) return untraced;
+  if (from === 'input' && mayReadScript(source)) return untraced;
   const fd = [9, 8, 7, 6, 5].find((n) => !new RegExp(`${n}[<>]|(?:&|fd/)${n}`, 'u').test(source));
   const script = fd === undefined ? undefined : instrumentScript(source, fd, flags.includes('e'));
   if (fd === undefined || script === undefined || Buffer.byteLength(script.text) > MAX_SCRIPT_BYTES) return untraced;
 
+  const text = `${flags.includes('x') ? 'set -x; ' : ''}${script.text}`;
   const prelude = [
     buildPrelude(fd),
-    ...(script.commands.some(({ text }) => text.endsWith('&')) ? ['trap chaos_check EXIT'] : []),
+    ...(script.commands.some((command) => command.text.endsWith('&')) ? ['trap chaos_check EXIT'] : []),
     // Faults select processes by name, and the kernel names an executable script's process after the file.
     ...(interpreter === undefined
       ? []
       : [`printf %s ${formatShellCommand([basename(first ?? '')])} 2>/dev/null >/proc/self/comm || :`]),
   ];
   const operands = {
-    argument: [RUN_PRELUDE + script.text, ...rest],
+    argument: [RUN_PRELUDE + text, ...rest],
     input: words.slice(flagCount),
     file: ['-c', `${RUN_PRELUDE}eval "$chaos_script"`, ...words.slice(flagCount)],
   }[from];
   return {
-    argv: [...argv.slice(0, start), program, ...words.slice(0, flagCount), ...operands],
+    argv: [...argv.slice(0, start), program, ...shellFlags, ...operands],
     options: {
       ...options,
-      ...(from === 'input' && { input: RUN_PRELUDE + script.text }),
-      env: { ...options.env, CHAOS_PRELUDE: prelude.join('\n'), ...(from === 'file' && { CHAOS_SCRIPT: script.text }) },
+      ...(from === 'input' && { input: RUN_PRELUDE + text }),
+      env: { ...options.env, CHAOS_PRELUDE: prelude.join('\n'), ...(from === 'file' && { CHAOS_SCRIPT: text }) },
       isStderrInherited: true,
     },
     takeReports: (result) => ({ ...result, argv, ...parseReports(result.stderr, script.commands) }),

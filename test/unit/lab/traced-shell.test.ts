@@ -101,12 +101,46 @@ describe('execTraced', () => {
       `set -e; f() { ${FAILING} 2>/dev/null; exit 7; }; f; true`,
       [`dash -c set -e; f() { ${FAILING} 2>/dev/null; exit 7; }; f; true: exit code 1`],
     ],
+    ...['main() { %; sync; }; main || exit 1', '%\nsync; echo $?', 'eval "%"; true'].map((context) => [
+      context.replace('%', FAILING),
+      [
+        `${context.startsWith('eval') ? `eval "${FAILING}"` : FAILING}: exit code 1: cp: cannot stat '/no/such/file': No such file or directory`,
+      ],
+    ]),
+    ['cat /no/such | tee; true', ['cat /no/such: exit code 1: cat: /no/such: No such file or directory']],
+    [
+      'while read l; do sync; done </no/such; true',
+      ['dash -c while read l; do sync; done </no/such; true: exit code 0: dash: 1: cannot open /no/such: No such file'],
+    ],
+    ['if no-such-tool --version >/dev/null 2>&1; then :; fi; unalias x 2>/dev/null; true', []],
     ['sync; exit 3', ['dash -c sync; exit 3: exit code 3']],
   ]) {
     it(`finds ${expected.length} failures in: ${script}`, async () => {
       assert.deepEqual(listFailures(await execTraced(node, ['dash', '-c', script], {})), expected);
     });
   }
+
+  for (const input of [
+    'cat\ninterface eth1\nend\n',
+    'read a\nip x\necho "$a"\n',
+    'exec bash\nuname -s\ntrue\n',
+    'f() { uname -s; }; export -f f; bash -c f; true',
+    'ls -d /tmp; echo "$_"',
+    "set -E; trap 'echo once' ERR; ls /no/such; true",
+  ]) {
+    it(`keeps the output of a script on standard input: ${JSON.stringify(input)}`, async () => {
+      const { stdout } = await execTraced(node, ['bash'], { input });
+      assert.equal(stdout, spawnSync('bash', { input, encoding: 'utf8', env: ENVIRONMENT }).stdout);
+    });
+  }
+
+  it("traces a script whatever the shell's options are", async () => {
+    for (const shell of ['dash -xc', 'bash -o pipefail -c', 'bash -x -uo pipefail -c']) {
+      const result = await execTraced(node, [...shell.split(' '), `${FAILING}; true`], {});
+      assert.equal(listFailures(result).length, 1, shell);
+      assert.doesNotMatch(result.stderr, /chaos/iu);
+    }
+  });
 
   it('keeps set -e in effect in a function of a sourced file', async () => {
     writeFileSync(join(path(), 'lib.sh'), 'set -e\nconfigure() { false; echo continued; }\n');
