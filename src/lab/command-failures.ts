@@ -12,6 +12,8 @@ export const MISSING_FEATURE_ERROR: RegExp =
 /** Matches the other errors of a shell, and of the programs that configure a node's network. */
 const ERROR =
   /^(?!.*modprobe)\S*sh: (?:line )?\d+: |^sh: can't |^(?:RTNETLINK answers: |Error: |Cannot find device |What is "|Illegal "|Unknown (?:qdisc|filter|action) |Command line is not complete|(?:Object|Command) ".*" is unknown|sysctl: |(?:ip6?tables|ebtables)\b.*: |ip: |SIOC\w+: )/u;
+const REDIRECTION_ERROR =
+  /^\S+: (?:eval: )?(?:line )?\d+: (?:eval: )?(?:(?:can't|cannot) (?:open|create) |\S+: No such file)/u;
 /** Matches the errors for something that exists already, or that was removed already. */
 const HARMLESS_ERROR =
   /File exists|already (?:assigned|exists)|No such process|Cannot assign requested address|[Aa]ddress not found|Cannot delete qdisc|Bad rule|Terminated|Killed/u;
@@ -107,11 +109,13 @@ export function findHiddenErrors({ argv, stdout, stderr, innerFailures }: Traced
   const mayHaveSkipped =
     innerFailures === undefined &&
     statements.some((text) => FRAGILE_CHAIN.test(text.slice(0, 500)) && !ERROR_HANDLING.test(text));
-  // In a traced shell, its own error comes from a redirection that no command can handle.
   const isExpected = (line: string): boolean =>
-    (handlesErrors && !(innerFailures && /^\S*sh: /u.test(line))) ||
-    handled.includes(line) ||
-    (!mayHaveSkipped && (HARMLESS_ERROR.test(line) || isRemoved(line)));
-  const errors = lines.filter((line) => MISSING_FEATURE_ERROR.test(line) || (ERROR.test(line) && !isExpected(line)));
+    handlesErrors || handled.includes(line) || (!mayHaveSkipped && (HARMLESS_ERROR.test(line) || isRemoved(line)));
+  // The redirection of a loop or a group belongs to no command.
+  const isFailedRedirection = (line: string): boolean =>
+    innerFailures !== undefined && REDIRECTION_ERROR.test(line) && !handled.includes(line);
+  const errors = lines.filter(
+    (line) => MISSING_FEATURE_ERROR.test(line) || isFailedRedirection(line) || (ERROR.test(line) && !isExpected(line)),
+  );
   return unique(errors).slice(0, MAX_ERRORS);
 }

@@ -29,6 +29,8 @@ const SHORT_COMMAND =
 /** Matches the features with which a script would notice the added calls. */
 const INTROSPECTION =
   /\$\{?_\b|\b(?:export|declare|typeset) +-\w*f|\btrap .*\b(?:ERR|DEBUG|RETURN)\b|\bset +-\w*v|FUNCNAME/u;
+/** Matches a statement whose first command uses the previous exit code for more than a message. */
+const STATUS_TEST = /^(?!echo |printf |\w+ ?\(\))[^;\n]*(?:\$\?|PIPESTATUS)/u;
 const EXIT_ON_ERROR = /\bset +(?:-\w+ +)*(?:-\w*e|-o +errexit)/u;
 
 interface Context {
@@ -74,7 +76,7 @@ export function instrumentScript(source: string, fd: number, exitsOnError: boole
     for (const [i, { command, background, end }] of statements.entries()) {
       const next = statements[i + 1];
       const nextText = next === undefined ? '' : source.slice(next.pos, Math.min(next.end, next.pos + 200));
-      const testsStatus = /^(?!echo |printf ).*(?:\$\?|PIPESTATUS)/u.test(nextText);
+      const testsStatus = STATUS_TEST.test(nextText);
       // The code around a list can handle only the failure of its last command.
       if (background !== true) visit(command, next === undefined ? context : { isHandled: testsStatus });
       // A script that waits for its jobs or stops them expects their exit codes.

@@ -101,7 +101,12 @@ describe('execTraced', () => {
       `set -e; f() { ${FAILING} 2>/dev/null; exit 7; }; f; true`,
       [`dash -c set -e; f() { ${FAILING} 2>/dev/null; exit 7; }; f; true: exit code 1`],
     ],
-    ...['main() { %; sync; }; main || exit 1', '%\nsync; echo $?', 'eval "%"; true'].map((context) => [
+    ...[
+      'main() { %; sync; }; main || exit 1',
+      '%\nsync; echo $?',
+      '%\nif sync; then echo $?; fi',
+      'eval "%"; true',
+    ].map((context) => [
       context.replace('%', FAILING),
       [
         `${context.startsWith('eval') ? `eval "${FAILING}"` : FAILING}: exit code 1: cp: cannot stat '/no/such/file': No such file or directory`,
