@@ -42,11 +42,8 @@ function describeFailure(result: TracedResult, node: ExecNode, patterns?: Warnin
   const rejected = findLogWarnings(lines.filter((line) => !line.startsWith('+')).join('\n'), patterns, true)
     .filter(({ makesRunInconclusive }) => makesRunInconclusive)
     .map(({ message }) => message);
-  if (rejected.length > 0) {
-    return `${result.argv.join(' ')}: ${rejected.join('; ')}${versionAdvice === undefined ? '' : ` (${versionAdvice})`}`;
-  }
-  const failures = listFailures(
-    result.code === 0 ? result : { ...result, stderr: lines.slice(-MAX_QUOTED_LINES).join('; ') },
-  );
-  return failures.join('; ') || undefined;
+  const advice = versionAdvice === undefined ? '' : ` (${versionAdvice})`;
+  const rejection = rejected.length === 0 ? [] : [`${result.argv.join(' ')}: ${rejected.join('; ')}${advice}`];
+  if (result.code === 0) return [...rejection, ...listFailures(result)].join('; ') || undefined;
+  return rejection[0] ?? listFailures({ ...result, stderr: lines.slice(-MAX_QUOTED_LINES).join('; ') }).join('; ');
 }

@@ -48,7 +48,10 @@ function namesHostPath(scripts: string, path: string): boolean {
 function listWrittenFiles(node: StartedNode, { target }: TopologyBind, copy: string): readonly string[] {
   if (node.initPid === null || node.power?.isOn === false || !statSync(copy).isDirectory()) return [];
   const nested = node.topology.binds.filter((bind) => bind.target !== target && isAtOrBelow(bind.target, target));
+  // A declared disk belongs to one node, and a bind only gives it its first content.
+  const disks = (node.topology.disks ?? []).map(({ path }) => path);
   return readOrDefault([], () => node.runInNamespaces(() => listTree(target)))
+    .filter(({ path }) => !disks.some((disk) => isAtOrBelow(path, disk)))
     .filter(({ path }) => !PRIVATE_FILE.test(path) && !nested.some((bind) => isAtOrBelow(path, bind.target)))
     .filter(({ path, bytes }) => {
       const original = join(copy, relative(target, path));
