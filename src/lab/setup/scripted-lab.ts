@@ -56,7 +56,7 @@ export function createLabDirectory(scripted: ScriptedLab): void {
   });
 }
 
-/** Lists the nodes that containerlab runs as containers. Of a node that was left out, only the name is known. */
+/** Lists the nodes that containerlab runs as containers. A node that `without` leaves out has only its name. */
 export function listContainers({ lab, setup }: ScriptedLab): readonly TopologyNode[] {
   const { nodes, leftOut = [] } = lab.topology;
   return [...nodes.filter((node) => !isHostBridge(node)), ...leftOut.map((name) => ({ ...setup.node, name }))];

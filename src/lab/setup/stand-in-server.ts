@@ -10,8 +10,9 @@ const MAX_MESSAGE_LENGTH = 64 * 2 ** 20;
 const OUTPUT_BATCH_MS = 20;
 
 /**
- * The program behind every stand-in. It sends its directory, whether a pipe or a file takes its output, its name and its arguments, and then evaluates the shell code that
- * the engine returns. Each message ends with a null byte. Bash needs no second process for this.
+ * The program behind every stand-in. It sends its directory, name and arguments, and whether its output is read. It then
+ * evaluates the shell code that the engine returns.
+ * Each message ends with a null byte. Bash needs no second process for this.
  */
 export const STAND_IN_PROGRAM = String.raw`#!/bin/bash
 exec 9<>/dev/tcp/127.0.0.1/${PORT} || exit 125

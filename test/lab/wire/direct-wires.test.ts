@@ -256,7 +256,7 @@ print(len(server.accept()[0].recv(2000000, socket.MSG_WAITALL)))`;
     });
   }
 
-  it('do not take TCP segmentation after the rules for a bypass, even beside a forwarded tap', async () => {
+  it('do not count TCP segments as a bypass, even if the node has a forwarded tap', async () => {
     addTap();
     redirectTap();
     await forwardTap();

@@ -139,7 +139,7 @@ describe('execTraced', () => {
     });
   }
 
-  it("traces a script whatever the shell's options are", async () => {
+  it('traces a script that runs with -x or -o pipefail', async () => {
     for (const shell of ['dash -xc', 'bash -o pipefail -c', 'bash -x -uo pipefail -c']) {
       const result = await execTraced(node, [...shell.split(' '), `${FAILING}; true`], {});
       assert.equal(listFailures(result).length, 1, shell);
