@@ -27,7 +27,7 @@ const LAYERS = [
   {
     name: 'topology',
     files:
-      /^(lab\/(topology|management-route|exec-addresses|plan-copies|shlex|container-environment)|image\/manifest)\.ts$/,
+      /^(lab\/(topology|management-route|exec-addresses|plan-copies|shlex|container-(environment|process|mounts|networks|image))|image\/manifest)\.ts$/,
     node: 'path',
   },
   { name: 'event-types', files: /^events\/([\w-]+-)?events\.ts$/, may: 'scenario desired-state' },
@@ -117,7 +117,7 @@ const LAYERS = [
   // Reads lab files, and writes nothing.
   {
     name: 'clab',
-    files: /^lab\/(clab|netlab)\//,
+    files: /^lab\/(clab|compose|netlab)\//,
     may: 'scenario topology service',
     packages: PURE,
     node: 'path crypto fs fs/promises os',

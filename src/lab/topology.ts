@@ -3,6 +3,10 @@ import { joinFirst, unique } from '../collections/lists.ts';
 import { appendTo, getOwn } from '../collections/maps.ts';
 import { buildUnionFind } from '../collections/union-find.ts';
 import type { SourcePosition } from '../errors/chaos-error.ts';
+import type { ImageSource } from './container-image.ts';
+import type { ContainerMounts } from './container-mounts.ts';
+import type { ContainerNetwork } from './container-networks.ts';
+import type { ContainerProcess } from './container-process.ts';
 
 /** A lab file with all inheritance resolved, ready for a driver to start. It is plain JSON, stored in run.json. */
 export interface Topology {
@@ -22,6 +26,8 @@ export interface Topology {
   /** The nodes of the lab file that the user has left out. Never empty. */
   readonly leftOut?: readonly string[];
   readonly setup?: LabSetup;
+  /** The networks whose nodes find each other through a name server, as in Docker. */
+  readonly networks?: readonly ContainerNetwork[];
 }
 
 /** The user's scripts that configure a lab after its nodes have started. */
@@ -169,6 +175,12 @@ export interface TopologyNode {
   readonly volumes?: readonly string[];
   /** Set for a foreign image: a third-party image that no built-in image replaces. */
   readonly foreign?: ThirdPartyImageSettings;
+  /** Set if a run installs the foreign image when it is missing. */
+  readonly imageSource?: ImageSource;
+  /** Set for an application container: a node with a foreign image that lives as long as its command, as in Docker. */
+  readonly process?: ContainerProcess;
+  /** The storage of an application container. */
+  readonly mounts?: ContainerMounts;
   readonly binds: readonly TopologyBind[];
   /** The commands to run once the node is up, split into arguments as containerlab does. */
   readonly exec: readonly (readonly string[])[];

@@ -40,7 +40,7 @@ export function isLabFile(path: string): boolean {
   if (/\.clab\.ya?ml$/i.test(path)) return true;
   if (path !== '-' && !existsSync(path)) return false;
   const text = readUserFile(path, 'the file');
-  return /^topology\s*:/m.test(text) || (/topology["']?\s*:/.test(text) && hasTopology(text, path));
+  return /^(?:topology|services)\s*:/m.test(text) || (/topology["']?\s*:/.test(text) && hasTopology(text, path));
 }
 
 /**

@@ -21,6 +21,8 @@ import type { ImageManifest } from '../../image/manifest.ts';
 import type { LabInvocation } from '../../lab/clab/fix-command.ts';
 import { listLabImages, type LabImages } from '../../lab/clab/lab-images.ts';
 import { readTopology } from '../../lab/clab/read-topology.ts';
+import { loadProject } from '../../lab/compose/load/load-project.ts';
+import { translateProject } from '../../lab/compose/read-compose.ts';
 import { withNetlabConfiguration } from '../../lab/netlab/configure-nodes.ts';
 import type { Topology } from '../../lab/topology.ts';
 import type { Environment } from '../../linux/process/environment.ts';
@@ -118,6 +120,13 @@ export function readLab(
   const imageMap = new ImageMap(images);
   // Containers run the images of a Docker daemon.
   const storedImages = driver === 'containerlab' ? [] : (host?.installedImages ?? listUsableImages(process.env));
+  if (/^services:/mu.test(text)) {
+    const project = loadProject(text, path, {
+      environment: getLabVariables(environment),
+      readFile: readTextFileIfExists,
+    });
+    return { text, topology: withImageVolumes(translateProject(project, path), storedImages) };
+  }
   const parsed = readTopology(text, path, {
     environment: getLabVariables(environment),
     sudoUserHome: findSudoUserHome(),

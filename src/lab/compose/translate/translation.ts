@@ -1,0 +1,55 @@
+import { ChaosError, type Problem } from '../../../errors/chaos-error.ts';
+import { formatCount } from '../../../scenario/format-count.ts';
+import type { YamlPath } from '../../../scenario/yaml.ts';
+import type { IgnoredSetting, TopologyNode } from '../../topology.ts';
+import type { ComposeProject, ComposeService } from '../project.ts';
+
+/** One container of a service. It becomes one node. */
+export interface ServiceReplica {
+  readonly node: string;
+  readonly serviceName: string;
+  readonly service: ComposeService;
+  /** The path of the service in the project. */
+  readonly path: YamlPath;
+  /** Docker's name for the container, such as shop-db-1. */
+  readonly containerName: string;
+}
+
+/** The fields that one part of the translation adds to a node. */
+export type NodeFields = Partial<TopologyNode>;
+
+/** Collects the problems and notices while a project is translated into a lab. */
+export class Translation {
+  readonly project: ComposeProject;
+  readonly #problems = new Map<string, Problem>();
+  readonly #notices = new Map<string, IgnoredSetting>();
+
+  constructor(project: ComposeProject) {
+    this.project = project;
+  }
+
+  get notices(): readonly IgnoredSetting[] {
+    return [...this.#notices.values()];
+  }
+
+  /** Rejects the value at `path`. Replicas and YAML aliases repeat a problem, which is reported once. */
+  refuse(path: YamlPath, problem: Omit<Problem, 'position'>, part: 'key' | 'value' = 'value'): void {
+    const position = this.project.positionOf(path, part);
+    this.#problems.set(JSON.stringify([position, problem.message]), { position, ...problem });
+  }
+
+  /** Tells the user that chaos does not apply the value at `path`. With `otherLab`, the run is inconclusive. */
+  notify(path: YamlPath, key: string, message: string, flags: Pick<IgnoredSetting, 'otherLab'> = {}): void {
+    const id = JSON.stringify([key, message]);
+    if (!this.#notices.has(id))
+      this.#notices.set(id, { key, message, ...flags, position: this.project.positionOf(path, 'key') });
+  }
+
+  /** @throws ChaosError 'invalid' with all problems */
+  throwIfRefused(file: string): void {
+    const problems = [...this.#problems.values()].sort((a, b) => a.position.line - b.position.line);
+    if (problems.length > 0) {
+      throw new ChaosError('invalid', `${formatCount(problems.length, 'problem')} in ${file}`, { problems });
+    }
+  }
+}

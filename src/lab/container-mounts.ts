@@ -1,0 +1,4 @@
+/** The storage of an application container. */
+export interface ContainerMounts {
+  readonly isRootReadOnly?: true;
+}
