@@ -46,11 +46,16 @@ export function resolveLabImages(scenario: Scenario, set: ParamOverrides = {}): 
  * others.
  * @throws ChaosError 'invalid'
  */
-export function checkVariantEnvironment(scenario: Scenario, params: Params, labText: string): void {
+export function checkVariantEnvironment(
+  scenario: Scenario,
+  params: Params,
+  labText: string,
+  variables?: readonly string[],
+): void {
   const variant = findVariant(scenario.data, params);
   // A template can build the name of a variable from parts.
-  if (variant?.env === undefined || labText.includes('{{')) return;
-  const used = [...labText.matchAll(/\$\{?#?(\w+)/gu)].map(([, name = '']) => name);
+  if (variant?.env === undefined || (variables === undefined && labText.includes('{{'))) return;
+  const used = variables ?? [...labText.matchAll(/\$\{?#?(\w+)/gu)].map(([, name = '']) => name);
   const problems = new ProblemCollector(scenario.document);
   for (const name of Object.keys(variant.env).filter((key) => !used.includes(key))) {
     problems.addAtKey(['variants', variant.name, 'env', name], `the lab file does not use the variable '${name}'`, {

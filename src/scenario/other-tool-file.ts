@@ -11,15 +11,10 @@ interface OtherToolFormat {
   readonly hint: string;
 }
 
+const COMPOSE_FILE_NAME = /(?:^|\/)(?:docker-)?compose(?:\.override)?\.ya?ml$/iu;
+const OWN_KEY = /^["']?(?:lab|topology)["']?\s*:/mu;
+
 const FORMATS: readonly OtherToolFormat[] = [
-  {
-    key: 'services',
-    matches: isMap,
-    // A Compose file cannot be converted automatically. It has networks, but no point-to-point links for faults to act
-    // on.
-    name: 'a Docker Compose file',
-    hint: 'write each service as a node under topology.nodes, and connect the nodes under topology.links. For an example: chaos init',
-  },
   {
     key: 'apiVersion',
     matches: (value) => typeof value === 'string',
@@ -51,14 +46,26 @@ export function rejectOtherToolFile(text: string, file: string): void {
   const problem = {
     position: document.positionOf([format.key], 'key'),
     message: `this is ${format.name}, which chaos cannot run`,
-    expected: "a containerlab topology, or a scenario that names one with 'lab: FILE'",
+    expected: "a containerlab topology, a Docker Compose file, or a scenario that names one with 'lab: FILE'",
     hint: format.hint,
   };
   throw new ChaosError('invalid', `1 problem in ${file}`, { problems: [problem] });
 }
 
 export function isOtherToolFile(text: string, file: string): boolean {
-  return findFormat(text, file) !== undefined;
+  return isComposeFile(text, file) || findFormat(text, file) !== undefined;
+}
+
+/** Recognizes a Docker Compose file by its name or its top-level keys, even if it has errors. */
+export function isComposeFile(text: string, file: string): boolean {
+  if (OWN_KEY.test(text)) return false;
+  if (/^\uFEFF?["']?(?:services|include)["']?\s*:/mu.test(text)) return true;
+  const hasComposeName = COMPOSE_FILE_NAME.test(file);
+  if (!hasComposeName && !/\b(?:services|include)["']?\s*:/u.test(text)) return false;
+  // The file is JSON, or indented.
+  const document = readIfYaml(text, file);
+  const has = (key: string): boolean => document?.has([key]) === true;
+  return !has('lab') && !has('topology') && (hasComposeName || has('services') || has('include'));
 }
 
 function findFormat(
@@ -66,7 +73,7 @@ function findFormat(
   file: string,
 ): { readonly format: OtherToolFormat; readonly document: YamlDocument } | undefined {
   const candidates = FORMATS.filter(({ key }) => new RegExp(`\\b${key}["']?\\s*:`, 'u').test(text));
-  if (candidates.length === 0 || /^["']?(?:lab|topology)["']?\s*:/mu.test(text)) return undefined;
+  if (candidates.length === 0 || OWN_KEY.test(text)) return undefined;
   const document = readIfYaml(firstDocument(text), file);
   if (document === undefined || document.has(['topology']) || document.has(['lab'])) return undefined;
   const { value } = document;

@@ -1,5 +1,6 @@
 import { isMap } from './is-map.ts';
-import { rejectOtherToolFile } from './other-tool-file.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import { isComposeFile, rejectOtherToolFile } from './other-tool-file.ts';
 import { resolveParams, type ParamOverrides, type Params } from './params.ts';
 import { ProblemCollector } from './problem-collector.ts';
 import { checkScenarioRules } from './rules.ts';
@@ -37,6 +38,7 @@ export type ScenarioLab =
  * @throws ChaosError 'invalid' with every problem and its position
  */
 export function readScenario(text: string, file: string): Scenario {
+  rejectComposeFile(text, file);
   rejectOtherToolFile(text, file);
   const written = readYaml(text, file);
   rejectLabFile(new ProblemCollector(written));
@@ -78,6 +80,18 @@ function readDefaults(document: YamlDocument): Params {
 }
 
 /** Rejects a lab file that was passed as a scenario with one message, instead of an error for each key. */
+function rejectComposeFile(text: string, file: string): void {
+  // A scenario that lacks its lab may have a stray key.
+  if (!isComposeFile(text, file) || /^(?:probes|timeline|expect):/mu.test(text)) return;
+  const problem = {
+    position: { file, line: 1, column: 1 },
+    message: 'this is a Docker Compose file, not a scenario',
+    expected: "a scenario that names its lab with 'lab: FILE'",
+    hint: `to write a scenario for this lab, run: chaos init ${file}`,
+  };
+  throw new ChaosError('invalid', `1 problem in ${file}`, { problems: [problem] });
+}
+
 function rejectLabFile(problems: ProblemCollector): void {
   const { document } = problems;
   if (!document.has(['topology']) || document.has(['lab'])) return;

@@ -196,7 +196,7 @@ const labSchema: z.ZodType<string | LabData | AttachData> = z
     z.strictObject({ attach: z.string().min(1), env: envSchema }),
   ])
   .describe(
-    'the path of the lab file (a containerlab topology), relative to this file; or {attach: NAME} for an existing containerlab lab',
+    'the path of the lab file (a containerlab topology or a Docker Compose file), relative to this file; or {attach: NAME} for an existing containerlab lab',
   );
 
 const kindEntrySchema: z.ZodType<Readonly<Record<string, unknown>>> = z.record(z.string(), z.unknown());

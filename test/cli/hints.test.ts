@@ -68,21 +68,15 @@ describe('hints for new users', () => {
     assert.match(await runForError('validate', 'two-nodes.yml'), /did you mean: rate\?/);
   });
 
-  it('recognizes a Docker Compose file as a lab and as a scenario', async () => {
-    await initWith('two-nodes.yml', 'lab: two-nodes.clab.yml', 'lab: compose.yaml');
-    // The variable and the braces are not valid in a lab file.
-    const service =
-      "  web:\n    image: web:${TAG:?required}\n    logging: { options: { tag: '{{.Name}}' } }\n    ports: !reset []\n";
-    writeFileSync(tempPath('compose.yaml'), `name: shop\nservices:\n${service}`);
-    for (const argv of [
-      ['plan', 'two-nodes.yml'],
-      ['validate', 'compose.yaml'],
-      ['lab', 'graph', 'compose.yaml'],
-      ['lab', 'import', 'compose.yaml'],
-    ]) {
+  it('points from a Docker Compose file to chaos init where a scenario is expected', async () => {
+    writeFileSync(
+      tempPath('compose.yaml'),
+      'services:\n  web:\n    image: web:${TAG:?required}\n    ports: !reset []\n',
+    );
+    for (const verb of ['plan', 'run', 'hunt', 'lab import']) {
       assert.match(
-        await runForError(...argv),
-        /^compose\.yaml:2:1: this is a Docker Compose file.*\n.*\n.*chaos init\n/,
+        await runForError(...verb.split(' '), 'compose.yaml'),
+        /is a Docker Compose file[^]*run: chaos init compose\.yaml\n/,
       );
     }
   });

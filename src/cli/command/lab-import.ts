@@ -3,6 +3,8 @@ import { dirname, resolve } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { readDocument } from '../../lab/clab/read-topology.ts';
 import { serializeLabDocument } from '../../lab/clab/write-document.ts';
+import { formatShellCommand } from '../../lab/shlex.ts';
+import { isComposeFile } from '../../scenario/other-tool-file.ts';
 import { defineCommand } from '../command.ts';
 import { getLabVariables, readLab, readUserFile } from '../../runner/read/read-lab.ts';
 import { readTemplateVariables } from '../../runner/read/template-variables.ts';
@@ -29,11 +31,17 @@ export const command = defineCommand({
     if (to !== undefined && existsSync(to)) {
       throw new ChaosError('usage', `${to} already exists, and import does not overwrite files`);
     }
+    const source = readUserFile(file, 'the lab file');
+    if (isComposeFile(source, file)) {
+      throw new ChaosError('usage', `${file} is a Docker Compose file, which chaos runs without an import`, {
+        hint: `run: ${formatShellCommand(['chaos', 'init', file])}`,
+      });
+    }
     // Read the lab as the containerlab driver would, because that driver also accepts images that are not installed.
     const { topology } = readLab(file, {}, 'containerlab');
     const unsupported = topology.notHonoured.filter(({ key }) => key !== 'image');
     const options = { environment: getLabVariables({}), variables: readTemplateVariables(file) };
-    const text = serializeLabDocument(readDocument(readUserFile(file, 'the lab file'), file, options));
+    const text = serializeLabDocument(readDocument(source, file, options));
     for (const { node, key, message, position } of unsupported) {
       const location = node === undefined ? key : `${node}: ${key}`;
       io.err(`${position.file}:${position.line}:${position.column}: ${location}: ${message}\n`);

@@ -4,6 +4,7 @@ import { readLab, readUserFile, type LabChanges, type LoadedLab } from '../../ru
 import type { Io } from '../io.ts';
 import { resolveScenario } from '../resolve-scenario.ts';
 import { isMap } from '../../scenario/is-map.ts';
+import { isComposeFile } from '../../scenario/other-tool-file.ts';
 import { readYaml } from '../../scenario/yaml.ts';
 import { readScenarioLab, readScenarioFile, type LabInputs } from '../../runner/read/read-plan.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
@@ -35,12 +36,13 @@ export function rejectLabFileOptions(scenarioPath: string, changes: LabChanges):
   });
 }
 
-/** Recognizes a lab file by its extension or its `topology` key. A path that does not exist may be a scenario name. */
+/** Recognizes a lab file by its name or its top-level keys. A path that does not exist may be a scenario name. */
 export function isLabFile(path: string): boolean {
   if (/\.clab\.ya?ml$/i.test(path)) return true;
   if (path !== '-' && !existsSync(path)) return false;
   const text = readUserFile(path, 'the file');
-  return /^(?:topology|services)\s*:/m.test(text) || (/topology["']?\s*:/.test(text) && hasTopology(text, path));
+  if (isComposeFile(text, path)) return true;
+  return /^topology\s*:/m.test(text) || (/topology["']?\s*:/.test(text) && hasTopology(text, path));
 }
 
 /**

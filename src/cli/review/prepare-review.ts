@@ -46,9 +46,13 @@ export async function prepareReview(
   const topologies = mapSides(versions, (version) => {
     try {
       if (exists(version.file) && !isLabFile(version.file)) {
-        throw new ChaosError('usage', `${version.file} is not a lab file, because it has no 'topology'`, {
-          hint: 'give the labs as arguments, and add a scenario with --scenario',
-        });
+        throw new ChaosError(
+          'usage',
+          `${version.file} is not a lab file, because it has neither 'topology' nor 'services'`,
+          {
+            hint: 'give the labs as arguments, and add a scenario with --scenario',
+          },
+        );
       }
       const { topology } = readLab(
         version.file,

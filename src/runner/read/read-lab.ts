@@ -18,27 +18,23 @@ import {
 import { listUsableImages } from '../../image/store.ts';
 import { withImageVolumes } from '../../image/volumes.ts';
 import type { ImageManifest } from '../../image/manifest.ts';
-import type { LabInvocation } from '../../lab/clab/fix-command.ts';
 import { listLabImages, type LabImages } from '../../lab/clab/lab-images.ts';
 import { readTopology } from '../../lab/clab/read-topology.ts';
-import { loadProject } from '../../lab/compose/load/load-project.ts';
-import { translateProject } from '../../lab/compose/read-compose.ts';
 import { withNetlabConfiguration } from '../../lab/netlab/configure-nodes.ts';
-import type { Topology } from '../../lab/topology.ts';
 import type { Environment } from '../../linux/process/environment.ts';
 import { getBoundFileNotices } from '../bound/bound-files.ts';
 import { getReplacementNotices, getServiceNotices } from '../bound/service-notices.ts';
+import { isComposeFile } from '../../scenario/other-tool-file.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
+import type { LabChanges, LoadedLab } from './loaded-lab.ts';
 import { suggestSetupScript } from './nearby-scripts.ts';
 import { findNewerNetlabSource } from './netlab-source.ts';
+import { readComposeLab } from './read-compose-lab.ts';
 import { withSetupScripts } from './setup-scripts.ts';
 import { withNodePositions } from './with-node-positions.ts';
 import { readTemplateVariables } from './template-variables.ts';
 
-export interface LoadedLab {
-  readonly text: string;
-  readonly topology: Topology;
-}
+export type { LabChanges, LoadedLab };
 
 /**
  * The machine that will run a lab. To read a lab, chaos must know which images are installed and which labs are running
@@ -47,17 +43,6 @@ export interface LoadedLab {
 export interface TargetMachine {
   readonly installedImages: readonly ImageManifest[];
   readRunningLab(name: string, environment: Readonly<Record<string, string>>): Promise<LoadedLab>;
-}
-
-/** What a scenario or the command line changes in a lab, without editing its file. */
-export interface LabChanges {
-  readonly images?: Readonly<Record<string, string>> | undefined;
-  /** The setup scripts, with their arguments. */
-  readonly setup?: readonly string[] | undefined;
-  /** The nodes to leave out. */
-  readonly without?: readonly string[] | undefined;
-  /** Set if the changes come from a scenario. */
-  readonly invocation?: LabInvocation;
 }
 
 /** Reads a file that the user named. `description` names the file in error messages. */
@@ -104,8 +89,8 @@ export function findSudoUserHome(): string | undefined {
 }
 
 /**
- * Reads a containerlab topology file, and collects warnings about the settings and files that chaos cannot use as
- * written.
+ * Reads a containerlab topology or a Docker Compose file, and collects warnings about the settings and files that chaos
+ * cannot use as written.
  */
 export function readLab(
   path: string,
@@ -117,16 +102,13 @@ export function readLab(
 ): LoadedLab {
   const { images = {}, setup = [], without = [] } = changes;
   const text = readText(path, 'the lab file');
-  const imageMap = new ImageMap(images);
   // Containers run the images of a Docker daemon.
   const storedImages = driver === 'containerlab' ? [] : (host?.installedImages ?? listUsableImages(process.env));
-  if (/^services:/mu.test(text)) {
-    const project = loadProject(text, path, {
-      environment: getLabVariables(environment),
-      readFile: readTextFileIfExists,
-    });
-    return { text, topology: withImageVolumes(translateProject(project, path), storedImages) };
+  if (isComposeFile(text, path)) {
+    const lab = readComposeLab(text, path, getLabVariables(environment), driver, changes);
+    return { ...lab, topology: withImageVolumes(lab.topology, storedImages) };
   }
+  const imageMap = new ImageMap(images);
   const parsed = readTopology(text, path, {
     environment: getLabVariables(environment),
     sudoUserHome: findSudoUserHome(),

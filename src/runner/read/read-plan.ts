@@ -52,8 +52,8 @@ export async function planScenario(source: Scenario, inputs: PlanInputs): Promis
   const { cache } = inputs;
   const readCurrentLab = (): Promise<LoadedLab> => readScenarioLab(scenario, { ...inputs, set });
   const labVariables = [scenario.lab, labEnvironment(scenario, set), resolveLabImages(scenario, set)];
-  const { text, topology } = await (cache?.readLab(labVariables, readCurrentLab) ?? readCurrentLab());
-  checkVariantEnvironment(scenario, set, text);
+  const { text, topology, variables } = await (cache?.readLab(labVariables, readCurrentLab) ?? readCurrentLab());
+  checkVariantEnvironment(scenario, set, text, variables);
   const plan = makePlan(scenario, topology, {
     seed: inputs.seed ?? DEFAULT_SEED,
     set,
@@ -122,7 +122,7 @@ export async function readScenarioLab(
     const problem = {
       position: scenario.document.positionOf(keyPath),
       message: error.message,
-      ...(error.code === 'not-found' && { expected: 'a containerlab topology file' }),
+      ...(error.code === 'not-found' && { expected: 'a containerlab topology or a Docker Compose file' }),
       ...(error.hint !== undefined && { hint: error.hint }),
     };
     throw new ChaosError('invalid', `${scenario.file}: 1 problem`, { problems: [problem], cause: error });

@@ -18,13 +18,22 @@ export interface ServiceReplica {
 /** The fields that one part of the translation adds to a node. */
 export type NodeFields = Partial<TopologyNode>;
 
+export interface TranslationOptions {
+  /** The services to leave out. */
+  readonly without?: readonly string[];
+  /** Maps an image in the file to the image to use. */
+  readonly mapImage?: (image: string) => string;
+}
+
 /** Collects the problems and notices while a project is translated into a lab. */
 export class Translation {
   readonly project: ComposeProject;
+  readonly mapImage: (image: string) => string;
   readonly #problems = new Map<string, Problem>();
   readonly #notices = new Map<string, IgnoredSetting>();
 
-  constructor(project: ComposeProject) {
+  constructor(project: ComposeProject, { mapImage = (image) => image }: TranslationOptions = {}) {
+    this.mapImage = mapImage;
     this.project = project;
   }
 
@@ -49,7 +58,9 @@ export class Translation {
   throwIfRefused(file: string): void {
     const problems = [...this.#problems.values()].sort((a, b) => a.position.line - b.position.line);
     if (problems.length > 0) {
-      throw new ChaosError('invalid', `${formatCount(problems.length, 'problem')} in ${file}`, { problems });
+      throw new ChaosError('invalid', `the lab file ${file} has ${formatCount(problems.length, 'problem')}`, {
+        problems,
+      });
     }
   }
 }

@@ -1,0 +1,59 @@
+import { relative } from 'node:path';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { ImageMap } from '../../image/image-map.ts';
+import { LabOptionError } from '../../lab/clab/lab-option-error.ts';
+import { loadProject } from '../../lab/compose/load/load-project.ts';
+import type { ComposeProject } from '../../lab/compose/project.ts';
+import { translateProject } from '../../lab/compose/read-compose.ts';
+import { readTextFileIfExists } from '../../linux/fs/text-file.ts';
+import type { Environment } from '../../linux/process/environment.ts';
+import { getBoundFileNotices } from '../bound/bound-files.ts';
+import type { LabChanges, LoadedLab } from './loaded-lab.ts';
+
+/** The variables with which Compose selects files, services and names. */
+const COMPOSE_VARIABLES = ['FILE', 'PATH_SEPARATOR', 'PROFILES', 'PROJECT_NAME'].map((name) => `COMPOSE_${name}`);
+
+/** Reads a Docker Compose file as a lab. */
+export function readComposeLab(
+  text: string,
+  path: string,
+  environment: Environment,
+  driver: string,
+  { images = {}, setup = [], without = [] }: LabChanges,
+): LoadedLab {
+  if (driver !== 'netns') {
+    throw new ChaosError('usage', `${path} is a Docker Compose file, which --driver ${driver} cannot run`, {
+      hint: 'leave out --driver',
+    });
+  }
+  if (setup.length > 0) {
+    const hint = 'run the commands in a service that depends on the others';
+    throw new LabOptionError('setup', 0, 'a Docker Compose file cannot have a setup script', hint);
+  }
+  const project = loadProject(text, path, { environment, readFile: readTextFileIfExists });
+  const imageMap = new ImageMap(images);
+  const topology = translateProject(project, path, { without, mapImage: imageMap.map });
+  imageMap.assertAllMappingsUsed(path);
+  return {
+    text: joinYamlFiles(project, text),
+    variables: listVariables(project, environment),
+    topology: { ...topology, notHonoured: [...topology.notHonoured, ...getBoundFileNotices(topology)] },
+  };
+}
+
+/** Returns the text that a run stores, and from which a comparison shows what has changed. */
+function joinYamlFiles({ files, directory }: ComposeProject, mainText: string): string {
+  const others = [...files].filter(([path, text]) => /\.(?:ya?ml|json)$/iu.test(path) && text !== mainText);
+  return [mainText, ...others.map(([path, text]) => `--- # ${relative(directory, path)}\n${text}`)].join('\n');
+}
+
+function listVariables({ files, model }: ComposeProject, environment: Environment): readonly string[] {
+  const substituted = [...files.values()].flatMap((text) =>
+    [...text.matchAll(/(?:\$\{?|\benvironment: *["']?)(\w+)/gu)].map(([, name = '']) => name),
+  );
+  // A service can take a variable from the environment by naming it without a value.
+  const passedOn = Object.values(model.services)
+    .flatMap((service) => Object.entries({ ...service.build?.args, ...service.environment }))
+    .flatMap(([name, value]) => (value === environment[name] ? name : []));
+  return [...COMPOSE_VARIABLES, ...substituted, ...passedOn];
+}
