@@ -1,7 +1,16 @@
+import type { Topology } from './topology.ts';
+
+/** The address of the name server in each node, as in Docker. */
+export const RESOLVER_ADDRESS = '127.0.0.11';
+
 /** A switch whose nodes find each other by name. */
 export interface ContainerNetwork {
   /** The name of the switch. */
   readonly node: string;
+  /** The domain of the members' names, such as shop_default. */
+  readonly domain: string;
+  /** The node that has the gateway address and the published ports. All networks of a lab have the same host. */
+  readonly host: string;
   /** The node from which probes reach the members of this network by their names. */
   readonly client?: string;
   readonly publishedPorts: readonly PublishedPort[];
@@ -11,7 +20,50 @@ export interface ContainerNetwork {
 export interface PublishedPort {
   readonly host: string;
   readonly hostPort: number;
+  /** The only IPv4 address of the host that has the port. Default: all addresses. */
+  readonly hostAddress?: string;
   readonly node: string;
+  /** The addresses of `node` that receive the traffic, at most one per family. */
+  readonly addresses: readonly string[];
   readonly port: number;
   readonly protocol: 'tcp' | 'udp';
+}
+
+/** The routes and names of a node on container networks. */
+export interface ContainerNetworking {
+  /** The node's networks, in the order in which its name server searches them. */
+  readonly attachments: readonly NetworkAttachment[];
+  /** The next hops of the default routes, at most one per family. */
+  readonly gateways: readonly string[];
+  /** The additional lines of /etc/hosts. */
+  readonly extraHosts: readonly (readonly [address: string, name: string])[];
+  /** The domain of the node's hostname in /etc/hosts. */
+  readonly domain?: string;
+  /** Set if the node has a name server at `RESOLVER_ADDRESS`. */
+  readonly resolver?: {
+    /** The names that only this node knows, each with the name that it stands for. */
+    readonly aliases: readonly (readonly [alias: string, name: string])[];
+    /** The servers that get the queries for all other names. */
+    readonly upstreams: readonly string[];
+    /** Whether an unknown name without a dot gets an empty answer, so that the client tries its search domains. */
+    readonly keepsShortNames: boolean;
+  };
+}
+
+export interface NetworkAttachment {
+  /** The name of the switch. */
+  readonly network: string;
+  /** The node's addresses, without prefix lengths. */
+  readonly addresses: readonly string[];
+  /** The node's names besides its hostname. Reverse lookups return the first. A node without names is not listed. */
+  readonly names: readonly string[];
+}
+
+/** Returns the name of the node that has the published ports, if the lab has one. */
+export function getHostNode({ networks }: Pick<Topology, 'networks'>): string | undefined {
+  return networks?.[0]?.host;
+}
+
+export function listPublishedPorts({ networks = [] }: Pick<Topology, 'networks'>): readonly PublishedPort[] {
+  return networks.flatMap(({ publishedPorts }) => publishedPorts);
 }

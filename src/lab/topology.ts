@@ -5,7 +5,7 @@ import { buildUnionFind } from '../collections/union-find.ts';
 import type { SourcePosition } from '../errors/chaos-error.ts';
 import type { ImageSource } from './container-image.ts';
 import type { ContainerMounts } from './container-mounts.ts';
-import type { ContainerNetwork } from './container-networks.ts';
+import type { ContainerNetwork, ContainerNetworking } from './container-networks.ts';
 import type { ContainerProcess } from './container-process.ts';
 
 /** A lab file with all inheritance resolved, ready for a driver to start. It is plain JSON, stored in run.json. */
@@ -181,6 +181,8 @@ export interface TopologyNode {
   readonly process?: ContainerProcess;
   /** The storage of an application container. */
   readonly mounts?: ContainerMounts;
+  /** Set for the nodes of a lab with `networks`, except for its switches. */
+  readonly networking?: ContainerNetworking;
   readonly binds: readonly TopologyBind[];
   /** The commands to run once the node is up, split into arguments as containerlab does. */
   readonly exec: readonly (readonly string[])[];
