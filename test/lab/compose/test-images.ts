@@ -25,7 +25,7 @@ import { cacheDirectory, SHARED_CACHE } from '../../../src/linux/paths/cache-dir
 
 /** A third-party image for a test. */
 export interface TestImage {
-  /** A built-in image, such as 'linux' or 'redis'. By default, the image has only BusyBox and the user `box` (7:7). */
+  /** A built-in image, such as 'linux' or 'redis'. By default, the image has only BusyBox, getent and the user `box` (7:7). */
   readonly from?: string;
   /** In the format of `docker inspect`: Entrypoint, Cmd, Env, User, WorkingDir, Volumes, StopSignal, Healthcheck. */
   readonly config?: OciConfig['config'];
@@ -52,6 +52,8 @@ const BUSYBOX_LIBRARIES = ['ld-linux-x86-64.so.2', 'libc.so.6', 'libresolv.so.2'
 const BUSYBOX_FILES = {
   '/etc/passwd': 'root:x:0:0:root:/root:/bin/sh\nbox:x:7:7:box:/home/box:/bin/sh\n',
   '/etc/group': 'root:x:0:\nbox:x:7:\nstaff:x:50:box\n',
+  '/etc/nsswitch.conf': 'hosts: files dns\n',
+  '/etc/host.conf': 'multi on\n',
   '/tmp/': { mode: 0o1777 },
   ...Object.fromEntries(['/dev/', '/proc/', '/root/', '/run/', '/sys/', '/var/'].map((path) => [path, {}])),
 };
@@ -141,6 +143,7 @@ function copyBusyBox(baseLayer, root) {
   for (const name of BUSYBOX_LIBRARIES) copyFileSync(join(libraries, name), join(root, 'lib', name));
   const busybox = join(root, 'bin/busybox');
   copyFileSync(join(baseLayer, 'usr/bin/busybox'), busybox);
+  copyFileSync(join(baseLayer, 'usr/bin/getent'), join(root, 'bin/getent'));
   const loader = join(libraries, BUSYBOX_LIBRARIES[0]);
   const applets = execFileSync(loader, ['--library-path', libraries, busybox, '--list'], { encoding: 'utf8' });
   for (const applet of applets.trim().split('\n')) {
