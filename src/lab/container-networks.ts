@@ -2,6 +2,8 @@ import type { Topology } from './topology.ts';
 
 /** The address of the name server in each node, as in Docker. */
 export const RESOLVER_ADDRESS = '127.0.0.11';
+/** The port on which that name server listens. Queries to port 53 are rewritten to it. */
+export const RESOLVER_PORT = 61_053;
 
 /** A switch whose nodes find each other by name. */
 export interface ContainerNetwork {
@@ -37,8 +39,6 @@ export interface ContainerNetworking {
   readonly gateways: readonly string[];
   /** The additional lines of /etc/hosts. */
   readonly extraHosts: readonly (readonly [address: string, name: string])[];
-  /** The domain of the node's hostname in /etc/hosts. */
-  readonly domain?: string;
   /** Set if the node has a name server at `RESOLVER_ADDRESS`. */
   readonly resolver?: {
     /** The names that only this node knows, each with the name that it stands for. */

@@ -3,6 +3,7 @@ import { unique } from '../collections/lists.ts';
 import { increment } from '../collections/maps.ts';
 import { getIpFamily } from '../net/ip-address.ts';
 import { toHostAddress, toNetworkPrefix } from '../net/ip-prefix.ts';
+import { getHostNode } from './container-networks.ts';
 import { listExecAddresses } from './exec-addresses.ts';
 import { listEndpoints, type Topology, type TopologyNode } from './topology.ts';
 
@@ -21,6 +22,7 @@ const hostsByTopology = new WeakMap<Topology, ReadonlyMap<string, NamedHost>>();
  * the other node's links.
  */
 export function createHostsFile(topology: Topology, node: TopologyNode): string | undefined {
+  if (node.networking !== undefined) return createContainerHostsFile(topology, node);
   const hosts = hostsByTopology.get(topology) ?? listNamedHosts(topology);
   hostsByTopology.set(topology, hosts);
   const own = hosts.get(node.name);
@@ -38,6 +40,25 @@ export function createHostsFile(topology: Topology, node: TopologyNode): string 
     }),
   ];
   return `${lines.join('\n')}\n`;
+}
+
+/** Returns the file that Docker writes. It has no other nodes, because the name server knows which of them are running. */
+function createContainerHostsFile(topology: Topology, node: TopologyNode): string {
+  const [hostname, domain] = [getHostname(node), node.process?.domainname];
+  const fullName = domain ? `${hostname}.${domain}` : hostname;
+  const ownNames = unique([fullName, fullName.replace(/\..*/u, '')]).join(' ');
+  const entries = [
+    ['127.0.0.1', 'localhost'],
+    // NAT cannot forward a connection to ::1, so the published ports are not there.
+    ['::1', `${node.name === getHostNode(topology) ? '' : 'localhost '}ip6-localhost ip6-loopback`],
+    ['fe00::0', 'ip6-localnet'],
+    ['ff00::0', 'ip6-mcastprefix'],
+    ['ff02::1', 'ip6-allnodes'],
+    ['ff02::2', 'ip6-allrouters'],
+    ...(node.networking?.extraHosts ?? []),
+    ...(node.addresses ?? []).map(({ address }) => [toHostAddress(address), ownNames]),
+  ];
+  return entries.map((entry) => `${entry.join('\t')}\n`).join('');
 }
 
 /** An entry in /etc/hosts would hide the name server's answer, and DNS faults would miss the lookup. */

@@ -2,14 +2,15 @@ import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
 import { withNetlink } from '../linux/netlink/socket.ts';
 import { addAddressRequest } from '../linux/rtnetlink/address.ts';
 import { listLinks } from '../linux/rtnetlink/link.ts';
+import { addDefaultRoute } from '../linux/rtnetlink/route.ts';
 import { inNetns } from '../linux/syscall/namespaces.ts';
 import { addressBytes } from '../net/ip-address.ts';
 import { getPrefixLength, toHostAddress } from '../net/ip-prefix.ts';
 import type { StartedNode } from './lab.ts';
 
-/** Adds the node's automatic addresses and those from its links. It starts no process in the node. */
+/** Adds the node's automatic addresses, those from its links, and its default routes. It starts no process in the node. */
 export function setAddresses({ name, topology, netnsFd }: Pick<StartedNode, 'name' | 'topology' | 'netnsFd'>): void {
-  const { addresses = [] } = topology;
+  const { addresses = [], networking } = topology;
   if (addresses.length === 0) return;
   inNetns(netnsFd, () => {
     withNetlink((socket) => {
@@ -29,6 +30,7 @@ export function setAddresses({ name, topology, netnsFd }: Pick<StartedNode, 'nam
           );
         }
       }
+      for (const gateway of networking?.gateways ?? []) socket.request([addDefaultRoute(addressBytes(gateway))]);
     });
   });
 }

@@ -4,10 +4,11 @@ import { listLinks } from '../linux/rtnetlink/link.ts';
 import { toSocketAddress, type SocketAddress, type SocketEndpoints } from '../linux/socket/socket-address.ts';
 import { getIpFamily, type IpFamily } from '../net/ip-address.ts';
 import { toHostAddress, toNetworkPrefix } from '../net/ip-prefix.ts';
-import type { StartedLab } from '../lab/lab.ts';
+import { isPoweredOff, type StartedLab } from '../lab/lab.ts';
 import { getNodeEndpoints } from '../observe/topology-queries.ts';
 import { withNodeNetlink } from '../undo/network.ts';
 import { getRequestedFamily, isAddress, type ProbeEndpoints } from './endpoints.ts';
+import { isHostLoopback } from './published-ports.ts';
 
 /** An address with its prefix length, such as '10.0.0.1/24'. */
 type CidrAddress = string;
@@ -20,6 +21,7 @@ type CidrAddress = string;
 export function resolveTargetAddress(lab: StartedLab, endpoints: ProbeEndpoints): SocketAddress {
   const explicit = endpoints.address ?? (isAddress(endpoints.to) ? endpoints.to : undefined);
   if (explicit !== undefined) return toNodeSocketAddress(lab, endpoints.from, explicit);
+  if (isHostLoopback(endpoints, lab.topology)) return toSocketAddress('127.0.0.1');
   const targetAddresses = listNodeAddresses(lab, endpoints.to);
   const senderAddresses = listNodeAddresses(lab, endpoints.from);
   const requestedFamily = getRequestedFamily(endpoints);
@@ -80,6 +82,10 @@ function hasFamily(addresses: readonly CidrAddress[], family: IpFamily): boolean
 
 /** Lists a node's addresses over netlink. This needs no process, and includes interfaces that are not up yet. */
 export function listNodeAddresses(lab: StartedLab, name: string): readonly CidrAddress[] {
+  const node = lab.node(name);
+  const { networking, addresses = [] } = node.topology;
+  // A container that has exited gets the same addresses when it starts again.
+  if (networking !== undefined && isPoweredOff(node)) return addresses.map(({ address }) => address);
   return listInterfaceAddresses(lab, name).map(({ address }) => address);
 }
 

@@ -5,6 +5,7 @@ import { validateNodeNames } from '../observe/topology-queries.ts';
 import type { KernelNodes } from '../observe/observer.ts';
 import type { DiagramSignal } from '../observe/diagram-signals.ts';
 import type { ParamRejection } from '../scenario/rejection.ts';
+import { isHostLoopback, validatePublishedPort } from './published-ports.ts';
 import { count } from '../scenario/units.ts';
 
 /** The source and destination of a probe. */
@@ -100,6 +101,19 @@ export function validateEndpoints(
   );
 }
 
+/** Like `validateEndpoints`, for a probe that sends to a server of the lab. That may be behind a published port. */
+export function validateServerEndpoints(
+  endpoints: ProbeEndpoints & { readonly port: number },
+  protocol: 'tcp' | 'udp',
+  topology: Topology,
+): ParamRejection | undefined {
+  const resolved = isHostLoopback(endpoints, topology) ? { ...endpoints, to: '127.0.0.1' } : endpoints;
+  return (
+    validateEndpoints(resolved, topology) ??
+    validatePublishedPort(endpoints, { port: endpoints.port, protocol }, topology)
+  );
+}
+
 /** A link-local address (fe80::/10) can exist on every link, so it is ambiguous without a zone (RFC 4007). */
 function needsZone(text: string): boolean {
   return /^fe[89ab][0-9a-f]:/i.test(text) && !text.includes('%');
@@ -119,7 +133,7 @@ export function getFlowDisplay(id: string, { from, to }: ProbeEndpoints): readon
   return [
     {
       signal: `${id}.ok`,
-      at: { type: 'flow', from, to },
+      at: { type: 'flow', from, ...(to !== from && { to }) },
       as: { true: { say: 'working', look: 'good' }, false: { say: 'failing', look: 'bad' } },
     },
   ];

@@ -1,6 +1,8 @@
+import { readFileSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
 import { increment } from '../../collections/maps.ts';
 import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
+import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { toNodeRef } from '../../undo/refs.ts';
 import { runNft } from '../../undo/network.ts';
 import {
@@ -14,7 +16,7 @@ import {
   type DnsQuestion,
 } from '../../observe/decode/dns-message.ts';
 import { changesAnswer } from './changes-answer.ts';
-import { DnsTap, type DnsFlow, type DnsTapListener } from './dns-tap-runtime.ts';
+import { DnsTap, type DnsFlow, type DnsTapListener, type TappedServer } from './dns-tap-runtime.ts';
 import type { DnsFaultParams } from './dns.ts';
 import type { InjectNodeFault } from '../inject.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
@@ -27,15 +29,25 @@ const VERIFY_POLL_MS = 5;
 /** Changes the answers that a node's name server sends over UDP. */
 export const injectDns: InjectNodeFault = injectInEachNode(async (node, { fault, undo, verifyEffect }) => {
   const params = fault.params as DnsFaultParams;
-  const changer = new AnswerChanger(node, params);
-  const { tap } = changer;
+  const server = chooseServer(node);
+  const changer = new AnswerChanger(node, params, server);
+  let { tap } = changer;
+  let unsubscribe: (() => void) | undefined;
   await undo.step({
     about: `${node.name}: nft delete table ${tap.table}`,
     apply: () => {
       runNft(node, tap.startRules);
+      // A container may exit because of the fault. Its next start must not end the fault.
+      if (node.topology.process === undefined) return;
+      unsubscribe = node.onNetnsReplaced?.(() => {
+        changer.close();
+        tap = changer.tap = new DnsTap(node, changer, server, tap);
+        runNft(node, tap.startRules);
+      });
     },
     undo: { do: 'remove-table', node: toNodeRef(node), table: tap.table },
     release: () => {
+      unsubscribe?.();
       try {
         if (isPoweredOff(node)) return;
         runNft(node, tap.stopRules);
@@ -57,13 +69,25 @@ export const injectDns: InjectNodeFault = injectInEachNode(async (node, { fault,
     if (changer.changedAnswerCount > 0) return undefined;
     if (changer.affectedReplyCount > 0) return `no answer from ${node.name} differed from the real answer`;
     if (changer.affectedQueryCount > 0) return `the name server of ${node.name} did not answer`;
+    if (server === 'resolver') return `${node.name} did not look up ${params.name ?? 'any name'} over UDP`;
     return `no other node sent ${node.name} a UDP query for ${params.name ?? 'any name'}`;
   });
   return `${node.name}: the answers of the name server are intercepted`;
 });
 
+/** In a node that has both kinds of server, the fault is meant for the daemon. */
+function chooseServer(node: StartedNode): TappedServer {
+  if (node.topology.networking?.resolver === undefined) return 'daemon';
+  const readSockets = (file: string): string =>
+    readOrDefault('', () => readFileSync(`/proc/thread-self/net/${file}`, 'utf8'));
+  const listensOnPort53 = node.inNet(() =>
+    ['udp', 'udp6'].some((file) => /^ *\d+: \w+:0035 /mu.test(readSockets(file))),
+  );
+  return listensOnPort53 ? 'daemon' : 'resolver';
+}
+
 class AnswerChanger implements DnsTapListener {
-  readonly tap: DnsTap;
+  tap: DnsTap;
   queryCount = 0;
   /** The number of queries that the fault applies to. */
   affectedQueryCount = 0;
@@ -77,9 +101,9 @@ class AnswerChanger implements DnsTapListener {
   /** Maps the timer of each delayed answer to the function that sends it. */
   readonly #delayedAnswers = new Map<NodeJS.Timeout, () => void>();
 
-  constructor(node: StartedNode, params: DnsFaultParams) {
+  constructor(node: StartedNode, params: DnsFaultParams, server: TappedServer) {
     this.#params = params;
-    this.tap = new DnsTap(node, this);
+    this.tap = new DnsTap(node, this, server);
   }
 
   get awaitsFirstChange(): boolean {
@@ -124,6 +148,7 @@ class AnswerChanger implements DnsTapListener {
 
   close(): void {
     for (const timer of this.#delayedAnswers.keys()) clearTimeout(timer);
+    this.#delayedAnswers.clear();
     this.tap.close();
   }
 

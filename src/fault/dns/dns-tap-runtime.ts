@@ -1,5 +1,6 @@
 import { getOrCreate } from '../../collections/maps.ts';
 import { errorCode } from '../../errors/chaos-error.ts';
+import { RESOLVER_ADDRESS, RESOLVER_PORT } from '../../lab/container-networks.ts';
 import { NetlinkError } from '../../linux/netlink/socket.ts';
 import { NflogSocket, type LoggedFrame } from '../../linux/nftables/nflog-socket.ts';
 import { openSocketInNode } from '../../linux/socket/node-socket.ts';
@@ -36,6 +37,14 @@ export interface DnsFlow {
   readonly ifindex: number;
 }
 
+/** A daemon that answers other nodes, or the name server that answers the node's own programs on container networks. */
+export type TappedServer = 'daemon' | 'resolver';
+
+const MATCHES: Readonly<Record<TappedServer, { readonly query: string; readonly reply: string }>> = {
+  daemon: { query: 'iif != lo udp dport 53', reply: 'oif != lo' },
+  resolver: { query: `ip daddr ${RESOLVER_ADDRESS} udp dport ${RESOLVER_PORT}`, reply: `ip saddr ${RESOLVER_ADDRESS}` },
+};
+
 export interface DnsTapListener {
   /** Receives a copy of a query, which also reaches the daemon. */
   onQuery(message: Buffer, flow: DnsFlow): void;
@@ -53,16 +62,20 @@ export class DnsTap {
   overflowCount = 0;
   readonly #node: SocketNamespace;
   readonly #listener: DnsTapListener;
+  readonly #server: TappedServer;
   readonly #log: NflogSocket;
   readonly #index: number;
   readonly #stopWatching: () => void;
   readonly #senderFds = new Map<string, number>();
   #isClosed = false;
 
-  constructor(node: SocketNamespace, listener: DnsTapListener) {
+  /** @param replaced the tap whose table this tap takes over in the node's new network namespace */
+  constructor(node: SocketNamespace, listener: DnsTapListener, server: TappedServer, replaced?: DnsTap) {
+    this.#server = server;
+    this.overflowCount = replaced?.overflowCount ?? 0;
     this.#node = node;
     this.#listener = listener;
-    [this.#log, this.#index] = node.inNet(() => openFreeLogGroup());
+    [this.#log, this.#index] = node.inNet(() => openFreeLogGroup(replaced === undefined ? 0 : replaced.#index));
     this.table = `inet chaos-dns-${FIRST_LOG_GROUP + this.#index}`;
     setReceiveBuffer(this.#log.fd, BUFFER_BYTES);
     this.#stopWatching = watchDescriptor(this.#log.fd, EPOLL.IN, () => this.read());
@@ -77,13 +90,14 @@ export class DnsTap {
     const own = `${PRIORITY_MAJOR.toString(16)}:${this.#index.toString(16)}`;
     const last = `${PRIORITY_MAJOR.toString(16)}:${MAX_TAPS.toString(16)}`;
     const priority = FIRST_CHAIN_PRIORITY + this.#index;
-    const isReply = `oif != lo udp sport 53 udp dport != 0 meta priority != ${own}-${last}`;
+    const { query, reply } = MATCHES[this.#server];
+    const isReply = `${reply} udp sport 53 udp dport != 0 meta priority != ${own}-${last}`;
     return `table ${this.table} {
-      chain queries { type filter hook input priority ${priority}; iif != lo udp dport 53 ${log} prefix "query"; }
+      chain queries { type filter hook input priority ${priority}; ${query} ${log} prefix "query"; }
       chain replies {
         type route hook output priority ${priority};
         meta nfproto ipv4 ${isReply} ${log} udp dport set 0 ip daddr set ip saddr;
-        meta nfproto ipv6 ${isReply} ${log} udp dport set 0 ip6 daddr set ip6 saddr;
+        ${this.#server === 'daemon' ? `meta nfproto ipv6 ${isReply} ${log} udp dport set 0 ip6 daddr set ip6 saddr;` : ''}
       }
       chain discard { type filter hook prerouting priority raw; udp sport 53 udp dport 0 drop; }
       chain send { type filter hook output priority raw; meta priority ${own} udp sport set 53; }
@@ -145,8 +159,8 @@ export class DnsTap {
   }
 }
 
-function openFreeLogGroup(): readonly [log: NflogSocket, index: number] {
-  for (let index = 0; ; index++) {
+function openFreeLogGroup(firstIndex: number): readonly [log: NflogSocket, index: number] {
+  for (let index = firstIndex; ; index++) {
     try {
       return [new NflogSocket(new TimestampConverter(0), FIRST_LOG_GROUP + index, MAX_PACKET_BYTES), index];
     } catch (error) {

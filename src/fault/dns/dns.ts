@@ -50,7 +50,7 @@ export const dns: NodeFaultKind<DnsFaultParams> = {
   vendorSupport: 'none',
   targetType: 'nodes',
   about:
-    'Makes a DNS server return wrong answers, late answers or errors. chaos changes the UDP answers to other nodes as they leave the node. The daemon receives each query unchanged, so GeoDNS, views and ACLs keep working. TCP and routed queries are not affected.',
+    'Makes a DNS server return wrong answers, late answers or errors. chaos changes the UDP answers to other nodes as they leave the node. The daemon receives each query unchanged, so GeoDNS, views and ACLs keep working. TCP and routed queries are not affected. In a Compose service or client that runs no DNS server, the fault changes the answers that the node gets from 127.0.0.11.',
   schema,
   example: 'dns: { node: ns1, answer: wrong, name: www.lab, address: 10.9.9.9 }',
   verificationMethod:

@@ -39,7 +39,7 @@ export interface PartitionBypass {
  * the switch hears the sender, its own link is cut too, so that the switch does not learn its MAC addresses.
  * - A router outside the partition is between them: the router sends new frames, so the path cannot be
  * blocked. The function then returns that bypass instead.
- * Any node with links to two networks is treated as a possible router.
+ * Any node with links to two networks is treated as a possible router, except on container networks.
  */
 export function findPartitionCuts(
   blocked: BlockedSenders,
@@ -135,6 +135,8 @@ interface PartitionTopologyIndex {
   /** The switches that only forward frames. */
   readonly plainSwitches: ReadonlySet<string>;
   readonly vendors: ReadonlySet<string>;
+  /** The nodes on container networks. No route leads through them, and fault verification notices if one is added. */
+  readonly endHosts: ReadonlySet<string>;
   /** Maps each link to its network number. Links joined by switches share a network. */
   readonly networkByLink: ReadonlyMap<string, number>;
 }
@@ -147,6 +149,7 @@ function getTopologyIndex(topology: Topology): PartitionTopologyIndex {
     switches: new Set(getBridgeNames(topology)),
     plainSwitches: new Set(listNodeNames(topology, (node) => isBridge(node) && hasOnlyBridgeSettings(node))),
     vendors: new Set(listNodeNames(topology, isVendor)),
+    endHosts: new Set(listNodeNames(topology, ({ networking }) => networking !== undefined)),
     networkByLink: getLanIndexByLink(topology),
   };
   topologyIndexes.set(topology, index);
@@ -189,11 +192,12 @@ function findSendersBehind(
   { blocked, members }: { readonly blocked: BlockedSenders; readonly members: readonly string[] },
   topology: Topology,
 ): readonly ReachedSender[] {
-  const { portsByNode, switches, vendors, networkByLink } = getTopologyIndex(topology);
+  const { portsByNode, switches, vendors, endHosts, networkByLink } = getTopologyIndex(topology);
   const found: ReachedSender[] = [];
   const visited = new Set<string>();
   const queue = [start];
   for (let hop = queue.shift(); hop !== undefined; hop = queue.shift()) {
+    if (endHosts.has(hop.node)) continue;
     const isSwitch = switches.has(hop.node);
     // A vendor node that hears both sides may forward between them.
     if (!isSwitch && !vendors.has(hop.node) && members.includes(hop.node)) continue;

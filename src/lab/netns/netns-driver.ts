@@ -10,6 +10,8 @@ import { mergeSysctls, toSysctlNode, setInitialSysctls } from '../set-sysctl.ts'
 import { groupLinksByNode, listNodeInterfaces } from '../topology.ts';
 import type { Topology, TopologyLink, TopologyNode, ThirdPartyImageSettings } from '../topology.ts';
 import { toWireSpecs } from '../wire-specs.ts';
+import { startResolvers } from './container-resolver.ts';
+import { forwardPublishedPorts } from './published-ports.ts';
 import { NetnsNode, type NodeRootFiles } from './netns-node.ts';
 import { NetnsNodePower } from './node-power.ts';
 import { toBoundFileReader, readBoundNodeFiles, toNodeFiles, writeNodeFiles } from '../node-files.ts';
@@ -48,6 +50,8 @@ async function startLab(topology: Topology, context: LabContext): Promise<Starte
   const nodes = createdNodes.map(({ node }) => node);
   await connectLinks(topology, nodes, context);
   for (const each of createdNodes) each.node.power = createPowerControl(each, context);
+  forwardPublishedPorts(topology, nodes);
+  const stopResolvers = startResolvers(topology, nodes);
   const stages = new StartupStageTracker(topology.nodes);
   await Promise.all(
     createdNodes.map((createdNode) =>
@@ -55,7 +59,7 @@ async function startLab(topology: Topology, context: LabContext): Promise<Starte
     ),
   );
   for (const node of nodes) if (node.topology.exec.length > 0) reportMissingInterfaces(node, context);
-  return toStartedLab(topology, nodes);
+  return toStartedLab(topology, nodes, stopResolvers);
 }
 
 /** Creates a node without links or daemons for use with any driver. It is not logged in events. */
@@ -215,7 +219,7 @@ function prepareFiles({ node, image, files, links }: CreatedNode, isFirstBoot: b
   return startPlan;
 }
 
-function toStartedLab(topology: Topology, nodes: readonly NetnsNode[]): StartedLab {
+function toStartedLab(topology: Topology, nodes: readonly NetnsNode[], stopResolvers: () => void): StartedLab {
   const nodesByName = new Map(nodes.map((node) => [node.name, node]));
   return {
     topology,
@@ -225,6 +229,7 @@ function toStartedLab(topology: Topology, nodes: readonly NetnsNode[]): StartedL
       return node;
     },
     async stop(): Promise<void> {
+      stopResolvers();
       for (const { power } of nodes) if (power instanceof NetnsNodePower) power.release();
       await Promise.all(nodes.map((node) => node.stop()));
     },

@@ -82,6 +82,18 @@ export function addThrowDefaultRoute(metric: number): NetlinkRequest {
   };
 }
 
+/** Builds the equivalent of `ip route add default via GATEWAY`. */
+export function addDefaultRoute(gateway: Buffer): NetlinkRequest {
+  const family = gateway.length === 16 ? AF.INET6 : AF.INET;
+  const header = [family, 0, 0, 0, ROUTE_TABLE.MAIN, PROTOCOL_BOOT, 0, ROUTE_TYPE.UNICAST, 0, 0, 0, 0];
+  return {
+    description: 'add a default route',
+    type: RTM_ROUTE.NEW,
+    flags: NLM_F.CREATE | NLM_F.EXCL,
+    body: Buffer.concat([Buffer.from(header), attribute(RTA.GATEWAY, gateway)]),
+  };
+}
+
 /**
  * Reads the IPv4 and IPv6 routes in all tables of the socket's namespace, plus a host route for each cached redirect.
  */

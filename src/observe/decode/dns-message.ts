@@ -2,13 +2,15 @@ import { minOf } from '../../collections/lists.ts';
 import { addressBytes } from '../../net/ip-address.ts';
 import { readIpv4Address, readIpv6Address } from './bytes.ts';
 
-/* The subset of the DNS message format (RFC 1035, 4.1) that the `dns` fault and the `dns` probe need. */
+/* The subset of the DNS message format (RFC 1035, 4.1) that the `dns` fault, the `dns` probe and the nodes' name servers need. */
 
 const HEADER_BYTES = 12;
 /** The offsets of the header's 16-bit fields. */
 const OFFSET = { id: 0, flags: 2, questionCount: 4, answerCount: 6, authorityCount: 8, additionalCount: 10 } as const;
 const MAX_LABEL_BYTES = 63;
-const RECORD_TYPE = { A: 1, AAAA: 28, OPT: 41 } as const;
+const MIN_UDP_LIMIT_BYTES = 512;
+const MAX_UDP_LIMIT_BYTES = 65_507;
+export const RECORD_TYPE = { A: 1, PTR: 12, MX: 15, AAAA: 28, OPT: 41 } as const;
 const CLASS_IN = 1;
 const FLAG = {
   response: 0x8000,
@@ -16,7 +18,7 @@ const FLAG = {
   recursionDesired: 0x0100,
   rcode: 0x000f,
 } as const;
-export const RCODE = { servfail: 2, nxdomain: 3 } as const;
+export const RCODE = { servfail: 2, nxdomain: 3, refused: 5 } as const;
 
 export type AddressType = 'A' | 'AAAA';
 
@@ -88,25 +90,53 @@ export function buildErrorAnswer(query: Buffer, { endOffset }: DnsQuestion, rcod
  */
 export function buildAddressAnswer(
   query: Buffer,
-  { endOffset, type }: DnsQuestion,
+  question: DnsQuestion,
   address: string,
   ttlS: number,
 ): Buffer | undefined {
   const bytes = addressBytes(address);
-  if (type !== (bytes.length === 16 ? RECORD_TYPE.AAAA : RECORD_TYPE.A)) return undefined;
+  if (question.type !== (bytes.length === 16 ? RECORD_TYPE.AAAA : RECORD_TYPE.A)) return undefined;
+  return buildRecordsAnswer(query, question, [bytes], ttlS, Infinity);
+}
+
+/** Builds a response with a record for each element of `data`. It is marked as truncated if some of them do not fit. */
+export function buildRecordsAnswer(
+  query: Buffer,
+  { endOffset, type }: DnsQuestion,
+  data: readonly Buffer[],
+  ttlS: number,
+  maxBytes: number,
+): Buffer {
+  let bytes = endOffset;
+  const records = data
+    .map((each) => buildRecord(type, each, ttlS))
+    .filter(({ length }) => (bytes += length) <= maxBytes);
+  const flags = records.length < data.length ? FLAG.truncated : 0;
+  return buildAnswer(query, endOffset, flags, Buffer.concat(records), records.length);
+}
+
+/** Returns the size of the largest UDP response that the sender of a query accepts (RFC 6891, 6.2.3). */
+export function readUdpLimit(query: Buffer, question: DnsQuestion): number {
+  const records = readRecords(query, question, query.readUInt16BE(OFFSET.additionalCount));
+  const edns = records.find(({ type }) => type === RECORD_TYPE.OPT);
+  const limit = edns === undefined ? 0 : query.readUInt16BE(edns.ttlOffset - 2);
+  return Math.min(Math.max(limit, MIN_UDP_LIMIT_BYTES), MAX_UDP_LIMIT_BYTES);
+}
+
+function buildRecord(type: number, bytes: Buffer, ttlS: number): Buffer {
   const head = Buffer.alloc(12);
   head.writeUInt16BE(0xc000 | HEADER_BYTES, 0); // A pointer to the name in the question.
   head.writeUInt16BE(type, 2);
   head.writeUInt16BE(CLASS_IN, 4);
   head.writeUInt32BE(ttlS, 6);
   head.writeUInt16BE(bytes.length, 10);
-  return buildAnswer(query, endOffset, 0, Buffer.concat([head, bytes]), 1);
+  return Buffer.concat([head, bytes]);
 }
 
-function buildAnswer(query: Buffer, end: number, rcode: number, records: Buffer, count: number): Buffer {
+function buildAnswer(query: Buffer, end: number, flags: number, records: Buffer, count: number): Buffer {
   const head = Buffer.from(query.subarray(0, end));
   // Set QR and RA, and copy the query's opcode and RD. There are no authority or additional records.
-  head.writeUInt16BE(0x8080 | (query.readUInt16BE(OFFSET.flags) & 0x7900) | rcode, OFFSET.flags);
+  head.writeUInt16BE(0x8080 | (query.readUInt16BE(OFFSET.flags) & 0x7900) | flags, OFFSET.flags);
   head.writeUInt16BE(count, OFFSET.answerCount);
   head.writeUInt32BE(0, OFFSET.authorityCount);
   return Buffer.concat([head, records]);
@@ -132,11 +162,15 @@ export function buildAddressQuery(id: number, name: string, type: AddressType): 
   head.writeUInt16BE(id, OFFSET.id);
   head.writeUInt16BE(FLAG.recursionDesired, OFFSET.flags);
   head.writeUInt16BE(1, OFFSET.questionCount);
+  return Buffer.concat([head, encodeName(name), Buffer.from([0, RECORD_TYPE[type], 0, CLASS_IN])]);
+}
+
+export function encodeName(name: string): Buffer {
   const labels = name
     .split('.')
     .filter((label) => label !== '')
     .map((label) => Buffer.from([label.length, ...Buffer.from(label)]));
-  return Buffer.concat([head, ...labels, Buffer.from([0, 0, RECORD_TYPE[type], 0, CLASS_IN])]);
+  return Buffer.concat([...labels, Buffer.alloc(1)]);
 }
 
 /**

@@ -7,7 +7,7 @@ import {
   probeAddressSchema,
   portSchema,
   endpointsShape,
-  validateEndpoints,
+  validateServerEndpoints,
   getFlowDisplay,
 } from '../endpoints.ts';
 import type { ProbeKind } from '../probe.ts';
@@ -107,7 +107,7 @@ export const dns: ProbeKind<DnsProbeParams> = {
       const message = `${clients} clients at ${rate}/s may need ${clients * rate} lookups per second`;
       return { message, expected: `at most ${MAX_LOOKUPS_PER_S}`, path: ['rate'] };
     }
-    return validateEndpoints(params, topology);
+    return validateServerEndpoints(params, 'udp', topology);
   },
   buildChain: dnsChain,
   getKernelNodes: getEndpointKernelNodes,

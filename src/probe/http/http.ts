@@ -1,6 +1,12 @@
 import { z } from 'zod';
 import { count } from '../../scenario/units.ts';
-import { getEndpointKernelNodes, endpointsShape, portSchema, validateEndpoints, getFlowDisplay } from '../endpoints.ts';
+import {
+  getEndpointKernelNodes,
+  endpointsShape,
+  portSchema,
+  validateServerEndpoints,
+  getFlowDisplay,
+} from '../endpoints.ts';
 import type { ProbeKind } from '../probe.ts';
 import {
   REQUEST_SIGNAL_PREFERENCES,
@@ -10,7 +16,7 @@ import {
   sessionSchema,
 } from '../requests/requests.ts';
 import { requestsChain } from '../requests/requests-chain.ts';
-import { httpRequestShape, validateHttpRequest } from './http-request.ts';
+import { getDefaultHttpPort, httpRequestShape, validateHttpRequest } from './http-request.ts';
 
 const schema = z.strictObject({
   ...endpointsShape,
@@ -45,7 +51,8 @@ export const http: ProbeKind<HttpParams> = {
     if (params.status !== undefined && params.status < 200 && params.status !== 101) {
       return { message: `${params.status} is an interim status, and the probe checks the final one`, path: ['status'] };
     }
-    return validateHttpRequest(params) ?? validateEndpoints(params, topology);
+    const port = params.port ?? getDefaultHttpPort(params);
+    return validateHttpRequest(params) ?? validateServerEndpoints({ ...params, port }, 'tcp', topology);
   },
   buildChain: requestsChain,
   getKernelNodes: getEndpointKernelNodes,

@@ -1,6 +1,7 @@
 import { unique } from '../../collections/lists.ts';
 import { errorMessage } from '../../errors/chaos-error.ts';
 import { toSocketAddress, type SocketEndpoints } from '../../linux/socket/socket-address.ts';
+import { ContainerNames } from '../../lab/container-names.ts';
 import type { StartedLab } from '../../lab/lab.ts';
 import type { DatabaseOperation } from '../../events/ledger-events.ts';
 import type { DatabaseAdapter, DatabaseRedirect, DatabaseSession } from '../../database/database.ts';
@@ -44,6 +45,7 @@ export class DatabaseTransport implements ClientTransport {
   readonly #options: DatabaseTransportOptions;
   readonly #connection: DatabaseConnection;
   readonly #targets: ReadonlyMap<string, MemberTarget>;
+  #names: ContainerNames | undefined;
   #connectedTarget: MemberTarget | null = null;
   /** The target of the last permanent redirect. It gets all requests until one of them is not acknowledged. */
   #redirectedTarget: MemberTarget | null = null;
@@ -129,6 +131,9 @@ export class DatabaseTransport implements ClientTransport {
     if (host === '') return { member: sender.member, paths: sender.paths.map((path) => ({ ...path, port })) };
     const nodes = unique([...getLedgerMembers(params), ...lab.topology.nodes.map((node) => node.name)]);
     if (nodes.includes(host)) return { member: host, paths: resolveMemberPaths(lab, name, host, port) };
+    this.#names ??= new ContainerNames(lab.topology);
+    const [owner] = this.#names.lookUp(lab.node(name).topology, host, () => true);
+    if (owner !== undefined) return { member: owner.node, paths: resolveMemberPaths(lab, name, owner.node, port) };
     const member = findNodeWithAddress(lab, nodes, host);
     if (member === undefined) throw new Error(`redirect to ${host.slice(0, 100)}, which is not a node of the lab`);
     return { member, paths: [{ target: toSocketAddress(host), port }] };

@@ -5,6 +5,7 @@ import {
   isAddress,
   portSchema,
   validateEndpoints,
+  validateServerEndpoints,
   getFlowDisplay,
 } from '../endpoints.ts';
 import type { ProbeKind } from '../probe.ts';
@@ -57,7 +58,9 @@ export const tcp: ProbeKind<TcpParams> = {
     if (session && port !== undefined && (send === undefined || expect === undefined)) {
       return { message: `'session' with 'port' needs both 'send' and 'expect'`, path: ['session'] };
     }
-    return validateEndpoints(params, topology);
+    return port === undefined
+      ? validateEndpoints(params, topology)
+      : validateServerEndpoints({ ...params, port }, 'tcp', topology);
   },
   buildChain: requestsChain,
   // Without a port, chaos starts an echo server in `to`.

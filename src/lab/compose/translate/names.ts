@@ -4,7 +4,7 @@ import type { DnsSettings } from '../../topology.ts';
 import { isIpAddress } from './subnets.ts';
 import type { ServiceReplica, Translation } from './translation.ts';
 
-interface TranslatedNames extends Pick<ContainerNetworking, 'extraHosts' | 'domain' | 'resolver'> {
+interface TranslatedNames extends Pick<ContainerNetworking, 'extraHosts' | 'resolver'> {
   readonly dns: DnsSettings;
 }
 
@@ -28,20 +28,19 @@ export function translateNames(
   });
   const servers = (service.dns ?? []).map((server, index) => readAddress(server, 'dns', index));
   const search = (service.dns_search ?? []).filter((domain) => domain !== '.');
-  const { dns_opt: options = [], links = [], domainname: domain } = service;
-  const common = { extraHosts, ...(domain && { domain }) };
+  const { dns_opt: options = [], links = [] } = service;
   // Only user-defined networks have Docker's name server.
   if (service.network_mode !== undefined) {
     const message = `'links' is not supported with 'network_mode: ${service.network_mode}'`;
     if (links.length > 0) translation.refuse([...path, 'links'], { message, hint: "remove 'network_mode'" }, 'key');
-    return { ...common, dns: { servers, search, options } };
+    return { extraHosts, dns: { servers, search, options } };
   }
   const hasNdots = options.some((option) => option.startsWith('ndots:'));
   const aliases = links
     .map((link) => link.split(':'))
     .flatMap(([name = '', alias]) => (alias ? [[alias, name] as const] : []));
   return {
-    ...common,
+    extraHosts,
     dns: { servers: [RESOLVER_ADDRESS], search, options: hasNdots ? options : [...options, 'ndots:0'] },
     resolver: {
       aliases,

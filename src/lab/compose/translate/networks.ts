@@ -87,16 +87,21 @@ export function translateNetworks(replicas: readonly ServiceReplica[], translati
     const addresses = network.subnets.map((subnet) => ({ subnet, address: subnet.gateway }));
     return { network, path: network.path, settings: {}, addresses };
   });
-  const addresses = addLinks(host, gateways, links, translation);
-  const networking = { attachments: [], gateways: [], extraHosts: [] };
-  nodes.push(createNode(host, ['services'], { addresses, networking, sysctls: getHostSysctls(gateways) }));
-
   const getTarget = ({ node }: ServiceReplica): PortTarget | undefined => {
     const { network, addresses: own = [] } = sortByPreference(attachments.get(node) ?? []).find(hasGateway) ?? {};
     const targets = own.map(({ address }) => address);
     return network && { host, network: network.node, addresses: targets, defaultHostAddress: network.hostAddress };
   };
   const ports = publishPorts(replicas, getTarget, translation);
+  const boundAddresses = unique([...ports.values()].flat().flatMap((port) => port.hostAddress ?? []))
+    .filter(
+      (each) => !each.startsWith('127.') && !networks.some(({ subnets }) => subnets.some((subnet) => subnet.has(each))),
+    )
+    .map((each) => ({ interface: 'lo', address: `${each}/32` }));
+  const addresses = [...addLinks(host, gateways, links, translation), ...boundAddresses];
+  const networking = { attachments: [], gateways: [], extraHosts: [] };
+  nodes.push(createNode(host, ['services'], { addresses, networking, sysctls: getHostSysctls(gateways) }));
+
   const described = [...networksByKey].map(([key, network]) => {
     const { node, path, subnets, definition } = network;
     const common = { node, domain: definition.name, host, publishedPorts: ports.get(node) ?? [] };
@@ -298,12 +303,9 @@ function getIpv6Sysctls(attachments: readonly Attachment[]): TopologyNode['sysct
 function getHostSysctls(attachments: readonly Attachment[]): TopologyNode['sysctls'] {
   return {
     ...getIpv6Sysctls(attachments),
-    'net.ipv4.ip_forward': '1',
     'net.ipv6.conf.all.forwarding': '1',
     // A connection to a published port on 127.0.0.1 leaves the host.
     'net.ipv4.conf.all.route_localnet': '1',
-    'net.ipv4.conf.all.send_redirects': '0',
-    'net.ipv4.conf.default.send_redirects': '0',
   };
 }
 

@@ -1,0 +1,114 @@
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { chaos } from '../../cli/chaos.ts';
+import { useTempDirectory } from '../../scratch.ts';
+import { soakIt } from '../../soak.ts';
+import { assertRunPassed } from '../run/assert-run-passed.ts';
+import { SEED } from '../run/chaos-run.ts';
+import { useTestImages } from './test-images.ts';
+
+const COMPOSE = `name: shop
+x-box: &box { image: acme/box:1, command: [httpd, -f, -p, '80', -h, /etc], init: true }
+services:
+  db:
+    <<: *box
+    hostname: primary
+    ports: ['127.0.0.1:5432:80']
+    networks: { back: { aliases: [Store], ipv4_address: 10.5.0.10, ipv6_address: 'fd00:5::10' } }
+  names:
+    image: acme/linux:1
+    command: [dnsmasq, -k, -R, -u, root, --address=/outside.test/192.0.2.7]
+    ports: ['5353:53/udp']
+    networks: { back: { ipv4_address: 10.5.0.53 } }
+  app:
+    image: acme/linux:1
+    command: [sleep, infinity]
+    dns: [10.5.0.53]
+    links: ['db:database']
+    extra_hosts: ['gateway=host-gateway']
+    networks: [front, back]
+  web: { <<: *box, scale: 2, ports: ['8080-8081:80'], networks: [front] }
+networks:
+  front: {}
+  back: { enable_ipv6: true, ipam: { config: [{ subnet: 10.5.0.0/24 }, { subnet: 'fd00:5::/64' }] } }
+`;
+
+const SEND_GARBAGE = `
+import random, socket
+random.seed(1)
+for i in range(200):
+    data = bytes([0, 1, 1, 0, 0, 1, 0, 0, 0, 0, 0, i % 3, 2, 100, 98, 0, 0, 1][: i % 19]) + random.randbytes(i % 23)
+    socket.socket(type=socket.SOCK_DGRAM).sendto(data, ("127.0.0.11", 53))
+    if i % 10 == 0: socket.create_connection(("127.0.0.11", 53)).send(bytes([0, i % 40]) + data)
+`;
+
+/** Commands with their nodes and expected output. dig, glibc and curl are independent of chaos. */
+const COMMANDS = [
+  ['app', `python3 -c '${SEND_GARBAGE}'; dig +noall +answer DB`, /^DB\.\s+600\s+IN\s+A\s+10\.5\.0\.10$/],
+  ['app', 'dig +short store database primary shop-db-1 db.shop_back | uniq -c', /^5 10\.5\.0\.10$/],
+  ['app', 'dig +short +tcp +keepopen db AAAA web AAAA -x 10.5.0.10', /^fd00:5::10\nshop-db-1\.shop_back\.$/],
+  ['app', 'dig +short web | sort', /^172\.18\.0\.\d\n172\.18\.0\.\d$/],
+  ['app', 'dig +short a.outside.test; dig +short +tcp a.outside.test', /^192\.0\.2\.7\n192\.0\.2\.7$/],
+  ['app', 'ip route show default', /^default via 10\.5\.0\.1 dev eth0$/],
+  ['app', 'curl -s gateway:8081/hosts | grep -c 172.18', /^1$/],
+  ['app', 'curl -s gateway:5432; echo $?', /^7$/],
+  ['front-client', 'dig db | grep -o "status: [A-Z]*"', /SERVFAIL/],
+  ['front-client', 'curl -s -m 1 10.5.0.10; echo $?', /^28$/],
+  ['host', 'curl -s localhost:5432/hostname', /^primary$/],
+] as const;
+
+describe('the networks of a Compose lab', () => {
+  const { path } = useTempDirectory();
+  const store = useTestImages({ 'acme/box:1': {}, 'acme/linux:1': { from: 'linux' } });
+  const run = (name, scenario) => {
+    writeFileSync(join(path(), 'compose.yaml'), COMPOSE);
+    writeFileSync(join(path(), `${name}.yml`), `name: ${name}\nlab: compose.yaml\n${scenario}`);
+    const argv = ['run', `${name}.yml`, '--kernel', 'embedded', '--seed', SEED, '--out', name];
+    const { code, stdout, stderr } = chaos(argv, path(), { env: store().env });
+    const read = (file) => readFileSync(join(path(), name, file), 'utf8');
+    assert.ok(code !== null && code < 3, stdout + stderr);
+    return { code, output: stdout + stderr, report: JSON.parse(read('report.json')), read };
+  };
+
+  it('resolves names and forwards published ports as Docker does, also during and after faults', () => {
+    const acts = COMMANDS.map(([as, command], index) => {
+      return `  - { id: ask-${index}, at: 1s, act: ${JSON.stringify({ as, argv: ['sh', '-c', command] })} }`;
+    });
+    const result = run(
+      'faults',
+      `probes:
+  port: { http: { from: host, to: localhost, port: 5432, path: /hosts, rate: 2/s } }
+  open: { tcp: { from: host, to: host, port: 5432, rate: 2/s } }
+  udp: { dns: { from: host, to: host, port: 5353, name: outside.test, rate: 2/s } }
+  direct: { tcp: { from: app, to: db, port: 80, rate: 2/s } }
+  client: { tcp: { from: back-client, to: db, port: 80, rate: 2/s } }
+  name: { dns: { from: back-client, to: 127.0.0.11, name: db } }
+  own: { dns: { from: db, to: 127.0.0.11, name: app } }
+ready: { that: [port.ok, open.ok, udp.ok, direct.ok, client.ok, name.ok] }
+timeline:
+${acts.join('\n')}
+  - { id: hole, at: 20s, for: 5s, black-hole: { link: db~back } }
+  - { id: split, at: 40s, for: 5s, partition: { groups: [db, [app, names]] } }
+  - { id: outside, at: 60s, for: 5s, partition: { groups: [db, host] } }
+  - { id: stop, at: 80s, for: 5s, node-stop: { node: db } }
+  - { id: reboot, at: 100s, for: 5s, node-stop: { node: host } }
+  - { id: unknown, at: 120s, for: 5s, dns: { node: back-client, answer: nxdomain, name: db } }
+recovery: { until: ready, at-most: 30s }
+expect:
+  - { always: not port.ok and not open.ok and name.ok, during: hole.start + 2s .. hole.end }
+  - { always: not direct.ok and port.ok and client.ok, during: split.start + 2s .. split.end }
+  - { always: not port.ok and not open.ok and direct.ok, during: outside.start + 2s .. outside.end }
+  - { always: not open.ok and not name.ok, during: stop.start + 2s .. stop.end }
+  - { always: not name.ok and client.ok, during: unknown.start + 2s .. unknown.end }
+  - { always: port.ok and udp.ok and own.ok, during: unknown }
+`,
+    );
+    const events = result.read('events.ndjson').trimEnd().split('\n').map((line) => JSON.parse(line));
+    for (const [index, [, command, expected]] of COMMANDS.entries()) {
+      const { output = result.output } = events.find(({ type, step }) => type === 'act' && step === `ask-${index}`) ?? {};
+      assert.match(output.trim(), expected, `${command}: ${output}`);
+    }
+    assertRunPassed(result.report, result);
+  });
+});
