@@ -4,6 +4,8 @@ export interface YamlNodeRef {
   readonly node: YamlNode;
   /** Names the item of `each` for which this entry was made. */
   readonly item?: string;
+  /** The tag, such as `!reset`. It is recorded only in a stream (`YamlOptions.isStream`). */
+  readonly tag?: string;
 }
 
 export interface YamlEntry extends YamlNodeRef {

@@ -22,11 +22,14 @@ export interface YamlTreeOptions {
   readonly yaml11Booleans: boolean;
   /** Leaves `<<` to the caller, and records it in the map's `merges`. */
   readonly keepMerges?: boolean;
+  /** Reads any number of documents as a list, and records tags instead of checking them. */
+  readonly isStream?: boolean;
 }
 
 /** Parses the single document in `text` into a tree. An alias shares the node of its anchor. */
 export function parseYamlTree(text: string, options: YamlTreeOptions): YamlNodeRef {
   const events = parseEvents(text, {});
+  if (options.isStream === true) return new YamlTreeBuilder(text, events, options).readStream();
   if (events.length === 0) throw new YamlParseError(0, 'the file is empty');
   return new YamlTreeBuilder(text, events, options).readDocument();
 }
@@ -34,9 +37,12 @@ export function parseYamlTree(text: string, options: YamlTreeOptions): YamlNodeR
 /** The parser's `style` of a list or map in brackets, such as `[a, b]`. */
 const FLOW_STYLE = 2;
 
+type YamlTagRange = Pick<ScalarEvent, 'tagStart' | 'tagEnd'>;
+
 interface YamlAnchor {
   /** Undefined while the node is still being read. An alias to it would then be a cycle. */
   node: YamlNode | undefined;
+  readonly tag: string | undefined;
 }
 
 /**
@@ -69,7 +75,27 @@ class YamlTreeBuilder {
     return root;
   }
 
+  readStream(): YamlNodeRef {
+    const items: YamlNodeRef[] = [];
+    // Each document has an event before and after its root.
+    for (this.#eventIndex = 1; this.#eventIndex < this.#events.length; this.#eventIndex += 2) {
+      items.push(this.#readNode(false, 0));
+    }
+    return { offset: 0, node: { type: 'sequence', items, inFlow: false } };
+  }
+
   #readNode(inFlow: boolean, fallbackOffset: number): YamlNodeRef {
+    const event = this.#events[this.#eventIndex];
+    const tag = event !== undefined && 'tagStart' in event ? this.#getStreamTag(event) : undefined;
+    const ref = this.#readContent(inFlow, fallbackOffset);
+    return tag === undefined ? ref : { ...ref, tag };
+  }
+
+  #getStreamTag({ tagStart, tagEnd }: YamlTagRange): string | undefined {
+    return this.#options.isStream === true && tagStart >= 0 ? this.#text.slice(tagStart, tagEnd) : undefined;
+  }
+
+  #readContent(inFlow: boolean, fallbackOffset: number): YamlNodeRef {
     const event = this.#events[this.#eventIndex];
     this.#eventIndex += 1;
     switch (event?.type) {
@@ -119,11 +145,11 @@ class YamlTreeBuilder {
       if (name === '__proto__') throw new YamlParseError(key.offset, `'${name}' cannot be a key`);
       const value = this.#readNode(flow, key.offset);
       this.#rejectDecimalComma(key, value);
-      size += 1 + this.#sizeOf(value.node);
       if (name === '<<' && key.node.plain) {
         size += this.#merge(mapping, value);
         continue;
       }
+      size += 1 + this.#sizeOf(value.node);
       const existing = mapping.entries.get(name);
       if (existing !== undefined && !existing.merged) {
         const line = this.#text.slice(0, existing.keyOffset).split(/\r\n|\n|\r/u).length;
@@ -187,7 +213,7 @@ class YamlTreeBuilder {
       throw new YamlParseError(offset, `circular alias: '*${name}' is used inside the value that it refers to`);
     }
     this.#countExpansion(this.#sizeOf(anchor.node), offset);
-    return { offset, node: anchor.node };
+    return { offset, node: anchor.node, ...(anchor.tag !== undefined && { tag: anchor.tag }) };
   }
 
   #countExpansion(nodes: number, offset: number): void {
@@ -223,9 +249,9 @@ class YamlTreeBuilder {
     return this.#finishNode(node, offset, anchor, 1);
   }
 
-  #registerAnchor(event: { readonly anchorStart: number; readonly anchorEnd: number }): YamlAnchor | undefined {
+  #registerAnchor(event: YamlTagRange & Pick<ScalarEvent, 'anchorStart' | 'anchorEnd'>): YamlAnchor | undefined {
     if (event.anchorStart < 0) return undefined;
-    const anchor: YamlAnchor = { node: undefined };
+    const anchor: YamlAnchor = { node: undefined, tag: this.#getStreamTag(event) };
     this.#anchors.set(this.#text.slice(event.anchorStart, event.anchorEnd), anchor);
     return anchor;
   }
@@ -242,13 +268,10 @@ class YamlTreeBuilder {
     return this.#nodeCounts.get(node) ?? 1;
   }
 
-  #checkTag(
-    event: { readonly tagStart: number; readonly tagEnd: number },
-    allowed: readonly string[],
-  ): string | undefined {
+  #checkTag(event: YamlTagRange, allowed: readonly string[]): string | undefined {
     if (event.tagStart < 0) return undefined;
     const tag = this.#text.slice(event.tagStart, event.tagEnd);
-    if (allowed.includes(tag)) return tag;
+    if (allowed.includes(tag) || this.#options.isStream === true) return tag;
     throw new YamlParseError(
       event.tagStart,
       `YAML reads '${tag}' as a tag`,

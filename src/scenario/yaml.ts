@@ -18,6 +18,8 @@ export interface YamlOptions {
   readonly yaml11Booleans?: boolean;
   /** Resolves `<<` (`YamlMapping.merges`) with rules other than those of YAML 1.1. It may throw `YamlParseError`. */
   readonly merge?: (root: YamlNodeRef) => YamlNodeRef;
+  /** Reads any number of documents as a list, and leaves tags to the caller. Defaults to false. */
+  readonly isStream?: boolean;
 }
 
 /** A YAML file as plain data with source positions, which are tracked through anchors, aliases and merges. */
@@ -60,7 +62,7 @@ export interface YamlDocument {
  * @throws ChaosError 'invalid' with a position
  */
 export function readYaml(text: string, file: string, options: YamlOptions = {}): YamlDocument {
-  const { maxBytes = 16 * 2 ** 20, maxExpansion = 500_000, yaml11Booleans = false, merge } = options;
+  const { maxBytes = 16 * 2 ** 20, maxExpansion = 500_000, yaml11Booleans = false, merge, isStream = false } = options;
   const source = text.startsWith('\uFEFF') ? text.slice(1) : text;
   const lines = new LineIndex(source, file);
   if (source.length > maxBytes) {
@@ -68,7 +70,7 @@ export function readYaml(text: string, file: string, options: YamlOptions = {}):
   }
   try {
     const keepMerges = merge !== undefined;
-    const root = parseYamlTree(source, { maxExpansion, yaml11Booleans, keepMerges });
+    const root = parseYamlTree(source, { maxExpansion, yaml11Booleans, keepMerges, isStream });
     return new TreeDocument(lines, merge === undefined ? root : merge(root));
   } catch (error) {
     if (error instanceof YamlParseError) throw yamlError(lines.getPosition(error.offset), error.message, error.hint);
