@@ -16,8 +16,12 @@ export interface ComposeProject {
 type Dictionary<T> = Readonly<Record<string, T>>;
 
 /**
- * A project as `docker compose config --format json` prints it, with three differences: `$` is not doubled, durations
- * are seconds, and sizes are bytes. It has every key of the files. These types list only those that chaos applies.
+ * A project as `docker compose config --format json` prints it, with these differences:
+ * - `$` is not doubled, durations are seconds, and sizes are bytes.
+ * - `create_host_path`, a limit of 0, and the `content` that comes from a variable are included.
+ * - An optional dependency on a disabled service is left out.
+ *
+ * These types list only the keys that chaos applies. The model has the other keys as they were written.
  */
 export interface ComposeModel {
   readonly name: string;

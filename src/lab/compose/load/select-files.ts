@@ -1,0 +1,55 @@
+import { basename, delimiter, dirname, join, resolve } from 'node:path';
+import type { Environment } from '../../../linux/process/environment.ts';
+import { addEnvFiles } from './combine-files.ts';
+import type { FileScope, ProjectSources } from './sources.ts';
+import { withEntries } from './value.ts';
+
+const DEFAULT_NAME = /^(?:docker-)?compose\.ya?ml$/u;
+/** In Compose's order of preference. */
+const OVERRIDE_NAMES = ['compose', 'docker-compose'].flatMap((name) => [
+  `${name}.override.yml`,
+  `${name}.override.yaml`,
+]);
+
+/** Finds the files and the variables that Compose would use if it ran in the directory of the named file. */
+export function selectFiles(
+  sources: ProjectSources,
+  environment: Environment,
+): FileScope & { paths: readonly string[] } {
+  const position = sources.start;
+  const named = resolve(position.file);
+  const directory = dirname(named);
+  const inherited = Object.entries(environment).filter((entry): entry is [string, string] => entry[1] !== undefined);
+  const envFiles = (environment['COMPOSE_ENV_FILES']?.match(/[^,]+/gu) ?? []).map((path) =>
+    withEntries({ data: null, position }, { path: resolve(directory, path) }),
+  );
+  const skipsDotEnv = envFiles.length === 0 && /^(?:1|t|true)$/iu.test(environment['COMPOSE_DISABLE_ENV_FILE'] ?? '');
+  const addVariables = (scope: FileScope): FileScope =>
+    skipsDotEnv ? scope : { ...scope, variables: addEnvFiles(scope, envFiles) };
+  const scope = addVariables({ sources, directory, variables: new Map([...inherited, ['PWD', directory]]) });
+
+  const list = scope.variables.get('COMPOSE_FILE') ?? '';
+  const separator = scope.variables.get('COMPOSE_PATH_SEPARATOR') ?? '';
+  const listed = list.split(separator || delimiter).map((path) => resolve(directory, path));
+  const overrides = OVERRIDE_NAMES.map((name) => join(directory, name)).filter(
+    (path) => sources.readFile(path) !== undefined,
+  );
+  const isListed = listed.includes(named);
+  const paths = isListed ? listed : [named, ...overrides.slice(0, DEFAULT_NAME.test(basename(named)) ? 1 : 0)];
+  if (!isListed && OVERRIDE_NAMES.includes(basename(named))) {
+    const hint = `name the main file, such as ${basename(named).replace('.override', '')}; its override file is merged automatically`;
+    sources.fail({ position, message: 'this is an override file, not a whole Compose project', hint });
+  }
+  if (!isListed && list !== '') {
+    sources.warn({ position, message: `COMPOSE_FILE is ignored, because it does not list ${basename(named)}` });
+  }
+  for (const path of overrides.filter((override) => !paths.includes(override))) {
+    const hint = `to merge it, set COMPOSE_FILE=${basename(named)}${separator || delimiter}${basename(path)}`;
+    sources.warn({ position, message: `the override file ${sources.formatPath(path)} is not used`, hint });
+  }
+  const projectDirectory = dirname(paths[0] ?? named);
+  return {
+    ...(projectDirectory === directory ? scope : addVariables({ ...scope, directory: projectDirectory })),
+    paths,
+  };
+}
