@@ -9,26 +9,23 @@ import { SEED } from '../run/chaos-run.ts';
 import { useTestImages } from './test-images.ts';
 
 const COMPOSE = `name: shop
-x-box: &box { image: acme/box:1, command: [httpd, -f, -p, '80', -h, /etc], init: true }
 services:
   db:
-    <<: *box
+    image: acme/web:1
     hostname: primary
     ports: ['127.0.0.1:5432:80']
     networks: { back: { aliases: [Store], ipv4_address: 10.5.0.10, ipv6_address: 'fd00:5::10' } }
   names:
-    image: acme/linux:1
-    command: [dnsmasq, -k, -R, -u, root, --address=/outside.test/192.0.2.7]
+    image: acme/dns:1
     ports: ['5353:53/udp']
     networks: { back: { ipv4_address: 10.5.0.53 } }
   app:
-    image: acme/linux:1
-    command: [sleep, infinity]
+    image: acme/tools:1
     dns: [10.5.0.53]
     links: ['db:database']
     extra_hosts: ['gateway=host-gateway']
     networks: [front, back]
-  web: { <<: *box, scale: 2, ports: ['8080-8081:80'], networks: [front] }
+  web: { image: acme/web:1, scale: 2, ports: ['8080-8081:80'], networks: [front] }
 networks:
   front: {}
   back: { enable_ipv6: true, ipam: { config: [{ subnet: 10.5.0.0/24 }, { subnet: 'fd00:5::/64' }] } }
@@ -60,7 +57,10 @@ const COMMANDS = [
 
 describe('the networks of a Compose lab', () => {
   const { path } = useTempDirectory();
-  const store = useTestImages({ 'acme/box:1': {}, 'acme/linux:1': { from: 'linux' } });
+  const store = useTestImages({
+'acme/web:1': { config: { Cmd: ['httpd', '-f', '-p', '80', '-h', '/etc'] } },
+'acme/dns:1': { from: 'linux', config: { Cmd: ['dnsmasq', '-k', '-R', '--address=/outside.test/192.0.2.7'] } },
+'acme/tools:1': { from: 'linux', config: { Cmd: ['sleep', 'infinity'] } } });
   const run = (name, scenario) => {
     writeFileSync(join(path(), 'compose.yaml'), COMPOSE);
     writeFileSync(join(path(), `${name}.yml`), `name: ${name}\nlab: compose.yaml\n${scenario}`);
