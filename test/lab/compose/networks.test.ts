@@ -13,6 +13,8 @@ services:
   db:
     image: acme/web:1
     hostname: primary
+    init: true
+    restart: always
     ports: ['127.0.0.1:5432:80']
     networks: { back: { aliases: [Store], ipv4_address: 10.5.0.10, ipv6_address: 'fd00:5::10' } }
   names:
@@ -58,9 +60,10 @@ const COMMANDS = [
 describe('the networks of a Compose lab', () => {
   const { path } = useTempDirectory();
   const store = useTestImages({
-'acme/web:1': { config: { Cmd: ['httpd', '-f', '-p', '80', '-h', '/etc'] } },
-'acme/dns:1': { from: 'linux', config: { Cmd: ['dnsmasq', '-k', '-R', '--address=/outside.test/192.0.2.7'] } },
-'acme/tools:1': { from: 'linux', config: { Cmd: ['sleep', 'infinity'] } } });
+    'acme/web:1': { config: { Cmd: ['httpd', '-f', '-p', '80', '-h', '/etc'] } },
+    'acme/dns:1': { from: 'linux', config: { Cmd: ['dnsmasq', '-k', '-R', '--address=/outside.test/192.0.2.7'] } },
+    'acme/tools:1': { from: 'linux', config: { Cmd: ['sleep', 'infinity'] } },
+  });
   const run = (name, scenario) => {
     writeFileSync(join(path(), 'compose.yaml'), COMPOSE);
     writeFileSync(join(path(), `${name}.yml`), `name: ${name}\nlab: compose.yaml\n${scenario}`);
@@ -104,11 +107,45 @@ expect:
   - { always: port.ok and udp.ok and own.ok, during: unknown }
 `,
     );
-    const events = result.read('events.ndjson').trimEnd().split('\n').map((line) => JSON.parse(line));
+    const events = result
+      .read('events.ndjson')
+      .trimEnd()
+      .split('\n')
+      .map((line) => JSON.parse(line));
     for (const [index, [, command, expected]] of COMMANDS.entries()) {
-      const { output = result.output } = events.find(({ type, step }) => type === 'act' && step === `ask-${index}`) ?? {};
+      const { output = result.output } =
+        events.find(({ type, step }) => type === 'act' && step === `ask-${index}`) ?? {};
       assert.match(output.trim(), expected, `${command}: ${output}`);
     }
     assertRunPassed(result.report, result);
+  });
+
+  soakIt('is inconclusive if a service crosses a partition through a published port', () => {
+    const { code, output } = run(
+      'detour',
+      `probes: { detour: { tcp: { from: app, to: host, port: 8080 } } }
+ready: { that: [detour.ok] }
+timeline: [{ id: split, at: 1s, for: 3s, partition: { groups: [app, web-1] } }]
+expect: [{ always: detour.ok }]
+`,
+    );
+    assert.equal(code, 2, output);
+    assert.match(output, /host has a NAT entry/);
+  });
+
+  soakIt('keeps a DNS fault active when the container starts again', () => {
+    const result = run(
+      'restart',
+      `probes: { name: { dns: { from: db, to: 127.0.0.11, name: app } } }
+ready: { that: [name.ok] }
+timeline:
+  - { id: unknown, at: 1s, for: 20s, dns: { node: db, answer: nxdomain } }
+  - { id: exit, at: 5s, act: { as: db, argv: [sh, -c, '(sleep 1; killall httpd) >/dev/null 2>&1 &'] } }
+recovery: { until: ready, at-most: 30s }
+expect: [{ always: not name.ok, during: 12s .. 20s }]
+`,
+    );
+    assert.equal(result.read('events.ndjson').match(/"type":"node-up","node":"db"/gu)?.length, 2, result.output);
+    assert.equal(result.report.checks[0].outcome, 'held', result.output);
   });
 });

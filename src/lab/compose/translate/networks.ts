@@ -12,7 +12,7 @@ import type { ComposeAttachment, ComposeNetwork } from '../project.ts';
 import { translateNames } from './names.ts';
 import { readNetworkOptions, type NetworkOptions } from './network-options.ts';
 import { publishPorts, type PortTarget } from './ports.ts';
-import { BRIDGE_SUBNET, createSubnets, isIpAddress, type Subnet } from './subnets.ts';
+import { createSubnets, isIpAddress, type Subnet } from './subnets.ts';
 import type { NodeFields, ServiceReplica, Translation } from './translation.ts';
 
 export interface TranslatedNetworks extends Pick<Topology, 'nodes' | 'links' | 'networks'> {
@@ -26,6 +26,8 @@ const LINK_CAPACITY = { rateBitPerSec: 10e9, queueLimitPackets: 10_000 };
 const MAX_MEMBERS = 1021;
 /** The key of the network of `network_mode: bridge`. No key in a file has a space. */
 const DEFAULT_BRIDGE = 'default bridge';
+/** Every Docker host has this address, and `host-gateway` stands for it. */
+const BRIDGE_GATEWAY = '172.17.0.1';
 const FAMILIES: readonly IpFamily[] = ['ipv4', 'ipv6'];
 
 interface Network extends NetworkOptions {
@@ -68,7 +70,9 @@ export function translateNetworks(replicas: readonly ServiceReplica[], translati
   assignAddresses(attachments, translation);
 
   const networks = [...networksByKey.values()];
-  const hostAddress = networks[0]?.subnets[0]?.gateway ?? '172.17.0.1';
+  const findSubnet = (address: string): Subnet | undefined =>
+    networks.flatMap(({ subnets }) => subnets).find((subnet) => subnet.has(address));
+  const hostAddress = findSubnet(BRIDGE_GATEWAY)?.gateway ?? BRIDGE_GATEWAY;
   const links: TopologyLink[] = [];
   const connect = (replica: NamedNode, list: readonly Attachment[]): NodeFields =>
     connectNode(replica, list, hostAddress, links, translation);
@@ -93,10 +97,8 @@ export function translateNetworks(replicas: readonly ServiceReplica[], translati
     return network && { host, network: network.node, addresses: targets, defaultHostAddress: network.hostAddress };
   };
   const ports = publishPorts(replicas, getTarget, translation);
-  const boundAddresses = unique([...ports.values()].flat().flatMap((port) => port.hostAddress ?? []))
-    .filter(
-      (each) => !each.startsWith('127.') && !networks.some(({ subnets }) => subnets.some((subnet) => subnet.has(each))),
-    )
+  const boundAddresses = unique([hostAddress, ...[...ports.values()].flat().flatMap((port) => port.hostAddress ?? [])])
+    .filter((each) => !each.startsWith('127.') && findSubnet(each) === undefined)
     .map((each) => ({ interface: 'lo', address: `${each}/32` }));
   const addresses = [...addLinks(host, gateways, links, translation), ...boundAddresses];
   const networking = { attachments: [], gateways: [], extraHosts: [] };
@@ -175,7 +177,7 @@ function createNetworks(
     .map(([key, members]) => {
       const isDefaultBridge = key === DEFAULT_BRIDGE;
       const definition: ComposeNetwork = isDefaultBridge
-        ? { name: 'bridge', ipam: { config: [{ subnet: BRIDGE_SUBNET }] } }
+        ? { name: 'bridge', ipam: { config: [{ subnet: `${BRIDGE_GATEWAY}/16` }] } }
         : (getOwn(definitions, key) ?? { name: `${project}_${key}` });
       const path = isDefaultBridge ? (members[0]?.path ?? []) : ['networks', key];
       const refuse = (message: string): void => translation.refuse(path, { message }, 'key');
@@ -220,33 +222,29 @@ function guessSubnets(members: readonly AttachmentRequest[]): readonly { readonl
 /** Takes all fixed addresses first. Docker does not, and can therefore fail to start the same file. */
 function assignAddresses(attachments: ReadonlyMap<string, readonly Attachment[]>, translation: Translation): void {
   const all = [...attachments].flatMap(([node, list]) =>
-    list.flatMap((each) =>
-      FAMILIES.map((family) => ({ ...each, node, family, fixed: each.settings[`${family}_address`] })),
-    ),
+    list.flatMap((attachment) => FAMILIES.map((family) => ({ node, attachment, family }))),
   );
-  for (const { node, network, path, family, fixed, addresses } of all.sort(
-    (a, b) => Number(!a.fixed) - Number(!b.fixed),
-  )) {
+  const fixed = all.map(({ node, attachment: { network, path, settings }, family }) => {
+    const [text, at] = [settings[`${family}_address`], [...path, `${family}_address`]];
+    if (!text) return undefined;
     const subnets = network.subnets.filter((subnet) => subnet.family === family);
-    if (fixed) {
-      const at = [...path, `${family}_address`];
-      const subnet = subnets.find((each) => isIpAddress(fixed) && each.has(fixed)) ?? subnets[0];
-      const address = subnet?.reserve(fixed, node, at);
-      if (subnet === undefined)
-        translation.refuse(at, {
-          message: `the network ${network.node} has no subnet for ${fixed}`,
-          hint: `set enable_${family}: true`,
-        });
-      else if (address !== undefined) addresses.push({ subnet, address });
-    } else if (subnets.length > 0) {
-      const isAssigned = subnets.some((subnet) => {
-        const address = subnet.takeNext(node);
-        return address !== undefined && addresses.push({ subnet, address }) > 0;
-      });
-      const message = `${subnets.map(({ prefix }) => prefix).join(', ')} has no free address for ${node}`;
-      if (!isAssigned) translation.refuse(path, { message, hint: 'use a larger subnet or ip_range' }, 'key');
+    const subnet = subnets.find((each) => isIpAddress(text) && each.has(text)) ?? subnets[0];
+    const message = `the network ${network.node} has no subnet for ${text}`;
+    if (subnet === undefined) translation.refuse(at, { message, hint: `set enable_${family}: true` });
+    return { subnet, address: subnet?.reserve(text, node, at) };
+  });
+  for (const [index, { node, attachment, family }] of all.entries()) {
+    const subnets = attachment.network.subnets.filter((subnet) => subnet.family === family);
+    let taken = fixed[index];
+    for (const subnet of subnets) {
+      const address = taken === undefined ? subnet.takeNext(node) : undefined;
+      if (address !== undefined) taken = { subnet, address };
     }
-    addresses.sort((a, b) => compareText(a.subnet.family, b.subnet.family));
+    const { subnet, address } = taken ?? {};
+    if (subnet !== undefined && address !== undefined) attachment.addresses.push({ subnet, address });
+    if (taken !== undefined || subnets.length === 0) continue;
+    const message = `${subnets.map(({ prefix }) => prefix).join(', ')} has no free address for ${node}`;
+    translation.refuse(attachment.path, { message, hint: 'use a larger subnet or ip_range' }, 'key');
   }
 }
 

@@ -6,10 +6,7 @@ import type { Translation } from './translation.ts';
 
 type IpamConfig = NonNullable<NonNullable<ComposeNetwork['ipam']>['config']>[number];
 
-/** The subnet of Docker's default bridge. */
-export const BRIDGE_SUBNET = '172.17.0.0/16';
-
-/** Docker's default address pools. Its IPv6 subnets have a random prefix, which would not be repeatable. */
+/** Docker's default address pools, without the default bridge. Its IPv6 subnets have a random prefix, which would not be repeatable. */
 const DEFAULT_SUBNETS: Readonly<Record<IpFamily, readonly string[]>> = {
   ipv4: [
     ...Array.from({ length: 14 }, (_, i) => `172.${18 + i}.0.0/16`),

@@ -31,7 +31,7 @@ describe('the networks of a Compose file', () => {
       [
         ['eth0 172.19.0.3/16', 'eth1 172.18.5.3/16'],
         ['eth0 172.19.0.2/16', 'eth1 172.18.5.2/16'],
-        ['eth0 172.19.0.1/16', 'eth1 172.18.0.9/16'],
+        ['eth0 172.19.0.1/16', 'eth1 172.18.0.9/16', 'lo 172.17.0.1/32'],
         ['eth0 172.18.255.254/16'],
       ],
     );
@@ -47,7 +47,10 @@ describe('the networks of a Compose file', () => {
       '{ one: { internal: true }, two: { driver_opts: { com.docker.network.driver.mtu: 1400 } }, zone: {} }',
     );
     const [first] = topology.links;
-    assert.deepEqual([first.id, first.a.interface, first.a.mac, first.mtu], ['a~two', 'eth1', '02:00:00:00:00:07', 1400]);
+    assert.deepEqual(
+      [first.id, first.a.interface, first.a.mac, first.mtu],
+      ['a~two', 'eth1', '02:00:00:00:00:07', 1400],
+    );
     const gateways = ['a', 'b', 'c', 'd'].map((name) => getNode(topology, name).networking.gateways);
     assert.deepEqual(gateways, [['172.20.0.1'], [], [], ['172.17.0.1']]);
     assert.equal(getNode(topology, 'd').networking.resolver, undefined);
@@ -60,7 +63,10 @@ describe('the networks of a Compose file', () => {
   });
 
   it('finds the subnet of an external network from its fixed addresses', () => {
-    const topology = read('\n  a: { image: x, networks: { lan: { ipv4_address: 10.1.2.3 } } }', '{ lan: { external: true } }');
+    const topology = read(
+      '\n  a: { image: x, networks: { lan: { ipv4_address: 10.1.2.3 } } }',
+      '{ lan: { external: true } }',
+    );
     assert.deepEqual(listAddresses(topology, 'a'), ['eth0 10.1.2.3/24']);
   });
 
@@ -69,7 +75,16 @@ describe('the networks of a Compose file', () => {
   a: { image: x, scale: 2, ports: ['8080-8082:80', '81'] }
   b: { image: x, ports: ['8080:80', '8081:80/udp', '127.0.0.1:90:90', '10.9.9.9:90:91'] }`);
     const ports = listPublishedPorts(topology).map(({ node, hostPort }) => `${node} ${hostPort}`);
-    assert.deepEqual(ports.sort(), ['a-1 32768', 'a-1 8081', 'a-2 32769', 'a-2 8082', 'b 8080', 'b 8081', 'b 90', 'b 90']);
+    assert.deepEqual(ports.sort(), [
+      'a-1 32768',
+      'a-1 8081',
+      'a-2 32769',
+      'a-2 8082',
+      'b 8080',
+      'b 8081',
+      'b 90',
+      'b 90',
+    ]);
     assert.ok(listAddresses(topology, 'host').includes('lo 10.9.9.9/32'));
   });
 
@@ -78,7 +93,7 @@ describe('the networks of a Compose file', () => {
   a: { image: x, hostname: one, domainname: shop.test, extra_hosts: ['up:host-gateway', 'six=::2'] }
   b: { image: x }`);
     const lines = createHostsFile(topology, getNode(topology, 'a')).trimEnd().split('\n');
-    assert.deepEqual(lines.slice(6), ['172.18.0.1\tup', '::2\tsix', '172.18.0.2\tone.shop.test one']);
+    assert.deepEqual(lines.slice(6), ['::2\tsix', '172.17.0.1\tup', '172.18.0.2\tone.shop.test one']);
   });
 
   it('finds only the running owners of a name, on a shared network', () => {
@@ -89,7 +104,9 @@ describe('the networks of a Compose file', () => {
       '{ one: {}, two: {} }',
     );
     const lookUp = (name) =>
-      new ContainerNames(topology).lookUp(getNode(topology, 'a'), name, (node) => node !== 'b-2').map(({ node }) => node);
+      new ContainerNames(topology)
+        .lookUp(getNode(topology, 'a'), name, (node) => node !== 'b-2')
+        .map(({ node }) => node);
     const found = ['B', 'shop-b-3.shop_one', 'shop-b-2', 'hidden', 'b.shop_two', 'one-client'].map(lookUp);
     assert.deepEqual(found, [['b-1', 'b-3'], ['b-3'], [], [], [], []]);
   });
@@ -113,13 +130,22 @@ describe('the networks of a Compose file', () => {
     ['a host port of two replicas', 'scale: 2, ports: ["80:80"]', '{}', 4, /already published by a-1/],
     ['a MAC address of two replicas', 'scale: 2, mac_address: "02:00:00:00:00:01"', '{}', 4, /already used by a-1/],
     ['host networking', 'network_mode: host', '{}', 4, /network_mode: host/],
-    ['isolated containers', 'scale: 1', '{ default: { driver_opts: { com.docker.network.bridge.enable_icc: "false" } } }', 2, /enable_icc=false/],
+    [
+      'isolated containers',
+      'scale: 1',
+      '{ default: { driver_opts: { com.docker.network.bridge.enable_icc: "false" } } }',
+      2,
+      /enable_icc=false/,
+    ],
   ] as const) {
     it(`refuses ${title} at its line`, () => {
       assert.throws(
         () => read(`\n  a: { image: x, ${keys} }`, networks),
         ({ problems }) => {
-          assert.deepEqual(problems.map(({ position }) => position.line), [line]);
+          assert.deepEqual(
+            problems.map(({ position }) => position.line),
+            [line],
+          );
           assert.match(problems[0].message, message);
           return true;
         },
