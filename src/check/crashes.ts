@@ -25,9 +25,15 @@ type CrashPlan = Pick<Plan, 'steps' | 'allowedExits'>;
 export function evaluateCrashes(plan: CrashPlan, events: readonly RunEvent[], times: RunTimes): readonly CheckResult[] {
   const { allowedExits = [] } = plan;
   const exits: ProgramExit[] = [];
+  const restartedInSetup: ProgramExit[] = [];
   const probableCauseNotes: string[] = [];
   for (const exit of events) {
     if (exit.type !== 'program-exited' || (exit.t <= 0 && isStoppedBySetup(exit))) continue;
+    // Containers commonly crash until the services that they need are up.
+    if (exit.t <= 0 && exit.willRestart === true) {
+      restartedInSetup.push(exit);
+      continue;
+    }
     const cause = exit.t > 0 ? findExitCause(exit, plan.steps, events) : undefined;
     if (cause === undefined) exits.push(exit);
     else if (!cause.isKnownToStopPrograms) {
@@ -36,7 +42,7 @@ export function evaluateCrashes(plan: CrashPlan, events: readonly RunEvent[], ti
   }
   const allowed = exits.filter((exit) => allowedExits.some((rule) => isExitAllowed(rule, exit, times)));
   const unexpected = exits.filter((exit) => !allowed.includes(exit));
-  if (unexpected.length === 0 && allowedExits.length === 0 && probableCauseNotes.length === 0) return [];
+  if ([unexpected, allowedExits, probableCauseNotes, restartedInSetup].every(({ length }) => length === 0)) return [];
   const crashes = unexpected.filter((exit) => exit.t > 0 && hasStatus(exit));
   const outcome = crashes.length > 0 ? 'fail' : unexpected.length > 0 ? 'inconclusive' : 'pass';
   const violations = crashes.map(({ t }) => ({ fromNs: t, toNs: t }));
@@ -55,6 +61,7 @@ export function evaluateCrashes(plan: CrashPlan, events: readonly RunEvent[], ti
           .map(({ first }) => explainInconclusiveExit(first)),
         ...unexpected.slice(0, 1).map(formatMayExitHint),
         ...(allowed.length > 0 ? [`allowed by may-exit: ${formatExits(allowed)}`] : []),
+        ...(restartedInSetup.length > 0 ? [`restarted by the policy: ${formatExits(restartedInSetup)}`] : []),
         ...probableCauseNotes.slice(0, MAX_LISTED_EXITS),
       ],
       known: null,

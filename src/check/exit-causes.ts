@@ -16,6 +16,8 @@ const STOP_COMMAND_PATTERN =
 const HARMLESS_COMMAND_PATTERN =
   /^(?:.*\/)?(?:ip|bridge|tc|nft|ip6?tables|sysctl|ethtool|ss|ps|ls|cat|grep|echo|touch|sleep|true|f?ping|dig|curl|vtysh)$/u;
 
+const HANDLED_SIGNAL = 'handled';
+
 export type ProgramExit = ProgramExited & { readonly t: number };
 
 /** A step that may have stopped a program. */
@@ -31,7 +33,8 @@ export function findExitCause(
   steps: Plan['steps'],
   events: readonly RunEvent[],
 ): ExitCause | undefined {
-  const signal = findStopSignal(exit);
+  // A server may handle a command's signal and exit with 0.
+  const signal = findStopSignal(exit) ?? (exit.code === 0 ? HANDLED_SIGNAL : undefined);
   if (signal === undefined) return undefined;
   const causes = events.flatMap((event): ExitCause[] => {
     if (event.type !== 'act' && event.type !== 'node-fault') return [];
@@ -60,7 +63,7 @@ function eventStopsPrograms(
     return commandStopsPrograms(event.edge === 'on' ? argv : undo);
   }
   // A supervisor such as watchfrr stops the other daemons when one of them has died.
-  return signal !== 'SIGKILL' && ['kill', 'restart'].includes(fault.kind) ? 'yes' : 'no';
+  return !['SIGKILL', HANDLED_SIGNAL].includes(signal) && ['kill', 'restart'].includes(fault.kind) ? 'yes' : 'no';
 }
 
 function commandStopsPrograms(argv: readonly string[]): StopsPrograms {

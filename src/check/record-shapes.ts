@@ -110,6 +110,7 @@ const EVENT_SHAPES: ShapesByRecordType<RunEvent> = {
     code: number,
     signal: orNull(text),
     willRestart: optional(booleanField),
+    outcome: optional(oneOf('stopped', 'completed', 'crashed')),
   },
   'service-restarted': { node: text, service: text, count: number, delayMs: number },
   'program-exited': {
@@ -119,6 +120,7 @@ const EVENT_SHAPES: ShapesByRecordType<RunEvent> = {
     code: number,
     signal: orNull(text),
     output: orNull(stringList),
+    willRestart: optional(booleanField),
   },
   assertion: {
     node: text,

@@ -54,7 +54,7 @@ export class EngineUndoContext implements UndoContext, EngineUndo {
     if (this.lab === null && nodeRef.container !== undefined) return this.#external.node(nodeRef);
     const node = this.#node(nodeRef.name);
     if (node.power?.isOn !== false) return Promise.resolve(node);
-    const keepsFiles = node.container !== undefined;
+    const keepsFiles = node.container !== undefined || node.status !== undefined;
     return Promise.resolve({ absent: true, reason: 'is powered off', keepsFiles });
   }
 
@@ -62,9 +62,9 @@ export class EngineUndoContext implements UndoContext, EngineUndo {
     const node = this.#node(name);
     const daemon = getNodeService(node, service);
     if (daemon.pid !== null) return `${name}: ${service} is running ${formatServicePid(daemon)}`;
-    // The daemon starts when the node boots.
+    // The daemon starts when the node boots. An application container knows whether a fault has powered it off.
+    if (node.power?.isOn !== false || node.status !== undefined) await daemon.start();
     if (node.power?.isOn === false) return `${name}: is powered off`;
-    await daemon.start();
     return `${name}: ${service} restarted ${formatServicePid(daemon)}`;
   }
 

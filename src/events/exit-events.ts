@@ -20,6 +20,8 @@ export interface ProgramExited {
   readonly signal: string | null;
   /** The last lines of output, or null if chaos cannot read them. */
   readonly output: readonly string[] | null;
+  /** Set if the program is the command of an application container, and its restart policy will start it again. */
+  readonly willRestart?: true;
 }
 
 /** Returns a message such as 'a: cmd exited with code 3. Last output: fatal'. */

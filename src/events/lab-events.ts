@@ -15,6 +15,8 @@ export type LabEvent =
       readonly signal: string | null;
       /** Set if the node's restart policy will start the service again. */
       readonly willRestart?: true;
+      /** Set for an application container: chaos stopped it, it is a job that has succeeded, or it ended unexpectedly. */
+      readonly outcome?: 'stopped' | 'completed' | 'crashed';
     }
   /** The node's restart policy starts a service again. `count` starts at 1 in each boot, and `delayMs` is the back-off. */
   | {

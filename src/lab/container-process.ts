@@ -1,7 +1,54 @@
-/** How an application container runs its command. A missing field keeps the image's value. */
+/**
+ * How an application container runs its command. A missing field keeps the image's value. The user, the host name, the
+ * health check, the restart policy and the dependencies are in the node's `settings`.
+ */
 export interface ContainerProcess {
   readonly entrypoint?: readonly string[];
   readonly command?: readonly string[];
   /** Set if another node waits until the command has succeeded. Its exit is then not a crash. */
   readonly isOneShot?: true;
+  /** The variables of the image that the command does not get. */
+  readonly unsetVariables?: readonly string[];
+  /** The names or IDs of additional groups. */
+  readonly groups?: readonly string[];
+  readonly workingDirectory?: string;
+  readonly domainname?: string;
+  /** Set if PID 1 is a process that reaps orphans. Otherwise it is the command. */
+  readonly hasInit?: true;
+  readonly hasTerminal?: true;
+  readonly keepsStdinOpen?: true;
+  /** The numbers of the capabilities in the bounding set. Default: all. */
+  readonly capabilities?: readonly number[];
+  readonly limits?: readonly ResourceLimit[];
+  /** The sysctls of the IPC namespace. */
+  readonly ipcSysctls?: Readonly<Record<string, string>>;
+  readonly stopSignal?: string;
+  readonly stopTimeoutS?: number;
+  /** How often the restart policy starts the container again. Default: no limit. */
+  readonly maxRestarts?: number;
+}
+
+/** See getrlimit(2). -1 is unlimited. */
+export interface ResourceLimit {
+  readonly name: string;
+  readonly resource: number;
+  readonly soft: number;
+  readonly hard: number;
+}
+
+/** The last three are the states of a container with a health check. `completed` is a job that has exited with 0. */
+export const CONTAINER_STATES = ['stopped', 'completed', 'running', 'starting', 'healthy', 'unhealthy'] as const;
+export type ContainerState = (typeof CONTAINER_STATES)[number];
+
+/**
+ * Combines the command with the image's as Docker does (moby, daemon/commit.go). Only an entrypoint that is not empty
+ * discards the image's command, and `['']` then stands for no entrypoint.
+ */
+export function resolveContainerCommand(
+  { entrypoint, command = [] }: ContainerProcess,
+  image: { readonly entrypoint?: readonly string[]; readonly cmd?: readonly string[] },
+): readonly string[] {
+  const args = command.length > 0 || (entrypoint ?? []).length > 0 ? command : (image.cmd ?? []);
+  const program = entrypoint ?? image.entrypoint ?? [];
+  return [...(program.length === 1 && program[0] === '' ? [] : program), ...args];
 }

@@ -7,6 +7,7 @@ import type { LinkNamespace } from '../wire/link-namespace.ts';
 import type { ContainerRef, UndoAction } from '../undo/undo-action.ts';
 import type { Ext4Volume } from '../linux/block/ext4-volume.ts';
 import type { LabImages } from '../image/manifest.ts';
+import type { ContainerState } from './container-process.ts';
 import type { Topology, TopologyNode } from './topology.ts';
 import type { ConfinedPath } from '../linux/fs/confined-path.ts';
 
@@ -104,6 +105,8 @@ export interface StartedNode {
   readonly services: readonly NodeService[];
   /** Identifies the Docker container, so that another process can find it. */
   readonly container?: ContainerRef;
+  /** Set for an application container. It is powered off whenever its command does not run. */
+  readonly status?: ContainerStatus | undefined;
   /** The power switch, or null if the driver has none. */
   readonly power: NodePower | null;
   /**
@@ -119,6 +122,14 @@ export interface StartedNode {
   spawn(argv: readonly string[], options?: NodeSpawnOptions): ChildProcess;
   /** Runs a command and waits for it to exit. */
   exec(argv: readonly string[], options?: NodeExecOptions): Promise<CommandResult>;
+}
+
+export interface ContainerStatus {
+  readonly state: ContainerState;
+  /** The latest test of the health check: why it failed, and its start as a value of `performance.now()`. */
+  readonly health: { readonly problem: string | undefined; readonly testedAtMs: number } | undefined;
+  /** Calls `listener` after each start, exit and test. */
+  onChange(listener: () => void): void;
 }
 
 /** A directory of a node that survives when the node is powered off. */
@@ -162,6 +173,8 @@ export interface NodeService {
   listProcesses?(): readonly ProcessInfo[];
   /** The signal that asks the service to exit, in any form that Docker accepts. Default: SIGTERM. */
   readonly stopSignal?: string | undefined;
+  /** How long the service may take to exit after that signal. Default: 10 s. */
+  readonly stopTimeoutS?: number | undefined;
   /** Starts the service if it is not running. Resolves when it is ready. */
   start(): Promise<void>;
   /** Delays the restarts of the node's restart policy until the returned function is called. */

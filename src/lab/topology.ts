@@ -274,7 +274,7 @@ export interface WaitFor {
    * - created, linked: it has finished its waits before that stage.
    * - configured: its daemons are ready and its `exec` lines have run.
    * - healthy: its health check succeeds.
-   * - exited: its command has ended.
+   * - exited: its command has ended. The command of an application container must have succeeded.
    */
   readonly until: 'created' | 'linked' | 'configured' | 'healthy' | 'exited';
   /**
@@ -282,6 +282,8 @@ export interface WaitFor {
    * default, only the daemons and `exec` lines are delayed.
    */
   readonly before?: 'created' | 'linked';
+  /** Set if an application container also starts when the other node cannot reach the state. */
+  readonly isOptional?: boolean;
 }
 
 /** As in Docker, `retries` consecutive failures make a node unhealthy. Failures in the start period do not count. */
@@ -292,7 +294,7 @@ export interface HealthCheck {
   readonly timeoutS: number;
   readonly retries: number;
   readonly startPeriodS: number;
-  /** The interval during the start period. Only an image can set it. */
+  /** The interval during the start period. */
   readonly startIntervalS?: number;
 }
 

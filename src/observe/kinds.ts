@@ -6,6 +6,7 @@ export { bfd } from './bfd/bfd.ts';
 export { bgp } from './bgp/bgp.ts';
 export { bond } from './bond/bond.ts';
 export { conntrack } from './conntrack/conntrack.ts';
+export { health } from './health/health.ts';
 export { inventory } from './inventory/inventory.ts';
 export { isis } from './isis/isis.ts';
 export { link } from './link/link.ts';

@@ -171,7 +171,8 @@ export function readInitProcess({ initPid }: StartedNode): ProcessInfo | undefin
  * so all its children are orphans. In a third-party container, init may start its own workers.
  */
 function isOrphan(node: StartedNode, init: ProcessInfo, child: ProcessInfo): boolean {
-  if (node.container === undefined || init.command === 'sleep') return true;
+  const isCommand = node.container !== undefined || node.services.some(({ pid }) => pid === init.pid);
+  if (!isCommand || init.command === 'sleep') return true;
   if (isShellJob(child)) return true;
   return child.sessionId !== init.sessionId && readProcLink(child.pid, 'exe') !== readProcLink(init.pid, 'exe');
 }

@@ -10,6 +10,8 @@ import { formatProgramExit, type ProgramExited } from '../../events/exit-events.
 import { readLastOutputLines, logFileSource, type OutputSource } from './last-output.ts';
 import { ProgramFinder, readInitProcess, type FoundProgram } from './program-finder.ts';
 
+type ServiceExited = Extract<LabEvent, { type: 'service-exited' }>;
+
 const POLL_MS = 1000;
 /**
  * How long to wait before reading a container's output. Docker may report an exit before it has delivered the last
@@ -64,6 +66,7 @@ export class ProgramWatch {
   }
 
   onLabEvent(event: LabEvent): void {
+    if (event.type === 'service-exited' && event.outcome !== undefined) return this.#containerExited(event);
     const node = this.#nodes.find(({ name }) => name === event.node);
     if (node === undefined) {
       // While the lab starts, other exits are found when it is ready. A restart would hide this one.
@@ -76,6 +79,16 @@ export class ProgramWatch {
     if (event.type === 'node-up') this.#rememberInit(node);
     else if (event.type === 'service-exited') this.#serviceExited(node, event.service, event);
     else if (event.type === 'node-down' && event.end !== undefined) this.#initExited(node, event.end);
+  }
+
+  /** The driver has classified the exit of an application container. Only a job may exit with 0. */
+  #containerExited({ node, service, code, signal, outcome, willRestart }: ServiceExited): void {
+    const isStarting = this.#finder === undefined;
+    if (outcome === 'stopped' || (isStarting ? outcome === 'completed' : this.#nodes.length === 0)) return;
+    const log = logFileSource(join(this.#logDirectory, node, `${service}.log`));
+    if (outcome === 'completed') return this.#report({ name: node }, service, 'service', { code, signal }, [log]);
+    const exit = { node, program: service, role: 'service', code, signal, output: readLastOutputLines([log]) } as const;
+    this.#emit({ type: 'program-exited', ...exit, ...(willRestart && { willRestart }) });
   }
 
   #rememberInit(node: StartedNode): void {

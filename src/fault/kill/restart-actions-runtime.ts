@@ -37,7 +37,11 @@ export function buildRestartActions(node: StartedNode, targets: readonly Process
     if (execCommand === undefined) programs.push(program);
     else actions.push({ do: 'run', node: toNodeRef(node), argv: execCommand, rc: 0, starts: program.command });
   }
-  return programs.length === 0 ? actions : [...actions, { do: 'start-programs', node: toNodeRef(node), programs }];
+  if (programs.length === 0) return actions;
+  // An application container may end with the program. The last action is undone last.
+  const containerStarts =
+    node.status === undefined ? [] : node.services.map((each) => buildServiceRestartAction(node, each));
+  return [...actions, { do: 'start-programs', node: toNodeRef(node), programs }, ...containerStarts];
 }
 
 /** Returns the descendants of a service, and the orphans that are still in its session. */

@@ -107,9 +107,13 @@ export function markExpectedExits(node: StartedNode, targets: readonly ProcessIn
 }
 
 /** Waits for a process to exit. Returns false on timeout. */
-export async function waitForProcessExit(target: ProcessInfo, signal: AbortSignal): Promise<boolean> {
+export async function waitForProcessExit(
+  target: ProcessInfo,
+  signal: AbortSignal,
+  timeoutMs: number = PROCESS_EXIT_TIMEOUT_MS,
+): Promise<boolean> {
   for (let waitedMs = 0; isAlive(target); waitedMs += POLL_INTERVAL_MS) {
-    if (waitedMs >= PROCESS_EXIT_TIMEOUT_MS) return false;
+    if (waitedMs >= timeoutMs) return false;
     await wait(POLL_INTERVAL_MS, undefined, { signal });
   }
   return true;

@@ -22,6 +22,7 @@ export const injectRestart: InjectNodeFault = injectInEachNode(async (node, cont
   const service = getNodeService(node, name);
   const oldProcesses = findMainProcesses(node, { service: name });
   const stopSignal = parseSignal(service.stopSignal ?? 'SIGTERM');
+  const { stopTimeoutS = 10 } = service;
   let killNote = '';
   let startError: string | undefined;
   await context.undo.step({
@@ -32,8 +33,8 @@ export const injectRestart: InjectNodeFault = injectInEachNode(async (node, cont
         markExpectedExits(node, oldProcesses, String(stopSignal));
         for (const target of oldProcesses) {
           sendSignal(target, stopSignal);
-          if (await waitForProcessExit(target, context.signal)) continue;
-          killNote = ` did not exit within 10 s of ${service.stopSignal ?? 'SIGTERM'}, was killed and`;
+          if (await waitForProcessExit(target, context.signal, stopTimeoutS * 1000)) continue;
+          killNote = ` did not exit within ${stopTimeoutS} s of ${service.stopSignal ?? 'SIGTERM'}, was killed and`;
           sendSignal(target, 'SIGKILL');
           await waitForProcessExit(target, context.signal);
         }

@@ -34,7 +34,7 @@ export function openOutputPipe(logPath: string): DaemonOutput {
 }
 
 /** Appends the output of a terminal to a log. Returns a function that appends the output that is still in transit. */
-export function logTerminal({ masterFd, slaveFd }: TerminalProcess, logPath: string): () => void {
+export function logTerminal({ masterFd, slaveFd }: Omit<TerminalProcess, 'child'>, logPath: string): () => void {
   const text = new TerminalText();
   const open = (onread: OnReadOpts): Socket => new ReadStream(masterFd, { onread } as SocketConstructorOpts).resume();
   return copyToLog({ readFd: masterFd, writeFd: slaveFd, open, convert: (chunk) => text.convert(chunk) }, logPath);

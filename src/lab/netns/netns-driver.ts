@@ -1,5 +1,7 @@
+import { readFileSync } from 'node:fs';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { ImageManifest, ImageConfig } from '../../image/manifest.ts';
+import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { getNodeImageDefinition } from '../../service/added-daemons.ts';
 import { EMPTY_START_PLAN, type ImageDefinition, type ImageStartPlan } from '../../service/service.ts';
 import { createEnvironmentBuilder } from '../container-environment.ts';
@@ -12,6 +14,9 @@ import type { Topology, TopologyLink, TopologyNode, ThirdPartyImageSettings } fr
 import { toWireSpecs } from '../wire-specs.ts';
 import { startResolvers } from './container-resolver.ts';
 import { forwardPublishedPorts } from './published-ports.ts';
+import { ApplicationContainer } from './application-container.ts';
+import { getContainerEnvironment } from './container-command.ts';
+import { startContainers } from './start-containers.ts';
 import { NetnsNode, type NodeRootFiles } from './netns-node.ts';
 import { NetnsNodePower } from './node-power.ts';
 import { toBoundFileReader, readBoundNodeFiles, toNodeFiles, writeNodeFiles } from '../node-files.ts';
@@ -49,17 +54,35 @@ async function startLab(topology: Topology, context: LabContext): Promise<Starte
   }));
   const nodes = createdNodes.map(({ node }) => node);
   await connectLinks(topology, nodes, context);
-  for (const each of createdNodes) each.node.power = createPowerControl(each, context);
+  const powers = createdNodes.map((each) => (each.node.power = createPowerControl(each, context)));
+  const containers = createdNodes.flatMap((each) => createContainer(each, context) ?? []);
   forwardPublishedPorts(topology, nodes);
   const stopResolvers = startResolvers(topology, nodes);
   const stages = new StartupStageTracker(topology.nodes);
   await Promise.all(
-    createdNodes.map((createdNode) =>
-      startNodeInStages(createdNode.node, prepareFiles(createdNode, true), context, stages),
-    ),
+    createdNodes
+      .filter(({ node }) => node.status === undefined)
+      .map((createdNode) => startNodeInStages(createdNode.node, prepareFiles(createdNode, true), context, stages)),
   );
+  await startContainers(containers, context);
   for (const node of nodes) if (node.topology.exec.length > 0) reportMissingInterfaces(node, context);
-  return toStartedLab(topology, nodes, stopResolvers);
+  return toStartedLab(topology, nodes, async () => {
+    stopResolvers();
+    await Promise.all(containers.map((container) => container.close()));
+    for (const power of powers) power.release();
+  });
+}
+
+/** Puts an application container in charge of its node's power switch. Returns undefined for any other node. */
+function createContainer(created: CreatedNode, context: LabContext): ApplicationContainer | undefined {
+  const { node } = created;
+  const { process } = node.topology;
+  if (process === undefined || node.power === null) return undefined;
+  const image = getNodeImage(node.topology, context).config;
+  const parts = { process, image, power: node.power, prepareFiles: prepareFiles.bind(undefined, created) };
+  const container = new ApplicationContainer(node, parts, context);
+  [node.power, node.status, node.services] = [container, container, [container]];
+  return container;
 }
 
 /** Creates a node without links or daemons for use with any driver. It is not logged in events. */
@@ -83,8 +106,8 @@ function getImageRoot(
   const { layers, config } = getNodeImage(node, context);
   return {
     layers: layers.map((layer) => context.images?.layerDirectory(layer) ?? '').reverse(),
-    env: config.env ?? {},
-    cwd: config.workingDirectory ?? '/',
+    env: node.process === undefined ? (config.env ?? {}) : getContainerEnvironment(node, config),
+    cwd: node.process?.workingDirectory ?? config.workingDirectory ?? '/',
     isHostRoot: context.isHostRoot === true,
   };
 }
@@ -118,6 +141,7 @@ function createPowerControl(created: CreatedNode, context: LabContext): NetnsNod
     prepareNetns: () => setNodeSysctls(node.topology, image, context),
     watchNetns: () => context.linkNamespace.watchNode(node.name, node.netnsFd),
     startServices: () => {
+      if (node.status !== undefined) return Promise.resolve();
       bootIfNeeded(node, image);
       return restartNodeServices(node, prepareFiles(created, false), context);
     },
@@ -156,7 +180,7 @@ function createNode(
     inMemory: image.privateDirectories,
     hasBlockDisks: context.blockDiskNodes?.includes(topology.name) === true,
   };
-  const node = new NetnsNode(topology, rootFiles, env);
+  const node = new NetnsNode(topology, rootFiles, topology.process === undefined ? env : {});
   node.onBoot = context.onNodeBoot;
   node.inNet(() => setNodeSysctls(topology, image, context));
   bootIfNeeded(node, image);
@@ -165,7 +189,17 @@ function createNode(
 }
 
 function setNodeSysctls(node: TopologyNode, image: ImageDefinition, context: LabContext): void {
-  setInitialSysctls(mergeSysctls(node, image), toSysctlNode(node, image), context);
+  const defaults = node.process === undefined ? image : { ...image, sysctls: getContainerSysctls() };
+  setInitialSysctls(mergeSysctls(node, defaults), toSysctlNode(node, defaults), context);
+}
+
+/** Docker lets every user bind low ports and, unless a user namespace lacks some groups, send pings. */
+function getContainerSysctls(): Readonly<Record<string, string>> {
+  const hasAllGroups = readOrDefault(true, () => readFileSync('/proc/self/gid_map', 'utf8').includes(' 4294967295'));
+  return {
+    'net.ipv4.ip_unprivileged_port_start': '0',
+    ...(hasAllGroups && { 'net.ipv4.ping_group_range': '0 2147483647' }),
+  };
 }
 
 /** Takes the volumes from the image that runs, because the plan may come from a machine with another version of it. */
@@ -177,7 +211,8 @@ function withVolumesAsDisks(node: TopologyNode, config: ImageConfig): TopologyNo
 
 /** A node needs its root file system at once if its command is looked up there, or if faults may act on its disks. */
 function bootIfNeeded(node: NetnsNode, image: ImageDefinition): void {
-  const { settings, disks } = node.topology;
+  const { settings, disks, process } = node.topology;
+  if (process !== undefined) return;
   if (image.isolation === 'pid' || settings?.command !== undefined || disks !== undefined) node.boot();
 }
 
@@ -190,7 +225,8 @@ function getNodeImage({ name }: TopologyNode, { images: available }: LabContext)
 async function connectLinks(topology: Topology, nodes: readonly NetnsNode[], context: LabContext): Promise<void> {
   const netnsFds = new Map(nodes.map((node) => [node.name, node.netnsFd]));
   await Promise.all([...netnsFds].map(([name, fd]) => context.linkNamespace.watchNode(name, fd)));
-  for (const node of nodes) {
+  // An application container handles the exit of its first process itself.
+  for (const node of nodes.filter((each) => each.topology.process === undefined)) {
     node.onInitExit((end) => {
       if (context.signal.aborted) return;
       // An open descriptor keeps a dead node's interfaces up, so remove the neighbors' carrier explicitly.
@@ -219,7 +255,7 @@ function prepareFiles({ node, image, files, links }: CreatedNode, isFirstBoot: b
   return startPlan;
 }
 
-function toStartedLab(topology: Topology, nodes: readonly NetnsNode[], stopResolvers: () => void): StartedLab {
+function toStartedLab(topology: Topology, nodes: readonly NetnsNode[], release: () => Promise<void>): StartedLab {
   const nodesByName = new Map(nodes.map((node) => [node.name, node]));
   return {
     topology,
@@ -229,8 +265,7 @@ function toStartedLab(topology: Topology, nodes: readonly NetnsNode[], stopResol
       return node;
     },
     async stop(): Promise<void> {
-      stopResolvers();
-      for (const { power } of nodes) if (power instanceof NetnsNodePower) power.release();
+      await release();
       await Promise.all(nodes.map((node) => node.stop()));
     },
   };

@@ -25,6 +25,7 @@ import type { TmpfsDirectory } from '../../service/service.ts';
 import { hasBusyboxShell } from '../../service/busybox-shell.ts';
 import type {
   CommandResult,
+  ContainerStatus,
   NodeDisk,
   LabContext,
   NodeInitExit,
@@ -74,6 +75,7 @@ export class NetnsNode implements StartedNode, ServiceNode {
   /** The driver sets this once it has started the services. */
   services: readonly NodeService[] = [];
   power: NodePower | null = null;
+  status: ContainerStatus | undefined;
   /** See `LabContext.onNodeBoot`. */
   onBoot: LabContext['onNodeBoot'];
   readonly #rootFiles: NodeRootFiles;
@@ -107,7 +109,7 @@ export class NetnsNode implements StartedNode, ServiceNode {
    * Synchronously creates the root file system and starts init, unless that is already done. It also works after a
    * crash.
    */
-  boot(): void {
+  boot(startInit: StartInit = startNodeInit): void {
     if (this.#namespaceFds.mnt !== undefined) return;
     if (this.power?.isOn === false) throw new Error(`node '${this.name}' is powered off`);
     const { name, topology } = this;
@@ -117,7 +119,8 @@ export class NetnsNode implements StartedNode, ServiceNode {
     const disks = (this.#disks ??= new NodeDisks(name, directories, topology.disks ?? [], hasBlockDisks));
     const isForeign = topology.foreign !== undefined;
     const ready = libc.eventfd(0, O.CLOEXEC);
-    const devNull = getDevNullFd();
+    // The node's mount namespace has another /dev/null.
+    getDevNullFd();
     this.#namespaceFds = createNamespaces({ files: true, pid: true, netnsFd: this.#namespaceFds.net }, () => {
       libc.sethostname(hostname, Buffer.byteLength(hostname));
       disks.mountAfter(() => {
@@ -128,7 +131,7 @@ export class NetnsNode implements StartedNode, ServiceNode {
         if (hosts !== undefined) new ConfinedPath('/', '/etc/hosts').write(hosts);
         if (!isForeign && hasBusyboxShell(topology.image)) useBusyboxShell();
       });
-      const init = new VforkProcess(getInitPath(), ['init'], {}, [devNull, ready, devNull]);
+      const init = startInit(ready);
       this.#watchInit(init);
       this.#readyFd = ready;
       return init.pid;
@@ -136,6 +139,13 @@ export class NetnsNode implements StartedNode, ServiceNode {
     // The node has been up since it got its network namespace.
     addUptime(this.initPid, (performance.now() - this.#poweredOnMs) / 1000);
     createUnconnectedInterfaces(topology, this.#namespaceFds.net);
+  }
+
+  /** Boots a node that has no processes with another program as its init. Returns it once it has mounted /proc. */
+  bootWithInit(startInit: StartInit): VforkProcess {
+    this.boot(startInit);
+    this.#ensureBooted();
+    return this.#init!;
   }
 
   /** Boots the node and waits until init has mounted /proc. The wait is deferred until something needs to run. */
@@ -328,6 +338,13 @@ export class NetnsNode implements StartedNode, ServiceNode {
 
 /** SIGKILL does not end a process that is writing back data to an NFS or NBD server that is gone. */
 const EXIT_TIMEOUT_MS = 10_000;
+
+/** Starts PID 1 in the node's new namespaces. It must write to `readyFd` when it has mounted /proc. */
+type StartInit = (readyFd: number) => VforkProcess;
+
+function startNodeInit(readyFd: number): VforkProcess {
+  return new VforkProcess(getInitPath(), ['init'], {}, [getDevNullFd(), readyFd, getDevNullFd()]);
+}
 
 let cachedNullFd: number | undefined;
 

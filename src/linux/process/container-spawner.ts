@@ -12,7 +12,7 @@ import { buildLauncher, listProgramPaths, type LauncherCall } from './launcher.t
 import { readProcFile, readProcLink, readStatusField } from './process-details.ts';
 import { isAlive, readProcess, type ProcessInfo } from './processes.ts';
 import { resolveProcessOwner, spawnInCurrentNamespaces, type NodeSpawnOptions } from './spawn.ts';
-import { CAP_SYS_TIME, dropCapability, readCapabilities } from './capabilities.ts';
+import { CAP_SYS_TIME, listPrivilegeCalls, readCapabilities } from './capabilities.ts';
 
 /** The user namespace is last, because joining it gives up the right to join the others. */
 const LAUNCHER_NAMESPACES = ['cgroup', 'ipc', 'uts', 'time', 'mnt', 'user'];
@@ -20,7 +20,6 @@ const LAUNCHER_NAMESPACES = ['cgroup', 'ipc', 'uts', 'time', 'mnt', 'user'];
 const LAUNCHER_FD = 3;
 const MFD_CLOEXEC = 1;
 const PR_SET_NO_NEW_PRIVS = 38;
-const CAPABILITY_VERSION_3 = 0x20080522;
 
 /**
  * Starts programs in a container without Docker, which takes about 100 ms for each and refuses while the container is
@@ -64,7 +63,7 @@ export class ContainerSpawner {
         ...passed.map((fd): LauncherCall => ({ name: 'close', args: [toChildFd(fd)] })),
         // This process may have inherited descriptors. Linux has close_range since 5.9.
         { name: 'close_range', args: [LAUNCHER_FD, 0xffffffff], onFailure: 'next' },
-        ...listPrivilegeCalls(pid, owner?.uid ?? 0, owner?.gid ?? 0, options.canSetClock ?? true),
+        ...listRestrictionCalls(pid, owner?.uid ?? 0, owner?.gid ?? 0, options.canSetClock ?? true),
         { name: 'chdir', args: [cwd] },
       ];
       writeFileSync(launcher, buildLauncher(calls, [command.path]));
@@ -109,7 +108,7 @@ function isFrozen(cgroup: string): boolean {
 }
 
 /** Looks a program up like execvp(3), which also passes a script without `#!` to the shell. */
-function findCommand(
+export function findCommand(
   pid: number,
   argv: readonly string[],
   cwd: string,
@@ -128,25 +127,17 @@ function findCommand(
   return undefined;
 }
 
-/** Returns the calls that leave a process with the capabilities that Docker would give it (capabilities(7)). */
-function listPrivilegeCalls(initPid: number, uid: number, gid: number, canSetClock: boolean): readonly LauncherCall[] {
+/** Returns the calls that give a process the restrictions of the container's first process. */
+function listRestrictionCalls(
+  initPid: number,
+  uid: number,
+  gid: number,
+  canSetClock: boolean,
+): readonly LauncherCall[] {
   const bounding = readCapabilities(initPid, 'CapBnd') & ~(canSetClock ? 0n : 1n << BigInt(CAP_SYS_TIME));
-  const lastCapability = Number(readFileSync('/proc/sys/kernel/cap_last_cap', 'utf8'));
-  const dropped = [...Array(lastCapability + 1).keys()].filter((bit) => ((bounding >> BigInt(bit)) & 1n) === 0n);
-  const kept = uid === 0 ? bounding & readCapabilities(process.pid, 'CapPrm') : 0n;
-  // The effective, permitted and inheritable sets, first for the low capabilities and then for the high ones.
-  const sets = Uint32Array.from(
-    [kept & 0xffffffffn, kept >> 32n].flatMap((half) => [half, half, 0n]),
-    Number,
-  );
   const hasNoNewPrivs = readStatusField(initPid, 'NoNewPrivs')[0] === '1';
   return [
-    ...dropped.map(dropCapability),
     ...(hasNoNewPrivs ? [{ name: 'prctl', args: [PR_SET_NO_NEW_PRIVS, 1] } as const] : []),
-    // A user namespace without subordinate IDs forbids setgroups.
-    { name: 'setgroups', args: [0, 0], onFailure: 'next' },
-    { name: 'setgid', args: [gid] },
-    { name: 'setuid', args: [uid] },
-    { name: 'capset', args: [[CAPABILITY_VERSION_3], Buffer.from(sets.buffer)] },
+    ...listPrivilegeCalls(bounding, { uid, gid, groups: [] }),
   ];
 }

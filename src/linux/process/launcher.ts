@@ -8,8 +8,10 @@ export interface LauncherCall {
   readonly name: SystemCallName;
   readonly args: readonly Argument[];
   /** If this call fails, the launcher exits with 126 unless this says how it continues. */
-  readonly onFailure?: 'next' | 'execute';
+  readonly onFailure?: 'next' | 'execute' | 'retry';
 }
+
+export const AT_FDCWD = -100;
 
 /** The number of a call, five arguments, and the address of the entry that follows a failure. */
 const ENTRY_BYTES = 7 * 8;
@@ -34,8 +36,16 @@ const CODE: MachineCode = {
  * Builds a program that makes some system calls and then executes its arguments. Node cannot run code between fork and
  * exec, and tools such as setpriv(1) would have to come from the container that they are meant to restrict.
  * @param paths the files to execute, in the order in which they are tried
+ * @param command replaces the launcher's own arguments and environment
  */
-export function buildLauncher(calls: readonly LauncherCall[], paths: readonly string[]): Buffer {
+export function buildLauncher(
+  calls: readonly LauncherCall[],
+  paths: readonly string[],
+  command?: { readonly argv: readonly string[]; readonly env: readonly string[] },
+): Buffer {
+  const lists = command && [command.argv, command.env].map((words) => [...words, 0]);
+  const execute = (path: string): LauncherCall =>
+    lists === undefined ? { name: 'execve', args: [path] } : { name: 'execveat', args: [AT_FDCWD, path, ...lists] };
   const toExit = (reason: string, code: number): readonly LauncherCall[] => {
     const message = Buffer.from(`chaos: cannot start ${paths.at(-1) ?? ''}: ${reason}\n`);
     return [
@@ -45,7 +55,7 @@ export function buildLauncher(calls: readonly LauncherCall[], paths: readonly st
   };
   const entries: readonly LauncherCall[] = [
     ...calls,
-    ...paths.map((path): LauncherCall => ({ name: 'execve', args: [path], onFailure: 'next' })),
+    ...paths.map((path): LauncherCall => ({ ...execute(path), onFailure: 'next' })),
     ...toExit('the program or its interpreter was not found, or is not executable', 127),
     ...toExit("the container's restrictions could not be applied", 126),
   ];
@@ -64,7 +74,8 @@ export function buildLauncher(calls: readonly LauncherCall[], paths: readonly st
   };
   const toWords = (words: readonly Argument[]): Buffer => Buffer.from(BigInt64Array.from(words, toWord).buffer);
   const table = entries.map(({ name, args, onFailure }, index) => {
-    const next = onFailure === undefined ? entries.length - 2 : { next: index + 1, execute: calls.length }[onFailure];
+    const targets = { next: index + 1, execute: calls.length, retry: index };
+    const next = onFailure === undefined ? entries.length - 2 : targets[onFailure];
     return toWords([
       getSystemCallNumber(name),
       ...[...args, 0, 0, 0, 0, 0].slice(0, 5),

@@ -207,6 +207,18 @@ export function isListening(pid: number | null, port: number): boolean {
   return listListeningInodes(pid, port).length > 0;
 }
 
+/**
+ * Returns true if a socket in the process's network namespace listens on a TCP port, or waits for datagrams on a UDP
+ * port below the ephemeral range. The name server at 127.0.0.11 does not count.
+ */
+export function isServing(pid: number): boolean {
+  const read = (name: string): string => readOrDefault('', () => readFileSync(`/proc/${pid}/net/${name}`, 'utf8'));
+  return (
+    ['tcp', 'tcp6'].some((name) => /^ *\d+: (?!0B00007F:)\S+ \S+ 0A /mu.test(read(name))) ||
+    ['udp', 'udp6'].some((name) => /^ *\d+: (?!0B00007F:)\w+:[0-7]\w+ \S+ 07 /mu.test(read(name)))
+  );
+}
+
 /** Returns true if the process itself has a socket open that listens on this TCP port. */
 export function ownsListeningSocket(pid: number, port: number): boolean {
   const sockets = listListeningInodes(pid, port).map((inode) => `socket:[${inode}]`);

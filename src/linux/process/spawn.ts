@@ -8,6 +8,7 @@ import { createStdioPipes, waitForOutput, waitForStdout } from './pipes.ts';
 import { inNamespaces, inNetns, type NamespaceFds } from '../syscall/namespaces.ts';
 import { SYSTEM_PATH } from '../paths/system-path.ts';
 import { toNodePath } from '../fs/node-path.ts';
+import { readIfExists } from '../fs/read-or-default.ts';
 
 export interface NodeSpawnOptions {
   readonly user?: string;
@@ -85,8 +86,7 @@ export interface NodeUser extends Required<ProcessOwner> {
 export function resolveProcessOwner(initPid: number | null, user: string): NodeUser {
   const [name = '', group] = user.split(':');
   const read = (file: string): string[][] =>
-    toNodePath(initPid ?? process.pid, `/etc/${file}`)
-      .read()
+    (readIfExists(() => toNodePath(initPid ?? process.pid, `/etc/${file}`).read()) ?? '')
       .toString()
       .split('\n')
       .map((line) => line.split(':'));
@@ -95,7 +95,8 @@ export function resolveProcessOwner(initPid: number | null, user: string): NodeU
   const groupId = group === undefined ? undefined : read('group').find(([groupName]) => groupName === group)?.[2];
   const requestedGid = /^\d+$/.test(group ?? '') ? group : groupId;
   const gid = group === undefined ? (passwdEntry?.[3] ?? '0') : requestedGid;
-  if (uid === undefined || gid === undefined) throw new Error(`user '${user}' does not exist in the node`);
+  if (uid === undefined) throw new Error(`user '${user}' does not exist in the node`);
+  if (gid === undefined) throw new Error(`group '${group}' does not exist in the node`);
   // A user with an explicit group has no supplementary groups.
   const login = group === undefined ? passwdEntry?.[0] : undefined;
   const memberships =

@@ -51,6 +51,20 @@ export function spawnOnTerminal(
   env: Readonly<Record<string, string>>,
   user: TerminalUser | undefined,
 ): TerminalProcess {
+  const { path, ...ends } = openTerminal(user);
+  try {
+    return { child: inNewCgroupNamespace(() => withRealUser(user, () => execute(argv, env, path))), ...ends };
+  } catch (error) {
+    closeSync(ends.slaveFd);
+    closeSync(ends.masterFd);
+    throw error;
+  }
+}
+
+/** Creates a pseudoterminal that belongs to the user, and makes it /dev/console. Call this in the node's namespaces. */
+export function openTerminal(
+  user: TerminalUser | undefined,
+): Omit<TerminalProcess, 'child'> & { readonly path: string } {
   const flags = constants.O_RDWR | constants.O_NOCTTY;
   const masterFd = openSync('/dev/ptmx', flags | O.NONBLOCK);
   let slaveFd: number | undefined;
@@ -65,8 +79,7 @@ export function spawnOnTerminal(
     if (user !== undefined) fchownSync(slaveFd, user.uid, -1);
     rmSync('/dev/console', { force: true });
     symlinkSync(terminal, '/dev/console');
-    const child = inNewCgroupNamespace(() => withRealUser(user, () => execute(argv, env, terminal)));
-    return { child, masterFd, slaveFd };
+    return { path: terminal, masterFd, slaveFd };
   } catch (error) {
     if (slaveFd !== undefined) closeSync(slaveFd);
     closeSync(masterFd);

@@ -19,10 +19,10 @@ const SIGNAL_SET_BYTES = 128;
 const WNOHANG = 1;
 
 /**
- * The child's descriptors 0, 1 and 2, or the path of a terminal for all three. With a terminal, the child leads a new
+ * The child's descriptors from 0 on, or the path of a terminal for the first three. With a terminal, the child leads a new
  * session, and takes the real user and group of the calling thread as its effective ones.
  */
-type VforkStdio = readonly [number, number, number] | { readonly terminal: string };
+type VforkStdio = readonly number[] | { readonly terminal: string };
 
 const runningProcesses = new Set<VforkProcess>();
 

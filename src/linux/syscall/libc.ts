@@ -84,6 +84,7 @@ export interface SystemCalls {
   readonly chdir: (path: string) => number;
   readonly fchdir: (fd: number) => number;
   readonly sethostname: (name: string, length: number) => number;
+  readonly setdomainname: (name: string, length: number) => number;
   readonly chown: (path: string, uid: number, gid: number) => number;
   readonly lsetxattr: (path: string, name: string, value: Uint8Array, length: number, flags: number) => number;
   /** Like rename(2), with flags and with paths relative to open directories. */
@@ -148,6 +149,7 @@ export const libc: SystemCalls = {
   chdir: declareChecked('int chdir(const char *p)'),
   fchdir: declareChecked('int fchdir(int fd)'),
   sethostname: declareChecked('int sethostname(const char *n, size_t l)'),
+  setdomainname: declareChecked('int setdomainname(const char *n, size_t l)'),
   chown: declareChecked('int chown(const char *p, int u, int g)'),
   lsetxattr: declareChecked('int lsetxattr(const char *p, const char *a, const void *v, size_t n, int f)'),
   renameat2: declareChecked('int renameat2(int d, const char *o, int e, const char *n, unsigned int f)'),

@@ -1,0 +1,258 @@
+import { mkdirSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ChaosError, errorMessage } from '../../errors/chaos-error.ts';
+import type { ExitStatus } from '../../errors/exit-status.ts';
+import type { ImageConfig } from '../../image/manifest.ts';
+import { markKilled, wasKilled } from '../../linux/process/kill-tree.ts';
+import { descendants, isServing, listProcesses, readProcess, type ProcessInfo } from '../../linux/process/processes.ts';
+import { HEALTH_CHECK_DEFAULTS } from '../../service/health-check.ts';
+import type { ContainerProcess, ContainerState } from '../container-process.ts';
+import { HealthMonitor } from '../health-monitor.ts';
+import type { ContainerStatus, LabContext, NodePower, NodeService, ServiceWarning } from '../lab.ts';
+import { COMMAND_SERVICE } from '../node-command.ts';
+import { RestartScheduler } from '../restart-scheduler.ts';
+import { setAddresses } from '../set-addresses.ts';
+import type { HealthCheck } from '../topology.ts';
+import { ContainerCommand } from './container-command.ts';
+import type { NetnsNode } from './netns-node.ts';
+
+/** Docker needs about this long to start a container. By then the command has replaced its launcher. */
+const START_MS = 100;
+/** After an exit, the kernel has this long to send the last data and close the connections. */
+const LINGER_MS = 50;
+const MAX_SOCKET_POLL_MS = 8000;
+
+export interface ContainerParts {
+  readonly process: ContainerProcess;
+  readonly image: ImageConfig;
+  /** Disconnects and reconnects the node. It must not start anything. */
+  readonly power: NodePower;
+  prepareFiles(isFirstBoot: boolean): void;
+}
+
+/**
+ * The life cycle of a node that lives as long as its command. Each start of the command is a boot, and each exit is a
+ * power-off. The restart policy and the faults start and stop it through one queue, so that it never runs twice.
+ */
+export class ApplicationContainer implements NodeService, NodePower, ContainerStatus {
+  readonly name: string = COMMAND_SERVICE;
+  readonly node: NetnsNode;
+  readonly logPath: string;
+  readonly stopSignal: string | undefined;
+  readonly stopTimeoutS: number | undefined;
+  readonly check: HealthCheck;
+  process: ProcessInfo | undefined;
+  health: HealthMonitor | undefined;
+  /** How the command ended, or undefined if it is running or has never run. */
+  exit: (ExitStatus & { readonly outcome: 'stopped' | 'completed' | 'crashed' }) | undefined;
+  /** The restarts by the policy since a fault or the lab has started the container. */
+  restartCount = 0;
+  startedAtMs = 0;
+  isLabUp = false;
+  readonly #parts: ContainerParts;
+  readonly #context: LabContext;
+  readonly #scheduler: RestartScheduler | undefined;
+  readonly #listeners: (() => void)[] = [];
+  /** Set while the command runs, and aborted when it exits. */
+  #run: AbortController | undefined;
+  #queue: Promise<unknown> = Promise.resolve();
+  #isSwitchedOff = false;
+  #isClosed = false;
+  #hasBooted = false;
+  #hasServed = false;
+  #hasCompleted = false;
+
+  constructor(node: NetnsNode, parts: ContainerParts, context: LabContext) {
+    const { restartPolicy, healthcheck } = node.topology.settings ?? {};
+    this.node = node;
+    this.#parts = parts;
+    this.#context = context;
+    this.logPath = join(context.runDirectory, 'logs', node.name, `${this.name}.log`);
+    this.stopSignal = parts.process.stopSignal ?? parts.image.stopSignal;
+    this.stopTimeoutS = parts.process.stopTimeoutS;
+    this.check = { ...HEALTH_CHECK_DEFAULTS, ...parts.image.healthcheck, ...healthcheck };
+    this.#scheduler =
+      restartPolicy &&
+      new RestartScheduler(restartPolicy, {
+        onDue: () => this.#inBackground(this.#enqueue(() => this.#restart())),
+        onCrashLoop: (message) => this.#notify('restart-policy', `${this.name} ${message}`),
+      });
+  }
+
+  get isOn(): boolean {
+    return this.#run !== undefined && this.#parts.power.isOn;
+  }
+
+  get pid(): number | null {
+    return this.#run === undefined ? null : (this.process?.pid ?? null);
+  }
+
+  get willRestart(): boolean {
+    return this.#scheduler?.isPending === true;
+  }
+
+  get state(): ContainerState {
+    if (this.isOn) return this.health?.status ?? 'running';
+    return this.exit?.outcome === 'completed' ? 'completed' : 'stopped';
+  }
+
+  onChange(listener: () => void): void {
+    this.#listeners.push(listener);
+  }
+
+  listProcesses(): readonly ProcessInfo[] {
+    if (this.pid === null) return [];
+    const all = listProcesses().filter(({ state }) => state !== 'Z');
+    return [...new Set([this.pid, this.node.initPid ?? this.pid].flatMap((pid) => descendants(pid, all)))];
+  }
+
+  holdRestarts(): () => void {
+    return this.#scheduler?.hold() ?? (() => undefined);
+  }
+
+  getWarnings(): readonly ServiceWarning[] {
+    if (!this.willRestart || this.exit?.outcome !== 'crashed') return [];
+    return [{ message: `${this.name} has crashed and is waiting for its restart`, makesRunInconclusive: true }];
+  }
+
+  /** @throws ChaosError 'lab-failed' if the command cannot be started */
+  async start(): Promise<void> {
+    await this.#enqueue(async () => {
+      if (this.#run !== undefined || this.#isSwitchedOff) return;
+      this.restartCount = 0;
+      await this.#boot();
+    });
+    await sleep(START_MS);
+  }
+
+  turnOn(): Promise<void> {
+    this.#isSwitchedOff = false;
+    return this.start();
+  }
+
+  turnOff(): Promise<void> {
+    this.#isSwitchedOff = true;
+    return this.#enqueue(async () => {
+      this.#scheduler?.cancel();
+      const run = this.#run;
+      if (this.process !== undefined) markKilled([this.process], 'SIGKILL');
+      await this.#parts.power.turnOff();
+      while (run?.signal.aborted === false) await sleep(1);
+    });
+  }
+
+  /** Call it before the lab stops. No event is reported afterwards. */
+  async close(): Promise<void> {
+    this.#isSwitchedOff = this.#isClosed = true;
+    this.#scheduler?.cancel();
+    await this.#queue;
+    this.#run?.abort();
+  }
+
+  #enqueue(body: () => Promise<void>): Promise<void> {
+    const result = this.#queue.then(body);
+    this.#queue = result.catch(() => undefined);
+    return result;
+  }
+
+  async #restart(): Promise<void> {
+    const restart = this.#isSwitchedOff || this.#context.signal.aborted ? undefined : this.#scheduler?.take();
+    if (restart === undefined) return;
+    this.restartCount++;
+    this.#context.onEvent({ type: 'service-restarted', node: this.node.name, service: this.name, ...restart });
+    await this.#boot();
+  }
+
+  async #boot(): Promise<void> {
+    const { node } = this;
+    this.#scheduler?.cancel();
+    if (this.#hasBooted) await this.#disconnect();
+    await this.#parts.power.turnOn();
+    const run = new AbortController();
+    this.#run = run;
+    let command: ContainerCommand;
+    try {
+      command = this.#startCommand();
+    } catch (error) {
+      this.#run = undefined;
+      this.exit = { code: 127, signal: null, outcome: 'crashed' };
+      await this.#parts.power.turnOff();
+      throw new ChaosError('lab-failed', `node '${node.name}' cannot start: ${errorMessage(error)}`);
+    }
+    [this.process, this.exit, this.startedAtMs] = [readProcess(command.main.pid), undefined, performance.now()];
+    command.main.onExit((status) => {
+      if (run.signal.aborted) return;
+      run.abort();
+      this.#onExit(status);
+    });
+    this.health = this.check.argv.length === 0 ? undefined : new HealthMonitor();
+    this.#inBackground(this.health?.run(this.check, command, run.signal, () => this.#announce()));
+    this.#inBackground(this.#watchSockets(command.main.pid, run.signal));
+    this.#context.onEvent({ type: 'service-started', node: node.name, service: this.name });
+    this.#announce();
+  }
+
+  #startCommand(): ContainerCommand {
+    const { node, logPath } = this;
+    const isFirstBoot = !this.#hasBooted;
+    this.#hasBooted = true;
+    mkdirSync(dirname(logPath), { recursive: true });
+    setAddresses(node);
+    return new ContainerCommand(node, {
+      ...this.#parts,
+      logPath,
+      extraEnvironment: this.#context.extraEnvironment?.(node.name, this.name) ?? {},
+      prepare: () => this.#parts.prepareFiles(isFirstBoot),
+      onLimitRefused: ({ name }) => {
+        if (isFirstBoot) this.#notify('ulimits', `${name} keeps its default, because this kernel refuses the value`);
+      },
+    });
+  }
+
+  /** The exit code 0 ends a job as well as a server. Only their sockets tell them apart. */
+  async #watchSockets(pid: number, signal: AbortSignal): Promise<void> {
+    for (let delayMs = START_MS; !this.#hasServed; delayMs = Math.min(2 * delayMs, MAX_SOCKET_POLL_MS)) {
+      await sleep(delayMs, undefined, { ref: false });
+      if (signal.aborted) return;
+      this.#hasServed = isServing(pid);
+    }
+  }
+
+  #onExit(status: ExitStatus): void {
+    const { isOneShot, maxRestarts = Infinity } = this.#parts.process;
+    const { restartPolicy = 'on-failure' } = this.node.topology.settings ?? {};
+    // A job that its policy repeats has completed once while the lab started.
+    const mustRun = this.#hasServed || (restartPolicy !== 'on-failure' && this.isLabUp && !this.#hasCompleted);
+    const isStopped = this.process !== undefined && wasKilled(this.process, status);
+    const isCompleted = status.code === 0 && (isOneShot === true || !mustRun);
+    const outcome = isStopped ? 'stopped' : isCompleted ? 'completed' : 'crashed';
+    this.#run = undefined;
+    this.exit = { ...status, outcome };
+    this.#hasCompleted ||= outcome === 'completed';
+    if (!this.#isSwitchedOff && this.restartCount < maxRestarts) {
+      this.#scheduler?.onExit({ hasFailed: status.code !== 0, uptimeMs: performance.now() - this.startedAtMs });
+    }
+    this.#inBackground(this.#enqueue(() => sleep(LINGER_MS).then(() => this.#disconnect())));
+    const event = { type: 'service-exited', node: this.node.name, service: this.name, ...this.exit } as const;
+    if (!this.#context.signal.aborted)
+      this.#context.onEvent({ ...event, ...(this.willRestart && { willRestart: true }) });
+    this.#announce();
+  }
+
+  async #disconnect(): Promise<void> {
+    if (!this.#isClosed && this.#run === undefined) await this.#parts.power.turnOff();
+  }
+
+  #announce(): void {
+    for (const listener of this.#listeners) listener();
+  }
+
+  #inBackground(work: Promise<void> | undefined): void {
+    work?.catch((error: unknown) => this.#notify('boot', errorMessage(error), { otherLab: true }));
+  }
+
+  #notify(key: string, message: string, flags: { readonly otherLab?: true } = {}): void {
+    this.#context.onEvent({ type: 'notice', node: this.node.name, key, message, ...flags });
+  }
+}

@@ -1,0 +1,47 @@
+import { z } from 'zod';
+import { CONTAINER_STATES } from '../../lab/container-process.ts';
+import type { Topology } from '../../lab/topology.ts';
+import type { ObserverKind } from '../observer.ts';
+import { nameListParam } from '../parameters.ts';
+import { eventSignal } from '../signal-builder.ts';
+import { instancePath } from '../signal-path.ts';
+import { validateNodeNames } from '../topology-queries.ts';
+
+const schema = z.strictObject({
+  nodes: nameListParam.describe('nodes to observe (default: all containers of the Compose file)'),
+});
+
+export type HealthParams = Readonly<z.output<typeof schema>>;
+
+/** Observes application containers. It runs no tests of its own, so it lags by up to one interval of a health check. */
+export const health: ObserverKind<HealthParams> = {
+  name: 'health',
+  about: 'tracks whether the containers of a Compose file run and pass their health checks',
+  schema,
+  example: 'services: { health: {} }',
+  preferences: { ok: 'higher', state: { bad: ['stopped', 'starting', 'unhealthy'] } },
+  signals: (id, params, topology) => [
+    eventSignal.boolean(`${id}.ok`, 'all observed containers are ok'),
+    ...getHealthNodes(params, topology).flatMap((node) => [
+      eventSignal.boolean(
+        instancePath(`${id}.ok`, node),
+        `${node} runs and has passed the latest test of its health check, if it has one, or is a job that has completed`,
+      ),
+      eventSignal.state(instancePath(`${id}.state`, node), CONTAINER_STATES, `the state of ${node}`),
+    ]),
+  ],
+  validate({ nodes }, topology) {
+    const containers = getHealthNodes({}, topology);
+    if (containers.length === 0) return { message: 'this observer needs a lab from a Compose file' };
+    const other = nodes?.find((name) => !containers.includes(name));
+    if (other === undefined) return undefined;
+    return (
+      validateNodeNames(nodes, topology, ['nodes']) ?? { message: `'${other}' is not a container`, path: ['nodes'] }
+    );
+  },
+  load: async () => (await import('./health-runtime.ts')).startHealth,
+};
+
+export function getHealthNodes({ nodes }: Partial<HealthParams>, topology: Topology): readonly string[] {
+  return nodes ?? topology.nodes.filter(({ process }) => process !== undefined).map(({ name }) => name);
+}
