@@ -7,7 +7,6 @@ import {
   existsSync,
   mkdirSync,
   mkdtempSync,
-  readdirSync,
   readFileSync,
   renameSync,
   rmSync,
@@ -20,12 +19,12 @@ import { ensureBuiltInImages } from '../../../src/image/ensure-images.ts';
 import { layerDigest } from '../../../src/image/layer-digest.ts';
 import { ATTRIBUTES_FILE, formatAttributes, listLayerFiles } from '../../../src/image/layer-files.ts';
 import { toImageConfig, type OciConfig } from '../../../src/image/oci-config.ts';
-import { layerDirectory, manifestFileName, userStorePath } from '../../../src/image/store.ts';
+import { layerDirectory, listImagesIn, manifestFileName, userStorePath } from '../../../src/image/store.ts';
 import { cacheDirectory, SHARED_CACHE } from '../../../src/linux/paths/cache-directory.ts';
 
 /** A third-party image for a test. */
 export interface TestImage {
-  /** A built-in image, such as 'linux' or 'redis'. By default, the image has only BusyBox, getent and the user `box` (7:7). */
+  /** A built-in image, such as 'linux' or 'redis', whose layers are copied. By default, the image has only BusyBox, getent and the user `box` (7:7). */
   readonly from?: string;
   /** In the format of `docker inspect`: Entrypoint, Cmd, Env, User, WorkingDir, Volumes, StopSignal, Healthcheck. */
   readonly config?: OciConfig['config'];
@@ -69,7 +68,7 @@ export async function createTestImages(
   const env = { XDG_CACHE_HOME: directory };
   const store = userStorePath(env);
   for (const name of ['images', 'layers']) mkdirSync(join(store, name), { recursive: true });
-  linkUserCache(env);
+  shareUserCache(env);
   const built = [];
   for (const [name, { from, config = {}, files = {} }] of Object.entries(images)) {
     const [base] = await ensureBuiltInImages([from ?? 'linux'], {
@@ -78,7 +77,7 @@ export async function createTestImages(
     });
     const baseLayers = base.layers.map((digest) => layerDirectory(digest, process.env));
     const lowerLayers = from === undefined ? [] : baseLayers;
-    for (const layer of lowerLayers) linkInto(join(store, 'layers'), layer);
+    for (const layer of lowerLayers) copyInto(join(store, 'layers'), layer);
     const root = mkdtempSync(join(store, 'new-layer-'));
     if (from === undefined) copyBusyBox(baseLayers[0], root);
     writeFiles(root, { ...(from === undefined && BUSYBOX_FILES), ...files });
@@ -117,23 +116,23 @@ export function useTestImages(images: Readonly<Record<string, TestImage>>): () =
   };
 }
 
-/** chaos always searches root's cache, but XDG_CACHE_HOME hides the cache of an ordinary user. */
-function linkUserCache(env) {
-  const cache = cacheDirectory(process.env);
-  if (cache === SHARED_CACHE || cache === cacheDirectory(env)) return;
-  for (const part of ['', 'trees/images', 'trees/layers']) {
-    if (!existsSync(join(cache, part))) continue;
-    for (const name of readdirSync(join(cache, part))) {
-      const [from, to] = [join(cache, part, name), join(cacheDirectory(env), part)];
-      if (part === 'trees/images') copyFileSync(from, join(to, name));
-      else linkInto(to, from);
-    }
+/** chaos always searches root's cache, but XDG_CACHE_HOME hides the kernel and the images of an ordinary user. */
+function shareUserCache(env) {
+  const [from, to] = [cacheDirectory(process.env), cacheDirectory(env)];
+  if (from === SHARED_CACHE || !existsSync(from)) return;
+  if (!existsSync(join(to, 'kernel')) && existsSync(join(from, 'kernel'))) {
+    symlinkSync(join(from, 'kernel'), join(to, 'kernel'));
+  }
+  for (const manifest of listImagesIn(userStorePath(process.env))) {
+    if (!['base', 'engine', 'linux', 'bridge'].includes(manifest.name)) continue;
+    for (const digest of manifest.layers) copyInto(join(to, 'trees/layers'), join(from, 'trees/layers', digest));
+    writeFileSync(join(to, 'trees/images', manifestFileName(manifest)), JSON.stringify(manifest));
   }
 }
 
-function linkInto(directory, target) {
-  const link = join(directory, basename(target));
-  if (!existsSync(link)) symlinkSync(target, link);
+/** A store rejects a layer that is a symbolic link, and hard links would change the files that other runs see. */
+function copyInto(directory, layer) {
+  if (!existsSync(join(directory, basename(layer)))) execFileSync('cp', ['-a', '--reflink=auto', layer, directory]);
 }
 
 function copyBusyBox(baseLayer, root) {
