@@ -5,6 +5,7 @@ import { checkDriver } from '../runner/driver.ts';
 import { listRuns } from '../runner/read/planned-runs.ts';
 import { loadScenario, parseOptions, scenarioOptionsShape, toLibraryError } from './call-arguments.ts';
 import type { RunOptions } from './run-scenario.ts';
+import { createImageInstaller } from '../runner/images/install-images.ts';
 
 /** Options for {@link planRequests}. */
 export interface PlanRequestsOptions extends Pick<RunOptions, 'noFaults' | 'kernel' | 'clock' | 'driver' | 'docker'> {
@@ -35,7 +36,8 @@ export async function* planRequests(
   try {
     const { seeds, set, keep, noFaults, ...place } = parseOptions(call, optionsSchema, options);
     await checkDriver(place);
-    const sweep = { seeds: seeds?.toString(), set: mapValues(set, String) };
+    const installer = createImageInstaller((action) => action({ environment: process.env, progress: () => undefined }));
+    const sweep = { installer, seeds: seeds?.toString(), set: mapValues(set, String) };
     for (const run of listRuns(loadScenario(call, scenario), sweep, { place, noFaults, pauseAt: null })) {
       yield createBatchRequest(await run.plan(), run.label, keep);
     }

@@ -21,6 +21,7 @@ import {
   SignalInterrupts,
   toLibraryError,
 } from './call-arguments.ts';
+import { createImageInstaller } from '../runner/images/install-images.ts';
 
 /** Options for {@link run}. The defaults are the same as for `chaos run`. */
 export interface RunOptions {
@@ -93,7 +94,9 @@ async function runOnce(scenario: Scenario, options: z.output<typeof optionsSchem
   await checkDriver(place);
   const set = selectOneVariant(scenario.data, mapValues(options.set, String));
   const cell = { params: set, values: resolveParams(scenario, set), seed };
-  const request = await planRun(scenario, cell, {}, { place, noFaults, pauseAt: null });
+  const progress = (line: string): void => log(`images: ${line}`);
+  const installer = createImageInstaller((action) => action({ environment: process.env, signal, progress }));
+  const request = await planRun(scenario, cell, { installer }, { place, noFaults, pauseAt: null });
   using interrupts = new SignalInterrupts(signal);
   interrupts.signal.throwIfAborted();
   const finished = await runOne(await (sharedBatch ??= openSharedBatch()), request, {

@@ -43,7 +43,11 @@ const LAB_COMMANDS: CommandEntry = {
       'convert a containerlab file to a plain lab file, and list unsupported keys',
       () => import('./command/lab-import.ts'),
     ),
-    lazyCommand('lock', "update a lab's extra packages and write its lock file", () => import('./command/lab-lock.ts')),
+    lazyCommand(
+      'lock',
+      "update a lab's packages or images and write its lock file",
+      () => import('./command/lab-lock.ts'),
+    ),
     lazyCommand(
       'containerlab',
       'build unmodified containerlab and print its path',

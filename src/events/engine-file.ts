@@ -20,7 +20,8 @@ export function serializeEngineFile(run: RunFile): string {
   const { kernel, clock, driver, noFaults, pauseAt, images, holdAtNs } = run;
   const { answers: _answers, compare: _compare, ...plan } = run.plan;
   const { drawing: _drawing, ...lab } = plan.topology;
-  const topology = { ...lab, file: '' };
+  const nodes = lab.nodes.map(({ imageSource: _imageSource, ...node }) => node);
+  const topology = { ...lab, nodes, file: '' };
   const checks = plan.checks.map(({ formerly: _formerly, ...check }) => check);
   const file: EngineFile = {
     plan: { ...plan, file: '', about: '', topology, checks },

@@ -1,11 +1,14 @@
-import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { isAbsolute, join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { cacheDirectory, makeCacheDirectory } from '../linux/paths/cache-directory.ts';
 import { dieWithParent } from '../linux/process/die-with-parent.ts';
+import type { ImageBuild } from '../lab/container-image.ts';
 import { normalizeImageReference } from '../service/image-reference.ts';
 import { importImages } from './manage-images.ts';
+import { formatPullReference } from './image-pin.ts';
+import type { ImageOrigin } from './manifest.ts';
 import { imageInterruptedError, type StoreOptions } from './run-store-command.ts';
 
 /** A program of the user that builds and keeps container images. */
@@ -72,30 +75,75 @@ export async function buildToolImage(
   await runTool(getBuildCommand(tool, name, build), options, (line) => options.progress(`${name}: ${line}`));
 }
 
+/**
+ * Runs a build that a lab file describes.
+ * @param label the image's name in progress lines
+ */
+export async function buildLabImage(
+  tool: ContainerTool,
+  name: string,
+  build: ImageBuild,
+  options: StoreOptions,
+  label = name,
+): Promise<void> {
+  const { context, dockerfileText } = build;
+  using directory = createWorkDirectory(options);
+  let dockerfile = build.dockerfile === 'Dockerfile' ? join(context, 'Dockerfile') : build.dockerfile;
+  if (isAbsolute(context)) dockerfile = resolve(context, dockerfile);
+  if (dockerfileText !== undefined) writeFileSync((dockerfile = join(directory.path, 'Dockerfile')), dockerfileText);
+  // Unlike Docker, buildah caches no layers by default.
+  const environment = { BUILDAH_LAYERS: 'true', ...options.environment };
+  const print = (line: string): void => options.progress(`${label}: ${line}`);
+  await runTool(
+    getBuildCommand(tool, name, { ...build, dockerfile }),
+    { ...options, environment },
+    print,
+    directory.path,
+  );
+}
+
+/** Returns the digest with which a tool has pulled an image. An image that it has built or loaded has none. */
+export async function readToolDigest(tool: ContainerTool, name: string, options: StoreOptions): Promise<ImageOrigin> {
+  const references = name.includes('@') ? [name] : [];
+  if (tool === 'docker') {
+    const format = '{{range .RepoDigests}}{{println .}}{{end}}';
+    await runTool([tool, 'image', 'inspect', '--format', format, name], options, (line) => references.push(line));
+  }
+  const toRepository = (text: string): string => normalizeImageReference(formatPullReference(text, ''));
+  const digest = references.find((reference) => toRepository(reference) === toRepository(name))?.split('@')[1];
+  return digest === undefined ? {} : { digest };
+}
+
 /** Downloads an image into the user's Docker. */
 export async function pullIntoDocker(name: string, options: StoreOptions): Promise<void> {
   await runTool(['docker', 'pull', '--quiet', name], options);
 }
 
 /** Copies an image from a tool to the image store. */
-export async function importToolImage(tool: ContainerTool, name: string, options: StoreOptions): Promise<void> {
+export async function importToolImage(
+  tool: ContainerTool,
+  name: string,
+  options: StoreOptions,
+  origin?: ImageOrigin,
+): Promise<void> {
   const source = (await findToolImage(tool, name, options)) ?? name;
+  using directory = createWorkDirectory(options);
+  // Without a tag, docker save writes every tag of the repository.
+  const tagged = /[:@][^/]*$/u.test(source) ? source : `${source}:latest`;
+  const argv = tool === 'docker' ? ['save', '-o', 'image.tar', tagged] : ['push', tagged, 'docker-archive:image.tar'];
+  await runTool([tool, ...argv], options, undefined, directory.path);
+  await importImages(join(directory.path, 'image.tar'), name, options, origin);
+}
+
+function createWorkDirectory(options: StoreOptions): Disposable & { readonly path: string } {
   const parent = join(cacheDirectory(options.environment), 'saved-images');
   makeCacheDirectory(parent);
   // Each directory starts with the ID of its process, so the archive of a killed process is removed here.
   for (const stale of readdirSync(parent).filter((entry) => !existsSync(`/proc/${parseInt(entry, 10)}`))) {
     rmSync(join(parent, stale), { recursive: true, force: true });
   }
-  const directory = mkdtempSync(join(parent, `${process.pid}-`));
-  try {
-    // Without a tag, docker save writes every tag of the repository.
-    const tagged = /[:@][^/]*$/u.test(source) ? source : `${source}:latest`;
-    const argv = tool === 'docker' ? ['save', '-o', 'image.tar', tagged] : ['push', tagged, 'docker-archive:image.tar'];
-    await runTool([tool, ...argv], options, undefined, directory);
-    await importImages(join(directory, 'image.tar'), name, options);
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
+  const path = mkdtempSync(join(parent, `${process.pid}-`));
+  return { path, [Symbol.dispose]: () => rmSync(path, { recursive: true, force: true }) };
 }
 
 async function succeeds([file = '', ...argv]: readonly string[], options: StoreOptions): Promise<boolean> {

@@ -23,6 +23,8 @@ const imageManifestSchema: z.ZodType<ImageManifest> = z.strictObject({
   release: z.string().regex(/^[a-z]*$/),
   packages: stringMap,
   recipe: z.string().exactOptional(),
+  digest: z.string().exactOptional(),
+  buildInputs: z.string().exactOptional(),
   added: z.record(z.string(), z.strictObject({ version: z.string(), sha256: z.string() })).exactOptional(),
   config: z.strictObject({
     entrypoint: stringList.exactOptional(),

@@ -4,6 +4,7 @@ import { execa } from 'execa';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { isImageReference } from '../service/image-reference.ts';
 import type { ImportImagesCommand } from './export-import.ts';
+import type { ImageOrigin } from './manifest.ts';
 import type { ImageFileSource, ImageToPull, PullImagesCommand } from './pull.ts';
 import { parseBuiltInName } from './recipes.ts';
 import { ARCHIVE_INDEX_FILE } from './store.ts';
@@ -29,6 +30,7 @@ const FULL_NAME_ANNOTATION = 'io.containerd.image.name';
 export async function createImportCommand(
   path: string,
   name: string | undefined,
+  origin?: ImageOrigin,
 ): Promise<ImportImagesCommand | PullImagesCommand> {
   const images = await listImagesInFile(path);
   if (name === undefined) {
@@ -42,7 +44,7 @@ export async function createImportCommand(
   // An image may have several tags.
   const [first, ...others] = images === 'exported' ? [] : images;
   if (first !== undefined && others.every(({ source }) => source === first.source)) {
-    return { action: 'pull', images: [{ ...first, name }] };
+    return { action: 'pull', images: [{ ...first, name, ...(origin && { origin }) }] };
   }
   const contents = images === 'exported' ? 'images exported by chaos' : images.map((image) => image.name).join(', ');
   throw new ChaosError('usage', `--as needs a single image, but ${path} contains ${contents}`, {

@@ -13,13 +13,16 @@ import { parseSnapshotTime, formatSnapshotTime } from './lock-times.ts';
 import { architecture, type LockedPackage } from './package-lock.ts';
 import type { ImageManifest } from './manifest.ts';
 import { USER_ERROR_MESSAGES } from '../scenario/issue-messages.ts';
+import type { ImagePin } from '../lab/container-image.ts';
 
-/** The locked versions of the packages that a lab adds to its nodes, so that all users of the lab get the same ones. */
+/** The locked images of a lab and the packages that it adds to its nodes, so that all its users get the same ones. */
 export interface LabLock {
   /** The lock file next to the lab file, or undefined if the lock is not saved. */
   readonly file: string | undefined;
   /** By release and architecture, such as 'bookworm-amd64'. */
   readonly packages: Readonly<Record<string, LockedPackages>>;
+  /** By normalized reference. */
+  readonly images?: Readonly<Record<string, ImagePin>> | undefined;
 }
 
 const FORMAT = 'chaos.packages/1';
@@ -40,7 +43,19 @@ export const lockedPackagesSchema = z.record(
   ),
 );
 
-const schema = z.strictObject({ format: z.literal(FORMAT), packages: lockedPackagesSchema });
+const pinSchema = z.strictObject({
+  checksum: z.string().regex(/^[\da-f]{16}$/, 'expected 16 hexadecimal digits'),
+  digest: z
+    .string()
+    .regex(/^sha\d+:[\da-f]{64,}$/, 'expected a digest such as sha256:…')
+    .exactOptional(),
+});
+
+const schema = z.strictObject({
+  format: z.literal(FORMAT),
+  packages: lockedPackagesSchema,
+  images: z.record(z.string(), pinSchema).optional(),
+});
 
 /** Returns 'pair.clab.lock.json' for 'pair.clab.yml', or undefined if the lab is not in a file. */
 export function packageLockPathFor(labFile: string): string | undefined {
@@ -57,7 +72,7 @@ export function readLabLock(labFile: string): LabLock {
   const lock = readLockFile(packageLockPathFor(labFile));
   if (lock.file === undefined || !isBundled(labFile)) return lock;
   const packages = mapPackages(lock.packages, (entry) => ({ ...entry, isReplaceable: true }));
-  return { file: undefined, packages };
+  return { ...lock, file: undefined, packages };
 }
 
 function isBundled(labFile: string): boolean {
@@ -89,11 +104,12 @@ function readLockFile(file: string | undefined): LabLock {
   if (file === undefined || text === undefined) return { file, packages: {} };
   const document = readYaml(text, file);
   const result = schema.safeParse(document.value, USER_ERROR_MESSAGES);
-  if (result.success) return { file, packages: result.data.packages };
+  if (result.success)
+    return { file, packages: result.data.packages, ...(result.data.images && { images: result.data.images }) };
   const problems = result.error.issues.map(({ path, message }) => ({ position: document.positionOf(path), message }));
   throw new ChaosError('invalid', `${file} is not a valid lock file`, {
     problems,
-    hint: `rm ${file}; the next run then locks the current package versions`,
+    hint: `rm ${file}; the next run then locks the current versions`,
   });
 }
 
@@ -133,23 +149,31 @@ function lockKey(release: string): string {
  * reported, so that a lab in a read-only directory can still run.
  * @throws ChaosError 'cannot-run-here' if the file cannot be written and `isRequired` is set
  */
-export function writeLabLock({ file, packages }: LabLock, report: (line: string) => void, isRequired = false): void {
+export function writeLabLock(
+  { file, packages, images }: LabLock,
+  report: (line: string) => void,
+  isRequired = false,
+): void {
   if (file === undefined) return;
   const temporary = `${file}.${process.pid}`;
+  const subject = images === undefined ? 'package versions' : 'images';
+  const content = {
+    format: FORMAT,
+    packages: sortKeys(mapValues(packages, sortKeys)),
+    images: images && sortKeys(images),
+  };
   try {
-    writeFileSync(temporary, `${JSON.stringify({ format: FORMAT, packages: sortPackages(packages) }, null, 2)}\n`);
+    writeFileSync(temporary, `${JSON.stringify(content, null, 2)}\n`);
     renameSync(temporary, file);
-    report(`locked the package versions in ${file}; commit it so that every machine uses the same versions`);
+    report(`locked the ${subject} in ${file}; commit it so that every machine uses the same versions`);
   } catch (error) {
     if (exists(temporary)) rmSync(temporary);
     const failure = `cannot write ${file} (${errorCode(error) ?? errorMessage(error)})`;
     if (isRequired) throw new ChaosError('cannot-run-here', failure, { hint: 'copy the lab to a writable directory' });
-    report(`${failure}, so the package versions are not locked`);
+    report(`${failure}, so the ${subject} are not locked`);
   }
 }
 
-function sortPackages(packages: LabLock['packages']): LabLock['packages'] {
-  const sortKeys = <T>(map: Readonly<Record<string, T>>): Record<string, T> =>
-    Object.fromEntries(Object.entries(map).sort(([a], [b]) => compareText(a, b)));
-  return sortKeys(mapValues(packages, sortKeys));
+function sortKeys<T>(map: Readonly<Record<string, T>>): Record<string, T> {
+  return Object.fromEntries(Object.entries(map).sort(([a], [b]) => compareText(a, b)));
 }

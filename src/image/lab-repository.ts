@@ -155,7 +155,11 @@ export class LabRepository {
 
 /** Returns the images in the FROM lines of a Dockerfile. */
 export function listBaseImages(dockerfile: string): readonly string[] {
-  const lines = [...readSmallFile(dockerfile).matchAll(/^\uFEFF?[ \t]*FROM +(?:--\S+ +)*(\S+)(?: +AS +(\S+))?/gimu)];
+  return parseBaseImages(readSmallFile(dockerfile));
+}
+
+export function parseBaseImages(text: string): readonly string[] {
+  const lines = [...text.matchAll(/^\uFEFF?[ \t]*FROM +(?:--\S+ +)*(\S+)(?: +AS +(\S+))?/gimu)];
   const stages = lines.map(([, , stage]) => stage);
   return lines.flatMap(([, image = ''], index) => (stages.slice(0, index).includes(image) ? [] : image));
 }

@@ -17,7 +17,7 @@ import {
 import { DEFAULT_RELEASE } from '../service/release.ts';
 import { planRemoval } from './remove.ts';
 import { formatImageName, userStorePath, imageStorePaths, listImagesIn } from './store.ts';
-import type { ImageManifest } from './manifest.ts';
+import type { ImageManifest, ImageOrigin } from './manifest.ts';
 
 /** An image and the store that contains it. */
 export interface StoredImage {
@@ -99,8 +99,13 @@ function hintForInvalidName(name: string): string {
 }
 
 /** Imports built-in or third-party images from an archive or an OCI layout. */
-export async function importImages(path: string, name: string | undefined, options: StoreOptions): Promise<void> {
-  const command = await createImportCommand(resolve(path), name);
+export async function importImages(
+  path: string,
+  name: string | undefined,
+  options: StoreOptions,
+  origin?: ImageOrigin,
+): Promise<void> {
+  const command = await createImportCommand(resolve(path), name, origin);
   await updateStore(options, () => command);
   await removeOrphanedLayers(options);
 }

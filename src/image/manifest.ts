@@ -4,7 +4,7 @@ import type { HealthCheck } from '../lab/topology.ts';
  * Describes an image: the root file system of a node. It is plain JSON that is stored in run.json and engine.json, so
  * it contains no host paths.
  */
-export interface ImageManifest {
+export interface ImageManifest extends ImageOrigin {
   /**
    * The name of a built-in image ('frr'), or the reference of a third-party image
    * ('quay.io/frrouting/frr:10.5.1').
@@ -22,6 +22,14 @@ export interface ImageManifest {
   readonly added?: Readonly<Record<string, AddedPackage>>;
   /** How a third-party image runs. It is empty for built-in images, whose services are defined in src/service. */
   readonly config: ImageConfig;
+}
+
+/** Where a third-party image came from. */
+export interface ImageOrigin {
+  /** Its digest in a registry. */
+  readonly digest?: string;
+  /** The checksum of the inputs from which chaos had it built. */
+  readonly buildInputs?: string;
 }
 
 export interface AddedPackage {

@@ -1,10 +1,11 @@
+import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { readFileStart } from '../linux/fs/read-file-start.ts';
 import { ConfinedPath } from '../linux/fs/confined-path.ts';
 import { parseSignal } from '../linux/process/parse-signal.ts';
-import type { ImageConfig } from './manifest.ts';
+import type { ImageConfig, ImageOrigin } from './manifest.ts';
 import { storeLayer, storeManifest } from './write-store.ts';
 import { layerDigest } from './layer-digest.ts';
 import { ATTRIBUTES_FILE } from './layer-files.ts';
@@ -27,6 +28,7 @@ export interface ImageToPull {
   readonly isLocal?: boolean;
   /** The address of the Docker daemon, if the source is not the default daemon. */
   readonly dockerHost?: string;
+  readonly origin?: ImageOrigin | undefined;
 }
 
 /** An archive or an OCI layout. */
@@ -57,7 +59,7 @@ export async function fetchThirdPartyImages(
   for (const [index, image] of images.entries()) {
     const pathTo = (part: string): string => join(workspace.work, `${index}-${part}`);
     report(`${image.name}: fetching`);
-    const config = await fetchToLayout(workspace, image, pathTo);
+    const { config, origin } = await fetchToLayout(workspace, image, pathTo);
     const platform = `${config.os ?? 'linux'}/${config.architecture ?? architecture}`;
     if (platform !== `linux/${architecture}`) {
       throw new Error(`${image.name} is built for ${platform}, but this machine is linux/${architecture}`);
@@ -72,7 +74,7 @@ export async function fetchThirdPartyImages(
     const imageConfig = resolveImageConfig(toImageConfig(config), root);
     const digest = layerDigest(root);
     await storeLayer(workspace, root, digest);
-    const manifest = { name: image.name, layers: [digest], release: '', packages: {}, config: imageConfig };
+    const manifest = { name: image.name, layers: [digest], release: '', packages: {}, config: imageConfig, ...origin };
     storeManifest(workspace, manifest, report);
   }
 }
@@ -83,9 +85,9 @@ export async function fetchThirdPartyImages(
  */
 async function fetchToLayout(
   { work }: StoreWorkspace,
-  { source, isLocal, dockerHost }: ImageToPull,
+  { source, isLocal, dockerHost, origin }: ImageToPull,
   pathTo: (part: string) => string,
-): Promise<OciConfig> {
+): Promise<{ readonly config: OciConfig; readonly origin: ImageOrigin | undefined }> {
   const copy = (...argv: readonly string[]): Promise<unknown> =>
     execa('skopeo', ['--insecure-policy', '--tmpdir', work, 'copy', '--quiet', '--remove-signatures', ...argv], {
       stdin: 'ignore',
@@ -100,8 +102,13 @@ async function fetchToLayout(
   // umoci reads zstd only since 0.5. Layers that are already gzip stay unchanged.
   await copy('--dest-compress-format', 'gzip', `dir:${original}`, `oci:${pathTo('oci')}:${LAYOUT_TAG}`);
   const config = readOriginalConfig(original) ?? readConfig(pathTo('oci'));
+  const fetchedDigest = createHash('sha256')
+    .update(readFileSync(join(original, 'manifest.json')))
+    .digest('hex');
   rmSync(original, { recursive: true });
-  return config;
+  if (typeof source !== 'string' || !source.startsWith('docker://')) return { config, origin };
+  // A requested digest may be that of an index for several platforms.
+  return { config, origin: { digest: source.split('@')[1] ?? `sha256:${fetchedDigest}` } };
 }
 
 /** Follows symbolic links in the volumes' paths, as Docker does, and rejects an invalid stop signal. */

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import type { IgnoredSetting, Topology, TopologyNode } from '../lab/topology.ts';
 import { isAtOrBelow, listVolumePaths } from '../service/disks.ts';
-import { findPulledImageIn } from './known-images.ts';
+import { findNodeImage } from './image-pin.ts';
 import type { ImageManifest } from './manifest.ts';
 
 /** Adds the volumes of pulled images to the nodes, with a notice for each volume that chaos cannot mount as declared. */
@@ -9,7 +9,7 @@ export function withImageVolumes(topology: Topology, manifests: readonly ImageMa
   const notices: IgnoredSetting[] = [];
   const outdatedImages = new Set<ImageManifest>();
   const nodes = topology.nodes.map((node): TopologyNode => {
-    const manifest = node.foreign && findPulledImageIn(manifests, node.image);
+    const manifest = node.foreign && findNodeImage(manifests, node);
     if (manifest === undefined) return node;
     if (manifest.config.volumes === undefined && !outdatedImages.has(manifest)) {
       outdatedImages.add(manifest);

@@ -18,6 +18,7 @@ import { prepareJunit } from '../run/output/report-outcomes.ts';
 import { ResultsDirectory, type ResultsLayout } from '../trials/results-directory.ts';
 import { runTrialCommand, type TrialSession } from '../trials/trial-command.ts';
 import type { TrialBatch } from '../trials/trial-batch.ts';
+import { createInstaller } from '../with-images.ts';
 
 const LAYOUT: ResultsLayout = {
   command: 'hunt',
@@ -50,11 +51,12 @@ export const command = defineCommand({
     const settings = { ...args, file: resolveScenario(args.file, io) };
     return runTrialCommand(LAYOUT, settings, { io, hosts }, async (host) => {
       const overrides = { set: parseAssignments(args.set), images: parseAssignments(args.image, '--image') };
-      const main = await loadScenario(settings.file, { ...overrides, variant: args.variant, host });
+      const target = { host, installer: createInstaller(io) };
+      const main = await loadScenario(settings.file, { ...overrides, variant: args.variant, ...target });
       const control =
         args.control === undefined
           ? undefined
-          : await loadControl(resolveScenario(args.control, io), { variant: args['control-variant'], host });
+          : await loadControl(resolveScenario(args.control, io), { variant: args['control-variant'], ...target });
       ResultsDirectory.checkInputs(LAYOUT, args.out, [main.scenario.file, ...(control ? [control.scenario.file] : [])]);
       const prepared = prepareHunt(main, control, ResultsDirectory.predictPath(args.out));
       return { subject: main.plan.name, start: (batch) => startHunt(settings, prepared, batch, io) };

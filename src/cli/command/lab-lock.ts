@@ -3,15 +3,23 @@ import { defineCommand } from '../command.ts';
 import { labFileArgument, variantOption } from '../common-arguments.ts';
 import { readLabOrScenario } from '../lab/lab-or-scenario.ts';
 import { runImageOperation } from '../with-images.ts';
+import { updateLabImages } from '../../runner/images/install-images.ts';
 
 export const command = defineCommand({
   name: 'lock',
-  about: "update a lab's extra packages to their newest versions, and write its lock file",
+  about: "update a lab's extra packages or a Compose file's images, and write its lock file",
   positionals: [labFileArgument],
   options: { variant: variantOption },
-  examples: [['chaos lab lock LAB.clab.yml', 'write LAB.clab.lock.json']],
+  examples: [
+    ['chaos lab lock LAB.clab.yml', 'write LAB.clab.lock.json'],
+    ['chaos lab lock compose.yaml', 'pull and build the images again, and write compose.lock.json'],
+  ],
   async run({ file, variant }, io) {
     const { topology } = await readLabOrScenario(file, io, { variant });
+    if (topology.nodes.some(({ imageSource }) => imageSource !== undefined)) {
+      await runImageOperation(io, (options) => updateLabImages(topology, options));
+      return 0;
+    }
     if (!topology.nodes.some(({ packages }) => packages !== undefined)) {
       throw new ChaosError('usage', `${topology.file} adds no packages to its nodes`, {
         hint: 'to add a package, set config: {vars: {chaos: {packages: [haproxy]}}} on a node',

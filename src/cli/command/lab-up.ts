@@ -17,6 +17,7 @@ import { createLabRunRequest } from '../../runner/held-lab/prepare-lab.ts';
 import { runLabUp } from '../lab/run-lab-up.ts';
 import { readLabOrScenario } from '../lab/lab-or-scenario.ts';
 import { withCaller } from '../process-signals.ts';
+import { createInstaller } from '../with-images.ts';
 
 export const command = defineCommand({
   name: 'up',
@@ -51,7 +52,8 @@ export const command = defineCommand({
   },
   async run({ file, d: isBackground, name, variant, image, setup, without, driver, docker, kernel }, io, host) {
     const images = parseAssignments(image, '--image');
-    const lab = await readLabOrScenario(file, io, { variant, driver, images, setup, without, host });
+    const installer = createInstaller(io);
+    const lab = await readLabOrScenario(file, io, { variant, driver, images, setup, without, host, installer });
     const request = createLabRunRequest(lab, {
       file,
       driver,

@@ -17,12 +17,14 @@ import { applyParams, readScenario, type Scenario } from '../../scenario/read-sc
 import { belongsToOtherVariant, selectOneVariant } from '../../scenario/variants.ts';
 import { toScenarioPath } from '../trials/results-directory.ts';
 import { TRIAL_PLACE } from '../trials/trial-batch.ts';
+import type { ImageInstaller } from '../../runner/images/install-images.ts';
 
 export interface SubjectOptions {
   readonly set?: Readonly<Record<string, string>>;
   readonly variant?: string | undefined;
   readonly images?: Readonly<Record<string, string>>;
   readonly host: TargetMachine | undefined;
+  readonly installer?: ImageInstaller;
 }
 
 /** A valid scenario with its plan. */

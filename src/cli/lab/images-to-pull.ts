@@ -1,18 +1,21 @@
 import { statSync } from 'node:fs';
 import { readFileStart } from '../../linux/fs/read-file-start.ts';
 import { parseNeededBuiltIn } from '../../runner/images/needed-images.ts';
-import { readLabImages, type LabChanges } from '../../runner/read/read-lab.ts';
+import { readLab, readLabImages, readUserFile, type LabChanges, type LoadedLab } from '../../runner/read/read-lab.ts';
 import { locateScenarioLab, readScenarioFile } from '../../runner/read/read-plan.ts';
 import type { LabImages } from '../../lab/clab/lab-images.ts';
 import { expandSweep } from '../../scenario/sweep.ts';
 import { selectVariants } from '../../scenario/variants.ts';
 import { isLabFile, rejectLabFileOptions } from './lab-or-scenario.ts';
+import { isComposeFile } from '../../scenario/other-tool-file.ts';
 
 /** The images of a lab file, with one set of variables. */
 export interface ImagesOfLab extends LabImages {
   readonly file: string;
   /** The third-party images of `needs.images`, which a built-in image never replaces. */
   readonly required: readonly string[];
+  /** Set for a Compose file, which says where its images come from. */
+  readonly read?: () => LoadedLab;
 }
 
 /** Tells a lab or a scenario from an image reference. `lab.yml` would also be a valid reference. */
@@ -28,7 +31,7 @@ export function listImagesToPull(
   changes: LabChanges,
   set: Readonly<Record<string, string>>,
 ): readonly ImagesOfLab[] {
-  if (isLabFile(path)) return [{ file: path, required: [], ...readLabImages(path, {}, changes) }];
+  if (isLabFile(path)) return [{ file: path, required: [], ...readImages(path, {}, changes) }];
   rejectLabFileOptions(path, changes);
   const scenario = readScenarioFile(path);
   const required = (scenario.data.needs?.images ?? []).filter((entry) => parseNeededBuiltIn(entry) === undefined);
@@ -38,6 +41,15 @@ export function listImagesToPull(
   return [...new Map(labs.map((lab) => [JSON.stringify(lab), lab])).values()].map((lab) => ({
     file: lab.path,
     required,
-    ...readLabImages(lab.path, lab.environment, lab.changes),
+    ...readImages(lab.path, lab.environment, lab.changes),
   }));
+}
+
+function readImages(
+  path: string,
+  environment: Readonly<Record<string, string>>,
+  changes: LabChanges,
+): Omit<ImagesOfLab, 'file' | 'required'> {
+  if (!isComposeFile(readUserFile(path, 'the lab file'), path)) return readLabImages(path, environment, changes);
+  return { isDeployed: false, nodesByImage: new Map(), read: () => readLab(path, environment, 'netns', changes) };
 }

@@ -18,7 +18,8 @@ export async function readLabOrScenario(
 ): Promise<LoadedLab> {
   if (isLabFile(path)) {
     if (variant !== undefined) throw new ChaosError('usage', `--variant needs a scenario, but ${path} is a lab file`);
-    return readLab(path, {}, inputs.driver, inputs, inputs.host);
+    const read = (): LoadedLab => readLab(path, {}, inputs.driver, inputs, inputs.host);
+    return inputs.installer?.(read) ?? read();
   }
   rejectLabFileOptions(path, inputs);
   const scenario = readScenarioFile(resolveScenario(path, io));

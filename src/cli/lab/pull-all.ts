@@ -13,6 +13,7 @@ import { normalizeImageReference } from '../../service/image-reference.ts';
 import type { Io } from '../io.ts';
 import { formatError } from '../print-error.ts';
 import type { ImagesOfLab } from './images-to-pull.ts';
+import { createImageInstaller } from '../../runner/images/install-images.ts';
 
 interface ImageJob {
   readonly name: string;
@@ -33,6 +34,8 @@ export async function pullAll(
 ): Promise<void> {
   for (const reference of references) parsePullReference(reference, options.environment);
   if (labs.length === 0 && references.length === 1) return pullImages(references, options);
+  const installer = createImageInstaller((action) => action(options));
+  for (const { read } of labs) if (read !== undefined) await installer(read);
   const jobs: readonly ImageJob[] = [
     ...unique(references).map((name) => ({ name, nodes: [], install: () => pullImages([name], options) })),
     ...(await listLabJobs(labs, options)),

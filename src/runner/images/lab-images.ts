@@ -5,12 +5,12 @@ import { extendedImageName, packagesNotInImage } from '../../image/added-package
 import { ensureBuiltInImages } from '../../image/ensure-images.ts';
 import type { StoreOptions } from '../../image/update-store.ts';
 import { lockLayersForUse } from '../../image/layer-locks.ts';
-import { builtInImageVersion, findPulledImageIn } from '../../image/known-images.ts';
+import { builtInImageVersion } from '../../image/known-images.ts';
 import { shortDigest } from '../../image/recipe-digest.ts';
 import { lockFromManifests, readLabLock, type LabLock } from '../../image/lab-lock.ts';
 import { BASE_IMAGE, ENGINE_IMAGE } from '../../image/recipes.ts';
 import type { Environment } from '../../linux/process/environment.ts';
-import { normalizeImageReference } from '../../service/image-reference.ts';
+import { findNodeImage } from '../../image/image-pin.ts';
 import { resolveBuiltInImage } from '../../image/resolve.ts';
 import { layerDirectory, formatImageName, listUsableImages, type ImageKernel } from '../../image/store.ts';
 import type { ImageManifest, LabImages } from '../../image/manifest.ts';
@@ -21,6 +21,7 @@ import type { Caller, ClientContext } from '../caller.ts';
 import { withAddedPackages, type NodeWithImage } from './added-packages.ts';
 import { parseNeededBuiltIn, requirePulledImages } from './needed-images.ts';
 import type { Plan } from '../../plan/plan.ts';
+import { pullPinnedImages } from './install-images.ts';
 
 /**
  * The Debian release of the engine's root filesystem in the embedded kernel. It does not depend on the nodes' images.
@@ -46,6 +47,7 @@ export async function prepareLabImages(
   const progress = (line: string): void => log(`images: ${line}`);
   const options = { environment, progress, signal: interrupts.signal, kernel, isReadOnly: isImageStoreReadOnly };
   if (needs.images !== undefined) await ensureNeededImages(needs.images, options);
+  await pullPinnedImages(topology, options);
   const lock = storedRun ? lockFromManifests(manifests) : client && { file: undefined, packages: client.packages };
   return ensureLabImages(usesContainers ? { ...topology, nodes: [] } : topology, options, lock);
 }
@@ -89,14 +91,16 @@ export async function ensureNodeImages(topology: Topology, options: StoreOptions
   return nodeImages.map(({ node, builtIn }) => {
     const manifest =
       builtIn === undefined
-        ? findPulledImageIn(storedImages, node.image)
+        ? findNodeImage(storedImages, node)
         : builtImages[imageNames.indexOf(formatImageName(builtIn))];
     if (manifest === undefined) {
       throw new ChaosError('cannot-run-here', `image ${node.image} is not installed`, {
         hint: `run: chaos images pull ${node.image}`,
       });
     }
-    return { node, manifest };
+    // The same image gives the same run, however it reached this machine.
+    const { digest: _digest, buildInputs: _buildInputs, ...content } = manifest;
+    return { node, manifest: node.imageSource === undefined ? content : { ...content, name: node.image } };
   });
 }
 
@@ -107,9 +111,7 @@ export function isImageUsedBy(topology: Topology, manifest: ImageManifest): bool
   if (manifest.release === ENGINE_RELEASE && [BASE_IMAGE, ENGINE_IMAGE].includes(manifest.name)) return true;
   return listNodesWithSetup(topology).some((node) => {
     const builtIn = resolveBuiltInImage(node, builtInImageVersion);
-    if (builtIn === undefined) {
-      return manifest.release === '' && normalizeImageReference(manifest.name) === normalizeImageReference(node.image);
-    }
+    if (builtIn === undefined) return findNodeImage([manifest], node) !== undefined;
     const packages = packagesNotInImage(builtIn.name, node.packages ?? []);
     const names = [builtIn.name, extendedImageName({ baseImage: { ...manifest, name: builtIn.name }, packages })];
     return manifest.release === builtIn.release && names.includes(manifest.name);

@@ -29,10 +29,10 @@ export type RequestSettings = Pick<RunRequest, 'place' | 'noFaults' | 'pauseAt' 
 /** Lists all requested runs of a scenario, without planning them. */
 export function listRuns(
   scenario: Scenario,
-  { images, host, ...sweep }: SweepOptions & Omit<LabInputs, 'driver'>,
+  { images, host, installer, ...sweep }: SweepOptions & Omit<LabInputs, 'driver'>,
   settings: RequestSettings,
 ): ListedRun[] {
-  const labInputs = { images, host, cache: new InputCache() };
+  const labInputs = { images, host, installer, cache: new InputCache() };
   return expandSweep(scenario, sweep).map((cell) => ({
     ...identifyRun(scenario, cell),
     plan: () => planRun(scenario, cell, labInputs, settings),

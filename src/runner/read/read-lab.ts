@@ -33,6 +33,7 @@ import { readComposeLab } from './read-compose-lab.ts';
 import { withSetupScripts } from './setup-scripts.ts';
 import { withNodePositions } from './with-node-positions.ts';
 import { readTemplateVariables } from './template-variables.ts';
+import { withPinnedImages } from '../images/pin-images.ts';
 
 export type { LabChanges, LoadedLab };
 
@@ -106,7 +107,9 @@ export function readLab(
   const storedImages = driver === 'containerlab' ? [] : (host?.installedImages ?? listUsableImages(process.env));
   if (isComposeFile(text, path)) {
     const lab = readComposeLab(text, path, getLabVariables(environment), driver, changes);
-    return { ...lab, topology: withImageVolumes(lab.topology, storedImages) };
+    // The images for another machine are installed here first, unless that machine has them.
+    const manifests = host === undefined ? storedImages : [...listUsableImages(process.env), ...storedImages];
+    return { ...lab, topology: withImageVolumes(withPinnedImages(lab.topology, manifests), manifests) };
   }
   const imageMap = new ImageMap(images);
   const parsed = readTopology(text, path, {

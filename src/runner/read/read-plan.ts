@@ -13,6 +13,7 @@ import { getHostProgramNotices } from '../bound/service-notices.ts';
 import type { InputCache } from './input-cache.ts';
 import { listUsableImages } from '../../image/store.ts';
 import { validateNeededImages } from '../images/needed-images.ts';
+import type { ImageInstaller } from '../images/install-images.ts';
 
 export const DEFAULT_SEED = 1;
 
@@ -31,6 +32,8 @@ export interface LabInputs {
   readonly images?: Readonly<Record<string, string>> | undefined;
   /** Shares the files that were read between the runs of a scenario. */
   readonly cache?: InputCache | undefined;
+  /** Set by a command that is going to start the lab. */
+  readonly installer?: ImageInstaller | undefined;
 }
 
 /** A plan with its source texts. */
@@ -102,7 +105,7 @@ export function locateScenarioLab(
 /** Reads a scenario's lab. A missing lab file is reported at its position in the scenario. */
 export async function readScenarioLab(
   source: Scenario,
-  { set = {}, driver, images, host, cache }: PlanInputs,
+  { set = {}, driver, images, host, cache, installer }: PlanInputs,
 ): Promise<LoadedLab> {
   const scenario = applyParams(source, set);
   const environment = labEnvironment(scenario, set);
@@ -115,7 +118,8 @@ export async function readScenarioLab(
   }
   const { path, changes } = locateScenarioLab(source, { set, images })!;
   try {
-    return readLab(path, environment, driver, changes, host, cache?.readText);
+    const read = (): LoadedLab => readLab(path, environment, driver, changes, host, cache?.readText);
+    return await (installer?.(read) ?? read());
   } catch (error) {
     if (!(error instanceof ChaosError && (error.code === 'not-found' || error instanceof LabOptionError))) throw error;
     const keyPath = findLabKey(scenario, error);

@@ -1,4 +1,5 @@
 import { maxOf, sumBy } from '../../../collections/lists.ts';
+import { ChaosError } from '../../../errors/chaos-error.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import { estimateDemand, type RunDemand } from '../../../runner/machine-capacity.ts';
 import { withUniqueNames, type ListedRun } from '../../../runner/read/planned-runs.ts';
@@ -59,6 +60,7 @@ export async function checkRuns(
     try {
       checked.push(await checkGroup(group, samplesPerGroup, settings));
     } catch (error) {
+      if (error instanceof ChaosError && error.code === 'interrupted') throw error;
       rejected.push(rejectScenario(first.scenario, first.file, error, io));
     }
   }

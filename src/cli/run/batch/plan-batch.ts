@@ -10,6 +10,7 @@ import { rejectScenario } from './rejected-scenario.ts';
 import type { RunSettings } from '../run-settings.ts';
 import { selectShard } from '../shards/select-shard.ts';
 import type { ShardedBatch } from '../shards/shard-file.ts';
+import { createInstaller } from '../../with-images.ts';
 
 /** Lists the runs for the given files, seeds and parameters, and checks that they can be planned. */
 export async function planBatch(
@@ -31,6 +32,7 @@ export function listBatch(settings: RunSettings, io: Io, host?: TargetMachine): 
   // An explicit seed replaces the seeds of the scenario's sweep.
   const seeds = settings.seeds ?? settings.seed?.toString();
   const found = findScenarios(settings.file, settings.tag, io);
+  const installer = createInstaller(io);
   const rejected = [...found.rejected];
   const groups = found.scenarios.flatMap((scenario) => {
     try {
@@ -38,7 +40,11 @@ export function listBatch(settings: RunSettings, io: Io, host?: TargetMachine): 
       if (clash !== undefined)
         throw new ChaosError('invalid', clash, { hint: "give each scenario a different 'name'" });
       return [
-        listRuns(scenario, { host, images, set, seeds, variants: settings.variant }, toRequestSettings(settings)),
+        listRuns(
+          scenario,
+          { host, installer, images, set, seeds, variants: settings.variant },
+          toRequestSettings(settings),
+        ),
       ];
     } catch (error) {
       rejected.push(rejectScenario(scenario.data.name, scenario.file, error, io));

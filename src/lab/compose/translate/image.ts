@@ -1,9 +1,69 @@
+import { getOrCreate } from '../../../collections/maps.ts';
+import { isImageReference, normalizeImageReference } from '../../../service/image-reference.ts';
+import type { ImageBuild } from '../../container-image.ts';
 import type { TopologyNode } from '../../topology.ts';
+import type { ComposeService } from '../project.ts';
 import type { NodeFields, ServiceReplica, Translation } from './translation.ts';
 
+const NATIVE_PLATFORM = /^(?:linux|(?:linux\/)?(?:amd64|x86[_-]64)(?:\/v\d)?)$/iu;
+const REFRESHING_POLICY = /^(?:always|refresh|daily|weekly|every_.*)$/u;
+
+/** The builds of each project, by normalized image name. */
+const buildsByTranslation = new WeakMap<Translation, ReadonlyMap<string, ImageBuild>>();
+
 export function translateImage(
-  { service, serviceName }: ServiceReplica,
-  { project }: Translation,
+  { service, serviceName, path }: ServiceReplica,
+  translation: Translation,
 ): NodeFields & Pick<TopologyNode, 'image'> {
-  return { image: service.image ?? `${project.model.name}-${serviceName}` };
+  const writtenImage = getImageName(serviceName, service, translation);
+  const image = translation.mapImage(writtenImage);
+  const imagePath = [...path, service.build === undefined ? 'image' : 'build'];
+  if (!isImageReference(image)) {
+    const expected = 'the name of a container image, such as redis:7.4';
+    translation.refuse(imagePath, { message: `'${image}' is not a valid image name`, expected });
+  }
+  const builds = buildsByTranslation.get(translation) ?? collectBuilds(translation);
+  buildsByTranslation.set(translation, builds);
+  // A service can run the image that another service builds.
+  const build = image === writtenImage ? builds.get(normalizeImageReference(image)) : undefined;
+  const { platform = 'linux', pull_policy: policy = 'missing' } = service;
+  if (!NATIVE_PLATFORM.test(platform)) {
+    translation.notify([...path, 'platform'], 'platform', `chaos runs the image for linux/amd64, not for ${platform}`);
+  }
+  if (REFRESHING_POLICY.test(policy)) {
+    const message = 'chaos runs the same image until you update it with chaos lab lock';
+    translation.notify([...path, 'pull_policy'], 'pull_policy', message);
+  }
+  const position = translation.project.positionOf(imagePath, 'key');
+  return {
+    image,
+    ...(image !== writtenImage && { writtenImage }),
+    imageSource: { position, ...(build && { build }), ...(policy === 'never' && { isNeverPulled: true }) },
+  };
+}
+
+function getImageName(name: string, { image = '' }: ComposeService, { project }: Translation): string {
+  return image === '' ? `${project.model.name}-${name}`.toLowerCase() : image;
+}
+
+function collectBuilds(translation: Translation): ReadonlyMap<string, ImageBuild> {
+  const builds = new Map<string, ImageBuild>();
+  for (const [name, service] of Object.entries(translation.project.model.services)) {
+    if (service.build === undefined) continue;
+    const { context, dockerfile = 'Dockerfile', dockerfile_inline: dockerfileText, args = {}, target } = service.build;
+    const buildArguments = Object.entries(args).flatMap(([key, value]) => (value === null ? [] : `${key}=${value}`));
+    const build = {
+      ...{ context, dockerfile, buildArguments: buildArguments.sort() },
+      ...(dockerfileText !== undefined && { dockerfileText }),
+      ...(target !== undefined && { target }),
+    };
+    const image = getImageName(name, service, translation);
+    const first = getOrCreate(builds, normalizeImageReference(image), () => build);
+    if (JSON.stringify(first) === JSON.stringify(build)) continue;
+    translation.refuse(['services', name, 'image'], {
+      message: `another service builds ${image} differently, and Docker would run only one of the two builds`,
+      hint: 'give each build its own image name',
+    });
+  }
+  return builds;
 }
