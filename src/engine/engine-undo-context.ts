@@ -55,7 +55,7 @@ export class EngineUndoContext implements UndoContext, EngineUndo {
     const node = this.#node(nodeRef.name);
     if (node.power?.isOn !== false) return Promise.resolve(node);
     const keepsFiles = node.container !== undefined || node.status !== undefined;
-    return Promise.resolve({ absent: true, reason: 'is powered off', keepsFiles });
+    return Promise.resolve({ absent: true, reason: 'is powered off', keepsFiles, files: node });
   }
 
   async startService(name: string, service: string): Promise<string> {

@@ -101,6 +101,11 @@ export interface StartedNode {
   readonly tmpfsRootFd?: number | null;
   /** Absent if the driver does not mount the disks itself. */
   readonly disks?: readonly NodeDisk[];
+  /**
+   * For an application container: returns a writable path to a file, also if its mount is read-only or the container
+   * is stopped. Returns undefined for a file that does not survive a stop.
+   */
+  locateFile?(path: string): ConfinedPath | undefined;
   /** The node's daemons in start order. Empty if the driver does not manage them. */
   readonly services: readonly NodeService[];
   /** Identifies the Docker container, so that another process can find it. */
@@ -140,6 +145,17 @@ export interface NodeDisk {
   readonly source: string;
   /** Undefined for a tmpfs. If the volume is shut down, `NodePower.turnOff` recovers it. */
   readonly volume: Ext4Volume | undefined;
+  /** The part of `source` that is mounted. Default: all of it. */
+  readonly subpath?: string;
+  /** Set for an application container. */
+  readonly storage?: {
+    /** The root of the file system that holds the data. */
+    readonly root: string;
+    /** The running containers that mount it. */
+    readonly users: ReadonlySet<string>;
+    /** Whether a file has changed since chaos last synced it. */
+    readonly hasChanged: boolean;
+  };
 }
 
 /**

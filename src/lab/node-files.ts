@@ -47,9 +47,12 @@ export function readTree(source: string, target: string): NodeFile[] {
 }
 
 /** Lists the regular files below a directory, without following symbolic links. */
-export function listTree(path: string): readonly { readonly path: string; readonly bytes: number }[] {
+export function listTree(
+  path: string,
+): readonly { readonly path: string; readonly bytes: number; readonly changedMs: number }[] {
   const stats = lstatSync(path, { throwIfNoEntry: false });
-  if (stats?.isDirectory() !== true) return stats?.isFile() === true ? [{ path, bytes: stats.size }] : [];
+  if (stats?.isDirectory() !== true)
+    return stats?.isFile() === true ? [{ path, bytes: stats.size, changedMs: stats.ctimeMs }] : [];
   return readdirSync(path)
     .sort()
     .flatMap((name) => listTree(join(path, name)));

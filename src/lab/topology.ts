@@ -314,7 +314,10 @@ export interface ThirdPartyImageSettings {
 }
 
 export interface TopologyBind {
-  /** An absolute host path when read from the lab file. Relative to the run directory once it is copied there. */
+  /**
+   * An absolute host path when read from the lab file. Relative to the run directory once it is copied there. A slash at
+   * its end marks a directory of an application container, whose symbolic links are not followed.
+   */
   readonly source: string;
   /** The absolute path in the node. */
   readonly target: string;

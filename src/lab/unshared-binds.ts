@@ -23,7 +23,10 @@ export function findUnsharedWrites(lab: StartedLab, runDirectory: string): reado
   const scripts = (setup === undefined ? [] : readBoundNodeFiles(setup.node, runDirectory))
     .flatMap(({ data }) => (data?.includes('docker') === true ? data.toString() : []))
     .join('\n');
-  const binds = nodes.flatMap(({ name, binds }) => binds.map((bind) => ({ name, bind })));
+  // Application containers really share their binds.
+  const binds = nodes
+    .filter(({ mounts }) => mounts === undefined)
+    .flatMap(({ name, binds }) => binds.map((bind) => ({ name, bind })));
   return [...groupBy(binds, ({ bind }) => bind.source)].flatMap(([source, users]) =>
     users.flatMap(({ name, bind }) => {
       const others = users.flatMap((user) => (user.name === name ? [] : user.name));

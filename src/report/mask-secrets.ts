@@ -42,7 +42,10 @@ export function collectRunSecrets({ plan, labText, scenarioText }: RunFile): rea
     )
     .map(([, value]) => value);
   const inHeaders = [...plan.probes, ...plan.observers].flatMap(({ params }) => findHeaderSecrets(params));
-  return [...values, ...inHeaders, ...findPasswords(labText), ...findPasswords(scenarioText)];
+  const inFiles = nodes
+    .flatMap(({ mounts }) => mounts?.files ?? [])
+    .flatMap(({ text, isSecret }) => (isSecret ? text : findPasswords(text)));
+  return [...values, ...inFiles, ...inHeaders, ...findPasswords(labText), ...findPasswords(scenarioText)];
 }
 
 /**

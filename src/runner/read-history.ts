@@ -19,13 +19,8 @@ import { describeMissingPart } from '../report/report-claims.ts';
 import { REPORT_SCHEMA, type Report } from '../report/report.ts';
 import { holdsRun, isSummaryDirectory } from './bound/bound-entries.ts';
 import { readHistoryLines, type HistoryLines, type HistoryRunLine } from './history-file.ts';
-import {
-  findReportJson,
-  findReportPath,
-  GENERATED_RESULTS_MARKERS,
-  isRunDirectoryLocked,
-  readRunFile,
-} from './run-directory.ts';
+import { GENERATED_RESULTS_MARKERS } from './output-names.ts';
+import { findReportJson, findReportPath, isRunDirectoryLocked, readRunFile } from './run-directory.ts';
 import { MAX_REPORT_BYTES } from './run-summary.ts';
 import { createEntrySharer } from '../history/share-fields.ts';
 

@@ -19,6 +19,7 @@ import { readTextFile } from '../linux/fs/text-file.ts';
 import type { Environment } from '../linux/process/environment.ts';
 import { formatShellCommand } from '../report/format-values.ts';
 import { ActiveRunRegistry } from '../undo/active-runs.ts';
+import { DEFAULT_REPORTS_DIRECTORY } from './output-names.ts';
 import { ARCHIVE_ROOT, detectArchiveEncoding, isFile } from './archive-signature.ts';
 import { isSummaryDirectory, RUN_SUMMARY_FILE } from './bound/bound-entries.ts';
 
@@ -28,9 +29,6 @@ import { isSummaryDirectory, RUN_SUMMARY_FILE } from './bound/bound-entries.ts';
  */
 const MAX_RUN_FILE_BYTES = 512 * 2 ** 20;
 
-/** The parent of the run directories, unless `--out` is given. It is relative to the working directory. */
-export const DEFAULT_REPORTS_DIRECTORY = 'reports';
-
 /** A placeholder file that reserves disk space for the final records of a run. */
 export const RESERVE_FILE = '.spare';
 
@@ -39,13 +37,6 @@ export const FRAMES_REPLAY_DIRECTORY = '.replay';
 
 /** The directory for the runs of `chaos why`. */
 export const TRIALS_DIRECTORY = '.why';
-
-/** The record of the runs of `chaos hunt`. It identifies the directory of a hunt. */
-export const HUNT_JOURNAL_FILE = 'hunt.ndjson';
-/** The result of `chaos review`. It identifies the directory of a review, and is empty until the review has ended. */
-export const REVIEW_RESULT_FILE = 'chaos-review.json';
-/** A directory with one of these files holds generated scenarios and runs, not those of the user. */
-export const GENERATED_RESULTS_MARKERS: readonly string[] = [HUNT_JOURNAL_FILE, REVIEW_RESULT_FILE];
 
 /** Marks a finished run whose batch has not finished. */
 export const UNFINISHED_BATCH_MARKER = 'unfinished-loop';

@@ -1,6 +1,7 @@
 import { unique } from '../collections/lists.ts';
 import { getNodeImageDefinition } from './added-daemons.ts';
 import type { ImageDefinition } from './service.ts';
+import { listDataVolumes } from '../lab/container-mounts.ts';
 import type { TopologyNode } from '../lab/topology.ts';
 
 /** The size of a disk that the lab file gives no size. A disk uses memory only for the data on it. */
@@ -8,6 +9,9 @@ export const DEFAULT_DISK_BYTES = 2 ** 30;
 
 /** Returns the directories of a node that survive when it is powered off. */
 export function listDiskPaths(node: TopologyNode): readonly string[] {
+  if (node.mounts !== undefined) {
+    return unique([...listDataVolumes(node.mounts).map(({ target }) => target), ...(node.volumes ?? []), '/']);
+  }
   const declared = (node.disks ?? []).map(({ path }) => path);
   return unique([...listImageDiskPaths(getNodeImageDefinition(node)), ...(node.volumes ?? []), ...declared]);
 }

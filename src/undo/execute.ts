@@ -6,7 +6,7 @@ import { restoreInterface, removeQdisc, removeTable, restoreRoutes, restoreTaps 
 import { startPrograms } from './programs.ts';
 import { restoreAddressSpaceLimit, resumeProcesses, detachTracers } from './processes.ts';
 import { removeRecords } from './remove-records.ts';
-import type { NodeRef, UndoAction } from './undo-action.ts';
+import type { NodeRef, UndoAction, UndoActionOf } from './undo-action.ts';
 import type { EngineUndo, UndoNode, UndoContext } from './undo-context.ts';
 
 /**
@@ -20,7 +20,7 @@ export async function executeUndo(action: UndoAction, context: UndoContext): Pro
     case 'run':
       return withNode(action.node, context, (node) => runUndoCommand(action, node));
     case 'file':
-      return withNode(action.node, context, (node) => restoreFile(action, node, context.engine), true);
+      return restoreNodeFile(action, context);
     case 'size':
       return withNode(action.node, context, (node) => restoreTmpfsSize(action, node, context.engine));
     case 'interface-up':
@@ -67,12 +67,17 @@ async function withNode(
   nodeRef: NodeRef,
   context: UndoContext,
   body: (node: UndoNode) => string | Promise<string>,
-  restoresFile = false,
 ): Promise<string> {
   const node = await context.node(nodeRef);
-  if (node.absent !== true) return body(node);
-  const text = `${nodeRef.name}: ${node.reason}`;
-  if (restoresFile && node.keepsFiles) throw new Error(`${text}, so its file could not be restored`);
+  return node.absent === true ? `${nodeRef.name}: ${node.reason}` : body(node);
+}
+
+async function restoreNodeFile(action: UndoActionOf<'file'>, context: UndoContext): Promise<string> {
+  const node = await context.node(action.node);
+  if (node.absent !== true) return restoreFile(action, node, context.engine);
+  if (node.files?.locateFile?.(action.path) !== undefined) return restoreFile(action, node.files, context.engine);
+  const text = `${action.node.name}: ${node.reason}`;
+  if (node.keepsFiles) throw new Error(`${text}, so its file could not be restored`);
   return text;
 }
 

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { readdirSync, rmdirSync, statfsSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { CommandResult } from '../linux/process/spawn.ts';
-import { resolveNodePath } from '../linux/fs/node-path.ts';
+import { resolveNodePath, type NodeFileSystem } from '../linux/fs/node-path.ts';
 import { sendSignal } from '../linux/process/processes.ts';
 import type { CommandSnapshot, UndoActionOf } from './undo-action.ts';
 import type { EngineUndo, UndoNode } from './undo-context.ts';
@@ -115,7 +115,7 @@ function subtractLines(lines: readonly string[], others: readonly string[]): rea
 /** Restores the original content of a file in a node, or removes the file if it did not exist before. */
 export async function restoreFile(
   action: UndoActionOf<'file'>,
-  node: UndoNode,
+  node: NodeFileSystem,
   engine: EngineUndo | null,
 ): Promise<string> {
   const { path, base64, made: createdDirectories, meanwhile: interimContent } = action;

@@ -1,4 +1,5 @@
 import type { CommandResult, NodeExecOptions } from '../linux/process/spawn.ts';
+import type { NodeFileSystem } from '../linux/fs/node-path.ts';
 import type { NodeRef } from './undo-action.ts';
 
 /**
@@ -21,6 +22,8 @@ export interface AbsentNode {
   readonly reason: string;
   /** Whether the node will have the same files when it returns. */
   readonly keepsFiles: boolean;
+  /** Set if chaos can reach these files. */
+  readonly files?: NodeFileSystem;
 }
 
 /** A running node. */

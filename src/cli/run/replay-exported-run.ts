@@ -4,8 +4,8 @@ import { requireArchive } from '../../archive/unpack.ts';
 import { UnpackedArchive } from '../../archive/unpacked-archive.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { formatShellCommand } from '../../report/format-values.ts';
+import { DEFAULT_REPORTS_DIRECTORY } from '../../runner/output-names.ts';
 import {
-  DEFAULT_REPORTS_DIRECTORY,
   createUniqueDirectory,
   readRunFile,
   removeIfEmpty,

@@ -4,9 +4,9 @@ import { ChaosError } from '../../errors/chaos-error.ts';
 import { makeDirectory } from '../../linux/fs/make-directory.ts';
 import { removeTree } from '../../linux/fs/remove-tree.ts';
 import type { Environment } from '../../linux/process/environment.ts';
+import { DEFAULT_REPORTS_DIRECTORY } from '../../runner/output-names.ts';
 import {
   createUniqueDirectory,
-  DEFAULT_REPORTS_DIRECTORY,
   formatDirectoryTimestamp,
   isRunDirectoryLocked,
   listPendingUndoDirectories,

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { ParamRejection } from '../../scenario/rejection.ts';
+import { findContainerMount } from '../../lab/container-mounts.ts';
 import type { NodeFaultKind } from '../fault.ts';
 import { nodePathSchema } from '../node/node-path-schema.ts';
 
@@ -58,6 +59,11 @@ export const config: NodeFaultKind<ConfigParams> = {
     'with `vtysh`, the running configuration must change. With `file`, a process in the node must read the file; otherwise the run is inconclusive',
   describe: ({ file, vtysh = [] }) => (file === undefined ? vtysh.join(' / ') : `replace ${file}`),
   validate: validateParams,
+  validateNode: ({ file = '' }, { name, mounts }) => {
+    const mount = findContainerMount(mounts?.list ?? [], file);
+    if (mount?.type !== 'volume' || mount.isShared !== true) return undefined;
+    return `other nodes mount the same ${mount.target} as '${name}', so they would see the change too; give the node its own copy`;
+  },
   getRequiredServices: ({ reload, vtysh }) => [
     ...(reload === undefined ? [] : [reload]),
     ...(vtysh === undefined ? [] : ['zebra']),

@@ -1,8 +1,8 @@
-import { readFileSync, statfsSync } from 'node:fs';
+import { closeSync, constants, openSync, readFileSync, statfsSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { resizeTmpfs } from '../../linux/syscall/mount.ts';
 import type { Ext4Volume } from '../../linux/block/ext4-volume.ts';
-import type { StartedNode } from '../../lab/lab.ts';
+import type { NodeDisk, StartedNode } from '../../lab/lab.ts';
 import { toNodeRef } from '../../undo/refs.ts';
 import { execOrThrow } from '../../undo/node-actions.ts';
 import type { UndoScope } from '../../undo/journal.ts';
@@ -15,6 +15,8 @@ import { ConfinedPath } from '../../linux/fs/confined-path.ts';
 
 /** A tmpfs is sized in pages, and a size of 0 means no limit (tmpfs(5)). */
 const PAGE_BYTES = 4096;
+/** Node has no constant for this flag of open(2). */
+const O_TMPFILE = 0o20000000 | constants.O_DIRECTORY;
 
 interface ResizableTmpfs {
   readonly directory: ConfinedPath;
@@ -28,6 +30,7 @@ export const injectDiskFull: InjectNodeFault = injectInEachNode(async (node, { f
   const mount = findMount(node, path);
   const disk = node.disks?.find((each) => each.path === mount.mountPoint);
   if (disk?.volume !== undefined) return fillBlockDisk(node, disk.volume, { path, free }, undo);
+  if (node.topology.mounts !== undefined) return fillContainerTmpfs(node, mount, disk, { path, free }, undo);
   const volume = findVolume(node, mount, path);
   const originalStats = volume.directory.use((each) => statfsSync(each));
   const usedBytes = (originalStats.blocks - originalStats.bfree) * originalStats.bsize;
@@ -68,6 +71,39 @@ async function fillBlockDisk(
     describeUndo: () => `${name}: ${path}: ${volume.readFreeSpace()} bytes free`,
   });
   return `${name}: ${path}: ${volume.readFreeSpace()} bytes free, was ${freeBefore} bytes`;
+}
+
+/** An application container may lack mount(8), and may stop during the fault. So the engine resizes the tmpfs itself. */
+async function fillContainerTmpfs(
+  node: StartedNode,
+  mount: NodeMount,
+  disk: NodeDisk | undefined,
+  { path, free }: DiskFullParams,
+  undo: UndoScope,
+): Promise<string> {
+  const root = disk?.storage ? new ConfinedPath(disk.storage.root, '/') : toNodePath(node.initPid, mount.mountPoint);
+  if (disk === undefined && (mount.type !== 'tmpfs' || mount.isReadOnly)) {
+    throw new Error(`${node.name}: cannot fill ${path}, because it is not on a writable volume or tmpfs`);
+  }
+  const fd = root.use((pinned) => openSync(pinned, 'r'));
+  const pinned = `/proc/self/fd/${fd}`;
+  const { blocks, bfree, bsize } = statfsSync(pinned);
+  const bytes = (blocks - bfree) * bsize + Math.ceil(free / PAGE_BYTES) * PAGE_BYTES;
+  let fillerFd: number | undefined;
+  await undo.step({
+    about: `${node.name}: restore the size of ${path} to ${blocks * bsize} bytes`,
+    apply: () => {
+      resizeTmpfs(pinned, Math.max(bytes, PAGE_BYTES));
+      // A file without a name fills the single page of an empty tmpfs.
+      if (bytes === 0) writeSync((fillerFd = openSync(pinned, O_TMPFILE | constants.O_WRONLY)), 'x');
+    },
+    release: () => {
+      resizeTmpfs(pinned, blocks * bsize);
+      for (const each of [fd, fillerFd]) if (each !== undefined) closeSync(each);
+    },
+    undo: { do: 'nothing' },
+  });
+  return `${node.name}: ${path}: ${statfsSync(pinned).bfree * bsize} bytes free, was ${bfree * bsize} bytes`;
 }
 
 async function fillPage(node: StartedNode, path: string, undo: UndoScope): Promise<void> {
@@ -118,6 +154,7 @@ function findVolume(node: StartedNode, mount: NodeMount, path: string): Resizabl
 interface NodeMount {
   readonly mountPoint: string;
   readonly type: string;
+  readonly isReadOnly: boolean;
 }
 
 /** Returns the mount that contains a path: the last mountinfo entry with the longest matching prefix (proc(5)). */
@@ -128,10 +165,12 @@ function findMount({ initPid, name }: StartedNode, path: string): NodeMount {
   const mounts = lines.map((line): NodeMount => {
     const [mountFields = '', filesystemFields = ''] = line.split(' - ');
     const [type = ''] = filesystemFields.split(' ');
-    return { mountPoint: mountFields.split(' ')[4] ?? '', type };
+    const [, , , , mountPoint = '', options = ''] = mountFields.split(' ');
+    return { mountPoint, type, isReadOnly: options.split(',').includes('ro') };
   });
+  const realPath = toNodePath(initPid, path).resolve().path;
   const found = mounts
-    .filter(({ mountPoint }) => mountPoint === '/' || `${path}/`.startsWith(`${mountPoint}/`))
+    .filter(({ mountPoint }) => mountPoint === '/' || `${realPath}/`.startsWith(`${mountPoint}/`))
     .sort((a, b) => a.mountPoint.length - b.mountPoint.length)
     .at(-1);
   if (found === undefined) throw new Error(`${name}: nothing is mounted at ${path}`);

@@ -1,4 +1,6 @@
-import type { StartedNode } from '../../lab/lab.ts';
+import { getOrCreate } from '../../collections/maps.ts';
+import type { Ext4Volume } from '../../linux/block/ext4-volume.ts';
+import type { NodeDisk, StartedNode } from '../../lab/lab.ts';
 import { processesInNetns, processesInNode, sendSignal } from '../../linux/process/processes.ts';
 import { formatCount } from '../../scenario/format-count.ts';
 import { formatSize } from '../../scenario/units.ts';
@@ -47,13 +49,31 @@ async function injectPowerFailure(context: NodeFaultContext): Promise<string> {
  * no I/O error. They are killed only afterwards, because ext4 starts to write some files when they are closed.
  */
 function cutPower(nodes: readonly StartedNode[]): readonly string[] {
+  const targets = nodes.map(({ name, disks = [] }) => ({
+    name,
+    disks: disks.filter((disk) => losesPower(disk, name, nodes)),
+  }));
   for (const target of nodes.flatMap((node) => processesInNode(node))) sendSignal(target, 'SIGSTOP');
-  return nodes.map(({ name, disks = [] }) => {
+  const lostBytes = new Map<Ext4Volume, number>();
+  return targets.map(({ name, disks }) => {
     if (disks.length === 0) throw new Error(`${name} has no disk`);
     const losses = disks.map(({ path, volume }) => {
       if (volume === undefined) throw new Error(`${name}: ${path} is not on a block device`);
-      return `${formatSize(volume.shutDown())} in ${path}`;
+      return `${formatSize(getOrCreate(lostBytes, volume, () => volume.shutDown()))} in ${path}`;
     });
     return `${name}: page cache dropped, unsynced data lost: at least ${losses.join(', ')}`;
   });
+}
+
+/**
+ * Returns false for a volume that keeps its power, because a container outside the fault still uses it.
+ * @throws if such a volume may have unsynced data, which would survive
+ */
+function losesPower({ path, storage }: NodeDisk, node: string, targets: readonly StartedNode[]): boolean {
+  const other = [...(storage?.users ?? [])].find((user) => !targets.some(({ name }) => name === user));
+  if (other === undefined) return true;
+  if (storage?.hasChanged !== true) return false;
+  throw new Error(
+    `${node}: ${path} cannot lose its unsynced data, because ${other} also mounts it and keeps running. Add ${other} to the step, or use 'unsynced: keep'`,
+  );
 }

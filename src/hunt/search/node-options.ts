@@ -1,4 +1,5 @@
 import { maxOf } from '../../collections/lists.ts';
+import { listDataVolumes } from '../../lab/container-mounts.ts';
 import type { HuntLimits } from '../../plan/plan-hunt.ts';
 import { hasProcesses, type HuntedLab, type HuntedNode } from '../hunted-lab.ts';
 import { formatScenarioMs } from '../schedule.ts';
@@ -62,7 +63,11 @@ function listOptionsFor(target: unknown, nodes: readonly HuntedNode[], hasFullKe
   });
   const drawMs = (dice: Dice, min: number, max: number): string => formatScenarioMs(dice.logBetween(min, max));
   const declaresDisks = nodes.some(({ node }) => node.disks !== undefined);
-  const canLosePower = declaresDisks || (hasFullKernel && diskPaths.length > 0);
+  // A volume cannot lose unsynced data while another container uses it. Shared binds usually hold only configuration.
+  const sharesData = nodes.some(({ node }) =>
+    listDataVolumes(node.mounts).some(({ isShared, hostEntries }) => isShared && !hostEntries),
+  );
+  const canLosePower = declaresDisks || (hasFullKernel && diskPaths.length > 0 && !sharesData);
   const powerModes = [{ unsynced: 'lose' }, { unsynced: 'keep' }];
   const skews = {
     vary: (dice: Dice) => ({ [dice.pick(['ahead', 'behind'])]: drawMs(dice, 100, 7.2e6) }),

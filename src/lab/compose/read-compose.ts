@@ -24,7 +24,11 @@ export function translateProject(whole: ComposeProject, file: string, options: T
     translation.refuse(['services'], { message: 'the file starts no container', hint }, 'key');
   }
   const { fields, nodes: addedNodes, ...networks } = translateNetworks(replicas, translation);
-  const parts = [translateProcesses(replicas, translation), translateMounts(replicas, translation), fields];
+  const parts = [
+    translateProcesses(replicas, translation),
+    translateMounts(replicas, translation, options.hostFiles),
+    fields,
+  ];
   const nodes = replicas.map((replica) => {
     const base: TopologyNode = {
       name: replica.node,

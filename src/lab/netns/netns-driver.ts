@@ -17,6 +17,8 @@ import { forwardPublishedPorts } from './published-ports.ts';
 import { ApplicationContainer } from './application-container.ts';
 import { getContainerEnvironment } from './container-command.ts';
 import { startContainers } from './start-containers.ts';
+import type { ContainerStorage } from './container-storage.ts';
+import { createContainerStorage, type ContainerImage } from './create-storage.ts';
 import { NetnsNode, type NodeRootFiles } from './netns-node.ts';
 import { NetnsNodePower } from './node-power.ts';
 import { toBoundFileReader, readBoundNodeFiles, toNodeFiles, writeNodeFiles } from '../node-files.ts';
@@ -48,8 +50,13 @@ async function startLab(topology: Topology, context: LabContext): Promise<Starte
   context.signal.throwIfAborted();
   const buildEnvironment = createEnvironmentBuilder(topology);
   const nodeLinks = groupLinksByNode(topology.links);
+  const getImage = (node: TopologyNode): ContainerImage => ({
+    ...getImageRoot(node, context),
+    config: getNodeImage(node, context).config,
+  });
+  const storages = createContainerStorage(topology.nodes, getImage, context);
   const createdNodes = topology.nodes.map((node) => ({
-    ...createNode(node, topology, buildEnvironment(node), context),
+    ...createNode(node, topology, buildEnvironment(node), context, storages.get(node.name)),
     links: nodeLinks.get(node.name) ?? [],
   }));
   const nodes = createdNodes.map(({ node }) => node);
@@ -163,9 +170,10 @@ function createNode(
   lab: Topology,
   env: TopologyNode['env'],
   context: LabContext,
+  storage: ContainerStorage | undefined,
 ): Omit<CreatedNode, 'links'> {
   const manifest = getNodeImage(planned, context);
-  const topology = withVolumesAsDisks(planned, manifest.config);
+  const topology = storage === undefined ? withVolumesAsDisks(planned, manifest.config) : planned;
   const image =
     topology.foreign === undefined
       ? getNodeImageDefinition(topology)
@@ -173,8 +181,9 @@ function createNode(
   if (image === undefined) {
     throw new ChaosError('bug', `image '${topology.mappedImage}' is not in the registry`);
   }
-  const files = readBoundNodeFiles(topology, context.runDirectory);
+  const files = storage === undefined ? readBoundNodeFiles(topology, context.runDirectory) : [];
   const rootFiles = {
+    storage,
     ...getImageRoot(topology, context),
     getHostsFile: () => createHostsFile(lab, topology),
     inMemory: image.privateDirectories,
@@ -240,6 +249,7 @@ async function connectLinks(topology: Topology, nodes: readonly NetnsNode[], con
 /** Writes all files that the node's daemons read. Returns the image's start plan. */
 function prepareFiles({ node, image, files, links }: CreatedNode, isFirstBoot: boolean): ImageStartPlan {
   const startPlan = image.start(node.topology, links, toBoundFileReader(files));
+  if (node.storage !== undefined) return startPlan;
   const generated = { ...startPlan.files, ...createDnsFiles(node.topology.settings?.dns) };
   // Bound files come last, so that they override the image's files.
   const all = [...toNodeFiles(generated), ...files].filter(

@@ -40,8 +40,11 @@ import type { DaemonProcess, DaemonExit, DaemonOptions, ServiceNode } from '../n
 import { createUnconnectedInterfaces } from '../loose-end.ts';
 import type { TopologyNode } from '../topology.ts';
 import { getInitPath } from './init-program.ts';
+import type { ContainerStorage } from './container-storage.ts';
 import { NodeDisks } from './node-disks.ts';
 import { logTerminal, openOutputPipe, type DaemonOutput } from './daemon-output.ts';
+import { createDnsFiles } from '../start-node.ts';
+import { toNodePath } from '../../linux/fs/node-path.ts';
 import { protectHostSettings } from '../protect-host.ts';
 import { getConfiguredTmpfsDirectories, mountNodeRoot, useBusyboxShell } from './node-root.ts';
 import { ConfinedPath } from '../../linux/fs/confined-path.ts';
@@ -60,6 +63,8 @@ export interface NodeRootFiles {
   readonly getHostsFile: () => string | undefined;
   /** Whether the disks are block devices, which can lose unsynced data. */
   readonly hasBlockDisks: boolean;
+  /** Set for an application container. It replaces `layers`, `inMemory` and `hasBlockDisks`. */
+  readonly storage?: ContainerStorage | undefined;
   /** Whether root in the node is the host's root, without a user namespace in between. */
   readonly isHostRoot: boolean;
 }
@@ -112,25 +117,15 @@ export class NetnsNode implements StartedNode, ServiceNode {
   boot(startInit: StartInit = startNodeInit): void {
     if (this.#namespaceFds.mnt !== undefined) return;
     if (this.power?.isOn === false) throw new Error(`node '${this.name}' is powered off`);
-    const { name, topology } = this;
+    const { topology } = this;
     const hostname = this.#hostname;
-    const { layers, inMemory, hasBlockDisks } = this.#rootFiles;
-    const directories = [...inMemory, ...getConfiguredTmpfsDirectories(topology)];
-    const disks = (this.#disks ??= new NodeDisks(name, directories, topology.disks ?? [], hasBlockDisks));
-    const isForeign = topology.foreign !== undefined;
+    const enterRoot = this.#prepareRoot();
     const ready = libc.eventfd(0, O.CLOEXEC);
     // The node's mount namespace has another /dev/null.
     getDevNullFd();
     this.#namespaceFds = createNamespaces({ files: true, pid: true, netnsFd: this.#namespaceFds.net }, () => {
       libc.sethostname(hostname, Buffer.byteLength(hostname));
-      disks.mountAfter(() => {
-        this.#tmpfsRootFd = mountNodeRoot(layers, directories, hostname, disks.imageDisks, isForeign);
-        // Docker creates a missing working directory.
-        new ConfinedPath('/', this.#rootFiles.cwd).makeDirectory();
-        const hosts = this.#rootFiles.getHostsFile();
-        if (hosts !== undefined) new ConfinedPath('/', '/etc/hosts').write(hosts);
-        if (!isForeign && hasBusyboxShell(topology.image)) useBusyboxShell();
-      });
+      enterRoot();
       const init = startInit(ready);
       this.#watchInit(init);
       this.#readyFd = ready;
@@ -146,6 +141,33 @@ export class NetnsNode implements StartedNode, ServiceNode {
     this.boot(startInit);
     this.#ensureBooted();
     return this.#init!;
+  }
+
+  /** Returns a function that mounts the node's root and changes to it. Call that in the node's new mount namespace. */
+  #prepareRoot(): () => void {
+    const { name, topology } = this;
+    const hostname = this.#hostname;
+    const { layers, inMemory, hasBlockDisks, storage, cwd } = this.#rootFiles;
+    const hosts = this.#rootFiles.getHostsFile();
+    if (storage !== undefined) {
+      const texts = {
+        '/etc/hostname': `${hostname}\n`,
+        '/etc/hosts': hosts,
+        ...createDnsFiles(topology.settings?.dns),
+      };
+      return () => storage.enterRoot(texts, cwd);
+    }
+    const directories = [...inMemory, ...getConfiguredTmpfsDirectories(topology)];
+    const disks = (this.#disks ??= new NodeDisks(name, directories, topology.disks ?? [], hasBlockDisks));
+    const isForeign = topology.foreign !== undefined;
+    return () =>
+      disks.mountAfter(() => {
+        this.#tmpfsRootFd = mountNodeRoot(layers, directories, hostname, disks.imageDisks, isForeign);
+        // Docker creates a missing working directory.
+        new ConfinedPath('/', cwd).makeDirectory();
+        if (hosts !== undefined) new ConfinedPath('/', '/etc/hosts').write(hosts);
+        if (!isForeign && hasBusyboxShell(topology.image)) useBusyboxShell();
+      });
   }
 
   /** Boots the node and waits until init has mounted /proc. The wait is deferred until something needs to run. */
@@ -285,7 +307,16 @@ export class NetnsNode implements StartedNode, ServiceNode {
   }
 
   get disks(): readonly NodeDisk[] {
-    return this.#disks?.all ?? [];
+    return this.storage?.disks ?? this.#disks?.all ?? [];
+  }
+
+  get storage(): ContainerStorage | undefined {
+    return this.#rootFiles.storage;
+  }
+
+  locateFile(path: string): ConfinedPath | undefined {
+    const isRunning = this.storage !== undefined && this.#namespaceFds.mnt !== undefined;
+    return this.storage?.locate(isRunning ? toNodePath(this.initPid, path).resolve().path : path);
   }
 
   /** Kills all processes and discards the node's writes, except those to its disks. The network namespace stays. */

@@ -77,7 +77,7 @@ export class NetnsNodePower implements NodePower {
     await killProcesses(this.#node.netnsFd);
     await clearNetworkNamespace(this.#node.netnsFd, parkingNetnsFd, this.#initialLinkSettings);
     this.#hooks.onPowerChange(false);
-    await powerOffDisks(this.#node);
+    await (this.#node.storage?.stop() ?? powerOffDisks(this.#node));
   }
 
   /** Returns false if the node is already on. */

@@ -70,22 +70,13 @@ export function mountNodeRoot(
   const tmpfsRootFd = openSync(STAGING_DIRECTORY, 'r');
   for (const name of ['root', 'upper', 'work']) mkdirSync(`${STAGING_DIRECTORY}/${name}`);
   mountLayers(layers, root, STAGING_DIRECTORY);
-  // Init mounts the node's /proc over this one. A user namespace can mount proc only if one is already visible
-  // (mount_namespaces(7)).
-  libc.mount('/proc', `${root}/proc`, null, MOUNT_FLAG.BIND | MOUNT_FLAG.REC, null);
-  libc.mount('/sys', `${root}/sys`, null, MOUNT_FLAG.BIND | MOUNT_FLAG.REC, null);
   makeDevices(`${root}/dev`);
   for (const { directory, source } of disks) {
     const mountPoint = new ConfinedPath(root, directory.path);
     mountPoint.makeDirectory();
     mountPoint.use((target) => libc.mount(source, target, null, MOUNT_FLAG.BIND, null));
   }
-  libc.chdir(root);
-  // This stacks the old root on top of the new one. Unmounting it takes milliseconds, so that is left to init.
-  libc.pivot_root('.', '.');
-  libc.chdir('/');
-  // A new sysfs shows the node's interfaces instead of the engine's.
-  libc.mount('sysfs', '/sys', 'sysfs', 0, null);
+  pivotRoot(root);
   for (const { directory } of disks) setDirectoryOwner(directory);
   const inMemory = directories.filter(({ survivesPowerLoss }) => survivesPowerLoss !== true);
   const defaults = DEFAULT_TMPFS.filter(({ path }) => !isForeign || !hasContent(path));
@@ -95,6 +86,20 @@ export function mountNodeRoot(
   new ConfinedPath('/', '/etc/hostname').write(`${hostname}\n`);
   new ConfinedPath('/', '/etc/hosts').write(`127.0.0.1 localhost ${hostname}\n::1 localhost\n`);
   return tmpfsRootFd;
+}
+
+/** Adds /proc and /sys to a node's assembled root, and changes to it. */
+export function pivotRoot(root: string): void {
+  // Init mounts the node's /proc over this one. A user namespace can mount proc only if one is already visible
+  // (mount_namespaces(7)).
+  libc.mount('/proc', `${root}/proc`, null, MOUNT_FLAG.BIND | MOUNT_FLAG.REC, null);
+  libc.mount('/sys', `${root}/sys`, null, MOUNT_FLAG.BIND | MOUNT_FLAG.REC, null);
+  libc.chdir(root);
+  // This stacks the old root on top of the new one. Unmounting it takes milliseconds, so that is left to init.
+  libc.pivot_root('.', '.');
+  libc.chdir('/');
+  // A new sysfs shows the node's interfaces instead of the engine's.
+  libc.mount('sysfs', '/sys', 'sysfs', 0, null);
 }
 
 function hasContent(directory: string): boolean {
@@ -108,7 +113,7 @@ export function useBusyboxShell(): void {
   renameSync('/usr/bin/sh.new', '/usr/bin/sh');
 }
 
-function makeDevices(dev: string): void {
+export function makeDevices(dev: string): void {
   libc.mount('dev', dev, 'tmpfs', MOUNT_FLAG.NOSUID, 'mode=755');
   mkdirSync(`${dev}/net`);
   const umask = process.umask(0);
@@ -152,26 +157,35 @@ export function getConfiguredTmpfsDirectories({ settings }: TopologyNode): reado
   return [...mounts, { path: '/dev/shm', mode: 0o1777, options: `size=${bytes}` }];
 }
 
-/** Maps mount(8) options to mount(2) flags. Options that only state a default map to 0. */
+/** Maps mount(8) options to mount(2) flags. A negative value clears the flag. */
 const MOUNT_FLAG_BY_OPTION: Readonly<Record<string, number>> = {
   ro: MOUNT_FLAG.RDONLY,
   nosuid: MOUNT_FLAG.NOSUID,
   nodev: MOUNT_FLAG.NODEV,
   noexec: MOUNT_FLAG.NOEXEC,
-  rw: 0,
-  suid: 0,
-  dev: 0,
-  exec: 0,
+  noatime: MOUNT_FLAG.NOATIME,
+  rw: -MOUNT_FLAG.RDONLY,
+  suid: -MOUNT_FLAG.NOSUID,
+  dev: -MOUNT_FLAG.NODEV,
+  exec: -MOUNT_FLAG.NOEXEC,
   relatime: 0,
+  defaults: 0,
 };
 
+/** Splits mount(8) options into the flags of mount(2) and the options of tmpfs(5). */
+export function parseTmpfsOptions(options: string): { readonly flags: number; readonly data: readonly string[] } {
+  const words = options.split(',').filter((word) => word !== '');
+  const flags = words
+    .map((word) => MOUNT_FLAG_BY_OPTION[word] ?? 0)
+    .reduce((all, flag) => (flag < 0 ? all & ~-flag : all | flag), 0);
+  return { flags, data: words.filter((word) => MOUNT_FLAG_BY_OPTION[word] === undefined) };
+}
+
 function mountTmpfs(directory: TmpfsDirectory): void {
-  const mountOptions = (directory.options ?? '').split(',').filter((word) => word !== '');
-  const dataOptions = mountOptions.filter((word) => MOUNT_FLAG_BY_OPTION[word] === undefined);
-  const options = [`mode=${(directory.mode ?? 0o755).toString(8)}`, ...dataOptions];
+  const { flags, data } = parseTmpfsOptions(directory.options ?? '');
+  const options = [`mode=${(directory.mode ?? 0o755).toString(8)}`, ...data];
   if (directory.user !== undefined) options.push(`uid=${lookUpId('/etc/passwd', directory.user)}`);
   if (directory.group !== undefined) options.push(`gid=${lookUpId('/etc/group', directory.group)}`);
-  const flags = mountOptions.reduce((all, word) => all | (MOUNT_FLAG_BY_OPTION[word] ?? 0), 0);
   new ConfinedPath('/', directory.path).makeDirectory();
   libc.mount('node', directory.path, 'tmpfs', flags, options.join(','));
 }

@@ -7,6 +7,7 @@ import { killTree } from './kill-tree.ts';
 import { createStdioPipes, waitForOutput, waitForStdout } from './pipes.ts';
 import { inNamespaces, inNetns, type NamespaceFds } from '../syscall/namespaces.ts';
 import { SYSTEM_PATH } from '../paths/system-path.ts';
+import { ConfinedPath } from '../fs/confined-path.ts';
 import { toNodePath } from '../fs/node-path.ts';
 import { readIfExists } from '../fs/read-or-default.ts';
 
@@ -81,12 +82,14 @@ export interface NodeUser extends Required<ProcessOwner> {
 
 /**
  * Resolves 'www-data', '33' or 'www-data:adm' with the node's passwd(5) and group(5) files.
+ * @param root the node's init process, or its root directory
  * @throws Error if the name does not exist
  */
-export function resolveProcessOwner(initPid: number | null, user: string): NodeUser {
+export function resolveProcessOwner(root: number | string | null, user: string): NodeUser {
   const [name = '', group] = user.split(':');
+  const directory = typeof root === 'string' ? root : toNodePath(root ?? process.pid, '/').root;
   const read = (file: string): string[][] =>
-    (readIfExists(() => toNodePath(initPid ?? process.pid, `/etc/${file}`).read()) ?? '')
+    (readIfExists(() => new ConfinedPath(directory, `/etc/${file}`).read()) ?? '')
       .toString()
       .split('\n')
       .map((line) => line.split(':'));

@@ -8,6 +8,7 @@ export const MOUNT_FLAG = {
   NODEV: 4,
   NOEXEC: 8,
   REMOUNT: 32,
+  NOATIME: 0x400,
   BIND: 0x1000,
   MOVE: 0x2000,
   REC: 0x4000,

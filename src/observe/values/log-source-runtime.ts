@@ -1,4 +1,4 @@
-import { basename, dirname } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { errorMessage } from '../../errors/chaos-error.ts';
 import type { LabEvent, NodeDisk, StartedNode } from '../../lab/lab.ts';
 import { isAlive, processesInNetns, readProcess, type ProcessInfo } from '../../linux/process/processes.ts';
@@ -162,8 +162,8 @@ export class LogSource implements ValueSource {
       return this.#onDisk && new ConfinedPath(this.#onDisk.disk.source, this.#onDisk.path);
     }
     const resolved = toNodePath(initPid, file).resolve();
-    const disk = disks.findLast((each) => resolved.path.startsWith(`${each.path}/`));
-    this.#onDisk = disk && { disk, path: resolved.path.slice(disk.path.length) };
+    const disk = disks.findLast((each) => resolved.path.startsWith(join(each.path, '/')));
+    this.#onDisk = disk && { disk, path: join('/', disk.subpath ?? '', resolved.path.slice(disk.path.length)) };
     return resolved;
   }
 

@@ -1,5 +1,7 @@
 import {
+  accessSync,
   chmodSync,
+  constants,
   copyFileSync,
   existsSync,
   lstatSync,
@@ -10,8 +12,10 @@ import {
   symlinkSync,
 } from 'node:fs';
 import type { Stats } from 'node:fs';
-import { join, relative } from 'node:path';
+import { basename, join, relative, resolve } from 'node:path';
 import { errorCode } from '../../errors/chaos-error.ts';
+import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { DEFAULT_REPORTS_DIRECTORY, GENERATED_RESULTS_MARKERS } from '../output-names.ts';
 import type { Topology, TopologyBind, TopologyNode } from '../../lab/topology.ts';
 
 /**
@@ -42,6 +46,7 @@ export function* walkBoundEntries(
   ancestors: readonly string[] = [],
 ): Iterable<BoundEntry> {
   const path = join(source, relativePath);
+  if (source.endsWith('/') && relativePath !== '' && findOmissionReason(path, lstatSync(path)) !== undefined) return;
   const stats = statFollowingLinks(path);
   if (stats === undefined || ancestors.includes(inodeKey(stats))) {
     const linkStats = lstatSync(path, { throwIfNoEntry: false });
@@ -57,6 +62,31 @@ export function* walkBoundEntries(
   for (const name of readdirSync(path).sort()) {
     yield* walkBoundEntries(source, join(relativePath, name), [...ancestors, inodeKey(stats)]);
   }
+}
+
+/**
+ * Returns why an entry in a bound directory of an application container is not copied. The lab model has its symbolic
+ * links. Reports and Git's files change between two runs of the same lab.
+ */
+export function findOmissionReason(
+  path: string,
+  stats: Stats,
+  isSource = false,
+): 'link' | 'special' | 'unreadable' | 'git' | 'reports' | undefined {
+  if (stats.isSymbolicLink()) return 'link';
+  if (!stats.isFile() && !stats.isDirectory()) return 'special';
+  if (!isSource && basename(path) === '.git') return 'git';
+  const access = stats.isDirectory() ? constants.R_OK | constants.X_OK : constants.R_OK;
+  if (readOrDefault(false, () => accessSync(path, access)) === false) return 'unreadable';
+  if (isSource || stats.isFile()) return undefined;
+  const isReports = basename(path) === DEFAULT_REPORTS_DIRECTORY;
+  return path === resolve(DEFAULT_REPORTS_DIRECTORY) || holdsResults(path, isReports ? 2 : 1) ? 'reports' : undefined;
+}
+
+function holdsResults(path: string, depth: number): boolean {
+  if (holdsRun(path) || GENERATED_RESULTS_MARKERS.some((name) => existsSync(join(path, name)))) return true;
+  const entries = depth === 0 ? [] : readOrDefault([], () => readdirSync(path, { withFileTypes: true }));
+  return entries.some((entry) => entry.isDirectory() && holdsResults(join(path, entry.name), depth - 1));
 }
 
 /** Finds the host file that is bound at a path in the node. Later binds hide earlier ones. */

@@ -1,5 +1,5 @@
 import { chmodSync, closeSync, openSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
+import { isAbsolute, join, relative, resolve } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { decodeText } from '../../linux/fs/decode-text.ts';
 import { toFileError } from '../../linux/fs/file-error.ts';
@@ -39,7 +39,8 @@ interface BoundFile {
  */
 export function normalizeBoundFiles(topology: Topology, directory: string): void {
   for (const { file, pathInNode, type, sizeBytes } of walkBoundFiles(
-    { nodes: listNodesWithSetup(topology) },
+    // An application container gets its files unchanged, as in Docker.
+    { nodes: listNodesWithSetup(topology).filter(({ mounts }) => mounts === undefined) },
     directory,
   )) {
     const normalized = type === 'file' && mayBeText(sizeBytes) ? normalizeText(pathInNode, file) : undefined;
@@ -203,7 +204,7 @@ function* walkBoundFiles({ nodes }: Pick<Topology, 'nodes'>, directory: string):
     for (const bind of node.binds) {
       // The limit applies per bind, so a large directory cannot hide a configuration file that is bound after it.
       let count = 0;
-      const source = resolve(directory, bind.source);
+      const source = isAbsolute(bind.source) ? bind.source : resolve(directory, bind.source);
       const entries = walkBoundEntries(source)[Symbol.iterator]();
       for (;;) {
         const next = withBindErrors({ file: source, node }, () => entries.next());

@@ -7,7 +7,7 @@ import type { ComposeProject } from '../../lab/compose/project.ts';
 import { translateProject } from '../../lab/compose/read-compose.ts';
 import { readTextFileIfExists } from '../../linux/fs/text-file.ts';
 import type { Environment } from '../../linux/process/environment.ts';
-import { getBoundFileNotices } from '../bound/bound-files.ts';
+import { hostFiles } from '../bound/host-files.ts';
 import type { LabChanges, LoadedLab } from './loaded-lab.ts';
 
 /** The variables with which Compose selects files, services and names. */
@@ -32,12 +32,12 @@ export function readComposeLab(
   }
   const project = loadProject(text, path, { environment, readFile: readTextFileIfExists });
   const imageMap = new ImageMap(images);
-  const topology = translateProject(project, path, { without, mapImage: imageMap.map });
+  const topology = translateProject(project, path, { without, mapImage: imageMap.map, hostFiles });
   imageMap.assertAllMappingsUsed(path);
   return {
     text: joinYamlFiles(project, text),
     variables: listVariables(project, environment),
-    topology: { ...topology, notHonoured: [...topology.notHonoured, ...getBoundFileNotices(topology)] },
+    topology,
   };
 }
 

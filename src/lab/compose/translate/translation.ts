@@ -3,6 +3,7 @@ import { formatCount } from '../../../scenario/format-count.ts';
 import type { YamlPath } from '../../../scenario/yaml.ts';
 import type { IgnoredSetting, TopologyNode } from '../../topology.ts';
 import type { ComposeProject, ComposeService } from '../project.ts';
+import type { HostFiles } from './host-files.ts';
 
 /** One container of a service. It becomes one node. */
 export interface ServiceReplica {
@@ -23,6 +24,8 @@ export interface TranslationOptions {
   readonly without?: readonly string[];
   /** Maps an image in the file to the image to use. */
   readonly mapImage?: (image: string) => string;
+  /** Without it, no bound path exists. */
+  readonly hostFiles?: HostFiles;
 }
 
 /** Collects the problems and notices while a project is translated into a lab. */
