@@ -4,7 +4,7 @@ import { isAbsolute, join, posix, resolve } from 'node:path';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import type { ImageBuild } from '../../lab/container-image.ts';
 import { holdsRun } from '../bound/bound-entries.ts';
-import { DEFAULT_REPORTS_DIRECTORY } from '../run-directory.ts';
+import { DEFAULT_REPORTS_DIRECTORY } from '../output-names.ts';
 import { addFileToHash } from '../run-sources.ts';
 
 /** A line of .dockerignore. */
