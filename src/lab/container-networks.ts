@@ -1,5 +1,3 @@
-import type { Topology } from './topology.ts';
-
 /** The address of the name server in each node, as in Docker. */
 export const RESOLVER_ADDRESS = '127.0.0.11';
 /** The port on which that name server listens. Queries to port 53 are rewritten to it. */
@@ -59,11 +57,15 @@ export interface NetworkAttachment {
   readonly names: readonly string[];
 }
 
+interface LabNetworks {
+  readonly networks?: readonly ContainerNetwork[];
+}
+
 /** Returns the name of the node that has the published ports, if the lab has one. */
-export function getHostNode({ networks }: Pick<Topology, 'networks'>): string | undefined {
+export function getHostNode({ networks }: LabNetworks): string | undefined {
   return networks?.[0]?.host;
 }
 
-export function listPublishedPorts({ networks = [] }: Pick<Topology, 'networks'>): readonly PublishedPort[] {
+export function listPublishedPorts({ networks = [] }: LabNetworks): readonly PublishedPort[] {
   return networks.flatMap(({ publishedPorts }) => publishedPorts);
 }

@@ -30,6 +30,11 @@ export function addressBytes(address: string): Buffer {
   return Buffer.concat([first, Buffer.alloc(16 - first.length - last.length), last]);
 }
 
+/** Returns the canonical form of an address of 4 or 16 bytes. */
+export function formatAddress(bytes: Buffer): string {
+  return bytes.length === 4 ? bytes.join('.') : canonicalAddress(bytes.toString('hex').replace(/.{4}(?!$)/g, '$&:'));
+}
+
 /** Returns an IPv4 address as a number, or undefined if the text is not an IPv4 address. */
 export function parseIpv4(text: string): number | undefined {
   if (!/^\d{1,3}(?:\.\d{1,3}){3}$/u.test(text)) return undefined;

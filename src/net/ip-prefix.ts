@@ -1,4 +1,4 @@
-import { addressBytes, canonicalAddress, formatIpv4, getIpFamily, parseIpv4 } from './ip-address.ts';
+import { addressBytes, formatAddress, formatIpv4, getIpFamily, parseIpv4 } from './ip-address.ts';
 
 /** Returns the network in canonical form: '10.0.0.0/24' for '10.0.0.7/24', and '10.0.0.7/32' for '10.0.0.7'. */
 export function toNetworkPrefix(address: string, length: number = getPrefixLength(address)): string {
@@ -6,9 +6,7 @@ export function toNetworkPrefix(address: string, length: number = getPrefixLengt
   for (const [i, byte] of bytes.entries()) {
     bytes[i] = byte & (0xff00 >> Math.min(8, Math.max(0, length - 8 * i)));
   }
-  const text =
-    bytes.length === 4 ? bytes.join('.') : canonicalAddress(bytes.toString('hex').replace(/.{4}(?!$)/g, '$&:'));
-  return `${text}/${length}`;
+  return `${formatAddress(bytes)}/${length}`;
 }
 
 /** Strips the prefix length or zone: '10.0.0.7/24' becomes '10.0.0.7', and 'fe80::1%eth1' becomes 'fe80::1'. */

@@ -1,12 +1,5 @@
 import { addressBytes } from '../../net/ip-address.ts';
-import {
-  readAnswerData,
-  RCODE,
-  readAddress,
-  readHeader,
-  readQuestion,
-  withTtl,
-} from '../../observe/decode/dns-message.ts';
+import { readAnswerData, RCODE, readAddress, readHeader, readQuestion, withTtl } from '../../net/dns-message.ts';
 import type { DnsFaultParams } from './dns.ts';
 
 /** Returns whether the fault's answer differs from the daemon's `reply` to the same query. */

@@ -14,7 +14,7 @@ import {
   readQuestion,
   withTtl,
   type DnsQuestion,
-} from '../../observe/decode/dns-message.ts';
+} from '../../net/dns-message.ts';
 import { changesAnswer } from './changes-answer.ts';
 import { DnsTap, type DnsFlow, type DnsTapListener, type TappedServer } from './dns-tap-runtime.ts';
 import type { DnsFaultParams } from './dns.ts';

@@ -8,7 +8,7 @@ import { setReceiveBuffer, SOCK } from '../../linux/socket/socket-options.ts';
 import { connectTcpFrom } from '../../linux/socket/tcp-socket.ts';
 import { libc } from '../../linux/syscall/libc.ts';
 import { addressBytes } from '../../net/ip-address.ts';
-import * as dns from '../../observe/decode/dns-message.ts';
+import * as dns from '../../net/dns-message.ts';
 import { runNft } from '../../undo/network.ts';
 import { ContainerNames } from '../container-names.ts';
 import { RESOLVER_ADDRESS, RESOLVER_PORT } from '../container-networks.ts';

@@ -1,4 +1,4 @@
-import type { DnsAddress } from '../../observe/decode/dns-message.ts';
+import type { DnsAddress } from '../../net/dns-message.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
 import type { DnsProbeParams } from './dns.ts';
 

@@ -1,10 +1,4 @@
-import {
-  isCompleteAnswer,
-  readAddress,
-  readHeader,
-  readQuestion,
-  type DnsAddress,
-} from '../../observe/decode/dns-message.ts';
+import { isCompleteAnswer, readAddress, readHeader, readQuestion, type DnsAddress } from '../../net/dns-message.ts';
 import type { RequestFailure } from '../requests/failure.ts';
 
 /** See RFC 1035, section 4.1.1. */

@@ -2,7 +2,7 @@ import type { Socket } from 'node:dgram';
 import { on, once } from 'node:events';
 import { connectUdpFrom } from '../../linux/socket/datagram-socket.ts';
 import { canonicalAddress } from '../../net/ip-address.ts';
-import { buildAddressQuery, type DnsAddress } from '../../observe/decode/dns-message.ts';
+import { buildAddressQuery, type DnsAddress } from '../../net/dns-message.ts';
 import { instancePath } from '../../observe/signal-path.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
 import { resolveSocketPath } from '../endpoints-runtime.ts';

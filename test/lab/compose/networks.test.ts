@@ -146,6 +146,6 @@ expect: [{ always: not name.ok, during: 12s .. 20s }]
 `,
     );
     assert.equal(result.read('events.ndjson').match(/"type":"node-up","node":"db"/gu)?.length, 2, result.output);
-    assert.equal(result.report.checks[0].outcome, 'held', result.output);
+    assertRunPassed(result.report, result);
   });
 });

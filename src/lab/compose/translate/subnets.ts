@@ -1,4 +1,4 @@
-import { addressBytes, canonicalAddress, getIpFamily, type IpFamily } from '../../../net/ip-address.ts';
+import { addressBytes, canonicalAddress, formatAddress, getIpFamily, type IpFamily } from '../../../net/ip-address.ts';
 import { getPrefixLength, isInPrefix, isValidPrefix, toHostAddress, toNetworkPrefix } from '../../../net/ip-prefix.ts';
 import type { YamlPath } from '../../../scenario/yaml.ts';
 import type { ComposeNetwork } from '../project.ts';
@@ -89,8 +89,7 @@ export class Subnet {
 
   #take(number: bigint, owner: string): string | undefined {
     const hex = number.toString(16).padStart(this.family === 'ipv4' ? 8 : 32, '0');
-    const address =
-      this.family === 'ipv4' ? Buffer.from(hex, 'hex').join('.') : canonicalAddress(hex.replace(/.{4}(?!$)/gu, '$&:'));
+    const address = formatAddress(Buffer.from(hex, 'hex'));
     if (!this.#isUsable(number) || this.#owners.has(address)) return undefined;
     this.#owners.set(address, owner);
     return address;

@@ -7,7 +7,7 @@ import {
   buildErrorAnswer,
   RCODE,
   readQuestion,
-} from '../../../../src/observe/decode/dns-message.ts';
+} from '../../../../src/net/dns-message.ts';
 
 describe('changesAnswer', () => {
   const query = buildAddressQuery(1, 'www.lab', 'A');

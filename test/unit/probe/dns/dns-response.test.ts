@@ -4,7 +4,7 @@ import {
   buildAddressQuery,
   buildErrorAnswer,
   readQuestion,
-} from '../../../../src/observe/decode/dns-message.ts';
+} from '../../../../src/net/dns-message.ts';
 import { ClientCaches } from '../../../../src/probe/dns/client-caches.ts';
 import { evaluateDnsResponse } from '../../../../src/probe/dns/dns-response.ts';
 

@@ -5,7 +5,7 @@ import {
   readAddress,
   readQuestion,
   withTtl,
-} from '../../../../src/observe/decode/dns-message.ts';
+} from '../../../../src/net/dns-message.ts';
 import { ClientCaches } from '../../../../src/probe/dns/client-caches.ts';
 import { dns } from '../../../../src/probe/dns/dns.ts';
 import { getProbeError } from '../../../contract/probe-contract.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { isInDnsZone } from '../../../../src/observe/decode/dns-message.ts';
+import { isInDnsZone } from '../../../src/net/dns-message.ts';
 
 describe('isInDnsZone', () => {
   for (const [name, zone, expected] of [

@@ -1,6 +1,5 @@
-import { minOf } from '../../collections/lists.ts';
-import { addressBytes } from '../../net/ip-address.ts';
-import { readIpv4Address, readIpv6Address } from './bytes.ts';
+import { minOf } from '../collections/lists.ts';
+import { addressBytes, formatAddress } from './ip-address.ts';
 
 /* The subset of the DNS message format (RFC 1035, 4.1) that the `dns` fault, the `dns` probe and the nodes' name servers need. */
 
@@ -186,10 +185,7 @@ export function readAddress(message: Buffer, question: DnsQuestion): DnsAddress 
   if (first === undefined) return undefined;
   // An alias may expire before its address. A TTL with the top bit set counts as 0 (RFC 2181, 8).
   const ttlS = Math.max(0, minOf(records.map(({ ttlOffset }) => message.readInt32BE(ttlOffset))));
-  return {
-    address: (question.type === RECORD_TYPE.A ? readIpv4Address : readIpv6Address)(first.data, 0),
-    ttlS,
-  };
+  return { address: formatAddress(first.data), ttlS };
 }
 
 /** Returns the data of every answer record whose type matches the question. */
