@@ -1,6 +1,7 @@
 import type { Benchmark, Measurement } from './benchmark.ts';
 import { underLoadBenchmark } from './under-load.ts';
 import { chainBenchmark } from './chain.ts';
+import { composeBenchmark } from './compose.ts';
 import { driversBenchmark } from './drivers.ts';
 import { faultTimingBenchmark } from './fault-timing.ts';
 import { huntCoverageBenchmark } from './hunt-coverage.ts';
@@ -22,6 +23,7 @@ import { valuesBenchmark } from './values.ts';
 const benchmarks: readonly Benchmark[] = [
   startUpBenchmark,
   chainBenchmark,
+  composeBenchmark,
   underLoadBenchmark,
   driversBenchmark,
   mininetBenchmark,

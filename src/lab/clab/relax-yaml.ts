@@ -10,6 +10,8 @@ const FLOW_TOKEN =
  * Adds the spaces that YAML 1.2 requires, but containerlab's YAML library (a port of libyaml) does not:
  * - before a comment that follows a bracket, a comma or a quote;
  * - at the start of the continuation lines of a quoted string, or of a list or map in brackets.
+ *
+ * It also quotes a lone `-` in brackets, as in `[cat, -]`.
  */
 export function relaxYaml(source: string): MappedText {
   const builder = new MappedTextBuilder();
@@ -31,8 +33,9 @@ export function relaxYaml(source: string): MappedText {
     if (value === undefined) break;
     for (const gap of value.gaps) {
       builder.add(source.slice(copied, gap), copied, true);
-      builder.add(' '.repeat(source[gap - 1] === '\n' ? parentColumn + 1 : 1), gap, false);
-      copied = gap;
+      if (source[gap - 1] === '\n') builder.add(' '.repeat(parentColumn + 1), gap, false);
+      else builder.add(source[gap] === '-' ? '"-"' : ' ', gap, false);
+      copied = source[gap] === '-' && source[gap - 1] !== '\n' ? gap + 1 : gap;
     }
     offset = value.end;
   }
@@ -40,7 +43,7 @@ export function relaxYaml(source: string): MappedText {
   return builder.build();
 }
 
-/** Returns the end of a quoted or bracketed value, and the offsets that need spaces. Undefined if it is never closed. */
+/** Returns the end of a quoted or bracketed value, and the offsets that need a change. Undefined if it is never closed. */
 function scanFlowValue(source: string, start: number): { end: number; gaps: readonly number[] } | undefined {
   const gaps: number[] = [];
   let depth = 0;
@@ -52,6 +55,7 @@ function scanFlowValue(source: string, start: number): { end: number; gaps: read
     if (token === '[' || token === '{') depth++;
     if (token === ']' || token === '}') depth--;
     for (const { index } of token.matchAll(/\n/gu)) gaps.push(end + index + 1);
+    if (token === '-' && /[,\]}]/u.test(source.charAt(end + 1))) gaps.push(end);
     end += token.length;
     if (source[end] === '#' && !/\s$/u.test(token)) gaps.push(end);
   } while (depth > 0);

@@ -20,8 +20,9 @@ export function interpolate(
   let copied = 0;
   for (let match = pattern.exec(text); match !== null; match = pattern.exec(text)) {
     const [reference, bareName, name = bareName, operator = '}'] = match;
-    const reject = (message: string, hint: string): undefined =>
-      void sources.report({ position: locate(reference), message, hint });
+    const reject = (message: string, hint: string): undefined => {
+      sources.report({ position: locate(reference), message, hint });
+    };
     const end = operator === '}' ? pattern.lastIndex - 1 : findClosingBrace(text, match.index);
     if (reference !== '$$' && (name === undefined || end < 0)) {
       return reject('invalid variable reference', 'write ${NAME} or ${NAME:-default}, or $$ for a dollar sign');
@@ -34,6 +35,7 @@ export function interpolate(
       const message = `the variable ${name ?? ''} is not set, so it is replaced with an empty string`;
       if (value === undefined) sources.warn({ position: locate(reference), message, hint });
     } else if (isSet === operator.endsWith('+')) {
+      sources.countValues(operand.length / 4, sources.start);
       value = interpolate(operand, lookUp, sources, locate);
       if (value === undefined) return undefined;
       if (operator.endsWith('?')) {

@@ -44,7 +44,7 @@ export function loadProject(text: string, file: string, { environment, readFile 
     };
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    return sources.fail({ position: sources.start, message: 'variables, extends or depends_on are nested too deeply' });
+    return sources.fail({ position: sources.start, message: 'a chain of extends or depends_on is too long' });
   }
 }
 

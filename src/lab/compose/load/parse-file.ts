@@ -20,7 +20,7 @@ export interface ParsedFile {
 /** Reads the YAML file that is named at `position`. */
 export function parseFile(path: string, position: SourcePosition, sources: ProjectSources): ParsedFile {
   const source = (sources.read(path, position) ?? sources.fail()).replace(/^\uFEFF/u, '');
-  sources.countValues(200 + source.length / 20, position);
+  sources.countValues(1000 + source.length / 20, position);
   const file = sources.formatPath(path);
   const lines = new TextLines(source, file);
   const parse = ({ text, originalOffset }: MappedText): ParsedFile => {
@@ -59,7 +59,10 @@ export function evaluateDocument(document: YamlNodeRef, file: ParsedFile, { sour
       return { data: new Map(entries.map(([key, entry]) => [key, evaluate(entry, entry.keyPosition)])), position };
     }
     const isTyped = tag === undefined ? node.plain : /^!!(?:int|float|bool|null)$/u.test(tag);
-    const typed = isTyped ? resolveScalar(node) : node.text;
+    // Go's library adds no line break to a block scalar on a last line that has none.
+    const isUnterminated = node.end >= file.text.length && file.text.slice(file.text.lastIndexOf('\n')).trim() !== '';
+    const text = isUnterminated ? node.text.replace(/\n$/u, '') : node.text;
+    const typed = isTyped ? resolveScalar(node) : tag === '!!binary' ? Buffer.from(text, 'base64').toString() : text;
     if (typeof typed !== 'string') return { data: typed, position };
     const locate = (reference: string): SourcePosition =>
       file.positionAt(node.start + Math.max(0, file.text.slice(node.start, node.end).indexOf(reference)));
@@ -77,7 +80,7 @@ function resolveMerges(map: YamlMapping, file: ParsedFile, sources: ProjectSourc
   for (const [key, entry] of map.entries) {
     const position = file.positionAt(entry.keyOffset);
     entries.set(key, { ...entry, keyPosition: position });
-    const isNumberOrBoolean = parseGoNumber(key) !== undefined || /^(?:true|false|null)$/u.test(key);
+    const isNumberOrBoolean = parseGoNumber(key) !== undefined || /^(?:true|false|null|True|False|~)$/u.test(key);
     if (isNumberOrBoolean && file.text.startsWith(key, entry.keyOffset)) {
       sources.report({ position, message: `the key ${key} is not a string`, hint: `write "${key}"` });
     }
@@ -99,5 +102,19 @@ function resolveMerges(map: YamlMapping, file: ParsedFile, sources: ProjectSourc
 function resolveScalar({ text, value }: YamlScalar): ValueData {
   if (value === null || typeof value === 'boolean') return value;
   if (!/^[-+.\d]/u.test(text)) return text;
-  return parseGoInteger(text) ?? parseGoNumber(text) ?? text;
+  if (text === '-0') return -0;
+  return parseGoInteger(text) ?? parseGoNumber(text) ?? formatTimestamp(text) ?? text;
+}
+
+const TIMESTAMP =
+  /^(\d{4}-\d\d?-\d\d?)(?:(?:[Tt](?=.*(?:Z|[-+]\d\d:\d\d)$)| (?=[\d:.]+$))(\d\d?:\d\d?:\d\d?)(\.\d+)?(?:Z|([-+]\d\d):(\d\d))?)?$/u;
+
+/** An unquoted date reaches the container in Go's format, such as `2024-01-02 00:00:00 +0000 UTC`. */
+function formatTimestamp(text: string): string | undefined {
+  const [, date, time = '0:0:0', fraction = '', hours = '+00', minutes = '00'] = TIMESTAMP.exec(text) ?? [];
+  const padded = `${date ?? ''}T${time}`.replaceAll(/(?<!\d)\d(?!\d)/gu, '0$&');
+  const parsed = new Date(`${padded}Z`);
+  if (Number.isNaN(parsed.getTime()) || !parsed.toISOString().startsWith(padded)) return undefined;
+  const zone = hours + minutes;
+  return `${padded.replace('T', ' ')}${fraction.replace(/\.?0*$/u, '')} ${zone} ${zone === '+0000' ? 'UTC' : zone}`;
 }

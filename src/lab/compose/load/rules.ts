@@ -231,7 +231,7 @@ export function dictionary(inherits: boolean): Rule {
       const [, name = '', text] = /^([^=]*)(?:=(.*))?$/su.exec(getText(item)) ?? [];
       return [name, text ?? (inherits ? variables.get(name) : undefined) ?? null];
     },
-    map(marked(entry, { merge: 'replace' }), inherits ? /\S$/u : /^/u, 'a name that does not end with a space'),
+    map(marked(entry, { merge: 'replace' }), inherits ? /(?:^|\S)$/u : /^/u, 'a name that does not end with a space'),
   );
   return (value, scope, key) => ({ ...rule(value, scope, key), isList: Array.isArray(value.data) });
 }

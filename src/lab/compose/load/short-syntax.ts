@@ -19,7 +19,7 @@ export const expandPort: Rule = (value, { sources }, key) => {
   if (from !== undefined && count > 1 && count !== published) {
     return reject(value, { message: `the port ranges in '${text}' have different lengths` });
   }
-  sources.countValues(count * 10, value.position);
+  sources.countValues(count * 30, value.position);
   // Compose sorts the ports of a range as strings.
   const targets = Array.from({ length: count }, (_, index) => String(Number(first) + index)).sort();
   const ports = targets.map((target) => {
