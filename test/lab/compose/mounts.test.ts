@@ -32,7 +32,7 @@ services:
       - /app/conf
       - { type: volume, source: data, target: /part, read_only: true, volume: { subpath: sub } }
   backup: { <<: *box, volumes_from: ['db:ro'] }
-  solo: { <<: *box, volumes: ['own:/data', './solo.conf:/etc/solo.conf:ro'] }
+  solo: { <<: *box, volumes: ['own:/data', '../solo.conf:/etc/solo.conf:ro'] }
 volumes: { data: {}, plain: {}, own: {}, sockets: { driver_opts: { type: tmpfs, device: tmpfs, o: size=1m } } }
 secrets: { key: { file: conf/key }, token: { environment: TOKEN } }
 `;
@@ -40,7 +40,7 @@ secrets: { key: { file: conf/key }, token: { environment: TOKEN } }
 const FILES = {
   'conf/key': 'key\r\n',
   'work/inner/old': 'old\n',
-  'solo.conf': 'good\n',
+  '../solo.conf': 'good\n',
   '.git/HEAD': '',
   '.env': 'TOKEN=t0k3n',
 };
@@ -78,8 +78,8 @@ const STEPS = [
   ['db', `${WRITE_EVERYWHERE}; echo new >/inner/old; echo y >/data/sub/y; ln -s / /inner/root`, ''],
   [
     'app',
-    'ls -A /app /app/conf | grep -v yml; cat /app/work/inner/old',
-    '/app: .env compose.yaml conf missing solo.conf work /app/conf: new',
+    'ls -A /app /app/conf | grep -v -e yml -e lock; cat /app/work/inner/old',
+    '/app: .env compose.yaml conf missing work /app/conf: new',
   ],
   [
     'app',
@@ -150,6 +150,30 @@ describe('the storage of a Compose lab', () => {
     const { assertOutputs, directory } = run('files', STEPS);
     assertOutputs();
     assertFilesUnchanged(directory);
+  });
+
+  soakIt('loses unsynced data in a power failure, restores a changed bound file, and replays', () => {
+    const { assertOutputs, directory } = run('power', [
+      ['solo', 'echo x >/kept; echo x >/data/kept; sync; for d in / /data /anonymous; do echo x >$d/lost; done', ''],
+      { for: '0.5s', 'node-stop': { node: 'solo', unsynced: 'lose' } },
+      ['solo', 'cat /kept /data/kept /lost /data/lost /anonymous/lost 2>/dev/null; true', 'x x'],
+      { for: '1.5s', config: { node: 'solo', file: '/etc/solo.conf', text: 'bad' } },
+      ['solo', 'cat /etc/solo.conf', 'bad'],
+      ['solo', 'cat /etc/solo.conf', 'good'],
+      ['db', 'echo x >/data/kept; sync; echo x >/data/lost', ''],
+      { for: '0.5s', 'node-stop': { node: ['db', 'app', 'backup'], unsynced: 'lose' } },
+      ['db', 'cat /data/kept /data/lost 2>/dev/null; true', 'x'],
+    ]);
+    assertOutputs();
+    const { code, stdout, stderr } = chaos(['replay', directory], project(), { env: store().env });
+    assert.equal(code, 0, stdout + stderr);
+  });
+
+  soakIt('is inconclusive if a volume that keeps running has unsynced data', () => {
+    const power = { for: '0.5s', 'node-stop': { node: 'db', unsynced: 'lose' } };
+    const { code, output } = run('shared', [['db', 'echo x >/data/lost', ''], power]);
+    assert.equal(code, 2, output);
+    assert.match(output, /cannot lose its unsynced data/);
   });
 
   soakIt('does the same on the host kernel', () => {
