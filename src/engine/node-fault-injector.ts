@@ -125,6 +125,7 @@ export class NodeFaultInjector {
         signal.throwIfAborted();
         const message = await startNodeFault({
           fault,
+          allNodes: parts.map((part) => part.node),
           lab,
           undo,
           signal,

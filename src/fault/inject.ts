@@ -8,6 +8,8 @@ export type EffectCheck = () => string | undefined | Promise<string | undefined>
 /** The context that the engine passes to a node fault. */
 export interface NodeFaultContext {
   readonly fault: PlannedFault;
+  /** All target nodes. The engine injects a fault into each node separately, so `fault` names only one. */
+  readonly allNodes?: readonly string[];
   readonly lab: StartedLab;
   /**
    * The undo scope. Make every change to a node through `undo.step`, which records the change in the undo journal and

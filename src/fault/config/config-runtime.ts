@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { resolveNodePath } from '../../linux/fs/node-path.ts';
 import { processesInNetns, readProcess } from '../../linux/process/processes.ts';
-import { watchReads } from '../../linux/fs/watch-reads.ts';
+import { watchOpens, watchReads } from '../../linux/fs/watch-reads.ts';
 import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
 import { toNodeRef, toProcessRef } from '../../undo/refs.ts';
 import { formatFileChecksum, readFileOrNull } from '../../undo/node-actions.ts';
@@ -72,6 +72,7 @@ async function replaceFile(node: StartedNode, context: NodeFaultContext): Promis
   const path = resolveNodePath(node, file);
   const originalContent = readFileOrNull(path);
   let wasRead: (() => boolean) | undefined;
+  let opens: ReturnType<typeof watchOpens> | undefined;
   let newChecksum = '';
   await context.undo.step({
     about: `${node.name}: ${originalContent === null ? 'remove' : 'restore'} ${file}`,
@@ -79,10 +80,12 @@ async function replaceFile(node: StartedNode, context: NodeFaultContext): Promis
       path.parent.makeDirectory();
       path.write(text);
       newChecksum = formatFileChecksum(readFileOrNull(path));
-      wasRead = watchReads(path);
+      if (node.topology.mounts !== undefined) opens = watchOpens(path);
+      wasRead = opens?.wasOpened ?? watchReads(path);
       const pid = reload === undefined ? null : getNodeService(node, reload).pid;
       if (pid !== null) process.kill(pid, 'SIGHUP');
     },
+    release: () => opens?.close(),
     undo: {
       do: 'file',
       node: toNodeRef(node),

@@ -38,7 +38,9 @@ async function injectPowerFailure(context: NodeFaultContext): Promise<string> {
   const alreadyOff = nodes.find(({ power }) => power?.isOn === false);
   if (alreadyOff !== undefined) throw new Error(`${alreadyOff.name} is already powered off`);
   let losses: Promise<readonly string[]> | undefined;
-  const cutPowerOnce = (): Promise<readonly string[]> => (losses ??= Promise.resolve(nodes).then(cutPower));
+  const { allNodes = nodes.map(({ name }) => name) } = context;
+  const cutPowerOnce = (): Promise<readonly string[]> =>
+    (losses ??= Promise.resolve().then(() => cutPower(nodes, allNodes)));
   const messages = await Promise.all(nodes.map((node) => powerOff(node, context, cutPowerOnce)));
   const diskMessages = await cutPowerOnce();
   return messages.flatMap((message, index) => [message, diskMessages[index]]).join('; ');
@@ -48,10 +50,10 @@ async function injectPowerFailure(context: NodeFaultContext): Promise<string> {
  * Shuts down the disks of the nodes, and describes each node's loss. The processes are stopped first, so that they see
  * no I/O error. They are killed only afterwards, because ext4 starts to write some files when they are closed.
  */
-function cutPower(nodes: readonly StartedNode[]): readonly string[] {
+function cutPower(nodes: readonly StartedNode[], allNodes: readonly string[]): readonly string[] {
   const targets = nodes.map(({ name, disks = [] }) => ({
     name,
-    disks: disks.filter((disk) => losesPower(disk, name, nodes)),
+    disks: disks.filter((disk) => losesPower(disk, name, allNodes)),
   }));
   for (const target of nodes.flatMap((node) => processesInNode(node))) sendSignal(target, 'SIGSTOP');
   const lostBytes = new Map<Ext4Volume, number>();
@@ -69,8 +71,8 @@ function cutPower(nodes: readonly StartedNode[]): readonly string[] {
  * Returns false for a volume that keeps its power, because a container outside the fault still uses it.
  * @throws if such a volume may have unsynced data, which would survive
  */
-function losesPower({ path, storage }: NodeDisk, node: string, targets: readonly StartedNode[]): boolean {
-  const other = [...(storage?.users ?? [])].find((user) => !targets.some(({ name }) => name === user));
+function losesPower({ path, storage }: NodeDisk, node: string, targets: readonly string[]): boolean {
+  const other = [...(storage?.users ?? [])].find((user) => !targets.includes(user));
   if (other === undefined) return true;
   if (storage?.hasChanged !== true) return false;
   throw new Error(
