@@ -52,7 +52,9 @@ async function main(): Promise<void> {
     if (event.type === 'assertion' || event.type === 'assertion-output' || event.type === 'program-running') return;
     const description =
       event.type === 'notice' ? event.message : `${event.service} ${event.type.replace('service-', '')}`;
-    runner.send({ type: 'progress', text: `${event.node ?? 'lab'}: ${description}` });
+    const hasCrashed = event.type === 'service-exited' && event.outcome === 'crashed';
+    const status = hasCrashed ? ` (${event.signal ?? `exit code ${event.code}`})` : '';
+    runner.send({ type: 'progress', text: `${event.node ?? 'lab'}: ${description}${status}` });
   };
   try {
     lab = await startLabWithDriver(resources, topology, file.driver, {

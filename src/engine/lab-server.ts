@@ -9,6 +9,7 @@ import { errorCode, errorMessage } from '../errors/chaos-error.ts';
 import { waitForOutput } from '../linux/process/pipes.ts';
 import type { StartedLab } from '../lab/lab.ts';
 import type { LabNodeState, LabReply, LabRequest } from '../events/lab-control.ts';
+import { spawnInContainer } from './container-shell.ts';
 import type { RunnerChannel } from './runner-channel.ts';
 
 const execFileAsync = promisify(execFile);
@@ -140,7 +141,11 @@ function handleExecRequest(
   const argv = request.terminal
     ? ['script', '-qefc', request.argv.map(shellQuote).join(' '), '/dev/null']
     : request.argv;
-  const child = lab.node(request.node).spawn(argv, { env: { TERM: 'xterm-256color' }, ignoresPause: true });
+  const node = lab.node(request.node);
+  const child =
+    node.status === undefined
+      ? node.spawn(argv, { env: { TERM: 'xterm-256color' }, ignoresPause: true })
+      : spawnInContainer(node, request.argv, request.terminal);
   for (const stream of ['stdout', 'stderr'] as const) {
     child[stream]?.on('data', (chunk: Buffer) => {
       reply({ type: 'output', stream, base64: chunk.toString('base64') });

@@ -10,6 +10,7 @@ import { birdBgpDialect } from '../../src/observe/bgp/bird-bgp.ts';
 import { frrBgpDialect } from '../../src/observe/bgp/frr-bgp.ts';
 import { BondReducer } from '../../src/observe/bond/bond-reducer.ts';
 import { ConntrackReducer } from '../../src/observe/conntrack/conntrack-reducer.ts';
+import { startHealth } from '../../src/observe/health/health-runtime.ts';
 import { InventoryReducer } from '../../src/observe/inventory/inventory-reducer.ts';
 import { frrIsisDialect } from '../../src/observe/isis/frr-isis.ts';
 import { IsisReducer } from '../../src/observe/isis/isis-reducer.ts';
@@ -438,6 +439,26 @@ export const OBSERVER_CASES: Readonly<Record<string, readonly ObserverCase[]>> =
       }),
       except: { invalid: 'it is a kernel counter, which the runtime reads' },
       absent: { 'a connection': { drive: withConntrack(), known: ['entries', 'sessions'] } },
+    },
+  ],
+  health: [
+    {
+      params: { nodes: ['r1'] },
+      everything(params, set) {
+        let publish;
+        const status = { state: 'stopped', onChange: (listener) => (publish = listener) };
+        const context = {
+          id: 'x',
+          set,
+          linkNamespace: { now: tickNs },
+          lab: { topology: lab, node: () => ({ status }) },
+        };
+        void startHealth(params, context);
+        for (status.state of ['starting', 'healthy', 'unhealthy', 'running', 'completed']) publish();
+        return {};
+      },
+      // Validation rejects a node that is not a container.
+      absent: {},
     },
   ],
   inventory: [

@@ -6,10 +6,15 @@ import { assertSignalPreferences } from './directions.ts';
 import { assertValidDiagramSignals, assertValidSignals, withExtraKey } from './signals.ts';
 import { assertDeclaresKernelNodes } from './vendor-nodes.ts';
 
-/** The lab of the examples. It includes database nodes for the observers that query them. */
+/** The lab of the examples. It includes databases and a container for the observers that query them. */
 const lab = {
   ...twoSites,
-  nodes: [...twoSites.nodes, createNode('db-1', 'etcd'), createNode('pg-a', 'postgres')],
+  nodes: [
+    ...twoSites.nodes,
+    createNode('db-1', 'etcd'),
+    createNode('pg-a', 'postgres'),
+    { ...createNode('app', ''), process: {} },
+  ],
 };
 
 /** Parameters that refer to parts of the lab, with names that do not exist. */

@@ -14,6 +14,7 @@ import {
 import type { NodeService, StartedNode } from '../../lab/lab.ts';
 import { COMM_CHARS } from '../../undo/programs.ts';
 import type { UndoAction } from '../../undo/undo-action.ts';
+import { getClockSkews } from '../clock-skew/active-skews-runtime.ts';
 import type { ProcessTarget } from './process-target.ts';
 
 /** How long a process may take to exit after a terminating signal. */
@@ -95,6 +96,8 @@ const WRAPPERS = /^(?:tini|dumb-init|docker-init|timeout|time|flock|su|sudo|runu
  * includes their descendants and their wrapper processes, which may exit with them.
  */
 export function markExpectedExits(node: StartedNode, targets: readonly ProcessInfo[], signal: string): void {
+  // The kernel's record of clock reads ends with the container.
+  if (node.status !== undefined) getClockSkews(node.name).saveReads();
   markKilled(listStartedProcesses(node, targets), signal);
   const inNode = new Set(processesInNetns(node.netnsFd).map(({ pid }) => pid));
   for (const target of targets) {

@@ -13,7 +13,7 @@ export const restart: NodeFaultKind<RestartParams> = {
   vendorSupport: 'containers',
   targetType: 'nodes',
   about:
-    'Restarts a daemon once, at the start of the fault. chaos sends SIGTERM, or the `STOPSIGNAL` of a pulled image, and then starts the daemon again immediately. If the daemon has not exited after 10 s, chaos kills it and says so in the event.',
+    'Restarts a daemon once, at the start of the fault. chaos sends SIGTERM, or the `STOPSIGNAL` of a pulled image, and then starts the daemon again immediately. If the daemon has not exited after 10 s, or the `stop_grace_period` of a Compose service, chaos kills it and says so in the event.',
   schema,
   example: 'restart: { node: r1, service: keepalived }',
   verificationMethod: 'chaos checks that the old process exits and that the new process becomes ready',

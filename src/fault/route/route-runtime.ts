@@ -12,6 +12,7 @@ import {
 import type { InjectNodeFault, NodeFaultContext } from '../inject.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 import { runsFrrDaemon } from '../node/daemon-socket-runtime.ts';
+import { verifySameBoot } from '../node/verify-same-boot-runtime.ts';
 import { queryBgpAnnouncements, listBgpRouters, findOriginatingLines } from './frr-announcements-runtime.ts';
 import { findLocalOnlyAddresses } from './kernel-routes-runtime.ts';
 import type { RouteParams } from './route.ts';
@@ -26,6 +27,7 @@ const RULE_PREFERENCE = '1';
 /** Withdraws, leaks or black-holes a prefix on each target node. */
 export const injectRoute: InjectNodeFault = injectInEachNode((node, context) => {
   const { withdraw, leak, 'black-hole': blackHole = '' } = context.fault.params as RouteParams;
+  verifySameBoot(node, context);
   if (withdraw !== undefined) return withdrawPrefix(node, canonicalPrefix(withdraw), context);
   return leak === undefined
     ? blackHolePrefix(node, blackHole, context)

@@ -8,7 +8,7 @@ import { killTree } from '../../linux/process/kill-tree.ts';
 import { AT_FDCWD, buildLauncher, listProgramPaths, type LauncherCall } from '../../linux/process/launcher.ts';
 import { createPipe } from '../../linux/process/pipes.ts';
 import { resolveProcessOwner, type CommandResult, type NodeUser } from '../../linux/process/spawn.ts';
-import { openTerminal } from '../../linux/process/terminal.ts';
+import { openTerminal, useAsConsole } from '../../linux/process/terminal.ts';
 import { VforkProcess } from '../../linux/process/vfork.ts';
 import { libc } from '../../linux/syscall/libc.ts';
 import { resolveContainerCommand, type ContainerProcess, type ResourceLimit } from '../container-process.ts';
@@ -116,7 +116,10 @@ export class ContainerCommand {
       ];
       const terminal = process.hasTerminal && node.runInNamespaces(() => openTerminal(user));
       const flush = terminal === undefined ? output.flush : logTerminal(terminal, logPath);
-      if (terminal !== undefined) keptFds.push(terminal.slaveFd);
+      if (terminal !== undefined) {
+        keptFds.push(terminal.slaveFd);
+        node.runInNamespaces(() => useAsConsole(terminal.path));
+      }
       const launcher = this.#buildLauncher(argv, options.extraEnvironment, listTerminalCalls(terminal?.path, 0));
       const { domainname = '' } = process;
       if (domainname !== '') node.runInNamespaces(() => libc.setdomainname(domainname, Buffer.byteLength(domainname)));

@@ -53,6 +53,7 @@ export function spawnOnTerminal(
 ): TerminalProcess {
   const { path, ...ends } = openTerminal(user);
   try {
+    useAsConsole(path);
     return { child: inNewCgroupNamespace(() => withRealUser(user, () => execute(argv, env, path))), ...ends };
   } catch (error) {
     closeSync(ends.slaveFd);
@@ -61,7 +62,7 @@ export function spawnOnTerminal(
   }
 }
 
-/** Creates a pseudoterminal that belongs to the user, and makes it /dev/console. Call this in the node's namespaces. */
+/** Creates a pseudoterminal that belongs to the user. Call this in the node's namespaces. */
 export function openTerminal(
   user: TerminalUser | undefined,
 ): Omit<TerminalProcess, 'child'> & { readonly path: string } {
@@ -77,14 +78,17 @@ export function openTerminal(
     // A daemon may open /dev/stderr after it has changed its user.
     fchmodSync(slaveFd, 0o622);
     if (user !== undefined) fchownSync(slaveFd, user.uid, -1);
-    rmSync('/dev/console', { force: true });
-    symlinkSync(terminal, '/dev/console');
     return { path: terminal, masterFd, slaveFd };
   } catch (error) {
     if (slaveFd !== undefined) closeSync(slaveFd);
     closeSync(masterFd);
     throw error;
   }
+}
+
+export function useAsConsole(terminal: string): void {
+  rmSync('/dev/console', { force: true });
+  symlinkSync(terminal, '/dev/console');
 }
 
 /** Like execvp(3), this searches the PATH and runs a script without a `#!` line with the shell. */

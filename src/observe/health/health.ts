@@ -39,6 +39,7 @@ export const health: ObserverKind<HealthParams> = {
       validateNodeNames(nodes, topology, ['nodes']) ?? { message: `'${other}' is not a container`, path: ['nodes'] }
     );
   },
+  getKernelNodes: (params, topology) => ({ nodes: getHealthNodes(params, topology) }),
   load: async () => (await import('./health-runtime.ts')).startHealth,
 };
 

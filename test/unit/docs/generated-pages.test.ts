@@ -14,10 +14,14 @@ const labFile = 'labs/two-site-firewall/two-site-firewall.clab.yml';
 const lab = readTopology(readFileSync(new URL(labFile, root), 'utf8'), labFile, {
   environment: {},
 });
+const labWithContainer = {
+  ...lab,
+  nodes: lab.nodes.map((node) => (node.name === 'server' ? { ...node, process: {} } : node)),
+};
 
 const pages = [
   { file: 'docs/reference/faults.md', text: renderFaultDocs(), kinds: faultKinds },
-  { file: 'docs/reference/observers.md', text: generateObserverDocs(lab), kinds: observerKinds },
+  { file: 'docs/reference/observers.md', text: generateObserverDocs(labWithContainer), kinds: observerKinds },
   { file: 'docs/reference/probes.md', text: formatProbeDocs(lab), kinds: probeKinds },
 ];
 

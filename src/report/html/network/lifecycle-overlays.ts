@@ -24,10 +24,15 @@ export function buildLifecycleOverlays(
     histories.set(key, history);
     history.steps.push(Math.max(t, span.fromNs) / 1e6, value);
   };
+  // An application container goes down with its command, whose exit is shown instead.
+  const containers = new Set<string>();
   for (const event of events) {
     // Ignore the exits during teardown.
     if (event.t > span.toNs) break;
+    if (event.type === 'service-exited' && event.outcome !== undefined) containers.add(event.node);
+    if (event.type === 'service-exited' && event.outcome === 'completed') continue;
     if (event.type === 'node-down') {
+      if (containers.has(event.node)) continue;
       const reason = event.end !== undefined ? 'exited' : hasNodeFault(event.node, event.t) ? 'off' : FENCED;
       recordChange(event.node, '', event.t, reason);
     } else if (event.type === 'node-up') recordChange(event.node, '', event.t, null);

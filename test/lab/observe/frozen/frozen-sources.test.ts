@@ -39,8 +39,13 @@ describe('a frozen source', function () {
   this.timeout(600_000);
 
   it('is tested for every kind of observer and probe', () => {
+    // A paused container is in test/lab/compose/processes.test.ts.
     assert.deepEqual(
-      [...Object.keys({ ...DAEMON_SOURCES, ...ENGINE_SOURCES }).filter((id) => id !== 'bird'), 'assertions'].sort(),
+      [
+        ...Object.keys({ ...DAEMON_SOURCES, ...ENGINE_SOURCES }).filter((id) => id !== 'bird'),
+        'assertions',
+        'health',
+      ].sort(),
       Object.keys({ ...observerKinds, ...probeKinds }).sort(),
     );
   });

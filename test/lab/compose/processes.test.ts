@@ -1,0 +1,246 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { chaos } from '../../cli/chaos.ts';
+import { soakIt } from '../../soak.ts';
+import { SEED } from '../run/chaos-run.ts';
+import { useTestImages } from './test-images.ts';
+
+const SERVE = 'httpd -f -p 80 -h /etc';
+const shell = (script) => ({ command: ['sh', '-c', script.replaceAll('$', () => '$$')] });
+const waitFor = (service, condition, required = true) => ({ depends_on: { [service]: { condition, required } } });
+const BOUNDING_SET = 'grep CapBnd /proc/self/status';
+
+const SERVICES = {
+  env: { image: 'acme/app:1', hostname: 'h', environment: { ADDED: 'a b', REMOVED: null }, entrypoint: ['env'] },
+  user: {
+    ...shell(`echo $$; id; pwd; ulimit -n; cat /proc/sys/kernel/domainname /proc/sys/kernel/shmmax; tty; ${BOUNDING_SET}
+      echo through 1 >/proc/1/fd/1; kill 1; httpd -p 80 && echo low port`),
+    ...{ user: 'box', group_add: ['99'], working_dir: '/work', domainname: 'example.org' },
+    ...{ ulimits: { nofile: { soft: 100, hard: 200 } }, sysctls: { 'kernel.shmmax': 12345 } },
+  },
+  init: {
+    ...shell(`echo $$ $TERM $HOME; id; ${BOUNDING_SET}; trap 'echo forwarded; exit 0' TERM; kill 1; sleep 1; exit 1`),
+    ...{ init: true, tty: true, user: '1234', cap_drop: ['ALL'], cap_add: ['net_admin'] },
+  },
+  terminal: { command: ['sh'], tty: true },
+  input: { command: ['cat'], stdin_open: true },
+  job: shell('sleep 2; nslookup db >/dev/null || echo no name; nc -w 5 10.9.0.9 80 2>&1; true'),
+  db: {
+    image: 'acme/app:1',
+    ...waitFor('job', 'service_completed_successfully'),
+    ...{ restart: 'always', stop_grace_period: '2s', healthcheck: { interval: '1s', timeout: '1s' } },
+    networks: { default: { ipv4_address: '10.9.0.9' } },
+  },
+  client: {
+    ...shell('wget -qO- db/group | head -1; while :; do date; sleep 1; done'),
+    ...waitFor('db', 'service_healthy'),
+  },
+  early: { ...shell('wget -qO /dev/null db/group && exec sleep 1000'), restart: 'on-failure' },
+  limited: { ...shell('echo attempt; exit 3'), restart: 'on-failure:2' },
+  optional: { ...shell('exec sleep 1000'), ...waitFor('limited', 'service_completed_successfully', false) },
+  wrapped: shell(`${SERVE}; exit $?`),
+  late: shell('sleep 40'),
+  quitter: shell(`${SERVE} & sleep 45`),
+};
+
+const SCENARIO = `
+observe: { services: { health: { nodes: [db, terminal, input, early, optional, wrapped, late] } } }
+ready: { that: [services.ok] }
+may-exit: [{ node: limited, program: cmd, code: 3 }]
+timeline:
+  - { id: kill, at: 1s, for: 8s, kill: { node: db, service: cmd } }
+  - { id: connect, at: 2s, act: { as: client, argv: [sh, -c, 'nc -w 5 10.9.0.9 80 2>&1 | tee /proc/1/fd/1'] } }
+  - { id: crash, at: 14s, for: 1s, kill: { node: db, service: cmd, restart: false } }
+  - { id: restart, at: 18s, for: 1s, restart: { node: db, service: cmd } }
+  - { id: stop, at: 25s, for: 2s, node-stop: { node: db } }
+  - { id: freeze, at: 31s, for: 6s, node-pause: { node: db } }
+  - { id: pause, at: 40s, for: 3s, pause: { node: db, service: cmd } }
+  - { id: child, at: 46s, for: 2s, kill: { node: wrapped, process: httpd } }
+  - { id: cpu, at: 50s, for: 2s, cpu-pressure: { node: db, share: 50% } }
+  - { id: memory, at: 53s, for: 1s, memory-pressure: { node: db, service: cmd, headroom: 50MiB } }
+  - { id: skew, at: 55s, for: 3s, clock-skew: { node: client, ahead: 1h } }
+  - { id: rights, at: 59s, for: 1s, exec: { node: db, argv: [ip, link, set, lo, mtu, '1500'], undo: [] } }
+expect:
+  - { name: after kill, back: services.ok, of: kill.end, within: 3s }
+  - { name: after child, back: services.ok, of: child.end, within: 1s }
+`;
+
+describe('the processes of a Compose lab', function () {
+  this.timeout(600_000);
+  let directory;
+  const path = () => directory;
+  before(() => (directory = mkdtempSync(join(tmpdir(), 'chaos-test-'))));
+  after(() => rmSync(directory, { recursive: true, force: true }));
+  const store = useTestImages({
+    'acme/box:1': {},
+    'acme/app:1': {
+      config: {
+        Entrypoint: ['sh', '-c'],
+        Cmd: [`echo start; sleep 0.5; exec ${SERVE}`],
+        Env: ['KEPT=1', 'REMOVED=1'],
+        User: 'box',
+        Healthcheck: { Test: ['CMD-SHELL', '[ "$(id -u)" = 7 ] && wget -qO- 127.0.0.1/group'], Retries: 2 },
+      },
+    },
+  });
+  const writeLab = (services) => {
+    const entries = Object.entries(services).map(([name, keys]) => [name, { image: 'acme/box:1', ...keys }]);
+    const networks = { default: { ipam: { config: [{ subnet: '10.9.0.0/24', ip_range: '10.9.0.128/25' }] } } };
+    writeFileSync(
+      join(path(), 'compose.yaml'),
+      JSON.stringify({ name: 'shop', services: Object.fromEntries(entries), networks }),
+    );
+  };
+  const run = (name, services, scenario = 'timeline: []', options = ['--kernel', 'embedded']) => {
+    writeLab(services);
+    writeFileSync(join(path(), `${name}.yml`), `name: ${name}\nlab: compose.yaml\n${scenario}`);
+    const argv = ['run', `${name}.yml`, '--seed', SEED, '--out', name, ...options];
+    const { code, stdout, stderr } = chaos(argv, path(), { env: store().env, timeoutMs: 500_000 });
+    const runName = readdirSync(join(path(), name)).find((each) => each.includes(`-${name}-`)) ?? '';
+    const read = (file) => readFileSync(join(path(), name, runName, file), 'utf8');
+    return { code, output: stdout + stderr, read, directory: join(name, runName) };
+  };
+
+  describe('in one lab with every process fault', () => {
+    let result, events, report;
+    const readLog = (node) => result.read(`logs/${node}/cmd.log`).trim().split('\n');
+    const findEvents = (type, node) => events.filter((event) => event.type === type && event.node === node);
+    const listValues = (signal) => events.flatMap((event) => (event.signal === signal ? (event.value ?? []) : []));
+
+    before(() => {
+      result = run('all', SERVICES, SCENARIO);
+      assert.equal(result.code, 1, result.output);
+      events = result
+        .read('events.ndjson')
+        .trim()
+        .split('\n')
+        .map((line) => JSON.parse(line));
+      report = JSON.parse(result.read('report.json'));
+    });
+
+    it("gives the command exactly Docker's environment", () => {
+      const path = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+      assert.deepEqual(readLog('env').sort(), ['ADDED=a b', 'HOME=/home/box', 'HOSTNAME=h', 'KEPT=1', path]);
+    });
+
+    it('runs the command as PID 1 with the user, limits and capabilities of the file', () => {
+      const id = 'uid=7(box) gid=7(box) groups=7(box),50(staff),99';
+      const settings = ['/work', '100', 'example.org', '12345', 'not a tty', 'CapBnd:\t00000000a80425fb'];
+      assert.deepEqual(readLog('user'), ['1', id, ...settings, 'through 1', 'low port']);
+    });
+
+    it('puts an init process that forwards SIGTERM before the command', () => {
+      const id = 'uid=1234 gid=0(root) groups=0(root)';
+      assert.deepEqual(readLog('init'), ['2 xterm /', id, 'CapBnd:\t0000000000001000', 'forwarded']);
+    });
+
+    it('keeps a container off the network before it starts and after it exits', () => {
+      assert.equal(readLog('job')[0], 'no name');
+      for (const node of ['job', 'client']) assert.match(readLog(node).join('\n'), /No route to host|timed out/);
+    });
+
+    it('starts a service when its dependency is healthy, and restarts as often as the policy allows', () => {
+      assert.equal(readLog('client')[0], 'root:x:0:');
+      assert.deepEqual(readLog('limited'), ['attempt', 'attempt', 'attempt']);
+      assert.ok(findEvents('service-restarted', 'early').length > 0);
+    });
+
+    it('follows the health of a container through the faults', () => {
+      const restart = ['stopped', 'starting', 'healthy'];
+      assert.deepEqual(listValues('services.state["db"]').slice(0, 15), [
+        ...['healthy', ...restart, ...restart, ...restart, ...restart],
+        ...['unhealthy', 'healthy'],
+      ]);
+      assert.equal(findEvents('service-restarted', 'db').length, 1);
+      assert.deepEqual(listValues('services.state["wrapped"]'), ['running', 'stopped', 'running']);
+      assert.deepEqual(listValues('services.state["late"]'), ['running', 'completed']);
+      assert.match(result.read('events.ndjson'), /did not exit within 2 s of SIGTERM/);
+    });
+
+    it('verifies every fault, and fails only because a server has exited with 0', () => {
+      const problems = events.flatMap((event) =>
+        event.type === 'node-fault' ? [...event.problems, ...(event.unheeded ?? [])] : [],
+      );
+      assert.deepEqual(problems, []);
+      const failed = report.checks.filter(({ outcome }) => outcome !== 'pass');
+      assert.equal(failed.length, 1, result.output);
+      assert.match(failed[0].observed, /^at [^;]*quitter: cmd exited with code 0[^;]*$/);
+    });
+
+    soakIt('replays identically', () => {
+      assert.match(chaos(['replay', result.directory], path(), { env: store().env }).stdout, /identical/);
+    });
+  });
+
+  const waiter = (condition) => ({ ...shell('sleep 1000'), ...waitFor('a', condition) });
+  for (const [declare, title, services, message] of [
+    [
+      it,
+      'a dependency is unhealthy',
+      {
+        a: { ...shell('echo disk full; sleep 1000'), healthcheck: { test: 'echo no; false' } },
+        b: waiter('service_healthy'),
+      },
+      /'b' cannot start: its dependency 'a' is unhealthy: .*no[^]*disk full/,
+    ],
+    [
+      soakIt,
+      'a job fails',
+      { a: shell('echo oops; exit 3'), b: waiter('service_completed_successfully') },
+      /its dependency 'a' exited with code 3[^]*oops/,
+    ],
+    [
+      soakIt,
+      'a job never ends',
+      { a: shell('sleep 9999'), b: waiter('service_completed_successfully') },
+      /within 8 minutes: 'a' is still running/,
+    ],
+    [
+      soakIt,
+      'a dependency has no health check',
+      { a: shell('sleep 9999'), b: waiter('service_healthy') },
+      /'a' has no health check/,
+    ],
+    [
+      soakIt,
+      'a service keeps crashing',
+      { a: { ...shell('exit 2'), restart: 'always' } },
+      /exited with code 2, also after 10 restarts/,
+    ],
+    [soakIt, 'the program is missing', { a: { command: ['postgres'] } }, /'a' cannot start: 'postgres' was not found/],
+    [soakIt, 'the user is missing', { a: { command: ['true'], user: 'postgres' } }, /user 'postgres' does not exist/],
+  ] as const) {
+    declare(`does not start if ${title}`, () => {
+      const { code, output } = run(title.replaceAll(' ', '-'), services);
+      assert.match(output, message);
+      assert.ok(code > 1, output);
+    });
+  }
+
+  soakIt('is inconclusive if a service has crashed for good before the timeline', () => {
+    const { code, output } = run('early-crash', { a: shell('exit 1') }, 'timeline: []');
+    assert.equal(code, 2, output);
+    assert.match(output, /a: cmd exited with code 1/);
+  });
+
+  soakIt('does not pass on a health check that last ran before the fault', () => {
+    const a = { ...shell('sleep 9999'), healthcheck: { test: '[ ! -e /broken ]' } };
+    const scenario = `observe: { services: { health: {} } }
+ready: { that: [services.ok] }
+timeline: [{ id: break, at: 1s, for: 1s, exec: { node: a, argv: [touch, /broken], undo: [] } }]
+expect: [{ back: services.ok, of: break.end, within: 5s }]`;
+    const { code, output } = run('stale', { a }, scenario);
+    assert.equal(code, 2, output);
+  });
+
+  soakIt('is inconclusive if a restart ends the change of an exec fault', () => {
+    const scenario = `timeline:
+  - { id: mtu, at: 1s, for: 5s, exec: { node: a, argv: [ip, link, set, eth0, mtu, '600'], undo: [ip, link, set, eth0, mtu, '1500'] } }
+  - { id: kill, at: 2s, for: 1s, kill: { node: a, service: cmd } }`;
+    const { code, output } = run('lost-fault', { a: shell('sleep 9999') }, scenario);
+    assert.equal(code, 2, output);
+    assert.match(output, /a was restarted during the fault/);
+  });
+});
