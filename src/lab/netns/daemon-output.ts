@@ -17,7 +17,7 @@ export interface DaemonOutput {
   /** Close it after the spawn. */
   readonly fd: number;
   /** Appends the output that is still in transit to the log. */
-  flush?(): void;
+  readonly flush?: () => void;
 }
 
 /**

@@ -38,8 +38,7 @@ export function translateCapabilities(
 
 export function translateLimits({ service, path }: ServiceReplica, translation: Translation): readonly ResourceLimit[] {
   return Object.entries(service.ulimits ?? {}).map(([name, value]) => {
-    const { soft = 0, hard = 0 }: Partial<ResourceLimit> =
-      typeof value === 'number' ? { soft: value, hard: value } : value;
+    const { soft, hard } = typeof value === 'number' ? { soft: value, hard: value } : value;
     const resource = RESOURCES.indexOf(name);
     const at = [...path, 'ulimits', name];
     if (resource < 0) {
