@@ -71,7 +71,9 @@ describe('the images of a Compose file', () => {
 
   function readMarkers(machine, { nodes }) {
     const environment = getEnvironment(machine);
-    const images = nodes.flatMap((node) => (node.imageSource ? findNodeImage(listUsableImages(environment), node) : []));
+    const images = nodes.flatMap((node) =>
+      node.imageSource ? findNodeImage(listUsableImages(environment), node) : [],
+    );
     return images.map(({ layers }) => readFileSync(join(layerDirectory(layers[0], environment), 'marker'), 'utf8'));
   }
 
