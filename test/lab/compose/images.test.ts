@@ -156,7 +156,7 @@ describe('the images of a Compose file', () => {
       'e/s.yml': {
         name: 'pulled',
         lab: { file: 'compose.yaml', images: { redis: image } },
-        timeline: [{ at: '1s', for: '1s', 'node-stop': { node: 'box' } }],
+        timeline: [{ id: 'stop', at: '1s', for: '1s', 'node-stop': { node: 'box' } }],
       },
     });
     const runs = [];
