@@ -27,7 +27,7 @@ const LAYERS = [
   {
     name: 'topology',
     files:
-      /^(lab\/(topology|management-route|exec-addresses|plan-copies|shlex|container-(environment|process|mounts|names|networks|image))|image\/manifest)\.ts$/,
+      /^(lab\/(topology|management-route|exec-addresses|plan-copies|shlex|container-(environment|process|mounts|names|networks|image|software))|image\/manifest)\.ts$/,
     node: 'path',
   },
   { name: 'event-types', files: /^events\/([\w-]+-)?events\.ts$/, may: 'scenario desired-state' },

@@ -1,4 +1,5 @@
 import { groupBy } from '../../collections/group-by.ts';
+import { getSoftwareName } from '../../lab/container-software.ts';
 import type { TopologyNode } from '../../lab/topology.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
 import { groupBySharedKeys } from '../../collections/union-find.ts';
@@ -25,7 +26,7 @@ export function validateSingleCluster(
   nodes: readonly TopologyNode[],
   getMembership: (node: TopologyNode) => Omit<ClusterMembership, 'node'> = () => ({ clusterKeys: [] }),
 ): ParamRejection | undefined {
-  const clusters = [...groupBy(nodes, ({ mappedImage }) => mappedImage)].flatMap(([daemon, daemonNodes]) => {
+  const clusters = [...groupBy(nodes, getSoftwareName)].flatMap(([daemon, daemonNodes]) => {
     const members = daemonNodes.map((node) => ({ node: node.name, ...getMembership(node) }));
     const unassigned = members.filter(({ clusterKeys }) => clusterKeys.length === 0);
     const [first = [], ...others] = groupByCluster(members);

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { getSoftwareName, recognizeStore } from '../../lab/container-software.ts';
 import type { Topology, TopologyNode } from '../../lab/topology.ts';
 import { createSignalBuilder } from '../signal-builder.ts';
 import { validateNodeNames, listNodeNames } from '../topology-queries.ts';
@@ -48,12 +49,9 @@ export const quorum: ObserverKind<QuorumParams> = {
     const polledSignal = createSignalBuilder(params.poll);
     const members = getQuorumMemberNodes(params, topology);
     // Sentinels report the Redis master as their leader.
-    const redisServers = listNodeNames(topology, ({ mappedImage }) => mappedImage === 'redis');
+    const redisServers = listNodeNames(topology, (node) => getSoftwareName(node) === 'redis');
     // A sentinel follows a Redis server, and Galera has no leader.
-    const followers = listNodeNames(
-      topology,
-      ({ mappedImage }) => mappedImage === 'redis' || mappedImage === 'mariadb',
-    );
+    const followers = listNodeNames(topology, (node) => ['redis', 'mariadb'].includes(getSoftwareName(node)));
     const leaderSignals = [
       polledSignal.count(
         `${id}.leaders`,
@@ -152,7 +150,11 @@ export function getQuorumMemberNodes(params: QuorumParams, topology: Topology): 
   return params.nodes ?? listNodeNames(topology, (node) => getQuorumImage(node) !== undefined);
 }
 
-export function getQuorumImage({ mappedImage, env }: TopologyNode): QuorumImage | undefined {
+export function getQuorumImage(node: TopologyNode): QuorumImage | undefined {
+  const { mappedImage, env } = node;
+  const store = recognizeStore(node);
+  if (store === 'sentinel') return 'redis';
+  if (store === 'etcd') return store;
   if (mappedImage === 'redis' && env['SENTINEL_WATCHES'] === undefined) return undefined;
   // Skip Galera arbitrators, which cannot be queried, and servers without a cluster.
   if (env['GALERA_ARBITRATOR'] === 'on') return undefined;

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { getSoftwareName, recognizeStore } from '../../lab/container-software.ts';
 import type { Topology, TopologyNode } from '../../lab/topology.ts';
 import { createSignalBuilder } from '../signal-builder.ts';
 import { validateNodeNames, listNodeNames } from '../topology-queries.ts';
@@ -128,11 +129,11 @@ export function getServerNodes(params: ReplicationParams, topology: Topology): r
  * replication IDs.
  */
 function hasNumberedTimelines(name: string, { nodes }: Topology): boolean {
-  return nodes.find((node) => node.name === name)?.mappedImage !== 'redis';
+  return !nodes.some((node) => node.name === name && getSoftwareName(node) === 'redis');
 }
 
-export function getReplicatingImage({ mappedImage, env }: TopologyNode): ReplicatingImage | undefined {
+export function getReplicatingImage(node: TopologyNode): ReplicatingImage | undefined {
   // The node runs only a sentinel.
-  if (env['REDIS_SERVER'] === 'off') return undefined;
-  return REPLICATING_IMAGES.find((name) => name === mappedImage);
+  if (node.env['REDIS_SERVER'] === 'off' || recognizeStore(node) === 'sentinel') return undefined;
+  return REPLICATING_IMAGES.find((name) => name === getSoftwareName(node));
 }

@@ -1,0 +1,40 @@
+import type { TopologyNode } from './topology.ts';
+
+export type StoreSoftware = 'redis' | 'sentinel' | 'postgres' | 'etcd' | 'mariadb';
+
+/** The last part of an image's repository name, and the programs that start its server. */
+const SERVERS: readonly (readonly [StoreSoftware, RegExp, RegExp])[] = [
+  ['sentinel', /^(?:redis|valkey)$/u, /(?:^|\/)(?:redis|valkey)-sentinel$|^--sentinel$/u],
+  ['sentinel', /^(?:redis|valkey)-sentinel$/u, /./u],
+  ['redis', /^(?:redis|valkey|redis-cluster)$/u, /(?:^|\/)(?:redis|valkey)-server$/u],
+  ['postgres', /^(?:postgres|postgresql|postgis|pgvector|timescaledb)$/u, /(?:^|\/)postgres$/u],
+  ['etcd', /^etcd$/u, /(?:^|\/)etcd$/u],
+  ['mariadb', /^(?:mariadb|mysql)$/u, /(?:^|\/)(?:mariadb|mysql)d$/u],
+];
+
+/** Returns the words of an application container's entrypoint and command, including those of a script for `sh -c`. */
+export function listCommandWords({ process }: TopologyNode): readonly string[] {
+  const argv = [...(process?.entrypoint ?? []), ...(process?.command ?? [])];
+  return argv.flatMap((argument) => argument.match(/[^\s"';&|]+/gu) ?? []);
+}
+
+/**
+ * Recognizes the server in an application container by its image name and its command. A container that runs only a
+ * client from such an image, such as `redis-cli`, has none.
+ */
+export function recognizeStore(node: TopologyNode): StoreSoftware | undefined {
+  if (node.process === undefined || node.process.isOneShot) return undefined;
+  const name = /([^/:@]*)(?::[^/@]*)?(?:@.*)?$/u.exec(node.image)?.[1] ?? '';
+  const words = listCommandWords(node);
+  const candidates = SERVERS.filter(([, image]) => image.test(name));
+  const named = candidates.find(([, , program]) => words.some((word) => program.test(word)));
+  // The image's entrypoint passes options and a configuration file to its server.
+  const runsDefault = words.length === 0 || /^-|\.conf$/u.test(words[0]!);
+  return (named ?? (runsDefault ? candidates.at(-1) : undefined))?.[0];
+}
+
+/** Returns the name of the built-in image that runs the same software as the node, or '' if it is unknown. */
+export function getSoftwareName(node: TopologyNode): string {
+  const store = recognizeStore(node);
+  return store === 'sentinel' ? 'redis' : (store ?? node.mappedImage);
+}
