@@ -1,5 +1,6 @@
 import { groupBy } from '../collections/group-by.ts';
 import { getOrCreate } from '../collections/maps.ts';
+import { listCommandWords, recognizeStore } from '../lab/container-software.ts';
 import {
   groupLinksByNode,
   isBridge,
@@ -114,5 +115,19 @@ export function hasProcesses({ services, programs = [] }: NodeContents): boolean
 }
 
 function describeSoftware({ node, services, programs = [] }: HuntedNode): string {
-  return [node.image, ...services, ...programs].join(' ');
+  // One image often has several programs, such as a server and its worker. Their options differ within a cluster.
+  const words = listCommandWords(node).filter((word) => word !== '-c');
+  const command =
+    recognizeStore(node) ??
+    words
+      .join(' ')
+      .split(/(?:^| )-/u)[0]!
+      .replaceAll(/\d+/gu, '');
+  return [node.image, ...(command === '' ? [] : [command]), ...services, ...programs].join(' ');
+}
+
+/** Returns the settings that leave the restart after SIGKILL to the restart policy of an application container. */
+export function getKillSettings(nodes: readonly HuntedNode[]): { readonly restart?: false } {
+  const hasPolicy = nodes.every(({ node }) => node.process !== undefined && node.settings?.restartPolicy !== undefined);
+  return hasPolicy ? { restart: false } : {};
 }

@@ -126,8 +126,11 @@ function findStepTimes({ faults }: Report, id: string): RunSummary['steps'][numb
 }
 
 function listPrograms(events: readonly RunEvent[]): string[] {
+  const jobs = events.flatMap((event) =>
+    event.type === 'service-exited' && event.outcome === 'completed' ? event.node : [],
+  );
   const names = events.flatMap((event) => {
-    if (event.type === 'service-started') return `${event.node}/${event.service}`;
+    if (event.type === 'service-started' && !jobs.includes(event.node)) return `${event.node}/${event.service}`;
     return event.type === 'program-running' ? `${event.node}/${event.program}` : [];
   });
   return unique(names);

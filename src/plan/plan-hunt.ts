@@ -1,5 +1,5 @@
 import { unique } from '../collections/lists.ts';
-import { findLinksByName } from '../lab/topology.ts';
+import { findLinksByName, type Topology } from '../lab/topology.ts';
 import { getKeysAt } from '../scenario/json-schema.ts';
 import { formatDuration } from '../scenario/quantity-format.ts';
 import { formatChoices, rejectUnknownName } from '../scenario/rejection.ts';
@@ -54,7 +54,7 @@ export function planHunt(context: HuntContext): HuntLimits {
   };
   for (const key of ['nodes', 'links', 'kinds'] as const) checkNotEmpty([key], data[key]);
   for (const [index, { check }] of (data.accept ?? []).entries()) checkNotEmpty(['accept', index, 'check'], check);
-  const allNodes = data.links === undefined ? context.topology.nodes.map(({ name }) => name) : [];
+  const allNodes = data.links === undefined ? listDefaultTargets(context.topology) : [];
   const nodes = data.nodes === undefined ? new Set(allNodes) : findNodes(['nodes'], data.nodes);
   const longestScheduleMs = readDurationMs(context, 'longest-schedule', 2000) ?? DEFAULT_LONGEST_SCHEDULE_MS;
   return {
@@ -73,6 +73,12 @@ export function planHunt(context: HuntContext): HuntLimits {
       reason,
     })),
   };
+}
+
+/** Next to application containers, the other nodes stand for Docker and for clients, which are not under test. */
+function listDefaultTargets({ nodes }: Topology): readonly string[] {
+  const containers = nodes.filter(({ process }) => process !== undefined && !process.isOneShot);
+  return (containers.length > 0 ? containers : nodes).map(({ name }) => name);
 }
 
 function readDurationMs(

@@ -1,6 +1,6 @@
 import type { WrittenFault } from '../../plan/plan-hunt.ts';
 import { isMap } from '../../scenario/is-map.ts';
-import type { HuntedLab } from '../hunted-lab.ts';
+import { getKillSettings, type HuntedLab } from '../hunted-lab.ts';
 
 const MAX_ALTERNATIVES = 6;
 
@@ -23,8 +23,9 @@ function listAlternatives({ kind, settings }: WrittenFault, lab: HuntedLab): rea
     return smaller.map((rest) => ({ kind, settings: { ...settings, node: rest.length === 1 ? rest[0] : rest } }));
   }
   const found = lab.findNode(node);
-  const forEachService = (simpler: string): readonly WrittenFault[] =>
-    (found?.services ?? []).map((name) => ({ kind: simpler, settings: { node, service: name } }));
+  const crash = found && getKillSettings([found]);
+  const forEachService = (simpler: string, more?: object): readonly WrittenFault[] =>
+    (found?.services ?? []).map((name) => ({ kind: simpler, settings: { node, service: name, ...more } }));
   const cut = (target: WrittenFault['settings'], simpler = 'black-hole'): WrittenFault => ({
     kind: simpler,
     settings: Object.fromEntries(Object.entries(target).filter(([, value]) => value !== undefined)),
@@ -36,13 +37,13 @@ function listAlternatives({ kind, settings }: WrittenFault, lab: HuntedLab): rea
     (found?.links ?? []).map(({ id }) => cut({ link: id }, simpler));
   switch (kind) {
     case 'node-stop':
-      return [...forEachService('kill'), cut({ node }), cut({ node }, 'carrier-loss')];
+      return [...forEachService('kill', crash), cut({ node }), cut({ node }, 'carrier-loss')];
     case 'node-pause':
       return [...forEachService('pause'), cut({ node })];
     case 'restart':
-      return [{ kind: 'kill', settings }];
+      return [{ kind: 'kill', settings: { ...settings, ...crash } }];
     case 'kill':
-      return 'signal' in settings && service !== undefined ? [{ kind, settings: { node, service } }] : [];
+      return 'signal' in settings && service !== undefined ? [{ kind, settings: { node, service, ...crash } }] : [];
     case 'cpu-pressure':
       return service === undefined ? forEachService('pause') : [{ kind: 'pause', settings: { node, service } }];
     case 'admin-down':

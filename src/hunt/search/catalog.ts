@@ -37,7 +37,8 @@ const PROGRAM_KINDS: readonly string[] = ['kill', 'pause', 'memory-pressure', 'd
 const MAX_TESTED_OPTIONS = 40;
 
 export function buildCatalog(inputs: CatalogInputs): FaultCatalog {
-  const { lab, limits, timeline, isValid } = inputs;
+  const { lab, timeline, isValid } = inputs;
+  const limits = withoutFinishedJobs(inputs.limits, lab);
   const dice = new Dice(0, 'catalog');
   const isUsable = (option: FaultOption): boolean => {
     const fault = toFaults(option, option.vary?.(dice))[0]!;
@@ -64,6 +65,16 @@ export function buildCatalog(inputs: CatalogInputs): FaultCatalog {
     optionsByKind,
     unusedKinds: unused.map((kind) => ({ kind, reason: explain(kind) })),
     rebuild: (other) => buildCatalog({ ...inputs, lab: other }),
+  };
+}
+
+/** Only the run without faults shows that an application container ends by itself. */
+function withoutFinishedJobs(limits: HuntLimits, { nodes }: HuntedLab): HuntLimits {
+  const jobs = nodes.filter(({ node, services }) => node.process !== undefined && services.length === 0);
+  return {
+    ...limits,
+    nodes: new Set([...limits.nodes].filter((name) => !jobs.some((job) => job.name === name))),
+    links: new Set([...limits.links].filter((id) => !jobs.some(({ links }) => links.some((link) => link.id === id)))),
   };
 }
 

@@ -30,9 +30,16 @@ export function listLinkOptions(lab: HuntedLab, limits: HuntLimits): readonly Fa
   const watches = unique([...lab.plan.observers, ...lab.plan.probes].map(({ kind }) => kind));
   return [
     ...links.flatMap((link) => listOptionsFor(link, lab, limits, watches)),
-    ...listSpoofingOptions(links, lab),
+    ...listSpoofingOptions(
+      links.filter((link) => !isContainerLink(link, lab)),
+      lab,
+    ),
     ...listPartitions(lab, limits),
   ];
+}
+
+function isContainerLink({ a, b }: TopologyLink, lab: HuntedLab): boolean {
+  return [a, b].some(({ node }) => lab.findNode(node)?.node.process !== undefined);
 }
 
 function listOptionsFor(
@@ -54,9 +61,11 @@ function listOptionsFor(
   const directions = [link.a, link.b].map((end) => ({ end: endpointName(end), direction: 'in' }));
   const oneWay = { shape: 'one-way', weight: isAccessLink ? 1 : 2 } as const;
   const protocols = isAccessLink ? [] : watches.flatMap((kind) => PROTOCOLS_BY_OBSERVER[kind] ?? []);
-  const switchPorts = [link.a, link.b].filter(({ node }) => lab.findNode(node)?.isSwitch === true);
+  // An application container does not manage its interface, and its network is a bridge without other hosts.
+  const ends = isContainerLink(link, lab) ? [] : [link.a, link.b];
+  const switchPorts = ends.filter(({ node }) => lab.findNode(node)?.isSwitch === true);
   // A plain host has no daemon that would restore its routes afterwards.
-  const daemonEnds = [link.a, link.b].filter(
+  const daemonEnds = ends.filter(
     ({ node }) => (lab.findNode(node)?.services.length ?? 0) > 0 && mayChangeInterfaces(node, limits),
   );
   return [
@@ -110,7 +119,11 @@ function listSpoofingOptions(links: readonly TopologyLink[], lab: HuntedLab): Fa
 function listPartitions(lab: HuntedLab, limits: HuntLimits): FaultOption[] {
   const sites = listSites(lab, limits).map((site): FaultOption => {
     const near = site.map(({ name }) => name);
-    const rest = lab.nodes.filter((node) => !node.isSwitch && !site.includes(node)).map(({ name }) => name);
+    // The host and the clients of application containers are on no side.
+    const others = site.some(({ node }) => node.process)
+      ? lab.nodes.filter(({ name }) => limits.nodes.has(name))
+      : lab.nodes;
+    const rest = others.filter((node) => !node.isSwitch && !site.includes(node)).map(({ name }) => name);
     return { kind: 'partition', settings: { groups: [near, rest] }, near, shape: 'group' };
   });
   const clusters = lab.listClusters(limits.nodes).map((members): FaultOption => {

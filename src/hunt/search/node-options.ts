@@ -1,7 +1,7 @@
 import { maxOf } from '../../collections/lists.ts';
 import { listDataVolumes } from '../../lab/container-mounts.ts';
 import type { HuntLimits } from '../../plan/plan-hunt.ts';
-import { hasProcesses, type HuntedLab, type HuntedNode } from '../hunted-lab.ts';
+import { getKillSettings, hasProcesses, type HuntedLab, type HuntedNode } from '../hunted-lab.ts';
 import { formatScenarioMs } from '../schedule.ts';
 import type { Dice } from './dice.ts';
 import type { FaultOption } from './fault-options.ts';
@@ -73,6 +73,7 @@ function listOptionsFor(target: unknown, nodes: readonly HuntedNode[], hasFullKe
     vary: (dice: Dice) => ({ [dice.pick(['ahead', 'behind'])]: drawMs(dice, 100, 7.2e6) }),
     typical: [{ ahead: '1h' }, { behind: '1h' }],
   };
+  const crash = getKillSettings(nodes);
   const linkCount = maxOf(nodes.map(({ links }) => links.length));
   // A program may belong to a service, so the two cannot be hit by separate steps at once.
   const parts = services.length > 0 ? processes.slice(0, services.length) : processes;
@@ -89,7 +90,7 @@ function listOptionsFor(target: unknown, nodes: readonly HuntedNode[], hasFullKe
     ...(nodes.length > 1 ? [option('carrier-loss'), option('impair', {}, IMPAIRMENTS)] : []),
     ...(hasSeveral ? ['kill', 'pause'] : []).map((kind) => option(kind, {}, { parts, shape: 'all-processes' })),
     ...processes.flatMap((process) => [
-      option('kill', process, { vary: (dice) => (dice.chance(0.2) ? { signal: 'TERM' } : {}), typical: [{}] }),
+      option('kill', process, { vary: (dice) => (dice.chance(0.2) ? { signal: 'TERM' } : crash), typical: [crash] }),
       option('pause', process),
       option('memory-pressure', process),
       ...(diskPaths.length > 0

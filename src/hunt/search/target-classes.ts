@@ -58,7 +58,7 @@ export class TargetClasses {
   /** Members of one cluster differ in their names and addresses. Any other difference may matter. */
   #describeSetup(name: string): unknown {
     const { node, links } = this.#lab.findNode(name)!;
-    const setup = JSON.stringify([node.env, node.exec, node.labels, node.settings?.command, node.disks]);
+    const setup = JSON.stringify([node.env, node.exec, node.labels, node.settings?.command, node.disks, node.process]);
     const neighbors = links.map(({ a, b }) => this.#lab.getRole(a.node === name ? b.node : a.node));
     return [
       setup.replaceAll(/\d+(?:\.\d+){3}|[\da-f]*::[\da-f:]*/gu, '').replaceAll(name, ''),
