@@ -57,11 +57,16 @@ export function buildPageNetwork(source: NetworkSource): PageNetwork {
     clientNodes: new Set(definitions.flatMap(({ at }) => (at.type === 'flow' ? at.from : []))),
     getLabelLength: (node) => labelLengthByNode.get(node) ?? 0,
   });
+  // The images of the nodes that chaos adds to container networks would say nothing to the user.
+  const roles = new Map<string | undefined, string>();
+  for (const { node, host, client } of topology.networks ?? []) {
+    roles.set(node, 'network').set(host, 'ports').set(client, 'probes');
+  }
   return {
     ...frame,
     nodes: topology.nodes.map((node, i) => ({
       name: node.name,
-      image: node.mappedImage === '' ? node.image : node.mappedImage,
+      image: roles.get(node.name) ?? (node.mappedImage === '' ? node.image : node.mappedImage),
       x: positions[i]?.x ?? 0,
       y: positions[i]?.y ?? 0,
       width: boxes[i]?.width ?? 0,
