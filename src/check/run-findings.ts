@@ -1,4 +1,5 @@
 import { groupBy } from '../collections/group-by.ts';
+import { listPublishedPorts } from '../lab/container-networks.ts';
 import { SETUP_HINT_KEY } from '../lab/topology.ts';
 import type { RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
@@ -145,7 +146,7 @@ function listFaultFindings({ run, times, stepProblems }: RunEvidence): readonly 
   return [...problems, ...shown.flatMap((id) => (withProblem.has(id) ? [] : toFinding(id, 'pass', undefined)))];
 }
 
-function findLabProblem({ events, times }: RunEvidence): Cause | undefined {
+function findLabProblem({ run, events, times }: RunEvidence): Cause | undefined {
   // A broken ledger client explains both a lab that never became ready and a failed check.
   const clientFailure = events.find((event) => event.type === 'store-problem' && event.scope === 'run');
   if (clientFailure?.type === 'store-problem') return { type: 'client-failed', text: clientFailure.message };
@@ -156,10 +157,25 @@ function findLabProblem({ events, times }: RunEvidence): Cause | undefined {
     const hints = events.flatMap((event) =>
       event.type === 'notice' && event.key === SETUP_HINT_KEY ? event.message : [],
     );
-    const causes = setupProblems.length > 0 || times.reason !== 'never-ready' ? setupProblems : hints;
+    const causes =
+      setupProblems.length > 0 || times.reason !== 'never-ready'
+        ? setupProblems
+        : [...hints, ...explainClosedPorts(run, events)];
     return { type: 'never-ready', text: [explainNeverReady(events, times), ...causes].join('; ') };
   }
   return setupProblems[0] === undefined ? undefined : { type: 'setup-failed', text: setupProblems[0] };
+}
+
+/** Lab files often publish a port that the service does not use. */
+function explainClosedPorts({ plan }: RunFile, events: readonly RunEvent[]): readonly string[] {
+  const conditions = events.findLast((event) => event.type === 'never-ready')?.conditions ?? [];
+  return plan.probes.flatMap(({ id, kind, params }) => {
+    if (kind !== 'tcp' || !conditions.some(({ text, value }) => text === `${id}.ok` && value === false)) return [];
+    const { from, port } = params as { readonly from: string; readonly port?: number };
+    const found = listPublishedPorts(plan.topology).find(({ host, hostPort }) => host === from && hostPort === port);
+    if (found === undefined) return [];
+    return `if ${found.node} should listen on port ${found.port} of its network address, see its log. Otherwise remove ${id} from the scenario`;
+  });
 }
 
 function explainNeverReady(events: readonly RunEvent[], times: RunTimes): string {

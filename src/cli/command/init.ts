@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
@@ -8,18 +8,20 @@ import { suggestName } from '../../scenario/suggest-name.ts';
 import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import { loadBundledTemplate } from '../init/bundled-template.ts';
+import { listBundledComposeFiles, loadComposeTemplate } from '../init/compose-template.ts';
 import { STARTER_TEMPLATE } from '../init/starter.ts';
-import { writeTemplate } from '../init/template.ts';
+import { writeTemplate, type ScenarioTemplate } from '../init/template.ts';
 
 export const command = defineCommand({
   name: 'init',
-  about: 'write a starter scenario, or copy a bundled scenario with its lab',
+  about: 'write a starter scenario or one for a Compose file, or copy a bundled example',
   positionals: [
     {
       name: 'name',
-      about: 'a bundled scenario (default: a two-node, ten-second scenario)',
+      about: 'a Compose file or a bundled example (default: a two-node, ten-second scenario)',
       required: false,
-      suggestions: () => [...listBundledScenarios().keys()],
+      suggestions: () => [...listBundledScenarios().keys(), ...listBundledComposeFiles().keys()],
+      file: true,
     },
     {
       name: 'directory',
@@ -32,21 +34,24 @@ export const command = defineCommand({
   examples: [
     ['chaos init && chaos run two-nodes.yml', 'write the starter scenario and run it'],
     ['chaos init scenarios', 'write it to the directory scenarios'],
+    ['chaos init compose.yaml', 'write a scenario for the services of a Compose file'],
     ['chaos init flaky-wan', 'copy a bundled scenario (see chaos list scenarios)'],
     ['chaos init flaky-wan wan-tests', 'copy it into the directory wan-tests'],
   ],
   async run(args, io) {
-    const { bundledScenarioFile, directory, note } = parseInitRequest(args.name, args.directory);
-    const template =
-      bundledScenarioFile === undefined ? STARTER_TEMPLATE : await loadBundledTemplate(bundledScenarioFile);
+    const request = parseInitRequest(args.name, args.directory);
+    const { directory, note } = request;
+    const template = await loadTemplate(request);
     const { writtenPaths, outdatedSchema } = writeTemplate(template, directory);
     for (const path of writtenPaths) io.out(`wrote ${path}\n`);
     if (outdatedSchema !== undefined) {
       const update = `chaos schema > ${formatShellCommand([outdatedSchema])}`;
       io.err(`note: kept ${outdatedSchema}, which differs from this version's schema. To update it: ${update}\n`);
     }
-    if (note !== undefined) io.err(`note: ${note}\n`);
-    io.err(`next: ${formatShellCommand(['chaos', 'run', join(directory, template.scenario.path)])}\n`);
+    for (const text of template.notes ?? (note === undefined ? [] : [note])) io.err(`note: ${text}\n`);
+    const scenario = formatShellCommand([join(directory, template.scenario.path)]);
+    io.err(`next: chaos run ${scenario}\n`);
+    if (request.compose !== undefined) io.err(`then: chaos hunt ${scenario}\n`);
     return EXIT.pass;
   },
 });
@@ -54,25 +59,40 @@ export const command = defineCommand({
 interface InitRequest {
   /** The path of the bundled scenario to copy. Undefined for the starter scenario. */
   readonly bundledScenarioFile?: string;
+  readonly compose?: { readonly file: string; readonly isBundled: boolean };
   readonly directory: string;
   readonly note?: string;
 }
 
+async function loadTemplate({ bundledScenarioFile, compose, directory }: InitRequest): Promise<ScenarioTemplate> {
+  if (compose !== undefined) return loadComposeTemplate(compose.file, directory, compose.isBundled);
+  return bundledScenarioFile === undefined ? STARTER_TEMPLATE : await loadBundledTemplate(bundledScenarioFile);
+}
+
 /**
  * Interprets the arguments of `chaos init`. A single argument is the target directory for the starter scenario, unless
- * it is the name of a bundled scenario.
+ * it is a file or the name of a bundled example.
  */
 function parseInitRequest(argument: string | undefined, directory: string | undefined): InitRequest {
   if (argument === undefined) return { directory: '.' };
   const scenarios = listBundledScenarios();
+  const composeFiles = listBundledComposeFiles();
   const name = parseScenarioName(argument) ?? '';
   const bundled = scenarios.get(name);
-  const suggestion = suggestName(name, scenarios.keys());
+  const suggestion = suggestName(name, [...scenarios.keys(), ...composeFiles.keys()]);
   const isDirectory = readOrDefault(false, () => statSync(argument).isDirectory());
   // `chaos init two-nodes` creates a directory, although the starter scenario has the same name.
   const meansDirectory = isDirectory || `${argument}.yml` === STARTER_TEMPLATE.scenario.path;
   if (bundled !== undefined && (directory !== undefined || !meansDirectory)) {
     return { bundledScenarioFile: bundled, directory: directory ?? '.' };
+  }
+  const example = composeFiles.get(argument);
+  if (example !== undefined && (directory !== undefined || !isDirectory)) {
+    return { compose: { file: example, isBundled: true }, directory: directory ?? '.' };
+  }
+  // A missing Compose file is an error. Its name must not become a directory.
+  if (!isDirectory && (existsSync(argument) || (hasYamlExtension(argument) && suggestion === undefined))) {
+    return { compose: { file: argument, isBundled: false }, directory: directory ?? '.' };
   }
   if (directory !== undefined || (hasYamlExtension(argument) && suggestion !== undefined && !isDirectory)) {
     throw new ChaosError('not-found', `there is no bundled scenario ${argument}`, {

@@ -49,7 +49,7 @@ function listFiles(path: string): string[] {
   return globSync('**', { cwd: path, ignore: ['clab-*/**'] }).map((name) => join(path, name));
 }
 
-function readTemplateFile(source: string, base: string): TemplateFile {
+export function readTemplateFile(source: string, base: string): TemplateFile {
   const path = relative(base, source);
   assert(!path.startsWith('../'), `a bundled scenario needs ${source}, which is outside ${base}`);
   // The copy must be writable, even if the installation is read-only.

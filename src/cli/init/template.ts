@@ -32,6 +32,8 @@ export interface TemplateFile {
 export interface ScenarioTemplate {
   readonly scenario: TemplateFile;
   readonly files: readonly TemplateFile[];
+  /** Messages for the user about the limits of the scenario. */
+  readonly notes?: readonly string[];
 }
 
 export interface WrittenTemplate {

@@ -1,0 +1,162 @@
+import { maxOf } from '../../collections/lists.ts';
+import { toFlowYaml } from '../../hunt/scenario-template.ts';
+import { listPublishedPorts, type PublishedPort } from '../../lab/container-networks.ts';
+import { COMMAND_SERVICE } from '../../lab/node-command.ts';
+import type { Topology } from '../../lab/topology.ts';
+import { formatShellCommand } from '../../report/format-values.ts';
+import { isMap } from '../../scenario/is-map.ts';
+import { findStores, type FoundStore } from './find-stores.ts';
+import { SCHEMA_COMMENT, type ScenarioTemplate } from './template.ts';
+
+/** A range of published ports can have thousands. */
+const MAX_PORT_PROBES = 20;
+/** After a crash loop, Docker waits for up to 60 s before the next restart. */
+const MIN_RECOVERY_S = 90;
+const DEFAULT_HEALTH_INTERVAL_S = 30;
+
+/** The lines that one aspect of the lab adds to each section of the scenario. */
+type Part = Partial<Record<'observe' | 'probes' | 'ready' | 'expect' | 'notes', readonly string[]>>;
+
+/**
+ * Writes a first scenario for a lab of application containers. It contains no values from their environment.
+ * @param labFile the path of the lab file from the scenario's directory
+ */
+export function deriveScenario(topology: Topology, labFile: string): ScenarioTemplate {
+  const name = topology.name.slice(0, 100);
+  const path = `${name}.chaos.yml`;
+  const services = topology.nodes.filter(({ process }) => process !== undefined && !process.isOneShot);
+  const healthChecks = services.flatMap(({ settings }) => settings?.healthcheck ?? []);
+  const intervalS = maxOf([0, ...healthChecks.map((check) => check.intervalS ?? DEFAULT_HEALTH_INTERVAL_S)]);
+  const limit = `${Math.ceil((MIN_RECOVERY_S + intervalS) / 60)}m`;
+  const names = new Set(services.map((node) => node.name));
+  const ports = listPublishedPorts(topology).filter(({ node, protocol }) => protocol === 'tcp' && names.has(node));
+  const stores = findStores(topology);
+  const parts: readonly Part[] = [
+    {
+      observe: ['services: { health: {} } # ok: the service runs and passes its health check, if it has one'],
+      ready: ['- services.ok'],
+      expect: [expectAtEnd('the services are healthy again', 'services.ok')],
+    },
+    probePorts(ports),
+    ...stores.map((store) => probeStore(store)),
+  ];
+  const section = (key: keyof Part, indent = '  '): readonly string[] =>
+    parts.flatMap((part) => part[key] ?? []).map((line) => indent + line);
+  const probes = section('probes');
+  const hasProbes = probes.some((line) => !line.startsWith('  #'));
+  const restarted = services.filter(({ settings }) => settings?.restartPolicy !== undefined).map((node) => node.name);
+  // A service without any of these signs may be a job that ends by itself.
+  const target =
+    stores[0]?.members[0] ??
+    ports[0]?.node ??
+    restarted[0] ??
+    (services.find(({ settings }) => settings?.healthcheck) ?? services[0]!).name;
+  const lines = [
+    SCHEMA_COMMENT,
+    `# To run the timeline below:  ${formatShellCommand(['chaos', 'run', path])}`,
+    `# To search for other faults: ${formatShellCommand(['chaos', 'hunt', path])}`,
+    `name: ${flow(name)}`,
+    'about: Do the services recover from a network outage and a restart?',
+    `lab: ${flow(labFile)}`,
+    ...['', 'observe:', ...section('observe')],
+    ...(probes.length === 0 ? [] : [hasProbes ? 'probes:' : '# probes:', ...probes]),
+    ...[
+      '',
+      'ready: # the timeline starts when all of these are true',
+      `  within: ${limit}`,
+      '  that:',
+      ...section('ready', '    '),
+    ],
+    ...['', 'timeline:', ...listSteps(topology, target)],
+    `recovery: { until: ready, hold: 10s, at-most: ${limit} } # after the last fault, wait until the lab is ready again`,
+    ...['', 'expect:', ...section('expect')],
+    ...(restarted.length === 0
+      ? []
+      : [
+          'may-exit: # these services have a restart policy. Any other exit with an error fails the run.',
+          `  - ${flow({ node: restarted, program: COMMAND_SERVICE, code: 1 })}`,
+        ]),
+  ];
+  const isBlind = !hasProbes && healthChecks.length === 0;
+  const notes = [
+    ...section('notes', ''),
+    ...(isBlind
+      ? [
+          'the file has no health checks or published TCP ports, so the scenario may only check that the services run. Add a health check or a probe (chaos list probes)',
+        ]
+      : []),
+  ];
+  return { scenario: { path, content: `${lines.join('\n')}\n` }, files: [], notes };
+}
+
+/** A `back` check would make every run of a hunt as long as its limit. */
+function expectAtEnd(name: string, that: string): string {
+  return `- ${flow({ name, that, at: 'run.end' })}`;
+}
+
+function probePorts(published: readonly PublishedPort[]): Part {
+  const ports = [...new Map(published.map((port) => [`port-${port.hostPort}`, port]))];
+  if (ports.length === 0) return {};
+  const probed = ports.slice(0, MAX_PORT_PROBES);
+  const conditions = probed.map(([id]) => `${id}.ok`);
+  return {
+    probes: probed.map(([id, { host, hostAddress, hostPort, node, port }]) => {
+      const tcp = { from: host, to: hostAddress ?? host, port: hostPort, rate: '2/s' };
+      return `${id}: ${flow({ tcp })} # ${node}:${port}`;
+    }),
+    ready: conditions.map((condition) => `- ${condition}`),
+    expect: [expectAtEnd('the published ports accept connections again', conditions.join(' and '))],
+    notes:
+      probed.length < ports.length
+        ? [`only the first ${probed.length} of ${ports.length} published ports have a probe`]
+        : [],
+  };
+}
+
+function probeStore({ store, members, client, port, doubts }: FoundStore): Part {
+  const id = `${store}-ledger`;
+  const ledger = { store, from: client ?? 'NODE', to: members, ...(port !== undefined && { port }), rate: '5/s' };
+  const probe = `${id}: ${flow({ ledger })}`;
+  const ready = [`- ${id}.ok`];
+  const expect = [
+    expectAtEnd(`${store} accepts writes again`, `${id}.ok`),
+    expectAtEnd(`${store} loses no acknowledged write`, `${id}.lost == 0`),
+  ];
+  if (doubts.length > 0) {
+    const comment = (lines: readonly string[]): readonly string[] => lines.map((line) => `# ${line}`);
+    return {
+      probes: comment([
+        `To find lost writes, enable the lines with ${id}. Before that:`,
+        ...doubts.map((doubt) => `- ${doubt}`),
+        probe,
+      ]),
+      ready: comment(ready),
+      expect: comment(expect),
+      notes: [`the check for lost writes in ${store} is commented out. The scenario says how to enable it`],
+    };
+  }
+  const isReplicated = store === 'redis' && members.length > 1;
+  return {
+    observe: isReplicated ? [`copies: ${flow({ replication: { nodes: members } })}`] : [],
+    probes: ['# Writes numbered records, and looks for them in each server at the end.', probe],
+    ready: isReplicated ? [...ready, '- copies.in-sync'] : ready,
+    expect,
+  };
+}
+
+function listSteps({ links }: Topology, node: string): readonly string[] {
+  const hasLink = links.some(({ a, b }) => a.node === node || b.node === node);
+  return [
+    ...(hasLink ? [{ id: 'outage', at: '2s', for: '10s', 'black-hole': { node } }] : []),
+    { id: 'restart', at: hasLink ? '40s' : '2s', for: '1s', restart: { node, service: COMMAND_SERVICE } },
+  ].map((step) => `  - ${flow(step)}`);
+}
+
+/** Formats a value as one line of YAML, with spaces inside braces. */
+function flow(value: unknown): string {
+  return isMap(value)
+    ? `{ ${Object.entries(value)
+        .map(([key, item]) => `${key}: ${flow(item)}`)
+        .join(', ')} }`
+    : toFlowYaml([value]).slice(1, -1);
+}

@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { chaos } from '../../cli/chaos.ts';
+import { useTempDirectory } from '../../scratch.ts';
+import { REDIS_IMAGES } from './redis-image.ts';
+import { useTestImages } from './test-images.ts';
+
+describe('the scenario that chaos init writes for a Compose file', () => {
+  const directory = useTempDirectory();
+  const store = useTestImages(REDIS_IMAGES);
+  const run = (...argv) => chaos(argv, directory.path(), { env: store().env });
+
+  function init(db) {
+    const project = { name: 'shop', services: { db: { image: 'redis:7', ...db } } };
+    writeFileSync(join(directory.path(), 'compose.yaml'), JSON.stringify(project));
+    assert.equal(run('init', 'compose.yaml').code, 0);
+  }
+
+  it('fails for a store that loses its data in a restart', () => {
+    init({ command: ['--save', ''], entrypoint: ['/start', 'redis-server'], ports: ['7000:6379'] });
+    const { code, stdout, stderr } = run('run', 'shop.chaos.yml');
+    assert.equal(code, 1, stdout + stderr);
+    assert.match(stdout, /redis loses no acknowledged write/u);
+    assert.match(stdout, /4 other checks passed/u);
+  });
+
+  it('says what to do if nothing listens on a published port', () => {
+    init({ ports: ['8001:8002'] });
+    const file = join(directory.path(), 'shop.chaos.yml');
+    writeFileSync(file, readFileSync(file, 'utf8').replace('within: 2m', 'within: 6s'));
+    const { code, stdout, stderr } = run('run', 'shop.chaos.yml');
+    assert.equal(code, 2, stdout + stderr);
+    assert.match(
+      stdout.replaceAll(/\s+/gu, ' '),
+      /if db should listen on port 8002 .* remove port-8001 from the scenario/u,
+    );
+  });
+});
