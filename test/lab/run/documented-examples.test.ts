@@ -1,33 +1,14 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { chaos } from '../../cli/chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { soakIt } from '../../soak.ts';
+import { assertOutputMatches, codeBlocks } from './documented-output.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
-
-/** Returns the fenced code blocks of a page, in order. */
-function codeBlocks(page: string) {
-  const text = readFileSync(join(root, page), 'utf8');
-  return [...text.matchAll(/^```(\w+)\n([^]*?)^```/gmu)].map(([, language, code]) => ({
-    language,
-    code,
-  }));
-}
-
-/** Asserts that the output contains the sample. `…` matches any text, and white space is ignored. */
-function assertOutputMatches(output: string, sample: string) {
-  const oneLine = (text: string) => text.replaceAll(/\s+/gu, ' ').trim();
-  let rest = oneLine(output);
-  for (const fragment of sample.split('…').map(oneLine)) {
-    const index = rest.indexOf(fragment);
-    assert.ok(index >= 0, `"${fragment}" is missing or out of order in:\n${output}`);
-    rest = rest.slice(index + fragment.length);
-  }
-}
 
 describe('examples in the documentation', () => {
   const home = useTempDirectory();
