@@ -1,4 +1,4 @@
-import { existsSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
@@ -80,7 +80,8 @@ function parseInitRequest(argument: string | undefined, directory: string | unde
   const name = parseScenarioName(argument) ?? '';
   const bundled = scenarios.get(name);
   const suggestion = suggestName(name, [...scenarios.keys(), ...composeFiles.keys()]);
-  const isDirectory = readOrDefault(false, () => statSync(argument).isDirectory());
+  const stats = readOrDefault(undefined, () => statSync(argument));
+  const isDirectory = stats?.isDirectory() === true;
   // `chaos init two-nodes` creates a directory, although the starter scenario has the same name.
   const meansDirectory = isDirectory || `${argument}.yml` === STARTER_TEMPLATE.scenario.path;
   if (bundled !== undefined && (directory !== undefined || !meansDirectory)) {
@@ -91,7 +92,7 @@ function parseInitRequest(argument: string | undefined, directory: string | unde
     return { compose: { file: example, isBundled: true }, directory: directory ?? '.' };
   }
   // A missing Compose file is an error. Its name must not become a directory.
-  if (!isDirectory && (existsSync(argument) || (hasYamlExtension(argument) && suggestion === undefined))) {
+  if (!isDirectory && (stats?.isFile() === true || (hasYamlExtension(argument) && suggestion === undefined))) {
     return { compose: { file: argument, isBundled: false }, directory: directory ?? '.' };
   }
   if (directory !== undefined || (hasYamlExtension(argument) && suggestion !== undefined && !isDirectory)) {
