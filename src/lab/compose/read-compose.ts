@@ -19,10 +19,6 @@ export function translateProject(whole: ComposeProject, file: string, options: T
   const translation = new Translation(project, options);
   checkKeys(translation);
   const replicas = listReplicas(translation);
-  if (replicas.length === 0) {
-    const hint = 'if the services have profiles, set COMPOSE_PROFILES in the environment or under lab.env';
-    translation.refuse(['services'], { message: 'the file starts no container', hint }, 'key');
-  }
   const { fields, nodes: addedNodes, ...networks } = translateNetworks(replicas, translation);
   const parts = [
     translateProcesses(replicas, translation),

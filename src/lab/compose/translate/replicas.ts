@@ -17,7 +17,7 @@ export function listReplicas(translation: Translation): readonly ServiceReplica[
     const count = service.scale ?? service.deploy?.replicas ?? 1;
     if (replicas.size + count > MAX_CONTAINERS) {
       refuse(`the service '${serviceName}' has too many replicas`, `at most ${MAX_CONTAINERS} containers in a lab`);
-      break;
+      return [];
     }
     for (let number = 1; number <= count; number++) {
       const node = count === 1 ? serviceName : `${serviceName}-${number}`;
@@ -31,6 +31,10 @@ export function listReplicas(translation: Translation): readonly ServiceReplica[
       const containerName = service.container_name ?? `${project}-${serviceName}-${number}`;
       replicas.set(node, { node, serviceName, service, path, containerName });
     }
+  }
+  if (replicas.size === 0) {
+    const hint = 'if the services have profiles, set COMPOSE_PROFILES in the environment or under lab.env';
+    translation.refuse(['services'], { message: 'the file starts no container', hint }, 'key');
   }
   return [...replicas.values()];
 }

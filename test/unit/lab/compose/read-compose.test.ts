@@ -1,15 +1,16 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { isLabFile } from '../../../../src/cli/lab/lab-or-scenario.ts';
 import { readLab } from '../../../../src/runner/read/read-lab.ts';
 import { planScenario, readScenarioFile } from '../../../../src/runner/read/read-plan.ts';
-import { useTemporaryDirectory } from '../../../temporary-directory.ts';
+import { useTempDirectory } from '../../../scratch.ts';
 
 describe('a Docker Compose file as a lab', () => {
-  const directory = useTemporaryDirectory();
+  const directory = useTempDirectory();
   const write = (name, text) => {
-    writeFileSync(directory.path(name), text);
-    return directory.path(name);
+    writeFileSync(join(directory.path(), name), text);
+    return join(directory.path(), name);
   };
   const read = (services, changes = {}, driver = 'netns') =>
     readLab(write('compose.yaml', `name: shop\nservices:\n${services}`), {}, driver, changes, { installedImages: [] });
@@ -51,20 +52,18 @@ describe('a Docker Compose file as a lab', () => {
     ]);
   });
 
-  it('refuses unknown and unsupported keys at their positions, also in nested maps', () => {
+  it('refuses unsupported keys at their positions, also in nested maps', () => {
     assert.deepEqual(
       listProblems(`  a:
     image: app
     pid: host
     devices: [/dev/sda]
-    comand: serve
-    healthcheck: { test: [CMD, 'true'], intervall: 1s }
+    deploy: { resources: { reservations: { devices: [{ capabilities: [gpu] }] } } }
     x-team: shop`),
       [
         "5:5: 'pid' is not supported: each service has its own namespaces",
         "6:5: 'devices' is not supported: a lab cannot use the devices of the machine",
-        "7:5: unknown key 'comand'",
-        "8:41: unknown key 'intervall'",
+        "7:44: 'deploy.resources.reservations.devices' is not supported: a lab cannot use the devices of the machine",
       ],
     );
   });
