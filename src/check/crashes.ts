@@ -43,7 +43,7 @@ export function evaluateCrashes(plan: CrashPlan, events: readonly RunEvent[], ti
   const allowed = exits.filter((exit) => allowedExits.some((rule) => isExitAllowed(rule, exit, times)));
   const unexpected = exits.filter((exit) => !allowed.includes(exit));
   if ([unexpected, allowedExits, probableCauseNotes, restartedInSetup].every(({ length }) => length === 0)) return [];
-  const crashes = unexpected.filter((exit) => exit.t > 0 && hasStatus(exit));
+  const crashes = unexpected.filter((exit) => exit.t > 0 && hasStatus(exit) && exit.mayBeJob !== true);
   const outcome = crashes.length > 0 ? 'fail' : unexpected.length > 0 ? 'inconclusive' : 'pass';
   const violations = crashes.map(({ t }) => ({ fromNs: t, toNs: t }));
   const inconclusiveExits = unexpected.filter((exit) => !crashes.includes(exit));
@@ -84,7 +84,7 @@ function hasStatus({ code, signal }: ProgramExit): boolean {
  */
 function isStoppedBySetup(exit: ProgramExit): boolean {
   const signal = findStopSignal(exit);
-  return !hasStatus(exit) || (signal !== undefined && signal !== 'SIGKILL');
+  return !hasStatus(exit) || exit.mayBeJob === true || (signal !== undefined && signal !== 'SIGKILL');
 }
 
 function isExitAllowed(rule: AllowedExit, exit: ProgramExit, times: RunTimes): boolean {
@@ -117,6 +117,9 @@ function formatExits(exits: readonly ProgramExit[]): string {
 }
 
 function explainInconclusiveExit(exit: ProgramExit): string {
+  if (exit.mayBeJob === true) {
+    return `${exit.node}: ${exit.program} exited with code 0, and chaos cannot tell whether it is a job that has finished or a worker that has given up`;
+  }
   return hasStatus(exit)
     ? `before the lab was ready, ${formatProgramExit(exit)}`
     : `${exit.node}: ${exit.program} exited, and chaos cannot tell whether it crashed. Reading the exit status of a background program needs Linux 6.15 or later`;

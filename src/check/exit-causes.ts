@@ -39,7 +39,7 @@ export function findExitCause(
   const causes = events.flatMap((event): ExitCause[] => {
     if (event.type !== 'act' && event.type !== 'node-fault') return [];
     const stops = eventStopsPrograms(event, exit.node, signal, steps);
-    if (stops === 'no') return [];
+    if (stops === 'no' || (stops === 'unknown' && signal === HANDLED_SIGNAL)) return [];
     const graceNs = stops === 'yes' && signal !== 'SIGKILL' ? MAX_SHUTDOWN_NS : MAX_REPORT_DELAY_NS;
     if (exit.t < event.from || exit.t > event.to + graceNs) return [];
     return [{ step: event.step, isKnownToStopPrograms: stops === 'yes' }];

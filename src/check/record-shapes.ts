@@ -121,6 +121,7 @@ const EVENT_SHAPES: ShapesByRecordType<RunEvent> = {
     signal: orNull(text),
     output: orNull(stringList),
     willRestart: optional(booleanField),
+    mayBeJob: optional(booleanField),
   },
   assertion: {
     node: text,

@@ -22,6 +22,8 @@ export interface ProgramExited {
   readonly output: readonly string[] | null;
   /** Set if the program is the command of an application container, and its restart policy will start it again. */
   readonly willRestart?: true;
+  /** Set if an application container exited with 0, and chaos cannot tell whether it is a job or a worker. */
+  readonly mayBeJob?: true;
 }
 
 /** Returns a message such as 'a: cmd exited with code 3. Last output: fatal'. */

@@ -27,6 +27,8 @@ export class ProgramWatch {
   readonly #initByNode = new Map<string, ProcessInfo>();
   readonly #pendingReports = new Set<() => void>();
   /** The programs that have exited with code 0. Each gets one notice, even if a restart policy repeats it. */
+  /** The containers that have completed at least once. */
+  readonly #jobs = new Set<string>();
   readonly #cleanExits = new Set<string>();
   #nodes: readonly StartedNode[] = [];
   #finder: ProgramFinder | undefined;
@@ -84,11 +86,19 @@ export class ProgramWatch {
   /** The driver has classified the exit of an application container. Only a job may exit with 0. */
   #containerExited({ node, service, code, signal, outcome, willRestart }: ServiceExited): void {
     const isStarting = this.#finder === undefined;
+    const isKnownJob = this.#jobs.has(node);
+    if (outcome === 'completed') this.#jobs.add(node);
     if (outcome === 'stopped' || (isStarting ? outcome === 'completed' : this.#nodes.length === 0)) return;
     const log = logFileSource(join(this.#logDirectory, node, `${service}.log`));
-    if (outcome === 'completed') return this.#report({ name: node }, service, 'service', { code, signal }, [log]);
+    const isCompleted = outcome === 'completed';
+    if (isCompleted && isKnownJob) return this.#report({ name: node }, service, 'service', { code, signal }, [log]);
     const exit = { node, program: service, role: 'service', code, signal, output: readLastOutputLines([log]) } as const;
-    this.#emit({ type: 'program-exited', ...exit, ...(willRestart && { willRestart }) });
+    this.#emit({
+      type: 'program-exited',
+      ...exit,
+      ...(willRestart && { willRestart }),
+      ...(isCompleted && { mayBeJob: true }),
+    });
   }
 
   #rememberInit(node: StartedNode): void {

@@ -5,10 +5,13 @@ import { createFreezer, type Freezer } from '../node/freezer-runtime.ts';
 import type { InjectNodeFault } from '../inject.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 import { findProcessTrees } from '../node/process-runtime.ts';
+import { verifySameBoot } from '../node/verify-same-boot-runtime.ts';
 import { formatCount } from '../../scenario/format-count.ts';
 
 /** Simulates a CPU quota by repeatedly freezing and thawing the target processes. */
-export const injectCpuPressure: InjectNodeFault = injectInEachNode(async (node, { fault, undo, now }) => {
+export const injectCpuPressure: InjectNodeFault = injectInEachNode(async (node, context) => {
+  const { fault, undo, now } = context;
+  verifySameBoot(node, context);
   const { service, share: runFraction, period } = fault.params as CpuPressureParams;
   const processes = service === undefined ? processesInNode(node) : findProcessTrees(node, { service });
   const [first] = processes;

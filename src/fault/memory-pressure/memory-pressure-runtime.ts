@@ -6,9 +6,12 @@ import type { MemoryPressureParams } from './memory-pressure.ts';
 import type { InjectNodeFault } from '../inject.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 import { findProcessTrees } from '../node/process-runtime.ts';
+import { verifySameBoot } from '../node/verify-same-boot-runtime.ts';
 
 /** Limits the address space (RLIMIT_AS) of each target process to its current size plus `headroom`. */
-export const injectMemoryPressure: InjectNodeFault = injectInEachNode(async (node, { fault, undo }) => {
+export const injectMemoryPressure: InjectNodeFault = injectInEachNode(async (node, context) => {
+  const { fault, undo } = context;
+  verifySameBoot(node, context);
   const { headroom, ...target } = fault.params as MemoryPressureParams;
   const messages: string[] = [];
   for (const targetProcess of findProcessTrees(node, target)) {

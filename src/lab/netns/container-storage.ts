@@ -137,6 +137,7 @@ export class ContainerStorage {
   enterRoot(texts: Readonly<Record<string, string | undefined>>, workingDirectory: string): void {
     libc.mount('', '/', null, MOUNT_FLAG.REC | MOUNT_FLAG.PRIVATE, null);
     makeDevices(`${this.root}/dev`);
+    const unchanged = this.#volumes.filter(({ storage }) => !storage.hasChanged);
     const resolved: Mount[] = [];
     for (const mount of this.#mounts) {
       try {
@@ -153,6 +154,8 @@ export class ContainerStorage {
       bind(file, this.#at(path));
     }
     this.#at(workingDirectory).makeDirectory(0o755);
+    // New mount points are not data that a power failure should lose.
+    for (const { storage } of unchanged) storage.markUnchanged();
     if (this.#isRootReadOnly) libc.mount('', this.root, null, REMOUNT_READ_ONLY, null);
     pivotRoot(this.root);
     for (const { storage } of this.#volumes) storage.users.add(this.name);

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { errorCode } from '../../errors/chaos-error.ts';
 import { Ext4Volume } from '../../linux/block/ext4-volume.ts';
 import { ConfinedPath } from '../../linux/fs/confined-path.ts';
+import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { libc } from '../../linux/syscall/libc.ts';
 import type { HostEntry } from '../container-mounts.ts';
-import { listTree } from '../node-files.ts';
 
 /** The largest size of an `Ext4Volume`. Only the data takes memory. */
 const VOLUME_BYTES = 16 * 2 ** 30;
@@ -33,7 +33,11 @@ export class ContainerVolume {
 
   sync(): void {
     this.ext4?.sync();
-    if (this.ext4 !== undefined) this.#syncedFiles = this.#describeFiles();
+    this.markUnchanged();
+  }
+
+  markUnchanged(): void {
+    this.#syncedFiles = this.#describeFiles();
   }
 
   /** Replays the journal after a power failure. All containers that have lost power together wait for the same replay. */
@@ -47,9 +51,9 @@ export class ContainerVolume {
     return this.#describeFiles() !== this.#syncedFiles;
   }
 
-  /** Empty files do not count, because a container's start creates them as mount points. */
+  /** A tmpfs has no unsynced data, so its changes do not matter. */
   #describeFiles(): string {
-    return JSON.stringify(listTree(this.root).filter(({ bytes }) => bytes > 0));
+    return this.ext4 === undefined ? '' : describeTree(this.root);
   }
 
   /**
@@ -83,6 +87,12 @@ export class ContainerVolume {
       });
     }
   }
+}
+
+function describeTree(path: string): string {
+  const stats = lstatSync(path, { throwIfNoEntry: false });
+  const names = stats?.isDirectory() === true ? readOrDefault([], () => readdirSync(path)).sort() : [];
+  return [path, stats?.size, stats?.ctimeMs, ...names.map((name) => describeTree(join(path, name)))].join('\0');
 }
 
 type Owner = Pick<HostEntry, 'uid' | 'gid'>;

@@ -169,11 +169,19 @@ describe('the storage of a Compose lab', () => {
     assert.equal(code, 0, stdout + stderr);
   });
 
-  soakIt('is inconclusive if a volume that keeps running has unsynced data', () => {
-    const power = { for: '0.5s', 'node-stop': { node: 'db', unsynced: 'lose' } };
-    const { code, output } = run('shared', [['db', 'echo x >/data/lost', ''], power]);
-    assert.equal(code, 2, output);
-    assert.match(output, /cannot lose its unsynced data/);
+  const POWER_FAILURE = { for: '0.5s', 'node-stop': { node: 'db', unsynced: 'lose' } };
+  const CHANGES = { file: 'echo x >/data/lost', 'empty file': ': >/data/lost', directory: 'mkdir /data/lost' };
+  for (const [name, command] of Object.entries(CHANGES)) {
+    soakIt(`is inconclusive if a volume that keeps running has an unsynced ${name}`, () => {
+      const { code, output } = run(name.replace(' ', '-'), [['db', command, ''], POWER_FAILURE]);
+      assert.equal(code, 2, output);
+      assert.match(output, /cannot lose its unsynced data/);
+    });
+  }
+
+  soakIt('lets a container lose power if its shared volume has not changed', () => {
+    const { code, output } = run('unchanged', [['db', 'ls /data >/dev/null', ''], POWER_FAILURE]);
+    assert.equal(code, 0, output);
   });
 
   soakIt('does the same on the host kernel', () => {

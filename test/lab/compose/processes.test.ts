@@ -48,7 +48,7 @@ const SERVICES = {
 const SCENARIO = `
 observe: { services: { health: { nodes: [db, terminal, input, early, optional, wrapped, late] } } }
 ready: { that: [services.ok] }
-may-exit: [{ node: limited, program: cmd, code: 3 }]
+may-exit: [{ node: limited, program: cmd, code: 3 }, { node: late, program: cmd }]
 timeline:
   - { id: kill, at: 1s, for: 8s, kill: { node: db, service: cmd } }
   - { id: connect, at: 2s, act: { as: client, argv: [sh, -c, 'nc -w 5 10.9.0.9 80 2>&1 | tee /proc/1/fd/1'] } }
@@ -225,6 +225,23 @@ describe('the processes of a Compose lab', function () {
     assert.match(output, /a: cmd exited with code 1/);
   });
 
+  it('is inconclusive if a container without a port exits with 0 during the timeline', () => {
+    const { code, output } = run(
+      'worker',
+      { job: shell('true'), worker: shell('sleep 10') },
+      'timeline: []\nrecovery: 20s',
+    );
+    assert.equal(code, 2, output);
+    assert.match(output.replaceAll(/\s+/g, ' '), /may-exit: \[\{ node: worker, program: cmd \}\]/);
+    assert.doesNotMatch(output, /job: cmd exited/);
+  });
+
+  soakIt('fails if a server exits with 0 during an action that is not known to stop it', () => {
+    const scenario = 'timeline: [{ id: look, at: 1s, act: { as: a, argv: [sh, -c, "touch /quit"] } }]\nrecovery: 5s';
+    const { code, output } = run('quit', { a: shell(`${SERVE} & until [ -e /quit ]; do sleep 0.1; done`) }, scenario);
+    assert.equal(code, 1, output);
+  });
+
   soakIt('does not pass on a health check that last ran before the fault', () => {
     const a = { ...shell('sleep 9999'), healthcheck: { test: '[ ! -e /broken ]' } };
     const scenario = `observe: { services: { health: {} } }
@@ -235,12 +252,17 @@ expect: [{ back: services.ok, of: break.end, within: 5s }]`;
     assert.equal(code, 2, output);
   });
 
-  soakIt('is inconclusive if a restart ends the change of an exec fault', () => {
-    const scenario = `timeline:
-  - { id: mtu, at: 1s, for: 5s, exec: { node: a, argv: [ip, link, set, eth0, mtu, '600'], undo: [ip, link, set, eth0, mtu, '1500'] } }
-  - { id: kill, at: 2s, for: 1s, kill: { node: a, service: cmd } }`;
-    const { code, output } = run('lost-fault', { a: shell('sleep 9999') }, scenario);
-    assert.equal(code, 2, output);
-    assert.match(output, /a was restarted during the fault/);
-  });
+  for (const [kind, params] of Object.entries({
+    exec: "argv: [ip, link, set, eth0, mtu, '600'], undo: [ip, link, set, eth0, mtu, '1500']",
+    'cpu-pressure': 'share: 50%',
+    'memory-pressure': 'service: cmd, headroom: 50MiB',
+  })) {
+    soakIt(`is inconclusive if a restart ends the fault ${kind}`, () => {
+      const scenario = `timeline: [{ id: long, at: 1s, for: 8s, ${kind}: { node: a, ${params} } }]
+may-exit: [{ node: a, program: cmd }]`;
+      const { code, output } = run(kind, { a: { ...shell('sleep 6; exit 1'), restart: 'always' } }, scenario);
+      assert.equal(code, 2, output);
+      assert.match(output, /a was restarted during the fault/);
+    });
+  }
 });
