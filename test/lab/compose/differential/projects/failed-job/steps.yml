@@ -1,0 +1,2 @@
+steps: [{ in: app, run: identity }]
+evidence: ['project: is up = false', 'job#1: fails']

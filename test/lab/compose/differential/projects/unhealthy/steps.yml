@@ -1,0 +1,2 @@
+steps: [{ in: app, run: identity }]
+evidence: ['project: is up = false', 'db#1: hostname']
