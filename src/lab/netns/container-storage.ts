@@ -152,6 +152,7 @@ export class ContainerStorage {
       const file = this.#getNetworkFile(path);
       file.write(texts[path] ?? '');
       bind(file, this.#at(path));
+      if (this.#isRootReadOnly) this.#at(path).use((pinned) => libc.mount('', pinned, null, REMOUNT_READ_ONLY, null));
     }
     this.#at(workingDirectory).makeDirectory(0o755);
     // New mount points are not data that a power failure should lose.
