@@ -104,7 +104,16 @@ describe('a plan for a lab with vendor nodes', () => {
         observer,
       );
     }
-    const covered = [...observers.map((text) => text.split(':')[0]), 'ospf', 'stp', 'traffic', 'values', 'vrrp'];
+    assert.match(findProblem({ observer: 'health: {}' }), /needs a lab from a Compose file/u);
+    const covered = [
+      ...observers.map((text) => text.split(':')[0]),
+      'health',
+      'ospf',
+      'stp',
+      'traffic',
+      'values',
+      'vrrp',
+    ];
     assert.deepEqual(covered.sort(), Object.keys(allKinds.observers).sort());
   });
 

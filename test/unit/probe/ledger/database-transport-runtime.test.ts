@@ -25,7 +25,10 @@ async function append(count: number, replies: string[]) {
     return server.listen(0, '127.0.0.1', () => (ports[name] = (server.address() as AddressInfo).port));
   });
   await Promise.all(servers.map((server) => once(server, 'listening')));
-  const lab = { topology: { nodes: [] }, node: () => ({ inNet: (body) => body() }) } as unknown as StartedLab;
+  const lab = {
+    topology: { nodes: [] },
+    node: () => ({ topology: {}, inNet: (body) => body() }),
+  } as unknown as StartedLab;
   const params = { from: ['client'], to: ['127.0.0.1'], timeout: 3e9 } as unknown as LedgerParams;
   const options = { name: 'client', port: ports['A'], params, adapter: redisClusterAdapter, ledgerKey: 'orders', lab };
   const transport = new DatabaseTransport(options);

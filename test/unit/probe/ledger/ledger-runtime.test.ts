@@ -64,6 +64,7 @@ describe('ledger probe runtime', () => {
             topology: { attached: {}, nodes: [], links: [] },
             node: (name: string) => ({
               name,
+              topology: {},
               container,
               initPid: process.pid,
               inNet: <T>(callback: () => T) => callback(),
