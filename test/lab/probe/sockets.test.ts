@@ -50,7 +50,11 @@ class TwoRouters {
       for (const port of ['eth2', 'eth3']) this.ip(name, 'link', 'set', port, 'up');
     }
     const node = (name: string): StartedNode =>
-      ({ name, inNet: (body: () => unknown) => this.inNet(name, body) }) as StartedNode;
+      ({
+        name,
+        topology: topology.nodes.find((each) => each.name === name),
+        inNet: (body: () => unknown) => this.inNet(name, body),
+      }) as StartedNode;
     this.lab = { topology, node, stop: () => Promise.resolve() };
   }
 
