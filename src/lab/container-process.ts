@@ -40,6 +40,9 @@ export interface ResourceLimit {
 export const CONTAINER_STATES = ['stopped', 'completed', 'running', 'starting', 'healthy', 'unhealthy'] as const;
 export type ContainerState = (typeof CONTAINER_STATES)[number];
 
+/** A container that has crashed is stable again after it has run for this long. */
+export const STABLE_AFTER_S = 60;
+
 /**
  * Combines the command with the image's as Docker does (moby, daemon/commit.go). Only an entrypoint that is not empty
  * discards the image's command, and `['']` then stands for no entrypoint.

@@ -31,7 +31,7 @@ describe('chaos init with a Compose file', () => {
       migrate: { image: 'acme/web', ports: ['9000:9000'] },
       worker: { image: 'acme/web', depends_on: { migrate: { condition: 'service_completed_successfully' } } },
     });
-    assert.deepEqual(scenario.ready.that, ['services.ok', 'port-8080.ok']);
+    assert.deepEqual(scenario.ready.that, ['services.ok', 'services.stable', 'port-8080.ok']);
     assert.deepEqual(
       scenario.expect.map(({ that, at }) => [that, at]),
       scenario.ready.that.map((condition) => [condition, 'run.end']),
@@ -42,7 +42,7 @@ describe('chaos init with a Compose file', () => {
 
   it('checks that the services run if the file has no ports or health checks, and says that this is little', async () => {
     const { scenario, stderr } = await init({ job: { image: 'acme/job', network_mode: 'none' } });
-    assert.equal(scenario.expect[0].that, 'services.ok');
+    assert.equal(scenario.expect[0].that, 'services.ok and services.stable');
     assert.match(stderr, /^note: the file has no health checks or published TCP ports/u);
   });
 

@@ -43,7 +43,7 @@ export function translateProject(whole: ComposeProject, file: string, options: T
   });
   translation.throwIfRefused(file);
   const warnings = project.warnings.map(({ message, hint, position }) => ({
-    key: `${position.file}:${position.line}`,
+    key: position.file === file ? `line ${position.line}` : `${position.file}:${position.line}`,
     message: hint === undefined ? message : `${message}; ${hint}`,
     position,
   }));

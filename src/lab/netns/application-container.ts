@@ -7,7 +7,7 @@ import type { ImageConfig } from '../../image/manifest.ts';
 import { markKilled, wasKilled } from '../../linux/process/kill-tree.ts';
 import { descendants, isServing, listProcesses, readProcess, type ProcessInfo } from '../../linux/process/processes.ts';
 import { HEALTH_CHECK_DEFAULTS } from '../../service/health-check.ts';
-import type { ContainerProcess, ContainerState } from '../container-process.ts';
+import { STABLE_AFTER_S, type ContainerProcess, type ContainerState } from '../container-process.ts';
 import { HealthMonitor } from '../health-monitor.ts';
 import type { ContainerStatus, LabContext, NodePower, NodeService, ServiceWarning } from '../lab.ts';
 import { COMMAND_SERVICE } from '../node-command.ts';
@@ -50,6 +50,7 @@ export class ApplicationContainer implements NodeService, NodePower, ContainerSt
   restartCount = 0;
   startedAtMs = 0;
   isLabUp = false;
+  isStable = true;
   readonly #parts: ContainerParts;
   readonly #context: LabContext;
   readonly #scheduler: RestartScheduler | undefined;
@@ -189,6 +190,7 @@ export class ApplicationContainer implements NodeService, NodePower, ContainerSt
     this.health = this.check.argv.length === 0 ? undefined : new HealthMonitor();
     this.#inBackground(this.health?.run(this.check, command, run.signal, () => this.#announce()));
     this.#inBackground(this.#watchSockets(command.main.pid, run.signal));
+    if (!this.isStable) this.#inBackground(this.#waitUntilStable(run.signal));
     this.#context.onEvent({ type: 'service-started', node: node.name, service: this.name });
     this.#announce();
   }
@@ -219,6 +221,13 @@ export class ApplicationContainer implements NodeService, NodePower, ContainerSt
     }
   }
 
+  async #waitUntilStable(signal: AbortSignal): Promise<void> {
+    await sleep(STABLE_AFTER_S * 1000, undefined, { ref: false });
+    if (signal.aborted) return;
+    this.isStable = true;
+    this.#announce();
+  }
+
   #onExit(status: ExitStatus): void {
     const { isOneShot, maxRestarts = Infinity } = this.#parts.process;
     const { restartPolicy = 'on-failure' } = this.node.topology.settings ?? {};
@@ -229,6 +238,7 @@ export class ApplicationContainer implements NodeService, NodePower, ContainerSt
     const outcome = isStopped ? 'stopped' : isCompleted ? 'completed' : 'crashed';
     this.#run = undefined;
     this.exit = { ...status, outcome };
+    this.isStable = outcome === 'completed' || (outcome === 'stopped' && this.isStable && this.health !== undefined);
     this.#hasCompleted ||= outcome === 'completed';
     if (!this.#isSwitchedOff && this.restartCount < maxRestarts) {
       this.#scheduler?.onExit({ hasFailed: status.code !== 0, uptimeMs: performance.now() - this.startedAtMs });

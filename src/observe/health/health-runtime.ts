@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { STABLE_AFTER_S } from '../../lab/container-process.ts';
 import type { ContainerStatus } from '../../lab/lab.ts';
 import { instancePath } from '../signal-path.ts';
 import type { StartWatch } from '../watch.ts';
@@ -21,6 +22,11 @@ export const startHealth: StartWatch<HealthParams> = (params, { id, lab, linkNam
       set(okPath, findProblem(status) === undefined, nowNs);
       set(instancePath(`${id}.state`, node), status.state, nowNs);
       set(`${id}.ok`, areAllOk, nowNs);
+      set(
+        `${id}.stable`,
+        containers.every((each) => each.status.isStable),
+        nowNs,
+      );
     };
     status.onChange(publish);
     publish();
@@ -28,6 +34,8 @@ export const startHealth: StartWatch<HealthParams> = (params, { id, lab, linkNam
   return {
     explain: (path) =>
       containers.flatMap(({ node, status, okPath }) => {
+        if (path === `${id}.stable`)
+          return status.isStable ? [] : [`${node}: it has run for less than ${STABLE_AFTER_S} s since it last exited`];
         const problem = findProblem(status);
         return problem !== undefined && (path === okPath || path === `${id}.ok`) ? [`${node}: ${problem}`] : [];
       }),

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { CONTAINER_STATES } from '../../lab/container-process.ts';
+import { CONTAINER_STATES, STABLE_AFTER_S } from '../../lab/container-process.ts';
 import type { Topology } from '../../lab/topology.ts';
 import type { ObserverKind } from '../observer.ts';
 import { nameListParam } from '../parameters.ts';
@@ -19,9 +19,13 @@ export const health: ObserverKind<HealthParams> = {
   about: 'tracks whether the containers of a Compose file run and pass their health checks',
   schema,
   example: 'services: { health: {} }',
-  preferences: { ok: 'higher', state: { bad: ['stopped', 'starting', 'unhealthy'] } },
+  preferences: { ok: 'higher', stable: 'higher', state: { bad: ['stopped', 'starting', 'unhealthy'] } },
   signals: (id, params, topology) => [
     eventSignal.boolean(`${id}.ok`, 'all observed containers are ok'),
+    eventSignal.boolean(
+      `${id}.stable`,
+      `each container has run for ${STABLE_AFTER_S} s since its last crash, or since its last restart if it has no health check`,
+    ),
     ...getHealthNodes(params, topology).flatMap((node) => [
       eventSignal.boolean(
         instancePath(`${id}.ok`, node),

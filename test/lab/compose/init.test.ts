@@ -8,7 +8,7 @@ import { useTestImages } from './test-images.ts';
 
 describe('the scenario that chaos init writes for a Compose file', () => {
   const directory = useTempDirectory();
-  const store = useTestImages(REDIS_IMAGES);
+  const store = useTestImages({ ...REDIS_IMAGES, 'box:1': {} });
   const run = (...argv) => chaos(argv, directory.path(), { env: store().env });
 
   function init(db) {
@@ -25,10 +25,18 @@ describe('the scenario that chaos init writes for a Compose file', () => {
     assert.match(stdout, /4 other checks passed/u);
   });
 
+  it('fails for a service that needs 15 s for each crash after a fault', () => {
+    const script = '[ -e /tmp/lock ] && sleep 15 && exit 1; touch /tmp/lock; exec sleep 1000';
+    init({ image: 'box:1', command: ['sh', '-c', script], restart: 'always' });
+    const { code, stdout, stderr } = run('run', 'shop.chaos.yml');
+    assert.equal(code, 1, stdout + stderr);
+    assert.match(stdout, /the services are healthy again/u);
+  });
+
   it('says what to do if nothing listens on a published port', () => {
     init({ ports: ['8001:8002'] });
     const file = join(directory.path(), 'shop.chaos.yml');
-    writeFileSync(file, readFileSync(file, 'utf8').replace('within: 2m', 'within: 6s'));
+    writeFileSync(file, readFileSync(file, 'utf8').replace('within: 3m', 'within: 6s'));
     const { code, stdout, stderr } = run('run', 'shop.chaos.yml');
     assert.equal(code, 2, stdout + stderr);
     assert.match(

@@ -77,7 +77,9 @@ export class ProjectSources {
     const problems = [...this.#problems.values()].sort(
       ({ position: a }, { position: b }) => a.file.localeCompare(b.file) || a.line - b.line || a.column - b.column,
     );
-    throw new ChaosError('invalid', `${formatCount(problems.length, 'problem')} in ${this.start.file}`, { problems });
+    throw new ChaosError('invalid', `the lab file ${this.start.file} has ${formatCount(problems.length, 'problem')}`, {
+      problems,
+    });
   }
 
   throwIfInvalid(): void {

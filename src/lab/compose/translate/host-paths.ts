@@ -41,7 +41,7 @@ export class HostPathChecker {
     };
     const refuseSocket = (socket: string): undefined =>
       refuse(
-        `${socket} controls the containers of this machine, and the nodes of a lab are not among them`,
+        `${socket === source ? 'it' : socket} controls the containers of this machine, and the nodes of a lab are not among them`,
         'remove the mount or the service in an override file',
       );
     const path = this.#files.resolve(source);
