@@ -37,7 +37,15 @@ export interface ResourceLimit {
 }
 
 /** The last three are the states of a container with a health check. `completed` is a job that has exited with 0. */
-export const CONTAINER_STATES = ['stopped', 'completed', 'running', 'starting', 'healthy', 'unhealthy'] as const;
+export const CONTAINER_STATES = [
+  'stopped',
+  'paused',
+  'completed',
+  'running',
+  'starting',
+  'healthy',
+  'unhealthy',
+] as const;
 export type ContainerState = (typeof CONTAINER_STATES)[number];
 
 /** A container that has crashed is stable again after it has run for this long. */

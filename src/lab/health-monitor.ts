@@ -50,7 +50,9 @@ async function runTest(
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const endMs = performance.now() + timeoutS * 1000;
-  const timeout = `${argv.join(' ')}: no result within ${timeoutS} s`;
+  // The command often contains a password.
+  const name = 'its health check';
+  const timeout = `${name}: no result within ${timeoutS} s`;
   // A new process would not be paused with the container.
   while (isSuspended(command.main.pid)) {
     if (performance.now() >= endMs) return timeout;
@@ -58,5 +60,5 @@ async function runTest(
   }
   const result = await command.runTest(argv, endMs - performance.now());
   if (result.code === 0) return undefined;
-  return result.signal === 'SIGKILL' ? timeout : formatCommandFailure(result);
+  return result.signal === 'SIGKILL' ? timeout : formatCommandFailure({ ...result, argv: [name] });
 }

@@ -4,15 +4,16 @@ import { isMap } from '../scenario/is-map.ts';
 import { collectRunSecrets, createSecretMasker } from './mask-secrets.ts';
 
 /**
- * Returns a function that masks secrets in the events that quote a user's own ledger client or a response to a
- * `values` observer, such as a connection URL in a stack trace. Returns undefined if the run has neither.
+ * Returns a function that masks secrets in the events that quote a user's own ledger client, a health check or a
+ * response to a `values` observer, such as a connection URL in a stack trace. Returns undefined if the run has none.
  */
 export function createClientOutputMasker(run: RunFile): ((event: RunEvent) => RunEvent) | undefined {
   const hasCustomClient = run.plan.probes.some(
     ({ kind, params }) => kind === 'ledger' && isMap(params) && isMap(params['store']),
   );
   const valuesIds = new Set(run.plan.observers.filter(({ kind }) => kind === 'values').map(({ id }) => id));
-  if (!hasCustomClient && valuesIds.size === 0) return undefined;
+  const hasHealthChecks = run.plan.observers.some(({ kind }) => kind === 'health');
+  if (!hasCustomClient && !hasHealthChecks && valuesIds.size === 0) return undefined;
   const mask = createSecretMasker(collectRunSecrets(run));
   return (event) => {
     // Such a notice has the form '<observer>.<node>.<signal> is unknown: <reason>' or '<observer>: <reason>'.

@@ -45,7 +45,9 @@ export function collectRunSecrets({ plan, labText, scenarioText }: RunFile): rea
   const inFiles = nodes
     .flatMap(({ mounts }) => mounts?.files ?? [])
     .flatMap(({ text, isSecret }) => (isSecret ? text : findPasswords(text)));
-  return [...values, ...inFiles, ...inHeaders, ...findPasswords(labText), ...findPasswords(scenarioText)];
+  // Unlike the lab file, the commands of a container have the values of their variables.
+  const commands = nodes.map(({ process }) => [process?.entrypoint ?? [], process?.command ?? []].flat().join(' '));
+  return [...values, ...inFiles, ...inHeaders, ...[labText, scenarioText, ...commands].flatMap(findPasswords)];
 }
 
 /**

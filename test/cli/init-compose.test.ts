@@ -34,7 +34,7 @@ describe('chaos init with a Compose file', () => {
     assert.deepEqual(scenario.ready.that, ['services.ok', 'services.stable', 'port-8080.ok']);
     assert.deepEqual(
       scenario.expect.map(({ that, at }) => [that, at]),
-      scenario.ready.that.map((condition) => [condition, 'run.end']),
+      ['services.ok and services.stable', 'port-8080.ok'].map((condition) => [condition, 'run.end']),
     );
     assert.equal(scenario.recovery.until, 'ready');
     assert.equal(stderr, 'next: chaos run shop.chaos.yml\nthen: chaos hunt shop.chaos.yml\n');

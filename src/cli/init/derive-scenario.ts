@@ -13,6 +13,8 @@ import { SCHEMA_COMMENT, type ScenarioTemplate } from './template.ts';
 const MAX_PORT_PROBES = 20;
 /** After a crash loop, Docker waits for up to 60 s before the next restart. */
 const MIN_RECOVERY_S = 90;
+/** The interval of the health checks is added, so that each of them runs again before the end. */
+const MIN_HOLD_S = 10;
 const DEFAULT_HEALTH_INTERVAL_S = 30;
 
 /** The lines that one aspect of the lab adds to each section of the scenario. */
@@ -28,7 +30,7 @@ export function deriveScenario(topology: Topology, labFile: string): ScenarioTem
   const services = topology.nodes.filter(({ process }) => process !== undefined && !process.isOneShot);
   const healthChecks = services.flatMap(({ settings }) => settings?.healthcheck ?? []);
   const intervalS = maxOf([0, ...healthChecks.map((check) => check.intervalS ?? DEFAULT_HEALTH_INTERVAL_S)]);
-  const limit = `${Math.ceil((MIN_RECOVERY_S + Math.max(intervalS, STABLE_AFTER_S)) / 60)}m`;
+  const limit = `${Math.ceil((MIN_RECOVERY_S + STABLE_AFTER_S + 2 * intervalS) / 60)}m`;
   const names = new Set(services.map((node) => node.name));
   const ports = listPublishedPorts(topology).filter(({ node, protocol }) => protocol === 'tcp' && names.has(node));
   const stores = findStores(topology);
@@ -69,7 +71,7 @@ export function deriveScenario(topology: Topology, labFile: string): ScenarioTem
       ...section('ready', '    '),
     ],
     ...['', 'timeline:', ...listSteps(topology, target)],
-    `recovery: { until: ready, hold: 10s, at-most: ${limit} } # after the last fault, wait until the lab is ready again`,
+    `recovery: { until: ready, hold: ${Math.ceil(MIN_HOLD_S + intervalS)}s, at-most: ${limit} } # after the last fault, wait until the lab is ready again`,
     ...['', 'expect:', ...section('expect')],
     ...(restarted.length === 0
       ? []

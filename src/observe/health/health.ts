@@ -19,7 +19,7 @@ export const health: ObserverKind<HealthParams> = {
   about: 'tracks whether the containers of a Compose file run and pass their health checks',
   schema,
   example: 'services: { health: {} }',
-  preferences: { ok: 'higher', stable: 'higher', state: { bad: ['stopped', 'starting', 'unhealthy'] } },
+  preferences: { ok: 'higher', stable: 'higher', state: { bad: ['stopped', 'paused', 'starting', 'unhealthy'] } },
   signals: (id, params, topology) => [
     eventSignal.boolean(`${id}.ok`, 'all observed containers are ok'),
     eventSignal.boolean(

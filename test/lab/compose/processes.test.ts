@@ -149,9 +149,9 @@ describe('the processes of a Compose lab', function () {
 
     it('follows the health of a container through the faults', () => {
       const restart = ['stopped', 'starting', 'healthy'];
-      assert.deepEqual(listValues('services.state["db"]').slice(0, 15), [
+      assert.deepEqual(listValues('services.state["db"]').slice(0, 17), [
         ...['healthy', ...restart, ...restart, ...restart, ...restart],
-        ...['unhealthy', 'healthy'],
+        ...['paused', 'unhealthy', 'healthy', 'paused'],
       ]);
       assert.equal(findEvents('service-restarted', 'db').length, 1);
       assert.deepEqual(listValues('services.state["wrapped"]'), ['running', 'stopped', 'running']);
@@ -250,6 +250,21 @@ timeline: [{ id: break, at: 1s, for: 1s, exec: { node: a, argv: [touch, /broken]
 expect: [{ back: services.ok, of: break.end, within: 5s }]`;
     const { code, output } = run('stale', { a }, scenario);
     assert.equal(code, 2, output);
+    assert.match(output, /a was not ok at the first test after the end/);
+  });
+
+  soakIt('keeps the passwords in commands and health checks out of the reports', () => {
+    writeFileSync(join(path(), '.env'), 'A=Hunter2\nB=Swordfish3');
+    const healthcheck = { test: 'true ${A}; echo denied ${B}; [ ! -e /broken ]', interval: '1s' };
+    const a = { command: ['sh', '-c', 'sleep 9999', '--requirepass', '${B}'], healthcheck };
+    const scenario = `observe: { services: { health: {} } }
+ready: { that: [services.ok] }
+timeline: [{ id: break, at: 1s, for: 1s, exec: { node: a, argv: [touch, /broken], undo: [] } }]
+recovery: { until: ready, at-most: 5s }
+expect: [{ that: services.ok, at: run.end }]`;
+    const { output, read } = run('secret', { a }, scenario);
+    assert.match(output, /denied \*\*\*/);
+    assert.doesNotMatch(output + read('report.html'), /Hunter2|Swordfish3/);
   });
 
   for (const [kind, params] of Object.entries({
