@@ -7,6 +7,8 @@ export interface ContainerProcess {
   readonly command?: readonly string[];
   /** Set if another node waits until the command has succeeded. Its exit is then not a crash. */
   readonly isOneShot?: true;
+  /** Set if the lab file lists ports for it, which marks it as a server. */
+  readonly hasPorts?: true;
   /** The variables of the image that the command does not get. */
   readonly unsetVariables?: readonly string[];
   /** The names or IDs of additional groups. */

@@ -100,6 +100,7 @@ export interface ComposeService {
   readonly dns_opt?: readonly string[];
   /** `NAME=ADDRESS` */
   readonly extra_hosts?: readonly string[];
+  readonly expose?: unknown;
   readonly ports?: readonly ComposePort[];
 }
 

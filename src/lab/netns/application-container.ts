@@ -212,7 +212,7 @@ export class ApplicationContainer implements NodeService, NodePower, ContainerSt
     });
   }
 
-  /** The exit code 0 ends a job as well as a server. Only their sockets tell them apart. */
+  /** The exit code 0 ends a job as well as a server. A listening socket marks a server. */
   async #watchSockets(pid: number, signal: AbortSignal): Promise<void> {
     for (let delayMs = START_MS; !this.#hasServed; delayMs = Math.min(2 * delayMs, MAX_SOCKET_POLL_MS)) {
       await sleep(delayMs, undefined, { ref: false });
@@ -229,16 +229,21 @@ export class ApplicationContainer implements NodeService, NodePower, ContainerSt
   }
 
   #onExit(status: ExitStatus): void {
-    const { isOneShot, maxRestarts = Infinity } = this.#parts.process;
-    const { restartPolicy = 'on-failure' } = this.node.topology.settings ?? {};
+    const { isOneShot, hasPorts = false, maxRestarts = Infinity } = this.#parts.process;
+    const { restartPolicy = 'on-failure', healthcheck } = this.node.topology.settings ?? {};
+    // A server that detaches ends its container before it listens. A job may inherit the health check of its image.
+    const isServer = this.#hasServed || hasPorts || (healthcheck !== undefined && this.health?.status === 'starting');
     // A job that its policy repeats has completed once while the lab started.
-    const mustRun = this.#hasServed || (restartPolicy !== 'on-failure' && this.isLabUp && !this.#hasCompleted);
+    const mustRun = isServer || (restartPolicy !== 'on-failure' && this.isLabUp && !this.#hasCompleted);
     const isStopped = this.process !== undefined && wasKilled(this.process, status);
     const isCompleted = status.code === 0 && (isOneShot === true || !mustRun);
     const outcome = isStopped ? 'stopped' : isCompleted ? 'completed' : 'crashed';
     this.#run = undefined;
     this.exit = { ...status, outcome };
     this.isStable = outcome === 'completed' || (outcome === 'stopped' && this.isStable && this.health !== undefined);
+    if (outcome === 'completed' && isOneShot !== true && !this.#hasCompleted && !this.isLabUp) {
+      this.#notify(this.name, 'it exited with code 0 before the timeline, so it counts as a finished job');
+    }
     this.#hasCompleted ||= outcome === 'completed';
     if (!this.#isSwitchedOff && this.restartCount < maxRestarts) {
       this.#scheduler?.onExit({ hasFailed: status.code !== 0, uptimeMs: performance.now() - this.startedAtMs });

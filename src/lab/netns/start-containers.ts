@@ -88,7 +88,7 @@ function getProgress(container: ApplicationContainer, goal: WaitFor['until'] | '
     return restartCount < MAX_RESTARTS ? 'pending' : { problem: `${problem}, also after ${restartCount} restarts` };
   }
   // The check for crashes reports any other exit, because the scenario can allow it.
-  return goal === 'up' && health === undefined ? 'reached' : { problem };
+  return goal === 'up' && (health === undefined || exit.code === 0) ? 'reached' : { problem };
 }
 
 function createStartError({ node, logPath }: ApplicationContainer, message: string): ChaosError {

@@ -225,6 +225,14 @@ describe('the processes of a Compose lab', function () {
     assert.match(output, /a: cmd exited with code 1/);
   });
 
+  for (const [key, value] of Object.entries({ healthcheck: { test: 'true' }, expose: [80], ports: ['8080:80'] })) {
+    soakIt(`does not take a server that detaches for a job, if it has ${key}`, () => {
+      const { code, output } = run(`detached-${key}`, { a: { command: ['httpd'], [key]: value } });
+      assert.equal(code, 2, output);
+      assert.match(output, /a: cmd exited with code 0/);
+    });
+  }
+
   it('is inconclusive if a container without a port exits with 0 during the timeline', () => {
     const { code, output } = run(
       'worker',
@@ -233,7 +241,7 @@ describe('the processes of a Compose lab', function () {
     );
     assert.equal(code, 2, output);
     assert.match(output.replaceAll(/\s+/g, ' '), /may-exit: \[\{ node: worker, program: cmd \}\]/);
-    assert.doesNotMatch(output, /job: cmd exited/);
+    assert.match(output, /job cmd: it exited with code 0 before the timeline/);
   });
 
   soakIt('fails if a server exits with 0 during an action that is not known to stop it', () => {

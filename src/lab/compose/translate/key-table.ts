@@ -61,7 +61,7 @@ const SERVICE = entries(
   ['command entrypoint environment env_file label_file extends user group_add working_dir', APPLIED],
   ['init tty stdin_open privileged cap_add cap_drop sysctls ulimits restart stop_signal stop_grace_period', APPLIED],
   ['volumes_from tmpfs shm_size read_only', APPLIED],
-  ['network_mode mac_address links dns dns_search dns_opt extra_hosts', APPLIED],
+  ['network_mode mac_address links dns dns_search dns_opt extra_hosts expose', APPLIED],
   ['build', BUILD],
   ['deploy', DEPLOY],
   // `restart` concerns only the commands of Compose, and `links` implies it.
@@ -103,7 +103,7 @@ const SERVICE = entries(
       ['name app_protocol', UNUSED],
     ),
   ],
-  ['annotations attach cgroup_parent develop expose isolation logging pull_refresh_after', UNUSED],
+  ['annotations attach cgroup_parent develop isolation logging pull_refresh_after', UNUSED],
   ['mem_reservation mem_swappiness oom_kill_disable oom_score_adj', UNUSED],
   ['cpus cpuset cpu_count cpu_percent cpu_shares cpu_quota cpu_period cpu_rt_period cpu_rt_runtime', CPU_LIMIT],
   ['mem_limit memswap_limit', MEMORY_LIMIT],

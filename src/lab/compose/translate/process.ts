@@ -63,6 +63,7 @@ function translateProcess(
       entrypoint: service.entrypoint ?? undefined,
       command: service.command ?? undefined,
       isOneShot: isOneShot || undefined,
+      hasPorts: [service.ports ?? [], service.expose ?? []].flat().length > 0 || undefined,
       unsetVariables: variables.flatMap(([name, value]) => (value === null ? [name] : [])),
       groups: service.group_add?.map(String),
       workingDirectory: service.working_dir || undefined,

@@ -44,10 +44,10 @@ describe('a Docker Compose file as a lab', () => {
   });
 
   it('gives one notice for all keys without an effect, and one for each limit', () => {
-    const lab = read(`  a: { image: app, expose: [80], mem_limit: 1g }
-  b: { image: app, expose: [81], logging: { driver: none }, deploy: { resources: { limits: { memory: 1g } } } }`);
+    const lab = read(`  a: { image: app, attach: false, mem_limit: 1g }
+  b: { image: app, attach: false, logging: { driver: none }, deploy: { resources: { limits: { memory: 1g } } } }`);
     assert.deepEqual(listNotices(lab).sort(), [
-      '3: expose, logging: ignored, without an effect on the test',
+      '3: attach, logging: ignored, without an effect on the test',
       '3: mem_limit, deploy.resources.limits.memory: ignored: services have no memory limit; use the fault memory-pressure',
     ]);
   });
