@@ -103,7 +103,7 @@ describe('chaos init with a Compose file', () => {
       { a: clusterNode, b: clusterNode, c: { image: 'redis', command: 'redis-cli --cluster create' } },
       { store: 'redis-cluster', to: ['a', 'b'] },
     ],
-    ['etcd', { a: etcd('a=x,b=y'), b: etcd('a=x,b=y') }, { store: 'etcd', to: ['a', 'b'], port: 2379 }],
+    ['etcd', { a: etcd('a=x,b=y'), b: etcd('a=x,b=y') }, { store: 'etcd', to: ['a', 'b'] }],
     ['PostgreSQL that trusts its clients', { a: { image: 'postgres:16', environment: trust } }, { store: 'postgres' }],
     [
       'MariaDB without a password',

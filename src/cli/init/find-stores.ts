@@ -16,6 +16,7 @@ export interface FoundStore {
 }
 
 interface StoreRules {
+  readonly defaultPort: number;
   /** These patterns are matched against `describeServer`. */
   readonly port: RegExp;
   readonly needsLogin: (server: string) => boolean;
@@ -27,6 +28,7 @@ const REDIS_CLUSTER = /cluster-enabled yes/u;
 
 const RULES: Readonly<Record<Exclude<StoreSoftware, 'sentinel'>, StoreRules>> = {
   redis: {
+    defaultPort: 6379,
     port: /(?:--|^ *)port (\d+)|^REDIS_PORT_NUMBER=(\d+)/mu,
     needsLogin: (server) => /requirepass|aclfile|tls-port|(?:--|^)user default|^REDIS_PASSWORD\w*=./mu.test(server),
     loginAdvice: 'without a password or TLS',
@@ -35,6 +37,7 @@ const RULES: Readonly<Record<Exclude<StoreSoftware, 'sentinel'>, StoreRules>> = 
       servers.filter((server) => !/(?:replica|slave)of |^REDIS_MASTER_HOST=/mu.test(server)).length === 1,
   },
   postgres: {
+    defaultPort: 5432,
     port: /(?:-p |\bport ?= ?|^PGPORT=)(\d+)/mu,
     needsLogin: (server) =>
       !/^POSTGRES_HOST_AUTH_METHOD=trust$/mu.test(server) || /^POSTGRES_USER\w*=(?!postgres$)|hba_file/mu.test(server),
@@ -42,6 +45,7 @@ const RULES: Readonly<Record<Exclude<StoreSoftware, 'sentinel'>, StoreRules>> = 
     isOneCluster: (servers) => servers.length === 1,
   },
   etcd: {
+    defaultPort: 2379,
     port: /listen.client.urls[= ]\S*?:(\d+)\b(?![:\]])/iu,
     needsLogin: (server) =>
       !/listen.client.urls[= ]\S*http:\/\/(?!localhost|127\.)|^ALLOW_NONE_AUTHENTICATION=yes/imu.test(server),
@@ -52,6 +56,7 @@ const RULES: Readonly<Record<Exclude<StoreSoftware, 'sentinel'>, StoreRules>> = 
     },
   },
   mariadb: {
+    defaultPort: 3306,
     port: /(?:--port[= ]|^MYSQL_TCP_PORT=)(\d+)/mu,
     needsLogin: (server) =>
       !/^(?:MARIADB|MYSQL)_ALLOW_EMPTY_\w+=./mu.test(server) ||
@@ -69,7 +74,9 @@ export function findStores({ nodes, networks = [] }: Topology): readonly FoundSt
     if (software === undefined || software === 'sentinel') return [];
     const rules = RULES[software];
     const servers = members.map(describeServer);
-    const ports = unique(servers.map((server) => rules.port.exec(server)?.slice(1).join('')));
+    const ports = unique(
+      servers.map((server) => Number(rules.port.exec(server)?.slice(1).join('') ?? rules.defaultPort)),
+    );
     const client = networks.find(({ node }) => members.every((member) => isAttached(member, node)))?.client;
     const doubts = [
       servers.some(rules.needsLogin) && `The built-in client connects ${rules.loginAdvice}. Allow that for the test.`,
@@ -83,7 +90,7 @@ export function findStores({ nodes, networks = [] }: Topology): readonly FoundSt
       store: software === 'redis' && REDIS_CLUSTER.test(servers[0]!) ? 'redis-cluster' : software,
       members: members.map(({ name }) => name),
       client,
-      port: ports[0] === undefined ? undefined : Number(ports[0]),
+      port: ports[0] === rules.defaultPort ? undefined : ports[0],
       doubts: doubts.filter((doubt) => doubt !== false),
     };
   });

@@ -128,14 +128,17 @@ class PartitionWatch {
 
   /**
    * In an existing lab, link rules do not recognize routed packets either. A node with several links may be a gateway
-   * to another network, so its counters prove nothing.
+   * to another network, so its counters prove nothing. No link rule blocks the path through an application container
+   * that routes between two networks.
    */
   #findRouting({ name, isSwitch, hasOneLink }: PossibleRelay): string | undefined {
-    if (this.#lab.topology.attached === undefined || !(isSwitch || hasOneLink)) return undefined;
+    const isAttachedRelay = this.#lab.topology.attached !== undefined && (isSwitch || hasOneLink);
+    if (!isAttachedRelay && (this.#lab.node(name).status === undefined || hasOneLink)) return undefined;
     const count = this.#read(name, countRoutedPackets) ?? 0;
     const previous = this.#routedCounts.get(name) ?? count;
     this.#routedCounts.set(name, count);
-    return count > previous ? 'routed packets during the fault' : undefined;
+    // A restart resets the counter.
+    return count !== previous && count > 0 ? 'routed packets during the fault' : undefined;
   }
 
   #listAddresses(node: string): readonly string[] {

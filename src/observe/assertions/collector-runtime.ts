@@ -1,8 +1,9 @@
 import { existsSync, fstatSync, statSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { ChaosError, errorMessage } from '../../errors/chaos-error.ts';
 import type { AnyAssertionEvent } from '../../events/assertion-events.ts';
 import type { BootedNode } from '../../lab/lab.ts';
-import type { Topology } from '../../lab/topology.ts';
+import type { Topology, TopologyNode } from '../../lab/topology.ts';
 import { DirectoryWatch } from '../../linux/fs/directory-watch.ts';
 import { MountWatch } from '../../linux/fs/mount-watch.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
@@ -50,7 +51,7 @@ export class AssertionCollector {
   /** Returns the topology with the SDKs' variables in the environment of the observed nodes. */
   addEnvironment(topology: Topology): Topology {
     const nodes = topology.nodes.map((node) =>
-      this.#outputs.has(node.name) ? { ...node, env: { ...node.env, ...SDK_ENVIRONMENT } } : node,
+      this.#outputs.has(node.name) ? { ...withMountPoint(node), env: { ...node.env, ...SDK_ENVIRONMENT } } : node,
     );
     return { ...topology, nodes };
   }
@@ -165,4 +166,11 @@ function findHiddenDirectory({ initPid, devices }: NodeReaders): string | undefi
     }
   };
   return [...devices.keys()].find((path) => !isReachable(path));
+}
+
+/** A read-only root has no place for the output directories. */
+function withMountPoint(node: TopologyNode): TopologyNode {
+  if (node.mounts?.isRootReadOnly !== true) return node;
+  const tmpfs = { type: 'tmpfs', target: dirname(SHARED_DIRECTORY), options: '' } as const;
+  return { ...node, mounts: { ...node.mounts, list: [...(node.mounts.list ?? []), tmpfs] } };
 }

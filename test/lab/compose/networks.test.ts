@@ -64,8 +64,8 @@ describe('the networks of a Compose lab', () => {
     'acme/dns:1': { from: 'linux', config: { Cmd: ['dnsmasq', '-k', '-R', '--address=/outside.test/192.0.2.7'] } },
     'acme/tools:1': { from: 'linux', config: { Cmd: ['sleep', 'infinity'] } },
   });
-  const run = (name, scenario) => {
-    writeFileSync(join(path(), 'compose.yaml'), COMPOSE);
+  const run = (name, scenario, compose = COMPOSE) => {
+    writeFileSync(join(path(), 'compose.yaml'), compose);
     writeFileSync(join(path(), `${name}.yml`), `name: ${name}\nlab: compose.yaml\n${scenario}`);
     const argv = ['run', `${name}.yml`, '--kernel', 'embedded', '--seed', SEED, '--out', name];
     const { code, stdout, stderr } = chaos(argv, path(), { env: store().env });
@@ -131,6 +131,26 @@ expect: [{ always: detour.ok }]
     );
     assert.equal(code, 2, output);
     assert.match(output, /host has a NAT entry/);
+  });
+
+  soakIt('is inconclusive if a container routes packets around a partition', () => {
+    const end = (
+      own,
+      other,
+    ) => `{ image: acme/tools:1, cap_add: [NET_ADMIN], networks: { both: {}, n${own}: { ipv4_address: 10.${own}.0.5 } },
+    command: sh -c 'ip route add 10.${other}.0.0/24 via 10.${own}.0.9; exec sleep 999' }`;
+    const compose = `services:
+  a: ${end(1, 2)}
+  b: ${end(2, 1)}
+  router: { image: acme/tools:1, networks: { n1: { ipv4_address: 10.1.0.9 }, n2: { ipv4_address: 10.2.0.9 } } }
+networks: { both: {}, n1: { ipam: { config: [{ subnet: 10.1.0.0/24 }] } }, n2: { ipam: { config: [{ subnet: 10.2.0.0/24 }] } } }`;
+    const scenario = `probes: { routed: { icmp: { from: a, to: 10.2.0.5 } } }
+ready: { that: [routed.ok] }
+timeline: [{ id: split, at: 1s, for: 3s, partition: { groups: [a, b] } }]
+expect: [{ always: routed.ok }]`;
+    const { code, output } = run('routed', scenario, compose);
+    assert.equal(code, 2, output);
+    assert.match(output, /router routed packets during the fault/);
   });
 
   soakIt('keeps a DNS fault active when the container starts again', () => {

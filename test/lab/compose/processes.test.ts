@@ -261,6 +261,14 @@ expect: [{ back: services.ok, of: break.end, within: 5s }]`;
     assert.match(output, /a was not ok at the first test after the end/);
   });
 
+  soakIt('reads the assertions of a container with a read-only root', () => {
+    const assertion = { hit: true, must_hit: true, assert_type: 'always', display_type: 'Always', condition: false };
+    const line = JSON.stringify({ antithesis_assert: { ...assertion, message: 'sum', id: 'sum' } });
+    const a = { ...shell(`echo '${line}' >>$ANTITHESIS_SDK_LOCAL_OUTPUT; sleep 999`), read_only: true };
+    const { output } = run('assertions', { a }, 'observe: { app: { assertions: { nodes: [a] } } }');
+    assert.match(output, /the assertion was false on a/);
+  });
+
   soakIt('keeps the passwords in commands and health checks out of the reports', () => {
     writeFileSync(join(path(), '.env'), 'A=Hunter2\nB=Swordfish3');
     const healthcheck = { test: 'true ${A}; echo denied ${B}; [ ! -e /broken ]', interval: '1s' };
