@@ -27,14 +27,14 @@ export const postgres: DatabaseKind = {
 };
 
 export const redis: DatabaseKind = {
-  about: 'Redis, without a password',
+  about: 'Redis',
   port: 6379,
   hints: { MOVED: "for a Redis Cluster, use 'store: redis-cluster'" },
   load: async () => (await import('./redis-runtime.ts')).redisAdapter,
 };
 
 export const redisCluster: DatabaseKind = {
-  about: 'Redis Cluster, without a password',
+  about: 'Redis Cluster',
   port: 6379,
   load: async () => (await import('./redis-cluster-runtime.ts')).redisClusterAdapter,
 };

@@ -11,8 +11,8 @@ class ReadOnlyError extends Error {}
 
 /** The client of the `ledger` probe for a MariaDB primary with replicas. */
 export const mariadbReplicationAdapter: DatabaseAdapter = {
-  async open(socket, ledger) {
-    return new ReplicationSession(await connectMariadb(socket), ledger);
+  async open(socket, ledger, { password = '' } = {}) {
+    return new ReplicationSession(await connectMariadb(socket, password), ledger, password);
   },
   classifyError(error) {
     if (error instanceof ReadOnlyError) return { told: 'failed', problem: 'read-only' };
@@ -26,10 +26,13 @@ export const mariadbReplicationAdapter: DatabaseAdapter = {
 
 class ReplicationSession extends MariadbSession implements DatabaseSession {
   readonly #connection: Connection;
+  /** The writer has the password of root. */
+  readonly #password: string;
   #isWriter = false;
 
-  constructor(connection: Connection, ledger: string) {
+  constructor(connection: Connection, ledger: string, password: string) {
     super(connection, ledger);
+    this.#password = password;
     this.#connection = connection;
   }
 
@@ -38,11 +41,11 @@ class ReplicationSession extends MariadbSession implements DatabaseSession {
     if (isReadOnlyClient || this.#isWriter) return;
     const { hasWriter } = await this.#requirePrimary();
     if (!hasWriter) {
-      await this.#connection.query(`create user if not exists ${WRITER}`);
+      await this.#connection.query(`create user if not exists ${WRITER} identified by ?`, [this.#password]);
       await this.#connection.query(`grant all on chaos.* to ${WRITER}`);
     }
     try {
-      await this.#connection.changeUser({ user: WRITER });
+      await this.#connection.changeUser({ user: WRITER, password: this.#password });
       // Changing the user resets the session variables.
       await enableAutocommit(this.#connection);
     } catch (error) {

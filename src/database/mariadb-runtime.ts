@@ -18,8 +18,8 @@ const CREATE_TABLES = [
 
 /** The MariaDB and MySQL client of the `ledger` probe. */
 export const mariadbAdapter: DatabaseAdapter = {
-  async open(socket, ledger) {
-    return new MariadbSession(await connectMariadb(socket), ledger);
+  async open(socket, ledger, { password } = {}) {
+    return new MariadbSession(await connectMariadb(socket, password), ledger);
   },
   classifyError(error) {
     const { code, sqlState } = error as { readonly code?: string; readonly sqlState?: string };
@@ -29,8 +29,8 @@ export const mariadbAdapter: DatabaseAdapter = {
   },
 };
 
-export async function connectMariadb(socket: Socket): Promise<Connection> {
-  const connection = await createConnection({ stream: socket, user: 'root' });
+export async function connectMariadb(socket: Socket, password = ''): Promise<Connection> {
+  const connection = await createConnection({ stream: socket, user: 'root', password });
   // Ignore connection errors here, because the pending query is rejected with the same error.
   connection.on('error', () => undefined);
   await enableAutocommit(connection);

@@ -28,11 +28,12 @@ const DROP_IF_EMPTY = `
 
 /** The PostgreSQL client of the `ledger` probe. */
 export const postgresAdapter: DatabaseAdapter = {
-  async open(socket, ledger) {
+  async open(socket, ledger, { user = 'postgres', password } = {}) {
     const client = new pg.Client({
       stream: () => stubConnect(socket),
       host: 'postgres',
-      user: 'postgres',
+      user,
+      password,
       database: 'postgres',
       application_name: 'chaos',
     });

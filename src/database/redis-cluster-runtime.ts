@@ -4,8 +4,8 @@ import { connectRedis, createRedisSession, redisAdapter } from './redis-runtime.
 
 /** The Redis Cluster client of the `ledger` probe. */
 export const redisClusterAdapter: DatabaseAdapter = {
-  async open(socket, ledger) {
-    const client = await connectRedis(socket);
+  async open(socket, ledger, { password } = {}) {
+    const client = await connectRedis(socket, password);
     // The braces are a hash tag, which puts all keys of the ledger into one slot.
     const prefix = `chaos:{${ledger}}`;
     const session = createRedisSession(client, prefix);

@@ -10,8 +10,8 @@ const MAYBE_APPLIED_CODES = ['UNBLOCKED'];
 
 /** The Redis client of the `ledger` probe. */
 export const redisAdapter: DatabaseAdapter = {
-  async open(socket, ledger) {
-    return createRedisSession(await connectRedis(socket), `chaos:${ledger}`);
+  async open(socket, ledger, { password } = {}) {
+    return createRedisSession(await connectRedis(socket, password), `chaos:${ledger}`);
   },
   classifyError(error) {
     if (!(error instanceof ReplyError)) return undefined;
@@ -20,7 +20,7 @@ export const redisAdapter: DatabaseAdapter = {
   },
 };
 
-export async function connectRedis(socket: Socket): Promise<Redis> {
+export async function connectRedis(socket: Socket, password?: string): Promise<Redis> {
   /**
    * Makes the Redis client use the given socket. A socket that the library opened itself would not be in the network
    * namespace of the client's node.
@@ -47,6 +47,8 @@ export async function connectRedis(socket: Socket): Promise<Redis> {
   // Ignore connection errors here, because the pending command is rejected too.
   client.on('error', () => undefined);
   await client.connect();
+  // The server may ignore the variable that has the password. If it needs another one, the first request fails.
+  if (password !== undefined) await client.auth(password).catch(() => undefined);
   return client;
 }
 

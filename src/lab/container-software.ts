@@ -1,3 +1,4 @@
+import { getOwn } from '../collections/maps.ts';
 import type { TopologyNode } from './topology.ts';
 
 export type StoreSoftware = 'redis' | 'sentinel' | 'postgres' | 'etcd' | 'mariadb';
@@ -12,10 +13,38 @@ const SERVERS: readonly (readonly [StoreSoftware, RegExp, RegExp])[] = [
   ['mariadb', /^(?:mariadb|mysql)$/u, /(?:^|\/)(?:mariadb|mysql)d$/u],
 ];
 
-/** Returns the words of an application container's entrypoint and command, including those of a script for `sh -c`. */
-export function listCommandWords({ process }: TopologyNode): readonly string[] {
+/**
+ * Returns the words of an application container's entrypoint and command, including those of a script for `sh -c`. A
+ * word that is one of the container's variables is replaced by its value.
+ */
+export function listCommandWords({ process, env }: TopologyNode): readonly string[] {
   const argv = [...(process?.entrypoint ?? []), ...(process?.command ?? [])];
-  return argv.flatMap((argument) => argument.match(/[^\s"';&|]+/gu) ?? []);
+  return argv
+    .flatMap((argument) => argument.match(/[^\s"';&|]+/gu) ?? [])
+    .map((word) => getOwn(env, /^\$\{?(\w+)\}?$/u.exec(word)?.[1] ?? '') ?? word);
+}
+
+/** Returns the administrator's login that the first of these application containers sets for its database. */
+export function findStoreLogin(nodes: readonly TopologyNode[]): StoreLogin | undefined {
+  return nodes.map(readLogin).find((login) => Object.values(login).some(Boolean));
+}
+
+interface StoreLogin {
+  readonly user?: string | undefined;
+  readonly password?: string | undefined;
+}
+
+function readLogin(node: TopologyNode): StoreLogin {
+  if (node.process === undefined) return {};
+  const { env } = node;
+  const argv = [node.process.command ?? [], listCommandWords(node)].find((words) => words.includes('--requirepass'));
+  if (argv !== undefined) return { password: argv[argv.indexOf('--requirepass') + 1] };
+  // The store is unknown if the image has another name, such as that of a build.
+  const store = recognizeStore(node);
+  if (store === 'redis') return { password: env['REDIS_PASSWORD'] || undefined };
+  const rootPassword = env['MARIADB_ROOT_PASSWORD'] || env['MYSQL_ROOT_PASSWORD'];
+  if (store !== 'postgres' && rootPassword) return { password: rootPassword };
+  return { user: env['POSTGRES_USER'] || undefined, password: env['POSTGRES_PASSWORD'] || undefined };
 }
 
 /**

@@ -22,6 +22,8 @@ export interface UndoStep {
    * no journal entry, because they end when the engine dies.
    */
   release?(): void | Promise<void>;
+  /** Returns true if the change has already been reverted, so that the undo action must not run. */
+  isReverted?(): boolean;
   /** Returns the message to show after the undo, instead of the executor's message. It must have no side effects. */
   describeUndo?(): string | Promise<string>;
 }
@@ -174,7 +176,7 @@ export class UndoJournal {
 
   async #undoStep(step: UndoStep): Promise<string> {
     await step.release?.();
-    const message = await this.#execute(step.undo);
+    const message = step.isReverted?.() === true ? '' : await this.#execute(step.undo);
     return step.describeUndo === undefined ? message : step.describeUndo();
   }
 

@@ -105,6 +105,20 @@ describe('chaos init with a Compose file', () => {
     ],
     ['etcd', { a: etcd('a=x,b=y'), b: etcd('a=x,b=y') }, { store: 'etcd', to: ['a', 'b'] }],
     ['PostgreSQL that trusts its clients', { a: { image: 'postgres:16', environment: trust } }, { store: 'postgres' }],
+    ['Redis with a password', { a: { image: 'redis', command: '--requirepass hunter2' } }, { store: 'redis' }],
+    [
+      'Redis with its port in a variable',
+      { a: { image: 'redis', command: 'sh -c "redis-server --port $$P"', environment: { P: '7002' } } },
+      { store: 'redis', port: 7002 },
+    ],
+    [
+      'PostgreSQL with a password and a replica',
+      {
+        b: { image: 'postgres', command: 'sh -c "pg_basebackup --port=5432 -h a; postgres"' },
+        a: { image: 'postgres', environment: { POSTGRES_USER: 'app', POSTGRES_PASSWORD: 'hunter2' } },
+      },
+      { store: 'postgres', members: ['a', 'b'] },
+    ],
     [
       'MariaDB without a password',
       { a: { image: 'mariadb', environment: { MARIADB_ALLOW_EMPTY_ROOT_PASSWORD: '1' } } },
@@ -113,30 +127,33 @@ describe('chaos init with a Compose file', () => {
   ]) {
     it(`adds a ledger for ${title}`, async () => {
       writeFileSync(tempPath('r.conf'), '# requirepass example\nport 7001\n');
-      const { scenario } = await init(services);
+      const { scenario, text } = await init(services);
+      assert.doesNotMatch(text, /hunter2/u);
       const { ledger } = scenario.probes[`${expected.store}-ledger`];
       assert.deepEqual(ledger, { from: 'default-client', to: ['a'], rate: '5/s', ...expected });
       assert.equal(scenario.expect.at(-1).that, `${expected.store}-ledger.lost == 0`);
     });
   }
 
+  it('aims the faults at each server that is not a replica', async () => {
+    writeFileSync(tempPath('r.conf'), 'replicaof b 6379\n');
+    const replica = { image: 'redis', command: 'redis-server /r.conf', volumes: ['./r.conf:/r.conf'] };
+    const { scenario } = await init({ a: replica, b: { image: 'redis' }, c: etcd('c=x,d=y'), d: etcd('c=x,d=y') });
+    assert.deepEqual(
+      scenario.timeline.flatMap(({ restart }) => restart?.node ?? []),
+      ['b', 'c', 'd'],
+    );
+  });
+
   for (const [title, services, advice] of [
+    ['a Redis ACL file', { a: { image: 'redis', command: '--aclfile /acl --requirepass hunter2' } }, /user default/u],
+    ['Redis without a TCP port', { a: { image: 'redis', command: '--port 0' } }, /Set 'port'/u],
     [
-      'a Redis password',
-      { a: { image: 'redis', command: 'redis-server --requirepass hunter2' } },
-      /without a password/u,
+      'a PostgreSQL password in a file',
+      { a: { image: 'postgres', environment: { POSTGRES_PASSWORD_FILE: '/p' } } },
+      /with POSTGRES_PASSWORD/u,
     ],
-    [
-      'a PostgreSQL password',
-      { a: { image: 'postgres', environment: { POSTGRES_PASSWORD: 'hunter2' } } },
-      /AUTH_METHOD=trust/u,
-    ],
-    [
-      'another PostgreSQL user',
-      { a: { image: 'postgres', environment: { ...trust, POSTGRES_USER: 'app' } } },
-      /as postgres/u,
-    ],
-    ['a MySQL password', { a: { image: 'mysql', environment: { MYSQL_ROOT_PASSWORD: 'hunter2' } } }, /as root/u],
+    ['a random MySQL password', { a: { image: 'mysql', environment: { MYSQL_RANDOM_ROOT_PASSWORD: '1' } } }, /root's/u],
     ['a configuration in the image', { a: { image: 'redis', command: 'redis-server /r.conf' } }, /configuration file/u],
     ['two Redis masters', { a: { image: 'redis' }, b: { image: 'redis' } }, /one cluster/u],
     ['two etcd clusters', { a: etcd('a=x'), b: etcd('b=y') }, /one cluster/u],

@@ -11,6 +11,7 @@ import { SCHEMA_COMMENT, type ScenarioTemplate } from './template.ts';
 
 /** A range of published ports can have thousands. */
 const MAX_PORT_PROBES = 20;
+const MAX_TARGETS = 9;
 /** After a crash loop, Docker waits for up to 60 s before the next restart. */
 const MIN_RECOVERY_S = 90;
 /** The interval of the health checks is added, so that each of them runs again before the end. */
@@ -49,11 +50,13 @@ export function deriveScenario(topology: Topology, labFile: string): ScenarioTem
   const hasProbes = probes.some((line) => !line.startsWith('  #'));
   const restarted = services.filter(({ settings }) => settings?.restartPolicy !== undefined).map((node) => node.name);
   // A service without any of these signs may be a job that ends by itself.
-  const target =
-    stores[0]?.members[0] ??
+  const server =
     ports[0]?.node ??
     restarted[0] ??
-    (services.find(({ settings }) => settings?.healthcheck) ?? services[0]!).name;
+    (services.find(({ settings, process }) => settings?.healthcheck ?? process?.hasPorts) ?? services.at(-1)!).name;
+  // Any of these may lead its cluster, or hold the ledger's shard.
+  const primaries = stores.flatMap((store) => store.primaries);
+  const targets = primaries.length === 0 ? [server] : primaries.slice(0, MAX_TARGETS);
   const lines = [
     SCHEMA_COMMENT,
     `# To run the timeline below:  ${formatShellCommand(['chaos', 'run', path])}`,
@@ -70,7 +73,7 @@ export function deriveScenario(topology: Topology, labFile: string): ScenarioTem
       '  that:',
       ...section('ready', '    '),
     ],
-    ...['', 'timeline:', ...listSteps(topology, target)],
+    ...['', 'timeline:', ...targets.flatMap((node, index) => listSteps(topology, node, index))],
     `recovery: { until: ready, hold: ${Math.ceil(MIN_HOLD_S + intervalS)}s, at-most: ${limit} } # after the last fault, wait until the lab is ready again`,
     ...['', 'expect:', ...section('expect')],
     ...(restarted.length === 0
@@ -83,6 +86,9 @@ export function deriveScenario(topology: Topology, labFile: string): ScenarioTem
   const isBlind = !hasProbes && healthChecks.length === 0;
   const notes = [
     ...section('notes', ''),
+    ...(primaries.length > MAX_TARGETS
+      ? [`the timeline has faults for only ${MAX_TARGETS} of ${primaries.length} database servers`]
+      : []),
     ...(isBlind
       ? [
           'the file has no health checks or published TCP ports, so the scenario may only check that the services run. Add a health check or a probe (chaos list probes)',
@@ -116,9 +122,12 @@ function probePorts(published: readonly PublishedPort[]): Part {
   };
 }
 
-function probeStore({ store, members, client, port, doubts }: FoundStore): Part {
+function probeStore({ store, members, primaries, client, port, hasLogin, doubts }: FoundStore): Part {
   const id = `${store}-ledger`;
-  const ledger = { store, from: client ?? 'NODE', to: members, ...(port !== undefined && { port }), rate: '5/s' };
+  // An SQL replica may accept a write that its primary never gets. A Redis replica refuses it until it is promoted.
+  const servers =
+    store === 'redis' || primaries.length === members.length ? { to: members } : { to: primaries, members };
+  const ledger = { store, from: client ?? 'NODE', ...servers, ...(port !== undefined && { port }), rate: '5/s' };
   const probe = `${id}: ${flow({ ledger })}`;
   const ready = [`- ${id}.ok`];
   const expect = [
@@ -138,20 +147,26 @@ function probeStore({ store, members, client, port, doubts }: FoundStore): Part 
       notes: [`the check for lost writes in ${store} is commented out. The scenario says how to enable it`],
     };
   }
-  const isReplicated = store === 'redis' && members.length > 1;
+  const isReplicated = store === 'redis' && members.length > 1 && !hasLogin;
   return {
     observe: isReplicated ? [`copies: ${flow({ replication: { nodes: members } })}`] : [],
-    probes: ['# Writes numbered records, and looks for them in each server at the end.', probe],
+    probes: ['# Writes numbered records, and looks for them at the end.', probe],
     ready: isReplicated ? [...ready, '- copies.in-sync'] : ready,
     expect,
   };
 }
 
-function listSteps({ links }: Topology, node: string): readonly string[] {
+function listSteps({ links }: Topology, node: string, index: number): readonly string[] {
+  const [suffix, startS] = [index === 0 ? '' : `-${index + 1}`, 70 * index];
   const hasLink = links.some(({ a, b }) => a.node === node || b.node === node);
   return [
-    ...(hasLink ? [{ id: 'outage', at: '2s', for: '10s', 'black-hole': { node } }] : []),
-    { id: 'restart', at: hasLink ? '40s' : '2s', for: '1s', restart: { node, service: COMMAND_SERVICE } },
+    ...(hasLink ? [{ id: `outage${suffix}`, at: `${startS + 2}s`, for: '10s', 'black-hole': { node } }] : []),
+    {
+      id: `restart${suffix}`,
+      at: `${startS + (hasLink ? 40 : 2)}s`,
+      for: '1s',
+      restart: { node, service: COMMAND_SERVICE },
+    },
   ].map((step) => `  - ${flow(step)}`);
 }
 

@@ -1,7 +1,7 @@
 import { groupBy } from '../../collections/group-by.ts';
 import { unique } from '../../collections/lists.ts';
-import type { DatabaseName } from '../../database/registry.ts';
-import { listCommandWords, recognizeStore, type StoreSoftware } from '../../lab/container-software.ts';
+import { databaseKinds, type DatabaseName } from '../../database/registry.ts';
+import { findStoreLogin, listCommandWords, recognizeStore, type StoreSoftware } from '../../lab/container-software.ts';
 import type { Topology, TopologyNode } from '../../lab/topology.ts';
 import { createBoundFileReader } from '../../runner/bound/bound-files.ts';
 
@@ -9,60 +9,55 @@ import { createBoundFileReader } from '../../runner/bound/bound-files.ts';
 export interface FoundStore {
   readonly store: DatabaseName;
   readonly members: readonly string[];
+  /** The members that do not start as replicas. */
+  readonly primaries: readonly string[];
   readonly client: string | undefined;
   readonly port: number | undefined;
+  readonly hasLogin: boolean;
   /** What the user must check or change before the ledger works. Empty if it works as it is. */
   readonly doubts: readonly string[];
 }
 
+/** The patterns are matched against `describeServer`. */
 interface StoreRules {
-  readonly defaultPort: number;
-  /** These patterns are matched against `describeServer`. */
   readonly port: RegExp;
-  readonly needsLogin: (server: string) => boolean;
-  readonly loginAdvice: string;
-  readonly isOneCluster: (servers: readonly string[]) => boolean;
+  /** Returns what the user must change so that the ledger can log in, or false. */
+  readonly findLoginProblem: (server: string, hasPassword: boolean) => string | false;
 }
 
 const REDIS_CLUSTER = /cluster-enabled yes/u;
+const REPLICA = /(?:replica|slave)of |pg_basebackup|primary_conninfo|^(?:REDIS|MARIADB)_MASTER_HOST=./mu;
+/** All servers that list the same peers form one cluster. */
+const PEERS = /(?:initial.cluster|wsrep.cluster.address)[= ]+(\S+)/iu;
 
 const RULES: Readonly<Record<Exclude<StoreSoftware, 'sentinel'>, StoreRules>> = {
   redis: {
-    defaultPort: 6379,
-    port: /(?:--|^ *)port (\d+)|^REDIS_PORT_NUMBER=(\d+)/mu,
-    needsLogin: (server) => /requirepass|aclfile|tls-port|(?:--|^)user default|^REDIS_PASSWORD\w*=./mu.test(server),
-    loginAdvice: 'without a password or TLS',
-    isOneCluster: (servers) =>
-      servers.every((server) => REDIS_CLUSTER.test(server)) ||
-      servers.filter((server) => !/(?:replica|slave)of |^REDIS_MASTER_HOST=/mu.test(server)).length === 1,
+    port: /(?:--|^ *)port (\S+)|^REDIS_PORT_NUMBER=(\d+)/mu,
+    findLoginProblem: (server, hasPassword) =>
+      (/aclfile|tls-port|(?:--|^)user default/mu.test(server) && 'allow the user default, without TLS') ||
+      (!hasPassword && /requirepass|^REDIS_PASSWORD_FILE=/mu.test(server) && 'set REDIS_PASSWORD to its password'),
   },
   postgres: {
-    defaultPort: 5432,
-    port: /(?:-p |\bport ?= ?|^PGPORT=)(\d+)/mu,
-    needsLogin: (server) =>
-      !/^POSTGRES_HOST_AUTH_METHOD=trust$/mu.test(server) || /^POSTGRES_USER\w*=(?!postgres$)|hba_file/mu.test(server),
-    loginAdvice: 'as postgres without a password (POSTGRES_HOST_AUTH_METHOD=trust)',
-    isOneCluster: (servers) => servers.length === 1,
+    port: /\bpostgres .*(?:-p |\bport=)(\S+)|^(?:port *= *|PGPORT=)(\d+)/mu,
+    findLoginProblem: (server, hasPassword) =>
+      (/^POSTGRES_USER_FILE=/mu.test(server) && 'replace POSTGRES_USER_FILE with POSTGRES_USER') ||
+      (!hasPassword &&
+        !/^POSTGRES_HOST_AUTH_METHOD=trust$/mu.test(server) &&
+        'set its password with POSTGRES_PASSWORD'),
   },
   etcd: {
-    defaultPort: 2379,
     port: /listen.client.urls[= ]\S*?:(\d+)\b(?![:\]])/iu,
-    needsLogin: (server) =>
-      !/listen.client.urls[= ]\S*http:\/\/(?!localhost|127\.)|^ALLOW_NONE_AUTHENTICATION=yes/imu.test(server),
-    loginAdvice: 'over plain HTTP, without a password',
-    isOneCluster: (servers) => {
-      const [peers, ...others] = unique(servers.map((server) => /initial.cluster[= ](\S+)/iu.exec(server)?.[1]));
-      return servers.length === 1 || (peers !== undefined && others.length === 0);
-    },
+    findLoginProblem: (server) =>
+      !/listen.client.urls[= ]\S*http:\/\/(?!localhost|127\.)|^ALLOW_NONE_AUTHENTICATION=yes/imu.test(server) &&
+      'accept clients over plain HTTP, without a password',
   },
   mariadb: {
-    defaultPort: 3306,
-    port: /(?:--port[= ]|^MYSQL_TCP_PORT=)(\d+)/mu,
-    needsLogin: (server) =>
-      !/^(?:MARIADB|MYSQL)_ALLOW_EMPTY_\w+=./mu.test(server) ||
-      /^(?:MARIADB|MYSQL)_\w*ROOT_(?:PASSWORD|HOST)\w*=./mu.test(server.replaceAll('EMPTY_ROOT', '')),
-    loginAdvice: 'as root without a password (MYSQL_ALLOW_EMPTY_PASSWORD=1)',
-    isOneCluster: (servers) => servers.length === 1,
+    port: /(?:--port[= ]|^MYSQL_TCP_PORT=)(\S+)/mu,
+    findLoginProblem: (server, hasPassword) =>
+      (/^(?:MARIADB|MYSQL)_ROOT_HOST=(?!%$)/mu.test(server) && 'set MYSQL_ROOT_HOST to %') ||
+      ((/^(?:MARIADB|MYSQL)_(?:RANDOM_ROOT_PASSWORD|ROOT_PASSWORD_\w+)=./mu.test(server) ||
+        (!hasPassword && !/^(?:MARIADB|MYSQL)_ALLOW_EMPTY_\w+=./mu.test(server))) &&
+        "set root's password only with MYSQL_ROOT_PASSWORD"),
   },
 };
 
@@ -74,23 +69,33 @@ export function findStores({ nodes, networks = [] }: Topology): readonly FoundSt
     if (software === undefined || software === 'sentinel') return [];
     const rules = RULES[software];
     const servers = members.map(describeServer);
-    const ports = unique(
-      servers.map((server) => Number(rules.port.exec(server)?.slice(1).join('') ?? rules.defaultPort)),
-    );
+    const primaries = members.filter((_, index) => !REPLICA.test(servers[index]!));
+    const defaultPort = databaseKinds[software].port;
+    const ports = unique(servers.map((server) => Number(rules.port.exec(server)?.slice(1).join('') ?? defaultPort)));
+    const hasValidPorts = ports.every((port) => Number.isInteger(port) && port > 0 && port < 65_536);
     const client = networks.find(({ node }) => members.every((member) => isAttached(member, node)))?.client;
+    const login = findStoreLogin(members);
+    const loginProblem = rules.findLoginProblem(describeServer(primaries[0] ?? members[0]!), !!login?.password);
+    const [peers, ...otherPeers] = unique(servers.map((server) => PEERS.exec(server)?.[1]));
+    const isSharded = servers.every((server) => REDIS_CLUSTER.test(server));
+    const isOneCluster = primaries.length === 1 || isSharded || (peers !== undefined && otherPeers.length === 0);
     const doubts = [
-      servers.some(rules.needsLogin) && `The built-in client connects ${rules.loginAdvice}. Allow that for the test.`,
+      loginProblem && `Let the ledger log in. In an override file for the server, ${loginProblem}.`,
       servers.some((server) => server.includes(UNREAD_FILE)) &&
         "Check the port and the login in the server's configuration file.",
-      !rules.isOneCluster(servers) && "In 'to', keep only the members of one cluster.",
-      ports.length > 1 && "The servers use different ports. In 'to', keep those with the same 'port'.",
+      !isOneCluster &&
+        "In 'to', keep the servers of one cluster that may accept writes. List all its servers in 'members'.",
+      !hasValidPorts && "Set 'port' to the server's TCP port.",
+      hasValidPorts && ports.length > 1 && "The servers use different ports. In 'to', keep those with the same 'port'.",
       client === undefined && "Set 'from' to a node that reaches all members.",
     ];
     return {
-      store: software === 'redis' && REDIS_CLUSTER.test(servers[0]!) ? 'redis-cluster' : software,
+      store: isSharded ? 'redis-cluster' : software,
       members: members.map(({ name }) => name),
+      primaries: (primaries.length > 0 ? primaries : members).map(({ name }) => name),
       client,
-      port: ports[0] === rules.defaultPort ? undefined : ports[0],
+      port: hasValidPorts && ports[0] !== defaultPort ? ports[0] : undefined,
+      hasLogin: login !== undefined,
       doubts: doubts.filter((doubt) => doubt !== false),
     };
   });

@@ -52,7 +52,9 @@ export function findMainProcesses(
   if (service !== undefined) {
     const { pid } = getNodeService(node, service);
     const found = pid === null ? undefined : readProcess(pid);
-    if (found === undefined) throw new Error(`${node.name}: ${service} is not running`);
+    const advice =
+      node.status?.state === 'completed' ? ', because it is a job that has finished; choose another node' : '';
+    if (found === undefined) throw new Error(`${node.name}: ${service} is not running${advice}`);
     return [found];
   }
   const comm = name.slice(0, COMM_CHARS);

@@ -25,6 +25,7 @@ export const injectRestart: InjectNodeFault = injectInEachNode(async (node, cont
   const { stopTimeoutS = 10 } = service;
   let killNote = '';
   let startError: string | undefined;
+  let hasRestarted = false;
   await context.undo.step({
     about: `${node.name}: start ${name} if it is not running`,
     apply: async () => {
@@ -40,11 +41,14 @@ export const injectRestart: InjectNodeFault = injectInEachNode(async (node, cont
         }
         await waitForServiceExit(service, oldProcesses, context.signal);
         startError = await tryStart(service);
+        hasRestarted = startError === undefined;
       } finally {
         release?.();
       }
     },
     undo: buildServiceRestartAction(node, service),
+    // A second start would hide a crash after the restart. An existing lab must be left as it was found.
+    isReverted: () => hasRestarted && context.lab.topology.attached === undefined,
     // The undo has no message, because the daemon was already restarted during injection.
     describeUndo: () => '',
   });

@@ -11,6 +11,8 @@ import type { WatchContext } from '../../observe/watch.ts';
 import type { DatabaseContentEvent, DatabaseRequestEvent } from '../../events/ledger-events.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
+import { findStoreLogin } from '../../lab/container-software.ts';
+import type { DatabaseAdapter } from '../../database/database.ts';
 import { databaseKinds, type DatabaseName } from '../../database/registry.ts';
 import { toNodeRef } from '../../undo/refs.ts';
 import type { UndoActionOf } from '../../undo/undo-action.ts';
@@ -70,9 +72,11 @@ async function openDatabase(
 ): Promise<LedgerStore> {
   const { id, lab } = context;
   const database = databaseKinds[name];
-  const adapter = await database.load();
   const { port = database.port, 'member-port': memberPort = port, settle } = params;
   const members = getLedgerMembers(params);
+  const login = findStoreLogin(members.map((member) => lab.node(member).topology));
+  const client = await database.load();
+  const adapter: DatabaseAdapter = { ...client, open: (socket, ledger) => client.open(socket, ledger, login) };
   const ledgerKey = createLedgerKey(
     id,
     members.map((member) => lab.node(member)),

@@ -37,7 +37,7 @@ function inspect(source: string): HostPathContent {
     const { uid, gid } = stats;
     const reason = findOmissionReason(absolute, stats, path === '');
     if (reason === 'link') entries.push({ path, uid, gid, linkTarget: readlinkSync(absolute) });
-    else if (reason !== undefined && reason !== 'reports') omitted.push({ path: absolute, reason });
+    else if (reason !== undefined) omitted.push({ path: absolute, reason });
     if (reason === 'unreadable' && stats.isDirectory())
       entries.push({ path, uid, gid, emptyDirectoryMode: stats.mode });
     if (reason !== undefined) return stats;

@@ -17,8 +17,12 @@ describe('the scenario that chaos init writes for a Compose file', () => {
     assert.equal(run('init', 'compose.yaml').code, 0);
   }
 
-  it('fails for a store that loses its data in a restart', () => {
-    init({ command: ['--save', ''], entrypoint: ['/start', 'redis-server'], ports: ['7000:6379'] });
+  it('fails for a store with a password that loses its data in a restart', () => {
+    init({
+      command: ['--save', '', '--requirepass', 'two words'],
+      entrypoint: ['/start', 'redis-server'],
+      ports: ['7000:6379'],
+    });
     const { code, stdout, stderr } = run('run', 'shop.chaos.yml');
     assert.equal(code, 1, stdout + stderr);
     assert.match(stdout, /redis loses no acknowledged write/u);

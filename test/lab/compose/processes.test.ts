@@ -261,6 +261,17 @@ expect: [{ back: services.ok, of: break.end, within: 5s }]`;
     assert.match(output, /a was not ok at the first test after the end/);
   });
 
+  soakIt('does not start a container again that has crashed after a restart fault', () => {
+    const a = shell('[ -e /lock ] && rm /lock && sleep 0.5 && exit 1; touch /lock; exec sleep 999');
+    const scenario = `observe: { services: { health: {} } }
+timeline: [{ id: once, at: 1s, for: 15s, restart: { node: a, service: cmd } }]
+recovery: 2s
+may-exit: [{ node: a, program: cmd }]
+expect: [{ that: services.ok, at: run.end }]`;
+    const { code, output } = run('twice', { a }, scenario);
+    assert.equal(code, 1, output);
+  });
+
   soakIt('reads the assertions of a container with a read-only root', () => {
     const assertion = { hit: true, must_hit: true, assert_type: 'always', display_type: 'Always', condition: false };
     const line = JSON.stringify({ antithesis_assert: { ...assertion, message: 'sum', id: 'sum' } });

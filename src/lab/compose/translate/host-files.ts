@@ -11,7 +11,7 @@ export interface HostPathContent {
   readonly type: 'file' | 'directory' | 'special' | 'missing';
   readonly entries: readonly HostEntry[];
   /** The absolute paths whose content is not copied. */
-  readonly omitted: readonly { readonly path: string; readonly reason: 'git' | 'special' | 'unreadable' }[];
+  readonly omitted: readonly { readonly path: string; readonly reason: 'git' | 'reports' | 'special' | 'unreadable' }[];
   /** Why the path cannot be copied at all. */
   readonly problem?: string;
 }

@@ -68,6 +68,7 @@ export class HostPathChecker {
     for (const { path: omitted, reason } of content.omitted) {
       const name = this.#format(omitted);
       if (reason === 'git') notify(`${name} is not copied into the lab`);
+      else if (reason === 'reports') notify(`${name} is not copied into the lab, because chaos keeps results there`);
       else if (reason === 'special') notify(`${name} is a socket, pipe or device, so it is not copied into the lab`);
       // An earlier `docker compose up` leaves data directories that only the service's user can read.
       else if (!isReadOnly && content.entries.some(isEmptyDirectoryAt(relative(path, omitted))))
