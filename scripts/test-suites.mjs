@@ -55,7 +55,9 @@ const REAL_TIME = [
  */
 const EXTENDED = [
   'compose/differential/',
+  'compose/docker-images',
   'compose/guide',
+  'compose/lab-host',
   'containerlab/flaky-wan',
   'containerlab/lifecycle',
   'containerlab/managed-nodes',

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { chmodSync } from 'node:fs';
-import { soakIt } from '../../soak.ts';
 import { assertFailed, assertPassed, withSshTestbed, type SshTestbed } from '../remote/ssh-testbed.ts';
 import { useTestImages } from './test-images.ts';
 
@@ -19,7 +18,7 @@ describe('a Compose lab on a lab host', () => {
   withSshTestbed((created) => (testbed = created));
   const store = useTestImages({ 'acme/box:1': {} });
 
-  soakIt('gets its image, variables and binds from the client, and gives the same events', async () => {
+  it('gets its image, variables and binds from the client, and gives the same events', async () => {
     store().writeDockerArchive(testbed.path('images.tar'));
     chmodSync(testbed.path('images.tar'), 0o644);
     testbed.write('compose.yaml', COMPOSE_FILE);
