@@ -58,6 +58,7 @@ const EXTENDED = [
   'compose/docker-images',
   'compose/guide',
   'compose/lab-host',
+  'compose/rootless',
   'containerlab/flaky-wan',
   'containerlab/lifecycle',
   'containerlab/managed-nodes',

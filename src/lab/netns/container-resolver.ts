@@ -33,6 +33,10 @@ const PORT_RULES = `table ip chaos-resolver { chain output { type filter hook ou
   )
   .join('')} }; }`;
 
+/** Recent kernels do not let a user namespace rewrite packets, except through NAT. */
+const NAT_RULES = `table ip chaos-resolver { chain output { type nat hook output priority -100;
+  ip daddr ${RESOLVER_ADDRESS} meta l4proto { udp, tcp } th dport 53 dnat to ${RESOLVER_ADDRESS}:${RESOLVER_PORT}; }; }`;
+
 type Transport = 'udp' | 'tcp';
 
 /** Starts the name server of each node that has one, for all of its boots. Returns a function that stops them. */
@@ -60,7 +64,11 @@ export function startResolvers(topology: Topology, nodes: readonly StartedNode[]
 
 /** Serves queries in the node's current network namespace. Returns a function that closes the sockets. */
 function listen(node: StartedNode, resolver: Resolver): () => void {
-  runNft(node, PORT_RULES);
+  try {
+    runNft(node, PORT_RULES);
+  } catch {
+    runNft(node, NAT_RULES);
+  }
   const address = encodeSockaddr(toSocketAddress(RESOLVER_ADDRESS), RESOLVER_PORT);
   const open = (type: number): number =>
     openSocketInNode(node, type | SOCK.NONBLOCK | SOCK.CLOEXEC, 'ipv4', (fd) => {
