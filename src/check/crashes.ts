@@ -84,7 +84,8 @@ function hasStatus({ code, signal }: ProgramExit): boolean {
  */
 function isStoppedBySetup(exit: ProgramExit): boolean {
   const signal = findStopSignal(exit);
-  return !hasStatus(exit) || exit.mayBeJob === true || (signal !== undefined && signal !== 'SIGKILL');
+  const isJob = exit.mayBeJob === true && exit.isNeeded !== true;
+  return !hasStatus(exit) || isJob || (signal !== undefined && signal !== 'SIGKILL');
 }
 
 function isExitAllowed(rule: AllowedExit, exit: ProgramExit, times: RunTimes): boolean {
@@ -118,7 +119,8 @@ function formatExits(exits: readonly ProgramExit[]): string {
 
 function explainInconclusiveExit(exit: ProgramExit): string {
   if (exit.mayBeJob === true) {
-    return `${exit.node}: ${exit.program} exited with code 0, and chaos cannot tell whether it is a job that has finished or a worker that has given up`;
+    const other = exit.isNeeded ? 'a server that other services need' : 'a worker that has given up';
+    return `${exit.node}: ${exit.program} exited with code 0, and chaos cannot tell whether it is a job that has finished or ${other}`;
   }
   return hasStatus(exit)
     ? `before the lab was ready, ${formatProgramExit(exit)}`

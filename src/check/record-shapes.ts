@@ -111,6 +111,7 @@ const EVENT_SHAPES: ShapesByRecordType<RunEvent> = {
     signal: orNull(text),
     willRestart: optional(booleanField),
     outcome: optional(oneOf('stopped', 'completed', 'crashed')),
+    isNeeded: optional(booleanField),
   },
   'service-restarted': { node: text, service: text, count: number, delayMs: number },
   'program-exited': {
@@ -122,6 +123,7 @@ const EVENT_SHAPES: ShapesByRecordType<RunEvent> = {
     output: orNull(stringList),
     willRestart: optional(booleanField),
     mayBeJob: optional(booleanField),
+    isNeeded: optional(booleanField),
   },
   assertion: {
     node: text,

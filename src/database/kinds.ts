@@ -2,6 +2,8 @@ import type { DatabaseKind } from './database.ts';
 
 /** Registers the databases that the `ledger` probe supports. */
 
+const REDIS_LOGIN_HINT = 'remove the password, or in a Compose file, set it as REDIS_PASSWORD of the server';
+
 export const etcd: DatabaseKind = {
   about: 'etcd, through the HTTP gateway of the v3 API',
   port: 2379,
@@ -29,12 +31,13 @@ export const postgres: DatabaseKind = {
 export const redis: DatabaseKind = {
   about: 'Redis',
   port: 6379,
-  hints: { MOVED: "for a Redis Cluster, use 'store: redis-cluster'" },
+  hints: { MOVED: "for a Redis Cluster, use 'store: redis-cluster'", NOAUTH: REDIS_LOGIN_HINT },
   load: async () => (await import('./redis-runtime.ts')).redisAdapter,
 };
 
 export const redisCluster: DatabaseKind = {
   about: 'Redis Cluster',
   port: 6379,
+  hints: { NOAUTH: REDIS_LOGIN_HINT },
   load: async () => (await import('./redis-cluster-runtime.ts')).redisClusterAdapter,
 };

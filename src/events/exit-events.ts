@@ -24,6 +24,8 @@ export interface ProgramExited {
   readonly willRestart?: true;
   /** Set if an application container exited with 0, and chaos cannot tell whether it is a job or a worker. */
   readonly mayBeJob?: true;
+  /** Set with `mayBeJob` if other containers depend on it. Its exit then also counts before the timeline. */
+  readonly isNeeded?: true;
 }
 
 /** Returns a message such as 'a: cmd exited with code 3. Last output: fatal'. */

@@ -17,6 +17,8 @@ export type LabEvent =
       readonly willRestart?: true;
       /** Set for an application container: chaos stopped it, it is a job that has succeeded, or it ended unexpectedly. */
       readonly outcome?: 'stopped' | 'completed' | 'crashed';
+      /** Set for an application container that others may need to keep running. */
+      readonly isNeeded?: true;
     }
   /** The node's restart policy starts a service again. `count` starts at 1 in each boot, and `delayMs` is the back-off. */
   | {

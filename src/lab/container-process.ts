@@ -7,6 +7,8 @@ export interface ContainerProcess {
   readonly command?: readonly string[];
   /** Set if another node waits until the command has succeeded. Its exit is then not a crash. */
   readonly isOneShot?: true;
+  /** Set if other nodes wait only for its start. They may need it to keep running. */
+  readonly isNeeded?: true;
   /** Set if the lab file lists ports for it, which marks it as a server. */
   readonly hasPorts?: true;
   /** The variables of the image that the command does not get. */
@@ -50,8 +52,10 @@ export const CONTAINER_STATES = [
 ] as const;
 export type ContainerState = (typeof CONTAINER_STATES)[number];
 
-/** A container that has crashed is stable again after it has run for this long. */
+/** A container that has exited is stable again after it has run for this long. */
 export const STABLE_AFTER_S = 60;
+/** After a crash, it must also outlast its previous run, up to this limit. A TCP connection times out after 127 s. */
+export const MAX_STABLE_AFTER_S = 150;
 
 /**
  * Combines the command with the image's as Docker does (moby, daemon/commit.go). Only an entrypoint that is not empty

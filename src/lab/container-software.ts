@@ -37,11 +37,14 @@ interface StoreLogin {
 function readLogin(node: TopologyNode): StoreLogin {
   if (node.process === undefined) return {};
   const { env } = node;
-  const argv = [node.process.command ?? [], listCommandWords(node)].find((words) => words.includes('--requirepass'));
-  if (argv !== undefined) return { password: argv[argv.indexOf('--requirepass') + 1] };
+  const { command = [] } = node.process;
+  const argv = [command, listCommandWords(node)].find((words) => words.includes('--requirepass'));
+  const password = argv?.[argv.indexOf('--requirepass') + 1];
+  // A shell would expand any other word.
+  if (password !== undefined && (argv === command || !/[$`]/u.test(password))) return { password };
   // The store is unknown if the image has another name, such as that of a build.
   const store = recognizeStore(node);
-  if (store === 'redis') return { password: env['REDIS_PASSWORD'] || undefined };
+  if (store === 'redis' || argv !== undefined) return { password: env['REDIS_PASSWORD'] || undefined };
   const rootPassword = env['MARIADB_ROOT_PASSWORD'] || env['MYSQL_ROOT_PASSWORD'];
   if (store !== 'postgres' && rootPassword) return { password: rootPassword };
   return { user: env['POSTGRES_USER'] || undefined, password: env['POSTGRES_PASSWORD'] || undefined };

@@ -133,7 +133,7 @@ export interface ContainerStatus {
   readonly state: ContainerState;
   /** The latest test of the health check: why it failed, and its start as a value of `performance.now()`. */
   readonly health: { readonly problem: string | undefined; readonly testedAtMs: number } | undefined;
-  /** False from a crash until `STABLE_AFTER_S` after the next start. Without a health check, every stop counts. */
+  /** False from a crash or a stop until the command has run long enough again. See `STABLE_AFTER_S`. */
   readonly isStable: boolean;
   /** Calls `listener` after each start, exit and test, and when the container becomes stable. */
   onChange(listener: () => void): void;

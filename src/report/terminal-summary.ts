@@ -112,10 +112,14 @@ export function formatRunHeadline(report: Report): string {
   if (outcome !== 'pass' && outcome !== 'fail') return judgement;
   if (answer !== undefined) return answer;
   const ledgerSummary = getLedgerSentences(report).join(' ');
-  if (ledgerSummary !== '' && !hasSeveralLedgers(report)) return ledgerSummary;
-  if (outcome === 'pass') return formatPassReason(report);
-  const failed = report.checks.filter((check) => check.outcome === 'fail').length;
-  return `${failed} of ${formatCount(report.checks.length, 'check')} failed`;
+  const hasLedgerSummary = ledgerSummary !== '' && !hasSeveralLedgers(report);
+  if (outcome === 'pass') return hasLedgerSummary ? ledgerSummary : formatPassReason(report);
+  const failed = report.checks.filter((check) => check.outcome === 'fail');
+  const count = `${failed.length} of ${formatCount(report.checks.length, 'check')} failed`;
+  if (!hasLedgerSummary) return count;
+  // The ledger may have only good news.
+  const isAboutLedger = failed[0]?.signals.some((path) => path.startsWith(`${report.ledgers?.[0]?.name}.`)) ?? true;
+  return isAboutLedger ? ledgerSummary : `${count}. ${ledgerSummary}`;
 }
 
 /**

@@ -147,6 +147,11 @@ describe('chaos init with a Compose file', () => {
 
   for (const [title, services, advice] of [
     ['a Redis ACL file', { a: { image: 'redis', command: '--aclfile /acl --requirepass hunter2' } }, /user default/u],
+    [
+      'a Redis password that a shell reads',
+      { a: { image: 'redis', command: ['sh', '-c', 'redis-server --requirepass "$$(cat /p)"'] } },
+      /set REDIS_PASSWORD/u,
+    ],
     ['Redis without a TCP port', { a: { image: 'redis', command: '--port 0' } }, /Set 'port'/u],
     [
       'a PostgreSQL password in a file',

@@ -1,7 +1,7 @@
 import { maxOf } from '../../collections/lists.ts';
 import { toFlowYaml } from '../../hunt/scenario-template.ts';
 import { listPublishedPorts, type PublishedPort } from '../../lab/container-networks.ts';
-import { STABLE_AFTER_S } from '../../lab/container-process.ts';
+import { MAX_STABLE_AFTER_S } from '../../lab/container-process.ts';
 import { COMMAND_SERVICE } from '../../lab/node-command.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { formatShellCommand } from '../../report/format-values.ts';
@@ -31,14 +31,14 @@ export function deriveScenario(topology: Topology, labFile: string): ScenarioTem
   const services = topology.nodes.filter(({ process }) => process !== undefined && !process.isOneShot);
   const healthChecks = services.flatMap(({ settings }) => settings?.healthcheck ?? []);
   const intervalS = maxOf([0, ...healthChecks.map((check) => check.intervalS ?? DEFAULT_HEALTH_INTERVAL_S)]);
-  const limit = `${Math.ceil((MIN_RECOVERY_S + STABLE_AFTER_S + 2 * intervalS) / 60)}m`;
+  const limit = `${Math.ceil((MIN_RECOVERY_S + MAX_STABLE_AFTER_S + 2 * intervalS) / 60)}m`;
   const names = new Set(services.map((node) => node.name));
   const ports = listPublishedPorts(topology).filter(({ node, protocol }) => protocol === 'tcp' && names.has(node));
   const stores = findStores(topology);
   const parts: readonly Part[] = [
     {
       observe: ['services: { health: {} } # ok: the service runs and passes its health check, if it has one'],
-      ready: ['- services.ok', `- services.stable # no service has crashed for ${STABLE_AFTER_S} s`],
+      ready: ['- services.ok', '- services.stable # no service has restarted recently'],
       expect: [expectAtEnd('the services are healthy again', 'services.ok and services.stable')],
     },
     probePorts(ports),

@@ -84,11 +84,11 @@ export class ProgramWatch {
   }
 
   /** The driver has classified the exit of an application container. Only a job may exit with 0. */
-  #containerExited({ node, service, code, signal, outcome, willRestart }: ServiceExited): void {
+  #containerExited({ node, service, code, signal, outcome, willRestart, isNeeded }: ServiceExited): void {
     const isStarting = this.#finder === undefined;
     const isKnownJob = this.#jobs.has(node);
     if (outcome === 'completed') this.#jobs.add(node);
-    if (outcome === 'stopped' || (isStarting ? outcome === 'completed' : this.#nodes.length === 0)) return;
+    if (outcome === 'stopped' || (isStarting ? outcome === 'completed' && !isNeeded : this.#nodes.length === 0)) return;
     const log = logFileSource(join(this.#logDirectory, node, `${service}.log`));
     const isCompleted = outcome === 'completed';
     if (isCompleted && isKnownJob) return this.#report({ name: node }, service, 'service', { code, signal }, [log]);
@@ -97,7 +97,7 @@ export class ProgramWatch {
       type: 'program-exited',
       ...exit,
       ...(willRestart && { willRestart }),
-      ...(isCompleted && { mayBeJob: true }),
+      ...(isCompleted && { mayBeJob: true, ...(isNeeded && { isNeeded }) }),
     });
   }
 

@@ -7,7 +7,12 @@ import type { ImageConfig } from '../../image/manifest.ts';
 import { markKilled, wasKilled } from '../../linux/process/kill-tree.ts';
 import { descendants, isServing, listProcesses, readProcess, type ProcessInfo } from '../../linux/process/processes.ts';
 import { HEALTH_CHECK_DEFAULTS } from '../../service/health-check.ts';
-import { STABLE_AFTER_S, type ContainerProcess, type ContainerState } from '../container-process.ts';
+import {
+  MAX_STABLE_AFTER_S,
+  STABLE_AFTER_S,
+  type ContainerProcess,
+  type ContainerState,
+} from '../container-process.ts';
 import { HealthMonitor } from '../health-monitor.ts';
 import type { ContainerStatus, LabContext, NodePower, NodeService, ServiceWarning } from '../lab.ts';
 import { COMMAND_SERVICE } from '../node-command.ts';
@@ -22,6 +27,8 @@ const START_MS = 100;
 /** After an exit, the kernel has this long to send the last data and close the connections. */
 const LINGER_MS = 50;
 const MAX_SOCKET_POLL_MS = 8000;
+/** The next crash of a loop may take a little longer than the last one. */
+const CRASH_MARGIN_MS = 10_000;
 
 export interface ContainerParts {
   readonly process: ContainerProcess;
@@ -63,6 +70,7 @@ export class ApplicationContainer implements NodeService, NodePower, ContainerSt
   #hasBooted = false;
   #hasServed = false;
   #hasCompleted = false;
+  #stableAfterMs = STABLE_AFTER_S * 1000;
 
   constructor(node: NetnsNode, parts: ContainerParts, context: LabContext) {
     const { restartPolicy, healthcheck } = node.topology.settings ?? {};
@@ -222,36 +230,43 @@ export class ApplicationContainer implements NodeService, NodePower, ContainerSt
   }
 
   async #waitUntilStable(signal: AbortSignal): Promise<void> {
-    await sleep(STABLE_AFTER_S * 1000, undefined, { ref: false });
+    await sleep(this.#stableAfterMs, undefined, { ref: false });
     if (signal.aborted) return;
     this.isStable = true;
     this.#announce();
   }
 
   #onExit(status: ExitStatus): void {
-    const { isOneShot, hasPorts = false, maxRestarts = Infinity } = this.#parts.process;
+    const { isOneShot, isNeeded = false, hasPorts = false, maxRestarts = Infinity } = this.#parts.process;
     const { restartPolicy = 'on-failure', healthcheck } = this.node.topology.settings ?? {};
     // A server that detaches ends its container before it listens. A job may inherit the health check of its image.
     const isServer = this.#hasServed || hasPorts || (healthcheck !== undefined && this.health?.status === 'starting');
     // A job that its policy repeats has completed once while the lab started.
-    const mustRun = isServer || (restartPolicy !== 'on-failure' && this.isLabUp && !this.#hasCompleted);
+    const mustRun = isServer || (restartPolicy !== 'on-failure' && (isNeeded || (this.isLabUp && !this.#hasCompleted)));
     const isStopped = this.process !== undefined && wasKilled(this.process, status);
     const isCompleted = status.code === 0 && (isOneShot === true || !mustRun);
     const outcome = isStopped ? 'stopped' : isCompleted ? 'completed' : 'crashed';
     this.#run = undefined;
     this.exit = { ...status, outcome };
-    this.isStable = outcome === 'completed' || (outcome === 'stopped' && this.isStable && this.health !== undefined);
-    if (outcome === 'completed' && isOneShot !== true && !this.#hasCompleted && !this.isLabUp) {
+    this.isStable = outcome === 'completed';
+    const uptimeMs = performance.now() - this.startedAtMs;
+    const provenMs = outcome === 'crashed' ? Math.min(uptimeMs + CRASH_MARGIN_MS, MAX_STABLE_AFTER_S * 1000) : 0;
+    this.#stableAfterMs = Math.max(this.#stableAfterMs, provenMs);
+    if (outcome === 'completed' && isOneShot !== true && !isNeeded && !this.#hasCompleted && !this.isLabUp) {
       this.#notify(this.name, 'it exited with code 0 before the timeline, so it counts as a finished job');
     }
     this.#hasCompleted ||= outcome === 'completed';
     if (!this.#isSwitchedOff && this.restartCount < maxRestarts) {
-      this.#scheduler?.onExit({ hasFailed: status.code !== 0, uptimeMs: performance.now() - this.startedAtMs });
+      this.#scheduler?.onExit({ hasFailed: status.code !== 0, uptimeMs });
     }
     this.#inBackground(this.#enqueue(() => sleep(LINGER_MS).then(() => this.#disconnect())));
     const event = { type: 'service-exited', node: this.node.name, service: this.name, ...this.exit } as const;
     if (!this.#context.signal.aborted)
-      this.#context.onEvent({ ...event, ...(this.willRestart && { willRestart: true }) });
+      this.#context.onEvent({
+        ...event,
+        ...(this.willRestart && { willRestart: true }),
+        ...(isNeeded && { isNeeded }),
+      });
     this.#announce();
   }
 

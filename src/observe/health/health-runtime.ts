@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { STABLE_AFTER_S, type ContainerState } from '../../lab/container-process.ts';
+import type { ContainerState } from '../../lab/container-process.ts';
 import type { ContainerStatus, StartedNode } from '../../lab/lab.ts';
 import { isSuspended } from '../../linux/process/processes.ts';
 import { instancePath } from '../signal-path.ts';
@@ -33,7 +33,7 @@ export const startHealth: StartWatch<HealthParams> = (params, context) => {
     explain: (path) =>
       containers.flatMap(({ name, status, okPath, problem }) => {
         if (path === `${id}.stable` && !status.isStable) {
-          return `${name}: it has run for less than ${STABLE_AFTER_S} s since it last exited`;
+          return `${name}: it has not run long enough since it last exited`;
         }
         return problem !== undefined && (path === okPath || path === `${id}.ok`) ? `${name}: ${problem}` : [];
       }),

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { CONTAINER_STATES, STABLE_AFTER_S } from '../../lab/container-process.ts';
+import { CONTAINER_STATES, MAX_STABLE_AFTER_S, STABLE_AFTER_S } from '../../lab/container-process.ts';
 import type { Topology } from '../../lab/topology.ts';
 import type { ObserverKind } from '../observer.ts';
 import { nameListParam } from '../parameters.ts';
@@ -24,7 +24,7 @@ export const health: ObserverKind<HealthParams> = {
     eventSignal.boolean(`${id}.ok`, 'all observed containers are ok'),
     eventSignal.boolean(
       `${id}.stable`,
-      `each container has run for ${STABLE_AFTER_S} s since its last crash, or since its last restart if it has no health check`,
+      `each container has run for ${STABLE_AFTER_S} s since its last restart, and longer than before any crash, up to ${MAX_STABLE_AFTER_S} s`,
     ),
     ...getHealthNodes(params, topology).flatMap((node) => [
       eventSignal.boolean(

@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { chaos } from '../../cli/chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
+import { soakIt } from '../../soak.ts';
 import { REDIS_IMAGES } from './redis-image.ts';
 import { useTestImages } from './test-images.ts';
 
@@ -11,8 +12,8 @@ describe('the scenario that chaos init writes for a Compose file', () => {
   const store = useTestImages({ ...REDIS_IMAGES, 'box:1': {} });
   const run = (...argv) => chaos(argv, directory.path(), { env: store().env });
 
-  function init(db) {
-    const project = { name: 'shop', services: { db: { image: 'redis:7', ...db } } };
+  function init(db, others = {}) {
+    const project = { name: 'shop', services: { db: { image: 'redis:7', ...db }, ...others } };
     writeFileSync(join(directory.path(), 'compose.yaml'), JSON.stringify(project));
     assert.equal(run('init', 'compose.yaml').code, 0);
   }
@@ -29,18 +30,30 @@ describe('the scenario that chaos init writes for a Compose file', () => {
     assert.match(stdout, /4 other checks passed/u);
   });
 
-  it('fails for a service that needs 15 s for each crash after a fault', () => {
+  soakIt('fails for a service that needs 15 s for each crash after a fault', () => {
     const script = '[ -e /tmp/lock ] && sleep 15 && exit 1; touch /tmp/lock; exec sleep 1000';
-    init({ image: 'box:1', command: ['sh', '-c', script], restart: 'always' });
+    init({
+      image: 'box:1',
+      command: ['sh', '-c', script],
+      restart: 'always',
+      healthcheck: { test: 'true', interval: '2s' },
+    });
     const { code, stdout, stderr } = run('run', 'shop.chaos.yml');
     assert.equal(code, 1, stdout + stderr);
     assert.match(stdout, /the services are healthy again/u);
   });
 
+  soakIt('fails for a service that crashes every 100 s, and does not lead with the good news of the ledger', () => {
+    init({}, { worker: { image: 'box:1', command: ['sh', '-c', 'sleep 100; exit 1'], restart: 'on-failure' } });
+    const { code, stdout, stderr } = run('run', 'shop.chaos.yml');
+    assert.equal(code, 1, stdout + stderr);
+    assert.match(stdout, /FAIL {2}2 of \d checks failed\. None of/u);
+  });
+
   it('says what to do if nothing listens on a published port', () => {
     init({ ports: ['8001:8002'] });
     const file = join(directory.path(), 'shop.chaos.yml');
-    writeFileSync(file, readFileSync(file, 'utf8').replace('within: 3m', 'within: 6s'));
+    writeFileSync(file, readFileSync(file, 'utf8').replace('within: 4m', 'within: 6s'));
     const { code, stdout, stderr } = run('run', 'shop.chaos.yml');
     assert.equal(code, 2, stdout + stderr);
     assert.match(

@@ -233,6 +233,14 @@ describe('the processes of a Compose lab', function () {
     });
   }
 
+  soakIt('is inconclusive if a service that another one depends on exits with 0, unless may-exit allows it', () => {
+    const services = { a: { command: ['httpd'] }, b: waiter('service_started') };
+    const { code, output } = run('needed', services);
+    assert.equal(code, 2, output);
+    assert.match(output, /a server that other services need/);
+    assert.equal(run('allowed', services, 'may-exit: [{ node: a, program: cmd }]').code, 0);
+  });
+
   it('is inconclusive if a container without a port exits with 0 during the timeline', () => {
     const { code, output } = run(
       'worker',

@@ -22,11 +22,11 @@ export function translateProcesses(
 ): ReadonlyMap<string, NodeFields> {
   const byService = groupBy(replicas, ({ serviceName }) => serviceName);
   const waits = replicas.map((replica) => translateDependencies(replica, byService, translation));
-  const jobs = new Set(waits.flat().flatMap(({ node, until }) => (until === 'exited' ? [node] : [])));
+  const waitsByNode = groupBy(waits.flat(), ({ node }) => node);
   return new Map(
     replicas.map((replica, index) => [
       replica.node,
-      translateProcess(replica, waits[index] ?? [], jobs.has(replica.node), translation),
+      translateProcess(replica, waits[index] ?? [], waitsByNode.get(replica.node) ?? [], translation),
     ]),
   );
 }
@@ -34,10 +34,11 @@ export function translateProcesses(
 function translateProcess(
   replica: ServiceReplica,
   waitFor: readonly WaitFor[],
-  isOneShot: boolean,
+  waitsOfOthers: readonly WaitFor[],
   translation: Translation,
 ): NodeFields {
   const { service, path } = replica;
+  const isOneShot = waitsOfOthers.some(({ until }) => until === 'exited');
   const variables = Object.entries(service.environment ?? {});
   const sysctls = translateSysctls(replica, translation);
   const { restartPolicy, maxRestarts } = translateRestart(replica, isOneShot, translation);
@@ -63,6 +64,7 @@ function translateProcess(
       entrypoint: service.entrypoint ?? undefined,
       command: service.command ?? undefined,
       isOneShot: isOneShot || undefined,
+      isNeeded: (!isOneShot && waitsOfOthers.some(({ until }) => until === 'configured')) || undefined,
       hasPorts: [service.ports ?? [], service.expose ?? []].flat().length > 0 || undefined,
       unsetVariables: variables.flatMap(([name, value]) => (value === null ? [name] : [])),
       groups: service.group_add?.map(String),
