@@ -10,7 +10,7 @@ import { findFinalPoll, getSignalTiming, getStalenessNs } from './bounds/signal-
 import { readSnapshot } from './bounds/snapshot.ts';
 import { readMoment } from './bounds/truth.ts';
 import { explainMissingValue, inconclusiveFinding, type CheckContext, type CheckFinding } from './check-context.ts';
-import type { RunTimes } from './run-times.ts';
+import { describeRunEnd, type RunTimes } from './run-times.ts';
 import { resolveBoundary } from './windows.ts';
 import { formatNs } from './format.ts';
 
@@ -26,6 +26,11 @@ export function evaluateThat({ expression, at }: ThatCheck, context: CheckContex
   const window = { fromNs: atNs, toNs: atNs };
   const { seen, possible } = readMoment(expression, atNs, context);
   if (seen === null) return inconclusiveFinding(explainMissingValue(expression, context, atNs), window);
+  const isAtEnd = (at.of === 'run' || at.of === 'recovery') && at.edge === 'end';
+  // The lab has not had its time to recover.
+  if (seen !== true && isAtEnd && times.reason !== 'completed') {
+    return inconclusiveFinding(`${describeRunEnd(times)} before this time`, window);
+  }
   const doubt =
     possible.length > 1 || possible[0] === null
       ? explainUnsteadyValue(expression, possible.includes(null), context)

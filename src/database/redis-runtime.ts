@@ -48,7 +48,7 @@ export async function connectRedis(socket: Socket, password?: string): Promise<R
   client.on('error', () => undefined);
   await client.connect();
   // The server may ignore the variable that has the password. If it needs another one, the first request fails.
-  if (password !== undefined) await client.auth(password).catch(() => undefined);
+  if (password) await client.auth(password).catch(() => undefined);
   return client;
 }
 

@@ -26,7 +26,7 @@ export function listCommandWords({ process, env }: TopologyNode): readonly strin
 
 /** Returns the administrator's login that the first of these application containers sets for its database. */
 export function findStoreLogin(nodes: readonly TopologyNode[]): StoreLogin | undefined {
-  return nodes.map(readLogin).find((login) => Object.values(login).some(Boolean));
+  return nodes.map(readLogin).find((login) => (login.user ?? login.password) !== undefined);
 }
 
 interface StoreLogin {
@@ -39,7 +39,7 @@ function readLogin(node: TopologyNode): StoreLogin {
   const { env } = node;
   const { command = [] } = node.process;
   const argv = [command, listCommandWords(node)].find((words) => words.includes('--requirepass'));
-  const password = argv?.[argv.indexOf('--requirepass') + 1];
+  const password = argv?.[argv.lastIndexOf('--requirepass') + 1];
   // A shell would expand any other word.
   if (password !== undefined && (argv === command || !/[$`]/u.test(password))) return { password };
   // The store is unknown if the image has another name, such as that of a build.

@@ -119,6 +119,12 @@ describe('chaos init with a Compose file', () => {
       },
       { store: 'postgres', members: ['a', 'b'] },
     ],
+    ['Redis with an empty password', { a: { image: 'redis', command: ['--requirepass', ''] } }, { store: 'redis' }],
+    [
+      'PostgreSQL on another port',
+      { a: { image: 'postgres', command: '-c fsync=on -p 5433', environment: trust } },
+      { store: 'postgres', port: 5433 },
+    ],
     [
       'MariaDB without a password',
       { a: { image: 'mariadb', environment: { MARIADB_ALLOW_EMPTY_ROOT_PASSWORD: '1' } } },
@@ -156,7 +162,7 @@ describe('chaos init with a Compose file', () => {
     [
       'a PostgreSQL password in a file',
       { a: { image: 'postgres', environment: { POSTGRES_PASSWORD_FILE: '/p' } } },
-      /with POSTGRES_PASSWORD/u,
+      /POSTGRES_PASSWORD_FILE to ''/u,
     ],
     ['a random MySQL password', { a: { image: 'mysql', environment: { MYSQL_RANDOM_ROOT_PASSWORD: '1' } } }, /root's/u],
     ['a configuration in the image', { a: { image: 'redis', command: 'redis-server /r.conf' } }, /configuration file/u],

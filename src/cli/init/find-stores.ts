@@ -38,12 +38,12 @@ const RULES: Readonly<Record<Exclude<StoreSoftware, 'sentinel'>, StoreRules>> = 
       (!hasPassword && /requirepass|^REDIS_PASSWORD_FILE=/mu.test(server) && 'set REDIS_PASSWORD to its password'),
   },
   postgres: {
-    port: /\bpostgres .*(?:-p |\bport=)(\S+)|^(?:port *= *|PGPORT=)(\d+)/mu,
+    port: /(?:^(?=-)|\bpostgres ).*?(?:(?<!\S)-p |\bport=)(\S+)|^(?:port *= *|PGPORT=)(\d+)/mu,
     findLoginProblem: (server, hasPassword) =>
-      (/^POSTGRES_USER_FILE=/mu.test(server) && 'replace POSTGRES_USER_FILE with POSTGRES_USER') ||
+      (/^POSTGRES_USER_FILE=./mu.test(server) && "set POSTGRES_USER, and set POSTGRES_USER_FILE to ''") ||
       (!hasPassword &&
         !/^POSTGRES_HOST_AUTH_METHOD=trust$/mu.test(server) &&
-        'set its password with POSTGRES_PASSWORD'),
+        "set POSTGRES_PASSWORD, and set POSTGRES_PASSWORD_FILE to ''"),
   },
   etcd: {
     port: /listen.client.urls[= ]\S*?:(\d+)\b(?![:\]])/iu,
@@ -57,7 +57,7 @@ const RULES: Readonly<Record<Exclude<StoreSoftware, 'sentinel'>, StoreRules>> = 
       (/^(?:MARIADB|MYSQL)_ROOT_HOST=(?!%$)/mu.test(server) && 'set MYSQL_ROOT_HOST to %') ||
       ((/^(?:MARIADB|MYSQL)_(?:RANDOM_ROOT_PASSWORD|ROOT_PASSWORD_\w+)=./mu.test(server) ||
         (!hasPassword && !/^(?:MARIADB|MYSQL)_ALLOW_EMPTY_\w+=./mu.test(server))) &&
-        "set root's password only with MYSQL_ROOT_PASSWORD"),
+        "set MYSQL_ROOT_PASSWORD, and set the other variables for root's password to ''"),
   },
 };
 
@@ -75,7 +75,10 @@ export function findStores({ nodes, networks = [] }: Topology): readonly FoundSt
     const hasValidPorts = ports.every((port) => Number.isInteger(port) && port > 0 && port < 65_536);
     const client = networks.find(({ node }) => members.every((member) => isAttached(member, node)))?.client;
     const login = findStoreLogin(members);
-    const loginProblem = rules.findLoginProblem(describeServer(primaries[0] ?? members[0]!), !!login?.password);
+    const loginProblem = rules.findLoginProblem(
+      describeServer(primaries[0] ?? members[0]!),
+      login?.password !== undefined,
+    );
     const [peers, ...otherPeers] = unique(servers.map((server) => PEERS.exec(server)?.[1]));
     const isSharded = servers.every((server) => REDIS_CLUSTER.test(server));
     const isOneCluster = primaries.length === 1 || isSharded || (peers !== undefined && otherPeers.length === 0);

@@ -20,7 +20,7 @@ describe('the scenario that chaos init writes for a Compose file', () => {
 
   it('fails for a store with a password that loses its data in a restart', () => {
     init({
-      command: ['--save', '', '--requirepass', 'two words'],
+      command: ['--save', '', '--requirepass', 'old', '--requirepass', 'two words'],
       entrypoint: ['/start', 'redis-server'],
       ports: ['7000:6379'],
     });

@@ -141,6 +141,13 @@ describe('always, with and without a budget', () => {
     assert.deepEqual(result.notes, ['y had no value in this window']);
   });
 
+  it('does not fail a check at the end of a run that was interrupted', () => {
+    const [check, spec] = [that('x <= 1', edge('run', 'end')), runWithX(withViolations([20, 200]))];
+    assert.equal(runCheck(check, spec).outcome, 'fail');
+    const { outcome, notes } = runCheck(check, { ...spec, reason: 'interrupted' });
+    assert.deepEqual([outcome, notes], ['inconclusive', ['the run was interrupted before this time']]);
+  });
+
   it('reports a note only once for several budget components', () => {
     const spec = {
       ...runWithX(withViolations()),

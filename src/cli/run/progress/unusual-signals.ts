@@ -61,16 +61,24 @@ export class SignalDeviationTracker {
     });
   }
 
-  /** Describes the signals that differed in a time range: 'gw.masters = 2 for 1.9 s in 5 episodes'. */
+  /**
+   * Describes the signals that differed in a time range: 'gw.masters = 2 for 1.9 s in 5 episodes'. Those that already
+   * differed at its start come last.
+   */
   describePeriod(fromNs: number, toNs: number): readonly string[] {
-    return this.#paths.flatMap((path) => {
-      const periods = (this.#periods.get(path) ?? []).filter((period) => period.fromNs < toNs && period.toNs > fromNs);
-      if (periods.length === 0) return [];
-      const totalNs = sumBy(periods, (period) => Math.min(toNs, period.toNs) - Math.max(fromNs, period.fromNs));
-      const episodes = periods.filter((item, i) => periods[i - 1]?.toNs !== item.fromNs).length;
-      const episodeSuffix = episodes === 1 ? '' : ` in ${episodes} episodes`;
-      return [`${formatState(path, periods)} for ${formatNs(roundDuration(totalNs))}${episodeSuffix}`];
-    });
+    const findPeriods = (path: string): readonly DeviationPeriod[] =>
+      (this.#periods.get(path) ?? []).filter((period) => period.fromNs < toNs && period.toNs > fromNs);
+    const isOld = (path: string): number => Number(findPeriods(path).every((period) => period.fromNs < fromNs));
+    return this.#paths
+      .toSorted((a, b) => isOld(a) - isOld(b))
+      .flatMap((path) => {
+        const periods = findPeriods(path);
+        if (periods.length === 0) return [];
+        const totalNs = sumBy(periods, (period) => Math.min(toNs, period.toNs) - Math.max(fromNs, period.fromNs));
+        const episodes = periods.filter((item, i) => periods[i - 1]?.toNs !== item.fromNs).length;
+        const episodeSuffix = episodes === 1 ? '' : ` in ${episodes} episodes`;
+        return [`${formatState(path, periods)} for ${formatNs(roundDuration(totalNs))}${episodeSuffix}`];
+      });
   }
 
   /** Discards the periods that ended before this time. */
