@@ -446,15 +446,17 @@ export const OBSERVER_CASES: Readonly<Record<string, readonly ObserverCase[]>> =
       params: { nodes: ['r1'] },
       everything(params, set) {
         let publish;
-        const status = { state: 'stopped', onChange: (listener) => (publish = listener) };
+        const status = { state: 'stopped', isStable: false, onChange: (listener) => (publish = listener) };
         const context = {
           id: 'x',
           set,
           linkNamespace: { now: tickNs },
-          lab: { topology: lab, node: () => ({ status }) },
+          lab: { topology: lab, node: (name) => ({ name, status, services: [{ pid: 1 }] }) },
+          onPause: ignore,
         };
         void startHealth(params, context);
-        for (status.state of ['starting', 'healthy', 'unhealthy', 'running', 'completed']) publish();
+        status.isStable = true;
+        for (status.state of ['paused', 'starting', 'healthy', 'unhealthy', 'running', 'completed']) publish();
         return {};
       },
       // Validation rejects a node that is not a container.

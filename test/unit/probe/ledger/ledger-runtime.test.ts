@@ -25,7 +25,7 @@ describe('ledger probe runtime', () => {
       { lossBelow: 0.05, windowNs: 0 },
       {
         id: 'orders',
-        lab: { topology: {}, node: () => ({ power: { isOn: false } }) },
+        lab: { topology: {}, node: () => ({ topology: {}, power: { isOn: false } }) },
         linkNamespace: { now: () => now },
         set: (path: string, value: unknown) => (signals[path] = value),
         emit: () => undefined,
