@@ -212,7 +212,9 @@ async function collectUndoActions(fault) {
 /** Makes each undo step fail once. The other steps must still run, and the next attempt must finish the undo. */
 async function survivesFailure(fault, before) {
   const { journal, lines } = createRecordingJournal();
-  await injectFault(fault, journal.scope('x', new AbortController().signal));
+  const scope = journal.scope('x', new AbortController().signal);
+  // Also run the undo actions that only an existing lab needs.
+  await injectFault(fault, { step: (step) => scope.step({ ...step, isReverted: () => false }) });
   const steps = lines.filter(({ state }) => state === 'planned').length;
   isUndoFailing = true;
   const firstFailures = listFailures(await journal.undo('x'));
