@@ -19,7 +19,9 @@ describe("the images of a Compose file in the user's Docker", function () {
     await sh('echo kept >kept; tar -c kept | docker import - acme/kept:1');
     await machine().write('/tmp/shop/compose.yaml', COMPOSE_FILE);
     await machine().write('/tmp/shop/Dockerfile', 'FROM acme/kept:1\nARG WORD\nCOPY kept /$WORD\n');
-    const output = await sh('XDG_CACHE_HOME=/tmp/store /node/node /opt/chaos/dist/cli/main.js images pull compose.yaml');
+    const output = await sh(
+      'XDG_CACHE_HOME=/tmp/store /node/node /opt/chaos/dist/cli/main.js images pull compose.yaml',
+    );
     assert.match(output, /copying from docker[^]*building with docker|building with docker[^]*copying from docker/);
     assert.equal(await sh('cat /tmp/store/chaos/trees/layers/*/built'), 'kept\n');
     assert.match(await machine().read('/tmp/shop/compose.lock.json'), /acme\/kept:1/);
