@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { detectHostFeatures } from '../src/kernel/host-features.ts';
+import { detectHostFeatures } from '../src/kernel/host/host-features.ts';
 import { findMissingHostFeatures } from '../src/kernel/choose-kernel.ts';
 import { startSandbox } from '../src/kernel/start-sandbox.ts';
 import { prepareLabImages } from '../test/lab-images.ts';

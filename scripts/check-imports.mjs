@@ -27,7 +27,7 @@ const LAYERS = [
   {
     name: 'topology',
     files:
-      /^(lab\/(topology|management-route|exec-addresses|plan-copies|shlex|container-(environment|process|mounts|names|networks|image|software))|image\/manifest)\.ts$/,
+      /^(lab\/(topology|plan-copies|network\/(management-route|exec-addresses)|shell\/shlex|container\/[\w-]+)|image\/manifest)\.ts$/,
     node: 'path',
   },
   { name: 'event-types', files: /^events\/([\w-]+-)?events\.ts$/, may: 'scenario desired-state' },
@@ -138,7 +138,7 @@ const LAYERS = [
   // The formats of an image's files and configuration, for code that assembles or runs images.
   {
     name: 'layer',
-    files: /^image\/(layer-files|attribute-layer|oci-config)\.ts$/,
+    files: /^image\/(layers\/(layer-files|attribute-layer)|transfer\/oci-config)\.ts$/,
     may: 'topology service linux',
     node: '*',
   },

@@ -8,7 +8,7 @@ import { renderCharts } from '../src/report/curves/chart-svg.ts';
 import { layOutCurve, listSeries } from '../src/report/curves/curve-layout.ts';
 import { buildTableRows } from '../src/report/curves/format-estimates.ts';
 import { renderMarkdownTable } from '../src/report/markdown.ts';
-import { buildRunTable } from '../src/report/run-table.ts';
+import { buildRunTable } from '../src/report/batch/run-table.ts';
 
 const LOSSY_S = 600;
 /** The skew time for priority 100, in advertisement intervals. */

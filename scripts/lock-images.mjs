@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// Writes src/image/<release>-<architecture>.lock.json with the current Debian version of every package in the built-in
+// Writes src/image/locks/<release>-<architecture>.lock.json with the current Debian version of every package in the built-in
 // images. Run it to update the packages, or after a change to src/image/recipes.ts.
 // An image with a separate lock has its extra packages in <release>-<architecture>.<image>.lock.json. Pass its name to
 // write only that file. Pass 'keys' to write only debian-archive.gpg, which has the signing keys of these releases.
@@ -9,15 +9,15 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
-import { runApt } from '../dist/image/apt.js';
-import { formatSnapshotTime } from '../dist/image/lock-times.js';
-import { lockFileName, formatAptPreferences } from '../dist/image/package-lock.js';
-import { loadPackageLists } from '../dist/image/load-package-lists.js';
+import { runApt } from '../dist/image/debian/apt.js';
+import { formatSnapshotTime } from '../dist/image/locks/lock-times.js';
+import { lockFileName, formatAptPreferences } from '../dist/image/locks/package-lock.js';
+import { loadPackageLists } from '../dist/image/debian/load-package-lists.js';
 import { BASE_IMAGE, RECIPES } from '../dist/image/recipes.js';
 import { RELEASES } from '../dist/service/release.js';
 
 const src = join(dirname(fileURLToPath(import.meta.url)), '..', 'src');
-const images = join(src, 'image');
+const images = join(src, 'image', 'locks');
 
 const { stdout: architecture } = await execa('dpkg', ['--print-architecture']);
 const hasSeparateLock = (name) => RECIPES[name].hasOwnLockFile === true;

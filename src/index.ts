@@ -20,7 +20,7 @@ export { describePlan, makePlan, scenarioJsonSchema, type PlanOptions } from './
 export type { Plan } from './plan/plan.ts';
 export type { HostEvent, RunEvent } from './events/events.ts';
 export type { RunFile } from './events/run-file.ts';
-export { readEvents, readHostEvents } from './check/read-log.ts';
+export { readEvents, readHostEvents } from './check/log/read-log.ts';
 export { evaluateRun } from './check/evaluate-run.ts';
 export type { RunResult } from './check/result.ts';
 export { renderReports, type RenderedReports, type RunText } from './report/render-reports.ts';

@@ -4,7 +4,7 @@ import { ChaosError, withFullMessage } from '../errors/chaos-error.ts';
 import { Interrupts } from '../runner/interrupts.ts';
 import { findScenarioFile } from '../runner/read/named-scenarios.ts';
 import { readScenarioFile } from '../runner/read/read-plan.ts';
-import { USER_ERROR_MESSAGES } from '../scenario/issue-messages.ts';
+import { USER_ERROR_MESSAGES } from '../scenario/schema/issue-messages.ts';
 import { readScenario, type Scenario } from '../scenario/read-scenario.ts';
 import { didYouMean } from '../scenario/suggest-name.ts';
 

@@ -4,7 +4,7 @@ import type { BatchEvent, BatchResult } from '../batch/events.ts';
 import type { BatchRequest } from '../batch/request.ts';
 import { parseBatchRequest } from '../batch/request-schema.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
-import { createBatchDirectory, removeIfEmpty } from '../runner/run-directory.ts';
+import { createBatchDirectory, removeIfEmpty } from '../runner/directory/run-directory.ts';
 import {
   callbackSchema,
   callerOptionsShape,

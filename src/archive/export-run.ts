@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { ChaosError, toSafeJson } from '../errors/chaos-error.ts';
 import { ARCHIVED_MARKER } from '../linux/paths/archive-cache.ts';
 import { FRAMES_FILE } from '../linux/packet/frame-file.ts';
-import { lockLayersForUse } from '../image/layer-locks.ts';
+import { lockLayersForUse } from '../image/locks/layer-locks.ts';
 import { BASE_IMAGE, ENGINE_IMAGE } from '../image/recipes.ts';
-import { manifestFileName } from '../image/store.ts';
+import { manifestFileName } from '../image/store/store.ts';
 import type { ImageManifest, LabImages } from '../image/manifest.ts';
 import { kernelRecipeDigest } from '../kernel/recipe.ts';
 import type { RunFile } from '../events/run-file.ts';
@@ -15,7 +15,7 @@ import type { Caller } from '../runner/caller.ts';
 import { ENGINE_RELEASE } from '../runner/images/lab-images.ts';
 import { chooseKernelConfig } from '../runner/kernel-needs.ts';
 import { buildId } from '../runner/provenance.ts';
-import { RECORD_FILES, RUN_REPORT_FILES, isRunDirectoryLocked } from '../runner/run-directory.ts';
+import { RECORD_FILES, RUN_REPORT_FILES, isRunDirectoryLocked } from '../runner/directory/run-directory.ts';
 import { ARCHIVE_SCHEMA, ARCHIVE_PATHS, currentPlatform } from './format.ts';
 import { packArchive, type ArchiveSource } from './pack.ts';
 import { PartialFile } from './partial-file.ts';
@@ -29,7 +29,7 @@ import {
 import { replayArchive } from './replay-archive.ts';
 import { UnpackedArchive } from './unpacked-archive.ts';
 import { readReplayRequest } from '../runner/read/rerun-request.ts';
-import { readStoredHostEvents, findStoredRunChange } from '../runner/stored-run-changes.ts';
+import { readStoredHostEvents, findStoredRunChange } from '../runner/replay/stored-run-changes.ts';
 
 interface ExportableRun {
   readonly run: RunFile;

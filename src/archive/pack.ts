@@ -6,9 +6,9 @@ import { gzip } from 'node:zlib';
 import { pack, type Headers, type Pack } from 'tar-stream';
 import { sumBy } from '../collections/lists.ts';
 import { ChaosError, toSafeJson } from '../errors/chaos-error.ts';
-import { isWhiteout } from '../image/layer-files.ts';
+import { isWhiteout } from '../image/layers/layer-files.ts';
 import type { ArchiveMember } from '../remote/tar-stream.ts';
-import { ARCHIVE_ROOT, MANIFEST_MEMBER } from '../runner/archive-signature.ts';
+import { ARCHIVE_ROOT, MANIFEST_MEMBER } from '../runner/directory/archive-signature.ts';
 import {
   allowedModeBits,
   formatChecksumLine,

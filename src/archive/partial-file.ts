@@ -15,8 +15,8 @@ import { exists } from '../linux/fs/read-or-default.ts';
 import { toFileError } from '../linux/fs/file-error.ts';
 import { tryLock } from '../linux/fs/file-lock.ts';
 import { openOwnedFile } from '../linux/fs/ownership.ts';
-import { detectArchiveEncoding } from '../runner/archive-signature.ts';
-import { OWNER_ONLY_MODE } from '../runner/run-directory.ts';
+import { detectArchiveEncoding } from '../runner/directory/archive-signature.ts';
+import { OWNER_ONLY_MODE } from '../runner/directory/run-directory.ts';
 
 /**
  * Writes an archive to FILE.partial, and renames it to FILE on `commit`. Disposing without a commit removes the partial

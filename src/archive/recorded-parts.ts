@@ -6,16 +6,16 @@ import { ChaosError } from '../errors/chaos-error.ts';
 import { exists, readOrDefault } from '../linux/fs/read-or-default.ts';
 import { cacheDirectory, userCacheDirectory, SHARED_CACHE } from '../linux/paths/cache-directory.ts';
 import { listDirectory } from '../linux/fs/list-directory.ts';
-import { layerDigest } from '../image/layer-digest.ts';
-import { ATTRIBUTES_FILE } from '../image/layer-files.ts';
-import { formatImageName } from '../image/store.ts';
+import { layerDigest } from '../image/layers/layer-digest.ts';
+import { ATTRIBUTES_FILE } from '../image/layers/layer-files.ts';
+import { formatImageName } from '../image/store/store.ts';
 import type { LabImages } from '../image/manifest.ts';
 import { listCachedKernels, type KernelInfo } from '../kernel/find-kernel.ts';
 import type { RunFile } from '../events/run-file.ts';
 import type { Environment } from '../linux/process/environment.ts';
 import { orderLayers } from '../runner/images/lab-images.ts';
 import { engineDigest, createLayersHasher } from '../runner/provenance.ts';
-import { addFileToHash } from '../runner/run-sources.ts';
+import { addFileToHash } from '../runner/directory/run-sources.ts';
 
 const EXPORT_REPLAY_HINT =
   'Or run "chaos replay" on it, check that the new run still shows what you need, and export the new run';

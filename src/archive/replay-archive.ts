@@ -1,8 +1,8 @@
 import { resolve } from 'node:path';
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { Caller } from '../runner/caller.ts';
-import { describeReplayDifferences } from '../runner/compare-logs.ts';
-import { findEventsFile } from '../runner/read-log-file.ts';
+import { describeReplayDifferences } from '../runner/replay/compare-logs.ts';
+import { findEventsFile } from '../runner/directory/read-log-file.ts';
 import type { UnpackedArchive } from './unpacked-archive.ts';
 
 export type ArchiveReplayResult =

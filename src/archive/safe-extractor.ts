@@ -14,7 +14,7 @@ import type { Headers } from 'tar-stream';
 import { isPlainRelativePath } from '../remote/tar-stream.ts';
 import { errorCode } from '../errors/chaos-error.ts';
 import { libc } from '../linux/syscall/libc.ts';
-import { ARCHIVE_ROOT } from '../runner/archive-signature.ts';
+import { ARCHIVE_ROOT } from '../runner/directory/archive-signature.ts';
 import { allowedModeBits, ARCHIVE_PATHS } from './format.ts';
 
 /**

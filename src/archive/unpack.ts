@@ -3,7 +3,7 @@ import { statfsSync } from 'node:fs';
 import type { Headers } from 'tar-stream';
 import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
 import { toFileError } from '../linux/fs/file-error.ts';
-import { ARCHIVE_ROOT, detectArchiveEncoding, MANIFEST_MEMBER } from '../runner/archive-signature.ts';
+import { ARCHIVE_ROOT, detectArchiveEncoding, MANIFEST_MEMBER } from '../runner/directory/archive-signature.ts';
 import {
   formatChecksumLine,
   describeExceededLimit,

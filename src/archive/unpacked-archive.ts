@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { dieWithParent } from '../linux/process/die-with-parent.ts';
 import { ScratchDirectory, removeUnusedScratchDirectories } from '../remote/scratch.ts';
-import { ARCHIVE_ROOT, isFile } from '../runner/archive-signature.ts';
+import { ARCHIVE_ROOT, isFile } from '../runner/directory/archive-signature.ts';
 import type { Caller } from '../runner/caller.ts';
 import { ARCHIVE_PATHS, type ArchiveManifest } from './format.ts';
 import { unpackArchive } from './unpack.ts';

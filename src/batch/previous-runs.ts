@@ -6,9 +6,9 @@ import { errorCode } from '../errors/chaos-error.ts';
 import { exists, readOrDefault } from '../linux/fs/read-or-default.ts';
 import { removeTree } from '../linux/fs/remove-tree.ts';
 import type { Environment } from '../linux/process/environment.ts';
-import { listBatchFileNames } from '../report/batch-files.ts';
+import { listBatchFileNames } from '../report/batch/batch-files.ts';
 import { holdsRun } from '../runner/bound/bound-entries.ts';
-import { isRunDirectoryLocked, listPendingUndoDirectories, removeIfEmpty, removeRun } from '../runner/run-directory.ts';
+import { isRunDirectoryLocked, listPendingUndoDirectories, removeIfEmpty, removeRun } from '../runner/directory/run-directory.ts';
 import { isMarkedAsReusable } from './reusable-run.ts';
 import { listDirectory } from '../linux/fs/list-directory.ts';
 

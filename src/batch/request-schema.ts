@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { labDateSchema } from '../scenario/lab-date.ts';
-import { USER_ERROR_MESSAGES } from '../scenario/issue-messages.ts';
+import { USER_ERROR_MESSAGES } from '../scenario/schema/issue-messages.ts';
 import { computeKey, type BatchRequest } from './request.ts';
 import { digestSource } from './source-digest.ts';
 

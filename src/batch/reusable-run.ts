@@ -8,10 +8,10 @@ import { readTextFile } from '../linux/fs/text-file.ts';
 import type { Report } from '../report/report.ts';
 import { isRunDirectory, isSummaryDirectory } from '../runner/bound/bound-entries.ts';
 import { evaluateRunDirectory, writeReports } from '../runner/evaluate-run-directory.ts';
-import { matchesPlan } from '../runner/fill-run-directory.ts';
+import { matchesPlan } from '../runner/directory/fill-run-directory.ts';
 import { buildId } from '../runner/provenance.ts';
-import { readRunFile, UNFINISHED_BATCH_MARKER } from '../runner/run-directory.ts';
-import { readStoredReport } from '../runner/run-summary.ts';
+import { readRunFile, UNFINISHED_BATCH_MARKER } from '../runner/directory/run-directory.ts';
+import { readStoredReport } from '../runner/directory/run-summary.ts';
 import type { StoredSetup } from './executor.ts';
 import { keepsDirectory, resolveFiles, type BatchRequest } from './request.ts';
 

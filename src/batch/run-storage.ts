@@ -1,7 +1,7 @@
 import { existsSync, renameSync } from 'node:fs';
 import { removeTree } from '../linux/fs/remove-tree.ts';
-import { createBatchDirectory, removeRun } from '../runner/run-directory.ts';
-import { writeRunSummary } from '../runner/run-summary.ts';
+import { createBatchDirectory, removeRun } from '../runner/directory/run-directory.ts';
+import { writeRunSummary } from '../runner/directory/run-summary.ts';
 import type { ExecutedRun } from './executor.ts';
 import { keepsDirectory, type KeepPolicy } from './request.ts';
 

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { readlinkSync } from 'node:fs';
 import { walkBoundEntries, type BoundEntry } from '../runner/bound/bound-entries.ts';
 import { toFileError } from '../linux/fs/file-error.ts';
-import { addFileToHash } from '../runner/run-sources.ts';
+import { addFileToHash } from '../runner/directory/run-sources.ts';
 
 /** One entry of a source, which is a file or directory that a lab mounts into its nodes. */
 export interface SourceEntry {

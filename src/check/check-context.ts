@@ -6,10 +6,10 @@ import { getCurrentPaths } from './bounds/earlier-terms.ts';
 import type { SignalLog } from './bounds/signal-log.ts';
 import { readSegments } from './bounds/truth.ts';
 import type { RoutingLog } from './convergence/routing-log.ts';
-import { getSignalValueAt, listReportedValues, formatUnknownSignals } from './signal-history.ts';
+import { getSignalValueAt, listReportedValues, formatUnknownSignals } from './log/signal-history.ts';
 import type { CheckResult } from './result.ts';
-import { describeRunEnd } from './run-times.ts';
-import { explainSilence } from './explain-silence.ts';
+import { describeRunEnd } from './log/run-times.ts';
+import { explainSilence } from './explain/explain-silence.ts';
 import { formatList, formatNs } from './format.ts';
 
 /** The recorded data of a run, from which all checks and measures (metrics) are computed. */

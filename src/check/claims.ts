@@ -1,4 +1,4 @@
-import { BUILT_IN_CHECKS } from '../plan/built-in-checks.ts';
+import { BUILT_IN_CHECKS } from '../plan/checks/built-in-checks.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Claim } from './decide.ts';
 import { formatExpected } from './evaluate-check.ts';

@@ -1,24 +1,24 @@
 import { unique } from '../collections/lists.ts';
 import { errorMessage } from '../errors/chaos-error.ts';
 import { formatWindowBoundary } from '../plan/describe/format-window-boundary.ts';
-import { getCheckedSignals } from '../plan/measure-checks.ts';
+import { getCheckedSignals } from '../plan/checks/measure-checks.ts';
 import type { PlannedBudget, PlannedCheck, PlannedMeasure } from '../plan/plan.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { findEarlierValues } from '../scenario/expression/operands.ts';
 import { printExpression } from '../scenario/expression/print.ts';
-import { evaluateAlways } from './always.ts';
-import { evaluateBack } from './back.ts';
+import { evaluateAlways } from './evaluators/always.ts';
+import { evaluateBack } from './evaluators/back.ts';
 import { withOpenTotals } from './bounds/ledger-totals.ts';
 import { inconclusiveFinding, type CheckContext, type CheckFinding } from './check-context.ts';
-import { toConditionSubject } from './condition-subject.ts';
-import { withEarlierValues } from './earlier-notes.ts';
-import { evaluateEventually } from './eventually.ts';
-import { withLedgerProblems } from './ledger-problems.ts';
-import { evaluateMeasureCheck } from './measure-check.ts';
-import { withMemberNotes } from './member-notes.ts';
-import { withRequestFailures } from './request-failures.ts';
+import { toConditionSubject } from './explain/condition-subject.ts';
+import { withEarlierValues } from './explain/earlier-notes.ts';
+import { evaluateEventually } from './evaluators/eventually.ts';
+import { withLedgerProblems } from './validity/ledger-problems.ts';
+import { evaluateMeasureCheck } from './evaluators/measure-check.ts';
+import { withMemberNotes } from './explain/member-notes.ts';
+import { withRequestFailures } from './explain/request-failures.ts';
 import type { CheckResult } from './result.ts';
-import { evaluateThat } from './that.ts';
+import { evaluateThat } from './evaluators/that.ts';
 import { formatCount, formatNs, formatList } from './format.ts';
 
 const EARLY_TOTAL =

@@ -1,6 +1,6 @@
 import type { MeasureForm } from '../plan/plan.ts';
 import type { RunEndReason } from '../events/events.ts';
-import type { BetterDirection } from '../scenario/schema-check.ts';
+import type { BetterDirection } from '../scenario/schema/schema-check.ts';
 import type { TimeSpan } from '../collections/time-span.ts';
 import type { Direction } from '../desired-state/desired-effect.ts';
 

@@ -1,19 +1,19 @@
 import { groupBy } from '../collections/group-by.ts';
-import { listPublishedPorts } from '../lab/container-networks.ts';
+import { listPublishedPorts } from '../lab/container/container-networks.ts';
 import { SETUP_HINT_KEY } from '../lab/topology.ts';
 import type { RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
-import { BUILT_IN_CHECKS } from '../plan/built-in-checks.ts';
+import { BUILT_IN_CHECKS } from '../plan/checks/built-in-checks.ts';
 import type { PlannedStep } from '../plan/plan.ts';
 import { getClaimId } from './claims.ts';
 import type { Finding } from './decide.ts';
-import { formatFailureSentence } from './failure-sentence.ts';
-import { formatConditionState } from './format-condition-state.ts';
+import { formatFailureSentence } from './explain/failure-sentence.ts';
+import { formatConditionState } from './explain/format-condition-state.ts';
 import { formatList, formatNs } from './format.ts';
-import type { MissingRunEvidence } from './missing-evidence.ts';
+import type { MissingRunEvidence } from './validity/missing-evidence.ts';
 import type { Cause, CheckResult, CleanupAxis, StepProblem, Verdict } from './result.ts';
-import { explainEarlyEnd, type RunTimes } from './run-times.ts';
-import { findSetupFailures } from './setup-failures.ts';
+import { explainEarlyEnd, type RunTimes } from './log/run-times.ts';
+import { findSetupFailures } from './validity/setup-failures.ts';
 
 export type RunFinding = Finding<Cause>;
 

@@ -5,7 +5,7 @@ import type { ReadWindow } from './bounds/assumptions.ts';
 import { getSlowestNs, getStalenessNs } from './bounds/signal-log.ts';
 import { getCoreSpan } from './bounds/truth.ts';
 import { explainMissingData, type CheckContext } from './check-context.ts';
-import { describeRunEnd, type RunTimes } from './run-times.ts';
+import { describeRunEnd, type RunTimes } from './log/run-times.ts';
 import { resolveWindow } from './windows.ts';
 
 export type WindowPeriods =

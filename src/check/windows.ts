@@ -1,8 +1,8 @@
 import { maxOf, minOf } from '../collections/lists.ts';
-import { LAST_FAULT } from '../plan/last-fault.ts';
+import { LAST_FAULT } from '../plan/time/last-fault.ts';
 import type { PlannedWindow, WindowBoundary } from '../plan/plan.ts';
 import { formatNs } from './format.ts';
-import { describeRunEnd, type RunTimes, type StepTimes } from './run-times.ts';
+import { describeRunEnd, type RunTimes, type StepTimes } from './log/run-times.ts';
 
 /**
  * The start or end of a check's time window, resolved to lab time. It may lie after the end of the run, where nothing

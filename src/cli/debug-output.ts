@@ -3,7 +3,7 @@ import { maxOf } from '../collections/lists.ts';
 import type { RunEvent } from '../events/events.ts';
 import { getMoveDowntimeNs } from '../fault/move/move.ts';
 import type { PlannedStep } from '../plan/plan.ts';
-import { describeBuildDifferences } from '../runner/compare-logs.ts';
+import { describeBuildDifferences } from '../runner/replay/compare-logs.ts';
 import type { DebugTarget, PausedReplay } from '../runner/debug/debug-run.ts';
 import { formatEarlyEnd, MAX_EVENT_DELAY_NS } from '../runner/early-end.ts';
 

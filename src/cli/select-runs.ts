@@ -1,15 +1,15 @@
 import { join } from 'node:path';
 import { unique } from '../collections/lists.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
-import type { RunSet } from '../history/gate.ts';
+import type { RunSet } from '../history/gate/gate.ts';
 import { createSweepJoiner } from '../history/join-swept-runs.ts';
 import { selectLatestResults, withoutReplays } from '../history/latest-results.ts';
 import { groupIntoBatches, type RunBatch } from '../history/batches.ts';
 import { exists } from '../linux/fs/read-or-default.ts';
-import { HISTORY_FILE, readHistoryLines, type HistoryLines } from '../runner/history-file.ts';
-import { findHistory, type FoundHistory } from '../runner/read-history.ts';
+import { HISTORY_FILE, readHistoryLines, type HistoryLines } from '../runner/history/history-file.ts';
+import { findHistory, type FoundHistory } from '../runner/history/read-history.ts';
 import { holdsRun } from '../runner/bound/bound-entries.ts';
-import { findDashboardAbove } from '../runner/link-dashboard.ts';
+import { findDashboardAbove } from '../runner/history/link-dashboard.ts';
 
 /**
  * Loads the runs that a selector names. `reports` selects all runs in the directory. `reports@last`, `reports@previous`

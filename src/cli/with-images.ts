@@ -1,4 +1,4 @@
-import type { StoreOptions } from '../image/update-store.ts';
+import type { StoreOptions } from '../image/store/update-store.ts';
 import type { Io } from './io.ts';
 import { ProcessSignals } from './process-signals.ts';
 import { createImageInstaller, type ImageInstaller } from '../runner/images/install-images.ts';

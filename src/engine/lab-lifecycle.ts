@@ -2,7 +2,7 @@ import { basename, join } from 'node:path';
 import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
 import type { LabImages } from '../image/manifest.ts';
 import type { LabContext, StartedLab } from '../lab/lab.ts';
-import { openPowerSwitches } from '../lab/power-switch.ts';
+import { openPowerSwitches } from '../lab/supervise/power-switch.ts';
 import { drivers } from '../lab/registry.ts';
 import { SetupRunner } from '../lab/setup/run-setup.ts';
 import type { Topology } from '../lab/topology.ts';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { collectServiceNotices } from '../lab/service-notices.ts';
+import { collectServiceNotices } from '../lab/supervise/service-notices.ts';
 import type { LabEvent, StartedLab } from '../lab/lab.ts';
 import { getSettingsIgnoredBy, mergeEqualNotices } from '../lab/topology.ts';
 import { serveLab, serveLabViaRunner } from './lab-server.ts';

@@ -6,7 +6,7 @@ import type { InjectNodeFault } from './inject.ts';
 import type { TargetShape } from './target-selector.ts';
 import type { Topology, TopologyNode } from '../lab/topology.ts';
 import type { ParamRejection, ParamRejectionInput, ParamRejectionDetails } from '../scenario/rejection.ts';
-import type { YamlPath } from '../scenario/yaml.ts';
+import type { YamlPath } from '../scenario/yaml/yaml.ts';
 import type { ExpectedEffect, WireDirection, DesiredEffect } from '../desired-state/desired-effect.ts';
 
 /**

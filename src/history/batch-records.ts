@@ -1,5 +1,5 @@
 import { groupBy } from '../collections/group-by.ts';
-import { isProblem, type BatchCheck } from '../report/batch-checks.ts';
+import { isProblem, type BatchCheck } from '../report/batch/batch-checks.ts';
 import type { RunEntry } from './run-entry.ts';
 
 /** The results of one command for one scenario that are in no run's report. They exist only in the history file. */

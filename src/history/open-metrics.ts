@@ -3,11 +3,11 @@ import { groupBy } from '../collections/group-by.ts';
 import { getExactValue } from '../report/measure-status.ts';
 import { selectLatestResults, getVariantKey, type LiveHistory } from './latest-results.ts';
 import { getCheckedVariants } from './batch-records.ts';
-import type { ScenarioName } from './comparison.ts';
+import type { ScenarioName } from './compare/comparison.ts';
 import { groupIntoBatches } from './batches.ts';
 import { createCheckRenamer } from './renamed-checks.ts';
 import type { RunEntry } from './run-entry.ts';
-import { groupMeasuresByName } from './compare-measures.ts';
+import { groupMeasuresByName } from './compare/compare-measures.ts';
 
 /**
  * An OpenMetrics metric family. It is always a gauge, a type that the older Prometheus text format also understands.

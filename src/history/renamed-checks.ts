@@ -2,7 +2,7 @@ import { formatList } from '../check/format.ts';
 import { groupBy } from '../collections/group-by.ts';
 import { getOwn } from '../collections/maps.ts';
 import { BUNDLED_RENAMES } from './bundled-renames.ts';
-import type { MissingEvidence, RenamedCheck } from './comparison.ts';
+import type { MissingEvidence, RenamedCheck } from './compare/comparison.ts';
 import { getVariantKey } from './latest-results.ts';
 import type { EntryCheck, RunEntry, RunEntries } from './run-entry.ts';
 

@@ -5,7 +5,7 @@ import { getParamsChecksum, getRunVariant } from '../report/build-report.ts';
 import { getMeasureStatus } from '../report/measure-status.ts';
 import { getClaims } from '../report/report-claims.ts';
 import type { Report, ReportCheck, ReportDefinition, ReportMeasure } from '../report/report.ts';
-import type { BetterDirection } from '../scenario/schema-check.ts';
+import type { BetterDirection } from '../scenario/schema/schema-check.ts';
 
 /** 'unfinished' means that the run was killed, is still in progress, or has no reports. Its result is unknown. */
 export type RunOutcome = Report['verdict']['outcome'] | 'unfinished';

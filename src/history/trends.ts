@@ -1,8 +1,8 @@
 import { median, medianSorted } from 'simple-statistics';
 import { groupBy } from '../collections/group-by.ts';
-import { findChangePoints } from './change-points.ts';
+import { findChangePoints } from './statistics/change-points.ts';
 import type { DashboardRun } from './packed-history.ts';
-import { diffRunInputs, type InputChanges } from './input-changes.ts';
+import { diffRunInputs, type InputChanges } from './compare/input-changes.ts';
 
 /** The values of a measure in one batch, over all its seeds. */
 export interface TrendPoint {

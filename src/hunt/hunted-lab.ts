@@ -1,6 +1,6 @@
 import { groupBy } from '../collections/group-by.ts';
 import { getOrCreate } from '../collections/maps.ts';
-import { listCommandWords, recognizeStore } from '../lab/container-software.ts';
+import { listCommandWords, recognizeStore } from '../lab/container/container-software.ts';
 import {
   groupLinksByNode,
   isBridge,

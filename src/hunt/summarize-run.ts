@@ -1,17 +1,17 @@
-import { formatFailureSentence } from '../check/failure-sentence.ts';
+import { formatFailureSentence } from '../check/explain/failure-sentence.ts';
 import { isUsable } from '../check/is-usable.ts';
 import {
   buildSignalHistories,
   getSignalValueAt,
   type SignalHistories,
   type SignalHistory,
-} from '../check/signal-history.ts';
+} from '../check/log/signal-history.ts';
 import { groupBy } from '../collections/group-by.ts';
 import { minOf, unique } from '../collections/lists.ts';
 import type { RunEvent } from '../events/events.ts';
 import { listAssertionObservers } from '../plan/assertion-observers.ts';
-import { BUILT_IN_CHECKS } from '../plan/built-in-checks.ts';
-import { isRunEnd } from '../plan/earlier-moments.ts';
+import { BUILT_IN_CHECKS } from '../plan/checks/built-in-checks.ts';
+import { isRunEnd } from '../plan/time/earlier-moments.ts';
 import type { Plan } from '../plan/plan.ts';
 import { getClaims } from '../report/report-claims.ts';
 import type { Report, ReportCheck, ReportSpan } from '../report/report.ts';

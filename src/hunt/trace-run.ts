@@ -1,10 +1,10 @@
-import { getSignalValueAt, type SignalHistory } from '../check/signal-history.ts';
+import { getSignalValueAt, type SignalHistory } from '../check/log/signal-history.ts';
 import { groupBy } from '../collections/group-by.ts';
 import { hashText } from '../collections/hash-text.ts';
 import { unique } from '../collections/lists.ts';
 import { getOrCreate } from '../collections/maps.ts';
 import type { Topology } from '../lab/topology.ts';
-import type { DaemonLogChunk } from '../report/daemon-logs.ts';
+import type { DaemonLogChunk } from '../report/sections/daemon-logs.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
 import { NS_PER_MS } from '../scenario/units.ts';
 import type { Moment, RunSummary } from './run-summary.ts';

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { unique } from '../collections/lists.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { findPrebuiltDirectories } from '../linux/paths/prebuilt.ts';
-import type { BuildImagesCommand } from './build-layers.ts';
-import { hasLegacyLayers, imageVanishedError, updateStore, type StoreOptions } from './update-store.ts';
+import type { BuildImagesCommand } from './build/build-layers.ts';
+import { hasLegacyLayers, imageVanishedError, updateStore, type StoreOptions } from './store/update-store.ts';
 import { imageRecipeDigest } from './recipe-digest.ts';
 import { BASE_IMAGE, parseBuiltInName, RECIPES, type BuiltInImageName } from './recipes.ts';
 import type { DebianRelease } from '../service/release.ts';
-import { ARCHIVE_INDEX_FILE, userStorePath, listUsableImages, listUsableImagesIn } from './store.ts';
+import { ARCHIVE_INDEX_FILE, userStorePath, listUsableImages, listUsableImagesIn } from './store/store.ts';
 import type { ImageManifest } from './manifest.ts';
 
 /**

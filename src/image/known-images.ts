@@ -1,9 +1,9 @@
 import type { Environment } from '../linux/process/environment.ts';
-import { getPackageLock } from './package-lock.ts';
+import { getPackageLock } from './locks/package-lock.ts';
 import type { BuiltInImageName } from './recipes.ts';
 import { normalizeImageReference } from '../service/image-reference.ts';
 import { getMainPackage, upstreamVersion } from './resolve.ts';
-import { listUsableImages } from './store.ts';
+import { listUsableImages } from './store/store.ts';
 import type { ImageManifest } from './manifest.ts';
 
 /**

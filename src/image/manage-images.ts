@@ -2,10 +2,10 @@ import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { Environment } from '../linux/process/environment.ts';
-import { createImportCommand } from './import-source.ts';
-import { updateStore, exportFromStore, type StoreOptions } from './update-store.ts';
-import { lockUnusedLayers } from './layer-locks.ts';
-import type { ImageToPull } from './pull.ts';
+import { createImportCommand } from './transfer/import-source.ts';
+import { updateStore, exportFromStore, type StoreOptions } from './store/update-store.ts';
+import { lockUnusedLayers } from './locks/layer-locks.ts';
+import type { ImageToPull } from './transfer/pull.ts';
 import { parseBuiltInName } from './recipes.ts';
 import { didYouMean } from '../scenario/suggest-name.ts';
 import {
@@ -15,8 +15,8 @@ import {
   dropTagIfDigest,
 } from '../service/image-reference.ts';
 import { DEFAULT_RELEASE } from '../service/release.ts';
-import { planRemoval } from './remove.ts';
-import { formatImageName, userStorePath, imageStorePaths, listImagesIn } from './store.ts';
+import { planRemoval } from './store/remove.ts';
+import { formatImageName, userStorePath, imageStorePaths, listImagesIn } from './store/store.ts';
 import type { ImageManifest, ImageOrigin } from './manifest.ts';
 
 /** An image and the store that contains it. */

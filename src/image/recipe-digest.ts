@@ -1,8 +1,8 @@
 import { shortChecksum } from '../linux/hash/short-checksum.ts';
 import { getOrCreate } from '../collections/maps.ts';
-import { ADDED_FILES } from './added-files.ts';
-import { getPackageLock } from './package-lock.ts';
-import { ENGINE_NODEJS } from './engine-node.ts';
+import { ADDED_FILES } from './debian/added-files.ts';
+import { getPackageLock } from './locks/package-lock.ts';
+import { ENGINE_NODEJS } from './build/engine-node.ts';
 import { BASE_IMAGE, ENGINE_IMAGE, RECIPES, type BuiltInImageName } from './recipes.ts';
 
 /** Returns a digest of a built-in image's inputs. It changes with the recipe and with the lock. */

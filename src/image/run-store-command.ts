@@ -3,11 +3,11 @@ import { fileURLToPath } from 'node:url';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { dieWithParent } from '../linux/process/die-with-parent.ts';
 import type { Environment } from '../linux/process/environment.ts';
-import { createBuildEnvironment } from './build-environment.ts';
-import { CHAOS_ERROR_EXIT_CODE, type StoreCommand, type StoreCommandError } from './store-command.ts';
-import type { StoreWorkspace } from './store-workspace.ts';
-import type { ImageKernel } from './store.ts';
-import { explainImageFailure } from './explain-failure.ts';
+import { createBuildEnvironment } from './build/build-environment.ts';
+import { CHAOS_ERROR_EXIT_CODE, type StoreCommand, type StoreCommandError } from './store/store-command.ts';
+import type { StoreWorkspace } from './store/store-workspace.ts';
+import type { ImageKernel } from './store/store.ts';
+import { explainImageFailure } from './build/explain-failure.ts';
 
 /** The options of every operation on images. */
 export interface StoreOptions {

@@ -1,14 +1,14 @@
 import { ChaosError } from '../errors/chaos-error.ts';
-import { buildLayers } from './build-layers.ts';
-import { buildPackages } from './build-packages.ts';
-import { runTrialBuild } from './build-trial.ts';
-import { writeExportArchive, importExportArchive } from './export-import.ts';
-import { CHAOS_ERROR_EXIT_CODE, type StoreCommand, type StoreCommandError } from './store-command.ts';
-import type { StoreWorkspace, StoreProgressCallback } from './store-workspace.ts';
-import { fetchThirdPartyImages } from './pull.ts';
-import { removeFromStore } from './remove.ts';
-import { convertLayers } from './convert-layers.ts';
-import { getFailureOutput } from './explain-failure.ts';
+import { buildLayers } from './build/build-layers.ts';
+import { buildPackages } from './build/build-packages.ts';
+import { runTrialBuild } from './build/build-trial.ts';
+import { writeExportArchive, importExportArchive } from './transfer/export-import.ts';
+import { CHAOS_ERROR_EXIT_CODE, type StoreCommand, type StoreCommandError } from './store/store-command.ts';
+import type { StoreWorkspace, StoreProgressCallback } from './store/store-workspace.ts';
+import { fetchThirdPartyImages } from './transfer/pull.ts';
+import { removeFromStore } from './store/remove.ts';
+import { convertLayers } from './layers/convert-layers.ts';
+import { getFailureOutput } from './build/explain-failure.ts';
 
 /**
  * The program that writes to a store. It runs as root of the store's sandbox, because file owners are part of an image.

@@ -1,8 +1,8 @@
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { ClockName, KernelName } from '../events/run-file.ts';
-import { detectHostFeatures, type HostFeatures, type KernelFeature } from './host-features.ts';
-import { formatBuildProgress } from './build-estimator.ts';
-import { findRunningBuild, type BuildProgress } from './build-progress.ts';
+import { detectHostFeatures, type HostFeatures, type KernelFeature } from './host/host-features.ts';
+import { formatBuildProgress } from './build/build-estimator.ts';
+import { findRunningBuild, type BuildProgress } from './build/build-progress.ts';
 import { kernelBuildHint, findKernel, type EmbeddedKernel } from './find-kernel.ts';
 import type { KernelConfig } from './recipe.ts';
 import {
@@ -11,8 +11,8 @@ import {
   DEFAULT_LAB_SIZE,
   type LabSize,
   type ResourceShortage,
-} from './limits.ts';
-import { findGuestMemoryShortage } from './memory-directory.ts';
+} from './host/limits.ts';
+import { findGuestMemoryShortage } from './host/memory-directory.ts';
 
 /** The kernel features that a scenario and its lab require. */
 export interface KernelRequirements {

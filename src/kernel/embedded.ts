@@ -8,10 +8,10 @@ import { startGuest, type CheckpointChannel, type GuestLauncher } from './checkp
 import { buildConfinementRules } from './confinement.ts';
 import { kernelBuildHint, findKernel, findKernelByDigest, type EmbeddedKernel } from './find-kernel.ts';
 import { GUEST_FD, buildKernelArguments, buildKernelEnvironment } from './guest-command.ts';
-import { canDisableAslr } from './host-features.ts';
-import { requireMemoryDirectory } from './memory-directory.ts';
+import { canDisableAslr } from './host/host-features.ts';
+import { requireMemoryDirectory } from './host/memory-directory.ts';
 import { distDirectory, kernelFilesDirectory, modulesDirectory } from './package-paths.ts';
-import { reserveCpu } from './reserve-cpu.ts';
+import { reserveCpu } from './host/reserve-cpu.ts';
 import { SandboxProcess } from './sandbox-process.ts';
 import type { Sandbox, SandboxOptions } from './sandbox.ts';
 import { watchForStall } from './stall-watchdog.ts';

@@ -4,11 +4,11 @@ import { basename, join } from 'node:path';
 import { getMissingProgramAdvice } from '../service/missing-program.ts';
 import type { ServiceSpec } from '../service/service.ts';
 import type { CommandResult, LabContext, NodeExecOptions, StartedNode } from './lab.ts';
-import { trackConfiguration } from './unfinished-boots.ts';
-import { listFailures } from './command-failures.ts';
-import { execTraced, type TracedResult } from './traced-shell.ts';
-import { adaptRouteRemoval } from './management-route.ts';
-import { skipInstalledPackages } from './package-installs.ts';
+import { trackConfiguration } from './supervise/unfinished-boots.ts';
+import { listFailures } from './shell/command-failures.ts';
+import { execTraced, type TracedResult } from './shell/traced-shell.ts';
+import { adaptRouteRemoval } from './network/management-route.ts';
+import { skipInstalledPackages } from './shell/package-installs.ts';
 import { diagnoseStartFailure } from './diagnose-start-failure.ts';
 
 /**

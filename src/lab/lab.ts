@@ -7,7 +7,7 @@ import type { LinkNamespace } from '../wire/link-namespace.ts';
 import type { ContainerRef, UndoAction } from '../undo/undo-action.ts';
 import type { Ext4Volume } from '../linux/block/ext4-volume.ts';
 import type { LabImages } from '../image/manifest.ts';
-import type { ContainerState } from './container-process.ts';
+import type { ContainerState } from './container/container-process.ts';
 import type { Topology, TopologyNode } from './topology.ts';
 import type { ConfinedPath } from '../linux/fs/confined-path.ts';
 

@@ -3,9 +3,9 @@ import { errorMessage } from '../errors/chaos-error.ts';
 import { findLogWarnings, type WarningPatterns } from '../service/log-warnings.ts';
 import { diagnoseStartFailure } from './diagnose-start-failure.ts';
 import { EXEC_TIMEOUT_MIN, execLogPath, logOutput, type ExecNode } from './exec-lines.ts';
-import { listFailures } from './command-failures.ts';
+import { listFailures } from './shell/command-failures.ts';
 import type { LabContext } from './lab.ts';
-import { execTraced, type TracedResult } from './traced-shell.ts';
+import { execTraced, type TracedResult } from './shell/traced-shell.ts';
 
 const MAX_QUOTED_LINES = 4;
 

@@ -3,11 +3,11 @@ import { appendTo } from '../collections/maps.ts';
 import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
 import { DEFAULT_START_INTERVAL_S, HEALTH_CHECK_DEFAULTS } from '../service/health-check.ts';
 import type { ImageStartPlan } from '../service/service.ts';
-import { formatCommandFailure } from './command-failures.ts';
+import { formatCommandFailure } from './shell/command-failures.ts';
 import type { LabContext, LabEvent, NodeExecOptions } from './lab.ts';
 import { COMMAND_SERVICE, applyNodeCommand } from './node-command.ts';
-import { startServices, type ServiceNode } from './node-services.ts';
-import { setAddresses } from './set-addresses.ts';
+import { startServices, type ServiceNode } from './supervise/node-services.ts';
+import { setAddresses } from './network/set-addresses.ts';
 import type { DnsSettings, TopologyNode, WaitFor } from './topology.ts';
 
 /**

@@ -3,10 +3,10 @@ import { joinFirst, unique } from '../collections/lists.ts';
 import { appendTo, getOwn } from '../collections/maps.ts';
 import { buildUnionFind } from '../collections/union-find.ts';
 import type { SourcePosition } from '../errors/chaos-error.ts';
-import type { ImageSource } from './container-image.ts';
-import type { ContainerMounts } from './container-mounts.ts';
-import type { ContainerNetwork, ContainerNetworking } from './container-networks.ts';
-import type { ContainerProcess } from './container-process.ts';
+import type { ImageSource } from './container/container-image.ts';
+import type { ContainerMounts } from './container/container-mounts.ts';
+import type { ContainerNetwork, ContainerNetworking } from './container/container-networks.ts';
+import type { ContainerProcess } from './container/container-process.ts';
 
 /** A lab file with all inheritance resolved, ready for a driver to start. It is plain JSON, stored in run.json. */
 export interface Topology {

@@ -12,7 +12,7 @@ import {
   type TopologyNode,
 } from '../lab/topology.ts';
 import { rejectUnknownName, type ParamRejection } from '../scenario/rejection.ts';
-import type { YamlPath } from '../scenario/yaml.ts';
+import type { YamlPath } from '../scenario/yaml/yaml.ts';
 import type { WireDirection } from '../desired-state/desired-effect.ts';
 import { groupBySharedKeys } from '../collections/union-find.ts';
 

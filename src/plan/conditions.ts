@@ -2,7 +2,7 @@ import { maxOf } from '../collections/lists.ts';
 import { checkExpressionAs } from '../scenario/expression/type-check.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { parseExpression } from '../scenario/expression/parse.ts';
-import type { YamlPath } from '../scenario/yaml.ts';
+import type { YamlPath } from '../scenario/yaml/yaml.ts';
 import type { PlannedCondition, PlannedReady, PlannedRecovery } from './plan.ts';
 import { parseDurationAt, type PlanContext, type SignalPlanContext } from './plan-context.ts';
 

@@ -8,12 +8,12 @@ import { buildGuardSignals } from '../observe/signals.ts';
 import { ProblemCollector } from '../scenario/problem-collector.ts';
 import { applyParams, type Scenario } from '../scenario/read-scenario.ts';
 import { needsNetem } from '../desired-state/compose.ts';
-import { planAllowedExits } from './allowed-exits.ts';
-import { planAnswers } from './answers.ts';
-import { planChecks, planMeasures } from './plan-checks.ts';
-import { planComparison } from './plan-comparison.ts';
+import { planAllowedExits } from './checks/allowed-exits.ts';
+import { planAnswers } from './checks/answers.ts';
+import { planChecks, planMeasures } from './checks/plan-checks.ts';
+import { planComparison } from './checks/plan-comparison.ts';
 import { planHunt } from './plan-hunt.ts';
-import { planReached } from './plan-reached.ts';
+import { planReached } from './checks/plan-reached.ts';
 import { reportFaultConflicts, getStepImpairments } from './steps/fault-conflicts.ts';
 import { planReady, planRecovery, planSettled } from './conditions.ts';
 import { explainLeftOutNodes } from './left-out-hint.ts';
@@ -23,9 +23,9 @@ import type { Plan } from './plan.ts';
 import { parseDurationAt, type PlanContext, type ScenarioFileReader, type SignalPlanContext } from './plan-context.ts';
 import { getIncludedSteps, planSteps } from './steps/plan-steps.ts';
 import { validateMoves } from './steps/validate-moves.ts';
-import { getObservationEndNs } from './observation-end.ts';
+import { getObservationEndNs } from './time/observation-end.ts';
 import { planSignalSources } from './signal-sources.ts';
-import { getLastStepEndNs, WindowResolver } from './window-resolver.ts';
+import { getLastStepEndNs, WindowResolver } from './time/window-resolver.ts';
 
 export interface MakePlanOptions {
   /** An integer from 0 to 2^53 - 1. */

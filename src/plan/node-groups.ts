@@ -3,7 +3,7 @@ import type { Topology } from '../lab/topology.ts';
 import { suggestName } from '../scenario/suggest-name.ts';
 import { ProblemCollector } from '../scenario/problem-collector.ts';
 import { rejectUnknownName } from '../scenario/rejection.ts';
-import type { YamlDocument, YamlPath } from '../scenario/yaml.ts';
+import type { YamlDocument, YamlPath } from '../scenario/yaml/yaml.ts';
 
 /**
  * Resolves node names, group names and label selectors such as `site=b` to nodes. It remembers the scenario's groups

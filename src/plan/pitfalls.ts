@@ -4,7 +4,7 @@ import type { SourcePosition } from '../errors/chaos-error.ts';
 import type { Plan, PlannedCondition, PlannedTrigger, PlannedWindow, WindowBoundary } from './plan.ts';
 import { formatDuration } from '../scenario/quantity-format.ts';
 import { formatWindowBoundary } from './describe/format-window-boundary.ts';
-import { LAST_FAULT } from './last-fault.ts';
+import { LAST_FAULT } from './time/last-fault.ts';
 import { formatConditions } from './conditions.ts';
 
 /** A construct that is valid, but probably not intended. */

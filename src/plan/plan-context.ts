@@ -7,7 +7,7 @@ import type { Params } from '../scenario/params.ts';
 import type { ProblemCollector } from '../scenario/problem-collector.ts';
 import type { Scenario } from '../scenario/read-scenario.ts';
 import { belongsToOtherVariant, parseVariantName } from '../scenario/variants.ts';
-import type { YamlPath } from '../scenario/yaml.ts';
+import type { YamlPath } from '../scenario/yaml/yaml.ts';
 import type { NodeGroups } from './node-groups.ts';
 import type { PluginKinds } from './kinds.ts';
 

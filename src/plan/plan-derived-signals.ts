@@ -8,7 +8,7 @@ import { parseExpression } from '../scenario/expression/parse.ts';
 import type { ExpressionScope, KnownSignal } from '../scenario/expression/scope.ts';
 import { checkExpression } from '../scenario/expression/type-check.ts';
 import { DISPLAY_UNITS } from '../scenario/format-signal-value.ts';
-import { parseWithSchema } from '../scenario/schema-problems.ts';
+import { parseWithSchema } from '../scenario/schema/schema-problems.ts';
 import type { PlannedObserver } from './plan.ts';
 import type { PlanContext } from './plan-context.ts';
 

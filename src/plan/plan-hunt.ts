@@ -1,13 +1,13 @@
 import { unique } from '../collections/lists.ts';
 import { findLinksByName, type Topology } from '../lab/topology.ts';
-import { getKeysAt } from '../scenario/json-schema.ts';
+import { getKeysAt } from '../scenario/schema/json-schema.ts';
 import { formatDuration } from '../scenario/quantity-format.ts';
 import { formatChoices, rejectUnknownName } from '../scenario/rejection.ts';
-import type { HuntData } from '../scenario/schema-hunt.ts';
-import { addUnknownKey } from '../scenario/schema-problems.ts';
+import type { HuntData } from '../scenario/schema/schema-hunt.ts';
+import { addUnknownKey } from '../scenario/schema/schema-problems.ts';
 import { suggestName } from '../scenario/suggest-name.ts';
 import { NS_PER_MS } from '../scenario/units.ts';
-import type { YamlPath } from '../scenario/yaml.ts';
+import type { YamlPath } from '../scenario/yaml/yaml.ts';
 import { evaluateParamAt, parseDurationAt, type PlanContext } from './plan-context.ts';
 import { targetKeys } from './target/resolve-target.ts';
 

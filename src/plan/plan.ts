@@ -5,8 +5,8 @@ import type { Topology } from '../lab/topology.ts';
 import type { DerivedSignalSpec } from '../observe/derived-signals.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
 import type { Quantity } from '../scenario/quantity.ts';
-import type { BetterDirection, measureForms } from '../scenario/schema-check.ts';
-import type { CompareRelation } from '../scenario/schema-compare.ts';
+import type { BetterDirection, measureForms } from '../scenario/schema/schema-check.ts';
+import type { CompareRelation } from '../scenario/schema/schema-compare.ts';
 import type { SourcePosition } from '../errors/chaos-error.ts';
 
 /**

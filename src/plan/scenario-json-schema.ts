@@ -1,13 +1,13 @@
 import type { z } from 'zod';
 import { mapValues } from '../collections/map-values.ts';
 import { isMap } from '../scenario/is-map.ts';
-import { scenarioSchema } from '../scenario/schema.ts';
+import { scenarioSchema } from '../scenario/schema/schema.ts';
 import { allKinds, type PluginKinds } from './kinds.ts';
 import { targetSchema, targetShapes } from './target/resolve-target.ts';
 import { allowSelectors, SELECTOR_DEFINITIONS } from './target/selector-json-schema.ts';
 import { derivedSchema } from './plan-derived-signals.ts';
 import { okSchema } from './signal-sources.ts';
-import { toJsonSchema } from '../scenario/json-schema.ts';
+import { toJsonSchema } from '../scenario/schema/json-schema.ts';
 
 type JsonSchemaObject = Record<string, unknown>;
 

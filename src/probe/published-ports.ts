@@ -1,4 +1,4 @@
-import { getHostNode, listPublishedPorts, type PublishedPort } from '../lab/container-networks.ts';
+import { getHostNode, listPublishedPorts, type PublishedPort } from '../lab/container/container-networks.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { ParamRejection } from '../scenario/rejection.ts';
 

@@ -5,7 +5,7 @@ import { randomBytes } from 'node:crypto';
 import { z } from 'zod';
 import type { KeepPolicy, RequestFile } from '../batch/request.ts';
 import { keepSchema, requestFileSchema, runRequestSchema } from '../batch/request-schema.ts';
-import { lockedPackagesSchema } from '../image/lab-lock.ts';
+import { lockedPackagesSchema } from '../image/locks/lab-lock.ts';
 import { reportSchema } from '../report/report.schema.ts';
 import type { Report } from '../report/report.ts';
 import type { ClientContext } from '../runner/caller.ts';

@@ -7,7 +7,7 @@ import { acquireLockFile } from '../linux/fs/file-lock.ts';
 import { makeDirectory } from '../linux/fs/make-directory.ts';
 import { listDirectory } from '../linux/fs/list-directory.ts';
 import { removeTree } from '../linux/fs/remove-tree.ts';
-import { openUndoRegistry, OWNER_ONLY_MODE } from '../runner/run-directory.ts';
+import { openUndoRegistry, OWNER_ONLY_MODE } from '../runner/directory/run-directory.ts';
 
 /** A directory with this file belongs to a detached job, and is kept even if no process locks it. */
 export const JOB_FILE = 'job.json';

@@ -1,28 +1,28 @@
 import type { CheckContext } from '../check/check-context.ts';
-import { formatVerificationValue } from '../check/format-verification.ts';
-import { findManualChanges } from '../check/manual-changes.ts';
+import { formatVerificationValue } from '../check/explain/format-verification.ts';
+import { findManualChanges } from '../check/validity/manual-changes.ts';
 import type { BudgetUsage, CheckResult, FaultResult, Margin, ReachedResult, RunResult } from '../check/result.ts';
 import type { TimeSpan } from '../collections/time-span.ts';
 import { capitalizeMessage, formatCount, toSentence } from '../check/format.ts';
 import { unique } from '../collections/lists.ts';
 import { describeLinkProperties, LINK_NOTE_PREFIX } from '../plan/describe/describe-links.ts';
-import { describeSelectedTargets } from './selected-targets.ts';
+import { describeSelectedTargets } from './sections/selected-targets.ts';
 import { findLinkPitfalls } from '../plan/link-pitfalls.ts';
 import { describeAttachedLab } from '../plan/describe/describe-attached.ts';
 import type { LedgerStats } from '../ledger/ledger-stats.ts';
 import type { HostEvent, RunEvent } from '../events/events.ts';
 import type { RunFile, RunSources } from '../events/run-file.ts';
-import { selectAnswer } from './answer.ts';
+import { selectAnswer } from './sections/answer.ts';
 import { buildChain, findRelevantSpan } from './chain/build-chain.ts';
 import { VARIANT_PARAM } from '../scenario/variants.ts';
-import { listFixedStarts } from './fixed-starts.ts';
-import { listDefinitions, toChecksum } from './definitions.ts';
-import { buildExcerpt } from './excerpt.ts';
-import { buildConvergenceReport } from './convergence.ts';
+import { listFixedStarts } from './batch/fixed-starts.ts';
+import { listDefinitions, toChecksum } from './sections/definitions.ts';
+import { buildExcerpt } from './sections/excerpt.ts';
+import { buildConvergenceReport } from './sections/convergence.ts';
 import { toMs } from './format-values.ts';
-import type { FrameTransit } from './frame-transits.ts';
-import { toReportLedger } from './ledgers.ts';
-import { collectRunSecrets, createSecretMasker } from './mask-secrets.ts';
+import type { FrameTransit } from './sections/frame-transits.ts';
+import { toReportLedger } from './sections/ledgers.ts';
+import { collectRunSecrets, createSecretMasker } from './secrets/mask-secrets.ts';
 import type { PageLine } from './html/page-data.ts';
 import {
   REPORT_SCHEMA,
@@ -33,7 +33,7 @@ import {
   type ReportRun,
   type ReportSpan,
 } from './report.ts';
-import { describeSignals } from './signal-summary.ts';
+import { describeSignals } from './sections/signal-summary.ts';
 
 /** A quote is shortened after masking, because a secret that is cut off would not be recognized. */
 const MAX_QUOTE_CHARS = 500;

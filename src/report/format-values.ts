@@ -109,7 +109,7 @@ export function formatRunSpeed({ durationMs, wallMs }: ReportRun): string {
   return `${labTime} in ${formatMs(wallMs)}${speedup}`;
 }
 
-export { formatShellCommand } from '../lab/shlex.ts';
+export { formatShellCommand } from '../lab/shell/shlex.ts';
 
 /** The words that follow a number of runs, as in '2 failed'. */
 export const OUTCOME_COUNT_LABELS = {

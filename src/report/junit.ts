@@ -1,8 +1,8 @@
 import { getClaimId } from '../check/claims.ts';
-import { formatFailureSentence } from '../check/failure-sentence.ts';
+import { formatFailureSentence } from '../check/explain/failure-sentence.ts';
 import { toSentence } from '../check/format.ts';
 import { explainUnusable } from '../check/is-usable.ts';
-import type { BatchCheck } from './batch-checks.ts';
+import type { BatchCheck } from './batch/batch-checks.ts';
 import { escapeMarkup } from './escape-text.ts';
 import type { Report, ReportCheck } from './report.ts';
 import { formatShellCommand, formatMargin, formatViolationTimes } from './format-values.ts';

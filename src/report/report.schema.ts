@@ -16,7 +16,7 @@ import {
   type ReportSpan,
 } from './report.ts';
 import type { PlannedComparison } from '../plan/plan.ts';
-import { COMPARE_RELATIONS } from '../scenario/schema-compare.ts';
+import { COMPARE_RELATIONS } from '../scenario/schema/schema-compare.ts';
 
 const unit = z.enum(['ms', 'episodes']);
 const budgetPart = z.enum(['longest', 'total', 'episodes', 'within']);

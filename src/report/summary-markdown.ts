@@ -1,4 +1,4 @@
-import { formatVerificationValue } from '../check/format-verification.ts';
+import { formatVerificationValue } from '../check/explain/format-verification.ts';
 import { toSentence } from '../check/format.ts';
 import {
   formatBudget,
@@ -11,7 +11,7 @@ import {
   formatViolationTimes,
 } from './format-values.ts';
 import { CONVERGENCE_HEADER, getConvergenceNotes, getConvergenceRows } from './format-convergence.ts';
-import { getRelevantMeasurements, getSampleFrameCount, formatMeasuredEffect } from './fault-measurements.ts';
+import { getRelevantMeasurements, getSampleFrameCount, formatMeasuredEffect } from './sections/fault-measurements.ts';
 import { formatRunReached } from './format-reached.ts';
 import { getLedgerSentences } from './format-ledger.ts';
 import { renderGanttChart } from './gantt.ts';
@@ -25,7 +25,7 @@ import {
   type MarkdownBlock,
 } from './markdown.ts';
 import { escapeMarkup } from './escape-text.ts';
-import { buildMeasureGrid } from './measure-grid.ts';
+import { buildMeasureGrid } from './batch/measure-grid.ts';
 import type { Report, ReportCheck } from './report.ts';
 import { formatEffectName, formatVerificationResult } from './verification-labels.ts';
 import { formatChainLines } from './chain/format-chain.ts';

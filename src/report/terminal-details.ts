@@ -1,6 +1,6 @@
-import { formatVerificationValue } from '../check/format-verification.ts';
+import { formatVerificationValue } from '../check/explain/format-verification.ts';
 import { formatCount, toSentence } from '../check/format.ts';
-import { WARP_CLOCK_NOTE } from '../check/measures.ts';
+import { WARP_CLOCK_NOTE } from '../check/measures/measures.ts';
 import { groupBy } from '../collections/group-by.ts';
 import {
   formatBudget,
@@ -27,8 +27,8 @@ import { formatProblemLines } from './problem-lines.ts';
 import type { Report, ReportCheck } from './report.ts';
 import { alignColumns } from './columns.ts';
 import { CONVERGENCE_HEADER, getConvergenceNotes, getConvergenceRows } from './format-convergence.ts';
-import { getRelevantMeasurements, getSampleFrameCount, formatMeasuredEffect } from './fault-measurements.ts';
-import { buildMeasureGrid } from './measure-grid.ts';
+import { getRelevantMeasurements, getSampleFrameCount, formatMeasuredEffect } from './sections/fault-measurements.ts';
+import { buildMeasureGrid } from './batch/measure-grid.ts';
 import { formatRunReached } from './format-reached.ts';
 import { getLedgerSentences } from './format-ledger.ts';
 import type { TerminalOptions } from './terminal-summary.ts';

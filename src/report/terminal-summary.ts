@@ -24,7 +24,7 @@ import {
   type Paint,
 } from './paint.ts';
 import { formatProblemLines } from './problem-lines.ts';
-import { extractQuestion } from './question.ts';
+import { extractQuestion } from './sections/question.ts';
 import type { Report, ReportCheck } from './report.ts';
 import { sanitizeStrings } from './sanitize-strings.ts';
 import { getOptionValues } from './build-report.ts';

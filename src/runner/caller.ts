@@ -1,4 +1,4 @@
-import type { LabLock } from '../image/lab-lock.ts';
+import type { LabLock } from '../image/locks/lab-lock.ts';
 import type { EngineMessage } from '../events/engine-message.ts';
 import type { RunFile } from '../events/run-file.ts';
 import type { Environment } from '../linux/process/environment.ts';

@@ -8,7 +8,7 @@ import { faultKinds } from '../fault/registry.ts';
 import { COMMAND_SERVICE, runsCommand } from '../lab/node-command.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { Plan, PlannedStep } from '../plan/plan.ts';
-import type { FaultProgram } from '../kernel/doctor.ts';
+import type { FaultProgram } from '../kernel/host/doctor.ts';
 import { suggestName } from '../scenario/suggest-name.ts';
 import { createBoundFileReader } from './bound/bound-files.ts';
 import { getNodeImageDefinition } from '../service/added-daemons.ts';

@@ -1,6 +1,6 @@
 import { joinFirst } from '../collections/lists.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
-import type { DockerRequest } from '../lab/containerlab/choose-docker.ts';
+import type { DockerRequest } from '../lab/containerlab/docker/choose-docker.ts';
 import type { Topology } from '../lab/topology.ts';
 import { didYouMean } from '../scenario/suggest-name.ts';
 

@@ -1,8 +1,8 @@
 import { formatNs } from '../check/format.ts';
-import { isExternalSignal } from '../check/unlogged-end.ts';
+import { isExternalSignal } from '../check/validity/unlogged-end.ts';
 import type { HostEvent, RunEvent } from '../events/events.ts';
-import { findEventsFile, readEventsFile } from './read-log-file.ts';
-import { hasChangedLog, readStoredHostEvents } from './stored-run-changes.ts';
+import { findEventsFile, readEventsFile } from './directory/read-log-file.ts';
+import { hasChangedLog, readStoredHostEvents } from './replay/stored-run-changes.ts';
 
 /** The engine may record an event up to this long after the time at which it happened. */
 export const MAX_EVENT_DELAY_NS = 500e6;

@@ -1,7 +1,7 @@
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { computeLogChecksum } from '../check/log-state.ts';
+import { computeLogChecksum } from '../check/log/log-state.ts';
 import { getOrCreate } from '../collections/maps.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { makeDirectory } from '../linux/fs/make-directory.ts';
@@ -9,10 +9,10 @@ import { exists } from '../linux/fs/read-or-default.ts';
 import type { PageAssets } from '../report/html/html-page.ts';
 import { createJepsenRenderers } from '../report/jepsen-files.ts';
 import { createReportRenderers, evaluateLogs, type EvaluatedRun } from '../report/render-reports.ts';
-import { readDaemonLines } from './daemon-logs.ts';
-import { withDashboardLink } from './link-dashboard.ts';
-import { isRunDirectoryLocked, readRunFile } from './run-directory.ts';
-import { findEventsFile, readEventsFile, type EventsFile } from './read-log-file.ts';
+import { readDaemonLines } from './directory/daemon-logs.ts';
+import { withDashboardLink } from './history/link-dashboard.ts';
+import { isRunDirectoryLocked, readRunFile } from './directory/run-directory.ts';
+import { findEventsFile, readEventsFile, type EventsFile } from './directory/read-log-file.ts';
 
 export interface EvaluateDirectoryOptions {
   /**

@@ -1,4 +1,4 @@
-import type { KernelFeature } from '../kernel/host-features.ts';
+import type { KernelFeature } from '../kernel/host/host-features.ts';
 import type { KernelRequest, KernelRequirements } from '../kernel/choose-kernel.ts';
 import type { KernelConfig } from '../kernel/recipe.ts';
 import { hasLinkDelay, type Topology, type TopologyNode } from '../lab/topology.ts';

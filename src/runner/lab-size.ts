@@ -1,5 +1,5 @@
 import { sumBy } from '../collections/lists.ts';
-import { DEFAULT_LAB_SIZE, type LabSize } from '../kernel/limits.ts';
+import { DEFAULT_LAB_SIZE, type LabSize } from '../kernel/host/limits.ts';
 import type { TopologyNode } from '../lab/topology.ts';
 import type { Plan } from '../plan/plan.ts';
 import { getNodeImageDefinition } from '../service/added-daemons.ts';

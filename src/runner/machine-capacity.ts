@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { sumBy } from '../collections/lists.ts';
-import { readResourceLimits } from '../kernel/limits.ts';
+import { readResourceLimits } from '../kernel/host/limits.ts';
 import type { Plan } from '../plan/plan.ts';
 import { estimateLabSize } from './lab-size.ts';
 

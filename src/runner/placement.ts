@@ -1,5 +1,5 @@
 import { chooseKernel, type KernelChoice } from '../kernel/choose-kernel.ts';
-import { chooseDocker, type DockerChoice } from '../lab/containerlab/choose-docker.ts';
+import { chooseDocker, type DockerChoice } from '../lab/containerlab/docker/choose-docker.ts';
 import { listContainerImages } from '../lab/containerlab/image-sets.ts';
 import type { Environment } from '../linux/process/environment.ts';
 import type { Plan } from '../plan/plan.ts';

@@ -10,9 +10,9 @@ import { prepareDocker } from './docker/docker-setup.ts';
 import { resolveDriver, type PlacementRequest } from './driver.ts';
 import { areCheckpointsOn, type SharedPast } from './engine/engine-input.ts';
 import { runEngineInSandbox } from './engine/run-engine.ts';
-import { fillRunDirectory } from './fill-run-directory.ts';
+import { fillRunDirectory } from './directory/fill-run-directory.ts';
 import { requestKeepLab } from './held-lab/run-holds.ts';
-import { HostLog } from './host-log.ts';
+import { HostLog } from './directory/host-log.ts';
 import { prepareLabImages } from './images/lab-images.ts';
 import { evaluateRunDirectory, writeReports } from './evaluate-run-directory.ts';
 import { resolveLabDate } from './lab-date.ts';
@@ -20,7 +20,7 @@ import { startLeftoverCheck } from './machine/leftover-check.ts';
 import { choosePlacement, type RunPlacement } from './placement.ts';
 import { readProvenance } from './provenance.ts';
 import { readUserFile } from './read/read-lab.ts';
-import { requestFrameCapture, acquireRunDirectory, formatDirectoryTimestamp } from './run-directory.ts';
+import { requestFrameCapture, acquireRunDirectory, formatDirectoryTimestamp } from './directory/run-directory.ts';
 import { readMachineCapacity, type MachineCapacity } from './machine-capacity.ts';
 
 /** A request to run a plan, or to repeat an earlier run. */

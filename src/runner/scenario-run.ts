@@ -1,9 +1,9 @@
-import { isLowerBound } from '../report/answer.ts';
+import { isLowerBound } from '../report/sections/answer.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { Report, ReportCheck, ReportMeasure } from '../report/report.ts';
 import { renderFailureSummary } from '../report/terminal-details.ts';
 import { didYouMean } from '../scenario/suggest-name.ts';
-import { findReportPath, shortenPath } from './run-directory.ts';
+import { findReportPath, shortenPath } from './directory/run-directory.ts';
 import type { FinishedRun } from './run.ts';
 
 /** The result of {@link run}. `verdict`, `checks` and `measures` are the same as in the run's report.json. */

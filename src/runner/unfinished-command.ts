@@ -4,7 +4,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorCode } from '../errors/chaos-error.ts';
 import { readOrDefault } from '../linux/fs/read-or-default.ts';
-import { setUnfinishedMetric } from './write-metrics.ts';
+import { setUnfinishedMetric } from './history/write-metrics.ts';
 
 const MARKER_FILE = '.unfinished-command';
 const OTHER_OUTPUT_FILE = '.last-output';

@@ -1,6 +1,6 @@
 import { ChaosError } from '../errors/chaos-error.ts';
 import { isMap } from './is-map.ts';
-import { readYaml, type YamlDocument } from './yaml.ts';
+import { readYaml, type YamlDocument } from './yaml/yaml.ts';
 
 /** A YAML format of another tool, which users may pass to chaos by mistake. */
 interface OtherToolFormat {

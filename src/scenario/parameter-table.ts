@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import { unique } from '../collections/lists.ts';
-import { toJsonSchema } from './json-schema.ts';
+import { toJsonSchema } from './schema/json-schema.ts';
 
 /** Formats the parameters of a fault, observer or probe, including nested ones, as the lines of a Markdown table. */
 export function formatParameterTable(schema: z.ZodType): readonly string[] {

@@ -9,9 +9,9 @@ import { isMap } from './is-map.ts';
 import { didYouMean, suggestName } from './suggest-name.ts';
 import { ProblemCollector } from './problem-collector.ts';
 import { dimensionExamples, formatQuantity, convertToUnit, parseQuantity } from './quantity-format.ts';
-import type { ParamData, ScenarioData } from './schema.ts';
+import type { ParamData, ScenarioData } from './schema/schema.ts';
 import { getVariant, VARIANT_PARAM } from './variants.ts';
-import type { YamlDocument, YamlPath } from './yaml.ts';
+import type { YamlDocument, YamlPath } from './yaml/yaml.ts';
 
 /** The values of a scenario's parameters, by name. */
 export type Params = ReadonlyMap<string, ParamValue>;

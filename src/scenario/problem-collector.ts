@@ -4,7 +4,7 @@ import { omitUndefined } from '../collections/omit-undefined.ts';
 import { ChaosError, type Problem } from '../errors/chaos-error.ts';
 import { ExpressionError, type ProblemDetails } from './expression/expression-error.ts';
 import { toParamRejection, type ParamRejectionInput } from './rejection.ts';
-import type { YamlDocument, YamlPath } from './yaml.ts';
+import type { YamlDocument, YamlPath } from './yaml/yaml.ts';
 import { isMap } from './is-map.ts';
 import { didYouMean } from './suggest-name.ts';
 import { formatCount } from './format-count.ts';

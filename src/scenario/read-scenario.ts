@@ -4,13 +4,13 @@ import { isComposeFile, rejectOtherToolFile } from './other-tool-file.ts';
 import { resolveParams, type ParamOverrides, type Params } from './params.ts';
 import { ProblemCollector } from './problem-collector.ts';
 import { checkScenarioRules } from './rules.ts';
-import { paramsSchema, scenarioSchema, type LabData, type ScenarioData } from './schema.ts';
-import { parseWithSchema } from './schema-problems.ts';
+import { paramsSchema, scenarioSchema, type LabData, type ScenarioData } from './schema/schema.ts';
+import { parseWithSchema } from './schema/schema-problems.ts';
 import { expandEach } from './template/expand-each.ts';
 import { replaceParams } from './template/replace-params.ts';
 import { checkVariantRules } from './variant-rules.ts';
 import { VARIANT_PARAM } from './variants.ts';
-import { readYaml, type YamlDocument } from './yaml.ts';
+import { readYaml, type YamlDocument } from './yaml/yaml.ts';
 
 /** A scenario file that matches the schema. Its names and expressions are resolved later, by the plan. */
 export interface Scenario {

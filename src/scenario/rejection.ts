@@ -1,6 +1,6 @@
 import type { ProblemDetails } from './expression/expression-error.ts';
 import { suggestName } from './suggest-name.ts';
-import type { YamlPath } from './yaml.ts';
+import type { YamlPath } from './yaml/yaml.ts';
 
 /** Explains why parameters are invalid, and which one is the cause. */
 export interface ParamRejection extends ProblemDetails {

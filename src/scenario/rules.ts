@@ -1,13 +1,13 @@
 import { unique } from '../collections/lists.ts';
 import { appendTo } from '../collections/maps.ts';
-import { findSynonym } from './foreign-keys.ts';
+import { findSynonym } from './schema/foreign-keys.ts';
 import type { ProblemCollector } from './problem-collector.ts';
-import { expectForms, measureForms, type ExpectData, type MeasureData } from './schema-check.ts';
-import type { ScenarioData } from './schema.ts';
-import { stepKeys, type StepData } from './schema-step.ts';
-import { addUnknownKey, EACH_HINT, normalizeKey } from './schema-problems.ts';
+import { expectForms, measureForms, type ExpectData, type MeasureData } from './schema/schema-check.ts';
+import type { ScenarioData } from './schema/schema.ts';
+import { stepKeys, type StepData } from './schema/schema-step.ts';
+import { addUnknownKey, EACH_HINT, normalizeKey } from './schema/schema-problems.ts';
 import { parseVariantName } from './variants.ts';
-import type { YamlPath } from './yaml.ts';
+import type { YamlPath } from './yaml/yaml.ts';
 
 /** Returns the keys of a step that are not built-in step keys. They are fault kinds or typos. */
 export function getFaultKeys(step: StepData): readonly string[] {

@@ -9,7 +9,7 @@ import { getSourceText, formatParamValue, readParam, resolveParams, type Params 
 import { ProblemCollector } from './problem-collector.ts';
 import { formatQuantity } from './quantity-format.ts';
 import type { Scenario } from './read-scenario.ts';
-import type { YamlPath } from './yaml.ts';
+import type { YamlPath } from './yaml/yaml.ts';
 import { isMap } from './is-map.ts';
 import { selectVariants } from './variants.ts';
 

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { Dimension, Quantity } from './quantity.ts';
 import { dimensionExamples, formatQuantity, parseQuantity } from './quantity-format.ts';
-import { addExpectedValueIssue } from './schema-fields.ts';
+import { addExpectedValueIssue } from './schema/schema-fields.ts';
 
 export {
   formatBitRate,

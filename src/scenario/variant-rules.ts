@@ -3,10 +3,10 @@ import type { Expression } from './expression/ast.ts';
 import { ExpressionError } from './expression/expression-error.ts';
 import { parseExpression } from './expression/parse.ts';
 import type { ProblemCollector } from './problem-collector.ts';
-import type { ScenarioData } from './schema.ts';
+import type { ScenarioData } from './schema/schema.ts';
 import { suggestName } from './suggest-name.ts';
 import { parseVariantName, VARIANT_PARAM } from './variants.ts';
-import type { YamlPath } from './yaml.ts';
+import type { YamlPath } from './yaml/yaml.ts';
 
 /** Checks the `variants` section, and the variant names in `only`. */
 export function checkVariantRules(data: ScenarioData, problems: ProblemCollector): void {

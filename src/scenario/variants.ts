@@ -3,7 +3,7 @@
 import { getOwn } from '../collections/maps.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { ParamValue } from './expression/scope.ts';
-import type { ScenarioData, VariantData } from './schema.ts';
+import type { ScenarioData, VariantData } from './schema/schema.ts';
 import { didYouMean } from './suggest-name.ts';
 
 export const VARIANT_PARAM = 'variant';

@@ -2,12 +2,12 @@ import { createHash, type Hash } from 'node:crypto';
 import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
-import { createEventReader, type LogReader } from '../check/read-log.ts';
+import { createEventReader, type LogReader } from '../check/log/read-log.ts';
 import { readOrDefault } from '../linux/fs/read-or-default.ts';
 import type { RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
 import { evaluateLogs, type EvaluatedRun } from '../report/render-reports.ts';
-import { readRunFile } from '../runner/run-directory.ts';
+import { readRunFile } from '../runner/directory/run-directory.ts';
 
 const CHUNK_BYTES = 4 * 1024 * 1024;
 

@@ -1,7 +1,7 @@
 import { unique } from '../collections/lists.ts';
 import { getNodeImageDefinition } from './added-daemons.ts';
 import type { ImageDefinition } from './service.ts';
-import { listDataVolumes } from '../lab/container-mounts.ts';
+import { listDataVolumes } from '../lab/container/container-mounts.ts';
 import type { TopologyNode } from '../lab/topology.ts';
 
 /** The size of a disk that the lab file gives no size. A disk uses memory only for the data on it. */

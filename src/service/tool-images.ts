@@ -1,5 +1,5 @@
 import type { TopologyNode } from '../lab/topology.ts';
-import { nginxPrograms, planNginxStart } from './nginx-start.ts';
+import { nginxPrograms, planNginxStart } from './daemons/nginx-start.ts';
 import { EMPTY_START_PLAN } from './service.ts';
 import type { BoundFileReader, EnvironmentProblem, ImageDefinition, ImageStartPlan } from './service.ts';
 import { invalidValueProblem } from './variables.ts';

@@ -1,6 +1,6 @@
 import { groupBy } from '../collections/group-by.ts';
 import type { CheckResult } from '../check/result.ts';
-import type { RunTimes } from '../check/run-times.ts';
+import type { RunTimes } from '../check/log/run-times.ts';
 import { listAssertionObservers } from '../plan/assertion-observers.ts';
 import type { Plan, PlannedAction, PlannedObserver, PlannedStep } from '../plan/plan.ts';
 import type { RunEvent } from '../events/events.ts';

@@ -1,4 +1,4 @@
-import { findStandInCheck } from '../check/assertions.ts';
+import { findStandInCheck } from '../check/evaluators/assertions.ts';
 import { getClaimId } from '../check/claims.ts';
 import { explainUnusable, isUsable } from '../check/is-usable.ts';
 import type { RunResult } from '../check/result.ts';

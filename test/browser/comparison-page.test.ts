@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Browser } from 'playwright-core';
 import { bundlePage } from '../../scripts/bundle-page.mjs';
-import { compareRuns } from '../../src/history/compare.ts';
+import { compareRuns } from '../../src/history/compare/compare.ts';
 import { renderComparisonHtml } from '../../src/history/comparison-page/comparison-html.ts';
 import type { RunEntry } from '../../src/history/run-entry.ts';
 import { makeSampleHistory } from '../unit/history/sample-history.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Browser } from 'playwright-core';
 import { bundlePage } from '../../scripts/bundle-page.mjs';
-import { buildRunTable, renderRunTableHtml } from '../../src/report/run-table.ts';
+import { buildRunTable, renderRunTableHtml } from '../../src/report/batch/run-table.ts';
 import { makeSweep } from '../unit/report/curves/sample-sweep.ts';
 import { findAxeViolations, startChromium } from './chromium.ts';
 

@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
-import { lockRunDirectory } from '../../src/runner/run-directory.ts';
+import { lockRunDirectory } from '../../src/runner/directory/run-directory.ts';
 import { sendNotice } from '../../src/serve/reply.ts';
 import { runInProcess } from '../cli/chaos.ts';
 import { ServeProcess, writeLogs, writeRun } from '../cli/serve-process.ts';

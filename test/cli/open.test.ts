@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { openInBrowser } from '../../src/cli/open/browser.ts';
 import { renderReports } from '../../src/report/render-reports.ts';
-import { lockRunDirectory } from '../../src/runner/run-directory.ts';
+import { lockRunDirectory } from '../../src/runner/directory/run-directory.ts';
 import { flakyWanRun } from '../golden/flaky-wan-run.ts';
 import { useTempDirectory } from '../scratch.ts';
 import { chaos, runInProcess } from './chaos.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { load } from 'js-yaml';
 import { faultKinds } from '../../src/fault/registry.ts';
 import { getStepEffects } from '../../src/plan/steps/fault-conflicts.ts';
-import { toJsonSchema } from '../../src/scenario/json-schema.ts';
+import { toJsonSchema } from '../../src/scenario/schema/json-schema.ts';
 import { createFaultTopology } from '../unit/fault/fault-lab.ts';
 import { plan } from '../unit/plan/fixture.ts';
 import { startSteps, withSignals } from '../unit/plan/target/role-lab.ts';

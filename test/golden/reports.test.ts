@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { renderReports } from '../../src/report/render-reports.ts';
-import { renderRunTableMarkdown, buildRunTable, renderRunTableText } from '../../src/report/run-table.ts';
+import { renderRunTableMarkdown, buildRunTable, renderRunTableText } from '../../src/report/batch/run-table.ts';
 import { renderTerminalDetails } from '../../src/report/terminal-details.ts';
 import { renderTerminalHeader, renderTerminalSummary } from '../../src/report/terminal-summary.ts';
 import { flakyWanRun } from './flaky-wan-run.ts';

@@ -6,8 +6,8 @@ import type { TimeSpan } from '../../collections/time-span.ts';
 import { JITTER_RATIO } from '../../events/events.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';
 import type { PartialValue } from '../../scenario/expression/partial-value.ts';
-import type { FaultBoundary } from '../run-times.ts';
-import { getSignalValueAt, listLoggedValues } from '../signal-history.ts';
+import type { FaultBoundary } from '../log/run-times.ts';
+import { getSignalValueAt, listLoggedValues } from '../log/signal-history.ts';
 import { getSignalTiming, listPolls, type SignalLog, type SignalTiming } from './signal-log.ts';
 
 /** A change of one signal. The new value began at some time from `earliestNs` to `latestNs`. */

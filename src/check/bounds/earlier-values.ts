@@ -1,7 +1,7 @@
 import type { Expression, Moment, SignalValue } from '../../scenario/expression/ast.ts';
 import { evaluate } from '../../scenario/expression/evaluate.ts';
 import { toOneValue, type PartialValue } from '../../scenario/expression/partial-value.ts';
-import { findLastChangeIndex } from '../signal-history.ts';
+import { findLastChangeIndex } from '../log/signal-history.ts';
 import { resolveBoundary } from '../windows.ts';
 import { findValueBeforeStep, toExactChange } from './assumptions.ts';
 import { getSampledPaths, splitEarlierTerms, type EarlierTerm } from './earlier-terms.ts';

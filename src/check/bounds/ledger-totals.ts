@@ -1,6 +1,6 @@
 import type { SignalValue } from '../../scenario/expression/ast.ts';
 import { toIncompleteCount, type ReportedValue } from '../../scenario/expression/incomplete-value.ts';
-import { getSignalOwner, getSignalValueAt, toSignalHistory, type SignalHistory } from '../signal-history.ts';
+import { getSignalOwner, getSignalValueAt, toSignalHistory, type SignalHistory } from '../log/signal-history.ts';
 import type { SignalLog } from './signal-log.ts';
 
 const TOTAL = /\.(?:acked|lost|lost-span|recovered|duplicated|reordered|stale|linearizable)$/u;

@@ -4,7 +4,7 @@ import { maxOf, minOf, unique } from '../../collections/lists.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import type { Expression, SignalValue } from '../../scenario/expression/ast.ts';
 import { IncrementalEvaluator } from '../../scenario/expression/incremental-evaluator.ts';
-import { getSignalOwner, getSignalResolutionNs, type SignalHistories } from '../signal-history.ts';
+import { getSignalOwner, getSignalResolutionNs, type SignalHistories } from '../log/signal-history.ts';
 import { isSameSample, type Sample, type SignalChange } from './assumptions.ts';
 import { MAX_UNDATED_SAMPLES, PreviousValues, type PreviousTerm } from './previous-values.ts';
 

@@ -1,11 +1,11 @@
 import { minOf } from '../../collections/lists.ts';
-import { collectRequests } from '../probe-log.ts';
+import { collectRequests } from '../log/probe-log.ts';
 import { partitionPoint } from '../../collections/partition-point.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import type { Expression } from '../../scenario/expression/ast.ts';
 import { isIncomplete, toPartialValue } from '../../scenario/expression/incomplete-value.ts';
-import { findFaultBoundaryAt } from '../run-times.ts';
-import { findLastChangeIndex, listReportedValues } from '../signal-history.ts';
+import { findFaultBoundaryAt } from '../log/run-times.ts';
+import { findLastChangeIndex, listReportedValues } from '../log/signal-history.ts';
 import { getEarliestChangeNs, toExactChange, type SignalChange } from './assumptions.ts';
 import { dateByRequest, readAverageChanges, summarizeRequests } from './averages.ts';
 import { findFinalPoll, getSignalTiming, listPolls, type SignalLog, type SignalTiming } from './signal-log.ts';

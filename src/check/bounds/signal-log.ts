@@ -1,15 +1,15 @@
 import { groupBy } from '../../collections/group-by.ts';
 import { maxOf } from '../../collections/lists.ts';
 import type { RunEvent } from '../../events/events.ts';
-import { isSingleRequestSignal, PER_SECOND_SIGNAL, TRAFFIC_RATE_SIGNAL } from '../../plan/averages.ts';
+import { isSingleRequestSignal, PER_SECOND_SIGNAL, TRAFFIC_RATE_SIGNAL } from '../../plan/checks/averages.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { Expression } from '../../scenario/expression/ast.ts';
 import { getSignalPaths } from '../../scenario/expression/evaluate.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
-import type { ProbeLog } from '../probe-log.ts';
-import type { RunTimes } from '../run-times.ts';
-import { getSignalFlow, getSignalOwner, getSignalResolutionNs, type SignalHistories } from '../signal-history.ts';
+import type { ProbeLog } from '../log/probe-log.ts';
+import type { RunTimes } from '../log/run-times.ts';
+import { getSignalFlow, getSignalOwner, getSignalResolutionNs, type SignalHistories } from '../log/signal-history.ts';
 
 /** The records of a run from which the possible values of its signals follow. */
 export interface SignalLog {

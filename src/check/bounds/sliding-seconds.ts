@@ -4,8 +4,8 @@ import type { TimeSpan } from '../../collections/time-span.ts';
 import type { ProbeSecond } from '../../events/events.ts';
 import { decodeDelays } from '../../probe/packets/delay-samples.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
-import { listSeconds } from '../probe-log.ts';
-import { getSignalFlow } from '../signal-history.ts';
+import { listSeconds } from '../log/probe-log.ts';
+import { getSignalFlow } from '../log/signal-history.ts';
 import { toBriefChanges, type SignalChange } from './assumptions.ts';
 import type { SignalLog } from './signal-log.ts';
 

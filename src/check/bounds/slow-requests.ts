@@ -5,8 +5,8 @@ import { decodeDelays } from '../../probe/packets/delay-samples.ts';
 import type { Expression, SignalValue } from '../../scenario/expression/ast.ts';
 import { evaluate } from '../../scenario/expression/evaluate.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
-import { listSeconds } from '../probe-log.ts';
-import { listLoggedValues } from '../signal-history.ts';
+import { listSeconds } from '../log/probe-log.ts';
+import { listLoggedValues } from '../log/signal-history.ts';
 import { toBriefChanges, type SignalChange } from './assumptions.ts';
 import { getSignalTiming, LATENCY_SIGNAL, type SignalLog } from './signal-log.ts';
 

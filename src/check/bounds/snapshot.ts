@@ -2,7 +2,7 @@ import { getOrCreate } from '../../collections/maps.ts';
 import type { Expression } from '../../scenario/expression/ast.ts';
 import type { SignalLookup } from '../../scenario/expression/evaluate.ts';
 import { toOneValue, type PartialValue } from '../../scenario/expression/partial-value.ts';
-import { getSignalValueAt } from '../signal-history.ts';
+import { getSignalValueAt } from '../log/signal-history.ts';
 import { splitEarlierTerms, type EarlierTerm, type SplitExpression } from './earlier-terms.ts';
 import { readValueAt } from './earlier-values.ts';
 import { findFinalPoll, type SignalLog } from './signal-log.ts';

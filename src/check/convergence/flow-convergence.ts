@@ -2,7 +2,7 @@ import { maxOf } from '../../collections/lists.ts';
 import { coveringPrefixes } from '../../net/ip-prefix.ts';
 import { readSignal } from '../bounds/truth.ts';
 import type { CheckContext } from '../check-context.ts';
-import { getSignalResolutionNs, getSignalValueAt } from '../signal-history.ts';
+import { getSignalResolutionNs, getSignalValueAt } from '../log/signal-history.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import { spansWhere } from '../time-spans.ts';
 import { MIN_SUSTAINED_CONVERGENCE_NS } from './convergence-events.ts';

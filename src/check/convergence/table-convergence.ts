@@ -2,7 +2,7 @@ import { groupBy } from '../../collections/group-by.ts';
 import { maxOf, sumBy } from '../../collections/lists.ts';
 import { readSignal } from '../bounds/truth.ts';
 import type { CheckContext } from '../check-context.ts';
-import { getSignalResolutionNs, getSignalValueAt } from '../signal-history.ts';
+import { getSignalResolutionNs, getSignalValueAt } from '../log/signal-history.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import { spansWhere, totalNs } from '../time-spans.ts';
 import { MIN_SUSTAINED_CONVERGENCE_NS, type ConvergenceEvent } from './convergence-events.ts';

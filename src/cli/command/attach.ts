@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { DEFAULT_REPORTS_DIRECTORY } from '../../runner/output-names.ts';
+import { DEFAULT_REPORTS_DIRECTORY } from '../../runner/directory/output-names.ts';
 import { formatCount } from '../../check/format.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';

@@ -1,12 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { ChaosError, toSafeJson } from '../../errors/chaos-error.ts';
-import { compareRuns } from '../../history/compare.ts';
-import type { ComparedScenario, RunComparison } from '../../history/comparison.ts';
-import { findAbsentRuns, type RunSet } from '../../history/gate.ts';
+import { compareRuns } from '../../history/compare/compare.ts';
+import type { ComparedScenario, RunComparison } from '../../history/compare/comparison.ts';
+import { findAbsentRuns, type RunSet } from '../../history/gate/gate.ts';
 import { getVariantKey } from '../../history/latest-results.ts';
-import { findChangedInputs } from '../../runner/changed-inputs.ts';
-import { renderComparisonText } from '../../history/format-comparison.ts';
+import { findChangedInputs } from '../../runner/replay/changed-inputs.ts';
+import { renderComparisonText } from '../../history/compare/format-comparison.ts';
 import { renderComparisonHtml, type ComparedLocation } from '../../history/comparison-page/comparison-html.ts';
 import { makeDirectory } from '../../linux/fs/make-directory.ts';
 import { readPageAssets } from '../../runner/evaluate-run-directory.ts';

@@ -1,10 +1,10 @@
 import { findBatchId } from '../../batch/batch-id.ts';
 import { ChaosError, toSafeJson } from '../../errors/chaos-error.ts';
-import { evaluateGate, excludeCandidateRuns, type RunSet } from '../../history/gate.ts';
-import { formatComparedSets, renderGateText } from '../../history/format-gate.ts';
+import { evaluateGate, excludeCandidateRuns, type RunSet } from '../../history/gate/gate.ts';
+import { formatComparedSets, renderGateText } from '../../history/gate/format-gate.ts';
 import { describeOldRuns, getNewestBatchRuns, groupIntoBatches } from '../../history/batches.ts';
-import { findDashboardAbove } from '../../runner/link-dashboard.ts';
-import { readHistory } from '../../runner/read-history.ts';
+import { findDashboardAbove } from '../../runner/history/link-dashboard.ts';
+import { readHistory } from '../../runner/history/read-history.ts';
 import { describeUnfinishedCommand } from '../../runner/unfinished-command.ts';
 import { defineCommand } from '../command.ts';
 import { allowInconclusiveOption } from '../common-arguments.ts';

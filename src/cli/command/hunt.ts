@@ -1,7 +1,7 @@
 import { ChaosError, errorMessage, toSafeJson } from '../../errors/chaos-error.ts';
 import { renderHuntText } from '../../hunt/report/hunt-text.ts';
 import { createPaint } from '../../report/paint.ts';
-import { HUNT_JOURNAL_FILE } from '../../runner/output-names.ts';
+import { HUNT_JOURNAL_FILE } from '../../runner/directory/output-names.ts';
 import { defineCommand } from '../command.ts';
 import { parseAssignments } from '../common-arguments.ts';
 import { exitCodeForOutcome } from '../exit-code.ts';

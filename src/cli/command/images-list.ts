@@ -1,6 +1,6 @@
 import { alignColumns } from '../../report/columns.ts';
 import { defineCommand } from '../command.ts';
-import { formatImageName } from '../../image/store.ts';
+import { formatImageName } from '../../image/store/store.ts';
 
 export const command = defineCommand({
   name: 'list',

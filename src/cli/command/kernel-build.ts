@@ -36,7 +36,7 @@ export const command = defineCommand({
   labHostMode: 'forward-command',
   async run({ jobs, into, full, series: name }, io) {
     const series = name === undefined ? undefined : requireSeries(name, '--series');
-    const { buildKernel } = await import('../../kernel/build.ts');
+    const { buildKernel } = await import('../../kernel/build/build.ts');
     if (process.arch !== 'x64') {
       throw new ChaosError('cannot-run-here', `the embedded kernel needs x86-64, not ${process.arch}`);
     }

@@ -3,7 +3,7 @@ import { dirname, resolve } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { readDocument } from '../../lab/clab/read-topology.ts';
 import { serializeLabDocument } from '../../lab/clab/write-document.ts';
-import { formatShellCommand } from '../../lab/shlex.ts';
+import { formatShellCommand } from '../../lab/shell/shlex.ts';
 import { isComposeFile } from '../../scenario/other-tool-file.ts';
 import { defineCommand } from '../command.ts';
 import { getLabVariables, readLab, readUserFile } from '../../runner/read/read-lab.ts';

@@ -26,7 +26,7 @@ export const command = defineCommand({
       });
     }
     const [{ packageLockPathFor }, { withAddedPackages }, { ensureNodeImages }] = await Promise.all([
-      import('../../image/lab-lock.ts'),
+      import('../../image/locks/lab-lock.ts'),
       import('../../runner/images/added-packages.ts'),
       import('../../runner/images/lab-images.ts'),
     ]);

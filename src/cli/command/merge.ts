@@ -1,7 +1,7 @@
 import { findBatchId } from '../../batch/batch-id.ts';
 import { formatCount } from '../../check/format.ts';
 import { makeDirectory } from '../../linux/fs/make-directory.ts';
-import { createBatchDirectory, removeIfEmpty } from '../../runner/run-directory.ts';
+import { createBatchDirectory, removeIfEmpty } from '../../runner/directory/run-directory.ts';
 import { defineCommand } from '../command.ts';
 import { printError } from '../print-error.ts';
 import { prepareOutputs, reportBatch } from '../run/output/report-batch.ts';
@@ -13,7 +13,7 @@ import { describeAbsentShards, readShardResults } from '../run/shards/read-resul
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { describeOldRuns, getNewestBatchRuns } from '../../history/batches.ts';
 import { exists } from '../../linux/fs/read-or-default.ts';
-import { readHistory } from '../../runner/read-history.ts';
+import { readHistory } from '../../runner/history/read-history.ts';
 import { serializeError } from '../../runner/serialized-error.ts';
 import type { RejectedScenario } from '../run/batch/rejected-scenario.ts';
 import { listFinished, type BatchResults } from '../run/output/outcomes.ts';

@@ -1,7 +1,7 @@
 import type { LiveHistory } from '../../history/latest-results.ts';
 import { renderOpenMetrics } from '../../history/open-metrics.ts';
-import { replaceFile } from '../../runner/history-file.ts';
-import { findHistory, toLiveHistory } from '../../runner/read-history.ts';
+import { replaceFile } from '../../runner/history/history-file.ts';
+import { findHistory, toLiveHistory } from '../../runner/history/read-history.ts';
 import { describeUnfinishedCommand } from '../../runner/unfinished-command.ts';
 import { defineCommand } from '../command.ts';
 import { noRunsError, parseRunSelector, selectRuns } from '../select-runs.ts';

@@ -1,12 +1,12 @@
 import { realpathSync } from 'node:fs';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { exists } from '../../linux/fs/read-or-default.ts';
-import { isFile } from '../../runner/archive-signature.ts';
+import { isFile } from '../../runner/directory/archive-signature.ts';
 import type { ProgressFactory } from '../../runner/caller.ts';
-import { describeReplayDifferences } from '../../runner/compare-logs.ts';
+import { describeReplayDifferences } from '../../runner/replay/compare-logs.ts';
 import { formatEarlyEnd, readEarlyEnd } from '../../runner/early-end.ts';
 import { readReplayRequest } from '../../runner/read/rerun-request.ts';
-import { isRunDirectoryLocked } from '../../runner/run-directory.ts';
+import { isRunDirectoryLocked } from '../../runner/directory/run-directory.ts';
 import { localRunner } from '../../runner/run.ts';
 import { defineCommand } from '../command.ts';
 import { quietOption } from '../common-arguments.ts';

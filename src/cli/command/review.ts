@@ -15,7 +15,7 @@ import { Review } from '../../review/review.ts';
 import { listSides, mapSides, type PerSide } from '../../review/sides.ts';
 import { readPageAssets } from '../../runner/evaluate-run-directory.ts';
 import type { TargetMachine } from '../../runner/read/read-lab.ts';
-import { REVIEW_RESULT_FILE } from '../../runner/output-names.ts';
+import { REVIEW_RESULT_FILE } from '../../runner/directory/output-names.ts';
 import { defineCommand } from '../command.ts';
 import { exitCodeForOutcome } from '../exit-code.ts';
 import { formatElapsedMs } from '../format-time.ts';

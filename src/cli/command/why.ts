@@ -5,7 +5,7 @@ import { toSafeJson } from '../../errors/chaos-error.ts';
 import { alignColumns } from '../../report/columns.ts';
 import { toPrintableLine } from '../../report/paint.ts';
 import { readFailure, type StoredFailure } from '../../runner/read/stored-failure.ts';
-import { TRIALS_DIRECTORY } from '../../runner/run-directory.ts';
+import { TRIALS_DIRECTORY } from '../../runner/directory/run-directory.ts';
 import { TRIAL_OUTCOME_LABELS, formatTrialTally, formatTrialName } from '../../why/format-finding.ts';
 import { findWorstSample, type TrialSample } from '../../why/trial.ts';
 import { defineCommand } from '../command.ts';

@@ -11,7 +11,7 @@ import { HUNT_PAGE_FILE, type HuntReport } from '../../hunt/report/hunt-report.t
 import { withoutStepSuffix, type Schedule } from '../../hunt/schedule.ts';
 import { hasPowerFailures } from '../../hunt/search/catalog.ts';
 import { readPageAssets } from '../../runner/evaluate-run-directory.ts';
-import { findReportPath } from '../../runner/run-directory.ts';
+import { findReportPath } from '../../runner/directory/run-directory.ts';
 import { NS_PER_MS } from '../../scenario/units.ts';
 import { formatElapsedMs } from '../format-time.ts';
 import type { ResultsDirectory } from '../trials/results-directory.ts';

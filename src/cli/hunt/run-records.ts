@@ -4,8 +4,8 @@ import type { RunRecords } from '../../hunt/summarize-run.ts';
 import { readFileStart } from '../../linux/fs/read-file-start.ts';
 import { exists } from '../../linux/fs/read-or-default.ts';
 import type { Report } from '../../report/report.ts';
-import { readLogChunks } from '../../runner/daemon-logs.ts';
-import { findEventsFile, readEventsFile } from '../../runner/read-log-file.ts';
+import { readLogChunks } from '../../runner/directory/daemon-logs.ts';
+import { findEventsFile, readEventsFile } from '../../runner/directory/read-log-file.ts';
 
 const MAX_LOG_BYTES = 2 ** 20;
 

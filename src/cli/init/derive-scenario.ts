@@ -1,7 +1,7 @@
 import { maxOf } from '../../collections/lists.ts';
 import { toFlowYaml } from '../../hunt/scenario-template.ts';
-import { listPublishedPorts, type PublishedPort } from '../../lab/container-networks.ts';
-import { MAX_STABLE_AFTER_S } from '../../lab/container-process.ts';
+import { listPublishedPorts, type PublishedPort } from '../../lab/container/container-networks.ts';
+import { MAX_STABLE_AFTER_S } from '../../lab/container/container-process.ts';
 import { COMMAND_SERVICE } from '../../lab/node-command.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { formatShellCommand } from '../../report/format-values.ts';

@@ -5,7 +5,7 @@ import type { Io } from '../io.ts';
 import { resolveScenario } from '../resolve-scenario.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import { isComposeFile } from '../../scenario/other-tool-file.ts';
-import { readYaml } from '../../scenario/yaml.ts';
+import { readYaml } from '../../scenario/yaml/yaml.ts';
 import { readScenarioLab, readScenarioFile, type LabInputs } from '../../runner/read/read-plan.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { selectOneVariant } from '../../scenario/variants.ts';

@@ -3,7 +3,7 @@ import { isRunActive, type ActiveRun } from '../../undo/active-runs.ts';
 import { readRemainingSteps } from '../../undo/replay-journal.ts';
 import { UNDO_JOURNAL_FILE, cleanUpAbandonedRun } from '../../undo/clean-up-abandoned.ts';
 import type { Io } from '../io.ts';
-import { openUndoRegistry } from '../../runner/run-directory.ts';
+import { openUndoRegistry } from '../../runner/directory/run-directory.ts';
 
 /** A run whose process has died, with the path of its entry in the undo registry. */
 interface DeadRun {

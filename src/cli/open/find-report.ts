@@ -7,10 +7,10 @@ import { exists, readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { formatShellCommand } from '../../report/format-values.ts';
 import { REVIEW_PAGE_FILE } from '../../review/report/review-report.ts';
 import { holdsRun, isRunDirectory, isSummaryDirectory } from '../../runner/bound/bound-entries.ts';
-import { findHistory } from '../../runner/read-history.ts';
-import { DEFAULT_REPORTS_DIRECTORY } from '../../runner/output-names.ts';
-import { isRunDirectoryLocked, shortenPath, summaryOnlyError } from '../../runner/run-directory.ts';
-import { findDashboardAbove } from '../../runner/link-dashboard.ts';
+import { findHistory } from '../../runner/history/read-history.ts';
+import { DEFAULT_REPORTS_DIRECTORY } from '../../runner/directory/output-names.ts';
+import { isRunDirectoryLocked, shortenPath, summaryOnlyError } from '../../runner/directory/run-directory.ts';
+import { findDashboardAbove } from '../../runner/history/link-dashboard.ts';
 
 const REPORT_FILE = 'report.html';
 

@@ -4,13 +4,13 @@ import { requireArchive } from '../../archive/unpack.ts';
 import { UnpackedArchive } from '../../archive/unpacked-archive.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { formatShellCommand } from '../../report/format-values.ts';
-import { DEFAULT_REPORTS_DIRECTORY } from '../../runner/output-names.ts';
+import { DEFAULT_REPORTS_DIRECTORY } from '../../runner/directory/output-names.ts';
 import {
   createUniqueDirectory,
   readRunFile,
   removeIfEmpty,
   formatDirectoryTimestamp,
-} from '../../runner/run-directory.ts';
+} from '../../runner/directory/run-directory.ts';
 import { EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';

@@ -4,7 +4,7 @@ import { ChaosError } from '../../errors/chaos-error.ts';
 import { makeDirectory } from '../../linux/fs/make-directory.ts';
 import { removeTree } from '../../linux/fs/remove-tree.ts';
 import type { Environment } from '../../linux/process/environment.ts';
-import { DEFAULT_REPORTS_DIRECTORY } from '../../runner/output-names.ts';
+import { DEFAULT_REPORTS_DIRECTORY } from '../../runner/directory/output-names.ts';
 import {
   createUniqueDirectory,
   formatDirectoryTimestamp,
@@ -12,7 +12,7 @@ import {
   listPendingUndoDirectories,
   lockRunDirectory,
   OWNER_ONLY_MODE,
-} from '../../runner/run-directory.ts';
+} from '../../runner/directory/run-directory.ts';
 
 /** The runs in progress. */
 const RUNS_DIRECTORY = '.runs';

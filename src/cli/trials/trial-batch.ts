@@ -17,7 +17,7 @@ import { evaluateRunDirectory, writeReports } from '../../runner/evaluate-run-di
 import { Interrupts } from '../../runner/interrupts.ts';
 import { chooseKernelConfig } from '../../runner/kernel-needs.ts';
 import type { RunDemand } from '../../runner/machine-capacity.ts';
-import { readRunFile, removeRun } from '../../runner/run-directory.ts';
+import { readRunFile, removeRun } from '../../runner/directory/run-directory.ts';
 import type { RunRequest } from '../../runner/run.ts';
 import { EXIT } from '../exit-code.ts';
 import type { ResultsDirectory } from './results-directory.ts';

@@ -14,7 +14,7 @@ import {
   readProcess,
   type ProcessInfo,
 } from '../../linux/process/processes.ts';
-import { findAdoptingNode } from '../../lab/adopted-programs.ts';
+import { findAdoptingNode } from '../../lab/supervise/adopted-programs.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import { COMMAND_SERVICE, isInteractiveShell } from '../../lab/node-command.ts';
 import type { ProgramRole } from '../../events/exit-events.ts';

@@ -5,7 +5,7 @@ import { endedWithNode, wasKilled } from '../../linux/process/kill-tree.ts';
 import { isAlive, type ProcessInfo } from '../../linux/process/processes.ts';
 import type { LabEvent, StartedLab, StartedNode } from '../../lab/lab.ts';
 import { COMMAND_SERVICE } from '../../lab/node-command.ts';
-import { wasConfiguredWithin } from '../../lab/unfinished-boots.ts';
+import { wasConfiguredWithin } from '../../lab/supervise/unfinished-boots.ts';
 import { formatProgramExit, type ProgramExited } from '../../events/exit-events.ts';
 import { readLastOutputLines, logFileSource, type OutputSource } from './last-output.ts';
 import { ProgramFinder, readInitProcess, type FoundProgram } from './program-finder.ts';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { unique } from '../../collections/lists.ts';
 import type { StartedNode } from '../../lab/lab.ts';
-import { isSameSinceTime } from '../../observe/clients/bird-dialect.ts';
+import { isSameSinceTime } from '../../observe/clients/bird/bird-dialect.ts';
 import { DEFAULT_VRF_NAME } from '../../observe/peer-resolver.ts';
 import { execOrThrow } from '../../undo/node-actions.ts';
 import { listBirdInstances, findBirdSocket, queryBirdOrThrow } from '../node/bird-runtime.ts';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { ParamRejection } from '../../scenario/rejection.ts';
-import { findContainerMount } from '../../lab/container-mounts.ts';
+import { findContainerMount } from '../../lab/container/container-mounts.ts';
 import type { NodeFaultKind } from '../fault.ts';
 import { nodePathSchema } from '../node/node-path-schema.ts';
 

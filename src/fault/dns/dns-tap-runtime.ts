@@ -1,6 +1,6 @@
 import { getOrCreate } from '../../collections/maps.ts';
 import { errorCode } from '../../errors/chaos-error.ts';
-import { RESOLVER_ADDRESS, RESOLVER_PORT } from '../../lab/container-networks.ts';
+import { RESOLVER_ADDRESS, RESOLVER_PORT } from '../../lab/container/container-networks.ts';
 import { NetlinkError } from '../../linux/netlink/socket.ts';
 import { NflogSocket, type LoggedFrame } from '../../linux/nftables/nflog-socket.ts';
 import { openSocketInNode } from '../../linux/socket/node-socket.ts';

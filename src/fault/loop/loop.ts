@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { endpointName, isBridge, type Topology, type TopologyLink } from '../../lab/topology.ts';
 import { rejectUnknownName, type ParamRejection } from '../../scenario/rejection.ts';
-import type { YamlPath } from '../../scenario/yaml.ts';
+import type { YamlPath } from '../../scenario/yaml/yaml.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 import type { ResolvedFaultParams, WireFaultKind } from '../fault.ts';
 import { validateLoopRates, findRingLinks } from '../wire/switch-loops.ts';

@@ -1,6 +1,6 @@
 import type { StartedNode } from '../../lab/lab.ts';
-import { BirdControl, type BirdReply } from '../../observe/clients/bird-control-runtime.ts';
-import { parseBirdInstances, SHOW_PROTOCOLS, type BirdInstance } from '../../observe/clients/bird-dialect.ts';
+import { BirdControl, type BirdReply } from '../../observe/clients/bird/bird-control-runtime.ts';
+import { parseBirdInstances, SHOW_PROTOCOLS, type BirdInstance } from '../../observe/clients/bird/bird-dialect.ts';
 import { NODE_COMMAND_TIMEOUT_MS } from '../../undo/node-actions.ts';
 import { findSocketInNode } from './daemon-socket-runtime.ts';
 

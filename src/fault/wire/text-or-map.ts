@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { isMap } from '../../scenario/is-map.ts';
-import { USER_ERROR_MESSAGES } from '../../scenario/issue-messages.ts';
-import { toJsonSchema } from '../../scenario/json-schema.ts';
+import { USER_ERROR_MESSAGES } from '../../scenario/schema/issue-messages.ts';
+import { toJsonSchema } from '../../scenario/schema/json-schema.ts';
 
 /**
  * Accepts a value either as text (`loss: 30%`) or as a map (`loss: {burst: ...}`). A zod union would report only

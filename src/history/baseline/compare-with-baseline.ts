@@ -2,7 +2,7 @@ import { getUncertainty } from '../../report/format-values.ts';
 import { mean } from 'simple-statistics';
 import { groupBy } from '../../collections/group-by.ts';
 import { maxOf, unique } from '../../collections/lists.ts';
-import { getBaseName } from '../../plan/plan-comparison.ts';
+import { getBaseName } from '../../plan/checks/plan-comparison.ts';
 import type { PlannedComparison } from '../../plan/plan.ts';
 import type {
   BaselineCheck,
@@ -11,10 +11,10 @@ import type {
   BaselineSample,
 } from '../../report/baseline/baseline-comparison.ts';
 import type { Report } from '../../report/report.ts';
-import { compareMeans } from '../compare-means.ts';
-import { getComparableValue } from '../compare-measures.ts';
+import { compareMeans } from '../statistics/compare-means.ts';
+import { getComparableValue } from '../compare/compare-measures.ts';
 import { isConclusive, toRunEntry } from '../run-entry.ts';
-import { MIN_RUNS_FOR_INTERVAL } from '../significance.ts';
+import { MIN_RUNS_FOR_INTERVAL } from '../statistics/significance.ts';
 import { evaluateDifference } from './evaluate-difference.ts';
 
 /** A run that the command asked for. */

@@ -6,9 +6,9 @@ import { formatDifference, formatInterval } from '../../report/baseline/format-b
 import { formatMeasure } from '../../report/format-values.ts';
 import { DISPLAY_UNITS } from '../../scenario/format-signal-value.ts';
 import type { Quantity } from '../../scenario/quantity.ts';
-import type { CompareRelation } from '../../scenario/schema-compare.ts';
+import type { CompareRelation } from '../../scenario/schema/schema-compare.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
-import { MIN_RUNS_FOR_INTERVAL } from '../significance.ts';
+import { MIN_RUNS_FOR_INTERVAL } from '../statistics/significance.ts';
 
 /** A difference is below the tolerance band, inside it, or above it. */
 type Region = 'lower' | 'same' | 'higher';

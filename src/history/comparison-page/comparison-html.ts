@@ -7,8 +7,8 @@ import {
   type ComparedRuns,
   type ComparedScenario,
   type RunComparison,
-} from '../comparison.ts';
-import { formatChangedInputs, SIGNIFICANCE_LABELS } from '../format-comparison.ts';
+} from '../compare/comparison.ts';
+import { formatChangedInputs, SIGNIFICANCE_LABELS } from '../compare/format-comparison.ts';
 import {
   countRegressions,
   formatSignedDifference,
@@ -26,7 +26,7 @@ import {
   classifyMeasureChange,
   type ClassifiedResults,
   type ChangeDirection,
-} from '../comparison-summary.ts';
+} from '../compare/comparison-summary.ts';
 import { encodePathAsUrl } from '../packed-history.ts';
 import { renderDotPlot } from './dot-plot.ts';
 import { GENERATOR_META } from '../../report/html/dashboard-link.ts';

@@ -1,5 +1,5 @@
 import { mean, min, max } from 'simple-statistics';
-import type { ComparedMeasure } from '../comparison.ts';
+import type { ComparedMeasure } from '../compare/comparison.ts';
 
 const [WIDTH, HEIGHT, PADDING] = [260, 38, 6];
 /** More dots would only slow down the page. */

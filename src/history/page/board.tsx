@@ -8,7 +8,7 @@ import { DashboardLegend } from './legend.tsx';
 import { visibleBatches, visibleRows, type VisibleRow } from './filtered-data.ts';
 import { describeDashboardCell, getRowHref } from './summary.tsx';
 import { formatBatchName, formatBatchDay, STATE_LABELS } from './labels.ts';
-import { formatScenarioName } from '../comparison.ts';
+import { formatScenarioName } from '../compare/comparison.ts';
 
 /** The number of rows that are shown until the reader expands the list. */
 const INITIAL_ROWS = 60;

@@ -1,7 +1,7 @@
 import { signal, type Signal } from '@preact/signals';
 import { formatCount, formatList } from '../../check/format.ts';
 import type { TrendChange } from '../trends.ts';
-import { formatInputChange, getInputLabel } from '../input-changes.ts';
+import { formatInputChange, getInputLabel } from '../compare/input-changes.ts';
 import { LazyDetails, ShowMoreButton } from './controls.tsx';
 import { currentFilter } from './filter-state.ts';
 import { dashboard } from './data.ts';
@@ -11,7 +11,7 @@ import { getRowHref } from './summary.tsx';
 import { SeedSpread, TrendChart } from './trend-chart.tsx';
 import { detectedChanges, getTrendKey, buildRowTrends, type MeasureTrend } from './visible-trends.ts';
 import { formatBatchName, formatMeasureValue } from './labels.ts';
-import { formatScenarioName } from '../comparison.ts';
+import { formatScenarioName } from '../compare/comparison.ts';
 
 const COLUMNS = ['Batch', 'Median', 'Lowest', 'Highest', 'Runs'];
 

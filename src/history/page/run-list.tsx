@@ -13,7 +13,7 @@ import { dashboard, dashboardRuns } from './data.ts';
 import { visibleBatches, visibleRuns } from './filtered-data.ts';
 import { describeDashboardRun } from './summary.tsx';
 import { formatBatchName, formatShortDateTime, STATE_LABELS } from './labels.ts';
-import { formatScenarioName } from '../comparison.ts';
+import { formatScenarioName } from '../compare/comparison.ts';
 
 const INITIAL_ROWS = 40;
 const rowLimit: Signal<number> = signal(INITIAL_ROWS);

@@ -8,7 +8,7 @@ import { currentFilter, formatFilterHash, NO_PARAMETERS } from './filter-state.t
 import { cellsByRow, dashboard, latestCellByRow, dashboardRuns } from './data.ts';
 import { visibleBatches, visibleRows } from './filtered-data.ts';
 import { formatBatchName, formatBatchDateTime, STATE_LABELS } from './labels.ts';
-import { formatScenarioName } from '../comparison.ts';
+import { formatScenarioName } from '../compare/comparison.ts';
 
 /** Shows the headline results of a batch, or of the selected scenario. */
 export function DashboardSummary() {

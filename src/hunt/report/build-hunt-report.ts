@@ -2,7 +2,7 @@ import { formatNs, toSentence } from '../../check/format.ts';
 import { groupBy } from '../../collections/group-by.ts';
 import { unique } from '../../collections/lists.ts';
 import { listAssertionObservers } from '../../plan/assertion-observers.ts';
-import { BUILT_IN_CHECKS } from '../../plan/built-in-checks.ts';
+import { BUILT_IN_CHECKS } from '../../plan/checks/built-in-checks.ts';
 import type { WrittenFault } from '../../plan/plan-hunt.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { NS_PER_MS } from '../../scenario/units.ts';

@@ -3,7 +3,7 @@ import { faultKinds } from '../../fault/registry.ts';
 import type { HuntLimits } from '../../plan/plan-hunt.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import { getFaultKeys } from '../../scenario/rules.ts';
-import type { StepData } from '../../scenario/schema-step.ts';
+import type { StepData } from '../../scenario/schema/schema-step.ts';
 import type { HuntedLab } from '../hunted-lab.ts';
 import type { Schedule } from '../schedule.ts';
 import { Dice } from './dice.ts';

@@ -1,6 +1,6 @@
 import { groupBy } from '../../collections/group-by.ts';
 import { unique } from '../../collections/lists.ts';
-import { listExecAddresses } from '../../lab/exec-addresses.ts';
+import { listExecAddresses } from '../../lab/network/exec-addresses.ts';
 import { createLanLookup, endpointName, type TopologyEndpoint, type TopologyLink } from '../../lab/topology.ts';
 import type { HuntLimits } from '../../plan/plan-hunt.ts';
 import type { HuntedLab } from '../hunted-lab.ts';

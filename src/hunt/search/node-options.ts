@@ -1,5 +1,5 @@
 import { maxOf } from '../../collections/lists.ts';
-import { listDataVolumes } from '../../lab/container-mounts.ts';
+import { listDataVolumes } from '../../lab/container/container-mounts.ts';
 import type { HuntLimits } from '../../plan/plan-hunt.ts';
 import { getKillSettings, hasProcesses, type HuntedLab, type HuntedNode } from '../hunted-lab.ts';
 import { formatScenarioMs } from '../schedule.ts';

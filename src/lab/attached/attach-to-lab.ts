@@ -4,8 +4,8 @@ import { TC_ROOT, classId } from '../../linux/rtnetlink/qdisc.ts';
 import { createDockerClient } from '../../undo/docker.ts';
 import { toNodeRef } from '../../undo/refs.ts';
 import { withNodeNetlink } from '../../undo/network.ts';
-import { ContainerEvents } from '../containerlab/container-events.ts';
-import { ContainerNode } from '../containerlab/container-node.ts';
+import { ContainerEvents } from '../containerlab/containers/container-events.ts';
+import { ContainerNode } from '../containerlab/containers/container-node.ts';
 import type { LabContext, StartedLab, StartedNode } from '../lab.ts';
 import {
   endpointName,
@@ -17,7 +17,7 @@ import {
 } from '../topology.ts';
 import { requireInterface } from '../../wire/links/adopt-veth-pairs.ts';
 import { TREE_HANDLE } from '../../wire/queue/qdisc-tree.ts';
-import { toWireSpecs } from '../wire-specs.ts';
+import { toWireSpecs } from '../network/wire-specs.ts';
 import { AttachedService } from './attached-service.ts';
 import { forwardTaps } from './forward-taps.ts';
 

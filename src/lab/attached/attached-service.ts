@@ -4,7 +4,7 @@ import { formatCannotRestart, buildProgramStartCommand } from '../../undo/progra
 import { saveProgram, type SavedProgram } from '../../undo/saved-program.ts';
 import type { UndoAction } from '../../undo/undo-action.ts';
 import type { NodeService } from '../lab.ts';
-import type { ContainerNode } from '../containerlab/container-node.ts';
+import type { ContainerNode } from '../containerlab/containers/container-node.ts';
 
 const RESTART_TIMEOUT_S = 5;
 

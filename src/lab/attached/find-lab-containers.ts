@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
 import { unique, compareText } from '../../collections/lists.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
-import { RUN_LABEL } from '../containerlab/docker-location.ts';
+import { RUN_LABEL } from '../containerlab/docker/docker-location.ts';
 
 /** A lab container, as described by its labels. */
 export interface LabContainer {

@@ -3,7 +3,7 @@ import { unique } from '../../collections/lists.ts';
 import { omitUndefined } from '../../collections/omit-undefined.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { processesSharingNetns } from '../../linux/process/processes.ts';
-import { KINDS_WITHOUT_CONTAINER } from '../clab/node-kinds.ts';
+import { KINDS_WITHOUT_CONTAINER } from '../clab/nodes/node-kinds.ts';
 import type { AttachedLab, Topology, TopologyNode } from '../topology.ts';
 import type { LabContainer } from './find-lab-containers.ts';
 import { inspectLinks } from './inspect-links.ts';

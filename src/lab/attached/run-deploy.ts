@@ -11,7 +11,7 @@ import { MOUNT_FLAG } from '../../linux/syscall/mount.ts';
 import { closeNamespaces, createNamespaces, inNamespaces, type NamespaceFds } from '../../linux/syscall/namespaces.ts';
 import { DEPLOY_ENDED_FILE } from '../../undo/destroy-lab.ts';
 import { extractErrorMessage } from '../containerlab/containerlab-cli.ts';
-import { coverWithTmpfs, isolateNewEntries } from '../containerlab/cover-mounts.ts';
+import { coverWithTmpfs, isolateNewEntries } from '../containerlab/containers/cover-mounts.ts';
 import type { LabContext } from '../lab.ts';
 import type { Deployment, Topology } from '../topology.ts';
 

@@ -1,5 +1,5 @@
-import type { YamlMapping, YamlNode, YamlScalar } from '../../scenario/yaml-node.ts';
-import { parseGoBoolean, parseGoInteger, parseGoNumber } from './go-scalars.ts';
+import type { YamlMapping, YamlNode, YamlScalar } from '../../scenario/yaml/yaml-node.ts';
+import { parseGoBoolean, parseGoInteger, parseGoNumber } from './text/go-scalars.ts';
 import { labFields } from './lab-fields.ts';
 import { getElementShape, getShapeFields } from './shape.ts';
 import type { FieldShapes, ValueShape } from './shape.ts';

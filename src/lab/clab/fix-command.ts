@@ -1,6 +1,6 @@
 import { isAbsolute, relative } from 'node:path';
 import { joinFirst, unique } from '../../collections/lists.ts';
-import { formatShellCommand } from '../shlex.ts';
+import { formatShellCommand } from '../shell/shlex.ts';
 
 /** How a problem of a node can be fixed without editing the lab file. */
 export type NodeFix = { readonly node: string } & (

@@ -1,8 +1,8 @@
 import type { IgnoredSetting } from '../topology.ts';
-import type { InheritedNode } from './inherited-node.ts';
+import type { InheritedNode } from './nodes/inherited-node.ts';
 import type { LabFile } from './lab-file.ts';
 import { nodeKeys, LAB_FILE_DRIVERS } from './node-keys.ts';
-import { hasVendorConfig } from './packages.ts';
+import { hasVendorConfig } from './nodes/packages.ts';
 
 /**
  * Returns a note for each of the node's keys that a driver ignores. A key that all drivers ignore gets one note, not

@@ -1,9 +1,9 @@
 import { groupBy } from '../../collections/group-by.ts';
-import { InheritedNode } from './inherited-node.ts';
-import { findLeftOutNodes } from './left-out-nodes.ts';
-import { KINDS_WITHOUT_CONTAINER } from './node-kinds.ts';
+import { InheritedNode } from './nodes/inherited-node.ts';
+import { findLeftOutNodes } from './nodes/left-out-nodes.ts';
+import { KINDS_WITHOUT_CONTAINER } from './nodes/node-kinds.ts';
 import { needsDeployment } from './read-deployment.ts';
-import { IMAGE_LABEL } from './read-node.ts';
+import { IMAGE_LABEL } from './nodes/read-node.ts';
 import { openLabFile, type ReadTopologyOptions } from './read-topology.ts';
 
 export interface LabImages {

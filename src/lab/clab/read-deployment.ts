@@ -3,11 +3,11 @@ import { unique } from '../../collections/lists.ts';
 import { getOwn } from '../../collections/maps.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import { endpointName, type AttachedLab, type DeployedImage, type Topology } from '../topology.ts';
-import { findCopyCommand, resolveHostPath } from './binds.ts';
-import { InheritedNode } from './inherited-node.ts';
+import { findCopyCommand, resolveHostPath } from './nodes/binds.ts';
+import { InheritedNode } from './nodes/inherited-node.ts';
 import type { LabFile } from './lab-file.ts';
-import { findVendorRuntime, KINDS_WITHOUT_CONTAINER, nodeKinds, vendorKinds } from './node-kinds.ts';
-import { expandMagicVariables, IMAGE_LABEL, type ReadNodeContext } from './read-node.ts';
+import { findVendorRuntime, KINDS_WITHOUT_CONTAINER, nodeKinds, vendorKinds } from './nodes/node-kinds.ts';
+import { expandMagicVariables, IMAGE_LABEL, type ReadNodeContext } from './nodes/read-node.ts';
 
 /** These kinds use or create something outside the lab's containers, which a cleanup could not restore. */
 const UNDEPLOYABLE_KINDS: readonly string[] = ['ext-container', 'k8s-kind', 'ovs-bridge'];

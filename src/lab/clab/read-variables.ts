@@ -1,8 +1,8 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
-import type { YamlNode } from '../../scenario/yaml-node.ts';
-import { readYaml } from '../../scenario/yaml.ts';
-import { parseGoNumber } from './go-scalars.ts';
-import type { TemplateValue } from './template-functions.ts';
+import type { YamlNode } from '../../scenario/yaml/yaml-node.ts';
+import { readYaml } from '../../scenario/yaml/yaml.ts';
+import { parseGoNumber } from './text/go-scalars.ts';
+import type { TemplateValue } from './text/template-functions.ts';
 
 /**
  * Reads a variables file for lab templates, with the values that yaml.v2 produces (`010` is 8). Returns undefined if

@@ -1,8 +1,8 @@
 import { getOwn } from '../../collections/maps.ts';
 import { mapValues } from '../../collections/map-values.ts';
 import { isMap } from '../../scenario/is-map.ts';
-import type { YamlPath } from '../../scenario/yaml.ts';
-import { parseGoBoolean, parseGoInteger, parseGoNumber, isGoDuration } from './go-scalars.ts';
+import type { YamlPath } from '../../scenario/yaml/yaml.ts';
+import { parseGoBoolean, parseGoInteger, parseGoNumber, isGoDuration } from './text/go-scalars.ts';
 import { labFields, nodeShape, topologyFields } from './lab-fields.ts';
 import type { LabFile } from './lab-file.ts';
 import { getShapeFields, parseLinkType } from './shape.ts';

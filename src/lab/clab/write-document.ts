@@ -1,4 +1,4 @@
-import { parseGoBoolean, parseGoNumber } from './go-scalars.ts';
+import { parseGoBoolean, parseGoNumber } from './text/go-scalars.ts';
 import { NumberLiteral } from './document.ts';
 import type { DocumentValue, LabDocument } from './document.ts';
 

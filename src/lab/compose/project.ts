@@ -1,5 +1,5 @@
 import type { Problem, SourcePosition } from '../../errors/chaos-error.ts';
-import type { YamlPath } from '../../scenario/yaml.ts';
+import type { YamlPath } from '../../scenario/yaml/yaml.ts';
 
 /** A Compose file with its override files, variables, `extends`, `include` and profiles resolved. */
 export interface ComposeProject {

@@ -1,4 +1,4 @@
-import { findLeftOutNodes } from '../clab/left-out-nodes.ts';
+import { findLeftOutNodes } from '../clab/nodes/left-out-nodes.ts';
 import type { Topology, TopologyNode } from '../topology.ts';
 import type { ComposeProject, ComposeService } from './project.ts';
 import { checkKeys } from './translate/check-keys.ts';

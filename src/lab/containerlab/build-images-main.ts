@@ -4,11 +4,11 @@ import { execa } from 'execa';
 import { errorMessage } from '../../errors/chaos-error.ts';
 import { removeCgroup } from '../../linux/process/cgroups.ts';
 import { libc } from '../../linux/syscall/libc.ts';
-import type { ContainerImagesRequest } from './container-images.ts';
-import { isolateNewEntries, coverWithOverlay } from './cover-mounts.ts';
+import type { ContainerImagesRequest } from './containers/container-images.ts';
+import { isolateNewEntries, coverWithOverlay } from './containers/cover-mounts.ts';
 import { writeImageArchive } from './image-archive.ts';
 import { loadImages } from './load-images.ts';
-import { startPrivateDocker } from './private-docker.ts';
+import { startPrivateDocker } from './docker/private-docker.ts';
 
 /**
  * This program builds container images in a sandbox: `node build-images-main.js <request as JSON>`. It prints one line

@@ -3,8 +3,8 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { withSystemPath } from '../../linux/paths/system-path.ts';
-import { readLogTail } from '../log-tail.ts';
-import type { ContainerImagesRequest } from './container-images.ts';
+import { readLogTail } from '../supervise/log-tail.ts';
+import type { ContainerImagesRequest } from './containers/container-images.ts';
 
 const PACKAGE_BY_PROGRAM = {
   dockerd: 'docker.io',

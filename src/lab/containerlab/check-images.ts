@@ -4,7 +4,7 @@ import { ChaosError } from '../../errors/chaos-error.ts';
 import { dockerStatusCode } from '../../undo/docker.ts';
 import type { TopologyNode } from '../topology.ts';
 import { imageSetBuildCommand, listContainerImages } from './image-sets.ts';
-import type { LabDocker } from './lab-docker.ts';
+import type { LabDocker } from './docker/lab-docker.ts';
 import { dockerImageName } from './deploy-document.ts';
 
 /**

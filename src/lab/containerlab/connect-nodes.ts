@@ -1,16 +1,16 @@
-import { createUnconnectedInterfaces } from '../loose-end.ts';
+import { createUnconnectedInterfaces } from '../network/loose-end.ts';
 import { images } from '../../service/registry.ts';
 import type { WireSpec } from '../../wire/link-namespace.ts';
 import type { LabContext } from '../lab.ts';
 import { restartNodeServices } from '../start-node.ts';
-import { mergeSysctls, toSysctlNode, hasSysctlValue, isNetworkSysctl, setSysctl } from '../set-sysctl.ts';
+import { mergeSysctls, toSysctlNode, hasSysctlValue, isNetworkSysctl, setSysctl } from '../network/set-sysctl.ts';
 import { listNodeInterfaces, type Topology } from '../topology.ts';
-import { toWireSpecs } from '../wire-specs.ts';
-import type { ContainerEvents } from './container-events.ts';
-import { copyBinds, getPersistentDirectories, containerLogPath, prepareContainerFiles } from './container-files.ts';
-import { streamContainerLog } from './container-log.ts';
-import type { ContainerNode } from './container-node.ts';
-import { ContainerPower } from './container-power.ts';
+import { toWireSpecs } from '../network/wire-specs.ts';
+import type { ContainerEvents } from './containers/container-events.ts';
+import { copyBinds, getPersistentDirectories, containerLogPath, prepareContainerFiles } from './containers/container-files.ts';
+import { streamContainerLog } from './containers/container-log.ts';
+import type { ContainerNode } from './containers/container-node.ts';
+import { ContainerPower } from './containers/container-power.ts';
 import { hostDeviceName } from './deploy-document.ts';
 
 /** A deployed lab whose links are not connected yet. */

@@ -3,10 +3,10 @@ import { parseImageRelease } from '../../service/image-reference.ts';
 import { images } from '../../service/registry.ts';
 import { DEFAULT_RELEASE, type DebianRelease } from '../../service/release.ts';
 import type { DocumentValue, LabDocument } from '../clab/document.ts';
-import { mergeSysctls } from '../set-sysctl.ts';
+import { mergeSysctls } from '../network/set-sysctl.ts';
 import type { Topology, TopologyEndpoint, TopologyLink, TopologyNode } from '../topology.ts';
-import { IDLE_COMMAND } from './container-images.ts';
-import { RUN_LABEL } from './docker-location.ts';
+import { IDLE_COMMAND } from './containers/container-images.ts';
+import { RUN_LABEL } from './docker/docker-location.ts';
 import type { GuardedEntrypoint } from './guarded-command.ts';
 
 /** With every driver, these directories are separate in-memory file systems that are empty at boot. */

@@ -12,7 +12,7 @@ import { AF, SOCK, SOL } from '../../linux/socket/socket-options.ts';
 import { getClockFilterArguments } from '../../linux/syscall/clock-filter.ts';
 import { nullIfGone } from '../../undo/docker.ts';
 import type { LabClockGuard } from '../lab.ts';
-import { splitCommand } from '../shlex.ts';
+import { splitCommand } from '../shell/shlex.ts';
 import type { TopologyNode } from '../topology.ts';
 import { SCM_RIGHTS, toUnixAddress } from '../../linux/socket/unix-socket.ts';
 

@@ -6,9 +6,9 @@ import { execa } from 'execa';
 import { SYSTEM_PATH } from '../../linux/paths/system-path.ts';
 import { libc } from '../../linux/syscall/libc.ts';
 import { MOUNT_FLAG } from '../../linux/syscall/mount.ts';
-import { formatLowerdirOption, createAttributeLayer } from '../../image/attribute-layer.ts';
-import { toOciConfig } from '../../image/oci-config.ts';
-import { IDLE_COMMAND, type ContainerImageLayers } from './container-images.ts';
+import { formatLowerdirOption, createAttributeLayer } from '../../image/layers/attribute-layer.ts';
+import { toOciConfig } from '../../image/transfer/oci-config.ts';
+import { IDLE_COMMAND, type ContainerImageLayers } from './containers/container-images.ts';
 
 const DEFAULT_ENVIRONMENT = [`PATH=${SYSTEM_PATH}`, 'LANG=C.UTF-8'];
 const ARCHITECTURES: Readonly<Partial<Record<NodeJS.Architecture, string>>> = { x64: 'amd64' };

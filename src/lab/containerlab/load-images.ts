@@ -2,8 +2,8 @@ import { createReadStream } from 'node:fs';
 import type Docker from 'dockerode';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { Environment } from '../../linux/process/environment.ts';
-import type { ContainerImages } from './container-images.ts';
-import { queryHostDocker } from './query-host-docker.ts';
+import type { ContainerImages } from './containers/container-images.ts';
+import { queryHostDocker } from './docker/query-host-docker.ts';
 
 /** One line of Docker's response to a load. */
 interface LoadMessage {

@@ -1,7 +1,7 @@
 import { dirname, join, resolve } from 'node:path';
 import { ChaosError, type Problem } from '../../errors/chaos-error.ts';
 import { formatCount } from '../../scenario/format-count.ts';
-import { REMOVE_MANAGEMENT_ROUTE } from '../management-route.ts';
+import { REMOVE_MANAGEMENT_ROUTE } from '../network/management-route.ts';
 import type { Topology, TopologyBind, TopologyNode } from '../topology.ts';
 import { findDnsmasqCommand } from './dnsmasq.ts';
 import { readInventory, RECREATE_HINT, type FileReader, type NetlabHost } from './inventory.ts';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import { ChaosError } from '../../errors/chaos-error.ts';
-import { readYaml } from '../../scenario/yaml.ts';
+import { readYaml } from '../../scenario/yaml/yaml.ts';
 
 /** Reads a file. Returns undefined if it does not exist. */
 export type FileReader = (path: string) => string | undefined;

@@ -12,12 +12,12 @@ import {
   STABLE_AFTER_S,
   type ContainerProcess,
   type ContainerState,
-} from '../container-process.ts';
-import { HealthMonitor } from '../health-monitor.ts';
+} from '../container/container-process.ts';
+import { HealthMonitor } from '../supervise/health-monitor.ts';
 import type { ContainerStatus, LabContext, NodePower, NodeService, ServiceWarning } from '../lab.ts';
 import { COMMAND_SERVICE } from '../node-command.ts';
-import { RestartScheduler } from '../restart-scheduler.ts';
-import { setAddresses } from '../set-addresses.ts';
+import { RestartScheduler } from '../supervise/restart-scheduler.ts';
+import { setAddresses } from '../network/set-addresses.ts';
 import type { HealthCheck } from '../topology.ts';
 import { ContainerCommand } from './container-command.ts';
 import type { NetnsNode } from './netns-node.ts';

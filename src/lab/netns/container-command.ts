@@ -11,7 +11,7 @@ import { resolveProcessOwner, type CommandResult, type NodeUser } from '../../li
 import { openTerminal, useAsConsole } from '../../linux/process/terminal.ts';
 import { VforkProcess } from '../../linux/process/vfork.ts';
 import { libc } from '../../linux/syscall/libc.ts';
-import { resolveContainerCommand, type ContainerProcess, type ResourceLimit } from '../container-process.ts';
+import { resolveContainerCommand, type ContainerProcess, type ResourceLimit } from '../container/container-process.ts';
 import { diagnoseStartFailure } from '../diagnose-start-failure.ts';
 import { createFaketimeSharedMemory } from '../faketime-memory.ts';
 import type { TopologyNode } from '../topology.ts';

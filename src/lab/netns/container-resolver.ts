@@ -10,8 +10,8 @@ import { libc } from '../../linux/syscall/libc.ts';
 import { addressBytes } from '../../net/ip-address.ts';
 import * as dns from '../../net/dns-message.ts';
 import { runNft } from '../../undo/network.ts';
-import { ContainerNames } from '../container-names.ts';
-import { RESOLVER_ADDRESS, RESOLVER_PORT } from '../container-networks.ts';
+import { ContainerNames } from '../container/container-names.ts';
+import { RESOLVER_ADDRESS, RESOLVER_PORT } from '../container/container-networks.ts';
 import { isPoweredOff, type StartedNode } from '../lab.ts';
 import type { Topology } from '../topology.ts';
 

@@ -5,7 +5,7 @@ import { Ext4Volume } from '../../linux/block/ext4-volume.ts';
 import { ConfinedPath } from '../../linux/fs/confined-path.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { libc } from '../../linux/syscall/libc.ts';
-import type { HostEntry } from '../container-mounts.ts';
+import type { HostEntry } from '../container/container-mounts.ts';
 
 /** The largest size of an `Ext4Volume`. Only the data takes memory. */
 const VOLUME_BYTES = 16 * 2 ** 30;

@@ -3,7 +3,7 @@ import { getOrCreate } from '../../collections/maps.ts';
 import { ChaosError, errorMessage } from '../../errors/chaos-error.ts';
 import type { ImageConfig } from '../../image/manifest.ts';
 import { canBeDisk } from '../../service/disks.ts';
-import type { ContainerMount, VolumeMount } from '../container-mounts.ts';
+import type { ContainerMount, VolumeMount } from '../container/container-mounts.ts';
 import type { LabContext } from '../lab.ts';
 import type { TopologyNode } from '../topology.ts';
 import { ContainerStorage, countComponents } from './container-storage.ts';

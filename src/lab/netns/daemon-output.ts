@@ -5,7 +5,7 @@ import { createOutputRecorder } from '../../linux/process/background-output.ts';
 import { createPipe } from '../../linux/process/pipes.ts';
 import type { TerminalProcess } from '../../linux/process/terminal.ts';
 import { libcUnchecked } from '../../linux/syscall/libc.ts';
-import { TerminalText } from '../terminal-text.ts';
+import { TerminalText } from '../shell/terminal-text.ts';
 
 /** The default of /proc/sys/fs/pipe-max-size, so that one read empties a pipe. */
 const BUFFER_BYTES = 2 ** 20;

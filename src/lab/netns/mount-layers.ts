@@ -7,7 +7,7 @@ import {
   formatLowerdirOption,
   createAttributeLayer,
   type AttributeLayerMode,
-} from '../../image/attribute-layer.ts';
+} from '../../image/layers/attribute-layer.ts';
 
 /**
  * The in-memory directory for attribute layers. An attribute layer is an extra overlay layer that gives the files of an

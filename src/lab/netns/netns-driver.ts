@@ -4,14 +4,14 @@ import type { ImageManifest, ImageConfig } from '../../image/manifest.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { getNodeImageDefinition } from '../../service/added-daemons.ts';
 import { EMPTY_START_PLAN, type ImageDefinition, type ImageStartPlan } from '../../service/service.ts';
-import { createEnvironmentBuilder } from '../container-environment.ts';
+import { createEnvironmentBuilder } from '../container/container-environment.ts';
 import { DEFAULT_DISK_BYTES, isAtOrBelow, listVolumePaths } from '../../service/disks.ts';
-import { createHostsFile } from '../hosts-file.ts';
+import { createHostsFile } from '../network/hosts-file.ts';
 import type { LabContext, LabDriver, StartedLab, StartedNode } from '../lab.ts';
-import { mergeSysctls, toSysctlNode, setInitialSysctls } from '../set-sysctl.ts';
+import { mergeSysctls, toSysctlNode, setInitialSysctls } from '../network/set-sysctl.ts';
 import { groupLinksByNode, listNodeInterfaces } from '../topology.ts';
 import type { Topology, TopologyLink, TopologyNode, ThirdPartyImageSettings } from '../topology.ts';
-import { toWireSpecs } from '../wire-specs.ts';
+import { toWireSpecs } from '../network/wire-specs.ts';
 import { startResolvers } from './container-resolver.ts';
 import { forwardPublishedPorts } from './published-ports.ts';
 import { ApplicationContainer } from './application-container.ts';
@@ -25,7 +25,7 @@ import { toBoundFileReader, readBoundNodeFiles, toNodeFiles, writeNodeFiles } fr
 import { createDnsFiles, restartNodeServices, StartupStageTracker, startNodeInStages } from '../start-node.ts';
 import { prepareStagingDirectory } from './node-root.ts';
 import { thirdPartyImage } from '../../service/registry.ts';
-import { splitCommand } from '../shlex.ts';
+import { splitCommand } from '../shell/shlex.ts';
 import { COMMAND_SERVICE, isInteractiveShell } from '../node-command.ts';
 
 /**

@@ -36,8 +36,8 @@ import type {
   NodeSpawnOptions,
   StartedNode,
 } from '../lab.ts';
-import type { DaemonProcess, DaemonExit, DaemonOptions, ServiceNode } from '../node-services.ts';
-import { createUnconnectedInterfaces } from '../loose-end.ts';
+import type { DaemonProcess, DaemonExit, DaemonOptions, ServiceNode } from '../supervise/node-services.ts';
+import { createUnconnectedInterfaces } from '../network/loose-end.ts';
 import type { TopologyNode } from '../topology.ts';
 import { getInitPath } from './init-program.ts';
 import type { ContainerStorage } from './container-storage.ts';

@@ -12,7 +12,7 @@ import {
   setInterfacesUp,
   unparkInterfaces,
   type PowerHooks,
-} from '../park-wires.ts';
+} from '../network/park-wires.ts';
 import type { NetnsNode } from './netns-node.ts';
 import { powerOffDisks } from './node-disks.ts';
 

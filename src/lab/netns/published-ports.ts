@@ -1,6 +1,6 @@
 import { getIpFamily } from '../../net/ip-address.ts';
 import { runNft } from '../../undo/network.ts';
-import { getHostNode, listPublishedPorts, type PublishedPort } from '../container-networks.ts';
+import { getHostNode, listPublishedPorts, type PublishedPort } from '../container/container-networks.ts';
 import type { StartedNode } from '../lab.ts';
 import type { Topology } from '../topology.ts';
 

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import type { LabContext } from '../lab.ts';
-import { readLogTail } from '../log-tail.ts';
+import { readLogTail } from '../supervise/log-tail.ts';
 import type { WaitFor } from '../topology.ts';
 import type { ApplicationContainer } from './application-container.ts';
 

@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { splitCommand } from '../shlex.ts';
+import { splitCommand } from '../shell/shlex.ts';
 import { assertSameLab } from './deployed-files.ts';
 import { selectContainers } from './docker-stand-in.ts';
 import { parseOptions, UnsupportedCallError } from './parse-options.ts';

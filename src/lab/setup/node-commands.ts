@@ -2,15 +2,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { appendTo } from '../../collections/maps.ts';
 import { errorMessage } from '../../errors/chaos-error.ts';
 import { BoundedOutput } from '../../linux/process/spawn.ts';
-import { vtyshWarningPatterns } from '../../service/frr-start.ts';
+import { vtyshWarningPatterns } from '../../service/daemons/frr-start.ts';
 import { findLogWarnings, type WarningPatterns } from '../../service/log-warnings.ts';
-import { adoptProgram } from '../adopted-programs.ts';
+import { adoptProgram } from '../supervise/adopted-programs.ts';
 import { diagnoseStartFailure } from '../diagnose-start-failure.ts';
-import { listFailures } from '../command-failures.ts';
-import { isQuery } from '../is-query.ts';
+import { listFailures } from '../shell/command-failures.ts';
+import { isQuery } from '../shell/is-query.ts';
 import type { CommandResult, LabContext, NodeExecOptions, StartedNode } from '../lab.ts';
-import type { TracedCommand, TracedResult } from '../traced-shell.ts';
-import { trackConfiguration } from '../unfinished-boots.ts';
+import type { TracedCommand, TracedResult } from '../shell/traced-shell.ts';
+import { trackConfiguration } from '../supervise/unfinished-boots.ts';
 
 /** Something that a setup script does in a node. */
 export interface NodeCommand {

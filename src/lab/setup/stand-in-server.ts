@@ -1,7 +1,7 @@
 import { createServer, type Socket } from 'node:net';
 import { errorMessage } from '../../errors/chaos-error.ts';
 import type { StartedNode } from '../lab.ts';
-import { formatShellCommand } from '../shlex.ts';
+import { formatShellCommand } from '../shell/shlex.ts';
 
 /** Docker's own port. It is open only in the script's network namespace. */
 const PORT = 2375;

@@ -1,9 +1,9 @@
 import { collectCommandResult, spawnInCurrentNamespaces } from '../../linux/process/spawn.ts';
-import { formatShellCommand } from '../shlex.ts';
+import { formatShellCommand } from '../shell/shlex.ts';
 import { getContainerPrefix } from '../topology.ts';
 import { containerlabStandIn } from './containerlab-stand-in.ts';
 import { dockerStandIn } from './docker-stand-in.ts';
-import { isQuery } from '../is-query.ts';
+import { isQuery } from '../shell/is-query.ts';
 import type { NodeCommand } from './node-commands.ts';
 import { parseOptions, UnsupportedCallError } from './parse-options.ts';
 import {

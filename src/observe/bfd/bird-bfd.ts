@@ -1,5 +1,5 @@
 import { NS_PER_S } from '../../scenario/units.ts';
-import { parseInstanceRows, isSameSinceTime, type BirdDialect } from '../clients/bird-dialect.ts';
+import { parseInstanceRows, isSameSinceTime, type BirdDialect } from '../clients/bird/bird-dialect.ts';
 import { parseNeighborState, type NeighborStateChange } from '../clients/dialect.ts';
 import { catchUnsupported, UnsupportedStateError } from '../unknown-reasons.ts';
 import type { BfdSession } from './bfd-reducer.ts';

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { tryParseJson } from '../../collections/try-parse-json.ts';
 import { NS_PER_MS, NS_PER_S } from '../../scenario/units.ts';
 import { createJsonTimerRule, hasMinUptime, parseNeighborState, type NeighborStateChange } from '../clients/dialect.ts';
-import { BIRD_SPEAKER, type FrrDialect } from '../clients/frr-dialect.ts';
+import { BIRD_SPEAKER, type FrrDialect } from '../clients/frr/frr-dialect.ts';
 import { catchUnsupported, UnsupportedStateError } from '../unknown-reasons.ts';
 import type { BfdSession } from './bfd-reducer.ts';
 import type { BfdState, BfdDiagnostic } from './bfd.ts';

@@ -1,9 +1,9 @@
 import { unique } from '../../collections/lists.ts';
 import type { StartedNode } from '../../lab/lab.ts';
-import { openBirdSession } from '../clients/bird-control-runtime.ts';
+import { openBirdSession } from '../clients/bird/bird-control-runtime.ts';
 import type { DaemonSession } from '../clients/daemon-session.ts';
-import { describeUnobservedSpeaker } from '../clients/frr-dialect.ts';
-import { openFrrSession } from '../clients/frr-vty-runtime.ts';
+import { describeUnobservedSpeaker } from '../clients/frr/frr-dialect.ts';
+import { openFrrSession } from '../clients/frr/frr-vty-runtime.ts';
 import { listListeningSockets } from '../clients/listening-sockets-runtime.ts';
 import { startPolling } from '../clients/polling-runtime.ts';
 import { getRouterNodes, runsBird } from '../clients/router-nodes.ts';

@@ -8,7 +8,7 @@ import {
   SHOW_PROTOCOLS,
   type BirdDialect,
   type BirdInstance,
-} from '../clients/bird-dialect.ts';
+} from '../clients/bird/bird-dialect.ts';
 import { createTextTimerRule, parseNeighborState, type NeighborStateChange } from '../clients/dialect.ts';
 import { DEFAULT_VRF_NAME, type NeighborRef } from '../peer-resolver.ts';
 import { UnsupportedStateError } from '../unknown-reasons.ts';

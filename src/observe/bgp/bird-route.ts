@@ -1,5 +1,5 @@
 import { getIpFamily } from '../../net/ip-address.ts';
-import { readBirdField, parseBirdInstances, SHOW_PROTOCOLS, type BirdInstance } from '../clients/bird-dialect.ts';
+import { readBirdField, parseBirdInstances, SHOW_PROTOCOLS, type BirdInstance } from '../clients/bird/bird-dialect.ts';
 import type { DaemonQuery } from '../clients/daemon-session.ts';
 import { DEFAULT_VRF_NAME, type NeighborRef } from '../peer-resolver.ts';
 import { createUnknownFormatError, UnsupportedStateError } from '../unknown-reasons.ts';

@@ -8,7 +8,7 @@ import {
   parseNeighborState,
   type NeighborStateChange,
 } from '../clients/dialect.ts';
-import { BIRD_SPEAKER, createQueueTimerRule, type FrrDialect } from '../clients/frr-dialect.ts';
+import { BIRD_SPEAKER, createQueueTimerRule, type FrrDialect } from '../clients/frr/frr-dialect.ts';
 import type { BgpSession } from './bgp-reducer.ts';
 import { BGP_STATES, BGP_STATES_BY_NAME, type BgpState } from './bgp.ts';
 

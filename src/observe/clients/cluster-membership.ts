@@ -1,5 +1,5 @@
 import { groupBy } from '../../collections/group-by.ts';
-import { getSoftwareName } from '../../lab/container-software.ts';
+import { getSoftwareName } from '../../lab/container/container-software.ts';
 import type { TopologyNode } from '../../lab/topology.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
 import { groupBySharedKeys } from '../../collections/union-find.ts';

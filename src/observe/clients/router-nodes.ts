@@ -2,7 +2,7 @@ import type { Topology, TopologyNode } from '../../lab/topology.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
 import type { KernelNodes } from '../observer.ts';
 import { validateNodeNames, listNodeNames } from '../topology-queries.ts';
-import { runsFrr } from './frr-nodes.ts';
+import { runsFrr } from './frr/frr-nodes.ts';
 
 /** Returns the routers to query: those that the scenario lists, or else all that run FRR or BIRD. */
 export function getRouterNodes(explicitNodes: readonly string[] | undefined, topology: Topology): readonly string[] {

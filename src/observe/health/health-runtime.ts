@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ContainerState } from '../../lab/container-process.ts';
+import type { ContainerState } from '../../lab/container/container-process.ts';
 import type { ContainerStatus, StartedNode } from '../../lab/lab.ts';
 import { isSuspended } from '../../linux/process/processes.ts';
 import { instancePath } from '../signal-path.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { CONTAINER_STATES, MAX_STABLE_AFTER_S, STABLE_AFTER_S } from '../../lab/container-process.ts';
+import { CONTAINER_STATES, MAX_STABLE_AFTER_S, STABLE_AFTER_S } from '../../lab/container/container-process.ts';
 import type { Topology } from '../../lab/topology.ts';
 import type { ObserverKind } from '../observer.ts';
 import { nameListParam } from '../parameters.ts';

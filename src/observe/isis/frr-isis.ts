@@ -7,7 +7,7 @@ import {
   type NeighborStateChange,
   type RoutingTimerRule,
 } from '../clients/dialect.ts';
-import type { FrrDialect } from '../clients/frr-dialect.ts';
+import type { FrrDialect } from '../clients/frr/frr-dialect.ts';
 import type { IsisAdjacency } from './isis-reducer.ts';
 import type { AdjacencyState } from './isis.ts';
 

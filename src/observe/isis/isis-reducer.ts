@@ -1,5 +1,5 @@
 import type { Topology } from '../../lab/topology.ts';
-import { getFrrNodes } from '../clients/frr-nodes.ts';
+import { getFrrNodes } from '../clients/frr/frr-nodes.ts';
 import { findConnectedPairs } from '../topology-queries.ts';
 import { PeerResolver } from '../peer-resolver.ts';
 import type { LinkObservation, SetSignal } from '../observations.ts';

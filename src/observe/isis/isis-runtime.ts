@@ -1,5 +1,5 @@
 import { subscribeToRouters } from '../clients/router-client-runtime.ts';
-import { getFrrNodes } from '../clients/frr-nodes.ts';
+import { getFrrNodes } from '../clients/frr/frr-nodes.ts';
 import { UnknownReasons } from '../unknown-reasons.ts';
 import type { StartWatch } from '../watch.ts';
 import { IsisReducer } from './isis-reducer.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { getFrrNodes, validateFrrNodes } from '../clients/frr-nodes.ts';
+import { getFrrNodes, validateFrrNodes } from '../clients/frr/frr-nodes.ts';
 import { routingSignal } from '../signal-builder.ts';
 import { findConnectedPairs } from '../topology-queries.ts';
 import type { ObserverKind } from '../observer.ts';

@@ -1,6 +1,6 @@
 import { getIpFamily } from '../../net/ip-address.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
-import { parseInstanceRows, type BirdDialect } from '../clients/bird-dialect.ts';
+import { parseInstanceRows, type BirdDialect } from '../clients/bird/bird-dialect.ts';
 import { createTextTimerRule, parseNeighborState, type NeighborStateChange } from '../clients/dialect.ts';
 import type { OspfNeighbor } from './ospf-neighbors.ts';
 import type { OspfNeighborState } from './ospf.ts';

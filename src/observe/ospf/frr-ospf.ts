@@ -1,6 +1,6 @@
 import { NS_PER_MS, NS_PER_S } from '../../scenario/units.ts';
 import { hasMinUptime, createJsonTimerRule, type NeighborStateChange } from '../clients/dialect.ts';
-import { BIRD_SPEAKER, type FrrDialect } from '../clients/frr-dialect.ts';
+import { BIRD_SPEAKER, type FrrDialect } from '../clients/frr/frr-dialect.ts';
 import { FRR_OSPF_STATES, parseOspf6Neighbors, parseOspfNeighbors, type OspfNeighbor } from './ospf-neighbors.ts';
 
 /** The events from RFC 2328 10.2 that end an adjacency. */

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { getSoftwareName, recognizeStore } from '../../lab/container-software.ts';
+import { getSoftwareName, recognizeStore } from '../../lab/container/container-software.ts';
 import type { Topology, TopologyNode } from '../../lab/topology.ts';
 import { createSignalBuilder } from '../signal-builder.ts';
 import { validateNodeNames, listNodeNames } from '../topology-queries.ts';

@@ -3,7 +3,7 @@ import { unique } from '../../collections/lists.ts';
 import type { SignalType } from '../../events/events.ts';
 import { regexSchema } from '../../probe/requests/requests.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
-import { oneOrMore, paramValueField } from '../../scenario/schema-fields.ts';
+import { oneOrMore, paramValueField } from '../../scenario/schema/schema-fields.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import { parseQuantity } from '../../scenario/units.ts';
 import type { SignalSpec } from '../observer.ts';

@@ -1,7 +1,7 @@
 import type { Topology } from '../../lab/topology.ts';
 import { validateHttpRequest } from '../../probe/http/http-request.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
-import type { YamlPath } from '../../scenario/yaml.ts';
+import type { YamlPath } from '../../scenario/yaml/yaml.ts';
 import { getNodeEndpoints, validateNodeNames } from '../topology-queries.ts';
 import { convertMissing } from './convert-value.ts';
 import { validateDeclaredSignal, type DeclaredSignal } from './declared-signal.ts';

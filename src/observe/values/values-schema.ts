@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { portSchema } from '../../probe/endpoints.ts';
 import { httpRequestShape } from '../../probe/http/http-request.ts';
-import { identifierField, oneOrMore } from '../../scenario/schema-fields.ts';
+import { identifierField, oneOrMore } from '../../scenario/schema/schema-fields.ts';
 import { commandLine, count } from '../../scenario/units.ts';
 import { pollParam } from '../parameters.ts';
 import { declaredSignalSchema } from './declared-signal.ts';

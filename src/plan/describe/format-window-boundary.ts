@@ -1,4 +1,4 @@
-import { LAST_FAULT, LAST_FAULT_NAME } from '../last-fault.ts';
+import { LAST_FAULT, LAST_FAULT_NAME } from '../time/last-fault.ts';
 import type { WindowBoundary } from '../plan.ts';
 
 /** Formats the start or end of a time window, for example 'cut.end + 3 s'. */

@@ -1,10 +1,10 @@
 import { createRandomStream } from '../../fault/random.ts';
 import { substituteParams } from '../../scenario/params.ts';
 import { rejectUnknownName } from '../../scenario/rejection.ts';
-import { parseWithSchema } from '../../scenario/schema-problems.ts';
-import type { StepData } from '../../scenario/schema-step.ts';
+import { parseWithSchema } from '../../scenario/schema/schema-problems.ts';
+import type { StepData } from '../../scenario/schema/schema-step.ts';
 import { commandLine } from '../../scenario/units.ts';
-import type { YamlPath } from '../../scenario/yaml.ts';
+import type { YamlPath } from '../../scenario/yaml/yaml.ts';
 import { parseConditionsAt } from '../conditions.ts';
 import type { PlannedAction, PlannedGuard } from '../plan.ts';
 import { parseDurationAt, type SignalPlanContext } from '../plan-context.ts';

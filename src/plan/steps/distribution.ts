@@ -9,7 +9,7 @@ import { printExpression } from '../../scenario/expression/print.ts';
 import { evaluateDuration } from '../../scenario/expression/time.ts';
 import type { Params } from '../../scenario/params.ts';
 import { formatDuration } from '../../scenario/units.ts';
-import type { YamlPath } from '../../scenario/yaml.ts';
+import type { YamlPath } from '../../scenario/yaml/yaml.ts';
 import type { PlanContext } from '../plan-context.ts';
 
 /** Draws a duration in ns. The caller must clamp values that are zero or negative. */

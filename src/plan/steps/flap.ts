@@ -1,9 +1,9 @@
 import type { RandomGenerator } from 'pure-rand/types/RandomGenerator';
 import type { FaultSpan } from '../../fault/fault.ts';
 import { createRandomStream } from '../../fault/random.ts';
-import type { StepData } from '../../scenario/schema-step.ts';
+import type { StepData } from '../../scenario/schema/schema-step.ts';
 import { formatDuration } from '../../scenario/units.ts';
-import type { YamlPath } from '../../scenario/yaml.ts';
+import type { YamlPath } from '../../scenario/yaml/yaml.ts';
 import { parseDistributionAt, type DurationDistribution } from './distribution.ts';
 import { parseDurationAt, type PlanContext } from '../plan-context.ts';
 import { getSeedHint } from './step-hints.ts';

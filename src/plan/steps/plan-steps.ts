@@ -1,8 +1,8 @@
 import { maxOf } from '../../collections/lists.ts';
 import type { PlannedFault } from '../../fault/planned-fault.ts';
 import { formatDuration } from '../../scenario/units.ts';
-import type { StepData } from '../../scenario/schema-step.ts';
-import type { YamlPath } from '../../scenario/yaml.ts';
+import type { StepData } from '../../scenario/schema/schema-step.ts';
+import type { YamlPath } from '../../scenario/yaml/yaml.ts';
 import { planAction, planGuard } from './actions-and-guards.ts';
 import { validateAttachedSteps } from './validate-attached.ts';
 import { describeAction, describeFault } from '../describe/describe-fault.ts';

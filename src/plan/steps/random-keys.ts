@@ -1,6 +1,6 @@
 import { increment } from '../../collections/maps.ts';
 import { getFaultKeys } from '../../scenario/rules.ts';
-import type { StepData } from '../../scenario/schema-step.ts';
+import type { StepData } from '../../scenario/schema/schema-step.ts';
 import { duration } from '../../scenario/units.ts';
 
 /** Matches the names of steps and functions in a time, but not units or parameters. */

@@ -2,9 +2,9 @@ import { evaluateParamExpression } from '../../scenario/expression/type-check.ts
 import { ExpressionError } from '../../scenario/expression/expression-error.ts';
 import { parseExpression } from '../../scenario/expression/parse.ts';
 import type { Params } from '../../scenario/params.ts';
-import type { StepData } from '../../scenario/schema-step.ts';
+import type { StepData } from '../../scenario/schema/schema-step.ts';
 import { formatDuration } from '../../scenario/units.ts';
-import type { YamlPath } from '../../scenario/yaml.ts';
+import type { YamlPath } from '../../scenario/yaml/yaml.ts';
 import { parseDurationAt, type PlanContext } from '../plan-context.ts';
 import { getSeedHint } from './step-hints.ts';
 import type { StepWindow } from './timed-step.ts';

@@ -1,6 +1,6 @@
 import { unique } from '../../collections/lists.ts';
 import { DISTRIBUTION_NAMES } from '../../scenario/expression/ast.ts';
-import type { StepData } from '../../scenario/schema-step.ts';
+import type { StepData } from '../../scenario/schema/schema-step.ts';
 import type { PlanContext } from '../plan-context.ts';
 import type { PlannedStep } from '../plan.ts';
 

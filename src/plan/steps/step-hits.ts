@@ -1,7 +1,7 @@
 import { maxOf, sumBy, unique } from '../../collections/lists.ts';
 import type { LiveSelector } from '../../fault/target-selector.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
-import type { YamlPath } from '../../scenario/yaml.ts';
+import type { YamlPath } from '../../scenario/yaml/yaml.ts';
 import type { PlanContext } from '../plan-context.ts';
 import { getStepName } from './step-hints.ts';
 import type { StepWindow, TimedStep } from './timed-step.ts';

@@ -1,5 +1,5 @@
 import { ExpressionError } from '../../scenario/expression/expression-error.ts';
-import type { StepData } from '../../scenario/schema-step.ts';
+import type { StepData } from '../../scenario/schema/schema-step.ts';
 import type { PlannedStep, WindowBoundary } from '../plan.ts';
 
 /** The time window of a step or of one of its repetitions, such as `cut` or `cut[2]`. */

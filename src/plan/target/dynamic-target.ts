@@ -4,7 +4,7 @@ import type { FaultTarget, LiveTarget, PlannedFault, RoleTarget } from '../../fa
 import { mergeTargets } from '../../fault/planned-fault.ts';
 import { createRandomStream } from '../../fault/random.ts';
 import { getLiveSelectors, type SelectedKey, type TargetShape } from '../../fault/target-selector.ts';
-import type { YamlPath } from '../../scenario/yaml.ts';
+import type { YamlPath } from '../../scenario/yaml/yaml.ts';
 import type { SignalPlanContext } from '../plan-context.ts';
 import type { ExampleHits } from '../steps/step-hits.ts';
 import { parseSelectedKeys, type SelectorContext } from './parse-selectors.ts';

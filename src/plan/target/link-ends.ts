@@ -2,7 +2,7 @@ import { endpointName, isEndpoint, findNodesBehind, type TopologyLink } from '..
 import { suggestName } from '../../scenario/suggest-name.ts';
 import type { ProblemCollector } from '../../scenario/problem-collector.ts';
 import { formatChoices } from '../../scenario/rejection.ts';
-import type { YamlPath } from '../../scenario/yaml.ts';
+import type { YamlPath } from '../../scenario/yaml/yaml.ts';
 import type { Direction, WireDirection } from '../../desired-state/desired-effect.ts';
 import type { PlanContext } from '../plan-context.ts';
 

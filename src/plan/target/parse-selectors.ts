@@ -16,8 +16,8 @@ import { parseExpression } from '../../scenario/expression/parse.ts';
 import { checkExpression } from '../../scenario/expression/type-check.ts';
 import { hasWildcard } from '../../scenario/expression/wildcards.ts';
 import { isMap } from '../../scenario/is-map.ts';
-import { addUnknownKey } from '../../scenario/schema-problems.ts';
-import type { YamlPath } from '../../scenario/yaml.ts';
+import { addUnknownKey } from '../../scenario/schema/schema-problems.ts';
+import type { YamlPath } from '../../scenario/yaml/yaml.ts';
 import type { SignalPlanContext } from '../plan-context.ts';
 
 type YamlMap = Readonly<Record<string, unknown>>;

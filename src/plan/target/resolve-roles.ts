@@ -6,7 +6,7 @@ import { getPossibleTargets, type PlannedFault, type RoleTarget } from '../../fa
 import { createRandomStream } from '../../fault/random.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { ProblemCollector } from '../../scenario/problem-collector.ts';
-import { readYaml, type YamlPath } from '../../scenario/yaml.ts';
+import { readYaml, type YamlPath } from '../../scenario/yaml/yaml.ts';
 import { NodeGroups } from '../node-groups.ts';
 import type { Plan } from '../plan.ts';
 import { resolveTarget, type TargetContext } from './resolve-target.ts';

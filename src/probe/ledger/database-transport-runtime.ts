@@ -1,7 +1,7 @@
 import { unique } from '../../collections/lists.ts';
 import { errorMessage } from '../../errors/chaos-error.ts';
 import { toSocketAddress, type SocketEndpoints } from '../../linux/socket/socket-address.ts';
-import { ContainerNames } from '../../lab/container-names.ts';
+import { ContainerNames } from '../../lab/container/container-names.ts';
 import type { StartedLab } from '../../lab/lab.ts';
 import type { DatabaseOperation } from '../../events/ledger-events.ts';
 import type { DatabaseAdapter, DatabaseRedirect, DatabaseSession } from '../../database/database.ts';

@@ -11,7 +11,7 @@ import type { WatchContext } from '../../observe/watch.ts';
 import type { DatabaseContentEvent, DatabaseRequestEvent } from '../../events/ledger-events.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
-import { findStoreLogin } from '../../lab/container-software.ts';
+import { findStoreLogin } from '../../lab/container/container-software.ts';
 import type { DatabaseAdapter } from '../../database/database.ts';
 import { databaseKinds, type DatabaseName } from '../../database/registry.ts';
 import { toNodeRef } from '../../undo/refs.ts';

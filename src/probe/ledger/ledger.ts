@@ -8,7 +8,7 @@ import type { DiagramSignal } from '../../observe/diagram-signals.ts';
 import { instancePath } from '../../observe/signal-path.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
-import { oneOrMore } from '../../scenario/schema-fields.ts';
+import { oneOrMore } from '../../scenario/schema/schema-fields.ts';
 import { count, duration, NS_PER_S } from '../../scenario/units.ts';
 import { databaseKinds, type DatabaseName } from '../../database/registry.ts';
 import { isAddress, portSchema } from '../endpoints.ts';

@@ -1,5 +1,5 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
-import { listUsableImages } from '../../image/store.ts';
+import { listUsableImages } from '../../image/store/store.ts';
 import type { Environment } from '../../linux/process/environment.ts';
 import type { TargetMachine } from '../../runner/read/read-lab.ts';
 

@@ -8,7 +8,7 @@ import {
   prepareRunDirectory,
   readRunFile,
   writeRunFile,
-} from '../../runner/run-directory.ts';
+} from '../../runner/directory/run-directory.ts';
 import { evaluateRunDirectory } from '../../runner/evaluate-run-directory.ts';
 import { finishWithReports } from '../../runner/run.ts';
 import { QUEUE_LIMITS } from '../protocol.ts';

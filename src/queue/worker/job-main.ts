@@ -6,7 +6,7 @@ import { ChaosError } from '../../errors/chaos-error.ts';
 import { listArchiveMembers, packArchiveMembers } from '../../remote/tar-stream.ts';
 import { silentProgress } from '../../runner/caller.ts';
 import { Interrupts } from '../../runner/interrupts.ts';
-import { RECORD_FILES } from '../../runner/run-directory.ts';
+import { RECORD_FILES } from '../../runner/directory/run-directory.ts';
 import { executeRun } from '../../runner/run.ts';
 import { formatMegabytes, QUEUE_LIMITS } from '../protocol.ts';
 import { FileBudget, unpackSource } from '../source-pack.ts';

@@ -1,4 +1,4 @@
-import { readLabLock } from '../../image/lab-lock.ts';
+import { readLabLock } from '../../image/locks/lab-lock.ts';
 import { listDefaultKernels } from '../../kernel/find-kernel.ts';
 import type { Topology } from '../../lab/topology.ts';
 import type { ClientContext } from '../../runner/caller.ts';

@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { listStoredImages, exportImages } from '../../image/manage-images.ts';
-import { formatImageName } from '../../image/store.ts';
+import { formatImageName } from '../../image/store/store.ts';
 import type { ImageManifest } from '../../image/manifest.ts';
 import { listDefaultKernels } from '../../kernel/find-kernel.ts';
 import type { Topology } from '../../lab/topology.ts';

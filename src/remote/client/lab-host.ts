@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { areCheckpointsOn } from '../../runner/engine/engine-input.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
-import { readLabLock, addToLabLock, writeLabLock } from '../../image/lab-lock.ts';
-import { listUsableImages } from '../../image/store.ts';
+import { readLabLock, addToLabLock, writeLabLock } from '../../image/locks/lab-lock.ts';
+import { listUsableImages } from '../../image/store/store.ts';
 import type { ImageManifest } from '../../image/manifest.ts';
 import type { Topology } from '../../lab/topology.ts';
 import type { Caller, ProgressFactory } from '../../runner/caller.ts';
 import type { LabConnection } from '../../runner/held-lab/lab-client.ts';
 import type { TargetMachine, LoadedLab } from '../../runner/read/read-lab.ts';
-import { readRunFile } from '../../runner/run-directory.ts';
+import { readRunFile } from '../../runner/directory/run-directory.ts';
 import type { RunRequest, FinishedRun, Runner, RunSetup } from '../../runner/run.ts';
 import type { MachineCapacity } from '../../runner/machine-capacity.ts';
 import type { LabHostInfo, RemoteReportsDirectory } from '../calls.ts';

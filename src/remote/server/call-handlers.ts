@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { exists } from '../../linux/fs/read-or-default.ts';
 import { removeTree } from '../../linux/fs/remove-tree.ts';
-import { listUsableImages } from '../../image/store.ts';
+import { listUsableImages } from '../../image/store/store.ts';
 import { listBuiltKernels, toEmbeddedKernel, type KernelInfo } from '../../kernel/find-kernel.ts';
 import { checkFaultRequirements } from '../../runner/check-faults.ts';
-import { compressEvents } from '../../runner/compress-log.ts';
+import { compressEvents } from '../../runner/directory/compress-log.ts';
 import { connectToLab } from '../../runner/held-lab/lab-client.ts';
 import { findBackgroundLab } from '../../runner/held-lab/lab-directory.ts';
 import { choosePlacement } from '../../runner/placement.ts';
-import { RECORD_FILES } from '../../runner/run-directory.ts';
+import { RECORD_FILES } from '../../runner/directory/run-directory.ts';
 import { resolveRunSetup } from '../../runner/run.ts';
 import { readMachineCapacity } from '../../runner/machine-capacity.ts';
 import { listArchiveMembers, receiveArchive, sendArchive } from '../tar-stream.ts';
@@ -22,7 +22,7 @@ import { toRunEnd, type HostedRuns } from './hosted-runs.ts';
 import { findJob, startJob } from './job.ts';
 import { ControlCommandReceiver } from './control-commands.ts';
 import { makeCacheDirectory } from '../../linux/paths/cache-directory.ts';
-import { checkKernelBoots } from '../../kernel/boot-check.ts';
+import { checkKernelBoots } from '../../kernel/host/boot-check.ts';
 import { kernelCacheDirectory } from '../../kernel/package-paths.ts';
 
 type CallHandlers = {

@@ -5,7 +5,7 @@ import { Batch } from '../../batch/batch.ts';
 import type { Executor } from '../../batch/executor.ts';
 import { createBatchRequest, type BatchRequest } from '../../batch/request.ts';
 import { increment } from '../../collections/maps.ts';
-import { compressEvents } from '../../runner/compress-log.ts';
+import { compressEvents } from '../../runner/directory/compress-log.ts';
 import { Interrupts } from '../../runner/interrupts.ts';
 import { serializeError } from '../../runner/serialized-error.ts';
 import { toRunEnd, HostedRuns } from './hosted-runs.ts';

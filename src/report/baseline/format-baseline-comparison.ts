@@ -1,5 +1,5 @@
-import type { CompareRelation } from '../../scenario/schema-compare.ts';
-import type { BatchCheck } from '../batch-checks.ts';
+import type { CompareRelation } from '../../scenario/schema/schema-compare.ts';
+import type { BatchCheck } from '../batch/batch-checks.ts';
 import { alignColumns } from '../columns.ts';
 import { formatMeasure } from '../format-values.ts';
 import { escapeParagraph, renderMarkdownTable, type MarkdownBlock } from '../markdown.ts';

@@ -1,12 +1,12 @@
 import { maxOf, minOf } from '../../collections/lists.ts';
-import { findBlamedSignals } from '../../check/blame.ts';
+import { findBlamedSignals } from '../../check/explain/blame.ts';
 import type { CheckResult } from '../../check/result.ts';
 import {
   findLastChangeIndex,
   getSignalOwner,
   getSignalValueAt,
   type SignalHistory,
-} from '../../check/signal-history.ts';
+} from '../../check/log/signal-history.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import { getSignalTiming } from '../../check/bounds/signal-log.ts';
 import { readSignal, readTruth } from '../../check/bounds/truth.ts';
@@ -19,7 +19,7 @@ import { toMs } from '../format-values.ts';
 import { tolerateOldParams } from '../html/network/tolerate-old-params.ts';
 import { listWatches } from '../plan-watches.ts';
 import type { ReportChain, ReportChainEvent } from '../report.ts';
-import { formatHistoryValue } from '../signal-summary.ts';
+import { formatHistoryValue } from '../sections/signal-summary.ts';
 import { createChainLog } from './chain-log.ts';
 import type { ChainSource } from './chain-source.ts';
 import { getActiveStepSpans, collectLabEvents, collectStepEvents } from './run-events.ts';

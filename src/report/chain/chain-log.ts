@@ -1,4 +1,4 @@
-import { findLastChangeIndex, type SignalHistory } from '../../check/signal-history.ts';
+import { findLastChangeIndex, type SignalHistory } from '../../check/log/signal-history.ts';
 import { groupBy } from '../../collections/group-by.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import { formatNs } from '../../check/format.ts';

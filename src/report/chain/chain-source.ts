@@ -2,7 +2,7 @@ import type { CheckContext } from '../../check/check-context.ts';
 import type { RunResult } from '../../check/result.ts';
 import type { RunEvent } from '../../events/events.ts';
 import type { RunFile } from '../../events/run-file.ts';
-import type { FrameTransit } from '../frame-transits.ts';
+import type { FrameTransit } from '../sections/frame-transits.ts';
 
 /** The run data that is needed to build a chain of events, the chronological list that explains a failed check. */
 export interface ChainSource {

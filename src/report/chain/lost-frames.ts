@@ -5,7 +5,7 @@ import type { ChainEvent } from '../../observe/chain.ts';
 import { createLinkEndsLookup } from '../../observe/topology-queries.ts';
 import type { RunEvent } from '../../events/events.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
-import { NON_DELAYING_QUANTITIES, type FrameTransit } from '../frame-transits.ts';
+import { NON_DELAYING_QUANTITIES, type FrameTransit } from '../sections/frame-transits.ts';
 import type { ChainSource } from './chain-source.ts';
 
 /** The shortest loss streak that is reported. Protocols are designed to tolerate the loss of a single frame. */

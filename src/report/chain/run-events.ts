@@ -1,7 +1,7 @@
 import type { TimeSpan } from '../../collections/time-span.ts';
 import { formatAssertion } from '../../events/assertion-events.ts';
 import type { ChainEvent } from '../../observe/chain.ts';
-import { formatStepSummary } from '../excerpt.ts';
+import { formatStepSummary } from '../sections/excerpt.ts';
 import type { ChainSource } from './chain-source.ts';
 
 /** Returns the periods in which each step's faults were active or its command ran. */

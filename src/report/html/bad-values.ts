@@ -1,6 +1,6 @@
 import { unique } from '../../collections/lists.ts';
 import type { SignalPreference } from '../../observe/signal-preference.ts';
-import { getSignalDirection } from '../../plan/measure-direction.ts';
+import { getSignalDirection } from '../../plan/checks/measure-direction.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { Expression, SignalValue } from '../../scenario/expression/ast.ts';
 import type { PageLane } from './page-data.ts';

@@ -1,5 +1,5 @@
-import { formatLinkDirection } from '../../check/format-verification.ts';
-import type { SignalHistories } from '../../check/signal-history.ts';
+import { formatLinkDirection } from '../../check/explain/format-verification.ts';
+import type { SignalHistories } from '../../check/log/signal-history.ts';
 import { formatCount } from '../../check/format.ts';
 import { formatAssertion } from '../../events/assertion-events.ts';
 import type { Topology } from '../../lab/topology.ts';
@@ -7,11 +7,11 @@ import { formatRequestFailure } from '../../probe/requests/failure.ts';
 import type { RunPhase, RunEndReason, RunEvent } from '../../events/events.ts';
 import type { StepBoundaryEvent } from '../../events/step-events.ts';
 import type { ReportSource } from '../build-report.ts';
-import { getKeyTimesMs } from '../daemon-logs.ts';
+import { getKeyTimesMs } from '../sections/daemon-logs.ts';
 import { toRoundedMs } from '../format-values.ts';
-import { formatFrameOutcome, formatFrame } from '../frame-transits.ts';
+import { formatFrameOutcome, formatFrame } from '../sections/frame-transits.ts';
 import type { Report } from '../report.ts';
-import { formatHistoryValue } from '../signal-summary.ts';
+import { formatHistoryValue } from '../sections/signal-summary.ts';
 import type { PageLane, PageLine } from './page-data.ts';
 import { findLastingChanges } from './probe-noise.ts';
 

@@ -1,4 +1,4 @@
-import { findBlamedSignals } from '../../check/blame.ts';
+import { findBlamedSignals } from '../../check/explain/blame.ts';
 import { unique } from '../../collections/lists.ts';
 import type { PlannedStep } from '../../plan/plan.ts';
 import type { ReportSource } from '../build-report.ts';

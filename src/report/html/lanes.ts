@@ -1,4 +1,4 @@
-import { getSignalOwner, type SignalHistories, type SignalHistory } from '../../check/signal-history.ts';
+import { getSignalOwner, type SignalHistories, type SignalHistory } from '../../check/log/signal-history.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { getSignalPaths } from '../../scenario/expression/evaluate.ts';

@@ -1,6 +1,6 @@
-import type { SignalHistories } from '../../check/signal-history.ts';
+import type { SignalHistories } from '../../check/log/signal-history.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
-import { getSignalIntervals } from '../../check/signal-history.ts';
+import { getSignalIntervals } from '../../check/log/signal-history.ts';
 import { spansWhere, totalNs } from '../../check/time-spans.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { findProbeKind } from '../../probe/registry.ts';

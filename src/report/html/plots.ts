@@ -3,14 +3,14 @@ import {
   getSignalOwner,
   type SignalHistories,
   type SignalHistory,
-} from '../../check/signal-history.ts';
+} from '../../check/log/signal-history.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import { formatDecimal } from '../../check/format.ts';
 import { groupBy } from '../../collections/group-by.ts';
 import { maxOf, minOf, sum, unique } from '../../collections/lists.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { ProbeSecond, RunEvent } from '../../events/events.ts';
-import { getSignalDisplayUnit } from '../signal-summary.ts';
+import { getSignalDisplayUnit } from '../sections/signal-summary.ts';
 import { getReferencedSignals } from './lanes.ts';
 import type { PagePlot, PageSeries } from './page-data.ts';
 import { getDelayIntervals, getLossIntervals } from './probe-intervals.ts';

@@ -1,5 +1,5 @@
 import { maxOf, minOf } from '../../collections/lists.ts';
-import { findLastChangeIndex, type SignalHistory } from '../../check/signal-history.ts';
+import { findLastChangeIndex, type SignalHistory } from '../../check/log/signal-history.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import type { ProbeSecond } from '../../events/events.ts';
 

@@ -1,4 +1,4 @@
-import { getSignalOwner, type SignalHistories, type SignalHistory } from '../../check/signal-history.ts';
+import { getSignalOwner, type SignalHistories, type SignalHistory } from '../../check/log/signal-history.ts';
 import { getSignalName } from '../../observe/signal-preference.ts';
 import type { Plan } from '../../plan/plan.ts';
 

@@ -3,7 +3,7 @@ import { groupBy } from '../../collections/group-by.ts';
 import { endpointName, type Topology } from '../../lab/topology.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { toRoundedMs } from '../format-values.ts';
-import { findFaultedLinks, type FrameTransit } from '../frame-transits.ts';
+import { findFaultedLinks, type FrameTransit } from '../sections/frame-transits.ts';
 import type { PageTrack } from './page-data.ts';
 
 /** Above this limit, only a sample of the delivered frames is drawn. Lost frames are always drawn. */

@@ -1,5 +1,5 @@
-import { findSetupFailures } from '../../check/setup-failures.ts';
-import { buildSignalHistories, withoutAbsences } from '../../check/signal-history.ts';
+import { findSetupFailures } from '../../check/validity/setup-failures.ts';
+import { buildSignalHistories, withoutAbsences } from '../../check/log/signal-history.ts';
 import { maxOf } from '../../collections/lists.ts';
 import { getOrCreate } from '../../collections/maps.ts';
 import type { RunEvent } from '../../events/events.ts';

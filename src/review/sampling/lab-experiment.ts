@@ -1,5 +1,5 @@
 import type { SignalLog } from '../../check/bounds/signal-log.ts';
-import { getSignalValueAt } from '../../check/signal-history.ts';
+import { getSignalValueAt } from '../../check/log/signal-history.ts';
 import { maxOf } from '../../collections/lists.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { formatMs } from '../../report/format-values.ts';

@@ -1,4 +1,4 @@
-import { formatFailureSentence } from '../../check/failure-sentence.ts';
+import { formatFailureSentence } from '../../check/explain/failure-sentence.ts';
 import { explainUnusable, isUsable } from '../../check/is-usable.ts';
 import type { SignalLog } from '../../check/bounds/signal-log.ts';
 import { readTruth } from '../../check/bounds/truth.ts';

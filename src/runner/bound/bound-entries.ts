@@ -15,7 +15,7 @@ import type { Stats } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
 import { errorCode } from '../../errors/chaos-error.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
-import { DEFAULT_REPORTS_DIRECTORY, GENERATED_RESULTS_MARKERS } from '../output-names.ts';
+import { DEFAULT_REPORTS_DIRECTORY, GENERATED_RESULTS_MARKERS } from '../directory/output-names.ts';
 import type { Topology, TopologyBind, TopologyNode } from '../../lab/topology.ts';
 
 /**

@@ -2,7 +2,7 @@ import { lstatSync, readdirSync, readlinkSync, realpathSync, type Stats } from '
 import { basename, dirname, join } from 'node:path';
 import { errorCode, errorMessage } from '../../errors/chaos-error.ts';
 import type { HostFiles, HostPathContent } from '../../lab/compose/translate/host-files.ts';
-import type { HostEntry } from '../../lab/container-mounts.ts';
+import type { HostEntry } from '../../lab/container/container-mounts.ts';
 import { findOmissionReason } from './bound-entries.ts';
 
 /** Each run copies a bound path to its directory and into the lab's memory. */

@@ -1,7 +1,7 @@
 import type { TimeSpan } from '../../collections/time-span.ts';
 import { formatNs } from '../../check/format.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
-import { parseTimeReference, getTimeReferenceHint } from '../../plan/time-reference.ts';
+import { parseTimeReference, getTimeReferenceHint } from '../../plan/time/time-reference.ts';
 import type { RunEvent } from '../../events/events.ts';
 import type { ReportCheck } from '../../report/report.ts';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { removeTree } from '../../linux/fs/remove-tree.ts';
 import { distDirectory } from '../../kernel/package-paths.ts';
 import type { Environment } from '../../linux/process/environment.ts';
-import { listPendingUndoDirectories } from '../run-directory.ts';
+import { listPendingUndoDirectories } from '../directory/run-directory.ts';
 
 /**
  * Creates a temporary run directory that is removed on disposal. A background shell waits on a pipe from this process.

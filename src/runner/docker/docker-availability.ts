@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
-import { detectHostFeatures } from '../../kernel/host-features.ts';
+import { detectHostFeatures } from '../../kernel/host/host-features.ts';
 import { findMissingHostFeatures, type KernelRequirements } from '../../kernel/choose-kernel.ts';
 import { kernelBuildHint, findKernel } from '../../kernel/find-kernel.ts';
 import { findProgram } from '../../kernel/find-program.ts';
 import { detectDockerIsolation } from '../../kernel/host-isolation.ts';
 import { findContainerlab } from '../../lab/containerlab/binary.ts';
-import type { DockerAvailability, DockerAvailabilities } from '../../lab/containerlab/choose-docker.ts';
+import type { DockerAvailability, DockerAvailabilities } from '../../lab/containerlab/docker/choose-docker.ts';
 import { imageSetBuildCommand } from '../../lab/containerlab/image-sets.ts';
-import { queryHostDocker } from '../../lab/containerlab/query-host-docker.ts';
+import { queryHostDocker } from '../../lab/containerlab/docker/query-host-docker.ts';
 import type { Environment } from '../../linux/process/environment.ts';
 import { findContainerImages, findMissingImages } from './container-images.ts';
 

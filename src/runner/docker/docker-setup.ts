@@ -8,13 +8,13 @@ import {
   writeDockerLocation,
   type DockerLocation,
   type DockerLocationName,
-} from '../../lab/containerlab/docker-location.ts';
+} from '../../lab/containerlab/docker/docker-location.ts';
 import { listContainerImages } from '../../lab/containerlab/image-sets.ts';
-import { getDockerSocketPath } from '../../lab/containerlab/query-host-docker.ts';
+import { getDockerSocketPath } from '../../lab/containerlab/docker/query-host-docker.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { withSystemPath } from '../../linux/paths/system-path.ts';
 import type { Environment } from '../../linux/process/environment.ts';
-import type { PreparedRun } from '../fill-run-directory.ts';
+import type { PreparedRun } from '../directory/fill-run-directory.ts';
 import { requireContainerImages } from './container-images.ts';
 
 /** The sandbox requirements of a run's containers. */

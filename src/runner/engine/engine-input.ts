@@ -11,8 +11,8 @@ import { FRAMES_FILE } from '../../linux/packet/frame-file.ts';
 import { archiveCache } from '../../linux/paths/archive-cache.ts';
 import { userCacheDirectory } from '../../linux/paths/cache-directory.ts';
 import type { Environment } from '../../linux/process/environment.ts';
-import type { PreparedRun } from '../fill-run-directory.ts';
-import { OWNER_ONLY_MODE } from '../run-directory.ts';
+import type { PreparedRun } from '../directory/fill-run-directory.ts';
+import { OWNER_ONLY_MODE } from '../directory/run-directory.ts';
 import { findPointBeforeStep, splitInput } from './split-input.ts';
 
 /** What a request says about the past that its run shares with others. */

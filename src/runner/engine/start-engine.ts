@@ -6,10 +6,10 @@ import { startSandbox } from '../../kernel/start-sandbox.ts';
 import type { Environment } from '../../linux/process/environment.ts';
 import type { JournalReplayResult } from '../../undo/replay-journal.ts';
 import { resolveDockerSetup } from '../docker/docker-setup.ts';
-import type { PreparedRun } from '../fill-run-directory.ts';
+import type { PreparedRun } from '../directory/fill-run-directory.ts';
 import { lockImages } from '../images/lab-images.ts';
 import { estimateLabSize } from '../lab-size.ts';
-import { openUndoRegistry } from '../run-directory.ts';
+import { openUndoRegistry } from '../directory/run-directory.ts';
 import { startWatchdog } from './start-watchdog.ts';
 
 /** The engine is the process that starts the lab and executes the timeline. It runs in a sandbox. */

@@ -5,7 +5,7 @@ import type { SandboxExit } from '../../kernel/sandbox.ts';
 import { LabHoldController, type HoldControllerContext } from '../held-lab/run-holds.ts';
 import { ClockJumpDetector } from './clock-jump-detector.ts';
 import type { SandboxProcessTracker } from '../machine/host-state.ts';
-import type { HostLog } from '../host-log.ts';
+import type { HostLog } from '../directory/host-log.ts';
 import type { InterruptSignal, Interrupts } from '../interrupts.ts';
 
 /** The time that the engine gets to shut down cleanly after a stop request. */

@@ -4,7 +4,7 @@ import type { Sandbox } from '../../kernel/sandbox.ts';
 import type { EngineMessage } from '../../events/engine-message.ts';
 import type { Caller } from '../caller.ts';
 import { startEngine } from '../engine/start-engine.ts';
-import { readRunFile } from '../run-directory.ts';
+import { readRunFile } from '../directory/run-directory.ts';
 import { removeLab, writeOwnerRecord } from './lab-directory.ts';
 import { LabSocketRelay } from './relay.ts';
 

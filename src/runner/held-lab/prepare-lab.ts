@@ -8,7 +8,7 @@ import type { Plan } from '../../plan/plan.ts';
 import type { Caller } from '../caller.ts';
 import { prepareDocker } from '../docker/docker-setup.ts';
 import { rejectVendorLab, type PlacementRequest } from '../driver.ts';
-import { fillRunDirectory, type PreparedRun } from '../fill-run-directory.ts';
+import { fillRunDirectory, type PreparedRun } from '../directory/fill-run-directory.ts';
 import type { LoadedLab } from '../read/read-lab.ts';
 import { resolveRunSetup, type RunRequest } from '../run.ts';
 import { makeLabsDirectory, tryLockLab } from './lab-directory.ts';

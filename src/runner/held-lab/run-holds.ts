@@ -7,7 +7,7 @@ import { KEEP_LAB_FILE, type EngineMessage, type HoldCause } from '../../events/
 import type { LabRequest } from '../../events/lab-control.ts';
 import type { RunFile } from '../../events/run-file.ts';
 import type { Caller, RunProgress } from '../caller.ts';
-import type { HostLog } from '../host-log.ts';
+import type { HostLog } from '../directory/host-log.ts';
 import { evaluateRunDirectory } from '../evaluate-run-directory.ts';
 import { registerRunAsLab } from './register-run.ts';
 import { LabSocketRelay } from './relay.ts';

@@ -1,13 +1,13 @@
-import { packagesNotInImage } from '../../image/added-packages.ts';
-import { ensureImageWithPackages, getStoredTimeMs } from '../../image/ensure-packages.ts';
-import type { StoreOptions } from '../../image/update-store.ts';
+import { packagesNotInImage } from '../../image/debian/added-packages.ts';
+import { ensureImageWithPackages, getStoredTimeMs } from '../../image/debian/ensure-packages.ts';
+import type { StoreOptions } from '../../image/store/update-store.ts';
 import {
   getLockedPackages,
   addToLabLock,
   withEstimatedLockTimes,
   writeLabLock,
   type LabLock,
-} from '../../image/lab-lock.ts';
+} from '../../image/locks/lab-lock.ts';
 import type { ImageManifest } from '../../image/manifest.ts';
 import type { TopologyNode } from '../../lab/topology.ts';
 

@@ -2,10 +2,10 @@ import { createHash, type Hash } from 'node:crypto';
 import { lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { isAbsolute, join, posix, resolve } from 'node:path';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
-import type { ImageBuild } from '../../lab/container-image.ts';
+import type { ImageBuild } from '../../lab/container/container-image.ts';
 import { holdsRun } from '../bound/bound-entries.ts';
-import { DEFAULT_REPORTS_DIRECTORY } from '../output-names.ts';
-import { addFileToHash } from '../run-sources.ts';
+import { DEFAULT_REPORTS_DIRECTORY } from '../directory/output-names.ts';
+import { addFileToHash } from '../directory/run-sources.ts';
 
 /** A line of .dockerignore. */
 interface IgnoreRule {

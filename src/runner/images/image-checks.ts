@@ -2,17 +2,17 @@ import { dirname, join } from 'node:path';
 import { unique } from '../../collections/lists.ts';
 import { errorMessage } from '../../errors/chaos-error.ts';
 import { SYSTEM_PATH, withSystemPath } from '../../linux/paths/system-path.ts';
-import { findStoreSandboxProblem } from '../../image/store-sandbox.ts';
+import { findStoreSandboxProblem } from '../../image/store/store-sandbox.ts';
 import type { Environment } from '../../linux/process/environment.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { builtInImageVersion } from '../../image/known-images.ts';
 import { BASE_IMAGE, ENGINE_IMAGE, parseBuiltInName, type BuiltInImageName } from '../../image/recipes.ts';
 import { DEFAULT_RELEASE, RELEASES } from '../../service/release.ts';
 import { resolveBuiltInImage } from '../../image/resolve.ts';
-import { formatImageName } from '../../image/store.ts';
+import { formatImageName } from '../../image/store/store.ts';
 import type { ImageManifest } from '../../image/manifest.ts';
-import type { DoctorCheck } from '../../kernel/doctor.ts';
-import { checkPrograms } from '../../kernel/doctor-checks.ts';
+import type { DoctorCheck } from '../../kernel/host/doctor.ts';
+import { checkPrograms } from '../../kernel/host/doctor-checks.ts';
 import { packageRoot } from '../../kernel/package-paths.ts';
 import { findProgram } from '../../kernel/find-program.ts';
 import { images } from '../../service/registry.ts';
@@ -105,7 +105,7 @@ function imagesUsedByPlans(plans: readonly Plan[]): readonly BuiltInImageName[] 
 /** Checks that the Debian archive is reachable. Images and the embedded kernel are built from its packages. */
 export async function checkArchiveAccess(): Promise<DoctorCheck> {
   // Only `chaos doctor` needs this module.
-  const { checkDebianArchive } = await import('../../image/check-debian-archive.ts');
+  const { checkDebianArchive } = await import('../../image/debian/check-debian-archive.ts');
   const check = { name: "Debian's archive", optional: true };
   if (findProgram('apt-get') === undefined) return { ...check, ok: false, detail: 'needs apt' };
   const failure = await checkDebianArchive();
@@ -136,7 +136,7 @@ export async function checkImageBuildTools(
     return { check: { ...check, detail }, builder: 'root' };
   }
   // Only `chaos doctor` needs this module.
-  const { tryImageBuild } = await import('../../image/try-build.ts');
+  const { tryImageBuild } = await import('../../image/build/try-build.ts');
   const failure = await tryImageBuild(environment).catch((error: unknown) => ({
     reason: errorMessage(error),
   }));

@@ -7,15 +7,15 @@ import {
   importToolImage,
   readToolDigest,
   type ContainerTool,
-} from '../../image/container-tool.ts';
-import { findNodeImage, formatPullReference, getImagePin } from '../../image/image-pin.ts';
+} from '../../image/transfer/container-tool.ts';
+import { findNodeImage, formatPullReference, getImagePin } from '../../image/transfer/image-pin.ts';
 import { findPulledImage } from '../../image/known-images.ts';
-import { readLabLock, writeLabLock } from '../../image/lab-lock.ts';
+import { readLabLock, writeLabLock } from '../../image/locks/lab-lock.ts';
 import { pullImages } from '../../image/manage-images.ts';
 import type { StoreOptions } from '../../image/run-store-command.ts';
-import { listUsableImages } from '../../image/store.ts';
-import type { ImagePin } from '../../lab/container-image.ts';
-import { formatShellCommand } from '../../lab/shlex.ts';
+import { listUsableImages } from '../../image/store/store.ts';
+import type { ImagePin } from '../../lab/container/container-image.ts';
+import { formatShellCommand } from '../../lab/shell/shlex.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { formatCount } from '../../scenario/format-count.ts';
 import { normalizeImageReference } from '../../service/image-reference.ts';

@@ -1,12 +1,12 @@
 import { groupBy } from '../../collections/group-by.ts';
 import { getOrCreate, getOwn } from '../../collections/maps.ts';
-import { findPinnedImage, getImagePin } from '../../image/image-pin.ts';
+import { findPinnedImage, getImagePin } from '../../image/transfer/image-pin.ts';
 import { findPulledImageIn } from '../../image/known-images.ts';
-import { packageLockPathFor, readLabLock, type LabLock } from '../../image/lab-lock.ts';
-import { parseBaseImages } from '../../image/lab-repository.ts';
+import { packageLockPathFor, readLabLock, type LabLock } from '../../image/locks/lab-lock.ts';
+import { parseBaseImages } from '../../image/debian/lab-repository.ts';
 import type { ImageManifest } from '../../image/manifest.ts';
 import { shortDigest } from '../../image/recipe-digest.ts';
-import type { ImageBuild, ImageSource } from '../../lab/container-image.ts';
+import type { ImageBuild, ImageSource } from '../../lab/container/container-image.ts';
 import type { Topology, TopologyNode } from '../../lab/topology.ts';
 import { normalizeImageReference, parseImageReference } from '../../service/image-reference.ts';
 import { hashBuildInputs, readDockerfile } from './build-inputs.ts';

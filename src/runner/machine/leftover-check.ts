@@ -1,6 +1,6 @@
 import { startLabChangeCheck } from '../attached/node-snapshot.ts';
-import type { PreparedRun } from '../fill-run-directory.ts';
-import type { HostLog } from '../host-log.ts';
+import type { PreparedRun } from '../directory/fill-run-directory.ts';
+import type { HostLog } from '../directory/host-log.ts';
 import {
   withoutUnrelatedChanges,
   hashHostState,

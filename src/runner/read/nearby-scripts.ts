@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { joinFirst } from '../../collections/lists.ts';
-import { formatShellCommand } from '../../lab/shlex.ts';
+import { formatShellCommand } from '../../lab/shell/shlex.ts';
 import { getContainerPrefix, SETUP_HINT_KEY, type IgnoredSetting, type Topology } from '../../lab/topology.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { readNormalizedText } from '../bound/bound-files.ts';

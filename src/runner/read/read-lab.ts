@@ -7,16 +7,16 @@ import { exists } from '../../linux/fs/read-or-default.ts';
 import { readTextFile, readTextFileIfExists } from '../../linux/fs/text-file.ts';
 import { ImageMap } from '../../image/image-map.ts';
 import { builtInImageVersion, createPulledImageCheck } from '../../image/known-images.ts';
-import { readLabLock } from '../../image/lab-lock.ts';
-import { readPackageNames } from '../../image/package-names.ts';
+import { readLabLock } from '../../image/locks/lab-lock.ts';
+import { readPackageNames } from '../../image/debian/package-names.ts';
 import {
   resolveBuiltInImage,
   getImageVersionNotices,
   withContainerRelease,
   withVersionAdvice,
 } from '../../image/resolve.ts';
-import { listUsableImages } from '../../image/store.ts';
-import { withImageVolumes } from '../../image/volumes.ts';
+import { listUsableImages } from '../../image/store/store.ts';
+import { withImageVolumes } from '../../image/transfer/volumes.ts';
 import type { ImageManifest } from '../../image/manifest.ts';
 import { listLabImages, type LabImages } from '../../lab/clab/lab-images.ts';
 import { readTopology } from '../../lab/clab/read-topology.ts';

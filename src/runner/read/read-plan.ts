@@ -11,7 +11,7 @@ import { checkFaultNodes, checkFaultServices } from '../check-faults.ts';
 import { getWarpCertificateNotices } from '../lab-date.ts';
 import { getHostProgramNotices } from '../bound/service-notices.ts';
 import type { InputCache } from './input-cache.ts';
-import { listUsableImages } from '../../image/store.ts';
+import { listUsableImages } from '../../image/store/store.ts';
 import { validateNeededImages } from '../images/needed-images.ts';
 import type { ImageInstaller } from '../images/install-images.ts';
 

@@ -3,7 +3,7 @@ import { readTextFileIfExists } from '../../linux/fs/text-file.ts';
 import { findLabContainers, labStartedByChaosError } from '../../lab/attached/find-lab-containers.ts';
 import { readRunningNodes } from '../../lab/attached/read-running-nodes.ts';
 import { readTopology } from '../../lab/clab/read-topology.ts';
-import { queryHostDocker } from '../../lab/containerlab/query-host-docker.ts';
+import { queryHostDocker } from '../../lab/containerlab/docker/query-host-docker.ts';
 import { listBackgroundLabs } from '../held-lab/lab-directory.ts';
 import { findSudoUserHome, getLabVariables, readUserFile, type LoadedLab } from './read-lab.ts';
 import { withNodePositions } from './with-node-positions.ts';

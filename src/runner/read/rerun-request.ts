@@ -2,8 +2,8 @@ import { join, resolve } from 'node:path';
 import { z } from 'zod';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { getReplayName, type RunFile } from '../../events/run-file.ts';
-import { findEventsFile } from '../read-log-file.ts';
-import { readRunFile } from '../run-directory.ts';
+import { findEventsFile } from '../directory/read-log-file.ts';
+import { readRunFile } from '../directory/run-directory.ts';
 import type { RunRequest } from '../run.ts';
 import { mapBindSources } from '../../lab/plan-copies.ts';
 

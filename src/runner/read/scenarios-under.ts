@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { readTextFile } from '../../linux/fs/text-file.ts';
 import { isRunDirectory } from '../bound/bound-entries.ts';
-import { GENERATED_RESULTS_MARKERS } from '../output-names.ts';
+import { GENERATED_RESULTS_MARKERS } from '../directory/output-names.ts';
 import { isOtherToolFile } from '../../scenario/other-tool-file.ts';
 import { isMap } from '../../scenario/is-map.ts';
-import { readYaml } from '../../scenario/yaml.ts';
+import { readYaml } from '../../scenario/yaml/yaml.ts';
 
 export interface ScenarioSearchResult {
   readonly scenarios: readonly string[];

@@ -2,7 +2,7 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { groupBy } from '../../collections/group-by.ts';
 import { unique } from '../../collections/lists.ts';
 import { ChaosError, errorMessage } from '../../errors/chaos-error.ts';
-import { splitCommand } from '../../lab/shlex.ts';
+import { splitCommand } from '../../lab/shell/shlex.ts';
 import type { LabSetup, Topology } from '../../lab/topology.ts';
 import { exists } from '../../linux/fs/read-or-default.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';

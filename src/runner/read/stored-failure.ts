@@ -1,6 +1,6 @@
 import { formatNs } from '../../check/format.ts';
-import { labOutlivesRun } from '../../check/restart-failures.ts';
-import { explainEarlyEnd } from '../../check/run-times.ts';
+import { labOutlivesRun } from '../../check/validity/restart-failures.ts';
+import { explainEarlyEnd } from '../../check/log/run-times.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { dropLateSteps } from '../../why/drop-late-steps.ts';

@@ -3,7 +3,7 @@ import { basename, dirname, extname, join } from 'node:path';
 import { readTextFile } from '../../linux/fs/text-file.ts';
 import { exists } from '../../linux/fs/read-or-default.ts';
 import { isMap } from '../../scenario/is-map.ts';
-import type { TemplateValue } from '../../lab/clab/template-functions.ts';
+import type { TemplateValue } from '../../lab/clab/text/template-functions.ts';
 import { readVariables } from '../../lab/clab/read-variables.ts';
 
 /**

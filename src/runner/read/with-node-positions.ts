@@ -1,6 +1,6 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { readTextFileIfExists } from '../../linux/fs/text-file.ts';
-import { annotationsPath, createUnusableLayout, readNodePositions } from '../../lab/clab/read-node-positions.ts';
+import { annotationsPath, createUnusableLayout, readNodePositions } from '../../lab/clab/nodes/read-node-positions.ts';
 import type { EditorLayout, Topology } from '../../lab/topology.ts';
 
 /** Adds the node positions that a topology editor saved next to the lab file, if there are any. */

@@ -2,8 +2,8 @@ import { ExpressionError } from '../expression/expression-error.ts';
 import { convertParam, parseParamValue } from '../params.ts';
 import { ProblemCollector } from '../problem-collector.ts';
 import { suggestName } from '../suggest-name.ts';
-import type { YamlEntry, YamlNode, YamlNodeRef } from '../yaml-node.ts';
-import type { YamlDocument, YamlPath } from '../yaml.ts';
+import type { YamlEntry, YamlNode, YamlNodeRef } from '../yaml/yaml-node.ts';
+import type { YamlDocument, YamlPath } from '../yaml/yaml.ts';
 import { readLoop, type LoopItem } from './read-loop.ts';
 import { ReferenceReplacer, type Reference, type ReferenceScope } from './references.ts';
 

@@ -1,7 +1,7 @@
 import type { ProblemCollector } from '../problem-collector.ts';
-import { identifierField } from '../schema-fields.ts';
-import type { YamlNode } from '../yaml-node.ts';
-import type { YamlPath } from '../yaml.ts';
+import { identifierField } from '../schema/schema-fields.ts';
+import type { YamlNode } from '../yaml/yaml-node.ts';
+import type { YamlPath } from '../yaml/yaml.ts';
 import { findReferences } from './references.ts';
 
 /** One combination of the values of a loop's variables. */

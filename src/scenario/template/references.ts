@@ -1,9 +1,9 @@
 import { ExpressionError } from '../expression/expression-error.ts';
 import { PARAM_REFERENCE } from '../params.ts';
 import type { ProblemCollector } from '../problem-collector.ts';
-import { stepKeys } from '../schema-step.ts';
-import type { YamlEntry, YamlNode, YamlNodeRef, YamlScalar } from '../yaml-node.ts';
-import type { YamlPath } from '../yaml.ts';
+import { stepKeys } from '../schema/schema-step.ts';
+import type { YamlEntry, YamlNode, YamlNodeRef, YamlScalar } from '../yaml/yaml-node.ts';
+import type { YamlPath } from '../yaml/yaml.ts';
 import { toOperand } from './operand.ts';
 import { isShellScriptAt, toShellWord } from './shell-word.ts';
 

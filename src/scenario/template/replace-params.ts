@@ -2,7 +2,7 @@ import type { Problem } from '../../errors/chaos-error.ts';
 import { convertParam, formatParamValue, type Params } from '../params.ts';
 import { ProblemCollector } from '../problem-collector.ts';
 import { suggestName } from '../suggest-name.ts';
-import type { YamlDocument, YamlPath } from '../yaml.ts';
+import type { YamlDocument, YamlPath } from '../yaml/yaml.ts';
 import { ReferenceReplacer, type Reference } from './references.ts';
 
 /** These sections describe all runs of a scenario together, so they cannot depend on the parameters of one run. */

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { detectHostFeatures } from '../../../src/kernel/host-features.ts';
+import { detectHostFeatures } from '../../../src/kernel/host/host-features.ts';
 import { findMissingHostFeatures } from '../../../src/kernel/choose-kernel.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
 import { faultKinds } from '../../../src/fault/registry.ts';
 import { ensureBuiltInImages } from '../../../src/image/ensure-images.ts';
-import { detectHostFeatures } from '../../../src/kernel/host-features.ts';
+import { detectHostFeatures } from '../../../src/kernel/host/host-features.ts';
 import { findMissingHostFeatures } from '../../../src/kernel/choose-kernel.ts';
 import { findKernel } from '../../../src/kernel/find-kernel.ts';
 import type { LedgerRequestEvent } from '../../../src/ledger/ledger-log.ts';

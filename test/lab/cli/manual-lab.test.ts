@@ -4,8 +4,8 @@ import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { detectHostFeatures } from '../../../src/kernel/host-features.ts';
-import { layerDirectory, listUsableImages } from '../../../src/image/store.ts';
+import { detectHostFeatures } from '../../../src/kernel/host/host-features.ts';
+import { layerDirectory, listUsableImages } from '../../../src/image/store/store.ts';
 import { findMissingHostFeatures } from '../../../src/kernel/choose-kernel.ts';
 import { findKernel } from '../../../src/kernel/find-kernel.ts';
 import { soakIt } from '../../soak.ts';

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { createApt, runApt, writeSources } from '../../../src/image/apt.ts';
+import { createApt, runApt, writeSources } from '../../../src/image/debian/apt.ts';
 import { formatAptSource } from '../../../src/linux/debian/debian-mirror.ts';
 import { userCacheDirectory } from '../../../src/linux/paths/cache-directory.ts';
 

@@ -16,10 +16,10 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { ensureBuiltInImages } from '../../../src/image/ensure-images.ts';
-import { layerDigest } from '../../../src/image/layer-digest.ts';
-import { ATTRIBUTES_FILE, formatAttributes, listLayerFiles } from '../../../src/image/layer-files.ts';
-import { toImageConfig, type OciConfig } from '../../../src/image/oci-config.ts';
-import { layerDirectory, listImagesIn, manifestFileName, userStorePath } from '../../../src/image/store.ts';
+import { layerDigest } from '../../../src/image/layers/layer-digest.ts';
+import { ATTRIBUTES_FILE, formatAttributes, listLayerFiles } from '../../../src/image/layers/layer-files.ts';
+import { toImageConfig, type OciConfig } from '../../../src/image/transfer/oci-config.ts';
+import { layerDirectory, listImagesIn, manifestFileName, userStorePath } from '../../../src/image/store/store.ts';
 import { cacheDirectory, SHARED_CACHE } from '../../../src/linux/paths/cache-directory.ts';
 
 /** A third-party image for a test. */

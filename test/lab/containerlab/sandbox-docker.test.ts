@@ -7,7 +7,7 @@ import { findCgroups, removeCgroup } from '../../../src/linux/process/cgroups.ts
 import { findProgram } from '../../../src/kernel/find-program.ts';
 import { detectDockerIsolation } from '../../../src/kernel/host-isolation.ts';
 import { startSandbox } from '../../../src/kernel/start-sandbox.ts';
-import { writeDockerLocation } from '../../../src/lab/containerlab/docker-location.ts';
+import { writeDockerLocation } from '../../../src/lab/containerlab/docker/docker-location.ts';
 import { findContainerImages } from '../../../src/runner/docker/container-images.ts';
 
 const program = fileURLToPath(new URL('programs/sandbox-docker.mjs', import.meta.url));

@@ -5,7 +5,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { listBuiltKernels } from '../../../src/kernel/find-kernel.ts';
-import { readHistory } from '../../../src/runner/read-history.ts';
+import { readHistory } from '../../../src/runner/history/read-history.ts';
 import { chaos } from '../../cli/chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { soakIt } from '../../soak.ts';

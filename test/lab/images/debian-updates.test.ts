@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { downloadPackages } from '../../../src/image/download.ts';
-import { readInstalledVersions, DPKG_STATUS_PATH } from '../../../src/image/dpkg-status.ts';
-import { ensureImageWithPackages } from '../../../src/image/ensure-packages.ts';
+import { downloadPackages } from '../../../src/image/debian/download.ts';
+import { readInstalledVersions, DPKG_STATUS_PATH } from '../../../src/image/debian/dpkg-status.ts';
+import { ensureImageWithPackages } from '../../../src/image/debian/ensure-packages.ts';
 import { ensureBuiltInImages } from '../../../src/image/ensure-images.ts';
-import { loadPackageLists } from '../../../src/image/load-package-lists.ts';
-import { layerDirectory } from '../../../src/image/store.ts';
-import { tryImageBuild } from '../../../src/image/try-build.ts';
+import { loadPackageLists } from '../../../src/image/debian/load-package-lists.ts';
+import { layerDirectory } from '../../../src/image/store/store.ts';
+import { tryImageBuild } from '../../../src/image/build/try-build.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { startDebianServer, type TestDebPackage, type DebianServer } from './debian-server.ts';
 

@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { ensureBuiltInImages } from '../../../src/image/ensure-images.ts';
-import { layerDirectory } from '../../../src/image/store.ts';
+import { layerDirectory } from '../../../src/image/store/store.ts';
 import { chaos } from '../../cli/chaos.ts';
 import { soakIt } from '../../soak.ts';
 import { makeSmallImage } from './small-image.ts';

@@ -5,7 +5,7 @@ import { chownSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ensureBuiltInImages } from '../../../src/image/ensure-images.ts';
-import { layerDirectory } from '../../../src/image/store.ts';
+import { layerDirectory } from '../../../src/image/store/store.ts';
 import { chaos } from '../../cli/chaos.ts';
 import { makeSmallImage } from './small-image.ts';
 

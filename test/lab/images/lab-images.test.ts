@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { findPulledImage } from '../../../src/image/known-images.ts';
-import { layerDirectory } from '../../../src/image/store.ts';
+import { layerDirectory } from '../../../src/image/store/store.ts';
 import { findProgram } from '../../../src/kernel/find-program.ts';
 import { startRegistry } from './registry.ts';
 

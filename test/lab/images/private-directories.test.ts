@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
-import { layerDirectory, listUsableImages } from '../../../src/image/store.ts';
+import { layerDirectory, listUsableImages } from '../../../src/image/store/store.ts';
 import { images } from '../../../src/service/registry.ts';
 
 /** Debian's default FRR configuration. A node must start with only the lab's configuration. */

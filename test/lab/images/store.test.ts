@@ -13,11 +13,11 @@ import {
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ensureBuiltInImages } from '../../../src/image/ensure-images.ts';
-import { lockLayersForUse } from '../../../src/image/layer-locks.ts';
-import { layerDigest } from '../../../src/image/layer-digest.ts';
-import { ATTRIBUTES_FILE, isWhiteout, walkDirectory } from '../../../src/image/layer-files.ts';
+import { lockLayersForUse } from '../../../src/image/locks/layer-locks.ts';
+import { layerDigest } from '../../../src/image/layers/layer-digest.ts';
+import { ATTRIBUTES_FILE, isWhiteout, walkDirectory } from '../../../src/image/layers/layer-files.ts';
 import { imageRecipeDigest } from '../../../src/image/recipe-digest.ts';
-import { ARCHIVE_INDEX_FILE, manifestFileName } from '../../../src/image/store.ts';
+import { ARCHIVE_INDEX_FILE, manifestFileName } from '../../../src/image/store/store.ts';
 import type { ImageManifest } from '../../../src/image/manifest.ts';
 import { chaos } from '../../cli/chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';

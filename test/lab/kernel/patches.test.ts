@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { cacheDirectory, makeCacheDirectory } from '../../../src/linux/paths/cache-directory.ts';
 import { resolveDebianMirror } from '../../../src/linux/debian/debian-mirror.ts';
-import { applyPatches, splitFileDiffs } from '../../../src/kernel/apply-patches.ts';
-import type { BuildCommandOptions } from '../../../src/kernel/build-command.ts';
-import { findKernelSource, SeriesUnavailableError, unpackKernelSource } from '../../../src/kernel/kernel-source.ts';
+import { applyPatches, splitFileDiffs } from '../../../src/kernel/build/apply-patches.ts';
+import type { BuildCommandOptions } from '../../../src/kernel/build/build-command.ts';
+import { findKernelSource, SeriesUnavailableError, unpackKernelSource } from '../../../src/kernel/build/kernel-source.ts';
 import { listRecipePatches } from '../../../src/kernel/recipe.ts';
 import { KERNEL_SERIES, type KernelSeries } from '../../../src/kernel/series.ts';
 

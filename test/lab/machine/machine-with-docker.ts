@@ -3,7 +3,7 @@ import { copyFileSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { userStorePath } from '../../../src/image/store.ts';
+import { userStorePath } from '../../../src/image/store/store.ts';
 import type { Sandbox } from '../../../src/kernel/sandbox.ts';
 import { startSandbox } from '../../../src/kernel/start-sandbox.ts';
 import { findTestGuestDocker } from '../containerlab/find-guest-docker.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { detectHostFeatures } from '../../../src/kernel/host-features.ts';
+import { detectHostFeatures } from '../../../src/kernel/host/host-features.ts';
 import { findMissingHostFeatures } from '../../../src/kernel/choose-kernel.ts';
 import { findKernel } from '../../../src/kernel/find-kernel.ts';
 import { soakIt } from '../../soak.ts';

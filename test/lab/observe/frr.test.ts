@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { zebraDialect } from '../../../src/observe/clients/frr-zebra.ts';
+import { zebraDialect } from '../../../src/observe/clients/frr/frr-zebra.ts';
 import { frrBfdDialect } from '../../../src/observe/bfd/frr-bfd.ts';
 import { frrBgpDialect } from '../../../src/observe/bgp/frr-bgp.ts';
 import { frrIsisDialect } from '../../../src/observe/isis/frr-isis.ts';

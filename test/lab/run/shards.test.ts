@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { readHistory } from '../../../src/runner/read-history.ts';
+import { readHistory } from '../../../src/runner/history/read-history.ts';
 import { chaos } from '../../cli/chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { writeScenario } from '../queue/queue-testbed.ts';

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
 import { descendants, listProcesses, processesInNetns, readProcess } from '../../../src/linux/process/processes.ts';
-import { detectHostFeatures } from '../../../src/kernel/host-features.ts';
+import { detectHostFeatures } from '../../../src/kernel/host/host-features.ts';
 import { findMissingHostFeatures } from '../../../src/kernel/choose-kernel.ts';
 import { distDirectory } from '../../../src/kernel/package-paths.ts';
 import { ExternalUndoContext } from '../../../src/undo/external-undo-context.ts';

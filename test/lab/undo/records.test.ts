@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { toSocketAddress } from '../../../src/linux/socket/socket-address.ts';
 import { waitUntilConnected, connectTcpFrom } from '../../../src/linux/socket/tcp-socket.ts';
 import { descendants, listProcesses } from '../../../src/linux/process/processes.ts';
-import { detectHostFeatures } from '../../../src/kernel/host-features.ts';
+import { detectHostFeatures } from '../../../src/kernel/host/host-features.ts';
 import { findMissingHostFeatures } from '../../../src/kernel/choose-kernel.ts';
 import { distDirectory } from '../../../src/kernel/package-paths.ts';
 import type { DatabaseSession } from '../../../src/database/database.ts';

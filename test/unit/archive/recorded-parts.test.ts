@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findRecordedKernel, findRecordedLayers } from '../../../src/archive/recorded-parts.ts';
-import { layerDigest } from '../../../src/image/layer-digest.ts';
+import { layerDigest } from '../../../src/image/layers/layer-digest.ts';
 import { createLayersHasher } from '../../../src/runner/provenance.ts';
 import { useTempDirectory } from '../../scratch.ts';
 

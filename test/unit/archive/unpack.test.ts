@@ -8,7 +8,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { pack } from 'tar-stream';
 import { packArchive } from '../../../src/archive/pack.ts';
 import { unpackArchive } from '../../../src/archive/unpack.ts';
-import { layerDigest } from '../../../src/image/layer-digest.ts';
+import { layerDigest } from '../../../src/image/layers/layer-digest.ts';
 import { listArchiveMembers } from '../../../src/remote/tar-stream.ts';
 import { useTempDirectory } from '../../scratch.ts';
 

@@ -8,7 +8,7 @@ import { createBatchRequest } from '../../../src/batch/request.ts';
 import { ChaosError } from '../../../src/errors/chaos-error.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
 import { Interrupts } from '../../../src/runner/interrupts.ts';
-import { readHistory } from '../../../src/runner/read-history.ts';
+import { readHistory } from '../../../src/runner/history/read-history.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 import { useTempDirectory } from '../../scratch.ts';
 

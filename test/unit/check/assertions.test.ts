@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { evaluateAssertions } from '../../../src/check/assertions.ts';
+import { evaluateAssertions } from '../../../src/check/evaluators/assertions.ts';
 import type { AssertionEvent, AssertionKind, AssertionOutputEvent } from '../../../src/events/assertion-events.ts';
 import type { RunEndReason, RunEvent } from '../../../src/events/events.ts';
 

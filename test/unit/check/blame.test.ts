@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { findBlamedSignals } from '../../../src/check/blame.ts';
+import { findBlamedSignals } from '../../../src/check/explain/blame.ts';
 import { evaluateRun, createCheckContext } from '../../../src/check/evaluate-run.ts';
 import { always, healthyHostEvents, makeRun, never } from './make-run.ts';
 

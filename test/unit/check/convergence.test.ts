@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createCheckContext, evaluateRun } from '../../../src/check/evaluate-run.ts';
 import { PacketOrderTracker } from '../../../src/probe/packets/packet-order.ts';
 import { getConvergenceNotes, getConvergenceRows } from '../../../src/report/format-convergence.ts';
-import { buildConvergenceReport } from '../../../src/report/convergence.ts';
+import { buildConvergenceReport } from '../../../src/report/sections/convergence.ts';
 import { makeConvergingRun, routeChange, routingStep } from './converging-run.ts';
 import { healthyHostEvents, S } from './make-run.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { evaluateCheck } from '../../../src/check/evaluate-check.ts';
 import { createCheckContext } from '../../../src/check/evaluate-run.ts';
-import { evaluateMeasure } from '../../../src/check/measures.ts';
+import { evaluateMeasure } from '../../../src/check/measures/measures.ts';
 import { markAnonymousMatches } from '../../../src/scenario/expression/anonymous.ts';
 import { parseExpression } from '../../../src/scenario/expression/parse.ts';
 import { checkExpression } from '../../../src/scenario/expression/type-check.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { evaluateCheck } from '../../../src/check/evaluate-check.ts';
 import { createCheckContext } from '../../../src/check/evaluate-run.ts';
-import { evaluateReached } from '../../../src/check/reached.ts';
+import { evaluateReached } from '../../../src/check/evaluators/reached.ts';
 import { resolveBoundary } from '../../../src/check/windows.ts';
 import type { RunEvent } from '../../../src/events/events.ts';
-import { LAST_FAULT } from '../../../src/plan/last-fault.ts';
+import { LAST_FAULT } from '../../../src/plan/time/last-fault.ts';
 import type { PlannedCheck } from '../../../src/plan/plan.ts';
 import { parseExpression } from '../../../src/scenario/expression/parse.ts';
 import { always, during, edge, makeRun, never, S, type RunSpec } from './make-run.ts';

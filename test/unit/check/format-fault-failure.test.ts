@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { formatFaultFailure } from '../../../src/check/format-fault-failure.ts';
+import { formatFaultFailure } from '../../../src/check/explain/format-fault-failure.ts';
 
 const format = (edge: 'on' | 'off', problem: string) => formatFaultFailure({ step: 'f', edge }, problem, ['r1']);
 

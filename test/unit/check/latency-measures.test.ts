@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { evaluateCheck } from '../../../src/check/evaluate-check.ts';
 import { createCheckContext } from '../../../src/check/evaluate-run.ts';
-import { evaluateMeasure } from '../../../src/check/measures.ts';
+import { evaluateMeasure } from '../../../src/check/measures/measures.ts';
 import { createTrackerSink } from '../../../src/probe/packets/tracker-runtime.ts';
 import { PacketTracker } from '../../../src/probe/packets/packet-tracker.ts';
 import type { RunEvent } from '../../../src/events/events.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { evaluateCheck } from '../../../src/check/evaluate-check.ts';
 import { createCheckContext } from '../../../src/check/evaluate-run.ts';
-import { evaluateReached } from '../../../src/check/reached.ts';
+import { evaluateReached } from '../../../src/check/evaluators/reached.ts';
 import { findProbeKind } from '../../../src/probe/registry.ts';
 import { always, during, edge, eventually, makeMeasure, makeRun, never, S, that } from './make-run.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { evaluateRun } from '../../../src/check/evaluate-run.ts';
-import { findManualChanges, withManualChanges } from '../../../src/check/manual-changes.ts';
-import { findPauseTimeNs } from '../../../src/plan/pause-time.ts';
+import { findManualChanges, withManualChanges } from '../../../src/check/validity/manual-changes.ts';
+import { findPauseTimeNs } from '../../../src/plan/time/pause-time.ts';
 import type { PlannedCheck, PlannedStep, WindowBoundary } from '../../../src/plan/plan.ts';
 import type { HostEvent } from '../../../src/events/events.ts';
 import { always, healthyHostEvents, makeRun, position, S, type RunSpec } from './make-run.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { RunTimes } from '../../../src/check/run-times.ts';
+import type { RunTimes } from '../../../src/check/log/run-times.ts';
 import { resolveWindow } from '../../../src/check/windows.ts';
 import { plan, replaceInBase } from '../plan/fixture.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { createCheckContext } from '../../../src/check/evaluate-run.ts';
-import { evaluateMeasure, WARP_CLOCK_NOTE } from '../../../src/check/measures.ts';
+import { evaluateMeasure, WARP_CLOCK_NOTE } from '../../../src/check/measures/measures.ts';
 import type { MeasureResult } from '../../../src/check/result.ts';
 import type { PlannedMeasure } from '../../../src/plan/plan.ts';
 import { during, edge, makeRun, makeMeasure, type RunSpec } from './make-run.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { CheckContext } from '../../../src/check/check-context.ts';
 import { evaluateCheck } from '../../../src/check/evaluate-check.ts';
 import { createCheckContext } from '../../../src/check/evaluate-run.ts';
-import { evaluateMeasure } from '../../../src/check/measures.ts';
+import { evaluateMeasure } from '../../../src/check/measures/measures.ts';
 import { always, back, edge, eventually, makeMeasure, makeRun, never } from './make-run.ts';
 
 /** Returns a run in which `fast` has a resolution of 10 ms and `slow` one of 1 s. One of them is unknown for a while. */

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { computeLogChecksum } from '../../../src/check/log-state.ts';
+import { computeLogChecksum } from '../../../src/check/log/log-state.ts';
 import { PROMISED_RECORDS } from '../../../src/events/run-file.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';

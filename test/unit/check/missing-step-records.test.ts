@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { findMissingStepRecords } from '../../../src/check/missing-step-records.ts';
-import { computeRunTimes } from '../../../src/check/run-times.ts';
+import { findMissingStepRecords } from '../../../src/check/validity/missing-step-records.ts';
+import { computeRunTimes } from '../../../src/check/log/run-times.ts';
 
 /** Evaluates a step that has ended, but whose fault was neither cleared nor measured. */
 function findMissing(keep, reason) {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { createCheckContext } from '../../../src/check/evaluate-run.ts';
-import { getSignalValueAt } from '../../../src/check/signal-history.ts';
+import { getSignalValueAt } from '../../../src/check/log/signal-history.ts';
 
 describe('probe signals at the end of a run', () => {
   const probes = [{ id: 'ping', kind: 'icmp', params: { timeout: 1e9 }, ok: { windowNs: 5e8 } }];

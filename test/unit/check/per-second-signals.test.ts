@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { evaluateCheck } from '../../../src/check/evaluate-check.ts';
-import { evaluateMeasure } from '../../../src/check/measures.ts';
+import { evaluateMeasure } from '../../../src/check/measures/measures.ts';
 import { always, back, during, edge, eventually, makeMeasure, never, that } from './make-run.ts';
 import { makeProbeRun } from './probe-run.ts';
 

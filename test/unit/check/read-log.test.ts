@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readEvents, readHostEvents } from '../../../src/check/read-log.ts';
+import { readEvents, readHostEvents } from '../../../src/check/log/read-log.ts';
 import { ChaosError } from '../../../src/errors/chaos-error.ts';
 
 const line = '{"t":1,"type":"ready"}\n';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { findSetupFailures } from '../../../src/check/setup-failures.ts';
+import { findSetupFailures } from '../../../src/check/validity/setup-failures.ts';
 
 describe('findSetupFailures', () => {
   it('counts a failure in any boot until the observation ends', () => {

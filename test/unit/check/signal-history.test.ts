@@ -4,7 +4,7 @@ import {
   buildSignalHistories,
   formatUnknownSignals,
   getSignalValueAt,
-} from '../../../src/check/signal-history.ts';
+} from '../../../src/check/log/signal-history.ts';
 import type { RunEvent } from '../../../src/events/events.ts';
 import type { SignalValue } from '../../../src/scenario/expression/ast.ts';
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { findInterferences } from '../../../src/check/interference.ts';
+import { findInterferences } from '../../../src/check/validity/interference.ts';
 import { evaluateRun } from '../../../src/check/evaluate-run.ts';
 import type { RunEvent } from '../../../src/events/events.ts';
 import { parseExpression } from '../../../src/scenario/expression/parse.ts';

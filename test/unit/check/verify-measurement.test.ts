@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { verifyMeasurement } from '../../../src/check/verify-measurement.ts';
+import { verifyMeasurement } from '../../../src/check/validity/verify-measurement.ts';
 import { computeMeasuredEffect } from '../../../src/desired-state/measured-effect.ts';
 
 const S = 1e9;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { computeRunTimes } from '../../../src/check/run-times.ts';
+import { computeRunTimes } from '../../../src/check/log/run-times.ts';
 import { resolveBoundary, resolveWindow } from '../../../src/check/windows.ts';
 import { during, edge, makeRun, S, type RunSpec } from './make-run.ts';
 

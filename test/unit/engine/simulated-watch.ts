@@ -1,5 +1,5 @@
 import { mock } from 'node:test';
-import { buildSignalHistories } from '../../../src/check/signal-history.ts';
+import { buildSignalHistories } from '../../../src/check/log/signal-history.ts';
 import { Coverage } from '../../../src/engine/coverage.ts';
 import { repeat } from '../../../src/engine/repeat.ts';
 import { SignalBoard } from '../../../src/engine/signal-board.ts';

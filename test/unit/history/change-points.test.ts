@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { findChangePoints } from '../../../src/history/change-points.ts';
+import { findChangePoints } from '../../../src/history/statistics/change-points.ts';
 import { createNoiseSources } from './noise-sources.ts';
 
 const series = (length, next) => Array.from({ length }, next);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { evaluateGate } from '../../../src/history/gate.ts';
-import { listDefinitions } from '../../../src/report/definitions.ts';
+import { evaluateGate } from '../../../src/history/gate/gate.ts';
+import { listDefinitions } from '../../../src/report/sections/definitions.ts';
 import { planScenario } from '../../../src/runner/read/read-plan.ts';
 import { readScenario } from '../../../src/scenario/read-scenario.ts';
 import { useTempDirectory } from '../../scratch.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { compareMeans, runPermutationTest } from '../../../src/history/compare-means.ts';
-import { chernoffBound, computeMinPValue } from '../../../src/history/p-value.ts';
-import { benjaminiHochberg } from '../../../src/history/benjamini-hochberg.ts';
+import { compareMeans, runPermutationTest } from '../../../src/history/statistics/compare-means.ts';
+import { chernoffBound, computeMinPValue } from '../../../src/history/statistics/p-value.ts';
+import { benjaminiHochberg } from '../../../src/history/statistics/benjamini-hochberg.ts';
 import { createNoiseSources } from './noise-sources.ts';
 
 const assertNear = (value, expected, tolerance) => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { compareRuns } from '../../../src/history/compare.ts';
-import { renderComparisonText } from '../../../src/history/format-comparison.ts';
+import { compareRuns } from '../../../src/history/compare/compare.ts';
+import { renderComparisonText } from '../../../src/history/compare/format-comparison.ts';
 import { makeBatchEntries, makeRunEntry } from './make-run-entries.ts';
 import { createNoiseSources } from './noise-sources.ts';
 

@@ -5,7 +5,7 @@ import { groupIntoBatches } from '../../../src/history/batches.ts';
 import { encodePathAsUrl, packHistory, unpackRuns } from '../../../src/history/packed-history.ts';
 import { toRunEntry } from '../../../src/history/run-entry.ts';
 import { findUnrepeatableRuns } from '../../../src/history/unrepeatable.ts';
-import { formatInputChange, diffRunInputs } from '../../../src/history/input-changes.ts';
+import { formatInputChange, diffRunInputs } from '../../../src/history/compare/input-changes.ts';
 import { detectTrendChanges, buildTrend } from '../../../src/history/trends.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';

@@ -1,6 +1,6 @@
-import { compareMeans } from '../../../src/history/compare-means.ts';
-import { compareRuns } from '../../../src/history/compare.ts';
-import { evaluateGate } from '../../../src/history/gate.ts';
+import { compareMeans } from '../../../src/history/statistics/compare-means.ts';
+import { compareRuns } from '../../../src/history/compare/compare.ts';
+import { evaluateGate } from '../../../src/history/gate/gate.ts';
 import { assertRateAtMost, countTrials, SEED } from '../simulated-rate.ts';
 import { makeBatchEntries, makeRunEntry } from './make-run-entries.ts';
 import { createNoiseSources } from './noise-sources.ts';

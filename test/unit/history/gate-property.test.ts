@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { selectRuns } from '../../../src/cli/select-runs.ts';
-import { evaluateGate } from '../../../src/history/gate.ts';
-import { serializeNotRun, serializeRun, replaceHistoryLines } from '../../../src/runner/history-file.ts';
+import { evaluateGate } from '../../../src/history/gate/gate.ts';
+import { serializeNotRun, serializeRun, replaceHistoryLines } from '../../../src/runner/history/history-file.ts';
 import { makeRunEntry } from './make-run-entries.ts';
 
 const TOLERANCE = 0.1;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { evaluateGate, excludeCandidateRuns } from '../../../src/history/gate.ts';
-import { renderGateText } from '../../../src/history/format-gate.ts';
+import { evaluateGate, excludeCandidateRuns } from '../../../src/history/gate/gate.ts';
+import { renderGateText } from '../../../src/history/gate/format-gate.ts';
 import { makeBatchEntries, makeRunEntry } from './make-run-entries.ts';
 import { createNoiseSources } from './noise-sources.ts';
 

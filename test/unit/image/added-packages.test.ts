@@ -5,7 +5,7 @@ import {
   extendedImageName,
   packagesNotInImage,
   extendedImageRecipeDigest,
-} from '../../../src/image/added-packages.ts';
+} from '../../../src/image/debian/added-packages.ts';
 
 const haproxy = { version: '2.6.12-1', sha256: 'a'.repeat(64) };
 const lua = { version: '5.3.6-2', sha256: 'b'.repeat(64) };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { makeManDirectories, removeEmptyManDirectories } from '../../../src/image/man-directories.ts';
+import { makeManDirectories, removeEmptyManDirectories } from '../../../src/image/build/man-directories.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
 describe('man directories for added packages', () => {

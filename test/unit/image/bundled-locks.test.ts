@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { globSync } from 'tinyglobby';
 import { readLabOrScenario } from '../../../src/cli/lab/lab-or-scenario.ts';
-import { packagesNotInImage } from '../../../src/image/added-packages.ts';
+import { packagesNotInImage } from '../../../src/image/debian/added-packages.ts';
 import { builtInImageVersion } from '../../../src/image/known-images.ts';
 import {
   getLockedPackages,
@@ -12,7 +12,7 @@ import {
   addToLabLock,
   withEstimatedLockTimes,
   writeLabLock,
-} from '../../../src/image/lab-lock.ts';
+} from '../../../src/image/locks/lab-lock.ts';
 import { resolveBuiltInImage } from '../../../src/image/resolve.ts';
 import { useTempDirectory } from '../../scratch.ts';
 

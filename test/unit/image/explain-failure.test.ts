@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { getFailureOutput, explainImageFailure } from '../../../src/image/explain-failure.ts';
+import { getFailureOutput, explainImageFailure } from '../../../src/image/build/explain-failure.ts';
 
 describe('explainImageFailure', () => {
   it("extracts the message from skopeo's log", () => {

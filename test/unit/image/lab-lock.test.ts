@@ -9,7 +9,7 @@ import {
   readLabLock,
   addToLabLock,
   writeLabLock,
-} from '../../../src/image/lab-lock.ts';
+} from '../../../src/image/locks/lab-lock.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
 const haproxy = { version: '2.6.12-1+deb12u4', sha256: 'a'.repeat(64) };

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
-import { mayBeOwnImage, needsOwnImage } from '../../../src/image/install-lab-image.ts';
-import { LabRepository } from '../../../src/image/lab-repository.ts';
+import { mayBeOwnImage, needsOwnImage } from '../../../src/image/build/install-lab-image.ts';
+import { LabRepository } from '../../../src/image/debian/lab-repository.ts';
 
 const FROM = 'FROM scratch\n';
 

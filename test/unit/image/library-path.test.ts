@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeRunpath } from '../../../src/image/library-path.ts';
+import { removeRunpath } from '../../../src/image/build/library-path.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
 const DT_NEEDED = 1;

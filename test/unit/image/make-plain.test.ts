@@ -3,7 +3,7 @@ import { chmodSync, mkdirSync, writeFileSync, type Stats } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { listXattrs } from '../../../src/linux/fs/extended-attributes.ts';
-import { layerDigest } from '../../../src/image/layer-digest.ts';
+import { layerDigest } from '../../../src/image/layers/layer-digest.ts';
 import {
   ATTRIBUTES_FILE,
   formatAttributes,
@@ -11,9 +11,9 @@ import {
   parseAttributes,
   walkDirectory,
   type FileAttributes,
-} from '../../../src/image/layer-files.ts';
-import { convertToPlainLayer } from '../../../src/image/make-plain.ts';
-import { findLegacyLayers } from '../../../src/image/convert-layers.ts';
+} from '../../../src/image/layers/layer-files.ts';
+import { convertToPlainLayer } from '../../../src/image/layers/make-plain.ts';
+import { findLegacyLayers } from '../../../src/image/layers/convert-layers.ts';
 import { arbitraryFileTree, writeFileTree } from '../../layer-tree.ts';
 import { useTempDirectory } from '../../scratch.ts';
 

@@ -4,7 +4,7 @@ import {
   getPackageLock,
   formatAptPreferences,
   type PackageLock,
-} from '../../../src/image/package-lock.ts';
+} from '../../../src/image/locks/package-lock.ts';
 import { RECIPES } from '../../../src/image/recipes.ts';
 import { RELEASES } from '../../../src/service/release.ts';
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { toImageConfig, toOciConfig } from '../../../src/image/oci-config.ts';
+import { toImageConfig, toOciConfig } from '../../../src/image/transfer/oci-config.ts';
 import { parseSignal } from '../../../src/linux/process/parse-signal.ts';
 import { listVolumePaths } from '../../../src/service/disks.ts';
 

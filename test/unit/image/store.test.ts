@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { DPKG_STATUS_PATH } from '../../../src/image/dpkg-status.ts';
-import { parseSnapshotTime, readLockTimes } from '../../../src/image/lock-times.ts';
-import { lockFileName, getPackageLock } from '../../../src/image/package-lock.ts';
+import { DPKG_STATUS_PATH } from '../../../src/image/debian/dpkg-status.ts';
+import { parseSnapshotTime, readLockTimes } from '../../../src/image/locks/lock-times.ts';
+import { lockFileName, getPackageLock } from '../../../src/image/locks/package-lock.ts';
 import { RECIPES } from '../../../src/image/recipes.ts';
-import { manifestFileName, listUsableImagesIn } from '../../../src/image/store.ts';
+import { manifestFileName, listUsableImagesIn } from '../../../src/image/store/store.ts';
 import { RELEASES } from '../../../src/service/release.ts';
 import { useTempDirectory } from '../../scratch.ts';
 

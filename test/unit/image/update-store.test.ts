@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { closeSync, mkdirSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { tryLock } from '../../../src/linux/fs/file-lock.ts';
-import { updateStore } from '../../../src/image/update-store.ts';
-import { userStorePath } from '../../../src/image/store.ts';
+import { updateStore } from '../../../src/image/store/update-store.ts';
+import { userStorePath } from '../../../src/image/store/store.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
 describe('updateStore', () => {

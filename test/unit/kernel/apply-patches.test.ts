@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { applyPatches } from '../../../src/kernel/apply-patches.ts';
+import { applyPatches } from '../../../src/kernel/build/apply-patches.ts';
 
 const HEADER = 'A description.\n--- a/file.c\n+++ b/file.c\n';
 const WIDE_CONTEXT_PATCH = `${HEADER}@@ -2,4 +2,5 @@\n b\n c\n+new\n d\n e\n`;

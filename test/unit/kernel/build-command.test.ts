@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert';
 import { closeSync, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { runBuildCommand } from '../../../src/kernel/build-command.ts';
+import { runBuildCommand } from '../../../src/kernel/build/build-command.ts';
 
 describe('runBuildCommand', () => {
   let cwd = '';

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert';
-import { BuildTimeEstimator } from '../../../src/kernel/build-estimator.ts';
+import { BuildTimeEstimator } from '../../../src/kernel/build/build-estimator.ts';
 
 const MINUTE_MS = 60_000;
 

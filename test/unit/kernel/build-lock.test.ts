@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { lockDirectory } from '../../../src/kernel/build-lock.ts';
+import { lockDirectory } from '../../../src/kernel/build/build-lock.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
 describe('kernel build lock', () => {

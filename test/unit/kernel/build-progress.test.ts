@@ -8,7 +8,7 @@ import {
   readBuildProgress,
   BuildReporter,
   type BuildListener,
-} from '../../../src/kernel/build-progress.ts';
+} from '../../../src/kernel/build/build-progress.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
 const silentListener: BuildListener = { onStep: () => undefined };

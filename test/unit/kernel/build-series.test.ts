@@ -3,8 +3,8 @@ import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ChaosError } from '../../../src/errors/chaos-error.ts';
-import { buildFirstWorkingSeries, type SeriesWorkspace } from '../../../src/kernel/build-series.ts';
-import { summarizeSeriesFailure, type BuildStage } from '../../../src/kernel/series-failure.ts';
+import { buildFirstWorkingSeries, type SeriesWorkspace } from '../../../src/kernel/build/build-series.ts';
+import { summarizeSeriesFailure, type BuildStage } from '../../../src/kernel/build/series-failure.ts';
 import { KERNEL_SERIES, requireSeries, seriesToBuild } from '../../../src/kernel/series.ts';
 
 const STAGES = ['download', 'patch', 'compile', 'boot'] as const;

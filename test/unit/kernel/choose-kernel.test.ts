@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert';
-import type { HostFeatures } from '../../../src/kernel/host-features.ts';
+import type { HostFeatures } from '../../../src/kernel/host/host-features.ts';
 import { chooseKernel, type KernelRequest, type KernelRequirements } from '../../../src/kernel/choose-kernel.ts';
 import type { EmbeddedKernel } from '../../../src/kernel/find-kernel.ts';
 

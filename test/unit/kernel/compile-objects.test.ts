@@ -7,7 +7,7 @@ import {
   parseObjectCommands,
   collectIdentifiers,
   writeObjectMakefile,
-} from '../../../src/kernel/compile-objects.ts';
+} from '../../../src/kernel/build/compile-objects.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
 /** Returns the output of `make -n` for one file. The real output has more shell `trap` commands. */

@@ -7,8 +7,8 @@ import {
   checkCache,
   checkFaultPrograms,
   checkPrograms,
-} from '../../../src/kernel/doctor-checks.ts';
-import { missingBuildPackages } from '../../../src/kernel/toolchain.ts';
+} from '../../../src/kernel/host/doctor-checks.ts';
+import { missingBuildPackages } from '../../../src/kernel/build/toolchain.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
 describe('the checks of chaos doctor', () => {

@@ -1,9 +1,9 @@
 import { strict as assert } from 'node:assert';
-import { findConfinementProblem } from '../../../src/kernel/boot-check.ts';
-import { collectFixCommands, type DoctorCheck } from '../../../src/kernel/doctor.ts';
-import { checkConfinement } from '../../../src/kernel/doctor-checks.ts';
+import { findConfinementProblem } from '../../../src/kernel/host/boot-check.ts';
+import { collectFixCommands, type DoctorCheck } from '../../../src/kernel/host/doctor.ts';
+import { checkConfinement } from '../../../src/kernel/host/doctor-checks.ts';
 import { findProgram } from '../../../src/kernel/find-program.ts';
-import { requireMemoryDirectory } from '../../../src/kernel/memory-directory.ts';
+import { requireMemoryDirectory } from '../../../src/kernel/host/memory-directory.ts';
 
 describe('doctor', () => {
   it('combines packages into one command and removes duplicate fixes', () => {

@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { resolveDebianMirror } from '../../../src/linux/debian/debian-mirror.ts';
-import { findKernelSource, SeriesUnavailableError } from '../../../src/kernel/kernel-source.ts';
-import type { KernelSource } from '../../../src/kernel/kernel-source.ts';
+import { findKernelSource, SeriesUnavailableError } from '../../../src/kernel/build/kernel-source.ts';
+import type { KernelSource } from '../../../src/kernel/build/kernel-source.ts';
 
 /** A signed index of the suite trixie that expired in January 2025. It has Linux 6.12 (twice), 7.4 and a release candidate of 7.5. */
 const FIXTURE = fileURLToPath(new URL('expired-mirror', import.meta.url));

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { findResourceShortages, DEFAULT_LAB_SIZE } from '../../../src/kernel/limits.ts';
+import { findResourceShortages, DEFAULT_LAB_SIZE } from '../../../src/kernel/host/limits.ts';
 
 const unlimited = {
   addressSpaceMb: Infinity,

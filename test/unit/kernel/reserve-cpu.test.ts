@@ -6,10 +6,10 @@ import { availableParallelism } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { readArgv } from '../../../src/linux/process/processes.ts';
-import { reserveCpu } from '../../../src/kernel/reserve-cpu.ts';
+import { reserveCpu } from '../../../src/kernel/host/reserve-cpu.ts';
 
 const CPUS = availableParallelism();
-const modulePath = fileURLToPath(new URL('../../../src/kernel/reserve-cpu.ts', import.meta.url));
+const modulePath = fileURLToPath(new URL('../../../src/kernel/host/reserve-cpu.ts', import.meta.url));
 let lockCount = 0;
 
 /** Returns a lock namespace that real runs on this machine do not use. */

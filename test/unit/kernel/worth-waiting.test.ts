@@ -1,8 +1,8 @@
 import { strict as assert } from 'node:assert';
-import type { HostFeatures } from '../../../src/kernel/host-features.ts';
-import type { BuildProgress } from '../../../src/kernel/build-progress.ts';
+import type { HostFeatures } from '../../../src/kernel/host/host-features.ts';
+import type { BuildProgress } from '../../../src/kernel/build/build-progress.ts';
 import { chooseKernel, type KernelRequest, type KernelAvailability } from '../../../src/kernel/choose-kernel.ts';
-import { shouldWaitForKernelBuild } from '../../../src/kernel/worth-waiting.ts';
+import { shouldWaitForKernelBuild } from '../../../src/kernel/build/worth-waiting.ts';
 
 const SECOND_MS = 1000;
 const capableHost: HostFeatures = {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { ChaosError } from '../../../src/errors/chaos-error.ts';
 import { readTopology } from '../../../src/lab/clab/read-topology.ts';
-import { createHostsFile } from '../../../src/lab/hosts-file.ts';
+import { createHostsFile } from '../../../src/lab/network/hosts-file.ts';
 import type { Topology } from '../../../src/lab/topology.ts';
 
 const AUTO = 'config: { vars: { chaos: { addresses: auto } } }';

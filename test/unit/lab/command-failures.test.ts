@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { findHiddenErrors } from '../../../src/lab/command-failures.ts';
+import { findHiddenErrors } from '../../../src/lab/shell/command-failures.ts';
 
 describe('findHiddenErrors', () => {
   const cases = [

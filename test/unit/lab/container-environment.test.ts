@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { createEnvironmentBuilder } from '../../../src/lab/container-environment.ts';
+import { createEnvironmentBuilder } from '../../../src/lab/container/container-environment.ts';
 import { readTopology } from '../../../src/lab/clab/read-topology.ts';
 
 describe('node environment', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { isQuery } from '../../../src/lab/is-query.ts';
-import { splitCommand } from '../../../src/lab/shlex.ts';
+import { isQuery } from '../../../src/lab/shell/is-query.ts';
+import { splitCommand } from '../../../src/lab/shell/shlex.ts';
 
 describe('the commands of a setup script', () => {
   it('recognizes commands that only test the lab', () => {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { runExecLines } from '../../../src/lab/exec-lines.ts';
-import { planFrrStart } from '../../../src/service/frr-start.ts';
-import { startServices } from '../../../src/lab/node-services.ts';
+import { planFrrStart } from '../../../src/service/daemons/frr-start.ts';
+import { startServices } from '../../../src/lab/supervise/node-services.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
 describe('node services', () => {

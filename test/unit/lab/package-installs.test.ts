@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { skipInstalledPackages } from '../../../src/lab/package-installs.ts';
-import { splitCommand } from '../../../src/lab/shlex.ts';
+import { skipInstalledPackages } from '../../../src/lab/shell/package-installs.ts';
+import { splitCommand } from '../../../src/lab/shell/shlex.ts';
 
 const STATUS = ['curl', 'iproute2', 'iputils-ping', 'frr-doc']
   .map((name) => `Package: ${name}\nDepends: frr\n`)

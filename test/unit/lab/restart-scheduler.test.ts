@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
-import { RestartScheduler } from '../../../src/lab/restart-scheduler.ts';
+import { RestartScheduler } from '../../../src/lab/supervise/restart-scheduler.ts';
 import type { RestartPolicy } from '../../../src/lab/topology.ts';
 
 const CRASH = { hasFailed: true, uptimeMs: 5 };

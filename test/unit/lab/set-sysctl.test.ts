@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { LabContext } from '../../../src/lab/lab.ts';
-import { toSysctlNode, isNetworkSysctl, setSysctl } from '../../../src/lab/set-sysctl.ts';
+import { toSysctlNode, isNetworkSysctl, setSysctl } from '../../../src/lab/network/set-sysctl.ts';
 
 describe('node sysctls', () => {
   for (const key of ['net.ipv4.ip_forward', 'net/ipv4/conf/eth1.10/forwarding']) {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { UnclosedQuoteError, splitCommand } from '../../../src/lab/shlex.ts';
+import { UnclosedQuoteError, splitCommand } from '../../../src/lab/shell/shlex.ts';
 
 describe('splitCommand', () => {
   const cases: readonly (readonly [string, readonly string[]])[] = [

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { TerminalText } from '../../../src/lab/terminal-text.ts';
+import { TerminalText } from '../../../src/lab/shell/terminal-text.ts';
 
 describe('TerminalText', () => {
   it('restores the lines that a program wrote, wherever the output is split', () => {

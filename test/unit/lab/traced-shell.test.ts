@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { listFailures } from '../../../src/lab/command-failures.ts';
-import { execTraced } from '../../../src/lab/traced-shell.ts';
+import { listFailures } from '../../../src/lab/shell/command-failures.ts';
+import { execTraced } from '../../../src/lab/shell/traced-shell.ts';
 import { collectCommandResult } from '../../../src/linux/process/spawn.ts';
 import { useTempDirectory } from '../../scratch.ts';
 

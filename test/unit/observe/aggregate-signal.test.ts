@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { buildSignalHistories } from '../../../src/check/signal-history.ts';
+import { buildSignalHistories } from '../../../src/check/log/signal-history.ts';
 import { SignalBoard } from '../../../src/engine/signal-board.ts';
 import { AggregateSignal } from '../../../src/observe/aggregate-signal.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { describePlan } from '../../../src/plan/describe/describe-plan.ts';
-import { selectAnswer } from '../../../src/report/answer.ts';
-import { extractQuestion } from '../../../src/report/question.ts';
+import { selectAnswer } from '../../../src/report/sections/answer.ts';
+import { extractQuestion } from '../../../src/report/sections/question.ts';
 import { planBundledScenario, planScenarioText, scenarioDirectory } from './plan-bundled-scenario.ts';
 
 const scenarioFiles = readdirSync(scenarioDirectory).filter((file) => file.endsWith('.yml'));

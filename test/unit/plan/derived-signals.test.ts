@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { findBlamedSignals } from '../../../src/check/blame.ts';
+import { findBlamedSignals } from '../../../src/check/explain/blame.ts';
 import { evaluateRun } from '../../../src/check/evaluate-run.ts';
-import { buildSignalHistories, getSignalValueAt } from '../../../src/check/signal-history.ts';
+import { buildSignalHistories, getSignalValueAt } from '../../../src/check/log/signal-history.ts';
 import { evaluate } from '../../../src/scenario/expression/evaluate.ts';
 import { getConditionStates } from '../../../src/engine/conditions.ts';
 import { SignalBoard } from '../../../src/engine/signal-board.ts';

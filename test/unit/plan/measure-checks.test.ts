@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { findPitfalls } from '../../../src/plan/pitfalls.ts';
-import { listDefinitions } from '../../../src/report/definitions.ts';
+import { listDefinitions } from '../../../src/report/sections/definitions.ts';
 import { getProblemAtMark, plan, replaceInBase } from './fixture.ts';
 
 const SCENARIO = replaceInBase('flap: { on: 2s, off: 4s }', 'times: 2, every: 10m').replace(

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { listSignals } from '../../../src/observe/signals.ts';
-import { inferMeasureDirection } from '../../../src/plan/measure-direction.ts';
+import { inferMeasureDirection } from '../../../src/plan/checks/measure-direction.ts';
 import { observerKinds } from '../../../src/observe/registry.ts';
 import { probeKinds } from '../../../src/probe/registry.ts';
 import { checkExpression } from '../../../src/scenario/expression/type-check.ts';

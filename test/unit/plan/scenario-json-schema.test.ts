@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { scenarioJsonSchema } from '../../../src/plan/scenario-json-schema.ts';
-import { readYaml } from '../../../src/scenario/yaml.ts';
+import { readYaml } from '../../../src/scenario/yaml/yaml.ts';
 import { baseScenario, replaceInBase, kinds } from './fixture.ts';
 
 describe('scenarioJsonSchema', () => {

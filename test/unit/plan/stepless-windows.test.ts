@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { LAST_FAULT } from '../../../src/plan/last-fault.ts';
+import { LAST_FAULT } from '../../../src/plan/time/last-fault.ts';
 import { getProblemAtMark, plan } from './fixture.ts';
 
 const S = 1e9;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { selectAnswer } from '../../../src/report/answer.ts';
+import { selectAnswer } from '../../../src/report/sections/answer.ts';
 import { replaceInBase, plan } from '../plan/fixture.ts';
 
 const answers = `answer:

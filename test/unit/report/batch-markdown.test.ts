@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { renderBatchMarkdown } from '../../../src/report/batch-markdown.ts';
+import { renderBatchMarkdown } from '../../../src/report/batch/batch-markdown.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { selectLogChunks, toDaemonPageLines, toLogChunks } from '../../../src/report/daemon-logs.ts';
-import { createSecretMasker, findPasswords, collectRunSecrets } from '../../../src/report/mask-secrets.ts';
+import { selectLogChunks, toDaemonPageLines, toLogChunks } from '../../../src/report/sections/daemon-logs.ts';
+import { createSecretMasker, findPasswords, collectRunSecrets } from '../../../src/report/secrets/mask-secrets.ts';
 
 const NO_MASK = (line) => line;
 const EMPTY_REPORT = { faults: [], checks: [] };

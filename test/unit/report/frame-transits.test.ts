@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { formatFrameOutcome, matchFrameTransits } from '../../../src/report/frame-transits.ts';
+import { formatFrameOutcome, matchFrameTransits } from '../../../src/report/sections/frame-transits.ts';
 import { buildFrameTracks } from '../../../src/report/html/tracks.ts';
 import type { RunEvent } from '../../../src/events/events.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';

@@ -9,7 +9,7 @@ import {
   renderRunTableMarkdown,
   buildRunTable,
   renderRunTableText,
-} from '../../../src/report/run-table.ts';
+} from '../../../src/report/batch/run-table.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 import { always, makeRun, S } from '../check/make-run.ts';
 import { MIXED_VALUE } from '../../../src/report/html/page-data.ts';

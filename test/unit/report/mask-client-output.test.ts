@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { createClientOutputMasker } from '../../../src/report/mask-client-output.ts';
+import { createClientOutputMasker } from '../../../src/report/secrets/mask-client-output.ts';
 
 describe('createClientOutputMasker', () => {
   it('masks secrets in the responses that a values observer quotes', () => {

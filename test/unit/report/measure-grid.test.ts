@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { buildMeasureGrid } from '../../../src/report/measure-grid.ts';
+import { buildMeasureGrid } from '../../../src/report/batch/measure-grid.ts';
 import type { ReportMeasure } from '../../../src/report/report.ts';
 
 const measure = (name: string): ReportMeasure => ({

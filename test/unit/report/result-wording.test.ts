@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { formatConditionState } from '../../../src/check/format-condition-state.ts';
+import { formatConditionState } from '../../../src/check/explain/format-condition-state.ts';
 import { explainMissingConvergence } from '../../../src/check/convergence/flow-convergence.ts';
 import { toSentence } from '../../../src/check/format.ts';
 import type { HostEvent } from '../../../src/events/events.ts';
 import type { PlannedStep } from '../../../src/plan/plan.ts';
-import { formatStepSummary } from '../../../src/report/excerpt.ts';
+import { formatStepSummary } from '../../../src/report/sections/excerpt.ts';
 import {
   formatBudget,
   formatMeasure,
@@ -14,7 +14,7 @@ import {
 } from '../../../src/report/format-values.ts';
 import { formatEffectName, formatVerificationResult } from '../../../src/report/verification-labels.ts';
 import { renderRunJunit } from '../../../src/report/junit.ts';
-import { renderBatchMarkdown } from '../../../src/report/batch-markdown.ts';
+import { renderBatchMarkdown } from '../../../src/report/batch/batch-markdown.ts';
 import { toPrintableLine } from '../../../src/report/paint.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
 import type { Report, ReportMeasure } from '../../../src/report/report.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { listFixedStarts } from '../../../src/report/fixed-starts.ts';
-import { findSeedHint } from '../../../src/report/seed-hint.ts';
+import { listFixedStarts } from '../../../src/report/batch/fixed-starts.ts';
+import { findSeedHint } from '../../../src/report/batch/seed-hint.ts';
 import { planScenarioText, scenarioDirectory } from '../plan/plan-bundled-scenario.ts';
 
 const golden = JSON.parse(readFileSync(new URL('../../golden/flaky-wan/report.json', import.meta.url), 'utf8'));

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { formatInputChanges } from '../../../src/history/input-changes.ts';
-import { findChangedInputs } from '../../../src/runner/changed-inputs.ts';
-import { fillRunDirectory } from '../../../src/runner/fill-run-directory.ts';
+import { formatInputChanges } from '../../../src/history/compare/input-changes.ts';
+import { findChangedInputs } from '../../../src/runner/replay/changed-inputs.ts';
+import { fillRunDirectory } from '../../../src/runner/directory/fill-run-directory.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
 describe('findChangedInputs', () => {

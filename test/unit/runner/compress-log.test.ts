@@ -14,10 +14,10 @@ import {
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { ChaosError } from '../../../src/errors/chaos-error.ts';
-import { findFirstDifference } from '../../../src/runner/compare-logs.ts';
-import { compressEvents } from '../../../src/runner/compress-log.ts';
+import { findFirstDifference } from '../../../src/runner/replay/compare-logs.ts';
+import { compressEvents } from '../../../src/runner/directory/compress-log.ts';
 import { evaluateRunDirectory } from '../../../src/runner/evaluate-run-directory.ts';
-import { readEventsFile } from '../../../src/runner/read-log-file.ts';
+import { readEventsFile } from '../../../src/runner/directory/read-log-file.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 

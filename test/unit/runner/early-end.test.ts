@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { computeLogChecksum } from '../../../src/check/log-state.ts';
+import { computeLogChecksum } from '../../../src/check/log/log-state.ts';
 import { copyFramesUntil, FrameFileWriter, readFrameFile } from '../../../src/linux/packet/frame-file.ts';
-import { describeReplayDifferences } from '../../../src/runner/compare-logs.ts';
+import { describeReplayDifferences } from '../../../src/runner/replay/compare-logs.ts';
 import { formatEarlyEnd, readEarlyEnd } from '../../../src/runner/early-end.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 import { useTempDirectory } from '../../scratch.ts';

@@ -14,7 +14,7 @@ import {
 import { join } from 'node:path';
 import { readBoundNodeFiles, writeNodeFiles } from '../../../src/lab/node-files.ts';
 import { getBoundFileNotices } from '../../../src/runner/bound/bound-files.ts';
-import { matchesPlan, fillRunDirectory } from '../../../src/runner/fill-run-directory.ts';
+import { matchesPlan, fillRunDirectory } from '../../../src/runner/directory/fill-run-directory.ts';
 import { asUser } from '../../as-user.ts';
 import { useTempDirectory } from '../../scratch.ts';
 

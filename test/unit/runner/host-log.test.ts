@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { getHostFileState } from '../../../src/check/log-state.ts';
-import { readHostEvents } from '../../../src/check/read-log.ts';
-import { HostLog } from '../../../src/runner/host-log.ts';
+import { getHostFileState } from '../../../src/check/log/log-state.ts';
+import { readHostEvents } from '../../../src/check/log/read-log.ts';
+import { HostLog } from '../../../src/runner/directory/host-log.ts';
 
 describe('HostLog', () => {
   let directory;

@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { renderHtmlPage } from '../../../src/report/html/html-page.ts';
-import { HISTORY_FILE } from '../../../src/runner/history-file.ts';
-import { addDashboardLink } from '../../../src/runner/link-dashboard.ts';
+import { HISTORY_FILE } from '../../../src/runner/history/history-file.ts';
+import { addDashboardLink } from '../../../src/runner/history/link-dashboard.ts';
 
 describe('addDashboardLink', () => {
   const html = renderHtmlPage({ title: '', data: {}, noscriptHtml: '' }, { script: '', style: '' });

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { lockRunDirectory } from '../../../src/runner/run-directory.ts';
-import { pruneBatches } from '../../../src/runner/prune-batches.ts';
-import { writeDashboard } from '../../../src/runner/write-dashboard.ts';
-import { readHistory } from '../../../src/runner/read-history.ts';
+import { lockRunDirectory } from '../../../src/runner/directory/run-directory.ts';
+import { pruneBatches } from '../../../src/runner/history/prune-batches.ts';
+import { writeDashboard } from '../../../src/runner/history/write-dashboard.ts';
+import { readHistory } from '../../../src/runner/history/read-history.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';

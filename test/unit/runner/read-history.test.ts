@@ -13,8 +13,8 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { renderReports } from '../../../src/report/render-reports.ts';
-import { readHistory } from '../../../src/runner/read-history.ts';
-import { retainInHistory, writeDashboard } from '../../../src/runner/write-dashboard.ts';
+import { readHistory } from '../../../src/runner/history/read-history.ts';
+import { retainInHistory, writeDashboard } from '../../../src/runner/history/write-dashboard.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
 const golden = flakyWanRun(1);

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { readEventsFile } from '../../../src/runner/read-log-file.ts';
+import { readEventsFile } from '../../../src/runner/directory/read-log-file.ts';
 
 describe('readEventsFile', () => {
   it('returns every record and the checksum, regardless of chunk boundaries', () => {

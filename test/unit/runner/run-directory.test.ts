@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { HostLog } from '../../../src/runner/host-log.ts';
+import { HostLog } from '../../../src/runner/directory/host-log.ts';
 import { writeReports } from '../../../src/runner/evaluate-run-directory.ts';
 import {
   lockRunDirectory,
@@ -20,8 +20,8 @@ import {
   removeIfEmpty,
   formatDirectoryTimestamp,
   writeRunFile,
-} from '../../../src/runner/run-directory.ts';
-import { readEvents } from '../../../src/check/read-log.ts';
+} from '../../../src/runner/directory/run-directory.ts';
+import { readEvents } from '../../../src/check/log/read-log.ts';
 import { evaluateLogs, type EvaluatedRun } from '../../../src/report/render-reports.ts';
 import type { RunFile } from '../../../src/events/run-file.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { hashRunSources } from '../../../src/runner/run-sources.ts';
-import { findStoredRunChange } from '../../../src/runner/stored-run-changes.ts';
+import { hashRunSources } from '../../../src/runner/directory/run-sources.ts';
+import { findStoredRunChange } from '../../../src/runner/replay/stored-run-changes.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 import { useTempDirectory } from '../../scratch.ts';
 

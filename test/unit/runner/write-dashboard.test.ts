@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { writeMetrics } from '../../../src/runner/write-metrics.ts';
+import { writeMetrics } from '../../../src/runner/history/write-metrics.ts';
 import { makeRunEntry } from '../history/make-run-entries.ts';
 
 describe('metrics.prom', () => {

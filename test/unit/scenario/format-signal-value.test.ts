@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describeEvent } from '../../../src/cli/run/progress/describe-event.ts';
-import { formatConditionState } from '../../../src/check/format-condition-state.ts';
+import { formatConditionState } from '../../../src/check/explain/format-condition-state.ts';
 import { formatSignalValue } from '../../../src/scenario/format-signal-value.ts';
 
 describe('formatSignalValue', () => {

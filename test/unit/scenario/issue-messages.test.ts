@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { z } from 'zod';
 import { allKinds } from '../../../src/plan/kinds.ts';
-import { USER_ERROR_MESSAGES } from '../../../src/scenario/issue-messages.ts';
+import { USER_ERROR_MESSAGES } from '../../../src/scenario/schema/issue-messages.ts';
 import { replaceInBase, kinds, getProblemAtMark } from '../plan/fixture.ts';
 
 describe('messages for values that a schema rejects', () => {

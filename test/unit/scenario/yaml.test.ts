@@ -3,8 +3,8 @@ import fc from 'fast-check';
 import { dump } from 'js-yaml';
 import { ChaosError } from '../../../src/errors/chaos-error.ts';
 import type { Problem } from '../../../src/errors/chaos-error.ts';
-import { readYaml } from '../../../src/scenario/yaml.ts';
-import type { YamlOptions } from '../../../src/scenario/yaml.ts';
+import { readYaml } from '../../../src/scenario/yaml/yaml.ts';
+import type { YamlOptions } from '../../../src/scenario/yaml/yaml.ts';
 
 function getProblem(text: string, options?: YamlOptions): Problem {
   try {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { evaluateLogs } from '../../../src/report/render-reports.ts';
-import { readEvents } from '../../../src/check/read-log.ts';
+import { readEvents } from '../../../src/check/log/read-log.ts';
 import { toInProgressReport } from '../../../src/serve/in-progress-report.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { splitCommand } from '../../../src/lab/shlex.ts';
+import { splitCommand } from '../../../src/lab/shell/shlex.ts';
 import { images } from '../../../src/service/registry.ts';
 
 const ADDRESS = 'ip address add 10.0.0.1/24 dev eth1';

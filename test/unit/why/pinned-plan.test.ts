@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { computeRunTimes } from '../../../src/check/run-times.ts';
+import { computeRunTimes } from '../../../src/check/log/run-times.ts';
 import { computeBoundaries } from '../../../src/engine/timeline/boundaries.ts';
 import { planScenario, readScenarioFile } from '../../../src/runner/read/read-plan.ts';
 import { removeFaults } from '../../../src/why/remove-faults.ts';

@@ -1,7 +1,7 @@
 import { sumBy } from '../../../collections/lists.ts';
-import { waitForBuild, findRunningBuild, type RunningBuild } from '../../../kernel/build-progress.ts';
+import { waitForBuild, findRunningBuild, type RunningBuild } from '../../../kernel/build/build-progress.ts';
 import { listBuiltKernels } from '../../../kernel/find-kernel.ts';
-import { shouldWaitForKernelBuild } from '../../../kernel/worth-waiting.ts';
+import { shouldWaitForKernelBuild } from '../../../kernel/build/worth-waiting.ts';
 import { resolveDriver } from '../../../runner/driver.ts';
 import { findKernelRequirements } from '../../../runner/kernel-needs.ts';
 import { createBuildProgress } from '../../build-progress.ts';

@@ -5,7 +5,7 @@ import { createRunnerExecutor } from '../../../batch/runner-executor.ts';
 import type { LabHost } from '../../../remote/client/lab-host.ts';
 import type { Caller } from '../../../runner/caller.ts';
 import { formatAssignments, type RunIdentity } from '../../../runner/read/planned-runs.ts';
-import { formatDirectoryTimestamp } from '../../../runner/run-directory.ts';
+import { formatDirectoryTimestamp } from '../../../runner/directory/run-directory.ts';
 import { combineExitCodes, EXIT, exitCodeForError } from '../../exit-code.ts';
 import type { Io } from '../../io.ts';
 import { createCaller, ProcessSignals } from '../../process-signals.ts';

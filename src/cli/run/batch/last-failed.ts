@@ -8,13 +8,13 @@ import { selectLatestResults, getSeedKey, getVariantKey, type LiveHistory } from
 import type { RunEntry } from '../../../history/run-entry.ts';
 import { exists } from '../../../linux/fs/read-or-default.ts';
 import type { RunFile } from '../../../events/run-file.ts';
-import { isProblem } from '../../../report/batch-checks.ts';
+import { isProblem } from '../../../report/batch/batch-checks.ts';
 import { getOptionValues } from '../../../report/build-report.ts';
 import { holdsRun, isRunDirectory, isSummaryDirectory } from '../../../runner/bound/bound-entries.ts';
 import type { ListedRun } from '../../../runner/read/planned-runs.ts';
 import type { TargetMachine } from '../../../runner/read/read-lab.ts';
-import { findHistory, toLiveHistory } from '../../../runner/read-history.ts';
-import { readRunFile } from '../../../runner/run-directory.ts';
+import { findHistory, toLiveHistory } from '../../../runner/history/read-history.ts';
+import { readRunFile } from '../../../runner/directory/run-directory.ts';
 import { findOtherOutput } from '../../../runner/unfinished-command.ts';
 import { hasYamlExtension } from '../../../runner/read/named-scenarios.ts';
 import type { Io } from '../../io.ts';
@@ -26,7 +26,7 @@ import { listOriginalAttempts } from '../output/rerun-scope.ts';
 import { getReportsRoot } from '../output/update-dashboard.ts';
 import { rejectScenario, type RejectedScenario } from './rejected-scenario.ts';
 import type { RunSettings } from '../run-settings.ts';
-import { readStoredReport } from '../../../runner/run-summary.ts';
+import { readStoredReport } from '../../../runner/directory/run-summary.ts';
 import { appendTo } from '../../../collections/maps.ts';
 
 /** The inputs that are needed to repeat a run that did not pass. */

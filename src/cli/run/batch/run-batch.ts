@@ -1,5 +1,5 @@
 import { setFlagsFromString } from 'node:v8';
-import { createBatchDirectory, removeIfEmpty } from '../../../runner/run-directory.ts';
+import { createBatchDirectory, removeIfEmpty } from '../../../runner/directory/run-directory.ts';
 import type { Io } from '../../io.ts';
 import { ProcessSignals } from '../../process-signals.ts';
 import { reportBatch } from '../output/report-batch.ts';

@@ -1,10 +1,10 @@
 import { appendFileSync, statSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { ChaosError, replaceControlCharacters } from '../../../errors/chaos-error.ts';
-import { renderBatchMarkdown, type BatchSummaryEntry } from '../../../report/batch-markdown.ts';
+import { renderBatchMarkdown, type BatchSummaryEntry } from '../../../report/batch/batch-markdown.ts';
 import { MAX_SUMMARY_BYTES } from '../../../report/summary-markdown.ts';
 import { sanitizeStrings } from '../../../report/sanitize-strings.ts';
-import { findReportPath, shortenPath } from '../../../runner/run-directory.ts';
+import { findReportPath, shortenPath } from '../../../runner/directory/run-directory.ts';
 import type { Io } from '../../io.ts';
 import { formatError } from '../../print-error.ts';
 import type { DecidedBatch } from './decide-batch.ts';

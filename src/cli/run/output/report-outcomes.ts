@@ -10,13 +10,13 @@ import {
   buildRunTable,
   renderRunTableText,
   type RunTable,
-} from '../../../report/run-table.ts';
+} from '../../../report/batch/run-table.ts';
 import type { Io } from '../../io.ts';
 import { readPageAssets } from '../../../runner/evaluate-run-directory.ts';
-import { findReportPath, shortenPath } from '../../../runner/run-directory.ts';
+import { findReportPath, shortenPath } from '../../../runner/directory/run-directory.ts';
 import { readOrDefault } from '../../../linux/fs/read-or-default.ts';
 import type { Report } from '../../../report/report.ts';
-import { tableFileNames } from '../../../report/table-files.ts';
+import { tableFileNames } from '../../../report/batch/table-files.ts';
 import { isRunDirectory } from '../../../runner/bound/bound-entries.ts';
 import { formatBatchJunit } from './batch-junit.ts';
 import type { DecidedBatch } from './decide-batch.ts';

@@ -2,12 +2,12 @@ import { existsSync } from 'node:fs';
 import { groupBy } from '../../../collections/group-by.ts';
 import { unique } from '../../../collections/lists.ts';
 import { listCheckedRuns, type RecordedCheck } from '../../../history/batch-records.ts';
-import type { RunSet } from '../../../history/gate.ts';
+import type { RunSet } from '../../../history/gate/gate.ts';
 import type { HistoryData, NotRun } from '../../../history/history-data.ts';
 import { getSeedKey, selectLatestResults, withoutReplays } from '../../../history/latest-results.ts';
 import type { RunEntry } from '../../../history/run-entry.ts';
-import { isProblem, type BatchCheck } from '../../../report/batch-checks.ts';
-import { toLiveHistory, type FoundHistory } from '../../../runner/read-history.ts';
+import { isProblem, type BatchCheck } from '../../../report/batch/batch-checks.ts';
+import { toLiveHistory, type FoundHistory } from '../../../runner/history/read-history.ts';
 import type { OutputSettings } from '../run-settings.ts';
 import { isInPaths, type GateScope } from './batch-gate.ts';
 

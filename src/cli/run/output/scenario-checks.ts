@@ -7,7 +7,7 @@ import { toSafeJson } from '../../../errors/chaos-error.ts';
 import { compareWithBaseline, readMeasuredValues } from '../../../history/baseline/compare-with-baseline.ts';
 import { comparisonFileNames, type BaselineComparison } from '../../../report/baseline/baseline-comparison.ts';
 import { renderComparisonBlocks, toBatchChecks } from '../../../report/baseline/format-baseline-comparison.ts';
-import { renderBatchCheckTable, type BatchCheck } from '../../../report/batch-checks.ts';
+import { renderBatchCheckTable, type BatchCheck } from '../../../report/batch/batch-checks.ts';
 import type { ReportReached } from '../../../report/report.ts';
 import { listFinished, type RunOutcome } from './outcomes.ts';
 

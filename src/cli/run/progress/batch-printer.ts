@@ -4,7 +4,7 @@ import type { RunFile } from '../../../events/run-file.ts';
 import { sanitizeStrings } from '../../../report/sanitize-strings.ts';
 import { formatRunHeadline } from '../../../report/terminal-summary.ts';
 import type { RunProgress } from '../../../runner/caller.ts';
-import { findReportPath, shortenPath } from '../../../runner/run-directory.ts';
+import { findReportPath, shortenPath } from '../../../runner/directory/run-directory.ts';
 import type { Io } from '../../io.ts';
 import { printError } from '../../print-error.ts';
 import type { RunSettings } from '../run-settings.ts';

@@ -2,7 +2,7 @@ import { maxOf } from '../../../collections/lists.ts';
 import { formatCount } from '../../../check/format.ts';
 import { formatClockName, formatKernelChoice } from '../../../kernel/format-choice.ts';
 import { describePlan } from '../../../plan/describe/describe-plan.ts';
-import { extractQuestion } from '../../../report/question.ts';
+import { extractQuestion } from '../../../report/sections/question.ts';
 import type { RunFile } from '../../../events/run-file.ts';
 import { formatElapsedMs } from '../../format-time.ts';
 import type { TrackedStep, RunTracker } from './run-tracker.ts';

@@ -1,6 +1,6 @@
 import type { EngineMessage } from '../../../events/engine-message.ts';
 import type { RunFile } from '../../../events/run-file.ts';
-import { createClientOutputMasker } from '../../../report/mask-client-output.ts';
+import { createClientOutputMasker } from '../../../report/secrets/mask-client-output.ts';
 import { silentProgress, type RunProgress } from '../../../runner/caller.ts';
 import type { Io } from '../../io.ts';
 import { describeEvent, describeStall } from './describe-event.ts';

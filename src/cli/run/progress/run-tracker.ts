@@ -2,7 +2,7 @@ import { maxOf, minOf, unique } from '../../../collections/lists.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import type { EngineMessage } from '../../../events/engine-message.ts';
 import type { RunEvent } from '../../../events/events.ts';
-import { getCheckedSignals } from '../../../plan/measure-checks.ts';
+import { getCheckedSignals } from '../../../plan/checks/measure-checks.ts';
 import { evaluate } from '../../../scenario/expression/evaluate.ts';
 import { SignalDeviationTracker } from './unusual-signals.ts';
 

@@ -5,8 +5,8 @@ import { toSafeJson } from '../../../errors/chaos-error.ts';
 import { exists } from '../../../linux/fs/read-or-default.ts';
 import type { Report } from '../../../report/report.ts';
 import { isRunDirectory, RUN_SUMMARY_FILE } from '../../../runner/bound/bound-entries.ts';
-import { replaceFile } from '../../../runner/history-file.ts';
-import { readHistory } from '../../../runner/read-history.ts';
+import { replaceFile } from '../../../runner/history/history-file.ts';
+import { readHistory } from '../../../runner/history/read-history.ts';
 import {
   acquireRunDirectory,
   OWNER_ONLY_MODE,
@@ -14,7 +14,7 @@ import {
   readRunFile,
   RECORD_FILES,
   RUN_REPORT_FILES,
-} from '../../../runner/run-directory.ts';
+} from '../../../runner/directory/run-directory.ts';
 import type { Io } from '../../io.ts';
 import type { FinishedOutcome, RunOutcome } from '../output/outcomes.ts';
 import { formatCount } from '../../../check/format.ts';

@@ -4,7 +4,7 @@ import { getOrCreate } from '../../../collections/maps.ts';
 import { ChaosError } from '../../../errors/chaos-error.ts';
 import type { Report } from '../../../report/report.ts';
 import type { RunIdentity } from '../../../runner/read/planned-runs.ts';
-import { readStoredReport } from '../../../runner/run-summary.ts';
+import { readStoredReport } from '../../../runner/directory/run-summary.ts';
 import { serializeError, type SerializedError } from '../../../runner/serialized-error.ts';
 import { EXIT, exitCodeForError, exitCodeForOutcome } from '../../exit-code.ts';
 import type { BatchResults, MissingOutcome, RunOutcome } from '../output/outcomes.ts';

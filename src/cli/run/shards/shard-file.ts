@@ -5,7 +5,7 @@ import { tryParseJson } from '../../../collections/try-parse-json.ts';
 import { ChaosError } from '../../../errors/chaos-error.ts';
 import { makeDirectory } from '../../../linux/fs/make-directory.ts';
 import { readTextFile } from '../../../linux/fs/text-file.ts';
-import { replaceFile } from '../../../runner/history-file.ts';
+import { replaceFile } from '../../../runner/history/history-file.ts';
 import type { RunIdentity } from '../../../runner/read/planned-runs.ts';
 import { serializedErrorSchema, type SerializedError } from '../../../runner/serialized-error.ts';
 import type { RejectedScenario } from '../batch/rejected-scenario.ts';

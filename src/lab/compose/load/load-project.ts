@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import type { SourcePosition } from '../../../errors/chaos-error.ts';
 import type { Environment } from '../../../linux/process/environment.ts';
-import type { YamlPath } from '../../../scenario/yaml.ts';
+import type { YamlPath } from '../../../scenario/yaml/yaml.ts';
 import type { ComposeModel, ComposeProject } from '../project.ts';
 import { checkProject } from './check-project.ts';
 import { combineFiles } from './combine-files.ts';

@@ -1,9 +1,9 @@
 import { ChaosError, type SourcePosition } from '../../../errors/chaos-error.ts';
-import type { YamlMapping, YamlNode, YamlNodeRef, YamlScalar } from '../../../scenario/yaml-node.ts';
-import { readYaml } from '../../../scenario/yaml.ts';
-import { parseGoInteger, parseGoNumber } from '../../clab/go-scalars.ts';
-import { TextLines, type MappedText } from '../../clab/mapped-text.ts';
-import { relaxYaml } from '../../clab/relax-yaml.ts';
+import type { YamlMapping, YamlNode, YamlNodeRef, YamlScalar } from '../../../scenario/yaml/yaml-node.ts';
+import { readYaml } from '../../../scenario/yaml/yaml.ts';
+import { parseGoInteger, parseGoNumber } from '../../clab/text/go-scalars.ts';
+import { TextLines, type MappedText } from '../../clab/text/mapped-text.ts';
+import { relaxYaml } from '../../clab/text/relax-yaml.ts';
 import { interpolate } from './interpolate.ts';
 import type { FileScope, ProjectSources } from './sources.ts';
 import type { Value, ValueData } from './value.ts';

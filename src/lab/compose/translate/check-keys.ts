@@ -1,6 +1,6 @@
 import { isMap } from '../../../scenario/is-map.ts';
 import { suggestName } from '../../../scenario/suggest-name.ts';
-import type { YamlPath } from '../../../scenario/yaml.ts';
+import type { YamlPath } from '../../../scenario/yaml/yaml.ts';
 import { COMPOSE_KEYS, type KeyTable } from './key-table.ts';
 import type { Translation } from './translation.ts';
 

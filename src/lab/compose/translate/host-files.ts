@@ -1,4 +1,4 @@
-import type { HostEntry } from '../../container-mounts.ts';
+import type { HostEntry } from '../../container/container-mounts.ts';
 
 /** The user's file system. */
 export interface HostFiles {

@@ -1,8 +1,8 @@
 import { basename, dirname, relative } from 'node:path';
 import { getOrCreate } from '../../../collections/maps.ts';
-import type { YamlPath } from '../../../scenario/yaml.ts';
+import type { YamlPath } from '../../../scenario/yaml/yaml.ts';
 import { isAtOrBelow } from '../../../service/disks.ts';
-import type { HostEntry } from '../../container-mounts.ts';
+import type { HostEntry } from '../../container/container-mounts.ts';
 import type { HostFiles, HostPathContent } from './host-files.ts';
 import type { Translation } from './translation.ts';
 

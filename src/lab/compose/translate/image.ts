@@ -1,6 +1,6 @@
 import { getOrCreate } from '../../../collections/maps.ts';
 import { isImageReference, normalizeImageReference } from '../../../service/image-reference.ts';
-import type { ImageBuild } from '../../container-image.ts';
+import type { ImageBuild } from '../../container/container-image.ts';
 import type { TopologyNode } from '../../topology.ts';
 import type { ComposeService } from '../project.ts';
 import type { NodeFields, ServiceReplica, Translation } from './translation.ts';

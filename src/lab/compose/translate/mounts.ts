@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
 import { appendTo, getOrCreate } from '../../../collections/maps.ts';
-import type { YamlPath } from '../../../scenario/yaml.ts';
+import type { YamlPath } from '../../../scenario/yaml/yaml.ts';
 import { isAtOrBelow } from '../../../service/disks.ts';
-import type { ContainerFile, ContainerMount, ContainerMounts, VolumeMount } from '../../container-mounts.ts';
+import type { ContainerFile, ContainerMount, ContainerMounts, VolumeMount } from '../../container/container-mounts.ts';
 import type { TopologyBind } from '../../topology.ts';
 import type { ComposeMount } from '../project.ts';
 import type { HostFiles } from './host-files.ts';

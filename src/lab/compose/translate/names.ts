@@ -1,5 +1,5 @@
 import { canonicalAddress } from '../../../net/ip-address.ts';
-import { RESOLVER_ADDRESS, type ContainerNetworking } from '../../container-networks.ts';
+import { RESOLVER_ADDRESS, type ContainerNetworking } from '../../container/container-networks.ts';
 import type { DnsSettings } from '../../topology.ts';
 import { isIpAddress } from './subnets.ts';
 import type { ServiceReplica, Translation } from './translation.ts';

@@ -1,4 +1,4 @@
-import type { YamlPath } from '../../../scenario/yaml.ts';
+import type { YamlPath } from '../../../scenario/yaml/yaml.ts';
 import type { ComposeNetwork } from '../project.ts';
 import { isIpAddress } from './subnets.ts';
 import type { Translation } from './translation.ts';

@@ -1,6 +1,6 @@
 import { appendTo } from '../../../collections/maps.ts';
 import { getIpFamily } from '../../../net/ip-address.ts';
-import type { PublishedPort } from '../../container-networks.ts';
+import type { PublishedPort } from '../../container/container-networks.ts';
 import { isIpAddress } from './subnets.ts';
 import type { ServiceReplica, Translation } from './translation.ts';
 

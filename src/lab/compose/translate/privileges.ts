@@ -1,4 +1,4 @@
-import type { ContainerProcess, ResourceLimit } from '../../container-process.ts';
+import type { ContainerProcess, ResourceLimit } from '../../container/container-process.ts';
 import type { ServiceReplica, Translation } from './translation.ts';
 
 /** In the order of their numbers (linux/capability.h). */

@@ -1,6 +1,6 @@
 import { addressBytes, canonicalAddress, formatAddress, getIpFamily, type IpFamily } from '../../../net/ip-address.ts';
 import { getPrefixLength, isInPrefix, isValidPrefix, toHostAddress, toNetworkPrefix } from '../../../net/ip-prefix.ts';
-import type { YamlPath } from '../../../scenario/yaml.ts';
+import type { YamlPath } from '../../../scenario/yaml/yaml.ts';
 import type { ComposeNetwork } from '../project.ts';
 import type { Translation } from './translation.ts';
 

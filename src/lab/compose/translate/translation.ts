@@ -1,6 +1,6 @@
 import { ChaosError, type Problem } from '../../../errors/chaos-error.ts';
 import { formatCount } from '../../../scenario/format-count.ts';
-import type { YamlPath } from '../../../scenario/yaml.ts';
+import type { YamlPath } from '../../../scenario/yaml/yaml.ts';
 import type { IgnoredSetting, TopologyNode } from '../../topology.ts';
 import type { ComposeProject, ComposeService } from '../project.ts';
 import type { HostFiles } from './host-files.ts';

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { databaseKinds, type DatabaseName } from '../../../database/registry.ts';
 import { isMap } from '../../../scenario/is-map.ts';
-import { USER_ERROR_MESSAGES } from '../../../scenario/issue-messages.ts';
-import { addExpectedValueIssue } from '../../../scenario/schema-fields.ts';
+import { USER_ERROR_MESSAGES } from '../../../scenario/schema/issue-messages.ts';
+import { addExpectedValueIssue } from '../../../scenario/schema/schema-fields.ts';
 import { count } from '../../../scenario/units.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { maxOf } from '../../../collections/lists.ts';
-import type { RunTimes } from '../../../check/run-times.ts';
-import type { SignalHistories } from '../../../check/signal-history.ts';
+import type { RunTimes } from '../../../check/log/run-times.ts';
+import type { SignalHistories } from '../../../check/log/signal-history.ts';
 import type { TimeSpan } from '../../../collections/time-span.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import type { RunEvent } from '../../../events/events.ts';

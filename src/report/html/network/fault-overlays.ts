@@ -1,5 +1,5 @@
 import { getOwn } from '../../../collections/maps.ts';
-import type { RunTimes } from '../../../check/run-times.ts';
+import type { RunTimes } from '../../../check/log/run-times.ts';
 import { getMovePorts, type MoveParams } from '../../../fault/move/move.ts';
 import type { FaultTarget } from '../../../fault/planned-fault.ts';
 import { faultKinds } from '../../../fault/registry.ts';
@@ -7,7 +7,7 @@ import { endpointName, type Topology } from '../../../lab/topology.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import type { RunEvent } from '../../../events/events.ts';
 import type { OverlayState, OverlayStateTable, PageOverlayTarget, PageOverlay, PageSteps } from './network-data.ts';
-import { formatVerificationValue } from '../../../check/format-verification.ts';
+import { formatVerificationValue } from '../../../check/explain/format-verification.ts';
 import type { FaultKind } from '../../../fault/fault.ts';
 import type { ExpectedEffect } from '../../../desired-state/desired-effect.ts';
 import { tolerateOldParams } from './tolerate-old-params.ts';

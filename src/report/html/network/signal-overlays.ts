@@ -1,5 +1,5 @@
 import { getDerivedDiagramSignals } from '../../../observe/derived-signals.ts';
-import type { SignalHistories } from '../../../check/signal-history.ts';
+import type { SignalHistories } from '../../../check/log/signal-history.ts';
 import type { TimeSpan } from '../../../collections/time-span.ts';
 import { getOwn } from '../../../collections/maps.ts';
 import type { DiagramSignal } from '../../../observe/diagram-signals.ts';

@@ -1,7 +1,7 @@
 import { formatCount } from '../../../check/format.ts';
 import { unique } from '../../../collections/lists.ts';
 import { formatMeasure, formatResolution } from '../../format-values.ts';
-import { buildMeasureGrid, type MeasureGrid, type MeasureRow } from '../../measure-grid.ts';
+import { buildMeasureGrid, type MeasureGrid, type MeasureRow } from '../../batch/measure-grid.ts';
 import type { ReportMeasure } from '../../report.ts';
 import { CollapsedSection } from './collapsed-section.tsx';
 import { numberColumn, ScrollingTable } from './scrolling-table.tsx';

@@ -5,11 +5,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 const [, , runDirectory, dist] = process.argv;
 const load = (path) => import(`${dist}/lab/containerlab/${path}.js`);
-const { readDockerLocation } = await load('docker-location');
-const { openDocker } = await load('open-docker');
-const { ContainerEvents } = await load('container-events');
-const { execInContainer } = await load('container-exec');
-const { ContainerNode } = await load('container-node');
+const { readDockerLocation } = await load('docker/docker-location');
+const { openDocker } = await load('docker/open-docker');
+const { ContainerEvents } = await load('containers/container-events');
+const { execInContainer } = await load('containers/container-exec');
+const { ContainerNode } = await load('containers/container-node');
 const { ClockGuard } = await import(`${dist}/lab/clock-guard.js`);
 const { collectCommandResult } = await import(`${dist}/linux/process/spawn.js`);
 

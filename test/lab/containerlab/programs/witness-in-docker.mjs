@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync } from 'node:fs';
 import { containerlabDeploy } from '/chaos/dist/lab/containerlab/containerlab-cli.js';
-import { openGuestDocker } from '/chaos/dist/lab/containerlab/guest-docker.js';
+import { openGuestDocker } from '/chaos/dist/lab/containerlab/docker/guest-docker.js';
 
 const [, , runDirectory] = process.argv;
 const { signal } = new AbortController();

@@ -7,9 +7,9 @@ import {
   formatLowerdirOption,
   createAttributeLayer,
   type AttributeLayerMode,
-} from '../../../../src/image/attribute-layer.ts';
-import { layerDigest } from '../../../../src/image/layer-digest.ts';
-import { convertToPlainLayer } from '../../../../src/image/make-plain.ts';
+} from '../../../../src/image/layers/attribute-layer.ts';
+import { layerDigest } from '../../../../src/image/layers/layer-digest.ts';
+import { convertToPlainLayer } from '../../../../src/image/layers/make-plain.ts';
 import { arbitraryFileTree, writeFileTree } from '../../../layer-tree.ts';
 
 /**

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
-import { buildSignalHistories, getSignalValueAt } from '../../../../src/check/signal-history.ts';
+import { buildSignalHistories, getSignalValueAt } from '../../../../src/check/log/signal-history.ts';
 import { observerKinds } from '../../../../src/observe/registry.ts';
 import { probeKinds } from '../../../../src/probe/registry.ts';
 import { RunEvents } from '../../fault/run-events.ts';

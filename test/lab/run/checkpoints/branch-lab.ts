@@ -6,7 +6,7 @@ import { packageRoot } from '../../../../src/kernel/package-paths.ts';
 import type { CheckpointOptions, Sandbox } from '../../../../src/kernel/sandbox.ts';
 import { writeEngineInput } from '../../../../src/runner/engine/engine-input.ts';
 import { startEngine } from '../../../../src/runner/engine/start-engine.ts';
-import { fillRunDirectory, type PreparedRun } from '../../../../src/runner/fill-run-directory.ts';
+import { fillRunDirectory, type PreparedRun } from '../../../../src/runner/directory/fill-run-directory.ts';
 import { Interrupts } from '../../../../src/runner/interrupts.ts';
 import { planRun } from '../../../../src/runner/read/planned-runs.ts';
 import { resolveRunSetup } from '../../../../src/runner/run.ts';

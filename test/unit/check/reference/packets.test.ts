@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { evaluateCheck } from '../../../../src/check/evaluate-check.ts';
-import { evaluateMeasure } from '../../../../src/check/measures.ts';
+import { evaluateMeasure } from '../../../../src/check/measures/measures.ts';
 import { always, back, during, edge, eventually, makeMeasure } from '../make-run.ts';
 import { makeProbeRun } from '../probe-run.ts';
 import { createDice, range, seeds } from './world.ts';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { evaluateCheck } from '../../../../src/check/evaluate-check.ts';
 import { createCheckContext } from '../../../../src/check/evaluate-run.ts';
-import { evaluateMeasure } from '../../../../src/check/measures.ts';
-import { evaluateReached } from '../../../../src/check/reached.ts';
-import { evaluateSettled } from '../../../../src/check/settled.ts';
-import { toMeasurePath } from '../../../../src/plan/answers.ts';
-import { selectAnswer } from '../../../../src/report/answer.ts';
+import { evaluateMeasure } from '../../../../src/check/measures/measures.ts';
+import { evaluateReached } from '../../../../src/check/evaluators/reached.ts';
+import { evaluateSettled } from '../../../../src/check/evaluators/settled.ts';
+import { toMeasurePath } from '../../../../src/plan/checks/answers.ts';
+import { selectAnswer } from '../../../../src/report/sections/answer.ts';
 import { readOutage } from '../../../../src/review/sampling/read-run.ts';
 import { parseExpression } from '../../../../src/scenario/expression/parse.ts';
 import { edge, S, that } from '../make-run.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { verifyMeasurement } from '../../../../src/check/verify-measurement.ts';
+import { verifyMeasurement } from '../../../../src/check/validity/verify-measurement.ts';
 import { composeStates } from '../../../../src/desired-state/compose.ts';
 import { buildAnnouncements, type VlanTag } from '../../../../src/desired-state/frames/announcements.ts';
 import { findObstacles } from '../../../../src/desired-state/obstacle.ts';
@@ -10,7 +10,7 @@ import { move } from '../../../../src/fault/move/move.ts';
 import type { Topology } from '../../../../src/lab/topology.ts';
 import { computeBlastRadius } from '../../../../src/plan/describe/blast-radius.ts';
 import { allKinds } from '../../../../src/plan/kinds.ts';
-import { formatFrame, formatFrameOutcome, matchFrameTransits } from '../../../../src/report/frame-transits.ts';
+import { formatFrame, formatFrameOutcome, matchFrameTransits } from '../../../../src/report/sections/frame-transits.ts';
 import { getPlanError, plan } from '../../plan/fixture.ts';
 import { createFaultTopology } from '../fault-lab.ts';
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { parseEnvFile } from '../../../../src/lab/clab/env-file.ts';
+import { parseEnvFile } from '../../../../src/lab/clab/text/env-file.ts';
 
 describe('parseEnvFile', () => {
   // The expected values come from github.com/joho/godotenv 1.5.1.

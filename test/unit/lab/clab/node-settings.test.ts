@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { ChaosError } from '../../../../src/errors/chaos-error.ts';
 import { readTopology } from '../../../../src/lab/clab/read-topology.ts';
-import { parseByteSize } from '../../../../src/lab/clab/node-settings.ts';
+import { parseByteSize } from '../../../../src/lab/clab/nodes/node-settings.ts';
 import { getSettingsIgnoredBy, type NodeSettings, type Topology } from '../../../../src/lab/topology.ts';
 
 function read(nodes: string): Topology {

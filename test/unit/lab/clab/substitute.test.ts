@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { ChaosError } from '../../../../src/errors/chaos-error.ts';
-import { substitute } from '../../../../src/lab/clab/substitute.ts';
+import { substitute } from '../../../../src/lab/clab/text/substitute.ts';
 
 const environment = { BAR: 'bar', FOO: 'foo', EMPTY: '' };
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { renderTemplate } from '../../../../src/lab/clab/template.ts';
-import type { TemplateValue } from '../../../../src/lab/clab/template-functions.ts';
+import { renderTemplate } from '../../../../src/lab/clab/text/template.ts';
+import type { TemplateValue } from '../../../../src/lab/clab/text/template-functions.ts';
 import { readTopology } from '../../../../src/lab/clab/read-topology.ts';
 
 const data: TemplateValue = {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readDocument, readTopology } from '../../../../src/lab/clab/read-topology.ts';
-import { getFrrNotices, planFrrStart } from '../../../../src/service/frr-start.ts';
+import { getFrrNotices, planFrrStart } from '../../../../src/service/daemons/frr-start.ts';
 
 function readError(text, options = {}) {
   try {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ContainerNames } from '../../../../src/lab/container-names.ts';
-import { listPublishedPorts } from '../../../../src/lab/container-networks.ts';
-import { createHostsFile } from '../../../../src/lab/hosts-file.ts';
+import { ContainerNames } from '../../../../src/lab/container/container-names.ts';
+import { listPublishedPorts } from '../../../../src/lab/container/container-networks.ts';
+import { createHostsFile } from '../../../../src/lab/network/hosts-file.ts';
 import { validateServerEndpoints } from '../../../../src/probe/endpoints.ts';
 import { readLab } from '../../../../src/runner/read/read-lab.ts';
 import { useTempDirectory } from '../../../scratch.ts';

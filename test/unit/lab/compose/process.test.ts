@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { resolveContainerCommand } from '../../../../src/lab/container-process.ts';
+import { resolveContainerCommand } from '../../../../src/lab/container/container-process.ts';
 import { readLab } from '../../../../src/runner/read/read-lab.ts';
 import { useTempDirectory } from '../../../scratch.ts';
 

@@ -4,7 +4,7 @@ import {
   type DockerRequest,
   type DockerAvailability,
   type DockerAvailabilities,
-} from '../../../../src/lab/containerlab/choose-docker.ts';
+} from '../../../../src/lab/containerlab/docker/choose-docker.ts';
 
 const available: DockerAvailability = { works: true, detail: 'running' };
 const unavailable = (detail: string, ...fix: readonly string[]): DockerAvailability => ({

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { FrrVty } from '../../../../src/observe/clients/frr-vty-runtime.ts';
+import { FrrVty } from '../../../../src/observe/clients/frr/frr-vty-runtime.ts';
 import { ConfinedPath } from '../../../../src/linux/fs/confined-path.ts';
 
 /**

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { isSupportedFrrVersion } from '../../../../src/observe/clients/frr-dialect.ts';
+import { isSupportedFrrVersion } from '../../../../src/observe/clients/frr/frr-dialect.ts';
 import { NeighborHistory } from '../../../../src/observe/clients/neighbor-history.ts';
 import { frrBfdDialect } from '../../../../src/observe/bfd/frr-bfd.ts';
 import { frrBgpDialect } from '../../../../src/observe/bgp/frr-bgp.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import fc from 'fast-check';
-import { buildSignalHistories, getSignalValueAt } from '../../../../src/check/signal-history.ts';
+import { buildSignalHistories, getSignalValueAt } from '../../../../src/check/log/signal-history.ts';
 import { startPolling } from '../../../../src/observe/clients/polling-runtime.ts';
 import { QuorumReducer } from '../../../../src/observe/quorum/quorum-reducer.ts';
 import { MS, simulateWatch } from '../../engine/simulated-watch.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { findProtocolSpeaker } from '../../../../src/observe/clients/frr-dialect.ts';
+import { findProtocolSpeaker } from '../../../../src/observe/clients/frr/frr-dialect.ts';
 import { getRouterNodes } from '../../../../src/observe/clients/router-nodes.ts';
 import { frrIsisDialect } from '../../../../src/observe/isis/frr-isis.ts';
 import { createBirdOspfDialect } from '../../../../src/observe/ospf/bird-ospf.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { values } from '../../../../src/observe/values/values.ts';
 import { allKinds } from '../../../../src/plan/kinds.ts';
-import { getSignalDirection } from '../../../../src/plan/measure-direction.ts';
+import { getSignalDirection } from '../../../../src/plan/checks/measure-direction.ts';
 import { getProblemAtMark, plan, topology } from '../../plan/fixture.ts';
 
 const options = { kinds: allKinds };

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { RandomKeys } from '../../../../src/plan/steps/random-keys.ts';
-import type { StepData } from '../../../../src/scenario/schema-step.ts';
+import type { StepData } from '../../../../src/scenario/schema/schema-step.ts';
 import { plan, replaceInBase } from '../fixture.ts';
 
 function getKeys(...timeline: readonly StepData[]): string[] {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { withResolvedTargets } from '../../../../src/check/resolved-targets.ts';
+import { withResolvedTargets } from '../../../../src/check/log/resolved-targets.ts';
 import { TimelineRecorder } from '../../../../src/engine/timeline/timeline-recorder.ts';
 import { computeBlastRadius } from '../../../../src/plan/describe/blast-radius.ts';
 import { toPinnedPlan } from '../../../../src/why/pinned-plan.ts';

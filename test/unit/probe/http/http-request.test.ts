@@ -3,7 +3,7 @@ import type { RunFile } from '../../../../src/events/run-file.ts';
 import { findHeaderSecrets, validateHttpRequest } from '../../../../src/probe/http/http-request.ts';
 import { checkHttpResponse } from '../../../../src/probe/http/http-response-runtime.ts';
 import { http } from '../../../../src/probe/http/http.ts';
-import { collectRunSecrets } from '../../../../src/report/mask-secrets.ts';
+import { collectRunSecrets } from '../../../../src/report/secrets/mask-secrets.ts';
 
 const parse = (params: object) => http.schema.safeParse({ from: 'a', to: 'b', ...params });
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { layOutCurve, listSeries } from '../../../../src/report/curves/curve-layout.ts';
-import { buildRunTable } from '../../../../src/report/run-table.ts';
+import { buildRunTable } from '../../../../src/report/batch/run-table.ts';
 import { makeReport, makeTable } from './sample-sweep.ts';
 
 const estimateFirst = (values, others = [1, 2]) =>

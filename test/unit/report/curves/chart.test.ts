@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { chooseXScale, chooseYScale } from '../../../../src/report/curves/chart-scales.ts';
 import { renderCharts } from '../../../../src/report/curves/chart-svg.ts';
 import { layOutCurve, listSeries } from '../../../../src/report/curves/curve-layout.ts';
-import { buildRunTable } from '../../../../src/report/run-table.ts';
+import { buildRunTable } from '../../../../src/report/batch/run-table.ts';
 import { listValues, makeSweep, makeTable } from './sample-sweep.ts';
 
 function draw({ curves }) {

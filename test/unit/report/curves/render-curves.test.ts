@@ -4,7 +4,7 @@ import {
   renderRunTableHtml,
   renderRunTableMarkdown,
   renderRunTableText,
-} from '../../../../src/report/run-table.ts';
+} from '../../../../src/report/batch/run-table.ts';
 import { listValues, makeReport, makeSweep, makeTable } from './sample-sweep.ts';
 
 const renderAll = (table) => [

@@ -1,5 +1,5 @@
 import type { Report, ReportMeasure } from '../../../../src/report/report.ts';
-import { buildRunTable } from '../../../../src/report/run-table.ts';
+import { buildRunTable } from '../../../../src/report/batch/run-table.ts';
 
 type Measures = Record<string, ReportMeasure['value'] | Partial<ReportMeasure>>;
 

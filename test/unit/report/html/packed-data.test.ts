@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { packPageData, unpackPageData } from '../../../../src/report/html/packed-data.ts';
 import { buildPageData } from '../../../../src/report/html/build-page-data.ts';
 import { evaluateLogs } from '../../../../src/report/render-reports.ts';
-import { readEvents } from '../../../../src/check/read-log.ts';
+import { readEvents } from '../../../../src/check/log/read-log.ts';
 import { flakyWanRun } from '../../../golden/flaky-wan-run.ts';
 
 const { run, events, host } = flakyWanRun(1);

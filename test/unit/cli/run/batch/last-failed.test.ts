@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { planLastFailed } from '../../../../../src/cli/run/batch/last-failed.ts';
 import { renderReports } from '../../../../../src/report/render-reports.ts';
-import { writeDashboard } from '../../../../../src/runner/write-dashboard.ts';
+import { writeDashboard } from '../../../../../src/runner/history/write-dashboard.ts';
 import { useTempDirectory } from '../../../../scratch.ts';
 import { flakyWanRun } from '../../../../golden/flaky-wan-run.ts';
 

@@ -1,0 +1,43 @@
+import type { PlannedFault } from '../../fault/planned-fault.ts';
+import { faultKinds } from '../../fault/registry.ts';
+import type { Topology } from '../../lab/topology.ts';
+import { describeAction, describeFault } from '../../plan/describe/describe-fault.ts';
+import type { PlannedStep } from '../../plan/plan.ts';
+import type { RunEvent, TargetResolvedEvent } from '../../events/events.ts';
+import type { RunFile } from '../../events/run-file.ts';
+
+/**
+ * Returns the run with the actual fault targets in its plan. Some faults select their target at run time from a signal,
+ * such as the current leader. These faults have `live` or `roles` set in the plan.
+ */
+export function withResolvedTargets(run: RunFile, events: readonly RunEvent[]): RunFile {
+  const targets = new Map<string, TargetResolvedEvent>();
+  for (const event of events) {
+    if (event.type === 'target') targets.set(`${event.step} ${event.fault}`, event);
+  }
+  if (targets.size === 0) return run;
+  const steps = run.plan.steps.map((step) => resolveStepTargets(step, targets, run.plan.topology));
+  return { ...run, plan: { ...run.plan, steps } };
+}
+
+function resolveStepTargets(
+  step: PlannedStep,
+  targets: ReadonlyMap<string, TargetResolvedEvent>,
+  topology: Topology,
+): PlannedStep {
+  const [node] = targets.get(`${step.id} 0`)?.names ?? [];
+  if (step.act !== undefined && node !== undefined) {
+    const act = { ...step.act, node };
+    return { ...step, act, describe: describeAction(act) };
+  }
+  const faults = step.faults.map((fault, index): PlannedFault => {
+    const found = targets.get(`${step.id} ${index}`);
+    if (found === undefined || (fault.live ?? fault.roles) === undefined) return fault;
+    const { directions, endpoints, nodes, names: selected, params = fault.params } = found;
+    const roles = fault.roles && { roles: { ...fault.roles, selected } };
+    return { ...fault, params, target: { directions, endpoints, ...(nodes && { nodes }) }, ...roles };
+  });
+  if (faults.every(({ roles }) => roles === undefined)) return { ...step, faults };
+  const describeEach = faults.map((fault) => describeFault(fault, topology, faultKinds));
+  return { ...step, faults, describe: describeEach.join('; '), ...(step.describeEach && { describeEach }) };
+}

@@ -1,0 +1,21 @@
+import { fromBounds, type PartialValue } from '../../scenario/expression/partial-value.ts';
+import { DISPLAY_UNITS } from '../../scenario/format-signal-value.ts';
+import type { MeasureResult } from '../result.ts';
+
+type BoundedMeasure = Pick<MeasureResult, 'form' | 'value' | 'unit' | 'status' | 'bounds'>;
+
+/** Returns the factor from the unit of expressions (ns, fractions of 1) to the unit of a measure. */
+export function getUnitFactor({ unit }: Pick<MeasureResult, 'unit'>): number {
+  return unit === 's' ? 1e-9 : (Object.values(DISPLAY_UNITS).find((each) => each?.unit === unit)?.factor ?? 1);
+}
+
+/** Returns the values that a measure can have in an expression, such as a check or the `when` of an answer. */
+export function toExpressionValue(measure: BoundedMeasure | undefined): PartialValue {
+  if (measure === undefined || measure.value === null) return null;
+  const { form, value, status, bounds } = measure;
+  if (bounds === undefined && status === 'partial') return null;
+  if (typeof value !== 'number') return value;
+  const convert = (bound: number): number => Number((bound / getUnitFactor(measure)).toPrecision(14));
+  const [low, high] = bounds ?? [value, value];
+  return fromBounds(convert(low ?? -Infinity), convert(high ?? Infinity), form === 'count');
+}

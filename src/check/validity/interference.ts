@@ -1,0 +1,27 @@
+import type { RunEvent } from '../../events/events.ts';
+import type { RunFile } from '../../events/run-file.ts';
+import { getCheckedSignals } from '../../plan/checks/measure-checks.ts';
+import { formatNs } from '../format.ts';
+import type { StepProblem } from '../result.ts';
+
+/**
+ * Reports events that disturbed the planned timeline: an action that failed, or a guard (a condition that aborts a
+ * step) that triggered. A guard is ignored if a check reads its signal, because the scenario then expects it.
+ */
+export function findInterferences(run: RunFile, events: readonly RunEvent[]): readonly StepProblem[] {
+  const checkedSignals = new Set(run.plan.checks.flatMap(getCheckedSignals));
+  return events.flatMap((event): StepProblem | [] => {
+    if (event.type === 'guard' && !checkedSignals.has(`guard.${event.guard}`)) {
+      const effect = event.then === 'stop' ? 'stopped the timeline' : `ended step '${event.step}'`;
+      const text = `guard '${event.guard}' ${effect} at ${formatNs(event.t)}, because its condition was met: ${event.text}`;
+      return { type: 'interference', step: event.step, text };
+    }
+    if (event.type !== 'act' || event.rc === event.expected) return [];
+    const lastLine = event.output.trim().split('\n').at(-1) ?? '';
+    const problem = event.problem ?? `exit code ${String(event.rc)} (expected ${event.expected})`;
+    // Without an exit code, the last line is probably not an error message.
+    const output = event.rc === null ? ` (last output: ${lastLine})` : `: ${lastLine}`;
+    const text = `action '${event.step}' on ${event.node}: ${problem}${lastLine === '' ? '' : output}`;
+    return { type: 'interference', step: event.step, text };
+  });
+}

@@ -1,0 +1,80 @@
+import { mean } from 'simple-statistics';
+import { groupBy } from '../../collections/group-by.ts';
+import { compareMeans } from '../statistics/compare-means.ts';
+import type { ComparedMeasure, ComparedValue } from './comparison.ts';
+import { isConclusive, type EntryMeasure, type RunEntry } from '../run-entry.ts';
+
+/**
+ * Collects the values of every measure in the earlier and in the later runs, and computes the difference of the means.
+ * `testSignificance` evaluates the differences afterward.
+ */
+export function compareMeasures(before: readonly RunEntry[], after: readonly RunEntry[]): readonly ComparedMeasure[] {
+  const earlier = groupMeasuresByName(before.filter(isConclusive));
+  const later = groupMeasuresByName(after.filter(isConclusive));
+  // Put the newest run first, so that its unit and its preferred direction are used.
+  const all = groupMeasuresByName([...before, ...after].reverse());
+  return [...all].map(([name, measures]) => {
+    const samples = toMeasureSamples(earlier.get(name), later.get(name));
+    const isComparable = samples.before.length > 0 && samples.after.length > 0;
+    const isConvergence = measures.some(({ status }) => status === 'no-change');
+    return {
+      name,
+      ...samples,
+      judged: 'unknown',
+      unit: measures.find(({ unit }) => unit !== '')?.unit ?? (isConvergence ? 's' : ''),
+      better: measures[0]?.better ?? null,
+      difference: isComparable ? compareMeans(...toNumericSamples(samples)) : null,
+    };
+  });
+}
+
+export function groupMeasuresByName(runs: readonly RunEntry[]): Map<string, EntryMeasure[]> {
+  return groupBy(
+    runs.flatMap(({ measures }) => measures),
+    ({ name }) => name,
+  );
+}
+
+/**
+ * Returns the value of a measure if it is exact, and undefined otherwise. The status 'no-change' means that a fault did
+ * not disturb the traffic, which counts as a convergence time of 0 s.
+ */
+export function getComparableValue({ value, status }: EntryMeasure): ComparedValue | undefined {
+  if (status === 'no-change') return 0;
+  return status === undefined ? (value ?? undefined) : undefined;
+}
+
+type MeasureSamples = Pick<ComparedMeasure, 'before' | 'after'>;
+
+/** Collects the exact values of one measure in the earlier and in the later runs. */
+export function toMeasureSamples(
+  before: readonly EntryMeasure[] = [],
+  after: readonly EntryMeasure[] = [],
+): MeasureSamples {
+  const toValues = (measure: EntryMeasure): ComparedValue | [] => getComparableValue(measure) ?? [];
+  return { before: before.flatMap(toValues), after: after.flatMap(toValues) };
+}
+
+/** Returns true if the values can be ordered. `true` is higher than `false`. */
+export function isOrdered({ before, after }: MeasureSamples): boolean {
+  const all = [...before, ...after];
+  return ['number', 'boolean'].some((type) => all.every((value) => typeof value === type));
+}
+
+/**
+ * Converts the values to numbers. Text values become 1 if they equal the most common earlier value, and 0 otherwise.
+ */
+export function toNumericSamples(samples: MeasureSamples): [number[], number[]] {
+  const { before, after } = samples;
+  if (isOrdered(samples)) return [before.map(Number), after.map(Number)];
+  const [mostCommon] = [...groupBy(before, (value) => value)].sort(([, a], [, b]) => b.length - a.length);
+  const isMostCommon = (value: ComparedValue): number => Number(value === mostCommon?.[0]);
+  return [before.map(isMostCommon), after.map(isMostCommon)];
+}
+
+/** Converts a relative tolerance to the unit of the measure, based on the mean of the earlier values. */
+export function toAbsoluteTolerance({ before }: MeasureSamples, tolerance: number): number {
+  const numbers = before.filter((value) => typeof value === 'number');
+  if (numbers.length < before.length || numbers.length === 0) return 0;
+  return Math.abs(mean(numbers)) * tolerance;
+}

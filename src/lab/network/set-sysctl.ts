@@ -1,0 +1,108 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { errorCode, errorMessage } from '../../errors/chaos-error.ts';
+import type { ImageDefinition } from '../../service/service.ts';
+import { sysctlBaseline } from '../../service/sysctl.ts';
+import type { LabContext } from '../lab.ts';
+import type { TopologyNode } from '../topology.ts';
+
+/** The information about a node that is needed to report a sysctl that cannot be set. */
+export interface SysctlNode {
+  readonly name: string;
+  /** The sysctls set by the lab file and not by the image. If one of them fails, the lab differs from its file. */
+  readonly configuredKeys: ReadonlySet<string>;
+}
+
+const WRITE_FAILURES: Readonly<Record<string, string>> = {
+  ENOENT: 'the kernel has no such sysctl',
+  EACCES: 'a node cannot change this sysctl, because it is read-only or all nodes share it',
+};
+
+/** Returns a node's sysctls: the baseline, overridden by the image, overridden by the node. */
+export function mergeSysctls(node: TopologyNode, image: ImageDefinition | undefined): Readonly<Record<string, string>> {
+  return { ...sysctlBaseline, ...image?.sysctls, ...node.sysctls };
+}
+
+/** Returns the node's name and the sysctls whose values in the lab file differ from those of the image. */
+export function toSysctlNode(
+  { name, sysctls }: Pick<TopologyNode, 'name' | 'sysctls'>,
+  image: { readonly sysctls: Readonly<Record<string, string>> } | undefined,
+): SysctlNode {
+  const keys = Object.keys(sysctls).filter((key) => sysctls[key] !== image?.sysctls[key]);
+  return { name, configuredKeys: new Set(keys) };
+}
+
+/**
+ * Sets a sysctl. Call it in the node's network namespace. Sysctls outside `net.*` and kernel errors are logged as
+ * notices.
+ */
+export function setSysctl(
+  key: string,
+  value: string,
+  { name: node, configuredKeys }: SysctlNode,
+  context: LabContext,
+): void {
+  const reportSkipped = (reason: string, noticeKey = 'sysctls'): void => {
+    context.onEvent({ type: 'notice', node, key: noticeKey, message: `${key} = ${value}: ${reason}` });
+  };
+  if (!isNetworkSysctl(key)) {
+    reportSkipped('skipped, because this key sets only net.* sysctls; try `sysctl -w` in an exec line');
+    return;
+  }
+  try {
+    writeFileSync(sysctlPath(key), value);
+  } catch (error) {
+    // The notice key is 'sysctl' for a value from the lab file and 'sysctls' for a default. Result evaluation relies on
+    // this difference.
+    const reason = WRITE_FAILURES[errorCode(error) ?? ''] ?? errorMessage(error);
+    reportSkipped(reason, configuredKeys.has(key) ? 'sysctl' : 'sysctls');
+  }
+}
+
+/**
+ * Caches which sysctls already have the requested value in a new network namespace. The key is a node's complete sysctl
+ * list as JSON.
+ */
+const unchangedKeysCache = new Map<string, ReadonlySet<string>>();
+
+/**
+ * Sets all sysctls of a node in its new network namespace, in order. Values that equal the kernel's default are not
+ * written. That comparison is made once for all nodes with the same sysctls.
+ */
+export function setInitialSysctls(
+  sysctls: Readonly<Record<string, string>>,
+  node: SysctlNode,
+  context: LabContext,
+): void {
+  const list = JSON.stringify(Object.entries(sysctls));
+  const knownDefaults = unchangedKeysCache.get(list);
+  const defaults = new Set<string>();
+  for (const [key, value] of Object.entries(sysctls)) {
+    if (knownDefaults?.has(key) === true) continue;
+    if (knownDefaults === undefined && isNetworkSysctl(key) && hasSysctlValue(key, value)) defaults.add(key);
+    else setSysctl(key, value, node, context);
+  }
+  if (knownDefaults === undefined) unchangedKeysCache.set(list, defaults);
+}
+
+/** Only `net.*` sysctls belong to a network namespace. All others are host-wide. A path with `..` is rejected. */
+export function isNetworkSysctl(key: string): boolean {
+  const [, , , first, ...rest] = sysctlPath(key).split('/');
+  return first === 'net' && rest.every((part) => !['', '.', '..'].includes(part));
+}
+
+/**
+ * Checks whether a sysctl has the given value. Whitespace is normalized, because the kernel separates multiple numbers
+ * with tabs.
+ */
+export function hasSysctlValue(key: string, value: string): boolean {
+  try {
+    return readFileSync(sysctlPath(key), 'utf8').trim().replaceAll(/\s+/g, ' ') === value;
+  } catch {
+    return false;
+  }
+}
+
+/** Also accepts paths with slashes, as sysctl(8) does, because interface names can contain dots ('eth1.10'). */
+function sysctlPath(key: string): string {
+  return `/proc/sys/${key.includes('/') ? key : key.replaceAll('.', '/')}`;
+}

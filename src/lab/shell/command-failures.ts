@@ -1,0 +1,121 @@
+import { basename } from 'node:path';
+import { unique } from '../../collections/lists.ts';
+import { explainRefusedSysctl } from '../../linux/process/refused-sysctl.ts';
+import { getMissingProgramAdvice } from '../../service/missing-program.ts';
+import { isQuery } from './is-query.ts';
+import type { CommandResult } from '../lab.ts';
+import type { InnerFailure, TracedResult } from './traced-shell.ts';
+
+/** Matches the errors that show that the image or the kernel lacks something. No module has to be loaded. */
+export const MISSING_FEATURE_ERROR: RegExp =
+  /^(?!.*modprobe)[^+\s].{0,200}: (?:command )?not found$|^(?:RTNETLINK answers|Error): .*(?:not supported|Unknown device type|kind is unknown)/u;
+/** Matches the other errors of a shell, and of the programs that configure a node's network. */
+const ERROR =
+  /^(?!.*modprobe)\S*sh: (?:line )?\d+: |^sh: can't |^(?:RTNETLINK answers: |Error: |Cannot find device |What is "|Illegal "|Unknown (?:qdisc|filter|action) |Command line is not complete|(?:Object|Command) ".*" is unknown|sysctl: |(?:ip6?tables|ebtables)\b.*: |ip: |SIOC\w+: )/u;
+const REDIRECTION_ERROR =
+  /^\S+: (?:eval: )?(?:line )?\d+: (?:eval: )?(?:(?:can't|cannot) (?:open|create) |\S+: No such file)/u;
+/** Matches the errors for something that exists already, or that was removed already. */
+const HARMLESS_ERROR =
+  /File exists|already (?:assigned|exists)|No such process|Cannot assign requested address|[Aa]ddress not found|Cannot delete qdisc|Bad rule|Terminated|Killed/u;
+const MISSING_OBJECT_ERROR =
+  /Cannot find|can't find|No such (?:file|device)|does not exist|Invalid handle|No chain|not mounted|no mount point|doesn't exist|no process/u;
+const REMOVAL = /\b(?:del(?:ete|-?br|if|-port)?|flush|umount|rm|rmdir|p?kill|killall)\b| -[DFX] /u;
+const ERROR_HANDLING = /\|\||^\W*(?:(?:then|else|do) +)?(?:if|elif|until|while) /u;
+/** Matches a command after `&&` that would be skipped by an error that is otherwise harmless. */
+const FRAGILE_CHAIN = /\b(?:ip|tc) [^&]*\b(?:add|del|delete)\b[^&]*&&/u;
+const NETWORK_COMMAND = /^\s*(?:(?:then|else|do) +)?(?:ip|tc|bridge|sysctl|ip6?tables|ebtables|ifconfig|route) /u;
+/** Matches the commands in a shell whose exit code is an answer, or whose failure changes nothing. */
+const HARMLESS_COMMAND = /^(?:\S*\/)?(?:modprobe|expr|id|getent|cmp|diff|mountpoint)(?: |$)|\bstatus(?: *[\d&]?>|$)/u;
+/** The exit codes after timeout(1), SIGINT, SIGKILL, SIGPIPE and SIGTERM. */
+const STOPPED_CODES = [124, 130, 137, 141, 143];
+const EXISTS_ERROR = /File exists|already (?:assigned|exists)/u;
+/** The exit codes of a shell for a program that is not executable or missing. */
+const NOT_STARTED_CODES = [126, 127];
+/** Matches the progress lines of vtysh and curl. */
+const PROGRESS_METER = /^\[\d+\|\w+\] (?:done|sending)|^ *(?:% Total|Dload) .* (?:Current|Speed)$|\r.*--:--:--/u;
+const MAX_ERRORS = 4;
+
+/**
+ * Describes the failures of a command that configures a node. Returns an empty list if it succeeded.
+ * @param otherErrors error lines that the caller has recognized in the output
+ */
+export function listFailures(result: TracedResult, otherErrors: readonly string[] = []): readonly string[] {
+  if (result.code !== 0) return [formatCommandFailure(result)];
+  const inner = (result.innerFailures ?? []).filter((failure) => !isExpectedFailure(failure)).map(formatInnerFailure);
+  const printed = [...findHiddenErrors(result), ...otherErrors].filter(
+    (line) => !inner.some((text) => text.includes(line)),
+  );
+  return unique([
+    ...inner,
+    ...(printed.length > 0 ? [formatCommandFailure({ ...result, stderr: printed.join('; ') })] : []),
+  ]);
+}
+
+function isExpectedFailure({ argv: [command = ''], code, stderr, isHandled, isMuted }: InnerFailure): boolean {
+  if (HARMLESS_COMMAND.test(command) || STOPPED_CODES.includes(code ?? 0)) return true;
+  if (isHandled && / --?(?:version|help)\b/u.test(command)) return true;
+  if (code === 127 || stderr.split('\n').some((line) => MISSING_FEATURE_ERROR.test(line))) return false;
+  // A background job is started for its effect. A ping has that effect even without a reply.
+  if (command.endsWith('&')) return /\b\w*ping6?\b|\b(?:p?kill|killall)\b/u.test(command);
+  const isTest = isQuery(['sh', '-c', command.replace(/ && \.\.\.$/u, '')]) && (isMuted || !command.startsWith('cat '));
+  if (isHandled || isTest) return true;
+  if (command.endsWith('&& ...')) return false;
+  // A script that discards such an error was written to run twice.
+  if (EXISTS_ERROR.test(stderr)) return isMuted || /^(?:mkdir|ln) /u.test(command);
+  return REMOVAL.test(command) && (stderr === '' || MISSING_OBJECT_ERROR.test(stderr) || HARMLESS_ERROR.test(stderr));
+}
+
+function formatInnerFailure(failure: InnerFailure): string {
+  const { code, stderr, isMuted } = failure;
+  const reason = code === 127 ? 'not found' : isMuted ? 'its errors are discarded; add || true if it may fail' : '';
+  return formatCommandFailure({ ...failure, stderr: stderr || reason });
+}
+
+/** Example: `ip link add x: exit code 2: RTNETLINK answers: File exists`. */
+export function formatCommandFailure({ argv, code, signal, stdout, stderr }: CommandResult): string {
+  const lines = (stderr.trim() || stdout.trim()).split('\n').filter((line) => !PROGRESS_METER.test(line));
+  const output = lines.join('\n').slice(0, 2000);
+  const program = basename(argv[0]?.split(' ', 1)[0] ?? '');
+  const advice = NOT_STARTED_CODES.includes(code ?? 0) ? getMissingProgramAdvice(program) : undefined;
+  const details = `${output === '' ? '' : `: ${output}`}${explainRefusedSysctl(output)}${advice === undefined ? '' : `; ${advice}`}`;
+  return `${argv.join(' ')}: ${signal ?? `exit code ${code}`}${details}`;
+}
+
+/**
+ * Returns the known error messages of a command that exited with 0. They show the failures that tracing cannot see: in
+ * command substitutions, background jobs and other scripts, and in a shell that was not traced.
+ */
+export function findHiddenErrors({ argv, stdout, stderr, innerFailures }: TracedResult): readonly string[] {
+  const lines = `${stdout}\n${stderr}`.split('\n').map((line) => line.slice(0, 500).trimEnd());
+  // With `set -x`, the output shows the commands of a script file.
+  const statements = [
+    argv.join(' ').replace(/^\S*sh -\w*c /u, ''),
+    ...lines.filter((line) => line.startsWith('+')),
+  ].flatMap((text) => text.split(/[;\n]/u));
+  const removals = statements.filter((text) => REMOVAL.test(text));
+  const isUnguarded = (text: string): boolean =>
+    NETWORK_COMMAND.test(text) && !text.includes('||') && !REMOVAL.test(text) && !isQuery(['sh', '-c', text]);
+  const handled = (innerFailures ?? [])
+    .filter(isExpectedFailure)
+    .map((failure) => failure.stderr)
+    .join('\n');
+  const handlesErrors =
+    statements.some((text) => ERROR_HANDLING.test(text)) &&
+    (innerFailures !== undefined || !statements.some(isUnguarded));
+  const isRemoved = (line: string): boolean => {
+    const [, name = ''] = /"(.+?)"/u.exec(line) ?? [];
+    return MISSING_OBJECT_ERROR.test(line) && removals.some((text) => text.includes(name) || text.includes('$'));
+  };
+  const mayHaveSkipped =
+    innerFailures === undefined &&
+    statements.some((text) => FRAGILE_CHAIN.test(text.slice(0, 500)) && !ERROR_HANDLING.test(text));
+  const isExpected = (line: string): boolean =>
+    handlesErrors || handled.includes(line) || (!mayHaveSkipped && (HARMLESS_ERROR.test(line) || isRemoved(line)));
+  // The redirection of a loop or a group belongs to no command.
+  const isFailedRedirection = (line: string): boolean =>
+    innerFailures !== undefined && REDIRECTION_ERROR.test(line) && !handled.includes(line);
+  const errors = lines.filter(
+    (line) => MISSING_FEATURE_ERROR.test(line) || isFailedRedirection(line) || (ERROR.test(line) && !isExpected(line)),
+  );
+  return unique(errors).slice(0, MAX_ERRORS);
+}

@@ -1,0 +1,153 @@
+import { readFileSync, statSync } from 'node:fs';
+import { basename } from 'node:path';
+import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { OUTPUT_LIMIT_BYTES } from '../../linux/process/spawn.ts';
+import { instrumentScript, mayReadScript, type WatchedCommand } from './instrument-script.ts';
+import type { CommandResult, NodeExecOptions, StartedNode } from '../lab.ts';
+import { formatShellCommand } from './shlex.ts';
+
+export interface InnerFailure extends CommandResult, Omit<WatchedCommand, 'text'> {}
+
+export interface TracedResult extends CommandResult {
+  /** The commands that failed inside the shell. Absent if the command was not traced. */
+  readonly innerFailures?: readonly InnerFailure[];
+}
+
+/** A command that configures a node. */
+export interface TracedCommand {
+  readonly argv: readonly string[];
+  readonly options: NodeExecOptions;
+  /** Moves the shell's reports from stderr to `innerFailures`. */
+  readonly takeReports: (result: Omit<CommandResult, 'argv'>) => TracedResult;
+}
+
+type ShellNode = Pick<StartedNode, 'runInNamespaces'>;
+
+const SHELL = /^(?:\S*\/)?(?:ba|da|a)?sh$/u;
+const SHEBANG = /^#! ?(?:\/usr\/bin\/env +)?(\S+)(?: +(-\w+))? *\n/u;
+/** Matches an absolute path outside the directories of a distribution's own scripts, which expect some failures. */
+const USER_PATH = /^\/(?!(?:usr\/)?(?:s?bin|lib\w*|share)\/|etc\/init\.d\/)/u;
+/** Linux limits an argument or a variable to 128 KiB. */
+const MAX_SCRIPT_BYTES = 120_000;
+const RUN_PRELUDE = 'eval "$CHAOS_PRELUDE"; ';
+const REPORT = /\x1e(\w+) (\d+)\x1e\n/u;
+const OWN_TRACE_LINE = /^\++ .*\bchaos_(?:report|status|job|check).*\n/gmu;
+const MAX_ERROR_LINES = 2;
+
+/** Defines the functions that an instrumented script calls. They write to a copy of stderr, which no redirection hides. */
+function buildPrelude(fd: number): string {
+  return String.raw`chaos_script=${'${CHAOS_SCRIPT-}'} chaos_jobs=; unset CHAOS_PRELUDE CHAOS_SCRIPT; exec ${fd}>&2
+chaos_report() { printf '\036%s %s\036\n' $1 $2 >&${fd}; return $2; } 2>/dev/null
+chaos_status() { [ $2 = 0 ] || chaos_report $1 $2; } 2>/dev/null
+chaos_job() { chaos_jobs="$chaos_jobs $1 $2"; } 2>/dev/null
+chaos_check() {
+  set +e; IFS=' '; set -- $chaos_jobs; [ $# = 0 ] || sleep 0.1
+  while [ $# != 0 ]; do kill -0 $2 || wait $2 || chaos_report $1 $?; shift 2; done
+} 2>/dev/null`;
+}
+
+/** Runs a command that configures a node. */
+export async function execTraced(
+  node: ShellNode & Pick<StartedNode, 'exec'>,
+  argv: readonly string[],
+  options: NodeExecOptions,
+): Promise<TracedResult> {
+  const traced = traceCommand(node, argv, options);
+  return traced.takeReports(await node.exec(traced.argv, traced.options));
+}
+
+/**
+ * A shell returns only the exit code of its last command. If the command is a shell script, this makes the node's own shell
+ * report the other failures too.
+ */
+export function traceCommand(node: ShellNode, argv: readonly string[], options: NodeExecOptions): TracedCommand {
+  const untraced: TracedCommand = { argv, options, takeReports: (result) => ({ ...result, argv }) };
+  const start = argv[0] === 'env' ? argv.findIndex((word, i) => i > 0 && !/^\w+=/u.test(word)) : 0;
+  const [, interpreter, flag] = SHEBANG.exec(readScript(node, argv[start] ?? '', 0o111) ?? '') ?? [];
+  const [program = '', ...words] = [interpreter ?? [], flag ?? [], argv.slice(start)].flat();
+  const flagCount = [...words, ''].findIndex((word) => !/^(?:-[celosux]+|pipefail)$/u.test(word));
+  const flags = words.slice(0, flagCount).join(' ').replace('pipefail', '');
+  // The script turns on tracing itself, after the prelude.
+  const shellFlags = words
+    .slice(0, flagCount)
+    .map((word) => word.replace('x', ''))
+    .filter((word) => word !== '-');
+  const [first, ...rest] = words.slice(flagCount);
+  if (!SHELL.test(program) || /^[-+]/u.test(first ?? '')) return untraced;
+  const from = flags.includes('c') ? 'argument' : first === undefined || flags.includes('s') ? 'input' : 'file';
+  const source =
+    from === 'argument' ? first : from === 'input' ? decode(options.input) : readScript(node, first ?? '', 0o444);
+  // A file's script runs through `eval`, which changes these variables.
+  if (source === undefined || (from === 'file' && /BASH_SOURCE|LINENO/u.test(source))) return untraced;
+  if (from === 'input' && mayReadScript(source)) return untraced;
+  const fd = [9, 8, 7, 6, 5].find((n) => !new RegExp(`${n}[<>]|(?:&|fd/)${n}`, 'u').test(source));
+  const script = fd === undefined ? undefined : instrumentScript(source, fd, flags.includes('e'));
+  if (fd === undefined || script === undefined || Buffer.byteLength(script.text) > MAX_SCRIPT_BYTES) return untraced;
+
+  const text = `${flags.includes('x') ? 'set -x; ' : ''}${script.text}`;
+  const prelude = [
+    buildPrelude(fd),
+    ...(script.commands.some((command) => command.text.endsWith('&')) ? ['trap chaos_check EXIT'] : []),
+    // Faults select processes by name, and the kernel names an executable script's process after the file.
+    ...(interpreter === undefined
+      ? []
+      : [`printf %s ${formatShellCommand([basename(first ?? '')])} 2>/dev/null >/proc/self/comm || :`]),
+  ];
+  const operands = {
+    argument: [RUN_PRELUDE + text, ...rest],
+    input: words.slice(flagCount),
+    file: ['-c', `${RUN_PRELUDE}eval "$chaos_script"`, ...words.slice(flagCount)],
+  }[from];
+  return {
+    argv: [...argv.slice(0, start), program, ...shellFlags, ...operands],
+    options: {
+      ...options,
+      ...(from === 'input' && { input: RUN_PRELUDE + text }),
+      env: { ...options.env, CHAOS_PRELUDE: prelude.join('\n'), ...(from === 'file' && { CHAOS_SCRIPT: text }) },
+      isStderrInherited: true,
+    },
+    takeReports: (result) => ({ ...result, argv, ...parseReports(result.stderr, script.commands) }),
+  };
+}
+
+/** Returns a small text file of the user that has one of the permission bits. */
+function readScript(node: ShellNode, path: string, permissions: number): string | undefined {
+  const read = (): string | undefined => {
+    const stats = statSync(path);
+    return stats.isFile() && (stats.mode & permissions) !== 0 && stats.size < MAX_SCRIPT_BYTES
+      ? decode(readFileSync(path))
+      : undefined;
+  };
+  return USER_PATH.test(path) ? readOrDefault(undefined, () => node.runInNamespaces(read)) : undefined;
+}
+
+function decode(data: string | Buffer | undefined): string | undefined {
+  const text = data?.toString();
+  return text === undefined || text.length > MAX_SCRIPT_BYTES || /[\0\uFFFD]/u.test(text) ? undefined : text;
+}
+
+function parseReports(
+  output: string,
+  commands: readonly WatchedCommand[],
+): Required<Pick<TracedResult, 'stderr' | 'innerFailures'>> {
+  const innerFailures: InnerFailure[] = [];
+  const add = ({ text, ...command }: WatchedCommand, code: number, stderr: string): void => {
+    innerFailures.push({ ...command, argv: [text], code, signal: null, stdout: '', stderr });
+  };
+  // Each report follows the text that was printed before it.
+  const parts = output.replaceAll(OWN_TRACE_LINE, '').split(REPORT);
+  let stderr = '';
+  for (let i = 0; i < parts.length; i += 3) {
+    const [text = '', id, code = '0'] = parts.slice(i, i + 3);
+    const isCaptured = parts[i - 2] === 'mute';
+    if (!isCaptured) stderr += text;
+    const command = commands[Number(id)];
+    if (command === undefined || code === '0') continue;
+    const lines = text.split('\n').filter((line) => /^[^+]/u.test(line));
+    add(command, Number(code), command.isMuted && !isCaptured ? '' : lines.slice(-MAX_ERROR_LINES).join('\n'));
+  }
+  if (Buffer.byteLength(output) >= OUTPUT_LIMIT_BYTES) {
+    add({ text: 'a shell', isHandled: false, isMuted: false }, 0, 'it printed too many errors to be checked');
+  }
+  return { stderr, innerFailures };
+}

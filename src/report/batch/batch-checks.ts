@@ -1,0 +1,69 @@
+import { formatCount, formatList } from '../../check/format.ts';
+import type { Verdict } from '../../check/result.ts';
+import { OUTCOME_LABELS } from '../format-values.ts';
+import { renderMarkdownTable } from '../markdown.ts';
+import { toPrintableLine } from '../paint.ts';
+import { OUTCOME_ICONS } from '../summary-markdown.ts';
+
+/** The result of a check that belongs to several runs of a batch, not to a single run. */
+export interface BatchCheck {
+  /** 'command' is a problem of the whole command, such as a missing shard. */
+  readonly kind: 'reached' | 'compare' | 'gate' | 'command';
+  readonly scenario: string;
+  readonly file: string;
+  /** Set if the check is about one parameter combination, and not about all runs of the scenario. */
+  readonly variant?: readonly string[];
+  readonly name: string;
+  /** 'skipped' means that the command did not ask for the runs that the check needs. */
+  readonly outcome: Verdict | 'skipped';
+  readonly reason: string;
+}
+
+export function isProblem({ outcome }: Pick<BatchCheck, 'outcome'>): boolean {
+  return outcome === 'fail' || outcome === 'inconclusive';
+}
+
+const NOUNS: Readonly<Record<BatchCheck['kind'], string>> = {
+  reached: "'reached' check",
+  compare: 'comparison',
+  gate: 'gate check',
+  command: 'check of the batch',
+};
+
+/** Returns, for example, "1 'reached' check failed", or '' if no check failed or is inconclusive. */
+export function summarizeBatchChecks(checks: readonly BatchCheck[]): string {
+  const summaries = Object.entries(NOUNS).flatMap(([kind, noun]) => {
+    const problems = checks.filter((check) => check.kind === kind && isProblem(check));
+    const failedCount = problems.filter(({ outcome }) => outcome === 'fail').length;
+    if (failedCount > 0) return `${formatCount(failedCount, noun)} failed`;
+    if (problems.length === 0) return [];
+    return `${formatCount(problems.length, noun)} ${problems.length === 1 ? 'is' : 'are'} inconclusive`;
+  });
+  return formatList(summaries);
+}
+
+function formatSubject({ scenario, variant = [] }: BatchCheck): string {
+  return [scenario, ...variant].join(', ');
+}
+
+/** Formats one terminal line for each check. */
+export function renderBatchCheckLines(checks: readonly BatchCheck[]): string {
+  const lines = checks.map((check) => {
+    const label = check.outcome === 'skipped' ? 'SKIPPED' : OUTCOME_LABELS[check.outcome].toUpperCase();
+    return toPrintableLine(`${label}  ${formatSubject(check)}  "${check.name}": ${check.reason}`);
+  });
+  return lines.join('\n');
+}
+
+/** A long table is cut from its end, so the checks that did not pass come first. */
+export function renderBatchCheckTable(checks: readonly BatchCheck[]): string {
+  const rows = checks
+    .toSorted((a, b) => Number(isProblem(b)) - Number(isProblem(a)))
+    .map((check) => [
+      check.outcome === 'skipped' ? '⏭️' : OUTCOME_ICONS[check.outcome],
+      formatSubject(check),
+      check.name,
+      check.reason,
+    ]);
+  return renderMarkdownTable(['', 'scenario', 'check', 'result over all runs'], rows);
+}
