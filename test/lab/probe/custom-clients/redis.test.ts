@@ -12,7 +12,7 @@ describe('custom Redis clients next to the built-in client', function () {
   this.timeout(600_000);
 
   it('runs the client program from the documentation', () => {
-    const page = readFileSync(path('../../../../docs/reference/ledger-clients.md'), 'utf8');
+    const page = readFileSync(path('../../../../docs/reference/ledger.md'), 'utf8');
     assert.ok(page.includes(readFileSync(path('redis-client.py'), 'utf8')));
   });
 
