@@ -16,13 +16,13 @@ const schema = z.strictObject({
     .enum(SIGNALS)
     .default('KILL')
     .describe(
-      'signal to send, see signal(7). `KILL` (default) also kills [everything that the process has started](crashes.md#the-nodes-command)',
+      'signal to send, see signal(7). `KILL` (default) also kills [everything that the process has started](own-software.md#the-nodes-command)',
     ),
   restart: z
     .boolean()
     .default(true)
     .describe(
-      "restart the program when the fault ends, with its original command, user, environment and log (default `true`). With `false`, only a supervisor or the node's [restart policy](crashes.md#restart-policy) restarts it",
+      "restart the program when the fault ends, with its original command, user, environment and log (default `true`). With `false`, only a supervisor or the node's [restart policy](own-software.md#restart-policy) restarts it",
     ),
 });
 

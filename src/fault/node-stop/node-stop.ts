@@ -7,7 +7,7 @@ const schema = z.strictObject({
     .enum(['lose', 'keep'])
     .optional()
     .describe(
-      "what happens to data that has not reached the node's [disks](disks.md): `lose` is a power failure, and `keep` saves the page cache first. Required if the lab file declares `disks` for the node (otherwise, default `keep`)",
+      "what happens to data that has not reached the node's [disks](own-software.md#disks): `lose` is a power failure, and `keep` saves the page cache first. Required if the lab file declares `disks` for the node (otherwise, default `keep`)",
     ),
 });
 
@@ -20,7 +20,7 @@ export const nodeStop: NodeFaultKind<NodeStopParams> = {
   targetType: 'nodes',
   disconnects: 'node',
   about:
-    'Powers off a node. Its link partners lose carrier, and it sends nothing, so its peers keep half-open connections. Only its [disks](disks.md) survive. When the fault ends, the node boots with the same files, daemons and exec lines as at the start of the lab, and answers packets of old connections with a reset. The ethtool settings and XDP programs of a link interface are not reset.',
+    'Powers off a node. Its link partners lose carrier, and it sends nothing, so its peers keep half-open connections. Only its [disks](own-software.md#disks) survive. When the fault ends, the node boots with the same files, daemons and exec lines as at the start of the lab, and answers packets of old connections with a reset. The ethtool settings and XDP programs of a link interface are not reset.',
   schema,
   dropsCarrier: true,
   example: 'node-stop: { node: r1 }',

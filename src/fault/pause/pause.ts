@@ -14,7 +14,7 @@ export const pause: NodeFaultKind<ProcessTarget> = {
   vendorSupport: 'containers',
   targetType: 'nodes',
   about:
-    'Freezes a daemon and [everything that it has started](crashes.md#the-nodes-command), as on a stalled host. Its sockets stay open and their buffers fill up. The embedded kernel uses the cgroup freezer, which the processes cannot detect. The host kernel uses SIGSTOP, because a cgroup would outlive the sandbox.',
+    'Freezes a daemon and [everything that it has started](own-software.md#the-nodes-command), as on a stalled host. Its sockets stay open and their buffers fill up. The embedded kernel uses the cgroup freezer, which the processes cannot detect. The host kernel uses SIGSTOP, because a cgroup would outlive the sandbox.',
   schema: z.strictObject(processTargetKeys),
   example: 'pause: { node: r1, service: keepalived }',
   verificationMethod: 'chaos checks that the processes are frozen',

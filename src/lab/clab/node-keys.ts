@@ -143,7 +143,7 @@ export const nodeKeys: Readonly<Record<string, NodeKey>> = {
     'text',
     {
       behavior:
-        "[restarts](crashes.md#restart-policy) `cmd` or the image's daemons when they exit; the default is `no`",
+        "[restarts](own-software.md#restart-policy) `cmd` or the image's daemons when they exit; the default is `no`",
     },
     { behavior: 'same as netns for built-in images; ignored with a notice for other images' },
   ),
@@ -174,7 +174,7 @@ export const nodeKeys: Readonly<Record<string, NodeKey>> = {
   config: ignored(
     nestedShapes.config,
     VENDOR_ONLY_NOTE,
-    '`vars.chaos.addresses` turns on [automatic addresses](lab-files.md#addresses-and-names). `vars.chaos.packages` adds packages to the image, but only with the netns driver. `vars.chaos.disks` declares [disks](disks.md), also only with the netns driver',
+    '`vars.chaos.addresses` turns on [automatic addresses](lab-files.md#addresses-and-names). `vars.chaos.packages` adds packages to the image, but only with the netns driver. `vars.chaos.disks` declares [disks](own-software.md#disks), also only with the netns driver',
   ),
   extras: ignored(nestedShapes.extras, VENDOR_ONLY_NOTE),
   components: ignored(nestedShapes.components, VENDOR_ONLY_NOTE),

@@ -64,7 +64,7 @@ export const valuesSchema = z.strictObject({
   poll: pollParam('node'),
   signals: z
     .record(identifierField, declaredSignalSchema)
-    .describe('the [signals](values.md#signals) of each node, by name'),
+    .describe('the [signals](own-software.md#signals) of each node, by name'),
 });
 
 export type ValuesParams = Readonly<z.output<typeof valuesSchema>>;

@@ -65,7 +65,7 @@ export const ledger: ProbeKind<LedgerParams> = {
     store: storeSchema.describe(
       `database type: ${Object.values(databaseKinds)
         .map(({ about }) => about)
-        .join('; ')}. For any other store, [your own client](ledger-clients.md): \`{ run }\` or \`{ append, read }\``,
+        .join('; ')}. For any other store, [your own client](ledger.md): \`{ run }\` or \`{ append, read }\``,
     ),
     from: namesSchema.describe(
       'client nodes, with one client in each; a client can run on the same node as a database member',
