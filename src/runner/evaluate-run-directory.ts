@@ -59,6 +59,11 @@ export function readPageAssets(folder = 'report/html'): PageAssets | undefined {
   }));
 }
 
+/** Reads the assets of the pages that `renderStaticPage` renders. Without a build, these pages have no style. */
+export function readStaticPageAssets(): PageAssets {
+  return readPageAssets('report/html/static') ?? { script: '', style: '' };
+}
+
 /** Like its code, a process keeps the assets that it has loaded, even if chaos is rebuilt meanwhile. */
 const assetsByFolder = new Map<string, PageAssets>();
 

@@ -25,7 +25,7 @@ describe('the comparison page in a browser', function () {
       comparison: compareRuns(runsOnDay('2026-12-10'), runsOnDay('2026-12-21'), { tolerance: 0.1 }),
       before: { name: 'reports@2026-12-10', path: '' },
       after: { name: 'reports@last', path: '' },
-      style: (await bundlePage('src/history/comparison-page/page')).style,
+      assets: await bundlePage('src/report/html/static/page'),
     });
   });
 

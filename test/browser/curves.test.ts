@@ -24,7 +24,7 @@ describe('the curves of a sweep in a browser', function () {
       outage: delay === 3 && seed === 0 ? null : 40 ** delay * (1 + variant + seed / 50),
       recovered: variant + seed > delay,
     }));
-    html = renderRunTableHtml(buildRunTable(reports), (await bundlePage('src/report/html/page')).style);
+    html = renderRunTableHtml(buildRunTable(reports), await bundlePage('src/report/html/static/page'));
   });
 
   after(async () => {

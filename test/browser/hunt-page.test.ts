@@ -24,7 +24,7 @@ describe('the page of a hunt in a browser', () => {
       ...(steps.length > 1 && { outcome: 'inconclusive' }),
     });
     const { report } = await runModeledHunt(await prepare(path()), model);
-    const html = renderHuntHtml(report, (await bundlePage('src/report/html/page')).style);
+    const html = renderHuntHtml(report, await bundlePage('src/report/html/static/page'));
     for (const width of [400, 1280]) {
       const page = await browser.newPage({ viewport: { width, height: 900 } });
       await page.setContent(html.replaceAll('<details>', '<details open>'));

@@ -81,7 +81,7 @@ describe('the layout of report.html', function () {
     await open('failing.html');
     const titles = ['Failed checks', 'Timeline', 'Topology', 'Events', ...COLLAPSED_SECTIONS, 'Run details'];
     assert.deepEqual(await page.locator('main h2').allTextContents(), titles);
-    assert.deepEqual(await page.locator('nav a').allTextContents(), titles);
+    assert.deepEqual(await page.locator('.section-links a').allTextContents(), titles);
     assert.deepEqual(await page.locator('.collapsed h2').allTextContents(), COLLAPSED_SECTIONS);
     assert.deepEqual(await openSections(), []);
     assert.match(await page.locator('.check h3').first().innerText(), /^Failed “dual master/);

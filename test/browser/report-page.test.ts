@@ -47,7 +47,13 @@ describe('report.html in a browser', function () {
     };
     const sample = renderReports({ ...flakyWanRun(1), page });
     write('sample.html', sample.files['report.html']);
-    write('table.html', renderRunTableHtml(buildRunTable([sample.report, sample.report]), page.style));
+    write(
+      'table.html',
+      renderRunTableHtml(
+        buildRunTable([sample.report, sample.report]),
+        await bundlePage('src/report/html/static/page'),
+      ),
+    );
     write('empty.html', renderReports({ ...flakyWanRun(1), events: '', host: '', page }).files['report.html']);
     const { run, events } = makeRun({ more: splitBrainEvents() });
     const lines = events.map((event) => `${JSON.stringify(event)}\n`).join('');

@@ -19,7 +19,7 @@ describe('the page of a review in a browser', () => {
   /** Checks the page in two widths and both color schemes, and then calls `inspect`. */
   async function checkPage(models, inspect): Promise<void> {
     const { report, topology } = await runModeledReview(models);
-    const html = renderReviewHtml(report, topology, (await bundlePage('src/report/html/page')).style);
+    const html = renderReviewHtml(report, topology, await bundlePage('src/report/html/static/page'));
     for (const [width, colorScheme] of [
       [400, 'dark'],
       [1280, 'light'],

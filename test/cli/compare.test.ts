@@ -66,7 +66,7 @@ describe('chaos compare, gate and metrics', () => {
     const page = readFileSync(join(directory, 'pages/comparison.html'), 'utf8');
     assert.ok(page.includes('href="../reports/20-1/report.html"'));
     assert.ok(page.includes('&lt;b&gt;two') && !page.includes('<b>'));
-    assert.ok(!page.includes('<script') && page.includes("default-src 'none'; style-src 'sha256-"));
+    assert.ok(page.includes("default-src 'none'; script-src 'sha256-"));
   });
 
   // Each row has a title, the arguments, the expected exit code and the expected output.

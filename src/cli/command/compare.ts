@@ -100,7 +100,7 @@ function withChangedInputs(
 
 /** `before` and `after` are the run selectors, as the user gave them. */
 function writeComparisonPage(file: string, comparison: RunComparison, before: string, after: string): void {
-  const assets = readPageAssets('history/comparison-page');
+  const assets = readPageAssets('report/html/static');
   if (assets === undefined) {
     throw new ChaosError('cannot-run-here', 'cannot write the HTML page: chaos has not been built', {
       hint: 'run: npm run build',
@@ -116,7 +116,7 @@ function writeComparisonPage(file: string, comparison: RunComparison, before: st
     comparison,
     before: toComparedLocation(before),
     after: toComparedLocation(after),
-    style: assets.style,
+    assets,
   };
   writeFileSync(file, renderComparisonHtml(page));
 }

@@ -13,7 +13,7 @@ import { REVIEW_MARKDOWN_FILE, REVIEW_PAGE_FILE, type ReviewReport } from '../..
 import { renderReviewText } from '../../review/report/review-text.ts';
 import { Review } from '../../review/review.ts';
 import { listSides, mapSides, type PerSide } from '../../review/sides.ts';
-import { readPageAssets } from '../../runner/evaluate-run-directory.ts';
+import { readStaticPageAssets } from '../../runner/evaluate-run-directory.ts';
 import type { TargetMachine } from '../../runner/read/read-lab.ts';
 import { REVIEW_RESULT_FILE } from '../../runner/directory/output-names.ts';
 import { defineCommand } from '../command.ts';
@@ -132,6 +132,6 @@ function formatStage({ progress, surveying, topologies, setup }: Review): string
 
 function writeReports(report: ReviewReport, { topologies }: Review, directory: ResultsDirectory): void {
   directory.write(REVIEW_MARKDOWN_FILE, renderReviewMarkdown(report));
-  directory.write(REVIEW_PAGE_FILE, renderReviewHtml(report, topologies.new!, readPageAssets()?.style ?? ''));
+  directory.write(REVIEW_PAGE_FILE, renderReviewHtml(report, topologies.new!, readStaticPageAssets()));
   directory.write(REVIEW_RESULT_FILE, toSafeJson(report));
 }

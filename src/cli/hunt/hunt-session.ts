@@ -10,7 +10,7 @@ import { renderHuntJunit } from '../../hunt/report/hunt-junit.ts';
 import { HUNT_PAGE_FILE, type HuntReport } from '../../hunt/report/hunt-report.ts';
 import { withoutStepSuffix, type Schedule } from '../../hunt/schedule.ts';
 import { hasPowerFailures } from '../../hunt/search/catalog.ts';
-import { readPageAssets } from '../../runner/evaluate-run-directory.ts';
+import { readStaticPageAssets } from '../../runner/evaluate-run-directory.ts';
 import { findReportPath } from '../../runner/directory/run-directory.ts';
 import { NS_PER_MS } from '../../scenario/units.ts';
 import { formatElapsedMs } from '../format-time.ts';
@@ -156,7 +156,7 @@ export class HuntSession {
     });
     const junit = renderHuntJunit(report, directory.locate);
     directory.write('hunt.json', toSafeJson(report));
-    directory.write(HUNT_PAGE_FILE, renderHuntHtml(report, readPageAssets()?.style ?? ''));
+    directory.write(HUNT_PAGE_FILE, renderHuntHtml(report, readStaticPageAssets()));
     directory.write('junit.xml', junit);
     if (settings.junit !== undefined) writeFileSync(settings.junit, junit);
     return report;

@@ -29,8 +29,16 @@ import {
 } from '../compare/comparison-summary.ts';
 import { encodePathAsUrl } from '../packed-history.ts';
 import { renderDotPlot } from './dot-plot.ts';
-import { GENERATOR_META } from '../../report/html/dashboard-link.ts';
-import { renderStaticPage } from '../../report/html/html-page.ts';
+import { renderStaticPage, type PageAssets } from '../../report/html/html-page.ts';
+
+const DOT_PLOT_STYLE = `
+.spread { display: block; width: 260px; height: 38px }
+.spread line { stroke: var(--line) }
+.spread circle { fill: var(--quiet); fill-opacity: 0.5 }
+.spread .after circle { fill: var(--accent) }
+.spread .mean { stroke: var(--quiet); stroke-width: 2.5 }
+.spread .after .mean { stroke: var(--accent) }
+`;
 
 /** One side of a comparison: its display name, and the path to its runs relative to the page, such as '../monday'. */
 export interface ComparedLocation {
@@ -42,7 +50,7 @@ export interface ComparisonPage {
   readonly comparison: RunComparison;
   readonly before: ComparedLocation;
   readonly after: ComparedLocation;
-  readonly style: string;
+  readonly assets: PageAssets;
 }
 
 /** Renders a comparison as a single HTML file without scripts. */
@@ -54,22 +62,22 @@ export function renderComparisonHtml(page: ComparisonPage): string {
     .filter(({ compared, classified }) => !hasNothingToReport(compared, classified))
     .sort((a, b) => countRegressions(b.classified) - countRegressions(a.classified));
   const unchangedScenarios = all.filter(({ compared, classified }) => hasNothingToReport(compared, classified));
-  const title = formatComparisonHeadline(comparison);
+  const outcome = all.some(({ classified }) => countRegressions(classified) > 0) ? 'fail' : '';
+  const header = { kind: 'Comparison', title: formatComparisonHeadline(comparison), outcome, label: '' };
   const footerSections = [
     ['No result', absent.map(({ scenario, what, why }) => `${scenario === '' ? what : scenario}: ${why}`)],
     ['Only in the earlier runs', onlyBefore.map(formatScenarioName)],
     ['Only in the later runs', onlyAfter.map(formatScenarioName)],
     ['Checks matched through “formerly”', renamed.map(formatRename)],
   ] as const;
-  const body = `<main>
-<h1>${text(title)}</h1>
-<p class="lead">Before: ${text(page.before.name)}. After: ${text(page.after.name)}. A measure counts as changed if the difference is statistically significant and larger than ${formatPercent(tolerance)}.</p>
+  const body =
+    `<p class="lead">Before: ${text(page.before.name)}. After: ${text(page.after.name)}. A measure counts as changed if the difference is statistically significant and larger than ${formatPercent(tolerance)}.</p>
 <p class="lead legend">Each dot is a run, and the vertical line is the mean:<span><i></i>before</span><span><i class="after"></i>after</span></p>
 ${changedScenarios.map(({ compared, classified }) => renderScenario(compared, classified, page)).join('\n')}
 ${unchangedScenarios.length === 0 ? '' : `<section aria-label="No significant change"><h2 class="rest">${text(formatCount(unchangedScenarios.length, 'scenario'))} with no significant change</h2>${unchangedScenarios.map(({ compared, classified }) => renderUnchangedScenario(compared, classified, page)).join('\n')}</section>`}
 <dl class="rest">${footerSections.map(([name, names]) => (names.length === 0 ? '' : `<dt>${name}</dt><dd>${text(names.join(', '))}</dd>`)).join('')}</dl>
-</main>`.replace('<dl class="rest"></dl>\n', '');
-  return renderStaticPage({ title, meta: GENERATOR_META, style: page.style, body });
+`.replace('<dl class="rest"></dl>\n', '');
+  return renderStaticPage({ header, body, style: DOT_PLOT_STYLE }, page.assets);
 }
 
 function renderUnchangedScenario(
@@ -107,7 +115,7 @@ function renderScenario(compared: ComparedScenario, classified: ClassifiedResult
   const renderTable = (measures: readonly ComparedMeasure[], label: string): string =>
     measures.length === 0 ? '' : renderMeasureTable(measures, `${label} of ${name}`, tolerance);
   const { unrepeatable } = compared;
-  return `<section class="scenario" aria-label="${name}">
+  return `<section class="scenario card" aria-label="${name}">
 <h2>${text(compared.scenario)}${variant}</h2>
 <dl class="sides">
 <dt>before</dt><dd>${text(formatComparedRuns(compared.before))}${renderRunLinks(compared.before, page.before)}</dd>
@@ -129,7 +137,7 @@ function renderRunLinks({ runs }: ComparedRuns, { path }: ComparedLocation): str
     if (report === null) return `<li><span class="${outcome}" title="${name}">${seed}</span></li>`;
     return `<li><a ${label} href="${text(encodePathAsUrl(path, directory, report))}">${seed}</a></li>`;
   });
-  return `<ul class="runs">${links.join('')}</ul>`;
+  return `<ul class="runs inline">${links.join('')}</ul>`;
 }
 
 const VALUE_COLUMNS = ['before', 'after', 'change', '95 % confidence interval'];
@@ -151,12 +159,12 @@ function renderMeasureTable(measures: readonly ComparedMeasure[], label: string,
     ];
     const valueCells = cells.map((cell, i) => {
       const kind = ['', '', ' difference', ' interval'][i] ?? '';
-      return `<td class="num${kind}" data-name="${VALUE_COLUMNS[i] ?? ''}">${text(cell)}</td>`;
+      return `<td class="num${kind}" data-label="${VALUE_COLUMNS[i] ?? ''}">${text(cell)}</td>`;
     });
     return `<tr><th scope="row">${text(name)}</th><td class="plot">${renderDotPlot(measure)}</td>${valueCells.join('')}<td class="result">${result}</td></tr>`;
   });
   const head = VALUE_COLUMNS.map((cell) => `<th scope="col" class="num">${cell}</th>`);
-  return `<div class="scroll" tabindex="0" role="region" aria-label="${label}"><table>
+  return `<div class="scroll" tabindex="0" role="region" aria-label="${label}"><table class="stacked">
 <thead><tr><th scope="col">measure</th><th scope="col">runs</th>${head.join('')}<th scope="col">result</th></tr></thead>
 <tbody>
 ${rows.join('\n')}

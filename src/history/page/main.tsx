@@ -1,4 +1,5 @@
 import { render } from 'preact';
+import { rememberDashboard } from '../../report/html/page/find-dashboard.ts';
 import { ScenarioGrid } from './board.tsx';
 import { FilterBar } from './filters.tsx';
 import { TrendsSection } from './measures.tsx';
@@ -21,6 +22,7 @@ function DashboardPage() {
 
 const root = document.getElementById('page');
 if (root !== null) {
+  rememberDashboard();
   root.replaceChildren();
   render(<DashboardPage />, root);
 }

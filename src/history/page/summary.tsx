@@ -1,6 +1,6 @@
-import type { ComponentChildren } from 'preact';
 import { formatCount, formatList, toSentence } from '../../check/format.ts';
 import { unique } from '../../collections/lists.ts';
+import { Header } from '../../report/html/page/header.tsx';
 import { getRowStatus, getRunState, type DashboardCell, type RowStatus, type RowStatusKind } from '../board.ts';
 import { buildDashboardHeadline } from '../headline.ts';
 import type { DashboardRun, DashboardRow } from '../packed-history.ts';
@@ -16,41 +16,13 @@ export function DashboardSummary() {
   return scenario === '' ? <BatchSummary /> : <ScenarioSummary name={scenario} />;
 }
 
-/** The page header, with a breadcrumb. `outcome` selects the color of its top border. */
-function PageHeader({
-  outcome = '',
-  children,
-}: {
-  readonly outcome?: string | undefined;
-  readonly children: ComponentChildren;
-}) {
-  return (
-    <header class={`hero ${outcome}`}>
-      <div class="hero-content">
-        <p class="brand">
-          <span class="mark" aria-hidden="true" /> chaos <span class="sep">/</span>{' '}
-          {currentFilter.value.scenario === '' ? (
-            `${formatCount(dashboard.value.runs.length, 'run')} in total`
-          ) : (
-            <a href="#">all scenarios</a>
-          )}
-        </p>
-        {children}
-      </div>
-    </header>
-  );
-}
-
 function BatchSummary() {
   const batch = visibleBatches.value.at(-1);
   const isSingleBatch = currentFilter.value.batchStart !== '';
+  const place = isSingleBatch ? { kind: 'Batch', dashboardHref: '#' } : { kind: 'Dashboard' };
   if (batch === undefined) {
-    return (
-      <PageHeader>
-        <h1>No runs</h1>
-        {isSingleBatch && <p class="when">The batch in the URL does not exist.</p>}
-      </PageHeader>
-    );
+    const notes = isSingleBatch ? ['The batch in the URL does not exist.'] : [];
+    return <Header {...place} title="No runs" outcome="" notes={notes} />;
   }
   const statuses = isSingleBatch ? getStatusesInBatch(batch) : getLatestStatuses(batch);
   const runs = statuses.flatMap(({ cell }) => cell.runs);
@@ -61,19 +33,14 @@ function BatchSummary() {
     statuses.map(({ cell }) => ({ scenario: getScenarioName(cell), state: cell.state })),
     running.map(getScenarioName),
   );
+  const facts = [
+    ...(isSingleBatch ? [] : ['Latest result of each scenario']),
+    formatBatchDateTime(batch),
+    formatCount(runs.length, 'run'),
+    `${formatCount(dashboard.value.runs.length, 'run')} in total`,
+  ];
   return (
-    <PageHeader outcome={outcome}>
-      <h1>{text}</h1>
-      <p class="when">
-        {!isSingleBatch && 'Latest result of each scenario · '}
-        {formatBatchDateTime(batch)} · {formatCount(runs.length, 'run')}
-        {isSingleBatch && (
-          <>
-            {' '}
-            · <a href="#">latest results</a>
-          </>
-        )}
-      </p>
+    <Header {...place} title={text} outcome={outcome} label="" facts={facts}>
       {STATUS_GROUPS.map(([kind, title]) => (
         <StatusList
           key={kind}
@@ -83,7 +50,7 @@ function BatchSummary() {
         />
       ))}
       <UnrepeatableRuns runs={runs} />
-    </PageHeader>
+    </Header>
   );
 }
 
@@ -221,22 +188,17 @@ function ScenarioSummary({ name }: { readonly name: string }) {
   const newest = visibleRows.value[0]?.newest;
   const description = dashboard.value.rows.find(({ scenario }) => scenario === name)?.description ?? '';
   return (
-    <PageHeader outcome={newest?.state}>
-      <div class="title">
-        <h1>{name}</h1>
-        {newest !== undefined && <span class={`pill ${newest.state}`}>{STATE_LABELS[newest.state]}</span>}
-      </div>
-      {description !== '' && <p class="about">{description}</p>}
-      {newest === undefined ? (
-        <p class="when">No run of this scenario matches the filters.</p>
-      ) : (
-        <>
-          <p class="verdict">{describeDashboardCell(newest)}</p>
-          <p class="when">
-            {formatBatchDateTime(newest.batch)} <CellLinks cell={newest} />
-          </p>
-        </>
-      )}
-    </PageHeader>
+    <Header
+      kind="Scenario"
+      dashboardHref="#"
+      title={name}
+      outcome={newest?.state ?? ''}
+      label={newest && STATE_LABELS[newest.state]}
+      about={description}
+      answer={newest && describeDashboardCell(newest)}
+      facts={[newest ? formatBatchDateTime(newest.batch) : 'No run of this scenario matches the filters.']}
+    >
+      {newest !== undefined && <CellLinks cell={newest} />}
+    </Header>
   );
 }

@@ -1,9 +1,8 @@
 import { toSentence } from '../../check/format.ts';
 import { formatChainLines } from '../../report/chain/format-chain.ts';
 import { escapeMarkupAndQuotes as escape } from '../../report/escape-text.ts';
-import { formatShellCommand, OUTCOME_LABELS } from '../../report/format-values.ts';
-import { ARTICLE_STYLE } from '../../report/html/article-style.ts';
-import { renderLink, renderSection, renderStaticPage } from '../../report/html/html-page.ts';
+import { formatShellCommand } from '../../report/format-values.ts';
+import { renderLink, renderSection, renderStaticPage, type PageAssets } from '../../report/html/html-page.ts';
 import { sanitizeStrings } from '../../report/sanitize-strings.ts';
 import { getHuntLists, type HuntList } from './hunt-lists.ts';
 import type { HuntReport, ReportFinding } from './hunt-report.ts';
@@ -12,22 +11,15 @@ import { describeCoverage, describeFinding, describeSchedules } from './sentence
 /** Longer lists start collapsed. */
 const MAX_OPEN_ITEMS = 12;
 
-/**
- * Renders hunt.html, a page without scripts.
- * @param reportStyle the stylesheet of run reports
- */
-export function renderHuntHtml(rawReport: HuntReport, reportStyle: string): string {
+/** Renders hunt.html. */
+export function renderHuntHtml(rawReport: HuntReport, assets: PageAssets): string {
   const report = sanitizeStrings(rawReport);
   const { outcome, coverage, controlFile } = report;
-  const title = `Hunt in ${report.scenario}: ${report.headline}`;
   const control = controlFile === null ? '' : `, with the control ${controlFile}`;
-  const body = `<main class="plain findings">
-<header>
-<h1><span class="badge ${outcome}">${OUTCOME_LABELS[outcome].toLowerCase()}</span> ${escape(report.headline)}</h1>
-<p>${escape(`Hunt in ${report.scenario}${control}, started ${report.startedAt}. ${describeSchedules(report)}.`)}</p>
-${renderList(report.problems.map(toSentence))}
-<pre>${escape(formatShellCommand(report.command))}</pre>
-</header>
+  const facts = [`Started ${report.startedAt}${control}`, describeSchedules(report)];
+  const notes = report.problems.map(toSentence);
+  const header = { kind: 'Hunt', title: report.scenario, outcome, answer: report.headline, notes, facts };
+  const body = `<pre>${escape(formatShellCommand(report.command))}</pre>
 ${[
   renderSection('Findings', report.findings.map(renderFinding).join('\n')),
   ...getHuntLists(report).map((list) => renderSection(list.title, renderList(list.items))),
@@ -38,8 +30,8 @@ ${[
     'Kinds of fault that the hunt did not use',
     renderList(coverage.unusedKinds.map(({ kind, reason }) => `${kind}: ${reason}`)),
   ),
-].join('')}</main>`;
-  return renderStaticPage({ title, style: reportStyle + ARTICLE_STYLE, body });
+].join('')}`;
+  return renderStaticPage({ header, body }, assets);
 }
 
 function renderFinding(finding: ReportFinding): string {
@@ -48,7 +40,7 @@ function renderFinding(finding: ReportFinding): string {
     ...(scenarioFile === null ? [] : [renderLink(scenarioFile, `Scenario (${scenarioFile})`)]),
     ...(reportFile === null ? [] : [renderLink(reportFile, `Report of finding ${number}`)]),
   ];
-  return `<article id="finding-${number}">
+  return `<article class="card" id="finding-${number}">
 <h3>${number}. ${escape(toSentence(sentence))}</h3>
 ${renderSteps(steps)}
 <p>${escape(describeFinding(finding).join(' '))}</p>

@@ -15,7 +15,7 @@ import { sanitizeStrings } from '../sanitize-strings.ts';
 import { renderSeedHintMarkdown, type SeedHint } from './seed-hint.ts';
 import { tableFileNames } from './table-files.ts';
 import { wrapWords } from '../wrap-words.ts';
-import { renderHtmlDocument, renderLink } from '../html/html-page.ts';
+import { renderLink, renderStaticPage, type PageAssets } from '../html/html-page.ts';
 import { groupBy } from '../../collections/group-by.ts';
 import { unique } from '../../collections/lists.ts';
 
@@ -291,8 +291,8 @@ export function renderRunTableMarkdown(rawTable: RunTable): string {
   return `${blocks.filter((block) => block !== '').join('\n\n')}\n`;
 }
 
-/** Renders the table as a page without scripts. `style` is the style sheet of report.html. */
-export function renderRunTableHtml(rawTable: RunTable, style: string): string {
+/** Renders the table as a page. */
+export function renderRunTableHtml(rawTable: RunTable, assets: PageAssets): string {
   const table = sanitizeStrings(rawTable);
   const rows = sortWorstFirst(table.rows);
   const link = ({ label, report }: RunTableRow): string =>
@@ -307,17 +307,19 @@ export function renderRunTableHtml(rawTable: RunTable, style: string): string {
   });
   const [variants, ...variantRows] = buildVariantRows(table);
   const variantHead = renderNumericHead(['medians', ...(variants ?? []).slice(1).map(escapeHtml)]);
-  const title = formatHeadline(table);
-  const body = `<main class="plain">
-<h1>${escapeHtml(title)}</h1>${table.seedHint === undefined ? '' : renderSeedHintHtml(table.seedHint)}
+  const header = {
+    kind: 'Sweep',
+    title: table.scenario,
+    outcome: rows[0]?.outcome ?? '',
+    answer: formatHeadline(table),
+  };
+  const body = `${table.seedHint === undefined ? '' : renderSeedHintHtml(table.seedHint)}
 ${table.curves === undefined ? '' : renderCurvesHtml(table.curves)}
 ${variants === undefined ? '' : renderSection('Comparison', variantHead, variantRows.map(renderNumericRow))}
 ${renderSection('Runs', ['run', 'result', 'reason'].map(renderHeaderCell), runs)}
 ${renderSection('Measures', renderNumericHead([...STATISTICS_HEADER, ...rows.map(link)]), measures)}
-</main>`;
-  const policy = "default-src 'none'; style-src 'unsafe-inline'";
-  const fullStyle = table.curves === undefined ? style : style + CURVES_STYLE;
-  return renderHtmlDocument({ title, contentSecurityPolicy: policy, style: fullStyle, body });
+`;
+  return renderStaticPage({ header, body, style: table.curves && CURVES_STYLE }, assets);
 }
 
 function renderSeedHintHtml({ text, lines }: SeedHint): string {

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { escapeMarkupAndQuotes } from '../escape-text.ts';
 import { GENERATOR_META } from './dashboard-link.ts';
+import { buildPageHeader, type CreateElement, type PageHeader } from './page-header.ts';
 
 /** The bundled JavaScript and CSS of a page. They are built from main.tsx and page.css in a `page` folder. */
 export interface PageAssets {
@@ -50,11 +51,38 @@ export interface HtmlPage {
   readonly noscriptHtml: string;
 }
 
-/**
- * Renders a page as a single file that needs no network or server. The content security policy allows only the page's
- * script and style, by hash. The data is escaped so that an HTML parser cannot mistake it for markup.
- */
+/** Renders a page that its script draws from embedded data. */
 export function renderHtmlPage({ title, data, noscriptHtml }: HtmlPage, assets: PageAssets): string {
+  const body = `<div id="page"><noscript><main class="plain">
+${noscriptHtml}
+</main></noscript></div>
+<script id="data" type="application/json">${toEmbeddedJson(data)}</script>`;
+  return renderSingleFile(title, body, assets);
+}
+
+export interface StaticPage {
+  readonly header: PageHeader;
+  /** The markup below the header. */
+  readonly body: string;
+  /** The rules for the page's figures. */
+  readonly style?: string | undefined;
+}
+
+/** Renders a page that is complete without its script. */
+export function renderStaticPage({ header, body, style = '' }: StaticPage, assets: PageAssets): string {
+  const title = [`${header.kind}: ${header.title}`, header.answer].filter(Boolean).join('. ');
+  const content = `${buildPageHeader(createMarkup, header).html}\n<main>\n${body}\n</main>`;
+  return renderSingleFile(title, content, { ...assets, style: assets.style + style });
+}
+
+const createMarkup: CreateElement<{ readonly html: string }> = (tag, attributes, ...children) => {
+  const start = Object.entries(attributes).map(([name, value]) => ` ${name}="${escapeMarkupAndQuotes(value)}"`);
+  const content = children.map((child) => (typeof child === 'string' ? escapeMarkupAndQuotes(child) : child.html));
+  return { html: `<${tag}${start.join('')}>${content.join('')}</${tag}>` };
+};
+
+/** Renders a file that needs no network or server. Its policy allows only its own script and style, by hash. */
+function renderSingleFile(title: string, content: string, assets: PageAssets): string {
   const script = assets.script.replaceAll('</script', '<\\/script');
   const policy = [
     "default-src 'none'",
@@ -65,18 +93,8 @@ export function renderHtmlPage({ title, data, noscriptHtml }: HtmlPage, assets: 
     "base-uri 'none'",
     "form-action 'none'",
   ].join('; ');
-  const body = `<div id="page"><noscript><main class="plain">
-${noscriptHtml}
-</main></noscript></div>
-<script id="data" type="application/json">${toEmbeddedJson(data)}</script>
-<script>${script}</script>`;
+  const body = script === '' ? content : `${content}\n<script>${script}</script>`;
   return renderHtmlDocument({ title, contentSecurityPolicy: policy, meta: GENERATOR_META, style: assets.style, body });
-}
-
-/** Renders a page that has no script. */
-export function renderStaticPage(page: Omit<HtmlDocument, 'contentSecurityPolicy'>): string {
-  const policy = `default-src 'none'; style-src '${computeCspHash(page.style)}'; base-uri 'none'; form-action 'none'`;
-  return renderHtmlDocument({ ...page, contentSecurityPolicy: policy });
 }
 
 export function renderLink(path: string, text: string): string {

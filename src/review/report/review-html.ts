@@ -1,9 +1,8 @@
 import { formatCount } from '../../check/format.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { escapeMarkupAndQuotes as escape } from '../../report/escape-text.ts';
-import { formatShellCommand, OUTCOME_LABELS } from '../../report/format-values.ts';
-import { ARTICLE_STYLE } from '../../report/html/article-style.ts';
-import { renderLink, renderSection, renderStaticPage } from '../../report/html/html-page.ts';
+import { formatShellCommand } from '../../report/format-values.ts';
+import { renderLink, renderSection, renderStaticPage, type PageAssets } from '../../report/html/html-page.ts';
 import { sanitizeStrings } from '../../report/sanitize-strings.ts';
 import { listSides } from '../sides.ts';
 import { renderAuditDiagram } from './audit-html.ts';
@@ -19,7 +18,7 @@ import { renderTimelines } from './timeline-html.ts';
 
 const REVIEW_STYLE = `
 .timelines { width: 100%; table-layout: fixed; border-collapse: collapse; font-size: 13px }
-.findings .timelines :is(th, td) { padding: 2px 8px; border: 0; text-align: left; vertical-align: middle; white-space: normal }
+main .timelines :is(th, td) { padding: 2px 8px; border: 0; text-align: left; vertical-align: middle; white-space: normal }
 .timelines tbody th { padding-left: 0; font-weight: 400 }
 .timelines caption { caption-side: bottom; text-align: left; color: var(--soft) }
 .timelines svg { display: block; fill: var(--soft); font-size: 12px }
@@ -28,8 +27,8 @@ const REVIEW_STYLE = `
 .timelines .outage { fill: var(--bad) }
 .diagram { margin: 0; padding: 16px; background: var(--surface); border: 1px solid var(--line); border-radius: 8px }
 .diagram > svg { display: block; max-width: 100%; margin: 0 auto 12px }
-.findings .diagram ul { display: flex; flex-wrap: wrap; gap: 4px 20px; padding: 0; list-style: none; font-size: 13px }
-.findings .diagram li { margin: 0 }
+main .diagram ul { display: flex; flex-wrap: wrap; gap: 4px 20px; padding: 0; list-style: none; font-size: 13px }
+main .diagram li { margin: 0 }
 .diagram path { fill: none; stroke: var(--level); stroke-width: var(--weight, 3) }
 .diagram rect { fill: var(--surface); stroke: var(--level); stroke-width: var(--weight, 3) }
 .diagram text { fill: var(--ink); font-size: 11px; text-anchor: middle }
@@ -48,11 +47,10 @@ const REVIEW_STYLE = `
 const MAX_OPEN_ITEMS = 12;
 
 /**
- * Renders review.html, a page without scripts.
+ * Renders review.html.
  * @param topology the new lab, which an audit draws
- * @param reportStyle the stylesheet of run reports
  */
-export function renderReviewHtml(rawReport: ReviewReport, topology: Topology, reportStyle: string): string {
+export function renderReviewHtml(rawReport: ReviewReport, topology: Topology, assets: PageAssets): string {
   const report = sanitizeStrings(rawReport);
   const { outcome, failures, differences } = report;
   const harmless = failures.filter(({ severity }) => severity === 'none').map(({ sentence }) => sentence);
@@ -63,16 +61,12 @@ export function renderReviewHtml(rawReport: ReviewReport, topology: Topology, re
       articles.length > 0 ? articles.map(renderDifference).join('\n') : renderList(items.map(renderItem), isMinor),
     );
   });
-  const body = `<main class="plain findings">
-<header>
-<h1><span class="badge ${outcome}">${OUTCOME_LABELS[outcome].toLowerCase()}</span> ${escape(report.headline)}</h1>
-<p>${escape(`${describeLabs(report)}, started ${report.startedAt}, with ${formatCount(report.runCount, 'run')}.`)}</p>
-<pre>${escape(formatShellCommand(report.command))}</pre>
-</header>
+  const facts = [`Started ${report.startedAt}`, formatCount(report.runCount, 'run')];
+  const header = { kind: 'Review', title: describeLabs(report), outcome, answer: report.headline, facts };
+  const body = `<pre>${escape(formatShellCommand(report.command))}</pre>
 ${failures.length === 0 ? '' : renderAuditDiagram(topology, failures)}
-${sections.join('')}${renderSection(SEVERITY_TITLES.none, renderList(harmless.map(escape), true))}${renderSection('What was tried', renderList(report.coverage.map(escape), false))}</main>`;
-  const style = reportStyle + ARTICLE_STYLE + REVIEW_STYLE;
-  return renderStaticPage({ title: `${describeLabs(report)}: ${report.headline}`, style, body });
+${sections.join('')}${renderSection(SEVERITY_TITLES.none, renderList(harmless.map(escape), true))}${renderSection('What was tried', renderList(report.coverage.map(escape), false))}`;
+  return renderStaticPage({ header, body, style: REVIEW_STYLE }, assets);
 }
 
 function renderDifference(difference: ReportedDifference): string {
@@ -82,7 +76,7 @@ function renderDifference(difference: ReportedDifference): string {
   const links = listSides(scenarioFiles).map(([side, file]) =>
     renderLink(file, `Scenario for the ${side} lab (${file})`),
   );
-  return `<article id="difference-${number}">
+  return `<article class="card" id="difference-${number}">
 <h3>${number}. ${escape(main)}</h3>
 ${timeline === null ? '' : renderTimelines(timeline)}
 ${renderList([...others, ...rest].map(escape), true)}

@@ -190,7 +190,12 @@ describe('the text of gate and compare', () => {
     const comparison = compareRuns([failing], [renamed], options);
     assert.ok(renderComparisonText(comparison).endsWith(matched));
     const location = { name: '', path: '' };
-    const html = renderComparisonHtml({ comparison, before: location, after: location, style: '' });
+    const html = renderComparisonHtml({
+      comparison,
+      before: location,
+      after: location,
+      assets: { script: '', style: '' },
+    });
     assert.match(html, /matched through “formerly”<\/dt><dd>flaky-wan: .*b.* → .*c/);
   });
 

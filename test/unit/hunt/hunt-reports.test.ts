@@ -20,7 +20,7 @@ describe('the reports of a hunt', () => {
 
   it("keeps users' text as text", async () => {
     const report = await hunt();
-    const outputs = [renderHuntHtml(report, ''), renderHuntJunit(report, locate)];
+    const outputs = [renderHuntHtml(report, { script: '', style: '' }), renderHuntJunit(report, locate)];
     for (const text of outputs) assert.ok(text.includes('&lt;img src=x&gt;') && !text.includes('<img'));
     for (const text of [...outputs, renderHuntText(report, locate, unpainted)]) assert.ok(!text.includes('\u001b'));
   });

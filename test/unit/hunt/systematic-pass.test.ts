@@ -107,7 +107,7 @@ describe('the systematic pass of a hunt', () => {
       editLab: withSentinel,
     });
     const { systematic, ...older } = report.coverage;
-    const render = (each) => [renderHuntText(each, String, unpainted), renderHuntHtml(each, '')];
+    const render = (each) => [renderHuntText(each, String, unpainted), renderHuntHtml(each, { script: '', style: '' })];
     assert.equal(systematic.tested, 2);
     for (const text of render(report)) {
       assert.match(text, /systematic pass: 2 of 6 cases tested, 2 inconclusive, 2 not run yet/);

@@ -158,7 +158,7 @@ describe('the run table', () => {
   it('replaces bidirectional control characters, as the reports do', () => {
     const withBidiControl = { ...table, scenario: 'flaky \u202Enaw' };
     for (const text of [
-      renderRunTableHtml(withBidiControl, ''),
+      renderRunTableHtml(withBidiControl, { script: '', style: '' }),
       renderRunTableMarkdown(withBidiControl),
       renderRunTableText(withBidiControl),
     ]) {
@@ -167,8 +167,8 @@ describe('the run table', () => {
   });
 
   it('renders a page without scripts', () => {
-    assert.doesNotMatch(renderRunTableHtml(table, ''), /<script/);
-    assert.match(renderRunTableHtml(table, ''), /seed 2/);
+    assert.doesNotMatch(renderRunTableHtml(table, { script: '', style: '' }), /<script/);
+    assert.match(renderRunTableHtml(table, { script: '', style: '' }), /seed 2/);
   });
 
   it('links every run to its report, with failed runs first', () => {
@@ -176,7 +176,7 @@ describe('the run table', () => {
     assert.ok(first && second);
     const passed = { ...first, verdict: { ...first.verdict, outcome: 'pass' as const } };
     const linked = buildRunTable([passed, second], ['a 1/report.html', 'b-2/report.html']);
-    const page = renderRunTableHtml(linked, '');
+    const page = renderRunTableHtml(linked, { script: '', style: '' });
     const found = [...page.matchAll(/<th scope="row"><a href="([^"]*)">/g)].map(([, href]) => href);
     assert.deepEqual(found, ['b-2/report.html', 'a%201/report.html']);
     assert.match(renderRunTableMarkdown(linked), /\[seed 1\]\(<a%201\/report\.html>\)/);

@@ -22,7 +22,7 @@ describe('the output of a review', () => {
     const text = '<img src=x> @team [a](b)\u001b[2J';
     const hostile = { ...report, labs: { old: text, new: text }, changes: [text], undecided: [text] };
     hostile.differences[0].timeline.rows[0].label = text;
-    assert.doesNotMatch(renderReviewHtml(hostile, topology, ''), /<img/);
+    assert.doesNotMatch(renderReviewHtml(hostile, topology, { script: '', style: '' }), /<img/);
     assert.doesNotMatch(renderReviewMarkdown(hostile), /<img|@team|[^\\]\[a\]/);
     assert.ok(!renderReviewText(hostile, String, unpainted).includes('\u001b'));
   });

@@ -12,7 +12,7 @@ import {
   type RunTable,
 } from '../../../report/batch/run-table.ts';
 import type { Io } from '../../io.ts';
-import { readPageAssets } from '../../../runner/evaluate-run-directory.ts';
+import { readStaticPageAssets } from '../../../runner/evaluate-run-directory.ts';
 import { findReportPath, shortenPath } from '../../../runner/directory/run-directory.ts';
 import { readOrDefault } from '../../../linux/fs/read-or-default.ts';
 import type { Report } from '../../../report/report.ts';
@@ -153,11 +153,11 @@ function buildTable(outcomes: readonly RunOutcome[], batchDirectory: string): Ru
 
 /** Writes the tables next to the run directories. */
 function writeTables(batchDirectory: string, tables: readonly RunTable[]): void {
-  const style = readPageAssets()?.style ?? '';
+  const assets = readStaticPageAssets();
   for (const table of tables) {
     const [json, md, html] = tableFileNames(table.scenario);
     writeFileSync(join(batchDirectory, json), toSafeJson(table));
     writeFileSync(join(batchDirectory, md), renderRunTableMarkdown(table));
-    writeFileSync(join(batchDirectory, html), renderRunTableHtml(table, style));
+    writeFileSync(join(batchDirectory, html), renderRunTableHtml(table, assets));
   }
 }

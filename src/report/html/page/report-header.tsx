@@ -2,8 +2,9 @@ import type { ComponentChildren } from 'preact';
 import { formatCount } from '../../../check/format.ts';
 import { formatKernelAndClock, formatRunSpeed } from '../../format-values.ts';
 import { getLedgerSentences } from '../../format-ledger.ts';
-import { DASHBOARD_META_NAME, getDashboardHref } from '../dashboard-link.ts';
 import { formatResultLabel } from '../result-label.ts';
+import { findDashboardHref } from './find-dashboard.ts';
+import { Header } from './header.tsx';
 import { data } from './state.ts';
 import { VERIFICATION_LABELS, withNonBreakingUnits } from './labels.ts';
 
@@ -11,49 +12,33 @@ import { VERIFICATION_LABELS, withNonBreakingUnits } from './labels.ts';
 export function ReportHeader() {
   const { report } = data;
   const { run, verdict } = report;
+  const [answer, ...notes] = listResultSentences().map(withNonBreakingUnits);
   return (
-    <header class={`hero ${verdict.outcome}`}>
-      <div class="hero-content">
-        <ReportBreadcrumb />
-        <div class="title">
-          <h1>{run.scenario}</h1>
-          <span class={`pill ${verdict.outcome}`}>{formatResultLabel(data)}</span>
-        </div>
-        {run.about !== '' && <p class="about">{run.about}</p>}
-        <ResultSummary />
-        {verdict.details.length > 0 && (
-          <pre class="details" tabIndex={0}>
-            {verdict.details.join('\n')}
-          </pre>
-        )}
-        {data.isInProgress !== true && <ResultTiles />}
-        <RunProblemList />
-        <p class="run-info">
-          {withNonBreakingUnits(formatRunSpeed(run))} · {formatKernelAndClock(run)} · seed {run.seed}
-          {run.variant.length > 0 && ` · ${run.variant.join(', ')}`}
-          {run.noFaults && ' · control run, no faults'}
-        </p>
-      </div>
-    </header>
-  );
-}
-
-/** Shows a breadcrumb if the run has a dashboard, and plain text otherwise. */
-function ReportBreadcrumb() {
-  const recordedPath = document.querySelector(`meta[name="${DASHBOARD_META_NAME}"]`)?.getAttribute('content');
-  const href = getDashboardHref(recordedPath ?? '', location);
-  return (
-    <p class="brand">
-      <span class="mark" aria-hidden="true" />{' '}
-      {href === undefined ? (
-        'chaos run '
-      ) : (
-        <>
-          <a href={href}>Dashboard</a> <span class="sep">/</span>{' '}
-        </>
+    <Header
+      kind={`Run ${run.id}`}
+      dashboardHref={findDashboardHref()}
+      title={run.scenario}
+      outcome={verdict.outcome}
+      label={formatResultLabel(data)}
+      about={run.about}
+      answer={answer}
+      notes={notes}
+      facts={[
+        withNonBreakingUnits(formatRunSpeed(run)),
+        formatKernelAndClock(run),
+        `seed ${run.seed}`,
+        ...(run.variant.length > 0 ? [run.variant.join(', ')] : []),
+        ...(run.noFaults ? ['control run, no faults'] : []),
+      ]}
+    >
+      {verdict.details.length > 0 && (
+        <pre class="details" tabIndex={0}>
+          {verdict.details.join('\n')}
+        </pre>
       )}
-      {data.report.run.id}
-    </p>
+      {data.isInProgress !== true && <ResultTiles />}
+      <RunProblemList />
+    </Header>
   );
 }
 
@@ -78,32 +63,20 @@ function ResultTiles() {
 }
 
 /**
- * Shows the scenario's `answer`, the summary of lost database writes, and the reason for the result. Omits database
+ * Returns the scenario's `answer`, the summary of lost database writes, and the reason for the result. Omits database
  * sentences that the answer already contains.
  */
-function ResultSummary() {
+function listResultSentences(): readonly string[] {
   const { verdict } = data.report;
   const { answer, judgement } = verdict;
   const ledgerSentences = getLedgerSentences(data.report).filter(
     (text) => answer?.includes(stripPeriod(text)) !== true,
   );
-  const [firstSentence, ...otherSentences] = [
+  return [
     ...(answer === undefined ? [] : [`${stripPeriod(answer)}.`]),
     ...(ledgerSentences.length === 0 ? [] : [ledgerSentences.join(' ')]),
     toSentence(judgement),
   ];
-  return (
-    <>
-      <p class={otherSentences.length === 0 ? 'answer single-sentence' : 'answer'}>
-        {withNonBreakingUnits(firstSentence)}
-      </p>
-      {otherSentences.map((text) => (
-        <p class="judgement" key={text}>
-          {withNonBreakingUnits(text)}
-        </p>
-      ))}
-    </>
-  );
 }
 
 const HOST_LABELS = {

@@ -10,9 +10,10 @@ import { listValues, makeReport, makeSweep, makeTable } from './sample-sweep.ts'
 const renderAll = (table) => [
   renderRunTableText(table, 200),
   renderRunTableMarkdown(table).replaceAll('\\', ''),
-  renderRunTableHtml(table, ''),
+  renderRunTableHtml(table, { script: '', style: '' }),
 ];
-const getHtmlSection = (table) => /<section class="curves".*?<\/section>/s.exec(renderRunTableHtml(table, ''))[0];
+const getHtmlSection = (table) =>
+  /<section class="curves".*?<\/section>/s.exec(renderRunTableHtml(table, { script: '', style: '' }))[0];
 
 describe('the tables of the curves', () => {
   it('state the interval, or why there is none, and the runs that are left out', () => {

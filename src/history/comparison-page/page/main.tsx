@@ -1,2 +1,0 @@
-// The comparison page needs no script. This folder exists so that the build produces its style sheet.
-export {};
