@@ -24,7 +24,7 @@ export function generateObserverDocs(topology: Topology): string {
     'The signals of an observer start with its name, as in `gw.masters`. Use signals in `ready`, `when`, `measure` and `expect`.',
     'A signal is unknown until the observer has data, and an unknown value never counts as a pass.',
     'A signal about [something that never existed](scenario.md#signals-about-something-that-never-existed) is unknown for the whole run.',
-    'Every observer also accepts the key [`derived`](aggregates.md#derived-signals), which defines signals of your own.',
+    'Every observer also accepts the key [`derived`](scenario.md#derived-signals), which defines signals of your own.',
     '',
     ...formatKindSections(observerKinds, topology),
   ].join('\n');

@@ -1,6 +1,6 @@
 /**
  * Every leniency in reading signals. Without these assumptions, samples would prove nothing about the time between
- * them. docs/concepts/verdicts.md explains each one under the same name. No other code may tolerate missing data.
+ * them. docs/concepts/model.md explains each one under the same name. No other code may tolerate missing data.
  */
 import type { TimeSpan } from '../../collections/time-span.ts';
 import { JITTER_RATIO } from '../../events/events.ts';

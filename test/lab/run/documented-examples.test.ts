@@ -18,7 +18,9 @@ describe('examples in the documentation', () => {
     const blocks = codeBlocks(page);
     const commands = blocks.filter(({ language }) => language === 'sh');
     const script = commands.map(({ code }) => `${code}echo "--- exit code $?"\n`).join('');
-    const { stdout } = spawnSync('bash', ['-O', 'expand_aliases', '-c', `exec 2>&1\n${script}`], {
+    const prelude = 'exec 2>&1\nchaos() { node "$0" "$@"; }\n';
+    const program = join(root, 'dist/cli/main.js');
+    const { stdout } = spawnSync('bash', ['-O', 'expand_aliases', '-c', prelude + script, program], {
       cwd: root,
       encoding: 'utf8',
       env: {
@@ -75,7 +77,7 @@ describe('examples in the documentation', () => {
   });
 
   soakIt('measures the outage as the guide describes', () => {
-    const output = runFirstScenario('docs/guides/measure-an-outage.md');
+    const output = runFirstScenario('docs/guides/checks.md');
     assertOutputMatches(output, 'The ping was down for 3 s.');
   });
 });

@@ -1,6 +1,6 @@
 /**
  * Random runs on a grid of ticks, and every true history that fits their samples. This file and `meanings.ts` follow
- * docs/concepts/verdicts.md, and use none of the evaluator's code.
+ * docs/concepts/model.md, and use none of the evaluator's code.
  */
 import { createRandomStream, uniform } from '../../../../src/fault/random.ts';
 import { makeRun, S } from '../make-run.ts';
