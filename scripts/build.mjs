@@ -1,9 +1,9 @@
 #!/usr/bin/env node
-// Builds dist/ from src/: compiles TypeScript, copies other files, and bundles the pages and the programs. It overwrites
-// files in place and then removes stale ones, so that a run in progress keeps its files.
-// `--types` also emits declarations, for the package. This is automatic when npm installs from a Git URL.
-// `--unless-built` does nothing if dist/ was built from the same sources and tools.
-import { spawnSync } from 'node:child_process';
+// Builds dist/ from src/. It overwrites files in place and then removes stale ones, so that a run in progress keeps its
+// files. chaos itself runs only the bundles, in a checkout as in the npm package. dist/.npmignore lists them.
+// By default, it also compiles each module on its own, for the programs of tests and benchmarks.
+// `--package` emits the library's types instead. This is automatic in `npm pack` and in an install from a Git URL.
+// `--unless-built` keeps what was built from the same sources and tools.
 import { createHash } from 'node:crypto';
 import {
   chmodSync,
@@ -16,12 +16,12 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { createRequire } from 'node:module';
 import { basename, dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { Script } from 'node:vm';
 import { globSync } from 'tinyglobby';
+import { formatLicenses } from './format-licenses.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 const src = join(root, 'src');
@@ -29,44 +29,43 @@ const dist = join(root, 'dist');
 /** The folders of the HTML pages that chaos writes. Their scripts run in browsers. */
 const pages = globSync('**/page/main.tsx', { cwd: src }).map((path) => dirname(path));
 const inPages = pages.map((page) => `${page}/**`);
-const require = createRequire(import.meta.url);
+const modules = globSync('**/*.ts', { cwd: src, ignore: [...inPages, '**/*.d.ts'] }).map((path) => path.slice(0, -3));
 
-/** To install from a Git URL, npm builds in a separate clone, outside the user's project (npm_config_local_prefix). */
+const { npm_lifecycle_event: npmEvent, npm_command: npmCommand, npm_config_local_prefix: npmProject } = process.env;
+/** To install from a Git URL, npm builds in a separate clone, twice. It marks the first time with this variable. */
+const isGitInstall = process.env._PACOTE_NO_PREPARE_ !== undefined || ![undefined, root].includes(npmProject);
 const isForPackage =
-  process.env.npm_lifecycle_event === 'prepare' && ![undefined, root].includes(process.env.npm_config_local_prefix);
-const withTypes = process.argv.includes('--types') || isForPackage;
+  process.argv.includes('--package') ||
+  (npmEvent === 'prepare' && (isGitInstall || ['pack', 'publish'].includes(npmCommand)));
 
 /** Records the inputs and outputs of the last build. It is not part of the package. */
 const stamp = join(dist, '.built');
 
 /** Compiles without type checking, which takes a second. `npm run check:types` checks the types. */
-async function compile() {
-  const sources = globSync('**/*.ts', { cwd: src, ignore: [...inPages, '**/*.d.ts'] });
+async function compile(names) {
   await build({
-    entryPoints: sources.map((source) => join(src, source)),
+    entryPoints: names.map((name) => join(src, `${name}.ts`)),
     outdir: dist,
     outbase: src,
     format: 'esm',
     platform: 'node',
     target: 'node20',
-    sourcemap: 'linked',
     logLevel: 'error',
     plugins: [transformPlugin(renameImports)],
   });
+  return names.map((name) => `${name}.js`);
+}
+
+/** Returns the path of the only module that ends with `name`, without its extension. */
+function findModule(name) {
+  const found = modules.filter((module) => `/${module}`.endsWith(`/${name}`));
+  if (found.length !== 1) throw new Error(`build: expected one module named ${name}, found ${found.length}`);
+  return found[0];
 }
 
 /** Rewrites `import './x.ts'` to `import './x.js'`, like the compiler option rewriteRelativeImportExtensions. */
 function renameImports(text) {
   return text.replace(/(\b(?:from|import)\s*\(?\s*)(['"])(\.{1,2}\/[^'"]+)\.ts\2/g, '$1$2$3.js$2');
-}
-
-/** Emits the type declarations. A compiler error fails the build. */
-function emitDeclarations() {
-  if (!withTypes) return;
-  const tsc = join(dirname(require.resolve('typescript/package.json')), 'bin', 'tsc');
-  const args = [tsc, '--project', root, '--emitDeclarationOnly'];
-  const result = spawnSync(process.execPath, args, { stdio: ['ignore', 2, 2] });
-  if (result.status !== 0) process.exit(1);
 }
 
 /** Copies all files in src that are not TypeScript, with their modes. */
@@ -91,7 +90,8 @@ async function bundlePages() {
   const { bundlePage } = await import('./bundle-page.mjs');
   const outputFiles = await Promise.all(
     pages.map(async (page) => {
-      const { script, style } = await bundlePage(join(src, page));
+      const { script, style, inputs } = await bundlePage(join(src, page));
+      for (const input of inputs) bundledFiles.add(input);
       mkdirSync(dirname(join(dist, page)), { recursive: true });
       writeFileSync(join(dist, `${page}.js`), script);
       writeFileSync(join(dist, `${page}.css`), style);
@@ -108,6 +108,7 @@ async function bundlePages() {
 const PROGRAMS = {
   'engine/engine-main': 'engine/engine-main',
   'engine/lab-main': 'engine/lab-main',
+  'engine/trial-main': 'engine/trial-main',
   'wire/namespace/worker': 'engine/worker',
   'undo/watchdog-main': 'undo/watchdog-main',
   'observe/quorum/quorum-runtime': 'engine/quorum-run',
@@ -129,12 +130,10 @@ async function bundlePrograms() {
       entryPoints: [join(src, `${from}.ts`)],
       outfile: join(dist, `${to}.js`),
       external: ['koffi', 'dockerode', 'execa'],
-      minifyWhitespace: true,
-      lineLimit: 200,
       plugins: [requireBuiltIns, externalDatabaseClients(dirname(to)), transformPlugin(makeZodTreeShakeable)],
     });
   }
-  return entries.flatMap(([, to]) => [`${to}.js`, `${to}.js.map`]);
+  return entries.map(([, to]) => `${to}.js`);
 }
 
 /**
@@ -167,16 +166,6 @@ const externalDatabaseClients = (directory) => ({
     }),
 });
 
-/** Keeps the runtime parts of plug-ins out of the bundle, because only the engine loads them. */
-const externalRuntimeParts = {
-  name: 'external-runtime-parts',
-  setup: ({ onResolve }) =>
-    onResolve({ filter: /-runtime\.ts$/ }, ({ path, kind, importer }) => {
-      if (kind !== 'dynamic-import') return undefined;
-      return { path: `./${relative(src, join(dirname(importer), path)).replace(/\.ts$/, '.js')}`, external: true };
-    }),
-};
-
 /** yargs/helpers also loads the code that formats help texts, which takes ten times as long as its parser. */
 const onlyYargsParser = {
   name: 'only-yargs-parser',
@@ -197,14 +186,56 @@ const COMMANDS = [
   'serve/reader-main',
 ];
 const COMMANDS_BUNDLE = 'commands.js';
+const BUNDLE_LOADER = findModule('load-bundle');
+
+/** These packages load their own files or native code, so npm installs them. */
+const EXTERNAL_PACKAGES = ['koffi', 'dockerode', 'log-update', 'bullmq', 'ioredis', 'ssh2'];
+
+/** The remaining programs and worker threads. Each one needs only a small part of the source. */
+const SMALL_PROGRAMS = modules.filter(
+  (name) => /(?:^cli\/|-)main$|gunzip-worker$/.test(name) && !COMMANDS.includes(name) && !Object.hasOwn(PROGRAMS, name),
+);
 
 /**
- * Bundles the programs into one script, because Node.js needs a millisecond for each module that it loads. A module's
- * code still runs only when a command imports it. Packages that load their own files stay external.
+ * cli/main.js runs commands through cli/dispatch.js. It reads the table of commands only for `--help`, and never calls the
+ * table's loaders.
+ */
+const externalCommands = {
+  name: 'external-commands',
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /^\./ }, ({ path, kind }) => {
+      if (kind !== 'dynamic-import' || path.endsWith('/print-error.ts')) return undefined;
+      return { path: path.replace(/\.ts$/, '.js'), external: true };
+    }),
+};
+
+async function bundleSmallPrograms() {
+  for (const name of SMALL_PROGRAMS) {
+    await bundle({
+      entryPoints: [join(src, `${name}.ts`)],
+      outfile: join(dist, `${name}.js`),
+      external: [...EXTERNAL_PACKAGES, 'execa'],
+      plugins: [
+        requireBuiltIns,
+        ...(name === 'cli/main' ? [externalCommands] : []),
+        externalDatabaseClients(dirname(name)),
+        transformPlugin((text, file) => rewriteImportMetaUrl(makeZodTreeShakeable(text), file, dirname(name))),
+      ],
+    });
+  }
+  chmodSync(join(dist, 'cli', 'main.js'), 0o755);
+  return SMALL_PROGRAMS.map((name) => `${name}.js`);
+}
+
+/**
+ * Bundles the programs and the library into one script, because Node.js needs a millisecond for each module that it
+ * loads. A module's code still runs only when a command imports it.
  */
 async function bundleCommands() {
   const path = join(dist, COMMANDS_BUNDLE);
   const loaders = COMMANDS.map((name) => `'${name}': () => import('./${name}.ts')`);
+  // Without top-level await, CommonJS programs can require the library.
+  loaders.push(`index: () => require('./index.ts')`);
   const { outputFiles } = await bundle({
     stdin: { contents: `module.exports = { ${loaders.join(', ')} };`, resolveDir: src },
     outfile: path,
@@ -214,45 +245,48 @@ async function bundleCommands() {
     banner: { js: '(function (module, require, bundleUrl, IMPORT) { "use strict";' },
     footer: { js: '})' },
     define: { 'import.meta.url': 'bundleUrl' },
-    minifyWhitespace: true,
     minifySyntax: true,
-    // Node.js prints the source line of an uncaught error.
-    lineLimit: 200,
-    external: ['koffi', 'dockerode', 'log-update', 'bullmq', 'ioredis'],
+    external: EXTERNAL_PACKAGES,
     plugins: [
-      externalRuntimeParts,
+      externalDatabaseClients('.'),
       onlyYargsParser,
-      transformPlugin((text, file) => rewriteImportMetaUrl(makeZodTreeShakeable(text), file)),
+      transformPlugin((text, file) => rewriteImportMetaUrl(makeZodTreeShakeable(text), file, '.')),
     ],
   });
-  for (const file of outputFiles) {
-    // A script from a code cache cannot call import(). The new name has the same length, so the source map stays valid.
-    replaceFile(file.path, file.path === path ? file.text.replaceAll(/\bimport\((?=")/g, 'IMPORT(') : file.contents);
-  }
-  await writeCodeCache(path);
-  for (const name of COMMANDS) writeCommandLoader(name);
-  return [COMMANDS_BUNDLE, `${COMMANDS_BUNDLE}.map`, `${COMMANDS_BUNDLE}.cache`];
+  // A script from a code cache cannot call import().
+  replaceFile(path, outputFiles[0].text.replaceAll(/\bimport\((?=")/g, 'IMPORT('));
+  for (const name of COMMANDS) writeLoader(name, name === 'cli/dispatch' ? ['dispatch'] : [], 'await ');
+  writeLoader('index', await listExports('index'));
+  return [COMMANDS_BUNDLE, ...[...COMMANDS, 'index'].map((name) => `${name}.js`), ...(await compile([BUNDLE_LOADER]))];
+}
+
+async function listExports(name) {
+  const options = { entryPoints: [join(src, `${name}.ts`)], format: 'esm', write: false, metafile: true };
+  return Object.values((await build(options)).metafile.outputs)[0].exports;
 }
 
 /** Compiles every function now. V8 would otherwise compile each one at its first call, in every process. */
-async function writeCodeCache(path) {
-  const { encodeCodeCache } = await import('../dist/linux/process/load-bundle.js');
+async function writeCodeCache() {
+  const { encodeCodeCache } = await import(`../dist/${BUNDLE_LOADER}.js`);
+  const path = join(dist, COMMANDS_BUNDLE);
   const source = readFileSync(path);
   setFlagsFromString('--no-lazy');
   const script = new Script(source.toString(), { filename: path });
   // The cache is valid only for a process with the same flags.
   setFlagsFromString('--lazy');
   replaceFile(`${path}.cache`, encodeCodeCache(source, script.createCachedData()));
+  return `${COMMANDS_BUNDLE}.cache`;
 }
 
-/** Replaces the compiled module of a program with one that loads the program from the bundle. */
-function writeCommandLoader(name) {
-  const up = relative(dirname(name), '.');
-  const exported = name === 'cli/dispatch' ? 'export const { dispatch } = ' : '';
+/** Writes a module that loads its code from the bundle. */
+function writeLoader(name, exports, operator = '') {
+  const up = relative(dirname(name), '.') || '.';
+  const exported = exports.length === 0 ? '' : `export const { ${exports.join(', ')} } = `;
   const lines = [
-    `import { loadBundle } from '${up}/linux/process/load-bundle.js';`,
-    `${exported}await loadBundle(new URL('${up}/${COMMANDS_BUNDLE}', import.meta.url))['${name}']();`,
+    `import { loadBundle } from '${up}/${BUNDLE_LOADER}.js';`,
+    `${exported}${operator}loadBundle(new URL('${up}/${COMMANDS_BUNDLE}', import.meta.url))['${name}']();`,
   ];
+  mkdirSync(dirname(join(dist, name)), { recursive: true });
   writeFileSync(join(dist, `${name}.js`), `${lines.join('\n')}\n`);
 }
 
@@ -268,8 +302,8 @@ function makeZodTreeShakeable(text) {
 }
 
 /** Makes `import.meta.url` point to the module's unbundled location, so that it still finds the files next to it. */
-function rewriteImportMetaUrl(text, path) {
-  const modulePath = relative(src, path).replace(/\.ts$/, '.js');
+function rewriteImportMetaUrl(text, path, bundleDirectory) {
+  const modulePath = relative(join(src, bundleDirectory), path).replace(/\.ts$/, '.js');
   return text.replaceAll('import.meta.url', `new URL(${JSON.stringify(modulePath)}, import.meta.url).href`);
 }
 
@@ -288,45 +322,73 @@ function transformPlugin(transform) {
  * bundle, and with it the digest that `chaos export` and `chaos replay` compare.
  */
 async function withoutComments(text, path) {
-  const { code } = await transform(text, {
-    loader: 'ts',
-    sourcefile: basename(path),
-    sourcemap: 'inline',
-    minifyWhitespace: true,
-    tsconfigRaw: readFileSync(join(root, 'tsconfig.json'), 'utf8'),
-  });
-  return code;
+  const key = `${path} ${text}`;
+  if (!compiledModules.has(key)) {
+    const options = { loader: 'ts', sourcefile: basename(path), minifyWhitespace: true, tsconfigRaw };
+    compiledModules.set(key, (await transform(text, options)).code);
+  }
+  return compiledModules.get(key);
 }
 
-function bundle(options) {
-  return build({
+/** Most modules are part of several bundles. */
+const compiledModules = new Map();
+const tsconfigRaw = readFileSync(join(root, 'tsconfig.json'), 'utf8');
+
+/** The inputs of all bundles, for the list of licenses. */
+const bundledFiles = new Set();
+
+async function bundle(options) {
+  const result = await build({
     bundle: true,
     platform: 'node',
     format: 'esm',
     target: 'node20',
-    sourcemap: 'linked',
     legalComments: 'none',
+    minifyWhitespace: true,
+    // Node.js prints the source line of an uncaught error.
+    lineLimit: 200,
+    metafile: true,
     // A bundled CommonJS module may `require` Node's built-in modules.
     banner: {
       js: "import { createRequire as chaosRequire } from 'node:module';\nconst require = chaosRequire(import.meta.url);",
     },
     ...options,
   });
+  for (const input of Object.keys(result.metafile.inputs)) bundledFiles.add(input);
+  return result;
 }
 
-const SUFFIXES = ['.js', '.js.map', ...(withTypes ? ['.d.ts'] : [])];
+/** Builds everything that chaos needs to run, and returns the files. */
+async function buildProgram(id) {
+  const bundles = [bundlePrograms(), bundleSmallPrograms(), bundleCommands(), bundlePages()];
+  const files = [...copyAssets(), ...(await Promise.all(bundles)).flat(), 'THIRD-PARTY-LICENSES', 'build-id'];
+  writeFileSync(join(dist, 'THIRD-PARTY-LICENSES'), formatLicenses(bundledFiles));
+  writeFileSync(join(dist, 'build-id'), id);
+  // npm packs only these files. src/remote/client/local-build.ts selects the same ones for lab hosts and exported runs.
+  const rules = ['*', '!*/', '!*.d.ts', ...files.sort().map((file) => `!/${file}`)];
+  writeFileSync(join(dist, '.npmignore'), `${rules.join('\n')}\n`);
+  return [...files, '.npmignore'];
+}
+
+/** Builds the files that only a checkout has. */
+async function buildForCheckout(programFiles) {
+  const compiled = await compile(modules.filter((name) => !programFiles.includes(`${name}.js`)));
+  return [...compiled, await writeCodeCache()];
+}
+
+async function buildTypes() {
+  const { emitTypes } = await import('./emit-types.mjs');
+  return emitTypes(root);
+}
 
 function removeStale(outputFiles) {
-  const sources = globSync('**/*.ts', { cwd: src, ignore: [...inPages, '**/*.d.ts'] });
   const expected = new Set(outputFiles);
-  for (const source of sources) {
-    const base = source.slice(0, -'.ts'.length);
-    for (const suffix of SUFFIXES) expected.add(base + suffix);
-  }
   for (const file of globSync('**/*', { cwd: dist, dot: true })) {
     if (!expected.has(file)) rmSync(join(dist, file));
   }
 }
+
+const BUILD_SCRIPTS = ['build', 'bundle-page', 'emit-types', 'format-licenses'].map((name) => `scripts/${name}.mjs`);
 
 /**
  * Returns an ID that is the same on every machine. A client and its lab host compare it to verify that they run the
@@ -334,7 +396,7 @@ function removeStale(outputFiles) {
  */
 function buildId() {
   const hash = createHash('sha256');
-  const files = ['package-lock.json', 'tsconfig.json', 'scripts/build.mjs', 'scripts/bundle-page.mjs'];
+  const files = ['package-lock.json', 'tsconfig.json', ...BUILD_SCRIPTS];
   const sources = globSync('src/**/*', { cwd: root, dot: true }).sort();
   for (const file of [...files, ...sources]) hash.update(`${file}\0`).update(readFileSync(join(root, file)));
   return hash.digest('hex').slice(0, 16);
@@ -349,38 +411,27 @@ function listOutputs() {
     });
 }
 
-function isBuilt(inputsKey) {
-  if (!existsSync(stamp)) return false;
-  const built = JSON.parse(readFileSync(stamp, 'utf8'));
-  return (
-    built.inputs === inputsKey &&
-    (built.withTypes || !withTypes) &&
-    JSON.stringify(built.outputs) === JSON.stringify(listOutputs())
-  );
+/** Returns the files of each part that is up to date. */
+function readBuiltParts(inputsKey) {
+  if (!existsSync(stamp)) return {};
+  const { inputs, outputs, parts = {} } = JSON.parse(readFileSync(stamp, 'utf8'));
+  return inputs === inputsKey && JSON.stringify(outputs) === JSON.stringify(listOutputs()) ? parts : {};
 }
 
 const id = buildId();
 const inputsKey = `${process.version} ${id}`;
-if (process.argv.includes('--unless-built') && isBuilt(inputsKey)) process.exit();
+const parts = process.argv.includes('--unless-built') ? readBuiltParts(inputsKey) : {};
+if (Object.hasOwn(parts, isForPackage ? 'types' : 'checkout')) process.exit();
 const { build, transform } = await import('esbuild').catch((error) => {
   // With `npm ci --omit=dev`, print a notice and let the installation succeed.
-  if (process.env.npm_lifecycle_event !== 'prepare') throw error;
+  if (npmEvent !== 'prepare') throw error;
   console.error('build: esbuild is not installed, so dist/ was not built; run npm ci to install it');
   process.exit();
 });
 rmSync(stamp, { force: true });
 mkdirSync(dist, { recursive: true });
-await compile();
-emitDeclarations();
-const assets = copyAssets();
-const programs = await bundlePrograms();
-const commands = await bundleCommands();
-const bundled = await bundlePages();
-removeStale([...assets, ...bundled, ...programs, ...commands, 'build-id']);
-writeFileSync(join(dist, 'build-id'), id);
-const main = join(dist, 'cli', 'main.js');
-if (existsSync(main)) {
-  if (!readFileSync(main, 'utf8').startsWith('#!')) console.error('build: dist/cli/main.js has no #! line');
-  chmodSync(main, 0o755);
-}
-writeFileSync(stamp, JSON.stringify({ inputs: inputsKey, withTypes, outputs: listOutputs() }));
+parts.program ??= await buildProgram(id);
+if (isForPackage) parts.types = await buildTypes();
+else parts.checkout = await buildForCheckout(parts.program);
+removeStale(Object.values(parts).flat());
+writeFileSync(stamp, JSON.stringify({ inputs: inputsKey, parts, outputs: listOutputs() }));

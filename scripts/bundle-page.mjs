@@ -5,7 +5,7 @@ import { build, transform } from 'esbuild';
 
 /**
  * @param {string} directory with main.tsx and page.css
- * @returns {Promise<{ script: string, style: string }>}
+ * @returns {Promise<{ script: string, style: string, inputs: string[] }>} `inputs` are the bundled files
  */
 export async function bundlePage(directory) {
   const result = await build({
@@ -20,9 +20,10 @@ export async function bundlePage(directory) {
     jsxImportSource: 'preact',
     legalComments: 'none',
     write: false,
+    metafile: true,
   });
   const outputText = (suffix) => result.outputFiles.find(({ path }) => path.endsWith(suffix))?.text ?? '';
   // Names are shortened in a second pass, because in the first one their choice would depend on the comments.
   const { code } = await transform(outputText('main.js'), { minify: true, target: 'es2022' });
-  return { script: code, style: outputText('page.css') };
+  return { script: code, style: outputText('page.css'), inputs: Object.keys(result.metafile.inputs) };
 }

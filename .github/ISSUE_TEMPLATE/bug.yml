@@ -19,7 +19,7 @@ body:
     id: machine
     attributes:
       label: Your machine
-      description: The output of `npx chaos --version` and `npx chaos doctor`.
+      description: The output of `chaos --version` and `chaos doctor`.
       render: text
     validations:
       required: true

@@ -31,7 +31,7 @@ export function modulesDirectory(): string {
     if (existsSync(join(modules, 'koffi'))) return modules;
     if (directory === dirname(directory))
       throw new ChaosError('cannot-run-here', 'the package koffi is not installed', {
-        hint: `run: cd ${packageRoot} && npm ci`,
+        hint: 'install chaos again, or run npm ci if this is a clone',
       });
   }
 }

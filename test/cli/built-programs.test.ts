@@ -1,28 +1,61 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
 import { dirname, join } from 'node:path';
-import { distDirectory } from '../../src/kernel/package-paths.ts';
+import { distDirectory, packageRoot } from '../../src/kernel/package-paths.ts';
 import { compileBundle } from '../../src/linux/process/load-bundle.ts';
 
-const PROGRAMS = ['commands.js', 'engine/engine-main.js', 'undo/watchdog-main.js'];
+const read = (file) => readFileSync(join(distDirectory(), file), 'utf8');
+const listPackedFiles = () => [...read('.npmignore').matchAll(/^!\/(.+)$/gm)].map(([, file]) => file);
+
+/** pg loads the first package only if a program asks for it. An error message of mysql2 quotes the other two. */
+const UNUSED_PACKAGES = ['pg-native', 'mysql2/promise', 'bluebird'];
 
 describe('the built programs', () => {
-  for (const program of PROGRAMS) {
-    it(`${program} finds all modules that it imports`, () => {
-      // Files from earlier builds may still exist, so check only those that are imported.
-      const found = new Set([join(distDirectory(), program)]);
-      for (const path of found) {
-        assert.ok(existsSync(path), path);
-        const text = readFileSync(path, 'utf8');
-        for (const [, next = ''] of text.matchAll(/\b(?:from|import|IMPORT)\s*\(?"(\.[^"]+\.js)"/g)) {
-          found.add(join(dirname(path), next));
-        }
+  it('import only files and dependencies of the npm package', () => {
+    const files = listPackedFiles();
+    const { dependencies } = JSON.parse(readFileSync(join(packageRoot, 'package.json'), 'utf8'));
+    const available = new Set([...files, ...Object.keys(dependencies), ...UNUSED_PACKAGES]);
+    const imported = new Set();
+    for (const file of files.filter((name) => name.endsWith('.js') && !name.endsWith('page.js'))) {
+      const imports = /(?:\bimport[\w\s{},*$]*from\s*|\b(?:import|IMPORT|(?:__)?require\d*)\(\s*)["']([\w@.:/-]+)["']/g;
+      for (const [, name] of read(file).matchAll(imports)) {
+        // The table of commands is bundled for --help, but its loaders run only in commands.js.
+        if (file === 'cli/main.js' && name.startsWith('.') && name !== './dispatch.js') continue;
+        if (!isBuiltin(name)) imported.add(name.startsWith('.') ? join(dirname(file), name) : name);
       }
-      assert.ok(found.size > 4);
-    });
-  }
+    }
+    for (const name of ['koffi', 'cli/dispatch.js', 'engine/store-etcd.js']) assert.ok(imported.has(name), name);
+    assert.deepEqual(
+      [...imported].filter((name) => !available.has(name)),
+      [],
+    );
+  });
 
-  it('loads the commands from the code cache', () => {
+  it('come with the licenses of the bundled packages', () => {
+    assert.ok(listPackedFiles().includes('THIRD-PARTY-LICENSES'));
+    for (const name of ['mysql2', 'pg-types', 'preact']) {
+      assert.match(
+        read('THIRD-PARTY-LICENSES'),
+        new RegExp(`^${name} [\\d.]+ \\(MIT\\)\\n\\n(?:.*\\n){0,5}Copyright`, 'm'),
+      );
+    }
+  });
+
+  it('export the whole library, also to CommonJS', async () => {
+    const program = `console.log(Object.keys(require('chaos-orchestrator')).join())`;
+    const { stdout, stderr } = spawnSync(process.execPath, ['-e', program], { cwd: packageRoot, encoding: 'utf8' });
+    assert.equal(
+      stdout.trim(),
+      Object.keys(await import('../../src/index.ts'))
+        .sort()
+        .join(),
+      stderr,
+    );
+  });
+
+  it('load the commands from the code cache', () => {
     assert.equal(compileBundle(join(distDirectory(), 'commands.js')).cachedDataRejected, false);
   });
 });

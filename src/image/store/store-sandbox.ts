@@ -51,6 +51,6 @@ export function storeSandboxArgv(commandName: StoreCommand['action'], kernel?: I
     hint:
       kernel === 'host'
         ? 'chaos run --kernel embedded, or give this user subordinate UIDs and GIDs: sudo usermod --add-subuids 100000-165535 --add-subgids 100000-165535 $USER'
-        : 'all users can use images that root builds, pulls or imports: sudo env "PATH=$PATH" npx chaos images build',
+        : 'all users can use images that root builds, pulls or imports: sudo env "PATH=$PATH" chaos images build',
   });
 }

@@ -269,7 +269,7 @@ export function checkChaosOnPath(): DoctorCheck {
   const found = findProgram('chaos', process.env['PATH'] ?? '');
   const check = { name: 'chaos on PATH', optional: true };
   if (found === undefined)
-    return { ...check, ok: false, detail: `not found; use npx chaos, or run npm link in ${packageRoot}` };
+    return { ...check, ok: false, detail: "not found; use npx --no-install chaos, or add npm's bin directory to PATH" };
   const real = realpathSync(found);
   const isThisInstallation = real === join(realpathSync(packageRoot), 'dist', 'cli', 'main.js');
   const detail = isThisInstallation

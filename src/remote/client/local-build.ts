@@ -24,15 +24,22 @@ export function getLocalBuild(): { readonly version: string; readonly id: string
  * the dependencies included, the receiver needs no package registry.
  */
 export function* listBuildArchiveMembers(name: string, root: string = packageRoot): Generator<ArchiveMember, void> {
-  // The code cache (`commands.js.cache`) is large, and works only with this machine's Node.js.
-  const isWanted = (file: string): boolean => !/^node_modules$|\.(?:map|[cm]?ts|js\.cache)$/u.test(file);
+  const isWanted = (file: string): boolean => !/^node_modules$|\.(?:map|[cm]?ts)$/u.test(file);
   // Skip the other labs and the scenarios, because a checkout may contain the user's private files there.
-  for (const part of ['package.json', 'LICENSE', 'dist', 'labs/containerlab']) {
+  for (const part of ['package.json', 'LICENSE', ...listProgramPaths(root), 'labs/containerlab']) {
     yield* listArchiveMembers(join(root, part), join(name, part), isWanted);
   }
   for (const [target, directory] of resolveDependencies(root)) {
     yield* listArchiveMembers(directory, join(name, target), isWanted);
   }
+}
+
+/** Returns the paths of the built program. In a checkout, these are the files that the npm package would contain. */
+function listProgramPaths(root: string): readonly string[] {
+  const ignoreFile = join(root, 'dist', '.npmignore');
+  if (!existsSync(ignoreFile)) return ['dist'];
+  const rules = readFileSync(ignoreFile, 'utf8').split('\n');
+  return rules.filter((rule) => rule.startsWith('!/')).map((rule) => join('dist', rule.slice(2)));
 }
 
 /**
@@ -45,6 +52,8 @@ function resolveDependencies(root: string): ReadonlyMap<string, string> {
   for (const [target, directory] of layout) {
     const { dependencies, optionalDependencies } = readManifest(directory);
     for (const name of Object.keys({ ...dependencies, ...optionalDependencies })) {
+      // The prebuilt kernel and images are large, and are transferred separately if they are needed.
+      if (name.startsWith('chaos-orchestrator-')) continue;
       const found = listModulePaths(name, directory).find((path) => existsSync(path));
       if (found === undefined) continue;
       const realPath = realpathSync(found);
