@@ -13,7 +13,8 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 const directory = join(root, 'node_modules/.cache', `actionlint-${VERSION}`);
 const actionlint = join(directory, 'actionlint');
 
-if (isInstalled('shellcheck', 'Run ./setup --tests.')) run('shellcheck', globSync('.ci/*', { cwd: root }));
+if (isInstalled('shellcheck', 'Run ./setup --tests.'))
+  run('shellcheck', globSync(['.ci/*', 'scripts/release/*.sh'], { cwd: root }));
 
 if (existsSync(actionlint) || buildActionlint()) {
   run(actionlint, globSync('.github/workflows/*.yml', { cwd: root }));

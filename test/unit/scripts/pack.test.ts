@@ -5,7 +5,7 @@ import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { useTempDirectory } from '../../scratch.ts';
 
-const program = fileURLToPath(new URL('../../../scripts/pack-prebuilt.mjs', import.meta.url));
+const program = fileURLToPath(new URL('../../../scripts/release/pack.mjs', import.meta.url));
 
 /** Expressions that convert the local npm's output to the format before npm 12, and to the format of npm 12. */
 const FORMS = {
@@ -13,7 +13,7 @@ const FORMS = {
   'an object keyed by name': 'Object.fromEntries(Object.values(output).map((entry) => [entry.name, entry]))',
 };
 
-describe('scripts/pack-prebuilt.mjs', () => {
+describe('scripts/release/pack.mjs', () => {
   const directory = useTempDirectory();
 
   for (const [form, conversion] of Object.entries(FORMS)) {

@@ -1,9 +1,8 @@
 #!/usr/bin/env node
-// Packs the parts that take minutes to build as npm packages for one platform. See docs/contributing/releasing.md.
-// `node scripts/pack-prebuilt.mjs kernel DIR OUT` packs the result of `chaos kernel build --into DIR`.
-// `node scripts/pack-prebuilt.mjs images FILE OUT` packs the result of `chaos images export FILE`.
-// `node scripts/pack-prebuilt.mjs depend OUT` adds the packages in OUT to package.json, with exact versions.
-// OUT receives the tarballs and their SHA256SUMS.
+// Packs the npm packages of a release into OUT, and writes OUT/SHA256SUMS. See docs/contributing/releasing.md.
+// `pack.mjs kernel DIR OUT` packs the result of `chaos kernel build --into DIR`, and its source.
+// `pack.mjs images FILE OUT` packs the result of `chaos images export FILE`.
+// `pack.mjs program OUT` packs chaos itself, with the kernel and the images as optional dependencies.
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
@@ -21,12 +20,16 @@ import {
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const root = join(dirname(fileURLToPath(import.meta.url)), '..');
+const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const rootManifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 const platform = `${process.platform}-${process.arch}`;
 
+const { GITHUB_SERVER_URL: server, GITHUB_REPOSITORY: repositoryName } = process.env;
+const repositoryUrl = server && repositoryName ? `${server}/${repositoryName}` : undefined;
+const repository = repositoryUrl && { type: 'git', url: `git+${repositoryUrl}.git` };
+
 function fail(message) {
-  process.stderr.write(`pack-prebuilt: ${message}\n`);
+  process.stderr.write(`pack: ${message}\n`);
   process.exit(64);
 }
 
@@ -44,19 +47,24 @@ function pack(out, manifest, files) {
       else copyOrLink(content.path, path);
       if (content.isProgram === true) chmodSync(path, 0o755);
     }
-    const fullManifest = { ...manifest, version: rootManifest.version, files: Object.keys(files) };
+    const fullManifest = { ...manifest, version: rootManifest.version, repository, files: Object.keys(files) };
     writeFileSync(join(scratch, 'package.json'), `${JSON.stringify(fullManifest, null, 2)}\n`);
-    const output = execFileSync('npm', ['pack', '--json', '--pack-destination', out], {
-      cwd: scratch,
-      encoding: 'utf8',
-      stdio: ['ignore', 'pipe', 'ignore'],
-    });
-    // The output is an array, or since npm 12 an object keyed by package name.
-    const [{ filename: tarball }] = Object.values(JSON.parse(output));
-    process.stdout.write(`${join(out, tarball)}\n`);
+    process.stdout.write(`${npmPack(scratch, out)}\n`);
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }
+}
+
+/** Returns the path of the tarball. */
+function npmPack(directory, out) {
+  const output = execFileSync('npm', ['pack', '--json', '--pack-destination', out], {
+    cwd: directory,
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  // The output is an array, or since npm 12 an object keyed by package name.
+  const [{ filename }] = Object.values(JSON.parse(output));
+  return join(out, filename);
 }
 
 function copyOrLink(from, to) {
@@ -153,25 +161,31 @@ function packImages(file, out) {
       'README.md': `# Images of ${rootManifest.name} ${rootManifest.version}
 
 \`images.tar\` contains root filesystems built from unmodified Debian packages. Each program's license is in \`/usr/share/doc/PACKAGE/copyright\`
-in its image. To get the source from Debian, use \`apt-get source PACKAGE=VERSION\` or https://snapshot.debian.org.
+in its image. The source of every package is in \`debian-sources.tar\`, which is attached to
+${repositoryUrl === undefined ? 'the release' : `${repositoryUrl}/releases/tag/v${rootManifest.version}`}.
+The image \`engine\` is the official Node.js binary, with its \`LICENSE\`.
 `,
     },
   );
 }
 
-/** Adds the packages as optional dependencies. They must exist in the registry, or `npm ci` would break. */
-function addDependencies(out) {
-  const names = readdirSync(out)
-    .filter((name) => name.endsWith(`-${platform}-${rootManifest.version}.tgz`))
-    .map((name) => name.slice(0, -`-${rootManifest.version}.tgz`.length));
-  if (names.length === 0) fail(`${out} contains no package of version ${rootManifest.version} for ${platform}`);
-  const optionalDependencies = {
-    ...rootManifest.optionalDependencies,
-    ...Object.fromEntries(names.map((name) => [name, rootManifest.version])),
-  };
-  const text = `${JSON.stringify({ ...rootManifest, optionalDependencies }, null, 2)}\n`;
-  writeFileSync(join(root, 'package.json'), text);
-  process.stdout.write(`package.json: ${names.join(', ')} ${rootManifest.version}\n`);
+/**
+ * Only the published manifest names the prebuilt packages. In the repository they would break `npm ci`, which needs their
+ * checksums from the registry before they are published.
+ */
+function packProgram(out) {
+  const { name, version } = rootManifest;
+  const scratch = mkdtempSync(join(out, '.pack-'));
+  try {
+    execFileSync('tar', ['-xzf', npmPack(root, scratch), '-C', scratch]);
+    const prebuilt = ['kernel', 'images'].map((part) => [`${name}-${part}-${platform}`, version]);
+    const manifest = { ...rootManifest, repository, optionalDependencies: Object.fromEntries(prebuilt) };
+    for (const key of ['scripts', 'devDependencies', 'overrides']) delete manifest[key];
+    writeFileSync(join(scratch, 'package', 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
+    process.stdout.write(`${npmPack(join(scratch, 'package'), out)}\n`);
+  } finally {
+    rmSync(scratch, { recursive: true, force: true });
+  }
 }
 
 function writeSums(out) {
@@ -181,15 +195,12 @@ function writeSums(out) {
 }
 
 const [command, ...paths] = process.argv.slice(2).map((word, i) => (i === 0 ? word : resolve(word)));
-const [from, out] = paths;
-if (command === 'depend' && paths.length === 1) {
-  addDependencies(from);
-} else if ((command === 'kernel' || command === 'images') && paths.length === 2) {
-  if (!existsSync(from)) fail(`${from} does not exist`);
-  mkdirSync(out, { recursive: true });
-  if (command === 'kernel') packKernel(from, out);
-  else packImages(from, out);
-  writeSums(out);
-} else {
-  fail('usage: pack-prebuilt.mjs kernel DIR OUT | images FILE OUT | depend OUT');
+const out = paths.at(-1);
+const packers = { kernel: packKernel, images: packImages, program: packProgram };
+if (!Object.hasOwn(packers, command) || packers[command].length !== paths.length) {
+  fail('usage: pack.mjs kernel DIR OUT | images FILE OUT | program OUT');
 }
+mkdirSync(out, { recursive: true });
+if (!existsSync(paths[0])) fail(`${paths[0]} does not exist`);
+packers[command](...paths);
+writeSums(out);

@@ -1,0 +1,22 @@
+# shellcheck shell=bash
+# Tries the parts that depend on the layout of the installed package. verify.sh runs this after first-run.sh.
+echo '--- export and replay'
+chaos init
+chaos run two-nodes.yml --out run
+chaos export run --out run.tgz
+chaos replay run.tgz
+
+echo '--- the library, with strict TypeScript'
+mkdir project && cd project || exit
+echo '{ "type": "module" }' >package.json
+npm install --ignore-scripts chaos-orchestrator typescript@6 @types/node@20
+cat >main.ts <<'PROGRAM'
+import { run, type Report } from 'chaos-orchestrator';
+
+const result = await run('../two-nodes.yml');
+// @ts-expect-error This would compile if the types were missing.
+const wrong: Report = 1;
+if (result.verdict.outcome !== 'pass') throw new Error(result.summary);
+PROGRAM
+npx --no-install tsc --strict --module nodenext --target es2022 --types node main.ts
+node main.js
