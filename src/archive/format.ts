@@ -5,7 +5,7 @@ import { ARCHIVE_CACHE } from '../linux/paths/archive-cache.ts';
 /**
  * The format version of exported runs. An archive is replayed by the copy of chaos inside it. Other releases depend
  * only on the definitions in this file, and on that copy's command `replay RUN --out DIR [--quiet] [--verbose]`. A
- * change to either needs a new version number (docs/guides/reproducing.md).
+ * change to either needs a new version number (docs/reference/outputs.md).
  */
 export const ARCHIVE_SCHEMA = 'chaos.archive/1';
 

@@ -4,7 +4,7 @@ import { HTML_TYPE, JSON_TYPE } from './reply.ts';
 export const SERVED_PAGE_FILES = { page: 'report.html', index: 'index.html' } as const;
 
 /**
- * The files that are served, with their content types. All other files are private (docs/reference/run-directory.md).
+ * The files that are served, with their content types. All other files are private (docs/reference/outputs.md).
  * XML is served as plain text, because a style sheet inside it could make the browser display arbitrary content.
  */
 const SERVED_FILE_TYPES: readonly (readonly [name: RegExp, type: string])[] = [

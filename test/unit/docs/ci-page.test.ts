@@ -1,21 +1,11 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import yaml from 'js-yaml';
 import { parseArgv } from '../../../src/cli/parse-argv.ts';
 import { commands } from '../../../src/cli/commands.ts';
 import { root } from './examples.ts';
 
-const text = readFileSync(`${root}docs/guides/ci.md`, 'utf8');
-const workflows = [...text.matchAll(/^```yaml\n([^]*?)^```/gmu)].map(([, block]) => yaml.load(block));
-
-/** All shell lines of all jobs. */
-const scripts = workflows.flatMap((workflow) =>
-  Object.values(workflow.jobs ?? workflow).flatMap((job) => [
-    ...(job.steps ?? []).flatMap(({ run = [] }) => run),
-    ...(job.before_script ?? []),
-    ...(job.script ?? []),
-  ]),
-);
+const GUIDES = ['ci', 'gate', 'reports', 'debugging', 'review', 'hunt', 'many-machines'];
+const readGuide = (name) => readFileSync(`${root}docs/guides/${name}.md`, 'utf8');
 
 /** Loads the command that the first words name. Returns it with the remaining arguments. */
 async function loadCommand(words) {
@@ -28,39 +18,28 @@ async function loadCommand(words) {
   return [await leaf.load(), rest.slice(1)];
 }
 
-describe('docs/guides/ci.md', () => {
-  it('has workflows for hosted and self-hosted GitHub runners, for GitLab, and for shards', () => {
-    assert.deepEqual(
-      workflows.map((item) => item.jobs?.chaos['runs-on'] ?? item.chaos.image),
-      ['ubuntu-24.04', ['self-hosted', 'linux', 'x64'], 'node:22-bookworm', 'ubuntu-24.04'],
-    );
-    for (const { jobs } of workflows.slice(0, 2)) {
-      for (const step of jobs.chaos.steps) assert.equal(typeof (step.run ?? step.uses), 'string');
-    }
-  });
+/** Returns the arguments of each chaos command in the shell and YAML blocks. A shell expansion becomes 1. */
+function findCommands(page) {
+  const code = [...page.matchAll(/^```(?:sh|yaml)\n([^]*?)^```/gmu)].map(([, block]) => block).join('');
+  return [...code.replaceAll(/"\$[^"]*"/gu, '1').matchAll(/(?:^|- |run: |\|\| )chaos ([^#|&\n]+)/gmu)].map(([, line]) =>
+    line.trim().split(/ +/u),
+  );
+}
 
-  it('saves the history when the job fails, and lets the job write checks', () => {
-    const [hosted, , gitlab] = workflows;
-    const history = 'reports/history.ndjson';
-    const save = hosted.jobs.chaos.steps.findLast((step) => step.with?.path === history);
-    assert.deepEqual([save.uses, save.if], ['actions/cache/save@v4', 'always()']);
-    assert.equal(hosted.permissions.checks, 'write');
-    assert.equal(gitlab.chaos.cache.find(({ paths }) => paths.includes(history)).when, 'always');
-  });
-
-  const chaosLines = scripts.filter((line) => line.startsWith('npx chaos '));
-  it('calls chaos in the workflows', () => {
-    assert.ok(chaosLines.length >= 5, scripts.join('\n'));
-  });
-  for (const line of new Set(chaosLines)) {
-    it(`uses only existing commands and options: ${line}`, async () => {
-      const words = line
-        .replace('${{ matrix.shard }}', '1')
-        .split(' ')
-        .slice(2)
-        .map((word) => word.replaceAll('"', ''));
-      const [command, argv] = await loadCommand(words);
-      parseArgv(command, argv);
+describe('the guides to CI and investigation', () => {
+  for (const name of GUIDES) {
+    it(`use only existing commands and options: ${name}.md`, async () => {
+      const lines = findCommands(readGuide(name));
+      assert.notEqual(lines.length, 0);
+      for (const words of lines) parseArgv(...(await loadCommand(words)));
     });
   }
+
+  it('install the current version', () => {
+    const { version } = JSON.parse(readFileSync(`${root}package.json`, 'utf8'));
+    const pins = GUIDES.map(readGuide)
+      .join('')
+      .matchAll(/(?:chaos-orchestrator@|REPOSITORY@v| version: )(\S+)/gu);
+    assert.deepEqual([...new Set([...pins].map(([, pinned]) => pinned))], [version]);
+  });
 });

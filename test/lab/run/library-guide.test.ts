@@ -7,9 +7,9 @@ import { chaos } from '../../cli/chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
-const page = readFileSync(join(root, 'docs/guides/from-your-tests.md'), 'utf8');
+const page = readFileSync(join(root, 'docs/guides/library.md'), 'utf8');
 
-describe('the tests of docs/guides/from-your-tests.md', function () {
+describe('the tests of docs/guides/library.md', function () {
   this.timeout(600_000);
   const project = useTempDirectory();
 
