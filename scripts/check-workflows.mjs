@@ -1,11 +1,12 @@
 /**
- * Checks the GitHub workflows and the workflow examples in the guides with actionlint, and the CI scripts with shellcheck.
+ * Checks the GitHub workflows, action.yml and the examples in the guides with actionlint, and the CI scripts with shellcheck.
  * Go builds actionlint once into node_modules/.cache, and verifies its source against the Go checksum database.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { dump, load } from 'js-yaml';
 import { globSync } from 'tinyglobby';
 
 const VERSION = 'v1.7.12';
@@ -19,6 +20,29 @@ if (isInstalled('shellcheck', 'Run ./setup --tests.'))
 if (existsSync(actionlint) || buildActionlint()) {
   run(actionlint, globSync('.github/workflows/*.yml', { cwd: root }));
   for (const guide of ['docs/guides/ci.md', 'docs/guides/review.md']) checkExamples(guide);
+  checkAction();
+}
+
+/** actionlint does not read the steps of an action, so they are checked as a reusable workflow with the same inputs. */
+function checkAction() {
+  const { inputs, runs } = load(readFileSync(join(root, 'action.yml'), 'utf8'));
+  for (const step of runs.steps.filter((item) => item.run !== undefined)) {
+    if (step.shell === undefined) fail(`action.yml has a step without a shell: ${step.run}`);
+    if (step.run.includes('${{')) fail(`action.yml has an expression in a script. Pass it through env: ${step.run}`);
+  }
+  const typedInputs = Object.entries(inputs).map(([name, input]) => [name, { ...input, type: 'string' }]);
+  checkSteps('action.yml', runs.steps, { workflow_call: { inputs: Object.fromEntries(typedInputs) } });
+
+  // With a local path in place of the placeholder, actionlint checks the action's metadata and the example's inputs.
+  const guide = 'docs/guides/ci.md';
+  const example = /^```yaml\n(- uses:[^]*?)^```/mu.exec(readFileSync(join(root, guide), 'utf8'));
+  if (example === null) fail(`Found no example of the action in ${guide}.`);
+  else checkSteps(guide, load(example[1].replace(/OWNER\/REPOSITORY@\S+/u, './')), 'push');
+}
+
+function checkSteps(file, steps, on) {
+  const workflow = { on, jobs: { steps: { 'runs-on': 'ubuntu-24.04', steps } } };
+  run(actionlint, ['-stdin-filename', file, '-'], { input: dump(workflow, { lineWidth: -1 }) });
 }
 
 function checkExamples(guide) {

@@ -54,6 +54,7 @@ const REAL_TIME = [
  * Slow tests of features that shorter tests cover at least in part. `.ci/run` leaves them to `npm run test:soak`.
  */
 const EXTENDED = [
+  'ci/nightly',
   'compose/differential/',
   'compose/docker-images',
   'compose/guide',

@@ -1,0 +1,100 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { load } from 'js-yaml';
+import { useTempDirectory } from '../../scratch.ts';
+import { Machine, root, runGitHubSteps, runGitLabJob, version } from './simulated-ci.ts';
+
+const read = (file) => readFileSync(join(root, file), 'utf8');
+const [github, usage, gitlab] = [...read('docs/guides/ci.md').matchAll(/^```yaml\n([^]*?)^```/gmu)].map(([, block]) =>
+  load(block),
+);
+const action = load(read('action.yml'));
+const defaults = Object.fromEntries(Object.entries(action.inputs).map(([name, input]) => [name, input.default ?? '']));
+const runAction = (inputs, ...night) => runGitHubSteps(action.runs.steps, ...night, { ...defaults, ...inputs });
+
+const LAB = `name: pair
+topology:
+  nodes:
+    left: { kind: linux, image: linux, exec: [ip address add 10.0.0.1/24 dev eth1] }
+    right: { kind: linux, image: linux, exec: [ip address add 10.0.0.2/24 dev eth1] }
+  links:
+    - { endpoints: [left:eth1, right:eth1], vars: { chaos: { name: wire } } }
+`;
+
+/** The check passes with any length of the cut, so only the gate can notice a longer outage. */
+const makeCheckout = (cutLength) => ({
+  'scenarios/pair.clab.yml': LAB,
+  'scenarios/cut.yml': `name: cut
+lab: pair.clab.yml
+probes:
+  ping: { icmp: { from: left, to: right, rate: 10/s } }
+ready: { that: [ping.ok] }
+timeline:
+  - { id: cut, at: 1s, for: ${cutLength}, black-hole: { link: wire } }
+recovery: 3s
+measure:
+  outage: { time: not ping.answered }
+expect:
+  - { name: recovers, back: ping.answered, of: cut.end, within: 1s }
+`,
+});
+
+const REGRESSION = { cut: '2s', code: 1, log: /FAIL {2}cut {2}"no regression": outage/u, junit: ['failure'] };
+const NIGHTS = [
+  { about: 'no history', cut: '1s', code: 0, log: /SKIPPED {2}cut {2}"no regression"/u, junit: ['skipped'] },
+  { about: 'a regression', ...REGRESSION },
+  { about: 'an invalid scenario', cut: 'ever', code: 64, log: /cut\.yml:7/u, junit: ['error'], runs: 0 },
+  { about: 'the same regression', ...REGRESSION },
+  { about: 'the fix', cut: '1s', code: 0, log: /PASS {2}cut {2}"no regression"/u, junit: [] },
+];
+
+const JOBS = {
+  'the GitHub workflow of docs/guides/ci.md': (...night) => runGitHubSteps(github.jobs.chaos.steps, ...night),
+  'the GitLab job of docs/guides/ci.md': (...night) => runGitLabJob(gitlab.chaos, ...night),
+  'action.yml': (...night) => runAction({ ...usage.at(-1).with, options: '--seeds 1..5\n--tolerance 20%\n' }, ...night),
+};
+
+describe('a nightly job', function () {
+  this.timeout(1_200_000);
+  const { path } = useTempDirectory();
+
+  for (const [name, runJob] of Object.entries(JOBS)) {
+    it(`fails from a regression until its fix, with only the cached paths: ${name}`, () => {
+      const cache = new Map();
+      let totalRuns = 0;
+      for (const [i, { about, cut, code, log, junit, runs = 5 }] of NIGHTS.entries()) {
+        const job = runJob(new Machine(join(path(), `night-${i}`), makeCheckout(cut)), cache, 100 + i);
+        const message = `night with ${about}:\n${job.log}`;
+        assert.equal(job.code, code, message);
+        assert.match(job.log, log, message);
+        assert.equal(job.summary.startsWith('## ✅'), code === 0, job.summary);
+        assert.match(job.summary, /\bcut\b/u, message);
+
+        const problems = [...job.artifacts['junit.xml'].matchAll(/<(failure|error|skipped)\b/gu)];
+        assert.deepEqual([...new Set(problems.map(([, tag]) => tag))], junit, message);
+        const files = Object.keys(job.artifacts);
+        assert.ok(files.includes('reports/index.html'), message);
+        assert.equal(files.filter((file) => file.endsWith('/report.html')).length, runs, message);
+
+        totalRuns += runs;
+        const history = [...cache.values()].at(-1)['reports/history.ndjson'].trim().split('\n');
+        const starts = history.flatMap((line) => JSON.parse(line).run?.startedAt ?? []);
+        assert.equal(new Set(starts).size, totalRuns, message);
+      }
+    });
+  }
+
+  it('fails in action.yml without a version', () => {
+    const job = runAction({}, new Machine(path(), makeCheckout('1s')), new Map(), 1);
+    assert.notEqual(job.code, 0);
+    assert.match(job.log, /set the input version/u);
+  });
+
+  it('passes the inputs of action.yml to chaos without running them as shell code', () => {
+    const machine = new Machine(path(), makeCheckout('1s'));
+    const job = runAction({ version, scenarios: '$(>ran)', options: '; >ran' }, machine, new Map(), 1);
+    assert.equal(job.code, 64, job.log);
+    assert.deepEqual(machine.read(['ran']), {});
+  });
+});
