@@ -1,10 +1,21 @@
 import type { z } from 'zod';
 
+/** The headings under which the help lists the less common options, in this order. */
+export const OPTION_GROUPS = {
+  debug: 'Debugging',
+  ci: 'CI and history',
+  lab: 'How the lab runs',
+  queue: 'On the workers of a queue',
+  host: 'On a lab host',
+} as const;
+
 /** The declaration of an option. Help, completion, validation and the type of the parsed value are derived from it. */
 export interface OptionSpec {
   /** A `list` option may be given several times. */
   readonly type: 'string' | 'boolean' | 'list';
   readonly about: string;
+  /** Common options have no group, and come first in the help. */
+  readonly group?: keyof typeof OPTION_GROUPS;
   /** A one-letter alias: 'o' for `-o`. */
   readonly short?: string;
   /** The placeholder in the help text, such as 'DIR'. */
@@ -63,6 +74,11 @@ export type OptionValues<O> = { readonly [Name in keyof O]: ArgumentValue<O[Name
 export type PositionalValues<P extends readonly PositionalSpec[]> = {
   readonly [S in P[number] as S['name']]: ArgumentValue<S>;
 };
+
+/** Puts options under one heading of the help. */
+export function inGroup<const O extends OptionSpecs>(group: keyof typeof OPTION_GROUPS, options: O): O {
+  return Object.fromEntries(Object.entries(options).map(([name, spec]) => [name, { ...spec, group }])) as O;
+}
 
 /** Formats an option name as users type it: `-d`, `--out`. */
 export function formatFlag(name: string): string {

@@ -52,3 +52,9 @@ export interface CommandGroup {
   readonly about: string;
   readonly commands: readonly CommandLeaf[];
 }
+
+/** The commands for one task, under one heading of the help text. */
+export interface CommandSection {
+  readonly title: string;
+  readonly commands: readonly CommandEntry[];
+}

@@ -1,4 +1,4 @@
-import type { Command, CommandEntry, CommandLeaf } from './command.ts';
+import type { Command, CommandEntry, CommandLeaf, CommandSection } from './command.ts';
 
 /** Creates a table entry for a command whose module is imported only when it is needed. */
 function lazyCommand(name: string, about: string, importModule: () => Promise<{ command: Command }>): CommandLeaf {
@@ -26,7 +26,7 @@ async function importReviewCommand(): Promise<{ command: Command }> {
 
 const LAB_COMMANDS: CommandEntry = {
   name: 'lab',
-  about: 'manage labs manually: up, down, graph, exec, shell, list, import, lock, containerlab, images',
+  about: 'work with a lab by hand: up, shell, exec, down, graph and more',
   commands: [
     lazyCommand(
       'up',
@@ -63,7 +63,7 @@ const KERNEL_COMMANDS: CommandEntry = {
   commands: [
     lazyCommand(
       'build',
-      'build and cache the embedded kernel (5-6 minutes on 2 cores)',
+      'build and cache the embedded kernel (takes several minutes)',
       () => import('./command/kernel-build.ts'),
     ),
     lazyCommand('info', 'show which embedded kernel runs will use', () => import('./command/kernel-info.ts')),
@@ -95,96 +95,133 @@ const QUEUE_COMMANDS: CommandEntry = {
   ],
 };
 
-/** All commands, in the order of the help text. */
-export const commands: readonly CommandEntry[] = [
-  lazyCommand('run', 'run scenarios and write their reports', importRunCommand),
-  lazyCommand('hunt', 'search for fault schedules that break the checks of a scenario', importHuntCommand),
-  lazyCommand('review', 'compare how two versions of a lab handle failures, or audit one lab', importReviewCommand),
-  lazyCommand(
-    'attach',
-    'reconnect to detached runs on a lab host and download their results',
-    () => import('./command/attach.ts'),
-  ),
-  lazyCommand('worker', 'take runs from a queue until stopped', () => import('./command/worker.ts')),
-  QUEUE_COMMANDS,
-  lazyCommand(
-    'validate',
-    'check scenarios and their labs without starting anything',
-    () => import('./command/validate.ts'),
-  ),
-  lazyCommand('plan', 'show the resolved timeline of a scenario (a dry run)', () => import('./command/plan.ts')),
-  lazyCommand(
-    'list',
-    'list faults, observers, probes, services, drivers, profiles, scenarios, signals',
-    () => import('./command/list.ts'),
-  ),
-  LAB_COMMANDS,
-  IMAGE_COMMANDS,
-  lazyCommand('check', 'evaluate a stored run again and print the result', () => import('./command/check.ts')),
-  lazyCommand(
-    'replay',
-    'rerun a run directory or an exported run, and verify that it is identical',
-    () => import('./command/replay.ts'),
-  ),
-  lazyCommand(
-    'debug',
-    'replay a run up to a given time, and open a shell in a node',
-    () => import('./command/debug.ts'),
-  ),
-  lazyCommand(
-    'export',
-    'write a run and its kernel, engine and images to one archive',
-    () => import('./command/export.ts'),
-  ),
-  lazyCommand('why', 'find the fault that caused a check to fail', () => import('./command/why.ts')),
-  lazyCommand('pcap', "write a run's packets to a pcapng file for Wireshark", () => import('./command/pcap.ts')),
-  lazyCommand(
-    'report',
-    'regenerate the reports of a stored run, or the dashboard',
-    () => import('./command/report.ts'),
-  ),
-  lazyCommand('open', 'open the report of the latest run in your browser', () => import('./command/open.ts')),
-  lazyCommand(
-    'serve',
-    'serve the dashboard and reports over HTTP, including runs in progress',
-    () => import('./command/serve.ts'),
-  ),
-  lazyCommand(
-    'compare',
-    'compare two sets of runs and report significant changes',
-    () => import('./command/compare.ts'),
-  ),
-  lazyCommand(
-    'merge',
-    'combine the shards of a batch into one dashboard, JUnit file and exit code',
-    () => import('./command/merge.ts'),
-  ),
-  lazyCommand('gate', 'check runs for regressions against a baseline, for CI', () => import('./command/gate.ts')),
-  lazyCommand(
-    'metrics',
-    'print the latest result of each scenario as OpenMetrics, for Prometheus',
-    () => import('./command/metrics.ts'),
-  ),
-  lazyCommand(
-    'doctor',
-    'check this machine, and show how to install missing requirements',
-    () => import('./command/doctor.ts'),
-  ),
-  KERNEL_COMMANDS,
-  lazyCommand(
-    'cleanup',
-    'undo the changes and remove the files that killed runs left behind',
-    () => import('./command/cleanup.ts'),
-  ),
-  lazyCommand('init', 'write a starter scenario, or copy a bundled scenario', () => import('./command/init.ts')),
-  lazyCommand(
-    'schema',
-    'print the JSON Schema of scenarios (for editors) or of report.json',
-    () => import('./command/schema.ts'),
-  ),
+/** The commands by task, in the order of the help text and the reference. */
+export const commandSections: readonly CommandSection[] = [
   {
-    name: 'completion',
-    about: 'print a completion script for bash, zsh or fish',
-    load: async () => (await import('./command/completion.ts')).createCompletionCommand(() => commands),
+    title: 'Get started',
+    commands: [
+      lazyCommand('init', 'write a starter scenario, or copy a bundled scenario', () => import('./command/init.ts')),
+      lazyCommand('run', 'run scenarios and write their reports', importRunCommand),
+      lazyCommand('open', 'open the report of the latest run in your browser', () => import('./command/open.ts')),
+      lazyCommand(
+        'validate',
+        'check scenarios and their labs without starting anything',
+        () => import('./command/validate.ts'),
+      ),
+      lazyCommand(
+        'doctor',
+        'check this machine, and show how to install missing requirements',
+        () => import('./command/doctor.ts'),
+      ),
+    ],
+  },
+  {
+    title: 'Write scenarios',
+    commands: [
+      lazyCommand('plan', 'show the resolved timeline of a scenario (a dry run)', () => import('./command/plan.ts')),
+      lazyCommand(
+        'list',
+        'list the faults, observers, probes, scenarios or signals that you can use',
+        () => import('./command/list.ts'),
+      ),
+      LAB_COMMANDS,
+      lazyCommand(
+        'schema',
+        'print the JSON Schema of scenarios (for editors) or of report.json',
+        () => import('./command/schema.ts'),
+      ),
+    ],
+  },
+  {
+    title: 'Investigate a run',
+    commands: [
+      lazyCommand('why', 'find the fault that caused a check to fail', () => import('./command/why.ts')),
+      lazyCommand(
+        'debug',
+        'replay a run up to a given time, and open a shell in a node',
+        () => import('./command/debug.ts'),
+      ),
+      lazyCommand('pcap', "write a run's packets to a pcapng file for Wireshark", () => import('./command/pcap.ts')),
+      lazyCommand(
+        'replay',
+        'rerun a run directory or an exported run, and verify that it is identical',
+        () => import('./command/replay.ts'),
+      ),
+      lazyCommand(
+        'export',
+        'write a run and its kernel, engine and images to one archive',
+        () => import('./command/export.ts'),
+      ),
+      lazyCommand('check', 'evaluate a stored run again and print the result', () => import('./command/check.ts')),
+      lazyCommand(
+        'report',
+        'regenerate the reports of a stored run, or the dashboard',
+        () => import('./command/report.ts'),
+      ),
+    ],
+  },
+  {
+    title: 'Find weak points',
+    commands: [
+      lazyCommand('hunt', 'search for fault schedules that break the checks of a scenario', importHuntCommand),
+      lazyCommand('review', 'compare how two versions of a lab handle failures, or audit one lab', importReviewCommand),
+    ],
+  },
+  {
+    title: 'Track results over time',
+    commands: [
+      lazyCommand(
+        'compare',
+        'compare two sets of runs and report significant changes',
+        () => import('./command/compare.ts'),
+      ),
+      lazyCommand('gate', 'check runs for regressions against a baseline, for CI', () => import('./command/gate.ts')),
+      lazyCommand(
+        'merge',
+        'combine the shards of a batch into one dashboard, JUnit file and exit code',
+        () => import('./command/merge.ts'),
+      ),
+      lazyCommand(
+        'serve',
+        'serve the dashboard and reports over HTTP, including runs in progress',
+        () => import('./command/serve.ts'),
+      ),
+      lazyCommand(
+        'metrics',
+        'print the latest result of each scenario as OpenMetrics, for Prometheus',
+        () => import('./command/metrics.ts'),
+      ),
+    ],
+  },
+  {
+    title: 'Use other machines',
+    commands: [
+      lazyCommand(
+        'attach',
+        'reconnect to detached runs on a lab host and download their results',
+        () => import('./command/attach.ts'),
+      ),
+      lazyCommand('worker', 'take runs from a queue until stopped', () => import('./command/worker.ts')),
+      QUEUE_COMMANDS,
+    ],
+  },
+  {
+    title: 'Maintain this machine',
+    commands: [
+      IMAGE_COMMANDS,
+      KERNEL_COMMANDS,
+      lazyCommand(
+        'cleanup',
+        'undo the changes and remove the files that killed runs left behind',
+        () => import('./command/cleanup.ts'),
+      ),
+      {
+        name: 'completion',
+        about: 'print a completion script for bash, zsh or fish',
+        load: async () => (await import('./command/completion.ts')).createCompletionCommand(() => commands),
+      },
+    ],
   },
 ];
+
+export const commands: readonly CommandEntry[] = commandSections.flatMap((section) => section.commands);

@@ -1,20 +1,30 @@
 import { maxOf } from '../collections/lists.ts';
-import { listFlagSpellings, type OptionSpec, type PositionalSpec } from './arguments.ts';
+import {
+  listFlagSpellings,
+  OPTION_GROUPS,
+  type OptionSpec,
+  type OptionSpecs,
+  type PositionalSpec,
+} from './arguments.ts';
 import type { Command, CommandGroup } from './command.ts';
-import { commands } from './commands.ts';
+import { commandSections } from './commands.ts';
 
 /** If the left column of a row is wider than this, the right column moves to the next line. */
 const MAX_LEFT_COLUMN_WIDTH = 30;
 
 /** Formats `chaos --help` from the command table, without loading a command or yargs. */
 export function formatMainHelp(): string {
+  const width = maxOf(commandSections.flatMap(({ commands }) => commands.map(({ name }) => name.length)));
   return [
     'chaos: test how your network behaves when a link is flaky but not down',
     '',
     'Usage: chaos COMMAND [OPTIONS]',
     '',
-    ...formatColumns(commands.map(({ name, about }) => [name, about])),
-    '',
+    ...commandSections.flatMap(({ title, commands }) => [
+      `${title}:`,
+      ...formatColumns(commands.map(({ name, about }) => [name.padEnd(width), about])),
+      '',
+    ]),
     'Run chaos COMMAND --help for details. To get started: chaos init && chaos run two-nodes.yml',
     '',
   ].join('\n');
@@ -34,33 +44,59 @@ export function formatGroupHelp(group: CommandGroup): string {
 
 /** Formats the help of one command. `path` is its full name, such as 'lab up'. */
 export function formatCommandHelp(path: string, command: Command): string {
-  const options = Object.entries(command.options).map(([name, spec]) => [
-    optionUsage(name, spec),
-    describeOption(spec),
-  ]);
-  options.push(['--help', 'show this help']);
-  const rest = command.rest === undefined ? '' : ` -- ${command.rest}`;
-  const usage = ['chaos', path, '[OPTIONS]', ...command.positionals.map(positionalUsage)].join(' ');
-  const lines = [command.about, '', `Usage: ${usage}${rest}`];
+  const lines = [command.about, '', `Usage: ${formatUsage(path, command)}`];
   if (command.positionals.length > 0) {
     lines.push('', 'Arguments:');
     lines.push(...formatColumns(command.positionals.map((p) => [p.name.toUpperCase(), describePositional(p)])));
   }
-  lines.push('', 'Options:', ...formatColumns(options));
+  const options = listOptions({ ...command.options, help: { type: 'boolean', about: 'show this help' } });
+  const width = maxOf(options.map(([name, spec]) => optionUsage(name, spec).length));
+  for (const [group, title] of [[undefined, 'Options'], ...Object.entries(OPTION_GROUPS)]) {
+    const rows = options
+      .filter(([, spec]) => spec.group === group)
+      .map(([name, spec]) => [optionUsage(name, spec).padEnd(width), describeOption(spec)]);
+    if (rows.length > 0) lines.push('', `${title}:`, ...formatColumns(rows));
+  }
   if (command.examples.length > 0) {
     lines.push('', 'Examples:', ...formatColumns(command.examples));
   }
   return `${lines.join('\n')}\n`;
 }
 
-function optionUsage(name: string, spec: OptionSpec): string {
+/** Lists options in the order of the help. `--on` leads its group, because the other options there need it. */
+export function listOptions(options: OptionSpecs): [name: string, spec: OptionSpec][] {
+  return Object.entries(options).sort(([a], [b]) => Number(b === 'on') - Number(a === 'on'));
+}
+
+export function formatUsage(path: string, command: Command): string {
+  const rest = command.rest === undefined ? [] : ['--', command.rest];
+  return ['chaos', path, '[OPTIONS]', ...command.positionals.map(positionalUsage), ...rest].join(' ');
+}
+
+export function optionUsage(name: string, spec: OptionSpec): string {
   const flag = listFlagSpellings(name, spec).join(', ');
   return spec.type === 'boolean' ? flag : `${flag} ${spec.value ?? 'VALUE'}`;
 }
 
+/** Splits a description such as 'the seed (default: 1)' into its text and its default. */
+export function splitDefault(about: string): { readonly text: string; readonly fallback: string | undefined } {
+  const [match = '', fallback] = / \(default:? ([^()]*)\)/u.exec(about) ?? [];
+  return { text: about.replace(match, ''), fallback };
+}
+
+export function describeOptionDefault(spec: OptionSpec): string | undefined {
+  return splitDefault(spec.about).fallback ?? spec.choices?.find((choice) => choice === spec.default);
+}
+
 function describeOption(spec: OptionSpec): string {
-  const choices = spec.choices === undefined ? '' : ` (${spec.choices.join(', ')})`;
-  return spec.about + choices + (spec.type === 'list' ? ' (may be repeated)' : '');
+  const { text } = splitDefault(spec.about);
+  const fallback = describeOptionDefault(spec);
+  const notes = [
+    spec.choices?.join(', '),
+    spec.type === 'list' ? 'may be repeated' : undefined,
+    fallback === undefined ? undefined : `default: ${fallback}`,
+  ].filter((note) => note !== undefined);
+  return notes.length === 0 ? text : `${text} (${notes.join('; ')})`;
 }
 
 function positionalUsage(spec: PositionalSpec): string {

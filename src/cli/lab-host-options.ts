@@ -1,7 +1,7 @@
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { LabHostOptions } from '../remote/client/lab-host.ts';
 import { duration, NS_PER_S } from '../scenario/units.ts';
-import type { OptionSpecs, OptionValues } from './arguments.ts';
+import { inGroup, type OptionSpecs, type OptionValues } from './arguments.ts';
 import { DEFAULT_HEARTBEAT_NS, hostNameSchema } from '../remote/client/host-options.ts';
 
 /** Describes how a command works with a lab host, a remote machine that runs labs and is reached over SSH (`--on`). */
@@ -19,7 +19,7 @@ export interface LabHostSupport {
   readonly acceptsSeveralHosts?: true;
 }
 
-const CONNECTION_OPTIONS = {
+const CONNECTION_OPTIONS = inGroup('host', {
   on: {
     type: 'string',
     value: 'HOST',
@@ -41,23 +41,23 @@ const CONNECTION_OPTIONS = {
     about: 'with --on: treat the connection as lost if no heartbeat arrives in this time (default: 30s)',
     schema: duration({ min: 2 * NS_PER_S, max: 3600 * NS_PER_S }),
   },
-} as const satisfies OptionSpecs;
+});
 
-const ALL_OPTIONS = {
+const ALL_OPTIONS = inGroup('host', {
   ...CONNECTION_OPTIONS,
   'remote-reports': {
     type: 'string',
     value: 'DIR',
     about: 'with --on: directory for runs on the lab host, or "none" (default: ~/reports)',
   },
-} as const satisfies OptionSpecs;
+});
 
 /** Returns the declarations of `--on` and the related options that a command accepts. */
 export function labHostOptionSpecs({ labHostMode, acceptsSeveralHosts }: LabHostSupport): OptionSpecs {
   if (labHostMode === undefined) return {};
   const { on } = ALL_OPTIONS;
   if (acceptsSeveralHosts)
-    return { ...ALL_OPTIONS, on: { ...on, type: 'list', about: `${on.about}; repeat it to share the runs` } };
+    return { ...ALL_OPTIONS, on: { ...on, type: 'list', about: `${on.about}; several hosts share the runs` } };
   return labHostMode === 'start-runs' ? ALL_OPTIONS : CONNECTION_OPTIONS;
 }
 

@@ -9,7 +9,9 @@ const [FIRST_YEAR, LAST_YEAR] = [1971, 2199];
 /** The schema of the scenario key `date`. It yields `now`, or an ISO 8601 time in UTC. */
 export const labDateSchema: z.ZodType<string> = z
   .string()
-  .describe('the date at which the warp clock starts: now, 2030-01-31 or 2030-01-31T12:00:00Z')
+  .describe(
+    'the date at which the warp clock starts: now, 2030-01-31 or 2030-01-31T12:00:00Z (default: 2023-11-14T22:13:20Z)',
+  )
   .transform((text, context) => {
     const date = text === LAB_DATE_NOW ? LAB_DATE_NOW : parseDate(text);
     if (date !== undefined) return date;

@@ -32,6 +32,19 @@ describe('chaos', () => {
     for (const { name } of commands) assert.match(stdout, new RegExp(`^  ${name} `, 'm'));
   });
 
+  it('--help starts with the five commands that a new user needs', () => {
+    const [, first = ''] = /^Get started:\n([^]*?)\n\n/m.exec(chaos(['--help']).stdout) ?? [];
+    assert.deepEqual(first.match(/(?<=^ {2})\w+/gm), ['init', 'run', 'open', 'validate', 'doctor']);
+  });
+
+  it('run --help lists the common options first, and the others under headings', async () => {
+    const { stdout } = await runInProcess(['run', '--help']);
+    assert.match(stdout, /^Options:\n {2}--seed N /m);
+    assert.match(stdout, /^CI and history:\n {2}--junit FILE /m);
+    assert.match(stdout, /^On a lab host:\n {2}--on HOST /m);
+    assert.match(stdout, /^ {2}--clock CLOCK .* \(real, warp, auto; default: auto\)$/m);
+  });
+
   it('prints the usage and exits with 64 without a command', () => {
     const { code, stdout, stderr } = chaos([]);
     assert.equal(code, 64);

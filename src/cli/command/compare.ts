@@ -33,7 +33,7 @@ export const command = defineCommand({
   options: {
     tolerance: {
       type: 'string',
-      value: '10%',
+      value: 'PERCENT',
       about: 'treat smaller changes in a measure as unchanged (default: 10%)',
       default: '10%',
     },

@@ -19,7 +19,7 @@ export const command = defineCommand({
     baseline: { type: 'string', value: 'RUNS', about: 'the runs to compare against (required)' },
     tolerance: {
       type: 'string',
-      value: '10%',
+      value: 'PERCENT',
       about: 'accept smaller regressions in a measure (default: 10%)',
       default: '10%',
     },

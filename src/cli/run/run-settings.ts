@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { duration, NS_PER_S, ratio } from '../../scenario/units.ts';
-import type { OptionSpecs, OptionValues } from '../arguments.ts';
+import { inGroup, type OptionSpecs, type OptionValues } from '../arguments.ts';
 import {
   allowInconclusiveOption,
   dockerOption,
@@ -20,126 +20,137 @@ export const runOptions = {
   seeds: { type: 'string', value: 'A..B', about: 'run once per seed, such as 1..20 or 1,2,5' },
   set: setOption,
   variant: variantsOption,
-  image: imageOption,
+  tag: { type: 'list', value: 'TAG', about: 'run only scenarios that have all of the given tags' },
   out: {
     type: 'string',
     value: 'DIR',
-    about: 'the run directory, or the parent directory for several runs',
+    about: 'the run directory, or the parent directory for several runs (default: a new one in reports/)',
   },
-  driver: driverOption,
-  docker: dockerOption,
-  kernel: kernelOption,
-  clock: {
-    type: 'string',
-    value: 'CLOCK',
-    about: 'run in real time, or skip idle time in the embedded kernel',
-    choices: ['real', 'warp', 'auto'],
-    default: 'auto',
-  },
-  tag: { type: 'list', value: 'TAG', about: 'run only scenarios that have all of the given tags' },
-  'no-faults': { type: 'boolean', about: 'do not inject faults (a control run)' },
-  'pause-at': {
-    type: 'string',
-    value: 'WHEN',
-    about: 'pause before STEP, at STEP+1s, or at a time such as 41s; press Enter to continue',
-  },
-  'keep-on-failure': {
-    type: 'boolean',
-    about: 'keep the lab up if the run fails or never becomes ready',
-  },
-  frames: { type: 'boolean', about: 'capture all packets, so that chaos pcap needs no replay' },
-  junit: { type: 'string', value: 'FILE', about: 'write the results of all runs as JUnit XML' },
-  summary: {
-    type: 'string',
-    value: 'FILE',
-    about: 'write a Markdown summary, failures first (appends if FILE is $GITHUB_STEP_SUMMARY)',
-  },
-  gate: { type: 'boolean', about: 'also fail if a check or a measure is worse than in the earlier batches' },
-  baseline: {
-    type: 'string',
-    value: 'RUNS',
-    about: 'with --gate: the runs to compare with (default: all earlier batches)',
-  },
-  tolerance: {
-    type: 'string',
-    value: '10%',
-    about: 'with --gate: accept smaller regressions in a measure (default: 10%)',
-  },
-  keep: {
+  jobs: {
     type: 'string',
     value: 'N',
-    about:
-      'delete all runs except the newest N batches (commands less than an hour apart form one batch; running the same scenario, parameters and seed again starts a new batch)',
-    schema: wholeNumber.pipe(z.number().min(1, 'must be at least 1')),
+    about: 'number of parallel runs (default: one per core, limited by the free memory)',
+    schema: wholeNumber.pipe(z.number().min(1, 'must be at least 1').max(64, 'must be at most 64')),
   },
-  'keep-runs': {
-    type: 'string',
-    value: 'WHICH',
-    about:
-      'the runs of a batch that keep their logs and reports; with "failed", a run that passes keeps only a summary (default: all, or failed with --queue)',
-    choices: ['all', 'failed'],
-  },
-  'last-failed': {
-    type: 'boolean',
-    about: 'rerun every run whose latest result is not a pass, and the runs of a failed reached, compare or gate check',
-  },
-  json: {
-    type: 'boolean',
-    about: 'print report.json to standard output (an array for several runs)',
-  },
-  quiet: quietOption,
   verbose: {
     type: 'boolean',
     about:
       'also print the plan, signal changes, how close each check came to its limit, measured values and fault verification',
   },
-  'allow-inconclusive': allowInconclusiveOption,
-  'retry-stalled': {
-    type: 'string',
-    value: 'N',
-    about: 'retry a run up to N times if a host problem made it invalid (a failed run is never retried)',
-    schema: wholeNumber,
-    default: 0,
-  },
-  jobs: {
-    type: 'string',
-    value: 'N',
-    about: 'number of parallel runs (default: one per core)',
-    schema: wholeNumber.pipe(z.number().min(1, 'must be at least 1').max(64, 'must be at most 64')),
-  },
-  shard: {
-    type: 'string',
-    value: 'K/N',
-    about: 'make only the K-th of N equal parts of the runs, such as 3/8; combine the parts with chaos merge',
-    schema: shardSchema,
-  },
-  'batch-id': {
-    type: 'string',
-    value: 'ID',
-    about:
-      'the ID of this CI run, which merge, gate and --last-failed check (default: $GITHUB_RUN_ID or $CI_PIPELINE_ID)',
-  },
-  queue: {
-    type: 'string',
-    value: 'URL',
-    about: 'send the runs to the workers of a queue: redis://HOST[:PORT], or rediss:// for TLS',
-  },
-  'queue-timeout': {
-    type: 'string',
-    value: 'DURATION',
-    about: 'with --queue: give up if the server or all workers are gone for this long (default: 10m)',
-    schema: duration({ min: 3 * NS_PER_S }),
-  },
-  'cross-check': {
-    type: 'string',
-    value: 'PERCENT',
-    about: 'with --queue: repeat this percentage of the runs on a second worker, and compare the checksums',
-    schema: ratio(),
-  },
-  detach: {
+  quiet: quietOption,
+  json: {
     type: 'boolean',
-    about: 'with --on: start the runs and disconnect; get the results with chaos attach',
+    about: 'print report.json to standard output (an array for several runs)',
   },
+  ...inGroup('debug', {
+    'last-failed': {
+      type: 'boolean',
+      about:
+        'rerun every run whose latest result is not a pass, and the runs of a failed reached, compare or gate check',
+    },
+    'no-faults': { type: 'boolean', about: 'do not inject faults (a control run)' },
+    'pause-at': {
+      type: 'string',
+      value: 'WHEN',
+      about: 'pause before STEP, at STEP+1s, or at a time such as 41s; press Enter to continue',
+    },
+    'keep-on-failure': {
+      type: 'boolean',
+      about: 'keep the lab up if the run fails or never becomes ready',
+    },
+    frames: { type: 'boolean', about: 'capture all packets, so that chaos pcap needs no replay' },
+  }),
+  ...inGroup('ci', {
+    junit: { type: 'string', value: 'FILE', about: 'write the results of all runs as JUnit XML' },
+    summary: {
+      type: 'string',
+      value: 'FILE',
+      about: 'write a Markdown summary, failures first (appends if FILE is $GITHUB_STEP_SUMMARY)',
+    },
+    gate: { type: 'boolean', about: 'also fail if a check or a measure is worse than in the earlier batches' },
+    baseline: {
+      type: 'string',
+      value: 'RUNS',
+      about: 'with --gate: the runs to compare with (default: all earlier batches)',
+    },
+    tolerance: {
+      type: 'string',
+      value: 'PERCENT',
+      about: 'with --gate: accept smaller regressions in a measure (default: 10%)',
+    },
+    keep: {
+      type: 'string',
+      value: 'N',
+      about:
+        'delete all runs except the newest N batches; commands less than an hour apart form one batch, unless one repeats a run',
+      schema: wholeNumber.pipe(z.number().min(1, 'must be at least 1')),
+    },
+    'keep-runs': {
+      type: 'string',
+      value: 'WHICH',
+      about:
+        'the runs of a batch that keep their logs and reports; with "failed", a run that passes keeps only a summary (default: all, or failed with --queue)',
+      choices: ['all', 'failed'],
+    },
+    'allow-inconclusive': allowInconclusiveOption,
+    'retry-stalled': {
+      type: 'string',
+      value: 'N',
+      about: 'retry a run up to N times if a host problem made it invalid, but never a failed run (default: 0)',
+      schema: wholeNumber,
+      default: 0,
+    },
+    shard: {
+      type: 'string',
+      value: 'K/N',
+      about: 'make only the K-th of N equal parts of the runs, such as 3/8; combine the parts with chaos merge',
+      schema: shardSchema,
+    },
+    'batch-id': {
+      type: 'string',
+      value: 'ID',
+      about:
+        'the ID of this CI run, which merge, gate and --last-failed check (default: $GITHUB_RUN_ID or $CI_PIPELINE_ID)',
+    },
+  }),
+  ...inGroup('lab', {
+    image: imageOption,
+    kernel: kernelOption,
+    clock: {
+      type: 'string',
+      value: 'CLOCK',
+      about: 'run in real time, or skip idle time in the embedded kernel',
+      choices: ['real', 'warp', 'auto'],
+      default: 'auto',
+    },
+    driver: driverOption,
+    docker: dockerOption,
+  }),
+  ...inGroup('queue', {
+    queue: {
+      type: 'string',
+      value: 'URL',
+      about: 'send the runs to the workers of a queue: redis://HOST[:PORT], or rediss:// for TLS',
+    },
+    'queue-timeout': {
+      type: 'string',
+      value: 'DURATION',
+      about: 'with --queue: give up if the server or all workers are gone for this long (default: 10m)',
+      schema: duration({ min: 3 * NS_PER_S }),
+    },
+    'cross-check': {
+      type: 'string',
+      value: 'PERCENT',
+      about: 'with --queue: repeat this percentage of the runs on a second worker, and compare the checksums',
+      schema: ratio(),
+    },
+  }),
+  ...inGroup('host', {
+    detach: {
+      type: 'boolean',
+      about: 'with --on: start the runs and disconnect; get the results with chaos attach',
+    },
+  }),
 } as const satisfies OptionSpecs;
 
 /** The parsed arguments of `chaos run`. */

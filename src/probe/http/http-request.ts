@@ -82,7 +82,7 @@ export const httpRequestShape = {
     .preprocess((input) => (input === true ? {} : input === false ? undefined : input), tlsSchema.optional())
     .optional()
     .meta({ type: ['boolean', 'object'] })
-    .describe('use [HTTPS](http.md#tls): `true`, or a map with the keys below (default `false`)'),
+    .describe('use [HTTPS](probes.md#https): `true`, or a map with the keys below (default `false`)'),
 };
 
 export function getDefaultHttpPort({ tls }: Pick<HttpRequestParams, 'tls'>): number {

@@ -26,7 +26,7 @@ export const packetProbeShape = {
     .enum(['never', 'sender', 'anywhere'])
     .optional()
     .describe(
-      'where packets may be [fragmented](probe-results.md#packet-size-and-fragmentation) (default `never`: they have "don\'t fragment" set, and are lost if they do not fit)',
+      'where packets may be [fragmented](probes.md#packet-size-and-fragmentation) (default `never`: they have "don\'t fragment" set, and are lost if they do not fit)',
     ),
   timeout: duration({ min: 1_000_000, max: 60 * NS_PER_S })
     .default(NS_PER_S)

@@ -24,7 +24,7 @@ export const receiversShape = {
   to: z
     .union([z.string(), z.array(z.string()).min(1)])
     .describe(
-      'destination node (for `icmp`, also an IP address), or the receivers of a [multicast or broadcast](probe-results.md#multicast-and-broadcast): a list of nodes, groups and selectors',
+      'destination node (for `icmp`, also an IP address), or the receivers of a [multicast or broadcast](probes.md#multicast-and-broadcast): a list of nodes, groups and selectors',
     ),
   address: probeAddressSchema
     .optional()

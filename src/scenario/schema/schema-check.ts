@@ -89,7 +89,7 @@ export const measureSchema: z.ZodType<MeasureData> = z
     min: valueField.optional().describe('the lowest value'),
     max: valueField.optional().describe('the highest value'),
     convergence: z.string().optional().describe('the convergence time, as seen by this path probe or routes observer'),
-    during: windowField.optional().describe('the time window to measure; default: run'),
+    during: windowField.optional().describe('the time window to measure (default: run)'),
     at: timePointField.optional().describe('for value: when to read it'),
     of: timePointField
       .optional()
@@ -99,15 +99,19 @@ export const measureSchema: z.ZodType<MeasureData> = z
     better: z
       .enum(betterDirections)
       .optional()
-      .describe('which direction is an improvement, for compare and gate; default: derived from the signals'),
-    about: z.string().optional(),
-    only: onlyField.optional(),
+      .describe('which direction is an improvement, for compare and gate (default: derived from the signals)'),
+    about: z.string().optional().describe('what the measure means'),
+    only: onlyField
+      .optional()
+      .describe(
+        'include this measure only in this variant, or only if a condition on the parameters is true, such as $loss > 10%',
+      ),
   })
   .describe('exactly one of time, percent, count, longest, value, p50, p99, min, max, convergence');
 
 export const expectSchema: z.ZodType<ExpectData> = z
   .strictObject({
-    name: z.string().min(1).optional().describe('the name of the check in reports; default: its form and condition'),
+    name: z.string().min(1).optional().describe('the name of the check in reports (default: its form and condition)'),
     formerly: oneOrMore(z.string().min(1, 'a former name must not be empty'))
       .optional()
       .describe('earlier names of this check, so that runs stored under these names still match it'),
@@ -131,22 +135,28 @@ export const expectSchema: z.ZodType<ExpectData> = z
     reached: conditionField
       .optional()
       .describe('the condition must be true at some time in at least one run of a sweep'),
-    during: windowField.optional().describe('for always, never and reached: the time window to check; default: run'),
+    during: windowField.optional().describe('for always, never and reached: the time window to check (default: run)'),
     budget: z
       .strictObject({
-        longest: durationField.optional(),
-        total: durationField.optional(),
-        episodes: countField.optional(),
+        longest: durationField.optional().describe('the longest allowed violation'),
+        total: durationField.optional().describe('the allowed total time of all violations'),
+        episodes: countField.optional().describe('the allowed number of violations'),
       })
       .optional()
-      .describe('for always: how long and how often the condition may be false'),
+      .describe('for always: how long and how often the condition may be false (default: no violations)'),
     of: timePointField.optional().describe('for back and eventually: when the time limit starts'),
     within: durationField.optional().describe('for back and eventually: the time limit'),
     hold: durationField
       .optional()
-      .describe('for back (default: 1s) and eventually: how long the condition must stay true'),
+      .describe(
+        'for back and eventually: how long the condition must stay true (default: 1s for back, 0s for eventually)',
+      ),
     at: timePointField.optional().describe('for that: when to check a condition on signals'),
     known: z.string().min(1).optional().describe('marks the check as an expected failure, and gives the reason'),
-    only: onlyField.optional(),
+    only: onlyField
+      .optional()
+      .describe(
+        'include this check only in this variant, or only if a condition on the parameters is true, such as $loss > 10%',
+      ),
   })
   .describe('exactly one of always, back, eventually, never, that, reached');

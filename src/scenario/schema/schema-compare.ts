@@ -24,18 +24,18 @@ export const compareSchema: z.ZodType<CompareData> = z
     baseline: z
       .union([z.string().min(1), z.record(z.string(), paramValueField)])
       .describe('a variant, or one value of a swept parameter, such as {loss: 0%}'),
-    measures: z.array(z.string()).min(1).optional().describe('the measures to show; default: all numeric measures'),
+    measures: z.array(z.string()).min(1).optional().describe('the measures to show (default: all numeric measures)'),
     expect: z
       .array(
         z.strictObject({
           measure: z.string().describe('the name of a measure, such as outage or outage[cut]'),
           of: paramValueField
             .optional()
-            .describe('the variant or parameter value to compare with the baseline; default: all others'),
+            .describe('the variant or parameter value to compare with the baseline (default: all others)'),
           is: z.enum(COMPARE_RELATIONS).describe('how its mean must relate to the mean of the baseline'),
           tolerance: paramValueField
             .optional()
-            .describe('the largest difference that counts as the same, such as 100ms or 10%; default: none'),
+            .describe('the largest difference that counts as the same, such as 100ms or 10% (default: none)'),
         }),
       )
       .optional()

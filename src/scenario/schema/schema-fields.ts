@@ -19,11 +19,12 @@ export function addExpectedValueIssue(context: z.RefinementCtx, input: unknown, 
  * The schema of an expression in YAML. YAML parses `true`, `5` and `0x10` as non-strings, so they are converted back to
  * strings.
  */
-function expressionField(description: string, example: string): z.ZodType<string> {
+function expressionField(title: string, description: string, example: string): z.ZodType<string> {
   return z
     .unknown()
     .meta({
       type: ['string', 'number', 'boolean'],
+      title,
       description: `${description}, such as ${example}`,
     })
     .transform((input, context): string => {
@@ -34,19 +35,28 @@ function expressionField(description: string, example: string): z.ZodType<string
     });
 }
 
-export const conditionField: z.ZodType<string> = expressionField('a condition', 'gw.masters <= 1');
+export const conditionField: z.ZodType<string> = expressionField('condition', 'a condition', 'gw.masters <= 1');
 /** The expression of a measure that reads a value. */
-export const valueField: z.ZodType<string> = expressionField('an expression over signals', 'gw.masters');
-export const timePointField: z.ZodType<string> = expressionField('a point in time', 'STEP + 20s, STEP.start, 20s');
-export const durationField: z.ZodType<string> = expressionField('a duration', '20ms or 4 * $advert');
+export const valueField: z.ZodType<string> = expressionField('expression', 'an expression over signals', 'gw.masters');
+export const timePointField: z.ZodType<string> = expressionField(
+  'time',
+  'a point in time',
+  'STEP + 20s, STEP.start, 20s',
+);
+export const durationField: z.ZodType<string> = expressionField('duration', 'a duration', '20ms or 4 * $advert');
 export const windowField: z.ZodType<string> = expressionField(
+  'window',
   'a window',
   'run, STEP + 10s, each step, after the last fault, while no fault is active',
 );
 /** For example `lossy` (a variant) or `$loss > 10%`. */
-export const onlyField: z.ZodType<string> = expressionField('a variant name or a condition', '$loss > 10%');
+export const onlyField: z.ZodType<string> = expressionField(
+  'variant or condition',
+  'a variant name or a condition',
+  '$loss > 10%',
+);
 /** A plain number, or an expression of parameters that yields one. */
-export const countField: z.ZodType<string> = expressionField('a plain number', '5 or $n');
+export const countField: z.ZodType<string> = expressionField('number', 'a plain number', '5 or $n');
 
 /** Accepts a single string or a list of strings. */
 export function oneOrMore(item: z.ZodType<string>): z.ZodType<readonly string[]> {

@@ -141,12 +141,12 @@ export interface NeedsData {
 }
 
 const paramMapSchema: z.ZodType<ParamData> = z.strictObject({
-  default: paramValueField,
-  min: paramValueField.optional(),
-  max: paramValueField.optional(),
-  'multiple-of': paramValueField.optional(),
-  choices: z.array(paramValueField).min(1).optional(),
-  about: z.string().optional(),
+  default: paramValueField.describe('the value, unless --set, a variant or a sweep changes it'),
+  min: paramValueField.optional().describe('the lowest allowed value'),
+  max: paramValueField.optional().describe('the highest allowed value'),
+  'multiple-of': paramValueField.optional().describe('allow only multiples of this value, such as 1 or 1s'),
+  choices: z.array(paramValueField).min(1).optional().describe('allow only these values'),
+  about: z.string().optional().describe('what the parameter changes'),
 });
 
 const paramSchema: z.ZodType<ParamData> = z
@@ -159,8 +159,8 @@ const paramSchema: z.ZodType<ParamData> = z
   .pipe(paramMapSchema);
 
 const answerMapSchema: z.ZodType<AnswerData> = z.strictObject({
-  when: conditionField.optional(),
-  say: z.string().min(1),
+  when: conditionField.optional().describe('use this sentence only if a condition on measures and parameters is true'),
+  say: z.string().min(1).describe('the sentence, with {measure} placeholders'),
 });
 
 const answerSchema: z.ZodType<readonly AnswerData[]> = z
@@ -179,21 +179,27 @@ const answerSchema: z.ZodType<readonly AnswerData[]> = z
   )
   .pipe(z.array(answerMapSchema).min(1));
 
-const envSchema = z.record(z.string(), paramValueField).optional();
+const envSchema = z.record(z.string(), paramValueField).optional().describe('values for the variables in the lab file');
 
 const labSchema: z.ZodType<string | LabData | AttachData> = z
   .union([
     z.string().min(1),
     z.strictObject({
-      file: z.string().min(1),
+      file: z.string().min(1).describe('the lab file, relative to this file'),
       env: envSchema,
-      images: z.record(z.string(), z.string().min(1)).optional(),
+      images: z
+        .record(z.string(), z.string().min(1))
+        .optional()
+        .describe('replacements for node images, as a map from the old name to the new name'),
       setup: oneOrMore(z.string().min(1))
         .optional()
         .describe('the scripts that configure the lab after it starts, relative to the lab file'),
       without: oneOrMore(z.string().min(1)).optional().describe('the nodes to leave out, such as grafana or prom*'),
     }),
-    z.strictObject({ attach: z.string().min(1), env: envSchema }),
+    z.strictObject({
+      attach: z.string().min(1).describe("the name of a running containerlab lab, instead of 'file'"),
+      env: envSchema,
+    }),
   ])
   .describe(
     'the path of the lab file (a containerlab topology or a Docker Compose file), relative to this file; or {attach: NAME} for an existing containerlab lab',
@@ -234,9 +240,9 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
     .describe('probes, which send test traffic: each name maps to a probe kind'),
   ready: z
     .strictObject({
-      within: durationField.optional(),
-      hold: durationField.optional(),
-      that: oneOrMore(conditionField),
+      that: oneOrMore(conditionField).describe('a condition, or a list of conditions that must all be true'),
+      hold: durationField.optional().describe('how long the conditions must stay true (default: 5s)'),
+      within: durationField.optional().describe('how long to wait before the run is inconclusive (default: 2m)'),
     })
     .optional()
     .describe('conditions that must be true before the first fault; t = 0 is when the lab is ready'),
@@ -245,13 +251,17 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
     .union([
       durationField,
       z.strictObject({
-        until: oneOrMore(conditionField),
-        hold: durationField.optional(),
-        'at-most': durationField,
+        until: oneOrMore(conditionField).describe(
+          'the conditions that end the recovery, or ready for the ready conditions',
+        ),
+        hold: durationField.optional().describe('how long the conditions must stay true (default: the hold of ready)'),
+        'at-most': durationField.describe('the longest time to wait'),
       }),
     ])
     .optional()
-    .describe('how long to keep observing after the last fault: a duration, or {until: ready, at-most: 90s}'),
+    .describe(
+      'how long to keep observing after the last fault: a duration, or {until: ready, at-most: 90s} (default: until ready, for at most 2m; 10s without ready)',
+    ),
   settled: oneOrMore(conditionField)
     .optional()
     .describe('conditions that must be true at the end of the run (default: the ready conditions)'),
@@ -263,7 +273,7 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
   'may-exit': mayExitSchema.optional(),
   variants: namedMap(
     z.strictObject({
-      about: z.string().optional(),
+      about: z.string().optional().describe('a description, which chaos plan prints'),
       params: z
         .record(z.string(), paramValueField)
         .optional()
@@ -279,10 +289,13 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
     .describe('a list or range of values per parameter, and seeds: 1..20; every combination is run'),
   hunt: huntSchema.optional(),
   compare: compareSchema.optional(),
-  tags: z.array(z.string()).optional(),
+  tags: z.array(z.string()).optional().describe('tags for selecting scenarios with chaos run --tag'),
   needs: z
     .strictObject({
-      netem: z.boolean().optional(),
+      netem: z
+        .boolean()
+        .optional()
+        .describe('require netem in the kernel; faults that use netem require it automatically'),
       kernel: z.enum(['full']).optional().describe('run only in the full embedded kernel, never on the host kernel'),
       memory: size({ min: MEGABYTE, max: MAX_MEMORY_BYTES })
         .optional()
@@ -294,6 +307,11 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
           'images that must be installed before the run: built-in images are built, others must have been pulled',
         ),
     })
-    .optional(),
-  'wall-limit': durationField.optional().describe('stop the run after this much real time'),
+    .optional()
+    .describe('requirements that chaos cannot derive from the lab and the faults'),
+  'wall-limit': durationField
+    .optional()
+    .describe(
+      'stop the run after this much real time; it then cannot pass (default: 4 times the longest lab time, plus the startup)',
+    ),
 });

@@ -1,64 +1,77 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { format, resolveConfig } from 'prettier';
-import { renderFaultDocs } from '../../../src/fault/docs.ts';
+import { load } from 'js-yaml';
+import { GENERATED_PAGES, updatePage } from '../../../scripts/docs/pages.mjs';
+import { listScenarioKeys } from '../../../scripts/docs/scenario-keys.mjs';
+import { listKeys } from '../../../scripts/docs/schema-rows.mjs';
+import { commands } from '../../../src/cli/commands.ts';
 import { faultKinds } from '../../../src/fault/registry.ts';
-import { readTopology } from '../../../src/lab/clab/read-topology.ts';
-import { generateObserverDocs } from '../../../src/observe/docs.ts';
 import { observerKinds } from '../../../src/observe/registry.ts';
-import { formatProbeDocs } from '../../../src/probe/docs.ts';
 import { probeKinds } from '../../../src/probe/registry.ts';
+import { toJsonSchema } from '../../../src/scenario/schema/json-schema.ts';
+import * as fields from '../../../src/scenario/schema/schema-fields.ts';
 
-const root = new URL('../../../', import.meta.url);
-const labFile = 'labs/two-site-firewall/two-site-firewall.clab.yml';
-const lab = readTopology(readFileSync(new URL(labFile, root), 'utf8'), labFile, {
-  environment: {},
-});
-const labWithContainer = {
-  ...lab,
-  nodes: lab.nodes.map((node) => (node.name === 'server' ? { ...node, process: {} } : node)),
-};
+const root = new URL('../../../', import.meta.url).pathname;
+const readPage = (name) => readFileSync(`${root}docs/reference/${name}.md`, 'utf8');
+const findSection = (page, heading) => page.split(`# \`${heading}\`\n`)[1]?.split(/\n#{2,3} /)[0] ?? '';
 
-const pages = [
-  { file: 'docs/reference/faults.md', text: renderFaultDocs(), kinds: faultKinds },
-  { file: 'docs/reference/observers.md', text: generateObserverDocs(labWithContainer), kinds: observerKinds },
-  { file: 'docs/reference/probes.md', text: formatProbeDocs(lab), kinds: probeKinds },
-];
-
-for (const { file, text, kinds } of pages) {
-  describe(file, () => {
-    it('matches the schemas (set CHAOS_UPDATE_DOCS=1 to regenerate it)', async () => {
-      const path = new URL(file, root).pathname;
-      const style = (await resolveConfig(path)) ?? {};
-      const formatted = await format(text, { ...style, filepath: path });
-      if (process.env['CHAOS_UPDATE_DOCS'] !== undefined) writeFileSync(path, formatted);
-      assert.equal(readFileSync(path, 'utf8'), formatted);
+describe('the generated reference', () => {
+  for (const [file, parts] of Object.entries(GENERATED_PAGES)) {
+    it(`matches the source in ${file} (set CHAOS_UPDATE_DOCS=1 to regenerate it)`, async () => {
+      const path = root + file;
+      const updated = await updatePage(path, readFileSync(path, 'utf8'), parts);
+      if (process.env['CHAOS_UPDATE_DOCS'] !== undefined) writeFileSync(path, updated);
+      assert.equal(readFileSync(path, 'utf8'), updated);
     });
+  }
 
-    it('has a section for every kind, with its example', () => {
-      for (const { name, example } of Object.values(kinds)) {
-        const section = text.split(`\n## \`${name}\`\n`)[1]?.split('\n## ')[0] ?? '';
-        assert.ok(section.includes(`\`\`\`yaml\n${example}\n\`\`\``), name);
+  it('names every option in the section of its command', async () => {
+    const page = readPage('commands');
+    for (const entry of commands) {
+      for (const leaf of 'commands' in entry ? entry.commands : [entry]) {
+        const path = leaf === entry ? leaf.name : `${entry.name} ${leaf.name}`;
+        const section = findSection(page, `chaos ${path}`);
+        assert.ok(section.includes(`chaos ${path} [OPTIONS]`), path);
+        for (const name of Object.keys((await leaf.load()).options)) {
+          assert.match(section, new RegExp(`[\` ]--?${name}[\` ]`), `${path} --${name}`);
+        }
+      }
+    }
+  });
+
+  it('gives every scenario key a type and a description of its own', () => {
+    const typeDescriptions = Object.values(fields)
+      .filter((field) => typeof field !== 'function')
+      .map((field) => toJsonSchema(field)['description'] ?? '');
+    const keys = listScenarioKeys();
+    for (const name of ['timeline.until.at-most', 'hunt.accept.reason', 'params.min', 'expect.each']) {
+      assert.ok(
+        keys.some((key) => key.name === name),
+        name,
+      );
+    }
+    assert.deepEqual(
+      keys.filter(({ type, about }) => type === '' || typeDescriptions.includes(about)),
+      [],
+    );
+  });
+
+  for (const [name, kinds] of Object.entries({ faults: faultKinds, observers: observerKinds, probes: probeKinds })) {
+    it(`shows the example of all ${name}, and gives each parameter a type and a description`, () => {
+      const page = readPage(name);
+      for (const kind of Object.values(kinds)) {
+        const [, example = ''] = /```yaml\n([^`]*)```/.exec(findSection(page, kind.name)) ?? [];
+        assert.deepEqual(load(example), load(kind.example), kind.name);
+        const undocumented = listKeys(toJsonSchema(kind.schema)).filter(
+          ({ type, about }) => type === '' || about === '',
+        );
+        assert.deepEqual(undocumented, [], kind.name);
       }
     });
+  }
 
-    it('documents the type and purpose of every parameter', () => {
-      const rows = text.split('\n').filter((line) => line.startsWith('| `'));
-      assert.ok(rows.length > 15);
-      assert.deepEqual(
-        rows.filter((row) => /\| +\|/.test(row)),
-        [],
-      );
-    });
-  });
-}
-
-describe('nested parameters', () => {
-  it('are listed as a map if the user chooses their keys', () => {
-    assert.match(formatProbeDocs(lab), /^\| `addresses` \| map \|/m);
-  });
-
-  it('are named by their path', () => {
-    assert.match(renderFaultDocs(), /^\| `loss\.burst\.length` \| duration, `20ms` \| mean length of a burst \|$/m);
+  it('names nested parameters by their path, and lists a map if the user chooses the keys', () => {
+    assert.match(readPage('faults'), /^\| `loss\.burst\.length` +\| duration +\| mean length of a burst +\|$/m);
+    assert.match(readPage('probes'), /^\| `addresses` +\| map +\|/m);
   });
 });

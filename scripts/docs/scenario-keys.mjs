@@ -1,0 +1,58 @@
+// Generates the reference of scenario keys from the schema that validates scenarios.
+import { splitDefault } from '../../src/cli/help.ts';
+import { scenarioJsonSchema } from '../../src/plan/scenario-json-schema.ts';
+import { toJsonSchema } from '../../src/scenario/schema/json-schema.ts';
+import { scenarioSchema } from '../../src/scenario/schema/schema.ts';
+import { code, markUp, table, toSentence } from './markdown.mjs';
+import { listKeys } from './schema-rows.mjs';
+
+/** Returns every key with its path, such as `ready.hold`. `each` is expanded before validation, so it is added here. */
+export function listScenarioKeys() {
+  const { properties, $defs } = scenarioJsonSchema();
+  const each = Object.entries(properties)
+    .filter(([, { items, additionalProperties }]) => (items ?? additionalProperties)?.properties?.each !== undefined)
+    .map(([key]) => ({ name: `${key}.each`, type: 'map', about: $defs.each.description, isRequired: false }));
+  return [...listKeys(toJsonSchema(scenarioSchema)), ...each];
+}
+
+export function renderScenarioKeys() {
+  const keys = listScenarioKeys();
+  const keysUnder = (parent) => keys.filter(({ name }) => name.startsWith(`${parent}.`));
+  const topLevel = keys.filter(({ name }) => !name.includes('.'));
+  const label = (name) => (keysUnder(name).length > 0 ? `[${code(name)}](#${name})` : code(name));
+  return [
+    '## Top-level keys',
+    '',
+    ...renderKeys(topLevel, label),
+    ...topLevel
+      .filter(({ name }) => keysUnder(name).length > 0)
+      .flatMap(({ name }) => [
+        `## ${code(name)}`,
+        '',
+        ...(INTRODUCTIONS[name] === undefined ? [] : [toSentence(INTRODUCTIONS[name]), '']),
+        ...renderKeys(keysUnder(name), (path) => code(path.slice(name.length + 1))),
+      ]),
+  ];
+}
+
+const INTRODUCTIONS = {
+  lab: 'as a map, `lab` has either `file` or `attach`',
+  params: 'each parameter has a name, and a plain value or these keys',
+  probes: 'each probe has a name and one [probe kind](probes.md)',
+  timeline: 'each step has these keys, and a [fault](faults.md) unless it has `faults` or `act`',
+  answer: 'each entry is a sentence, or has these keys',
+  measure: 'each measure has a name, and exactly one of the keys from `time` to `convergence`',
+  expect: 'each check has exactly one of the keys from `always` to `reached`',
+  'may-exit': 'each entry has these keys',
+  variants: 'each variant has a name and these keys',
+};
+
+function renderKeys(keys, label) {
+  return table(
+    ['key', 'type', 'default', 'description'],
+    keys.map(({ name, type, about, isRequired }) => {
+      const { text, fallback = isRequired ? 'required' : '' } = splitDefault(about);
+      return [label(name), type, markUp(fallback), markUp(text)];
+    }),
+  );
+}

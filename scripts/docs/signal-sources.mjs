@@ -1,0 +1,118 @@
+// Generates the sections of docs/reference/observers.md and probes.md from the observer and probe kinds.
+import { readFileSync } from 'node:fs';
+import { load } from 'js-yaml';
+import { readTopology } from '../../src/lab/clab/read-topology.ts';
+import { endpointName, listEndpoints } from '../../src/lab/topology.ts';
+import { findPreference } from '../../src/observe/signal-preference.ts';
+import { toJsonSchema } from '../../src/scenario/schema/json-schema.ts';
+import { formatDuration } from '../../src/scenario/units.ts';
+import { code, createRowFilter, table, toSentence } from './markdown.mjs';
+import { listKeys } from './schema-rows.mjs';
+
+/** The lab that the examples of all kinds refer to. Some observers need a node that runs a program of its own. */
+const LAB_FILE = 'labs/two-site-firewall/two-site-firewall.clab.yml';
+const lab = readTopology(readFileSync(new URL(`../../${LAB_FILE}`, import.meta.url), 'utf8'), LAB_FILE, {
+  environment: {},
+});
+const topology = { ...lab, nodes: lab.nodes.map((node) => (node.name === 'server' ? { ...node, process: {} } : node)) };
+const nodeNames = topology.nodes.map(({ name }) => name);
+
+const link = (name) => `[${code(name)}](#${name})`;
+
+export function renderKindIndex(kinds) {
+  return table(
+    ['kind', 'description'],
+    kinds.map(({ name, about }) => [link(name), toSentence(about)]),
+  );
+}
+
+/** With `isShared`, a parameter or signal that an earlier kind has too is only named. */
+export function renderKinds(kinds, { isShared = false } = {}) {
+  const [filterParameters, filterSignals] = [createRowFilter(), createRowFilter()];
+  const keepAll = (_, rows) => ({ fresh: rows, repeated: '' });
+  return kinds.flatMap((kind) => {
+    const parameters = (isShared ? filterParameters : keepAll)(link(kind.name), listParameters(kind));
+    const signals = (isShared ? filterSignals : keepAll)(link(kind.name), listSignals(kind), identifySignal);
+    const shared = [
+      ...(parameters.repeated === '' ? [] : [`Shared parameters: ${parameters.repeated}.`]),
+      ...(signals.repeated === '' ? [] : [`Shared signals: ${signals.repeated}.`]),
+    ];
+    return [
+      `## ${code(kind.name)}`,
+      '',
+      toSentence(kind.about),
+      ...shared,
+      '',
+      ...['```yaml', kind.example, '```', ''],
+      ...table(['parameter', 'value', 'description'], parameters.fresh),
+      ...table(['signal', 'value', 'better', 'resolution', 'description'], signals.fresh),
+    ];
+  });
+}
+
+/** The name of the probe and the resolution depend on the example. */
+const identifySignal = ([path, value, , , about]) => [path.slice(path.indexOf('.')), value, about].join();
+
+/** Nested keys that repeat those of an earlier map, such as `metrics.tls` after `http.tls`, are named in their map's row. */
+function listParameters({ schema }) {
+  const keys = listKeys(toJsonSchema(schema));
+  const split = ({ name }) => [name.split('.', 1)[0], name.slice(name.indexOf('.') + 1)];
+  const findOriginal = (key) =>
+    keys.find((other) => other.name.includes('.') && split(other)[1] === split(key)[1] && other.about === key.about);
+  const copies = keys.filter((key) => key.name.includes('.') && findOriginal(key) !== key);
+  return keys
+    .filter((key) => !copies.includes(key))
+    .map(({ name, type, about }) => {
+      const own = copies.filter((copy) => split(copy)[0] === name);
+      const names = own.map((copy) => split(copy)[1]).filter((inner) => !inner.includes('.'));
+      const note =
+        own.length === 0
+          ? ''
+          : `. It takes ${names.map(code).join(', ')} as in ${code(split(findOriginal(own[0]))[0])}`;
+      return [code(name), type, about + note];
+    });
+}
+
+/** Lists the signals of a kind's example. If several differ only in their node, port or link, it keeps the first. */
+function listSignals(kind) {
+  const [[id, entry]] = Object.entries(load(kind.example));
+  const params = kind.schema.parse(entry[kind.name]);
+  const ends = listEndpoints(topology);
+  const names = [
+    ...ends.map(endpointName),
+    ...topology.links.map((each) => each.id),
+    ...nodeNames,
+    ...ends.map((end) => end.interface),
+  ].sort((a, b) => b.length - a.length);
+  const signals = new Map();
+  for (const signal of kind.signals(id, params, topology)) {
+    const pattern = names.reduce((text, name) => text.replaceAll(name, '*'), signal.path.slice(id.length));
+    if (!signals.has(pattern)) signals.set(pattern, signal);
+  }
+  return [...signals.values()].map((signal) => [
+    code(signal.path),
+    formatValue(signal),
+    formatPreference(findPreference(kind, params, signal.path), signal),
+    formatDuration(signal.resolutionNs),
+    signal.about,
+  ]);
+}
+
+function formatStates(states) {
+  const others = states.filter((state) => !nodeNames.includes(state)).map(code);
+  if (others.length === states.length) return others.join(' ');
+  return others.length === 0 ? 'a node' : `a node, ${others.join(' ')}`;
+}
+
+function formatPreference(preference, { valueType }) {
+  if (preference === undefined || preference === 'depends') return 'depends';
+  if (preference === 'one') return 'exactly 1';
+  if (typeof preference === 'string') return valueType === 'boolean' ? code(preference === 'higher') : preference;
+  return 'good' in preference ? formatStates(preference.good) : `not ${formatStates(preference.bad)}`;
+}
+
+function formatValue({ valueType, unit, states, format }) {
+  if (format !== undefined) return format === 'free-text' ? 'any string' : format.about;
+  if (states !== undefined) return formatStates(states);
+  return valueType === 'ratio' ? 'percentage' : valueType === 'rate' ? `rate, ${unit}` : valueType;
+}
