@@ -4,6 +4,7 @@ import { chainBenchmark } from './chain.ts';
 import { composeBenchmark } from './compose.ts';
 import { driversBenchmark } from './drivers.ts';
 import { faultTimingBenchmark } from './fault-timing.ts';
+import { updateFindings } from './findings/update-findings.ts';
 import { huntCoverageBenchmark } from './hunt-coverage.ts';
 import { huntBenchmarks } from './hunt.ts';
 import { labHostBenchmark } from './lab-host.ts';
@@ -19,7 +20,10 @@ import { startUpBenchmark } from './start-up.ts';
 import { throughputBenchmark } from './throughput.ts';
 import { valuesBenchmark } from './values.ts';
 
-/** `npm run bench -- [--json] [NAME...]` runs the named benchmarks, or all but the long ones. */
+/**
+ * `npm run bench -- [--json] [NAME...]` runs the named benchmarks, or all but the long ones.
+ * `npm run bench -- findings [PAGE...]` measures the tables of docs/findings.
+ */
 const benchmarks: readonly Benchmark[] = [
   startUpBenchmark,
   chainBenchmark,
@@ -46,10 +50,13 @@ const benchmarks: readonly Benchmark[] = [
 ];
 
 const argv = process.argv.slice(2);
+if (argv[0] === 'findings') process.exit(await updateFindings(argv.slice(1)));
 const names = argv.filter((word) => word !== '--json');
 const unknown = names.find((name) => !benchmarks.some((benchmark) => benchmark.name === name));
 if (unknown !== undefined) {
-  console.error(`bench: unknown benchmark '${unknown}'; available: ${benchmarks.map(({ name }) => name).join(', ')}`);
+  console.error(
+    `bench: unknown benchmark '${unknown}'; available: findings, ${benchmarks.map(({ name }) => name).join(', ')}`,
+  );
   process.exit(64);
 }
 

@@ -1,50 +1,75 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { readScenario } from '../../../src/scenario/read-scenario.ts';
-import { expandSweep } from '../../../src/scenario/sweep.ts';
+import { formatCell } from '../../../bench/findings/format-cell.ts';
+import { fillTables, listCommands, listPages, readPage, type Cell } from '../../../bench/findings/page.ts';
+import { getOrCreate } from '../../../src/collections/maps.ts';
+import type { Report } from '../../../src/report/report.ts';
 import { planBundledScenario } from '../plan/plan-bundled-scenario.ts';
 
-const directory = fileURLToPath(new URL('../../../docs/findings', import.meta.url));
-const readPage = (name: string): string => readFileSync(join(directory, name), 'utf8');
-const pages = readdirSync(directory).filter((name) => name.endsWith('.md') && name !== 'README.md');
-
-/** Returns the arguments of each chaos command on a page. A shell expands the loops, with a `chaos` that only prints. */
-function listCommands(page: string): string[][] {
-  const blocks = [...page.matchAll(/^```sh\n(.*?)^```/gmsu)].map(([, block]) => block);
-  const script = ['chaos() { printf "%s\\t" "$@"; echo; }', ...blocks].join('\n');
-  const output = execFileSync('bash', ['-euc', script], { encoding: 'utf8' });
-  return output.split('\n').map((line) => line.split('\t'));
-}
-
 describe('docs/findings', () => {
-  it('lists the questions 1 to 26, each with an answer and a link', () => {
-    const rows = [...readPage('README.md').matchAll(/^\| (\d+) +\|[^|]*\w[^|]*\|[^|]*\w[^|]*\|.*\.md\)/gmu)];
-    assert.deepEqual(
-      rows.map(([, number]) => Number(number)).sort((a, b) => a - b),
-      Array.from({ length: 26 }, (_, i) => i + 1),
-    );
-  });
-
-  it('states the number of runs in the sweep of vrrp-loss', () => {
-    const scenario = readScenario(readPage('../../scenarios/vrrp-loss.yml'), 'vrrp-loss.yml');
-    const runCount = 5 * expandSweep(scenario).length;
-    assert.ok(readPage('vrrp-loss.md').includes(`With five seeds, the sweep has ${runCount} runs`));
-  });
-
-  for (const page of pages) {
-    it(`${page} is listed, and its commands use existing scenarios and valid parameters`, () => {
-      assert.ok(readPage('README.md').includes(`(${page})`));
-      const runs = listCommands(readPage(page)).filter(([command]) => command === 'run');
-      assert.ok(runs.length > 0);
-      for (const words of runs) {
-        const assignments = words.filter((_, i) => words[i - 1] === '--set').map((word) => word.split('='));
-        const file = words.find((word) => word.startsWith('scenarios/'));
-        assert.ok(file, words.join(' '));
-        planBundledScenario(file, Object.fromEntries(assignments));
-      }
+  for (const name of listPages()) {
+    it(`${name} is listed, follows the template, and generates every table from measures that exist`, () => {
+      const page = readPage(name);
+      assert.ok(readPage('README').includes(`(${name}.md)`));
+      assert.deepEqual(page.match(/^(\*\*\w+:\*\*|## .*)/gmu), [
+        '**Question:**',
+        '**Answer:**',
+        '## Method',
+        '## Results',
+        '## Limitations',
+      ]);
+      const commands = listCommands(page);
+      const measuresByCommand = new Map<Cell['command'], readonly string[]>();
+      fillTables(page, commands, ({ command, runs, measure }) => {
+        const measures = getOrCreate(measuresByCommand, command, () =>
+          planBundledScenario(command.args[0]!, runs[0]!.params).measures.map((planned) => planned.name),
+        );
+        assert.ok(measures.includes(measure), `${command.args.join(' ')} has no measure ${measure}`);
+        return '';
+      });
+      assert.ok(commands.length > 0);
+      assert.equal(measuresByCommand.size, commands.length, 'no table uses one of the commands');
     });
   }
+});
+
+describe('a table of a finding', () => {
+  const commands = listCommands('```sh\nchaos run scenarios/zebra-restart.yml --seeds 1..3\n```');
+  const table = '| label | value |\n| - | - |\n| first | old |\n';
+  const makeReports = (values: readonly (number | null)[], last: object = {}, outcome = 'pass'): Report[] =>
+    values.map((value, i) => ({
+      run: { seed: i + 1, variant: ['restart-ospfd=true'] },
+      verdict: { outcome: i === 2 ? outcome : 'fail' },
+      measures: [{ name: 'missing', value, unit: 'ms', status: 'exact', ...(i === 2 && last) }],
+    })) as unknown as Report[];
+  const getRow = (reports: readonly Report[], row = 'restart-ospfd=true'): string | undefined =>
+    fillTables(`<!-- table\nrows: ${row}\ncolumns: missing\n-->\n\n${table}`, commands, (cell) =>
+      formatCell(cell, reports),
+    )
+      .split('\n')
+      .at(-2);
+
+  it('has the median and the range, or the mean and its confidence interval', () => {
+    assert.equal(getRow(makeReports([9000, 500, 1234])), '| first | 1.23 s (0.5 to 9) |');
+    assert.equal(getRow(makeReports([1, 2, 3]), 'restart-ospfd=true mean'), '| first | 2 ± 2.48 ms |');
+  });
+
+  it('does not round a small value to zero', () => {
+    assert.equal(getRow(makeReports([0, 0, 0.001])), '| first | 0 ms (0 to < 0.01) |');
+  });
+
+  it('says that a value is unknown or incomplete', () => {
+    assert.equal(getRow(makeReports([1, 1, null])), '| first | no value in 1 of 3 runs |');
+    assert.match(getRow(makeReports([1, 1, 1], { status: 'partial' }))!, /1 ms, partly observed in 1 of 3 runs/u);
+  });
+
+  it('rejects a missing run, a missing measure and an inconclusive run', () => {
+    assert.throws(() => getRow(makeReports([1, 1])), /seed 3 is missing/u);
+    assert.throws(() => getRow(makeReports([1, 1, 1], { name: 'other' })), /seed 3 has no measure missing/u);
+    assert.throws(() => getRow(makeReports([1, 1, 1], {}, 'inconclusive')), /seed 3 is inconclusive/u);
+  });
+
+  it('rejects a cell that mixes configurations, and a table without a definition', () => {
+    assert.throws(() => getRow([], '#1'), /mixes several values of restart-ospfd/u);
+    assert.throws(() => fillTables(table, commands, () => ''), /has no definition/u);
+  });
 });
