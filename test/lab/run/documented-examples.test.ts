@@ -54,6 +54,10 @@ describe('examples in the documentation', () => {
     followPage('docs/guides/test-your-service.md', 2);
   });
 
+  soakIt('runs the lab of the topology guide, and starts it without a scenario', () => {
+    assert.match(followPage('docs/guides/containerlab-topology.md', 1), /1 packets transmitted, 1 received/u);
+  });
+
   it('gives the documented output when the tutorial is pasted into a shell', () => {
     const stdout = followPage('docs/tutorial.md', 3);
     const outage = Number(/FAIL +The ping was down for ([\d.]+) s/u.exec(stdout)?.[1]);
