@@ -20,7 +20,7 @@ const CORE = 'scenario desired-state topology event-types';
 const LAYERS = [
   { name: 'index', files: /^(index\.ts$|api\/)/, may: '*', packages: 'zod', node: 'path url' },
   // Errors, collections and addresses, which every layer may import.
-  { name: 'base', files: /^((collections|errors|net)\/|linux\/process\/environment\.ts$)/ },
+  { name: 'base', files: /^((collections|errors|net)\/|linux\/process\/environment\.ts$)/, packages: 'zod' },
 
   // Values and types that two layers share.
   { name: 'desired-state', files: /^desired-state\// },
@@ -30,7 +30,12 @@ const LAYERS = [
       /^(lab\/(topology|plan-copies|network\/(management-route|exec-addresses)|shell\/shlex|container\/[\w-]+)|image\/manifest)\.ts$/,
     node: 'path',
   },
-  { name: 'event-types', files: /^events\/([\w-]+-)?events\.ts$/, may: 'scenario desired-state' },
+  {
+    name: 'event-types',
+    files: /^events\/(([\w-]+-)?events|event-fields)\.ts$/,
+    may: 'scenario desired-state',
+    packages: 'zod',
+  },
   { name: 'link-namespace', files: /^wire\/link-namespace\.ts$/, may: 'desired-state' },
   {
     name: 'lab-api',
@@ -83,6 +88,7 @@ const LAYERS = [
     name: 'check',
     files: /^check\//,
     may: `${CORE} fault probe plan events ledger`,
+    packages: 'zod',
     node: 'crypto',
   },
   {

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { Stored } from '../collections/stored.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { ARCHIVE_CACHE } from '../linux/paths/archive-cache.ts';
 
@@ -28,30 +29,21 @@ export const MAX_TOTAL_BYTES = 32 * 2 ** 30;
 export const MAX_FILE_BYTES = 8 * 2 ** 30 - 1;
 export const MAX_MANIFEST_BYTES = 2 ** 20;
 
-export interface ArchiveManifest {
-  readonly schema: typeof ARCHIVE_SCHEMA;
-  /** For example 'linux-x64'. */
-  readonly platform: string;
-  /** `digest` is the SHA-256 of events.ndjson. */
-  readonly run: { readonly id: string; readonly digest: string };
-  /** The `build` field of run.json, which identifies the software that made the run. */
-  readonly build: Readonly<Record<string, string>>;
-  /** The image layer that contains bin/node. */
-  readonly nodeLayer: string;
-  /** The number of tar entries between the manifest and the checksum file. `bytes` is their total size. */
-  readonly members: number;
-  readonly bytes: number;
-}
-
-const manifestSchema: z.ZodType<ArchiveManifest> = z.object({
+const manifestSchema = z.object({
   schema: z.literal(ARCHIVE_SCHEMA),
+  /** For example 'linux-x64'. */
   platform: z.string(),
+  /** `digest` is the SHA-256 of events.ndjson. */
   run: z.object({ id: z.string(), digest: z.string().regex(/^[\da-f]{64}$/) }),
+  /** The `build` field of run.json, which identifies the software that made the run. */
   build: z.record(z.string(), z.string()),
+  /** The image layer that contains bin/node. */
   nodeLayer: z.string().regex(/^[\da-f]{16}$/),
+  /** The number of tar entries between the manifest and the checksum file. `bytes` is their total size. */
   members: z.int().nonnegative(),
   bytes: z.int().nonnegative(),
 });
+export type ArchiveManifest = Stored<typeof manifestSchema>;
 
 export function currentPlatform(): string {
   return `${process.platform}-${process.arch}`;

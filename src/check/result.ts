@@ -2,7 +2,8 @@ import type { MeasureForm } from '../plan/plan.ts';
 import type { RunEndReason } from '../events/events.ts';
 import type { BetterDirection } from '../scenario/schema/schema-check.ts';
 import type { TimeSpan } from '../collections/time-span.ts';
-import type { Direction } from '../desired-state/desired-effect.ts';
+import type { Stored } from '../collections/stored.ts';
+import type { claimSchema, measureStatusSchema, verificationSchema } from './result.schema.ts';
 
 /**
  * The evaluated result of a run, from which all reports are built. It has four independent parts, called axes: the
@@ -36,24 +37,7 @@ export interface RunResult {
 export type Verdict = 'pass' | 'fail' | 'inconclusive';
 export type Outcome = Verdict | 'not-clean';
 
-export const CLAIM_SUBJECTS = ['end', 'inputs', 'check', 'step', 'host', 'log', 'fault', 'lab', 'cleanup'] as const;
-
-/** One statement that a run must show to pass, and what became of it. It is stored in report.json. */
-export interface ClaimResult {
-  readonly id: string;
-  readonly about: (typeof CLAIM_SUBJECTS)[number];
-  /** The name of the check or the ID of the step. */
-  readonly name?: string | undefined;
-  readonly definition: string;
-  /** 'invalid' is a failed precondition. It makes the checks inconclusive, even those that failed. */
-  readonly outcome: Verdict | 'invalid';
-  /** The type of the cause, or 'no-evidence'. Later versions may add types. */
-  readonly cause: string;
-  /** The cause as text, if there is a problem. It is only for display. */
-  readonly reason?: string | undefined;
-  /** Marks the claim that explains the outcome of the run. */
-  readonly isDecisive?: boolean | undefined;
-}
+export type ClaimResult = Stored<typeof claimSchema>;
 
 /** Why a claim has its verdict. Logic reads `type`, and never `text`. */
 export interface Cause {
@@ -146,14 +130,7 @@ export interface Margin {
   readonly value: number;
 }
 
-/**
- * How complete a measure's value is:
- * - partial: part of the window was not observed, so a time or a count is only a lower bound.
- * - unknown: there is no value.
- * - no-change, no-reroute, not-converged: a convergence measure has no value for this reason.
- */
-export const MEASURE_STATUSES = ['exact', 'partial', 'unknown', 'no-change', 'no-reroute', 'not-converged'] as const;
-export type MeasureStatus = (typeof MEASURE_STATUSES)[number];
+export type MeasureStatus = Stored<typeof measureStatusSchema>;
 
 /** The value of one metric that the scenario defines under `measure:`. */
 export interface MeasureResult {
@@ -219,31 +196,7 @@ export interface FaultResult {
   readonly needsFrames: boolean;
 }
 
-/** One measured quantity of a link fault, such as its loss or delay, in one direction. */
-export interface VerificationResult {
-  readonly link: string;
-  readonly direction: Direction;
-  /** The direction as text, for example 'fw-a:eth1 -> fw-b:eth1'. */
-  readonly way: string;
-  readonly quantity: string;
-  /** The configured value. */
-  readonly asked: number | null;
-  readonly measured: number | null;
-  /** The 99.9% confidence interval, or null if there is none. */
-  readonly interval: readonly [low: number, high: number] | null;
-  /** The number of frames that reached the fault. */
-  readonly seen: number;
-  /** The number of frames that the fault affected. For delay, jitter and rate, the sample size. */
-  readonly hit: number;
-  /**
-   * One of:
-   * - as-asked, off: the measured value matches the configured one, or differs from it.
-   * - nothing-met-it: no frame reached the fault.
-   * - not-counted: the effect could not be measured.
-   * - not-reached: the traffic stayed below a rate limit.
-   */
-  readonly judged: 'as-asked' | 'off' | 'nothing-met-it' | 'not-counted' | 'not-reached';
-}
+export type VerificationResult = Stored<typeof verificationSchema>;
 
 /** Whether the host was fast enough for a valid run. */
 export interface HostAxis {

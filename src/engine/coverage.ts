@@ -1,7 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { minOf } from '../collections/lists.ts';
 import type { TimeSpan } from '../collections/time-span.ts';
-import { JITTER_RATIO } from '../events/events.ts';
+import { JITTER_RATIO } from '../events/sample-jitter.ts';
 import type { SetSignal } from '../observe/observations.ts';
 import { TIMEOUT_POLLS, type Feed, type Sampler } from '../observe/watch.ts';
 import { isSameValue, toPartialValue, type ReportedValue } from '../scenario/expression/incomplete-value.ts';

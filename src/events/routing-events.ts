@@ -1,3 +1,7 @@
+import { z } from 'zod';
+import type { Stored } from '../collections/stored.ts';
+import { anyName, number, text, texts } from './event-fields.ts';
+
 export type RoutingProtocol = 'ospf' | 'ospf6' | 'isis' | 'bgp' | 'bfd' | 'zebra';
 
 /**
@@ -7,85 +11,90 @@ export type RoutingProtocol = 'ospf' | 'ospf6' | 'isis' | 'bgp' | 'bfd' | 'zebra
  * - computed: SPF or best-path selection ran
  * - in-zebra: zebra received a route or its withdrawal
  */
-export type RoutingStage = 'detected' | 'flooded' | 'computed' | 'in-zebra';
+const routingStageSchema = z.enum(['detected', 'flooded', 'computed', 'in-zebra']);
+export type RoutingStage = Stored<typeof routingStageSchema>;
 
 /** One convergence step, as reported by a routing daemon. */
-export interface RoutingStep {
-  readonly type: 'routing-step';
-  readonly node: string;
-  readonly protocol: RoutingProtocol;
-  readonly stage: RoutingStage;
+export const routingStepSchema = z.object({
+  type: z.literal('routing-step'),
+  node: text,
+  protocol: anyName<RoutingProtocol>(),
+  stage: routingStageSchema,
   /** A description for the user, such as why a neighbor went down. */
-  readonly what: string;
+  what: text,
   /** The daemon's timestamp. */
-  readonly since: number;
-}
+  since: number,
+});
+export type RoutingStep = Stored<typeof routingStepSchema>;
 
 /** The active timers that determine how fast a daemon converges. */
-export interface RoutingTimers {
-  readonly type: 'routing-timers';
-  readonly node: string;
-  readonly protocol: RoutingProtocol;
+export const routingTimersSchema = z.object({
+  type: z.literal('routing-timers'),
+  node: text,
+  protocol: anyName<RoutingProtocol>(),
   /**
    * Names are 'hello', 'dead', 'SPF delay' and so on. A timer that differs between interfaces or sessions appears once
    * per value.
    */
-  readonly timers: readonly { readonly name: string; readonly valueNs: number }[];
-}
+  timers: z.array(z.object({ name: text, valueNs: number })),
+});
+export type RoutingTimers = Stored<typeof routingTimersSchema>;
 
 /** Routes of a node that were added, removed or changed, in order. A node's first event lists its initial routes. */
-export interface RoutesChanged {
-  readonly type: 'routes-changed';
-  readonly observer: string;
-  readonly node: string;
+export const routesChangedSchema = z.object({
+  type: z.literal('routes-changed'),
+  observer: text,
+  node: text,
   /**
    * The changed prefixes, grouped by next hop. `via` is the next hop, such as '10.0.12.2 eth1, 10.0.13.2 eth2', 'eth1'
    * or 'discard'. Null means that the routes were removed.
    */
-  readonly routes: readonly {
-    readonly via: string | null;
-    readonly prefixes: readonly string[];
-    /** The number of the routing table. It is absent for the main table. */
-    readonly table?: number;
-  }[];
-}
+  routes: z.array(
+    z.object({
+      via: text.nullable(),
+      prefixes: texts,
+      /** The number of the routing table. It is absent for the main table. */
+      table: number.exactOptional(),
+    }),
+  ),
+});
+export type RoutesChanged = Stored<typeof routesChangedSchema>;
 
 /** Records a probe's destination address, which identifies the routes that its flow uses. */
-export interface FlowStarted {
-  readonly type: 'flow-started';
-  readonly probe: string;
-  readonly address: string;
-}
+export const flowStartedSchema = z.object({ type: z.literal('flow-started'), probe: text, address: text });
 
 /**
  * Packets of a probe were duplicated or reordered. `from` and `to` are the arrival times of the first and the last such
  * packet.
  */
-export interface FlowDisordered {
-  readonly type: 'flow-disordered';
-  readonly probe: string;
-  readonly count: number;
-  readonly from: number;
-  readonly to: number;
-}
+export const flowDisorderedSchema = z.object({
+  type: z.literal('flow-disordered'),
+  probe: text,
+  count: number,
+  from: number,
+  to: number,
+});
+export type FlowDisordered = Stored<typeof flowDisorderedSchema>;
+
+const inventoryRouteSchema = z.object({
+  table: number,
+  prefix: text,
+  /** The next hops, such as 'eth1 10.0.12.2' or 'eth1', or an action such as 'discard'. Empty for a removed route. */
+  via: texts,
+});
+export type InventoryRoute = Stored<typeof inventoryRouteSchema>;
 
 /** A change of a node's addresses, MTUs or routes, or its first advertisement for a VRRP group. */
-export interface InventoryEvent {
-  readonly type: 'inventory';
-  readonly observer: string;
-  readonly node: string;
+export const inventoryEventSchema = z.object({
+  type: z.literal('inventory'),
+  observer: text,
+  node: text,
   /** All addresses of the node, with their prefix lengths. Absent if they have not changed. */
-  readonly addresses?: readonly { readonly interface: string; readonly address: string }[];
+  addresses: z.array(z.object({ interface: text, address: text })).exactOptional(),
   /** The MTU of each interface that can carry traffic to other nodes. Absent if none has changed. */
-  readonly mtus?: Readonly<Record<string, number>>;
+  mtus: z.record(z.string(), number).exactOptional(),
   /** The routes that have changed. */
-  readonly routes?: readonly InventoryRoute[];
-  readonly vrrp?: { readonly group: number; readonly addresses: readonly string[]; readonly intervalMs: number };
-}
-
-export interface InventoryRoute {
-  readonly table: number;
-  readonly prefix: string;
-  /** The next hops, such as 'eth1 10.0.12.2' or 'eth1', or an action such as 'discard'. Empty for a removed route. */
-  readonly via: readonly string[];
-}
+  routes: z.array(inventoryRouteSchema).exactOptional(),
+  vrrp: z.object({ group: number, addresses: texts, intervalMs: number }).exactOptional(),
+});
+export type InventoryEvent = Stored<typeof inventoryEventSchema>;

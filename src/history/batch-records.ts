@@ -1,31 +1,11 @@
 import { groupBy } from '../collections/group-by.ts';
+import type { Stored } from '../collections/stored.ts';
 import { isProblem, type BatchCheck } from '../report/batch/batch-checks.ts';
+import type { batchRecordSchema } from './batch-record.schema.ts';
 import type { RunEntry } from './run-entry.ts';
 
-/** The results of one command for one scenario that are in no run's report. They exist only in the history file. */
-export interface BatchRecord {
-  readonly scenario: string;
-  readonly invokedAt: string;
-  /** The parameter combinations for which the command has results. */
-  readonly variants: readonly (readonly string[])[];
-  readonly checks: readonly BatchCheck[];
-  /** The runs whose reports cannot be trusted, for example because two workers disagreed. */
-  readonly distrusted: readonly Pick<RunEntry, 'variant' | 'seed' | 'reason'>[];
-  /** For `--last-failed`: the `invokedAt` times of the commands that first requested the repeated runs. */
-  readonly retried?: readonly string[] | undefined;
-  /** Set if the command evaluated the gate. */
-  readonly gate?: GateSettings | undefined;
-}
-
-/** The options of `--gate`. `--last-failed` needs them to evaluate the same gate again. */
-export interface GateSettings {
-  /** The `invokedAt` time of the command that had the option. */
-  readonly since: string;
-  readonly tolerance: number;
-  readonly baseline?: string | undefined;
-  /** The FILE arguments of that command. Empty for a merge. */
-  readonly paths: readonly string[];
-}
+export type BatchRecord = Stored<typeof batchRecordSchema>;
+export type GateSettings = NonNullable<BatchRecord['gate']>;
 
 export interface RecordedCheck {
   readonly check: BatchCheck;

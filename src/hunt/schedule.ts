@@ -1,28 +1,29 @@
 import { z } from 'zod';
+import type { Stored } from '../collections/stored.ts';
 import { maxOf } from '../collections/lists.ts';
 import type { WrittenFault } from '../plan/plan-hunt.ts';
 import { formatDuration } from '../scenario/quantity-format.ts';
 import { NS_PER_MS } from '../scenario/units.ts';
 
 /** One generated step. Its times do not refer to other steps, so any step can be removed or moved by itself. */
-export interface ScheduleStep {
-  readonly fault: WrittenFault;
+const stepSchema = z.strictObject({
+  fault: z.strictObject({ kind: z.string(), settings: z.record(z.string(), z.unknown()) }),
   /** The start, or with `when` the time from which the trigger waits. */
-  readonly atMs: number;
+  atMs: z.number(),
   /** The duration, or with `until` the longest duration. */
-  readonly forMs: number;
-  readonly when?: { readonly that: string; readonly atMostMs: number } | undefined;
-  readonly until?: string | undefined;
-  readonly flap?: { readonly onMs: number; readonly offMs: number } | undefined;
-}
+  forMs: z.number(),
+  when: z.strictObject({ that: z.string(), atMostMs: z.number() }).optional(),
+  until: z.string().optional(),
+  flap: z.strictObject({ onMs: z.number(), offMs: z.number() }).optional(),
+});
+export type ScheduleStep = Stored<typeof stepSchema>;
 
 /** A generated timeline with the seed of its run. The steps are sorted by `atMs`. */
-export interface Schedule {
-  readonly seed: number;
-  readonly steps: readonly ScheduleStep[];
-  /** The time for which the run continues after the last step, instead of the scenario's recovery. */
+export const scheduleSchema = z.strictObject({ seed: z.int(), steps: z.array(stepSchema) });
+export type Schedule = Stored<typeof scheduleSchema> & {
+  /** The time for which the run continues after the last step, instead of the scenario's recovery. It is not stored. */
   readonly idleMs?: number;
-}
+};
 
 /** The seed of the run without faults. */
 export const BASELINE_SEED = 1;
@@ -32,20 +33,6 @@ export interface NumberedSchedule {
   readonly number: number;
   readonly schedule: Schedule;
 }
-
-export const scheduleSchema: z.ZodType<Schedule> = z.strictObject({
-  seed: z.int(),
-  steps: z.array(
-    z.strictObject({
-      fault: z.strictObject({ kind: z.string(), settings: z.record(z.string(), z.unknown()) }),
-      atMs: z.number(),
-      forMs: z.number(),
-      when: z.strictObject({ that: z.string(), atMostMs: z.number() }).optional(),
-      until: z.string().optional(),
-      flap: z.strictObject({ onMs: z.number(), offMs: z.number() }).optional(),
-    }),
-  ),
-});
 
 export function withSteps({ seed }: Pick<Schedule, 'seed'>, steps: readonly ScheduleStep[]): Schedule {
   return { seed, steps: steps.toSorted((a, b) => a.atMs - b.atMs) };

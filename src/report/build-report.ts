@@ -24,15 +24,8 @@ import type { FrameTransit } from './sections/frame-transits.ts';
 import { toReportLedger } from './sections/ledgers.ts';
 import { collectRunSecrets, createSecretMasker } from './secrets/mask-secrets.ts';
 import type { PageLine } from './html/page-data.ts';
-import {
-  REPORT_SCHEMA,
-  type Report,
-  type ReportCheck,
-  type ReportFault,
-  type ReportReached,
-  type ReportRun,
-  type ReportSpan,
-} from './report.ts';
+import { REPORT_SCHEMA } from './report.schema.ts';
+import type { Report, ReportCheck, ReportFault, ReportReached, ReportRun, ReportSpan } from './report.ts';
 import { describeSignals } from './sections/signal-summary.ts';
 
 /** A quote is shortened after masking, because a secret that is cut off would not be recognized. */

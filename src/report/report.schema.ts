@@ -1,32 +1,20 @@
 import { z } from 'zod';
-import { CLAIM_SUBJECTS, MEASURE_STATUSES } from '../check/result.ts';
-import {
-  REPORT_SCHEMA,
-  type Report,
-  type ReportCheck,
-  type ReportDefinition,
-  type ReportConvergence,
-  type ReportDose,
-  type ReportFault,
-  type ReportLedger,
-  type ReportMeasure,
-  type ReportReached,
-  type ReportRun,
-  type ReportSignal,
-  type ReportSpan,
-} from './report.ts';
+import { claimSchema, measureStatusSchema, verificationSchema } from '../check/result.schema.ts';
 import type { PlannedComparison } from '../plan/plan.ts';
 import { COMPARE_RELATIONS } from '../scenario/schema/schema-compare.ts';
+
+/** The version of report.json. Increment it for any change that could break a consumer. */
+export const REPORT_SCHEMA = 'chaos.report/1';
 
 const unit = z.enum(['ms', 'episodes']);
 const budgetPart = z.enum(['longest', 'total', 'episodes', 'within']);
 const scalar = z.union([z.number(), z.boolean(), z.string()]).nullable();
 
-const span: z.ZodType<ReportSpan> = z
+const span = z
   .strictObject({ fromMs: z.number(), toMs: z.number() })
   .describe('Lab time in ms since the lab was ready.');
 
-const run: z.ZodType<ReportRun> = z.strictObject({
+const run = z.strictObject({
   id: z.string(),
   scenario: z.string(),
   about: z.string(),
@@ -73,9 +61,9 @@ const run: z.ZodType<ReportRun> = z.strictObject({
   git: z.strictObject({ head: z.string(), dirty: z.boolean() }).nullable(),
 });
 
-const check: z.ZodType<ReportCheck> = z.strictObject({
+const check = z.strictObject({
   name: z.string(),
-  formerly: z.array(z.string()).optional().describe('earlier names of the check'),
+  formerly: z.array(z.string()).optional().describe('Earlier names of the check.'),
   form: z.enum(['always', 'never', 'back', 'eventually', 'that', 'settled']),
   outcome: z.enum(['pass', 'fail', 'inconclusive', 'known']),
   expected: z.string(),
@@ -88,7 +76,7 @@ const check: z.ZodType<ReportCheck> = z.strictObject({
     })
     .nullable(),
   notes: z.array(z.string()),
-  known: z.string().nullable(),
+  known: z.string().nullable().describe('Why the check is expected to fail. null if it is expected to pass.'),
   window: span.nullable(),
   periods: z
     .array(span)
@@ -125,7 +113,7 @@ const check: z.ZodType<ReportCheck> = z.strictObject({
     .describe('The chain of events before and during a violation. Only for failed checks.'),
 });
 
-const definition: z.ZodType<ReportDefinition> = z.strictObject({
+const definition = z.strictObject({
   of: z.enum(['check', 'measure']),
   name: z.string(),
   text: z
@@ -138,10 +126,12 @@ const definition: z.ZodType<ReportDefinition> = z.strictObject({
   limits: z
     .partialRecord(z.enum([...budgetPart.options, 'hold']), z.number())
     .optional()
-    .describe('In ms or episodes.'),
+    .describe(
+      'In ms or episodes. `hold` is a minimum, and the others are maximums. An absent limit allows everything.',
+    ),
 });
 
-const reached: z.ZodType<ReportReached> = z.strictObject({
+const reached = z.strictObject({
   name: z.string(),
   condition: z.string(),
   outcome: z
@@ -170,14 +160,13 @@ const comparison: z.ZodType<PlannedComparison> = z.strictObject({
   ),
 });
 
-const measure: z.ZodType<ReportMeasure> = z.strictObject({
+const measure = z.strictObject({
   name: z.string(),
   form: z.string(),
   text: z.string(),
   value: scalar.describe('null if there is no value. `notes` gives the reason.'),
   unit: z.string(),
-  status: z
-    .enum(MEASURE_STATUSES)
+  status: measureStatusSchema
     .optional()
     .describe(
       'Whether the value is exact, or why there is none. `partial` means that part of the window was not observed, so a time or count is a lower bound.',
@@ -192,6 +181,7 @@ const measure: z.ZodType<ReportMeasure> = z.strictObject({
     .describe('Which direction is an improvement. Absent if neither the scenario nor the signals declare it.'),
   bounds: z
     .tuple([z.number().nullable(), z.number().nullable()])
+    .readonly()
     .optional()
     .describe('The lowest and highest number that fit the samples, in `unit`. null is an open end.'),
   resolution: z
@@ -204,23 +194,7 @@ const measure: z.ZodType<ReportMeasure> = z.strictObject({
   notes: z.array(z.string()),
 });
 
-const faultMeasurement: z.ZodType<ReportDose> = z.strictObject({
-  link: z.string(),
-  direction: z.enum(['a>b', 'b>a']),
-  way: z.string(),
-  quantity: z.string(),
-  asked: z.number().nullable().describe('The configured value: a ratio from 0 to 1, ns or bit/s.'),
-  measured: z.number().nullable().describe('The measured value, in the same unit as `asked`.'),
-  interval: z
-    .tuple([z.number(), z.number()])
-    .nullable()
-    .describe('The 99.9 % confidence interval of the measured value. null if there is none.'),
-  seen: z.int().describe('The number of packets that reached the fault.'),
-  hit: z.int().describe('The number of packets that the fault affected.'),
-  judged: z.enum(['as-asked', 'off', 'nothing-met-it', 'not-counted', 'not-reached']),
-});
-
-const fault: z.ZodType<ReportFault> = z.strictObject({
+const fault = z.strictObject({
   id: z.string().describe('The step id, followed by #n if the step has several faults.'),
   step: z.string(),
   kind: z.string(),
@@ -229,10 +203,10 @@ const fault: z.ZodType<ReportFault> = z.strictObject({
   endMs: z.number().nullable(),
   asked: z.string(),
   measured: z.string(),
-  doses: z.array(faultMeasurement),
+  doses: z.array(verificationSchema),
 });
 
-const signal: z.ZodType<ReportSignal> = z.strictObject({
+const signal = z.strictObject({
   name: z.string(),
   about: z.string(),
   type: z.string(),
@@ -268,8 +242,14 @@ const convergenceFields = {
 };
 const flow = z.strictObject({
   ...convergenceFields,
-  loss: z.strictObject({ count: z.int(), totalMs: z.number(), longestMs: z.number() }).nullable(),
-  ways: z.strictObject({ before: z.string(), after: z.string() }).nullable(),
+  loss: z
+    .strictObject({ count: z.int(), totalMs: z.number(), longestMs: z.number() })
+    .nullable()
+    .describe('The loss of connectivity. null if it is unknown.'),
+  ways: z
+    .strictObject({ before: z.string(), after: z.string() })
+    .nullable()
+    .describe('The path before and after the event.'),
   phases,
 });
 const forwardingTables = z.strictObject({
@@ -288,17 +268,17 @@ const forwardingTables = z.strictObject({
 });
 const cause = z.strictObject({ step: z.string(), kind: z.enum(['failing', 'healing', 'action']) });
 
-const convergence: z.ZodType<ReportConvergence> = z.strictObject({
+const convergence = z.strictObject({
   events: z.array(
     z.strictObject({
       causes: z.array(cause),
-      span,
-      isLast: z.boolean().optional(),
+      span: span.describe('The period until the next event.'),
+      isLast: z.boolean().optional().describe('True if the span ends with the run.'),
       flows: z.array(flow),
       tables: z.array(forwardingTables),
     }),
   ),
-  leftOut: z.int(),
+  leftOut: z.int().describe('The number of omitted events.'),
   timers: z.array(
     z.strictObject({
       protocol: z.string(),
@@ -309,7 +289,7 @@ const convergence: z.ZodType<ReportConvergence> = z.strictObject({
   ),
 });
 
-const ledger: z.ZodType<ReportLedger> = z.strictObject({
+const ledger = z.strictObject({
   name: z.string(),
   sentences: z.array(z.string()).describe('A readable summary of data loss, outages and stale reads.'),
   clients: z.array(
@@ -355,23 +335,11 @@ const ledger: z.ZodType<ReportLedger> = z.strictObject({
     .nullable(),
 });
 
-const claim = z.strictObject({
-  id: z.string(),
-  about: z.enum(CLAIM_SUBJECTS),
-  name: z.string().optional().describe('The name of the check or the ID of the step.'),
-  definition: z.string(),
-  outcome: z
-    .enum(['pass', 'fail', 'inconclusive', 'invalid'])
-    .describe("'invalid' is a failed precondition, which makes the checks inconclusive."),
-  cause: z.string().describe("A tag for the cause of the outcome, such as 'slow-host' or 'no-evidence'."),
-  reason: z.string().optional().describe('The cause as text, if there is a problem.'),
-  isDecisive: z.boolean().optional().describe('Marks the claim that explains the outcome of the run.'),
-});
-
 /**
- * The schema of report.json, the machine-readable report. Every measure has a unit, a resolution and a sample count.
+ * The schema of report.json, the machine-readable report. It must accept the reports of every release, so a new field
+ * is optional.
  */
-export const reportSchema: z.ZodType<Report> = z
+export const reportSchema = z
   .strictObject({
     schema: z.literal(REPORT_SCHEMA),
     run,
@@ -385,13 +353,17 @@ export const reportSchema: z.ZodType<Report> = z
         .enum(['pass', 'fail', 'inconclusive'])
         .describe('The result of the checks alone, without fault verification, host and cleanup.'),
     }),
-    claims: z.array(claim).optional().describe('What the run had to show to pass. Absent in older reports.'),
+    claims: z.array(claimSchema).optional().describe('What the run had to show to pass. Absent in older reports.'),
     dose: z.strictObject({
-      outcome: z.enum(['delivered', 'not-delivered', 'not-asked', 'unknown']),
+      outcome: z
+        .enum(['delivered', 'not-delivered', 'not-asked', 'unknown'])
+        .describe('The result of fault verification.'),
       problems: z.array(z.string()),
     }),
     host: z.strictObject({
-      outcome: z.enum(['valid', 'spoiled', 'unknown']),
+      outcome: z
+        .enum(['valid', 'spoiled', 'unknown'])
+        .describe('`spoiled` means that a host problem made the run invalid.'),
       problems: z.array(z.string()),
       stalledMs: z.number(),
       lateMaxMs: z.number(),

@@ -1,11 +1,7 @@
 import { z } from 'zod';
+import type { Stored } from '../collections/stored.ts';
 import { ChaosError, errorMessage, type ErrorCode } from '../errors/chaos-error.ts';
 import { toFileError } from '../linux/fs/file-error.ts';
-
-/** An error in a form that can be sent to another process. */
-export type SerializedError = Pick<ChaosError, 'code' | 'message' | 'hint' | 'problems'> & {
-  readonly stack: string | undefined;
-};
 
 const ERROR_CODES = [
   'usage',
@@ -19,7 +15,7 @@ const ERROR_CODES = [
   'bug',
 ] as const satisfies readonly ErrorCode[];
 
-/** Validates an error from a queue or a file. */
+/** An error in a form that can be stored, or sent to another process. */
 export const serializedErrorSchema = z.object({
   code: z.enum(ERROR_CODES),
   message: z.string(),
@@ -28,13 +24,14 @@ export const serializedErrorSchema = z.object({
     z.object({
       position: z.object({ file: z.string(), line: z.number(), column: z.number() }),
       message: z.string(),
-      expected: z.string().optional(),
-      near: z.string().optional(),
-      hint: z.string().optional(),
+      expected: z.string().exactOptional(),
+      near: z.string().exactOptional(),
+      hint: z.string().exactOptional(),
     }),
   ),
   stack: z.string().optional(),
 });
+export type SerializedError = Stored<typeof serializedErrorSchema>;
 
 export function serializeError(error: unknown): SerializedError {
   const chaosError = error instanceof ChaosError ? error : toFileError(error, { operation: 'write' });

@@ -3,7 +3,7 @@
  * them. docs/concepts/model.md explains each one under the same name. No other code may tolerate missing data.
  */
 import type { TimeSpan } from '../../collections/time-span.ts';
-import { JITTER_RATIO } from '../../events/events.ts';
+import { JITTER_RATIO } from '../../events/sample-jitter.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';
 import type { PartialValue } from '../../scenario/expression/partial-value.ts';
 import type { FaultBoundary } from '../log/run-times.ts';

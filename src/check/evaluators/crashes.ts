@@ -3,7 +3,7 @@ import { sumBy } from '../../collections/lists.ts';
 import { findStopSignal } from '../../errors/exit-status.ts';
 import type { AllowedExit, Plan } from '../../plan/plan.ts';
 import type { RunEvent } from '../../events/events.ts';
-import { formatProgramExit } from '../../events/exit-events.ts';
+import { formatProgramExit } from '../../events/format-events.ts';
 import { findExitCause, type ProgramExit } from './exit-causes.ts';
 import type { CheckResult } from '../result.ts';
 import type { RunTimes } from '../log/run-times.ts';

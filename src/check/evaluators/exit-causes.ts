@@ -2,7 +2,7 @@ import { findStopSignal } from '../../errors/exit-status.ts';
 import type { ExecParams } from '../../fault/exec/exec.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { RunEvent } from '../../events/events.ts';
-import type { ProgramExited } from '../../events/exit-events.ts';
+import type { ProgramExited } from '../../events/lab-events.ts';
 
 /** How long a program may take to shut down after a stop signal. */
 const MAX_SHUTDOWN_NS = 11e9;

@@ -1,12 +1,7 @@
+import type { z } from 'zod';
 import { ChaosError, type Problem } from '../../errors/chaos-error.ts';
-import type { HostEvent, RunEvent } from '../../events/events.ts';
-import {
-  eventShapes,
-  hostEventShapes,
-  findShapeMismatch,
-  type ShapeMismatch,
-  type RecordShapes,
-} from './record-shapes.ts';
+import { runEventBodySchema, type RunEvent } from '../../events/events.ts';
+import { hostEventBodySchema, type HostEvent } from '../../events/host-events.ts';
 
 export interface ParsedLog<T> {
   readonly records: readonly T[];
@@ -24,12 +19,12 @@ export function readEvents(text: string): ParsedLog<RunEvent> {
 
 /** Parses host.ndjson with the same rules as `readEvents`. */
 export function readHostEvents(text: string): ParsedLog<HostEvent> {
-  return readAll(new LogReader<HostEvent>('host.ndjson', 'wall', hostEventShapes), text);
+  return readAll(new LogReader<HostEvent>('host.ndjson', 'wall', hostEventBodySchema), text);
 }
 
 /** Creates a streaming reader, for logs that exceed the maximum string length. */
 export function createEventReader(path = 'events.ndjson'): LogReader<RunEvent> {
-  return new LogReader<RunEvent>(path, 't', eventShapes);
+  return new LogReader<RunEvent>(path, 't', runEventBodySchema);
 }
 
 function readAll<T>(reader: LogReader<T>, text: string): ParsedLog<T> {
@@ -41,7 +36,7 @@ function readAll<T>(reader: LogReader<T>, text: string): ParsedLog<T> {
 export class LogReader<T> {
   readonly #file: string;
   readonly #timeKey: string;
-  readonly #shapes: RecordShapes;
+  readonly #schema: z.ZodType;
   readonly #records: T[] = [];
   /** Interning saves memory, because millions of events repeat a few hundred strings. */
   readonly #internedStrings = new Map<string, string>();
@@ -49,10 +44,10 @@ export class LogReader<T> {
   /** The text after the last newline. */
   #partialLine = '';
 
-  constructor(file: string, timeKey: string, shapes: RecordShapes) {
+  constructor(file: string, timeKey: string, schema: z.ZodType) {
     this.#file = file;
     this.#timeKey = timeKey;
-    this.#shapes = shapes;
+    this.#schema = schema;
   }
 
   add(chunk: string): void {
@@ -88,8 +83,11 @@ export class LogReader<T> {
   #parseLine(raw: string): boolean {
     const record = parseRecord(raw, this.#timeKey);
     if (record === undefined) return false;
-    const mismatch = findShapeMismatch(record, this.#shapes);
-    if (mismatch !== undefined) throw invalidFieldError(this.#file, { line: this.#lineNumber, raw, record, mismatch });
+    const issue = this.#schema.safeParse(record).error?.issues[0];
+    // Another release may log types that this one does not know.
+    if (issue !== undefined && issue.path[0] !== 'type') {
+      throw invalidFieldError(this.#file, { line: this.#lineNumber, raw, record, issue });
+    }
     for (const key in record) {
       const value = record[key];
       if (typeof value === 'string') record[key] = this.#intern(value);
@@ -127,19 +125,34 @@ interface InvalidFieldInfo {
   readonly line: number;
   readonly raw: string;
   readonly record: Readonly<Record<string, unknown>>;
-  readonly mismatch: ShapeMismatch;
+  readonly issue: z.core.$ZodIssue;
 }
 
-function invalidFieldError(file: string, { line, raw, record, mismatch }: InvalidFieldInfo): ChaosError {
-  const { key, expected } = mismatch;
+function invalidFieldError(file: string, { line, raw, record, issue }: InvalidFieldInfo): ChaosError {
+  const key = String(issue.path[0]);
   const json = JSON.stringify(record[key]) as string | undefined;
   const excerpt = json !== undefined && json.length > 60 ? `${json.slice(0, 60)}...` : json;
   return damagedLogError({
     position: { file, line, column: Math.max(0, raw.indexOf(`"${key}":`)) + 1 },
     message: `the ${String(record['type'])} event has ${json === undefined ? `no '${key}'` : `an invalid '${key}': ${String(excerpt)}`}`,
-    expected,
+    expected: describeExpected(issue) + (issue.path.length > 1 ? ` at ${issue.path.join('.')}` : ''),
     hint: 'the file may have been edited; run the scenario again',
   });
+}
+
+const TYPE_NAMES: Readonly<Record<string, string>> = {
+  string: 'a string',
+  boolean: 'true or false',
+  array: 'a list',
+  tuple: 'a list',
+  object: 'a map',
+  record: 'a map',
+};
+
+function describeExpected(issue: z.core.$ZodIssue): string {
+  if (issue.code === 'invalid_value') return `one of ${issue.values.join(', ')}`;
+  if (issue.code === 'custom') return issue.message;
+  return (issue.code === 'invalid_type' ? TYPE_NAMES[issue.expected] : undefined) ?? 'a value that chaos writes';
 }
 
 function invalidLineError(file: string, line: number): ChaosError {

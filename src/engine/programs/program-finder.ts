@@ -17,7 +17,7 @@ import {
 import { findAdoptingNode } from '../../lab/supervise/adopted-programs.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import { COMMAND_SERVICE, isInteractiveShell } from '../../lab/node-command.ts';
-import type { ProgramRole } from '../../events/exit-events.ts';
+import type { ProgramRole } from '../../events/lab-events.ts';
 import { findOutputSources, type OutputSource } from './last-output.ts';
 
 /** SIGINT and SIGQUIT in a signal mask of /proc/<pid>/status. */

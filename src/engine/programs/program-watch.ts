@@ -6,7 +6,8 @@ import { isAlive, type ProcessInfo } from '../../linux/process/processes.ts';
 import type { LabEvent, StartedLab, StartedNode } from '../../lab/lab.ts';
 import { COMMAND_SERVICE } from '../../lab/node-command.ts';
 import { wasConfiguredWithin } from '../../lab/supervise/unfinished-boots.ts';
-import { formatProgramExit, type ProgramExited } from '../../events/exit-events.ts';
+import { formatProgramExit } from '../../events/format-events.ts';
+import type { ProgramExited } from '../../events/lab-events.ts';
 import { readLastOutputLines, logFileSource, type OutputSource } from './last-output.ts';
 import { ProgramFinder, readInitProcess, type FoundProgram } from './program-finder.ts';
 

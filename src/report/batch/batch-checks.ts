@@ -1,23 +1,12 @@
 import { formatCount, formatList } from '../../check/format.ts';
-import type { Verdict } from '../../check/result.ts';
+import type { Stored } from '../../collections/stored.ts';
 import { OUTCOME_LABELS } from '../format-values.ts';
 import { renderMarkdownTable } from '../markdown.ts';
 import { toPrintableLine } from '../paint.ts';
 import { OUTCOME_ICONS } from '../summary-markdown.ts';
+import type { batchCheckSchema } from './batch-check.schema.ts';
 
-/** The result of a check that belongs to several runs of a batch, not to a single run. */
-export interface BatchCheck {
-  /** 'command' is a problem of the whole command, such as a missing shard. */
-  readonly kind: 'reached' | 'compare' | 'gate' | 'command';
-  readonly scenario: string;
-  readonly file: string;
-  /** Set if the check is about one parameter combination, and not about all runs of the scenario. */
-  readonly variant?: readonly string[];
-  readonly name: string;
-  /** 'skipped' means that the command did not ask for the runs that the check needs. */
-  readonly outcome: Verdict | 'skipped';
-  readonly reason: string;
-}
+export type BatchCheck = Stored<typeof batchCheckSchema>;
 
 export function isProblem({ outcome }: Pick<BatchCheck, 'outcome'>): boolean {
   return outcome === 'fail' || outcome === 'inconclusive';

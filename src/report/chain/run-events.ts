@@ -1,5 +1,5 @@
 import type { TimeSpan } from '../../collections/time-span.ts';
-import { formatAssertion } from '../../events/assertion-events.ts';
+import { formatAssertion } from '../../events/format-events.ts';
 import type { ChainEvent } from '../../observe/chain.ts';
 import { formatStepSummary } from '../sections/excerpt.ts';
 import type { ChainSource } from './chain-source.ts';

@@ -1,7 +1,7 @@
 import { formatLinkDirection } from '../../check/explain/format-verification.ts';
 import type { SignalHistories } from '../../check/log/signal-history.ts';
 import { formatCount } from '../../check/format.ts';
-import { formatAssertion } from '../../events/assertion-events.ts';
+import { formatAssertion } from '../../events/format-events.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { formatRequestFailure } from '../../probe/requests/failure.ts';
 import type { RunPhase, RunEndReason, RunEvent } from '../../events/events.ts';

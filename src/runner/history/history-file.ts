@@ -1,8 +1,8 @@
 import { appendFileSync, closeSync, fstatSync, openSync, readFileSync, readSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { z } from 'zod';
 import { shortChecksum } from '../../linux/hash/short-checksum.ts';
 import { tryParseJson } from '../../collections/try-parse-json.ts';
+import { batchRecordSchema } from '../../history/batch-record.schema.ts';
 import type { BatchRecord } from '../../history/batch-records.ts';
 import type { NotRun } from '../../history/history-data.ts';
 import type { EntryMeasure, RunEntry } from '../../history/run-entry.ts';
@@ -189,29 +189,6 @@ function toRunEntry(perRun: PerRunFields | undefined, kind: SharedRunFields | un
   };
   return hasRequiredFields(run) ? run : undefined;
 }
-
-const texts = z.array(z.string());
-const batchRecordSchema = z.object({
-  scenario: z.string(),
-  invokedAt: z.string(),
-  variants: z.array(texts),
-  checks: z.array(
-    z.object({
-      kind: z.enum(['reached', 'compare', 'gate']),
-      scenario: z.string(),
-      file: z.string(),
-      variant: texts.optional(),
-      name: z.string(),
-      outcome: z.enum(['pass', 'fail', 'inconclusive', 'skipped']),
-      reason: z.string(),
-    }),
-  ),
-  distrusted: z.array(z.object({ variant: texts, seed: z.number(), reason: z.string() })),
-  retried: texts.optional(),
-  gate: z
-    .object({ since: z.string(), tolerance: z.number(), baseline: z.string().optional(), paths: texts })
-    .optional(),
-});
 
 const CHECK_OUTCOMES = ['pass', 'fail', 'known'] as const;
 

@@ -45,13 +45,21 @@ describe('readEvents', () => {
       { type: 'not-undone', what: ['a', {}] },
       28,
       `the not-undone event has an invalid 'what': ["a",{}]`,
-      /^a list in which /,
+      /^a string at what\.1$/,
     ],
     [
       { type: 'settled', holds: true, conditions: [{ text: 'a' }] },
       38,
       `the settled event has an invalid 'conditions': [{"text":"a"}]`,
-      /signals/,
+      / at conditions\.0\.value$/,
+    ],
+    [{ type: 'signal', signal: 'x' }, 1, "the signal event has no 'value'", /^a number, a string, /],
+    [{ type: 'store-request', does: 'append' }, 1, "the store-request event has no 'record'", /^a number$/],
+    [
+      { type: 'store-request', does: 'erase' },
+      31,
+      `the store-request event has an invalid 'does': "erase"`,
+      /^a value /,
     ],
   ] as const) {
     it(`rejects an event with an invalid field: ${message}`, () => {

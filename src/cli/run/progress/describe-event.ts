@@ -1,6 +1,5 @@
-import { formatAssertion } from '../../../events/assertion-events.ts';
+import { formatAssertion, formatProgramExit } from '../../../events/format-events.ts';
 import { isLogOnlyEvent } from '../../../events/log-only-event.ts';
-import { formatProgramExit } from '../../../events/exit-events.ts';
 import type { NodeInitExit } from '../../../events/lab-events.ts';
 import type { ConditionState, RunEvent } from '../../../events/events.ts';
 import { formatLabTimestamp, formatElapsedMs } from '../../format-time.ts';

@@ -1,62 +1,34 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import { fileNameSchema, validate } from '../../../batch/request-schema.ts';
+import type { Stored } from '../../../collections/stored.ts';
 import { tryParseJson } from '../../../collections/try-parse-json.ts';
 import { ChaosError } from '../../../errors/chaos-error.ts';
 import { makeDirectory } from '../../../linux/fs/make-directory.ts';
 import { readTextFile } from '../../../linux/fs/text-file.ts';
 import { replaceFile } from '../../../runner/history/history-file.ts';
-import type { RunIdentity } from '../../../runner/read/planned-runs.ts';
 import { serializedErrorSchema, type SerializedError } from '../../../runner/serialized-error.ts';
-import type { RejectedScenario } from '../batch/rejected-scenario.ts';
-import type { BatchResults, FinishedOutcome, MissingOutcome, RunOutcome } from '../output/outcomes.ts';
 import { getShardNumber, MAX_SHARDS, type Shard } from './shard.ts';
 
 const SCHEMA = 'chaos.shard/1';
 const MAX_FILE_BYTES = 256 * 2 ** 20;
 
-/** The same in all shards of a batch. */
-export interface ShardedBatch {
-  /** Tells the batch from an earlier one with the same command. Null if neither the user nor the CI system gave one. */
-  readonly id: string | null;
-  readonly build: string;
-  /** The options that change the runs, and are not part of their names. */
-  readonly options: readonly string[];
-  /** The runs of all shards, so that the runs of a missing shard can be named. */
-  readonly runs: readonly RunIdentity[];
-}
-
-export type ShardResult = { readonly name: string } & (
-  | (Pick<FinishedOutcome, 'type' | 'isBug' | 'problem' | 'mismatch' | 'reuseNote'> & {
-      /** These identify the run that belongs to the result, because its directory could hold another one by now. */
-      readonly startedAt: string;
-      readonly digest: string;
-    })
-  | Pick<MissingOutcome, 'type' | 'error'>
-);
+const text = z.string();
 
 /** The record that a shard leaves next to its run directories, for `chaos merge`. */
-export interface ShardFile {
-  readonly schema: typeof SCHEMA;
-  readonly shard: Shard;
-  readonly batch: ShardedBatch;
-  readonly startedAt: string;
-  /** The scenarios whose runs could not even be listed. */
-  readonly rejected: readonly RejectedScenario[];
-  /** Null until the shard has ended. */
-  readonly results: readonly ShardResult[] | null;
-}
-
-const text = z.string();
 const fileSchema = z.object({
   schema: z.literal(SCHEMA),
   shard: z
     .object({ number: z.int().min(1), count: z.int().max(MAX_SHARDS) })
     .refine(({ number, count }) => number <= count, 'the number is larger than the count'),
+  /** The same in all shards of a batch. */
   batch: z.object({
+    /** Tells the batch from an earlier one with the same command. Null if neither the user nor the CI system gave one. */
     id: text.nullable(),
     build: text,
+    /** The options that change the runs, and are not part of their names. */
     options: z.array(text),
+    /** The runs of all shards, so that the runs of a missing shard can be named. */
     runs: z.array(
       z.object({
         name: fileNameSchema,
@@ -69,13 +41,16 @@ const fileSchema = z.object({
     ),
   }),
   startedAt: z.iso.datetime(),
+  /** The scenarios whose runs could not even be listed. */
   rejected: z.array(z.object({ scenario: text, file: text, error: serializedErrorSchema })),
+  /** Null until the shard has ended. */
   results: z
     .array(
       z.discriminatedUnion('type', [
         z.object({
           name: text,
           type: z.literal('finished'),
+          /** These identify the run that belongs to the result, because its directory could hold another one by now. */
           startedAt: text,
           digest: text,
           isBug: z.boolean(),
@@ -88,6 +63,9 @@ const fileSchema = z.object({
     )
     .nullable(),
 });
+export type ShardFile = Stored<typeof fileSchema>;
+export type ShardedBatch = ShardFile['batch'];
+export type ShardResult = NonNullable<ShardFile['results']>[number];
 
 export function getShardFilePath(directory: string, { number, count }: Shard): string {
   return join(directory, `shard-${number}-of-${count}.json`);

@@ -1,0 +1,15 @@
+import { z } from 'zod';
+
+/** The result of a check that belongs to several runs of a batch, not to a single run. history.ndjson stores it. */
+export const batchCheckSchema = z.object({
+  /** 'command' is a problem of the whole command, such as a missing shard. */
+  kind: z.enum(['reached', 'compare', 'gate', 'command']),
+  scenario: z.string(),
+  file: z.string(),
+  /** Set if the check is about one parameter combination, and not about all runs of the scenario. */
+  variant: z.array(z.string()).exactOptional(),
+  name: z.string(),
+  /** 'skipped' means that the command did not ask for the runs that the check needs. */
+  outcome: z.enum(['pass', 'fail', 'inconclusive', 'skipped']),
+  reason: z.string(),
+});
