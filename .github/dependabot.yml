@@ -1,7 +1,7 @@
 version: 2
 updates:
   - package-ecosystem: npm
-    directory: /
+    directories: [/, /scripts/site]
     schedule:
       interval: weekly
     groups:

@@ -90,6 +90,7 @@ const EXTENDED = [
   'run/storms',
   'run/stretched-gateways',
   'run/vrrp-loss',
+  'site/',
 ];
 
 /** These take minutes. They start first, so that no worker is left alone with one of them at the end. */

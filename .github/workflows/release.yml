@@ -91,7 +91,8 @@ jobs:
       - uses: ./.github/actions/setup
         with:
           full: 'false'
-      - run: .ci/as-root npm run site -- /tmp/site
+      # GitHub Pages serves a repository's site under its name.
+      - run: .ci/as-root env "CHAOS_SITE_BASE=/${GITHUB_REPOSITORY#*/}/" npm run site -- /tmp/site
       - uses: actions/upload-pages-artifact@v4
         with:
           path: /tmp/site

@@ -38,7 +38,7 @@ const CONNECTION_OPTIONS = inGroup('host', {
   heartbeat: {
     type: 'string',
     value: 'DURATION',
-    about: 'with --on: treat the connection as lost if no heartbeat arrives in this time (default: 30s)',
+    about: 'with --on: treat the connection as lost if no heartbeat arrives in this time, 2s to 1h (default: 30s)',
     schema: duration({ min: 2 * NS_PER_S, max: 3600 * NS_PER_S }),
   },
 });

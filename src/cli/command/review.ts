@@ -46,7 +46,7 @@ export const command = defineCommand({
   ],
   options: reviewOptions,
   examples: [
-    ['chaos review main site.clab.yml', 'exit code 0: no regression, 1: differences, 2: inconclusive'],
+    ['chaos review main site.clab.yml', 'exit code 0: no regression, 1: regression or changed role, 2: inconclusive'],
     ['chaos review site.clab.yml --new-image chaos/frr=frr@trixie', 'compare two versions of FRR'],
     ['chaos review site.clab.yml', 'find the single points of failure'],
   ],

@@ -44,7 +44,7 @@ export const command = defineCommand({
     tries: {
       type: 'string',
       value: 'N',
-      about: 'number of runs that must pass without a step (default: 3)',
+      about: 'number of runs that must pass without a step, 3 to 100 (default: 3)',
       schema: wholeNumber.pipe(
         z
           .number()

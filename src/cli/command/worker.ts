@@ -27,7 +27,7 @@ export const command = defineCommand({
   about: 'take runs from a queue until stopped',
   positionals: [queueArgument],
   options: {
-    jobs: runOptions.jobs,
+    jobs: { ...runOptions.jobs, about: 'number of parallel runs (default: one per core)' },
     name: {
       type: 'string',
       value: 'NAME',

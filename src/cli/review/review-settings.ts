@@ -29,7 +29,7 @@ export const reviewOptions = {
   endpoint: {
     type: 'list',
     value: 'NODE',
-    about: 'send test traffic between these nodes (default: hosts and loopback addresses)',
+    about: 'send test traffic between these nodes, up to 32 (default: hosts and loopback addresses)',
   },
   moments: {
     type: 'string',

@@ -29,7 +29,8 @@ export const runOptions = {
   jobs: {
     type: 'string',
     value: 'N',
-    about: 'number of parallel runs (default: one per core, limited by the free memory)',
+    about:
+      'number of parallel runs (default: one per core, limited by the free memory; with --queue, as many as the workers take)',
     schema: wholeNumber.pipe(z.number().min(1, 'must be at least 1').max(64, 'must be at most 64')),
   },
   verbose: {
@@ -56,7 +57,7 @@ export const runOptions = {
     },
     'keep-on-failure': {
       type: 'boolean',
-      about: 'keep the lab up if the run fails or never becomes ready',
+      about: 'keep the lab up if the run fails or never becomes ready; not with --on, --queue or an existing lab',
     },
     frames: { type: 'boolean', about: 'capture all packets, so that chaos pcap needs no replay' },
   }),
@@ -81,8 +82,7 @@ export const runOptions = {
     keep: {
       type: 'string',
       value: 'N',
-      about:
-        'delete all runs except the newest N batches; commands less than an hour apart form one batch, unless one repeats a run',
+      about: 'delete all runs except those of the newest N batches',
       schema: wholeNumber.pipe(z.number().min(1, 'must be at least 1')),
     },
     'keep-runs': {
