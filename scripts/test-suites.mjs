@@ -111,7 +111,11 @@ const LONG = [
   'hunt/hunt',
 ];
 
-const LONG_BROWSER_FILES = ['test/browser/report-page.test.ts', 'test/browser/dashboard-page.test.ts'];
+const LONG_BROWSER_FILES = [
+  'test/browser/every-page.test.ts',
+  'test/browser/report-page.test.ts',
+  'test/browser/dashboard-page.test.ts',
+];
 
 export const SUITES = ['fast', 'quick', 'warp', 'real-time', 'extended', 'browser'];
 

@@ -6,14 +6,16 @@ import { escapeMarkupAndQuotes } from '../report/escape-text.ts';
 import { buildDashboardHeadline } from './headline.ts';
 import { selectLatestResults, type LatestResults, type LiveHistory } from './latest-results.ts';
 import { RUN_OUTCOMES, encodePathAsUrl, packHistory } from './packed-history.ts';
+import { findRegressions, type Regression } from './regressions.ts';
 import type { RunEntry } from './run-entry.ts';
 
 /** Renders index.html, the dashboard of all runs in a directory. */
 export function renderDashboardHtml(data: LiveHistory, assets: PageAssets): string {
   const title = `chaos: ${formatCount(data.runs.length, 'run')}`;
   const latest = selectLatestResults(data);
-  const noscriptHtml = renderNoscriptList(data, latest, title);
-  return renderHtmlPage({ title, data: packHistory(data, latest), noscriptHtml }, assets);
+  const regressions = findRegressions(data);
+  const noscriptHtml = renderNoscriptList(data, latest, regressions, title);
+  return renderHtmlPage({ title, data: packHistory(data, latest, regressions), noscriptHtml }, assets);
 }
 
 /**
@@ -22,7 +24,12 @@ export function renderDashboardHtml(data: LiveHistory, assets: PageAssets): stri
  */
 const MAX_NOSCRIPT_RUNS = 200;
 
-function renderNoscriptList({ runs }: LiveHistory, latest: LatestResults, title: string): string {
+function renderNoscriptList(
+  { runs, pages = [] }: LiveHistory,
+  latest: LatestResults,
+  regressions: readonly Regression[],
+  title: string,
+): string {
   const headline = buildDashboardHeadline(
     [
       ...latest.runs.map(({ scenario, outcome }) => ({ scenario, state: outcome })),
@@ -32,6 +39,7 @@ function renderNoscriptList({ runs }: LiveHistory, latest: LatestResults, title:
       ),
     ],
     latest.running.map(({ scenario }) => scenario),
+    regressions,
   );
   const newest = runs.slice(-MAX_NOSCRIPT_RUNS).reverse();
   const items = RUN_OUTCOMES.flatMap((outcome) => newest.filter((run) => run.outcome === outcome));
@@ -40,7 +48,8 @@ function renderNoscriptList({ runs }: LiveHistory, latest: LatestResults, title:
 <p>Most recent runs, with failures first:</p>
 <ul>
 ${items.map((run) => `<li>${renderNoscriptItem(run)}</li>`).join('\n')}
-</ul>`;
+</ul>
+${pages.map(({ path }) => `<p><a href="${escapeMarkupAndQuotes(encodePathAsUrl(path))}">${escapeMarkupAndQuotes(path)}</a></p>`).join('\n')}`;
 }
 
 function renderNoscriptItem({ directory, report, scenario, variant, seed, outcome, reason }: RunEntry): string {

@@ -5,7 +5,7 @@ import { isFailingState, type DashboardCellState } from './board.ts';
 export interface DashboardHeadline {
   readonly text: string;
   /** Empty when there is no result yet. */
-  readonly outcome: 'pass' | 'fail' | 'inconclusive' | '';
+  readonly outcome: 'pass' | 'fail' | 'inconclusive' | 'regressed' | '';
 }
 
 export interface ScenarioState {
@@ -30,6 +30,7 @@ const PROBLEM_CATEGORIES: readonly {
 export function buildDashboardHeadline(
   results: readonly ScenarioState[],
   running: readonly string[],
+  regressions: readonly { readonly isConfirmed: boolean }[] = [],
 ): DashboardHeadline {
   const scenarios = [...groupBy(results, ({ scenario }) => scenario).values()];
   const runningCount = new Set(running).size;
@@ -48,9 +49,15 @@ export function buildDashboardHeadline(
   });
   const allPassText = ['The scenario passes', 'Both scenarios pass'][scenarios.length - 1] ?? `All ${total} pass`;
   const parts = problems.length > 0 ? problems : [allPassText];
+  const confirmedCount = regressions.filter(({ isConfirmed }) => isConfirmed).length;
+  const worse =
+    confirmedCount > 0
+      ? `${formatCount(confirmedCount, 'measure')} got worse`
+      : `${formatCount(regressions.length, 'measure')} may be worse`;
+  if (regressions.length > 0) parts.push(problems.length > 0 ? worse : `but ${worse}`);
   const isFailing = results.some(({ state }) => isFailingState(state));
   return {
     text: [...parts, ...(runningCount > 0 ? [`${runningCount} running`] : [])].join(', '),
-    outcome: isFailing ? 'fail' : problems.length > 0 ? 'inconclusive' : 'pass',
+    outcome: isFailing ? 'fail' : problems.length > 0 ? 'inconclusive' : regressions.length > 0 ? 'regressed' : 'pass',
   };
 }

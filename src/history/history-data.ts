@@ -1,3 +1,4 @@
+import type { PageSummary } from '../report/html/page-summary.ts';
 import type { BatchRecord } from './batch-records.ts';
 import type { RunEntry } from './run-entry.ts';
 
@@ -16,6 +17,15 @@ export interface NotRun {
   readonly reason: string;
 }
 
+/** A sweep, hunt or review page below the dashboard. */
+export interface ListedPage {
+  readonly kind: 'sweep' | 'hunt' | 'review';
+  /** Relative to the dashboard's directory. */
+  readonly path: string;
+  readonly writtenMs: number;
+  readonly summary: PageSummary | undefined;
+}
+
 /** The input of the dashboard. */
 export interface HistoryData {
   /** Sorted with the oldest first. */
@@ -28,4 +38,5 @@ export interface HistoryData {
    * directory.
    */
   readonly tables?: readonly string[];
+  readonly pages?: readonly ListedPage[];
 }

@@ -4,8 +4,9 @@ import { InternTable } from '../report/intern-table.ts';
 import { getExactValue } from '../report/measure-status.ts';
 import { getCheckedVariants, listRecordedProblems } from './batch-records.ts';
 import { groupIntoBatches } from './batches.ts';
-import type { HistoryData, NotRun } from './history-data.ts';
+import type { HistoryData, ListedPage, NotRun } from './history-data.ts';
 import { selectLatestResults, type LatestResults } from './latest-results.ts';
+import type { Regression } from './regressions.ts';
 import type { RunEntry, RunOutcome } from './run-entry.ts';
 import { findUnrepeatableRuns } from './unrepeatable.ts';
 
@@ -30,7 +31,9 @@ export interface PackedHistory {
   readonly runs: readonly PackedRun[];
   readonly notRun: readonly PackedNotRun[];
   readonly checks: readonly PackedCheck[];
+  readonly regressions: readonly PackedRegression[];
   readonly tables: readonly string[];
+  readonly pages: readonly ListedPage[];
   /** The number of older runs that the page omits. */
   readonly omittedRunCount: number;
   /** The indexes of the runs that were created by `chaos replay`. */
@@ -80,6 +83,13 @@ export interface PackedCheck {
   readonly isLatest: boolean;
 }
 
+export interface PackedRegression extends Pick<Regression, 'before' | 'after' | 'isConfirmed'> {
+  readonly row: number;
+  readonly batch: number;
+  /** An index into the measures of the row. */
+  readonly measure: number;
+}
+
 /** Most severe first. A packed run stores the index of its outcome. */
 export const RUN_OUTCOMES = ['not-clean', 'fail', 'inconclusive', 'unfinished', 'pass'] as const;
 
@@ -91,8 +101,12 @@ interface MutableDashboardRow extends DashboardRow {
   readonly measureIndexes: Map<string, number>;
 }
 
-export function packHistory(data: HistoryData, latest: LatestResults = selectLatestResults(data)): PackedHistory {
-  const { runs: all, tables = [] } = data;
+export function packHistory(
+  data: HistoryData,
+  latest: LatestResults = selectLatestResults(data),
+  regressions: readonly Regression[] = [],
+): PackedHistory {
+  const { runs: all, tables = [], pages = [] } = data;
   const runs = limitRuns(all, new Set([...latest.runs, ...latest.running]));
   const notRun = getUnresolvedNotRun({ ...data, runs });
   const texts = new InternTable<string>();
@@ -158,6 +172,11 @@ export function packHistory(data: HistoryData, latest: LatestResults = selectLat
       return { row: internRow(check.scenario, variant), batch, state, text, isLatest };
     });
   });
+  const packedRegressions = regressions.map(({ run, measure, ...values }): PackedRegression => {
+    const row = internRow(run.scenario, run.variant);
+    const batch = batchIndexes.get(run.invokedAt) ?? -1;
+    return { ...values, row, batch, measure: rows.items[row]?.measureIndexes.get(measure) ?? -1 };
+  });
   return {
     rows: rows.items.map(({ measureIndexes: _, ...row }) => ({
       ...row,
@@ -169,7 +188,9 @@ export function packHistory(data: HistoryData, latest: LatestResults = selectLat
     runs: packed,
     notRun: packedNotRun,
     checks,
+    regressions: packedRegressions,
     tables,
+    pages,
     omittedRunCount: all.length - runs.length,
     replays: runs.flatMap(({ isReplay }, i) => (isReplay === true ? [i] : [])),
     latest: { runs: toIndexes(latest.runs), notRun: latestNotRun, running: toIndexes(latest.running) },

@@ -1,7 +1,6 @@
 import { joinFirst } from '../collections/lists.ts';
 import { isUsable } from '../check/is-usable.ts';
 import { getClaims } from './report-claims.ts';
-import { formatExpectedFailures } from '../check/verdict.ts';
 import { formatCount, toSentence } from '../check/format.ts';
 import { groupBy } from '../collections/group-by.ts';
 import {
@@ -13,6 +12,7 @@ import {
   formatViolationTimes,
 } from './format-values.ts';
 import { formatRunReached } from './format-reached.ts';
+import { formatPassReason, formatRunHeadline, hasSeveralLedgers } from './run-headline.ts';
 import { getLedgerSentences } from './format-ledger.ts';
 import {
   formatLabeledLine,
@@ -97,37 +97,6 @@ function formatHeaderLines(report: Report, paint: Paint): string[] {
     `${label}  ${toPrintableLine(toSentence(formatRunHeadline(report)))}`,
     ...[...details, ...ledgerSentences].map((line) => `  ${toPrintableLine(line)}`),
   ];
-}
-
-function hasSeveralLedgers({ ledgers = [] }: Report): boolean {
-  return ledgers.length > 1;
-}
-
-/**
- * Returns the one-line result of a run. For a pass or a failure this is the scenario's `answer`, or else a summary that
- * does not repeat the check details below it.
- */
-export function formatRunHeadline(report: Report): string {
-  const { outcome, answer, judgement } = report.verdict;
-  if (outcome !== 'pass' && outcome !== 'fail') return judgement;
-  if (answer !== undefined) return answer;
-  const ledgerSummary = getLedgerSentences(report).join(' ');
-  const hasLedgerSummary = ledgerSummary !== '' && !hasSeveralLedgers(report);
-  if (outcome === 'pass') return hasLedgerSummary ? ledgerSummary : formatPassReason(report);
-  const failed = report.checks.filter((check) => check.outcome === 'fail');
-  const count = `${failed.length} of ${formatCount(report.checks.length, 'check')} failed`;
-  if (!hasLedgerSummary) return count;
-  // The ledger may have only good news.
-  const isAboutLedger = failed[0]?.signals.some((path) => path.startsWith(`${report.ledgers?.[0]?.name}.`)) ?? true;
-  return isAboutLedger ? ledgerSummary : `${count}. ${ledgerSummary}`;
-}
-
-/**
- * Returns the reason for a pass without the expected failures, which get separate lines. A note about a fault without
- * effect is kept.
- */
-function formatPassReason({ verdict, checks }: Report): string {
-  return verdict.judgement.replace(formatExpectedFailures(checks), '');
 }
 
 /**

@@ -34,7 +34,7 @@ function getInlineSourceDirectives(head: string): readonly string[] {
   const [scripts, styles] = [findHashes('script-src'), findHashes('style-src')];
   return [
     `script-src ${scripts.length === 0 ? "'none'" : scripts.join(' ')}`,
-    // The pages that compare several runs (table-*.html) use an inline style without a hash. They have no script.
+    // The table-*.html pages of older versions have an inline style without a hash, and no script.
     `style-src ${styles.length === 0 ? "'unsafe-inline'" : styles.join(' ')}`,
     'img-src data:',
   ];

@@ -9,7 +9,12 @@ import { renderHtmlPage, type PageAssets } from '../report/html/html-page.ts';
 import { formatMs } from '../report/format-values.ts';
 import { createReportRenderers, type EvaluatedRun } from '../report/render-reports.ts';
 import { isRunDirectory } from '../runner/bound/bound-entries.ts';
-import { HISTORY_FILE, readHistoryLines, type HistoryLines, type HistoryRunLine } from '../runner/history/history-file.ts';
+import {
+  HISTORY_FILE,
+  readHistoryLines,
+  type HistoryLines,
+  type HistoryRunLine,
+} from '../runner/history/history-file.ts';
 import { evaluateRunDirectory, readPageAssets } from '../runner/evaluate-run-directory.ts';
 import { findHistory, toLiveHistory } from '../runner/history/read-history.ts';
 import { isRunDirectoryLocked } from '../runner/directory/run-directory.ts';
@@ -52,6 +57,7 @@ export class ServedPageRenderer {
       data.notRun,
       data.records,
       data.tables,
+      data.pages,
     ];
     const currentVersion = shortChecksum(JSON.stringify(content));
     if (currentVersion === version) return undefined;

@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { escapeMarkupAndQuotes } from '../report/escape-text.ts';
 import { DATA_FILE_POLICY } from './content-security-policy.ts';
-import { renderHtmlDocument } from '../report/html/html-page.ts';
+import { renderStaticPage } from '../report/html/html-page.ts';
+import { readStaticPageAssets } from '../runner/evaluate-run-directory.ts';
 
 export const HTML_TYPE = 'text/html; charset=utf-8';
 export const JSON_TYPE = 'application/json; charset=utf-8';
@@ -74,11 +74,9 @@ export function sendNotice(
   response: ServerResponse,
   { status, text, hint = '', autoRefresh = false }: NoticePage,
 ): void {
-  const body = renderHtmlDocument({
-    title: text,
-    style: 'body{font:1rem/1.5 system-ui,sans-serif;max-width:40rem;margin:20vh auto;padding:0 1.5rem}',
-    body: `<main><h1>${escapeMarkupAndQuotes(text)}</h1><p>${escapeMarkupAndQuotes(hint)}</p></main>`,
-  });
+  const header = { kind: 'Server', title: text, outcome: '', notes: [hint] };
+  const link = status === 404 ? '<p><a href="/">Open the dashboard</a></p>' : '';
+  const body = renderStaticPage({ header, body: link }, { ...readStaticPageAssets(), script: '' });
   const contentSecurityPolicy = DATA_FILE_POLICY.replace(
     "default-src 'none'",
     "default-src 'none'; style-src 'unsafe-inline'",

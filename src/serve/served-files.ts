@@ -8,7 +8,7 @@ export const SERVED_PAGE_FILES = { page: 'report.html', index: 'index.html' } as
  * XML is served as plain text, because a style sheet inside it could make the browser display arbitrary content.
  */
 const SERVED_FILE_TYPES: readonly (readonly [name: RegExp, type: string])[] = [
-  [/^report\.html$/u, HTML_TYPE],
+  [/^(?:report|hunt|review)\.html$/u, HTML_TYPE],
   [/^(?:report|run-summary)\.json$/u, JSON_TYPE],
   [/^(?:summary\.md|junit\.xml)$/u, 'text/plain; charset=utf-8'],
   [/^metrics\.prom$/u, 'application/openmetrics-text; version=1.0.0; charset=utf-8'],

@@ -46,8 +46,7 @@ export class RunSite {
       if (file === SERVED_PAGE_FILES.page && this.#isServedRunDirectory(directory)) {
         sendServedPage(request, response, { query, document: await this.#getPageCache(directory).get() });
       } else {
-        const hint = 'The dashboard at / lists all runs.';
-        sendNotice(request, response, { status: 404, text: 'Page not found', hint });
+        sendNotice(request, response, { status: 404, text: 'Page not found' });
       }
     }
   }

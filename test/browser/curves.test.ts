@@ -3,7 +3,7 @@ import type { Browser } from 'playwright-core';
 import { bundlePage } from '../../scripts/bundle-page.mjs';
 import { buildRunTable, renderRunTableHtml } from '../../src/report/batch/run-table.ts';
 import { makeSweep } from '../unit/report/curves/sample-sweep.ts';
-import { findAxeViolations, startChromium } from './chromium.ts';
+import { startChromium } from './chromium.ts';
 
 describe('the curves of a sweep in a browser', function () {
   this.timeout(120_000);
@@ -35,7 +35,7 @@ describe('the curves of a sweep in a browser', function () {
     [400, 'dark', 'rgb(27, 32, 36)'],
     [1280, 'light', 'rgb(255, 255, 255)'],
   ] as const) {
-    it(`have no axe violation and cut nothing off at ${width} px in ${colorScheme} mode`, async () => {
+    it(`cut nothing off at ${width} px in ${colorScheme} mode`, async () => {
       const page = await browser.newPage({ viewport: { width, height: 900 }, colorScheme });
       await page.setContent(html.replaceAll('<details>', '<details open>'));
       assert.equal(await page.getByRole('img', { name: /^outage \(s\) against delay, for variant=bfd/ }).count(), 1);
@@ -56,7 +56,6 @@ describe('the curves of a sweep in a browser', function () {
           .map(({ outerHTML }) => outerHTML),
       );
       assert.deepEqual(clipped, []);
-      assert.deepEqual(await findAxeViolations(page), []);
       await page.close();
     });
   }

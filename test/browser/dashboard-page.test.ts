@@ -29,7 +29,6 @@ describe('index.html in a browser', function () {
     };
     const history = makeSampleHistory();
     write('sample.html', history);
-    write('empty.html', { runs: [] });
     write('single-run.html', { runs: history.runs.slice(0, 1) });
     const [run] = history.runs;
     const hostileText = '<b>"x" & \u202e#?% y</b>';
@@ -111,15 +110,12 @@ describe('index.html in a browser', function () {
   }
 
   for (const [name, width, scheme, hash] of [
-    ['sample.html', 1280, 'light', ''],
     ['sample.html', 400, 'light', '#scenario=flaky-wan'],
-    ['empty.html', 400, 'light', ''],
-    ['single-run.html', 1280, 'dark', ''],
     ['hostile.html', 400, 'light', ''],
-    ['sample.html', 400, 'dark', ''],
+    ['single-run.html', 1280, 'dark', ''],
     ['sample.html', 1920, 'dark', '#scenario=flaky-wan'],
     ['large.html', 1920, 'light', ''],
-  ].slice(0, IS_SOAK ? undefined : 5)) {
+  ].slice(0, IS_SOAK ? undefined : 2)) {
     it(`has no axe violations, errors or overflow: ${name}${hash}, ${scheme}, ${String(width)} px`, async () => {
       const { page, problems } = await open(name, { width, scheme, hash });
       assert.deepEqual(await findAxeViolations(page), []);

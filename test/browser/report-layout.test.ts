@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { bundlePage } from '../../scripts/bundle-page.mjs';
-import { withDashboardPath } from '../../src/report/html/dashboard-link.ts';
 import { renderReports } from '../../src/report/render-reports.ts';
 import { flakyWanRun } from '../golden/flaky-wan-run.ts';
 import { makeConvergingRun } from '../unit/check/converging-run.ts';
@@ -14,8 +13,6 @@ import { splitBrainEvents } from '../unit/ledger/split-brain.ts';
 import { startChromium, waitUntil } from './chromium.ts';
 
 const COLLAPSED_SECTIONS = ['Expected failures', 'Passed checks', 'Measures', 'Fault verification'];
-const LINKED_REPORT = 'reports/batch #1/run/report.html';
-const COPIED_REPORT = 'elsewhere/batch #1/run/report.html';
 
 /** Lists the elements that hide content horizontally, and the text that lies outside the window or its chart. */
 const FIND_CLIPPED_SCRIPT = `[...document.querySelectorAll('#page *')].filter((element) => {
@@ -46,16 +43,11 @@ describe('the layout of report.html', function () {
       return renderReports({ run, events: lines, host: '', page: assets }).files['report.html'] ?? '';
     };
     const failing = renderReports({ ...flakyWanRun(1), page: assets }).files['report.html'] ?? '';
-    const linked = withDashboardPath(failing, ['reports', 'batch #1', 'run']);
     for (const [name, html] of Object.entries({
       'failing.html': failing,
       'convergence.html': renderHtml(makeConvergingRun({})),
       'ledger.html': renderHtml(makeRun({ more: splitBrainEvents() })),
-      'reports/index.html': '<h1>All runs</h1>',
-      [LINKED_REPORT]: linked,
-      [COPIED_REPORT]: linked,
     })) {
-      mkdirSync(dirname(join(root, name)), { recursive: true });
       writeFileSync(join(root, name), html);
     }
   });
@@ -111,19 +103,6 @@ describe('the layout of report.html', function () {
     await page.evaluate(`dispatchEvent(new Event('afterprint'))`);
     assert.deepEqual(await openSections(), ['Measures']);
   });
-
-  it('links to the dashboard', async () => {
-    await open(LINKED_REPORT);
-    await link('Dashboard').click();
-    await page.getByRole('heading', { name: 'All runs' }).waitFor();
-  });
-
-  for (const name of ['failing.html', COPIED_REPORT]) {
-    it(`has no dashboard link without a dashboard (${name})`, async () => {
-      await open(name);
-      assert.equal(await link('Dashboard').count(), 0);
-    });
-  }
 
   for (const name of ['failing.html', 'convergence.html', 'ledger.html']) {
     it(`cuts nothing off at 400 px (${name})`, async () => {

@@ -8,7 +8,6 @@ import { readEvents } from '../../src/check/log/read-log.ts';
 import type { PageAssets } from '../../src/report/html/html-page.ts';
 import type { PageLine } from '../../src/report/html/page-data.ts';
 import { createReportRenderers, evaluateLogs, renderReports } from '../../src/report/render-reports.ts';
-import { renderRunTableHtml, buildRunTable } from '../../src/report/batch/run-table.ts';
 import { flakyWanRun } from '../golden/flaky-wan-run.ts';
 import { always, makeRun } from '../unit/check/make-run.ts';
 import { splitBrainEvents } from '../unit/ledger/split-brain.ts';
@@ -47,14 +46,6 @@ describe('report.html in a browser', function () {
     };
     const sample = renderReports({ ...flakyWanRun(1), page });
     write('sample.html', sample.files['report.html']);
-    write(
-      'table.html',
-      renderRunTableHtml(
-        buildRunTable([sample.report, sample.report]),
-        await bundlePage('src/report/html/static/page'),
-      ),
-    );
-    write('empty.html', renderReports({ ...flakyWanRun(1), events: '', host: '', page }).files['report.html']);
     const { run, events } = makeRun({ more: splitBrainEvents() });
     const lines = events.map((event) => `${JSON.stringify(event)}\n`).join('');
     write('ledger.html', renderReports({ run, events: lines, host: '', page }).files['report.html']);
@@ -91,22 +82,23 @@ describe('report.html in a browser', function () {
     return { page, problems };
   }
 
-  for (const name of ['sample.html', 'empty.html', 'ledger.html', 'large.html', 'large-lab.html', 'table.html']) {
-    for (const scheme of ['light', 'dark'] as const) {
-      for (const width of [375, 1440]) {
-        // The soak tests the special pages in two combinations, one narrow and one wide. Other runs test half as many.
-        if (name !== 'sample.html' && (scheme === 'light') === (width === 1440)) continue;
-        if (!IS_SOAK && (name === 'sample.html' ? (scheme === 'light') === (width === 1440) : width === 1440)) continue;
-        it(`has no axe violations, errors or overflow: ${name}, ${scheme}, ${String(width)} px`, async () => {
-          const { page, problems } = await open(name, { width, scheme });
-          await page.evaluate(OPEN_SECTIONS_SCRIPT);
-          assert.deepEqual(await findAxeViolations(page), []);
-          const scrollWidth = await page.evaluate('document.documentElement.scrollWidth');
-          assert.equal(scrollWidth, width);
-          assert.deepEqual(problems, []);
-          await page.context().close();
-        });
-      }
+  // every-page.test.ts covers the ordinary reports.
+  for (const name of ['ledger.html', 'large.html', 'large-lab.html']) {
+    for (const [width, scheme] of (
+      [
+        [375, 'light'],
+        [1440, 'dark'],
+      ] as const
+    ).slice(0, IS_SOAK ? 2 : 1)) {
+      it(`has no axe violations, errors or overflow: ${name}, ${scheme}, ${String(width)} px`, async () => {
+        const { page, problems } = await open(name, { width, scheme });
+        await page.evaluate(OPEN_SECTIONS_SCRIPT);
+        assert.deepEqual(await findAxeViolations(page), []);
+        const scrollWidth = await page.evaluate('document.documentElement.scrollWidth');
+        assert.equal(scrollWidth, width);
+        assert.deepEqual(problems, []);
+        await page.context().close();
+      });
     }
   }
 

@@ -3,8 +3,7 @@ import type { Browser } from 'playwright-core';
 import { bundlePage } from '../../scripts/bundle-page.mjs';
 import { renderReviewHtml } from '../../src/review/report/review-html.ts';
 import { runModeledReview } from '../unit/review/modeled-review.ts';
-import { findAxeViolations, startChromium } from './chromium.ts';
-import { findOverflowingElements } from './overflowing-elements.ts';
+import { startChromium } from './chromium.ts';
 
 describe('the page of a review in a browser', () => {
   let browser: Browser | undefined;
@@ -16,7 +15,7 @@ describe('the page of a review in a browser', () => {
 
   after(() => browser?.close());
 
-  /** Checks the page in two widths and both color schemes, and then calls `inspect`. */
+  /** Calls `inspect` in two widths and both color schemes. */
   async function checkPage(models, inspect): Promise<void> {
     const { report, topology } = await runModeledReview(models);
     const html = renderReviewHtml(report, topology, await bundlePage('src/report/html/static/page'));
@@ -26,8 +25,6 @@ describe('the page of a review in a browser', () => {
     ] as const) {
       const page = await browser.newPage({ viewport: { width, height: 900 }, colorScheme });
       await page.setContent(html);
-      assert.deepEqual(await findOverflowingElements(page), []);
-      assert.deepEqual(await findAxeViolations(page), []);
       await inspect(page);
       await page.close();
     }

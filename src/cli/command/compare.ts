@@ -10,6 +10,7 @@ import { renderComparisonText } from '../../history/compare/format-comparison.ts
 import { renderComparisonHtml, type ComparedLocation } from '../../history/comparison-page/comparison-html.ts';
 import { makeDirectory } from '../../linux/fs/make-directory.ts';
 import { readPageAssets } from '../../runner/evaluate-run-directory.ts';
+import { findDashboardAbove, withDashboardLink } from '../../runner/history/link-dashboard.ts';
 import { defineCommand } from '../command.ts';
 import { parseRunSelector, selectSides, parseTolerance } from '../select-runs.ts';
 
@@ -118,5 +119,5 @@ function writeComparisonPage(file: string, comparison: RunComparison, before: st
     after: toComparedLocation(after),
     assets,
   };
-  writeFileSync(file, renderComparisonHtml(page));
+  writeFileSync(file, withDashboardLink(renderComparisonHtml(page), pageDirectory, findDashboardAbove(file)));
 }

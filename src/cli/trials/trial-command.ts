@@ -7,6 +7,7 @@ import type { Io } from '../io.ts';
 import { printError } from '../print-error.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';
 import { connectExecutors, type QueueSettings } from '../run/batch/run-targets.ts';
+import { updateDashboardAbove } from '../run/output/update-dashboard.ts';
 import { createScreenIo, openScreen, startScreenUpdates } from '../run/progress/screen.ts';
 import { ResultsDirectory, type ResultsLayout } from './results-directory.ts';
 import { TrialAbort, TrialBatch } from './trial-batch.ts';
@@ -57,14 +58,15 @@ export async function runTrialCommand(
     session = await prepared.start(batch);
     await session.run().catch((caught: unknown) => (error = batch.findCause(caught)));
   }
-  if (error === undefined) return session.finish(undefined);
-  if (signals.exitCode !== undefined) {
-    session.finish('interrupted');
+  const interruptCode = error && signals.exitCode;
+  const exitCode = session.finish(interruptCode === undefined ? error : 'interrupted');
+  if (layout.marker !== undefined) updateDashboardAbove(directory.path, io);
+  if (error === undefined) return exitCode;
+  if (interruptCode !== undefined) {
     if (layout.journal !== undefined) {
       io.err(`to resume the ${layout.command}, repeat the command with --out ${directory.path}\n`);
     }
-    return signals.exitCode;
+    return interruptCode;
   }
-  const exitCode = session.finish(error);
   return error instanceof TrialAbort ? combineExitCodes([exitCode, error.exitCode]) : printError(error, io);
 }

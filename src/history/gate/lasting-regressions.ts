@@ -23,7 +23,10 @@ interface Series {
   readonly describe: (before: RunEntries, after: RunEntries) => string;
 }
 
-type LastingObjection = GateObjection & Pick<Series, 'what'>;
+interface LastingObjection extends GateObjection, Pick<Series, 'what'> {
+  /** The earlier runs that were better. */
+  readonly baseline: RunEntries;
+}
 
 /**
  * Finds regressions that have persisted for several batches. Such a regression becomes part of the baseline and no
@@ -64,7 +67,9 @@ function findClearSteps(series: Series, batches: readonly RunEntries[], newest: 
   });
   if (better === undefined) return [];
   const kind = type === 'measure-without-direction' ? 'suspect' : 'worse';
-  return [{ what, kind, why: `compared with ${formatBatches([better])}: ${describe(better, newest)}` }];
+  return [
+    { what, kind, baseline: better, why: `compared with ${formatBatches([better])}: ${describe(better, newest)}` },
+  ];
 }
 
 /**
@@ -80,18 +85,19 @@ function findNoisySteps(series: Series, allBatches: readonly RunEntries[], maxPV
   const batches = allBatches.filter((batch) => read(batch).length > 0);
   return findEarlierLevels(batches.map(read), tolerance, maxPValue).flatMap(({ from, to, pValue }) => {
     const better = batches.slice(from, to);
-    const then = read(better.flat());
+    const baseline = better.flat();
+    const then = read(baseline);
     const isOldest = type !== 'check' && from === 0 && then.length >= now.length;
     if (pValue > FALSE_DISCOVERY_RATE && !isOldest) return [];
     const { difference, low, high } = compareMeans(then, now);
     const allowedChange = tolerance * Math.abs(mean(then));
-    const why = `compared with ${formatBatches(better)}: ${describe(better.flat(), newest)}`;
+    const why = `compared with ${formatBatches(better)}: ${describe(baseline, newest)}`;
     if (difference > allowedChange && low > 0 && pValue <= maxPValue && type !== 'measure-without-direction') {
-      return { what, kind: 'worse', why };
+      return { what, kind: 'worse', baseline, why };
     }
     const isImprecise = type !== 'check' && Number.isFinite(high) && high > MARGIN_IN_TOLERANCES * allowedChange;
     if (difference <= allowedChange && !isImprecise) return [];
-    return { what, kind: 'suspect', why: `${why}, so a lasting regression cannot be ruled out` };
+    return { what, kind: 'suspect', baseline, why: `${why}, so a lasting regression cannot be ruled out` };
   });
 }
 

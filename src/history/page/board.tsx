@@ -3,10 +3,11 @@ import { groupBy } from '../../collections/group-by.ts';
 import { getRunState, type DashboardCell } from '../board.ts';
 import { ShowMoreButton } from './controls.tsx';
 import { currentFilter, formatFilterHash } from './filter-state.ts';
-import { dashboard, presentStates } from './data.ts';
+import { dashboard, getRowHref, presentStates } from './data.ts';
 import { DashboardLegend } from './legend.tsx';
 import { visibleBatches, visibleRows, type VisibleRow } from './filtered-data.ts';
-import { describeDashboardCell, getRowHref } from './summary.tsx';
+import { selectedRegressions } from './regressions.tsx';
+import { describeDashboardCell } from './summary.tsx';
 import { formatBatchName, formatBatchDay, STATE_LABELS } from './labels.ts';
 import { formatScenarioName } from '../compare/comparison.ts';
 
@@ -110,6 +111,7 @@ function GridRow({ row, columns }: GridRowProps) {
       </div>
       <p class="latest-result">
         <span class={`badge ${newest.state}`}>{STATE_LABELS[newest.state]}</span>
+        {selectedRegressions.value.some((each) => each.row === row.index) && <span class="badge regressed">Worse</span>}
         {describeDashboardCell(newest)}
         {newest.batch !== visibleBatches.value.at(-1) && (
           <span class="dim"> Last result: {formatBatchName(newest.batch)}.</span>

@@ -9,7 +9,8 @@ import {
   type DashboardCell,
   type DashboardCellState,
 } from '../board.ts';
-import { unpackRuns, type DashboardRun, type PackedHistory } from '../packed-history.ts';
+import { unpackRuns, type DashboardRun, type DashboardRow, type PackedHistory } from '../packed-history.ts';
+import { formatFilterHash, NO_PARAMETERS } from './filter-state.ts';
 
 export const dashboard: ReadonlySignal<PackedHistory> = watchEmbeddedData((json) => JSON.parse(json) as PackedHistory);
 export const dashboardRuns: ReadonlySignal<readonly DashboardRun[]> = computed(() => unpackRuns(dashboard.value));
@@ -31,3 +32,9 @@ export const presentStates: ReadonlySignal<readonly DashboardCellState[]> = comp
 export const runsByRow: ReadonlySignal<ReadonlyMap<number, readonly DashboardRun[]>> = computed(() =>
   groupBy(dashboardRuns.value, ({ row }) => row),
 );
+
+/** Returns the link that filters for the row's scenario and parameters. */
+export function getRowHref({ scenario, variant: [first = NO_PARAMETERS] }: DashboardRow): string {
+  const hasVariants = dashboard.value.rows.filter((row) => row.scenario === scenario).length > 1;
+  return formatFilterHash({ scenario, ...(hasVariants && { variant: first }) });
+}

@@ -1,7 +1,9 @@
 import { render } from 'preact';
 import { rememberDashboard } from '../../report/html/page/find-dashboard.ts';
+import { SectionLinks } from '../../report/html/page/section-links.tsx';
 import { ScenarioGrid } from './board.tsx';
 import { FilterBar } from './filters.tsx';
+import { ListedPages } from './listed-pages.tsx';
 import { TrendsSection } from './measures.tsx';
 import { RunList } from './run-list.tsx';
 import { DashboardSummary } from './summary.tsx';
@@ -11,9 +13,13 @@ function DashboardPage() {
     <>
       <DashboardSummary />
       <main>
+        <SectionLinks />
         <FilterBar />
         <ScenarioGrid />
         <TrendsSection />
+        <ListedPages kind="sweep" title="Sweeps" />
+        <ListedPages kind="hunt" title="Hunts" />
+        <ListedPages kind="review" title="Reviews" />
         <RunList />
       </main>
     </>

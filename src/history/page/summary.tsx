@@ -3,11 +3,12 @@ import { unique } from '../../collections/lists.ts';
 import { Header } from '../../report/html/page/header.tsx';
 import { getRowStatus, getRunState, type DashboardCell, type RowStatus, type RowStatusKind } from '../board.ts';
 import { buildDashboardHeadline } from '../headline.ts';
-import type { DashboardRun, DashboardRow } from '../packed-history.ts';
-import { currentFilter, formatFilterHash, NO_PARAMETERS } from './filter-state.ts';
-import { cellsByRow, dashboard, latestCellByRow, dashboardRuns } from './data.ts';
+import type { DashboardRun } from '../packed-history.ts';
+import { currentFilter } from './filter-state.ts';
+import { cellsByRow, dashboard, getRowHref, latestCellByRow, dashboardRuns } from './data.ts';
 import { visibleBatches, visibleRows } from './filtered-data.ts';
 import { formatBatchName, formatBatchDateTime, STATE_LABELS } from './labels.ts';
+import { RegressionList, selectedRegressions } from './regressions.tsx';
 import { formatScenarioName } from '../compare/comparison.ts';
 
 /** Shows the headline results of a batch, or of the selected scenario. */
@@ -32,7 +33,11 @@ function BatchSummary() {
   const { text, outcome } = buildDashboardHeadline(
     statuses.map(({ cell }) => ({ scenario: getScenarioName(cell), state: cell.state })),
     running.map(getScenarioName),
+    selectedRegressions.value,
   );
+  // Unrepeatable runs have a separate section.
+  const select = (kind: RowStatusKind): readonly RowStatus[] =>
+    statuses.filter((status) => status.kind === kind && status.cell.state !== 'not-repeatable');
   const facts = [
     ...(isSingleBatch ? [] : ['Latest result of each scenario']),
     formatBatchDateTime(batch),
@@ -41,25 +46,15 @@ function BatchSummary() {
   ];
   return (
     <Header {...place} title={text} outcome={outcome} label="" facts={facts}>
-      {STATUS_GROUPS.map(([kind, title]) => (
-        <StatusList
-          key={kind}
-          title={title}
-          // Unrepeatable runs have a separate section.
-          statuses={statuses.filter((status) => status.kind === kind && status.cell.state !== 'not-repeatable')}
-        />
-      ))}
+      <StatusList title="New failures" statuses={select('newly-failing')} />
+      <RegressionList />
+      <StatusList title="Still failing" statuses={select('still-failing')} />
+      <StatusList title="Inconclusive" statuses={select('unknown')} />
+      <StatusList title="Fixed" statuses={select('fixed')} />
       <UnrepeatableRuns runs={runs} />
     </Header>
   );
 }
-
-const STATUS_GROUPS: readonly (readonly [RowStatusKind, string])[] = [
-  ['newly-failing', 'New failures'],
-  ['still-failing', 'Still failing'],
-  ['unknown', 'Inconclusive'],
-  ['fixed', 'Fixed'],
-];
 
 function getScenarioName({ row }: { readonly row: number }): string {
   return dashboard.value.rows[row]?.scenario ?? '';
@@ -114,12 +109,6 @@ function StatusItem({ status: { kind, cell, sinceBatch } }: { readonly status: R
       <CellLinks cell={cell} />
     </li>
   );
-}
-
-/** Returns the link that filters for the row's scenario and parameters. */
-export function getRowHref({ scenario, variant: [first = NO_PARAMETERS] }: DashboardRow): string {
-  const hasVariants = dashboard.value.rows.filter((row) => row.scenario === scenario).length > 1;
-  return formatFilterHash({ scenario, ...(hasVariants && { variant: first }) });
 }
 
 /** Describes the most severe run or check of a cell, and counts the runs with the same state. */
@@ -186,19 +175,21 @@ function UnrepeatableRuns({ runs }: { readonly runs: readonly DashboardRun[] }) 
 
 function ScenarioSummary({ name }: { readonly name: string }) {
   const newest = visibleRows.value[0]?.newest;
+  const isWorse = newest?.state === 'pass' && selectedRegressions.value.length > 0;
   const description = dashboard.value.rows.find(({ scenario }) => scenario === name)?.description ?? '';
   return (
     <Header
       kind="Scenario"
       dashboardHref="#"
       title={name}
-      outcome={newest?.state ?? ''}
-      label={newest && STATE_LABELS[newest.state]}
+      outcome={isWorse ? 'regressed' : (newest?.state ?? '')}
+      label={isWorse ? 'Passes, but worse' : newest && STATE_LABELS[newest.state]}
       about={description}
       answer={newest && describeDashboardCell(newest)}
       facts={[newest ? formatBatchDateTime(newest.batch) : 'No run of this scenario matches the filters.']}
     >
       {newest !== undefined && <CellLinks cell={newest} />}
+      <RegressionList />
     </Header>
   );
 }

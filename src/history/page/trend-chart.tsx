@@ -107,3 +107,21 @@ export function SeedSpread({ point, points }: SeedSpreadProps) {
     </svg>
   );
 }
+
+/** A small trend without axes. It starts at zero, so that the size of a change is visible. */
+export function Sparkline({ points }: { readonly points: readonly TrendPoint[] }) {
+  const [width, height, margin] = [120, 30, 4];
+  const medians = points.map(({ median }) => median);
+  const [low, high] = [minOf([0, ...medians]), maxOf([0, ...medians])];
+  const positions = medians.map((value, i) => ({
+    x: margin + (i / (medians.length - 1 || 1)) * (width - 2 * margin),
+    y: height - margin - ((value - low) / (high - low || 1)) * (height - 2 * margin),
+  }));
+  const last = positions.at(-1);
+  return (
+    <svg class="sparkline" width={width} height={height} aria-hidden="true">
+      <polyline points={positions.map(({ x, y }) => `${x.toFixed(1)},${y.toFixed(1)}`).join(' ')} />
+      {last !== undefined && <circle cx={last.x} cy={last.y} r={3.5} />}
+    </svg>
+  );
+}

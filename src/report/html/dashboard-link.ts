@@ -1,7 +1,7 @@
 /**
- * The name of the meta element from which a report builds its link to the dashboard. A page cannot test whether a file
- * exists. The element therefore records the directories from the dashboard down to the report, such as
- * 'reports/nightly/flaky-wan-1'. The report shows the link only if its URL still matches that path.
+ * The name of the meta element from which a page builds its link to the dashboard. A page cannot test whether a file
+ * exists. The element therefore records the directories from the dashboard down to the page, such as
+ * 'reports/nightly/flaky-wan-1'. The page shows the link only if its URL still matches that path.
  */
 export const DASHBOARD_META_NAME = 'chaos-dashboard';
 
@@ -10,7 +10,7 @@ export const GENERATOR_META = '<meta name="generator" content="chaos">\n';
 const DASHBOARD_META_PATTERN = new RegExp(`^<meta name="${DASHBOARD_META_NAME}" content="[^"]*">\\n`, 'u');
 
 /**
- * Returns report.html with a meta element that records its path relative to the dashboard. Replaces an existing
+ * Returns a page with a meta element that records its path relative to the dashboard. Replaces an existing
  * element.
  */
 export function withDashboardPath(html: string, path: readonly string[]): string {
@@ -22,7 +22,7 @@ export function withDashboardPath(html: string, path: readonly string[]): string
 }
 
 /**
- * Returns the relative URL of the dashboard, or undefined if the report was moved away from it.
+ * Returns the relative URL of the dashboard, or undefined if the page was moved away from it.
  * @param recorded the content of the meta element
  */
 export function getDashboardHref(
@@ -31,7 +31,7 @@ export function getDashboardHref(
 ): string | undefined {
   const path = decodePathSegments(recorded);
   const urlSegments = decodePathSegments(pathname).slice(1, -1);
-  if (path.length < 2) return undefined;
+  if (recorded === '' || path.length === 0) return undefined;
   const isAtRecordedPath = urlSegments.slice(-path.length).join('/') === path.join('/');
   // `chaos serve` serves the dashboard's directory as the root.
   const isServed = protocol !== 'file:' && urlSegments.join('/') === path.slice(1).join('/');

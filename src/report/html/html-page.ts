@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { escapeMarkupAndQuotes } from '../escape-text.ts';
 import { GENERATOR_META } from './dashboard-link.ts';
 import { buildPageHeader, type CreateElement, type PageHeader } from './page-header.ts';
+import { renderSummaryMeta } from './page-summary.ts';
 
 /** The bundled JavaScript and CSS of a page. They are built from main.tsx and page.css in a `page` folder. */
 export interface PageAssets {
@@ -9,38 +10,6 @@ export interface PageAssets {
   readonly style: string;
   /** Set if the script polls its server for updates, as under `chaos serve`. */
   readonly asksServer?: true;
-}
-
-interface HtmlDocument {
-  readonly title: string;
-  /** The content security policy. Omit it if an HTTP header carries the policy. */
-  readonly contentSecurityPolicy?: string;
-  /** Additional meta elements, each followed by a line break. */
-  readonly meta?: string;
-  readonly style: string;
-  readonly body: string;
-}
-
-/** Wraps markup in the document that all pages share. Only the title is escaped. */
-export function renderHtmlDocument({ title, contentSecurityPolicy, meta = '', style, body }: HtmlDocument): string {
-  const policyMeta =
-    contentSecurityPolicy === undefined
-      ? ''
-      : `<meta http-equiv="Content-Security-Policy" content="${contentSecurityPolicy}">\n`;
-  return `<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-${policyMeta}<meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark">
-${meta}<title>${escapeMarkupAndQuotes(title)}</title>
-<style>${style}</style>
-</head>
-<body>
-${body}
-</body>
-</html>
-`;
 }
 
 export interface HtmlPage {
@@ -72,7 +41,7 @@ export interface StaticPage {
 export function renderStaticPage({ header, body, style = '' }: StaticPage, assets: PageAssets): string {
   const title = [`${header.kind}: ${header.title}`, header.answer].filter(Boolean).join('. ');
   const content = `${buildPageHeader(createMarkup, header).html}\n<main>\n${body}\n</main>`;
-  return renderSingleFile(title, content, { ...assets, style: assets.style + style });
+  return renderSingleFile(title, content, { ...assets, style: assets.style + style }, renderSummaryMeta(header));
 }
 
 const createMarkup: CreateElement<{ readonly html: string }> = (tag, attributes, ...children) => {
@@ -82,7 +51,7 @@ const createMarkup: CreateElement<{ readonly html: string }> = (tag, attributes,
 };
 
 /** Renders a file that needs no network or server. Its policy allows only its own script and style, by hash. */
-function renderSingleFile(title: string, content: string, assets: PageAssets): string {
+function renderSingleFile(title: string, content: string, assets: PageAssets, meta = ''): string {
   const script = assets.script.replaceAll('</script', '<\\/script');
   const policy = [
     "default-src 'none'",
@@ -93,8 +62,21 @@ function renderSingleFile(title: string, content: string, assets: PageAssets): s
     "base-uri 'none'",
     "form-action 'none'",
   ].join('; ');
-  const body = script === '' ? content : `${content}\n<script>${script}</script>`;
-  return renderHtmlDocument({ title, contentSecurityPolicy: policy, meta: GENERATOR_META, style: assets.style, body });
+  return `<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="${policy}">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark">
+${GENERATOR_META}${meta}<title>${escapeMarkupAndQuotes(title)}</title>
+<style>${assets.style}</style>
+</head>
+<body>
+${content}${script === '' ? '' : `\n<script>${script}</script>`}
+</body>
+</html>
+`;
 }
 
 export function renderLink(path: string, text: string): string {

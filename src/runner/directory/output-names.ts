@@ -7,3 +7,5 @@ export const HUNT_JOURNAL_FILE = 'hunt.ndjson';
 export const REVIEW_RESULT_FILE = 'chaos-review.json';
 /** A directory with one of these files holds generated scenarios and runs, not those of the user. */
 export const GENERATED_RESULTS_MARKERS: readonly string[] = [HUNT_JOURNAL_FILE, REVIEW_RESULT_FILE];
+/** The page in such a directory has one of these names. */
+export const GENERATED_RESULTS_PAGES: readonly string[] = ['hunt.html', 'review.html'];

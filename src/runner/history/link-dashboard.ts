@@ -1,6 +1,9 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync, utimesSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
-import { withDashboardPath } from '../../report/html/dashboard-link.ts';
+import type { ListedPage } from '../../history/history-data.ts';
+import { readFileStart } from '../../linux/fs/read-file-start.ts';
+import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { DASHBOARD_META_NAME, withDashboardPath } from '../../report/html/dashboard-link.ts';
 import { HISTORY_FILE, replaceFile } from './history-file.ts';
 
 /** A dashboard lists runs up to this many levels below it. */
@@ -17,21 +20,36 @@ export function findDashboardAbove(directory: string): string | undefined {
   return undefined;
 }
 
-/** Returns the text of a report.html with a link to the nearest dashboard above `directory`, if there is one. */
-export function withDashboardLink(html: string, directory: string): string {
-  const root = findDashboardAbove(directory);
+/** Returns the text of a page in `directory` with a link to the dashboard in `root`, if there is one. */
+export function withDashboardLink(html: string, directory: string, root = findDashboardAbove(directory)): string {
   if (root === undefined) return html;
-  return withDashboardPath(html, [basename(root), ...relative(root, resolve(directory)).split(sep)]);
+  const path = relative(root, directory).split(sep).filter(Boolean);
+  return withDashboardPath(html, [basename(resolve(root)), ...path]);
 }
 
 /** Adds the dashboard link to a report that was written before the dashboard existed. */
 export function addDashboardLink(runDirectory: string): void {
-  const file = join(runDirectory, 'report.html');
+  linkPage(join(runDirectory, 'report.html'));
+}
+
+/** Adds the dashboard link to the sweep, hunt and review pages that have none yet. */
+export function linkListedPages(root: string, pages: readonly ListedPage[]): void {
+  for (const { path, summary } of pages) {
+    const file = join(root, path);
+    const start = readOrDefault('', () => readFileStart(file, 2048).toString());
+    if (summary !== undefined && !start.includes(`<meta name="${DASHBOARD_META_NAME}"`)) linkPage(file, root);
+  }
+}
+
+function linkPage(file: string, root?: string): void {
   try {
-    const html = readFileSync(file, 'utf8');
-    const linkedHtml = withDashboardLink(html, runDirectory);
-    if (linkedHtml !== html) replaceFile(file, linkedHtml);
+    const [html, { atime, mtime }] = [readFileSync(file, 'utf8'), statSync(file)];
+    const linkedHtml = withDashboardLink(html, dirname(file), root);
+    if (linkedHtml === html) return;
+    replaceFile(file, linkedHtml);
+    // The dashboard shows when a page was written.
+    utimesSync(file, atime, mtime);
   } catch {
-    // The run may have been removed, or the disk may be full. A report is complete without the link.
+    // The page may have been removed, or the disk may be full. A page is complete without the link.
   }
 }

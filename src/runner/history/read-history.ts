@@ -8,7 +8,7 @@ import { createSweepJoiner } from '../../history/join-swept-runs.ts';
 import type { LiveHistory } from '../../history/latest-results.ts';
 import { inferMeasureDirection } from '../../plan/checks/measure-direction.ts';
 import { errorMessage } from '../../errors/chaos-error.ts';
-import type { HistoryData } from '../../history/history-data.ts';
+import type { HistoryData, ListedPage } from '../../history/history-data.ts';
 import { toRunEntry, toUnfinishedEntry, type RunEntry } from '../../history/run-entry.ts';
 import { exists, readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { toFileError } from '../../linux/fs/file-error.ts';
@@ -20,9 +20,10 @@ import { REPORT_SCHEMA } from '../../report/report.schema.ts';
 import type { Report } from '../../report/report.ts';
 import { holdsRun, isSummaryDirectory } from '../bound/bound-entries.ts';
 import { readHistoryLines, type HistoryLines, type HistoryRunLine } from './history-file.ts';
-import { GENERATED_RESULTS_MARKERS } from '../directory/output-names.ts';
+import { GENERATED_RESULTS_MARKERS, GENERATED_RESULTS_PAGES } from '../directory/output-names.ts';
 import { findReportJson, findReportPath, isRunDirectoryLocked, readRunFile } from '../directory/run-directory.ts';
 import { MAX_REPORT_BYTES } from '../directory/run-summary.ts';
+import { readListedPages } from './listed-pages.ts';
 import { createEntrySharer } from '../../history/share-fields.ts';
 
 /** Enough for reports/<batch>/previous/<run>, plus a level for users who group their runs. */
@@ -39,6 +40,8 @@ export function readHistory(directory: string): readonly RunEntry[] {
 
 export interface FoundHistory {
   readonly data: HistoryData;
+  /** Reads the sweep, hunt and review pages, which only the dashboard needs. */
+  readonly readPages: () => readonly ListedPage[];
   /** The lines that the history file should contain, one per run. */
   readonly expectedLines: readonly HistoryRunLine[];
   /** The current content of the history file. */
@@ -60,7 +63,7 @@ export function findHistory(
   const cachedByDirectory = new Map<string, HistoryRunLine>();
   for (const line of [...storedLines.runs.values(), ...cachedLines])
     if (line.run.isGone !== true && line.isKept !== true) cachedByDirectory.set(line.run.directory, line);
-  const { runs, tables } = scanDirectory(directory, cachedByDirectory);
+  const { runs, tables, pages } = scanDirectory(directory, cachedByDirectory);
   const shareFields = createEntrySharer();
   const foundLines = runs.flatMap((relativePath) => {
     const cachedLine = cachedByDirectory.get(relativePath);
@@ -76,6 +79,7 @@ export function findHistory(
   const readDirectories = new Set(foundLines.map(({ run }) => run.directory));
   return {
     data,
+    readPages: () => readListedPages(directory, [...tables, ...pages]),
     expectedLines: lines,
     storedLines,
     unreadableDirectories: runs.filter((relativePath) => !readDirectories.has(relativePath)),
@@ -231,13 +235,14 @@ function fileStamp(path: string): string | undefined {
   return stats && [basename(path), stats.mtimeMs, stats.size, ENTRY_REVISION].join(' ');
 }
 
-/** Finds the run directories and the batch tables below a directory. */
+/** Finds the run directories, the batch tables, and the possible pages of hunts and reviews below a directory. */
 function scanDirectory(
   root: string,
   cachedByDirectory: ReadonlyMap<string, HistoryRunLine>,
-): { readonly runs: string[]; readonly tables: string[] } {
+): { readonly runs: string[]; readonly tables: string[]; readonly pages: string[] } {
   const runs: string[] = [];
   const tables: string[] = [];
+  const pages: string[] = [];
   const visit = (relativePath: string, depth: number): void => {
     const path = join(root, relativePath);
     const isRun = cachedByDirectory.has(relativePath)
@@ -245,10 +250,9 @@ function scanDirectory(
       : holdsRun(path);
     if (isRun) runs.push(relativePath);
     // The runs of a hunt or a review are no results of the user's scenarios.
-    else if (
-      depth <= MAX_DEPTH &&
-      (depth === 0 || !GENERATED_RESULTS_MARKERS.some((name) => exists(join(path, name))))
-    ) {
+    else if (depth > 0 && GENERATED_RESULTS_MARKERS.some((name) => exists(join(path, name)))) {
+      pages.push(...GENERATED_RESULTS_PAGES.map((name) => join(relativePath, name)));
+    } else if (depth <= MAX_DEPTH) {
       for (const entry of readEntries(root, relativePath)) {
         const next = join(relativePath, entry.name);
         if (entry.isDirectory() && !isIgnoredDirectory(entry.name)) visit(next, depth + 1);
@@ -257,7 +261,7 @@ function scanDirectory(
     }
   };
   visit('', 0);
-  return { runs, tables };
+  return { runs, tables, pages };
 }
 
 function isIgnoredDirectory(name: string): boolean {
@@ -280,10 +284,10 @@ function readEntries(root: string, relativePath: string): readonly Dirent[] {
  * Prepares a history for display: joins its trends, and adds the directories of the runs in progress. Such a run is
  * recognized by its empty `stamp`.
  */
-export function toLiveHistory({ data, expectedLines }: FoundHistory): LiveHistory {
+export function toLiveHistory({ data, expectedLines, readPages }: FoundHistory): LiveHistory {
   const running = expectedLines.filter(({ run, stamp }) => stamp === '' && run.isGone !== true);
   const files = unique([...data.runs, ...(data.notRun ?? [])].flatMap(({ file }) => file ?? []));
   const realPaths = new Map(files.filter(existsSync).map((file) => [file, realpathSync(file)]));
   const joined = createSweepJoiner(data.runs)(data);
-  return { ...joined, running: running.map(({ run }) => run.directory), realPaths };
+  return { ...joined, pages: readPages(), running: running.map(({ run }) => run.directory), realPaths };
 }

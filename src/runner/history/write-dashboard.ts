@@ -19,6 +19,7 @@ import {
   type HistoryRunLine,
 } from './history-file.ts';
 import { readPageAssets } from '../evaluate-run-directory.ts';
+import { linkListedPages } from './link-dashboard.ts';
 import { findHistory, toLiveHistory, type FoundHistory } from './read-history.ts';
 import { describeUnfinishedCommand } from '../unfinished-command.ts';
 import { writeMetrics } from './write-metrics.ts';
@@ -48,6 +49,7 @@ export function writeDashboard(
   const assets = readPageAssets('history');
   if (assets === undefined) return undefined;
   replaceFile(path, renderDashboardHtml(data, assets));
+  linkListedPages(directory, data.pages ?? []);
   return path;
 }
 

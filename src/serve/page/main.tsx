@@ -53,7 +53,7 @@ function showStatus({ status, running }: LiveState): void {
   statusBar.replaceChildren(
     ...(status === '' ? [] : [createText(status)]),
     ...running.map(({ href, text }) => createLink(href, text)),
-    ...(pagePath.lastIndexOf('/') === 0 ? [] : [createLink('/', 'All runs')]),
+    ...(pagePath.lastIndexOf('/') === 0 ? [] : [createLink('/', 'Dashboard')]),
   );
   statusBar.hidden = status === '' && running.length === 0;
 }

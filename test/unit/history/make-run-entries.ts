@@ -41,3 +41,12 @@ export function makeBatchEntries(batch, count, getValueForSeed, overrides = {}) 
     return makeRunEntry({ batch, seed, measures: [measure], ...others });
   });
 }
+
+/** Returns one batch for each night, in which all seeds have about the given outage. */
+export function makeNightlyEntries(outages, seedCount = 3, overrides = {}) {
+  return outages.flatMap((outage, night) => {
+    const time = new Date(Date.UTC(2026, 11, 1 + night, 2)).toISOString();
+    const fields = { invokedAt: time, startedAt: time, reason: 'all checks passed', ...overrides };
+    return makeBatchEntries(`night-${night}`, seedCount, (seed) => outage + (seed - 2) / 1000, fields);
+  });
+}

@@ -2,7 +2,7 @@ import { groupBy } from '../../../collections/group-by.ts';
 import { formatCount } from '../../../check/format.ts';
 import { renderComparisonText } from '../../../report/baseline/format-baseline-comparison.ts';
 import { renderBatchCheckLines, summarizeBatchChecks, type BatchCheck } from '../../../report/batch/batch-checks.ts';
-import { formatRunHeadline } from '../../../report/terminal-summary.ts';
+import { formatRunHeadline } from '../../../report/run-headline.ts';
 import { sanitizeStrings } from '../../../report/sanitize-strings.ts';
 import { findReportPath, shortenPath } from '../../../runner/directory/run-directory.ts';
 import type { Io } from '../../io.ts';

@@ -8,7 +8,7 @@ import { makeDirectory } from '../../../linux/fs/make-directory.ts';
 import { getOptionValues } from '../../../report/build-report.ts';
 import { holdsRun } from '../../../runner/bound/bound-entries.ts';
 import { HISTORY_FILE, readHistoryLines, type HistoryLines } from '../../../runner/history/history-file.ts';
-import { addDashboardLink } from '../../../runner/history/link-dashboard.ts';
+import { addDashboardLink, findDashboardAbove } from '../../../runner/history/link-dashboard.ts';
 import { DEFAULT_REPORTS_DIRECTORY } from '../../../runner/directory/output-names.ts';
 import { shortenPath } from '../../../runner/directory/run-directory.ts';
 import { readHistory } from '../../../runner/history/read-history.ts';
@@ -105,6 +105,12 @@ interface OutputLocation {
 export function updateDashboard(location: OutputLocation, io: Io): string | undefined {
   const root = findReportsRoot(location.out, location.isBatch, io.cwd);
   return root === undefined ? undefined : tryWriteDashboard(root, io, () => writeDashboard(root));
+}
+
+/** Lists the page of a hunt or a review on the dashboard above its directory, if there is one. */
+export function updateDashboardAbove(directory: string, io: Io): void {
+  const root = findDashboardAbove(directory);
+  if (root !== undefined) tryWriteDashboard(root, io, () => writeDashboard(root));
 }
 
 function tryWriteDashboard(root: string, io: Io, write: () => string | undefined): string | undefined {

@@ -2,7 +2,7 @@ import type { BatchEvent, FinishedResult, MissingResult } from '../../../batch/e
 import { errorMessage } from '../../../errors/chaos-error.ts';
 import type { RunFile } from '../../../events/run-file.ts';
 import { sanitizeStrings } from '../../../report/sanitize-strings.ts';
-import { formatRunHeadline } from '../../../report/terminal-summary.ts';
+import { formatRunHeadline } from '../../../report/run-headline.ts';
 import type { RunProgress } from '../../../runner/caller.ts';
 import { findReportPath, shortenPath } from '../../../runner/directory/run-directory.ts';
 import type { Io } from '../../io.ts';

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { formatCount } from '../../../check/format.ts';
 import { formatKernelAndClock, formatRunSpeed } from '../../format-values.ts';
-import { getLedgerSentences } from '../../format-ledger.ts';
+import { listResultSentences } from '../../run-headline.ts';
 import { formatResultLabel } from '../result-label.ts';
 import { findDashboardHref } from './find-dashboard.ts';
 import { Header } from './header.tsx';
@@ -12,7 +12,9 @@ import { VERIFICATION_LABELS, withNonBreakingUnits } from './labels.ts';
 export function ReportHeader() {
   const { report } = data;
   const { run, verdict } = report;
-  const [answer, ...notes] = listResultSentences().map(withNonBreakingUnits);
+  const [answer, ...notes] = listResultSentences(report).map((text) =>
+    withNonBreakingUnits(text === verdict.judgement ? toSentence(text) : `${stripPeriod(text)}.`),
+  );
   return (
     <Header
       kind={`Run ${run.id}`}
@@ -60,23 +62,6 @@ function ResultTiles() {
       </ResultTile>
     </dl>
   );
-}
-
-/**
- * Returns the scenario's `answer`, the summary of lost database writes, and the reason for the result. Omits database
- * sentences that the answer already contains.
- */
-function listResultSentences(): readonly string[] {
-  const { verdict } = data.report;
-  const { answer, judgement } = verdict;
-  const ledgerSentences = getLedgerSentences(data.report).filter(
-    (text) => answer?.includes(stripPeriod(text)) !== true,
-  );
-  return [
-    ...(answer === undefined ? [] : [`${stripPeriod(answer)}.`]),
-    ...(ledgerSentences.length === 0 ? [] : [ledgerSentences.join(' ')]),
-    toSentence(judgement),
-  ];
 }
 
 const HOST_LABELS = {

@@ -1,0 +1,67 @@
+import { computed, useSignal, type ReadonlySignal } from '@preact/signals';
+import { formatScenarioName } from '../compare/comparison.ts';
+import type { PackedRegression } from '../packed-history.ts';
+import { buildTrend } from '../trends.ts';
+import { ShowMoreButton } from './controls.tsx';
+import { dashboard, getRowHref, runsByRow } from './data.ts';
+import { currentFilter } from './filter-state.ts';
+import { formatMeasureValue } from './labels.ts';
+import { Sparkline } from './trend-chart.tsx';
+
+/** The regressions of the selected scenario and batch. Like the rest of the header, they ignore the other filters. */
+export const selectedRegressions: ReadonlySignal<readonly PackedRegression[]> = computed(() => {
+  const { regressions, rows, batches } = dashboard.value;
+  const { scenario, batchStart } = currentFilter.value;
+  return regressions.filter(
+    ({ row, batch }) => ['', rows[row]?.scenario].includes(scenario) && ['', batches[batch]].includes(batchStart),
+  );
+});
+
+const INITIAL_ITEMS = 4;
+const SPARKLINE_BATCHES = 15;
+
+export function RegressionList() {
+  const limit = useSignal(INITIAL_ITEMS);
+  const regressions = selectedRegressions.value;
+  if (regressions.length === 0) return null;
+  return (
+    <section class="status-list" aria-label="Got worse">
+      <h2>Got worse</h2>
+      <div>
+        <ul class="regressions">
+          {regressions.slice(0, limit.value).map((regression) => (
+            <RegressionItem key={`${regression.row} ${regression.measure}`} {...regression} />
+          ))}
+        </ul>
+        <ShowMoreButton
+          hiddenCount={regressions.length - limit.value}
+          noun="measure"
+          onClick={() => (limit.value = Infinity)}
+        />
+      </div>
+    </section>
+  );
+}
+
+function RegressionItem({ row: rowIndex, measure: measureIndex, before, after, isConfirmed }: PackedRegression) {
+  const row = dashboard.value.rows[rowIndex];
+  const measure = row?.measures[measureIndex];
+  if (row === undefined || measure === undefined) return null;
+  const percent = Math.round((100 * (after - before)) / Math.abs(before));
+  return (
+    <li>
+      <p>
+        <a class="name" href={getRowHref(row)}>
+          {formatScenarioName(row)}
+        </a>{' '}
+        {measure.name}
+      </p>
+      <p class="before-after">
+        {formatMeasureValue(before, measure.unit)} → <strong>{formatMeasureValue(after, measure.unit)}</strong>{' '}
+        {before !== 0 && <span class="badge regressed">{`${percent > 0 ? '+' : ''}${percent} %`}</span>}
+      </p>
+      <Sparkline points={buildTrend(runsByRow.value.get(rowIndex) ?? [], measureIndex).slice(-SPARKLINE_BATCHES)} />
+      {!isConfirmed && <p class="dim">Too few runs to rule out chance</p>}
+    </li>
+  );
+}

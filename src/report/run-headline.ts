@@ -1,0 +1,47 @@
+import { formatCount } from '../check/format.ts';
+import { formatExpectedFailures } from '../check/verdict.ts';
+import { getLedgerSentences } from './format-ledger.ts';
+import type { Report } from './report.ts';
+
+export function hasSeveralLedgers({ ledgers = [] }: Report): boolean {
+  return ledgers.length > 1;
+}
+
+/**
+ * Returns the one-line result of a run. For a pass or a failure this is the scenario's `answer`, or else a summary that
+ * does not repeat the check details below it.
+ */
+export function formatRunHeadline(report: Report): string {
+  const { outcome, answer, judgement } = report.verdict;
+  if (outcome !== 'pass' && outcome !== 'fail') return judgement;
+  if (answer !== undefined) return answer;
+  const ledgerSummary = getLedgerSentences(report).join(' ');
+  const hasLedgerSummary = ledgerSummary !== '' && !hasSeveralLedgers(report);
+  if (outcome === 'pass') return hasLedgerSummary ? ledgerSummary : formatPassReason(report);
+  const failed = report.checks.filter((check) => check.outcome === 'fail');
+  const count = `${failed.length} of ${formatCount(report.checks.length, 'check')} failed`;
+  if (!hasLedgerSummary) return count;
+  // The ledger may have only good news.
+  const isAboutLedger = failed[0]?.signals.some((path) => path.startsWith(`${report.ledgers?.[0]?.name}.`)) ?? true;
+  return isAboutLedger ? ledgerSummary : `${count}. ${ledgerSummary}`;
+}
+
+/**
+ * Returns the reason for a pass without the expected failures, which get separate lines. A note about a fault without
+ * effect is kept.
+ */
+export function formatPassReason({ verdict, checks }: Report): string {
+  return verdict.judgement.replace(formatExpectedFailures(checks), '');
+}
+
+/**
+ * Returns the scenario's `answer`, the summary of lost database writes, and the reason for the result, with the headline
+ * first. A failure leads with its reason, which the terminal prints right below the headline instead.
+ */
+export function listResultSentences(report: Report): readonly string[] {
+  const { outcome, answer = '', judgement } = report.verdict;
+  const headline = outcome === 'fail' ? judgement : formatRunHeadline(report);
+  const ledgerSentences = getLedgerSentences(report).filter((text) => !answer.includes(text.replace(/[.]$/u, '')));
+  const sentences = [answer, ledgerSentences.join(' '), judgement].filter((text) => text !== '');
+  return sentences.sort((a, b) => Number(b === headline) - Number(a === headline));
+}

@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict';
+import { buildDashboardHeadline } from '../../../src/history/headline.ts';
+import { findRegressions } from '../../../src/history/regressions.ts';
+import { makeNightlyEntries } from './make-run-entries.ts';
+
+describe('the regressions on the dashboard', () => {
+  const find = (runs, records = []) =>
+    findRegressions({ runs, records }).map(
+      ({ before, after, isConfirmed }) => `${before.toFixed(2)} ${after.toFixed(2)}${isConfirmed ? '' : '?'}`,
+    );
+
+  for (const [title, runs, expected] of [
+    ['include a longer outage in the latest batch', makeNightlyEntries([3.45, 3.45, 5.03]), ['3.45 5.03']],
+    ['are not confirmed with one seed', makeNightlyEntries([3, 5], 1), ['3.00 5.00?']],
+    ['stay while the measure stays worse', makeNightlyEntries([3, 5, 5, 5]), ['3.00 5.00']],
+    ['end after 14 further batches', makeNightlyEntries([3, ...Array(15).fill(5)]), []],
+    ['end when the measure recovers', makeNightlyEntries([3, 5, 3]), []],
+    ['exclude a change within the tolerance', makeNightlyEntries([3, 3.2]), []],
+    ['exclude an improvement', makeNightlyEntries([5, 3]), []],
+    ['include a drop if higher is better', makeNightlyEntries([5, 3], 3, { better: 'higher' }), ['5.00 3.00']],
+    ['exclude a measure without a direction', makeNightlyEntries([3, 5], 3, { better: 'neither' }), []],
+    ['need an earlier batch', makeNightlyEntries([5]), []],
+  ]) {
+    it(title, () => assert.deepEqual(find(runs), expected));
+  }
+
+  it('use the tolerance of the latest gate', () => {
+    assert.deepEqual(find(makeNightlyEntries([3, 3.2]), [{ gate: { tolerance: 0.05 } }]), ['3.00 3.20']);
+  });
+
+  it('keep the headline from being green, and do not hide a failure', () => {
+    const build = (state, isConfirmed) => buildDashboardHeadline([{ scenario: 'a', state }], [], [{ isConfirmed }]);
+    assert.deepEqual(build('pass', false), {
+      text: 'The scenario passes, but 1 measure may be worse',
+      outcome: 'regressed',
+    });
+    assert.deepEqual(build('fail', true), { text: '1 scenario failing, 1 measure got worse', outcome: 'fail' });
+  });
+});
