@@ -55,7 +55,7 @@ export const command = defineCommand({
     },
     json: { type: 'boolean', about: 'print the answer and all runs as JSON' },
     quiet: quietOption,
-    jobs: runOptions.jobs,
+    jobs: { ...runOptions.jobs, about: 'number of parallel runs (default: one per core, or 1 in real time)' },
   },
   examples: [
     [
