@@ -68,7 +68,7 @@ describe('a nightly job', function () {
         const message = `night with ${about}:\n${job.log}`;
         assert.equal(job.code, code, message);
         assert.match(job.log, log, message);
-        assert.equal(job.summary.startsWith('## ✅'), code === 0, job.summary);
+        assert.equal(job.summary.trimStart().startsWith('## ✅'), code === 0, job.summary);
         assert.match(job.summary, /\bcut\b/u, message);
 
         const problems = [...job.artifacts['junit.xml'].matchAll(/<(failure|error|skipped)\b/gu)];
