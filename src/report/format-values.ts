@@ -109,6 +109,11 @@ export function formatRunSpeed({ durationMs, wallMs }: ReportRun): string {
   return `${labTime} in ${formatMs(wallMs)}${speedup}`;
 }
 
+/** Formats an ISO 8601 time, such as '2026-03-01 14:05 UTC'. */
+export function formatUtcTime(isoTime: string): string {
+  return `${isoTime.slice(0, 16).replace('T', ' ')} UTC`;
+}
+
 export { formatShellCommand } from '../lab/shell/shlex.ts';
 
 /** The words that follow a number of runs, as in '2 failed'. */

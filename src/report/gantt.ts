@@ -19,15 +19,15 @@ const LIMITS = { rows: 24, bars: 20, characters: 40 } as const;
 const MIN_BAR_FRACTION = 1 / 400;
 
 /**
- * Renders the active steps and the check violations as a Mermaid Gantt chart, which GitHub and GitLab display. Returns
- * '' for a run without steps. Each row is a section, so its name appears next to its bars, and the bars have no text.
+ * Describes the active steps and the check violations as a Mermaid Gantt chart, which GitHub and GitLab display. A run
+ * without steps has no lines. Each row is a section, so its name appears next to its bars, and the bars have no text.
  */
-export function renderGanttChart({ run, faults, checks }: Report): string {
+export function listGanttLines({ run, faults, checks }: Report): readonly string[] {
   const steps = new Map<string, ReportSpan[]>();
   for (const { step, startMs, endMs } of faults) {
     if (startMs !== null) appendTo(steps, step, { fromMs: startMs, toMs: endMs ?? run.durationMs });
   }
-  if (steps.size === 0) return '';
+  if (steps.size === 0) return [];
   const rows: readonly GanttRow[] = [
     ...[...steps].map(([name, spans]): GanttRow => ({ name, spans, style: 'active' })),
     ...checks
@@ -39,7 +39,6 @@ export function renderGanttChart({ run, faults, checks }: Report): string {
   const shownRows = rows.slice(0, LIMITS.rows);
   const labelLength = maxOf(shownRows.map(({ name }) => Math.min(name.length, LIMITS.characters)));
   return [
-    '```mermaid',
     '---',
     'displayMode: compact',
     'config:',
@@ -50,8 +49,7 @@ export function renderGanttChart({ run, faults, checks }: Report): string {
     '  dateFormat YYYY-MM-DD HH:mm:ss.SSS',
     `  axisFormat ${run.durationMs < 3600e3 ? '%M:%S' : '%H:%M:%S'}`,
     ...shownRows.flatMap((row) => renderRowLines(row, run.durationMs)),
-    '```',
-  ].join('\n');
+  ];
 }
 
 /** Merges overlapping spans. A step may have several faults on several links. */

@@ -10,16 +10,6 @@ const ANSI_CODES: Readonly<Record<PaintStyle, string>> = {
   unsure: '33',
 };
 
-export const OUTCOME_STYLES = {
-  pass: 'good',
-  fail: 'bad',
-  'not-clean': 'bad',
-  inconclusive: 'unsure',
-  known: 'dim',
-} as const;
-
-export const OUTCOME_MARKS = { pass: '✓', fail: '✗', inconclusive: '?', known: '~' } as const;
-
 /** Returns the text without ANSI codes. */
 export const unpainted: Paint = (_style, text) => text;
 
@@ -47,9 +37,4 @@ export function toPrintableLine(text: string): string {
 /** Formats a "label  value" line for the end of a run's output. The label is padded so that the values are aligned. */
 export function formatLabeledLine(label: string, value: string): string {
   return `${label.padEnd('reproduce'.length)}  ${value}`;
-}
-
-export function joinLineBlocks(blocks: readonly (readonly string[])[]): string {
-  const nonEmptyBlocks = blocks.filter((block) => block.length > 0);
-  return `${nonEmptyBlocks.map((block) => block.join('\n')).join('\n\n')}\n`;
 }

@@ -1,17 +1,17 @@
-import { toPrintableLine, type Paint } from './paint.ts';
+import { paragraph, type Block } from './document/document.ts';
 import type { Report } from './report.ts';
 
 /**
- * Formats one line for each problem with fault verification, the host or the cleanup. Omits problems that the run's
+ * Returns one line for each problem with fault verification, the host or the cleanup. Omits problems that the run's
  * result sentence already mentions.
  */
-export function formatProblemLines({ verdict, dose, host, clean }: Report, paint: Paint): string[] {
+export function describeProblems({ verdict, dose, host, clean }: Report): Block[] {
   const isConclusive = verdict.outcome === 'pass' || verdict.outcome === 'fail';
   const resultText = isConclusive ? '' : verdict.judgement;
   const problemsByLabel = { fault: dose.problems, host: host.problems, 'left behind': clean.left };
   return Object.entries(problemsByLabel).flatMap(([label, problems]) =>
     problems
       .filter((problem) => !resultText.includes(problem))
-      .map((problem) => paint('unsure', `${label}: ${toPrintableLine(problem)}`)),
+      .map((problem) => paragraph(`${label}: ${problem}`, { tone: 'unsure' })),
   );
 }

@@ -17,7 +17,7 @@ import { computeRunLedgerStats } from './sections/ledgers.ts';
 import { renderRunJunit } from './junit.ts';
 import { buildReport, type ReportSource } from './build-report.ts';
 import type { Report } from './report.ts';
-import { renderSummaryMarkdown } from './summary-markdown.ts';
+import { renderSummaryMarkdown } from './run-details.ts';
 import { sanitizeStrings } from './sanitize-strings.ts';
 
 /** The contents of a run directory, as text. */

@@ -8,27 +8,30 @@ import {
   formatKernelAndClock,
   formatValueWithLimit,
   formatMs,
-  OUTCOME_LABELS,
   formatViolationTimes,
 } from './format-values.ts';
 import { formatRunReached } from './format-reached.ts';
 import { formatPassReason, formatRunHeadline, hasSeveralLedgers } from './run-headline.ts';
 import { getLedgerSentences } from './format-ledger.ts';
-import {
-  formatLabeledLine,
-  OUTCOME_MARKS,
-  OUTCOME_STYLES,
-  createPaint,
-  toPrintableLine,
-  joinLineBlocks,
-  type Paint,
-} from './paint.ts';
-import { formatProblemLines } from './problem-lines.ts';
+import { describeProblems } from './problem-lines.ts';
 import { extractQuestion } from './sections/question.ts';
 import type { Report, ReportCheck } from './report.ts';
-import { sanitizeStrings } from './sanitize-strings.ts';
 import { getOptionValues } from './build-report.ts';
 import { formatChainLines } from './chain/format-chain.ts';
+import {
+  code,
+  fields,
+  group,
+  list,
+  paragraph,
+  section,
+  type Block,
+  type Blocks,
+  type Field,
+  type Headline,
+} from './document/document.ts';
+import { renderTerminal } from './document/terminal.ts';
+import { createPaint } from './paint.ts';
 
 export interface TerminalOptions {
   readonly color: boolean;
@@ -37,12 +40,10 @@ export interface TerminalOptions {
 
 /**
  * Renders the result of a run so that it fits on one screen. It shows the headline, the details of each check that did
- * not pass, a count of the passed checks, and the commands for further investigation. terminal-details.ts renders the
+ * not pass, a count of the passed checks, and the commands for further investigation. run-details.ts renders the
  * full report.
  */
-export function renderTerminalSummary(rawReport: Report, options: TerminalOptions): string {
-  const report = sanitizeStrings(rawReport);
-  const paint = createPaint(options.color);
+export function renderTerminalSummary(report: Report, options: TerminalOptions): string {
   const remoteHostOptions = ['--on', '--ssh-config'].flatMap((option) =>
     getOptionValues(report.run.command, option).flatMap((value) => [option, value]),
   );
@@ -50,19 +51,23 @@ export function renderTerminalSummary(rawReport: Report, options: TerminalOption
   // `chaos replay` cannot reproduce a real-time run or a paused run. For those, show the original command.
   const canReplay = report.run.clock === 'warp' && !wasPaused(report.run);
   const reproduceCommand = canReplay ? ['chaos', 'replay', directory, ...remoteHostOptions] : report.run.command;
-  return joinLineBlocks([
-    formatHeaderLines(report, paint),
-    ...formatProblemChecks(report.checks, paint),
-    [...formatPassedCheckLines(report), ...formatExpectedFailureLines(report, paint)],
-    formatRunReached(report).map(toPrintableLine),
-    [...formatProblemLines(report, paint), ...getImportantNotes(report).map((note) => `note: ${note}`)],
-    [
-      formatLabeledLine('report', paint('bold', toPrintableLine(options.reportPath))),
-      formatLabeledLine('reproduce', formatShellCommand(reproduceCommand)),
-      ...(canDebug(report) ? [formatLabeledLine('debug', formatShellCommand(['chaos', 'debug', directory]))] : []),
-      formatLabeledLine('checksum', report.digest),
-    ],
-  ]);
+  const blocks = [
+    ...describeProblemChecks(report.checks),
+    group([list(formatPassedCheckLines(report)), ...describeExpectedFailures(report)]),
+    list(formatRunReached(report)),
+    // Every warp-clock run has a note about the clock, which the HTML report shows.
+    group([
+      ...describeProblems(report),
+      list(report.notes.flatMap((note) => (note.startsWith('Warp clock:') ? [] : `note: ${note}`))),
+    ]),
+  ];
+  const footer: Field[] = [
+    ['report', options.reportPath],
+    ['reproduce', formatShellCommand(reproduceCommand)],
+    ...(canDebug(report) ? [['debug', formatShellCommand(['chaos', 'debug', directory])] as const] : []),
+    ['checksum', report.digest],
+  ];
+  return renderTerminal({ headline: describeHeadline(report), blocks, footer }, { paint: createPaint(options.color) });
 }
 
 function wasPaused({ variant }: Report['run']): boolean {
@@ -78,25 +83,22 @@ function canDebug({ run, checks }: Report): boolean {
 
 /** Renders the lines that introduce a run, for readers who did not see it start. */
 export function renderTerminalHeader(report: Report): string {
-  const { scenario, about, seed, variant, lab } = sanitizeStrings(report.run);
+  const { scenario, about, seed, variant, lab } = report.run;
   const details = [formatCount(lab.nodes, 'node'), `seed ${seed}`, ...variant];
   const question = extractQuestion(about);
   const title = `${scenario}${question === '' ? '' : `  ${question}`}`;
   const setup = `${details.join(', ')}; ${formatKernelAndClock(report.run)}`;
-  return `${toPrintableLine(title)}\n${toPrintableLine(setup)}\n`;
+  return renderTerminal({ blocks: [list([title, setup])] });
 }
 
-function formatHeaderLines(report: Report, paint: Paint): string[] {
+function describeHeadline(report: Report): Headline {
   const { outcome, details, answer } = report.verdict;
   // Show the database (ledger) findings even if the run neither passed nor failed, because they are still true.
   const isDecided = outcome === 'pass' || outcome === 'fail';
   const isInHeadline = isDecided && (answer !== undefined || !hasSeveralLedgers(report));
   const ledgerSentences = isInHeadline ? [] : getLedgerSentences(report);
-  const label = paint(OUTCOME_STYLES[outcome], OUTCOME_LABELS[outcome].toUpperCase());
-  return [
-    `${label}  ${toPrintableLine(toSentence(formatRunHeadline(report)))}`,
-    ...[...details, ...ledgerSentences].map((line) => `  ${toPrintableLine(line)}`),
-  ];
+  const notes = [...details, ...ledgerSentences];
+  return { title: report.run.scenario, outcome, answer: toSentence(formatRunHeadline(report)), notes };
 }
 
 /**
@@ -114,19 +116,17 @@ function formatPassedCheckLines(report: Report): string[] {
   return [`${formatCount(passed, passed < checks.length ? 'other check' : 'check')} passed.`];
 }
 
-function formatExpectedFailureLines({ run, checks }: Report, paint: Paint): string[] {
+function describeExpectedFailures({ run, checks }: Report): Blocks {
   return checks.flatMap(({ name, outcome, known, budget, notes, chain }) => {
     if (known === null) return [];
     if (outcome === 'pass' && !run.noFaults) {
-      return [paint('unsure', `!  ${toPrintableLine(`${name}: ${notes.at(-1) ?? 'this check now passes'}`)}`)];
+      return paragraph(`!  ${name}: ${notes.at(-1) ?? 'this check now passes'}`, { tone: 'unsure' });
     }
     if (outcome !== 'known') return [];
     const exceeded = budget.find(({ observed, allowed }) => observed === null || observed > allowed);
     const limitText = exceeded === undefined ? '' : `, ${formatExceededLimit(exceeded)}`;
-    return [
-      `${OUTCOME_MARKS.known}  ${toPrintableLine(`expected failure: "${name}"${limitText}. Reason: ${known}`)}`,
-      ...formatIndentedChain(chain),
-    ];
+    const title = `expected failure: "${name}"${limitText}. Reason: ${known}`;
+    return section(title, [code(formatChainLines(chain))], { marker: outcome });
   });
 }
 
@@ -145,10 +145,10 @@ const MAX_LISTED_CHECKS = 10;
  * Returns a block for each failed check, and for a single inconclusive check. Several inconclusive checks are grouped
  * by reason.
  */
-function formatProblemChecks(checks: readonly ReportCheck[], paint: Paint): string[][] {
+function describeProblemChecks(checks: readonly ReportCheck[]): Blocks {
   const inconclusive = checks.filter(({ outcome }) => outcome === 'inconclusive');
   const failed = checks.filter(({ outcome }) => outcome === 'fail');
-  if (inconclusive.length < 2) return [...failed, ...inconclusive].map((check) => formatProblemCheck(check, paint));
+  if (inconclusive.length < 2) return [...failed, ...inconclusive].map(describeProblemCheck);
   const byReason = groupBy(inconclusive, (check) => check.notes[0] ?? check.observed);
   const isNoneEvaluated = byReason.size === 1 && inconclusive.length === checks.length;
   const lines = [...byReason].map(([reason, group]) => {
@@ -156,34 +156,17 @@ function formatProblemChecks(checks: readonly ReportCheck[], paint: Paint): stri
     const subject = isNoneEvaluated
       ? `none of the ${formatCount(inconclusive.length, 'check')} could be evaluated`
       : `could not evaluate ${joinFirst(names, MAX_LISTED_CHECKS)}`;
-    return paint('unsure', `${OUTCOME_MARKS.inconclusive}  ${toPrintableLine(`${subject}: ${reason}`)}`);
+    return section(`${subject}: ${reason}`, [], { marker: 'inconclusive' });
   });
-  return [...failed.map((check) => formatProblemCheck(check, paint)), lines];
+  return [...failed.map(describeProblemCheck), group(lines)];
 }
 
-function formatProblemCheck(check: ReportCheck, paint: Paint): string[] {
-  const { name, outcome, expected, observed, violations, notes, chain } = check;
-  const rows = [
+function describeProblemCheck({ name, outcome, expected, observed, violations, notes, chain }: ReportCheck): Block {
+  const rows = fields([
     ['expected', expected],
     ['observed', observed],
     ['when', formatViolationTimes(violations)],
     ...notes.map((note) => ['note', note] as const),
-  ].filter(([, text]) => text !== '');
-  return [
-    paint(OUTCOME_STYLES[outcome], `${OUTCOME_MARKS[outcome]}  ${toPrintableLine(name)}`),
-    ...rows.map(([label = '', text = '']) => `   ${paint('dim', label.padEnd(8))}  ${toPrintableLine(text)}`),
-    ...formatIndentedChain(chain),
-  ];
-}
-
-function formatIndentedChain(chain: ReportCheck['chain']): readonly string[] {
-  return formatChainLines(chain).map((line) => `   ${toPrintableLine(line)}`);
-}
-
-/**
- * Returns the notes without the one about the warp clock. Every warp-clock run has that note, and the HTML report shows
- * it.
- */
-function getImportantNotes({ notes }: Report): string[] {
-  return notes.filter((note) => !note.startsWith('Warp clock:')).map(toPrintableLine);
+  ]);
+  return section(name, [rows, code(formatChainLines(chain))], { marker: outcome });
 }

@@ -1,7 +1,7 @@
 import { isLowerBound } from '../report/sections/answer.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { Report, ReportCheck, ReportMeasure } from '../report/report.ts';
-import { renderFailureSummary } from '../report/terminal-details.ts';
+import { renderFailureSummary } from '../report/run-details.ts';
 import { didYouMean } from '../scenario/suggest-name.ts';
 import { findReportPath, shortenPath } from './directory/run-directory.ts';
 import type { FinishedRun } from './run.ts';

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import type { Browser } from 'playwright-core';
 import { bundlePage } from '../../scripts/bundle-page.mjs';
-import { buildRunTable, renderRunTableHtml } from '../../src/report/batch/run-table.ts';
+import { buildRunTable } from '../../src/report/batch/run-table.ts';
 import { makeSweep } from '../unit/report/curves/sample-sweep.ts';
 import { startChromium } from './chromium.ts';
+import { renderRunTableHtml } from '../documents.ts';
 
 describe('the curves of a sweep in a browser', function () {
   this.timeout(120_000);

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import type { Browser } from 'playwright-core';
 import { bundlePage } from '../../scripts/bundle-page.mjs';
-import { renderReviewHtml } from '../../src/review/report/review-html.ts';
 import { runModeledReview } from '../unit/review/modeled-review.ts';
 import { startChromium } from './chromium.ts';
+import { renderReviewHtml } from '../documents.ts';
 
 describe('the page of a review in a browser', () => {
   let browser: Browser | undefined;

@@ -105,6 +105,15 @@ describe('the result of a nightly batch', () => {
     assert.match(read('reports/history.ndjson'), /"variant":\[\]/);
   });
 
+  it('ends with the outcome of the command, not with a check that passed', async () => {
+    for (const seeds of [[1], [1, 2]]) {
+      const output = await merge({ outcome: 'fail', seeds }, 1);
+      const results = output.match(/^(?:PASS|FAIL) .*/gmu);
+      assert.match(results.at(-2), /^PASS {2}wan {2}"splits"/u);
+      assert.match(results.at(-1), /^FAIL {2}(?:The run did not pass|No run passed)\.$/u);
+    }
+  });
+
   it('shows the hint about equal seeds once in each output of a merge', async () => {
     const fixedStarts = [{ step: 'cut', line: 7, suggestion: "at: 'uniform(2s, 3s)'" }];
     const output = await merge({ reportFields: { fixedStarts } }, 0);

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { renderReports } from '../../src/report/render-reports.ts';
-import { renderRunTableMarkdown, buildRunTable, renderRunTableText } from '../../src/report/batch/run-table.ts';
-import { renderTerminalDetails } from '../../src/report/terminal-details.ts';
+import { buildRunTable } from '../../src/report/batch/run-table.ts';
+import { renderTerminalDetails } from '../../src/report/run-details.ts';
 import { renderTerminalHeader, renderTerminalSummary } from '../../src/report/terminal-summary.ts';
 import { flakyWanRun } from './flaky-wan-run.ts';
 import { assertGolden } from './golden.ts';
+import { renderRunTableMarkdown, renderRunTableText } from '../documents.ts';
 
 describe('the reports of flaky-wan', () => {
   const text = flakyWanRun(1);

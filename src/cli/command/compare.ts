@@ -6,13 +6,14 @@ import type { ComparedScenario, RunComparison } from '../../history/compare/comp
 import { findAbsentRuns, type RunSet } from '../../history/gate/gate.ts';
 import { getVariantKey } from '../../history/latest-results.ts';
 import { findChangedInputs } from '../../runner/replay/changed-inputs.ts';
-import { renderComparisonText } from '../../history/compare/format-comparison.ts';
-import { renderComparisonHtml, type ComparedLocation } from '../../history/comparison-page/comparison-html.ts';
 import { makeDirectory } from '../../linux/fs/make-directory.ts';
 import { readPageAssets } from '../../runner/evaluate-run-directory.ts';
 import { findDashboardAbove, withDashboardLink } from '../../runner/history/link-dashboard.ts';
 import { defineCommand } from '../command.ts';
 import { parseRunSelector, selectSides, parseTolerance } from '../select-runs.ts';
+import { renderHtml } from '../../report/document/html.ts';
+import { renderTerminal } from '../../report/document/terminal.ts';
+import { describeComparison, type ComparedLocation } from '../../history/compare/comparison-document.ts';
 
 export const command = defineCommand({
   name: 'compare',
@@ -63,7 +64,9 @@ export const command = defineCommand({
       ),
       absent: findAbsentRuns(beforeSet, afterSet),
     };
-    io.out(args.json ? toSafeJson(comparison) : renderComparisonText(comparison, { isVerbose: args.verbose }));
+    io.out(
+      args.json ? toSafeJson(comparison) : renderTerminal(describeComparison(comparison, { isVerbose: args.verbose })),
+    );
     if (args.html !== undefined) {
       writeComparisonPage(args.html, comparison, before, after);
       io.err(`page  ${args.html}\n`);
@@ -113,11 +116,7 @@ function writeComparisonPage(file: string, comparison: RunComparison, before: st
     path: relative(pageDirectory, resolve(parseRunSelector(name).directory)),
   });
   makeDirectory(pageDirectory);
-  const page = {
-    comparison,
-    before: toComparedLocation(before),
-    after: toComparedLocation(after),
-    assets,
-  };
-  writeFileSync(file, withDashboardLink(renderComparisonHtml(page), pageDirectory, findDashboardAbove(file)));
+  const sides = [toComparedLocation(before), toComparedLocation(after)] as const;
+  const html = renderHtml(describeComparison(comparison, { sides }), assets);
+  writeFileSync(file, withDashboardLink(html, pageDirectory, findDashboardAbove(file)));
 }

@@ -1,7 +1,7 @@
 import { findBatchId } from '../../batch/batch-id.ts';
 import { ChaosError, toSafeJson } from '../../errors/chaos-error.ts';
 import { evaluateGate, excludeCandidateRuns, type RunSet } from '../../history/gate/gate.ts';
-import { formatComparedSets, renderGateText } from '../../history/gate/format-gate.ts';
+import { describeGate } from '../../history/gate/format-gate.ts';
 import { describeOldRuns, getNewestBatchRuns, groupIntoBatches } from '../../history/batches.ts';
 import { findDashboardAbove } from '../../runner/history/link-dashboard.ts';
 import { readHistory } from '../../runner/history/read-history.ts';
@@ -10,6 +10,7 @@ import { defineCommand } from '../command.ts';
 import { allowInconclusiveOption } from '../common-arguments.ts';
 import { EXIT } from '../exit-code.ts';
 import { parseRunSelector, selectSides, parseTolerance } from '../select-runs.ts';
+import { renderTerminal } from '../../report/document/terminal.ts';
 
 export const command = defineCommand({
   name: 'gate',
@@ -49,7 +50,7 @@ export const command = defineCommand({
       { ...candidate, unreadable: [...stale, ...candidate.unreadable] },
       { tolerance },
     );
-    io.out(args.json ? toSafeJson(gate) : `${renderGateText(gate)}\n${formatComparedSets(baseline, candidate)}`);
+    io.out(args.json ? toSafeJson(gate) : renderTerminal(describeGate(gate, { baseline, candidate })));
     // `--allow-inconclusive` accepts a doubtful result, but not the absence of any result.
     const hasResults =
       stale.length === 0 && [candidate, excludeCandidateRuns(baseline, candidate)].every(({ runs }) => runs.length > 0);

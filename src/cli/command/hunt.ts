@@ -1,5 +1,4 @@
 import { ChaosError, errorMessage, toSafeJson } from '../../errors/chaos-error.ts';
-import { renderHuntText } from '../../hunt/report/hunt-text.ts';
 import { createPaint } from '../../report/paint.ts';
 import { HUNT_JOURNAL_FILE } from '../../runner/directory/output-names.ts';
 import { defineCommand } from '../command.ts';
@@ -19,6 +18,8 @@ import { ResultsDirectory, type ResultsLayout } from '../trials/results-director
 import { runTrialCommand, type TrialSession } from '../trials/trial-command.ts';
 import type { TrialBatch } from '../trials/trial-batch.ts';
 import { createInstaller } from '../with-images.ts';
+import { renderTerminal } from '../../report/document/terminal.ts';
+import { describeHunt } from '../../hunt/report/hunt-document.ts';
 
 const LAYOUT: ResultsLayout = {
   command: 'hunt',
@@ -82,8 +83,9 @@ function startHunt(settings: HuntSettings, prepared: PreparedHunt, batch: TrialB
       const report = session.writeReports(
         end === 'interrupted' ? 'the hunt was interrupted' : end && errorMessage(end),
       );
+      const options = { paint: createPaint(supportsColor(io)), locate: directory.locate, isReversed: true };
       if (settings.json) io.out(toSafeJson(report));
-      else (io.writeRaw ?? io.out)(renderHuntText(report, directory.locate, createPaint(supportsColor(io))));
+      else (io.writeRaw ?? io.out)(renderTerminal(describeHunt(report), options));
       return exitCodeForOutcome(report.outcome, { allowInconclusive: settings['allow-inconclusive'] });
     },
   };

@@ -7,10 +7,7 @@ import { removeTree } from '../../linux/fs/remove-tree.ts';
 import { createPaint } from '../../report/paint.ts';
 import { announceDifference } from '../../review/report/build-differences.ts';
 import { buildReviewReport } from '../../review/report/build-review-report.ts';
-import { renderReviewHtml } from '../../review/report/review-html.ts';
-import { renderReviewMarkdown } from '../../review/report/review-markdown.ts';
-import { REVIEW_MARKDOWN_FILE, REVIEW_PAGE_FILE, type ReviewReport } from '../../review/report/review-report.ts';
-import { renderReviewText } from '../../review/report/review-text.ts';
+import { REVIEW_MARKDOWN_FILE, REVIEW_PAGE_FILE } from '../../review/report/review-report.ts';
 import { Review } from '../../review/review.ts';
 import { listSides, mapSides, type PerSide } from '../../review/sides.ts';
 import { readStaticPageAssets } from '../../runner/evaluate-run-directory.ts';
@@ -29,6 +26,9 @@ import { supportsColor } from '../run/output/print-report.ts';
 import { ResultsDirectory, type ResultsLayout } from '../trials/results-directory.ts';
 import type { TrialBatch } from '../trials/trial-batch.ts';
 import { runTrialCommand, type TrialSession } from '../trials/trial-command.ts';
+import { renderHtml } from '../../report/document/html.ts';
+import { renderTerminal } from '../../report/document/terminal.ts';
+import { describeReview, renderReviewComment } from '../../review/report/review-document.ts';
 
 const LAYOUT: ResultsLayout = {
   command: 'review',
@@ -101,9 +101,13 @@ async function startReview(
         untestedChanges: listUntestedChanges(session.setup?.match.nodes ?? []),
         save: runs.save,
       });
-      writeReports(report, session, directory);
+      const document = describeReview(report, topologies.new!);
+      directory.write(REVIEW_MARKDOWN_FILE, renderReviewComment(document));
+      directory.write(REVIEW_PAGE_FILE, renderHtml(document, readStaticPageAssets()));
+      directory.write(REVIEW_RESULT_FILE, toSafeJson(report));
+      const options = { paint: createPaint(supportsColor(io)), locate: directory.locate, isReversed: true };
       if (args.json) io.out(toSafeJson(report));
-      else (io.writeRaw ?? io.out)(renderReviewText(report, directory.locate, createPaint(supportsColor(io))));
+      else (io.writeRaw ?? io.out)(renderTerminal(document, options));
       return exitCodeForOutcome(report.outcome, { allowInconclusive: args['allow-inconclusive'] });
     },
   };
@@ -128,10 +132,4 @@ function formatStage({ progress, surveying, topologies, setup }: Review): string
   const [onlySide, otherSide] = surveying;
   const hasOneSideLeft = topologies.old !== undefined && onlySide !== undefined && otherSide === undefined;
   return `learning how the ${hasOneSideLeft ? `${onlySide} ` : ''}lab behaves without failures`;
-}
-
-function writeReports(report: ReviewReport, { topologies }: Review, directory: ResultsDirectory): void {
-  directory.write(REVIEW_MARKDOWN_FILE, renderReviewMarkdown(report));
-  directory.write(REVIEW_PAGE_FILE, renderReviewHtml(report, topologies.new!, readStaticPageAssets()));
-  directory.write(REVIEW_RESULT_FILE, toSafeJson(report));
 }

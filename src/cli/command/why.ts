@@ -2,8 +2,8 @@ import { basename, join } from 'node:path';
 import { z } from 'zod';
 import { formatCount } from '../../check/format.ts';
 import { toSafeJson } from '../../errors/chaos-error.ts';
-import { alignColumns } from '../../report/columns.ts';
-import { toPrintableLine } from '../../report/paint.ts';
+import { list, table } from '../../report/document/document.ts';
+import { renderTerminal } from '../../report/document/terminal.ts';
 import { readFailure, type StoredFailure } from '../../runner/read/stored-failure.ts';
 import { TRIALS_DIRECTORY } from '../../runner/directory/run-directory.ts';
 import { TRIAL_OUTCOME_LABELS, formatTrialTally, formatTrialName } from '../../why/format-finding.ts';
@@ -102,7 +102,7 @@ function formatExplanation({ sentences, repeat, trials }: FailureExplanation, { 
     // The description of a crash ends with the daemon's last output, which is too long for a table.
     observed.replace(/\. Last output: .*$/su, ''),
   ];
-  const rows = alignColumns([
+  const rows = [
     [
       'unchanged',
       `${TRIAL_OUTCOME_LABELS[repeat.outcome]}${repeat.sameBytes ? ', identical' : ''}`,
@@ -113,6 +113,7 @@ function formatExplanation({ sentences, repeat, trials }: FailureExplanation, { 
       formatTrialTally(trial),
       ...formatEvidenceColumns(findWorstSample(trial)),
     ]),
-  ]);
-  return [...sentences, '', ...rows, ''].map(toPrintableLine).join('\n');
+  ];
+  const columns = ['trial', 'result', 'run', 'observed'];
+  return renderTerminal({ blocks: [list(sentences), table('Trials', columns, rows, { isBare: true })] });
 }

@@ -5,7 +5,6 @@ import { toSafeJson } from '../../errors/chaos-error.ts';
 import type { Finding } from '../../hunt/findings/finding.ts';
 import { Hunt } from '../../hunt/hunt.ts';
 import { buildHuntReport, formatSteps, listReportedFindings } from '../../hunt/report/build-hunt-report.ts';
-import { renderHuntHtml } from '../../hunt/report/hunt-html.ts';
 import { renderHuntJunit } from '../../hunt/report/hunt-junit.ts';
 import { HUNT_PAGE_FILE, type HuntReport } from '../../hunt/report/hunt-report.ts';
 import { withoutStepSuffix, type Schedule } from '../../hunt/schedule.ts';
@@ -20,6 +19,8 @@ import { listOtherSeeds } from './hunt-journal.ts';
 import type { HuntRuns } from './hunt-runs.ts';
 import { DEFAULT_HUNT_NS, type HuntSettings } from './hunt-settings.ts';
 import type { PreparedHunt } from './prepare-hunt.ts';
+import { renderHtml } from '../../report/document/html.ts';
+import { describeHunt } from '../../hunt/report/hunt-document.ts';
 
 export interface SessionInputs {
   readonly settings: HuntSettings;
@@ -156,7 +157,7 @@ export class HuntSession {
     });
     const junit = renderHuntJunit(report, directory.locate);
     directory.write('hunt.json', toSafeJson(report));
-    directory.write(HUNT_PAGE_FILE, renderHuntHtml(report, readStaticPageAssets()));
+    directory.write(HUNT_PAGE_FILE, renderHtml(describeHunt(report), readStaticPageAssets()));
     directory.write('junit.xml', junit);
     if (settings.junit !== undefined) writeFileSync(settings.junit, junit);
     return report;

@@ -4,6 +4,7 @@ import { groupBy } from '../../collections/group-by.ts';
 import { maxOf } from '../../collections/lists.ts';
 import { getOwn } from '../../collections/maps.ts';
 import { formatDifference } from '../../report/baseline/format-baseline-comparison.ts';
+import { list, section, type Block } from '../../report/document/document.ts';
 import { formatMeasure, OUTCOME_COUNT_LABELS } from '../../report/format-values.ts';
 import { isOrdered, toAbsoluteTolerance } from './compare-measures.ts';
 import {
@@ -19,21 +20,13 @@ import {
   type RunComparison,
 } from './comparison.ts';
 
-/** Comparison text that the terminal and the HTML page share. */
-
-/** Returns, for example, 'flaky-wan: "old name" → "new name"'. */
-export function formatRename(rename: RenamedCheck): string {
-  const matched = formatList(rename.matched.map((name) => `"${name}"`));
-  return `${formatScenarioName(rename)}: ${matched} → "${rename.name}"`;
-}
-
-/**
- * Returns terminal lines that list the renamed checks. A scenario declares a check's old names with `formerly`. Returns
- * no lines if no check was renamed.
- */
-export function formatRenameLines(renamed: readonly RenamedCheck[]): readonly string[] {
-  if (renamed.length === 0) return [];
-  return ["checks matched through 'formerly':", ...renamed.map((rename) => `  ${formatRename(rename)}`)];
+/** Lists the checks that were matched by an old name. A scenario declares those names with `formerly`. */
+export function describeRenames(renamed: readonly RenamedCheck[]): Block {
+  const lines = renamed.map(
+    (rename) =>
+      `${formatScenarioName(rename)}: ${formatList(rename.matched.map((name) => `"${name}"`))} → "${rename.name}"`,
+  );
+  return section("checks matched through 'formerly':", [list(lines)]);
 }
 
 /** Returns a word such as 'passed'. An outcome without a label, such as 'unfinished', is returned unchanged. */
@@ -211,12 +204,15 @@ export function formatSeedsNeeded(...items: readonly ComparedItem[]): string {
 
 /** Returns, for example, '2 regressions and 1 improvement in 14 scenarios'. */
 export function formatComparisonHeadline(comparison: RunComparison): string {
-  const { scenarios, onlyBefore, absent = [] } = comparison;
-  const isIncomplete = absent.length + onlyBefore.length > 0 || scenarios.some(({ missing }) => missing.length > 0);
+  const { scenarios, absent = [] } = comparison;
   if (scenarios.length === 0) {
     return absent.length > 0 ? 'Nothing can be compared: results are missing' : 'These runs have no scenario in common';
   }
-  return `${formatChangeCounts(comparison)}${isIncomplete ? '; some results are missing' : ''}`;
+  return `${formatChangeCounts(comparison)}${isIncomplete(comparison) ? '; some results are missing' : ''}`;
+}
+
+export function isIncomplete({ scenarios, onlyBefore, absent = [] }: RunComparison): boolean {
+  return absent.length + onlyBefore.length > 0 || scenarios.some(({ missing }) => missing.length > 0);
 }
 
 function formatChangeCounts({ scenarios, tolerance }: RunComparison): string {

@@ -1,51 +1,67 @@
 import { formatCount } from '../../check/format.ts';
-import { sanitizeStrings } from '../../report/sanitize-strings.ts';
-import { formatRenameLines } from '../compare/comparison-summary.ts';
+import { describeRenames } from '../compare/comparison-summary.ts';
 import { excludeCandidateRuns, type GateFinding, type GateResult, type RunSet } from './gate.ts';
-import { joinLineBlocks } from '../../report/paint.ts';
+import {
+  badge,
+  fields,
+  group,
+  list,
+  paragraph,
+  type Block,
+  type Document,
+  type Status,
+} from '../../report/document/document.ts';
+import { formatUtcTime } from '../../report/format-values.ts';
 
-const HEADLINES: Readonly<Record<GateResult['outcome'], string>> = {
-  'nothing-worse': 'PASS   nothing is worse than the baseline',
-  worse: 'WORSE  at least one result is worse than the baseline',
-  unknown: 'UNKNOWN  there is not enough evidence to rule out a regression',
-};
+const HEADLINES = {
+  'nothing-worse': ['pass', 'PASS   nothing is worse than the baseline'],
+  worse: ['fail', 'WORSE  at least one result is worse than the baseline'],
+  unknown: ['inconclusive', 'UNKNOWN  there is not enough evidence to rule out a regression'],
+} as const;
 
-/**
- * Formats the number and the date of the tested runs and of the baseline runs. The dates let the reader notice that the
- * result is about old runs.
- */
-export function formatComparedSets(baseline: RunSet, candidate: RunSet): string {
+/** Describes the outcome of `chaos gate`, its reasons, the failures that were accepted, and the renamed checks. */
+export function describeGate(
+  gate: GateResult,
+  sets?: { readonly baseline: RunSet; readonly candidate: RunSet },
+): Document {
+  const { worse, unknown, stillFailing, expectedFailures, renamed } = gate;
+  const listFindings = (title: string, status: Status, findings: readonly GateFinding[]): Block | false =>
+    findings.length > 0 &&
+    group([
+      paragraph(title),
+      list(
+        findings.map((each) => ({ badge: badge(status), text: formatSubject(each), blocks: [paragraph(each.why)] })),
+      ),
+    ]);
+  const [outcome, text] = HEADLINES[gate.outcome];
+  const line = `${text}${outcome === 'pass' ? formatAcceptedFailures(gate) : ''}`;
+  const unknownTitle = `${formatCount(unknown.length, 'more result is', 'more results are')} unknown:`;
+  return {
+    headline: { title: 'Gate', outcome, answer: '', line },
+    blocks: [
+      listFindings('', 'fail', worse),
+      listFindings(outcome === 'fail' ? unknownTitle : '', 'inconclusive', unknown),
+      listFindings('still failing, as in the baseline:', 'known', stillFailing),
+      listFindings('expected failures, which never fail the gate:', 'known', expectedFailures),
+      describeRenames(renamed),
+      sets !== undefined && describeRunSets(sets.baseline, sets.candidate),
+    ],
+  };
+}
+
+/** The dates let the reader notice that the result is about old runs. */
+export function describeRunSets(baseline: RunSet, candidate: RunSet): Block {
   const describeRunSet = ({ runs }: RunSet): string => {
-    const newest = runs.at(-1)?.startedAt.slice(0, 16).replace('T', ' ');
-    return `${formatCount(runs.length, 'run')}${newest === undefined ? '' : `, the newest from ${newest} UTC`}`;
+    const newest = runs.at(-1)?.startedAt;
+    return `${formatCount(runs.length, 'run')}${newest === undefined ? '' : `, the newest from ${formatUtcTime(newest)}`}`;
   };
   const effectiveBaseline = excludeCandidateRuns(baseline, candidate);
   const excludedCount = baseline.runs.length - effectiveBaseline.runs.length;
   const note = excludedCount === 0 ? '' : ` (${formatCount(excludedCount, 'run')} from the tested commands left out)`;
-  return `tested    ${describeRunSet(candidate)}\nbaseline  ${describeRunSet(effectiveBaseline)}${note}\n`;
-}
-
-/**
- * Renders the result of `chaos gate` for a terminal: the outcome, its reasons, the failures that were accepted, and the
- * renamed checks.
- */
-export function renderGateText(rawGate: GateResult): string {
-  const gate = sanitizeStrings(rawGate);
-  const { outcome, worse, unknown, stillFailing, expectedFailures, renamed } = gate;
-  const formatFindings = (mark: string, findings: readonly GateFinding[]): string[] =>
-    findings.flatMap((finding) => [`${mark} ${formatSubject(finding)}`, `    ${finding.why}`]);
-  const formatAcceptedSection = (title: string, findings: readonly GateFinding[]): string[] =>
-    findings.length === 0 ? [] : [title, ...formatFindings('~', findings)];
-  const unknownTitle = `${formatCount(unknown.length, 'more result is', 'more results are')} unknown:`;
-  const blocks = [
-    [`${HEADLINES[outcome]}${outcome === 'nothing-worse' ? formatAcceptedFailures(gate) : ''}`],
-    formatFindings('✗', worse),
-    [...(outcome === 'worse' && unknown.length > 0 ? [unknownTitle] : []), ...formatFindings('?', unknown)],
-    formatAcceptedSection('still failing, as in the baseline:', stillFailing),
-    formatAcceptedSection('expected failures, which never fail the gate:', expectedFailures),
-    formatRenameLines(renamed),
-  ];
-  return joinLineBlocks(blocks);
+  return fields([
+    ['tested', describeRunSet(candidate)],
+    ['baseline', `${describeRunSet(effectiveBaseline)}${note}`],
+  ]);
 }
 
 /** Returns, for example, ' (1 check still fails, as in the baseline; 2 expected failures)'. */

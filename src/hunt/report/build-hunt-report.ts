@@ -16,6 +16,7 @@ import { listFaults, toTimeline, withoutStepSuffix, type Schedule } from '../sch
 import type { FaultCatalog } from '../search/catalog.ts';
 import type { PassCase } from '../search/systematic-pass.ts';
 import { decideHunt } from './decide-hunt.ts';
+import { describeSchedule } from './describe-schedule.ts';
 import {
   HUNT_SCHEMA,
   type HuntReport,
@@ -32,6 +33,7 @@ export interface HuntRecord {
     'scenario' | 'file' | 'controlFile' | 'seed' | 'search' | 'command' | 'startedAt' | 'wallMs' | 'unusedChecks'
   >;
   readonly lab: HuntedLab;
+  readonly subject: { planSchedule(schedule: Schedule): Plan | undefined };
   /** The plan of a generated scenario, for its checks. */
   readonly samplePlan: Plan;
   readonly catalog: FaultCatalog;
@@ -56,7 +58,7 @@ export function listCheckNames({ checks, settled }: Plan): readonly string[] {
 
 export function buildHuntReport(record: HuntRecord): HuntReport {
   const { header, coverage, triage, samplePlan } = record;
-  const findings = listReportedFindings(triage).map(toReportFinding);
+  const findings = listReportedFindings(triage).map((finding, i) => toReportFinding(finding, i, record));
   const checks = unique([...listCheckNames(samplePlan), ...coverage.evaluatedChecks.keys()]).map((name) => ({
     name,
     evaluated: coverage.evaluatedChecks.get(name) ?? 0,
@@ -130,9 +132,10 @@ function formatFaults(faults: readonly WrittenFault[]): string {
   return toFlowYaml(toWritten(faults));
 }
 
-function toReportFinding(finding: Finding, index: number): ReportFinding {
+function toReportFinding(finding: Finding, index: number, { subject }: HuntRecord): ReportFinding {
   const { check, trial, saved, status, isShrunk } = finding;
   const checks = listFailedChecks(finding);
+  const plan = subject.planSchedule(trial.schedule);
   const faults = listFaults(trial.schedule).map(withoutStrength);
   const variants = finding.variants.map((variant) => listFaults(variant).map(withoutStrength));
   const distinct = [...new Map([faults, ...variants].map((each) => [formatFaults(each), each])).values()].slice(
@@ -167,6 +170,7 @@ function toReportFinding(finding: Finding, index: number): ReportFinding {
     checks,
     sentence: trial.summary.failures.find((failure) => failure.check === check)?.sentence ?? '',
     steps: formatSteps(trial.schedule),
+    ...(plan && { faults: describeSchedule(trial.schedule, plan) }),
     seed: trial.schedule.seed,
     scheduleNumber: finding.scheduleNumber,
     originalStepCount: finding.originalStepCount,

@@ -46,6 +46,8 @@ export interface ReportFinding {
   readonly sentence: string;
   /** The timeline, with one line of YAML per step. */
   readonly steps: readonly string[];
+  /** The same steps in words. Older files do not have them. */
+  readonly faults?: readonly string[];
   readonly seed: number;
   /** The number of the first schedule that showed it, or 0 for the run without faults. */
   readonly scheduleNumber: number;

@@ -1,10 +1,8 @@
 import type { CompareRelation } from '../../scenario/schema/schema-compare.ts';
 import type { BatchCheck } from '../batch/batch-checks.ts';
-import { alignColumns } from '../columns.ts';
 import { formatMeasure } from '../format-values.ts';
-import { escapeParagraph, renderMarkdownTable, type MarkdownBlock } from '../markdown.ts';
-import { toPrintableLine } from '../paint.ts';
 import type { BaselineCheck, BaselineComparison, BaselineDifference, BaselineSample } from './baseline-comparison.ts';
+import { group, paragraph, table, type Block } from '../document/document.ts';
 
 const RELATION_LABELS: Readonly<Record<CompareRelation, string>> = {
   lower: 'lower than',
@@ -44,25 +42,29 @@ function formatSample({ mean, runs, usableRuns }: BaselineSample, unit: string):
   return `${formatMeasure({ value: mean, unit })} (${count})`;
 }
 
-function formatTitle({ scenario, parameter, baseline }: BaselineComparison): string {
-  return `${scenario}: comparison with the baseline ${parameter}=${baseline}`;
-}
-
-function buildTable({ parameter, differences }: BaselineComparison): { head: string[]; rows: string[][] } {
-  const cellHead = differences.some(({ cell }) => cell.length > 0) ? 'parameters' : '';
-  return {
-    head: [cellHead, 'measure', parameter, 'mean', 'baseline', 'difference', '95 % confidence interval', 'result'],
-    rows: differences.map((row) => [
-      row.cell.join(', '),
-      row.measure,
-      row.of,
-      formatSample(row.compared, row.unit),
-      formatSample(row.baseline, row.unit),
-      row.difference === null ? '-' : formatDifference(row.difference, row.unit),
-      formatInterval(row),
-      RESULT_LABELS[row.result],
-    ]),
-  };
+export function describeBaselineComparison({ scenario, parameter, baseline, differences }: BaselineComparison): Block {
+  const title = `${scenario}: comparison with the baseline ${parameter}=${baseline}`;
+  const columns = [
+    'parameters',
+    'measure',
+    parameter,
+    'mean',
+    'baseline',
+    'difference',
+    '95 % confidence interval',
+    'result',
+  ];
+  const rows = differences.map((row) => [
+    row.cell.join(', '),
+    row.measure,
+    row.of,
+    formatSample(row.compared, row.unit),
+    formatSample(row.baseline, row.unit),
+    row.difference === null ? '-' : formatDifference(row.difference, row.unit),
+    formatInterval(row),
+    RESULT_LABELS[row.result],
+  ]);
+  return group(rows.length === 0 ? [] : [paragraph(title), table(title, columns, rows)]);
 }
 
 export function toBatchChecks(comparison: BaselineComparison): readonly BatchCheck[] {
@@ -71,17 +73,4 @@ export function toBatchChecks(comparison: BaselineComparison): readonly BatchChe
     const { outcome, reason } = check;
     return { kind: 'compare', scenario, file, name: formatCheckName(comparison, check), outcome, reason };
   });
-}
-
-/** Formats a table of the differences. Returns '' if there are none. */
-export function renderComparisonText(comparison: BaselineComparison): string {
-  const { head, rows } = buildTable(comparison);
-  const lines = rows.length === 0 ? [] : [formatTitle(comparison), ...alignColumns([head, ...rows])];
-  return lines.map((line) => toPrintableLine(line).trimEnd()).join('\n');
-}
-
-export function renderComparisonBlocks(comparison: BaselineComparison): readonly MarkdownBlock[] {
-  const { head, rows } = buildTable(comparison);
-  if (rows.length === 0) return [];
-  return [{ text: escapeParagraph(formatTitle(comparison)) }, { text: renderMarkdownTable(head, rows), head: 2 }];
 }

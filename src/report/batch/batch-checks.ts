@@ -1,9 +1,7 @@
 import { formatCount, formatList } from '../../check/format.ts';
 import type { Stored } from '../../collections/stored.ts';
-import { OUTCOME_LABELS } from '../format-values.ts';
-import { renderMarkdownTable } from '../markdown.ts';
-import { toPrintableLine } from '../paint.ts';
-import { OUTCOME_ICONS } from '../summary-markdown.ts';
+import { badge, list, table, type Block } from '../document/document.ts';
+import { STATUSES } from '../document/statuses.ts';
 import type { batchCheckSchema } from './batch-check.schema.ts';
 
 export type BatchCheck = Stored<typeof batchCheckSchema>;
@@ -35,24 +33,17 @@ function formatSubject({ scenario, variant = [] }: BatchCheck): string {
   return [scenario, ...variant].join(', ');
 }
 
-/** Formats one terminal line for each check. */
-export function renderBatchCheckLines(checks: readonly BatchCheck[]): string {
-  const lines = checks.map((check) => {
-    const label = check.outcome === 'skipped' ? 'SKIPPED' : OUTCOME_LABELS[check.outcome].toUpperCase();
-    return toPrintableLine(`${label}  ${formatSubject(check)}  "${check.name}": ${check.reason}`);
-  });
-  return lines.join('\n');
+/** Describes each check in one line. */
+export function listBatchChecks(checks: readonly BatchCheck[]): Block {
+  const formatLine = (check: BatchCheck): string =>
+    `${STATUSES[check.outcome].label.toUpperCase()}  ${formatSubject(check)}  "${check.name}": ${check.reason}`;
+  return list(checks.map(formatLine));
 }
 
 /** A long table is cut from its end, so the checks that did not pass come first. */
-export function renderBatchCheckTable(checks: readonly BatchCheck[]): string {
+export function tabulateBatchChecks(checks: readonly BatchCheck[]): Block {
   const rows = checks
     .toSorted((a, b) => Number(isProblem(b)) - Number(isProblem(a)))
-    .map((check) => [
-      check.outcome === 'skipped' ? '⏭️' : OUTCOME_ICONS[check.outcome],
-      formatSubject(check),
-      check.name,
-      check.reason,
-    ]);
-  return renderMarkdownTable(['', 'scenario', 'check', 'result over all runs'], rows);
+    .map((check) => [badge(check.outcome), formatSubject(check), check.name, check.reason]);
+  return table('Checks over all runs', ['', 'scenario', 'check', 'result over all runs'], rows);
 }

@@ -1,13 +1,13 @@
 import { formatCount, formatList } from '../../check/format.ts';
 import type { Verdict } from '../../check/result.ts';
 import type { BaselineComparison } from '../baseline/baseline-comparison.ts';
-import { renderComparisonBlocks } from '../baseline/format-baseline-comparison.ts';
-import { renderBatchCheckTable, summarizeBatchChecks, type BatchCheck } from './batch-checks.ts';
+import { describeBaselineComparison } from '../baseline/format-baseline-comparison.ts';
+import { summarizeBatchChecks, tabulateBatchChecks, type BatchCheck } from './batch-checks.ts';
 import { OUTCOME_COUNT_LABELS } from '../format-values.ts';
-import { renderCodeBlock, joinBlocks, renderMarkdownTable, escapeParagraph, type MarkdownBlock } from '../markdown.ts';
 import type { Report, ReportCheck } from '../report.ts';
-import { renderSeedHintMarkdown, type SeedHint } from './seed-hint.ts';
-import { OUTCOME_ICONS, MAX_SUMMARY_BYTES } from '../summary-markdown.ts';
+import { describeSeedHint, type SeedHint } from './seed-hint.ts';
+import { badge, code, group, paragraph, table, type Block } from '../document/document.ts';
+import { MAX_SUMMARY_BYTES, renderMarkdown } from '../document/markdown.ts';
 
 /** The parts of a report that the summary uses. It needs only the failed checks. */
 export interface SummarizedReport extends Pick<Report, 'verdict'> {
@@ -33,10 +33,10 @@ interface BatchOverview {
   readonly seedHints?: readonly SeedHint[];
 }
 
-type BatchEntryOutcome = 'fail' | 'not-clean' | 'inconclusive' | 'not run' | 'pass';
+type BatchEntryOutcome = 'fail' | 'not-clean' | 'inconclusive' | 'not-run' | 'pass';
 
-const OUTCOMES_BY_PRIORITY: readonly BatchEntryOutcome[] = ['fail', 'not-clean', 'not run', 'inconclusive', 'pass'];
-const HEADLINE_LABELS = { ...OUTCOME_COUNT_LABELS, 'not run': 'could not run' };
+const OUTCOMES_BY_PRIORITY: readonly BatchEntryOutcome[] = ['fail', 'not-clean', 'not-run', 'inconclusive', 'pass'];
+const HEADLINE_LABELS = { ...OUTCOME_COUNT_LABELS, 'not-run': 'could not run' };
 
 /**
  * Renders a Markdown summary of a batch, for a CI job. It lists the runs that did not pass, then the error messages of
@@ -56,38 +56,35 @@ export function renderBatchMarkdown(
   const countLabels = presentOutcomes.map((kind) => `${entriesWithOutcome(kind).length} ${HEADLINE_LABELS[kind]}`);
   const counts = entries.length === 0 ? '' : `: ${formatList(countLabels)}`;
   const notPassed = presentOutcomes.filter((kind) => kind !== 'pass').flatMap(entriesWithOutcome);
-  const blocks: readonly MarkdownBlock[] = [
-    { text: `## ${getIcon(verdict)} ${formatCount(entries.length, 'run')}${counts}${suffix}` },
-    { text: renderBatchCheckTable(checks), head: 2 },
-    { text: renderRunTable(notPassed), head: 2 },
-    ...entriesWithOutcome('not run').map(({ label, message = '' }): MarkdownBlock => {
-      const text = [escapeParagraph(label), '', renderCodeBlock(message.split('\n'))].join('\n');
-      return { text: message.includes('\n') ? text : '', head: 3, end: 1 };
-    }),
-    ...comparisons.flatMap(renderComparisonBlocks),
-    { text: renderRunTable(entriesWithOutcome('pass')), head: 2 },
-    ...seedHints.map((hint) => ({ text: renderSeedHintMarkdown(hint) })),
+  const title = `${formatCount(entries.length, 'run')}${counts}${suffix}`;
+  const blocks = [
+    tabulateBatchChecks(checks),
+    tabulateRuns(notPassed),
+    ...entriesWithOutcome('not-run').map(
+      ({ label, message = '' }) => message.includes('\n') && group([paragraph(label), code([message])]),
+    ),
+    ...comparisons.map(describeBaselineComparison),
+    tabulateRuns(entriesWithOutcome('pass')),
+    ...seedHints.map(describeSeedHint),
   ];
-  return joinBlocks(blocks, { maxBytes, rest: 'see the reports and the job log' });
+  const headline = { title, outcome: verdict, label: '', answer: '' };
+  return renderMarkdown({ headline, blocks }, { maxBytes, rest: 'see the reports and the job log' });
 }
 
 function getOutcome({ report }: BatchSummaryEntry): BatchEntryOutcome {
-  return report?.verdict.outcome ?? 'not run';
+  return report?.verdict.outcome ?? 'not-run';
 }
 
-function getIcon(kind: BatchEntryOutcome): string {
-  return kind === 'not run' ? '🚫' : OUTCOME_ICONS[kind];
-}
-
-function renderRunTable(entries: readonly BatchSummaryEntry[]): string {
-  return renderMarkdownTable(
+function tabulateRuns(entries: readonly BatchSummaryEntry[]): Block {
+  return table(
+    'Runs',
     ['', 'run', 'result', 'checks', 'report'],
     entries.map((entry) => {
       const { label, report, path = '', message = '' } = entry;
       const failedChecks = report?.checks.filter(({ outcome }) => outcome === 'fail') ?? [];
       const { answer, judgement = '', reason = '' } = report?.verdict ?? {};
       return [
-        getIcon(getOutcome(entry)),
+        badge(getOutcome(entry)),
         label,
         answer ?? (report === undefined ? (message.split('\n')[0] ?? '') : reason),
         failedChecks.length > 0

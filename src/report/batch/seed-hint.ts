@@ -6,10 +6,10 @@ import { unique } from '../../collections/lists.ts';
 import { getOrCreate } from '../../collections/maps.ts';
 import { VARIANT_PARAM } from '../../scenario/variants.ts';
 import { getUncertainty } from '../format-values.ts';
-import { escapeParagraph, renderCodeBlock } from '../markdown.ts';
 import { getMeasureStatus } from '../measure-status.ts';
 import { getClaims } from '../report-claims.ts';
 import type { Report, ReportMeasure, ReportSpan } from '../report.ts';
+import { code, group, paragraph, section, TERMINAL, FILES, type Block } from '../document/document.ts';
 
 export interface SeedHint {
   readonly scenario: string;
@@ -173,6 +173,9 @@ function hasReactionTime({ checks, measures, faults }: Report): boolean {
   );
 }
 
-export function renderSeedHintMarkdown({ text, lines }: SeedHint): string {
-  return `${escapeParagraph(`Hint: ${text}`)}\n\n${renderCodeBlock(lines, 'yaml')}`;
+export function describeSeedHint({ text, lines }: SeedHint): Block {
+  return group([
+    group([paragraph(`hint: ${text}`, { isWrapped: true }), code(lines.map((line) => `  ${line}`))], TERMINAL),
+    section('Hint', [paragraph(text), code(lines, { language: 'yaml' })], FILES),
+  ]);
 }

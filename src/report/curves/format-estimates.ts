@@ -66,6 +66,25 @@ export function describeFlatMeasure(measure: CurveMeasure): string | undefined {
   return `${name}: ${text} in all ${sumBy(estimates, ({ n }) => n)} runs.`;
 }
 
+/** Names the lowest and the highest mean of the first measure that has a curve. */
+export function describeRange({ parameters, cells, measures }: Curves): string | undefined {
+  const measure = measures.find((each) => describeFlatMeasure(each) === undefined);
+  if (measure === undefined) return undefined;
+  const { name, unit, type, estimates } = measure;
+  const points = estimates
+    .flatMap(({ mean }, i) => (mean === null ? [] : { mean, values: cells[i]?.values ?? [] }))
+    .sort((a, b) => a.mean - b.mean);
+  const [low, high] = [points[0], points.at(-1)].map((point) => {
+    const assignments = parameters.map((parameter, i) => `${parameter.name}=${point?.values[i]}`);
+    return `${`${formatNumber(point?.mean ?? NaN)} ${unit}`.trimEnd()} (${assignments.join(', ')})`;
+  });
+  const subject = type === 'boolean' ? `The share of runs in which "${name}" is true` : `The mean of "${name}"`;
+  const excluded = sumBy(estimates, countExcluded);
+  const caveat =
+    excluded === 0 ? '' : `, without ${formatCount(excluded, 'run that has', 'runs that have')} no usable value`;
+  return `${subject} ${low === high ? `is ${low}` : `ranges from ${low} to ${high}`}${caveat}`;
+}
+
 /** Returns a header row, and one row for each value of the parameter. */
 export function buildTableRows(
   { cells }: Curves,

@@ -12,7 +12,7 @@ import { explainUnconfirmed } from '../sampling/boot-check.ts';
 import type { ScheduledCase } from '../sampling/scheduled-case.ts';
 import type { SaveScenario } from './build-differences.ts';
 import { toReportedValue, type AuditedFailure, type ReviewFindings } from './review-report.ts';
-import { describeCase, describeDuration, measureOverrunMs } from './sentences.ts';
+import { describeCase, describeDuration, formatOutage, measureOverrunMs } from './sentences.ts';
 
 /** Ranks the failures of one lab by the outage that they cause. */
 export function buildAudit(
@@ -71,6 +71,7 @@ function toAuditedFailure(
 ): AuditedFailure {
   const { scheduled, failure, severity, evidence } = assessment;
   const [worst] = evidence;
+  const failover = severity === 'unknown' ? undefined : assessment.failover;
   const affectedCount = countAffected(assessment);
   const areFlows = evidence.every(({ of }) => of.indicator?.type === 'traffic');
   const describeWorst = ({ of, value, detail }: SampledReading): string => {
@@ -81,7 +82,11 @@ function toAuditedFailure(
         : `(${detail?.replace(/\.$/u, '')})`;
     const others =
       affectedCount > 1 ? ` In total, ${affectedCount} ${areFlows ? 'flows' : 'flows and services'} are affected.` : '';
-    return `${describeCase(scheduled, of.phase)}, ${of.subject} is ${of.problem} ${extent}.${others}`;
+    const meanwhile =
+      failover === undefined || severity === 'outage'
+        ? ''
+        : ` Meanwhile, ${failover.of.subject} is ${failover.of.problem} for ${formatOutage(failover.value)}.`;
+    return `${describeCase(scheduled, of.phase)}, ${of.subject} is ${of.problem} ${extent}.${others}${meanwhile}`;
   };
   const nothing =
     severity === 'unknown'
@@ -97,6 +102,7 @@ function toAuditedFailure(
     severity,
     sentence,
     outage: toReportedValue(getOutageMs(assessment)),
+    ...(failover && { failoverMs: Math.round(failover.value * 1000) / 1000 }),
     affectedCount,
     scenarioFile: isSaved
       ? save(

@@ -1,7 +1,7 @@
 import { decide, type Claim, type Decision, type Finding } from '../../check/decide.ts';
 import type { Verdict } from '../../check/result.ts';
 import { formatCount, formatList, toSentence } from '../../check/format.ts';
-import { unique } from '../../collections/lists.ts';
+import { maxOf, unique } from '../../collections/lists.ts';
 import { SETUP_HINT_KEY } from '../../lab/topology.ts';
 import { listHolders } from '../lab/survey.ts';
 import type { Review, ReviewSetup } from '../review.ts';
@@ -13,11 +13,13 @@ import { describeCoverage, describeProgress } from './describe-coverage.ts';
 import { abbreviate, listChanges } from './list-changes.ts';
 import {
   REVIEW_SCHEMA,
+  type AuditedFailure,
   type LabProblem,
   type ReviewFindings,
   type ReviewHeader,
   type ReviewReport,
 } from './review-report.ts';
+import { formatOutage } from './sentences.ts';
 
 export interface ReportInputs {
   readonly header: ReviewHeader;
@@ -222,5 +224,23 @@ function formatHeadline(
   if (outcome === 'inconclusive')
     return undecided.length === 1 ? (undecided[0] ?? '') : `${undecided.length} questions remain open.`;
   const nothing = isAudit ? 'no single point of failure' : parts.length > 0 ? 'no regression' : 'no difference';
-  return `Found ${formatList([...parts, nothing])} in ${formatCount(failureCount, 'failure')}.`;
+  return `Found ${formatList([...parts, nothing])} in ${formatCount(failureCount, 'failure')}${describeToleratedOutages(failures)}`;
+}
+
+/** Ends the headline of a review that passes. An audit must not hide the outages that it tolerates. */
+function describeToleratedOutages(failures: readonly AuditedFailure[]): string {
+  const linkCount = unique(
+    failures.flatMap(({ severity, parts }) => (severity === 'access' ? parts[0]?.name : [])),
+  ).length;
+  const links = formatCount(
+    linkCount,
+    'access link that cuts off its own node',
+    'access links that each cut off their own node',
+  );
+  const times = failures.map(({ severity, outage, failoverMs = 0 }) =>
+    severity === 'outage' && outage !== 'permanent' ? outage : failoverMs,
+  );
+  const longestMs = maxOf([0, ...times]);
+  const longest = longestMs > 0 ? ` The longest temporary outage is ${formatOutage(longestMs)}.` : '';
+  return `${linkCount > 0 ? `, except for ${links}` : ''}.${longest}`;
 }

@@ -88,6 +88,8 @@ export interface AuditedFailure {
   readonly sentence: string;
   /** The longest outage, in ms. */
   readonly outage: ReportedValue;
+  /** The longest outage that ended while the failure was active, in ms. Older files do not have it. */
+  readonly failoverMs?: number;
   /** The number of flows and services that had an outage. */
   readonly affectedCount: number;
   readonly scenarioFile: string | null;

@@ -24,6 +24,8 @@ export interface Assessment {
   readonly severity: AuditSeverity;
   /** The readings that decide the severity, with the worst first. */
   readonly evidence: readonly SampledReading[];
+  /** The longest outage that ended while the failure was active. */
+  readonly failover: SampledReading | undefined;
   readonly gap: string | undefined;
 }
 
@@ -108,7 +110,11 @@ function assess(
     gap === undefined ? 'none' : 'unknown',
     [],
   ];
-  return { scheduled, failure, severity, evidence, gap };
+  // A value that stayed down in any sample has not failed over.
+  const failover = brief.find(
+    ({ of, value }) => of.phase === 'failure' && value > 0 && !cut.some((each) => each.of.key === of.key),
+  );
+  return { scheduled, failure, severity, evidence, failover, gap };
 }
 
 /** Leaves out the loss of large packets, unless it lasts clearly longer than that of small ones on the same path. */

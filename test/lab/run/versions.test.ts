@@ -49,7 +49,7 @@ recovery: {until: ready, at-most: 10s}
     assert.deepEqual(started('new'), ['mgmtd', 'zebra', 'staticd']);
   });
 
-  soakIt('can be compared in a sweep, with one column per version that shows the actual version', async () => {
+  soakIt('can be compared in a sweep, with one row per version that shows the actual version', async () => {
     const lab = `name: swept
 topology:
   nodes:
@@ -72,8 +72,9 @@ measure: {blackout: {time: not ping.ok, during: cut}}
     const argv = [join(root, 'dist/cli/main.js'), 'run', join(path(), 'swept.yml'), '--out', out];
     const output = execFileSync(process.execPath, argv, { encoding: 'utf8', stdio: 'pipe' });
     const table = readFileSync(join(out, 'table-swept.md'), 'utf8');
-    assert.match(table, /^\|  \| frr=8\.4 \| frr=10\.2\.1 \|$/m, output);
-    assert.match(table, /^\| frr version \| 8\.4\.\S+ \| 10\.3\S+ \|$/m);
+    assert.match(table, /^\| parameters \| runs \| frr version \|/m, output);
+    assert.match(table, /^\| frr=8\.4 \| [^|]+ \| 8\.4\.\S+ \|/m);
+    assert.match(table, /^\| frr=10\.2\.1 \| [^|]+ \| 10\.3\S+ \|/m);
     const summary = readFileSync(join(out, 'swept-frr=10.2.1-1', 'summary.md'), 'utf8');
     assert.match(summary, /using the built-in image \S*frr\S* 10\.3 from Debian trixie instead of 10\.2\.1/);
   });

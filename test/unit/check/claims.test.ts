@@ -10,7 +10,7 @@ import { renderRunJunit } from '../../../src/report/junit.ts';
 import { evaluateLogs } from '../../../src/report/render-reports.ts';
 import { getClaims } from '../../../src/report/report-claims.ts';
 import { reportSchema } from '../../../src/report/report.schema.ts';
-import { renderSummaryMarkdown } from '../../../src/report/summary-markdown.ts';
+import { renderSummaryMarkdown } from '../../../src/report/run-details.ts';
 import { readUserRun } from '../../../src/review/sampling/user-scenario.ts';
 import { always, back, edge, healthyHostEvents, makeRun, position, S } from './make-run.ts';
 

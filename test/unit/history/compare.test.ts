@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { compareRuns } from '../../../src/history/compare/compare.ts';
-import { renderComparisonText } from '../../../src/history/compare/format-comparison.ts';
 import { makeBatchEntries, makeRunEntry } from './make-run-entries.ts';
 import { createNoiseSources } from './noise-sources.ts';
+import { renderComparisonText } from '../../documents.ts';
 
 const compare = (before, after) => compareRuns(before, after, { tolerance: 0.1 });
 const singleScenario = ({ scenarios }) => {

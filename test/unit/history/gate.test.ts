@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { evaluateGate, excludeCandidateRuns } from '../../../src/history/gate/gate.ts';
-import { renderGateText } from '../../../src/history/gate/format-gate.ts';
 import { makeBatchEntries, makeRunEntry } from './make-run-entries.ts';
 import { createNoiseSources } from './noise-sources.ts';
+import { renderGateText } from '../../documents.ts';
 
 const toRunSet = (runs) => (Array.isArray(runs) ? { runs, notRun: [], unreadable: [] } : runs);
 const gate = (before, after) => evaluateGate(toRunSet(before), toRunSet(after), { tolerance: 0.1 });

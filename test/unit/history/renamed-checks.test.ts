@@ -2,9 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { renderComparisonText } from '../../../src/history/compare/format-comparison.ts';
-import { renderComparisonHtml } from '../../../src/history/comparison-page/comparison-html.ts';
-import { formatComparedSets, renderGateText } from '../../../src/history/gate/format-gate.ts';
+import { describeRunSets } from '../../../src/history/gate/format-gate.ts';
 import { BUNDLED_RENAMES } from '../../../src/history/bundled-renames.ts';
 import { compareRuns } from '../../../src/history/compare/compare.ts';
 import { formatMeanOrCounts } from '../../../src/history/compare/comparison-summary.ts';
@@ -19,6 +17,8 @@ import { listBundledScenarios } from '../../../src/runner/read/named-scenarios.t
 import { readScenarioFile } from '../../../src/runner/read/read-plan.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 import { makeRunEntry } from './make-run-entries.ts';
+import { renderComparisonHtml, renderComparisonText, renderGateText } from '../../documents.ts';
+import { renderTerminal } from '../../../src/report/document/terminal.ts';
 
 type EntryCheckOutcome = EntryCheck['outcome'];
 const OUTCOMES: readonly EntryCheckOutcome[] = ['pass', 'fail', 'inconclusive', 'known'];
@@ -196,7 +196,7 @@ describe('the text of gate and compare', () => {
       after: location,
       assets: { script: '', style: '' },
     });
-    assert.match(html, /matched through “formerly”<\/dt><dd>flaky-wan: .*b.* → .*c/);
+    assert.match(html, /matched through 'formerly':<\/h2>\s<ul><li>flaky-wan: .*b.* → .*c/);
   });
 
   it('lists no former name that the compared runs do not have', () => {
@@ -236,6 +236,7 @@ describe('the text of gate and compare', () => {
 });
 
 describe('a baseline that contains the tested runs', () => {
+  const formatComparedSets = (...sets) => renderTerminal({ blocks: [describeRunSets(...sets)] });
   const [first, second] = [10, 11].map((day) => runOn(day, [check('a')]));
   const other = { scenario: 'other' };
 

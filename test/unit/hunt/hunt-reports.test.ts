@@ -1,11 +1,9 @@
 import assert from 'node:assert/strict';
 import { XMLParser } from 'fast-xml-parser';
-import { renderHuntHtml } from '../../../src/hunt/report/hunt-html.ts';
 import { renderHuntJunit } from '../../../src/hunt/report/hunt-junit.ts';
-import { renderHuntText } from '../../../src/hunt/report/hunt-text.ts';
-import { unpainted } from '../../../src/report/paint.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { isFault, prepare, runModeledHunt } from './modeled-hunt.ts';
+import { renderHuntHtml, renderHuntText } from '../../documents.ts';
 
 const HOSTILE = '<img src=x>\u001b[2J';
 const locate = (name) => `out/${name}`;
@@ -22,7 +20,16 @@ describe('the reports of a hunt', () => {
     const report = await hunt();
     const outputs = [renderHuntHtml(report, { script: '', style: '' }), renderHuntJunit(report, locate)];
     for (const text of outputs) assert.ok(text.includes('&lt;img src=x&gt;') && !text.includes('<img'));
-    for (const text of [...outputs, renderHuntText(report, locate, unpainted)]) assert.ok(!text.includes('\u001b'));
+    for (const text of [...outputs, renderHuntText(report, locate)]) assert.ok(!text.includes('\u001b'));
+  });
+
+  it('describes the faults of a finding in words, or as YAML if an older file has no words', async () => {
+    const report = await hunt();
+    const [{ faults, ...older }] = report.findings;
+    assert.match(faults[0], /^Node \w+: .* paused, for [\d.]+ m?s, from [\d.]+ m?s on$/u);
+    assert.ok(renderHuntText(report, locate).includes(`- ${faults[0]}\n`));
+    assert.match(renderHuntHtml(report), /<details><summary>Timeline as YAML<\/summary>\s<pre>- \{at: /u);
+    assert.ok(renderHuntText({ ...report, findings: [older] }, locate).includes(`- ${older.steps[0]}\n`));
   });
 
   it('has one JUnit case per check', async () => {

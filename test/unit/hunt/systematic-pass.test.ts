@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
-import { renderHuntHtml } from '../../../src/hunt/report/hunt-html.ts';
-import { renderHuntText } from '../../../src/hunt/report/hunt-text.ts';
-import { unpainted } from '../../../src/report/paint.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { failsIf, isFault, prepare, runModeledHunt, SCENARIO } from './modeled-hunt.ts';
+import { renderHuntHtml, renderHuntText } from '../../documents.ts';
 
 const withRoles = () => ({ values: [['copies.primary', ['a2']]] });
 const withoutLabels = (text) => text.replaceAll(/labels: \{ site: . \}, /g, '');
@@ -107,7 +105,7 @@ describe('the systematic pass of a hunt', () => {
       editLab: withSentinel,
     });
     const { systematic, ...older } = report.coverage;
-    const render = (each) => [renderHuntText(each, String, unpainted), renderHuntHtml(each, { script: '', style: '' })];
+    const render = (each) => [renderHuntText(each, String), renderHuntHtml(each, { script: '', style: '' })];
     assert.equal(systematic.tested, 2);
     for (const text of render(report)) {
       assert.match(text, /systematic pass: 2 of 6 cases tested, 2 inconclusive, 2 not run yet/);

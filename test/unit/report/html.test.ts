@@ -4,15 +4,11 @@ import { buildLanes } from '../../../src/report/html/lanes.ts';
 import { unpackPageData } from '../../../src/report/html/packed-data.ts';
 import { createCheckContext } from '../../../src/check/evaluate-run.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
-import {
-  renderRunTableHtml,
-  renderRunTableMarkdown,
-  buildRunTable,
-  renderRunTableText,
-} from '../../../src/report/batch/run-table.ts';
+import { buildRunTable } from '../../../src/report/batch/run-table.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 import { always, makeRun, S } from '../check/make-run.ts';
 import { MIXED_VALUE } from '../../../src/report/html/page-data.ts';
+import { renderRunTableHtml, renderRunTableMarkdown, renderRunTableText } from '../../documents.ts';
 
 const source = flakyWanRun(1);
 const page = { script: 'const x = 1; // </script>', style: 'p { color: red }' };
@@ -178,7 +174,7 @@ describe('the run table', () => {
     const linked = buildRunTable([passed, second], ['a 1/report.html', 'b-2/report.html']);
     const page = renderRunTableHtml(linked, { script: '', style: '' });
     const found = [...page.matchAll(/<th scope="row"><a href="([^"]*)">/g)].map(([, href]) => href);
-    assert.deepEqual(found, ['b-2/report.html', 'a%201/report.html']);
+    assert.deepEqual([...new Set(found)], ['b-2/report.html', 'a%201/report.html']);
     assert.match(renderRunTableMarkdown(linked), /\[seed 1\]\(<a%201\/report\.html>\)/);
   });
 
@@ -193,13 +189,14 @@ describe('the run table', () => {
     }
   });
 
-  it('says when its statistics mix several parameter values', () => {
+  it('shows each measure of a sweep once in a terminal, and says when statistics mix parameter values', () => {
     const swept = reports.map((report, i) => ({
       ...report,
       run: { ...report.run, variant: [`loss=${String(i)}%`] },
     }));
-    assert.match(renderRunTableText(buildRunTable(swept)), /^all parameter values together:\nmeasure /m);
-    assert.doesNotMatch(renderRunTableText(table), /all parameter values/);
+    assert.equal(renderRunTableText(buildRunTable(swept)).match(/dual-master\[bursts\]/gu).length, 1);
+    assert.match(renderRunTableMarkdown(buildRunTable(swept)), /^### All parameter values together\n\n\| measure /m);
+    assert.doesNotMatch(renderRunTableMarkdown(table), /All parameter values/);
   });
 
   it('counts the values of a non-numeric measure', () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { unpackPageData } from '../../../src/report/html/packed-data.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
 import { reportSchema } from '../../../src/report/report.schema.ts';
-import { renderTerminalDetails } from '../../../src/report/terminal-details.ts';
+import { renderTerminalDetails } from '../../../src/report/run-details.ts';
 import { renderTerminalSummary } from '../../../src/report/terminal-summary.ts';
 import type { RunEvent } from '../../../src/events/events.ts';
 import { makeRun } from '../check/make-run.ts';
@@ -31,7 +31,7 @@ describe('the ledger report', () => {
       'The longest write outage of client-b was 10.1 s.',
     ]);
     const terminal = renderTerminalDetails(reports.report, { color: false, reportPath: 'r' });
-    assert.equal(terminal.split('\n')[1], lostSentence);
+    assert.equal(terminal.split('\n')[1], `  ${lostSentence}`);
     assert.match(reports.files['summary.md'] ?? '', /500 of 1,700 acknowledged orders were lost/);
   });
 

@@ -18,8 +18,8 @@ import { renderBatchMarkdown } from '../../../src/report/batch/batch-markdown.ts
 import { toPrintableLine } from '../../../src/report/paint.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
 import type { Report, ReportMeasure } from '../../../src/report/report.ts';
-import { renderSummaryMarkdown } from '../../../src/report/summary-markdown.ts';
-import { renderFailureSummary, renderTerminalDetails } from '../../../src/report/terminal-details.ts';
+import { renderSummaryMarkdown } from '../../../src/report/run-details.ts';
+import { renderFailureSummary, renderTerminalDetails } from '../../../src/report/run-details.ts';
 import { renderTerminalSummary } from '../../../src/report/terminal-summary.ts';
 import {
   always,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { renderGanttChart } from '../../../src/report/gantt.ts';
+import { listGanttLines } from '../../../src/report/gantt.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
-import { renderSummaryMarkdown } from '../../../src/report/summary-markdown.ts';
+import { renderSummaryMarkdown } from '../../../src/report/run-details.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
 const { report } = renderReports(flakyWanRun(1));
@@ -52,17 +52,17 @@ describe('summary.md', () => {
     });
     const row = text.split('\n').find((line) => line.startsWith('| ❌'));
     assert.match(row, /# a\\\|b ::error::x @<!-- -->octocat #<!-- -->12 &lt;img src=x&gt; \\`c\\` /);
-    assert.match(text, /^\\# a/mu);
+    assert.match(text, /^\*\*\\# a/mu);
     assert.match(text, /^`````text\n````\n## no heading\n`````$/mu);
     assert.match(text, /^``````text\n`````\n/mu);
   });
 
   it('has a chart of the steps and the check violations', () => {
-    const lines = renderGanttChart(report).split('\n');
+    const lines = listGanttLines(report);
     assert.ok(lines.includes('  section flapping'));
     const failed = lines.indexOf('  section the tree never loops');
     assert.equal(lines[failed + 1], '  \u200b :crit, 2001-01-01 00:07:30.000, 2001-01-01 00:07:56.200');
-    assert.equal(renderGanttChart({ ...report, faults: [] }), '');
+    assert.deepEqual(listGanttLines({ ...report, faults: [] }), []);
   });
 
   it("escapes names in the chart, and stays within Mermaid's size limit", () => {
@@ -73,9 +73,9 @@ describe('summary.md', () => {
       startMs: i * 10,
       endMs: i * 10 + 5,
     }));
-    const chart = renderGanttChart({ ...report, faults });
+    const chart = listGanttLines({ ...report, faults }).join('\n');
     assert.ok(chart.length < 50_000);
     assert.match(chart, /^ {2}section a∶b,c♯d%\(x\) ”0”$/mu);
-    for (const line of chart.split('\n').slice(10, -1)) assert.match(line, /^ {2}(section [^:;#]+|\u200b :[^#;]+)$/u);
+    for (const line of chart.split('\n').slice(9)) assert.match(line, /^ {2}(section [^:;#]+|\u200b :[^#;]+)$/u);
   });
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { renderReports } from '../../../src/report/render-reports.ts';
-import { renderSummaryMarkdown } from '../../../src/report/summary-markdown.ts';
-import { renderTerminalDetails } from '../../../src/report/terminal-details.ts';
+import { renderSummaryMarkdown } from '../../../src/report/run-details.ts';
+import { renderTerminalDetails } from '../../../src/report/run-details.ts';
 import { renderTerminalHeader, renderTerminalSummary } from '../../../src/report/terminal-summary.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 

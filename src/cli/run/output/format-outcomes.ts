@@ -1,7 +1,8 @@
 import { groupBy } from '../../../collections/group-by.ts';
 import { formatCount } from '../../../check/format.ts';
-import { renderComparisonText } from '../../../report/baseline/format-baseline-comparison.ts';
-import { renderBatchCheckLines, summarizeBatchChecks, type BatchCheck } from '../../../report/batch/batch-checks.ts';
+import { describeBaselineComparison } from '../../../report/baseline/format-baseline-comparison.ts';
+import { listBatchChecks, summarizeBatchChecks } from '../../../report/batch/batch-checks.ts';
+import { OUTCOME_LABELS } from '../../../report/format-values.ts';
 import { formatRunHeadline } from '../../../report/run-headline.ts';
 import { sanitizeStrings } from '../../../report/sanitize-strings.ts';
 import { findReportPath, shortenPath } from '../../../runner/directory/run-directory.ts';
@@ -11,6 +12,7 @@ import type { DecidedBatch } from './decide-batch.ts';
 import { MISSING_RESULT_NOTES } from './not-run.ts';
 import { listFinished, listMissing, type BatchResults, type FinishedOutcome, type MissingOutcome } from './outcomes.ts';
 import { formatOutcomeWord } from './print-report.ts';
+import { renderTerminal } from '../../../report/document/terminal.ts';
 
 /**
  * If more runs than this did not pass, their failed checks are not listed. Each run gets only a headline and its report
@@ -80,23 +82,23 @@ function formatFinishedRun(
 
 /** Formats the results that belong to several runs: the comparisons, the `reached` entries and the gate. */
 export function formatBatchChecks({ comparisons, checks }: DecidedBatch): string {
-  return [...comparisons.map(renderComparisonText), renderBatchCheckLines(checks)]
-    .filter((text) => text !== '')
-    .join('\n\n');
+  return renderTerminal({
+    blocks: [...comparisons.map(describeBaselineComparison), listBatchChecks(checks)],
+  }).trimEnd();
 }
 
-/** Formats the number of passed runs, and lists the runs that were kept from an interrupted batch. */
-export function formatPassedSummary({
-  outcomes,
-  rejected,
-  checks = [],
-}: BatchResults & { readonly checks?: readonly BatchCheck[] }): string {
+/**
+ * Formats the last result line, and lists the runs that were kept from an interrupted batch. If the command did not
+ * pass, the line starts with its outcome, because the lines before it can be passes.
+ */
+export function formatPassedSummary({ outcomes, rejected, checks, verdict }: DecidedBatch): string {
   const finished = listFinished(outcomes);
   const passedCount = finished.filter(({ outcome }) => outcome === 'pass').length;
   const problems = summarizeBatchChecks(checks);
-  const ending = problems === '' ? '.' : `, but ${problems}.`;
-  const passedLines =
-    passedCount === 0 ? [] : [formatPassedCount(passedCount, outcomes.length + rejected.length) + ending];
+  const ending = problems === '' ? '.' : `, ${passedCount > 0 ? 'but' : 'and'} ${problems}.`;
+  const label = verdict === 'pass' ? '' : `${OUTCOME_LABELS[verdict].toUpperCase()}  `;
+  const count = formatPassedCount(passedCount, outcomes.length + rejected.length);
+  const passedLines = finished.length === 0 ? [] : [`${label}${count}${ending}`];
   const reused = finished.filter(({ reuseNote }) => reuseNote !== undefined);
   const reusedLines = formatFirstRuns(reused, 'from an interrupted batch', ({ run, reuseNote = '' }) => [
     `${run.label}  ${reuseNote}`,
@@ -105,6 +107,7 @@ export function formatPassedSummary({
 }
 
 function formatPassedCount(passedCount: number, totalCount: number): string {
+  if (passedCount === 0) return totalCount === 1 ? 'The run did not pass' : 'No run passed';
   if (passedCount < totalCount) return `${passedCount} of ${formatCount(totalCount, 'run')} passed`;
   if (passedCount === 1) return 'The run passed';
   return passedCount === 2 ? 'Both runs passed' : `All ${passedCount} runs passed`;

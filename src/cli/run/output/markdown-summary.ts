@@ -1,9 +1,8 @@
 import { appendFileSync, statSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { ChaosError, replaceControlCharacters } from '../../../errors/chaos-error.ts';
+import { ChaosError } from '../../../errors/chaos-error.ts';
 import { renderBatchMarkdown, type BatchSummaryEntry } from '../../../report/batch/batch-markdown.ts';
-import { MAX_SUMMARY_BYTES } from '../../../report/summary-markdown.ts';
-import { sanitizeStrings } from '../../../report/sanitize-strings.ts';
+import { MAX_SUMMARY_BYTES } from '../../../report/document/markdown.ts';
 import { findReportPath, shortenPath } from '../../../runner/directory/run-directory.ts';
 import type { Io } from '../../io.ts';
 import { formatError } from '../../print-error.ts';
@@ -29,10 +28,8 @@ export function prepareSummary({ summary: path, junit }: Pick<OutputSettings, 's
 /** Writes the summary of a batch. Appends to GitHub's step summary, because other programs also write to that file. */
 export function writeSummary(results: DecidedBatch, { summary: path }: OutputSettings, io: Io): void {
   if (path === undefined) return;
-  const entries = sanitizeStrings(toSummaryEntries(results, io.cwd));
-  const { verdict, checks, comparisons, seedHints } = results;
-  const overview = sanitizeStrings({ verdict, checks, comparisons, seedHints });
-  const render = (maxBytes: number): string => renderBatchMarkdown(entries, overview, maxBytes);
+  const entries = toSummaryEntries(results, io.cwd);
+  const render = (maxBytes: number): string => renderBatchMarkdown(entries, results, maxBytes);
   if (!isGithubStepSummary(path, io)) {
     writeFileSync(path, render(MAX_SUMMARY_BYTES));
     return;
@@ -46,7 +43,7 @@ function isGithubStepSummary(path: string, { env }: Io): boolean {
 }
 
 function toSummaryEntries({ outcomes, rejected }: BatchResults, cwd: string): readonly BatchSummaryEntry[] {
-  const toMessage = (error: SerializedError): string => replaceControlCharacters(formatError(error, ''));
+  const toMessage = (error: SerializedError): string => formatError(error, '');
   return [
     ...rejected.map(({ file, error }) => ({ label: file, message: toMessage(error) })),
     ...outcomes.map((outcome) => {

@@ -1,6 +1,6 @@
 import { OUTCOME_LABELS } from '../../../report/format-values.ts';
 import type { Report } from '../../../report/report.ts';
-import { renderTerminalDetails } from '../../../report/terminal-details.ts';
+import { renderTerminalDetails } from '../../../report/run-details.ts';
 import { renderTerminalSummary } from '../../../report/terminal-summary.ts';
 import type { Io } from '../../io.ts';
 

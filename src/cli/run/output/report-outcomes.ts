@@ -4,13 +4,7 @@ import { toSafeJson } from '../../../errors/chaos-error.ts';
 import { groupBy } from '../../../collections/group-by.ts';
 import { formatShellCommand } from '../../../report/format-values.ts';
 import { formatLabeledLine } from '../../../report/paint.ts';
-import {
-  renderRunTableHtml,
-  renderRunTableMarkdown,
-  buildRunTable,
-  renderRunTableText,
-  type RunTable,
-} from '../../../report/batch/run-table.ts';
+import { buildRunTable, type RunTable } from '../../../report/batch/run-table.ts';
 import type { Io } from '../../io.ts';
 import { readStaticPageAssets } from '../../../runner/evaluate-run-directory.ts';
 import { findReportPath, shortenPath } from '../../../runner/directory/run-directory.ts';
@@ -31,6 +25,10 @@ import {
 } from './outcomes.ts';
 import type { OutputSettings } from '../run-settings.ts';
 import { checkWritable } from './check-writable.ts';
+import { renderHtml, type PageDocument } from '../../../report/document/html.ts';
+import { renderMarkdown } from '../../../report/document/markdown.ts';
+import { renderTerminal } from '../../../report/document/terminal.ts';
+import { describeRunTable } from '../../../report/batch/run-table-document.ts';
 
 /** The limit of GitLab for one file. */
 const MAX_JUNIT_BYTES = 30e6;
@@ -74,6 +72,7 @@ export function reportOutcomes(results: DecidedBatch, settings: OutputSettings, 
   if (batchDirectory === undefined && outcomes.length + rejected.length < 2) {
     printOpenHint(finished[0], io);
     if (checkLines !== '') io.out(`\n${checkLines}\n`);
+    if (checkLines !== '' && results.verdict !== 'pass') io.out(`\n${formatPassedSummary(results)}\n`);
     return;
   }
   const columns = io.outIsTty ? process.stdout.columns : undefined;
@@ -81,7 +80,7 @@ export function reportOutcomes(results: DecidedBatch, settings: OutputSettings, 
   const hasFiles = batchDirectory !== undefined && readOrDefault([], () => readdirSync(batchDirectory)).length > 0;
   const blocks = [
     formatProblemRuns(results, io),
-    ...tables.map((item) => renderRunTableText(item, columns).trimEnd()),
+    ...tables.map(({ document }) => renderTerminal(document, { width: columns }).trimEnd()),
     checkLines,
     formatPassedSummary(results),
     hasFiles ? formatLabeledLine('runs', batchDirectory) : '',
@@ -136,12 +135,22 @@ function printOpenHint(run: FinishedOutcome | undefined, io: Io): void {
   io.out(`${formatLabeledLine('open', command)}\n`);
 }
 
+interface DescribedTable {
+  readonly table: RunTable;
+  readonly document: PageDocument;
+}
+
 /** Builds a table for each scenario that ran more than once. */
-function buildTables({ outcomes, seedHints }: DecidedBatch, batchDirectory: string): readonly RunTable[] {
-  return [...groupBy(outcomes, ({ run }) => run.scenario).values()]
-    .filter((group) => listFinished(group).length > 1)
-    .map((group) => buildTable(group, batchDirectory))
-    .map((table) => ({ ...table, seedHint: seedHints.find(({ scenario }) => scenario === table.scenario) }));
+function buildTables({ outcomes, seedHints, checks }: DecidedBatch, batchDirectory: string): readonly DescribedTable[] {
+  return [...groupBy(outcomes, ({ run }) => run.scenario)]
+    .filter(([, group]) => listFinished(group).length > 1)
+    .map(([scenario, group]) => {
+      const seedHint = seedHints.find((hint) => hint.scenario === scenario);
+      const table = { ...buildTable(group, batchDirectory), seedHint };
+      const ownChecks = checks.filter((check) => check.scenario === scenario || check.kind === 'command');
+      const missingCount = group.length - table.rows.length;
+      return { table, document: describeRunTable(table, { checks: ownChecks, missingCount }) };
+    });
 }
 
 function buildTable(outcomes: readonly RunOutcome[], batchDirectory: string): RunTable {
@@ -152,12 +161,12 @@ function buildTable(outcomes: readonly RunOutcome[], batchDirectory: string): Ru
 }
 
 /** Writes the tables next to the run directories. */
-function writeTables(batchDirectory: string, tables: readonly RunTable[]): void {
+function writeTables(batchDirectory: string, tables: readonly DescribedTable[]): void {
   const assets = readStaticPageAssets();
-  for (const table of tables) {
+  for (const { table, document } of tables) {
     const [json, md, html] = tableFileNames(table.scenario);
     writeFileSync(join(batchDirectory, json), toSafeJson(table));
-    writeFileSync(join(batchDirectory, md), renderRunTableMarkdown(table));
-    writeFileSync(join(batchDirectory, html), renderRunTableHtml(table, assets));
+    writeFileSync(join(batchDirectory, md), renderMarkdown(document));
+    writeFileSync(join(batchDirectory, html), renderHtml(document, assets));
   }
 }

@@ -6,10 +6,11 @@ import { groupBy } from '../../../collections/group-by.ts';
 import { toSafeJson } from '../../../errors/chaos-error.ts';
 import { compareWithBaseline, readMeasuredValues } from '../../../history/baseline/compare-with-baseline.ts';
 import { comparisonFileNames, type BaselineComparison } from '../../../report/baseline/baseline-comparison.ts';
-import { renderComparisonBlocks, toBatchChecks } from '../../../report/baseline/format-baseline-comparison.ts';
-import { renderBatchCheckTable, type BatchCheck } from '../../../report/batch/batch-checks.ts';
+import { describeBaselineComparison, toBatchChecks } from '../../../report/baseline/format-baseline-comparison.ts';
+import { tabulateBatchChecks, type BatchCheck } from '../../../report/batch/batch-checks.ts';
 import type { ReportReached } from '../../../report/report.ts';
 import { listFinished, type RunOutcome } from './outcomes.ts';
+import { renderMarkdown } from '../../../report/document/markdown.ts';
 
 /** @param explainPartial returns the reason if the command has only some of a scenario's runs */
 export function evaluateScenarioChecks(
@@ -93,8 +94,10 @@ export function writeComparisons(batchDirectory: string, all: readonly BaselineC
   for (const [scenario, comparisons] of groupBy(evaluated, (comparison) => comparison.scenario)) {
     const [json, md] = comparisonFileNames(scenario);
     writeFileSync(join(batchDirectory, json), toSafeJson({ schema: 'chaos.baseline-comparison/1', comparisons }));
-    const blocks = comparisons.flatMap(renderComparisonBlocks).map(({ text }) => text);
-    const texts = [...blocks, renderBatchCheckTable(comparisons.flatMap(toBatchChecks))].filter((text) => text !== '');
-    writeFileSync(join(batchDirectory, md), `${texts.join('\n\n')}\n`);
+    const blocks = [
+      ...comparisons.map(describeBaselineComparison),
+      tabulateBatchChecks(comparisons.flatMap(toBatchChecks)),
+    ];
+    writeFileSync(join(batchDirectory, md), renderMarkdown({ blocks }));
   }
 }

@@ -1,19 +1,41 @@
 import assert from 'node:assert/strict';
-import {
-  buildRunTable,
-  renderRunTableHtml,
-  renderRunTableMarkdown,
-  renderRunTableText,
-} from '../../../../src/report/batch/run-table.ts';
+import { buildRunTable } from '../../../../src/report/batch/run-table.ts';
 import { listValues, makeReport, makeSweep, makeTable } from './sample-sweep.ts';
+import { renderRunTableHtml, renderRunTableMarkdown, renderRunTableText } from '../../../documents.ts';
+import { describeRunTable } from '../../../../src/report/batch/run-table-document.ts';
 
 const renderAll = (table) => [
   renderRunTableText(table, 200),
   renderRunTableMarkdown(table).replaceAll('\\', ''),
-  renderRunTableHtml(table, { script: '', style: '' }),
+  renderRunTableHtml(table),
 ];
-const getHtmlSection = (table) =>
-  /<section class="curves".*?<\/section>/s.exec(renderRunTableHtml(table, { script: '', style: '' }))[0];
+
+describe('the headline of a sweep', () => {
+  const table = makeTable({ 'loss=0%': [1, 3], 'loss=10%': [40, 50], 'loss=20%': [7, null] });
+  const passing = { ...table, rows: table.rows.map((row) => ({ ...row, outcome: 'pass' })) };
+  const getResult = (...args) => {
+    const { outcome, answer } = describeRunTable(...args).headline;
+    return `${outcome}: ${answer}`;
+  };
+
+  it('gives the range of the first curve, and the runs that it leaves out', () => {
+    assert.equal(
+      getResult(passing),
+      'pass: The mean of "outage" ranges from 2 s (loss=0%) to 45 s (loss=10%), without 1 run that has no usable value.',
+    );
+  });
+
+  it('starts with the parameter values that failed', () => {
+    const rows = passing.rows.with(3, { ...passing.rows[3], outcome: 'fail' });
+    assert.match(getResult({ ...passing, rows }), /^fail: 1 of 6 runs failed, with loss=10%\. The mean/);
+  });
+
+  it('does not pass if a run is missing, or if a check over all runs failed', () => {
+    const checks = [{ kind: 'compare', scenario: 'a', name: 'lower', outcome: 'fail', reason: 'higher' }];
+    assert.match(getResult(passing, { checks, missingCount: 0 }), /^fail: 1 comparison failed\./);
+    assert.match(getResult(passing, { checks: [], missingCount: 2 }), /^inconclusive: 2 runs have no result\./);
+  });
+});
 
 describe('the tables of the curves', () => {
   it('state the interval, or why there is none, and the runs that are left out', () => {
@@ -54,8 +76,8 @@ describe('the tables of the curves', () => {
 
   it('replace the chart by a sentence if a measure is constant or has no values', () => {
     const table = buildRunTable(makeSweep({ a: ['1', '2'] }, 2, () => ({ flat: 3, lost: null })));
-    assert.match(getHtmlSection(table), /flat: 3 s in all 4 runs/);
-    assert.doesNotMatch(getHtmlSection(table), /<svg/);
+    assert.match(renderRunTableHtml(table), /flat: 3 s in all 4 runs/);
+    assert.doesNotMatch(renderRunTableHtml(table), /<svg/);
     for (const text of renderAll(table)) assert.match(text, /lost: no usable value in 4 of 4 runs \(4 unknown\)/);
   });
 
@@ -74,9 +96,9 @@ describe('the tables of the curves', () => {
       [1, 2].map((b) => makeReport([`${markup}=${a}`, `b=${markup}${b}`], measures(b))),
     );
     const table = buildRunTable([...reports, makeReport(reports[0].run.variant, {})]);
-    assert.match(getHtmlSection(table), /<svg.*&lt;img/s);
-    assert.doesNotMatch(getHtmlSection(table), /<img|"&gt;/);
-    const markdown = renderRunTableMarkdown(table).split('### Curves')[1];
+    assert.match(renderRunTableHtml(table), /<svg.*&lt;img/s);
+    assert.doesNotMatch(renderRunTableHtml(table), /<img|"&gt;/);
+    const markdown = renderRunTableMarkdown(table);
     assert.match(markdown, /&lt;img/);
     assert.doesNotMatch(markdown, /<img|\*b\*|&gt;\||^# /m);
     for (const text of renderAll(table)) assert.ok(!text.includes('\u001B'));
@@ -90,7 +112,7 @@ describe('the tables of the curves', () => {
       ),
     );
     assert.equal(table.curves.cells.length, 5000);
-    const html = getHtmlSection(table);
+    const html = renderRunTableHtml(table);
     const markdown = renderRunTableMarkdown(table);
     for (const text of [html, markdown]) {
       assert.match(text, /Showing 50 of 100 values of delay/);
@@ -98,7 +120,8 @@ describe('the tables of the curves', () => {
     }
     assert.match(markdown, /^\| 100ms \|/m);
     assert.match(html, /Showing 8 of 60 curves/);
-    assert.ok(html.length < 4_000_000, String(html.length));
+    assert.match(html, /<h2>Results by parameter values/);
+    assert.ok(html.indexOf('<h2>Results by parameter values') < 4_000_000);
     const terminal = renderRunTableText(table);
     assert.match(terminal, /Not shown here: 20 measures/);
     for (const text of [html, markdown, terminal])

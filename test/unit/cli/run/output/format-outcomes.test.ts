@@ -23,7 +23,10 @@ function finishedRun(seed: number, outcome = 'fail', overrides = {}) {
   };
 }
 
-const toResults = (outcomes) => ({ outcomes, rejected: [] });
+const toResults = (outcomes) => {
+  const verdict = outcomes.every(({ outcome }) => outcome === 'pass') ? 'pass' : 'fail';
+  return { outcomes, rejected: [], checks: [], verdict };
+};
 
 describe('the summary of a batch', () => {
   it('lists failed runs with their answer, failed checks and report path', () => {
@@ -34,14 +37,14 @@ describe('the summary of a batch', () => {
       '      ✗  the tree never loops: tree.roots > 1 was true for 26.2 s in 1 episode',
       '      out/x-2/report.json',
     ]);
-    assert.equal(formatPassedSummary(results), '2 of 3 runs passed.');
+    assert.equal(formatPassedSummary(results), 'FAIL  2 of 3 runs passed.');
     assert.equal(formatPassedSummary(toResults([finishedRun(1, 'pass'), finishedRun(2, 'pass')])), 'Both runs passed.');
   });
 
   it('prints only two lines per run when many runs fail', () => {
     const results = toResults(Array.from({ length: 20 }, (_, seed) => finishedRun(seed)));
     assert.equal(formatProblemRuns(results, io).split('\n').length, 40);
-    assert.equal(formatPassedSummary(results), '');
+    assert.equal(formatPassedSummary(results), 'FAIL  No run passed.');
   });
 
   it('lists the first 100 runs that did not pass, and counts the others', () => {
@@ -59,7 +62,7 @@ describe('the summary of a batch', () => {
       finishedRun(3, 'pass', notStarted),
     ]);
     assert.equal(formatProblemRuns(results, io), 'NOT RUN  2 runs  not started: interrupted');
-    assert.equal(formatPassedSummary(results), '1 of 3 runs passed.');
+    assert.equal(formatPassedSummary({ ...results, verdict: 'inconclusive' }), 'INCONCLUSIVE  1 of 3 runs passed.');
     const unwritten = toResults([applyDistrust(finishedRun(1, 'pass', { problem: 'reports not written' }))]);
     assert.match(formatProblemRuns(unwritten, io), /^INCONCLUSIVE {2}x seed 1 .*\(reports not written\)/);
   });

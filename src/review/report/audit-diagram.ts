@@ -1,5 +1,6 @@
 import { groupBy } from '../../collections/group-by.ts';
 import type { Topology } from '../../lab/topology.ts';
+import type { Figure } from '../../report/document/document.ts';
 import { escapeMarkupAndQuotes as escape } from '../../report/escape-text.ts';
 import { pointOnLink } from '../../report/html/layout/bends.ts';
 import { layoutLab } from '../../report/html/layout/layout-lab.ts';
@@ -17,10 +18,29 @@ const LEVELS = {
   untested: 'no result',
 } as const;
 
+const STYLE = `
+.diagram { margin: 0; padding: 16px; background: var(--surface); border: 1px solid var(--line); border-radius: 8px }
+.diagram > svg { display: block; max-width: 100%; margin: 0 auto 12px }
+main .diagram ul { display: flex; flex-wrap: wrap; gap: 4px 20px; padding: 0; list-style: none; font-size: 13px }
+main .diagram li { margin: 0 }
+.diagram path { fill: none; stroke: var(--level); stroke-width: var(--weight, 3) }
+.diagram rect { fill: var(--surface); stroke: var(--level); stroke-width: var(--weight, 3) }
+.diagram text { fill: var(--ink); font-size: 11px; text-anchor: middle }
+.diagram .name { font-size: 13px; font-weight: 600 }
+.diagram .time { paint-order: stroke; stroke: var(--surface); stroke-width: 4 }
+.diagram .critical { --level: var(--bad); --weight: 6 }
+.diagram .long { --level: #d9730d; --weight: 4 }
+.diagram .medium { --level: #c9a400 }
+.diagram .short { --level: var(--accent) }
+.diagram .unaffected { --level: var(--good); --weight: 2 }
+.diagram .access { --level: var(--quiet); --weight: 2 }
+.diagram .untested { --level: var(--quiet); --weight: 2; stroke-dasharray: 4 4 }
+`;
+
 const MAX_NAME_CHARACTERS = 24;
 
 /** Draws the lab, with each node and link colored by the worst outage that its failure causes. */
-export function renderAuditDiagram(topology: Topology, failures: readonly AuditedFailure[]): string {
+export function drawAuditDiagram(topology: Topology, failures: readonly AuditedFailure[]): Figure {
   const { width, height, isLarge, positions, boxes, bends } = layoutLab(topology, { getLabelLength: () => 8 });
   const singles = groupBy(
     failures.filter(({ parts }) => parts.length === 1),
@@ -56,10 +76,11 @@ export function renderAuditDiagram(topology: Topology, failures: readonly Audite
     ([level, text]) =>
       `<li><svg aria-hidden="true" width="28" height="12"><g class="${level}"><path d="M0 6H28"/></g></svg> ${text}</li>`,
   );
-  return `<figure class="diagram">
-<svg role="img" aria-label="The topology, colored by the outage that each failure causes. The lists below have the same results." viewBox="0 0 ${width} ${height}" width="${width}">${links.join('')}${nodes.join('')}</svg>
+  const html = `<figure class="diagram">
+<svg role="img" aria-label="The topology, colored by the outage that each failure causes. The table above has the same results." viewBox="0 0 ${width} ${height}" width="${width}">${links.join('')}${nodes.join('')}</svg>
 <figcaption><ul>${legend.join('')}</ul></figcaption>
 </figure>`;
+  return { type: 'figure', html, style: STYLE };
 }
 
 function renderText(className: string, x: number, y: number, text: string): string {

@@ -1,15 +1,24 @@
 import { mean, min, max } from 'simple-statistics';
+import type { Figure } from '../../report/document/document.ts';
 import type { ComparedMeasure } from '../compare/comparison.ts';
 
 const [WIDTH, HEIGHT, PADDING] = [260, 38, 6];
 /** More dots would only slow down the page. */
 const MAX_DOTS = 120;
 
+const STYLE = `
+.spread { display: block; width: ${WIDTH}px; max-width: 100%; color: var(--quiet) }
+.spread .after { color: var(--accent) }
+.spread line { stroke: var(--line) }
+.spread circle { fill: currentColor; fill-opacity: 0.5 }
+.spread .mean { stroke: currentColor; stroke-width: 2.5 }
+`;
+
 /**
  * Draws each run as a dot, with the earlier runs above the later ones on the same scale. A line marks each mean.
  * Returns '' for non-numeric values.
  */
-export function renderDotPlot({ before, after }: ComparedMeasure): string {
+export function drawDotPlot({ before, after }: ComparedMeasure): Figure | '' {
   const samples = [before, after].map((values) => values.filter((value) => typeof value === 'number'));
   const all = samples.flat();
   if (all.length === 0 || all.length < before.length + after.length) return '';
@@ -29,7 +38,8 @@ export function renderDotPlot({ before, after }: ComparedMeasure): string {
   });
   const viewBox = `0 0 ${WIDTH} ${HEIGHT}`;
   // Hide the plot from screen readers. The table cells next to it have the same information.
-  return `<svg class="spread" viewBox="${viewBox}" aria-hidden="true">${rows.join('')}</svg>`;
+  const html = `<svg class="spread" viewBox="${viewBox}" aria-hidden="true">${rows.join('')}</svg>`;
+  return { type: 'figure', html, style: STYLE };
 }
 
 /** Picks evenly from the sorted values, always including the minimum and the maximum. */

@@ -1,0 +1,36 @@
+import { formatNs } from '../../check/format.ts';
+import { faultKinds } from '../../fault/registry.ts';
+import { describeTarget } from '../../plan/describe/describe-fault.ts';
+import type { Plan } from '../../plan/plan.ts';
+import { NS_PER_MS } from '../../scenario/units.ts';
+import { getStepId, type Schedule, type ScheduleStep } from '../schedule.ts';
+
+/** Describes each step, such as 'Link wan (r1 ↔ r2): all packets dropped, carrier stays up, for 12 s, from 3 s on'. */
+export function describeSchedule({ steps }: Schedule, plan: Plan): readonly string[] {
+  return steps.map((step, index) => {
+    const faults = plan.steps.find(({ id }) => id === getStepId(index))?.faults ?? [];
+    const effects = faults.map((fault) => {
+      const { nodes, directions, endpoints } = fault.target;
+      const [noun, count] =
+        nodes !== undefined
+          ? ['Node', nodes.length]
+          : directions.length > 0
+            ? ['Link', new Set(directions.map(({ link }) => link)).size]
+            : ['Interface', endpoints.length];
+      // A target that is selected at run time names its own kind.
+      const prefix = count === 0 ? 'The' : `${noun}${count > 1 ? 's' : ''}`;
+      const effect = faultKinds[fault.kind]?.describe(fault.params) || fault.kind;
+      return `${prefix} ${describeTarget(fault, plan.topology, faultKinds)}: ${effect}`;
+    });
+    return `${effects.join('; ')}, ${describeTiming(step)}`;
+  });
+}
+
+function describeTiming({ atMs, forMs, when, until, flap }: ScheduleStep): string {
+  const format = (ms: number): string => formatNs(ms * NS_PER_MS);
+  return [
+    ...(flap === undefined ? [] : [`${format(flap.onMs)} on and ${format(flap.offMs)} off in turn`]),
+    until === undefined ? `for ${format(forMs)}` : `until ${until} (at most ${format(forMs)})`,
+    when === undefined ? `from ${format(atMs)} on` : `as soon as ${when.that} after ${format(atMs)}`,
+  ].join(', ');
+}
