@@ -23,7 +23,7 @@ const PAGES: readonly [path: string, navigation: string, outcome: string, answer
   ['reports/table-fail.html', 'Dashboard/Sweep', 'fail', /fail/i],
   ['reports/table-pass.html', 'Dashboard/Sweep', 'pass', /pass|outage/i],
   ['failing/comparison.html', 'Comparison', 'fail', /regression/],
-  ['passing/comparison.html', 'Comparison', 'known', /^No /],
+  ['passing/comparison.html', 'Comparison', 'inconclusive', /^No /],
   ['reports/hunt-fail/hunt.html', 'Dashboard/Hunt', 'fail', /finding/],
   ['reports/hunt-pass/hunt.html', 'Dashboard/Hunt', 'pass', /^No /],
   ['reports/review-fail/review.html', 'Dashboard/Review', 'fail', /worse|regression/],
