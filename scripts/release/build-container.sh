@@ -22,5 +22,5 @@ echo '--- as a GitLab job: root runs a script from standard input'
 echo 'set -e; mkdir /builds; cd /builds; chaos init; chaos run two-nodes.yml' |
   docker run --rm --network none --interactive "$image" sh
 
-docker run --rm --network none "$image" cat /var/lib/dpkg/status | node "$scripts/download-sources.mjs" "$out/container-sources.tar"
 docker save --output "$out/container.tar" "$image"
+docker run --rm --network none "$image" cat /var/lib/dpkg/status | node "$scripts/download-sources.mjs" "$out/container-sources.tar"

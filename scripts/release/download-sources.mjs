@@ -6,7 +6,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { execa } from 'execa';
+import { execa, ExecaError } from 'execa';
 import { createApt, formatReleaseSources, runApt, writeSources } from '../../dist/image/debian/apt.js';
 import { readLockTimes } from '../../dist/image/locks/lock-times.js';
 
@@ -40,11 +40,15 @@ try {
   await runApt(apt, ['update', '--error-on=any']);
   const directory = join(work, 'sources');
   mkdirSync(directory);
-  const options = { cwd: directory, env: { APT_CONFIG: apt.config }, stderr: 'inherit' };
+  const options = { cwd: directory, env: { APT_CONFIG: apt.config } };
   await execa('apt-get', ['source', '--quiet=2', '--download-only', '--only-source', ...sources], options);
   writeFileSync(join(directory, 'SOURCES'), `${sources.join('\n')}\n`);
   await execa('tar', ['--force-local', '--sort=name', '-cf', archive, '-C', work, 'sources']);
   process.stdout.write(`${archive}: ${sources.length} source packages\n`);
+} catch (error) {
+  if (!(error instanceof ExecaError)) throw error;
+  process.stderr.write(`${error.stderr}\ndownload-sources: the sources are incomplete, so ${archive} was not written\n`);
+  process.exitCode = 1;
 } finally {
   rmSync(work, { recursive: true, force: true });
 }
