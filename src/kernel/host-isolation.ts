@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { tryUnshare } from '../linux/process/try-unshare.ts';
 
 const UNSHARE_ARGUMENTS = [
   '--mount',
@@ -87,8 +88,8 @@ export function hasAllCapabilities(): boolean {
 
 function tryIsolationMethods(): HostIsolation | undefined {
   for (const { method, arguments: userArguments } of ISOLATION_METHODS) {
-    const isolation: HostIsolation = { method, prefix: ['unshare', ...userArguments, ...UNSHARE_ARGUMENTS, '--'] };
-    if (isIsolationUsable(isolation)) return isolation;
+    const args = [...userArguments, ...UNSHARE_ARGUMENTS, '--'];
+    if (tryUnshare(args) === undefined) return { method, prefix: ['unshare', ...args] };
   }
   return undefined;
 }

@@ -1,5 +1,5 @@
-import { spawnSync } from 'node:child_process';
 import { ChaosError } from '../../errors/chaos-error.ts';
+import { tryUnshare } from '../../linux/process/try-unshare.ts';
 import type { StoreCommand } from './store-command.ts';
 import type { ImageKernel } from './store.ts';
 
@@ -27,8 +27,7 @@ function unshareArgs(): readonly string[] {
 
 /** Returns the unshare(1) error if this user cannot create the sandbox, and otherwise undefined. */
 export function findStoreSandboxProblem(): string | undefined {
-  const { status, stderr } = spawnSync('unshare', [...unshareArgs(), 'true'], { encoding: 'utf8' });
-  return status === 0 ? undefined : (stderr.trim().split('\n')[0] ?? '');
+  return tryUnshare(unshareArgs());
 }
 
 /**
