@@ -15,7 +15,7 @@ cat >config.yaml <<CONFIG
 storage: storage
 max_body_size: 500mb
 web: { enable: false }
-log: { type: stdout, level: warn }
+log: { type: stdout, level: error }
 auth: { htpasswd: { file: htpasswd, max_users: -1 } }
 uplinks: { upstream: { url: '$(npm config get registry)', maxage: 1d, timeout: 120s } }
 packages:

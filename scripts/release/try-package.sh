@@ -1,5 +1,8 @@
 # shellcheck shell=bash
 # Tries the parts that depend on the layout of the installed package. verify.sh runs this after first-run.sh.
+echo '--- doctor, before any run has unpacked the images'
+XDG_CACHE_HOME=$PWD/empty-cache chaos doctor flaky-wan.yml
+
 echo '--- export and replay'
 chaos init
 chaos run two-nodes.yml --out run

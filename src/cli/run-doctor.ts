@@ -1,7 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { toSafeJson } from '../errors/chaos-error.ts';
+import { errorMessage, toSafeJson } from '../errors/chaos-error.ts';
 import { checkMachine, collectFixCommands, type DoctorCheck, type DoctorReport } from '../kernel/host/doctor.ts';
+import { unpackPrebuiltImages } from '../image/ensure-images.ts';
 import { listUsableImages } from '../image/store/store.ts';
 import { findContainerlab } from '../lab/containerlab/binary.ts';
 import type { DockerLocationName } from '../lab/containerlab/docker/docker-location.ts';
@@ -70,6 +71,11 @@ export async function runDoctor({ plans, driver, fix, json, connection }: Doctor
     ...collectFixCommands(report),
     ...(driver === 'containerlab' ? collectFixCommands(report, CONTAINERLAB_DRIVER_FLAG) : []),
   ];
+  const progress = (line: string): void => io.err(`images: ${line}\n`);
+  // After a failure, the checks report the missing images.
+  await unpackPrebuiltImages({ environment: io.env, progress }).catch((error: unknown) =>
+    progress(errorMessage(error)),
+  );
   let report = await runChecks();
   if (fix && runFixes(getPendingFixes(), io)) report = await runChecks();
   if (json) io.out(toSafeJson(report));

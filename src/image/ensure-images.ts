@@ -8,7 +8,13 @@ import { hasLegacyLayers, imageVanishedError, updateStore, type StoreOptions } f
 import { imageRecipeDigest } from './recipe-digest.ts';
 import { BASE_IMAGE, parseBuiltInName, RECIPES, type BuiltInImageName } from './recipes.ts';
 import type { DebianRelease } from '../service/release.ts';
-import { ARCHIVE_INDEX_FILE, userStorePath, listUsableImages, listUsableImagesIn } from './store/store.ts';
+import {
+  ARCHIVE_INDEX_FILE,
+  formatImageName,
+  userStorePath,
+  listUsableImages,
+  listUsableImagesIn,
+} from './store/store.ts';
 import type { ImageManifest } from './manifest.ts';
 
 /**
@@ -38,7 +44,7 @@ async function buildMissing(images: readonly string[], release: DebianRelease, o
     images.filter((name) => findCurrentBuild({ name, release }, options) === undefined);
   const isDone = (): boolean => listMissing().length === 0;
   if (isDone()) return;
-  await importPrebuilt(listMissing, release, options);
+  await unpackPrebuiltImages(options, (image) => image.release === release && images.includes(image.name));
   const chooseCommand = (): BuildImagesCommand | undefined => {
     if (isDone()) return undefined;
     // Use only a base image from this user's store. The file owners in another user's store do not exist in this user's
@@ -57,22 +63,27 @@ async function buildMissing(images: readonly string[], release: DebianRelease, o
 }
 
 /**
- * Imports missing images from an npm package with prebuilt images (docs/contributing/releasing.md), if one has them.
+ * Imports the images of the npm package with prebuilt images (docs/contributing/releasing.md), if that package is
+ * installed and one of its images is missing. A command that only reads the store calls this first.
+ * @param isWanted Selects the images that justify the import. Default: all.
  */
-async function importPrebuilt(
-  listMissing: () => readonly string[],
-  release: DebianRelease,
+export async function unpackPrebuiltImages(
   options: StoreOptions,
+  isWanted: (image: BuiltInImageName) => boolean = () => true,
 ): Promise<void> {
   for (const directory of findPrebuiltDirectories('images')) {
     const indexFile = join(directory, ARCHIVE_INDEX_FILE);
     if (!existsSync(indexFile)) continue;
     const manifests = JSON.parse(readFileSync(indexFile, 'utf8')) as readonly ImageManifest[];
-    const hasPrebuilt = (name: string): boolean => manifests.some(matchesCurrentRecipe({ name, release }));
-    if (!listMissing().some(hasPrebuilt)) continue;
+    const offered = manifests.flatMap((manifest) => {
+      const image = parseBuiltInName(formatImageName(manifest));
+      return image !== undefined && isWanted(image) && matchesCurrentRecipe(image)(manifest) ? [image] : [];
+    });
+    const isAnyMissing = (): boolean => offered.some((image) => findCurrentBuild(image, options) === undefined);
+    if (!isAnyMissing()) continue;
     options.progress(`unpacking prebuilt images from ${directory}`);
     const file = join(directory, 'images.tar');
-    await updateStore(options, () => (listMissing().some(hasPrebuilt) ? { action: 'import', file } : undefined));
+    await updateStore(options, () => (isAnyMissing() ? { action: 'import', file } : undefined));
   }
 }
 

@@ -17,7 +17,11 @@ export const command = defineCommand({
   examples: [['chaos images export images.tar.gz frr frr@trixie', 'export two images; shared layers are stored once']],
   async run({ file, names }, io) {
     const { exportImages } = await import('../../image/manage-images.ts');
-    await runImageOperation(io, (options) => exportImages(file, names, options));
+    const { unpackPrebuiltImages } = await import('../../image/ensure-images.ts');
+    await runImageOperation(io, async (options) => {
+      await unpackPrebuiltImages(options);
+      await exportImages(file, names, options);
+    });
     return 0;
   },
 });

@@ -2,6 +2,7 @@ import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import { z } from 'zod';
 import { ChaosError } from '../../errors/chaos-error.ts';
+import { unpackPrebuiltImages } from '../../image/ensure-images.ts';
 import { kernelBuildHint, listDefaultKernels } from '../../kernel/find-kernel.ts';
 import type { JobOutcome } from '../../queue/protocol.ts';
 import { runWorker } from '../../queue/worker/queue-worker.ts';
@@ -82,6 +83,7 @@ export const command = defineCommand({
     const jobs = args.jobs ?? Math.max(1, Math.min(cores, Math.floor(freeMb / TYPICAL_RUN_MB)));
     const maxMemoryMb = Math.floor(args['max-memory'] === undefined ? freeMb / jobs : args['max-memory'] / 2 ** 20);
     const log = (line: string): void => io.err(`${toPrintableLine(line)}\n`);
+    await unpackPrebuiltImages({ environment: io.env, progress: (line) => log(`images: ${line}`) });
     using interrupts = new ProcessSignals();
     await runWorker({
       server,

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { areCheckpointsOn } from '../../runner/engine/engine-input.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
+import { unpackPrebuiltImages } from '../../image/ensure-images.ts';
 import { readLabLock, addToLabLock, writeLabLock } from '../../image/locks/lab-lock.ts';
 import { listUsableImages } from '../../image/store/store.ts';
 import type { ImageManifest } from '../../image/manifest.ts';
@@ -38,6 +39,8 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
    * each of its runs is reported as having no result.
    */
   static async connect(options: LabHostOptions, print: (line: string) => void): Promise<LabHost> {
+    if (options.install)
+      await unpackPrebuiltImages({ environment: process.env, progress: (line) => print(`images: ${line}`) });
     const connection = new LabHostConnection(options, print);
     try {
       const host = new LabHost(connection, await connection.call('hostInfo', null), options);
