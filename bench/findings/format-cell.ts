@@ -37,10 +37,16 @@ function findMeasure(name: string, { params, seed }: Cell['runs'][number], repor
 
 function summarize(values: number[], unit: string, isMean: boolean): string {
   const [low, high] = [formatNumber(Math.min(...values)), formatNumber(Math.max(...values))];
-  const suffix = unit === '' || unit.startsWith('/') ? unit : ` ${unit}`;
+  const suffix = formatUnit(unit);
   if (low === high) return low === '0' ? low : low + suffix;
   if (!isMean) return `${formatNumber(median(values))}${suffix} (${low} to ${high})`;
   return `${formatNumber(mean(values))} ± ${formatNumber(computeMeanInterval(values).high - mean(values))}${suffix}`;
+}
+
+/** Leaves out the noun of a count, such as 'nodes' or 'frames/s', because the table's labels name it. */
+function formatUnit(unit: string): string {
+  const symbol = unit.replace(/^(?!seconds|bytes)[a-z]{3,}s\b/u, '');
+  return symbol === '' || symbol.startsWith('/') ? symbol : ` ${symbol}`;
 }
 
 /** Keeps three significant digits and at most two decimals. Only zero becomes 0. */

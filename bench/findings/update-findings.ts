@@ -20,6 +20,15 @@ export async function updateFindings(names: readonly string[]): Promise<number> 
     console.error(`bench: unknown page '${unknown}'; available: ${pages.join(', ')}`);
     return 64;
   }
+  try {
+    return await updatePages(pages, names.length === 0 ? pages : names);
+  } catch (error) {
+    console.error(`bench: ${(error as Error).message}`);
+    return 1;
+  }
+}
+
+async function updatePages(pages: readonly string[], pagesToRun: readonly string[]): Promise<number> {
   const store = new RunStore(process.env['CHAOS_BENCH_CHECKOUT'] ?? packageRoot);
   const kernels = new Set<string>();
   const texts = new Map<string, string>();
@@ -27,7 +36,7 @@ export async function updateFindings(names: readonly string[]): Promise<number> 
   for (const name of pages) {
     try {
       const commands = listCommands(readPage(name));
-      const reports = collectReports(store, commands, names.length === 0 || names.includes(name));
+      const reports = collectReports(store, commands, pagesToRun.includes(name));
       if (reports === undefined) continue;
       texts.set(
         name,
@@ -42,7 +51,7 @@ export async function updateFindings(names: readonly string[]): Promise<number> 
   if (texts.size === 0) return exitCode;
   assert(kernels.size === 1, `the runs used different kernels: ${[...kernels].join(', ')}`);
   const pending = pages.filter((name) => !texts.has(name));
-  texts.set('README', recordBuild(`build \`${store.buildId}\` of chaos, with Linux ${[...kernels][0]}`, pending));
+  texts.set('README', recordBuild(`build \`${store.buildId}\` of chaos with Linux ${[...kernels][0]}`, pending));
   for (const [name, text] of texts) {
     const filepath = join(PAGE_DIRECTORY, `${name}.md`);
     writeFileSync(filepath, await format(text, { ...(await resolveConfig(filepath)), filepath }));
@@ -79,9 +88,10 @@ function collectReports(
 }
 
 function recordBuild(build: string, pending: readonly string[]): string {
-  const list = pending.map((name) => `- [${name}](${name}.md)\n`).join('');
-  const exceptions = list && ` These pages still have values from earlier builds, partly with other seeds:\n\n${list}`;
+  const list = pending.map((name) => `[${name}](${name}.md)`).join(',\n');
+  const exceptions =
+    list && `,\nexcept on these pages, whose values come from earlier builds and partly from other seeds:\n${list}`;
   const [index, block] = [readPage('README'), /(?<=<!-- build -->\n)[^]*(?=<!-- end of build -->)/u];
   assert(block.test(index), 'docs/findings/README.md has no build section');
-  return index.replace(block, `\nThe tables come from ${build}.${exceptions}\n\n`);
+  return index.replace(block, `\nThe tables come from ${build}${exceptions}.\n\n`);
 }

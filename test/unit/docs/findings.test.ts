@@ -35,11 +35,16 @@ describe('docs/findings', () => {
 describe('a table of a finding', () => {
   const commands = listCommands('```sh\nchaos run scenarios/zebra-restart.yml --seeds 1..3\n```');
   const table = '| label | value |\n| - | - |\n| first | old |\n';
-  const makeReports = (values: readonly (number | null)[], last: object = {}, outcome = 'pass'): Report[] =>
+  const makeReports = (
+    values: readonly (number | null)[],
+    last: object = {},
+    outcome = 'pass',
+    unit = 'ms',
+  ): Report[] =>
     values.map((value, i) => ({
       run: { seed: i + 1, variant: ['restart-ospfd=true'] },
       verdict: { outcome: i === 2 ? outcome : 'fail' },
-      measures: [{ name: 'missing', value, unit: 'ms', status: 'exact', ...(i === 2 && last) }],
+      measures: [{ name: 'missing', value, unit, status: 'exact', ...(i === 2 && last) }],
     })) as unknown as Report[];
   const getRow = (reports: readonly Report[], row = 'restart-ospfd=true'): string | undefined =>
     fillTables(`<!-- table\nrows: ${row}\ncolumns: missing\n-->\n\n${table}`, commands, (cell) =>
@@ -51,6 +56,10 @@ describe('a table of a finding', () => {
   it('has the median and the range, or the mean and its confidence interval', () => {
     assert.equal(getRow(makeReports([9000, 500, 1234])), '| first | 1.23 s (0.5 to 9) |');
     assert.equal(getRow(makeReports([1, 2, 3]), 'restart-ospfd=true mean'), '| first | 2 ± 2.48 ms |');
+  });
+
+  it('leaves out the noun of a count', () => {
+    assert.equal(getRow(makeReports([2, 2, 2], {}, 'pass', 'nodes')), '| first | 2 |');
   });
 
   it('does not round a small value to zero', () => {
