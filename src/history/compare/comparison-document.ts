@@ -149,7 +149,7 @@ function describeHeadline(
       title,
       outcome: 'fail',
       label: 'Worse',
-      answer: `${line}. Worse in ${worst[0]}: ${worst[1]}, ${worst[2]}.`,
+      answer: `In ${worst[0]}, "${worst[1]}" got worse: ${worst[2]}. ${line}.`,
       line,
     };
   }

@@ -31,7 +31,7 @@ import {
 const LIMITS = { terminalCells: 240, terminalRows: 80, markdownMeasures: 40, htmlCurves: 60, htmlPoints: 10_000 };
 const MEASURES_PER_TABLE = 4;
 
-/** The first chart of a page is enlarged, but its text keeps the usual size. */
+/** The first chart of a measure is enlarged, but its text keeps the usual size. */
 const FIGURE_STYLE = `${CHART_STYLE}
 figure .curve-chart{max-width:100%;height:auto;border:1px solid var(--line);border-radius:10px}
 @media (min-width:900px){figure.large .curve-chart{width:800px;font-size:9px}}
@@ -77,15 +77,15 @@ export function describeCurves(curves: Curves, pageName: string): readonly Block
 function drawCurves(curves: Curves, measures: readonly CurveMeasure[]): readonly Block[] {
   const shown = selectCurves(curves, measures);
   const [shownCount, totalCount] = [[...shown.values()].flat().length, measures.length * curves.parameters.length];
-  const sections = [...shown].map(([measure, layouts], i) => {
+  const sections = [...shown].map(([measure, layouts]) => {
     const yTitle = formatMeasureTitle(measure);
-    const blocks = layouts.flatMap((layout, j): readonly Block[] => {
+    const blocks = layouts.flatMap((layout, i): readonly Block[] => {
       const charts = renderCharts({ layout, yTitle, series: listSeries(layout, measure) }).join('\n');
       const name = `Table of ${measure.name} against ${layout.parameter}`;
       return [
         {
           type: 'figure',
-          html: `<figure${i + j === 0 ? ' class="large"' : ''}>${charts}</figure>`,
+          html: `<figure${i === 0 ? ' class="large"' : ''}>${charts}</figure>`,
           style: FIGURE_STYLE,
         },
         toNotes(layout.omissions, HTML),
