@@ -14,7 +14,7 @@ import {
   table,
   TERMINAL,
 } from '../../report/document/document.ts';
-import type { Badge, Block, Headline, Inline, ListItem } from '../../report/document/document.ts';
+import type { Badge, Block, Headline, Inline, DocumentItem } from '../../report/document/document.ts';
 import type { PageDocument } from '../../report/document/html.ts';
 import {
   formatScenarioName,
@@ -179,7 +179,7 @@ function describeScenario(
   const name = formatScenarioName(scenario);
   const tabulate = (all: readonly ComparedMeasure[]): Block =>
     tabulateMeasures(`Measures of ${name}`, all, tolerance, isVerbose);
-  const toItem = (mark: Badge, text: string, details: string): ListItem => ({
+  const toItem = (mark: Badge, text: string, details: string): DocumentItem => ({
     badge: mark,
     text,
     blocks: [paragraph(details, { tone: 'dim' })],

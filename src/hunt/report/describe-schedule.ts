@@ -5,11 +5,17 @@ import type { Plan } from '../../plan/plan.ts';
 import { NS_PER_MS } from '../../scenario/units.ts';
 import { getStepId, type Schedule, type ScheduleStep } from '../schedule.ts';
 
+/** The descriptions of these kinds list only settings, so the kind must be named too. */
+const NAMED_KINDS: readonly string[] = ['config', 'exec', 'mac-flapping', 'superior-bpdu'];
+
 /** Describes each step, such as 'Link wan (r1 ↔ r2): all packets dropped, carrier stays up, for 12 s, from 3 s on'. */
 export function describeSchedule({ steps }: Schedule, plan: Plan): readonly string[] {
   return steps.map((step, index) => {
     const faults = plan.steps.find(({ id }) => id === getStepId(index))?.faults ?? [];
     const effects = faults.map((fault) => {
+      const effect = faultKinds[fault.kind]?.describe(fault.params) || fault.kind;
+      // The sides of a partition say more than its links.
+      if (fault.kind === 'partition') return `Partition ${effect}`;
       const { nodes, directions, endpoints } = fault.target;
       const [noun, count] =
         nodes !== undefined
@@ -19,8 +25,7 @@ export function describeSchedule({ steps }: Schedule, plan: Plan): readonly stri
             : ['Interface', endpoints.length];
       // A target that is selected at run time names its own kind.
       const prefix = count === 0 ? 'The' : `${noun}${count > 1 ? 's' : ''}`;
-      const effect = faultKinds[fault.kind]?.describe(fault.params) || fault.kind;
-      return `${prefix} ${describeTarget(fault, plan.topology, faultKinds)}: ${effect}`;
+      return `${prefix} ${describeTarget(fault, plan.topology, faultKinds)}: ${NAMED_KINDS.includes(fault.kind) ? `${fault.kind} with ` : ''}${effect}`;
     });
     return `${effects.join('; ')}, ${describeTiming(step)}`;
   });

@@ -1,7 +1,7 @@
 import { formatCount, toSentence } from '../../check/format.ts';
 import { formatChainLines } from '../../report/chain/format-chain.ts';
 import { code, FILES, group, link, list, paragraph, section, TERMINAL } from '../../report/document/document.ts';
-import type { Block, ListItem, Restricted } from '../../report/document/document.ts';
+import type { Block, DocumentItem, Restricted } from '../../report/document/document.ts';
 import type { PageDocument } from '../../report/document/html.ts';
 import { formatShellCommand, formatUtcTime } from '../../report/format-values.ts';
 import { HUNT_PAGE_FILE, type HuntReport, type ReportExample, type ReportFinding } from './hunt-report.ts';
@@ -73,7 +73,7 @@ export function describeHunt(report: HuntReport): PageDocument {
   };
 }
 
-function listItems(title: string, items: readonly (string | ListItem)[], options?: Restricted): Block {
+function listItems(title: string, items: readonly (string | DocumentItem)[], options?: Restricted): Block {
   const layout = items.length > MAX_OPEN_ITEMS ? 'folded' : undefined;
   return section(title, [list(items, { limit: MAX_LISTED })], { layout, ...options });
 }
@@ -110,7 +110,7 @@ function describeCard(finding: ReportFinding): Block {
   );
 }
 
-function describeExample({ count, reason, steps, scenarioFile }: ReportExample): ListItem {
+function describeExample({ count, reason, steps, scenarioFile }: ReportExample): DocumentItem {
   return {
     text: [`${count} × ${reason}`, scenarioFile === null ? '' : [' (', link(scenarioFile), ')']],
     blocks: [foldSteps(steps)],

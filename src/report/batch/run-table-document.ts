@@ -15,7 +15,7 @@ import { describeSeedHint } from './seed-hint.ts';
 import { tableFileNames } from './table-files.ts';
 
 /** The results of a scenario that are not in its table. They can keep the table from passing. */
-interface BatchContext {
+interface OtherResults {
   readonly checks: readonly BatchCheck[];
   /** The number of runs without a report. */
   readonly missingCount: number;
@@ -26,7 +26,7 @@ const MAX_TERMINAL_VARIANTS = 20;
 
 export function describeRunTable(
   runTable: RunTable,
-  batch: BatchContext = { checks: [], missingCount: 0 },
+  batch: OtherResults = { checks: [], missingCount: 0 },
 ): PageDocument {
   const { scenario, measures, curves, seedHint } = runTable;
   const rows = OUTCOMES_WORST_FIRST.flatMap((outcome) => runTable.rows.filter((row) => row.outcome === outcome));
@@ -55,7 +55,7 @@ export function describeRunTable(
 }
 
 /** @param runTable a table with the worst run first */
-function describeHeadline(runTable: RunTable, { checks, missingCount }: BatchContext): Headline {
+function describeHeadline(runTable: RunTable, { checks, missingCount }: OtherResults): Headline {
   const { scenario, rows, curves, spread } = runTable;
   const worst = rows[0]?.outcome ?? 'inconclusive';
   const outcomes = [

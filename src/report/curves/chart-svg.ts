@@ -38,7 +38,7 @@ interface Frame {
 }
 
 /** A part of the chart below the plot, and the y coordinate at which it ends. */
-interface Block {
+interface ChartPart {
   readonly svg: string;
   readonly bottom: number;
 }
@@ -112,7 +112,7 @@ function formatAxisTitle(title: string, type: XScale['type']): string {
 }
 
 /** Labels the swept values. Numbers that would overlap are skipped, and categories that would overlap are rotated. */
-function renderXAxis({ parameter, values }: CurveChart['layout'], { xScale, xs }: Frame): Block {
+function renderXAxis({ parameter, values }: CurveChart['layout'], { xScale, xs }: Frame): ChartPart {
   const labels = values.map((value) => shorten(value, MAX_TICK_CHARACTERS));
   const longest = maxOf(labels.map(measureText));
   const isRotated = xScale.type === 'categories' && longest + 4 > findSmallestGap(xs);
@@ -173,7 +173,7 @@ function renderMarker(index: number, x: number, y: number, isIncomplete = false)
   return `<path class="mean-marker${isIncomplete ? ' incomplete' : ''}" transform="${transform}" d="${MARKER_PATHS[index] ?? ''}"/>`;
 }
 
-function renderLegend({ series, models = [] }: CurveChart, top: number): Block {
+function renderLegend({ series, models = [] }: CurveChart, top: number): ChartPart {
   const entries = [
     ...series.map(({ label }, i) => ({ label, className: `series-${i}`, symbol: renderMarker(i, 9, -4) })),
     ...models.map(({ label }, i) => ({

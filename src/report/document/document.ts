@@ -72,14 +72,14 @@ export interface Paragraph {
 
 export interface List {
   readonly type: 'list';
-  readonly items: readonly ListItem[];
+  readonly items: readonly DocumentItem[];
   /** A terminal shows bullets only with 'bullets'. HTML puts an 'inline' list on one line. */
   readonly layout?: 'bullets' | 'inline';
   /** The number of items that a terminal shows. */
   readonly limit?: number;
 }
 
-export interface ListItem {
+export interface DocumentItem {
   readonly text: Inline;
   readonly badge?: Badge;
   readonly blocks?: Blocks;
@@ -139,7 +139,7 @@ export function paragraph(text: Inline, options?: Options<Paragraph>): Block {
   return { type: 'paragraph', text, ...options };
 }
 
-export function list(items: readonly (string | ListItem)[], options?: Options<List>): Block {
+export function list(items: readonly (string | DocumentItem)[], options?: Options<List>): Block {
   return { type: 'list', items: items.map((item) => (typeof item === 'string' ? { text: item } : item)), ...options };
 }
 

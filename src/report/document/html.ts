@@ -4,7 +4,7 @@ import { renderStaticPage, type PageAssets } from '../html/html-page.ts';
 import type { PageHeader } from '../html/page-header.ts';
 import { sanitizeStrings } from '../sanitize-strings.ts';
 import { badge } from './document.ts';
-import type { Block, Blocks, Document, Headline, Inline, ListItem, Section, Table } from './document.ts';
+import type { Block, Blocks, Document, Headline, Inline, DocumentItem, Section, Table } from './document.ts';
 import { encodePath, formatTitle, listParts, selectBlocks } from './select-blocks.ts';
 import { STATUSES } from './statuses.ts';
 
@@ -14,7 +14,7 @@ export interface PageDocument extends Document {
   readonly headline: Headline;
 }
 
-interface Context {
+interface HtmlContext {
   /** The level of the next heading. */
   readonly level: number;
   /** Collects the style sheets of the figures. */
@@ -31,13 +31,13 @@ export function renderHtml({ kind, headline, blocks }: PageDocument, assets: Pag
   return renderStaticPage({ header, body, style: [...context.styles].join('') }, assets);
 }
 
-function renderBlocks(blocks: Blocks | undefined, context: Context): string {
+function renderBlocks(blocks: Blocks | undefined, context: HtmlContext): string {
   return selectBlocks(blocks, 'html')
     .map((block) => renderBlock(block, context))
     .join('\n');
 }
 
-function renderBlock(block: Block, context: Context): string {
+function renderBlock(block: Block, context: HtmlContext): string {
   const render = (text: Inline): string => renderInline(text, context);
   switch (block.type) {
     case 'paragraph':
@@ -61,11 +61,11 @@ function renderBlock(block: Block, context: Context): string {
   }
 }
 
-function renderItem({ text, badge: mark, blocks }: ListItem, context: Context): string {
+function renderItem({ text, badge: mark, blocks }: DocumentItem, context: HtmlContext): string {
   return `<li>${renderInline([mark === undefined ? '' : [mark, ' '], text], context)}${renderBlocks(blocks, context)}</li>`;
 }
 
-function renderSection(section: Section, context: Context): string {
+function renderSection(section: Section, context: HtmlContext): string {
   const { marker, layout, blocks, id } = section;
   const title = renderInline([typeof marker === 'string' ? [badge(marker), ' '] : '', formatTitle(section)], context);
   if (title === '') return renderBlocks(blocks, context);
@@ -78,7 +78,7 @@ function renderSection(section: Section, context: Context): string {
     : `<section${anchor}>${content}</section>`;
 }
 
-function renderTable({ name, columns, rows }: Table, context: Context): string {
+function renderTable({ name, columns, rows }: Table, context: HtmlContext): string {
   const count = (context.tableCounts.get(name) ?? 0) + 1;
   context.tableCounts.set(name, count);
   const getClass = (i: number): string => (columns[i]?.isNumeric === true ? ' class="num"' : '');
@@ -97,7 +97,7 @@ ${rows.map((row) => `<tr>${row.map(renderCell).join('')}</tr>`).join('\n')}
 </tbody></table></div>`;
 }
 
-function renderInline(text: Inline, { styles }: Context): string {
+function renderInline(text: Inline, { styles }: HtmlContext): string {
   const parts = listParts(text).map((part) => {
     if (typeof part === 'string') return escape(part);
     if (part.type === 'figure') {

@@ -3,7 +3,7 @@ import { maxOf } from '../../collections/lists.ts';
 import { replaceControlCharacters } from '../../errors/chaos-error.ts';
 import { escapeMarkup } from '../escape-text.ts';
 import { badge, list, paragraph } from './document.ts';
-import type { Block, Blocks, Document, Headline, Inline, ListItem, Section } from './document.ts';
+import type { Block, Blocks, Document, Headline, Inline, DocumentItem, Section } from './document.ts';
 import { encodePath, formatTitle, listParts, selectBlocks } from './select-blocks.ts';
 import { STATUSES } from './statuses.ts';
 
@@ -13,7 +13,7 @@ export interface MarkdownOptions {
   readonly rest?: string;
 }
 
-interface Context extends Required<MarkdownOptions> {
+interface MarkdownContext extends Required<MarkdownOptions> {
   /** The level of the next heading. */
   readonly level: number;
 }
@@ -42,7 +42,7 @@ function renderHeadline({ title, outcome, label = STATUSES[outcome].label, answe
 }
 
 /** Earlier blocks have priority, but none of several blocks takes more than half of the remaining space. */
-function renderBlocks(all: Blocks | undefined, context: Context): string {
+function renderBlocks(all: Blocks | undefined, context: MarkdownContext): string {
   const blocks = selectBlocks(all, 'markdown');
   const texts: string[] = [];
   let remainingBytes = context.maxBytes;
@@ -59,7 +59,7 @@ function renderBlocks(all: Blocks | undefined, context: Context): string {
   return joinTexts(texts);
 }
 
-function renderBlock(block: Block, context: Context): string {
+function renderBlock(block: Block, context: MarkdownContext): string {
   switch (block.type) {
     case 'paragraph':
       return truncate([], [renderLine(block.text)], [], context);
@@ -93,12 +93,12 @@ function renderBlock(block: Block, context: Context): string {
   }
 }
 
-function renderItem({ text, badge: mark, blocks }: ListItem, context: Context): string {
+function renderItem({ text, badge: mark, blocks }: DocumentItem, context: MarkdownContext): string {
   const details = renderBlocks(blocks, context).replaceAll(/^(?=.)/gmu, '  ');
   return joinTexts([`- ${renderLine([mark === undefined ? '' : [mark, ' '], text])}`, details]);
 }
 
-function renderSection(section: Section, context: Context): string {
+function renderSection(section: Section, context: MarkdownContext): string {
   const { marker, layout, blocks } = section;
   const title = formatTitle(section);
   const [start, end] =
@@ -117,7 +117,7 @@ function renderHeading(level: number, title: Inline): string {
 }
 
 /** Joins lines, and leaves out the last entries of `body` if they do not fit. */
-function truncate(head: string[], body: string[], end: string[], { maxBytes, rest }: Context): string {
+function truncate(head: string[], body: string[], end: string[], { maxBytes, rest }: MarkdownContext): string {
   let bytes = Buffer.byteLength([...head, ...end].join('\n'));
   const count = body.findIndex((line) => (bytes += Buffer.byteLength(line) + 1) > maxBytes);
   if (count < 0) return [...head, ...body, ...end].join('\n');

@@ -1,3 +1,4 @@
+import { OUTCOME_LABELS } from '../format-values.ts';
 import type { PaintStyle } from '../paint.ts';
 import type { Status } from './document.ts';
 
@@ -9,11 +10,11 @@ interface StatusStyle {
 }
 
 export const STATUSES: Readonly<Record<Status, StatusStyle>> = {
-  pass: { label: 'Pass', mark: '✓', color: 'good', icon: '✅' },
-  fail: { label: 'Fail', mark: '✗', color: 'bad', icon: '❌' },
-  inconclusive: { label: 'Inconclusive', mark: '?', color: 'unsure', icon: '❔' },
-  'not-clean': { label: 'Cleanup failed', mark: '✗', color: 'bad', icon: '🧹' },
-  known: { label: 'Expected failure', mark: '~', color: 'dim', icon: '☑️' },
+  pass: { label: OUTCOME_LABELS.pass, mark: '✓', color: 'good', icon: '✅' },
+  fail: { label: OUTCOME_LABELS.fail, mark: '✗', color: 'bad', icon: '❌' },
+  inconclusive: { label: OUTCOME_LABELS.inconclusive, mark: '?', color: 'unsure', icon: '❔' },
+  'not-clean': { label: OUTCOME_LABELS['not-clean'], mark: '✗', color: 'bad', icon: '🧹' },
+  known: { label: OUTCOME_LABELS.known, mark: '~', color: 'dim', icon: '☑️' },
   skipped: { label: 'Skipped', mark: '-', color: 'dim', icon: '⏭️' },
   'not-run': { label: 'Not run', mark: '?', color: 'unsure', icon: '🚫' },
 };

@@ -8,7 +8,7 @@ import type { Block, Blocks, Document, Headline, Inline, List, Section, Table } 
 import { formatTitle, listParts, selectBlocks } from './select-blocks.ts';
 import { STATUSES } from './statuses.ts';
 
-export interface TerminalOptions {
+export interface TerminalSettings {
   readonly paint?: Paint;
   readonly width?: number | undefined;
   /** Returns the path of a linked file, as the user can open it. */
@@ -17,7 +17,7 @@ export interface TerminalOptions {
   readonly isReversed?: boolean;
 }
 
-interface Context {
+interface TerminalContext {
   readonly paint: Paint;
   readonly width: number;
   readonly locate: (path: string) => string;
@@ -25,11 +25,12 @@ interface Context {
 }
 
 /** Renders a document for a terminal. No text can add a line or a control sequence. Returns '' for an empty document. */
-export function renderTerminal({ headline, blocks, footer = [] }: Document, options: TerminalOptions = {}): string {
+export function renderTerminal({ headline, blocks, footer = [] }: Document, options: TerminalSettings = {}): string {
   const { paint = unpainted, width = 80, locate = String, isReversed = false } = options;
   const context = { paint, width, locate, isNested: false };
   const head = headline === undefined ? [] : renderHeadline(headline, context);
   const body = selectBlocks(blocks, 'terminal').map((block) => renderBlock(block, context));
+  // The path of the report is the next step for most readers.
   const end = footer.map(([label, value]) =>
     formatLabeledLine(
       label,
@@ -40,7 +41,7 @@ export function renderTerminal({ headline, blocks, footer = [] }: Document, opti
   return parts.flatMap((lines) => (lines.length === 0 ? [] : `${lines.join('\n')}\n`)).join('\n');
 }
 
-function renderHeadline({ outcome, label, answer, line, notes = [] }: Headline, { paint }: Context): string[] {
+function renderHeadline({ outcome, label, answer, line, notes = [] }: Headline, { paint }: TerminalContext): string[] {
   const { color, label: usualLabel } = STATUSES[outcome];
   return [
     line === undefined
@@ -50,7 +51,7 @@ function renderHeadline({ outcome, label, answer, line, notes = [] }: Headline, 
   ];
 }
 
-function renderBlock(block: Block, context: Context): readonly string[] {
+function renderBlock(block: Block, context: TerminalContext): readonly string[] {
   switch (block.type) {
     case 'paragraph': {
       const { tone, isWrapped } = block;
@@ -79,7 +80,7 @@ function renderBlock(block: Block, context: Context): readonly string[] {
   }
 }
 
-function renderIndented(blocks: Blocks | undefined, spaces: number, context: Context): string[] {
+function renderIndented(blocks: Blocks | undefined, spaces: number, context: TerminalContext): string[] {
   const inner = { ...context, width: context.width - spaces, isNested: context.isNested || spaces > 0 };
   return selectBlocks(blocks, 'terminal')
     .flatMap((block, i) => {
@@ -89,7 +90,7 @@ function renderIndented(blocks: Blocks | undefined, spaces: number, context: Con
     .map((line) => (line === '' ? '' : `${' '.repeat(spaces)}${line}`));
 }
 
-function renderSection(section: Section, context: Context): readonly string[] {
+function renderSection(section: Section, context: TerminalContext): readonly string[] {
   const { title, marker, blocks } = section;
   if (title === '' && marker === undefined) return renderIndented(blocks, 0, context);
   if (typeof marker === 'string') {
@@ -101,7 +102,7 @@ function renderSection(section: Section, context: Context): readonly string[] {
   return [context.isNested ? text : context.paint('bold', text), ...renderIndented(blocks, spaces, context)];
 }
 
-function renderList({ items, layout, limit }: List, context: Context): readonly string[] {
+function renderList({ items, layout, limit }: List, context: TerminalContext): readonly string[] {
   const [shown, rest] = applyLimit(items, limit);
   const lines = shown.flatMap(({ text, badge, blocks }) => {
     const line = renderInline(text, context);
@@ -117,7 +118,10 @@ function applyLimit<T>(items: readonly T[], limit = Infinity): readonly [readonl
   return items.length > limit + 1 ? [items.slice(0, limit), [`and ${items.length - limit} more`]] : [items, []];
 }
 
-function renderTable({ columns, rows, limit, overflow = [], isBare }: Table, context: Context): readonly string[] {
+function renderTable(
+  { columns, rows, limit, overflow = [], isBare }: Table,
+  context: TerminalContext,
+): readonly string[] {
   const [shown, rest] = applyLimit(rows, limit);
   const cells = [...(isBare === true ? [] : [columns.map(({ title }) => title)]), ...shown].map((row) =>
     row.map((cell) => renderInline(cell, context)),
@@ -143,7 +147,7 @@ function renderTable({ columns, rows, limit, overflow = [], isBare }: Table, con
   return [...parts.flatMap((part) => ['', ...render(part)]).slice(1), ...rest];
 }
 
-function renderInline(text: Inline, { locate }: Context): string {
+function renderInline(text: Inline, { locate }: TerminalContext): string {
   const parts = listParts(text).map((part) => {
     if (typeof part === 'string') return part;
     if (part.type !== 'link') return part.type === 'badge' ? STATUSES[part.status].mark : '';

@@ -14,7 +14,7 @@ import {
   table,
   TERMINAL,
 } from '../../report/document/document.ts';
-import type { Badge, Block, Inline, ListItem, Restricted } from '../../report/document/document.ts';
+import type { Badge, Block, Inline, DocumentItem, Restricted } from '../../report/document/document.ts';
 import type { PageDocument } from '../../report/document/html.ts';
 import { renderMarkdown } from '../../report/document/markdown.ts';
 import { formatShellCommand, formatUtcTime } from '../../report/format-values.ts';
@@ -47,7 +47,12 @@ const LIMITS = { major: 20, minor: 6, effects: 3 };
 /** @param topology the new lab, which an audit draws */
 export function describeReview(report: ReviewReport, topology: Topology): PageDocument {
   const { labs, outcome, headline, failures, differences, coverage } = report;
-  const listItems = (title: string, items: readonly ListItem[], limit: number, options?: Restricted): Block | false =>
+  const listItems = (
+    title: string,
+    items: readonly DocumentItem[],
+    limit: number,
+    options?: Restricted,
+  ): Block | false =>
     !(items.length === 1 && items[0]?.text === headline) &&
     section(title, [list(items, { layout: 'bullets', limit })], options);
   const listFailures = (severity: AuditSeverity, limit: number): Block | false => {

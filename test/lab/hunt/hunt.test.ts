@@ -49,7 +49,7 @@ describe('chaos hunt', function () {
     const output = run(`hunt short.yml ${SHORT_HUNT_OPTIONS} --jobs 2 --out a --junit a.xml`, 1);
     assert.match(
       output,
-      /- \{at: 1s, for: [35]s, black-hole: \{link: left~right\}\}\n {2}Fails with 1 of 1 other seed/,
+      /- Link left~right \(left ↔ right\): all packets dropped, carrier stays up, for [35] s, from 1 s on\n {2}Fails with 1 of 1 other seed/,
     );
     assert.match(read('a.xml'), /name="outages are short"[^>]*>\n\s*<failure/);
     assert.match(read('a/hunt.html'), /href="finding-1\/report.html"[^]*Chain of events/);
@@ -137,6 +137,6 @@ describe('chaos hunt', function () {
     const search = readFileSync(join(REDIS_BUG, 'search.yml'), 'utf8').replace('lab: ', `lab: ${REDIS_BUG}`);
     write('redis.yml', `${search}hunt: { nodes: redis1, kinds: [restart], longest-schedule: 10s }\n`);
     const output = run('hunt redis.yml --runs 4 --max-findings 1 --other-seeds 0', 1);
-    assert.match(output, /orders\.lost = \d+\.\n {2}- \{at: 1s, for: 1s, restart: \{node: redis1, service: redis\}\}/);
+    assert.match(output, /orders\.lost = \d+\.\n {2}- Node redis1: redis is restarted, for 1 s, from 1 s on/);
   });
 });
