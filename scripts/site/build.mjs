@@ -78,6 +78,8 @@ async function buildSite(stage, out, samples, base) {
   cpSync(settings.outDir, out, { recursive: true });
   cpSync(samples, join(out, 'samples'), { recursive: true });
   const pages = [...titles.keys()].map((path) => toSitePage(path).replace(/\.md$/, '.html'));
+  for (const name of readdirSync(samples, { recursive: true }))
+    if (name.endsWith('.html')) pages.push(`samples/${name}`);
   return [...unlisted.map((path) => `${path} is not in scripts/site/sidebar.mjs`), ...findDeadLinks(out, base, pages)];
 }
 

@@ -79,8 +79,8 @@ function runSamples() {
     if (night === FIRST_BAD_NIGHT) replaceInFile('scenarios/vrrp-silent-cut.yml', 'default: 300ms', 'default: 600ms');
     chaos(0, `run scenarios/vrrp-silent-cut.yml scenarios/two-nodes.yml --seeds 1..3 --batch-id night-${night}`);
   }
-  chaos(0, 'compare reports --html samples/comparison.html');
   cpSync(join(work, 'reports'), join(work, 'samples/dashboard'), { recursive: true });
+  chaos(0, 'compare samples/dashboard --html samples/comparison.html');
 }
 
 /** Copies the files that a reader can open from the pages, without the paths of this machine. */
