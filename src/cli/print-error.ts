@@ -7,6 +7,7 @@ import type { Io } from './io.ts';
 import { belongsToOtherUser } from '../linux/paths/cache-directory.ts';
 import { toFileError } from '../linux/fs/file-error.ts';
 import { makeDirectory } from '../linux/fs/make-directory.ts';
+import type { SerializedError } from '../runner/serialized-error.ts';
 
 const MAX_PROBLEMS = 30;
 const DEBUG_HINT = 'run again with CHAOS_DEBUG=1';
@@ -31,7 +32,7 @@ function printChaosError(error: ChaosError, io: Io): void {
   io.err(`${formatError(error)}\n`);
 }
 
-type ErrorText = Pick<ChaosError, 'code' | 'message' | 'hint' | 'problems'>;
+type ErrorText = Omit<SerializedError, 'stack'>;
 
 /**
  * Formats an error with its problems and its hint.

@@ -8,6 +8,7 @@ import { makeDirectory } from '../../../linux/fs/make-directory.ts';
 import { readTextFile } from '../../../linux/fs/text-file.ts';
 import { replaceFile } from '../../../runner/history/history-file.ts';
 import { serializedErrorSchema, type SerializedError } from '../../../runner/serialized-error.ts';
+import type { BatchResults, RunOutcome } from '../output/outcomes.ts';
 import { getShardNumber, MAX_SHARDS, type Shard } from './shard.ts';
 
 const SCHEMA = 'chaos.shard/1';
