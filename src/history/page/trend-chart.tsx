@@ -110,7 +110,7 @@ export function SeedSpread({ point, points }: SeedSpreadProps) {
 
 /** A small trend without axes. It starts at zero, so that the size of a change is visible. */
 export function Sparkline({ points }: { readonly points: readonly TrendPoint[] }) {
-  const [width, height, margin] = [120, 30, 4];
+  const [width, height, margin] = [110, 36, 4];
   const medians = points.map(({ median }) => median);
   const [low, high] = [minOf([0, ...medians]), maxOf([0, ...medians])];
   const positions = medians.map((value, i) => ({

@@ -34,7 +34,7 @@ const MEASURES_PER_TABLE = 4;
 /** The first chart of a measure is enlarged, but its text keeps the usual size. */
 const FIGURE_STYLE = `${CHART_STYLE}
 figure .curve-chart{max-width:100%;height:auto;border:1px solid var(--line);border-radius:10px}
-@media (min-width:900px){figure.large .curve-chart{width:800px;font-size:9px}}
+@media (min-width:900px){figure.large .curve-chart{width:720px;font-size:9px}}
 `;
 
 /**

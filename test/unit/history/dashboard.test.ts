@@ -181,7 +181,7 @@ describe('the dashboard', () => {
       answer: hostileText,
       directory: 'x"><b>',
     };
-    const html = renderDashboardHtml({ runs: [run], tables: [hostileText] }, { script: '', style: '' });
+    const html = renderDashboardHtml({ runs: [run], tables: [hostileText] }, { script: 'run()', style: '' });
     assert.equal(html.match(/<script/gu).length, 2);
     assert.doesNotMatch(html, /alert\(1\)<\/script>"|\u001b|<b>/u);
   });

@@ -1,0 +1,41 @@
+#!/usr/bin/env node
+// Takes the screenshots in docs/images from the sample reports.
+// Usage: npm run build && node scripts/site/samples.mjs DIR && node scripts/refresh-images.mjs DIR
+import { join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { chromium } from 'playwright-core';
+
+/** Each picture shows `height` pixels of a page, from the top or from the element `from`. */
+const PICTURES = [
+  { name: 'report', file: 'report/report.html', height: 520, from: '.timeline-and-topology h2' },
+  { name: 'dashboard', file: 'dashboard/index.html', height: 560 },
+  { name: 'sweep', file: 'sweep/table-vrrp-loss.html', height: 800 },
+  { name: 'hunt', file: 'hunt/hunt.html', height: 735 },
+  { name: 'review', file: 'audit/review.html', height: 787 },
+];
+
+const [samples] = process.argv.slice(2);
+if (samples === undefined) {
+  console.error('Usage: node scripts/refresh-images.mjs DIR, where DIR is the output of scripts/site/samples.mjs');
+  process.exit(64);
+}
+const browser = await chromium.launch({
+  executablePath: '/usr/bin/chromium',
+  args: ['--disable-lcd-text', '--disable-background-networking'],
+});
+try {
+  for (const { name, file, height, from } of PICTURES) {
+    const page = await browser.newPage({ viewport: { width: 1280, height }, reducedMotion: 'reduce' });
+    await page.goto(pathToFileURL(join(samples, file)).href);
+    // The timeline of a report is drawn after the first layout.
+    await page.waitForSelector(name === 'report' ? '.tl-axis' : 'h1');
+    if (from !== undefined)
+      await page
+        .locator(from)
+        .first()
+        .evaluate((element) => element.scrollIntoView());
+    await page.screenshot({ path: fileURLToPath(new URL(`../docs/images/${name}.png`, import.meta.url)) });
+  }
+} finally {
+  await browser.close();
+}
