@@ -79,14 +79,6 @@ ${content}${script === '' ? '' : `\n<script>${script}</script>`}
 `;
 }
 
-export function renderLink(path: string, text: string): string {
-  return `<a href="${escapeMarkupAndQuotes(encodeURI(path))}">${escapeMarkupAndQuotes(text)}</a>`;
-}
-
-export function renderSection(title: string, html: string): string {
-  return html === '' ? '' : `<section>\n<h2>${title}</h2>\n${html}\n</section>\n`;
-}
-
 function computeCspHash(content: string): string {
   return `sha256-${createHash('sha256').update(content).digest('base64')}`;
 }
