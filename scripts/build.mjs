@@ -254,7 +254,7 @@ async function bundleCommands() {
     ],
   });
   // A script from a code cache cannot call import().
-  replaceFile(path, outputFiles[0].text.replaceAll(/\bimport\((?=")/g, 'IMPORT('));
+  replaceFile(path, outputFiles[0].text.replaceAll(/\bimport\((?=\s*")/g, 'IMPORT('));
   for (const name of COMMANDS) writeLoader(name, name === 'cli/dispatch' ? ['dispatch'] : [], 'await ');
   writeLoader('index', await listExports('index'));
   return [COMMANDS_BUNDLE, ...[...COMMANDS, 'index'].map((name) => `${name}.js`), ...(await compile([BUNDLE_LOADER]))];

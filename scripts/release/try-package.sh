@@ -7,7 +7,7 @@ echo '--- export and replay'
 chaos init
 chaos run two-nodes.yml --out run
 chaos export run --out run.tgz
-chaos replay run.tgz
+chaos replay run.tgz --trust
 
 echo '--- the library, with strict TypeScript'
 mkdir project && cd project || exit

@@ -9,8 +9,8 @@ import { compileBundle } from '../../src/linux/process/load-bundle.ts';
 const read = (file) => readFileSync(join(distDirectory(), file), 'utf8');
 const listPackedFiles = () => [...read('.npmignore').matchAll(/^!\/(.+)$/gm)].map(([, file]) => file);
 
-/** pg loads the first package only if a program asks for it. An error message of mysql2 quotes the other two. */
-const UNUSED_PACKAGES = ['pg-native', 'mysql2/promise', 'bluebird'];
+/** pg and fdir work without the first two packages. An error message of mysql2 quotes the other two. */
+const UNUSED_PACKAGES = ['pg-native', 'picomatch', 'mysql2/promise', 'bluebird'];
 
 describe('the built programs', () => {
   it('import only files and dependencies of the npm package', () => {
@@ -20,7 +20,9 @@ describe('the built programs', () => {
     const imported = new Set();
     for (const file of files.filter((name) => name.endsWith('.js') && !name.endsWith('page.js'))) {
       const imports = /(?:\bimport[\w\s{},*$]*from\s*|\b(?:import|IMPORT|(?:__)?require\d*)\(\s*)["']([\w@.:/-]+)["']/g;
-      for (const [, name] of read(file).matchAll(imports)) {
+      // The bundler wraps long lines, even inside a string.
+      const text = read(file).replaceAll('\\\n', '');
+      for (const [, name] of text.matchAll(imports)) {
         // The table of commands is bundled for --help, but its loaders run only in commands.js.
         if (file === 'cli/main.js' && name.startsWith('.') && name !== './dispatch.js') continue;
         if (!isBuiltin(name)) imported.add(name.startsWith('.') ? join(dirname(file), name) : name);
