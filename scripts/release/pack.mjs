@@ -180,7 +180,9 @@ function packProgram(out) {
     execFileSync('tar', ['-xzf', npmPack(root, scratch), '-C', scratch]);
     const prebuilt = ['kernel', 'images'].map((part) => [`${name}-${part}-${platform}`, version]);
     const manifest = { ...rootManifest, repository, optionalDependencies: Object.fromEntries(prebuilt) };
-    for (const key of ['scripts', 'devDependencies', 'overrides']) delete manifest[key];
+    delete manifest.scripts;
+    delete manifest.devDependencies;
+    delete manifest.overrides;
     writeFileSync(join(scratch, 'package', 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
     process.stdout.write(`${npmPack(join(scratch, 'package'), out)}\n`);
   } finally {
