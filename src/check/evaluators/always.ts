@@ -11,7 +11,7 @@ import {
   type CheckFinding,
 } from '../check-context.ts';
 import { toConditionSubject, describeConstantCondition } from '../explain/condition-subject.ts';
-import { explainMissingTime, explainTiming, explainTooClose } from '../explain/explain-doubt.ts';
+import { explainMissingTime, explainTiming, explainTooClose, LONGER_RUN_ADVICE } from '../explain/explain-doubt.ts';
 import type { BudgetUsage, Margin } from '../result.ts';
 import { longestNs, overlapsAny, totalNs } from '../time-spans.ts';
 import { resolvePeriods } from '../window-periods.ts';
@@ -91,7 +91,8 @@ export function evaluateAlways(check: AlwaysCheck, context: CheckContext): Check
 
 /**
  * A time budget that is as long as the window cannot be exceeded, so a pass needs a violation that ended by itself. If
- * the budget has only `episodes`, a pass needs a violation that ended at all.
+ * the budget has only `episodes`, a pass needs a violation that ended at all. A violation that outlasts the run can
+ * have any length.
  */
 function explainUnreachableBudget(
   budget: PlannedBudget,
@@ -107,7 +108,12 @@ function explainUnreachableBudget(
     if (budget.episodes === 0 || !periods.some(mayLastToEnd)) return undefined;
     return "the condition had not recovered at the end of the window, and the budget has no time limit. Make the window longer, or add 'longest' to the budget";
   }
-  if (limitNs === 0 || limitNs + resolutionNs < lengthNs) return undefined;
+  if (limitNs === 0) return undefined;
+  if (limitNs + resolutionNs < lengthNs) {
+    return mayLastToEnd({ fromNs: 0, toNs: times.endNs })
+      ? `the condition had not recovered when the run ended, so the violation can exceed the budget. ${LONGER_RUN_ADVICE}`
+      : undefined;
+  }
   const ends = [...periods, ...[...times.steps.values()].flatMap(({ active }) => active)];
   if (!ends.some(mayLastToEnd)) return undefined;
   return `the condition did not recover by itself, but the window (${formatNs(lengthNs)}) is too short to exceed the budget (${formatNs(limitNs)}). Make the window longer than the budget`;

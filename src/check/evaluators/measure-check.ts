@@ -13,6 +13,7 @@ import { readMoment, readSegments, readTruth } from '../bounds/truth.ts';
 import type { CheckContext, CheckFinding } from '../check-context.ts';
 import { MIN_SUSTAINED_CONVERGENCE_NS } from '../convergence/convergence-events.ts';
 import { explainAnonymous } from '../explain/earlier-notes.ts';
+import { LONGER_RUN_ADVICE } from '../explain/explain-doubt.ts';
 import { formatMeasure, formatNs } from '../format.ts';
 import { explainLatencyFlaw, QUANTILES } from '../measures/latency-measures.ts';
 import { getUnitFactor, toExpressionValue } from '../measures/measure-bounds.ts';
@@ -130,7 +131,8 @@ function changesWithStep({ expression, window }: PlannedMeasure, atNs: number, c
 
 /**
  * A time cannot be longer than its window. If the limit allows that much, a pass needs an episode that ended by itself,
- * as with a `budget`. With a lower limit, an episode that ended with a fault gets only a remark.
+ * as with a `budget`. With a lower limit, the episode must end before the run does, and one that ended with a fault gets
+ * only a remark.
  */
 function reviewLimit(
   operand: Operand,
@@ -150,6 +152,10 @@ function reviewLimit(
   if (vary(operand, lengthNs - getSlowestNs(expression, context)) === true) {
     const reason = `${text} did not end by itself, but the window (${formatNs(lengthNs)}) is too short to exceed the limit`;
     return { text: `${name}: ${reason}. Make the window longer than the limit`, isDoubt: true };
+  }
+  if (mayLastTo(context.times.endNs)) {
+    const reason = `${text} was still true when the run ended, so it can exceed the limit`;
+    return { text: `${name}: ${reason}. ${LONGER_RUN_ADVICE}`, isDoubt: true };
   }
   // An episode that ends while its first fault is still active has failed over, even if it outlasted a second fault.
   const hasFailedOver = (episode: TimeSpan): boolean =>

@@ -78,3 +78,6 @@ export function explainSlowRequest(
   }
   return undefined;
 }
+
+/** A run ends soon after its `ready` conditions are true again, even if a check still waits for something else. */
+export const LONGER_RUN_ADVICE = "Add the healthy state to 'ready', or make 'recovery' longer";

@@ -143,8 +143,13 @@ function measureCondition(planned: PlannedMeasure, window: TimeSpan, context: Ch
     return { ...base, value, bounds: toMeasureBounds(bounds, 100 / lengthNs), unit: '%', resolution };
   }
   const time = { ...base, value: bounds.seen / 1e9, unit: 's', resolution: errorNs / 1e9 };
-  if (!isCutShortByFault(planned, truth, window.toNs, context))
-    return { ...time, bounds: toMeasureBounds(bounds, 1e-9) };
+  if (!isCutShortByFault(planned, truth, window.toNs, context)) {
+    const isUnfinished = planned.better === 'lower' && (truth.seen.at(-1)?.toNs ?? -Infinity) >= context.times.endNs;
+    const notes = isUnfinished
+      ? ['the condition was still true at the end of the run, so it may have lasted longer']
+      : [];
+    return { ...time, bounds: toMeasureBounds(bounds, 1e-9), notes };
+  }
   const notes = ['another fault ended the window while the condition was still true'];
   return { ...time, bounds: toMeasureBounds({ ...bounds, high: Infinity }, 1e-9), status: 'partial', notes };
 }

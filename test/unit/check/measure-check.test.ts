@@ -46,6 +46,15 @@ describe('a check on measures', () => {
     assert.match(longer.notes[0], /does not show a failover/u);
   });
 
+  it('cannot pass an upper limit if the outage lasts until the run ends', () => {
+    const stillDown = [[-1, 1], [11, 0]]; // prettier-ignore
+    const { outcome, notes } = check('m < 35s', outage(during('run')), stillDown);
+    assert.equal(outcome, 'inconclusive');
+    assert.match(notes[0], /still true when the run ended/u);
+    assert.equal(check('m < 5s', outage(during('run')), stillDown).outcome, 'fail');
+    assert.equal(check('m > 5s', outage(during('run')), stillDown).outcome, 'pass');
+  });
+
   it('can fail, but cannot pass, with a lower bound or a run that was cut short', () => {
     const highest = { m: makeMeasure('max', 'x') };
     const gap = [[-1, 3], [12, null], [13, 1]]; // prettier-ignore

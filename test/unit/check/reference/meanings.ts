@@ -70,8 +70,9 @@ const withBudget = (name: string, measure, unit: number) => (world, dice) => {
     check: always(text, { [name]: limit * unit }, window.planned),
     judge: (history) => {
       const isWithin = measure(listEpisodes(history, not(holds), window.from, window.to)) <= limit;
-      const ends =
-        name === 'episodes' ? [window.to] : limit >= window.to - window.from ? [window.to, world.cut[1]] : [];
+      const isTooShort = name !== 'episodes' && limit >= window.to - window.from;
+      // Nothing shows how long a violation lasts after the run.
+      const ends = isTooShort ? [window.to, world.cut[1]] : name === 'episodes' ? [window.to] : [END];
       const isUnfinished = ends.some((end) => end > window.from && end <= window.to && !holds(history[end - 1]));
       return isWithin && isUnfinished ? 'inconclusive' : toVerdict(isWithin);
     },
@@ -153,6 +154,7 @@ const ofEpisodes = (form: string, compute) => (world, dice) => {
     ...window,
     measure: makeMeasure(form, `not (${text})`, window.planned),
     compute: (history) => compute(listEpisodes(history, not(holds), window.from, window.to), window.to - window.from),
+    isUnfinished: (history) => ['time', 'longest'].includes(form) && window.to === END && !holds(history[END - 1]),
   };
 };
 
@@ -186,7 +188,13 @@ export function createMeasureCheck(world, dice) {
   return {
     check: { ...check, measures: { a: a.measure, ...(b && { b: b.measure }) } },
     causeTick: a.causeTick,
-    judge: (history) => toVerdict(OPERATORS[operator](a.compute(history) - (b?.compute(history) ?? 0), limit)),
+    judge: (history) => {
+      const holds = (first, second = 0) => OPERATORS[operator](first - second, limit);
+      const [first, second] = made.map(({ compute }) => compute(history));
+      const [isFirstOpen, isSecondOpen] = made.map(({ isUnfinished }) => isUnfinished?.(history));
+      const mayFailLater = (isFirstOpen && !holds(Infinity, second)) || (isSecondOpen && !holds(first, Infinity));
+      return !holds(first, second) ? 'fail' : mayFailLater ? 'inconclusive' : 'pass';
+    },
   };
 }
 
