@@ -157,6 +157,16 @@ export function findMissingDaemons(
   });
 }
 
+/** Returns the names of the daemons that are installed in a node and whose configuration is bound. */
+export function findConfiguredDaemons({ mappedImage, packages = [], binds }: TopologyNode): readonly string[] {
+  const installed = [...(images[mappedImage]?.packages ?? []), ...packages];
+  return DAEMONS.filter(
+    (daemon) =>
+      daemon.packages.some((name) => installed.includes(name)) &&
+      binds.some(({ target }) => isConfigurationOf(daemon, target) || target.startsWith(`/etc/${daemon.image.name}/`)),
+  ).map(({ image }) => image.name);
+}
+
 /** Checks whether `target` is a configuration file or directory of the daemon. */
 function isConfigurationOf({ image, configFiles, configDirectory }: AddedDaemon, target: string): boolean {
   const path = target.replace(/\/$/, '');

@@ -1,6 +1,9 @@
 import { existsSync } from 'node:fs';
+import { posix } from 'node:path';
 import type { IgnoredSetting, Topology, TopologyNode } from '../../lab/topology.ts';
 import type { Plan } from '../../plan/plan.ts';
+import { findConfiguredDaemons } from '../../service/added-daemons.ts';
+import { isDefaultCommand } from '../../service/public-images.ts';
 import { images } from '../../service/registry.ts';
 import { findImageReplacementNotices, type BoundFileContents } from '../../service/replacement.ts';
 import { findBoundFile } from './bound-entries.ts';
@@ -20,12 +23,35 @@ const IMAGE_PROGRAM_PATH = /^\/(?:s?bin|lib|usr\/(?!local\/))/;
  * only the files, and starts nothing.
  */
 export function getServiceNotices({ nodes }: Topology): readonly IgnoredSetting[] {
-  return nodes.flatMap((node) => [...getConfigurationNotices(node), ...getScriptNotices(node)]);
+  return nodes.flatMap((node) => [
+    ...getConfigurationNotices(node),
+    ...getCommandNotices(node),
+    ...getScriptNotices(node),
+  ]);
 }
 
 function getConfigurationNotices(node: TopologyNode): readonly IgnoredSetting[] {
   const messages = images[node.mappedImage]?.notices?.(node, createBoundFileReader(node)) ?? [];
   return messages.map((message) => createNodeNotice(node, 'configuration', message));
+}
+
+/** Warns about configured daemons that `cmd` replaces, unless a command of the node or its script mentions them. */
+function getCommandNotices(node: TopologyNode): readonly IgnoredSetting[] {
+  const { command = [] } = node.settings ?? {};
+  const [program] = command;
+  const daemons = findConfiguredDaemons(node);
+  if (program === undefined || daemons.length === 0 || isDefaultCommand(node.mappedImage, command)) return [];
+  // An unbound script probably belongs to the original image. If it is missing, chaos starts the daemons itself.
+  if (program.endsWith('.sh') && findBoundFile(node, program) === undefined) return [];
+  const readFile = createBoundFileReader(node);
+  const words = [command, ...node.exec, ...(node.provisioning ?? [])].flat().flatMap((text) => text.split(/[\s;&|]+/));
+  const text = words.map((word) => `${word} ${readFile(posix.resolve('/', word)) ?? ''}`).join(' ');
+  return daemons
+    .filter((name) => !text.includes(name) && !(name === 'frr' && text.includes('zebra')))
+    .map((name) => {
+      const message = `${name} does not start, because cmd runs instead of the image's daemons; remove cmd, and start other programs in the background with exec`;
+      return createNodeNotice(node, 'cmd', message);
+    });
 }
 
 /** Warns about scripts that a node runs but that are not executable. Downloads often lose the file mode. */

@@ -34,6 +34,32 @@ describe('getServiceNotices', () => {
     assert.deepEqual(notices({ binds: [...binds, bind(enabledFile, '/etc/frr/daemons')] }), []);
   });
 
+  it('warns when cmd replaces a configured daemon that no command starts', () => {
+    const root = directory.path();
+    writeFileSync(join(root, 'conf'), '');
+    writeFileSync(join(root, 'start.sh'), 'keepalived\n');
+    const binds = [bind(join(root, 'conf'), '/etc/keepalived/keepalived.conf'), bind(join(root, 'start.sh'), '/go.sh')];
+    const replaced = (command, overrides = {}) =>
+      notices({ mappedImage: 'keepalived', binds, settings: { command }, ...overrides })
+        .filter((message) => message.includes('does not start, because cmd runs instead'))
+        .map((message) => message.split(' ')[0]);
+    const server = ['python3', '-m', 'http.server'];
+    assert.deepEqual(replaced(server), ['keepalived']);
+    assert.deepEqual(replaced(server, { mappedImage: 'linux', packages: ['keepalived'] }), ['keepalived']);
+    assert.deepEqual(replaced(server, { mappedImage: 'linux' }), []);
+    assert.deepEqual(replaced(server, { binds: [] }), []);
+    assert.deepEqual(replaced(server, { exec: [['keepalived']] }), []);
+    for (const command of [
+      [],
+      ['keepalived', '-n'],
+      ['sh', '-c', 'sh /go.sh; sleep 9'],
+      ['/entrypoint.sh'],
+      ['--copy-service'],
+    ]) {
+      assert.deepEqual(replaced(command), [], command.join(' '));
+    }
+  });
+
   it('warns about scripts that are not executable, and programs that exist only on the host', () => {
     const root = directory.path();
     const script = join(root, 'begin.sh');
