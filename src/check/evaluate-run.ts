@@ -81,7 +81,12 @@ export function evaluateRun(
   const { cause: hostCause, ...hostAxis } = evaluateHost({ run, events, host, checks, isUnknown });
   const clean = evaluateCleanup(run, host, events, missing.axes.has('clean'));
   const findings = listFindings({ run, events, times, checks, hostCause, stepProblems, clean, missing, manualChange });
-  const decided = decideRun(listClaims(run.plan, assertionChecks), findings, { checks, dose });
+  const decided = decideRun(
+    listClaims(run.plan, assertionChecks),
+    findings,
+    { checks, dose },
+    run.plan.isEmptiedByOnly,
+  );
   // A fault that lasted too long, or a check without data, is probably a consequence of the manual change.
   const shouldBlameManualChange =
     manualChange !== undefined &&

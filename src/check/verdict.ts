@@ -10,11 +10,14 @@ type RunRuling = Ruling<RunClaim, Cause>;
 /** These claims have their own axes in a result. All others belong to the axis `verdict`. */
 const SEPARATE_AXES: readonly RunClaim['about'][] = ['host', 'log', 'fault', 'cleanup'];
 
+const EMPTY_TIMELINE_NOTE = "; no fault was injected, because 'only' excludes every fault";
+
 /** Decides the claims of a run, and describes the decision. */
 export function decideRun(
   claims: readonly RunClaim[],
   findings: readonly RunFinding[],
   { checks, dose }: Pick<RunResult, 'checks' | 'dose'>,
+  isEmptiedByOnly = false,
 ): Pick<RunResult, 'outcome' | 'reason' | 'verdict' | 'claims'> {
   const decision = decide(claims, findings);
   const axisClaims = claims.filter(({ about }) => !SEPARATE_AXES.includes(about));
@@ -33,7 +36,7 @@ export function decideRun(
     outcome: failedCleanup === undefined ? decision.verdict : 'not-clean',
     reason: lacksOnlyEvidence
       ? `${passReason}, but ${problem ?? ''}`
-      : (problem ?? passReason + describeIdleFaults(dose)),
+      : (problem ?? passReason + (isEmptiedByOnly ? EMPTY_TIMELINE_NOTE : describeIdleFaults(dose))),
     verdict: { outcome: axis.verdict, reason: explainDecision(axis) ?? passReason },
     claims: decision.rulings.map((ruling) => toClaimResult(ruling, ruling === decisive)),
   };
@@ -79,8 +82,12 @@ function describeIdleFaults({ idle, faults }: VerificationAxis): string {
   const belowLimit = faults.filter(
     ({ step, doses }) =>
       !idle.includes(step) &&
-      doses.length > 0 &&
-      doses.every(({ judged }) => judged === 'not-reached' || judged === 'nothing-met-it'),
+      doses.some(({ judged }) => judged === 'not-reached') &&
+      // Every impairment also has the counter 'impair', whose hits are the frames that its queue dropped.
+      doses.every(
+        ({ judged, quantity, hit }) =>
+          judged === 'not-reached' || judged === 'nothing-met-it' || (quantity === 'impair' && hit === 0),
+      ),
   );
   return [
     ...(idle.length === 0 ? [] : [`; no traffic hit the fault in ${formatSteps(idle)}`]),

@@ -111,6 +111,7 @@ export function makePlan(source: Scenario, topology: Topology, options: MakePlan
     probes,
     ready,
     steps,
+    ...(isEmptiedByOnly(context, steps) && { isEmptiedByOnly: true }),
     recovery,
     settled,
     measures,
@@ -136,6 +137,11 @@ export function makePlan(source: Scenario, topology: Topology, options: MakePlan
     ),
     watchUntilNs: getObservationEndNs({ measures, checks, reached }, (edge) => windows.getKnownTimeNs(edge)),
   };
+}
+
+function isEmptiedByOnly(context: PlanContext, steps: Plan['steps']): boolean {
+  if (steps.some(({ faults, act }) => faults.length > 0 || act !== undefined)) return false;
+  return getIncludedSteps(context).size < (context.scenario.data.timeline ?? []).length;
 }
 
 function findBlockDiskNodes({ kinds }: PlanContext, steps: Plan['steps']): readonly string[] {

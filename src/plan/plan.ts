@@ -32,6 +32,8 @@ export interface Plan {
   readonly ready: PlannedReady;
   /** Sorted by `startNs`. Steps that are timed at run time come last. */
   readonly steps: readonly PlannedStep[];
+  /** Set if `only` has excluded steps, and no fault or action remains. */
+  readonly isEmptiedByOnly?: true;
   readonly recovery: PlannedRecovery;
   readonly settled: readonly PlannedCondition[];
   readonly measures: readonly PlannedMeasure[];

@@ -276,6 +276,21 @@ describe('fault verification', () => {
     });
   }
 
+  it('notes a rate limit that the traffic never reached, unless its queue dropped frames', () => {
+    const rate = withMeasurement({ quantity: 'rate', asked: 4e6, measured: null, hit: 0 });
+    const getReason = (hit: number): string => {
+      const counter = withMeasurement({ quantity: 'impair', asked: null, measured: hit / 1000, hit });
+      return evaluate({ ...rate, more: [...(counter.more ?? []), ...(rate.more ?? [])] }).reason;
+    };
+    assert.equal(getReason(0), "1 check passed; traffic stayed below the rate limit in 'cut'");
+    assert.equal(getReason(5), '1 check passed');
+  });
+
+  it("notes that 'only' has excluded every fault", () => {
+    const { reason } = evaluate({ ...passingRun, plan: { isEmptiedByOnly: true } });
+    assert.equal(reason, "1 check passed; no fault was injected, because 'only' excludes every fault");
+  });
+
   it('is not delivered when a step was not injected', () => {
     const result = evaluate({ ...passingRun, plan: { steps: [step] } });
     assert.equal(result.dose.outcome, 'not-delivered');
