@@ -1,7 +1,9 @@
-import { formatCount } from '../check/format.ts';
+import { formatCount, formatList } from '../check/format.ts';
 import { formatExpectedFailures } from '../check/verdict.ts';
 import { getLedgerSentences } from './format-ledger.ts';
 import type { Report } from './report.ts';
+
+const MAX_NAMED_CHECKS = 3;
 
 export function hasSeveralLedgers({ ledgers = [] }: Report): boolean {
   return ledgers.length > 1;
@@ -24,6 +26,16 @@ export function formatRunHeadline(report: Report): string {
   // The ledger may have only good news.
   const isAboutLedger = failed[0]?.signals.some((path) => path.startsWith(`${report.ledgers?.[0]?.name}.`)) ?? true;
   return isAboutLedger ? ledgerSummary : `${count}. ${ledgerSummary}`;
+}
+
+/** Returns the headline with the names of the failed checks, for a line that has no check details below it. */
+export function formatHeadlineWithChecks(report: Report): string {
+  const headline = formatRunHeadline(report);
+  const names = report.checks.filter(({ outcome }) => outcome === 'fail').map(({ name }) => `"${name}"`);
+  if (report.verdict.outcome !== 'fail' || names.length === 0) return headline;
+  const more = names.length > MAX_NAMED_CHECKS ? [`${names.length - MAX_NAMED_CHECKS} more`] : [];
+  const list = formatList([...names.slice(0, MAX_NAMED_CHECKS), ...more]);
+  return /checks? failed$/u.test(headline) ? `${headline}: ${list}` : `${headline} (failed: ${list})`;
 }
 
 /**

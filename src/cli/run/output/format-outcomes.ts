@@ -3,7 +3,7 @@ import { formatCount } from '../../../check/format.ts';
 import { describeBaselineComparison } from '../../../report/baseline/format-baseline-comparison.ts';
 import { listBatchChecks, summarizeBatchChecks } from '../../../report/batch/batch-checks.ts';
 import { OUTCOME_LABELS } from '../../../report/format-values.ts';
-import { formatRunHeadline } from '../../../report/run-headline.ts';
+import { formatHeadlineWithChecks, formatRunHeadline } from '../../../report/run-headline.ts';
 import { sanitizeStrings } from '../../../report/sanitize-strings.ts';
 import { findReportPath, shortenPath } from '../../../runner/directory/run-directory.ts';
 import type { Io } from '../../io.ts';
@@ -15,7 +15,7 @@ import { formatOutcomeWord } from './print-report.ts';
 import { renderTerminal } from '../../../report/document/terminal.ts';
 
 /**
- * If more runs than this did not pass, their failed checks are not listed. Each run gets only a headline and its report
+ * If more runs than this did not pass, their failed checks are only named. Each run gets only a headline and its report
  * path.
  */
 const MAX_DETAILED_RUNS = 5;
@@ -69,11 +69,12 @@ function formatFinishedRun(
   io: Io,
 ): readonly string[] {
   const report = sanitizeStrings(readReport());
+  const headline = isShort ? formatHeadlineWithChecks(report) : formatRunHeadline(report);
   const note = problem ?? reuseNote ?? '';
   const failed = report.checks.filter(({ outcome }) => outcome === 'fail');
   const omittedCount = failed.length - MAX_LISTED_CHECKS;
   return [
-    `${formatOutcomeWord(report)}  ${label}  ${formatRunHeadline(report)}${formatNote(note)}`,
+    `${formatOutcomeWord(report)}  ${label}  ${headline}${formatNote(note)}`,
     ...(isShort ? [] : failed.slice(0, MAX_LISTED_CHECKS)).map(({ name, observed }) => `      ✗  ${name}: ${observed}`),
     ...(isShort || omittedCount <= 0 ? [] : [`      and ${formatCount(omittedCount, 'more check')}`]),
     `      ${shortenPath(findReportPath(directory), io.cwd)}`,

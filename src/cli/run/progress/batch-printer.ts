@@ -2,7 +2,7 @@ import type { BatchEvent, FinishedResult, MissingResult } from '../../../batch/e
 import { errorMessage } from '../../../errors/chaos-error.ts';
 import type { RunFile } from '../../../events/run-file.ts';
 import { sanitizeStrings } from '../../../report/sanitize-strings.ts';
-import { formatRunHeadline } from '../../../report/run-headline.ts';
+import { formatHeadlineWithChecks } from '../../../report/run-headline.ts';
 import type { RunProgress } from '../../../runner/caller.ts';
 import { findReportPath, shortenPath } from '../../../runner/directory/run-directory.ts';
 import type { Io } from '../../io.ts';
@@ -121,7 +121,7 @@ export class BatchPrinter implements Disposable {
     const { io } = this;
     const { settings } = this.#context;
     if (internalErrorLog !== null) io.err(`chaos: internal error in the engine\n  details: ${internalErrorLog}\n`);
-    const headline = isReused ? formatReuseNote(report) : formatRunHeadline(sanitizeStrings(report));
+    const headline = isReused ? formatReuseNote(report) : formatHeadlineWithChecks(sanitizeStrings(report));
     this.#progress?.reportFinished(`${formatOutcomeWord(report)}  ${label}  ${headline}`, isReused);
     const isShownInFull = this.#progress === undefined || (settings.verbose && report.verdict.outcome !== 'pass');
     if (isShownInFull && !settings.json && !isReused && directory !== undefined) {

@@ -47,6 +47,15 @@ describe('the summary of a batch', () => {
     assert.equal(formatPassedSummary(results), 'FAIL  No run passed.');
   });
 
+  it('names the failed checks in the line of each run when many runs fail', () => {
+    const withoutAnswer = { readReport: () => ({ ...report, verdict: { ...report.verdict, answer: undefined } }) };
+    const runs = Array.from({ length: 6 }, (_, seed) => finishedRun(seed, 'fail', seed === 0 ? withoutAnswer : {}));
+    const lines = formatProblemRuns(toResults(runs), io).split('\n');
+    const names = '"dual master stays within budget" and "the tree never loops"';
+    assert.equal(lines[0], `FAIL  x seed 0  2 of 7 checks failed: ${names}`);
+    assert.equal(lines[2], `FAIL  x seed 1  Recovered after 1 s (failed: ${names})`);
+  });
+
   it('lists the first 100 runs that did not pass, and counts the others', () => {
     const lines = formatProblemRuns(toResults(Array.from({ length: 130 }, (_, seed) => finishedRun(seed))), io).split(
       '\n',
