@@ -153,7 +153,10 @@ export class UndoJournal {
         this.#write(pending, 'undone');
       } catch (error) {
         this.#write(pending, 'undo-failed', error);
-        const problem = `${pending.step.about}: ${errorMessage(error)}`;
+        // The error of a command already starts with its node and command line.
+        const prefix = `${pending.step.about}: `;
+        const reason = errorMessage(error);
+        const problem = reason.startsWith(prefix) ? reason : prefix + reason;
         if (!isRestartAction(pending.step.undo)) failures.push(problem);
         else if (error instanceof UndoTimeoutError) notReady.push(problem);
         else notRecovered.push(problem);

@@ -24,7 +24,11 @@ export function formatFaultFailure(
     return `${outcome}, because ${summary}: ${lines.join(', ')}${details}`;
   }
   const reason = node === undefined ? problem : problem.slice(`${node}: `.length);
-  return `${outcome}: ${reason.replace(REPEATED_PROGRAM_PATTERN, '')}`;
+  return `${outcome}: ${withoutRepeatedProgram(reason)}`;
+}
+
+export function withoutRepeatedProgram(problem: string): string {
+  return problem.replace(REPEATED_PROGRAM_PATTERN, '');
 }
 
 /** Turns '+ interface eth1 > shutdown' into "'shutdown' remains under 'interface eth1'". */

@@ -1,6 +1,7 @@
 import type { RunEvent } from '../../events/events.ts';
 import type { RunFile } from '../../events/run-file.ts';
 import { getCheckedSignals } from '../../plan/checks/measure-checks.ts';
+import { withoutRepeatedProgram } from '../explain/format-fault-failure.ts';
 import { formatNs } from '../format.ts';
 import type { StepProblem } from '../result.ts';
 
@@ -21,7 +22,7 @@ export function findInterferences(run: RunFile, events: readonly RunEvent[]): re
     const problem = event.problem ?? `exit code ${String(event.rc)} (expected ${event.expected})`;
     // Without an exit code, the last line is probably not an error message.
     const output = event.rc === null ? ` (last output: ${lastLine})` : `: ${lastLine}`;
-    const text = `action '${event.step}' on ${event.node}: ${problem}${lastLine === '' ? '' : output}`;
+    const text = `action '${event.step}' on ${event.node}: ${withoutRepeatedProgram(problem)}${lastLine === '' ? '' : output}`;
     return { type: 'interference', step: event.step, text };
   });
 }

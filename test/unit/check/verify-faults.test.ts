@@ -38,6 +38,10 @@ describe('findInterferences', () => {
     assert.deepEqual(describeInterferences(run, [actionEvent(2)]), [
       "action 'promote' on r1: exit code 2 (expected 0): not allowed",
     ]);
+    assert.match(
+      describeInterferences(run, [actionEvent(null, "x: 'x' was not found")]).join(),
+      /on r1: 'x' was not found/,
+    );
     assert.deepEqual(describeInterferences(run, [actionEvent(null, 'ended by SIGKILL')]), [
       "action 'promote' on r1: ended by SIGKILL (last output: not allowed)",
     ]);

@@ -117,6 +117,12 @@ describe('undo journal', () => {
     assert.deepEqual((await recorder.journal.undoAll()).failures, ['undo b: cannot undo']);
   });
 
+  it('names a step once if its error already starts with the name', async () => {
+    recorder.undoOverrides.set('b', () => Promise.reject(new Error('r1: false: exit code 1')));
+    await recorder.journal.scope('cut', neverAborted).step(recorder.step('b', { about: 'r1: false' }));
+    assert.deepEqual((await recorder.journal.undo('cut')).failures, ['r1: false: exit code 1']);
+  });
+
   it('abandons a step that times out, and undoes the others', async () => {
     const scope = recorder.journal.scope('cut', neverAborted);
     await scope.step(recorder.step('a'));

@@ -1,3 +1,4 @@
+import { withoutRepeatedProgram } from '../../../check/explain/format-fault-failure.ts';
 import { formatAssertion, formatProgramExit } from '../../../events/format-events.ts';
 import { isLogOnlyEvent } from '../../../events/log-only-event.ts';
 import type { NodeInitExit } from '../../../events/lab-events.ts';
@@ -109,8 +110,8 @@ function describeStep(event: StepEvent): string | undefined {
       return `guard ${event.guard} triggered: ${event.text}${event.then === 'stop' ? '; stopping the timeline' : ''}`;
     case 'act': {
       const status = event.problem ?? `exit code ${String(event.rc)}`;
-      const expectation = event.rc === event.expected ? '' : ` (expected ${event.expected})`;
-      return `  ${event.argv.join(' ')} (as ${event.node}): ${status}${expectation}`;
+      const expectation = event.rc === null || event.rc === event.expected ? '' : ` (expected ${event.expected})`;
+      return `  ${event.argv.join(' ')} (as ${event.node}): ${withoutRepeatedProgram(status)}${expectation}`;
     }
     case 'target':
       return `step ${event.step} selected ${event.names.join(', ')} (${event.by})`;
