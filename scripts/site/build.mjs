@@ -62,6 +62,7 @@ async function buildSite(stage, out, samples, base) {
   mkdirSync(join(source, '.vitepress/theme'), { recursive: true });
   symlinkSync(join(here, 'node_modules'), join(source, 'node_modules'));
   cpSync(join(here, 'config.mjs'), join(source, '.vitepress/create-config.mjs'));
+  cpSync(join(here, 'search.mjs'), join(source, '.vitepress/search.mjs'));
   cpSync(join(here, 'theme.css'), join(source, '.vitepress/theme/theme.css'));
   writeFileSync(
     join(source, '.vitepress/theme/index.mjs'),

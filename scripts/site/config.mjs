@@ -1,5 +1,6 @@
 // The VitePress configuration. build.mjs loads it through a file in its staging directory.
 import { slug } from 'github-slugger';
+import { miniSearch } from './search.mjs';
 
 /** Matches links to samples and downloads, which the browser must load itself instead of VitePress's router. */
 const STATIC_FILE = /^(?:\.\.?\/)*(?:samples|files)\//;
@@ -42,7 +43,7 @@ export function createConfig({ base, outDir, sidebar, version }) {
         { text: version, link: '/CHANGELOG' },
       ],
       outline: [2, 3],
-      search: { provider: 'local', options: { detailedView: true } },
+      search: { provider: 'local', options: { detailedView: true, miniSearch } },
     },
   };
 }
