@@ -129,6 +129,13 @@ describe('chaos init', () => {
     }
   });
 
+  it('does not mention bundled scenarios for a path, or for the directory scenarios', async () => {
+    for (const name of ['scenarios', './tests', 'a/b', './vrrp-loss']) {
+      assert.doesNotMatch((await init(name)).stderr, /bundled scenario/, name);
+    }
+    assert.match((await init('qqqq')).stderr, /qqqq is not a bundled scenario/);
+  });
+
   it('suggests a bundled scenario for a typo', async () => {
     for (const argv of [['flaky-wam', 'here'], ['flaky-wam.yml']]) {
       const { code, stderr } = await init(...argv);

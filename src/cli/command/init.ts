@@ -100,7 +100,9 @@ function parseInitRequest(argument: string | undefined, directory: string | unde
       hint: suggestion === undefined ? 'run: chaos list scenarios' : `did you mean ${suggestion}?`,
     });
   }
-  if (suggestion === undefined && isDirectory) return { directory: argument };
+  // Only a bare name can be a misspelled scenario. `scenarios` is the usual name of the directory.
+  const isPath = argument.includes('/') || argument === 'scenarios';
+  if (isPath || (suggestion === undefined && isDirectory)) return { directory: argument };
   const note =
     suggestion === undefined
       ? `${argument} is not a bundled scenario, so it was used as a directory name. To see the bundled ones: chaos list scenarios`
