@@ -53,7 +53,6 @@ function showStatus({ status, running }: LiveState): void {
   statusBar.replaceChildren(
     ...(status === '' ? [] : [createText(status)]),
     ...running.map(({ href, text }) => createLink(href, text)),
-    ...(pagePath.lastIndexOf('/') === 0 ? [] : [createLink('/', 'Dashboard')]),
   );
   statusBar.hidden = status === '' && running.length === 0;
 }

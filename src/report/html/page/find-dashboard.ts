@@ -12,6 +12,8 @@ export function rememberDashboard(): void {
 
 /** Returns the URL of this page's dashboard, or undefined if it may not exist. */
 export function findDashboardHref(): string | undefined {
+  // Only a page that `chaos serve` has rendered has a version. Its dashboard is at the root.
+  if ('version' in document.documentElement.dataset && location.pathname.lastIndexOf('/') > 0) return '/';
   const visited = window.name.startsWith(NAME_PREFIX) ? window.name.slice(NAME_PREFIX.length) : '';
   const directory = visited.replace(/[^/]*$/u, '');
   if (directory.startsWith(`${location.protocol}//${location.host}/`) && location.href.startsWith(directory)) {
