@@ -8,10 +8,11 @@ import { findEarlierValues } from '../scenario/expression/operands.ts';
 import { printExpression } from '../scenario/expression/print.ts';
 import { evaluateAlways } from './evaluators/always.ts';
 import { evaluateBack } from './evaluators/back.ts';
-import { withOpenTotals } from './bounds/ledger-totals.ts';
+import { withEndlessOutages, withOpenTotals } from './bounds/ledger-totals.ts';
 import { inconclusiveFinding, type CheckContext, type CheckFinding } from './check-context.ts';
 import { toConditionSubject } from './explain/condition-subject.ts';
 import { withEarlierValues } from './explain/earlier-notes.ts';
+import { LONGER_RUN_ADVICE } from './explain/explain-doubt.ts';
 import { evaluateEventually } from './evaluators/eventually.ts';
 import { withLedgerProblems } from './validity/ledger-problems.ts';
 import { evaluateMeasureCheck } from './evaluators/measure-check.ts';
@@ -23,6 +24,7 @@ import { formatCount, formatNs, formatList } from './format.ts';
 
 const EARLY_TOTAL =
   "a ledger's total is known only at the end of the run, and may have been different before. Check it with 'at: run.end'";
+const UNFINISHED_OUTAGE = `the client had not recovered when the run ended, so its outage can have any length. ${LONGER_RUN_ADVICE}`;
 
 /**
  * Evaluates one check. If the evaluation throws, the check is inconclusive and reports the error. Other checks are not
@@ -63,6 +65,10 @@ function evaluateSafely(check: PlannedCheck, context: CheckContext): CheckFindin
     const open = finding.outcome === 'pass' ? withOpenTotals(listTimedSignals(check), context) : undefined;
     if (open !== undefined && evaluateByForm(check, open).outcome !== 'pass') {
       return inconclusiveFinding(EARLY_TOTAL, finding.window);
+    }
+    const endless = finding.outcome === 'pass' ? withEndlessOutages(getCheckedSignals(check), context) : undefined;
+    if (endless !== undefined && evaluateByForm(check, endless).outcome !== 'pass') {
+      return inconclusiveFinding(UNFINISHED_OUTAGE, finding.window);
     }
     const explained = withMemberNotes(check, withRequestFailures(check, finding, context), context);
     return withLedgerProblems(check, explained, context);

@@ -4,6 +4,7 @@ import { getSignalOwner, getSignalValueAt, toSignalHistory, type SignalHistory }
 import type { SignalLog } from './signal-log.ts';
 
 const TOTAL = /\.(?:acked|lost|lost-span|recovered|duplicated|reordered|stale|linearizable)$/u;
+const OUTAGE = /\.outage\[/u;
 
 /**
  * A ledger computes its totals at the end of the run, and logs them for the whole run, so that any check sees a bad
@@ -11,12 +12,35 @@ const TOTAL = /\.(?:acked|lost|lost-span|recovered|duplicated|reordered|stale|li
  * totals is a range until the end, or undefined if no path is a total.
  */
 export function withOpenTotals<Log extends SignalLog>(paths: readonly string[], log: Log): Log | undefined {
-  const totals = paths
-    .filter((path) => TOTAL.test(path) && log.sources.get(getSignalOwner(path))?.kind === 'ledger')
+  const totals = findLedgerSignals(paths, TOTAL, log);
+  return withHistories(
+    log,
+    totals.map((history) => openTotal(history, log.times.endNs - 1)),
+  );
+}
+
+/**
+ * A ledger logs an outage that outlasts the run with its length so far. Returns the log in which each such outage lasts
+ * practically forever, or undefined if there is none.
+ */
+export function withEndlessOutages<Log extends SignalLog>(paths: readonly string[], log: Log): Log | undefined {
+  const endless = findLedgerSignals(paths, OUTAGE, log).flatMap((history) => {
+    const last = history.values.findLastIndex((value) => value !== null);
+    const isUnfinished = Number(history.values[last]) > 0;
+    return isUnfinished ? { ...history, values: history.values.with(last, Number.MAX_SAFE_INTEGER) } : [];
+  });
+  return withHistories(log, endless);
+}
+
+function findLedgerSignals(paths: readonly string[], pattern: RegExp, log: SignalLog): readonly SignalHistory[] {
+  return paths
+    .filter((path) => pattern.test(path) && log.sources.get(getSignalOwner(path))?.kind === 'ledger')
     .flatMap((path) => log.histories.get(path) ?? []);
-  if (totals.length === 0) return undefined;
-  const opened = totals.map((history) => [history.name, openTotal(history, log.times.endNs - 1)] as const);
-  return { ...log, histories: new Map([...log.histories, ...opened]) };
+}
+
+function withHistories<Log extends SignalLog>(log: Log, changed: readonly SignalHistory[]): Log | undefined {
+  if (changed.length === 0) return undefined;
+  return { ...log, histories: new Map([...log.histories, ...changed.map((each) => [each.name, each] as const)]) };
 }
 
 function openTotal(history: SignalHistory, finalNs: number): SignalHistory {

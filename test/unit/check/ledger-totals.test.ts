@@ -87,3 +87,22 @@ describe("a ledger's totals before the end of the run", () => {
     }
   });
 });
+
+describe("a limit on a ledger's outage", () => {
+  const path = 'orders.outage["a"]';
+  const onMeasure = (text) => ({
+    name: 'it',
+    form: 'that',
+    known: null,
+    expression: that(text, END).expression,
+    measures: { m: makeMeasure('max', path) },
+  });
+  const checks = [always(`${path} < 50s`), onMeasure('m < 50s'), onMeasure('m < 5s'), onMeasure('m > 5s')];
+  const evaluate = (values) => checks.map((check) => evaluateCheck(check, createContext({ [path]: values })).outcome);
+
+  it('passes only if the outage has ended', () => {
+    const ongoing = [[-1, 0], [20, 10 * S]]; // prettier-ignore
+    assert.deepEqual(evaluate([...ongoing, [30, 0]]), ['pass', 'pass', 'fail', 'pass']);
+    assert.deepEqual(evaluate(ongoing), ['inconclusive', 'inconclusive', 'fail', 'pass']);
+  });
+});
