@@ -1,5 +1,5 @@
 import { groupBy } from '../collections/group-by.ts';
-import { maxOf, unique } from '../collections/lists.ts';
+import { maxOf, minOf, unique } from '../collections/lists.ts';
 import type { PackedCheck, PackedHistory, DashboardRun } from './packed-history.ts';
 
 /** The possible states of a dashboard cell, most severe first. A cell takes the most severe state of its runs and checks. */
@@ -130,4 +130,33 @@ export function getRowStatus(cells: readonly DashboardCell[], batch: number): Ro
   if (!wasFailing) return { kind: 'newly-failing', cell, sinceBatch: batch };
   const lastPassIndex = earlierCells.findLastIndex(({ state }) => !isFailingState(state));
   return { kind: 'still-failing', cell, sinceBatch: earlierCells[lastPassIndex + 1]?.batch ?? batch };
+}
+
+/**
+ * Returns the runs that give a latest cell its state, if all of them are from earlier batches. The newest batch had other
+ * seeds, so it does not show whether their problem is fixed.
+ */
+export function getCarriedOverRuns({ state, batch, runs, checks }: DashboardCell): readonly DashboardRun[] {
+  if (state === 'pass' || checks.some((check) => check.state === state)) return [];
+  const decisive = runs.filter((run) => getRunState(run) === state);
+  return decisive.every((run) => run.batch < batch) ? decisive : [];
+}
+
+/**
+ * Returns the status of a row with its latest results.
+ * @param cells the cells of the row
+ * @param latest the row's cell from `getLatestCells`
+ */
+export function getLatestRowStatus(cells: readonly DashboardCell[], latest: DashboardCell): RowStatus | undefined {
+  const carriedOver = getCarriedOverRuns(latest);
+  if (carriedOver.length > 0 && isFailingState(latest.state)) {
+    const first = minOf(carriedOver.map(({ batch }) => batch));
+    const status = getRowStatus(cells, first);
+    return {
+      kind: 'still-failing',
+      cell: latest,
+      sinceBatch: status?.kind === 'still-failing' ? status.sinceBatch : first,
+    };
+  }
+  return getRowStatus([...cells.filter(({ batch }) => batch < latest.batch), latest], latest.batch);
 }

@@ -165,9 +165,8 @@ export function packHistory(
     const isLatest = latestChecks.has(check);
     const batch = batchIndexes.get(record.invokedAt) ?? (isLatest ? 0 : undefined);
     if (batch === undefined) return [];
-    const [state, label] =
-      check.outcome === 'fail' ? (['fail', 'Failed'] as const) : (['inconclusive', 'Inconclusive'] as const);
-    const text = replaceControlCharacters(`${label}: "${check.name}": ${check.reason}`);
+    const [state, label] = check.outcome === 'fail' ? (['fail', 'Failed: '] as const) : (['inconclusive', ''] as const);
+    const text = replaceControlCharacters(`${label}"${check.name}": ${check.reason}`);
     return getCheckedVariants({ check, record }).map((variant): PackedCheck => {
       return { row: internRow(check.scenario, variant), batch, state, text, isLatest };
     });

@@ -1,7 +1,15 @@
 import { formatCount, formatList, toSentence } from '../../check/format.ts';
-import { unique } from '../../collections/lists.ts';
+import { maxOf, unique } from '../../collections/lists.ts';
 import { Header } from '../../report/html/page/header.tsx';
-import { getRowStatus, getRunState, type DashboardCell, type RowStatus, type RowStatusKind } from '../board.ts';
+import {
+  getCarriedOverRuns,
+  getLatestRowStatus,
+  getRowStatus,
+  getRunState,
+  type DashboardCell,
+  type RowStatus,
+  type RowStatusKind,
+} from '../board.ts';
 import { buildDashboardHeadline } from '../headline.ts';
 import type { DashboardRun } from '../packed-history.ts';
 import { currentFilter } from './filter-state.ts';
@@ -66,8 +74,7 @@ function getStatusesInBatch(batch: number): readonly RowStatus[] {
 
 function getLatestStatuses(newestBatch: number): readonly RowStatus[] {
   return [...latestCellByRow.value].flatMap(([row, cell]) => {
-    const earlier = (cellsByRow.value.get(row) ?? []).filter(({ batch }) => batch < cell.batch);
-    const status = getRowStatus([...earlier, cell], cell.batch);
+    const status = getLatestRowStatus(cellsByRow.value.get(row) ?? [], cell);
     if (status === undefined) return [];
     // A row is listed as fixed only if it was fixed in the newest batch.
     return status.kind === 'fixed' && cell.batch < newestBatch ? { ...status, kind: 'passing' } : status;
@@ -112,14 +119,22 @@ function StatusItem({ status: { kind, cell, sinceBatch } }: { readonly status: R
 }
 
 /** Describes the most severe run or check of a cell, and counts the runs with the same state. */
-export function describeDashboardCell({ state, runs, notRun, checks }: DashboardCell): string {
+export function describeDashboardCell(cell: DashboardCell): string {
+  const { state, runs, notRun, checks } = cell;
   const [first] = runs;
   const checkTexts = checks.filter((check) => check.state === state).map(({ text }) => toSentence(text));
   if (checkTexts.length > 0 && (first === undefined || getRunState(first) !== state)) return checkTexts.join(' ');
   if (state === 'not-run' || first === undefined) return toSentence(notRun[0] ?? '');
   const sameStateCount = runs.filter((run) => getRunState(run) === state).length;
   const seedCount = state !== 'pass' && runs.length > 1 ? `(${sameStateCount} of ${runs.length} seeds) ` : '';
-  return seedCount + describeDashboardRun(first);
+  return seedCount + describeDashboardRun(first) + describeCarriedOverRuns(getCarriedOverRuns(cell));
+}
+
+function describeCarriedOverRuns(runs: readonly DashboardRun[]): string {
+  if (runs.length === 0) return '';
+  const day = formatBatchName(maxOf(runs.map(({ batch }) => batch)));
+  const seeds = runs.length === 1 ? 'its seed has' : 'its seeds have';
+  return ` This result is from an earlier batch (${day}), and ${seeds} not run since. To update it, run "chaos run --last-failed".`;
 }
 
 /**

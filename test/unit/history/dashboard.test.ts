@@ -1,5 +1,11 @@
 import assert from 'node:assert/strict';
-import { buildDashboardGrid, getRowStatus } from '../../../src/history/board.ts';
+import {
+  buildDashboardGrid,
+  getCarriedOverRuns,
+  getLatestCells,
+  getLatestRowStatus,
+  getRowStatus,
+} from '../../../src/history/board.ts';
 import { renderDashboardHtml } from '../../../src/history/dashboard-html.ts';
 import { groupIntoBatches } from '../../../src/history/batches.ts';
 import { encodePathAsUrl, packHistory, unpackRuns } from '../../../src/history/packed-history.ts';
@@ -30,6 +36,36 @@ describe('batches', () => {
     const repeated = [run('a', '2026-12-01T01:00:00Z'), run('a', '2026-12-01T01:05:00Z')];
     assert.deepEqual(commandsPerBatch(repeated), [1, 1]);
     assert.deepEqual(commandsPerBatch([repeated[0], { ...repeated[1], seed: 2 }]), [2]);
+  });
+});
+
+describe('the latest results on the dashboard', () => {
+  const makeRun = (day, seed, outcome) => {
+    const invokedAt = `2026-12-0${day}T02:00:00Z`;
+    return { ...entry, id: `${day}-${seed}`, digest: '', seed, outcome, invokedAt, startedAt: invokedAt };
+  };
+  const getStatus = (...runs) => {
+    const packed = packHistory({ runs });
+    const unpacked = unpackRuns(packed);
+    const cell = getLatestCells(packed, unpacked).get(0);
+    const { kind, sinceBatch } = getLatestRowStatus(buildDashboardGrid(unpacked, packed).get(0), cell);
+    return [kind, sinceBatch, getCarriedOverRuns(cell).map(({ seed }) => seed)];
+  };
+
+  it('do not show the failure of a seed that has not run again as new', () => {
+    const nights = [makeRun(1, 10, 'pass'), makeRun(2, 20, 'fail'), makeRun(3, 30, 'pass')];
+    assert.deepEqual(getStatus(...nights, makeRun(4, 40, 'pass')), ['still-failing', 1, [20]]);
+    assert.deepEqual(getStatus(...nights, makeRun(4, 40, 'fail')), ['newly-failing', 3, []]);
+    assert.deepEqual(getStatus(...nights, makeRun(4, 20, 'pass')), ['passing', 3, []]);
+  });
+
+  it('do not repeat the state in the text of an inconclusive check', () => {
+    const { scenario, invokedAt, variant } = entry;
+    const checks = [
+      { kind: 'gate', scenario, variant, name: 'no regression', outcome: 'inconclusive', reason: 'noisy' },
+    ];
+    const records = [{ scenario, invokedAt, variants: [variant], checks, distrusted: [] }];
+    assert.equal(packHistory({ runs: [entry], records }).checks[0].text, '"no regression": noisy');
   });
 });
 
