@@ -1,4 +1,5 @@
-import { formatList } from '../../check/format.ts';
+import { formatCount, formatList } from '../../check/format.ts';
+import { BUILT_IN_CHECKS } from '../../plan/checks/built-in-checks.ts';
 import { formatMs } from '../../report/format-values.ts';
 import type { Report, ReportDefinition } from '../../report/report.ts';
 import { groupBy } from '../../collections/group-by.ts';
@@ -15,16 +16,46 @@ import type { EntryMeasure, RunEntries, RunEntry } from '../run-entry.ts';
 export function findWeakenedChecks(before: RunEntries, after: RunEntries): readonly MissingEvidence[] {
   const previous = getNewestBatchRuns(before);
   const [earlier, later] = [groupCheckDefinitions(previous), groupCheckDefinitions(after)];
-  const isEdited = unique([...previous, ...after].flatMap(({ madeOf }) => madeOf['scenario'] ?? [])).length > 1;
-  const isTooOld = isEdited && !previous.some(hasSettings) && after.some(hasSettings);
+  const isTooOld = isScenarioEdited([...previous, ...after]) && !previous.some(hasSettings) && after.some(hasSettings);
   const why = 'the scenario file has changed, and the baseline is too old to record what its checks and measures read';
   // The definitions can differ between seeds, so each one must be as strict as that of any one earlier run.
   const weakened = [...later].flatMap(([what, definitions]) => {
     const changes = definitions.map((now) => (earlier.get(what) ?? []).map((then) => describeWeakening(then, now)));
     const reason = changes.find((reasons) => !reasons.includes(undefined))?.[0];
-    return reason === undefined ? [] : [{ what, why: reason }];
+    if (reason === undefined) return [];
+    const needsHint = what === BUILT_IN_CHECKS.settled.name && !reason.includes("'ready'");
+    return [{ what, why: needsHint ? `${reason} (by default, 'settled' has the conditions of 'ready')` : reason }];
   });
   return isTooOld ? [...weakened, { what: 'baseline', why }] : weakened;
+}
+
+/**
+ * Finds the checks whose `known` key hides failures that the newest earlier batch did not have. The outcomes show this,
+ * so it also works with old histories, and if the key was added while the check still passed.
+ */
+export function findSilencedChecks(before: RunEntries, after: RunEntries): readonly MissingEvidence[] {
+  const previous = getNewestBatchRuns(before);
+  const isEdited = isScenarioEdited([...previous, ...after]);
+  const names = after.flatMap(({ checks }) => checks.flatMap(({ name, outcome }) => (outcome === 'known' ? name : [])));
+  return unique(names).flatMap((what) => {
+    const listOutcomes = (runs: RunEntries): string[] =>
+      runs.flatMap(({ checks }) => checks.filter(({ name }) => name === what).map(({ outcome }) => outcome));
+    // An expected failure that depends on the seed does not occur in every batch.
+    if (listOutcomes(isEdited ? previous : before).includes('known')) return [];
+    const [then, now] = [listOutcomes(previous), listOutcomes(after)];
+    const countFailures = (outcomes: readonly string[]): number =>
+      outcomes.filter((outcome) => outcome === 'fail' || outcome === 'known').length;
+    if (countFailures(now) * then.length <= countFailures(then) * now.length) return [];
+    const format = (outcomes: readonly string[]): string =>
+      `${countFailures(outcomes)} of ${formatCount(outcomes.length, 'run')}`;
+    return [
+      { what, why: `'known' hides a new failure: it failed in ${format(then)} before, and in ${format(now)} now` },
+    ];
+  });
+}
+
+function isScenarioEdited(runs: RunEntries): boolean {
+  return unique(runs.flatMap(({ madeOf }) => madeOf['scenario'] ?? [])).length > 1;
 }
 
 /**
@@ -71,6 +102,7 @@ export function findRedefinedMeasures(before: RunEntries, after: RunEntries): re
     if ((from === 'lower' || from === 'higher') && later.has(what) && to !== from) {
       return { what, why: `its 'better' has changed from ${from} to ${to ?? 'no direction'}` };
     }
+    if (from === null && to === 'neither') return { what, why: "'better: neither' has taken it out of the gate" };
     return why === undefined || to === 'neither' ? [] : [{ what, why }];
   });
 }
@@ -94,7 +126,9 @@ function createMeasureComparer(after: RunEntries): (run: RunEntry, measure: Entr
 /** Older history files lack some parts of a definition. */
 function describeNewText(from: string | undefined, to: string | undefined): string | undefined {
   if (from === undefined || to === undefined || from === to) return undefined;
-  return `its definition changed from '${from}' to '${to}'`;
+  // The stored text spells out the `ok` signal of a probe even if the scenario does not set it.
+  const format = (text: string): string => text.replaceAll(' = loss below 100 % over 0 s', ' has its default meaning');
+  return `its definition changed from '${format(from)}' to '${format(to)}'`;
 }
 
 function describeNewSettings(from: ReportDefinition | undefined, to: ReportDefinition | undefined): string | undefined {
@@ -102,7 +136,11 @@ function describeNewSettings(from: ReportDefinition | undefined, to: ReportDefin
   const changed = Object.keys(from.settings).filter((name) => from.settings?.[name] !== to.settings?.[name]);
   if (changed.length === 0) return undefined;
   const isRemoved = changed.every((name) => to.settings?.[name] === undefined);
-  return `it depends on ${formatList(changed)}, ${isRemoved ? 'which the scenario no longer has' : 'whose settings have changed'}`;
+  const hint = changed.includes("'recovery'") ? " (by default, 'recovery' waits for the conditions of 'ready')" : '';
+  if (hint !== '' && changed.length === 1) {
+    return `it depends on when the run ends, and 'recovery' or 'ready' has changed${hint}`;
+  }
+  return `it depends on ${formatList(changed)}, ${isRemoved ? 'which the scenario no longer has' : 'whose settings have changed'}${hint}`;
 }
 
 function groupCheckDefinitions(runs: RunEntries): ReadonlyMap<string, readonly ReportDefinition[]> {

@@ -5,6 +5,7 @@ import {
   createRemovedStepTest,
   excludeRedefinedMeasures,
   findRedefinedMeasures,
+  findSilencedChecks,
   findWeakenedChecks,
 } from '../compare/changed-definitions.ts';
 import { getDecidedOutcomes } from '../compare/compare-checks.ts';
@@ -35,6 +36,7 @@ export function findMissingEvidence(
     ...findAmbiguousRenames([...before, ...after]),
     ...findMissingChecks(earlier, later),
     ...findWeakenedChecks(earlier, later),
+    ...findSilencedChecks(earlier, later),
     ...findRedefinedMeasures(earlier, later),
     ...findMissingMeasures(excludeRedefinedMeasures(earlier, later), later, tolerance),
   ].filter(({ what }) => !isRemoved(what));

@@ -123,9 +123,66 @@ describe('the gate after an edit of the scenario', () => {
     }
   });
 
-  for (const better of ['higher', 'neither']) {
-    it(`notices once that the direction of a measure has changed to ${better}`, () => {
-      const before = makeBatchEntries('d1', 5, () => 1);
+  describe("with a check that is marked as 'known'", () => {
+    /** Gates the last batch. Each batch is the version of the scenario file, and the check's outcome in each run. */
+    function gateLast(...batches: string[]): string[] {
+      const entries = batches.map((batch, day) => {
+        const [scenario, ...outcomes] = batch.split(' ');
+        const invokedAt = `2026-12-1${day}T02:00:00.000Z`;
+        return makeBatchEntries(`d${day}`, outcomes.length, () => 1, { invokedAt, startedAt: invokedAt }).map(
+          (run, i) => ({
+            ...run,
+            measures: [],
+            madeOf: { scenario },
+            outcome: outcomes[i] === 'fail' ? 'fail' : 'pass',
+            checks: [{ name: 'failover', outcome: outcomes[i] }],
+          }),
+        );
+      });
+      return listUnknown(entries.slice(0, -1).flat(), entries.at(-1));
+    }
+
+    it('notices the first expected failure once', () => {
+      assert.deepEqual(gateLast('a pass pass', 'b known pass'), ['failover']);
+      assert.deepEqual(gateLast('a pass pass', 'b known pass', 'b known pass'), []);
+    });
+
+    it('notices it if the key was added while the check still passed, or was added again', () => {
+      assert.deepEqual(gateLast('a pass pass', 'b pass pass', 'b known known'), ['failover']);
+      assert.deepEqual(gateLast('a known known', 'b pass pass', 'c known known'), ['failover']);
+    });
+
+    it('accepts the key for a failure that was reported, unless the failure has become more frequent', () => {
+      assert.deepEqual(gateLast('a fail pass', 'b known pass'), []);
+      assert.deepEqual(gateLast('a fail pass', 'b known known'), ['failover']);
+    });
+
+    it('accepts an expected failure that occurs only in some batches', () => {
+      assert.deepEqual(gateLast('a known pass', 'a pass pass', 'a pass known'), []);
+    });
+  });
+
+  it("names 'ready' if an edit of it changes the defaults of 'recovery' and 'settled'", async () => {
+    const withReady = (that: string) => SCENARIO.replace(/recovery: .*\nsettled: .*/, `ready: { that: [${that}] }`);
+    const [baseline, tested] = [
+      await makeBatch(10, withReady('ping.ok, ping.answered')),
+      await makeBatch(11, withReady('ping.ok')),
+    ].map((runs) => ({ runs, notRun: [], unreadable: [] }));
+    const { unknown } = evaluateGate(baseline, tested, { tolerance: 0.1 });
+    assert.ok(['settled', 'short', 'outage'].every((name) => unknown.some(({ what }) => what === name)));
+    for (const { why } of unknown) {
+      assert.match(why, /'ready'/);
+      assert.doesNotMatch(why, /over 0 s/);
+    }
+  });
+
+  for (const [from, better] of [
+    ['lower', 'higher'],
+    ['lower', 'neither'],
+    [null, 'neither'],
+  ]) {
+    it(`notices once that the direction of a measure has changed from ${from} to ${better}`, () => {
+      const before = makeBatchEntries('d1', 5, () => 1, { better: from });
       const [after, next] = ['d2', 'd3'].map((batch) => makeBatchEntries(batch, 5, () => 1, { better }));
       assert.deepEqual([listUnknown(before, after), listUnknown([...before, ...after], next)], [['outage'], []]);
     });

@@ -89,6 +89,9 @@ const WORSENINGS = {
   'a measure is missing': changeAffectedRuns(() => ({ measures: [] })),
   'a check is missing': changeAffectedRuns(({ checks }) => ({ checks: checks.slice(0, 1) })),
   'a check fails': setStableCheckOutcome('fail'),
+  "a check fails and is marked as 'known'": changeAffectedRuns(({ checks }) => ({
+    checks: checks.with(1, { name: 'stable', outcome: 'known' }),
+  })),
   'a check is inconclusive': setStableCheckOutcome('inconclusive'),
   'a check that failed in some runs fails in one more': (runs, history) => {
     const i = runs.findIndex(({ outcome }) => outcome === 'pass');
