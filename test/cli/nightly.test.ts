@@ -173,11 +173,11 @@ describe('the result of a nightly batch', () => {
     assert.match(await run('run nowhere.yml --gate', 64), /no run has a usable result, so nothing was compared/);
   });
 
-  it('asks for three seeds to confirm a clear change, and says if the baseline is a mean', async () => {
+  it('asks for three seeds to confirm a clear change, and keeps comparing with the value before it', async () => {
     const mergeOne = (outage, code) => merge({ seeds: [1], outage }, code, '--gate');
     await mergeOne(1, 0);
     assert.match(await mergeOne(3, 2), /1 s → 3 s .* about 3 seeds are needed on each side$/m);
-    assert.match(await mergeOne(3, 2), /2 s → 3 s .* the mean of 2 runs that range from 1 s to 3 s/);
+    assert.match(await mergeOne(3, 2), /compared with the batch of \S+ 1 s → 3 s, so a lasting regression/);
   });
 
   it('never lets the gate excuse a failed run, but accepts an expected failure', async () => {

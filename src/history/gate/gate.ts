@@ -53,7 +53,7 @@ export interface RunSet {
   readonly unreadable: readonly string[];
 }
 
-type ClassifiedFinding = GateFinding & Pick<GateObjection, 'kind'>;
+type ClassifiedFinding = GateFinding & Pick<GateObjection, 'kind'> & { readonly isOngoing?: boolean };
 
 /** Passes only if there is evidence that every scenario, check and measure of the baseline is no worse in the candidate. */
 export function evaluateGate(givenBaseline: RunSet, givenCandidate: RunSet, options: CompareOptions): GateResult {
@@ -71,9 +71,13 @@ export function evaluateGate(givenBaseline: RunSet, givenCandidate: RunSet, opti
     ...findLastingObjections(baseline.runs, candidate.runs, options),
     ...batchChecks.objections,
   ];
-  // Each check or measure is listed once, with its most severe finding.
+  // Each check or measure is listed once, with its most severe finding. An ongoing regression comes next, because the
+  // other findings compare with runs that already have it.
   const objections = [...groupBy(allFindings, getFindingKey).values()].flatMap(
-    (group) => group.find(({ kind }) => kind === 'worse') ?? group.slice(0, 1),
+    (group) =>
+      group.find(({ kind }) => kind === 'worse') ??
+      group.find(({ isOngoing }) => isOngoing === true) ??
+      group.slice(0, 1),
   );
   const selectFindings = (isWorse: boolean): GateFinding[] =>
     objections

@@ -1,4 +1,4 @@
-import { mean } from 'simple-statistics';
+import { mean, sampleStandardDeviation } from 'simple-statistics';
 import { formatCount } from '../../check/format.ts';
 import { getNewestBatchRuns, groupRunsByBatch } from '../batches.ts';
 import { excludeRedefinedMeasures } from '../compare/changed-definitions.ts';
@@ -26,6 +26,8 @@ interface Series {
 interface LastingObjection extends GateObjection, Pick<Series, 'what'> {
   /** The earlier runs that were better. */
   readonly baseline: RunEntries;
+  /** True if the newest batch of the baseline was already worse, so that the mean of the baseline is misleading. */
+  readonly isOngoing?: boolean;
 }
 
 /**
@@ -52,9 +54,18 @@ export function findLastingRegressions(
   const maxPValue = FALSE_DISCOVERY_RATE / (scenarioCount * all.length);
   return all.flatMap((series) => {
     const objections = findClearSteps(series, batches, newest);
-    return objections.length > 0 ? objections : findNoisySteps(series, distinctBatches, maxPValue);
+    if (objections.length > 0) return objections;
+    const previous = series.read(batches.at(-1) ?? []);
+    return findNoisySteps(series, distinctBatches, maxPValue).map((objection): LastingObjection => {
+      if (objection.kind === 'worse' || series.type !== 'measure' || previous.length === 0) return objection;
+      const level = mean(series.read(objection.baseline));
+      if (mean(previous) - level <= series.tolerance * Math.abs(level)) return objection;
+      return { ...objection, isOngoing: true, why: `${objection.why}. ${ONGOING_HINT}` };
+    });
   });
 }
+
+const ONGOING_HINT = 'Fix it, or start a new history to accept it.';
 
 /** Finds the newest batch that was better beyond doubt. This needs no significance test. */
 function findClearSteps(series: Series, batches: readonly RunEntries[], newest: RunEntries): LastingObjection[] {
@@ -87,7 +98,7 @@ function findNoisySteps(series: Series, allBatches: readonly RunEntries[], maxPV
     const better = batches.slice(from, to);
     const baseline = better.flat();
     const then = read(baseline);
-    const isOldest = type !== 'check' && from === 0 && then.length >= now.length;
+    const isOldest = type !== 'check' && from === 0 && (then.length >= now.length || isClearlyBelow(then, now));
     if (pValue > FALSE_DISCOVERY_RATE && !isOldest) return [];
     const { difference, low, high } = compareMeans(then, now);
     const allowedChange = tolerance * Math.abs(mean(then));
@@ -99,6 +110,14 @@ function findNoisySteps(series: Series, allBatches: readonly RunEntries[], maxPV
     if (difference <= allowedChange && !isImprecise) return [];
     return { what, kind: 'suspect', baseline, why: `${why}, so a lasting regression cannot be ruled out` };
   });
+}
+
+/**
+ * Returns true if the mean of a few old values is more than two standard errors below that of the new values. Otherwise
+ * more seeds would turn an unconfirmed regression into a pass, because the old batches cannot get more runs.
+ */
+function isClearlyBelow(then: number[], now: number[]): boolean {
+  return mean(now) - mean(then) > 2 * sampleStandardDeviation(now) * Math.sqrt(1 / then.length + 1 / now.length);
 }
 
 function formatBatches(batches: readonly RunEntries[]): string {

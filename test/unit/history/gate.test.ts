@@ -88,7 +88,29 @@ describe('the gate', () => {
       outcome: 'pass',
       checks: checksWithOutcome('known'),
     });
-    assert.equal(gate(baseline, known).outcome, 'nothing-worse');
+    assert.equal(gate(baseline, known).outcome, 'unknown');
+  });
+
+  describe('after a regression that had too few runs to be confirmed', () => {
+    const makeNight = (day, seeds, level) =>
+      onDay(
+        day,
+        makeBatchEntries(`n${day}`, seeds, (seed) => level + Math.sin(seed + day) / 100),
+      );
+    const earlier = [...makeNight(10, 1, 1.7), ...makeNight(11, 1, 2.2)];
+
+    it('does not pass when more seeds outnumber the runs from before the regression', () => {
+      const runs = [...earlier];
+      for (let day = 12; day < 16; day++) {
+        assert.notEqual(gate(runs, makeNight(day, 4, 2.2)).outcome, 'nothing-worse', `day ${day}`);
+        runs.push(...makeNight(day, 4, 2.2));
+      }
+    });
+
+    it('quotes the value from before the regression, not a mean that includes it', () => {
+      const [{ why }] = gate(earlier, makeNight(12, 1, 2.2)).unknown;
+      assert.match(why, /^compared with the batch of 2026-12-10T\S+ 1\.69 s → 2\.2 s.*start a new history/);
+    });
   });
 
   it('fails when the cleanup fails', () => {
@@ -179,7 +201,7 @@ describe('the gate', () => {
     );
     assert.equal(gate(onDay(10, good), onDay(11, bad)).outcome, 'unknown');
     const { unknown } = gate([...onDay(10, good), ...onDay(11, bad)], onDay(12, bad));
-    assert.match(unknown[0].why, /^compared with the batch of 2026-12-10T02:00: .* cannot be ruled out$/);
+    assert.match(unknown[0].why, /^compared with the batch of 2026-12-10T02:00: .* cannot be ruled out\. Fix it/);
   });
 
   it('keeps failing when a check has failed more often for many batches', () => {
