@@ -16,7 +16,8 @@ import type { EntryMeasure, RunEntries, RunEntry } from '../run-entry.ts';
 export function findWeakenedChecks(before: RunEntries, after: RunEntries): readonly MissingEvidence[] {
   const previous = getNewestBatchRuns(before);
   const [earlier, later] = [groupCheckDefinitions(previous), groupCheckDefinitions(after)];
-  const isTooOld = isScenarioEdited([...previous, ...after]) && !previous.some(hasSettings) && after.some(hasSettings);
+  const isEdited = unique([...previous, ...after].flatMap(({ madeOf }) => madeOf['scenario'] ?? [])).length > 1;
+  const isTooOld = isEdited && !previous.some(hasSettings) && after.some(hasSettings);
   const why = 'the scenario file has changed, and the baseline is too old to record what its checks and measures read';
   // The definitions can differ between seeds, so each one must be as strict as that of any one earlier run.
   const weakened = [...later].flatMap(([what, definitions]) => {
@@ -35,13 +36,14 @@ export function findWeakenedChecks(before: RunEntries, after: RunEntries): reado
  */
 export function findSilencedChecks(before: RunEntries, after: RunEntries): readonly MissingEvidence[] {
   const previous = getNewestBatchRuns(before);
-  const isEdited = isScenarioEdited([...previous, ...after]);
+  const versions = new Set(after.map(({ madeOf }) => madeOf['scenario']));
+  const unedited = before.filter(({ madeOf }) => versions.has(madeOf['scenario']));
   const names = after.flatMap(({ checks }) => checks.flatMap(({ name, outcome }) => (outcome === 'known' ? name : [])));
   return unique(names).flatMap((what) => {
     const listOutcomes = (runs: RunEntries): string[] =>
       runs.flatMap(({ checks }) => checks.filter(({ name }) => name === what).map(({ outcome }) => outcome));
     // An expected failure that depends on the seed does not occur in every batch.
-    if (listOutcomes(isEdited ? previous : before).includes('known')) return [];
+    if (listOutcomes([...previous, ...unedited]).includes('known')) return [];
     const [then, now] = [listOutcomes(previous), listOutcomes(after)];
     const countFailures = (outcomes: readonly string[]): number =>
       outcomes.filter((outcome) => outcome === 'fail' || outcome === 'known').length;
@@ -52,10 +54,6 @@ export function findSilencedChecks(before: RunEntries, after: RunEntries): reado
       { what, why: `'known' hides a new failure: it failed in ${format(then)} before, and in ${format(now)} now` },
     ];
   });
-}
-
-function isScenarioEdited(runs: RunEntries): boolean {
-  return unique(runs.flatMap(({ madeOf }) => madeOf['scenario'] ?? [])).length > 1;
 }
 
 /**

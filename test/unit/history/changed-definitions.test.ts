@@ -150,6 +150,7 @@ describe('the gate after an edit of the scenario', () => {
     it('notices it if the key was added while the check still passed, or was added again', () => {
       assert.deepEqual(gateLast('a pass pass', 'b pass pass', 'b known known'), ['failover']);
       assert.deepEqual(gateLast('a known known', 'b pass pass', 'c known known'), ['failover']);
+      assert.deepEqual(gateLast('a known known', 'b pass pass', 'c pass pass', 'c known known'), ['failover']);
     });
 
     it('accepts the key for a failure that was reported, unless the failure has become more frequent', () => {
