@@ -47,7 +47,9 @@ try {
   process.stdout.write(`${archive}: ${sources.length} source packages\n`);
 } catch (error) {
   if (!(error instanceof ExecaError)) throw error;
-  process.stderr.write(`${error.stderr}\ndownload-sources: the sources are incomplete, so ${archive} was not written\n`);
+  process.stderr.write(
+    `${error.stderr}\ndownload-sources: the sources are incomplete, so ${archive} was not written\n`,
+  );
   process.exitCode = 1;
 } finally {
   rmSync(work, { recursive: true, force: true });

@@ -8,7 +8,12 @@ import { removeTree } from '../linux/fs/remove-tree.ts';
 import type { Environment } from '../linux/process/environment.ts';
 import { listBatchFileNames } from '../report/batch/batch-files.ts';
 import { holdsRun } from '../runner/bound/bound-entries.ts';
-import { isRunDirectoryLocked, listPendingUndoDirectories, removeIfEmpty, removeRun } from '../runner/directory/run-directory.ts';
+import {
+  isRunDirectoryLocked,
+  listPendingUndoDirectories,
+  removeIfEmpty,
+  removeRun,
+} from '../runner/directory/run-directory.ts';
 import { isMarkedAsReusable } from './reusable-run.ts';
 import { listDirectory } from '../linux/fs/list-directory.ts';
 

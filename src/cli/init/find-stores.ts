@@ -1,7 +1,12 @@
 import { groupBy } from '../../collections/group-by.ts';
 import { unique } from '../../collections/lists.ts';
 import { databaseKinds, type DatabaseName } from '../../database/registry.ts';
-import { findStoreLogin, listCommandWords, recognizeStore, type StoreSoftware } from '../../lab/container/container-software.ts';
+import {
+  findStoreLogin,
+  listCommandWords,
+  recognizeStore,
+  type StoreSoftware,
+} from '../../lab/container/container-software.ts';
 import type { Topology, TopologyNode } from '../../lab/topology.ts';
 import { createBoundFileReader } from '../../runner/bound/bound-files.ts';
 

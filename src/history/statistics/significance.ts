@@ -2,7 +2,13 @@ import { max, mean, min, variance } from 'simple-statistics';
 import { getRangeGap } from './compare-means.ts';
 import { countCheckRuns } from '../compare/compare-checks.ts';
 import { isOrdered, toNumericSamples, toAbsoluteTolerance } from '../compare/compare-measures.ts';
-import type { CheckCount, ComparedCheck, ComparedMeasure, ComparedScenario, SignificanceResult } from '../compare/comparison.ts';
+import type {
+  CheckCount,
+  ComparedCheck,
+  ComparedMeasure,
+  ComparedScenario,
+  SignificanceResult,
+} from '../compare/comparison.ts';
 import { benjaminiHochberg } from './benjamini-hochberg.ts';
 import { computeMinPValue } from './p-value.ts';
 

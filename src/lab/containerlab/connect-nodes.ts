@@ -7,7 +7,12 @@ import { mergeSysctls, toSysctlNode, hasSysctlValue, isNetworkSysctl, setSysctl 
 import { listNodeInterfaces, type Topology } from '../topology.ts';
 import { toWireSpecs } from '../network/wire-specs.ts';
 import type { ContainerEvents } from './containers/container-events.ts';
-import { copyBinds, getPersistentDirectories, containerLogPath, prepareContainerFiles } from './containers/container-files.ts';
+import {
+  copyBinds,
+  getPersistentDirectories,
+  containerLogPath,
+  prepareContainerFiles,
+} from './containers/container-files.ts';
 import { streamContainerLog } from './containers/container-log.ts';
 import type { ContainerNode } from './containers/container-node.ts';
 import { ContainerPower } from './containers/container-power.ts';

@@ -8,7 +8,12 @@ import { resolveProcessOwner } from '../../linux/process/spawn.ts';
 import { libc } from '../../linux/syscall/libc.ts';
 import { MNT_DETACH, MOUNT_FLAG } from '../../linux/syscall/mount.ts';
 import { canBeDisk, isAtOrBelow } from '../../service/disks.ts';
-import { findContainerMount, type ContainerFile, type TmpfsMount, type VolumeMount } from '../container/container-mounts.ts';
+import {
+  findContainerMount,
+  type ContainerFile,
+  type TmpfsMount,
+  type VolumeMount,
+} from '../container/container-mounts.ts';
 import type { NodeDisk } from '../lab.ts';
 import type { TopologyNode } from '../topology.ts';
 import { setOwner, type ContainerVolume } from './container-volume.ts';

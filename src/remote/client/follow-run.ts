@@ -2,7 +2,12 @@ import { join } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { Caller, ProgressFactory } from '../../runner/caller.ts';
 import { evaluateRunDirectory } from '../../runner/evaluate-run-directory.ts';
-import { prepareRunDirectory, RECORD_FILES, acquireRunDirectory, writeRunFile } from '../../runner/directory/run-directory.ts';
+import {
+  prepareRunDirectory,
+  RECORD_FILES,
+  acquireRunDirectory,
+  writeRunFile,
+} from '../../runner/directory/run-directory.ts';
 import { finishWithReports, type FinishedRun } from '../../runner/run.ts';
 import { decodeChunks, unpackArchive } from '../tar-stream.ts';
 import type { ControlCommand, RemoteRunEnd, RunUpdate } from '../calls.ts';

@@ -3,7 +3,14 @@ import { hashText } from '../../collections/hash-text.ts';
 import { unique } from '../../collections/lists.ts';
 import { BUILT_IN_CHECKS } from '../../plan/checks/built-in-checks.ts';
 import { formatWindowBoundary } from '../../plan/describe/format-window-boundary.ts';
-import type { MeasureCheck, Plan, PlannedCheck, PlannedObserver, PlannedWindow, WindowBoundary } from '../../plan/plan.ts';
+import type {
+  MeasureCheck,
+  Plan,
+  PlannedCheck,
+  PlannedObserver,
+  PlannedWindow,
+  WindowBoundary,
+} from '../../plan/plan.ts';
 import type { Expression } from '../../scenario/expression/ast.ts';
 import { getSignalPaths } from '../../scenario/expression/evaluate.ts';
 import { printExpression } from '../../scenario/expression/print.ts';

@@ -6,7 +6,12 @@ import { readTextFile } from '../../linux/fs/text-file.ts';
 import type { RunEvent } from '../../events/events.ts';
 import { LOG_TIMES_FILE, type LogTime } from '../../events/log-times.ts';
 import type { RunFile } from '../../events/run-file.ts';
-import { selectLogChunks, toDaemonPageLines, toLogChunks, type DaemonLogChunk } from '../../report/sections/daemon-logs.ts';
+import {
+  selectLogChunks,
+  toDaemonPageLines,
+  toLogChunks,
+  type DaemonLogChunk,
+} from '../../report/sections/daemon-logs.ts';
 import type { PageLine } from '../../report/html/page-data.ts';
 import type { Report } from '../../report/report.ts';
 import { createSecretMasker, findPasswords, collectRunSecrets } from '../../report/secrets/mask-secrets.ts';

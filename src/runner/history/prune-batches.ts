@@ -8,7 +8,12 @@ import type { RunEntry } from '../../history/run-entry.ts';
 import type { Environment } from '../../linux/process/environment.ts';
 import { holdsRun } from '../bound/bound-entries.ts';
 import { findHistory, toLiveHistory } from './read-history.ts';
-import { isRunDirectoryLocked, removeIfEmpty, removeRun, listPendingUndoDirectories } from '../directory/run-directory.ts';
+import {
+  isRunDirectoryLocked,
+  removeIfEmpty,
+  removeRun,
+  listPendingUndoDirectories,
+} from '../directory/run-directory.ts';
 import { retainInHistory } from './write-dashboard.ts';
 
 export interface PruneResult {

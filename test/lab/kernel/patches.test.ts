@@ -7,7 +7,11 @@ import { cacheDirectory, makeCacheDirectory } from '../../../src/linux/paths/cac
 import { resolveDebianMirror } from '../../../src/linux/debian/debian-mirror.ts';
 import { applyPatches, splitFileDiffs } from '../../../src/kernel/build/apply-patches.ts';
 import type { BuildCommandOptions } from '../../../src/kernel/build/build-command.ts';
-import { findKernelSource, SeriesUnavailableError, unpackKernelSource } from '../../../src/kernel/build/kernel-source.ts';
+import {
+  findKernelSource,
+  SeriesUnavailableError,
+  unpackKernelSource,
+} from '../../../src/kernel/build/kernel-source.ts';
 import { listRecipePatches } from '../../../src/kernel/recipe.ts';
 import { KERNEL_SERIES, type KernelSeries } from '../../../src/kernel/series.ts';
 

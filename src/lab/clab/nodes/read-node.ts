@@ -6,7 +6,13 @@ import { isImageReference } from '../../../service/image-reference.ts';
 import { thirdPartyImage, findBuiltInImage, images } from '../../../service/registry.ts';
 import type { ImageDefinition } from '../../../service/service.ts';
 import { listImageDiskPaths } from '../../../service/disks.ts';
-import type { DiskSettings, IgnoredSetting, NodeSettings, TopologyNode, ThirdPartyImageSettings } from '../../topology.ts';
+import type {
+  DiskSettings,
+  IgnoredSetting,
+  NodeSettings,
+  TopologyNode,
+  ThirdPartyImageSettings,
+} from '../../topology.ts';
 import { findCopyCommand, resolveHostPath, readNodeBinds, type BindContext } from './binds.ts';
 import type { LocatedString } from './node-definition.ts';
 import { parseEnvFile } from '../text/env-file.ts';

@@ -1,6 +1,10 @@
 import { formatVerificationValue } from '../../../check/explain/format-verification.ts';
 import { formatCount } from '../../../check/format.ts';
-import { getRelevantMeasurements, getSampleFrameCount, formatMeasuredEffect } from '../../sections/fault-measurements.ts';
+import {
+  getRelevantMeasurements,
+  getSampleFrameCount,
+  formatMeasuredEffect,
+} from '../../sections/fault-measurements.ts';
 import { formatSpanMs } from '../../format-values.ts';
 import type { ReportDose, ReportFault } from '../../report.ts';
 import { formatEffectName, formatVerificationResult } from '../../verification-labels.ts';
