@@ -1,4 +1,5 @@
 import type { TimeSpan } from '../collections/time-span.ts';
+import type { PlannedMeasure } from '../plan/plan.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
 import { toPartialValue } from '../scenario/expression/incomplete-value.ts';
 import { getOperands } from '../scenario/expression/operands.ts';
@@ -14,6 +15,8 @@ import { formatList, formatNs } from './format.ts';
 
 /** The recorded data of a run, from which all checks and measures (metrics) are computed. */
 export interface CheckContext extends SignalLog {
+  /** Returns whether a higher or a lower value is better, or undefined if that is unknown. */
+  readonly getDirection: (measure: PlannedMeasure) => PlannedMeasure['better'];
   /** Whether this is a control run (`--no-faults`). */
   readonly noFaults: boolean;
   /** Built on first use, because most runs do not need it. */

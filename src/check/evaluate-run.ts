@@ -70,10 +70,7 @@ export function evaluateRun(
   ].filter((check) => check !== null);
   const manualChanges = findManualChanges(run, host);
   const checks = withManualChanges(observedChecks, manualChanges);
-  const measures = run.plan.measures.map((planned) => {
-    const better = inferMeasureDirection(planned, run.plan);
-    return evaluateMeasure({ ...planned, ...(better !== undefined && { better }) }, context, run.clock);
-  });
+  const measures = run.plan.measures.map((planned) => evaluateMeasure(planned, context, run.clock));
   const missing = findMissingRunEvidence({ run, events, host, state });
   const manualChange = manualChanges.reason;
   const { causes: stepProblems, ...dose } = verifyFaults(run, events, context);
@@ -134,5 +131,6 @@ export function createCheckContext(
     probes: buildProbeLog(events),
     routing: () => (routing ??= new RoutingLog(run.plan, events, times.endNs)),
     sources: listSignalSources(run.plan, events),
+    getDirection: (measure) => inferMeasureDirection(measure, run.plan),
   };
 }

@@ -3,6 +3,7 @@ import type { PlannedBudget, PlannedCheck } from '../../plan/plan.ts';
 import { atMost, getEpisodes, getLongest, getTotal, joinTruths } from '../bounds/quantities.ts';
 import { getSlowestNs } from '../bounds/signal-log.ts';
 import { getCoreSpan, readTruth, type Truth } from '../bounds/truth.ts';
+import { mayOutlastRun } from '../bounds/unfinished.ts';
 import {
   inconclusiveFinding,
   describeUnobservedTime,
@@ -97,20 +98,20 @@ export function evaluateAlways(check: AlwaysCheck, context: CheckContext): Check
 function explainUnreachableBudget(
   budget: PlannedBudget,
   periods: readonly TimeSpan[],
-  { may }: Truth,
+  truth: Truth,
   resolutionNs: number,
   { times }: CheckContext,
 ): string | undefined {
   const limitNs = Math.min(budget.longestNs ?? Infinity, budget.totalNs ?? Infinity);
   const lengthNs = totalNs(periods);
-  const mayLastToEnd = ({ toNs }: TimeSpan): boolean => overlapsAny(may, { fromNs: toNs - 1, toNs });
+  const mayLastToEnd = ({ toNs }: TimeSpan): boolean => overlapsAny(truth.may, { fromNs: toNs - 1, toNs });
   if (limitNs === Infinity) {
     if (budget.episodes === 0 || !periods.some(mayLastToEnd)) return undefined;
     return "the condition had not recovered at the end of the window, and the budget has no time limit. Make the window longer, or add 'longest' to the budget";
   }
   if (limitNs === 0) return undefined;
   if (limitNs + resolutionNs < lengthNs) {
-    return mayLastToEnd({ fromNs: 0, toNs: times.endNs })
+    return mayOutlastRun(truth, times)
       ? `the condition had not recovered when the run ended, so the violation can exceed the budget. ${LONGER_RUN_ADVICE}`
       : undefined;
   }

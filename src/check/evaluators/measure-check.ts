@@ -10,6 +10,7 @@ import { printExpression } from '../../scenario/expression/print.ts';
 import { readValueAt } from '../bounds/earlier-values.ts';
 import { getSlowestNs } from '../bounds/signal-log.ts';
 import { readMoment, readSegments, readTruth } from '../bounds/truth.ts';
+import { mayOutlastRun } from '../bounds/unfinished.ts';
 import type { CheckContext, CheckFinding } from '../check-context.ts';
 import { MIN_SUSTAINED_CONVERGENCE_NS } from '../convergence/convergence-events.ts';
 import { explainAnonymous } from '../explain/earlier-notes.ts';
@@ -142,7 +143,8 @@ function reviewLimit(
   const { form, name, window, text } = operand.result;
   if ((form !== 'time' && form !== 'longest') || window === null || vary(operand, Infinity) === true) return undefined;
   const { expression } = operand.planned;
-  const { may, seen } = readTruth(expression, true, window, context);
+  const truth = readTruth(expression, true, window, context);
+  const { may, seen } = truth;
   const mayLastTo = (toNs: number): boolean => overlapsAny(may, { fromNs: toNs - 1, toNs });
   const periods = [...context.times.steps.values()].flatMap(({ id, active }) =>
     active.map((span) => ({ id, ...span })),
@@ -153,7 +155,7 @@ function reviewLimit(
     const reason = `${text} did not end by itself, but the window (${formatNs(lengthNs)}) is too short to exceed the limit`;
     return { text: `${name}: ${reason}. Make the window longer than the limit`, isDoubt: true };
   }
-  if (mayLastTo(context.times.endNs)) {
+  if (mayOutlastRun(truth, context.times)) {
     const reason = `${text} was still true when the run ended, so it can exceed the limit`;
     return { text: `${name}: ${reason}. ${LONGER_RUN_ADVICE}`, isDoubt: true };
   }

@@ -3,12 +3,15 @@ import type { TimeSpan } from '../../collections/time-span.ts';
 import { errorMessage } from '../../errors/chaos-error.ts';
 import type { PlannedMeasure } from '../../plan/plan.ts';
 import type { ClockName } from '../../events/run-file.ts';
+import { getSignalPaths } from '../../scenario/expression/evaluate.ts';
 import { inlineDerivedSignals } from '../../scenario/expression/operands.ts';
 import { readValueAt } from '../bounds/earlier-values.ts';
+import { withEndlessOutages } from '../bounds/ledger-totals.ts';
 import { getEpisodes, getLongest, getTotal, type Bounds } from '../bounds/quantities.ts';
 import type { Segment } from '../bounds/segments.ts';
 import { getSlowestNs } from '../bounds/signal-log.ts';
 import { readAllSegments, readMoment, readSegments, readTruth, type Truth } from '../bounds/truth.ts';
+import { mayOutlastRun } from '../bounds/unfinished.ts';
 import { explainMissingData, explainMissingValue, type CheckContext } from '../check-context.ts';
 import {
   computeFlowConvergence,
@@ -18,6 +21,7 @@ import {
 } from '../convergence/flow-convergence.ts';
 import { computeTableConvergence } from '../convergence/table-convergence.ts';
 import { explainAnonymousValues, explainEarlierValues } from '../explain/earlier-notes.ts';
+import { LONGER_RUN_ADVICE } from '../explain/explain-doubt.ts';
 import { getAnsweredRatio, measureLatency, getPerSecondNotes, QUANTILES } from './latency-measures.ts';
 import { getInconclusiveRequestNotes } from '../explain/request-failures.ts';
 import { getExpressionUnit, type DisplayUnit } from './display-unit.ts';
@@ -37,16 +41,17 @@ export const WARP_CLOCK_NOTE = 'warp clock: this value excludes CPU and disk tim
  * states its bounds, resolution, sample count and missing data.
  */
 export function evaluateMeasure(planned: PlannedMeasure, context: CheckContext, clock: ClockName): MeasureResult {
+  const better = context.getDirection(planned);
   const base = {
     name: planned.name,
     form: planned.form,
     text: planned.text,
     windowText: planned.window.text,
     status: 'exact' as const,
-    ...(planned.better !== undefined && { better: planned.better }),
+    ...(better !== undefined && { better }),
   };
   try {
-    const measured = computeValue(planned, context, clock);
+    const measured = withUnfinishedOutage(computeValue(planned, context, clock), planned, context, clock);
     const { window, notes } = measured;
     const missing = window === null ? [] : getInconclusiveRequestNotes(planned.expression, window, context);
     const answered = measured.answered ?? (window === null ? undefined : getAnsweredRatio(planned, window, context));
@@ -68,6 +73,34 @@ export function evaluateMeasure(planned: PlannedMeasure, context: CheckContext, 
   } catch (error) {
     return { ...base, ...createUnknownValue(`internal error in this measure: ${errorMessage(error)}`) };
   }
+}
+
+/** If the run ended during an outage, the value is only the best case. It must not pass a limit, or count as progress. */
+function withUnfinishedOutage(
+  measured: MeasuredValue,
+  planned: PlannedMeasure,
+  context: CheckContext,
+  clock: ClockName,
+): MeasuredValue {
+  const { window, bounds, value } = measured;
+  if (window === null || bounds === undefined || context.times.reason !== 'completed') return measured;
+  const { form, expression } = planned;
+  const better = context.getDirection(planned);
+  const isUptime = form === 'percent' && better === 'higher';
+  if (isUptime || (better === 'lower' && ['time', 'longest', 'percent'].includes(form))) {
+    const truth = readTruth(expression, !isUptime, window, context);
+    const isSeen = (truth.seen.at(-1)?.toNs ?? -Infinity) >= context.times.endNs;
+    if (!isSeen || !mayOutlastRun(truth, context.times)) return measured;
+  } else {
+    const endless = form === 'max' ? withEndlessOutages(getSignalPaths(expression), context) : undefined;
+    if (endless === undefined || computeValue(planned, endless, clock).value === value) return measured;
+  }
+  return {
+    ...measured,
+    status: 'partial',
+    bounds: isUptime ? [null, bounds[1]] : [bounds[0], null],
+    notes: [`the lab had not recovered when the run ended. ${LONGER_RUN_ADVICE}`, ...measured.notes],
+  };
 }
 
 function computeValue(planned: PlannedMeasure, context: CheckContext, clock: ClockName): MeasuredValue {
@@ -143,13 +176,8 @@ function measureCondition(planned: PlannedMeasure, window: TimeSpan, context: Ch
     return { ...base, value, bounds: toMeasureBounds(bounds, 100 / lengthNs), unit: '%', resolution };
   }
   const time = { ...base, value: bounds.seen / 1e9, unit: 's', resolution: errorNs / 1e9 };
-  if (!isCutShortByFault(planned, truth, window.toNs, context)) {
-    const isUnfinished = planned.better === 'lower' && (truth.seen.at(-1)?.toNs ?? -Infinity) >= context.times.endNs;
-    const notes = isUnfinished
-      ? ['the condition was still true at the end of the run, so it may have lasted longer']
-      : [];
-    return { ...time, bounds: toMeasureBounds(bounds, 1e-9), notes };
-  }
+  if (!isCutShortByFault(planned, truth, window.toNs, context))
+    return { ...time, bounds: toMeasureBounds(bounds, 1e-9) };
   const notes = ['another fault ended the window while the condition was still true'];
   return { ...time, bounds: toMeasureBounds({ ...bounds, high: Infinity }, 1e-9), status: 'partial', notes };
 }

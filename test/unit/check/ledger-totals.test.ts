@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { evaluateCheck } from '../../../src/check/evaluate-check.ts';
 import { createCheckContext } from '../../../src/check/evaluate-run.ts';
 import { evaluateReached } from '../../../src/check/evaluators/reached.ts';
+import { evaluateMeasure } from '../../../src/check/measures/measures.ts';
 import { findProbeKind } from '../../../src/probe/registry.ts';
 import { always, during, edge, eventually, makeMeasure, makeRun, never, S, that } from './make-run.ts';
 
@@ -103,6 +104,13 @@ describe("a limit on a ledger's outage", () => {
   it('passes only if the outage has ended', () => {
     const ongoing = [[-1, 0], [20, 10 * S]]; // prettier-ignore
     assert.deepEqual(evaluate([...ongoing, [30, 0]]), ['pass', 'pass', 'fail', 'pass']);
-    assert.deepEqual(evaluate(ongoing), ['inconclusive', 'inconclusive', 'fail', 'pass']);
+    assert.deepEqual(evaluate(ongoing), ['inconclusive', 'inconclusive', 'fail', 'inconclusive']);
+  });
+
+  it('is a lower bound as a measure if the outage has not ended', () => {
+    const getStatus = (values) =>
+      evaluateMeasure(makeMeasure('max', path), createContext({ [path]: values }), 'real').status;
+    const ongoing = [[-1, 0], [20, 10 * S]]; // prettier-ignore
+    assert.deepEqual([ongoing, [...ongoing, [30, 0]]].map(getStatus), ['partial', 'exact']);
   });
 });

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { evaluateCheck } from '../../../src/check/evaluate-check.ts';
 import { createCheckContext } from '../../../src/check/evaluate-run.ts';
+import { evaluateMeasure } from '../../../src/check/measures/measures.ts';
 import { markAnonymousMatches } from '../../../src/scenario/expression/anonymous.ts';
 import { makeConvergingRun } from './converging-run.ts';
 import { during, edge, makeMeasure, makeRun, S, that } from './make-run.ts';
@@ -53,6 +54,31 @@ describe('a check on measures', () => {
     assert.match(notes[0], /still true when the run ended/u);
     assert.equal(check('m < 5s', outage(during('run')), stillDown).outcome, 'fail');
     assert.equal(check('m > 5s', outage(during('run')), stillDown).outcome, 'pass');
+  });
+
+  it('accepts a last episode that is like three earlier ones, and that no step has caused', () => {
+    const blips = (...startsS) => [[-1, 1], ...startsS.flatMap((atS) => [[atS, 0], [atS + 1, 1]])]; // prettier-ignore
+    const judge = (values) => check('m < 35s', outage(during('run')), values).outcome;
+    assert.equal(judge([...blips(12, 22, 30), [39.5, 0]]), 'pass');
+    assert.equal(judge([...blips(12, 22, 30), [37, 0]]), 'inconclusive');
+    assert.equal(judge([...blips(22, 30), [39.5, 0]]), 'inconclusive');
+    assert.equal(judge([...blips(2, 5, 30), [39.5, 0]]), 'inconclusive');
+  });
+
+  it('reads an outage that outlasts the run as a best case, which a gate or a comparison cannot use', () => {
+    const measure = (form, text, better, x) => {
+      const { run, events } = makeRun({ signals: { x }, resolutionMs: 500, steps: { cut: [10, 20] }, endS: 40 });
+      const planned = { ...makeMeasure(form, text, during('run')), better };
+      const { status, bounds } = evaluateMeasure(planned, createCheckContext(run, events), 'real');
+      return [status, bounds.indexOf(null)];
+    };
+    const stillDown = [[-1, 1], [11, 0]]; // prettier-ignore
+    for (const form of ['time', 'longest', 'percent']) {
+      assert.deepEqual(measure(form, 'x == 0', 'lower', stillDown), ['partial', 1]);
+      assert.deepEqual(measure(form, 'x == 0', 'lower', down(11, 14)), ['exact', -1]);
+    }
+    assert.deepEqual(measure('percent', 'x == 1', 'higher', stillDown), ['partial', 0]);
+    assert.deepEqual(measure('percent', 'x == 1', 'higher', down(11, 14)), ['exact', -1]);
   });
 
   it('can fail, but cannot pass, with a lower bound or a run that was cut short', () => {

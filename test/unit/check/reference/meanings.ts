@@ -53,6 +53,8 @@ function listEpisodes(history, holds, from: number, to: number) {
 const not = (holds) => (state) => !holds(state);
 const total = (episodes) => episodes.reduce((sum, [from, to]) => sum + to - from, 0);
 const longest = (episodes) => Math.max(0, ...episodes.map(([from, to]) => to - from));
+/** Samples do not show the exact lengths, so this only counts. measure-check.test.ts has the cases for the lengths. */
+const isRecurring = (episodes) => episodes.length > 3;
 const toVerdict = (isMet: boolean) => (isMet ? 'pass' : 'fail');
 
 /** A condition that was false until the fault ended has shown no failover. */
@@ -69,10 +71,17 @@ const withBudget = (name: string, measure, unit: number) => (world, dice) => {
     ...window,
     check: always(text, { [name]: limit * unit }, window.planned),
     judge: (history) => {
-      const isWithin = measure(listEpisodes(history, not(holds), window.from, window.to)) <= limit;
+      const episodes = listEpisodes(history, not(holds), window.from, window.to);
+      const isWithin = measure(episodes) <= limit;
       const isTooShort = name !== 'episodes' && limit >= window.to - window.from;
       // Nothing shows how long a violation lasts after the run.
-      const ends = isTooShort ? [window.to, world.cut[1]] : name === 'episodes' ? [window.to] : [END];
+      const ends = isTooShort
+        ? [window.to, world.cut[1]]
+        : name === 'episodes'
+          ? [window.to]
+          : isRecurring(episodes)
+            ? []
+            : [END];
       const isUnfinished = ends.some((end) => end > window.from && end <= window.to && !holds(history[end - 1]));
       return isWithin && isUnfinished ? 'inconclusive' : toVerdict(isWithin);
     },
@@ -154,7 +163,11 @@ const ofEpisodes = (form: string, compute) => (world, dice) => {
     ...window,
     measure: makeMeasure(form, `not (${text})`, window.planned),
     compute: (history) => compute(listEpisodes(history, not(holds), window.from, window.to), window.to - window.from),
-    isUnfinished: (history) => ['time', 'longest'].includes(form) && window.to === END && !holds(history[END - 1]),
+    isUnfinished: (history) =>
+      ['time', 'longest'].includes(form) &&
+      window.to === END &&
+      !holds(history[END - 1]) &&
+      !isRecurring(listEpisodes(history, not(holds), window.from, END)),
   };
 };
 
