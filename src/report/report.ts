@@ -10,7 +10,6 @@ export type Report = z.output<typeof reportSchema>;
 export type ReportRun = Report['run'];
 export type ReportCheck = Item<Report['checks']>;
 export type ReportSpan = Item<ReportCheck['violations']>;
-export type ReportBudgetUse = Item<ReportCheck['budget']>;
 export type ReportChain = NonNullable<ReportCheck['chain']>;
 export type ReportChainEvent = Item<ReportChain['events']>;
 export type ReportDefinition = Item<Report['definitions']>;

@@ -63,6 +63,13 @@ function countAffected({ evidence }: Assessment): number {
   return unique(evidence.map(({ of }) => of.subject)).length;
 }
 
+/** An audit leaves out the traffic of a stopped node, and the effects that one failure of a pair has by itself. */
+function describeNoEvidence({ severity, failure: { parts } }: Assessment): string {
+  if (severity === 'unknown') return 'the result is unknown';
+  if (parts.length > 1) return 'no more is lost than with each failure alone';
+  return parts[0]?.kind === 'node-stop' ? 'no traffic between the other nodes is lost' : 'nothing is lost';
+}
+
 function toAuditedFailure(
   assessment: Assessment,
   number: number,
@@ -88,13 +95,8 @@ function toAuditedFailure(
         : ` Meanwhile, ${failover.of.subject} is ${failover.of.problem} for ${formatOutage(failover.value)}.`;
     return `${describeCase(scheduled, of.phase)}, ${of.subject} is ${of.problem} ${extent}.${others}${meanwhile}`;
   };
-  const nothing =
-    severity === 'unknown'
-      ? 'the result is unknown'
-      : failure.parts.length === 1
-        ? 'nothing is lost'
-        : 'nothing more is lost';
-  const sentence = worst === undefined ? `${describeCase(scheduled)}, ${nothing}.` : describeWorst(worst);
+  const sentence =
+    worst === undefined ? `${describeCase(scheduled)}, ${describeNoEvidence(assessment)}.` : describeWorst(worst);
   const isSaved = worst !== undefined && (FAILING_SEVERITIES.includes(severity) || severity === 'double');
   return {
     case: failure.id,

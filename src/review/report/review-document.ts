@@ -129,6 +129,7 @@ function linkScenario(file: string | null | undefined): Inline {
 }
 
 function tabulateFailures(failures: readonly AuditedFailure[]): Block {
+  const addsNothing = ({ severity, parts }: AuditedFailure): boolean => severity === 'none' && parts.length > 1;
   const formatValue = ({ severity, outage }: AuditedFailure): string => {
     if (severity === 'unknown') return 'unknown';
     if (outage === 'permanent') return severity === 'no-recovery' ? 'does not end' : 'until repaired';
@@ -137,8 +138,9 @@ function tabulateFailures(failures: readonly AuditedFailure[]): Block {
   };
   const rows = failures.map((each) => [
     each.case,
-    SEVERITIES[each.severity].result,
-    formatValue(each),
+    ...(addsNothing(each)
+      ? [badge('known', 'no further outage'), '']
+      : [SEVERITIES[each.severity].result, formatValue(each)]),
     each.failoverMs === undefined ? '' : formatOutage(each.failoverMs),
     [each.sentence, ' ', linkScenario(each.scenarioFile)],
   ]);

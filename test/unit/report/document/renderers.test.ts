@@ -16,10 +16,9 @@ import {
 import { renderHtml } from '../../../../src/report/document/html.ts';
 import { renderMarkdown } from '../../../../src/report/document/markdown.ts';
 import { renderTerminal } from '../../../../src/report/document/terminal.ts';
-import { IS_SOAK } from '../../../soak.ts';
 
 const ASSETS = { script: '', style: '' };
-const RUNS = { seed: 1, numRuns: IS_SOAK ? 3000 : 100 };
+const RUNS = { seed: 1, numRuns: Number(process.env.CHAOS_TEST_SEEDS ?? 100) };
 const UNSAFE = /[\0-\u0008\u000b-\u001f\u007f-\u009f\u202e]/gu;
 
 const FRAGMENTS = [
