@@ -29,7 +29,9 @@ function createCase(seed: number, badRttMs: number | null) {
   const badPackets = inWindow.filter(({ rttMs }) => rttMs !== 1);
   // Cause before effect: above 250 packets a second, one sample holds the latencies of 100 ms.
   const isExcused = rate > 250 && badRttMs !== null && toS === cut[0] && badPackets[0]?.sentS > toS - 0.1;
-  return { ...run, planned, badSeconds, isExcused, hasBadPacket: badPackets.length > 0 };
+  // A per-second value is bad for the whole second.
+  const reachesRunEnd = toS === 7 && bad[1] > 6 - 1 / rate;
+  return { ...run, planned, badSeconds, isExcused, reachesRunEnd, hasBadPacket: badPackets.length > 0 };
 }
 
 describe('a check on a probe, compared with the packets that were sent in its window', () => {
@@ -61,11 +63,11 @@ describe('a check on a probe, compared with the packets that were sent in its wi
   ] as const) {
     it(`bounds the true time of a problem that hit a packet, for ${text}`, () => {
       for (const seed of seeds) {
-        const { context, planned, badSeconds, hasBadPacket, isExcused } = createCase(seed, badRttMs);
+        const { context, planned, badSeconds, hasBadPacket, isExcused, reachesRunEnd } = createCase(seed, badRttMs);
         if (!hasBadPacket || isExcused) continue;
         const [low, high] = evaluateMeasure(makeMeasure('time', text, planned), context, 'real').bounds;
         assert.ok(
-          low <= badSeconds + 0.005 && high >= badSeconds - 0.005,
+          low <= badSeconds + 0.005 && (high === null ? reachesRunEnd : high >= badSeconds - 0.005),
           `seed ${seed}: ${badSeconds} s, ${low} to ${high}`,
         );
       }
