@@ -8,6 +8,7 @@ import {
   type Assessment,
   type SampledReading,
 } from '../sampling/assess-failures.ts';
+import { listStoppedNodes } from '../lab/failures.ts';
 import { explainUnconfirmed } from '../sampling/boot-check.ts';
 import type { ScheduledCase } from '../sampling/scheduled-case.ts';
 import type { SaveScenario } from './build-differences.ts';
@@ -35,10 +36,24 @@ export function buildAudit(
         .filter(({ failure }) => failure === undefined)
         .map((scheduled) => ({ scheduled, gap: findSteadyGap(scheduled) })),
       ...assessments,
-    ].flatMap(({ scheduled, gap }) =>
-      gap === undefined ? [] : `${describeCase(scheduled)}, ${gap.replace(/\.$/u, '')}.`,
-    ),
+    ]
+      .flatMap(({ scheduled, gap }) =>
+        gap === undefined ? [] : `${describeCase(scheduled)}, ${gap.replace(/\.$/u, '')}.`,
+      )
+      .concat(explainUntestedTraffic(assessments, setup)),
   };
+}
+
+/** An audit leaves out the traffic of a stopped node. If no other traffic remains in any failure, it has tested nothing. */
+function explainUntestedTraffic(assessments: readonly Assessment[], { traffic }: ReviewSetup): readonly string[] {
+  const isUntested = ({ failure, severity }: Assessment): boolean => {
+    const stopped = listStoppedNodes(failure);
+    const running = traffic.endpoints.filter(({ node }) => !stopped.includes(node.name));
+    return severity === 'none' && stopped.length > 0 && running.length < 2;
+  };
+  return assessments.length > 0 && assessments.every(isUntested)
+    ? ['Every failure stops one end of the tested traffic, so no traffic was judged. Audit the links too.']
+    : [];
 }
 
 function requireBootCheck(assessment: Assessment): Assessment {
