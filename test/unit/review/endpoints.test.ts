@@ -82,6 +82,17 @@ describe('a review of routers without loopback addresses', () => {
     });
   }
 
+  it('is inconclusive if every failure stops one end of the tested traffic', async () => {
+    const pair = { links: { wire: ['h1:eth1', 'h2:eth1'] } };
+    const { report } = await runModeledReview({ new: pair }, { kinds: ['node-stop'] });
+    assert.equal(report.outcome, 'inconclusive');
+    assert.match(report.headline, /no traffic was judged/);
+    assert.equal(
+      (await runModeledReview({ new: pair }, { kinds: ['node-stop', 'black-hole'] })).report.outcome,
+      'pass',
+    );
+  });
+
   it('still finds a single point of failure that holds no tested address', async () => {
     const { report } = await runModeledReview({ new: { ...TRIANGLE, outage: cutBy('black-hole c') } }, ONLY_R1_AND_R2);
     assert.equal(report.headline, 'Found 1 single point of failure.');
