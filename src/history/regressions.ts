@@ -1,8 +1,7 @@
-import { mean } from 'simple-statistics';
 import { groupBy } from '../collections/group-by.ts';
 import { groupRunsByBatch } from './batches.ts';
 import { compareRuns } from './compare/compare.ts';
-import { groupMeasuresByName, toMeasureSamples } from './compare/compare-measures.ts';
+import { findWorseMeans } from './compare/compare-measures.ts';
 import { findMeasureObjection } from './gate/gate-rules.ts';
 import { findLastingRegressions } from './gate/lasting-regressions.ts';
 import type { HistoryData } from './history-data.ts';
@@ -63,25 +62,5 @@ function findInVariant(batches: readonly RunEntries[], tolerance: number, varian
   });
   return [...groupBy(regressions, ({ measure }) => measure).values()].flatMap(
     (group) => group.find(({ isConfirmed }) => isConfirmed) ?? group.slice(0, 1),
-  );
-}
-
-/** Returns the measures whose mean moved in the bad direction by more than the tolerance. */
-function findWorseMeans(
-  earlierRuns: RunEntries,
-  laterRuns: RunEntries,
-  tolerance: number,
-): ReadonlyMap<string, Pick<Regression, 'before' | 'after'>> {
-  const earlier = groupMeasuresByName(earlierRuns);
-  return new Map(
-    [...groupMeasuresByName(laterRuns)].flatMap(([name, measures]) => {
-      const better = measures.at(-1)?.better;
-      const samples = toMeasureSamples(earlier.get(name), measures);
-      const [before = NaN, after = NaN] = [samples.before, samples.after].map((values) =>
-        values.length > 0 && values.every((value) => typeof value === 'number') ? mean([...values]) : NaN,
-      );
-      const loss = better === 'lower' ? after - before : better === 'higher' ? before - after : NaN;
-      return loss > tolerance * Math.abs(before) ? [[name, { before, after }] as const] : [];
-    }),
   );
 }

@@ -2,7 +2,7 @@ import { mean } from 'simple-statistics';
 import { groupBy } from '../../collections/group-by.ts';
 import { compareMeans } from '../statistics/compare-means.ts';
 import type { ComparedMeasure, ComparedValue } from './comparison.ts';
-import { isConclusive, type EntryMeasure, type RunEntry } from '../run-entry.ts';
+import { isConclusive, type EntryMeasure, type RunEntries, type RunEntry } from '../run-entry.ts';
 
 /**
  * Collects the values of every measure in the earlier and in the later runs, and computes the difference of the means.
@@ -77,4 +77,24 @@ export function toAbsoluteTolerance({ before }: MeasureSamples, tolerance: numbe
   const numbers = before.filter((value) => typeof value === 'number');
   if (numbers.length < before.length || numbers.length === 0) return 0;
   return Math.abs(mean(numbers)) * tolerance;
+}
+
+/** Returns the measures whose mean moved in the bad direction by more than the tolerance. */
+export function findWorseMeans(
+  earlierRuns: RunEntries,
+  laterRuns: RunEntries,
+  tolerance: number,
+): ReadonlyMap<string, Record<'before' | 'after', number>> {
+  const earlier = groupMeasuresByName(earlierRuns);
+  return new Map(
+    [...groupMeasuresByName(laterRuns)].flatMap(([name, measures]) => {
+      const better = measures.at(-1)?.better;
+      const samples = toMeasureSamples(earlier.get(name), measures);
+      const [before = NaN, after = NaN] = [samples.before, samples.after].map((values) =>
+        values.length > 0 && values.every((value) => typeof value === 'number') ? mean([...values]) : NaN,
+      );
+      const loss = better === 'lower' ? after - before : better === 'higher' ? before - after : NaN;
+      return loss > tolerance * Math.abs(before) ? [[name, { before, after }] as const] : [];
+    }),
+  );
 }

@@ -11,8 +11,9 @@ export interface EarlierLevel {
 }
 
 /**
- * Returns the range of batches that stands out most from all later runs, and the best range that starts with the first
- * batch. Only ranges after which the mean rose by more than the tolerance count.
+ * Returns up to three ranges of batches: the first batch, the best longer range that starts with it, and the best later
+ * range. The best range stands out most from all later runs. A range counts only if the mean rose after it by more than
+ * the tolerance.
  * @param batches the values of each batch, oldest first and ending with the tested batch. Higher is worse.
  * @param enoughPValue a p-value below this one is not refined
  */
@@ -34,12 +35,13 @@ export function findEarlierLevels(
       const level = (sums[to]! - sums[from]!) / count;
       const rise = (sums[end]! - sums[to]!) / laterCount - level;
       const score = rise / Math.sqrt(1 / count + 1 / laterCount);
-      const slot = Math.min(from, 1);
+      const slot = from > 0 ? 2 : to > 1 ? 1 : 0;
       if (rise > tolerance * Math.abs(level) && score > (best[slot]?.score ?? 0)) best[slot] = { from, to, score };
     }
   }
   const rangeCount = (end * (end - 1)) / 2;
-  return best.flatMap(({ from, to }) => {
+  const strongestFirst = best.flat().sort((a, b) => b.score - a.score);
+  return strongestFirst.map(({ from, to }) => {
     const [level, later] = [batches.slice(from, to).flat(), batches.slice(to).flat()];
     return { from, to, pValue: rangeCount * runPermutationTest(level, later, enoughPValue / rangeCount).chance };
   });

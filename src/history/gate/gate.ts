@@ -7,11 +7,18 @@ import type { BatchCheck } from '../../report/batch/batch-checks.ts';
 import { includesVariants, selectLatestChecks, type BatchRecord } from '../batch-records.ts';
 import { compareRuns, groupRunsByScenario, type CompareOptions } from '../compare/compare.ts';
 import { formatCheckChange } from '../compare/comparison-summary.ts';
-import { formatScenarioName, type CheckCount, type RunComparison, type RenamedCheck } from '../compare/comparison.ts';
+import {
+  formatScenarioName,
+  type CheckCount,
+  type ComparedMeasure,
+  type RunComparison,
+  type RenamedCheck,
+} from '../compare/comparison.ts';
 import { findCheckObjection, findMeasureObjection, type GateObjection } from './gate-rules.ts';
 import { findLastingRegressions } from './lasting-regressions.ts';
 import { getVariantKey } from '../latest-results.ts';
 import { findInconclusiveRuns } from './missing-evidence.ts';
+import { passesWithoutWorseBatches } from './reverted-regressions.ts';
 import { getNewestBatchRuns, groupRunsByBatch } from '../batches.ts';
 import type { NotRun } from '../history-data.ts';
 import { createCheckRenamer, findRenamedChecks } from '../renamed-checks.ts';
@@ -66,7 +73,7 @@ export function evaluateGate(givenBaseline: RunSet, givenCandidate: RunSet, opti
   const comparison = compareRuns(baseline.runs, candidate.runs, options);
   const batchChecks = compareBatchChecks(baseline, candidate);
   const allFindings = [
-    ...findObjections(comparison),
+    ...findObjections(comparison, baseline.runs, candidate.runs),
     ...findRecentObjections(baseline.runs, candidate.runs, options),
     ...findLastingObjections(baseline.runs, candidate.runs, options),
     ...batchChecks.objections,
@@ -217,15 +224,28 @@ function getFindingKey({ scenario, what }: GateFinding): string {
   return JSON.stringify([scenario, what]);
 }
 
-function findObjections({ scenarios, tolerance }: RunComparison): readonly ClassifiedFinding[] {
-  return scenarios.flatMap((compared) =>
-    [
+function findObjections(
+  { scenarios, tolerance }: RunComparison,
+  baseline: readonly RunEntry[],
+  candidate: readonly RunEntry[],
+): readonly ClassifiedFinding[] {
+  const [before, after] = [groupRunsByScenario(baseline), groupRunsByScenario(candidate)];
+  return scenarios.flatMap((compared) => {
+    const key = getVariantKey(compared);
+    const objectToMeasure = (measure: ComparedMeasure): GateObjection | undefined => {
+      const objection = findMeasureObjection(measure, tolerance);
+      const isRuledOut =
+        objection?.kind === 'imprecise' &&
+        passesWithoutWorseBatches(measure.name, before.get(key) ?? [], after.get(key) ?? [], tolerance);
+      return isRuledOut ? undefined : objection;
+    };
+    return [
       ...compared.checks.map((check) => [check.name, findCheckObjection(check)] as const),
-      ...compared.measures.map((measure) => [measure.name, findMeasureObjection(measure, tolerance)] as const),
+      ...compared.measures.map((measure) => [measure.name, objectToMeasure(measure)] as const),
     ].flatMap(([what, objection]) =>
       objection === undefined ? [] : [{ scenario: formatScenarioName(compared), what, ...objection }],
-    ),
-  );
+    );
+  });
 }
 
 /**
@@ -243,7 +263,7 @@ function findRecentObjections(
   );
   const all = [...baseline, ...candidate].filter(isConclusive);
   if (before.length + after.length === all.length) return [];
-  return findObjections(compareRuns(before, after, options))
+  return findObjections(compareRuns(before, after, options), before, after)
     .filter(({ kind }) => kind !== 'imprecise')
     .map((finding) => ({ ...finding, why: `compared with the newest batch of the baseline: ${finding.why}` }));
 }

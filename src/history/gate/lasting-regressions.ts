@@ -1,4 +1,4 @@
-import { mean, sampleStandardDeviation } from 'simple-statistics';
+import { mean } from 'simple-statistics';
 import { formatCount } from '../../check/format.ts';
 import { getNewestBatchRuns, groupRunsByBatch } from '../batches.ts';
 import { excludeRedefinedMeasures } from '../compare/changed-definitions.ts';
@@ -94,11 +94,15 @@ function findNoisySteps(series: Series, allBatches: readonly RunEntries[], maxPV
   const now = read(newest);
   if (now.length === 0) return [];
   const batches = allBatches.filter((batch) => read(batch).length > 0);
+  const notWorse = batches.filter((batch) => mean(read(batch)) - mean(now) <= tolerance * Math.abs(mean(now)));
+  // The batches of a reverted regression would make the levels before it look suspicious.
+  const passesWithoutWorseBatches = (): boolean =>
+    notWorse.length < batches.length && findNoisySteps(series, notWorse, maxPValue).length === 0;
   return findEarlierLevels(batches.map(read), tolerance, maxPValue).flatMap(({ from, to, pValue }) => {
     const better = batches.slice(from, to);
     const baseline = better.flat();
     const then = read(baseline);
-    const isOldest = type !== 'check' && from === 0 && (then.length >= now.length || isClearlyBelow(then, now));
+    const isOldest = type !== 'check' && from === 0;
     if (pValue > FALSE_DISCOVERY_RATE && !isOldest) return [];
     const { difference, low, high } = compareMeans(then, now);
     const allowedChange = tolerance * Math.abs(mean(then));
@@ -107,17 +111,9 @@ function findNoisySteps(series: Series, allBatches: readonly RunEntries[], maxPV
       return { what, kind: 'worse', baseline, why };
     }
     const isImprecise = type !== 'check' && Number.isFinite(high) && high > MARGIN_IN_TOLERANCES * allowedChange;
-    if (difference <= allowedChange && !isImprecise) return [];
+    if (difference <= allowedChange && (!isImprecise || passesWithoutWorseBatches())) return [];
     return { what, kind: 'suspect', baseline, why: `${why}, so a lasting regression cannot be ruled out` };
   });
-}
-
-/**
- * Returns true if the mean of a few old values is more than two standard errors below that of the new values. Otherwise
- * more seeds would turn an unconfirmed regression into a pass, because the old batches cannot get more runs.
- */
-function isClearlyBelow(then: number[], now: number[]): boolean {
-  return mean(now) - mean(then) > 2 * sampleStandardDeviation(now) * Math.sqrt(1 / then.length + 1 / now.length);
 }
 
 function formatBatches(batches: readonly RunEntries[]): string {

@@ -6,7 +6,7 @@ import fc from 'fast-check';
 import { selectRuns } from '../../../src/cli/select-runs.ts';
 import { evaluateGate } from '../../../src/history/gate/gate.ts';
 import { serializeNotRun, serializeRun, replaceHistoryLines } from '../../../src/runner/history/history-file.ts';
-import { makeRunEntry } from './make-run-entries.ts';
+import { makeBatchEntries, makeRunEntry } from './make-run-entries.ts';
 
 const TOLERANCE = 0.1;
 const SCENARIOS = ['one', 'two'];
@@ -159,6 +159,50 @@ describe('the gate on generated histories', () => {
       const gate = gateAfter({ ...history, baseline: 'previous' }, (runs) => runs);
       assert.equal(gate.outcome, 'nothing-worse', JSON.stringify(gate));
     });
+    fc.assert(property, { seed, numRuns });
+  });
+
+  /** Gates the last batch against all earlier ones. Each batch is a list of the values of one measure. */
+  function gateValues(batches) {
+    const runs = batches.map((values, day) => {
+      const invokedAt = new Date(Date.UTC(2026, 0, 1 + day)).toISOString();
+      return makeBatchEntries(`n${day}`, values.length, (i) => values[i - 1], { invokedAt, startedAt: invokedAt });
+    });
+    const toRunSet = (list) => ({ runs: list.flat(), notRun: [], unreadable: [] });
+    return evaluateGate(toRunSet(runs.slice(0, -1)), toRunSet(runs.slice(-1)), { tolerance: TOLERANCE }).outcome;
+  }
+
+  /** Returns values whose mean is exactly `level`. */
+  const spreadAround = (level, count, noise) =>
+    Array.from({ length: count }, (_, i) => level * (1 + noise * (i - (count - 1) / 2)));
+
+  it('never passes while every batch is worse than the first by more than the tolerance', () => {
+    const property = fc.property(
+      fc.integer({ min: 1, max: 5 }),
+      fc.integer({ min: 4, max: 20 }),
+      fc.array(fc.constantFrom(1.12, 1.12, 1.15, 2), { minLength: 1, maxLength: 6 }),
+      fc.constantFrom(0, 0.005, 0.02, 0.05),
+      (firstCount, count, levels, noise) => {
+        const later = levels.map((level) => spreadAround(level, count, noise));
+        assert.notEqual(gateValues([spreadAround(1, firstCount, noise), ...later]), 'nothing-worse');
+      },
+    );
+    fc.assert(property, { seed, numRuns });
+  });
+
+  it('passes after a regression is reverted, if it would have passed without the regression', () => {
+    const property = fc.property(
+      fc.integer({ min: 4, max: 8 }),
+      fc.integer({ min: 1, max: 3 }),
+      fc.array(fc.constantFrom(1.3, 2, 10), { minLength: 1, maxLength: 3 }),
+      fc.constantFrom(0, 0.005, 0.02),
+      (count, goodCount, levels, noise) => {
+        const good = Array.from({ length: goodCount }, () => spreadAround(1, count, noise));
+        const bad = levels.map((level) => spreadAround(level, count, noise));
+        assert.equal(gateValues([...good, good[0]]), 'nothing-worse');
+        assert.equal(gateValues([...good, ...bad, good[0]]), 'nothing-worse');
+      },
+    );
     fc.assert(property, { seed, numRuns });
   });
 });
