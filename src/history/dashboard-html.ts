@@ -40,6 +40,7 @@ function renderNoscriptList(
     ],
     latest.running.map(({ scenario }) => scenario),
     regressions,
+    pages,
   );
   const newest = runs.slice(-MAX_NOSCRIPT_RUNS).reverse();
   const items = RUN_OUTCOMES.flatMap((outcome) => newest.filter((run) => run.outcome === outcome));

@@ -1,6 +1,7 @@
-import { formatCount } from '../check/format.ts';
+import { formatCount, formatList } from '../check/format.ts';
 import { groupBy } from '../collections/group-by.ts';
 import { isFailingState, type DashboardCellState } from './board.ts';
+import type { ListedPage } from './history-data.ts';
 
 export interface DashboardHeadline {
   readonly text: string;
@@ -26,11 +27,38 @@ const PROBLEM_CATEGORIES: readonly {
 /**
  * Summarizes results, for example "1 of 3 scenarios failing, 1 running".
  * @param running the scenario name of each run in progress
+ * @param pages sorted with the newest first
  */
 export function buildDashboardHeadline(
   results: readonly ScenarioState[],
   running: readonly string[],
   regressions: readonly { readonly isConfirmed: boolean }[] = [],
+  pages: readonly ListedPage[] = [],
+): DashboardHeadline {
+  const { text, outcome } = summarizeScenarios(results, running, regressions);
+  const problems = listProblemPages(pages);
+  if (problems.length === 0) return { text, outcome };
+  const hasFailed = ({ summary }: ListedPage): boolean => summary?.outcome === 'fail';
+  const counts = [...groupBy(problems, ({ kind }) => kind)].map(
+    ([kind, group]) => `${formatCount(group.length, kind)} ${group.every(hasFailed) ? 'failed' : 'did not pass'}`,
+  );
+  return {
+    text: `${text}, ${outcome === 'pass' ? 'but ' : ''}${formatList(counts)}`,
+    outcome: outcome === 'fail' || problems.some(hasFailed) ? 'fail' : 'inconclusive',
+  };
+}
+
+/** Returns the hunts and reviews whose latest result is not a pass. The runs of a sweep already count as scenarios. */
+export function listProblemPages(pages: readonly ListedPage[]): readonly ListedPage[] {
+  return [...groupBy(pages, ({ kind, path, summary }) => `${kind} ${summary?.title ?? path}`).values()]
+    .flatMap((group) => group.slice(0, 1))
+    .filter(({ kind, summary }) => kind !== 'sweep' && summary?.outcome !== 'pass');
+}
+
+function summarizeScenarios(
+  results: readonly ScenarioState[],
+  running: readonly string[],
+  regressions: readonly { readonly isConfirmed: boolean }[],
 ): DashboardHeadline {
   const scenarios = [...groupBy(results, ({ scenario }) => scenario).values()];
   const runningCount = new Set(running).size;

@@ -39,3 +39,24 @@ export function ListedPages({ kind, title }: { readonly kind: ListedPage['kind']
     </section>
   );
 }
+
+/** Lists hunts and reviews in the dashboard's header. */
+export function ProblemPages({ pages }: { readonly pages: readonly ListedPage[] }) {
+  if (pages.length === 0) return null;
+  return (
+    <section class="status-list" aria-label="Findings">
+      <h2>Findings</h2>
+      <ul>
+        {pages.slice(0, INITIAL_PAGES).map(({ kind, path, summary }) => (
+          <li key={path}>
+            <a class="name" href={encodePathAsUrl(path)}>
+              {summary?.title ?? path} ({kind})
+            </a>{' '}
+            <span>{summary?.answer ?? 'The result of this page cannot be read.'}</span>
+          </li>
+        ))}
+        {pages.length > INITIAL_PAGES && <li class="dim">and {pages.length - INITIAL_PAGES} more</li>}
+      </ul>
+    </section>
+  );
+}

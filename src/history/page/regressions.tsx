@@ -24,9 +24,10 @@ export function RegressionList() {
   const limit = useSignal(INITIAL_ITEMS);
   const regressions = selectedRegressions.value;
   if (regressions.length === 0) return null;
+  const title = regressions.some(({ isConfirmed }) => isConfirmed) ? 'Got worse' : 'May be worse';
   return (
-    <section class="status-list" aria-label="Got worse">
-      <h2>Got worse</h2>
+    <section class="status-list" aria-label={title}>
+      <h2>{title}</h2>
       <div>
         <ul class="regressions">
           {regressions.slice(0, limit.value).map((regression) => (

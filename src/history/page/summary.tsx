@@ -10,12 +10,13 @@ import {
   type RowStatus,
   type RowStatusKind,
 } from '../board.ts';
-import { buildDashboardHeadline } from '../headline.ts';
+import { buildDashboardHeadline, listProblemPages } from '../headline.ts';
 import type { DashboardRun } from '../packed-history.ts';
 import { currentFilter } from './filter-state.ts';
 import { cellsByRow, dashboard, getRowHref, latestCellByRow, dashboardRuns } from './data.ts';
 import { visibleBatches, visibleRows } from './filtered-data.ts';
 import { formatBatchName, formatBatchDateTime, STATE_LABELS } from './labels.ts';
+import { ProblemPages } from './listed-pages.tsx';
 import { RegressionList, selectedRegressions } from './regressions.tsx';
 import { formatScenarioName } from '../compare/comparison.ts';
 
@@ -38,10 +39,12 @@ function BatchSummary() {
   const running = dashboard.value.latest.running
     .flatMap((index) => dashboardRuns.value[index] ?? [])
     .filter((run) => !isSingleBatch || run.batch === batch);
+  const pages = isSingleBatch ? [] : dashboard.value.pages;
   const { text, outcome } = buildDashboardHeadline(
     statuses.map(({ cell }) => ({ scenario: getScenarioName(cell), state: cell.state })),
     running.map(getScenarioName),
     selectedRegressions.value,
+    pages,
   );
   // Unrepeatable runs have a separate section.
   const select = (kind: RowStatusKind): readonly RowStatus[] =>
@@ -56,6 +59,7 @@ function BatchSummary() {
     <Header {...place} title={text} outcome={outcome} label="" facts={facts}>
       <StatusList title="New failures" statuses={select('newly-failing')} />
       <RegressionList />
+      <ProblemPages pages={listProblemPages(pages)} />
       <StatusList title="Still failing" statuses={select('still-failing')} />
       <StatusList title="Inconclusive" statuses={select('unknown')} />
       <StatusList title="Fixed" statuses={select('fixed')} />

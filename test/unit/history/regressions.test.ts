@@ -37,3 +37,29 @@ describe('the regressions on the dashboard', () => {
     assert.deepEqual(build('fail', true), { text: '1 scenario failing, 1 measure got worse', outcome: 'fail' });
   });
 });
+
+describe('hunts and reviews in the headline of the dashboard', () => {
+  const page = (kind, outcome, title = 'lab') => ({ kind, path: title, summary: outcome && { title, outcome } });
+  for (const [title, pages, text, outcome] of [
+    [
+      'count if they failed',
+      [page('hunt', 'fail'), page('review', 'fail')],
+      ', but 1 hunt failed and 1 review failed',
+      'fail',
+    ],
+    ['count if they are inconclusive', [page('review', 'inconclusive')], ', but 1 review did not pass', 'inconclusive'],
+    ['count if they cannot be read', [page('hunt', undefined)], ', but 1 hunt did not pass', 'inconclusive'],
+    ['do not count after a later pass', [page('hunt', 'pass'), page('hunt', 'fail')], '', 'pass'],
+    [
+      'count after a pass of another lab',
+      [page('hunt', 'pass', 'b'), page('hunt', 'fail')],
+      ', but 1 hunt failed',
+      'fail',
+    ],
+  ]) {
+    it(title, () => {
+      const headline = buildDashboardHeadline([{ scenario: 'a', state: 'pass' }], [], [], pages);
+      assert.deepEqual(headline, { text: `The scenario passes${text}`, outcome });
+    });
+  }
+});
