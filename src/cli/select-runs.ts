@@ -4,7 +4,7 @@ import { ChaosError } from '../errors/chaos-error.ts';
 import type { RunSet } from '../history/gate/gate.ts';
 import { createSweepJoiner } from '../history/join-swept-runs.ts';
 import { selectLatestResults, withoutReplays } from '../history/latest-results.ts';
-import { groupIntoBatches, type RunBatch } from '../history/batches.ts';
+import { BATCH_RULE, groupIntoBatches, type RunBatch } from '../history/batches.ts';
 import { exists } from '../linux/fs/read-or-default.ts';
 import { HISTORY_FILE, readHistoryLines, type HistoryLines } from '../runner/history/history-file.ts';
 import { findHistory, type FoundHistory } from '../runner/history/read-history.ts';
@@ -79,7 +79,7 @@ export function noRunsError(directory: string): ChaosError {
 function missingBatchError(directory: string, name: string, batches: readonly RunBatch[]): ChaosError {
   if (name === 'previous' || name === 'earlier') {
     return new ChaosError('usage', `${directory} has only one batch, so there is no earlier batch to compare with`, {
-      hint: 'commands less than an hour apart form one batch, unless they run the same scenario, parameters and seed; to compare runs of one batch, give their run directories',
+      hint: `${BATCH_RULE}; to compare runs of one batch, give their run directories`,
     });
   }
   // Suggest the start times of the last five batches. Show seconds only if two of them started in the same minute.

@@ -20,6 +20,9 @@ export interface RunBatch {
  */
 const MAX_GAP_MS = 3600_000;
 
+export const BATCH_RULE =
+  'commands less than an hour apart form one batch, unless they repeat a run or have a different --batch-id';
+
 /** Without a batch ID, only their age tells the runs of tonight's job from those of last night. */
 const MAX_AGE_HOURS = 12;
 

@@ -28,9 +28,16 @@ export function formatRunHeadline(report: Report): string {
   return isAboutLedger ? ledgerSummary : `${count}. ${ledgerSummary}`;
 }
 
-/** Returns the headline with the names of the failed checks, for a line that has no check details below it. */
+/**
+ * Returns the headline for a line that has no details below it. It adds the names of the failed checks, or the notes
+ * about faults without effect.
+ */
 export function formatHeadlineWithChecks(report: Report): string {
   const headline = formatRunHeadline(report);
+  if (report.verdict.outcome === 'pass') {
+    const notes = formatPassReason(report).split('; ').slice(1).join('; ');
+    return headline.endsWith(notes) ? headline : `${headline} (${notes})`;
+  }
   const names = report.checks.filter(({ outcome }) => outcome === 'fail').map(({ name }) => `"${name}"`);
   if (report.verdict.outcome !== 'fail' || names.length === 0) return headline;
   const more = names.length > MAX_NAMED_CHECKS ? [`${names.length - MAX_NAMED_CHECKS} more`] : [];

@@ -152,7 +152,8 @@ function reviewLimit(
   if (![window, ...periods].some(({ toNs }) => mayLastTo(toNs))) return undefined;
   const lengthNs = window.toNs - window.fromNs;
   if (vary(operand, lengthNs - getSlowestNs(expression, context)) === true) {
-    const reason = `${text} did not end by itself, but the window (${formatNs(lengthNs)}) is too short to exceed the limit`;
+    const end = mayLastTo(window.toNs) ? 'its window' : 'a fault';
+    const reason = `${text} lasted until ${end} ended, and the window (${formatNs(lengthNs)}) is too short to exceed the limit`;
     return { text: `${name}: ${reason}. Make the window longer than the limit`, isDoubt: true };
   }
   if (mayOutlastRun(truth, context.times)) {

@@ -11,7 +11,7 @@ import {
 import { getDecidedOutcomes } from '../compare/compare-checks.ts';
 import { getComparableValue, groupMeasuresByName } from '../compare/compare-measures.ts';
 import type { MissingEvidence } from '../compare/comparison.ts';
-import { getNewestBatchRuns } from '../batches.ts';
+import { BATCH_RULE, getNewestBatchRuns } from '../batches.ts';
 import { findAmbiguousRenames } from '../renamed-checks.ts';
 import { type RunEntries, isConclusive, type EntryMeasure, type RunEntry } from '../run-entry.ts';
 
@@ -53,10 +53,13 @@ export function findInconclusiveRuns(runs: RunEntries): readonly MissingEvidence
 
 function findSeedShortfall(before: RunEntries, after: RunEntries): readonly MissingEvidence[] {
   const seedCount = (runs: RunEntries): number => new Set(runs.map(({ seed }) => seed)).size;
-  const [expected, actual] = [seedCount(getNewestBatchRuns(before)), seedCount(after)];
+  const newest = getNewestBatchRuns(before);
+  const [expected, actual] = [seedCount(newest), seedCount(after)];
   if (actual >= expected) return [];
   const why = `only ${formatCount(actual, 'seed')} ran, but the baseline has ${expected}; run at least ${expected} seeds`;
-  return [{ what: 'runs', why }];
+  const commandCount = unique(newest.map(({ invokedAt }) => invokedAt)).length;
+  const note = commandCount > 1 ? `. Its newest batch has ${commandCount} commands, because ${BATCH_RULE}` : '';
+  return [{ what: 'runs', why: why + note }];
 }
 
 function findMissingChecks(before: RunEntries, after: RunEntries): readonly MissingEvidence[] {

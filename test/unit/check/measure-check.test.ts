@@ -41,7 +41,7 @@ describe('a check on measures', () => {
     assert.equal(check('m < 15s', outage(), down(11, 14)).outcome, 'pass');
     const { outcome, notes } = check('m < 15s', outage(), down(11, 20.5));
     assert.equal(outcome, 'inconclusive');
-    assert.match(notes[0], /too short to exceed the limit/u);
+    assert.match(notes[0], /lasted until its window ended, and the window \(10 s\) is too short to exceed the limit/u);
     const longer = check('m < 15s', outage(during('run')), down(11, 20.5));
     assert.equal(longer.outcome, 'pass');
     assert.match(longer.notes[0], /does not show a failover/u);

@@ -113,6 +113,12 @@ describe('the gate', () => {
     });
   });
 
+  it('says when the baseline has more seeds because two commands formed one batch', () => {
+    const merged = baseline.map((run) => (run.seed > 5 ? { ...run, invokedAt: '2026-12-20T02:10:00.000Z' } : run));
+    const [{ why }] = gate(merged, onDay(21, makeBatchEntries('b', 5, noisyValue(10)))).unknown;
+    assert.match(why, /^only 5 seeds ran.*has 2 commands.*--batch-id$/);
+  });
+
   it('fails when the cleanup fails', () => {
     const dirty = makeBatchEntries('b', 10, noisyValue(10)).with(0, makeRunEntry({ batch: 'b', outcome: 'not-clean' }));
     assert.equal(gate(baseline, dirty).worse[0].what, 'nothing is left behind on the machine');

@@ -3,6 +3,7 @@ import { formatProblemRuns, formatPassedSummary } from '../../../../../src/cli/r
 import { applyDistrust } from '../../../../../src/cli/run/output/outcomes.ts';
 import { ChaosError } from '../../../../../src/errors/chaos-error.ts';
 import { renderReports } from '../../../../../src/report/render-reports.ts';
+import { formatHeadlineWithChecks } from '../../../../../src/report/run-headline.ts';
 import { flakyWanRun } from '../../../../golden/flaky-wan-run.ts';
 import { createFakeIo } from '../fake-io.ts';
 
@@ -54,6 +55,15 @@ describe('the summary of a batch', () => {
     const names = '"dual master stays within budget" and "the tree never loops"';
     assert.equal(lines[0], `FAIL  x seed 0  2 of 7 checks failed: ${names}`);
     assert.equal(lines[2], `FAIL  x seed 1  Recovered after 1 s (failed: ${names})`);
+  });
+
+  it('does not hide a fault without effect behind the answer of a run that passed', () => {
+    const format = (answer, judgement) =>
+      formatHeadlineWithChecks({ ...report, verdict: { outcome: 'pass', answer, judgement } });
+    const idle = "1 check passed; no traffic hit the fault in 'cut'";
+    assert.equal(format('No outage', idle), "No outage (no traffic hit the fault in 'cut')");
+    assert.equal(format(undefined, idle), idle);
+    assert.equal(format('No outage', '1 check passed'), 'No outage');
   });
 
   it('lists the first 100 runs that did not pass, and counts the others', () => {
