@@ -107,22 +107,25 @@ export function skipWithoutRelease(): string | undefined {
   return skipWithoutKernel() ?? skipWithoutCgroup() ?? (hasRelease ? undefined : `it needs the commit ${RELEASE}`);
 }
 
-/** Compares the CPU time of each task with that of an earlier release. `CHAOS_BENCH_TURNS` repeats the pair. */
+/**
+ * Compares the CPU time of each task with that of an earlier release. `CHAOS_BENCH_TURNS` repeats the pair, and
+ * `CHAOS_BENCH_AGAINST=none` leaves out the release.
+ */
 export const releaseBenchmarks: readonly Benchmark[] = TASKS.map((task) => ({
   name: `release-${task.name}`,
   ...(['why', 'review'].includes(task.name) && { isLong: true }),
   skip: skipWithoutRelease,
   async run() {
-    const release = prepareRelease();
+    const release = process.env['CHAOS_BENCH_AGAINST'] === 'none' ? undefined : prepareRelease();
     const cgroup = new TestCgroup();
     try {
       const turns = Array.from({ length: Number(process.env['CHAOS_BENCH_TURNS'] ?? 2) }, () => ({
-        released: measureTask(cgroup, release, task),
+        released: release === undefined ? NaN : measureTask(cgroup, release, task),
         current: measureTask(cgroup, packageRoot, task),
       }));
       const against = { name: RELEASE, value: geometricMean(turns.map(({ released }) => released)) };
       const value = geometricMean(turns.map(({ current }) => current));
-      return [createMeasurement(`${task.name}: CPU time`, value, 's', against)];
+      return [createMeasurement(`${task.name}: CPU time`, value, 's', release === undefined ? null : against)];
     } finally {
       await cgroup.remove();
     }
