@@ -48,7 +48,7 @@ export function evaluateMeasureCheck({ expression, measures }: MeasureCheck, con
   const lookUp: SignalLookup = (path) => values.get(path) ?? null;
   const holds = evaluate(expression, lookUp);
   const flaws = operands.flatMap(({ result, flaw }) => (flaw === undefined ? [] : `${result.name}: ${flaw}`));
-  const remarks = holds === true ? operands.flatMap((operand) => reviewLimit(operand, vary, context) ?? []) : [];
+  const remarks = holds === true ? reviewLimits(expression, true, operands, lookUp, context) : [];
   const doubts = [...flaws, ...remarks.filter(({ isDoubt }) => isDoubt).map(({ text }) => text)];
   const matched = comparisons.filter(({ anonymousMatch }) => anonymousMatch !== undefined).flatMap(getSignalPaths);
   const anonymous = operands
@@ -130,16 +130,41 @@ function changesWithStep({ expression, window }: PlannedMeasure, atNs: number, c
   return before !== null && !readMoment(expression, atNs, context).possible.includes(before);
 }
 
+interface Remark {
+  readonly text: string;
+  readonly isDoubt: boolean;
+}
+
+/**
+ * Reviews each comparison by itself. Where one of two is enough, one without a doubt decides.
+ * @param truth the value of the expression
+ */
+function reviewLimits(
+  expression: Expression,
+  truth: boolean,
+  operands: readonly Operand[],
+  lookUp: SignalLookup,
+  context: CheckContext,
+): readonly Remark[] {
+  if (expression.type === 'not') return reviewLimits(expression.of, !truth, operands, lookUp, context);
+  if (expression.type === 'binary' && (expression.operator === 'and' || expression.operator === 'or')) {
+    const sides = [expression.left, expression.right]
+      .filter((side) => evaluate(side, lookUp) === truth)
+      .map((side) => reviewLimits(side, truth, operands, lookUp, context));
+    const isOneEnough = (expression.operator === 'or') === truth;
+    return (isOneEnough && sides.find((side) => !side.some(({ isDoubt }) => isDoubt))) || sides.flat();
+  }
+  const vary: Variation = (operand, value) =>
+    evaluate(expression, (path) => (path === operand.path ? value : lookUp(path))) === truth;
+  return operands.flatMap((operand) => reviewLimit(operand, vary, context) ?? []);
+}
+
 /**
  * A time cannot be longer than its window. If the limit allows that much, a pass needs an episode that ended by itself,
  * as with a `budget`. With a lower limit, the episode must end before the run does, and one that ended with a fault gets
  * only a remark.
  */
-function reviewLimit(
-  operand: Operand,
-  vary: Variation,
-  context: CheckContext,
-): { readonly text: string; readonly isDoubt: boolean } | undefined {
+function reviewLimit(operand: Operand, vary: Variation, context: CheckContext): Remark | undefined {
   const { form, name, window, text } = operand.result;
   if ((form !== 'time' && form !== 'longest') || window === null || vary(operand, Infinity) === true) return undefined;
   const { expression } = operand.planned;

@@ -176,23 +176,32 @@ function measureCondition(planned: PlannedMeasure, window: TimeSpan, context: Ch
     return { ...base, value, bounds: toMeasureBounds(bounds, 100 / lengthNs), unit: '%', resolution };
   }
   const time = { ...base, value: bounds.seen / 1e9, unit: 's', resolution: errorNs / 1e9 };
-  if (!isCutShortByFault(planned, truth, window.toNs, context))
-    return { ...time, bounds: toMeasureBounds(bounds, 1e-9) };
-  const notes = ['another fault ended the window while the condition was still true'];
-  return { ...time, bounds: toMeasureBounds({ ...bounds, high: Infinity }, 1e-9), status: 'partial', notes };
+  const cutOff = explainCutOff(planned, truth, window.toNs, context);
+  if (cutOff === undefined) return { ...time, bounds: toMeasureBounds(bounds, 1e-9) };
+  return { ...time, bounds: toMeasureBounds({ ...bounds, high: Infinity }, 1e-9), status: 'partial', notes: [cutOff] };
 }
 
-/** The window of `of` ends at the next fault. An episode that continues into that fault is longer than its measured part. */
-function isCutShortByFault(
-  { window }: PlannedMeasure,
-  { seen }: Truth,
+/**
+ * The window of `of` ends when a fault starts or ends. An episode that continues into a fault is longer than its measured
+ * part. One that only the end of a fault has stopped is not a failover, and would be longer with a longer fault.
+ */
+function explainCutOff(
+  planned: PlannedMeasure,
+  { seen, may }: Truth,
   endNs: number,
-  { times }: CheckContext,
-): boolean {
-  if (window.endsAtNextFault !== true || seen.at(-1)?.toNs !== endNs || endNs >= times.endNs) return false;
-  return [...times.steps.values()].some(({ active }) =>
-    active.some(({ fromNs, toNs }) => fromNs <= endNs && endNs < toNs),
-  );
+  context: CheckContext,
+): string | undefined {
+  const [{ times }, last] = [context, seen.at(-1)];
+  if (planned.window.endsAtNextFault !== true || last === undefined || endNs >= times.endNs) return undefined;
+  const faults = [...times.steps.values()].flatMap(({ active }) => active).filter(({ fromNs }) => fromNs <= endNs);
+  if (last.toNs === endNs && faults.some(({ toNs }) => endNs < toNs)) {
+    return 'another fault ended the window while the condition was still true';
+  }
+  const isOutage = (context.getDirection(planned) ?? 'lower') === 'lower';
+  const mayLastToEnd = may.some(({ fromNs, toNs }) => fromNs < last.toNs && toNs >= endNs);
+  return isOutage && mayLastToEnd && faults.some(({ toNs }) => toNs === endNs)
+    ? 'the condition lasted until the fault ended, so this is not a failover. Make the fault longer'
+    : undefined;
 }
 
 /** Computes `count` for a value that is not a condition. */

@@ -47,6 +47,22 @@ describe('a check on measures', () => {
     assert.match(longer.notes[0], /does not show a failover/u);
   });
 
+  it('combines a limit without a failover like an unknown value, in every formula', () => {
+    const measures = { ...outage(), l: makeMeasure('longest', 'x == 0', during('cut')) };
+    const atoms = [['m < 15s', 0.5], ['not l >= 15s', 0.5], ['l > 5s', 1], ['m < 5s', 0]]; // prettier-ignore
+    const combine = (left, right) =>
+      left.flatMap(([a, p]) =>
+        right.flatMap(([b, q]) => [
+          [`(${a}) or (${b})`, Math.max(p, q)],
+          [`(${a}) and (${b})`, Math.min(p, q)],
+          [`not (not (${a}) and not (${b}))`, Math.max(p, q)],
+        ]),
+      );
+    for (const [text, truth] of combine(combine(atoms, atoms), atoms)) {
+      assert.equal(check(text, measures, down(11, 20.5)).outcome, ['fail', 'inconclusive', 'pass'][2 * truth], text);
+    }
+  });
+
   it('cannot pass an upper limit if the outage lasts until the run ends', () => {
     const stillDown = [[-1, 1], [11, 0]]; // prettier-ignore
     const { outcome, notes } = check('m < 35s', outage(during('run')), stillDown);
