@@ -21,7 +21,7 @@ export interface RunBatch {
 const MAX_GAP_MS = 3600_000;
 
 export const BATCH_RULE =
-  'commands less than an hour apart form one batch, unless they repeat a run or have a different --batch-id';
+  'commands less than an hour apart form one batch, unless they repeat a run, or differ in their files or --batch-id';
 
 /** Without a batch ID, only their age tells the runs of tonight's job from those of last night. */
 const MAX_AGE_HOURS = 12;
@@ -43,38 +43,55 @@ type BatchMember = Pick<NotRun, 'scenario' | 'file' | 'variant' | 'seed' | 'invo
 
 /**
  * Returns the batches, oldest first. A command joins the previous batch if that batch was active within the last hour,
- * is not from another CI run, and has none of the command's runs.
+ * is not from another CI run, and has neither the command's runs nor another version of its scenarios.
  */
 export function groupIntoBatches(runs: readonly RunEntry[], notRun: readonly NotRun[] = []): readonly RunBatch[] {
-  const commands = new Map<string, { readonly keys: Set<string>; endMs: number }>();
-  const addToCommand = (member: BatchMember, endMs: number): void => {
-    const command = getOrCreate(commands, member.invokedAt, () => ({ keys: new Set<string>(), endMs }));
+  const commands = new Map<
+    string,
+    { readonly keys: Set<string>; readonly versions: Map<string, string>; endMs: number }
+  >();
+  const addToCommand = (member: BatchMember, endMs: number, version = ''): void => {
+    const command = getOrCreate(commands, member.invokedAt, () => ({
+      keys: new Set<string>(),
+      versions: new Map(),
+      endMs,
+    }));
+    if (version !== '') command.versions.set(JSON.stringify([member.scenario, member.variant]), version);
     for (const key of getOverlapKeys(member)) command.keys.add(key);
     command.endMs = Math.max(command.endMs, endMs);
   };
-  for (const run of runs) addToCommand(run, getEndMs(run));
+  for (const run of runs) addToCommand(run, getEndMs(run), getFilesVersion(run));
   for (const entry of notRun) addToCommand(entry, Date.parse(entry.invokedAt));
   const ids = new Map(runs.map(({ invokedAt, batchId }) => [invokedAt, batchId]));
   const batches: { startedAt: string; commandStartTimes: string[] }[] = [];
   let keys = new Set<string>();
+  let versions = new Map<string, string>();
   let endMs = -Infinity;
   for (const [invokedAt, command] of [...commands].sort(([a], [b]) => (a < b ? -1 : 1))) {
     const batch = batches.at(-1);
     const isWithinGap = Date.parse(invokedAt) - endMs < MAX_GAP_MS;
     const isRepeated = [...command.keys].some((key) => keys.has(getConflictingKey(key)));
+    const isEdited = [...command.versions].some(([key, version]) => (versions.get(key) ?? version) !== version);
     const [id, earlierId] = [ids.get(invokedAt), ids.get(batch?.startedAt ?? '')];
     const isOtherCiRun = id !== undefined && earlierId !== undefined && id !== earlierId;
-    if (batch !== undefined && isWithinGap && !isRepeated && !isOtherCiRun) {
+    if (batch !== undefined && isWithinGap && !isRepeated && !isEdited && !isOtherCiRun) {
       batch.commandStartTimes.push(invokedAt);
       for (const key of command.keys) keys.add(key);
+      for (const [key, version] of command.versions) versions.set(key, version);
     } else {
       batches.push({ startedAt: invokedAt, commandStartTimes: [invokedAt] });
-      ({ keys } = command);
+      ({ keys, versions } = command);
       endMs = -Infinity;
     }
     endMs = Math.max(endMs, command.endMs);
   }
   return batches;
+}
+
+/** Returns the checksums of what a user edits, or '' for a run that has no result to compare. */
+function getFilesVersion(run: RunEntry): string {
+  if (run.digest === '') return '';
+  return ['scenario', 'lab', 'files of the lab', 'images'].map((input) => run.madeOf[input] ?? '').join();
 }
 
 const [REJECTED_PREFIX, REQUESTED_PREFIX] = ['!', '?'];

@@ -37,6 +37,15 @@ describe('batches', () => {
     assert.deepEqual(commandsPerBatch(repeated), [1, 1]);
     assert.deepEqual(commandsPerBatch([repeated[0], { ...repeated[1], seed: 2 }]), [2]);
   });
+
+  it('are separate when a scenario runs with other seeds after an edit', () => {
+    const [first, second] = [run('a', '2026-12-01T01:00:00Z'), run('a', '2026-12-01T01:05:00Z', 2)];
+    for (const input of ['scenario', 'lab', 'files of the lab', 'images']) {
+      const edited = { ...second, madeOf: { ...second.madeOf, [input]: 'edited' } };
+      assert.deepEqual(commandsPerBatch([first, edited]), [1, 1], input);
+      assert.deepEqual(commandsPerBatch([first, { ...edited, scenario: 'b' }]), [2], input);
+    }
+  });
 });
 
 describe('the latest results on the dashboard', () => {
