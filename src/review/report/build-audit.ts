@@ -8,7 +8,6 @@ import {
   type Assessment,
   type SampledReading,
 } from '../sampling/assess-failures.ts';
-import { listStoppedNodes } from '../lab/failures.ts';
 import { explainUnconfirmed } from '../sampling/boot-check.ts';
 import type { ScheduledCase } from '../sampling/scheduled-case.ts';
 import type { SaveScenario } from './build-differences.ts';
@@ -44,15 +43,16 @@ export function buildAudit(
   };
 }
 
-/** An audit leaves out the traffic of a stopped node. If no other traffic remains in any failure, it has tested nothing. */
+/** An audit excuses the traffic of a stopped or cut-off node. If no other traffic remains in any failure, it has tested nothing. */
 function explainUntestedTraffic(assessments: readonly Assessment[], { traffic }: ReviewSetup): readonly string[] {
-  const isUntested = ({ failure, severity }: Assessment): boolean => {
-    const stopped = listStoppedNodes(failure);
-    const running = traffic.endpoints.filter(({ node }) => !stopped.includes(node.name));
-    return severity === 'none' && stopped.length > 0 && running.length < 2;
+  const isUntested = ({ excusedNodes, severity }: Assessment): boolean => {
+    const others = traffic.endpoints.filter(({ node }) => !excusedNodes.includes(node.name));
+    return (severity === 'none' || severity === 'access') && excusedNodes.length > 0 && others.length < 2;
   };
   return assessments.length > 0 && assessments.every(isUntested)
-    ? ['Every failure stops one end of the tested traffic, so no traffic was judged. Audit the links too.']
+    ? [
+        'Every failure stops or cuts off one end of the tested traffic, so no traffic was judged. Audit a node or link between the ends.',
+      ]
     : [];
 }
 

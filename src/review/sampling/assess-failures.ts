@@ -27,6 +27,8 @@ export interface Assessment {
   /** The longest outage that ended while the failure was active. */
   readonly failover: SampledReading | undefined;
   readonly gap: string | undefined;
+  /** The nodes that the failure stops, or whose access link it cuts. Their outage is expected. */
+  readonly excusedNodes: readonly string[];
 }
 
 type AccessLinkTest = (node: string, link: string) => boolean;
@@ -114,7 +116,7 @@ function assess(
   const failover = brief.find(
     ({ of, value }) => of.phase === 'failure' && value > 0 && !cut.some((each) => each.of.key === of.key),
   );
-  return { scheduled, failure, severity, evidence, failover, gap };
+  return { scheduled, failure, severity, evidence, failover, gap, excusedNodes: [...stopped, ...leaves] };
 }
 
 /** Leaves out the loss of large packets, unless it lasts clearly longer than that of small ones on the same path. */

@@ -82,14 +82,14 @@ describe('a review of routers without loopback addresses', () => {
     });
   }
 
-  it('is inconclusive if every failure stops one end of the tested traffic', async () => {
+  it('is inconclusive if every failure stops or cuts off one end of the tested traffic', async () => {
     const pair = { links: { wire: ['h1:eth1', 'h2:eth1'] } };
     const { report } = await runModeledReview({ new: pair }, { kinds: ['node-stop'] });
     assert.equal(report.outcome, 'inconclusive');
     assert.match(report.headline, /no traffic was judged/);
     assert.equal(
       (await runModeledReview({ new: pair }, { kinds: ['node-stop', 'black-hole'] })).report.outcome,
-      'pass',
+      'inconclusive',
     );
   });
 
