@@ -14,8 +14,10 @@ export interface ActiveWireFaults {
   readonly sending: readonly string[];
 }
 
-const DROP_QUANTITIES: readonly string[] = ['cut', 'carrier', 'loss', 'refused', 'impair', 'downtime'];
-const DELAY_QUANTITIES: readonly string[] = ['delay', 'jitter', 'rate', 'impair'];
+const DROP_QUANTITIES: readonly string[] = ['cut', 'carrier', 'refused', 'downtime', 'dropped'];
+/** A step with one of these has the quantity 'dropped', unless its counter shows that it dropped no frame. */
+const COUNTED_DROP_QUANTITIES: readonly string[] = ['loss', 'impair'];
+const DELAY_QUANTITIES: readonly string[] = ['delay', 'jitter', 'rate', 'impair', 'corrupt'];
 const INJECTION_QUANTITIES: readonly string[] = ['sent', 'joined', 'announced'];
 /** The time in which all rounds of announcements are sent, with a margin for a late timer. */
 const ANNOUNCEMENT_PERIOD_NS = maxOf(ANNOUNCEMENT_TIMES_NS) + 0.2e9;
@@ -60,9 +62,13 @@ export class WireFaultTimeline {
       } else if (event.type === 'dose' || event.type === 'in-force') {
         const steps = getOrCreate(stepsByDirection, `${event.link} ${event.direction}`, () => new Map());
         const quantities = getOrCreate(steps, event.step, () => new Set());
-        if (event.type === 'dose') quantities.add(event.quantity);
-        // Corruption has no `dose` event, because netem does not count corrupted frames.
-        else if (/\bcorrupt \d/u.test(event.readBack)) quantities.add('corrupt').add('impair');
+        if (event.type === 'dose') {
+          quantities.add(event.quantity);
+          if (COUNTED_DROP_QUANTITIES.includes(event.quantity) && event.hit !== 0) quantities.add('dropped');
+        } else if (/\bcorrupt \d/u.test(event.readBack)) {
+          // Corruption has no `dose` event, because netem does not count corrupted frames.
+          for (const step of event.step.split(' ')) getOrCreate(steps, step, () => new Set()).add('corrupt');
+        }
       }
     }
     const isUnfinished = (step: string): boolean => spansByStep.get(step)?.at(-1)?.toNs === Infinity;
@@ -116,7 +122,7 @@ function buildTimeline(effects: readonly StepEffect[]): DirectionTimeline {
         // A run that ended early has no `dose` events. Any effect is then possible.
         .filter(({ quantities }) => quantities.size === 0 || selected.some((quantity) => quantities.has(quantity)))
         .map(({ step }) => step),
-    );
+    ).toSorted();
   const faults = boundaries.map(({ effect, countChange }): ActiveWireFaults => {
     const count = (activeCounts.get(effect) ?? 0) + countChange;
     if (count === 0) activeCounts.delete(effect);

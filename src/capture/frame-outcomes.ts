@@ -70,8 +70,10 @@ class DirectionTracker {
 
   readonly linkDelayNs: number;
   readonly isLinkLossy: boolean;
+  readonly getFaultsAt: (tNs: number) => ActiveWireFaults;
 
-  constructor({ delayNs = 0, lossRatio }: Impairment = {}) {
+  constructor(getFaultsAt: (tNs: number) => ActiveWireFaults, { delayNs = 0, lossRatio }: Impairment = {}) {
+    this.getFaultsAt = getFaultsAt;
     this.linkDelayNs = delayNs;
     this.#maxDelayNs = delayNs;
     this.isLinkLossy = lossRatio !== undefined;
@@ -145,12 +147,16 @@ export class FrameOutcomes {
     const tracker = getOrCreate(
       this.#trackers,
       `${link} ${direction}`,
-      () => new DirectionTracker(this.#propertiesByLink.get(link)),
+      () =>
+        new DirectionTracker(
+          (atNs) => this.#faults.getActiveFaults(link, direction, atNs),
+          this.#propertiesByLink.get(link),
+        ),
     );
     if (this.#count % EXPIRY_SWEEP.everyFrames === 0) this.#expireLost(tNs - EXPIRY_SWEEP.overdueNs);
     // An oversized packet may be segmented on the wire, so it cannot be matched with the frames that leave.
     if (bytes.length > this.#getMtu(link) + MAX_FRAME_OVERHEAD_BYTES) return;
-    const frame = { index, tNs, key: hashFrame(bytes), faults: this.#faults.getActiveFaults(link, direction, tNs) };
+    const frame = { index, tNs, key: hashFrame(bytes), faults: tracker.getFaultsAt(tNs) };
     if (isLeaving) this.#handleDeparture(tracker, frame, bytes);
     else tracker.inFlight.add(frame, bytes);
   }
@@ -195,8 +201,11 @@ export class FrameOutcomes {
         const hasUnmeasuredDelay = faults.delaying.length > 0 && tracker.typicalDelayNs(faults) === undefined;
         const dueNs = tNs + Math.max(tracker.lossTimeoutNs, hasUnmeasuredDelay ? EXPIRY_SWEEP.overdueNs : 0);
         const gap = this.#gaps[partitionPoint(this.#gaps, ({ toNs }) => toNs >= tNs)];
-        if (dueNs < (gap?.fromNs ?? this.#lastNs))
-          this.#comments.set(index, formatLossComment(faults, tracker.isLinkLossy));
+        if (dueNs >= (gap?.fromNs ?? this.#lastNs)) continue;
+        // A link that goes down also drops the frames that are waiting in its queue.
+        const exitNs = tNs + (tracker.typicalDelayNs(faults) ?? tracker.linkDelayNs);
+        const cause = faults.dropping.length > 0 ? faults : tracker.getFaultsAt(exitNs);
+        this.#comments.set(index, formatLossComment(cause, tracker.isLinkLossy));
       }
     }
   }

@@ -52,6 +52,27 @@ describe('FrameOutcomes', () => {
     assert.deepEqual(comments(events, ['in 250 x']), ['dropped by cut']);
   });
 
+  it('does not blame a step that dropped no frame', () => {
+    const events = [
+      ...activePeriod('slow', 100, 900),
+      { ...verification('slow', 'impair'), hit: 0 },
+      ...activePeriod('down', 400, 600),
+      verification('down', 'carrier'),
+    ];
+    const frames = ['in 110 x', 'out 210 x', 'in 350 y', 'in 450 z'];
+    assert.deepEqual(comments(events, frames).slice(2), ['dropped by down', 'dropped by down']);
+  });
+
+  it('finds a corruption that started together with another step', () => {
+    const events = [
+      ...activePeriod('noise', 100, 200),
+      ...activePeriod('slow', 100, 200),
+      ...['noise', 'slow'].map((step) => verification(step, 'impair')),
+      { type: 'in-force', step: 'noise slow', readBack: 'netem delay 10ms corrupt 100%', ...linkDirection },
+    ];
+    assert.deepEqual(comments(events, ['in 150 b', 'out 160 c']), [undefined, 'corrupted by noise or slow']);
+  });
+
   it('annotates a lost frame where it entered, with the active step', () => {
     const events = [
       ...activePeriod('lossy', 100, 200),
