@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { mean } from 'simple-statistics';
 import { computeMeanInterval } from '../../src/report/curves/confidence-intervals.ts';
+import { isLowerBound } from '../../src/report/format-values.ts';
 import type { Report, ReportMeasure } from '../../src/report/report.ts';
 import { median } from '../benchmark.ts';
 import type { Cell } from './page.ts';
@@ -11,8 +12,9 @@ export function formatCell(cell: Cell, reports: readonly Report[]): string {
   const ofAll = `of ${measures.length} runs`;
   const unknownCount = measures.filter(({ value }) => value === null).length;
   if (unknownCount > 0) return `no value in ${unknownCount} ${ofAll}`;
-  const partialCount = measures.filter(({ status }) => status !== 'exact').length;
-  const caveat = partialCount > 0 ? `, partly observed in ${partialCount} ${ofAll}` : '';
+  const partial = measures.filter(({ status }) => status !== 'exact');
+  const isAtLeast = partial.length > 0 && partial.every(isLowerBound);
+  const caveat = partial.length > 0 && !isAtLeast ? `, partly observed in ${partial.length} ${ofAll}` : '';
 
   const values = measures.map(({ value }) => {
     assert(typeof value === 'number', `the measure ${cell.measure} is not a number`);
@@ -21,7 +23,7 @@ export function formatCell(cell: Cell, reports: readonly Report[]): string {
   const { unit } = measures[0]!;
   const isLong = unit === 'ms' && Math.max(...values) >= 1000;
   const scaled = isLong ? values.map((value) => value / 1000) : values;
-  return summarize(scaled, isLong ? 's' : unit, cell.isMean) + caveat;
+  return `${isAtLeast ? '≥ ' : ''}${summarize(scaled, isLong ? 's' : unit, cell.isMean)}${caveat}`;
 }
 
 function findMeasure(name: string, { params, seed }: Cell['runs'][number], reports: readonly Report[]): ReportMeasure {

@@ -61,3 +61,9 @@ export function capitalizeMessage(text: string): string {
 export function toSentence(text: string): string {
   return text === '' || /[.?!…]$/u.test(text) ? capitalizeMessage(text) : `${capitalizeMessage(text)}.`;
 }
+
+/** Adds the notes of a pass, such as one about a fault without effect, which follow a semicolon in its reason. */
+export function withFaultNotes(headline: string, passReason: string): string {
+  const notes = /; ((?:no fault was|no traffic hit|traffic stayed) .*)$/u.exec(passReason)?.[1] ?? '';
+  return headline.endsWith(notes) ? headline : `${headline} (${notes})`;
+}

@@ -27,7 +27,6 @@ const PROBLEM_CATEGORIES: readonly {
 /**
  * Summarizes results, for example "1 of 3 scenarios failing, 1 running".
  * @param running the scenario name of each run in progress
- * @param pages sorted with the newest first
  */
 export function buildDashboardHeadline(
   results: readonly ScenarioState[],
@@ -48,11 +47,12 @@ export function buildDashboardHeadline(
   };
 }
 
-/** Returns the hunts and reviews whose latest result is not a pass. The runs of a sweep already count as scenarios. */
+/**
+ * Returns the hunts and reviews that did not pass. A later pass clears none, because it may have tried other faults. The
+ * runs of a sweep already count as scenarios.
+ */
 export function listProblemPages(pages: readonly ListedPage[]): readonly ListedPage[] {
-  return [...groupBy(pages, ({ kind, path, summary }) => `${kind} ${summary?.title ?? path}`).values()]
-    .flatMap((group) => group.slice(0, 1))
-    .filter(({ kind, summary }) => kind !== 'sweep' && summary?.outcome !== 'pass');
+  return pages.filter(({ kind, summary }) => kind !== 'sweep' && summary?.outcome !== 'pass');
 }
 
 function summarizeScenarios(

@@ -88,10 +88,16 @@ export function formatResolution(measure: ReportMeasure): string {
   return unit === 's' ? `± ${formatNs(shown * 1e9)}` : `± ${formatDecimal(shown, 3)} ${unit}`.trimEnd();
 }
 
+/** Returns true if the value would only have grown with the missing data, or with a longer run. */
+export function isLowerBound({ form, status, bounds }: ReportMeasure): boolean {
+  return status === 'partial' && ['time', 'longest', 'max'].includes(form) && bounds?.[1] === null;
+}
+
 /** Formats a measure for a table: '5.74 s ± 2.6 ms (n = 7)'. A value read at one point in time has no sample count. */
 export function formatMeasureCell(measure: ReportMeasure | undefined): string {
   if (measure === undefined) return '';
-  const value = `${formatMeasure(measure)} ${formatResolution(measure)}`.trimEnd();
+  const value =
+    `${isLowerBound(measure) ? 'at least ' : ''}${formatMeasure(measure)} ${formatResolution(measure)}`.trimEnd();
   return measure.form === 'value' ? value : `${value} (n = ${measure.n})`;
 }
 

@@ -253,7 +253,7 @@ function validateParam(data: ParamData, value: ParamValue): string | undefined {
     if (typeof defaultValue === 'object') return `expected ${dimensionExamples[defaultValue.dimension]}`;
     return typeof defaultValue === 'boolean'
       ? 'expected true or false'
-      : 'expected a string like the default, not a number or a boolean';
+      : 'expected a string like the default, not a number or a boolean; quotes do not change the type';
   }
   if (defaultValue.dimension !== value.dimension) return `expected ${dimensionExamples[defaultValue.dimension]}`;
   const [min, max, unit] = [data.min, data.max, data['multiple-of']].map((text) =>

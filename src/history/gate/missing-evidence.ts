@@ -134,7 +134,9 @@ function explainInexact(before: EntryMeasureList, after: EntryMeasureList): stri
   const partial = after.filter(({ status }) => status === 'partial').length;
   return [
     `has a value in ${earlierCount} of ${formatCount(before.length, 'run')} before, and in ${laterCount} of ${after.length} now`,
-    ...(partial > 0 ? [`part of its window was not observed in ${formatCount(partial, 'run')}`] : []),
+    ...(partial > 0
+      ? [`only a bound in ${formatCount(partial, 'run')}, because an outage had not ended or data is missing`]
+      : []),
   ].join('; ');
 }
 

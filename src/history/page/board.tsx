@@ -97,6 +97,8 @@ function GridRow({ row, columns }: GridRowProps) {
   const { newest } = row;
   const byBatch = new Map(row.cells.map((cell) => [cell.batch, cell]));
   const lastBatch = columns.findLast((batch) => byBatch.has(batch));
+  const regressions = selectedRegressions.value.filter((each) => each.row === row.index);
+  const isConfirmed = regressions.some((each) => each.isConfirmed);
   return (
     <li class="board-row">
       <h3>
@@ -111,7 +113,7 @@ function GridRow({ row, columns }: GridRowProps) {
       </div>
       <p class="latest-result">
         <span class={`badge ${newest.state}`}>{STATE_LABELS[newest.state]}</span>
-        {selectedRegressions.value.some((each) => each.row === row.index) && <span class="badge regressed">Worse</span>}
+        {regressions.length > 0 && <span class="badge regressed">{isConfirmed ? 'Worse' : 'May be worse'}</span>}
         {describeDashboardCell(newest)}
         {newest.batch !== visibleBatches.value.at(-1) && (
           <span class="dim"> Last result: {formatBatchName(newest.batch)}.</span>

@@ -44,8 +44,8 @@ export function ListedPages({ kind, title }: { readonly kind: ListedPage['kind']
 export function ProblemPages({ pages }: { readonly pages: readonly ListedPage[] }) {
   if (pages.length === 0) return null;
   return (
-    <section class="status-list" aria-label="Findings">
-      <h2>Findings</h2>
+    <section class="status-list" aria-label="Did not pass">
+      <h2>Did not pass</h2>
       <ul>
         {pages.slice(0, INITIAL_PAGES).map(({ kind, path, summary }) => (
           <li key={path}>

@@ -1,4 +1,4 @@
-import { formatCount, formatList, toSentence } from '../../check/format.ts';
+import { formatCount, formatList, toSentence, withFaultNotes } from '../../check/format.ts';
 import { maxOf, unique } from '../../collections/lists.ts';
 import { Header } from '../../report/html/page/header.tsx';
 import {
@@ -147,7 +147,9 @@ function describeCarriedOverRuns(runs: readonly DashboardRun[]): string {
  */
 export function describeDashboardRun({ answer, reason, outcome }: DashboardRun): string {
   if (answer === '') return toSentence(reason);
-  return outcome === 'pass' ? toSentence(answer) : `${toSentence(reason)} ${toSentence(answer)}`;
+  return outcome === 'pass'
+    ? toSentence(withFaultNotes(answer, reason))
+    : `${toSentence(reason)} ${toSentence(answer)}`;
 }
 
 function CellLinks({ cell: { state, runs } }: { readonly cell: DashboardCell }) {
@@ -195,6 +197,7 @@ function UnrepeatableRuns({ runs }: { readonly runs: readonly DashboardRun[] }) 
 function ScenarioSummary({ name }: { readonly name: string }) {
   const newest = visibleRows.value[0]?.newest;
   const isWorse = newest?.state === 'pass' && selectedRegressions.value.length > 0;
+  const isConfirmed = selectedRegressions.value.some((each) => each.isConfirmed);
   const description = dashboard.value.rows.find(({ scenario }) => scenario === name)?.description ?? '';
   return (
     <Header
@@ -202,7 +205,7 @@ function ScenarioSummary({ name }: { readonly name: string }) {
       dashboardHref="#"
       title={name}
       outcome={isWorse ? 'regressed' : (newest?.state ?? '')}
-      label={isWorse ? 'Passes, but worse' : newest && STATE_LABELS[newest.state]}
+      label={isWorse ? `Passes, but ${isConfirmed ? 'worse' : 'may be worse'}` : newest && STATE_LABELS[newest.state]}
       about={description}
       answer={newest && describeDashboardCell(newest)}
       facts={[newest ? formatBatchDateTime(newest.batch) : 'No run of this scenario matches the filters.']}

@@ -191,7 +191,7 @@ function buildStatisticsCells({ measures, spread: all, rows }: RunTable, index: 
   }
   const values = rows.map((row) => row.values[index] ?? null).filter((each) => each !== null);
   const counts = [...groupBy(values, (value) => value)].map(([value, { length }]) => `${value} ${length}x`);
-  return [name, counts.join(', ') || '-', '', '', '', '', String(values.length)];
+  return [name, counts.join(', ') || 'no exact value', '', '', '', '', String(values.length)];
 }
 
 function formatCell(value: ReportMeasure['value'] | undefined, unit: string): string {

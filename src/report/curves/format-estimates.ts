@@ -5,7 +5,7 @@ import type { CurveLayout, CurveSeries } from './curve-layout.ts';
 import { countExcluded, type Estimate, type ExclusionReason } from './estimate.ts';
 
 const EXCLUSION_LABELS: Readonly<Record<ExclusionReason, string>> = {
-  partial: 'only partly observed',
+  partial: 'cut off or incomplete',
   unknown: 'unknown',
   'no-change': 'with no change seen',
   'no-reroute': 'not rerouted',

@@ -69,6 +69,10 @@ describe('a table of a finding', () => {
   it('says that a value is unknown or incomplete', () => {
     assert.equal(getRow(makeReports([1, 1, null])), '| first | no value in 1 of 3 runs |');
     assert.match(getRow(makeReports([1, 1, 1], { status: 'partial' }))!, /1 ms, partly observed in 1 of 3 runs/u);
+    assert.match(
+      getRow(makeReports([1, 1, 1], { form: 'time', status: 'partial', bounds: [1, null] }))!,
+      /\| ≥ 1 ms \|/u,
+    );
   });
 
   it('rejects a missing run, a missing measure and an inconclusive run', () => {

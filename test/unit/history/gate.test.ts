@@ -320,7 +320,7 @@ describe('the gate', () => {
     'a value that is only a lower bound': [
       baseline,
       makeBatchEntries('b', 10, () => ({ value: 0, status: 'partial' })),
-      /has a value in 10 of 10 runs before, and in 0 of 10 now; part of its window was not observed in 10 runs/,
+      /has a value in 10 of 10 runs before, and in 0 of 10 now; only a bound in 10 runs/,
     ],
     'a measure that only the baseline lacks': [
       makeBatchEntries('a', 10, () => null),

@@ -39,7 +39,7 @@ describe('the regressions on the dashboard', () => {
 });
 
 describe('hunts and reviews in the headline of the dashboard', () => {
-  const page = (kind, outcome, title = 'lab') => ({ kind, path: title, summary: outcome && { title, outcome } });
+  const page = (kind, outcome) => ({ kind, summary: outcome && { title: 'lab', outcome } });
   for (const [title, pages, text, outcome] of [
     [
       'count if they failed',
@@ -49,13 +49,8 @@ describe('hunts and reviews in the headline of the dashboard', () => {
     ],
     ['count if they are inconclusive', [page('review', 'inconclusive')], ', but 1 review did not pass', 'inconclusive'],
     ['count if they cannot be read', [page('hunt', undefined)], ', but 1 hunt did not pass', 'inconclusive'],
-    ['do not count after a later pass', [page('hunt', 'pass'), page('hunt', 'fail')], '', 'pass'],
-    [
-      'count after a pass of another lab',
-      [page('hunt', 'pass', 'b'), page('hunt', 'fail')],
-      ', but 1 hunt failed',
-      'fail',
-    ],
+    ['do not count if they passed', [page('hunt', 'pass')], '', 'pass'],
+    ['count after a later pass', [page('hunt', 'pass'), page('hunt', 'fail')], ', but 1 hunt failed', 'fail'],
   ]) {
     it(title, () => {
       const headline = buildDashboardHeadline([{ scenario: 'a', state: 'pass' }], [], [], pages);

@@ -56,7 +56,7 @@ describe('the tables of the curves', () => {
         '12.35 [1 run]',
         '1.5 (0 to 7.9) [2 of 5 runs]',
         'no value [0 of 2 runs]',
-        'outage: no usable value in 5 of 18 runs (1 only partly observed, 4 unknown).',
+        'outage: no usable value in 5 of 18 runs (1 cut off or incomplete, 4 unknown).',
       ]) {
         assert.ok(text.includes(expected), `${expected} is not in\n${text}`);
       }
