@@ -75,6 +75,7 @@ export function evaluateGate(givenBaseline: RunSet, givenCandidate: RunSet, opti
   const allFindings = [
     ...findObjections(comparison, baseline.runs, candidate.runs),
     ...findRecentObjections(baseline.runs, candidate.runs, options),
+    ...findLastCommandObjections(baseline.runs, candidate.runs, options),
     ...findLastingObjections(baseline.runs, candidate.runs, options),
     ...batchChecks.objections,
   ];
@@ -266,6 +267,25 @@ function findRecentObjections(
   return findObjections(compareRuns(before, after, options), before, after)
     .filter(({ kind }) => kind !== 'imprecise')
     .map((finding) => ({ ...finding, why: `compared with the newest batch of the baseline: ${finding.why}` }));
+}
+
+/**
+ * Without a batch ID, commands form a batch only because they ran at about the same time. Something that chaos does not
+ * record may have changed between them, so the earlier ones must not dilute the last one.
+ */
+function findLastCommandObjections(
+  baseline: readonly RunEntry[],
+  candidate: readonly RunEntry[],
+  options: CompareOptions,
+): readonly ClassifiedFinding[] {
+  const after = [...groupRunsByScenario(candidate.filter(isConclusive)).values()].flatMap((runs) => {
+    const batch = getNewestBatchRuns(runs);
+    const last = batch.filter(({ invokedAt }) => invokedAt === batch.at(-1)?.invokedAt);
+    return last.length < batch.length && last[0]?.batchId === undefined ? last : [];
+  });
+  return findObjections(compareRuns(baseline, after, options), baseline, after)
+    .filter(({ kind }) => kind !== 'imprecise')
+    .map((finding) => ({ ...finding, why: `in the last command of the batch: ${finding.why}` }));
 }
 
 function findLastingObjections(

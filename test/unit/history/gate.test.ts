@@ -119,6 +119,17 @@ describe('the gate', () => {
     assert.match(why, /^only 5 seeds ran.*has 2 commands.*--batch-id$/);
   });
 
+  it('fails when only the last of two commands in a batch is worse', () => {
+    const runs = onDay(
+      21,
+      makeBatchEntries('b', 16, (seed) => (seed > 8 ? 2.3 : 2)),
+    );
+    const merged = runs.map((run) => (run.seed > 8 ? { ...run, invokedAt: '2026-12-21T02:10:00.000Z' } : run));
+    const before = makeBatchEntries('a', 8, () => 2);
+    assert.equal(gate(before, runs).outcome, 'nothing-worse');
+    assert.match(gate(before, merged).worse[0].why, /^in the last command of the batch: 2 s → 2\.3 s/);
+  });
+
   it('fails when the cleanup fails', () => {
     const dirty = makeBatchEntries('b', 10, noisyValue(10)).with(0, makeRunEntry({ batch: 'b', outcome: 'not-clean' }));
     assert.equal(gate(baseline, dirty).worse[0].what, 'nothing is left behind on the machine');
