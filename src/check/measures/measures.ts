@@ -176,7 +176,7 @@ function measureCondition(planned: PlannedMeasure, window: TimeSpan, context: Ch
     return { ...base, value, bounds: toMeasureBounds(bounds, 100 / lengthNs), unit: '%', resolution };
   }
   const time = { ...base, value: bounds.seen / 1e9, unit: 's', resolution: errorNs / 1e9 };
-  const cutOff = explainCutOff(planned, truth, window.toNs, context);
+  const cutOff = explainCutOff(planned, truth, window, context);
   if (cutOff === undefined) return { ...time, bounds: toMeasureBounds(bounds, 1e-9) };
   return { ...time, bounds: toMeasureBounds({ ...bounds, high: Infinity }, 1e-9), status: 'partial', notes: [cutOff] };
 }
@@ -188,7 +188,7 @@ function measureCondition(planned: PlannedMeasure, window: TimeSpan, context: Ch
 function explainCutOff(
   planned: PlannedMeasure,
   { seen, may }: Truth,
-  endNs: number,
+  { fromNs: startNs, toNs: endNs }: TimeSpan,
   context: CheckContext,
 ): string | undefined {
   const [{ times }, last] = [context, seen.at(-1)];
@@ -197,7 +197,9 @@ function explainCutOff(
   if (last.toNs === endNs && faults.some(({ toNs }) => endNs < toNs)) {
     return 'another fault ended the window while the condition was still true';
   }
-  const isOutage = (context.getDirection(planned) ?? 'lower') === 'lower';
+  // A packet that is lost by chance at the end does not undo a failover.
+  const isOutage =
+    (context.getDirection(planned) ?? 'lower') === 'lower' && last.toNs - last.fromNs > (endNs - startNs) / 2;
   const mayLastToEnd = may.some(({ fromNs, toNs }) => fromNs < last.toNs && toNs >= endNs);
   return isOutage && mayLastToEnd && faults.some(({ toNs }) => toNs === endNs)
     ? 'the condition lasted until the fault ended, so this is not a failover. Make the fault longer'
