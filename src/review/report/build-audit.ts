@@ -49,7 +49,8 @@ function explainUntestedTraffic(assessments: readonly Assessment[], { traffic }:
     const others = traffic.endpoints.filter(({ node }) => !excusedNodes.includes(node.name));
     return (severity === 'none' || severity === 'access') && excusedNodes.length > 0 && others.length < 2;
   };
-  return assessments.length > 0 && assessments.every(isUntested)
+  const singles = assessments.filter(({ failure }) => failure.parts.length === 1);
+  return singles.length > 0 && singles.every(isUntested)
     ? [
         'Every failure stops or cuts off one end of the tested traffic, so no traffic was judged. Audit a node or link between the ends.',
       ]

@@ -87,10 +87,10 @@ describe('a review of routers without loopback addresses', () => {
     const { report } = await runModeledReview({ new: pair }, { kinds: ['node-stop'] });
     assert.equal(report.outcome, 'inconclusive');
     assert.match(report.headline, /no traffic was judged/);
-    assert.equal(
-      (await runModeledReview({ new: pair }, { kinds: ['node-stop', 'black-hole'] })).report.outcome,
-      'inconclusive',
-    );
+    for (const depth of [1, 2]) {
+      const both = await runModeledReview({ new: pair }, { kinds: ['node-stop', 'black-hole'], depth });
+      assert.equal(both.report.outcome, 'inconclusive');
+    }
   });
 
   it('still finds a single point of failure that holds no tested address', async () => {
