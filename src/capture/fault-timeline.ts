@@ -17,7 +17,7 @@ export interface ActiveWireFaults {
 const DROP_QUANTITIES: readonly string[] = ['cut', 'carrier', 'refused', 'downtime', 'dropped'];
 /** A step with one of these has the quantity 'dropped', unless its counter shows that it dropped no frame. */
 const COUNTED_DROP_QUANTITIES: readonly string[] = ['loss', 'impair'];
-const DELAY_QUANTITIES: readonly string[] = ['delay', 'jitter', 'rate', 'impair', 'corrupt'];
+const DELAY_QUANTITIES: readonly string[] = ['delay', 'jitter', 'rate', 'impair'];
 const INJECTION_QUANTITIES: readonly string[] = ['sent', 'joined', 'announced'];
 /** The time in which all rounds of announcements are sent, with a margin for a late timer. */
 const ANNOUNCEMENT_PERIOD_NS = maxOf(ANNOUNCEMENT_TIMES_NS) + 0.2e9;
@@ -48,7 +48,8 @@ interface DirectionTimeline {
 export class WireFaultTimeline {
   readonly #timelines = new Map<string, DirectionTimeline>();
 
-  constructor(events: readonly RunEvent[]) {
+  /** @param corruptingSteps the IDs of the steps that corrupt frames. No event counts such frames. */
+  constructor(events: readonly RunEvent[], corruptingSteps: readonly string[] = []) {
     const spansByStep = new Map<string, ActiveSpan[]>();
     // For each link direction, the quantities (such as 'loss') that each step affected.
     const stepsByDirection = new Map<string, Map<string, Set<string>>>();
@@ -62,13 +63,10 @@ export class WireFaultTimeline {
       } else if (event.type === 'dose' || event.type === 'in-force') {
         const steps = getOrCreate(stepsByDirection, `${event.link} ${event.direction}`, () => new Map());
         const quantities = getOrCreate(steps, event.step, () => new Set());
-        if (event.type === 'dose') {
-          quantities.add(event.quantity);
-          if (COUNTED_DROP_QUANTITIES.includes(event.quantity) && event.hit !== 0) quantities.add('dropped');
-        } else if (/\bcorrupt \d/u.test(event.readBack)) {
-          // Corruption has no `dose` event, because netem does not count corrupted frames.
-          for (const step of event.step.split(' ')) getOrCreate(steps, step, () => new Set()).add('corrupt');
-        }
+        if (event.type !== 'dose') continue;
+        quantities.add(event.quantity);
+        if (COUNTED_DROP_QUANTITIES.includes(event.quantity) && event.hit !== 0) quantities.add('dropped');
+        if (event.quantity === 'impair' && corruptingSteps.includes(event.step)) quantities.add('corrupt');
       }
     }
     const isUnfinished = (step: string): boolean => spansByStep.get(step)?.at(-1)?.toNs === Infinity;

@@ -11,9 +11,11 @@ import {
 import { WireFaultTimeline } from '../../capture/fault-timeline.ts';
 import { MoveHistory } from '../../check/log/move-history.ts';
 import { errorCode, ChaosError } from '../../errors/chaos-error.ts';
+import type { ImpairParams } from '../../fault/impair/impair-schema.ts';
 import { toFileError } from '../../linux/fs/file-error.ts';
 import { FRAMES_FILE, readFrameFile, type StoredFrame } from '../../linux/packet/frame-file.ts';
 import type { Topology } from '../../lab/topology.ts';
+import type { PlannedStep } from '../../plan/plan.ts';
 import type { RunEvent } from '../../events/events.ts';
 import type { RunFile } from '../../events/run-file.ts';
 import { readStartedNs } from './daemon-logs.ts';
@@ -56,7 +58,7 @@ export function writePcapng(capturedRun: CapturedRun, request: PcapRequest, path
   const originNs = findOriginNs(directory, events);
   const linksById = new Map(topology.links.map((link) => [link.id, link]));
   const outcomes = new FrameOutcomes(
-    new WireFaultTimeline(events),
+    new WireFaultTimeline(events, listCorruptingSteps(run.plan.steps)),
     (id) => linksById.get(id)?.mtu ?? Infinity,
     topology.links,
   );
@@ -212,4 +214,10 @@ class BufferedFileWriter {
     this.#flush();
     if (this.#ownsFile) closeSync(this.#fd);
   }
+}
+
+function listCorruptingSteps(steps: readonly PlannedStep[]): readonly string[] {
+  const isCorrupting = ({ kind, params }: PlannedStep['faults'][number]): boolean =>
+    kind === 'impair' && (params as ImpairParams).impairment.corruptRatio !== undefined;
+  return steps.filter(({ faults }) => faults.some(isCorrupting)).map(({ id }) => id);
 }

@@ -15,7 +15,7 @@ const verification = (step, quantity) => ({ type: 'dose', step, quantity, ...lin
  * and 'lost 9' is a capture gap at 9 ms.
  */
 function comments(events, frames, mtu = 1500, properties = undefined) {
-  const outcomes = new FrameOutcomes(new WireFaultTimeline(events), () => mtu, [{ id: 'l', properties }]);
+  const outcomes = new FrameOutcomes(new WireFaultTimeline(events, ['noise']), () => mtu, [{ id: 'l', properties }]);
   // Add a late frame, because frames that enter shortly before the end may still be in transit.
   for (const frame of [...frames, 'in 60000 end']) {
     const [stage, ms, text] = frame.split(' ');
@@ -68,9 +68,8 @@ describe('FrameOutcomes', () => {
       ...activePeriod('noise', 100, 200),
       ...activePeriod('slow', 100, 200),
       ...['noise', 'slow'].map((step) => verification(step, 'impair')),
-      { type: 'in-force', step: 'noise slow', readBack: 'netem delay 10ms corrupt 100%', ...linkDirection },
     ];
-    assert.deepEqual(comments(events, ['in 150 b', 'out 160 c']), [undefined, 'corrupted by noise or slow']);
+    assert.deepEqual(comments(events, ['in 150 b', 'out 160 c']), [undefined, 'corrupted by noise']);
   });
 
   it('annotates a lost frame where it entered, with the active step', () => {
@@ -129,14 +128,13 @@ describe('FrameOutcomes', () => {
   });
 
   it('detects corruption as one flipped bit plus a changed checksum', () => {
-    const readBackEvent = { type: 'in-force', step: 'lossy', readBack: 'netem corrupt 5%', ...linkDirection };
-    const events = [...activePeriod('lossy', 0, 100), readBackEvent, verification('lossy', 'impair')];
+    const events = [...activePeriod('noise', 0, 100), verification('noise', 'impair')];
     const frames = ['in 1 ..bb00', 'in 2 ..bb11', 'out 2 XYbc11', 'in 3 ..dd', 'out 3 XYgg'];
     assert.deepEqual(comments(events, frames), [
-      'dropped by lossy',
+      'dropped by noise',
       undefined,
-      'corrupted by lossy',
-      'dropped by lossy',
+      'corrupted by noise',
+      'dropped by noise',
       undefined,
     ]);
   });
