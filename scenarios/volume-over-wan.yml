@@ -49,7 +49,7 @@ ready:
 timeline:
   - { id: far, at: 0s, for: 6s, impair: { link: wan, delay: $far / 2 } }
   - { id: middle, after: far, for: 6s, impair: { link: wan, delay: $middle / 2 } }
-  - { id: near, after: middle, for: $cut + 12s, impair: { link: wan, delay: $near / 2 } }
+  - { id: near, after: middle, for: $cut + 20s, impair: { link: wan, delay: $near / 2 } }
   # As in a failure inside the carrier's network, packets vanish but ARP still works.
   - id: cut
     at: near.start + uniform(10s, 11s)

@@ -42,4 +42,3 @@ expect:
     only: $restart-ospfd == true
 
 sweep: { restart-ospfd: [false, true] }
-compare: { baseline: { restart-ospfd: false } }
