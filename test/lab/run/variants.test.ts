@@ -19,7 +19,7 @@ timeline:
   - { id: first, at: 1s, for: $length, black-hole: { link: wire } }
   - { id: second, after: first + 1s, for: 3s, only: short, black-hole: { link: wire } }
 measure:
-  outage: { time: not ping.answered, of: first.start }
+  outage: { time: not ping.answered, during: first }
 compare:
   baseline: long
   expect:
