@@ -19,7 +19,7 @@ const PAGES: readonly [path: string, navigation: string, outcome: string, answer
   ['failing/index.html#scenario=stp-silent-cut', 'Dashboard/Scenario', 'fail', /Failed: "users are served/],
   ['worse/index.html', 'Dashboard', 'regressed', /^The scenario passes, but 1 measure got worse$/],
   ['passing/index.html', 'Dashboard', 'pass', /^The scenario passes$/],
-  ['reports/index.html', 'Dashboard', 'fail', /failing.*hunts? .*reviews? /],
+  ['reports/index.html', 'Dashboard', 'fail', /^(?=.*1 hunt failed).*2 reviews failed/],
   ['empty/index.html', 'Dashboard', '', /^No runs$/],
   ['reports/table-fail.html', 'Dashboard/Sweep', 'fail', /fail/i],
   ['reports/table-pass.html', 'Dashboard/Sweep', 'pass', /pass|outage/i],
