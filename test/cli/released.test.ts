@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -11,6 +10,7 @@ import { listProblemPages } from '../../src/history/headline.ts';
 import { readLabLock } from '../../src/image/locks/lab-lock.ts';
 import { findHistory, readHistory } from '../../src/runner/history/read-history.ts';
 import { useTempDirectory } from '../scratch.ts';
+import { unpackFixture } from '../unpack-fixture.ts';
 import { chaos, runInProcess } from './chaos.ts';
 
 /**
@@ -181,7 +181,7 @@ describe('files that a release has written', () => {
     for (const format of formats) {
       const [title, test] = TESTS[format];
       it(`${release}: ${title}`, () => {
-        execFileSync('tar', ['--no-same-owner', '-xJf', join(RELEASED, release, `${format}.tar.xz`), '-C', path()]);
+        unpackFixture(join(RELEASED, release, `${format}.tar.xz`), path());
         return test();
       });
     }

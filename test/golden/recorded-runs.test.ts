@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -9,6 +8,7 @@ import { readEvents } from '../../src/check/log/read-log.ts';
 import { evaluateLogs } from '../../src/report/render-reports.ts';
 import { readRunFile } from '../../src/runner/directory/run-directory.ts';
 import { useTempDirectory } from '../scratch.ts';
+import { unpackFixture } from '../unpack-fixture.ts';
 import { assertGolden } from './golden.ts';
 
 /**
@@ -45,7 +45,7 @@ describe('the recorded runs', () => {
   });
 
   function readRecording(file: string) {
-    execFileSync('tar', ['--no-same-owner', '-xJf', join(root, 'test/golden', file), '-C', path()]);
+    unpackFixture(join(root, 'test/golden', file), path());
     const [events, host] = ['events', 'host'].map((name) => readFileSync(join(path(), `${name}.ndjson`), 'utf8'));
     return { run: readRunFile(path()), events: readEvents(events).records, digest: computeLogChecksum(events), host };
   }
