@@ -12,6 +12,8 @@ const SAMPLED_FILES = [
   ['unit/history/error-rates', seeds(1000)],
   ['unit/review/error-rates', seeds(1000)],
   ['unit/report/document/renderers', seeds(1000)],
+  ['unit/plan/target/roles', seeds(200)],
+  ['unit/probe/requests/search-pattern', seeds(100)],
   ['lab/clab/containerlab-validate', seeds(150)],
   ['lab/compose/config/config-differential', seeds(200)],
   ['lab/containerlab/life-cycle-differential', seeds(6)],
