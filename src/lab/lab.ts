@@ -110,6 +110,8 @@ export interface StartedNode {
   readonly services: readonly NodeService[];
   /** Identifies the Docker container, so that another process can find it. */
   readonly container?: ContainerRef;
+  /** Pauses `container`. It first waits for the programs that Docker is starting there, which can take seconds. */
+  pauseContainer?(): Promise<void>;
   /** Set for an application container. It is powered off whenever its command does not run. */
   readonly status?: ContainerStatus | undefined;
   /** The power switch, or null if the driver has none. */
@@ -197,8 +199,6 @@ export interface NodeService {
   start(): Promise<void>;
   /** Delays the restarts of the node's restart policy until the returned function is called. */
   holdRestarts?(): () => void;
-  /** Resolves when a start in progress has created the main process, or has failed. Docker can take seconds for that. */
-  waitForSpawn?(): Promise<void>;
   /** Returns the configuration warnings logged so far, plus a warning if the daemon exited unexpectedly. */
   getWarnings?(): readonly ServiceWarning[];
   /**

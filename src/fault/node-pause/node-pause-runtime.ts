@@ -14,8 +14,6 @@ import { formatCount } from '../../scenario/format-count.ts';
  */
 export const injectNodePause: InjectNodeFault = injectInEachNode(async (node, context) => {
   await holdRestarts(node, node.services, context);
-  // If Docker pauses a container while it starts a program there, the start fails or Docker hangs.
-  for (const service of node.services) await service.waitForSpawn?.();
   if (node.container !== undefined) return pauseContainer(node, node.container, context);
   if (processesInNode(node).length === 0) return `${node.name}: no processes to pause; its links drop all packets`;
   return freezeProcesses(node, () => processesInNode(node), context);
@@ -26,15 +24,16 @@ export const injectNodePause: InjectNodeFault = injectInEachNode(async (node, co
  * forks.
  */
 async function pauseContainer(
-  { name, netnsFd }: StartedNode,
+  node: StartedNode,
   containerRef: ContainerRef,
   { undo, reportPause }: NodeFaultContext,
 ): Promise<string> {
+  const { name, netnsFd } = node;
   const container = (await createDockerClient(containerRef.docker)).getContainer(containerRef.id);
   await undo.step({
     about: `${name}: unpause the container`,
     apply: async () => {
-      await container.pause();
+      await node.pauseContainer?.();
       reportPause?.();
     },
     undo: { do: 'container', node: name, container: containerRef, want: 'unpaused' },

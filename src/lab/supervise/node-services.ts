@@ -109,7 +109,6 @@ class RunningService implements NodeService {
   readonly #supervisor: ServiceSupervisor | undefined;
   readonly #processes: ServiceProcesses;
   #daemon: DaemonProcess | null = null;
-  #spawning: Promise<DaemonProcess> | DaemonProcess | undefined;
   #lastExit: DaemonExit | undefined;
 
   constructor(node: ServiceNode, spec: ServiceSpec, context: LabContext) {
@@ -178,11 +177,6 @@ class RunningService implements NodeService {
     return this.#supervisor?.scheduler.hold() ?? (() => undefined);
   }
 
-  async waitForSpawn(): Promise<void> {
-    // The caller of the start reports its failure.
-    await Promise.allSettled([this.#spawning]);
-  }
-
   async #relaunch(): Promise<void> {
     // Remove the old readiness file. If a killed daemon left it behind, the new daemon would look ready immediately.
     if (this.spec.readyPath !== null) toNodePath(this.#node.initPid, this.spec.readyPath).remove();
@@ -249,7 +243,7 @@ class RunningService implements NodeService {
     let code = null as number | null;
     let willRestart = false as boolean;
     supervisor?.onLaunch();
-    this.#spawning = this.#node.startDaemon(
+    this.#daemon = await this.#node.startDaemon(
       argv,
       {
         env,
@@ -277,7 +271,6 @@ class RunningService implements NodeService {
         });
       },
     );
-    this.#daemon = await this.#spawning;
     this.#processes.onSpawned(this.pid);
     if (exitReason !== undefined) this.#daemon = null;
     if (this.pid !== null) this.process = readProcess(this.pid);

@@ -20,6 +20,7 @@ interface SandboxDockerResult {
   readonly code: number;
   readonly died: boolean;
   readonly clock: { results: string[]; notices: string[]; files: string };
+  readonly pauses: readonly unknown[];
   readonly spawns: Record<string, string>;
 }
 
@@ -67,6 +68,7 @@ describe('a private Docker on the host kernel', function () {
       assert.deepEqual(result.clock.results, ['read', 'Operation not permitted']);
       assert.match(String(result.clock.notices), /^r1: perl tried to set the clock \(adjtimex\)/);
       assert.equal(result.clock.files, '');
+      assert.deepEqual(result.pauses, Array(6).fill(['ran\n', 0, 'ran\n']));
       const { docker, direct, script, missing, paused, stopped } = result.spawns;
       assert.deepEqual(direct, docker);
       assert.match(String(direct), /NoNewPrivs:\s1/);

@@ -1,11 +1,8 @@
 import assert from 'node:assert/strict';
 import { closeSync, openSync, writeFileSync } from 'node:fs';
-import { setImmediate as nextTurn } from 'node:timers/promises';
-import { injectNodePause } from '../../../src/fault/node-pause/node-pause-runtime.ts';
 import { runExecLines } from '../../../src/lab/exec-lines.ts';
 import { planFrrStart } from '../../../src/service/daemons/frr-start.ts';
 import { startServices } from '../../../src/lab/supervise/node-services.ts';
-import { createDockerClient } from '../../../src/undo/docker.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
 describe('node services', () => {
@@ -49,36 +46,6 @@ describe('node services', () => {
     assert.equal(node.services[0].pid, 7);
     const notice = 'vtysh -b: exit code 2: line 6: % Unknown command';
     assert.deepEqual(notices, [notice, notice]);
-  });
-
-  it('pauses a container only after Docker has finished a start in progress', async () => {
-    const log = [];
-    let notifyExit, finishStart;
-    const node = {
-      name: 'r1',
-      topology: { exec: [] },
-      container: { id: 'r1', docker: `unix://${directory.path()}/docker.sock` },
-      startDaemon(_argv, _options, onExit) {
-        const isRestart = notifyExit !== undefined;
-        notifyExit = onExit;
-        return isRestart ? new Promise((resolve) => (finishStart = resolve)) : { pid: 7 };
-      },
-    };
-    const context = { runDirectory: directory.path(), signal: new AbortController().signal, onEvent: () => undefined };
-    const zebra = { name: 'zebra', argv: ['zebra'], readyPath: null };
-    await startServices(node, { services: [zebra], setUp: [], configure: [] }, context);
-    notifyExit({ code: 1, signal: null });
-    const restarted = node.services[0].start();
-    // The journal stops the fault at its first step, which would pause the container.
-    const step = ({ about }) => Promise.reject(new Error(about));
-    const paused = injectNodePause({ fault: { target: { nodes: ['r1'] } }, lab: { node: () => node }, undo: { step } });
-    const ended = paused.catch(({ message }) => log.push(message));
-    await createDockerClient(node.container.docker);
-    await nextTurn();
-    log.push('started');
-    finishStart({ pid: 8 });
-    await Promise.all([restarted, ended]);
-    assert.deepEqual(log, ['started', 'r1: unpause the container']);
   });
 
   /**

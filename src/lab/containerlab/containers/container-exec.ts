@@ -8,6 +8,7 @@ import type { CommandResult, NodeExecOptions } from '../../lab.ts';
 import type { DaemonProcess, DaemonExit, DaemonOptions } from '../../supervise/node-services.ts';
 import { TerminalText } from '../../shell/terminal-text.ts';
 import { decodeDockerExitCode, type ContainerEvents } from './container-events.ts';
+import type { WaitForProcess } from './exec-start-lock.ts';
 
 const POLL_MS = 20;
 
@@ -19,6 +20,7 @@ export async function execInContainer(
   container: Docker.Container,
   argv: readonly string[],
   options: NodeExecOptions = {},
+  onRequested?: (waitForProcess: WaitForProcess) => void,
 ): Promise<CommandResult> {
   const hasInput = options.input !== undefined;
   const exec = await container.exec({
@@ -26,6 +28,7 @@ export async function execInContainer(
     AttachStdin: hasInput,
   });
   const stream = await exec.start({ hijack: hasInput, stdin: hasInput });
+  onRequested?.(() => waitForPid(exec));
   const stdout = new BoundedOutput('stdout', options.onOutput);
   const stderr = new BoundedOutput('stderr', options.onOutput);
   demux(container, stream, toWritable(stdout), toWritable(stderr));

@@ -27,6 +27,7 @@ import type { ContainerRef } from '../../../undo/undo-action.ts';
 import type { TopologyNode } from '../../topology.ts';
 import type { ContainerEvents } from './container-events.ts';
 import { execInContainer, startInContainer } from './container-exec.ts';
+import { ExecStartLock } from './exec-start-lock.ts';
 import { ContainerSpawner } from '../../../linux/process/container-spawner.ts';
 import { canSetClock, findSearchPath, guardCommand, type GuardedCommand } from '../guarded-command.ts';
 
@@ -60,6 +61,7 @@ export class ContainerNode implements StartedNode, ServiceNode {
   #spawner: ContainerSpawner;
   #namespaceFds: NamespaceFds;
   readonly #netnsListeners = new Set<() => void>();
+  readonly #startLock = new ExecStartLock();
   readonly #connection: DockerConnection;
   /** The container's PATH. */
   readonly #searchPath: string;
@@ -160,7 +162,10 @@ export class ContainerNode implements StartedNode, ServiceNode {
   async exec(argv: readonly string[], options: NodeExecOptions = {}): Promise<CommandResult> {
     const command = this.#guard(argv, options);
     try {
-      return { ...(await execInContainer(this.dockerContainer, command.argv, options)), argv };
+      const result = await this.#startLock.runExec((onRequested) =>
+        execInContainer(this.dockerContainer, command.argv, options, onRequested),
+      );
+      return { ...result, argv };
     } catch (error) {
       if (!isPaused(error)) throw error;
       // Docker cannot exec in a paused container, but commands that undo a fault must still run.
@@ -178,10 +183,16 @@ export class ContainerNode implements StartedNode, ServiceNode {
     const isPrivileged = options.user === undefined && this.topology.settings?.container?.['privileged'] !== false;
     const prefix = options.isCommand === true ? getMarkCommand(isPrivileged) : [];
     const command = this.#guard([...prefix, ...argv], options);
-    return startInContainer(this.dockerContainer, this.#connection.events, command.argv, options, (end) => {
-      command.release();
-      onEnd(end);
-    });
+    return this.#startLock.runExec(() =>
+      startInContainer(this.dockerContainer, this.#connection.events, command.argv, options, (end) => {
+        command.release();
+        onEnd(end);
+      }),
+    );
+  }
+
+  pauseContainer(): Promise<void> {
+    return this.#startLock.runPause(() => this.dockerContainer.pause());
   }
 
   #guard(argv: readonly string[], { env, isRestart }: Pick<NodeExecOptions, 'env' | 'isRestart'>): GuardedCommand {

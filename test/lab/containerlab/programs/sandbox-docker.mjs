@@ -29,12 +29,13 @@ const { State, HostConfig } = await container.inspect();
 const user = await execInContainer(container, ['stat', '-c', '%U', '/etc/frr']);
 const failed = await execInContainer(container, ['sh', '-c', 'exit 7']);
 const clock = await trySettingClock();
+const pauses = await execDuringPauses();
 await container.kill();
 for (let tries = 0; !died && tries < 200; tries++) await sleep(50);
 const spawns = await compareSpawnWithDocker();
 events.close();
 const privileged = HostConfig.Privileged && State.Running && State.Pid > 0;
-console.log(JSON.stringify({ images, privileged, owner: user.stdout, code: failed.code, died, spawns, clock }));
+console.log(JSON.stringify({ images, privileged, owner: user.stdout, code: failed.code, died, spawns, clock, pauses }));
 await container.remove();
 await stop();
 process.exit(0);
@@ -54,6 +55,26 @@ async function trySettingClock() {
   const files = (await execInContainer(container, ['sh', '-c', 'ls -A /dev | grep chaos'])).stdout;
   node.release();
   return { results, notices, files };
+}
+
+/** Requests a pause at several points of the start of a command and a daemon, and a second command during that request. */
+async function execDuringPauses() {
+  const node = await ContainerNode.open({ name: 'r1', env: {} }, container.id, { docker, events });
+  const echo = () => node.exec(['echo', 'ran']).then(({ stdout }) => stdout, String);
+  const runDaemon = () =>
+    new Promise((resolve, reject) => {
+      node.startDaemon(['true'], { env: {}, logPath: '/dev/null' }, resolve).catch(reject);
+    }).then(({ code }) => code, String);
+  const results = [];
+  for (const delayMs of [0, 5, 10, 20, 40, 80]) {
+    const earlier = [echo(), runDaemon()];
+    await sleep(delayMs);
+    const [, later] = await Promise.all([node.pauseContainer(), echo()]);
+    await container.unpause();
+    results.push([...(await Promise.all(earlier)), later]);
+  }
+  node.release();
+  return results;
 }
 
 /** Runs the same commands through Docker and directly, in a container with few capabilities. */
