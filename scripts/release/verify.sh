@@ -11,7 +11,7 @@ work=$(mktemp -d)
 
 "$scripts/local-registry.sh" "$work" "$port" &
 registry_pid=$!
-trap 'kill "$registry_pid"; wait; rm -rf "$work"' EXIT
+trap 'kill "$registry_pid" || true; wait; rm -rf "$work"' EXIT
 until [ -f "$work/npmrc" ] && curl --silent --fail --output /dev/null "$registry/-/ping"; do
   kill -0 "$registry_pid"
   sleep 1
