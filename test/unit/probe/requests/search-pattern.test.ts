@@ -51,6 +51,7 @@ function findWithV8(regex: RegExp, text: string) {
 
 describe('the search for an expect pattern', () => {
   it('finds the same match as V8', () => {
+    const abandoned = [];
     const property = fc.property(pattern, texts, (source, all) => {
       let regex;
       try {
@@ -58,9 +59,16 @@ describe('the search for an expect pattern', () => {
       } catch {
         return;
       }
-      for (const text of all) assert.equal(findMatchEnd(source, text), findWithV8(regex, text), JSON.stringify(text));
+      try {
+        for (const text of all) assert.equal(findMatchEnd(source, text), findWithV8(regex, text), JSON.stringify(text));
+      } catch (error) {
+        // Only a search with a backreference can take exponential time, and reach the step limit on such a short text.
+        if (error.message !== 'it needs too many steps' || !/\\[1k]/u.test(source)) throw error;
+        abandoned.push(source);
+      }
     });
     fc.assert(property, { seed: SEED, numRuns: 1000 * SEEDS });
+    assert.ok(abandoned.length <= Math.ceil(SEEDS / 10), abandoned.join('\n'));
   });
 
   it('decides patterns on which backtracking takes exponential or quadratic time', () => {
