@@ -1,17 +1,19 @@
 import type { TimeSpan } from '../collections/time-span.ts';
 import type { PlannedMeasure } from '../plan/plan.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
+import { NS_PER_S } from '../scenario/units.ts';
 import { toPartialValue } from '../scenario/expression/incomplete-value.ts';
 import { getOperands } from '../scenario/expression/operands.ts';
 import { getCurrentPaths } from './bounds/earlier-terms.ts';
 import type { SignalLog } from './bounds/signal-log.ts';
+import { countUnanswered, findLatencyFlow } from './bounds/slow-requests.ts';
 import { readSegments } from './bounds/truth.ts';
 import type { RoutingLog } from './convergence/routing-log.ts';
 import { getSignalValueAt, listReportedValues, formatUnknownSignals } from './log/signal-history.ts';
 import type { CheckResult } from './result.ts';
-import { describeRunEnd } from './log/run-times.ts';
+import { explainUnanswered } from './explain/explain-samples.ts';
 import { explainSilence } from './explain/explain-silence.ts';
-import { formatList, formatNs } from './format.ts';
+import { formatList } from './format.ts';
 
 /** The recorded data of a run, from which all checks and measures (metrics) are computed. */
 export interface CheckContext extends SignalLog {
@@ -26,33 +28,24 @@ export interface CheckContext extends SignalLog {
 /** A check's findings, before an expected failure (`known:` in the scenario) is taken into account. */
 export type CheckFinding = Pick<
   CheckResult,
-  'outcome' | 'observed' | 'margin' | 'notes' | 'window' | 'periods' | 'violations' | 'unknownNs' | 'budget'
+  | 'outcome'
+  | 'observed'
+  | 'margin'
+  | 'notes'
+  | 'window'
+  | 'periods'
+  | 'violations'
+  | 'unknownNs'
+  | 'budget'
+  | 'untouched'
 >;
-
-/** Returns an inconclusive finding. The reason is shown to the user. */
-export function inconclusiveFinding(reason: string, window: TimeSpan | null = null): CheckFinding {
-  return {
-    outcome: 'inconclusive',
-    observed: 'not known',
-    margin: null,
-    notes: [reason],
-    window,
-    violations: [],
-    unknownNs: 0,
-    budget: [],
-  };
-}
 
 /**
  * Explains why an expression cannot be evaluated in a window. Returns undefined if each of its signals had a value at
  * some time in the window.
  */
 export function explainMissingData(expression: Expression, context: CheckContext, span: TimeSpan): string | undefined {
-  const missingSignals = getCurrentPaths(expression).filter((path) =>
-    listReportedValues(context.histories.get(path), { ...span, toNs: span.toNs + 1 }).every(
-      ([, value]) => toPartialValue(value) === null,
-    ),
-  );
+  const missingSignals = getCurrentPaths(expression).filter((path) => !hasData(path, expression, span, context));
   if (missingSignals.length === 0 || isDecidedWithout(missingSignals, expression, context, span)) return undefined;
   const names = formatUnknownSignals(
     missingSignals,
@@ -61,6 +54,14 @@ export function explainMissingData(expression: Expression, context: CheckContext
     (id) => context.sources.get(id)?.probe !== undefined,
   );
   return `${names} had no value in this window${explainSilence(expression, [span], context)}`;
+}
+
+/** A request that timed out gives a latency its lower bound. */
+function hasData(path: string, expression: Expression, span: TimeSpan, context: CheckContext): boolean {
+  const values = listReportedValues(context.histories.get(path), { ...span, toNs: span.toNs + 1 });
+  if (values.some(([, value]) => toPartialValue(value) !== null)) return true;
+  const flow = findLatencyFlow(path, expression, context);
+  return flow !== undefined && countUnanswered(flow, span).slow > 0;
 }
 
 /**
@@ -84,15 +85,8 @@ function isDecidedWithout(
 /** Explains why an expression has no value at a point in time. */
 export function explainMissingValue(expression: Expression, context: CheckContext, atNs: number): string {
   const { histories } = context;
+  const unanswered = explainUnanswered(expression, [{ fromNs: atNs - NS_PER_S, toNs: atNs }], context);
+  if (unanswered !== undefined) return unanswered;
   const missing = getCurrentPaths(expression).filter((path) => getSignalValueAt(histories.get(path), atNs) === null);
   return `${formatList(missing) || 'the expression'} had no value at this time${explainSilence(expression, [{ fromNs: atNs, toNs: atNs + 1 }], context)}`;
-}
-
-/** Describes the part of a window that lies after the end of the run. Returns '' if there is none. */
-export function describeUnobservedTime(span: TimeSpan, context: CheckContext): string {
-  const { endNs } = context.times;
-  if (span.toNs <= endNs) return '';
-  const reason = describeRunEnd(context.times);
-  if (span.toNs === Infinity) return `${reason} before the end of the window`;
-  return `${reason} ${formatNs(span.toNs - endNs)} before the end of the window`;
 }

@@ -6,35 +6,37 @@ import type { PlannedBudget, PlannedCheck, PlannedMeasure } from '../plan/plan.t
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { findEarlierValues } from '../scenario/expression/operands.ts';
 import { printExpression } from '../scenario/expression/print.ts';
-import { evaluateAlways } from './evaluators/always.ts';
-import { evaluateBack } from './evaluators/back.ts';
+import { askAlways } from './evaluators/always.ts';
+import { askBack } from './evaluators/back.ts';
 import { withEndlessOutages, withOpenTotals } from './bounds/ledger-totals.ts';
-import { inconclusiveFinding, type CheckContext, type CheckFinding } from './check-context.ts';
+import type { CheckContext, CheckFinding } from './check-context.ts';
+import type { Doubt } from './doubt.ts';
+import { toOpenQuestion, type Question } from './evaluators/question.ts';
+import { decideLimit, preventPass } from './limit.ts';
 import { toConditionSubject } from './explain/condition-subject.ts';
 import { withEarlierValues } from './explain/earlier-notes.ts';
-import { LONGER_RUN_ADVICE } from './explain/explain-doubt.ts';
-import { evaluateEventually } from './evaluators/eventually.ts';
-import { withLedgerProblems } from './validity/ledger-problems.ts';
-import { evaluateMeasureCheck } from './evaluators/measure-check.ts';
+import { askEventually } from './evaluators/eventually.ts';
+import { findUnreliableSignal, withLedgerProblems } from './validity/ledger-problems.ts';
+import { askMeasureCheck } from './evaluators/measure-check.ts';
 import { withMemberNotes } from './explain/member-notes.ts';
 import { withRequestFailures } from './explain/request-failures.ts';
 import type { CheckResult } from './result.ts';
-import { evaluateThat } from './evaluators/that.ts';
-import { formatCount, formatNs, formatList } from './format.ts';
-
-const EARLY_TOTAL =
-  "a ledger's total is known only at the end of the run, and may have been different before. Check it with 'at: run.end'";
-const UNFINISHED_OUTAGE = `the client had not recovered when the run ended, so its outage can have any length. ${LONGER_RUN_ADVICE}`;
+import { askThat } from './evaluators/that.ts';
+import { describeUntouched, formatCount, formatNs, formatList } from './format.ts';
 
 /**
  * Evaluates one check. If the evaluation throws, the check is inconclusive and reports the error. Other checks are not
  * affected.
  */
 export function evaluateCheck(check: PlannedCheck, context: CheckContext): CheckResult {
-  const finding = evaluateSafely(check, context);
+  const { untouched = [], ...finding } = evaluateSafely(check, context);
   const expectedFailureReason = check.known;
-  // Several budget components may produce the same note.
   const notes = unique(finding.notes);
+  const isUntouched = finding.outcome === 'pass' && untouched.length > 0 && !context.noFaults;
+  if (isUntouched)
+    notes.push(
+      `${describeUntouched(untouched)}. Either the failover lost nothing, or the check does not depend on the fault's target`,
+    );
   const failedAsExpected = expectedFailureReason !== null && finding.outcome === 'fail';
   if (failedAsExpected) notes.push(`expected failure: ${expectedFailureReason}`);
   // The expected failure usually needs the faults, so a pass in a control run does not show that it is fixed.
@@ -51,6 +53,7 @@ export function evaluateCheck(check: PlannedCheck, context: CheckContext): Check
     outcome: failedAsExpected ? 'known' : finding.outcome,
     expected: formatExpected(check),
     notes,
+    ...(isUntouched && { untouched }),
     known: expectedFailureReason,
     signals: getCheckedSignals(check),
   };
@@ -58,23 +61,37 @@ export function evaluateCheck(check: PlannedCheck, context: CheckContext): Check
 
 function evaluateSafely(check: PlannedCheck, context: CheckContext): CheckFinding {
   try {
-    const finding = withEarlierValues(check, evaluateByForm(check, context), context);
-    if (finding.outcome === 'pass' && check.vacuity !== undefined) {
-      return inconclusiveFinding(check.vacuity, finding.window);
-    }
-    const open = finding.outcome === 'pass' ? withOpenTotals(listTimedSignals(check), context) : undefined;
-    if (open !== undefined && evaluateByForm(check, open).outcome !== 'pass') {
-      return inconclusiveFinding(EARLY_TOTAL, finding.window);
-    }
-    const endless = finding.outcome === 'pass' ? withEndlessOutages(getCheckedSignals(check), context) : undefined;
-    if (endless !== undefined && evaluateByForm(check, endless).outcome !== 'pass') {
-      return inconclusiveFinding(UNFINISHED_OUTAGE, finding.window);
-    }
+    const finding = withEarlierValues(check, answer(ask(check, context), listObjections(check, context)), context);
     const explained = withMemberNotes(check, withRequestFailures(check, finding, context), context);
     return withLedgerProblems(check, explained, context);
   } catch (error) {
-    return inconclusiveFinding(`internal error in this check: ${errorMessage(error)}`);
+    return answer(toOpenQuestion(`internal error in this check: ${errorMessage(error)}`), []);
   }
+}
+
+function answer({ estimates, limit, describe }: Question, objections: readonly Doubt[]): CheckFinding {
+  const widened = [...estimates].map(
+    ([name, estimate]) =>
+      [name, { ...estimate, widenings: [...estimate.widenings, ...objections.map(preventPass)] }] as const,
+  );
+  const decision = decideLimit(new Map(widened), limit);
+  return { outcome: decision.outcome, margin: null, violations: [], unknownNs: 0, budget: [], ...describe(decision) };
+}
+
+/**
+ * Lists the reasons against a pass that do not depend on the form of the check. Some signals are logged with their final
+ * value, which is enough for a failure. A pass must also hold for the values that they may have had, or may still reach.
+ */
+function listObjections(check: PlannedCheck, context: CheckContext): readonly Doubt[] {
+  if (check.vacuity !== undefined) return [{ type: 'unavailable', reason: check.vacuity }];
+  const alternatives = [
+    { log: withOpenTotals(listTimedSignals(check), context), doubt: { type: 'early-total' } },
+    { log: withEndlessOutages(getCheckedSignals(check), context), doubt: { type: 'cut-off', by: 'run' } },
+  ] as const;
+  return alternatives.flatMap(({ log, doubt }) => {
+    const question = log && ask(check, log);
+    return question === undefined || decideLimit(question.estimates, question.limit).outcome === 'pass' ? [] : doubt;
+  });
 }
 
 /** The planner allows a measure of a bare total only where it equals the final value. */
@@ -85,21 +102,19 @@ function listTimedSignals(check: PlannedCheck): readonly string[] {
   );
 }
 
-function evaluateByForm(check: PlannedCheck, context: CheckContext): CheckFinding {
-  const undeclared = getCheckedSignals(check).filter((path) => context.histories.get(path)?.declared === null);
-  if (undeclared.length > 0) {
-    return inconclusiveFinding(`the log does not record the resolution of ${formatList(undeclared)}`);
-  }
+function ask(check: PlannedCheck, context: CheckContext): Question {
+  const unreliable = findUnreliableSignal(getCheckedSignals(check), context);
+  if (unreliable !== undefined) return toOpenQuestion(unreliable);
   switch (check.form) {
     case 'always':
     case 'never':
-      return evaluateAlways(check, context);
+      return askAlways(check, context);
     case 'back':
-      return evaluateBack(check, context);
+      return askBack(check, context);
     case 'eventually':
-      return evaluateEventually(check, context);
+      return askEventually(check, context);
     case 'that':
-      return 'at' in check ? evaluateThat(check, context) : evaluateMeasureCheck(check, context);
+      return 'at' in check ? askThat(check, context) : askMeasureCheck(check, context);
     default:
       return check satisfies never;
   }

@@ -96,6 +96,8 @@ export interface CheckResult {
   readonly violations: readonly TimeSpan[];
   readonly unknownNs: number;
   readonly budget: readonly BudgetUsage[];
+  /** The signals of a failover check, if the fault changed none of them. */
+  readonly untouched?: readonly string[];
   /** The signals that the check reads. */
   readonly signals: readonly string[];
 }
@@ -143,6 +145,8 @@ export interface MeasureResult {
   readonly unit: string;
   /** The lowest and highest number that fit the samples, in `unit`. Null is an open end. Absent without a number. */
   readonly bounds?: readonly [low: number | null, high: number | null];
+  /** Set if all samples agree with `value`, and the bounds only allow for an outage that no sample shows. */
+  readonly hasCleanSamples?: true;
   /** The typical error of the value, in `unit`. It is 0 if the value is exact, and null if the signal declares none. */
   readonly resolution: number | null;
   readonly status: MeasureStatus;

@@ -27,6 +27,22 @@ export function overlapsAny(spans: readonly TimeSpan[], { fromNs, toNs }: TimeSp
   return (spans[partitionPoint(spans, (span) => span.toNs > fromNs)]?.fromNs ?? Infinity) < toNs;
 }
 
+/** @param spans Sorted and disjoint. */
+export function coversSpan(spans: readonly TimeSpan[], { fromNs, toNs }: TimeSpan): boolean {
+  return (spans[partitionPoint(spans, (span) => span.toNs >= toNs)]?.fromNs ?? Infinity) <= fromNs;
+}
+
+/** @param spans Sorted and disjoint. */
+export function listOverlapping<Span extends TimeSpan>(
+  spans: readonly Span[],
+  { fromNs, toNs }: TimeSpan,
+): readonly Span[] {
+  return spans.slice(
+    partitionPoint(spans, (span) => span.toNs > fromNs),
+    partitionPoint(spans, (span) => span.fromNs >= toNs),
+  );
+}
+
 export function totalNs(spans: readonly TimeSpan[]): number {
   return sumBy(spans, ({ fromNs, toNs }) => toNs - fromNs);
 }

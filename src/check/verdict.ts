@@ -1,7 +1,7 @@
 import { unique } from '../collections/lists.ts';
 import type { RunClaim } from './claims.ts';
 import { decide, type Decision, type Ruling } from './decide.ts';
-import { formatCount, formatList } from './format.ts';
+import { describeUntouched, formatCount, formatList } from './format.ts';
 import type { Cause, CheckResult, ClaimResult, RunResult, VerificationAxis } from './result.ts';
 import type { RunFinding } from './run-findings.ts';
 
@@ -36,7 +36,8 @@ export function decideRun(
     outcome: failedCleanup === undefined ? decision.verdict : 'not-clean',
     reason: lacksOnlyEvidence
       ? `${passReason}, but ${problem ?? ''}`
-      : (problem ?? passReason + (isEmptiedByOnly ? EMPTY_TIMELINE_NOTE : describeIdleFaults(dose))),
+      : (problem ??
+        passReason + (isEmptiedByOnly ? EMPTY_TIMELINE_NOTE : describeIdleFaults(dose) + describeIdleChecks(checks))),
     verdict: { outcome: axis.verdict, reason: explainDecision(axis) ?? passReason },
     claims: decision.rulings.map((ruling) => toClaimResult(ruling, ruling === decisive)),
   };
@@ -95,6 +96,11 @@ function describeIdleFaults({ idle, faults }: VerificationAxis): string {
       ? []
       : [`; traffic stayed below the rate limit in ${formatSteps(belowLimit.map(({ step }) => step))}`]),
   ].join('');
+}
+
+function describeIdleChecks(checks: readonly CheckResult[]): string {
+  const signals = checks.flatMap(({ untouched = [] }) => untouched);
+  return signals.length === 0 ? '' : `; ${describeUntouched(signals)}`;
 }
 
 function formatPassReason(checks: readonly CheckResult[]): string {

@@ -154,6 +154,7 @@ export class SignalBoard {
       valueType: spec.valueType,
       unit: spec.unit,
       resolutionNs: spec.resolutionNs,
+      ...(spec.timing && { timing: spec.timing }),
     });
   }
 }

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { TimingKind } from '../scenario/signal-timing.ts';
 import type { Stored } from '../collections/stored.ts';
 import type { Dimension } from '../scenario/quantity.ts';
 import { anyName, incompleteValue, number, signalValue, text, texts, wireDirection } from './event-fields.ts';
@@ -51,6 +52,7 @@ const signalDeclaredSchema = z.object({
   unit: text,
   /** The time precision of a change. */
   resolutionNs: number,
+  timing: anyName<TimingKind>().exactOptional(),
 });
 export type SignalDeclared = Stored<typeof signalDeclaredSchema>;
 

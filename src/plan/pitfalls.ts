@@ -1,10 +1,9 @@
-import type { Expression, SignalValue } from '../scenario/expression/ast.ts';
-import { evaluate } from '../scenario/expression/evaluate.ts';
+import type { Expression } from '../scenario/expression/ast.ts';
 import type { SourcePosition } from '../errors/chaos-error.ts';
-import type { Plan, PlannedCondition, PlannedTrigger, PlannedWindow, WindowBoundary } from './plan.ts';
+import type { Plan, PlannedCondition, PlannedTrigger, WindowBoundary } from './plan.ts';
 import { formatDuration } from '../scenario/quantity-format.ts';
 import { formatWindowBoundary } from './describe/format-window-boundary.ts';
-import { LAST_FAULT } from './time/last-fault.ts';
+import { findTimeLimitProblems } from './checks/time-limits.ts';
 import { formatConditions } from './conditions.ts';
 
 /** A construct that is valid, but probably not intended. */
@@ -16,10 +15,11 @@ export interface ScenarioPitfall {
 
 /**
  * Finds checks, end conditions and triggers that wait for a `ready` condition at the start of a fault. That condition
- * is already true then, so they only test the time before the fault. Also finds failover checks that outlast their fault,
+ * is already true then, so they only test the time before the fault. Also finds time limits that a run may not decide,
  * and checks that cannot fail.
  */
-export function findPitfalls({ ready, steps, checks }: Plan): readonly ScenarioPitfall[] {
+export function findPitfalls(plan: Plan): readonly ScenarioPitfall[] {
+  const { ready, steps, checks } = plan;
   const readyTerms = new Set(ready.that.flatMap(({ expression }) => splitConjunction(expression)));
   const isTrueAtReady = (expression: Expression): boolean =>
     splitConjunction(expression).every((part) => readyTerms.has(part));
@@ -59,44 +59,7 @@ export function findPitfalls({ ready, steps, checks }: Plan): readonly ScenarioP
       hint: `to test recovery from the fault, use back: ${text}, of: ${from.of}.start, within: …`,
     });
   }
-  for (const check of checks) {
-    const isRecovery = check.form === 'back' || (check.form === 'eventually' && isTrueAtReady(check.expression));
-    if (!isRecovery || check.of.edge !== 'start') continue;
-    const faults = steps.filter(({ id }) => faultSteps.has(id));
-    const step = check.of.of === LAST_FAULT ? faults.at(-1) : faults.find(({ id }) => id === check.of.of);
-    if (step === undefined || step.keep === true || step.ends !== undefined) continue;
-    const restNs = step.endNs - step.startNs - check.of.offsetNs;
-    if (restNs <= 0 || restNs > check.withinNs) continue;
-    pitfalls.push({
-      position: check.position,
-      message: `'within' (${formatDuration(check.withinNs)}) outlasts step '${step.id}', so the check is inconclusive if ${check.text} recovers only when the fault ends`,
-      hint: `to test a failover, make the step longer than 'within'; to test the recovery after the fault, use of: ${step.id}.end`,
-    });
-  }
-  for (const check of checks) {
-    if (check.form !== 'always') continue;
-    const limitNs = Math.min(check.budget.longestNs ?? Infinity, check.budget.totalNs ?? Infinity);
-    if (limitNs === Infinity || limitNs < (getStepWindowNs(check.during, steps) ?? Infinity)) continue;
-    pitfalls.push({
-      position: check.position,
-      message: `the budget (${formatDuration(limitNs)}) is as long as its window, so the check is inconclusive if ${check.text} does not recover in that window`,
-      hint: `make step '${check.during.from.of}' longer than the budget`,
-    });
-  }
-  for (const check of checks) {
-    for (const [path, { form, window }] of 'measures' in check ? Object.entries(check.measures) : []) {
-      const lengthNs = getStepWindowNs(window, steps);
-      if ((form !== 'time' && form !== 'longest') || lengthNs === undefined) continue;
-      const evaluateWith = (ns: number): SignalValue =>
-        evaluate(check.expression, (name) => (name === path ? ns : null));
-      if (evaluateWith(lengthNs - 1) !== true || evaluateWith(Infinity) === true) continue;
-      pitfalls.push({
-        position: check.position,
-        message: `the limit of '${path}' is as long as its window (${formatDuration(lengthNs)}), so the check is inconclusive if the measured condition lasts until the window or the fault ends`,
-        hint: `make step '${window.from.of}' longer than the limit`,
-      });
-    }
-  }
+  for (const pitfall of findTimeLimitProblems(plan, isTrueAtReady)) pitfalls.push(pitfall);
   for (const [index, { id, position, starts, ends }] of steps.entries()) {
     const isFirstFault = !steps.slice(0, index).some((step) => faultSteps.has(step.id));
     if (isFirstFault && ends?.type === 'condition' && areTrueAtReady(ends.conditions)) {
@@ -116,15 +79,6 @@ export function findPitfalls({ ready, steps, checks }: Plan): readonly ScenarioP
     }
   }
   return pitfalls;
-}
-
-/** Returns the greatest length of a window that belongs to one step with a fixed duration. */
-function getStepWindowNs({ from, to, endsAtNextFault }: PlannedWindow, steps: Plan['steps']): number | undefined {
-  const step = steps.find(({ id, ends }) => id === from.of && ends === undefined);
-  if (step === undefined) return undefined;
-  const locate = ({ edge, offsetNs }: WindowBoundary): number => step[`${edge}Ns`] + offsetNs;
-  if (endsAtNextFault === true && step.keep !== true && locate(from) < step.endNs) return step.endNs - locate(from);
-  return from.of === to.of ? locate(to) - locate(from) : undefined;
 }
 
 /**

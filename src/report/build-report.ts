@@ -80,7 +80,7 @@ export function buildReport(source: ReportSource): Report {
     checks: toReportChecks(source),
     ...(result.reached !== undefined && { reached: result.reached.map(toReportReached) }),
     ...(run.plan.compare !== undefined && { compare: run.plan.compare }),
-    measures: result.measures.map(({ window, windowText, notes, ...rest }) => ({
+    measures: result.measures.map(({ window, windowText, notes, hasCleanSamples: _, ...rest }) => ({
       ...rest,
       window: windowText,
       span: toOptionalSpan(window),

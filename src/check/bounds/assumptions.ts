@@ -2,6 +2,7 @@
  * Every leniency in reading signals. Without these assumptions, samples would prove nothing about the time between
  * them. docs/concepts/model.md explains each one under the same name. No other code may tolerate missing data.
  */
+import { maxOf, minOf } from '../../collections/lists.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import { JITTER_RATIO } from '../../events/sample-jitter.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';
@@ -40,7 +41,7 @@ export interface ReadWindow extends TimeSpan {
 const REACTION_NS = 10e6;
 
 /**
- * "One change per sample": a signal changes at most once between two samples. Returns the earliest time of a change
+ * "One change per sample": a change that a sample shows is the only one since the previous sample. Returns the earliest time of a change
  * that a sample showed at `atNs`. Jitter never moves the previous sample across the start or end of the window.
  */
 export function getEarliestChangeNs(atNs: number, resolutionNs: number, { fromNs, toNs }: TimeSpan): number {
@@ -54,12 +55,30 @@ export function isSameSample(apartNs: number, resolutionNs: number): boolean {
 }
 
 /**
- * "Requests belong to their send time": the last request of a period stands for the time until the next request.
+ * "Requests of a window": the last request of a period stands for the time until the next request.
  * Returns how far its latency reaches into a neighboring period that has none.
  */
 export function getLatencyOverlapNs(intervalNs: number, periodNs: number): number {
   return Math.min(intervalNs, periodNs / 2 - 1);
 }
+
+/** "Usual latency": an answer has waited if it takes over twice as long as the one before, and a tenth of an interval more. */
+export function isWait(extraNs: number, usualNs: number, intervalNs: number): boolean {
+  return extraNs > Math.max(usualNs, intervalNs / 10);
+}
+
+/** "Usual latency": returns how long a request can take without having waited, given the latencies before it. */
+export function getUsualLatencyNs(latencies: readonly number[]): number {
+  return Math.min(maxOf(latencies), 2 * minOf(latencies));
+}
+
+/** "Light loss has no latency": the answers show the latency of a window that lost at most a tenth of its requests. */
+export function isLightLoss(lostCount: number, sentCount: number): boolean {
+  return 10 * lostCount <= sentCount;
+}
+
+/** "Recurring episodes" needs this many earlier ones. */
+export const MIN_RECURRENCES = 3;
 
 /** "Cause before effect": the last samples before a fault starts or ends show the state that it found. */
 export function getLastTimeBeforeNs({ beganNs }: FaultBoundary): number {
@@ -84,8 +103,7 @@ export function findValueBeforeStep(path: string, atNs: number, log: SignalLog):
   const reachNs = Math.round(resolutionNs * (1 + JITTER_RATIO));
   // The step can cut off a request or a poll that began before it.
   const inFlight = { fromNs: atNs - (probe?.timeoutNs ?? 0), toNs: atNs };
-  const [lostNs = atNs, isAnswered] =
-    listLoggedValues(log.histories.get(`${probe?.id}.answered`), inFlight).at(-1) ?? [];
+  const [lostNs = atNs, isAnswered] = listLoggedValues(probe?.answered, inFlight).at(-1) ?? [];
   const toNs = isAnswered === false && lostNs > inFlight.fromNs ? lostNs : atNs;
   const recent = listLoggedValues(history, { fromNs: toNs - reachNs - 1, toNs });
   const value = recent.findLast(([, each]) => each !== null)?.[1] ?? null;
@@ -137,7 +155,7 @@ export function excuseEdges(
   faults: Readonly<Record<'first' | 'last', FaultBoundary | undefined>>,
 ): readonly SignalChange[] {
   const inner = withoutFaultMargins(window, timing);
-  // "Requests belong to their send time": only the requests that were sent in a window describe it.
+  // "Requests of a window": only the requests that were sent in a window describe it.
   const intervalNs = timing.average === undefined ? timing.probe?.intervalNs : undefined;
   // "Immediate reactions": a state that ends or begins this close to a fault boundary lies on its other side.
   const isEventTimed = timing.probe === undefined && timing.resolutionNs <= REACTION_NS;

@@ -1,13 +1,14 @@
 import { maxOf, sumBy } from '../../collections/lists.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import type { ProbeSecond } from '../../events/events.ts';
+import { summarizesRequests } from '../../scenario/signal-timing.ts';
 import { decodeDelays } from '../../probe/packets/delay-samples.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
 import { collectRequests } from '../log/probe-log.ts';
 import { getSignalFlow, listLoggedValues, type SignalHistory } from '../log/signal-history.ts';
 import { getLatencyOverlapNs, toExactChange, type SignalChange } from './assumptions.ts';
-import type { SignalLog, SignalTiming } from './signal-log.ts';
+import { getSignalTiming, type SignalLog, type SignalTiming } from './signal-log.ts';
 import { withSlidingSeconds } from './sliding-seconds.ts';
 
 /**
@@ -39,7 +40,7 @@ export function readAverageChanges(
       latestNs: atNs > Math.max(fromNs, toNs - overNs) ? window.toNs : atNs,
     }));
   }
-  const phaseNs = log.probes.seconds.get(getSignalFlow(path))?.[0]?.since ?? 0;
+  const phaseNs = probe?.seconds[0]?.since ?? 0;
   const getPeriodStartNs = (ns: number): number => phaseNs + Math.floor((ns - phaseNs) / overNs) * overNs;
   const [firstNs, lastNs] = [getPeriodStartNs(fromNs) + overNs, getPeriodStartNs(toNs - 1)];
   const inner = firstNs < lastNs ? listValues(firstNs, lastNs) : [];
@@ -66,15 +67,15 @@ function withCrossingSlots(
   intervalNs: number,
   log: SignalLog,
 ): readonly SignalChange[] {
-  const probe = getSignalFlow(path);
-  const slotNs = log.probes.seconds.get(probe)?.find(({ delaySlotNs }) => delaySlotNs)?.delaySlotNs;
+  const { kind, probe } = getSignalTiming(path, log);
+  const slotNs = probe?.seconds.find(({ delaySlotNs }) => delaySlotNs)?.delaySlotNs;
   const [first, ...rest] = changes;
   if (slotNs === undefined || first === undefined) return changes;
   const hasLoss = (span: TimeSpan): boolean =>
-    listLoggedValues(log.histories.get(`${probe}.answered`), span).some(([, value]) => value === false);
+    listLoggedValues(probe?.answered, span).some(([, value]) => value === false);
   const widen = (startNs: number): SignalValue =>
     summarizeRequests(path, { fromNs: startNs, toNs: startNs + NS_PER_S + slotNs }, log) ?? null;
-  const isLoss = path.endsWith('.loss');
+  const isLoss = kind === 'loss';
   const isHeadExact = isLoss && !hasLoss({ fromNs: fromNs + intervalNs, toNs: fromNs + slotNs });
   const head = [
     toExactChange(path, widen(fromNs - slotNs), -Infinity),
@@ -122,19 +123,14 @@ export function dateByRequest(path: string, log: SignalLog): SignalHistory | und
  * Computes a probe's per-second signal from the requests that were sent in a span. Returns undefined if the log does not
  * have them.
  */
-export function summarizeRequests(
-  path: string,
-  span: TimeSpan,
-  { probes, histories }: SignalLog,
-): SignalValue | undefined {
-  const probe = getSignalFlow(path);
-  const seconds = probes.seconds.get(probe);
-  if (seconds?.[0]?.delays === undefined || path.endsWith('.writes')) return undefined;
-  if (listLoggedValues(histories.get(`${probe}.answered`), span).some(([, value]) => value === null)) return null;
-  const { delayCounts, lostCount } = collectRequests(seconds, span);
+export function summarizeRequests(path: string, span: TimeSpan, log: SignalLog): SignalValue | undefined {
+  const { kind, probe } = getSignalTiming(path, log);
+  if (probe?.seconds[0]?.delays === undefined || !summarizesRequests(kind)) return undefined;
+  if (listLoggedValues(probe.answered, span).some(([, value]) => value === null)) return null;
+  const { delayCounts, lostCount } = collectRequests(probe.seconds, span);
   const answeredCount = sumBy([...delayCounts.values()], (count) => count);
-  if (path.endsWith('.loss')) return answeredCount + lostCount === 0 ? null : lostCount / (answeredCount + lostCount);
+  if (kind === 'loss') return answeredCount + lostCount === 0 ? null : lostCount / (answeredCount + lostCount);
   if (answeredCount === 0) return null;
-  if (path.endsWith('-max')) return maxOf([...delayCounts.keys()]);
+  if (kind === 'max-latency') return maxOf([...delayCounts.keys()]);
   return Math.round(sumBy([...delayCounts], ([delayNs, count]) => delayNs * count) / answeredCount);
 }

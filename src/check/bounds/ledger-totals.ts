@@ -1,10 +1,8 @@
+import type { TimingKind } from '../../scenario/signal-timing.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';
 import { toIncompleteCount, type ReportedValue } from '../../scenario/expression/incomplete-value.ts';
-import { getSignalOwner, getSignalValueAt, toSignalHistory, type SignalHistory } from '../log/signal-history.ts';
-import type { SignalLog } from './signal-log.ts';
-
-const TOTAL = /\.(?:acked|lost|lost-span|recovered|duplicated|reordered|stale|linearizable)$/u;
-const OUTAGE = /\.outage\[/u;
+import { getSignalValueAt, toSignalHistory, type SignalHistory } from '../log/signal-history.ts';
+import { getSignalTiming, type SignalLog } from './signal-log.ts';
 
 /**
  * A ledger computes its totals at the end of the run, and logs them for the whole run, so that any check sees a bad
@@ -12,10 +10,10 @@ const OUTAGE = /\.outage\[/u;
  * totals is a range until the end, or undefined if no path is a total.
  */
 export function withOpenTotals<Log extends SignalLog>(paths: readonly string[], log: Log): Log | undefined {
-  const totals = findLedgerSignals(paths, TOTAL, log);
+  const totals = findSignals(paths, ['total', 'dated-total'], log);
   return withHistories(
     log,
-    totals.map((history) => openTotal(history, log.times.endNs - 1)),
+    totals.map((history) => openTotal(history, log)),
   );
 }
 
@@ -24,7 +22,7 @@ export function withOpenTotals<Log extends SignalLog>(paths: readonly string[], 
  * practically forever, or undefined if there is none.
  */
 export function withEndlessOutages<Log extends SignalLog>(paths: readonly string[], log: Log): Log | undefined {
-  const endless = findLedgerSignals(paths, OUTAGE, log).flatMap((history) => {
+  const endless = findSignals(paths, ['outage'], log).flatMap((history) => {
     const last = history.values.findLastIndex((value) => value !== null);
     const isUnfinished = Number(history.values[last]) > 0;
     return isUnfinished ? { ...history, values: history.values.with(last, Number.MAX_SAFE_INTEGER) } : [];
@@ -32,9 +30,9 @@ export function withEndlessOutages<Log extends SignalLog>(paths: readonly string
   return withHistories(log, endless);
 }
 
-function findLedgerSignals(paths: readonly string[], pattern: RegExp, log: SignalLog): readonly SignalHistory[] {
+function findSignals(paths: readonly string[], kinds: readonly TimingKind[], log: SignalLog): readonly SignalHistory[] {
   return paths
-    .filter((path) => pattern.test(path) && log.sources.get(getSignalOwner(path))?.kind === 'ledger')
+    .filter((path) => kinds.some((kind) => kind === getSignalTiming(path, log).kind))
     .flatMap((path) => log.histories.get(path) ?? []);
 }
 
@@ -43,17 +41,18 @@ function withHistories<Log extends SignalLog>(log: Log, changed: readonly Signal
   return { ...log, histories: new Map([...log.histories, ...changed.map((each) => [each.name, each] as const)]) };
 }
 
-function openTotal(history: SignalHistory, finalNs: number): SignalHistory {
+function openTotal(history: SignalHistory, log: SignalLog): SignalHistory {
+  const finalNs = log.times.endNs - 1;
+  const isDated = getSignalTiming(history.name, log).kind === 'dated-total';
   const fromNs = history.fromNs.filter((ns) => ns < finalNs);
-  const values = history.values.slice(0, fromNs.length).map((value) => toEarlierValue(history.name, value));
+  const values = history.values.slice(0, fromNs.length).map((value) => toEarlierValue(value, isDated));
   const final = getSignalValueAt(history, finalNs);
   if (values.at(-1) === final) return history;
   return toSignalHistory({ ...history, fromNs: [...fromNs, finalNs], values: [...values, final] });
 }
 
-function toEarlierValue(path: string, total: SignalValue): ReportedValue {
+function toEarlierValue(total: SignalValue, isDated: boolean): ReportedValue {
   // A history that is linearizable was so at every earlier time.
   if (typeof total !== 'number') return total === true ? total : null;
-  // `lost` is dated from the first lost record.
-  return toIncompleteCount([], path.endsWith('.lost') ? Math.min(1, total) : 0, total);
+  return toIncompleteCount([], isDated ? Math.min(1, total) : 0, total);
 }

@@ -1,20 +1,13 @@
 import { sumBy } from '../../collections/lists.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
-import type { Verdict } from '../result.ts';
 import { longestNs, overlapsAny, totalNs } from '../time-spans.ts';
-import type { Doubt, Truth } from './truth.ts';
+import type { DoubtfulSpan, Truth } from './truth.ts';
 
 /** The range of a quantity over all histories that fit the samples. `seen` is its value according to the samples. */
 export interface Bounds {
   readonly low: number;
   readonly high: number;
   readonly seen: number;
-}
-
-/** The one rule for a limit: it is met only if every history meets it, and missed only if every history misses it. */
-export function atMost({ low, high }: Pick<Bounds, 'low' | 'high'>, limit: number): Verdict {
-  if (high <= limit) return 'pass';
-  return low > limit ? 'fail' : 'inconclusive';
 }
 
 /** Bounds a quantity that never falls when the condition holds for more time. */
@@ -50,7 +43,7 @@ export function getEpisodes({ must, may, seen, doubts }: Truth): Bounds {
 }
 
 /** Returns how many episodes can start in a doubtful span, given whether the condition holds before and after it. */
-export function countPossibleStarts({ maxChanges }: Doubt, holdsBefore: boolean, holdsAfter: boolean): number {
+export function countPossibleStarts({ maxChanges }: DoubtfulSpan, holdsBefore: boolean, holdsAfter: boolean): number {
   const starts = Math.floor((maxChanges + Number(holdsAfter) - Number(holdsBefore)) / 2);
   return Math.max(starts, Number(!holdsBefore));
 }

@@ -1,18 +1,25 @@
-import { minOf } from '../../collections/lists.ts';
-import { collectRequests } from '../log/probe-log.ts';
 import { partitionPoint } from '../../collections/partition-point.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
+import { isInconclusiveProblem } from '../../probe/requests/failure.ts';
 import type { Expression } from '../../scenario/expression/ast.ts';
 import { isIncomplete, toPartialValue } from '../../scenario/expression/incomplete-value.ts';
+import { getStringLiterals } from '../../scenario/expression/operands.ts';
 import { findFaultBoundaryAt } from '../log/run-times.ts';
 import { findLastChangeIndex, listReportedValues } from '../log/signal-history.ts';
+import { listOverlapping } from '../time-spans.ts';
+import { findFirstAnswerNs, listWaits } from './answer-times.ts';
 import { getEarliestChangeNs, toExactChange, type SignalChange } from './assumptions.ts';
 import { dateByRequest, readAverageChanges, summarizeRequests } from './averages.ts';
-import { findFinalPoll, getSignalTiming, listPolls, type SignalLog, type SignalTiming } from './signal-log.ts';
-import { listSlowRequests, withSlowRequests } from './slow-requests.ts';
-
-/** The log rounds the send times of individual requests to this precision. */
-const SEND_TIME_ERROR_NS = 1000;
+import { replacePeriods } from './replace-periods.ts';
+import {
+  findFinalPoll,
+  getSignalTiming,
+  isRequestResult,
+  listPolls,
+  type SignalLog,
+  type SignalTiming,
+} from './signal-log.ts';
+import { findLatencyFlow, findLatencyRange, hasHeavyLoss, withSlowRequests } from './slow-requests.ts';
 
 /** Returns the changes of a signal that can affect a window, in order. The first one gives the initial value. */
 export function readChanges(
@@ -22,10 +29,12 @@ export function readChanges(
   log: SignalLog,
 ): readonly SignalChange[] {
   const timing = getSignalTiming(path, log);
-  const changes =
+  const logged =
     timing.average === undefined
-      ? readSampledChanges(path, window, timing.resolutionNs, log)
-      : withSlowRequests(readAverageChanges(path, window, timing, log), path, expression, window, log);
+      ? withoutInconclusiveProblems(readSampledChanges(path, window, timing.resolutionNs, log), timing, expression)
+      : readAverageChanges(path, window, timing, log);
+  const completed = withSlowRequests(logged, path, expression, window, log);
+  const changes = log.countsWaits === true ? withWaitsAsFailures(completed, path, timing, window) : completed;
   const inFlightFromNs = findInFlightStartNs(changes, timing, window, log);
   return changes.map((change) =>
     change.atNs >= inFlightFromNs && change.atNs > window.fromNs
@@ -44,14 +53,62 @@ export function readChangesAt(
   atNs: number,
   log: SignalLog,
 ): readonly SignalChange[] {
-  const { resolutionNs, lagNs, average } = getSignalTiming(path, log);
-  const changes = readSampledChanges(path, { fromNs: atNs, toNs: atNs + 1 }, Math.max(resolutionNs, lagNs), log);
-  if (average === undefined) return changes;
+  const timing = getSignalTiming(path, log);
+  const { kind, resolutionNs, lagNs, average } = timing;
+  const moment = { fromNs: atNs, toNs: atNs + 1 };
+  const logged = readSampledChanges(path, moment, Math.max(resolutionNs, lagNs), log);
+  const changes = withoutInconclusiveProblems(logged, timing, expression);
+  if (average === undefined)
+    return withSlowRequests(changes, path, expression, { ...moment, toNs: atNs + resolutionNs }, log);
   // The second that ends at this moment can differ from both of the fixed seconds that it overlaps.
   const second = { fromNs: atNs - average.overNs, toNs: atNs };
-  const slow = listSlowRequests(path, second, log, expression).length > 0 ? [Infinity] : [];
-  const values = [summarizeRequests(path, second, log), ...slow].filter((value) => value !== undefined);
-  return [...changes, ...values.map((value) => ({ ...toExactChange(path, value, Infinity), earliestNs: atNs }))];
+  const flow = findLatencyFlow(path, expression, log);
+  const range =
+    flow && findLatencyRange(flow, second, { isMax: kind === 'max-latency', countsLoss: hasHeavyLoss(flow, second) });
+  if (range !== undefined) return [{ ...toExactChange(path, null, atNs), range }];
+  const value = summarizeRequests(path, second, log);
+  return value === undefined ? changes : [...changes, { ...toExactChange(path, value, Infinity), earliestNs: atNs }];
+}
+
+/**
+ * A request without a result could have had any problem, unless the condition asks for its very reason. Otherwise,
+ * `never: db.problem == "exit"` would pass although the program never ran.
+ */
+function withoutInconclusiveProblems(
+  changes: readonly SignalChange[],
+  { kind }: SignalTiming,
+  expression: Expression,
+): readonly SignalChange[] {
+  if (kind !== 'problem' || (expression.type === 'signal' && expression.definition === undefined)) return changes;
+  const named = new Set<unknown>(getStringLiterals(expression));
+  return changes.map((change) =>
+    isInconclusiveProblem(change.value) && !named.has(change.value) ? { ...change, value: null } : change,
+  );
+}
+
+/** Makes the result of a request false while it waits. The signals that follow from the results are then unknown. */
+function withWaitsAsFailures(
+  changes: readonly SignalChange[],
+  path: string,
+  timing: SignalTiming,
+  window: TimeSpan,
+): readonly SignalChange[] {
+  const { kind, probe } = timing;
+  if (probe === undefined || !['answered', 'ok', 'loss', 'problem'].includes(kind ?? '')) return changes;
+  const value = isRequestResult(timing) ? false : null;
+  const replacements = listOverlapping(listWaits(probe), window).map(({ fromNs, toNs, errorNs }) => ({
+    start: {
+      ...toExactChange(path, value, fromNs),
+      earliestNs: getEarliestChangeNs(fromNs, probe.intervalNs + errorNs, window),
+    },
+    end: {
+      atNs: toNs,
+      sampledNs: toNs,
+      earliestNs: Math.max(fromNs + 1, toNs - probe.intervalNs - errorNs),
+      latestNs: toNs + errorNs,
+    },
+  }));
+  return replacePeriods(changes, replacements);
 }
 
 /** Dates each change between the sample that showed it and the previous sample. */
@@ -59,8 +116,7 @@ function readSampledChanges(path: string, window: TimeSpan, reachNs: number, log
   const { endNs } = log.times;
   const polls = listPolls(path, log);
   const finalPoll = findFinalPoll(path, log);
-  const history =
-    getSignalTiming(path, log).isSingleRequest === true ? dateByRequest(path, log) : log.histories.get(path);
+  const history = getSignalTiming(path, log).isSingleRequest ? dateByRequest(path, log) : log.histories.get(path);
   const toNs = window.toNs + reachNs;
   let previousNs = -Infinity;
   return listReportedValues(history, { fromNs: window.fromNs, toNs }).flatMap(([loggedNs, reported]) => {
@@ -85,20 +141,15 @@ function findInFlightStartNs(
   changes: readonly SignalChange[],
   { probe, average, resolutionNs }: SignalTiming,
   { toNs }: TimeSpan,
-  { histories, times, probes }: SignalLog,
+  { histories, times }: SignalLog,
 ): number {
   const boundary = findFaultBoundaryAt(times, toNs);
   if (probe === undefined || boundary === undefined) return Infinity;
-  const { fromNs = [], values = [] } = histories.get(`${probe.id}.answered`) ?? histories.get(`${probe.id}.ok`) ?? {};
+  const { fromNs = [], values = [] } = probe.answered ?? histories.get(`${probe.id}.ok`) ?? {};
   const index = findLastChangeIndex(fromNs, toNs - 1);
   const changedNs = fromNs[index] ?? -Infinity;
   const isInFlight = values[index] === (boundary.edge === 'end') && changedNs >= toNs - probe.timeoutNs;
-  // A request from the first half of the remaining time that took less than the other half was answered in time.
-  const halfNs = (toNs - changedNs) / 2;
-  const wasAnsweredInTime = (): boolean => {
-    const span = { fromNs: changedNs - SEND_TIME_ERROR_NS, toNs: changedNs + halfNs };
-    return minOf(collectRequests(probes.seconds.get(probe.id) ?? [], span).delayCounts.keys()) < halfNs;
-  };
+  const wasAnsweredInTime = (): boolean => (findFirstAnswerNs(probe, changedNs) ?? Infinity) < boundary.beganNs;
   if (isInFlight && (boundary.edge === 'start' || !wasAnsweredInTime())) {
     return changedNs - (average?.overNs ?? (resolutionNs > probe.intervalNs ? resolutionNs : 0));
   }

@@ -5,9 +5,8 @@ import type { ProbeSecond } from '../../events/events.ts';
 import { decodeDelays } from '../../probe/packets/delay-samples.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
 import { listSeconds } from '../log/probe-log.ts';
-import { getSignalFlow } from '../log/signal-history.ts';
 import { toBriefChanges, type SignalChange } from './assumptions.ts';
-import type { SignalLog } from './signal-log.ts';
+import { getSignalTiming, type SignalLog } from './signal-log.ts';
 
 /**
  * A probe reports fixed seconds, whose phase is arbitrary. A second that spans two of them can have a higher or lower
@@ -21,9 +20,10 @@ export function withSlidingSeconds(
   intervalNs: number,
   log: SignalLog,
 ): readonly SignalChange[] {
-  if (path.endsWith('-max')) return changes;
-  const isLoss = path.endsWith('.loss');
-  const seconds = listSeconds(log.probes.seconds.get(getSignalFlow(path)) ?? [], window);
+  const { kind, probe } = getSignalTiming(path, log);
+  if (kind === 'max-latency') return changes;
+  const isLoss = kind === 'loss';
+  const seconds = listSeconds(probe?.seconds ?? [], window);
   const getValueAt = (ns: number): SignalChange['value'] =>
     changes[partitionPoint(changes, ({ atNs }) => atNs > ns) - 1]?.value ?? null;
   const added = seconds.flatMap((later, i) => {

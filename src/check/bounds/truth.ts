@@ -26,10 +26,10 @@ export interface Truth {
   /** The latest samples showed no value at all. */
   readonly unknown: readonly TimeSpan[];
   /** The parts of `may` that are not in `must`. */
-  readonly doubts: readonly Doubt[];
+  readonly doubts: readonly DoubtfulSpan[];
 }
 
-export interface Doubt extends TimeSpan {
+export interface DoubtfulSpan extends TimeSpan {
   /** 'timing' means that the data is complete, but does not date a change precisely enough. */
   readonly cause: 'no-data' | 'timing' | 'short-window';
   /** The signals that changed in this span. */
@@ -143,10 +143,10 @@ function blurAverages(
   log: SignalLog,
 ): Truth['extent'] {
   const periods = new Map<number, number>();
-  for (const { path, atNs } of samples.flatMap(({ changes }) => changes)) {
+  for (const { path, atNs, earliestNs, latestNs } of samples.flatMap(({ changes }) => changes)) {
     const overNs = getSignalTiming(path, log).average?.overNs;
     if (overNs === undefined) continue;
-    for (const ns of [atNs, atNs - 1, window.fromNs, window.toNs]) periods.set(ns, overNs);
+    for (const ns of [atNs, earliestNs, latestNs, window.fromNs, window.toNs]) periods.set(ns, overNs);
   }
   const getBlurNs = (ns: number): number => periods.get(ns) ?? 0;
   const widened = may.map(({ fromNs, toNs }) => ({ fromNs: fromNs - getBlurNs(fromNs), toNs: toNs + getBlurNs(toNs) }));
@@ -165,7 +165,7 @@ function createDoubtDescriber(
   gaps: readonly TimeSpan[],
   window: TimeSpan,
   { histories }: SignalLog,
-): (span: TimeSpan) => Doubt {
+): (span: TimeSpan) => DoubtfulSpan {
   const resolutions = getSampledPaths(expression).map((path) => getSignalResolutionNs(histories.get(path)));
   const finestNs = minOf(resolutions);
   const inWindow = samples.filter(({ earliestNs, latestNs }) => latestNs > window.fromNs && earliestNs < window.toNs);

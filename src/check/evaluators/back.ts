@@ -1,102 +1,124 @@
+import type { TimeSpan } from '../../collections/time-span.ts';
 import type { PlannedCheck } from '../../plan/plan.ts';
-import { atMost, getLastEnd } from '../bounds/quantities.ts';
+import { fromBounds } from '../../scenario/expression/partial-value.ts';
+import { withoutRequestsInFlight } from '../bounds/answer-times.ts';
+import { readEpisodes, withWaits, type Episodes } from '../bounds/episodes.ts';
+import { getLastEnd } from '../bounds/quantities.ts';
 import { getSlowestNs, getStalenessNs } from '../bounds/signal-log.ts';
-import { readTruth } from '../bounds/truth.ts';
-import {
-  inconclusiveFinding,
-  describeUnobservedTime,
-  explainMissingData,
-  type CheckContext,
-  type CheckFinding,
-} from '../check-context.ts';
+import { explainMissingData, type CheckContext } from '../check-context.ts';
+import type { Doubt } from '../doubt.ts';
 import { toConditionSubject, describeConstantCondition } from '../explain/condition-subject.ts';
-import { explainMissingTime, explainTiming, explainTooClose } from '../explain/explain-doubt.ts';
-import { explainLateOutage, explainMissingFailover } from './failover.ts';
-import { findFaultBoundaryAt, findNextFaultBoundary } from '../log/run-times.ts';
+import { explainDoubts } from '../explain/explain-doubt.ts';
+import { formatNs } from '../format.ts';
+import { atMost, preventPass, type Estimate } from '../limit.ts';
+import { findNextFaultBoundary } from '../log/run-times.ts';
+import { dateRecoveryByAnswer, toLaterWait, toUnseenOutage, type RecoveryTime } from '../measures/recovery-time.ts';
 import { totalNs } from '../time-spans.ts';
 import { resolveBoundary } from '../windows.ts';
-import { formatNs } from '../format.ts';
+import { listLateOutages, listMissingFailovers, listUntouchedSignals } from './failover.ts';
+import { toOpenQuestion, type Question } from './question.ts';
 
 type BackCheck = Extract<PlannedCheck, { form: 'back' }>;
 
+interface BackObservation {
+  readonly window: TimeSpan;
+  /** The event that ended the window, such as "step 'cut' ended". */
+  readonly ending: string;
+  readonly outages: Episodes;
+  readonly recovery: RecoveryTime;
+}
+
 /**
- * Evaluates a recovery check, `back: EXPR`. The last outage must end at most `within` after a boundary, such as the
- * start or end of a step. The observation ends when a fault first starts or ends after that deadline, or with the run.
+ * `back: EXPR` limits the time from a boundary, such as the start or end of a step, to the end of the last outage. The
+ * observation ends when a fault first starts or ends after the deadline, or with the run.
  */
-export function evaluateBack(check: BackCheck, context: CheckContext): CheckFinding {
+export function askBack(check: BackCheck, context: CheckContext): Question {
   const { expression, withinNs } = check;
   const { times } = context;
   const boundary = resolveBoundary(check.of, times);
-  if (!boundary.found) return inconclusiveFinding(boundary.reason);
+  if (!boundary.found) return toOpenQuestion(boundary.reason);
   const fromNs = boundary.atNs;
-  if (fromNs >= times.endNs) return inconclusiveFinding('the run ended before this check could start');
-  const deadlineNs = fromNs + withinNs;
-  const { atNs: toNs, text: ending } = findNextFaultBoundary(times, deadlineNs) ?? {
-    atNs: times.endNs,
-    text: 'the run ended',
-  };
+  if (fromNs >= times.endNs)
+    return toOpenQuestion("the run ended before this check could start. Make 'recovery' longer");
+  const { atNs: toNs = times.endNs, text: ending = 'the run ended' } =
+    findNextFaultBoundary(times, fromNs + withinNs) ?? {};
   const window = { fromNs, toNs };
   const noDataReason = explainMissingData(expression, context, window);
-  if (noDataReason !== undefined) return inconclusiveFinding(noDataReason, window);
+  if (noDataReason !== undefined) return toOpenQuestion(noDataReason, window);
 
-  const truth = readTruth(expression, false, window, context);
-  const recovery = getLastEnd(truth, fromNs);
-  const recoveredNs = fromNs + recovery.high;
-  const resolutionNs = getSlowestNs(expression, context);
-  const minStableNs = Math.max(check.holdNs, getStalenessNs(expression, context));
-  const lastOutage = truth.seen.at(-1);
-  const isStillDown = lastOutage?.toNs === toNs;
-
-  const explainLateDoubt = (): string => {
-    const late = truth.doubts.filter((doubt) => doubt.toNs > deadlineNs);
-    const missing = explainMissingTime(late, truth, expression, context, 'at or after the time limit');
-    const last = late.at(-1);
-    if (missing !== undefined || last === undefined)
-      return missing ?? explainTooClose(recovery, withinNs, resolutionNs);
-    const timeoutNs = getSlowestNs(expression, context, ({ probe }) => probe?.timeoutNs ?? 0);
-    const next = last.toNs === toNs && timeoutNs > 0 ? findFaultBoundaryAt(times, toNs)?.edge : undefined;
-    if (next === 'start') {
-      return 'the next fault may have dropped requests that were still in flight. Test the two faults in separate runs';
-    }
-    if (next === 'end') {
-      return `the answers may have arrived only after ${ending}, because the probe waits up to ${formatNs(timeoutNs)} for each one. Lower the probe's timeout, or make the step longer`;
-    }
-    const isNearLimit = last.fromNs <= deadlineNs && recovery.seen > 0;
-    return isNearLimit
-      ? explainTooClose({ ...recovery, low: last.fromNs - fromNs }, withinNs, resolutionNs)
-      : explainTiming(last, expression, context);
-  };
-  const explainUnproven = (): string | undefined => {
-    if (isStillDown && toNs <= deadlineNs) return 'the run ended before the time limit, so recovery was not observed';
-    if (recovery.high > withinNs) return explainLateDoubt();
-    if (toNs >= deadlineNs && toNs - recoveredNs >= minStableNs) {
-      const late = lastOutage === undefined ? explainLateOutage(check, window, context) : undefined;
-      return late ?? explainMissingFailover(check, { fromNs, recoveredNs, minStableNs }, context);
-    }
-    const needed = toNs - recoveredNs < minStableNs ? `at least ${formatNs(minStableNs)}` : 'until the time limit';
-    return `the recovery was observed for only ${formatNs(toNs - recoveredNs)} before ${ending}, but it must last ${needed}`;
-  };
-  const isFailed = atMost(recovery, withinNs) === 'fail';
-  const doubt = isFailed ? undefined : explainUnproven();
-
-  const { text, valueWhenMet, valueWhenUnmet } = toConditionSubject(check);
-  const describe = (): string => {
-    if (lastOutage === undefined) return describeConstantCondition(text, valueWhenMet, truth.unknown.length > 0);
-    if (!isStillDown) return `recovered after ${formatNs(recovery.seen)}`;
-    // The outage may have begun before the observation.
-    const length = `${lastOutage.fromNs === fromNs ? 'at least ' : ''}${formatNs(toNs - lastOutage.fromNs)}`;
-    return `${isFailed ? 'did not recover: ' : ''}${text} had been ${valueWhenUnmet} for ${length} when ${ending}`;
-  };
-  const unobserved = describeUnobservedTime({ fromNs, toNs: deadlineNs + check.holdNs }, context);
-  const observed = isStillDown ? null : recovery.seen;
+  const outages = readEpisodes(expression, false, withoutRequestsInFlight(expression, window, context), context);
+  const recovery = dateRecoveryByAnswer(getLastEnd(outages.truth, fromNs), outages, expression, context);
+  const observation = { window, ending, outages, recovery };
+  const seen = withWaits(outages.truth.seen, recovery.waits);
+  const observed = seen.at(-1)?.toNs === outages.window.toNs ? null : recovery.seen;
   return {
-    outcome: isFailed ? 'fail' : doubt === undefined ? 'pass' : 'inconclusive',
-    observed: describe(),
-    notes: doubt === undefined ? [] : [doubt, unobserved].filter((note) => note !== ''),
-    margin: observed === null ? null : { of: 'within', unit: 'ns', value: withinNs - observed },
-    window,
-    violations: isFailed ? truth.seen : [],
-    unknownNs: totalNs(truth.unknown),
-    budget: [{ of: 'within', unit: 'ns', observed, allowed: withinNs, resolution: resolutionNs }],
+    estimates: new Map([['recovery', estimateRecovery(check, observation, context)]]),
+    limit: atMost({ recovery: withinNs }),
+    describe: ({ outcome, doubts }) => ({
+      observed: formatObserved(check, observation, seen.at(-1), outcome === 'fail'),
+      notes: explainDoubts(doubts, expression, context),
+      margin: observed === null ? null : { of: 'within', unit: 'ns', value: withinNs - observed },
+      window,
+      violations: outcome === 'fail' ? seen : [],
+      unknownNs: totalNs(outages.truth.unknown),
+      budget: [
+        { of: 'within', unit: 'ns', observed, allowed: withinNs, resolution: getSlowestNs(expression, context) },
+      ],
+      untouched: listUntouchedSignals(expression, check.of, outages, context),
+    }),
   };
+}
+
+function estimateRecovery(check: BackCheck, observation: BackObservation, context: CheckContext): Estimate {
+  const { window, outages, recovery } = observation;
+  const { truth } = outages;
+  const deadlineNs = window.fromNs + check.withinNs;
+  const spans = truth.doubts.filter(({ toNs }) => toNs > deadlineNs);
+  const isNearLimit = recovery.seen > 0 && spans.every(({ fromNs }) => fromNs <= deadlineNs);
+  const laterWaits = outages.waits.filter((wait) => wait.fromNs <= deadlineNs || totalNs([wait]) > check.withinNs);
+  return {
+    value: fromBounds(recovery.low, recovery.high),
+    doubt: { type: 'samples', window, truth, spans, ...(isNearLimit && { quantity: { ...recovery, unit: 'ns' } }) },
+    widenings: [
+      toUnseenOutage(check.expression, context),
+      ...listUnproven(check, observation, context).map(preventPass),
+      ...recovery.widenings,
+      ...laterWaits.map((wait) => toLaterWait(wait, window.fromNs)),
+    ],
+  };
+}
+
+/** Lists the reasons why the last outage may not be over, or may not have ended by itself. */
+function listUnproven(
+  check: BackCheck,
+  { window, ending, recovery }: BackObservation,
+  context: CheckContext,
+): readonly Doubt[] {
+  const { fromNs, toNs } = window;
+  const recoveredNs = fromNs + recovery.high;
+  const minStableNs = Math.max(1, check.holdNs, getStalenessNs(check.expression, context));
+  if (toNs < fromNs + check.withinNs) return [{ type: 'early-end', toNs: fromNs + check.withinNs }];
+  if (toNs - recoveredNs < minStableNs) {
+    return [{ type: 'short-recovery', stableNs: toNs - recoveredNs, neededNs: minStableNs, ending }];
+  }
+  return [
+    ...(recovery.seen === 0 ? listLateOutages(check, window, context) : []),
+    ...listMissingFailovers(check, { fromNs, recoveredNs, minStableNs }, context),
+  ];
+}
+
+function formatObserved(
+  check: BackCheck,
+  { ending, outages, recovery }: BackObservation,
+  lastOutage: TimeSpan | undefined,
+  isFailed: boolean,
+): string {
+  const { text, valueWhenMet, valueWhenUnmet } = toConditionSubject(check);
+  const { window, truth } = outages;
+  if (lastOutage === undefined) return describeConstantCondition(text, valueWhenMet, truth.unknown.length > 0);
+  if (lastOutage.toNs < window.toNs) return `recovered after ${formatNs(recovery.seen)}`;
+  // The outage may have begun before the observation.
+  const length = `${lastOutage.fromNs === window.fromNs ? 'at least ' : ''}${formatNs(totalNs([lastOutage]))}`;
+  const state = truth.seen.length === 0 ? 'no answer had arrived' : `${text} had been ${valueWhenUnmet}`;
+  return `${isFailed ? 'did not recover: ' : ''}${state} for ${length} when ${ending}`;
 }

@@ -1,87 +1,109 @@
 import type { TimeSpan } from '../../collections/time-span.ts';
 import type { PlannedCheck } from '../../plan/plan.ts';
 import { evaluate } from '../../scenario/expression/evaluate.ts';
+import { fromBounds } from '../../scenario/expression/partial-value.ts';
 import { getLastTimeBeforeNs } from '../bounds/assumptions.ts';
-import { atMost, countPossibleStarts, type Bounds } from '../bounds/quantities.ts';
-import { getSlowestNs, getStalenessNs } from '../bounds/signal-log.ts';
+import { readEpisodes, type Episodes } from '../bounds/episodes.ts';
+import { countPossibleStarts, type Bounds } from '../bounds/quantities.ts';
+import { getSlowestNs, getStalenessNs, listFlows } from '../bounds/signal-log.ts';
 import { readSnapshot } from '../bounds/snapshot.ts';
 import { readMoment, readTruth, type Truth } from '../bounds/truth.ts';
-import {
-  inconclusiveFinding,
-  describeUnobservedTime,
-  explainMissingData,
-  type CheckContext,
-  type CheckFinding,
-} from '../check-context.ts';
+import { explainMissingData, type CheckContext } from '../check-context.ts';
+import type { Doubt } from '../doubt.ts';
 import { toConditionSubject } from '../explain/condition-subject.ts';
-import { explainTiming, explainTooClose } from '../explain/explain-doubt.ts';
-import { explainSilence } from '../explain/explain-silence.ts';
-import { explainMissingFailover } from './failover.ts';
-import { findFaultBoundaryAt, findNextFaultBoundary } from '../log/run-times.ts';
-import { resolveBoundary } from '../windows.ts';
+import { explainDoubts } from '../explain/explain-doubt.ts';
 import { formatNs } from '../format.ts';
+import { atMost, preventPass, type Widening } from '../limit.ts';
+import { findFaultBoundaryAt, findNextFaultBoundary } from '../log/run-times.ts';
+import { dateRecoveryByAnswer, toLaterWait, toUnseenOutage } from '../measures/recovery-time.ts';
+import { resolveBoundary } from '../windows.ts';
+import { listMissingFailovers, listUntouchedSignals } from './failover.ts';
+import { toOpenQuestion, type Question } from './question.ts';
 
 type EventuallyCheck = Extract<PlannedCheck, { form: 'eventually' }>;
 
 /**
- * Evaluates `eventually: EXPR`. The condition must become true at most `within` after a boundary (such as the start or
- * end of a step), and stay true for `hold`. A value that was already true before the boundary counts only if it stays
- * true for both `within` and `hold`.
+ * `eventually: EXPR` limits the time from a boundary, such as the start or end of a step, until the condition becomes
+ * true for `hold`. A value that was already true before the boundary counts only if it stays true for both `within` and
+ * `hold`.
  */
-export function evaluateEventually(check: EventuallyCheck, context: CheckContext): CheckFinding {
+export function askEventually(check: EventuallyCheck, context: CheckContext): Question {
   const { expression, withinNs, holdNs } = check;
   const boundary = resolveBoundary(check.of, context.times);
-  if (!boundary.found) return inconclusiveFinding(boundary.reason);
+  if (!boundary.found) return toOpenQuestion(boundary.reason);
   const { endNs } = context.times;
   const fromNs = boundary.atNs;
-  if (fromNs >= endNs) return inconclusiveFinding('the run ended before this check could start');
+  if (fromNs >= endNs) return toOpenQuestion("the run ended before this check could start. Make 'recovery' longer");
   const deadlineNs = fromNs + withinNs;
   const window = { fromNs, toNs: Math.min(deadlineNs + holdNs, endNs) };
   const noDataReason = explainMissingData(expression, context, window);
-  if (noDataReason !== undefined) return inconclusiveFinding(noDataReason, window);
+  if (noDataReason !== undefined) return toOpenQuestion(noDataReason, window);
 
   const keptNs = Math.max(withinNs, holdNs, getStalenessNs(expression, context));
   const toNs = Math.max(endNs, deadlineNs + holdNs, fromNs + keptNs);
   const truth = readTruth(expression, true, { fromNs, toNs }, context);
-  const wasTrue = readEarlierValue(check, fromNs, context);
-  const firstHeld = getFirstHeld(truth, { fromNs, holdNs, keptNs, wasTrue });
-  const [first] = truth.seen;
-  const stale = wasTrue === true && firstHeld.seen > 0 && first?.fromNs === fromNs ? first : undefined;
-  const resolutionNs = getSlowestNs(expression, context);
-  const doubts = truth.doubts.filter((doubt) => doubt.fromNs <= fromNs + Math.max(keptNs, withinNs + holdNs));
-  const hasGaps = doubts.some(({ cause }) => cause !== 'timing');
-
-  const explainDoubt = (): string => {
-    if (hasGaps)
-      return `the condition may have been true while there was no data${explainSilence(expression, doubts, context)}`;
-    const unordered = doubts.find(({ signals }) => signals.length > 1);
-    if (unordered !== undefined) return explainTiming(unordered, expression, context);
-    if (firstHeld.high - firstHeld.low <= 2 * resolutionNs) return explainTooClose(firstHeld, withinNs, resolutionNs);
-    return wasTrue === false
-      ? `the condition stayed true for about as long as 'hold', within the signal's resolution (${formatNs(resolutionNs)})`
-      : `the condition may already have been true before the window, and did not certainly stay true for ${formatNs(keptNs)}`;
-  };
-  const verdict = atMost(firstHeld, withinNs);
+  const outages = readEpisodes(expression, false, { fromNs, toNs: endNs }, context);
+  const rule = { fromNs, holdNs, keptNs, wasTrue: readEarlierValue(check, fromNs, context) };
+  const sent = getFirstHeld(truth, rule);
+  const firstHeld = dateRecoveryByAnswer(sent, outages, expression, context);
   const recovery = { fromNs, recoveredNs: fromNs + firstHeld.high, minStableNs: 0 };
-  const doubt = {
-    pass: () => (firstHeld.high > 0 ? explainMissingFailover(check, recovery, context) : undefined),
-    fail: () => (wasTrue === true ? explainEndedOldValue(check, truth.may[0], fromNs, context) : undefined),
-    inconclusive: explainDoubt,
-  }[verdict]();
-  const outcome = doubt === undefined ? verdict : 'inconclusive';
+  const widenings = [
+    ...(firstHeld.high === 0
+      ? listHiddenOutages(check, outages, rule, context)
+      : listMissingFailovers(check, recovery, context).map(preventPass)),
+    ...(firstHeld.waits.length > 0 ? [] : listEndedOldValue(check, truth.may[0], rule, context)),
+    ...firstHeld.widenings,
+  ];
+  const doubt = findSamplingDoubt(check, truth, firstHeld, rule, context);
+  const hasGaps = doubt.type === 'samples' && doubt.spans.some(({ cause }) => cause !== 'timing');
+  const [first] = truth.seen;
+  const stale = rule.wasTrue === true && sent.seen > 0 && first?.fromNs === fromNs ? first : undefined;
   const observed = Number.isFinite(firstHeld.seen) ? firstHeld.seen : null;
-  const unobserved = describeUnobservedTime({ fromNs, toNs: deadlineNs + holdNs }, context);
   const violation = { fromNs: stale?.toNs ?? fromNs, toNs: Math.min(fromNs + (observed ?? withinNs), endNs) };
   return {
-    outcome,
-    observed: formatObserved(check, observed, stale, truth, hasGaps && verdict === 'inconclusive'),
-    margin: observed === null ? null : { of: 'within', unit: 'ns', value: withinNs - observed },
-    notes: doubt === undefined ? [] : [doubt, unobserved].filter((note) => note !== ''),
-    window,
-    violations: outcome === 'fail' ? [violation] : [],
-    unknownNs: 0,
-    budget: [{ of: 'within', unit: 'ns', observed, allowed: withinNs, resolution: resolutionNs }],
+    estimates: new Map([['delay', { value: fromBounds(firstHeld.low, firstHeld.high), doubt, widenings }]]),
+    limit: atMost({ delay: withinNs }),
+    describe: ({ outcome, doubts }) => ({
+      observed: formatObserved(check, observed, stale, truth, hasGaps && outcome === 'inconclusive'),
+      margin: observed === null ? null : { of: 'within', unit: 'ns', value: withinNs - observed },
+      notes: explainDoubts(doubts, expression, context),
+      window,
+      violations: outcome === 'fail' ? [violation] : [],
+      budget: [
+        { of: 'within', unit: 'ns', observed, allowed: withinNs, resolution: getSlowestNs(expression, context) },
+      ],
+      untouched: listUntouchedSignals(expression, check.of, outages, context),
+    }),
   };
+}
+
+/** A condition that was true in every sample may have been false before the first one, or while requests waited. */
+function listHiddenOutages(
+  { expression, withinNs }: EventuallyCheck,
+  { waits }: Episodes,
+  { fromNs, wasTrue }: HoldRule,
+  context: CheckContext,
+): readonly Widening[] {
+  // An observer has shown the change itself.
+  if (wasTrue === false && listFlows(expression, context).length === 0) return [];
+  const early = waits.filter((wait) => wait.fromNs <= fromNs + withinNs);
+  return [toUnseenOutage(expression, context), ...early.map((wait) => toLaterWait(wait, fromNs))];
+}
+
+function findSamplingDoubt(
+  { expression, withinNs }: EventuallyCheck,
+  truth: Truth,
+  firstHeld: Bounds,
+  { fromNs, holdNs, keptNs, wasTrue }: HoldRule,
+  context: CheckContext,
+): Doubt {
+  const window = { fromNs, toNs: fromNs + Math.max(keptNs, withinNs + holdNs) };
+  const spans = truth.doubts.filter((span) => span.fromNs <= window.toNs);
+  const doubt = { type: 'samples', window, truth, spans } as const;
+  if (spans.some(({ cause, signals }) => cause !== 'timing' || signals.length > 1)) return doubt;
+  const isNearLimit = firstHeld.high - firstHeld.low <= 2 * getSlowestNs(expression, context);
+  if (isNearLimit) return { ...doubt, quantity: { ...firstHeld, unit: 'ns' } };
+  return wasTrue === false ? doubt : { type: 'old-value', neededNs: keptNs };
 }
 
 /** Returns whether the condition was true just before the boundary, or null if that is not known. */
@@ -127,18 +149,16 @@ function getFirstHeld({ may, extent, seen, doubts }: Truth, rule: HoldRule): Bou
   };
 }
 
-/** Explains why an old value that ended too soon does not fail the check. */
-function explainEndedOldValue(
-  { withinNs, holdNs }: EventuallyCheck,
+/** An old value that ended too soon may still count, if it lasted for `within` or until another fault started or ended. */
+function listEndedOldValue(
+  { withinNs }: EventuallyCheck,
   old: TimeSpan | undefined,
-  fromNs: number,
+  { fromNs, holdNs, keptNs, wasTrue }: HoldRule,
   { times }: CheckContext,
-): string | undefined {
-  if (old?.fromNs !== fromNs || old.toNs - fromNs < holdNs) return undefined;
-  const lasted = `the condition was already true before the window and stayed true for ${formatNs(old.toNs - fromNs)}`;
-  if (old.toNs - fromNs >= withinNs) return `${lasted}, which is less than the signal's resolution`;
-  const next = findNextFaultBoundary(times, fromNs);
-  return next !== undefined && next.atNs <= old.toNs ? `${lasted}, but ${next.text} during that time` : undefined;
+): readonly Widening[] {
+  if (wasTrue !== true || old?.fromNs !== fromNs || old.toNs - fromNs < holdNs) return [];
+  const neededToNs = Math.min(fromNs + withinNs, findNextFaultBoundary(times, fromNs)?.atNs ?? Infinity);
+  return old.toNs >= neededToNs ? [{ to: 0, doubt: { type: 'old-value', neededNs: keptNs } }] : [];
 }
 
 function formatObserved(

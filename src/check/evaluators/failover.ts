@@ -1,74 +1,93 @@
+/** The rules that `back` and `eventually` share. A check that counts from before the end of a fault tests a failover. */
 import { minOf } from '../../collections/lists.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import { LAST_FAULT } from '../../plan/time/last-fault.ts';
 import type { PlannedCheck, WindowBoundary } from '../../plan/plan.ts';
+import type { Expression } from '../../scenario/expression/ast.ts';
+import { withoutRequestsInFlight } from '../bounds/answer-times.ts';
+import { getSampledPaths } from '../bounds/earlier-terms.ts';
+import { readEpisodes, type Episodes } from '../bounds/episodes.ts';
 import { getEpisodes } from '../bounds/quantities.ts';
-import { getSlowestNs } from '../bounds/signal-log.ts';
+import { getSlowestNs, type SignalLog } from '../bounds/signal-log.ts';
 import { readSegments, readTruth } from '../bounds/truth.ts';
-import type { CheckContext } from '../check-context.ts';
-import { formatNs } from '../format.ts';
+import type { Doubt } from '../doubt.ts';
 import type { RunTimes, StepTimes } from '../log/run-times.ts';
+import { listReportedValues } from '../log/signal-history.ts';
 import { findLastFaultStep } from '../windows.ts';
 
 /**
- * A check that counts from a moment before the end of a fault tests a failover. Explains why a recovery does not show
- * one: the condition may have been false until chaos cleared that fault. Returns undefined if the recovery counts.
+ * Lists the faults until whose end the condition may have been false, the last one first.
  * @param recoveredNs The time from which the condition was certainly true.
  * @param minStableNs How long a condition that came and went must have been true when the fault ended.
  */
-export function explainMissingFailover(
+export function listMissingFailovers(
   { form, of, expression }: Extract<PlannedCheck, { form: 'back' | 'eventually' }>,
   { fromNs, recoveredNs, minStableNs }: Record<'fromNs' | 'recoveredNs' | 'minStableNs', number>,
-  context: CheckContext,
-): string | undefined {
-  const { times } = context;
-  // A condition that was false before the fault is a new event, not a recovery. The fault can drop earlier requests.
-  const timeoutNs = getSlowestNs(
-    expression,
-    context,
-    ({ probe, average }) => (probe?.timeoutNs ?? 0) + (average?.overNs ?? 0),
-  );
-  const isNewEvent = ({ startNs }: StepTimes): boolean =>
-    readSegments(expression, { fromNs: startNs - timeoutNs - 1, toNs: startNs }, context).every(
-      ({ seen }) => seen === false,
-    );
-  const ends = listFaultsToSurvive(of, fromNs, times)
-    .filter((step) => form === 'back' || !isNewEvent(step))
+  log: SignalLog,
+): readonly Doubt[] {
+  const ends = listFaultsToSurvive(of, fromNs, log.times)
+    .filter((step) => form === 'back' || !wasFalseBefore(step, expression, log))
     .map(({ id, active }) => {
       // In a flap, `back` must survive the last period, while `eventually` can be met in any of them.
       const last = active.findLast((period) => form === 'back' || period.fromNs < recoveredNs);
-      return { id, toNs: last?.toNs ?? Infinity };
+      return { step: id, toNs: last?.toNs ?? Infinity };
     })
-    .filter(({ toNs }) => toNs > fromNs && toNs < times.endNs);
-  for (const { id, toNs } of ends.sort((a, b) => b.toNs - a.toNs)) {
-    const truth = readTruth(expression, false, { fromNs, toNs }, context);
-    const outage = truth.may.at(-1);
-    const neededNs = getEpisodes(truth).high > 1 ? Math.max(1, minStableNs) : 1;
-    if (outage === undefined || outage.fromNs > recoveredNs || toNs - outage.toNs >= neededNs) continue;
-    const when = outage.toNs < toNs ? `${formatNs(toNs - outage.toNs)} before` : 'when';
-    return `no failover was seen: the condition may have recovered only ${when} the fault of step '${id}' ended. Make the step longer than 'within', or use 'of: ${id}.end' to test the recovery after the fault`;
-  }
-  return undefined;
+    .filter(({ toNs }) => toNs > fromNs && toNs < log.times.endNs)
+    .sort((a, b) => b.toNs - a.toNs);
+  return ends.flatMap(({ step, toNs }): Doubt[] => {
+    const window = withoutRequestsInFlight(expression, { fromNs, toNs }, log);
+    const { truth, cutOff } = readEpisodes(expression, false, window, log);
+    const outage = cutOff?.episode ?? truth.may.at(-1);
+    if (outage === undefined || outage.fromNs > recoveredNs) return [];
+    const stableNs = window.toNs - outage.toNs;
+    const isUnstable = getEpisodes(truth).high > 1 && stableNs < minStableNs;
+    return cutOff !== undefined || isUnstable ? [{ type: 'no-failover', step, stableNs }] : [];
+  });
+}
+
+/** A condition that was false before the fault is a new event, not a recovery. The fault can drop earlier requests. */
+function wasFalseBefore({ startNs }: StepTimes, expression: Expression, log: SignalLog): boolean {
+  const reachNs = getSlowestNs(
+    expression,
+    log,
+    ({ probe, average }) => (probe?.timeoutNs ?? 0) + (average?.overNs ?? 0),
+  );
+  return readSegments(expression, { fromNs: startNs - reachNs - 1, toNs: startNs }, log).every(
+    ({ seen }) => seen === false,
+  );
 }
 
 /**
- * `back` looks no further than the next fault. Explains that the condition held until then, but failed afterwards while
- * the first fault was still active. That may be a late effect of the first fault.
+ * `back` looks no further than the next fault. Lists the faults that were still active when the condition failed after
+ * that. The outage may be their late effect.
  */
-export function explainLateOutage(
+export function listLateOutages(
   { of, expression }: Extract<PlannedCheck, { form: 'back' }>,
   { fromNs, toNs }: TimeSpan,
-  context: CheckContext,
-): string | undefined {
-  for (const { id, active } of listFaultsToSurvive(of, fromNs, context.times)) {
+  log: SignalLog,
+): readonly Doubt[] {
+  return listFaultsToSurvive(of, fromNs, log.times).flatMap(({ id, active }): Doubt[] => {
     const period = active.find((each) => each.fromNs < toNs && each.toNs > toNs);
-    const rest = period && { fromNs: toNs, toNs: Math.min(period.toNs, context.times.endNs) };
-    const outage = rest && readTruth(expression, false, rest, context).seen[0];
+    const rest = period && { fromNs: toNs, toNs: Math.min(period.toNs, log.times.endNs) };
+    const outage = rest && readTruth(expression, false, rest, log).seen[0];
     // "Outages of the next fault": an outage that the very next sample shows belongs to the other fault.
-    if (outage === undefined || outage.fromNs <= toNs + getSlowestNs(expression, context)) continue;
-    return `the condition first failed after another fault had started or ended, so the outage may be a late effect of step '${id}'. Test the two faults in separate runs`;
-  }
-  return undefined;
+    const isLate = outage !== undefined && outage.fromNs > toNs + getSlowestNs(expression, log);
+    return isLate ? [{ type: 'late-outage', step: id }] : [];
+  });
+}
+
+/** Returns the signals of a failover check if the fault left no trace in any of them. They may not depend on its target. */
+export function listUntouchedSignals(
+  expression: Expression,
+  of: WindowBoundary,
+  { window, truth, delayed }: Episodes,
+  { histories, times }: SignalLog,
+): readonly string[] {
+  const hasOutage = truth.may.length > 0 || delayed.must.some(({ fromNs, toNs }) => toNs - fromNs > 1);
+  if (hasOutage || of.edge === 'end' || listFaultsToSurvive(of, window.fromNs, times).length === 0) return [];
+  const sinceFault = { ...window, fromNs: window.fromNs - Math.max(0, of.offsetNs) - 1 };
+  const paths = getSampledPaths(expression);
+  return paths.every((path) => listReportedValues(histories.get(path), sinceFault).length === 1) ? paths : [];
 }
 
 /**

@@ -1,12 +1,11 @@
 import type { PlannedReached } from '../../plan/plan.ts';
-import type { Expression } from '../../scenario/expression/ast.ts';
 import { getSignalPaths } from '../../scenario/expression/evaluate.ts';
 import { withOpenTotals } from '../bounds/ledger-totals.ts';
 import { getSlowestNs } from '../bounds/signal-log.ts';
 import { readTruth } from '../bounds/truth.ts';
 import type { CheckContext } from '../check-context.ts';
 import type { ReachedResult } from '../result.ts';
-import { getSignalOwner } from '../log/signal-history.ts';
+import { findUnreliableSignal } from '../validity/ledger-problems.ts';
 import { resolvePeriods } from '../window-periods.ts';
 
 /**
@@ -16,7 +15,8 @@ import { resolvePeriods } from '../window-periods.ts';
 export function evaluateReached(entry: PlannedReached, context: CheckContext): ReachedResult {
   const { name, text, expression, during } = entry;
   const window = resolvePeriods(during, expression, context);
-  if (!window.found || hasUnreliableSignal(expression, context)) return toUnknownReached(entry);
+  if (!window.found || findUnreliableSignal(getSignalPaths(expression), context) !== undefined)
+    return toUnknownReached(entry);
   const lagNs = getSlowestNs(expression, context, (timing) => timing.lagNs);
   const log = withOpenTotals(getSignalPaths(expression), context) ?? context;
   let isRuledOut = context.times.reason === 'completed' && window.incompleteReason === undefined;
@@ -28,15 +28,6 @@ export function evaluateReached(entry: PlannedReached, context: CheckContext): R
     if (may.length > 0) isRuledOut = false;
   }
   return isRuledOut ? { name, condition: text, outcome: 'not-reached', atNs: null } : toUnknownReached(entry);
-}
-
-/** Returns whether a signal has no known resolution, or describes a broken ledger client instead of the store. */
-function hasUnreliableSignal(expression: Expression, { histories, probes }: CheckContext): boolean {
-  return getSignalPaths(expression).some(
-    (path) =>
-      histories.get(path)?.declared === null ||
-      probes.ledgerProblems.some(({ ledger, scope }) => scope === 'run' && ledger === getSignalOwner(path)),
-  );
 }
 
 export function toUnknownReached({ name, text }: PlannedReached): ReachedResult {

@@ -1,83 +1,116 @@
+/** Turns each doubt into its cause, and one change that removes it. */
+import { unique } from '../../collections/lists.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import type { Expression } from '../../scenario/expression/ast.ts';
-import { getSignalPaths } from '../../scenario/expression/evaluate.ts';
+import { printExpression } from '../../scenario/expression/print.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
-import type { Bounds } from '../bounds/quantities.ts';
-import { getSignalTiming, getSlowestNs, getStalenessNs } from '../bounds/signal-log.ts';
-import { listSlowRequests } from '../bounds/slow-requests.ts';
-import type { Doubt, Truth } from '../bounds/truth.ts';
-import type { CheckContext } from '../check-context.ts';
-import { explainSilence } from './explain-silence.ts';
+import type { CutOff } from '../bounds/episodes.ts';
+import { getSampleGapNs, getStalenessNs, listFlows, type SignalLog } from '../bounds/signal-log.ts';
+import { readSegments } from '../bounds/truth.ts';
+import type { Doubt } from '../doubt.ts';
 import { formatList, formatNs } from '../format.ts';
-import { findLatencySignals } from '../measures/latency-measures.ts';
-import { getSignalFlow, getSignalValueAt } from '../log/signal-history.ts';
-import { overlapsAny, totalNs } from '../time-spans.ts';
+import type { LimitDecision } from '../limit.ts';
+import { describeRunEnd, type RunTimes } from '../log/run-times.ts';
+import { longestNs, mergeSpans } from '../time-spans.ts';
+import { adviseFinerSamples, findCoarsestSignal } from './advice.ts';
+import { explainGaps, explainSamples, explainUnanswered } from './explain-samples.ts';
 
-/** Explains that data is missing in these doubts. Returns undefined if they only concern the timing of changes. */
-export function explainMissingTime(
-  doubts: readonly Doubt[],
-  { unknown }: Truth,
+const CUT_OFFS: Readonly<Record<CutOff['by'], string>> = {
+  // A run ends soon after its `ready` conditions are true again, even if a check still waits for something else.
+  run: "the lab had not recovered when the run ended, so the outage can have any length. Add the healthy state to 'ready', or make 'recovery' longer",
+  'fault-end': 'the condition lasted until the fault ended, so this is not a failover. Make the fault longer',
+  'other-fault':
+    'another fault ended the window while the condition was still true. Leave more time between the faults',
+  window: 'the condition lasted until the step ended. Make the step longer',
+};
+
+export function explainDoubts(
+  doubts: LimitDecision['doubts'],
   expression: Expression,
-  context: CheckContext,
-  where: string = 'of the window',
-): string | undefined {
-  const short = doubts.find(({ cause }) => cause === 'short-window');
-  if (short !== undefined) {
-    const [length, resolution] = [totalNs([short]), getStalenessNs(expression, context)].map(formatNs);
-    return `the window (${length}) is shorter than the signal's resolution (${resolution}), so it may contain no sample`;
-  }
-  const gaps = doubts.filter(({ cause }) => cause === 'no-data');
-  if (gaps.length === 0) return undefined;
-  const logged = unknown.filter((span) => overlapsAny(gaps, span));
-  const spans = logged.length > 0 ? logged : gaps;
-  const amount = Number.isFinite(totalNs(spans)) ? formatNs(totalNs(spans)) : 'the rest';
-  const { fromNs = 0, toNs = 0 } = spans[0] ?? {};
-  const unanswered = findLatencySignals({ expression }, context)
-    .map(({ path }) => path)
-    .filter((path) => {
-      const answered = context.histories.get(`${getSignalFlow(path)}.answered`);
-      return getSignalValueAt(answered, (fromNs + toNs) / 2) === false;
-    });
-  if (unanswered.length > 0) {
-    return `${formatList(unanswered)} could not be measured for ${amount} ${where}: no packet or request sent in that time succeeded`;
-  }
-  const advice = fromNs === 0 ? "; to start the timeline after the first value, add a condition under 'ready'" : '';
-  return `no data for ${amount} ${where}${explainSilence(expression, gaps, context)}${advice}`;
+  log: SignalLog,
+): readonly string[] {
+  return unique(doubts.map(([, doubt]) => explainDoubt(doubt, expression, log)));
 }
 
-/** Explains that the samples do not show whether the condition had a value in this span. */
-export function explainTiming({ fromNs, toNs, signals }: Doubt, expression: Expression, context: CheckContext): string {
-  const resolution = formatNs(getSlowestNs(expression, context));
-  const slow = explainSlowRequest(expression, { fromNs, toNs: toNs + 1 }, context);
-  if (slow !== undefined) return slow;
-  if (toNs - fromNs === 1 && signals.some((path) => getSignalTiming(path, context).average !== undefined)) {
-    return `the result depends on where a second begins: the reported seconds before and after ${formatNs(toNs)} do not decide it for a second that spans both`;
+/** @param expression The condition or value that the doubt is about. */
+export function explainDoubt(doubt: Doubt, expression: Expression, log: SignalLog): string {
+  switch (doubt.type) {
+    case 'unavailable':
+      return doubt.reason;
+    case 'samples':
+      return explainSamples(doubt, expression, log);
+    case 'imprecise':
+      return (
+        (doubt.incompleteIn && explainIncomplete(doubt.incompleteIn, expression, log)) ??
+        `too close to the limit: the value can be ${doubt.range}. Choose a limit outside this range`
+      );
+    case 'unseen':
+      return `an outage can lie between two samples of ${findCoarsestSignal(expression, log)}, which are ${formatNs(getSampleGapNs(expression, log) + 1)} apart, so they cannot prove this limit. ${adviseFinerSamples(expression, log)}`;
+    case 'wait':
+      return `${formatList(listFlows(expression, log).map(({ id }) => id))} got no answer for up to ${formatNs(longestNs(doubt.spans))}, while requests waited within their timeout. Lower the probe's 'timeout', so that they count as failed`;
+    case 'answer-time':
+      return `the first request that succeeded was sent in time, but its answer came after ${formatNs(doubt.afterNs)}. Add the probe's latency to 'within'`;
+    case 'cut-off':
+      return CUT_OFFS[doubt.by];
+    case 'short-window':
+      return `the outage lasted until its window ended, and the window (${formatNs(doubt.lengthNs)}) is too short to exceed the limit. Make the window longer than the limit`;
+    case 'no-time-limit':
+      return "the last episode had not ended at the end of the window, and the check has no time limit. Make the window longer, or also limit the 'longest' episode";
+    case 'no-failover': {
+      const when = doubt.stableNs > 0 ? `${formatNs(doubt.stableNs)} before` : 'when';
+      return `no failover was seen: the condition may have recovered only ${when} the fault of step '${doubt.step}' ended. Make the step longer than 'within', or use 'of: ${doubt.step}.end' to test the recovery after the fault`;
+    }
+    case 'late-outage':
+      return `the condition first failed after another fault had started or ended, so the outage may be a late effect of step '${doubt.step}'. Test the two faults in separate runs`;
+    case 'short-recovery':
+      return `the recovery was observed for only ${formatNs(doubt.stableNs)} before ${doubt.ending}, but it must last at least ${formatNs(doubt.neededNs)}. Make the step or 'recovery' longer`;
+    case 'old-value':
+      return `the condition may already have been true before the window, and did not certainly stay true for ${formatNs(doubt.neededNs)}. To test a recovery, use 'back'`;
+    case 'early-end':
+      return explainEarlyWindowEnd(doubt.toNs, log.times);
+    case 'unsteady':
+      return explainUnsteady(doubt, expression, log);
+    case 'stale':
+      return `evaluated only ${formatNs(doubt.afterNs)} after the last fault, but its signals lag by up to ${formatNs(doubt.neededNs)}: make 'recovery' longer`;
+    case 'changed-with-step': {
+      const text = printExpression(expression);
+      return `${text} changed when the step started. To read the value before the step, write '${text} at ${doubt.moment}' in the check. Otherwise, use a later moment`;
+    }
+    case 'early-total':
+      return "a ledger's total is known only at the end of the run, and may have been different before. Check it with 'at: run.end'";
+    default:
+      return doubt satisfies never;
   }
-  if (signals.length > 1) {
-    return `${formatList(signals.slice(0, 4))} changed too close together at about ${formatNs(fromNs)} to know their order (resolution ${resolution})`;
-  }
-  return `${signals[0] ?? 'the condition'} changed too close to the start or end of the window: at its resolution (${resolution}), its value is not known from ${formatNs(fromNs)} to ${formatNs(toNs)}`;
 }
 
-/** Explains that the bounds of a time lie on both sides of its limit. */
-export function explainTooClose({ low, high }: Bounds, limitNs: number, resolutionNs: number): string {
-  return `too close to the limit (${formatNs(limitNs)}): at the signal's resolution (${formatNs(resolutionNs)}), the true value lies between ${formatNs(low)} and ${formatNs(high)}`;
+function explainEarlyWindowEnd(toNs: number, times: RunTimes): string {
+  const amount = toNs > times.endNs && toNs < Infinity ? ` ${formatNs(toNs - times.endNs)}` : '';
+  const advice = times.reason === 'completed' ? ". Make 'recovery' longer" : '';
+  return `${describeRunEnd(times)}${amount} before the end of the window${advice}`;
 }
 
-/** Explains an inconclusive latency by the first request in or just before the window that exceeded the timeout. */
-export function explainSlowRequest(
+function explainIncomplete(window: TimeSpan, expression: Expression, log: SignalLog): string | undefined {
+  const gaps = mergeSpans(readSegments(expression, window, log).filter(({ possible }) => possible.includes(null)));
+  return (
+    explainUnanswered(expression, [window], log) ?? (gaps.length > 0 ? explainGaps(gaps, expression, log) : undefined)
+  );
+}
+
+function explainUnsteady(
+  { atNs, isMissing }: Extract<Doubt, { type: 'unsteady' }>,
   expression: Expression,
-  window: TimeSpan,
-  context: CheckContext,
-): string | undefined {
-  const span = window.toNs > window.fromNs ? window : { ...window, fromNs: window.fromNs - NS_PER_S };
-  for (const path of getSignalPaths(expression)) {
-    const [first] = listSlowRequests(path, span, context, expression);
-    if (first === undefined) continue;
-    return `${path} is not known for a request at ${formatNs(first.sentNs)}, which had no answer within the probe's timeout. Raise 'timeout' to measure it`;
+  log: SignalLog,
+): string {
+  const resolution = formatNs(getStalenessNs(expression, log));
+  if (!isMissing) {
+    return `the condition changed too close to this time, within the signal's resolution (${resolution}). Use an earlier or later moment`;
   }
-  return undefined;
+  return (
+    explainUnanswered(expression, [{ fromNs: atNs - NS_PER_S, toNs: atNs }], log) ??
+    `the last sample before this time can be up to ${resolution} old, and the next one had no value. Use an earlier moment`
+  );
 }
 
-/** A run ends soon after its `ready` conditions are true again, even if a check still waits for something else. */
-export const LONGER_RUN_ADVICE = "Add the healthy state to 'ready', or make 'recovery' longer";
+export function explainHealing(step: string): string {
+  return `an episode lasted until the fault of step '${step}' ended, so this check does not show a failover`;
+}

@@ -5,35 +5,22 @@ import type { RequestFailed } from '../../events/events.ts';
 import type { Expression } from '../../scenario/expression/ast.ts';
 import { getSignalPaths } from '../../scenario/expression/evaluate.ts';
 import type { CheckContext, CheckFinding } from '../check-context.ts';
-import { explainSlowRequest } from './explain-doubt.ts';
 import { getSignalFlow, getSignalValueAt } from '../log/signal-history.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 
-/**
- * Adds the exit codes and output of failed probe requests to a check's finding. Changes a pass to inconclusive if a
- * relevant request could not be evaluated.
- */
+/** Adds the exit codes and output of failed probe requests to the notes of a check that did not pass. */
 export function withRequestFailures(check: PlannedCheck, finding: CheckFinding, context: CheckContext): CheckFinding {
   const { outcome, window, violations, notes } = finding;
-  if (window === null) return finding;
-  if (outcome === 'pass') {
-    const missing = findInconclusiveRequest(check, window, context);
-    if (missing === undefined) return finding;
-    return { ...finding, outcome: 'inconclusive', notes: [formatFailureNote(missing), ...notes] };
-  }
+  if (window === null || outcome === 'pass') return finding;
   const spans = outcome === 'fail' && violations.length > 0 ? violations : [window];
   const failures = findNotableFailures(check.expression, spans, context);
   // Put the causes first, because the first note becomes the reason of an inconclusive run.
   const causedInconclusiveOutcome = ({ problem }: RequestFailed): boolean =>
     outcome === 'inconclusive' && isInconclusiveProblem(problem);
-  // Seconds without any answer have their own explanation.
-  const isTimingDoubt = outcome === 'inconclusive' && finding.unknownNs === 0;
-  const slow = isTimingDoubt ? explainSlowRequest(check.expression, window, context) : undefined;
   return {
     ...finding,
     notes: [
       ...failures.filter(causedInconclusiveOutcome).map(formatFailureNote),
-      ...(slow === undefined ? [] : [slow]),
       ...notes,
       ...failures.filter((failure) => !causedInconclusiveOutcome(failure)).map(formatFailureNote),
     ],
@@ -49,23 +36,6 @@ export function getInconclusiveRequestNotes(
   return findNotableFailures(expression, [window], context)
     .filter(({ problem }) => isInconclusiveProblem(problem))
     .map(formatFailureNote);
-}
-
-/**
- * Finds an inconclusive request behind a `problem` signal, which has a value even then. Without this rule,
- * `never: db.problem == "exit"` would pass although the program never ran.
- */
-function findInconclusiveRequest(
-  check: PlannedCheck,
-  window: TimeSpan,
-  context: CheckContext,
-): RequestFailed | undefined {
-  const fromNs = window.fromNs + (check.form === 'back' ? check.withinNs : 0);
-  const signals = check.form === 'eventually' ? [] : getSignalPaths(check.expression);
-  return getProbeNames(check.expression)
-    .filter((probe) => signals.includes(`${probe}.problem`))
-    .flatMap((probe) => findFailures(probe, { ...window, fromNs }, context))
-    .findLast(({ problem }) => isInconclusiveProblem(problem) && !check.text.includes(problem));
 }
 
 /** Returns each probe's last inconclusive request, or else its last failure that has details. */

@@ -11,15 +11,22 @@ import type { ProbeSecond, RequestFailed, RunEvent } from '../../events/events.t
 export interface ProbeLog {
   readonly seconds: ReadonlyMap<string, readonly ProbeSecond[]>;
   readonly failures: ReadonlyMap<string, readonly RequestFailed[]>;
+  /** The start of each second of which a packet arrived so late that the bucket does not count it. */
+  readonly lateSeconds: ReadonlyMap<string, ReadonlySet<number>>;
   readonly ledgerProblems: readonly DatabaseProblemEvent[];
 }
 
 export function buildProbeLog(events: readonly RunEvent[]): ProbeLog {
   const buckets = events.filter((event) => event.type === 'probe');
   const failures = events.filter((event) => event.type === 'request-failed');
+  const timeouts = groupBy(
+    failures.filter(({ problem }) => problem === 'timeout'),
+    ({ probe }) => probe,
+  );
   return {
     seconds: groupBy(buckets, ({ probe }) => probe),
     failures: groupBy(failures, ({ probe }) => probe),
+    lateSeconds: new Map([...timeouts].map(([probe, all]) => [probe, new Set(all.map(({ since }) => since))])),
     ledgerProblems: events.filter((event) => event.type === 'store-problem'),
   };
 }
@@ -29,6 +36,43 @@ export function listSeconds(buckets: readonly ProbeSecond[], { fromNs, toNs }: T
   const first = partitionPoint(buckets, ({ since }) => since + NS_PER_S > fromNs);
   const end = partitionPoint(buckets, ({ since }) => since >= toNs);
   return buckets.slice(first, end);
+}
+
+/** The log rounds the send times of individual requests to this precision. */
+export const SEND_TIME_ERROR_NS = 1000;
+
+/** `count` packets or requests with the same result. They were sent at `sentNs`, or up to `slotNs` later. */
+export interface SentRequest {
+  readonly sentNs: number;
+  readonly slotNs: number;
+  /** Null if no answer came in time. */
+  readonly delayNs: number | null;
+  readonly count: number;
+}
+
+export function decodeRequests(bucket: ProbeSecond): readonly SentRequest[] {
+  const { since, delays = '', delaySlotNs: slotNs = 0 } = bucket;
+  return decodeDelays(delays, bucket).map(({ offsetNs, delayNs, count }) => ({
+    sentNs: since + offsetNs,
+    slotNs,
+    delayNs,
+    count,
+  }));
+}
+
+/** Yields the requests that may have been sent in a span, in order. */
+export function* readRequests(buckets: readonly ProbeSecond[], { fromNs, toNs }: TimeSpan): Iterable<SentRequest> {
+  // A request can start shortly before the start of its one-second bucket, so also read the bucket after the span.
+  for (const bucket of listSeconds(buckets, { fromNs, toNs: toNs + NS_PER_S })) {
+    yield* decodeRequests(bucket).filter(
+      ({ sentNs, slotNs }) => sentNs + Math.max(1, slotNs) > fromNs && sentNs < toNs,
+    );
+  }
+}
+
+/** Like `readRequests`, for a short span. */
+export function listRequests(buckets: readonly ProbeSecond[], span: TimeSpan): readonly SentRequest[] {
+  return [...readRequests(buckets, span)];
 }
 
 interface RequestResults {
@@ -45,17 +89,10 @@ interface RequestResults {
 /** Collects the results of the packets or requests that a probe sent in a span. */
 export function collectRequests(buckets: readonly ProbeSecond[], { fromNs, toNs }: TimeSpan): RequestResults {
   const results: RequestResults = { delayCounts: new Map(), lostCount: 0, excludedSlotNs: 0 };
-  // A request can start shortly before the start of its one-second bucket, so also read the bucket after the window.
-  for (const bucket of listSeconds(buckets, { fromNs, toNs: toNs + NS_PER_S })) {
-    const { since, delays = '', delaySlotNs = 0 } = bucket;
-    for (const { offsetNs, delayNs, count } of decodeDelays(delays, bucket)) {
-      const startNs = since + offsetNs;
-      const endNs = startNs + Math.max(1, delaySlotNs);
-      if (endNs <= fromNs || startNs >= toNs) continue;
-      if (startNs < fromNs || endNs > toNs) results.excludedSlotNs = delaySlotNs;
-      else if (delayNs === null) results.lostCount += count;
-      else increment(results.delayCounts, delayNs, count);
-    }
+  for (const { sentNs, slotNs, delayNs, count } of readRequests(buckets, { fromNs, toNs })) {
+    if (sentNs < fromNs || sentNs + slotNs > toNs) results.excludedSlotNs = slotNs;
+    else if (delayNs === null) results.lostCount += count;
+    else increment(results.delayCounts, delayNs, count);
   }
   return results;
 }

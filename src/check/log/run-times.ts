@@ -206,6 +206,11 @@ function toPlannedTimes({ id, startNs, endNs, act }: PlannedStep, runEndNs: numb
   return { id, startNs, endNs: endNs <= runEndNs ? endNs : null, active: [], isFault: act === undefined };
 }
 
+/** Lists the periods in which the faults of each step were active. */
+export function listFaultPeriods({ steps }: RunTimes): readonly (TimeSpan & { readonly step: string })[] {
+  return [...steps.values()].flatMap(({ id, active }) => active.map((period) => ({ ...period, step: id })));
+}
+
 /** Returns the first fault start or end after `afterNs`. Later observations may be caused by it. */
 export function findNextFaultBoundary(
   { steps, endNs: runEndNs }: RunTimes,

@@ -1,25 +1,23 @@
-import { minOf, sumBy } from '../../collections/lists.ts';
+import { maxOf, minOf, sumBy } from '../../collections/lists.ts';
 import type { PlannedMeasure } from '../../plan/plan.ts';
 import { delayErrorNs } from '../../probe/packets/delay-samples.ts';
-import type { ProbeSecond } from '../../events/events.ts';
+import { isLatency } from '../../scenario/signal-timing.ts';
 import { evaluate } from '../../scenario/expression/evaluate.ts';
+import { inlineDerivedSignals } from '../../scenario/expression/operands.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
 import type { CheckContext } from '../check-context.ts';
-import type { MeasureResult } from '../result.ts';
+import { preventPass, type Widening } from '../limit.ts';
+import { createUnknownValue, toMeasureBounds, type Measurement } from './measurement.ts';
 import { getExpressionUnit } from './display-unit.ts';
 import { getCurrentPaths, splitEarlierTerms } from '../bounds/earlier-terms.ts';
 import { bindEarlierValues } from '../bounds/earlier-values.ts';
-import { getSignalTiming } from '../bounds/signal-log.ts';
-import { listSlowRequests } from '../bounds/slow-requests.ts';
-import { readSegments, readSignal } from '../bounds/truth.ts';
-import { collectRequests } from '../log/probe-log.ts';
-import { getSignalFlow } from '../log/signal-history.ts';
+import { getSignalTiming, type Flow } from '../bounds/signal-log.ts';
+import { countUnanswered, hasHeavyLoss } from '../bounds/slow-requests.ts';
+import { readSignal } from '../bounds/truth.ts';
+import { collectRequests, listSeconds } from '../log/probe-log.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import { spansWhere, totalNs } from '../time-spans.ts';
 import { formatList, formatNs } from '../format.ts';
-
-type LatencyValue = Pick<MeasureResult, 'value' | 'status' | 'answered' | 'unit' | 'resolution' | 'n' | 'notes'> &
-  Partial<Record<'low' | 'high', number>>;
 
 export const QUANTILES: Partial<Record<PlannedMeasure['form'], number>> = {
   min: 0,
@@ -30,7 +28,7 @@ export const QUANTILES: Partial<Record<PlannedMeasure['form'], number>> = {
 
 interface LatencySignal {
   readonly path: string;
-  readonly buckets: readonly ProbeSecond[];
+  readonly flow: Flow;
   /** Whether the signal is the maximum of each second instead of the mean. */
   readonly isMax: boolean;
 }
@@ -41,75 +39,92 @@ interface LatencySignal {
  */
 export function measureLatency(
   planned: PlannedMeasure,
-  window: TimeSpan,
+  plannedWindow: TimeSpan,
   context: CheckContext,
-): LatencyValue | undefined {
+): Measurement | undefined {
+  const window = { ...plannedWindow, toNs: Math.min(plannedWindow.toNs, context.times.endNs) };
   const quantile = QUANTILES[planned.form];
   const [signal] = findLatencySignals(planned, context);
   if (quantile === undefined || signal === undefined) return undefined;
   if (explainPerSecondFallback(planned, signal, context) !== undefined) return undefined;
+  const { path, flow } = signal;
+  const { delayCounts, lostCount, excludedSlotNs } = collectRequests(flow.seconds, window);
+  const { slow, unclear, lost } = countUnanswered(flow, window);
+  const n = sumBy([...delayCounts.values()], (count) => count);
+  if (n + slow === 0) {
+    return createUnknownValue(
+      `${path} has no value: no packet or request sent in this window succeeded before its timeout`,
+    );
+  }
+  const findQuantile = createQuantileFinder(planned, quantile, delayCounts, window, context);
+  // In the best case, each slow request just missed the timeout. In the worst case, all doubtful ones took forever.
+  const best = findQuantile([flow.timeoutNs + 1, slow]);
+  const worst = findQuantile([Infinity, slow + unclear + (countsLoss(flow, window) ? lost : 0)]);
+  const ends = [best, worst].flatMap(({ value, error }) => [value - error, value + error]);
+  // The requests in a gap could have had any latency.
+  const isObserved = readSignal(`${flow.id}.answered`, plannedWindow, context).every(({ value }) => value !== null);
+  const low = isObserved || planned.form === 'max' ? minOf(ends) : -Infinity;
+  const high = isObserved || planned.form === 'min' ? maxOf(ends) : Infinity;
+  const { factor, unit } = getExpressionUnit(planned.expression, context.histories);
+  const notes = [
+    ...(slow > 0 ? [`${path} counts ${slow} of ${n + lostCount} samples as slower than the timeout`] : []),
+    ...(lostCount > slow
+      ? [`${path} excludes ${lostCount - slow} of ${n + lostCount} samples that failed or timed out`]
+      : []),
+    ...(excludedSlotNs > 0 ? [`${path} excludes up to ${formatNs(excludedSlotNs)} at each end of the window`] : []),
+  ];
+  return {
+    value: best.value * factor,
+    bounds: toMeasureBounds({ low: planned.expression.type === 'signal' ? Math.max(0, low) : low, high }, factor),
+    status: isObserved && best.delayNs <= flow.timeoutNs ? 'exact' : 'partial',
+    answered: n / (n + lostCount),
+    unit,
+    resolution: best.error * factor,
+    n,
+    window,
+    notes,
+  };
+}
+
+/** The answers do not show the latency of a window with heavy loss, or with a whole second of it. */
+function countsLoss(flow: Flow, window: TimeSpan): boolean {
+  return (
+    hasHeavyLoss(flow, window) ||
+    listSeconds(flow.seconds, window).some(({ sent, received }) => sent > 0 && received === 0)
+  );
+}
+
+interface QuantileSample {
+  readonly delayNs: number;
+  /** The value of the measure's expression for this delay, and its rounding error. */
+  readonly value: number;
+  readonly error: number;
+}
+
+/** Returns a function that finds a quantile among the answers and some further requests, by the nearest-rank method. */
+function createQuantileFinder(
+  planned: PlannedMeasure,
+  quantile: number,
+  delayCounts: ReadonlyMap<number, number>,
+  window: TimeSpan,
+  context: CheckContext,
+): (further: readonly [delayNs: number, count: number]) => QuantileSample {
   const { expression, constants } = bindEarlierValues(planned.expression, window.fromNs, context);
-  const { delayCounts, lostCount, excludedSlotNs } = collectRequests(signal.buckets, window);
   const evaluateDelay = (delayNs: number): number => {
     const value = evaluate(expression, (path) => constants?.get(path)?.seen ?? delayNs);
     if (typeof value !== 'number') throw new Error(`the expression has no value for a latency of ${formatNs(delayNs)}`);
     return value;
   };
-  const sorted = [...delayCounts]
-    .map(([delayNs, count]) => ({ delayNs, count, value: evaluateDelay(delayNs) }))
-    .sort((a, b) => a.value - b.value);
-  const n = sumBy(sorted, ({ count }) => count);
-  // The nearest-rank method returns a latency that was actually measured.
-  const findRank = (rank: number): (typeof sorted)[number] | undefined => {
-    let rest = rank;
-    return sorted.find(({ count }) => (rest -= count) <= 0);
+  return (further) => {
+    const sorted = [...delayCounts, further]
+      .filter(([, count]) => count > 0)
+      .map(([delayNs, count]) => ({ delayNs, count, value: evaluateDelay(delayNs) }))
+      .sort((a, b) => a.value - b.value);
+    let rank = Math.ceil(sumBy(sorted, ({ count }) => count) * quantile);
+    const { delayNs = NaN, value = NaN } = sorted.find(({ count }) => (rank -= count) <= 0) ?? {};
+    const error = delayCounts.has(delayNs) ? Math.abs(evaluateDelay(delayNs + delayErrorNs(delayNs)) - value) : 0;
+    return { delayNs, value, error };
   };
-  const quantileSample = findRank(Math.ceil(n * quantile));
-  if (quantileSample === undefined) {
-    const notes = [
-      `${signal.path} has no value: no packet or request sent in this window succeeded before its timeout`,
-    ];
-    return { value: null, status: 'unknown', unit: '', resolution: null, n, notes };
-  }
-  const { factor, unit } = getExpressionUnit(planned.expression, context.histories);
-  const error = Math.abs(
-    evaluateDelay(quantileSample.delayNs + delayErrorNs(quantileSample.delayNs)) - quantileSample.value,
-  );
-  const notes: string[] = [];
-  if (lostCount > 0) {
-    notes.push(`${signal.path} excludes ${lostCount} of ${n + lostCount} samples that failed or timed out`);
-  }
-  if (excludedSlotNs > 0) {
-    notes.push(`${signal.path} excludes up to ${formatNs(excludedSlotNs)} at each end of the window`);
-  }
-  const status = isFullyObserved(signal.path, window, context) ? 'exact' : 'partial';
-  const answered = n / (n + lostCount);
-  // Requests that timed out were slower than all others.
-  const slowCount = sumBy(listSlowRequests(signal.path, window, context), ({ count }) => count);
-  const [isRising, rank] = [evaluateDelay(Infinity) > quantileSample.value, Math.ceil((n + slowCount) * quantile)];
-  const low =
-    isRising || slowCount === 0
-      ? quantileSample.value
-      : rank > slowCount
-        ? findRank(rank - slowCount)?.value
-        : undefined;
-  const high = isRising ? findRank(rank)?.value : quantileSample.value;
-  return {
-    low: Math.max(planned.expression.type === 'signal' ? 0 : -Infinity, (low ?? -Infinity) - error) * factor,
-    high: ((high ?? Infinity) + error) * factor,
-    value: quantileSample.value * factor,
-    status,
-    answered,
-    unit,
-    resolution: error * factor,
-    n,
-    notes,
-  };
-}
-
-/** Returns whether the probe of a latency signal had a result for the whole window. A lost packet is a result. */
-function isFullyObserved(path: string, window: TimeSpan, context: CheckContext): boolean {
-  return readSignal(`${getSignalFlow(path)}.answered`, window, context).every(({ value }) => value !== null);
 }
 
 /**
@@ -119,8 +134,8 @@ function isFullyObserved(path: string, window: TimeSpan, context: CheckContext):
 export function getAnsweredRatio(planned: PlannedMeasure, window: TimeSpan, context: CheckContext): number | undefined {
   // The value at one moment describes the second before it.
   const span = window.toNs > window.fromNs ? window : { ...window, fromNs: window.fromNs - NS_PER_S };
-  const ratios = findLatencySignals(planned, context).map(({ path }) => {
-    const intervals = readSignal(`${getSignalFlow(path)}.answered`, span, context);
+  const ratios = findLatencySignals(planned, context).map(({ flow }) => {
+    const intervals = readSignal(`${flow.id}.answered`, span, context);
     return totalNs(spansWhere(intervals, (value) => value === true)) / (span.toNs - span.fromNs);
   });
   return ratios.length === 0 ? undefined : minOf(ratios);
@@ -142,39 +157,30 @@ export function getPerSecondNotes(planned: PlannedMeasure, context: CheckContext
   return [`${planned.form} of ${formatList(sources)}, not of individual packets or requests: ${reason}`];
 }
 
-/**
- * Explains why a latency statistic cannot pass a check. A mean hides the slow packets, and a second without an answer has
- * no latency, as in `always`.
- */
-export function explainLatencyFlaw(
-  planned: PlannedMeasure,
-  window: TimeSpan,
-  context: CheckContext,
-): string | undefined {
-  const paths = planned.form in QUANTILES ? findLatencySignals(planned, context).map(({ path }) => path) : [];
-  const [mean] = getPerSecondNotes(planned, context);
-  if (mean !== undefined && paths.some((path) => getSignalTiming(path, context).isSingleRequest !== true)) return mean;
-  for (const path of paths) {
-    const segments = readSegments({ type: 'signal', path, offset: 0, length: 0 }, window, context);
-    if (segments.some(({ possible }) => possible.includes(null)))
-      return `${path} had no value in part of the window. Measure it in a window without an outage`;
-  }
-  return undefined;
+/** A statistic of one-second values hides the slow packets, so it can fail a check, but cannot pass it. */
+export function listHiddenPackets(planned: PlannedMeasure, context: CheckContext): readonly Widening[] {
+  const hasAverage = findLatencySignals(planned, context).some(
+    ({ path }) => !getSignalTiming(path, context).isSingleRequest,
+  );
+  return hasAverage
+    ? getPerSecondNotes(planned, context).map((reason) => preventPass({ type: 'unavailable', reason }))
+    : [];
 }
 
 function explainPerSecondFallback(
   { form, expression }: PlannedMeasure,
-  { path, buckets, isMax }: LatencySignal,
+  { path, flow, isMax }: LatencySignal,
   context: CheckContext,
 ): string | undefined {
-  if (getCurrentPaths(expression).length > 1) return 'the expression combines several signals';
+  if (getCurrentPaths(expression).length > 1)
+    return 'the expression combines several signals. Measure each one by itself';
   const { constants } = bindEarlierValues(expression, 0, context);
   if (
     [...splitEarlierTerms(expression).terms.keys()].some((term) => typeof constants?.get(term)?.possible !== 'number')
   ) {
     return 'an earlier value in the expression is not known exactly';
   }
-  if (buckets.some(({ delays }) => delays === undefined)) return 'this run did not record individual latencies';
+  if (flow.seconds.some(({ delays }) => delays === undefined)) return 'this run did not record individual latencies';
   if (isMax && (form !== 'max' || expression.type !== 'signal')) {
     return `use ${path.replace(/-max$/, '')} for individual latencies`;
   }
@@ -182,13 +188,16 @@ function explainPerSecondFallback(
 }
 
 /** Returns the per-second probe latency signals that an expression reads. */
-export function findLatencySignals(
-  { expression }: Pick<PlannedMeasure, 'expression'>,
-  { probes }: CheckContext,
-): readonly LatencySignal[] {
+function findLatencySignals({ expression }: PlannedMeasure, context: CheckContext): readonly LatencySignal[] {
   return getCurrentPaths(expression).flatMap((path) => {
-    const [, probe = '', max] = /^([^[]+)\.(?:rtt|delay|latency)(-max)?$/.exec(path) ?? [];
-    const buckets = probes.seconds.get(probe);
-    return buckets === undefined ? [] : [{ path, buckets, isMax: max !== undefined }];
+    const { kind, probe: flow } = getSignalTiming(path, context);
+    return isLatency(kind) && flow !== undefined && flow.seconds.length > 0
+      ? { path, flow, isMax: kind === 'max-latency' }
+      : [];
   });
+}
+
+/** A derived signal over a latency must be computed from individual packets, like the latency itself. */
+export function withInlinedSignals(planned: PlannedMeasure): PlannedMeasure {
+  return { ...planned, expression: inlineDerivedSignals(planned.expression) };
 }

@@ -34,6 +34,7 @@ export const traffic: ObserverKind<TrafficParams> = {
       about,
       valueType: 'rate',
       unit: '/s',
+      timing: 'rate',
       resolutionNs,
     });
     const amplificationSignal = (path: string, about: string): SignalSpec => ({

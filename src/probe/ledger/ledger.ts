@@ -234,7 +234,13 @@ function ledgerSignals(id: string, params: LedgerParams): readonly SignalSpec[] 
   const resolutionNs = Math.ceil(NS_PER_S / rate);
   const perSecond = { resolutionNs: Math.max(NS_PER_S, resolutionNs) } as const;
   const durationSpec = { valueType: 'duration', unit: 'ms' } as const;
-  const recordCountSpec = { resolutionNs, valueType: 'count', unit: 'records', isFinal: true } as const;
+  const recordCountSpec = {
+    resolutionNs,
+    valueType: 'count',
+    unit: 'records',
+    isFinal: true,
+    timing: 'total',
+  } as const;
   const atEnd = 'available at the end of the run';
   return [
     ...responseSignals(id, params, {
@@ -247,6 +253,7 @@ function ledgerSignals(id: string, params: LedgerParams): readonly SignalSpec[] 
       valueType: 'rate',
       unit: '/s',
       path: `${id}.writes`,
+      timing: 'per-second',
       about: 'acknowledged writes of all clients in the last second',
     },
     ...from.flatMap((client): readonly SignalSpec[] => [
@@ -262,6 +269,7 @@ function ledgerSignals(id: string, params: LedgerParams): readonly SignalSpec[] 
         ...perSecond,
         ...durationSpec,
         path: instancePath(`${id}.outage`, client),
+        timing: 'outage',
         about: `total length of the current period in which ${client} had no ${isReadOnlyClient(params, client) ? 'read answered' : 'write acknowledged'}; 0 for periods under 1 s and for the normal gap between its requests`,
       },
     ]),
@@ -269,12 +277,14 @@ function ledgerSignals(id: string, params: LedgerParams): readonly SignalSpec[] 
     {
       ...recordCountSpec,
       path: `${id}.lost`,
+      timing: 'dated-total',
       about: `number of acknowledged records that are missing from a member at the end, dated from the first lost record; ${atEnd}`,
     },
     {
       ...durationSpec,
       resolutionNs,
       isFinal: true,
+      timing: 'total',
       path: `${id}.lost-span`,
       about: `time from the first to the last acknowledged record that was lost; ${atEnd}`,
     },
@@ -306,6 +316,7 @@ function registerSignals(id: string, resolutionNs: number): readonly SignalSpec[
       valueType: 'count',
       unit: 'reads',
       isFinal: true,
+      timing: 'total',
       resolutionNs,
     },
     {
@@ -315,6 +326,7 @@ function registerSignals(id: string, resolutionNs: number): readonly SignalSpec[
       valueType: 'boolean',
       unit: '',
       isFinal: true,
+      timing: 'total',
       resolutionNs,
     },
   ];

@@ -78,7 +78,7 @@ export const matrix: ProbeKind<MatrixParams> = {
   signals(id, params) {
     const resolutionNs = Math.ceil(NS_PER_S / params.rate);
     const pairs = listMatrixPairs(id, params);
-    const booleanSpec = { valueType: 'boolean', unit: '', resolutionNs } as const;
+    const booleanSpec = { valueType: 'boolean', unit: '', resolutionNs, timing: 'ok' } as const;
     return [
       { ...booleanSpec, path: `${id}.ok`, about: 'every sender reaches every receiver' },
       {
@@ -88,6 +88,7 @@ export const matrix: ProbeKind<MatrixParams> = {
         format: createCutFormat(pairs),
         unit: '',
         resolutionNs,
+        timing: 'ok',
       },
       {
         path: `${id}.unreachable`,
@@ -96,6 +97,7 @@ export const matrix: ProbeKind<MatrixParams> = {
         unit: 'pairs',
         range: { min: 0, max: pairs.length, isInteger: true },
         resolutionNs,
+        timing: 'ok',
       },
       ...pairs.map(({ signal }) => ({
         ...booleanSpec,

@@ -60,11 +60,11 @@ export function trackerSignals(
   const eachSecond = { resolutionNs: Math.max(NS_PER_S, resolutionNs) } as const;
   const delaySpec = { ...eachSecond, valueType: 'duration', unit: 'ms' } as const;
   return [
-    { ...perPacket, path: `${id}.ok`, about: ok },
-    { ...perPacket, path: `${id}.answered`, about: answered },
-    { ...eachSecond, path: `${id}.loss`, about: loss, valueType: 'ratio', unit: '%' },
-    { ...delaySpec, path: `${id}.${delayName}`, about: meanDelay },
-    { ...delaySpec, path: `${id}.${delayName}-max`, about: maxDelay },
+    { ...perPacket, path: `${id}.ok`, about: ok, timing: 'ok' },
+    { ...perPacket, path: `${id}.answered`, about: answered, timing: 'answered' },
+    { ...eachSecond, path: `${id}.loss`, about: loss, timing: 'loss', valueType: 'ratio', unit: '%' },
+    { ...delaySpec, path: `${id}.${delayName}`, about: meanDelay, timing: 'mean-latency' },
+    { ...delaySpec, path: `${id}.${delayName}-max`, about: maxDelay, timing: 'max-latency' },
   ];
 }
 

@@ -127,6 +127,7 @@ export function requestSignals(
     {
       ...stateSpec,
       path: `${id}.problem`,
+      timing: 'problem',
       about: "why the request sent at this moment failed or has no result; 'none' if it succeeded",
       states: ['none', ...problems, ...(params.session === true ? ['stalled'] : []), ...tlsProblems],
       aliases,

@@ -1,6 +1,7 @@
 import type { RunResult } from '../../check/result.ts';
 import { formatNs, formatDecimal } from '../../check/format.ts';
-import { toExpressionValue } from '../../check/measures/measure-bounds.ts';
+import { decideLimit } from '../../check/limit.ts';
+import { toEstimate } from '../../check/measures/measure-bounds.ts';
 import { toMeasurePath } from '../../plan/checks/answers.ts';
 import type { Plan, PlannedAnswer } from '../../plan/plan.ts';
 import { evaluate } from '../../scenario/expression/evaluate.ts';
@@ -39,8 +40,10 @@ function withoutPartialPercent(measure: AnswerMeasure): AnswerMeasure {
 
 /** Returns null unless the condition has the same result for all values within the bounds of the measures. */
 function evaluateAnswerCondition({ when }: PlannedAnswer, measures: MeasuresByPath): boolean | null {
-  const result = when === null || evaluate(when, (path) => toExpressionValue(measures.get(path)));
-  return typeof result === 'boolean' ? result : null;
+  if (when === null) return true;
+  const estimates = new Map([...measures].map(([path, measure]) => [path, toEstimate(measure)]));
+  const { outcome } = decideLimit(estimates, (lookUp) => evaluate(when, lookUp));
+  return outcome === 'inconclusive' ? null : outcome === 'pass';
 }
 
 function renderAnswer({ parts }: PlannedAnswer, measures: MeasuresByPath): string | undefined {

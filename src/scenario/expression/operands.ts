@@ -62,3 +62,11 @@ export function getDerivedSignalPaths(expression: Expression): readonly string[]
     return operand.definition ? [operand.path, ...getDerivedSignalPaths(operand.definition)] : [];
   });
 }
+
+export function getStringLiterals(expression: Expression): readonly string[] {
+  if (expression.type === 'string') return [expression.value];
+  if (expression.type === 'signal') return expression.definition ? getStringLiterals(expression.definition) : [];
+  if (expression.type === 'binary') return [expression.left, expression.right].flatMap(getStringLiterals);
+  if (expression.type === 'list') return expression.items.flatMap(getStringLiterals);
+  return 'of' in expression ? getStringLiterals(expression.of) : [];
+}

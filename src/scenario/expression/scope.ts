@@ -1,3 +1,4 @@
+import type { TimingKind } from '../signal-timing.ts';
 import { suggestName } from '../suggest-name.ts';
 import type { Dimension, Quantity } from '../quantity.ts';
 import type { Expression, Moment } from './ast.ts';
@@ -23,6 +24,8 @@ export interface SignalValues {
   readonly role?: 'convergence';
   /** Set if the value is computed at the end of the run. The log dates it back, so it has no earlier values. */
   readonly isFinal?: true;
+  /** Set unless the value is the state at the last sample. */
+  readonly timing?: TimingKind;
   /** The reason why chaos cannot observe the signal in this lab. It is always unknown, so expressions cannot use it. */
   readonly unobservable?: string;
 }

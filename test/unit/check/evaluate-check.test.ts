@@ -73,7 +73,9 @@ describe('always, with and without a budget', () => {
     ['a margin of one sampling interval, with jitter', always('x <= 1', { longest: 4 }), runWithX(withViolations([30, 33.50002]), 500), 'pass'],
     ['a limit exceeded by less than the resolution', always('x <= 1', { longest: 4 }), runWithX(withViolations([30, 34.005]), 10), 'inconclusive'],
     ['a limit exceeded by more than the resolution', always('x <= 1', { longest: 4 }), runWithX(withViolations([30, 34.02]), 10), 'fail'],
-    ['no violation, with a limit below the resolution', always('x <= 1', { longest: 0.001 }), runWithX(withViolations(), 10), 'pass'],
+    ['no violation, with a limit below the resolution', always('x <= 1', { longest: 0.001 }), runWithX(withViolations(), 10), 'inconclusive'],
+    ['no violation, with a limit of one resolution', always('x <= 1', { longest: 0.01 }), runWithX(withViolations(), 10), 'pass'],
+    ['a violation that ends with its fault, inside a window that is as long as the limit', always('x <= 1', { longest: 45 }, during('cut', 5)), runWithX(withViolations([20, 60.5]), 1000), 'pass'],
     ['a stale violation from the last sample before the window', always('x <= 1', {}, during('cut')), runWithX(withViolations([10, 20.005]), 10), 'pass', /was always true/],
     ['a violation in the last sample of the window', always('x <= 1', {}, during('cut')), runWithX(withViolations([59.995, 70]), 10), 'fail'],
     ['a violation in the first sample after the window', always('x <= 1', {}, during('cut')), runWithX(withViolations([60.1, 70]), 500), 'inconclusive'],
@@ -125,15 +127,12 @@ describe('always, with and without a budget', () => {
 
   it('reports the bounds when they lie on both sides of the limit', () => {
     const result = runCheck(always('x <= 1', { longest: 4 }), runWithX(withViolations([30, 33.995]), 10));
-    assert.match(
-      result.notes[0] ?? '',
-      /^longest: too close to the limit \(4 s\): .* \(10 ms\), .* between 3.99 s and 4 s$/,
-    );
+    assert.match(result.notes[0] ?? '', /^too close to the limit: .* \(10 ms\), .* between 3.99 s and 4 s\. /);
   });
 
   it('reports how long before the end of the window the run ended', () => {
     const result = runCheck(always('x <= 1', {}, during('run', 5)), runWithX(withViolations()));
-    assert.match(result.notes.join(), /5 s before the end of the window/);
+    assert.match(result.notes.join(), /no data for 5 s of the window, because the run ended/);
   });
 
   it('names the signal that never had a value', () => {
@@ -157,10 +156,7 @@ describe('always, with and without a budget', () => {
     } as const;
     const budget = { longest: 4, total: 9, episodes: 2 };
     const { notes } = runCheck(always('x <= 1', budget, during('cut')), spec);
-    assert.deepEqual(notes, [
-      'no data for the rest of the window',
-      'the run was interrupted before the end of the window',
-    ]);
+    assert.deepEqual(notes, ['no data for the rest of the window, because the run was interrupted']);
   });
 });
 
@@ -276,7 +272,6 @@ describe('a fault that lasts for the whole window', () => {
     back('x == 1', edge('run', 'start'), 65),
     eventually('x == 1', edge('run', 'start', 25), 45),
     always('x == 1', { longest: 45 }, duringCut),
-    always('x == 1', { longest: 45 }, during('cut', 5)),
     always('x == 1', { total: 40, episodes: 1 }, duringCut),
   ];
 

@@ -34,7 +34,7 @@ describe('a recovery check on a probe', () => {
   it('is inconclusive if every answer may have arrived after the fault ended', () => {
     const { outcome, notes } = evaluateFailover(1, 3.1);
     assert.equal(outcome, 'inconclusive');
-    assert.match(notes[0]!, /^the answers may have arrived only after step 'cut' ended, .* up to 1 s /);
+    assert.match(notes[0]!, /^the answers may have arrived only after the fault ended, .* up to 1 s /);
   });
 
   for (const [recoveredS, downAgainS, expected] of [

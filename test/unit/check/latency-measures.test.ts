@@ -29,6 +29,8 @@ function pings(rate: number, delayMsAt: (sentS: number, i: number) => number | n
   return events;
 }
 
+const PLAN = { probes: [{ id: 'ping', kind: 'icmp', params: { timeout: S }, ok: { windowNs: 0 } }] };
+
 /** Evaluates a measure over these events. The step `slow` lasts from 2.55 s to 7.55 s. */
 function runMeasure(more: readonly RunEvent[], form, text: string, window = during('slow')) {
   const { run, events } = makeRun({
@@ -36,6 +38,7 @@ function runMeasure(more: readonly RunEvent[], form, text: string, window = duri
     types: { 'ping.rtt': 'duration', 'ping.rtt-max': 'duration' },
     steps: { slow: [2.55, 7.55], before: [0, 2.55] },
     more,
+    plan: PLAN,
   });
   return evaluateMeasure(makeMeasure(form, text, window), createCheckContext(run, events), 'real');
 }
@@ -52,7 +55,12 @@ describe('latency measures', () => {
   });
 
   it('are computed over individual packets through a derived signal', () => {
-    const { run, events } = makeRun({ signals: { 'ping.rtt': [] }, types: { 'ping.rtt': 'duration' }, more: spikes });
+    const { run, events } = makeRun({
+      signals: { 'ping.rtt': [] },
+      types: { 'ping.rtt': 'duration' },
+      more: spikes,
+      plan: PLAN,
+    });
     const measure = makeMeasure('p99', 'ping.rtt');
     const expression = { type: 'signal', path: 'l.rtt', offset: 0, definition: measure.expression };
     assert.equal(evaluateMeasure({ ...measure, expression }, createCheckContext(run, events), 'real').value, 80);
@@ -67,6 +75,7 @@ describe('latency measures', () => {
         resolutionMs: 50,
         steps: { slow: [2.55, 7.55] },
         more,
+        plan: PLAN,
       });
       const m = makeMeasure('max', text, during('slow'));
       if (m.expression.right?.type === 'earlier') m.expression.right.at = { ...edge('slow', 'start'), text: 'm' };
@@ -74,8 +83,8 @@ describe('latency measures', () => {
       return evaluateCheck({ ...base, measures: { m } }, createCheckContext(run, events));
     };
     const outage = pings(20, (sentS) => (sentS > 3 && sentS < 7 ? null : 0));
-    const lossy = pings(20, (_, i) => (i % 5 === 0 ? null : 0));
-    assert.match(check(outage, 'ping.rtt').notes[0], /had no value in part of the window/u);
+    const lossy = pings(20, (_, i) => (i % 20 === 0 ? null : 0));
+    assert.match(check(outage, 'ping.rtt').notes[0], /could not be measured for 79 packets/u);
     assert.deepEqual(
       [
         check(lossy, 'ping.rtt'),

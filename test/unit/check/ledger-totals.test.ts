@@ -104,7 +104,7 @@ describe("a limit on a ledger's outage", () => {
   it('passes only if the outage has ended', () => {
     const ongoing = [[-1, 0], [20, 10 * S]]; // prettier-ignore
     assert.deepEqual(evaluate([...ongoing, [30, 0]]), ['pass', 'pass', 'fail', 'pass']);
-    assert.deepEqual(evaluate(ongoing), ['inconclusive', 'inconclusive', 'fail', 'inconclusive']);
+    assert.deepEqual(evaluate(ongoing), ['inconclusive', 'inconclusive', 'fail', 'pass']);
   });
 
   it('is a lower bound as a measure if the outage has not ended', () => {

@@ -144,3 +144,13 @@ export const healthyHostEvents: readonly HostEvent[] = [
   { wall: 2000, type: 'fingerprint', when: 'after', digest: 'a' },
   { wall: 2000, type: 'ended', wallMs: 1000 },
 ];
+
+/** Returns a check on measures, which its condition names by their keys. */
+export function onMeasures(text: string, measures: Readonly<Record<string, PlannedMeasure>>): PlannedCheck {
+  return { ...baseCheck(text), form: 'that', measures };
+}
+
+/** Returns the window of a measure with `of`. */
+export function after(from: WindowBoundary): PlannedWindow {
+  return { text: from.of, from, to: edge('run', 'end'), endsAtNextFault: true };
+}

@@ -67,7 +67,7 @@ describe('a check on measures', () => {
     const stillDown = [[-1, 1], [11, 0]]; // prettier-ignore
     const { outcome, notes } = check('m < 35s', outage(during('run')), stillDown);
     assert.equal(outcome, 'inconclusive');
-    assert.match(notes[0], /still true when the run ended/u);
+    assert.match(notes[0], /had not recovered when the run ended/u);
     assert.equal(check('m < 5s', outage(during('run')), stillDown).outcome, 'fail');
     assert.equal(check('m > 5s', outage(during('run')), stillDown).outcome, 'pass');
   });
@@ -97,20 +97,20 @@ describe('a check on measures', () => {
     assert.deepEqual(measure('percent', 'x == 1', 'higher', down(11, 14)), ['exact', -1]);
   });
 
-  it('can fail, but cannot pass, with a lower bound or a run that was cut short', () => {
+  it('decides only the limits below a lower bound, such as that of a run that was cut short', () => {
     const highest = { m: makeMeasure('max', 'x') };
     const gap = [[-1, 3], [12, null], [13, 1]]; // prettier-ignore
     assert.deepEqual(
       ['m < 2', 'm > 2', 'm < 4'].map((text) => check(text, highest, gap).outcome),
-      ['fail', 'inconclusive', 'inconclusive'],
+      ['fail', 'pass', 'inconclusive'],
     );
     const interrupted = (text) => check(text, outage(during('run')), down(11, 14), { reason: 'interrupted' }).outcome;
     assert.deepEqual(['m < 2s', 'm < 9s', 'm > 9s'].map(interrupted), ['fail', 'inconclusive', 'inconclusive']);
   });
 
-  it('does not pass if one of its measures has no window', () => {
+  it('does not pass if a measure that it needs has no window', () => {
     const measures = { ...outage(), other: makeMeasure('time', 'x == 0', during('skipped')) };
-    const { outcome, notes } = check('m < 4s or other < 4s', measures, down(11, 14));
+    const { outcome, notes } = check('m < 4s and other < 4s', measures, down(11, 14));
     assert.equal(outcome, 'inconclusive');
     assert.match(notes[0], /step 'skipped' was not injected/u);
   });

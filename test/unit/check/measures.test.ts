@@ -42,7 +42,7 @@ describe('evaluateMeasure', () => {
     ['marks a time as partial when data is missing', makeMeasure('time', 'd > 15ms'), delayRun, { status: 'partial' }],
     ['marks a maximum as partial when data is missing', makeMeasure('max', 'd'), delayRun, { status: 'partial' }],
     ['marks a time as partial when another fault ends its window during an episode', makeMeasure('time', 'x > 1', afterCutStart), { ...countRun, steps: { cut: [20, 60], blip: [31, 35] } }, { value: 1, status: 'partial' }],
-    ['marks a time as exact when its own fault ends during a short episode', makeMeasure('time', 'x > 1', afterCutStart), { ...countRun, steps: { cut: [20, 31] } }, { value: 1, status: 'exact' }],
+    ['marks a time as partial when its own fault ends during a late episode', makeMeasure('time', 'x > 1', afterCutStart), { ...countRun, steps: { cut: [20, 31] } }, { value: 1, status: 'partial' }],
     ['marks a time as partial when an episode fills its own fault', makeMeasure('time', 'x > 1', afterCutStart), { signals: { x: [[-1, 1], [21, 2], [31, 1]] }, steps: { cut: [20, 31] } }, { value: 10, status: 'partial' }],
     ['marks a time as exact when the episode ends before its own fault', makeMeasure('time', 'x > 1', afterCutStart), { signals: { x: [[-1, 1], [21, 2], [30, 1]] }, steps: { cut: [20, 31] } }, { value: 9, status: 'exact' }],
     ['finds the minimum', makeMeasure('min', 'd'), delayRun, { value: 10 }],

@@ -41,7 +41,7 @@ describe('missing data in a condition on a fast and a slow signal', () => {
   });
 
   it('counts against a budget with the resolution of its own signal', () => {
-    const getOutcome = (signal) => evaluateCheck(always(both, { total: 0.9 }), withGap(signal, 0.8)).outcome;
+    const getOutcome = (signal) => evaluateCheck(always(both, { longest: 1.1 }), withGap(signal, 0.8)).outcome;
     assert.deepEqual([getOutcome('fast'), getOutcome('slow')], ['pass', 'inconclusive']);
   });
 });
@@ -58,7 +58,10 @@ describe('one missed sample', () => {
     const evaluate = (withinS: number) =>
       evaluateCheck(back('v == 1', edge('step', 'start'), withinS), withMissedPoll(29, 34, [30, 60]));
     const { outcome, observed, notes } = evaluate(1);
-    assert.deepEqual([outcome, notes], ['inconclusive', ['no data for 4 s at or after the time limit']]);
+    assert.deepEqual(
+      [outcome, notes],
+      ['inconclusive', ['no data for 4 s of the window: v had no value at 30 s. Leave that time out of the window']],
+    );
     assert.doesNotMatch(observed, /was always true$/);
     assert.equal(evaluate(4.5).outcome, 'pass');
   });
@@ -66,7 +69,10 @@ describe('one missed sample', () => {
   it('does not fail an eventually check whose condition may have stayed true', () => {
     const check = eventually('v == 1', edge('step', 'start'), 2, 20);
     const { outcome, observed, notes } = evaluateCheck(check, withMissedPoll(40, 45, [30, 60]));
-    assert.deepEqual([outcome, notes], ['inconclusive', ['the condition may have been true while there was no data']]);
+    assert.deepEqual(
+      [outcome, notes],
+      ['inconclusive', ['no data for 5 s of the window: v had no value at 40 s. Leave that time out of the window']],
+    );
     assert.equal(observed, 'v == 1 was still true for the first 10 s, then unknown, and true again after 15 s');
   });
 });

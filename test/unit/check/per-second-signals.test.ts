@@ -83,7 +83,10 @@ describe('a latency check', () => {
   }
 
   it('says why the latency is unknown', () => {
-    assert.match(evaluateCheck(checks[0], withOutage(1, 4)).notes[0], /^ping\.rtt could not be measured for 3 s /);
+    assert.match(
+      evaluateCheck(checks[0], withOutage(1, 4)).notes[0],
+      /^ping\.rtt could not be measured for 300 packets /,
+    );
   });
 
   it('passes if another signal decides the condition', () => {
@@ -102,24 +105,24 @@ describe('a latency with packets that exceeded the timeout of 100 ms', () => {
   const check = (text: string, rttMs: number | null) =>
     evaluateCheck(always(text, {}, during('cut')), withSpike(rttMs));
 
-  it('does not pass a limit if they arrived late', () => {
-    for (const text of ['ping.rtt-max < 50ms', 'ping.rtt < 5ms', 'ping.rtt-max < 120ms']) {
-      const { outcome, notes } = check(text, 150);
-      assert.equal(outcome, 'inconclusive');
-      assert.match(notes[0], /is not known for a request at 2\.2 s, which had no answer within the probe's timeout/u);
+  it('fails a limit below the timeout if they arrived late', () => {
+    for (const text of ['ping.rtt-max < 50ms', 'ping.rtt < 5ms', 'ping.rtt-max <= 100ms']) {
+      assert.equal(check(text, 150).outcome, 'fail', text);
     }
-    const atEnd = that('ping.rtt-max < 50ms', edge('cut', 'start', 1.5));
-    assert.match(evaluateCheck(atEnd, withSpike(150)).notes[0], /no answer within the probe's timeout/u);
+    assert.equal(evaluateCheck(that('ping.rtt-max < 50ms', edge('cut', 'start', 1.5)), withSpike(150)).outcome, 'fail');
+    assert.equal(check('ping.rtt-max < 50ms', 4000).outcome, 'fail');
   });
 
-  it('does not pass a limit if they arrived seconds after the timeout', () => {
-    assert.equal(check('ping.rtt-max < 50ms', 4000).outcome, 'inconclusive');
+  it('does not decide a limit above the timeout if they arrived late', () => {
+    for (const rttMs of [150, 4000]) {
+      const { outcome, notes } = check('ping.rtt-max < 120ms', rttMs);
+      assert.equal(outcome, 'inconclusive');
+      assert.match(notes[0], /is not known for 10 packets that had no answer within the probe's timeout/u);
+    }
   });
 
-  it('passes a limit below the timeout if they were lost, but not a limit above it', () => {
-    const outcomes = ['50ms', '120ms'].map((limit) => check(`ping.rtt-max < ${limit}`, null).outcome);
-    assert.deepEqual(outcomes, ['pass', 'inconclusive']);
-    assert.equal(check('ping.rtt-max < 120ms', 90).outcome, 'pass');
+  it('passes a limit if the few packets were lost', () => {
+    for (const limit of ['50ms', '120ms']) assert.equal(check(`ping.rtt-max < ${limit}`, null).outcome, 'pass');
   });
 
   it('does not pass a limit if a request timed out, but passes if it was refused', () => {

@@ -14,6 +14,7 @@ function runCheck(check: PlannedCheck, problem: 'exit' | 'crashed') {
       'db.problem': [[-1, 'none'], [30, problem], [31, 'none']], // prettier-ignore
     },
     resolutionMs: 1000,
+    plan: { probes: [{ id: 'db', kind: 'command', params: {}, ok: { windowNs: 0 } }] },
     steps: { cut: [10, 20], later: [50, 60] },
     more: [
       {

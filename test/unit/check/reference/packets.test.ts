@@ -60,7 +60,8 @@ describe('a check on a probe, compared with the packets that were sent in its wi
     ['ping.rtt-max > 5ms', 20],
   ] as const) {
     it(`bounds the true time of a problem that hit a packet, for ${text}`, () => {
-      for (const seed of seeds) {
+      // With seed 3066, the problem starts in a slot that crosses the start of the window.
+      for (const seed of [...seeds, 3066]) {
         const { context, planned, badSeconds, hasBadPacket, isExcused, reachesRunEnd } = createCase(seed, badRttMs);
         if (!hasBadPacket || isExcused) continue;
         const [low, high] = evaluateMeasure(makeMeasure('time', text, planned), context, 'real').bounds;

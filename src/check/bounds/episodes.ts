@@ -1,0 +1,137 @@
+/** The episodes of a condition: those that the samples show, those that they can have missed, and how the last one ended. */
+import { groupBy } from '../../collections/group-by.ts';
+import { maxOf, unique } from '../../collections/lists.ts';
+import { partitionPoint } from '../../collections/partition-point.ts';
+import type { TimeSpan } from '../../collections/time-span.ts';
+import type { Expression } from '../../scenario/expression/ast.ts';
+import { listFaultPeriods, type RunTimes } from '../log/run-times.ts';
+import { coversSpan, listOverlapping, longestNs, mergeSpans, overlapsAny, totalNs } from '../time-spans.ts';
+import { listWaits, withoutRequestsInFlight } from './answer-times.ts';
+import { MIN_RECURRENCES, type ReadWindow } from './assumptions.ts';
+import { getSampleGapNs, getSlowestNs, listFlows, type SignalLog } from './signal-log.ts';
+import { readTruth, type Truth } from './truth.ts';
+
+export interface Episodes {
+  readonly window: TimeSpan;
+  readonly truth: Truth;
+  /** The truth in which a request counts as failed until its answer comes. It is `truth` if no request had to wait. */
+  readonly delayed: Truth;
+  /** The episodes that are new or longer in `delayed`, as far as they count. */
+  readonly waits: readonly TimeSpan[];
+  /** For each phase, the time that an episode between two samples can add. */
+  readonly unseenNs: readonly number[];
+  /** The greatest length of such an episode. */
+  readonly gapNs: number;
+  /** Set if the last episode may not have ended by itself. */
+  readonly cutOff: CutOff | undefined;
+}
+
+/** The end of a window, as the end of an episode. Nothing shows how long the episode would have lasted. */
+export interface CutOff {
+  readonly by: 'run' | 'fault-end' | 'other-fault' | 'window';
+  readonly episode: TimeSpan;
+  /** False if all samples of the window were good at that time, and only a later one was not. */
+  readonly isSampled: boolean;
+  /** Whether the assumption "Recurring episodes" applies. */
+  readonly isRecurring: boolean;
+}
+
+/** Reads the episodes in which a condition had the value `wanted`. */
+export function readEpisodes(expression: Expression, wanted: boolean, window: ReadWindow, log: SignalLog): Episodes {
+  const truth = readTruth(expression, wanted, window, log);
+  const hasWaits = listFlows(expression, log).some((flow) => overlapsAny(listWaits(flow), window));
+  const delayed = hasWaits ? readTruth(expression, wanted, window, { ...log, countsWaits: true }) : truth;
+  const phases = splitAtFaultChanges(window, log.times);
+  const waits = hasWaits ? selectWaits(truth, delayed, phases) : [];
+  const gapNs = Math.min(getSampleGapNs(expression, log), totalNs([window]));
+  const possible = withWaits(truth.may, waits);
+  const unseenNs = phases.map((phase) =>
+    Math.max(0, Math.min(gapNs, totalNs([phase])) - longestNs(listOverlapping(possible, phase))),
+  );
+  const episodes = { window, truth, delayed, waits, unseenNs, gapNs };
+  const cutOff = findCutOff(episodes, log.times);
+  const earlier = cutOff === undefined ? window : withoutRequestsInFlight(expression, window, log);
+  const isInFlight = earlier.toNs < window.toNs && readEpisodes(expression, wanted, earlier, log).cutOff === undefined;
+  return { ...episodes, cutOff: isInFlight ? undefined : cutOff };
+}
+
+/** Adds the waits to sorted spans. */
+export function withWaits(spans: readonly TimeSpan[], waits: readonly TimeSpan[]): readonly TimeSpan[] {
+  return mergeSpans([...spans, ...waits].sort((a, b) => a.fromNs - b.fromNs));
+}
+
+/** "One unseen outage per change": splits a window wherever a fault starts or ends. The baseline joins the first fault. */
+function splitAtFaultChanges(window: TimeSpan, times: RunTimes): readonly TimeSpan[] {
+  const changes = listFaultPeriods(times).flatMap(({ fromNs, toNs }) => [fromNs, toNs]);
+  const inside = unique(changes)
+    .sort((a, b) => a - b)
+    .slice(1)
+    .filter((ns) => ns > window.fromNs && ns < window.toNs);
+  return [window.fromNs, ...inside].map((fromNs, i) => ({ fromNs, toNs: inside[i] ?? window.toNs }));
+}
+
+/** A wait counts if it prolongs an episode, or as the one unseen outage of its phase. */
+function selectWaits({ may }: Truth, delayed: Truth, phases: readonly TimeSpan[]): readonly TimeSpan[] {
+  const changed = delayed.may.filter((span) => !coversSpan(may, span));
+  const byPhase = groupBy(
+    changed.filter((span) => !overlapsAny(may, span)),
+    ({ fromNs, toNs }) => partitionPoint(phases, (phase) => phase.toNs > (fromNs + toNs) / 2),
+  );
+  const longest = new Set(
+    [...byPhase.values()].map((spans) => spans.toSorted((a, b) => totalNs([b]) - totalNs([a]))[0]),
+  );
+  return changed.filter((span) => longest.has(span) || overlapsAny(may, span));
+}
+
+function findCutOff({ window, truth, delayed, waits }: Omit<Episodes, 'cutOff'>, times: RunTimes): CutOff | undefined {
+  const endNs = Math.min(window.toNs, times.endNs);
+  const episode = withWaits(truth.may, waits).findLast(({ fromNs, toNs }) => fromNs < endNs && toNs >= endNs);
+  if (episode === undefined) return undefined;
+  return {
+    by: classifyEnd(endNs, times),
+    episode,
+    isSampled: overlapsAny(delayed.seen, episode) || overlapsAny(delayed.unknown, episode),
+    isRecurring: isRecurring(delayed, episode, endNs, times),
+  };
+}
+
+function classifyEnd(endNs: number, times: RunTimes): CutOff['by'] {
+  if (endNs === times.endNs) return 'run';
+  const faults = listFaultPeriods(times);
+  if (faults.some(({ fromNs, toNs }) => fromNs <= endNs && endNs < toNs)) return 'other-fault';
+  return faults.some(({ toNs }) => toNs === endNs) ? 'fault-end' : 'window';
+}
+
+/** On a lossy link, a window can end during one of many short episodes. */
+function isRecurring({ seen, unknown }: Truth, episode: TimeSpan, endNs: number, times: RunTimes): boolean {
+  const last = seen.findLast(({ fromNs }) => fromNs < endNs);
+  if (last === undefined || last.toNs <= episode.fromNs || unknown.length > 0) return false;
+  const steps = [...times.steps.values()].map(({ startNs, endNs: toNs }) => ({
+    fromNs: startNs,
+    toNs: toNs ?? Infinity,
+  }));
+  const causes = [...steps, ...listFaultPeriods(times)].filter(({ fromNs }) => fromNs < endNs);
+  if (causes.some(({ toNs }) => toNs >= last.fromNs && toNs < endNs)) return false;
+  const lastStartNs = maxOf(causes.map(({ fromNs }) => fromNs));
+  const isLike = ({ fromNs, toNs }: TimeSpan): boolean => fromNs >= lastStartNs && toNs - fromNs >= endNs - last.fromNs;
+  return seen.filter((span) => span !== last && isLike(span)).length >= MIN_RECURRENCES;
+}
+
+/** Returns a step until whose end an episode lasted. An episode that ends during its first fault has failed over. */
+export function findHealingStep(
+  { window, truth }: Episodes,
+  expression: Expression,
+  log: SignalLog,
+): string | undefined {
+  const faults = listFaultPeriods(log.times);
+  const resolutionNs = getSlowestNs(expression, log);
+  const hasFailedOver = (episode: TimeSpan): boolean =>
+    faults.some(
+      ({ fromNs, toNs }) => fromNs <= episode.fromNs + resolutionNs && episode.toNs < Math.min(toNs, window.toNs),
+    );
+  return faults.find(({ toNs }) => {
+    const episode = truth.may[partitionPoint(truth.may, (span) => span.toNs >= toNs)];
+    if (episode === undefined || episode.fromNs >= toNs || !overlapsAny(truth.seen, episode)) return false;
+    return !hasFailedOver(episode) && !isRecurring(truth, episode, toNs, log.times);
+  })?.step;
+}

@@ -1,0 +1,23 @@
+import type { Expression } from '../../scenario/expression/ast.ts';
+import { getSampledPaths } from '../bounds/earlier-terms.ts';
+import { getSignalTiming, type SignalLog } from '../bounds/signal-log.ts';
+import { getSignalOwner } from '../log/signal-history.ts';
+
+export function findCoarsestSignal(expression: Expression, log: SignalLog): string {
+  const getResolutionNs = (path: string): number => getSignalTiming(path, log).resolutionNs;
+  return getSampledPaths(expression).toSorted((a, b) => getResolutionNs(b) - getResolutionNs(a))[0] ?? 'the condition';
+}
+
+/** Names the setting that determines the resolution of an expression. */
+export function adviseFinerSamples(expression: Expression, log: SignalLog): string {
+  const path = findCoarsestSignal(expression, log);
+  const owner = getSignalOwner(path);
+  const { kind, probe, average } = getSignalTiming(path, log);
+  const source = log.sources.get(owner);
+  if (kind === 'loss' && average !== undefined)
+    return `Check ${probe?.id}.answered, which has a value for every request`;
+  if (probe !== undefined && average === undefined && kind !== 'outage') return `Raise the 'rate' of probe ${owner}`;
+  if (source?.kind === 'health') return "Lower the 'interval' of the health checks";
+  if (source?.intervalKey !== undefined) return `Lower '${source.intervalKey}' in observer ${owner}`;
+  return 'Choose a limit with a wider margin';
+}

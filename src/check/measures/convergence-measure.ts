@@ -1,0 +1,85 @@
+import type { TimeSpan } from '../../collections/time-span.ts';
+import type { PlannedMeasure } from '../../plan/plan.ts';
+import { LAST_FAULT } from '../../plan/time/last-fault.ts';
+import { fromBounds } from '../../scenario/expression/partial-value.ts';
+import { getSlowestNs } from '../bounds/signal-log.ts';
+import type { CheckContext } from '../check-context.ts';
+import { MIN_SUSTAINED_CONVERGENCE_NS } from '../convergence/convergence-events.ts';
+import {
+  computeFlowConvergence,
+  explainMissingConvergence,
+  type ConvergenceOutcome,
+  type FlowConvergence,
+} from '../convergence/flow-convergence.ts';
+import { computeTableConvergence } from '../convergence/table-convergence.ts';
+import { formatNs } from '../format.ts';
+import type { MeasureStatus } from '../result.ts';
+import { findLastFaultStep, resolveBoundary } from '../windows.ts';
+import { createUnknownValue, toMeasureBounds, type Measurement } from './measurement.ts';
+
+type Reaction = Pick<FlowConvergence, 'outcome' | 'firstNs' | 'fullNs' | 'resolutionNs'> & { readonly span: TimeSpan };
+
+const STATUS_BY_OUTCOME: Readonly<Partial<Record<ConvergenceOutcome, MeasureStatus>>> = {
+  unaffected: 'no-change',
+  'no-reroute': 'no-reroute',
+  unsettled: 'not-converged',
+};
+
+/**
+ * Computes the convergence time after a step's first or last event, such as its fault becoming active or being cleared.
+ */
+export function measureConvergence(planned: PlannedMeasure, context: CheckContext): Measurement {
+  const { text: id, window } = planned;
+  const boundary = resolveBoundary(window.from, context.times);
+  if (!boundary.found) return createUnknownValue(boundary.reason);
+  const found = boundary.atNs === Infinity ? undefined : findConvergence(planned, context);
+  if (found === undefined) return createUnknownValue(`no fault or action started or ended at ${window.text}`);
+  const { span, outcome, fullNs, resolutionNs } = found;
+  if (fullNs === null) {
+    const period = `the ${formatNs(span.toNs - span.fromNs)} from ${window.text} to the next event or the end of the run`;
+    if (outcome === 'unknown') return createUnknownValue(`${id} has incomplete data for ${period}`, span);
+    const status = STATUS_BY_OUTCOME[outcome] ?? 'unknown';
+    return {
+      ...createUnknownValue(explainMissingConvergence(id, outcome, period), span),
+      status,
+      ...estimateUnfinished(found, planned, context),
+    };
+  }
+  return {
+    value: fullNs / 1e9,
+    bounds: toMeasureBounds({ low: Math.max(0, fullNs - resolutionNs), high: fullNs }, 1e-9),
+    unit: 's',
+    resolution: resolutionNs / 1e9,
+    n: 1,
+    window: span,
+    notes: [],
+  };
+}
+
+/** The network became stable no earlier than its first reaction. If it did not settle, that was just before the end. */
+function estimateUnfinished(
+  { outcome, span, firstNs, resolutionNs }: Reaction,
+  { expression }: PlannedMeasure,
+  context: CheckContext,
+): Pick<Measurement, 'estimate'> {
+  if (outcome !== 'unsettled' && outcome !== 'too-early') return {};
+  const stableNs = Math.max(MIN_SUSTAINED_CONVERGENCE_NS, 5 * getSlowestNs(expression, context));
+  const unsettledNs = outcome === 'unsettled' ? span.toNs - span.fromNs - stableNs : 0;
+  const leastNs = Math.max(0, unsettledNs, (firstNs ?? 0) - resolutionNs);
+  return { estimate: { value: fromBounds(leastNs, Infinity), widenings: [] } };
+}
+
+/** Returns the reaction to the event that a `convergence` measure names, or undefined if there was no such event. */
+function findConvergence({ text: id, window }: PlannedMeasure, context: CheckContext): Reaction | undefined {
+  const isStart = window.from.edge === 'start';
+  const stepId =
+    window.from.of === LAST_FAULT ? findLastFaultStep(window.from.edge, context.times)?.id : window.from.of;
+  const event = context
+    .routing()
+    .events.filter(({ causes }) => causes.some(({ step, kind }) => step === stepId && (isStart || kind !== 'failing')))
+    .at(isStart ? 0 : -1);
+  if (event === undefined) return undefined;
+  const isObserver = context.routing().routeObservers.includes(id);
+  const computeConvergence = isObserver ? computeTableConvergence : computeFlowConvergence;
+  return { ...computeConvergence(id, event, context), span: { fromNs: event.fromNs, toNs: event.toNs } };
+}

@@ -1,0 +1,88 @@
+/** The time, the longest episode and the number of episodes of a condition. Measures and budgets share them. */
+import { maxOf, sumBy } from '../../collections/lists.ts';
+import type { Expression } from '../../scenario/expression/ast.ts';
+import { fromBounds } from '../../scenario/expression/partial-value.ts';
+import { printExpression } from '../../scenario/expression/print.ts';
+import { withWaits, type Episodes } from '../bounds/episodes.ts';
+import { getEpisodes, getLongest, getTotal, joinTruths } from '../bounds/quantities.ts';
+import { getSlowestNs, type SignalLog } from '../bounds/signal-log.ts';
+import type { Estimate, Widening } from '../limit.ts';
+import { longestNs, totalNs } from '../time-spans.ts';
+
+export type EpisodeForm = 'time' | 'longest' | 'count';
+
+const GET_BOUNDS = { time: getTotal, longest: getLongest, count: getEpisodes } as const;
+
+/** @param periods The episodes in each period of the window. */
+export function estimateEpisodes(
+  form: EpisodeForm,
+  periods: readonly Episodes[],
+  expression: Expression,
+  log: SignalLog,
+): Estimate & { readonly seen: number } {
+  const truth = joinTruths(periods.map((period) => period.truth));
+  const bounds = GET_BOUNDS[form](truth);
+  const window = { fromNs: periods[0]?.window.fromNs ?? 0, toNs: periods.at(-1)?.window.toNs ?? 0 };
+  const quantity = { ...bounds, unit: form === 'count' ? 'episodes' : 'ns' } as const;
+  return {
+    seen: bounds.seen,
+    value: fromBounds(bounds.low, bounds.high, form === 'count'),
+    doubt: { type: 'samples', window, truth, spans: truth.doubts, quantity },
+    widenings: [
+      ...listCutOffs(form, periods, expression, log),
+      ...(form === 'count' ? [] : listHiddenTime(form, periods)),
+    ],
+  };
+}
+
+/** Adds the time that no failed sample shows. */
+export function listHiddenTime(
+  form: 'time' | 'longest',
+  periods: readonly Episodes[],
+): readonly (Widening & { readonly to: number })[] {
+  const spans = periods.flatMap(({ truth, waits }) => withWaits(truth.extent.may, waits));
+  const waits = periods.flatMap((period) => period.waits);
+  const unseen = periods.flatMap(({ unseenNs }) => unseenNs);
+  const withWaitsNs = form === 'time' ? totalNs(spans) : longestNs(spans);
+  const withUnseenNs =
+    form === 'time'
+      ? withWaitsNs + sumBy(unseen, (ns) => ns)
+      : maxOf([withWaitsNs, ...periods.map(({ gapNs }) => gapNs)]);
+  return [
+    ...(waits.length === 0
+      ? []
+      : [{ to: withWaitsNs, doubt: { type: 'wait', spans: waits }, only: 'tolerant' } as const]),
+    { to: withUnseenNs, doubt: { type: 'unseen' }, only: 'tolerant' },
+  ];
+}
+
+/**
+ * An episode that outlasts the run can have any length. One that outlasts its window prevents a pass only if the limit
+ * would also accept an episode that fills the window.
+ */
+function listCutOffs(
+  form: EpisodeForm,
+  periods: readonly Episodes[],
+  expression: Expression,
+  log: SignalLog,
+): readonly Widening[] {
+  const cutOff = periods.findLast((period) => period.cutOff?.isRecurring === false)?.cutOff;
+  if (cutOff === undefined) return [];
+  const windows = periods.map(({ window }) => window);
+  const lengthNs = totalNs(windows);
+  const subject = `${printExpression(expression)} ${windows[0]?.fromNs} ${lengthNs}`;
+  const open = { to: Infinity, only: 'passing' } as const;
+  const isWaitOnly = periods.every(({ truth }) => truth.may.length === 0);
+  if (form === 'count') {
+    // A check that demands an episode, such as `takeovers == 1`, does not expect it to end.
+    const ifAccepted = { value: fromBounds(0, 1, true), subject };
+    const doubt =
+      cutOff.by === 'run' ? ({ type: 'cut-off', by: 'run' } as const) : ({ type: 'no-time-limit' } as const);
+    return [{ ...open, doubt, ifAccepted }];
+  }
+  if (cutOff.by === 'run') {
+    return [{ ...open, doubt: { type: 'cut-off', by: 'run' }, ...(isWaitOnly && { only: 'tolerant' }) }];
+  }
+  const ifAccepted = { value: lengthNs - getSlowestNs(expression, log), subject };
+  return [{ ...open, doubt: { type: 'short-window', lengthNs }, ifAccepted }];
+}

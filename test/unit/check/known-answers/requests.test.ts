@@ -1,0 +1,83 @@
+/** Grades limits on loss and latency against the packets that were sent. */
+import assert from 'node:assert/strict';
+import { evaluateCheck } from '../../../../src/check/evaluate-check.ts';
+import { always, during, makeMeasure, onMeasures } from '../make-run.ts';
+import { makeProbeRun } from '../probe-run.ts';
+import { createDice, seeds } from '../reference/world.ts';
+
+const steps = { cut: [2, 12] };
+const isInCut = (sentS) => sentS >= 2 && sentS < 12;
+const limit = (form, text, comparison) => onMeasures(`m ${comparison}`, { m: makeMeasure(form, text, during('cut')) });
+
+function createRun(dice, share, badRttMs, rates) {
+  const getRttMs = (sentS) => (isInCut(sentS) && dice.roll(1000) < 1000 * share ? badRttMs : 10);
+  const { packets, context } = makeProbeRun({
+    getRttMs,
+    steps,
+    endS: 15,
+    rate: dice.pick(rates),
+    phaseS: dice.roll(10) / 10,
+  });
+  const rtts = packets.filter(({ sentS }) => isInCut(sentS)).map(({ rttMs }) => rttMs);
+  return { rtts, judge: (check) => evaluateCheck(check, context).outcome };
+}
+
+describe('a share of packets', () => {
+  it('is decided to within half a packet', () => {
+    for (const seed of seeds) {
+      const dice = createDice(seed, 'share');
+      const { rtts, judge } = createRun(dice, dice.pick([0.01, 0.08, 0.5]), null, [1, 10, 50, 500]);
+      const lostCount = rtts.filter((rttMs) => rttMs === null).length;
+      for (const [extra, outcome] of [[0.5, 'pass'], [-0.5, 'fail']]) {
+        const percent = (100 * Math.max(0, lostCount + extra)) / rtts.length;
+        assert.equal(judge(limit('percent', 'not ping.answered', `< ${percent}%`)), outcome, `seed ${seed}`);
+        assert.equal(judge(limit('percent', 'ping.ok', `> 100% - ${percent}%`)), outcome, `seed ${seed}`);
+      } // prettier-ignore
+    }
+  });
+});
+
+describe('a latency limit below the timeout', () => {
+  it('counts late packets as slow', () => {
+    for (const seed of seeds) {
+      const dice = createDice(seed, 'late');
+      const { rtts, judge } = createRun(dice, dice.pick([0, 0.05, 0.3, 0.8, 1]), dice.pick([80, 150]), [1, 20, 500]);
+      const sorted = rtts.toSorted((a, b) => a - b);
+      const expect = (fraction) => (sorted[Math.ceil(fraction * sorted.length) - 1] < 50 ? 'pass' : 'fail');
+      for (const [form, fraction] of Object.entries({ p50: 0.5, p99: 0.99, max: 1 })) {
+        assert.equal(judge(limit(form, 'ping.rtt', '< 50ms')), expect(fraction), `seed ${seed}: ${form}`);
+      }
+      assert.equal(judge(always('ping.rtt-max < 50ms', {}, during('cut'))), expect(1), `seed ${seed}`);
+    }
+  });
+
+  it('passes under light loss, but under heavy loss only for the percentiles that the answers reach', () => {
+    const checks = [
+      ...['p50', 'p99', 'max'].map((form) => limit(form, 'ping.rtt', '< 50ms')),
+      always('ping.rtt-max < 50ms', {}, during('cut')),
+    ];
+    const evaluate = (share) => checks.map(createRun(createDice(1, 'loss'), share, null, [100]).judge);
+    assert.deepEqual(evaluate(0.05), ['pass', 'pass', 'pass', 'pass']);
+    assert.deepEqual(evaluate(0.3), ['pass', 'inconclusive', 'inconclusive', 'inconclusive']);
+    assert.deepEqual(evaluate(0.9), ['inconclusive', 'inconclusive', 'inconclusive', 'inconclusive']);
+  });
+
+  for (const rate of [1, 10]) {
+    it(`fails if requests time out at ${rate}/s, unless the condition leaves them out`, () => {
+      const signals = { 'ping.problem': [[-1, 'none'], [2, 'timeout'], [12, 'none']] }; // prettier-ignore
+      const getRttMs = (sentS) => (isInCut(sentS) ? null : 1);
+      const { context } = makeProbeRun({ getRttMs, steps, signals, rate, endS: 15, timeoutS: 3, delayName: 'latency' });
+      const checks = [
+        always('ping.latency-max < 2s'),
+        always('ping.latency < 2s', {}, during('cut')),
+        limit('p50', 'ping.latency', '< 2s'),
+        always('ping.latency-max < 4s'),
+        always('not ping.answered or ping.latency-max < 2s'),
+      ];
+      assert.deepEqual(
+        checks.map((check) => evaluateCheck(check, context).outcome),
+        ['fail', 'fail', 'fail', 'inconclusive', 'pass'],
+      );
+    });
+  }
+});
