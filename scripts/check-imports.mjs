@@ -27,7 +27,7 @@ const LAYERS = [
   {
     name: 'topology',
     files:
-      /^(lab\/(topology|plan-copies|network\/(management-route|exec-addresses)|shell\/shlex|container\/[\w-]+)|image\/manifest)\.ts$/,
+      /^(lab\/(topology|plan-copies|network\/(management-route|exec-addresses)|shell\/(shlex|harmless-failure)|container\/[\w-]+)|image\/manifest)\.ts$/,
     node: 'path',
   },
   {

@@ -79,6 +79,8 @@ export const labEventSchema = z.discriminatedUnion('type', [
      * different lab than the one intended.
      */
     otherLab: z.literal(true).exactOptional(),
+    /** For the key 'exec': whether the node is configured as intended despite the failed command. Older logs lack it. */
+    harmless: z.boolean().exactOptional(),
     /** True if a source of signals delivered unusable data. The run can then fail, but it cannot pass. */
     inconclusive: z.literal(true).exactOptional(),
   }),

@@ -5,7 +5,8 @@ import { getMissingProgramAdvice } from '../service/missing-program.ts';
 import type { ServiceSpec } from '../service/service.ts';
 import type { CommandResult, LabContext, NodeExecOptions, StartedNode } from './lab.ts';
 import { trackConfiguration } from './supervise/unfinished-boots.ts';
-import { listFailures } from './shell/command-failures.ts';
+import { formatCommandFailure, listFailures, type CommandFailure } from './shell/command-failures.ts';
+import { isHarmlessFailure } from './shell/harmless-failure.ts';
 import { execTraced, type TracedResult } from './shell/traced-shell.ts';
 import { adaptRouteRemoval } from './network/management-route.ts';
 import { skipInstalledPackages } from './shell/package-installs.ts';
@@ -61,10 +62,10 @@ export async function runExecLines(
   lines: readonly ExecLine[] = node.topology.exec,
 ): Promise<void> {
   for (const group of groupExecLines(lines)) {
-    const messages = await runGroup(node, group, context);
+    const failures = await runGroup(node, group, context);
     // A power-off during the boot kills the line, which is not a failure of the lab file.
     if (node.power?.isOn === false) return;
-    for (const message of messages) context.onEvent({ type: 'notice', node: node.name, key: 'exec', message });
+    for (const failure of failures) context.onEvent({ type: 'notice', node: node.name, key: 'exec', ...failure });
   }
 }
 
@@ -89,8 +90,11 @@ function ensureNewline(text: string): string {
   return text === '' || text.endsWith('\n') ? text : `${text}\n`;
 }
 
-/** Returns a message for each failure. */
-async function runGroup(node: ExecNode, lines: readonly ExecLine[], context: LabContext): Promise<readonly string[]> {
+async function runGroup(
+  node: ExecNode,
+  lines: readonly ExecLine[],
+  context: LabContext,
+): Promise<readonly CommandFailure[]> {
   const [firstLine] = lines;
   if (firstLine === undefined) return [];
   if (lines.length === 1) return runLine(node, firstLine, context);
@@ -99,15 +103,26 @@ async function runGroup(node: ExecNode, lines: readonly ExecLine[], context: Lab
   try {
     result = await node.exec(['ip', '-force', '-batch', '-'], { ...userOption(node), input });
   } catch (error) {
-    return [errorMessage(error)];
+    return [{ message: errorMessage(error), harmless: false }];
   }
-  if (result.code === 0) return [];
-  // `ip -batch` prints the number of each failed line after its error message.
-  const output = result.stderr.replace(/^Command failed -:(\d+)$/gm, (_, n) => lines[Number(n) - 1]?.join(' ') ?? '');
-  return [output.trim()];
+  return result.code === 0 ? [] : listBatchFailures(lines, result);
 }
 
-async function runLine(node: ExecNode, line: ExecLine, context: LabContext): Promise<readonly string[]> {
+/** `ip -batch` prints the number of each failed line after its error. After a syntax error, it exits without a number. */
+function listBatchFailures(lines: readonly ExecLine[], result: CommandResult): readonly CommandFailure[] {
+  const parts = result.stderr.split(/^Command failed -:(\d+)$/mu).map((part) => part.trim());
+  const rest = parts.pop() ?? '';
+  const failures: CommandFailure[] = [];
+  for (let i = 0; i < parts.length; i += 2) {
+    const [output = '', argv = []] = [parts[i], lines[Number(parts[i + 1]) - 1]];
+    const harmless = isHarmlessFailure({ argv, code: result.code, output });
+    failures.push({ message: `${output}\n${argv.join(' ')}`.trim(), harmless });
+  }
+  if (rest === '' && failures.length > 0) return failures;
+  return [...failures, { message: rest || formatCommandFailure(result), harmless: false }];
+}
+
+async function runLine(node: ExecNode, line: ExecLine, context: LabContext): Promise<readonly CommandFailure[]> {
   let result: TracedResult;
   const startMs = performance.now();
   try {
@@ -120,15 +135,14 @@ async function runLine(node: ExecNode, line: ExecLine, context: LabContext): Pro
     // The program is missing or not executable.
     const reason = diagnoseStartFailure(node.initPid, line[0] ?? '') ?? errorMessage(error);
     const advice = getMissingProgramAdvice(basename(line[0] ?? ''));
-    return [advice === undefined ? reason : `${reason}; ${advice}`];
+    return [{ message: advice === undefined ? reason : `${reason}; ${advice}`, harmless: false }];
   }
   // The output of a failed line goes into its notice instead.
   if (result.code === 0) logOutput(node, result, context);
   // Allow a margin of 1 s when checking for a timeout, because timers can fire slightly early.
   if (result.code === 0 || performance.now() < startMs + EXEC_TIMEOUT_MIN * 60_000 - 1000) return listFailures(result);
-  return [
-    `${line.join(' ')}: did not exit within ${EXEC_TIMEOUT_MIN} min; start long-running commands in the background: sh -c '... &'`,
-  ];
+  const message = `${line.join(' ')}: did not exit within ${EXEC_TIMEOUT_MIN} min; start long-running commands in the background: sh -c '... &'`;
+  return [{ message, harmless: false }];
 }
 
 function userOption({ topology }: ExecNode): Pick<NodeExecOptions, 'user'> {

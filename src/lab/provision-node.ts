@@ -3,7 +3,7 @@ import { errorMessage } from '../errors/chaos-error.ts';
 import { findLogWarnings, type WarningPatterns } from '../service/log-warnings.ts';
 import { diagnoseStartFailure } from './diagnose-start-failure.ts';
 import { EXEC_TIMEOUT_MIN, execLogPath, logOutput, type ExecNode } from './exec-lines.ts';
-import { listFailures } from './shell/command-failures.ts';
+import { formatCommandFailure, listFailures } from './shell/command-failures.ts';
 import type { LabContext } from './lab.ts';
 import { execTraced, type TracedResult } from './shell/traced-shell.ts';
 
@@ -44,6 +44,7 @@ function describeFailure(result: TracedResult, node: ExecNode, patterns?: Warnin
     .map(({ message }) => message);
   const advice = versionAdvice === undefined ? '' : ` (${versionAdvice})`;
   const rejection = rejected.length === 0 ? [] : [`${result.argv.join(' ')}: ${rejected.join('; ')}${advice}`];
-  if (result.code === 0) return [...rejection, ...listFailures(result)].join('; ') || undefined;
-  return rejection[0] ?? listFailures({ ...result, stderr: lines.slice(-MAX_QUOTED_LINES).join('; ') }).join('; ');
+  if (result.code === 0)
+    return [...rejection, ...listFailures(result).map(({ message }) => message)].join('; ') || undefined;
+  return rejection[0] ?? formatCommandFailure({ ...result, stderr: lines.slice(-MAX_QUOTED_LINES).join('; ') });
 }

@@ -13,6 +13,8 @@ import { DEPLOY_ENDED_FILE } from '../../undo/destroy-lab.ts';
 import { extractErrorMessage } from '../containerlab/containerlab-cli.ts';
 import { coverWithTmpfs, isolateNewEntries } from '../containerlab/containers/cover-mounts.ts';
 import type { LabContext } from '../lab.ts';
+import type { CommandFailure } from '../shell/command-failures.ts';
+import { isHarmlessFailure, splitLoggedCommand } from '../shell/harmless-failure.ts';
 import type { Deployment, Topology } from '../topology.ts';
 
 const LOG_FILE = 'logs/containerlab/deploy.log';
@@ -75,18 +77,19 @@ export async function runDeploy(
  * Finds the `exec` lines that failed, which containerlab only logs (exec/exec.go). A value with several lines follows
  * its key in indented lines. The messages have the format of the other drivers.
  */
-export function parseFailedCommands(log: string): readonly { readonly node?: string; readonly message: string }[] {
+export function parseFailedCommands(log: string): readonly (CommandFailure & { readonly node?: string })[] {
   return log.split(/^(?=\d\d:\d\d:\d\d )/mu).flatMap((entry) => {
     if (!/^\S+ ERRO Failed to execute command/u.test(entry)) return [];
     const [, command, node, code, stderr] = /command=(.*?)\s+node=(\S+)\s+rc=(\d+).*?\sstderr=(.*)/su.exec(entry) ?? [];
-    if (node === undefined) return [{ message: entry.trim() }];
-    const [line, output] = [command, stderr].map((value = '') =>
+    if (node === undefined) return [{ message: entry.trim(), harmless: false }];
+    const [line = '', output = ''] = [command, stderr].map((value = '') =>
       value
         .trim()
         .replace(/^"(.*)"$/su, '$1')
         .replaceAll(/^ *│ ?/gmu, ''),
     );
-    return [{ node, message: `${line}: exit code ${code}${output === '' ? '' : `: ${output}`}` }];
+    const harmless = isHarmlessFailure({ argv: splitLoggedCommand(line), code: Number(code), output });
+    return [{ node, message: `${line}: exit code ${code}${output === '' ? '' : `: ${output}`}`, harmless }];
   });
 }
 

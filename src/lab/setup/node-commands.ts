@@ -6,7 +6,7 @@ import { vtyshWarningPatterns } from '../../service/daemons/frr-start.ts';
 import { findLogWarnings, type WarningPatterns } from '../../service/log-warnings.ts';
 import { adoptProgram } from '../supervise/adopted-programs.ts';
 import { diagnoseStartFailure } from '../diagnose-start-failure.ts';
-import { listFailures } from '../shell/command-failures.ts';
+import { listFailures, type CommandFailure } from '../shell/command-failures.ts';
 import { isQuery } from '../shell/is-query.ts';
 import type { CommandResult, LabContext, NodeExecOptions, StartedNode } from '../lab.ts';
 import type { TracedCommand, TracedResult } from '../shell/traced-shell.ts';
@@ -32,7 +32,7 @@ interface RecordedCommand extends NodeCommand {
   readonly isQuery: boolean;
   /** Whether a later command of the script may have killed this one. */
   mayBeKilled: boolean;
-  failures: readonly string[];
+  failures: readonly CommandFailure[];
   /** The error output so far, while the command runs. */
   stderr?: BoundedOutput | undefined;
 }
@@ -100,7 +100,8 @@ export class NodeCommands {
     if (recorded.isQuery) return result;
     const mayBeStopped = this.#hasScriptEnded || recorded.mayBeKilled;
     const failures = mayBeStopped ? listPrintedErrors(result) : listCommandFailures(result);
-    if (this.#hasScriptEnded && !this.#isStopped && recorded.failures.length === 0) this.#report(name, failures);
+    if (this.#hasScriptEnded && !this.#isStopped && recorded.failures.every(({ harmless }) => harmless))
+      this.#report(name, failures);
     if (failures.length > 0) recorded.failures = failures;
     return result;
   }
@@ -146,15 +147,16 @@ export class NodeCommands {
       done.abort();
       if (isCanceled()) return;
       if (ended === undefined) {
-        this.#report(node, [
-          `the setup script's command did not exit within ${REPEAT_TIMEOUT_MIN} min: ${command.argv.join(' ')}`,
-        ]);
+        const message = `the setup script's command did not exit within ${REPEAT_TIMEOUT_MIN} min: ${command.argv.join(' ')}`;
+        this.#report(node, [{ message, harmless: false }]);
         return;
       }
       if (command.isQuery) continue;
       this.#report(
         node,
-        listCommandFailures(ended).filter((failure) => !command.failures.includes(failure)),
+        listCommandFailures(ended).filter(({ message }) =>
+          command.failures.every((first) => first.message !== message),
+        ),
       );
     }
   }
@@ -172,8 +174,8 @@ export class NodeCommands {
     );
   }
 
-  #report(node: string, messages: readonly string[]): void {
-    for (const message of messages) this.#context.onEvent({ type: 'notice', node, key: 'exec', message });
+  #report(node: string, failures: readonly CommandFailure[]): void {
+    for (const failure of failures) this.#context.onEvent({ type: 'notice', node, key: 'exec', ...failure });
   }
 }
 
@@ -201,7 +203,7 @@ function takeReports(command: NodeCommand, result: Omit<CommandResult, 'argv'>):
   return command.takeReports?.(result) ?? { ...result, argv: command.argv };
 }
 
-function listCommandFailures(result: TracedResult): readonly string[] {
+function listCommandFailures(result: TracedResult): readonly CommandFailure[] {
   const rejected = findLogWarnings(`${result.stdout}\n${result.stderr}`, VTYSH_ERRORS, true);
   return listFailures(
     result,
@@ -210,7 +212,7 @@ function listCommandFailures(result: TracedResult): readonly string[] {
 }
 
 /** For a command that is still running. A loop that generates traffic fails until the network has converged. */
-function listEarlyFailures(command: RecordedCommand): readonly string[] {
+function listEarlyFailures(command: RecordedCommand): readonly CommandFailure[] {
   if (command.isQuery) return [];
   const result = takeReports(command, {
     code: 0,
@@ -224,6 +226,6 @@ function listEarlyFailures(command: RecordedCommand): readonly string[] {
 }
 
 /** For a command that was stopped on purpose or by a fault, whose exit codes show nothing. */
-function listPrintedErrors(result: TracedResult): readonly string[] {
+function listPrintedErrors(result: TracedResult): readonly CommandFailure[] {
   return listCommandFailures(result.code === 0 ? result : { ...result, code: 0, signal: null, innerFailures: [] });
 }

@@ -2,6 +2,13 @@ import { basename } from 'node:path';
 import { unique } from '../../collections/lists.ts';
 import { explainRefusedSysctl } from '../../linux/process/refused-sysctl.ts';
 import { getMissingProgramAdvice } from '../../service/missing-program.ts';
+import {
+  EXISTS_ERROR,
+  isHarmlessFailure,
+  isRemoval,
+  MISSING_OBJECT_ERROR,
+  NOT_STARTED_CODES,
+} from './harmless-failure.ts';
 import { isQuery } from './is-query.ts';
 import type { CommandResult } from '../lab.ts';
 import type { InnerFailure, TracedResult } from './traced-shell.ts';
@@ -17,9 +24,6 @@ const REDIRECTION_ERROR =
 /** Matches the errors for something that exists already, or that was removed already. */
 const HARMLESS_ERROR =
   /File exists|already (?:assigned|exists)|No such process|Cannot assign requested address|[Aa]ddress not found|Cannot delete qdisc|Bad rule|Terminated|Killed/u;
-const MISSING_OBJECT_ERROR =
-  /Cannot find|can't find|No such (?:file|device)|does not exist|Invalid handle|No chain|not mounted|no mount point|doesn't exist|no process/u;
-const REMOVAL = /\b(?:del(?:ete|-?br|if|-port)?|flush|umount|rm|rmdir|p?kill|killall)\b| -[DFX] /u;
 const ERROR_HANDLING = /\|\||^\W*(?:(?:then|else|do) +)?(?:if|elif|until|while) /u;
 /** Matches a command after `&&` that would be skipped by an error that is otherwise harmless. */
 const FRAGILE_CHAIN = /\b(?:ip|tc) [^&]*\b(?:add|del|delete)\b[^&]*&&/u;
@@ -28,27 +32,39 @@ const NETWORK_COMMAND = /^\s*(?:(?:then|else|do) +)?(?:ip|tc|bridge|sysctl|ip6?t
 const HARMLESS_COMMAND = /^(?:\S*\/)?(?:modprobe|expr|id|getent|cmp|diff|mountpoint)(?: |$)|\bstatus(?: *[\d&]?>|$)/u;
 /** The exit codes after timeout(1), SIGINT, SIGKILL, SIGPIPE and SIGTERM. */
 const STOPPED_CODES = [124, 130, 137, 141, 143];
-const EXISTS_ERROR = /File exists|already (?:assigned|exists)/u;
-/** The exit codes of a shell for a program that is not executable or missing. */
-const NOT_STARTED_CODES = [126, 127];
 /** Matches the progress lines of vtysh and curl. */
 const PROGRESS_METER = /^\[\d+\|\w+\] (?:done|sending)|^ *(?:% Total|Dload) .* (?:Current|Speed)$|\r.*--:--:--/u;
 const MAX_ERRORS = 4;
+
+/** The fields of the notice for a failed command. */
+export interface CommandFailure {
+  readonly message: string;
+  /** Whether the node is configured as intended despite the failure. */
+  readonly harmless: boolean;
+}
 
 /**
  * Describes the failures of a command that configures a node. Returns an empty list if it succeeded.
  * @param otherErrors error lines that the caller has recognized in the output
  */
-export function listFailures(result: TracedResult, otherErrors: readonly string[] = []): readonly string[] {
-  if (result.code !== 0) return [formatCommandFailure(result)];
-  const inner = (result.innerFailures ?? []).filter((failure) => !isExpectedFailure(failure)).map(formatInnerFailure);
+export function listFailures(result: TracedResult, otherErrors: readonly string[] = []): readonly CommandFailure[] {
+  const own = result.code === 0 ? [] : [{ message: formatCommandFailure(result), harmless: isHarmless(result) }];
+  if (own.some(({ harmless }) => !harmless)) return own;
+  const inner = (result.innerFailures ?? [])
+    .filter((failure) => !isExpectedFailure(failure))
+    .map((failure) => ({ message: formatInnerFailure(failure), harmless: isHarmless(failure) }));
   const printed = [...findHiddenErrors(result), ...otherErrors].filter(
-    (line) => !inner.some((text) => text.includes(line)),
+    (line) => !inner.some(({ message }) => message.includes(line)),
   );
-  return unique([
-    ...inner,
-    ...(printed.length > 0 ? [formatCommandFailure({ ...result, stderr: printed.join('; ') })] : []),
-  ]);
+  const failures = [...own, ...inner];
+  if (printed.length > 0) {
+    failures.push({ message: formatCommandFailure({ ...result, stderr: printed.join('; ') }), harmless: false });
+  }
+  return [...new Map(failures.map((failure) => [failure.message, failure])).values()];
+}
+
+function isHarmless({ argv, code, stdout, stderr, innerFailures }: TracedResult): boolean {
+  return isHarmlessFailure({ argv, code, output: stderr.trim() || stdout, isTraced: innerFailures !== undefined });
 }
 
 function isExpectedFailure({ argv: [command = ''], code, stderr, isHandled, isMuted }: InnerFailure): boolean {
@@ -62,7 +78,7 @@ function isExpectedFailure({ argv: [command = ''], code, stderr, isHandled, isMu
   if (command.endsWith('&& ...')) return false;
   // A script that discards such an error was written to run twice.
   if (EXISTS_ERROR.test(stderr)) return isMuted || /^(?:mkdir|ln) /u.test(command);
-  return REMOVAL.test(command) && (stderr === '' || MISSING_OBJECT_ERROR.test(stderr) || HARMLESS_ERROR.test(stderr));
+  return isHarmlessFailure({ argv: [command], code, output: stderr });
 }
 
 function formatInnerFailure(failure: InnerFailure): string {
@@ -92,9 +108,9 @@ export function findHiddenErrors({ argv, stdout, stderr, innerFailures }: Traced
     argv.join(' ').replace(/^\S*sh -\w*c /u, ''),
     ...lines.filter((line) => line.startsWith('+')),
   ].flatMap((text) => text.split(/[;\n]/u));
-  const removals = statements.filter((text) => REMOVAL.test(text));
+  const removals = statements.filter((text) => text.split(/[&|(`]/u).some(isRemoval));
   const isUnguarded = (text: string): boolean =>
-    NETWORK_COMMAND.test(text) && !text.includes('||') && !REMOVAL.test(text) && !isQuery(['sh', '-c', text]);
+    NETWORK_COMMAND.test(text) && !text.includes('||') && !removals.includes(text) && !isQuery(['sh', '-c', text]);
   const handled = (innerFailures ?? [])
     .filter(isExpectedFailure)
     .map((failure) => failure.stderr)

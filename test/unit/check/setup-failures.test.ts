@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { findSetupFailures } from '../../../src/check/validity/setup-failures.ts';
+import { runExecLines } from '../../../src/lab/exec-lines.ts';
+import { splitCommand } from '../../../src/lab/shell/shlex.ts';
 
 describe('findSetupFailures', () => {
   it('counts a failure in any boot until the observation ends', () => {
@@ -13,10 +15,52 @@ describe('findSetupFailures', () => {
       t: -1,
       type: 'notice',
       key: 'exec',
-      message: `${command}: exit code 2: File exists`,
+      message: `${command}: exit code 2: ${command.includes(' add ') ? 'File exists' : 'No such process'}`,
     });
     const lines = ['ip a add 10.0.0.1/24 dev eth1', 'ip route del 10.9.0.0/24'];
     assert.deepEqual(findSetupFailures(lines.map(notice)), []);
     assert.equal(findSetupFailures(lines.map((line) => notice(`sh -c ${line} && ip link del eth2`))).length, 2);
+  });
+
+  const NO_DEVICE = 'Cannot find device "eth9"';
+  for (const [lines, code, stderr, count] of [
+    ["vtysh -c 'conf t' -c 'neighbor 10.0.0.1 remove-private-AS'", 1, '', 1],
+    ['sh -c stop-ospf.sh', 127, 'sh: 1: stop-ospf.sh: not found', 1],
+    ["sh -c 'pkill ospfd'", 127, 'sh: 1: pkill: not found', 1],
+    ['cp /etc/down /tmp', 1, 'No such file or directory', 1],
+    ['mkdir /data/a', 1, 'File exists', 1],
+    ['ip link add x address 02:00:00:00:00:01 type dummy', 2, 'RTNETLINK answers: File exists', 1],
+    ['ip link set eth9 down mtu 9000', 1, NO_DEVICE, 1],
+    ['ip route del defualt', 1, 'Error: any valid prefix is expected rather than "defualt".', 1],
+    ['rm /etc', 1, 'Is a directory', 1],
+    [
+      'ip link del eth9\nip link set eth9 up',
+      1,
+      `${NO_DEVICE}\nCommand failed -:1\n${NO_DEVICE}\nCommand failed -:2\n`,
+      1,
+    ],
+    ['ip link del eth9\nip link del a b c', 255, `${NO_DEVICE}\nCommand failed -:1\nError: "b" is a garbage.\n`, 1],
+    ['ip link del eth9\nip link set lo up', 1, `${NO_DEVICE}\nCommand failed -:1\n`, 0],
+    ['ip link set dev eth9 down', 1, NO_DEVICE, 0],
+    ['/sbin/ip -6 route del default', 2, 'RTNETLINK answers: No such process', 0],
+    ['ip addr add 10.0.0.1/24 dev eth1', 2, 'Error: ipv4: Address already assigned.', 0],
+    ['tc qdisc del dev eth1 root', 2, 'Error: Cannot delete qdisc with handle of zero.', 0],
+    ['iptables -t nat -D POSTROUTING -j MASQUERADE', 1, 'iptables: Bad rule', 0],
+    ["sh -c 'rm /a; sudo pkill ospfd >/dev/null 2>&1'", 1, '', 0],
+  ]) {
+    it(`finds ${count} failures in a new and in an older log of ${JSON.stringify(lines)}`, async () => {
+      const exec = (argv) => Promise.resolve({ argv, code, signal: null, stdout: '', stderr });
+      const events = [];
+      const node = { name: 'r1', topology: { exec: lines.split('\n').map(splitCommand) }, exec };
+      await runExecLines(node, { onEvent: (event) => events.push({ t: -1, ...event }) });
+      assert.ok(events.length > 0 && events.every(({ harmless }) => harmless !== undefined));
+      assert.equal(findSetupFailures(events).length, count);
+      assert.equal(findSetupFailures(events.map((event) => ({ ...event, harmless: undefined }))).length, count);
+    });
+  }
+
+  it('counts a rejected sysctl, whatever its name is', () => {
+    const message = 'net.ipv4.route.flush = x: invalid value';
+    assert.deepEqual(findSetupFailures([{ t: -1, type: 'notice', key: 'sysctl', message }]), [message]);
   });
 });

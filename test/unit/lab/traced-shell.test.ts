@@ -69,7 +69,7 @@ describe('execTraced', () => {
           [[shell, '-s', 'x'], script],
         ]) {
           const result = await execTraced(node, argv, { input });
-          const commands = listFailures(result).map((text) => text.slice(0, FAILING.length));
+          const commands = listFailures(result).map(({ message }) => message.slice(0, FAILING.length));
           assert.deepEqual(
             [result.code, result.stdout, result.stderr, commands],
             [0, stdout, stderr, stops ? [FAILING] : []],
@@ -121,7 +121,10 @@ describe('execTraced', () => {
     ['sync; exit 3', ['dash -c sync; exit 3: exit code 3']],
   ]) {
     it(`finds ${expected.length} failures in: ${script}`, async () => {
-      assert.deepEqual(listFailures(await execTraced(node, ['dash', '-c', script], {})), expected);
+      assert.deepEqual(
+        listFailures(await execTraced(node, ['dash', '-c', script], {})).map(({ message }) => message),
+        expected,
+      );
     });
   }
 
@@ -138,6 +141,15 @@ describe('execTraced', () => {
       assert.equal(stdout, spawnSync('bash', { input, encoding: 'utf8', env: ENVIRONMENT }).stdout);
     });
   }
+
+  it('counts an earlier failure of a script whose last command fails harmlessly', async () => {
+    const isHarmless = async (script) =>
+      listFailures(await execTraced(node, ['dash', '-c', script], {})).every(({ harmless }) => harmless);
+    assert.equal(await isHarmless('sync; rm /no/such'), true);
+    assert.equal(await isHarmless(`${FAILING}; rm /no/such`), false);
+    assert.equal(await isHarmless(`set -e; ${FAILING}; rm /no/such`), false);
+    assert.equal(await isHarmless('cp /no/such/flush /tmp; true'), false);
+  });
 
   it('traces a script that runs with -x or -o pipefail', async () => {
     for (const shell of ['dash -xc', 'bash -o pipefail -c', 'bash -x -uo pipefail -c']) {

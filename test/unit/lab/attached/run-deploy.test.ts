@@ -16,8 +16,12 @@ describe('the log of containerlab deploy', () => {
 
 `;
     assert.deepEqual(parseFailedCommands(log), [
-      { node: 'h1', message: 'false: exit code 1' },
-      { node: 'h1', message: 'ip link add eth1 type dummy: exit code 2: RTNETLINK answers: File exists' },
+      { node: 'h1', message: 'false: exit code 1', harmless: false },
+      {
+        node: 'h1',
+        message: 'ip link add eth1 type dummy: exit code 2: RTNETLINK answers: File exists',
+        harmless: false,
+      },
     ]);
   });
 });

@@ -1,0 +1,80 @@
+/** Matches the words that may precede a program: keywords, variables, wrappers and the program's directory. */
+const PREFIX =
+  /^[\s+({]*(?:(?:then|else|do|sudo|env|command|busybox|xargs(?: -\S+)*|timeout \S+|ip netns exec \S+|\w+=\S*) +)*(?:(?!\/etc\/init\.d\/)\S*\/)?/u;
+const IP_OPTIONS = String.raw`(?: -(?:n|netns|f|family) \S+| -\S+)*`;
+const KILL = /^(?:p?kill|killall)(?: |$)/u;
+/** Matches a command that only removes or stops something. The program and its subcommand decide, not its operands. */
+const REMOVAL = new RegExp(
+  `^(?:${[
+    'rm|rmdir|unlink|umount|ifdown|p?kill|killall',
+    String.raw`(?:ip|tc|bridge)${IP_OPTIONS} (?:xfrm )?\w+ (?:d|del\w*|flush)`,
+    String.raw`(?:ip${IP_OPTIONS} l\w* set(?: dev)?|ifconfig) (?:\S+ down|down(?: dev)? \S+)(?= *(?:$|[\d&]?>))`,
+    String.raw`(?:route|brctl|nft|ovs-[ov][fs]ctl)(?: -\S+| inet6?)* (?:del[\w-]*|flush)(?!.*(?:;| -- ))`,
+    String.raw`(?:ip6?|eb|arp)tables[\w-]*(?: -w| -t \w+)* (?:-[DFX]|--delete|--delete-chain|--flush)`,
+    String.raw`(?:(?:rc-)?service \S+|systemctl|/etc/init\.d/\S+|frrinit\.sh) stop|wg-quick down`,
+  ].join('|')})(?: |$)`,
+  'u',
+);
+const ADD_ADDRESS = new RegExp(`^ip${IP_OPTIONS} (?:a|ad|add|addr\\w*) (?:a|add) `, 'u');
+const SHELL = /^(?:\S*\/)?(?:ba|da|a)?sh$/u;
+/** Matches the ways in which a script can end before its last command. */
+const EARLY_END = /\b(?:exit|return|errexit)\b|(?<!netns )\bexec\b|\bset\b[^;\n]* -\w*e/u;
+
+export const EXISTS_ERROR: RegExp = /File exists|already (?:assigned|exists)/u;
+export const MISSING_OBJECT_ERROR: RegExp =
+  /(?:cannot|can't|failed to) find|no such (?:file|device|process)|does(?: not|n't) exist|invalid handle|no chain|bad rule|not (?:mounted|running|loaded|configured|a WireGuard)|no (?:mount point|process|\w+ named)|cannot (?:assign requested address|delete qdisc)|address not (?:found|available)|unrecognized service/iu;
+const DENIED_ERROR = /not permitted|denied|busy|read-only/iu;
+/** The exit codes of a shell for a program that is not executable or missing. */
+export const NOT_STARTED_CODES: readonly number[] = [126, 127];
+
+export interface FailedCommand {
+  readonly argv: readonly string[];
+  /** Null if a signal ended the command. */
+  readonly code: number | null;
+  readonly output: string;
+  /** Set if the failures of a script's earlier commands are reported separately. */
+  readonly isTraced?: boolean;
+}
+
+/** Returns whether a command failed only because it removes something absent, or adds an address that exists. */
+export function isHarmlessFailure({ argv, code, output, isTraced = false }: FailedCommand): boolean {
+  if (code === 0 || NOT_STARTED_CODES.includes(code ?? 0) || DENIED_ERROR.test(output)) return false;
+  const [program = '', flags = '', script = ''] = argv;
+  const isScript = SHELL.test(program) && /^-\w*c\w*$/u.test(flags);
+  // The commands after `&&` may not have run.
+  if ((isScript ? script : argv.join(' ')).includes('&&')) return false;
+  const commands = isScript ? splitScript(script) : [argv.join(' ')];
+  const mayHaveEndedEarly = code === null || flags.includes('e') || EARLY_END.test(script);
+  if (commands.length > 1 && mayHaveEndedEarly) return false;
+  const mayFail = (command: string): boolean => isRemoval(command) || ADD_ADDRESS.test(withoutPrefix(command));
+  if (!isTraced && !commands.every(mayFail)) return false;
+  const last = withoutPrefix(commands.at(-1) ?? '');
+  // `pkill -f` also kills its own shell, and `kill $(pidof x)` prints its usage if there is no process.
+  if (KILL.test(last)) return true;
+  if (code === null) return false;
+  if (ADD_ADDRESS.test(last)) return EXISTS_ERROR.test(output);
+  return REMOVAL.test(last) && (output.trim() === '' || MISSING_OBJECT_ERROR.test(output));
+}
+
+/** Returns whether one command of a script only removes or stops something. */
+export function isRemoval(command: string): boolean {
+  return REMOVAL.test(withoutPrefix(command));
+}
+
+/** Restores the arguments of a command that was logged without quotes. */
+export function splitLoggedCommand(text: string): readonly string[] {
+  const [program = '', flags = '', ...rest] = text.split(' ');
+  return SHELL.test(program) ? [program, flags, rest.join(' ')] : text.split(' ');
+}
+
+function splitScript(script: string): readonly string[] {
+  const commands = script.match(/(?:"[^"]*"|'[^']*'|\$\([^()]*\)|\\.|>&|&>|[^;&|\n])+/gsu) ?? [];
+  return commands.filter((command) => command.trim() !== '');
+}
+
+function withoutPrefix(command: string): string {
+  return command
+    .trim()
+    .replaceAll(/[ \t]+/gu, ' ')
+    .replace(PREFIX, '');
+}
