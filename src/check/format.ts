@@ -69,6 +69,8 @@ export function describeUntouched(signals: readonly string[]): string {
 
 /** Adds the notes of a pass, such as one about a fault without effect, which follow a semicolon in its reason. */
 export function withFaultNotes(headline: string, passReason: string): string {
-  const notes = /; ((?:no fault was|no failover was|no traffic hit|traffic stayed) .*)$/u.exec(passReason)?.[1] ?? '';
+  const notes =
+    /; ((?:no fault was|no failover was|no traffic hit|a fault was idle|traffic stayed) .*)$/u.exec(passReason)?.[1] ??
+    '';
   return headline.endsWith(notes) ? headline : `${headline} (${notes})`;
 }

@@ -170,7 +170,7 @@ export interface VerificationAxis {
   readonly outcome: 'delivered' | 'not-delivered' | 'not-asked' | 'unknown';
   /** If the outcome is 'unknown', these describe the missing evidence. */
   readonly problems: readonly string[];
-  /** The steps whose faults were active but saw no traffic. */
+  /** The steps whose faults were active but met nothing to act on, such as traffic. */
   readonly idle: readonly string[];
   readonly faults: readonly FaultResult[];
 }

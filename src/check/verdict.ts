@@ -75,7 +75,7 @@ function explainDecision({ verdict, rulings, decisive }: Decision<RunClaim, Caus
 }
 
 /**
- * Describes the steps that were active but had no effect, because the link was idle or its traffic stayed below the
+ * Describes the steps that were active but had no effect, because they met nothing or the traffic stayed below the
  * rate limit.
  */
 function describeIdleFaults({ idle, faults }: VerificationAxis): string {
@@ -90,8 +90,11 @@ function describeIdleFaults({ idle, faults }: VerificationAxis): string {
           judged === 'not-reached' || judged === 'nothing-met-it' || (quantity === 'impair' && hit === 0),
       ),
   );
+  const inNodes = idle.filter((id) => faults.some(({ step, unheeded }) => step === id && unheeded.length > 0));
+  const onLinks = idle.filter((id) => !inNodes.includes(id));
   return [
-    ...(idle.length === 0 ? [] : [`; no traffic hit the fault in ${formatSteps(idle)}`]),
+    ...(onLinks.length === 0 ? [] : [`; no traffic hit the fault in ${formatSteps(onLinks)}`]),
+    ...(inNodes.length === 0 ? [] : [`; a fault was idle in ${formatSteps(inNodes)}`]),
     ...(belowLimit.length === 0
       ? []
       : [`; traffic stayed below the rate limit in ${formatSteps(belowLimit.map(({ step }) => step))}`]),

@@ -3,7 +3,7 @@ import { maxOf, minOf, unique } from '../collections/lists.ts';
 import { errorMessage } from '../errors/chaos-error.ts';
 import { parseFaultName } from '../fault/fault-name.ts';
 import type { NodeChange } from './timeline/boundaries.ts';
-import type { EffectCheck } from '../fault/inject.ts';
+import type { EffectCheck, MissingEffect } from '../fault/inject.ts';
 import type { PlannedFault } from '../fault/planned-fault.ts';
 import { faultKinds } from '../fault/registry.ts';
 import { loadNodeFault, startNodeFault } from '../fault/start-node-fault-runtime.ts';
@@ -149,7 +149,7 @@ export class NodeFaultInjector {
   /** Checks whether an active fault had an effect, and then heals it. */
   #verifyAndHeal(parts: readonly NodeFaultPart[]): Promise<readonly NodeFaultPartResult[]> {
     return this.#forEachPart(parts, async ({ owner }) => {
-      const noEffectReasons: string[] = [];
+      const noEffectReasons: MissingEffect[] = [];
       for (const check of this.#effectChecks.get(owner) ?? []) {
         try {
           noEffectReasons.push(...[(await check()) ?? []].flat());
@@ -190,6 +190,8 @@ export class NodeFaultInjector {
     const nowNs = linkNamespace.now();
     const { step, index } = parseFaultName(faultName);
     const noEffectReasons = results.flatMap((each) => each.noEffectReasons ?? []);
+    const unheeded = noEffectReasons.map((reason) => (typeof reason === 'string' ? reason : reason.idle));
+    const idle = noEffectReasons.flatMap((reason) => (typeof reason === 'string' ? [] : reason.idle));
     log.add(nowNs, {
       type: 'node-fault',
       step,
@@ -200,7 +202,8 @@ export class NodeFaultInjector {
       to: Math.max(maxOf(results.map(({ toNs }) => toNs)), results.length === 0 ? nowNs : 0),
       readBack: results.flatMap(({ messages }) => messages).join('; '),
       problems: results.flatMap(({ problems }) => problems),
-      ...(noEffectReasons.length > 0 && { unheeded: noEffectReasons }),
+      ...(unheeded.length > 0 && { unheeded }),
+      ...(idle.length > 0 && { idle }),
     });
   }
 }
@@ -217,7 +220,7 @@ interface NodeFaultPart {
 interface NodeFaultPartResult extends TimeSpan {
   readonly messages: readonly string[];
   readonly problems: readonly string[];
-  readonly noEffectReasons?: readonly string[];
+  readonly noEffectReasons?: readonly MissingEffect[];
 }
 
 /** Adds the node's name to an error from a lower layer, such as a program that could not be started. */

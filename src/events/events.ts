@@ -148,6 +148,8 @@ const nodeFaultEventSchema = z.object({
   problems: texts,
   /** For 'off': the reasons why a successfully injected fault had no effect. */
   unheeded: texts.exactOptional(),
+  /** The reasons in `unheeded` that mean that the fault worked, but met nothing to act on. */
+  idle: texts.exactOptional(),
 });
 export type NodeFaultEvent = Stored<typeof nodeFaultEventSchema>;
 

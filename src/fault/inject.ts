@@ -2,8 +2,14 @@ import type { StartedLab } from '../lab/lab.ts';
 import type { UndoScope } from '../undo/journal.ts';
 import type { PlannedFault } from './planned-fault.ts';
 
-/** Returns the reason why a fault had no effect, or undefined if it had one or the effect cannot be observed. */
-export type EffectCheck = () => string | undefined | Promise<string | undefined>;
+/**
+ * The reason why a fault had no effect. `idle` means that the fault worked, but met nothing to act on, which a step can
+ * allow with `may-be-idle`. A plain text means that the fault did not work, or may not have.
+ */
+export type MissingEffect = string | { readonly idle: string };
+
+/** Returns undefined if the fault had an effect, or if the effect cannot be observed. */
+export type EffectCheck = () => MissingEffect | undefined | Promise<MissingEffect | undefined>;
 
 /** The context that the engine passes to a node fault. */
 export interface NodeFaultContext {

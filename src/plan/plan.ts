@@ -129,6 +129,8 @@ export interface PlannedStep {
    * `chaos why` has fixed the time at which the faults are cleared.
    */
   readonly keep?: true;
+  /** Set if the run can pass although a fault of the step met nothing to act on. */
+  readonly mayBeIdle?: true;
   readonly faults: readonly PlannedFault[];
   /** An action that runs instead of faults. The step ends when the command exits. */
   readonly act?: PlannedAction;

@@ -96,6 +96,7 @@ function checkStep(problems: ProblemCollector, path: YamlPath, rawStep: StepData
   else {
     const timingKeys = ['for', 'until', 'flap', 'times', 'every', 'guard'];
     forbidKeys(problems, path, step, timingKeys, "an 'act' step ends when its command exits");
+    forbidKeys(problems, path, step, ['may-be-idle'], "an 'act' step has no fault");
   }
   if (step.keep === true) {
     forbidKeys(

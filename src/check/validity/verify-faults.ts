@@ -21,6 +21,8 @@ import type { RunTimes, StepTimes } from '../log/run-times.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import { totalNs } from '../time-spans.ts';
 
+const IDLE_ADVICE = "if that is expected, add 'may-be-idle: true' to the step";
+
 /** Reports the guards and end conditions whose value was unknown for the whole duration of their step. */
 function findUnevaluatedEndConditions(run: RunFile, context: CheckContext): readonly StepProblem[] {
   const { times } = context;
@@ -76,7 +78,8 @@ export function verifyFaults(
   context: CheckContext,
 ): VerificationAxis & { readonly causes: readonly StepProblem[] } {
   const { times } = context;
-  const faults = getFaultResults(run, events, times);
+  const idleReasons = new Set(events.flatMap((event) => (event.type === 'node-fault' ? (event.idle ?? []) : [])));
+  const faults = getFaultResults(run, events, times, idleReasons);
   if (run.noFaults) return { outcome: 'not-asked', problems: [], idle: [], faults, causes: [] };
   const failedEvents = events
     .filter((event) => event.type === 'node-fault')
@@ -98,8 +101,10 @@ export function verifyFaults(
     ...findIncompleteFaults(run, events, faults),
     ...findUndoFailures(run, events, reportedFailures),
   ];
-  const idle = faults.filter(sawNoTraffic).map(({ step }) => step);
-  const noEffect = times.hasEnd ? findIneffectiveSteps(faults) : [];
+  const idle = faults
+    .filter((fault) => sawNoTraffic(fault) || fault.unheeded.some((reason) => idleReasons.has(reason)))
+    .map(({ step }) => step);
+  const noEffect = times.hasEnd ? findIneffectiveSteps(run.plan.steps, faults, idleReasons) : [];
   const uncertainties = times.hasEnd
     ? [
         ...findMissingStepRecords(run, events, times),
@@ -171,15 +176,26 @@ function sawNoTraffic({ doses }: FaultResult): boolean {
 }
 
 /**
- * Returns the reasons why a node fault had no effect (`unheeded` in its events). For an intermittent fault, a reason
- * counts only if it applied in every active period.
+ * Returns the reasons why a fault had no effect in any of its attempts, which are its active periods or its repetitions.
+ * An idle node counts only if it was idle every time, because the fault may have several nodes.
  */
-function findNoEffectReasons(nodeEvents: readonly NodeFaultEvent[]): readonly string[] {
-  const [first, ...others] = nodeEvents.filter(({ edge }) => edge === 'off');
-  return (first?.unheeded ?? []).filter((reason) => others.every(({ unheeded = [] }) => unheeded.includes(reason)));
+function findNoEffectReasons(
+  attempts: readonly Pick<NodeFaultEvent, 'unheeded'>[],
+  idleReasons: ReadonlySet<string>,
+): readonly string[] {
+  const lists = attempts.map(({ unheeded = [] }) => unheeded);
+  if (lists.some((reasons) => reasons.length === 0)) return [];
+  return unique(lists.flat()).filter(
+    (reason) => !idleReasons.has(reason) || lists.every((reasons) => reasons.includes(reason)),
+  );
 }
 
-function getFaultResults(run: RunFile, events: readonly RunEvent[], times: RunTimes): readonly FaultResult[] {
+function getFaultResults(
+  run: RunFile,
+  events: readonly RunEvent[],
+  times: RunTimes,
+  idleReasons: ReadonlySet<string>,
+): readonly FaultResult[] {
   const allMeasurements = events.filter((event) => event.type === 'dose');
   const allNodeEvents = events.filter((event) => event.type === 'node-fault');
   return run.plan.steps.flatMap((step) => {
@@ -201,7 +217,10 @@ function getFaultResults(run: RunFile, events: readonly RunEvent[], times: RunTi
         acted: nodeEvents.map(({ readBack }) => readBack).filter((text) => text !== ''),
         failures: nodeEvents.flatMap(({ problems }) => problems),
         unheeded: [
-          ...findNoEffectReasons(nodeEvents),
+          ...findNoEffectReasons(
+            nodeEvents.filter(({ edge }) => edge === 'off'),
+            idleReasons,
+          ),
           ...findMissingEffects(step, fault, measurements),
           ...findHiddenSizeLimit(measurements, allMeasurements, isConcurrent),
         ],
@@ -255,7 +274,11 @@ function findFaultProblems(
 }
 
 /** Reports the steps whose faults had no effect in any repetition. The checks were not tested against these faults. */
-function findIneffectiveSteps(faults: readonly FaultResult[]): readonly StepProblem[] {
+function findIneffectiveSteps(
+  steps: readonly PlannedStep[],
+  faults: readonly FaultResult[],
+  idleReasons: ReadonlySet<string>,
+): readonly StepProblem[] {
   const injected = faults.filter(({ window }) => window !== null);
   const byStep = groupBy(injected, ({ step, index }) => `${getStepName(step)} ${index}`);
   return [...byStep.values()].flatMap((repetitions) => {
@@ -263,15 +286,19 @@ function findIneffectiveSteps(faults: readonly FaultResult[]): readonly StepProb
     if (first === undefined) return [];
     const { step } = first;
     const kind = faultKinds[first.kind];
-    const noEffect = first.unheeded.filter((reason) => repetitions.every(({ unheeded }) => unheeded.includes(reason)));
+    const mayBeIdle = steps.find(({ id }) => id === step)?.mayBeIdle === true;
+    const reportIdle = (text: string): readonly string[] => (mayBeIdle ? [] : [`${text}; ${IDLE_ADVICE}`]);
     // A link fault that lacks one of its effects may still have had the others.
     const problem = kind?.scope === 'wire' && kind.explainMissingEffect ? 'could not be verified' : 'had no effect';
     return [
       // No frame matched the fault's filter.
       ...(repetitions.every((fault) => fault.needsFrames && sawNoTraffic(fault))
-        ? [`no packet matched the filter of step '${step}' (${formatFilter(first)})`]
+        ? reportIdle(`no packet matched the filter of step '${step}' (${formatFilter(first)})`)
         : []),
-      ...noEffect.map((reason) => `step '${step}' ${problem}: ${reason}`),
+      ...findNoEffectReasons(repetitions, idleReasons).flatMap((reason) => {
+        const text = `step '${step}' ${problem}: ${reason}`;
+        return idleReasons.has(reason) ? reportIdle(text) : text;
+      }),
     ].map((text) => ({ type: 'no-effect', step, text }));
   });
 }

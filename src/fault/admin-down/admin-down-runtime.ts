@@ -49,7 +49,7 @@ export const injectAdminDown: InjectNodeFault = async ({ fault, lab, undo, verif
   const wasEndpointOrPeerDown = (endpoint: string): boolean =>
     alreadyDown.some((down) => down === endpoint || areLinked(lab, down, endpoint));
   if (alreadyDown.length > 0 && endpoints.every(wasEndpointOrPeerDown)) {
-    verifyEffect(() => `${alreadyDown.join(', ')} ${alreadyDown.length > 1 ? 'were' : 'was'} already down`);
+    verifyEffect(() => ({ idle: `${alreadyDown.join(', ')} ${alreadyDown.length > 1 ? 'were' : 'was'} already down` }));
   }
   return endpoints.map((endpoint) => `${endpoint} down`).join(', ');
 };

@@ -29,7 +29,7 @@ async function skewNodeClock(node: StartedNode, { fault, undo, verifyEffect }: N
     describeUndo: () => `${node.name}: the clock is restored`,
   });
   const reader = service === undefined ? `no program on ${node.name} read` : `${service} on ${node.name} did not read`;
-  verifyEffect(() => (skews.wasRead(skew) ? undefined : `${reader} the clock during the fault`));
+  verifyEffect(() => (skews.wasRead(skew) ? undefined : { idle: `${reader} the clock during the fault` }));
   return `${node.name}: the clock is ${describeSkew(params)}`;
 }
 

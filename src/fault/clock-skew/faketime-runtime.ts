@@ -44,7 +44,9 @@ export async function skewWithFaketime(node: StartedNode, context: NodeFaultCont
     },
   });
   verifyEffect(() =>
-    wasOffsetFileRead?.() === false ? `${service} on ${node.name} did not read the clock during the fault` : undefined,
+    wasOffsetFileRead?.() === false
+      ? { idle: `${service} on ${node.name} did not read the clock during the fault` }
+      : undefined,
   );
   return `${node.name}: libfaketime shifts the clock of ${formatProcessName(process)} by ${signedOffset} s`;
 }

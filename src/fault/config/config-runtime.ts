@@ -102,7 +102,7 @@ async function replaceFile(node: StartedNode, context: NodeFaultContext): Promis
         reload === undefined
           ? "set 'reload' to the daemon that should read it"
           : `${reload} does not reread it on SIGHUP`;
-      return `no process in ${node.name} read ${file} during the fault (${hint})`;
+      return { idle: `no process in ${node.name} read ${file} during the fault (${hint})` };
     });
   }
   return `${node.name}: ${file} ${newChecksum}, was ${formatFileChecksum(originalContent)}`;

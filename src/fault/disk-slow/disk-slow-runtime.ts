@@ -31,7 +31,9 @@ export const injectDiskSlow: InjectNodeFault = injectInEachNode(async (node, con
   });
   context.verifyEffect(() => {
     if (tracer?.delayedCallCount !== 0) return undefined;
-    return `${formatProcessTarget(target)} on ${node.name} made no sync call (${TRACED_CALLS.replaceAll(',', ', ')})`;
+    return {
+      idle: `${formatProcessTarget(target)} on ${node.name} made no sync call (${TRACED_CALLS.replaceAll(',', ', ')})`,
+    };
   });
   return `${node.name}: strace delays the sync calls of ${processNames}`;
 });

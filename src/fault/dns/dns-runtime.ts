@@ -69,8 +69,8 @@ export const injectDns: InjectNodeFault = injectInEachNode(async (node, { fault,
     if (changer.changedAnswerCount > 0) return undefined;
     if (changer.affectedReplyCount > 0) return `no answer from ${node.name} differed from the real answer`;
     if (changer.affectedQueryCount > 0) return `the name server of ${node.name} did not answer`;
-    if (server === 'resolver') return `${node.name} did not look up ${params.name ?? 'any name'} over UDP`;
-    return `no other node sent ${node.name} a UDP query for ${params.name ?? 'any name'}`;
+    if (server === 'resolver') return { idle: `${node.name} did not look up ${params.name ?? 'any name'} over UDP` };
+    return { idle: `no other node sent ${node.name} a UDP query for ${params.name ?? 'any name'}` };
   });
   return `${node.name}: the answers of the name server are intercepted`;
 });

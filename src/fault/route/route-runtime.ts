@@ -94,7 +94,9 @@ async function leakPrefix(node: StartedNode, prefix: string, context: NodeFaultC
   context.verifyEffect(async () =>
     (await isAnnounced())
       ? undefined
-      : `${node.name} did not announce ${prefix} to any neighbor: no session was up, or a policy filtered the prefix (FRR: bgp ebgp-requires-policy)`,
+      : {
+          idle: `${node.name} did not announce ${prefix} to any neighbor: no session was up, or a policy filtered the prefix (FRR: bgp ebgp-requires-policy)`,
+        },
   );
   return changeFrrConfig(
     node,

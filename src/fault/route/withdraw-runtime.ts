@@ -64,7 +64,7 @@ export async function withdrawPrefix(node: StartedNode, prefix: string, context:
         ? snapshot.bgpAnnouncements.length > 0 && !mayAnnounceStaticRoute(config, prefix)
         : line.parentBlocks[0]?.startsWith('router bgp ') === true;
     if (lines.every(isBgpOnly) && snapshot.bgpAnnouncements.every(({ advertisedTo }) => advertisedTo.length === 0)) {
-      context.verifyEffect(() => `${node.name} was not announcing ${prefix} to any BGP neighbor`);
+      context.verifyEffect(() => ({ idle: `${node.name} was not announcing ${prefix} to any BGP neighbor` }));
     }
     return withdrawFromFrr(node, prefix, { lines, redistributing }, context);
   }

@@ -62,6 +62,7 @@ export function planSteps(context: SignalPlanContext): readonly PlannedStep[] {
           randomKey,
           active,
           ...(data.keep === true && { keep: true }),
+          ...(data['may-be-idle'] === true && { mayBeIdle: true }),
           faults,
           ...(guard && { guard }),
           describe,

@@ -56,6 +56,7 @@ export interface StepData {
   readonly for?: string | undefined;
   readonly until?: string | UntilData | undefined;
   readonly keep?: boolean | undefined;
+  readonly 'may-be-idle'?: boolean | undefined;
   readonly flap?: FlapData | undefined;
   readonly times?: string | undefined;
   readonly every?: string | undefined;
@@ -128,6 +129,10 @@ const stepShape = {
     .optional()
     .describe('end the step at a point in time, or when a condition is true'),
   keep: z.boolean().optional().describe("keep the step's link faults active after the step, until the run ends"),
+  'may-be-idle': z
+    .boolean()
+    .optional()
+    .describe('let the run pass if a fault meets nothing, such as no matching packet or no DNS query'),
   flap: z
     .strictObject({
       on: durationField.describe(

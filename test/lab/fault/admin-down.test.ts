@@ -187,7 +187,7 @@ describe('admin-down in a node', () => {
   it('leaves an interface down if it was already down', async () => {
     node.sh('ip link set e0 down');
     await harness.inject(adminDownFault('r1:e0'), node.lab);
-    assert.equal(await harness.effectChecks.at(-1)?.(), 'r1:e0 was already down');
+    assert.deepEqual(await harness.effectChecks.at(-1)?.(), { idle: 'r1:e0 was already down' });
     await harness.heal();
     assert.equal(isUp(), false);
   });

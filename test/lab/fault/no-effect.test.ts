@@ -27,8 +27,9 @@ describe('a fault without effect', function () {
       ['not-announced', /^r2 did not announce 10\.9\.0\.0\/16 to any neighbor/],
     ] as const) {
       it(`reports the reason for step ${step}`, () => {
-        const { unheeded = [] } = run.nodeFaultEvent(step, 'off');
+        const { unheeded = [], idle } = run.nodeFaultEvent(step, 'off');
         assert.equal(unheeded.length, 1);
+        assert.deepEqual(idle, unheeded);
         assert.match(unheeded[0] ?? '', reason);
         assert.ok(run.output.includes(`'${step}' had no effect: ${unheeded[0] ?? ''}`), run.output);
       });

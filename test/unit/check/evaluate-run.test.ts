@@ -214,7 +214,10 @@ describe('a fault with a frame filter', () => {
   it('names the filter and the link when no frame matched', () => {
     const steps = [{ ...filteredStep, describe: 'drop dci (r1 ↔ r2): drop vrrp' } as PlannedStep];
     const { reason } = evaluate({ ...withMeasurement({ measured: null, seen: 0, hit: 0 }), plan: { steps } });
-    assert.match(reason, /the filter of step 'cut' \(drop vrrp on dci[^:]*(?::eth\d[^:]*)*\)$/);
+    assert.match(
+      reason,
+      /the filter of step 'cut' \(drop vrrp on dci[^:]*(?::eth\d[^:]*)*\); if .*'may-be-idle: true'/,
+    );
   });
 
   it('is inconclusive when no frame matched', () => {
@@ -222,6 +225,18 @@ describe('a fault with a frame filter', () => {
     assert.equal(outcome, 'inconclusive');
     assert.match(reason, /^1 check passed, but no packet matched the filter of step 'cut'/);
     assert.equal(evaluateFiltered({}).outcome, 'pass');
+  });
+
+  it('passes with may-be-idle when no frame matched, but not with a wrong effect', () => {
+    const plan = { steps: [{ ...filteredStep, mayBeIdle: true }] };
+    const idle = evaluate({ ...withMeasurement({ measured: null, seen: 0, hit: 0 }), plan });
+    assert.deepEqual([idle.outcome, idle.reason], ['pass', "1 check passed; no traffic hit the fault in 'cut'"]);
+    for (const wrong of [
+      { measured: 0, hit: 0 },
+      { measured: null, seen: 0, hit: 0, undecided: 1 },
+    ]) {
+      assert.equal(evaluate({ ...withMeasurement(wrong), plan }).outcome, 'inconclusive');
+    }
   });
 
   it('passes with a size filter when senders switch to smaller frames', () => {
@@ -394,6 +409,24 @@ describe('node faults', () => {
     const plan = { steps: [killStep] };
     return evaluate({ ...passingRun, steps: { cut: [20, 60] }, plan, more: [event, ...more] });
   };
+
+  it('allows only an idle fault with may-be-idle, and names that key only if it helps', () => {
+    const evaluatePeriods = (mayBeIdle, ...periods) => {
+      const t = 60 * S;
+      const end = { t, type: 'node-fault', step: 'cut', fault: 0, edge: 'off', scheduled: t, from: t, to: t };
+      const more = periods.map((period) => ({ ...end, readBack: '', problems: [], ...period }));
+      return evaluate({ ...passingRun, steps: { cut: [20, 60] }, plan: { steps: [{ ...killStep, mayBeIdle }] }, more });
+    };
+    const idle = { unheeded: ['no query'], idle: ['no query'] };
+    const lost = { unheeded: ['lost messages'] };
+    assert.match(evaluatePeriods(undefined, idle).reason, /had no effect: no query; .* add 'may-be-idle: true'/);
+    assert.equal(evaluatePeriods(true, idle).reason, "1 check passed; a fault was idle in 'cut'");
+    assert.equal(evaluatePeriods(undefined, idle, {}).outcome, 'pass');
+    for (const periods of [[lost], [idle, lost], [{ ...idle, problems: ['failed'] }]]) {
+      assert.equal(evaluatePeriods(true, ...periods).outcome, 'inconclusive');
+    }
+    assert.match(evaluatePeriods(undefined, idle, lost).reason, /had no effect: lost messages$/);
+  });
 
   it('reports the state that was read back from the nodes', () => {
     const { outcome, dose } = evaluateNodeFault({});
