@@ -66,7 +66,7 @@ export function evaluateRun(
     ...evaluateCrashes(run.plan, events, times),
     ...run.plan.checks.map((check) => evaluateCheck(check, context)),
     evaluateSettled(run, events, context),
-    evaluateRestarts(events, times),
+    evaluateRestarts(run.plan, events, times),
   ].filter((check) => check !== null);
   const manualChanges = findManualChanges(run, host);
   const checks = withManualChanges(observedChecks, manualChanges);

@@ -7,7 +7,7 @@ import { COMMAND_SERVICE } from '../lab/node-command.ts';
 import type { StartedLab, StartedNode } from '../lab/lab.ts';
 import { executeUndo } from '../undo/execute.ts';
 import { ExternalUndoContext } from '../undo/external-undo-context.ts';
-import { RestartTracker } from '../undo/restart-tracker.ts';
+import { RestartTracker, type ExitedRestart } from '../undo/restart-tracker.ts';
 import type { NodeRef, UndoAction } from '../undo/undo-action.ts';
 import type { AbsentNode, EngineUndo, UndoNode, UndoContext } from '../undo/undo-context.ts';
 import { formatCount } from '../scenario/format-count.ts';
@@ -41,7 +41,7 @@ export class EngineUndoContext implements UndoContext, EngineUndo {
   }
 
   /** Returns the restarted programs that have exited since. Call it at the end of a run. */
-  findExitedRestarts(): Promise<readonly string[]> {
+  findExitedRestarts(): Promise<readonly ExitedRestart[]> {
     return this.#restarts.findExited();
   }
 

@@ -97,7 +97,10 @@ export class NodeFaultInjector {
     const { linkNamespace, log, journal, undoContext } = this.#context;
     const { failures, notRecovered, notReady } = await journal.undoAll(LAB_JOURNAL_OWNER);
     const differences = await undoContext.findRestartDifferences();
-    this.#logNotRecovered([...notRecovered, ...(await undoContext.findExitedRestarts())]);
+    this.#logNotRecovered(notRecovered);
+    for (const { message, ...restart } of await undoContext.findExitedRestarts()) {
+      log.add(linkNamespace.now(), { type: 'not-back', what: [message], restart });
+    }
     const problems = [...failures, ...notReady, ...differences, ...((await this.#carrierRestorer?.failures()) ?? [])];
     if (problems.length > 0) log.add(linkNamespace.now(), { type: 'not-undone', what: problems });
   }

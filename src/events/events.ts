@@ -174,7 +174,12 @@ export const runEventBodySchema = z.discriminatedUnion('type', [
   faultVerificationEventSchema,
   nodeFaultEventSchema,
   /** Recovery failures: `what` lists the programs that were restarted after a fault, but are not running. */
-  z.object({ type: z.literal('not-back'), what: texts }),
+  z.object({
+    type: z.literal('not-back'),
+    what: texts,
+    /** Set if `what` is one program, which did start but had exited by the end of the run. */
+    restart: z.object({ node: text, program: text, sinceRestartMs: number }).exactOptional(),
+  }),
   /** Cleanup failures: `what` lists the changes to nodes that could not be undone at the end of the run. */
   z.object({ type: z.literal('not-undone'), what: texts }),
   /** A storm exceeded its amplification limit. It was stopped, and its frames were removed from all links. */

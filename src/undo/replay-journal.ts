@@ -95,7 +95,7 @@ async function executeAndVerify(action: UndoAction, context: UndoContext): Promi
   const message = await executeUndo(action, context);
   const restarts = new RestartTracker(context);
   await restarts.track(action);
-  const [exitMessage] = await restarts.findExited();
-  if (exitMessage !== undefined) throw new Error(exitMessage);
+  const [exited] = await restarts.findExited();
+  if (exited !== undefined) throw new Error(exited.message);
   return message;
 }

@@ -31,13 +31,21 @@ interface RestartedProgram {
   readonly describeDifference?: (node: UndoNode) => string | undefined;
 }
 
+/** A restarted program that is no longer running. */
+export interface ExitedRestart {
+  readonly message: string;
+  readonly node: string;
+  readonly program: string;
+  readonly sinceRestartMs: number;
+}
+
 /**
  * Tracks restarted programs, to check later that they are still running. A daemon whose port or data is missing may run
  * for a while before it exits.
  */
 export class RestartTracker {
   readonly #context: UndoContext;
-  readonly #programs = new Map<string, RestartedProgram>();
+  readonly #programs = new Map<string, RestartedProgram & { readonly restartMs: number }>();
   #lastRestartMs = -Infinity;
 
   constructor(context: UndoContext) {
@@ -51,7 +59,9 @@ export class RestartTracker {
     if (action.do === 'turn-on') this.#forgetNode(action.node);
     for (const restarted of this.#listRestartedBy(action)) {
       // A node that is powered off starts the program when it boots.
-      if ((await this.#hasExited(restarted)) !== null) this.#programs.set(getKey(restarted), restarted);
+      if ((await this.#hasExited(restarted)) !== null) {
+        this.#programs.set(getKey(restarted), { ...restarted, restartMs: performance.now() });
+      }
       this.#lastRestartMs = performance.now();
     }
   }
@@ -73,17 +83,23 @@ export class RestartTracker {
     return unique(messages);
   }
 
-  /** Waits for the restarted programs to settle, and returns a message for each one that has exited. */
-  async findExited(): Promise<readonly string[]> {
+  /** Waits for the restarted programs to settle, and returns those that have exited. */
+  async findExited(): Promise<readonly ExitedRestart[]> {
     await this.#waitUntilSettled();
-    const messages: string[] = [];
+    const exited: ExitedRestart[] = [];
     for (const restarted of this.#programs.values()) {
-      const { node, name } = restarted;
+      const { node, name, restartMs } = restarted;
       if ((await this.#hasExited(restarted)) !== true) continue;
-      messages.push(`${node.name}: ${name} was restarted but is no longer running`);
+      const message = `${node.name}: ${name} was restarted but is no longer running`;
+      exited.push({
+        message,
+        node: node.name,
+        program: name,
+        sinceRestartMs: Math.round(performance.now() - restartMs),
+      });
     }
     this.#programs.clear();
-    return messages;
+    return exited;
   }
 
   async #waitUntilSettled(): Promise<void> {

@@ -475,6 +475,28 @@ describe('node faults', () => {
     assert.equal(clean.outcome, 'clean');
   });
 
+  it('leaves a crash after a successful restart to the check for crashes', () => {
+    const listFailed = (restartS, exitS, code = 3, ...others) => {
+      const zebra = { node: 'r1', program: 'zebra' };
+      const exit = { t: exitS * S, type: 'program-exited', ...zebra, role: 'service', code, signal: null, output: [] };
+      const more = [
+        exit,
+        ...others,
+        { ...restartFailure, restart: { ...zebra, sinceRestartMs: (99 - restartS) * 1000 } },
+      ];
+      const plan = { allowedExits: [{ nodes: ['r1'], program: 'zebra', code: 3 }] };
+      const { checks } = evaluate({ ...passingRun, steps: { pressure: [20, 60] }, plan, more });
+      return checks.filter(({ outcome }) => outcome !== 'pass').map(({ name }) => name);
+    };
+    assert.deepEqual(listFailed(18, 21), []);
+    assert.deepEqual(listFailed(2, 15), []);
+    assert.deepEqual(listFailed(18, 21, 4), ['no crashes']);
+    const started = { t: 22 * S, type: 'service-started', node: 'r1', service: 'zebra' };
+    for (const failed of [listFailed(2, 5), listFailed(30, 21), listFailed(18, 21, 3, started)]) {
+      assert.deepEqual(failed, ['stopped programs restart']);
+    }
+  });
+
   it('counts a failed restart as a leftover in an existing lab', () => {
     const { run, events } = makeRun({ ...passingRun, checks: [check], more: [restartFailure] });
     const result = evaluateRun({ ...run, driver: 'attach' }, events, healthyHostEvents);

@@ -98,7 +98,10 @@ describe('startPrograms', () => {
 
     it('reports the exit', async () => {
       const tracker = await restartAndKill();
-      assert.deepEqual(await tracker.findExited(), ['srv: sleep was restarted but is no longer running']);
+      assert.deepEqual(
+        (await tracker.findExited()).map(({ message }) => message),
+        ['srv: sleep was restarted but is no longer running'],
+      );
       assert.deepEqual(await tracker.findExited(), [], 'reported only once');
     });
 
