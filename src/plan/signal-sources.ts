@@ -91,7 +91,10 @@ function planSource(
     addUnknownKey(problems, kindPath, Object.keys(kinds));
     return undefined;
   }
+  const problemCount = problems.count;
   const substituted = substituteParams(problems, kindPath, entry[name] ?? {}, context.params);
+  // Stop here, or a value that failed to substitute would also be reported as missing.
+  if (problems.count > problemCount) return undefined;
   const result = parseWithSchema(problems, kindPath, kind.schema, substituted, extraKeys);
   if (!result.success) return undefined;
   const params = kind.selectsNodes

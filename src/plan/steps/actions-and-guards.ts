@@ -27,12 +27,14 @@ export function planAction(
   const { problems, params, topology, seed } = context;
   const sectionPath = [...path, 'act'];
   const command = resolveCommand(context, [...sectionPath, 'argv'], act.argv);
+  const problemCount = problems.count;
   const written = substituteParams(problems, [...sectionPath, 'as'], escapeConditions(act.as), params);
+  const isSubstituted = problems.count === problemCount;
   const withinNs = parseDurationAt(context, [...sectionPath, 'within'], act.within, {
     fallbackNs: DEFAULT_ACTION_TIMEOUT_NS,
     positive: true,
   });
-  if (written === undefined) return undefined;
+  if (!isSubstituted) return undefined;
   const random = createRandomStream(seed, 'pick', randomKey, 'act');
   const selection = planSelection(context, sectionPath, { as: written }, { as: 'name' }, random);
   if (selection === undefined) return undefined;

@@ -49,6 +49,8 @@ const unsupportedOperators: readonly (readonly [string, string])[] = [
 
 const spacePattern = /\s+/y;
 const stringPattern = /"([^"]*)"|'([^']*)'/y;
+/** Matches an IP address, a prefix, a MAC address or a version. It would be misread as a number or a name. */
+const addressPattern = /(?:\d+(?:\.\d+){2}|(?:[\da-f]{1,4}:){5}|(?:[\da-f]{1,4}:)+:|::)[\w.:/-]*/iy;
 const segmentPattern = /[A-Za-z_0-9]+(?:-+[A-Za-z_0-9]+)*/y;
 /** A `*` between two dots is a wildcard. Anywhere else outside of brackets, it is a multiplication. */
 const wildcardSegmentPattern = /\.\*(?=\.[A-Za-z_0-9])/y;
@@ -75,6 +77,12 @@ export function tokenize(source: string): readonly ExpressionToken[] {
 
 function readToken(source: string, offset: number): ExpressionToken {
   const character = source[offset] ?? '';
+  const [address] = matchAt(addressPattern, source, offset) ?? [];
+  if (address !== undefined) {
+    throw new ExpressionError(offset, `${address} is not a number or a name`, {
+      hint: `put an address or a version in quotes: "${address}"`,
+    });
+  }
   if (/\d/.test(character)) return readQuantity(source, offset);
   if (nameStartPattern.test(character)) return readName(source, offset);
   if (character === '"' || character === "'") {

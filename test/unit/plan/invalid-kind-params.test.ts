@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { Topology } from '../../../src/lab/topology.ts';
 import { allKinds } from '../../../src/plan/kinds.ts';
 import { lab as twoSites, createNode } from '../observe/two-site-lab.ts';
-import { getProblemAtMark } from './fixture.ts';
+import { getProblemAtMark, plan } from './fixture.ts';
 
 const etcd = (name: string) => ({
   ...createNode(name, 'etcd'),
@@ -240,6 +240,16 @@ const sections: readonly (readonly [readonly Case[], (entry: string) => string])
   [probes, (entry) => `${HEAD}probes: { subject: { ${entry} } }\n`],
   [faults, (entry) => `${HEAD}timeline: [{ id: subject, at: 1s, for: 1s, ${entry} }]\n`],
 ];
+
+describe('an unknown parameter in a probe', () => {
+  it('causes no second problem', () => {
+    const text = `${HEAD}probes: { home: { command: { from: fw-a, run: [sh, -c, 'test -d $HOME'] } } }\n`;
+    assert.throws(
+      () => plan(text, { kinds: allKinds, topology: lab }),
+      ({ problems }) => problems.map(({ message }) => message).join() === "unknown parameter '$HOME'",
+    );
+  });
+});
 
 describe('the position of a parameter that a kind rejects', () => {
   for (const [cases, toScenario] of sections) {
