@@ -2,6 +2,7 @@ import { ExpressionError } from './expression/expression-error.ts';
 import { suggestName } from './suggest-name.ts';
 import { evaluateParamText, formatParamValue, resolveParams, type Params, type ParamOverrides } from './params.ts';
 import { ProblemCollector } from './problem-collector.ts';
+import { formatArgument } from './quantity-format.ts';
 import { applyParams, type Scenario } from './read-scenario.ts';
 import { findVariant } from './variants.ts';
 
@@ -16,7 +17,7 @@ export function labEnvironment(scenario: Scenario, set: ParamOverrides = {}): Re
     if (!text.includes('$')) return text;
     const value = evaluateParamText(text, params);
     if (typeof value !== 'object') return String(value);
-    if (value.dimension === 'count') return String(value.value);
+    if (value.dimension === 'count') return formatArgument(value);
     throw new ExpressionError(0, 'a lab variable must be a plain number, so this value needs a target unit', {
       hint: `for example, write '${text} in s'; to pass the unit too, as a link's 'delay' needs, write '\${${text.replace(/^\$/u, '')}}'`,
     });

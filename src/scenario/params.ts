@@ -8,7 +8,7 @@ import type { ParamValue } from './expression/scope.ts';
 import { isMap } from './is-map.ts';
 import { didYouMean, suggestName } from './suggest-name.ts';
 import { ProblemCollector } from './problem-collector.ts';
-import { dimensionExamples, formatQuantity, convertToUnit, parseQuantity } from './quantity-format.ts';
+import { DECIMAL_PATTERN, dimensionExamples, formatQuantity, convertToUnit, parseQuantity } from './quantity-format.ts';
 import type { ParamData, ScenarioData } from './schema/schema.ts';
 import { getVariant, VARIANT_PARAM } from './variants.ts';
 import type { YamlDocument, YamlPath } from './yaml/yaml.ts';
@@ -94,7 +94,7 @@ export function readParamAt(
  * @throws ChaosError 'usage'
  */
 export function readParam(name: string, data: ParamData, text: string): ParamValue {
-  const value = parseParamValue(text);
+  const value = takesText(data, text) ? text : parseParamValue(text);
   const problem = validateParam(data, value);
   if (problem !== undefined) throw new ChaosError('usage', `${name}=${text}: ${problem}`);
   // A lab may depend on the spelling of a choice.
@@ -102,10 +102,16 @@ export function readParam(name: string, data: ParamData, text: string): ParamVal
   return choice === undefined || choice === formatParamValue(value) ? value : parseParamValue(choice);
 }
 
+/** A parameter whose default is a text takes any text, such as `007` or `true`. A version such as 8.4 stays a number. */
+function takesText({ default: defaultText }: ParamData, text: string): boolean {
+  if (VERSION_PATTERN.test(defaultText)) return !DECIMAL_PATTERN.test(text);
+  return typeof parseParamValue(defaultText) === 'string';
+}
+
 /** Restores the source text of a number, because YAML reads the version 10.10 as 10.1, and the mode 0644 as 644. */
 export function getSourceText(document: YamlDocument, path: YamlPath, parsed: string): string {
   const text = document.textOf(path);
-  return text !== undefined && /^\d+(?:\.\d+)?$/.test(text) ? text : parsed;
+  return text !== undefined && DECIMAL_PATTERN.test(text) ? text : parsed;
 }
 
 export function formatParamValue(value: ParamValue): string {
@@ -140,7 +146,11 @@ export function substituteParams(problems: ProblemCollector, path: YamlPath, val
  */
 export function evaluateParamText(text: string, params: Params): ParamValue {
   const [, inner, unit] = /^(.*\S)\s+in\s+([^\s[]+)\s*$/su.exec(text) ?? [];
-  const value = evaluateParamExpression(parseExpression(inner ?? text), params);
+  const expression = parseExpression(inner ?? text);
+  const param = expression.type === 'param' ? params.get(expression.name) : undefined;
+  // A plain number keeps its spelling, because it may be the version 3.10 or the mode 0644.
+  const value =
+    typeof param === 'object' && param.dimension === 'count' ? param : evaluateParamExpression(expression, params);
   return unit === undefined ? value : convertParam(value, unit, typeof value === 'object' ? text.lastIndexOf(unit) : 0);
 }
 
@@ -251,9 +261,7 @@ function validateParam(data: ParamData, value: ParamValue): string | undefined {
   if (typeof defaultValue !== 'object' || typeof value !== 'object') {
     if (typeof defaultValue === typeof value || (mayBeVersion(defaultValue) && mayBeVersion(value))) return undefined;
     if (typeof defaultValue === 'object') return `expected ${dimensionExamples[defaultValue.dimension]}`;
-    return typeof defaultValue === 'boolean'
-      ? 'expected true or false'
-      : 'expected a string like the default, not a number or a boolean; quotes do not change the type';
+    return 'expected true or false';
   }
   if (defaultValue.dimension !== value.dimension) return `expected ${dimensionExamples[defaultValue.dimension]}`;
   const [min, max, unit] = [data.min, data.max, data['multiple-of']].map((text) =>

@@ -160,6 +160,14 @@ export function parseQuantity(text: string): Quantity {
   throw invalidQuantityError(text, `${reason}; valid units: ns us ms s m h d, %, bit kbit mbit gbit, /s k/s, B kB KiB`);
 }
 
+/** Matches a number without a unit. */
+export const DECIMAL_PATTERN: RegExp = /^\d+(?:\.\d+)?$/;
+
+/** Formats a quantity for another program. A number that was not computed keeps its spelling. */
+export function formatArgument(quantity: Quantity): string {
+  return DECIMAL_PATTERN.test(quantity.text) ? quantity.text : formatQuantity(quantity);
+}
+
 /** The hint for a duration in clock format, such as `1:30`, which could mean minutes or hours. */
 export const CLOCK_FORMAT_HINT = 'write a duration with units, as in 1m30s';
 

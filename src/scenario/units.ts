@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { Dimension, Quantity } from './quantity.ts';
-import { dimensionExamples, formatQuantity, parseQuantity } from './quantity-format.ts';
+import { dimensionExamples, formatArgument, formatQuantity, parseQuantity } from './quantity-format.ts';
 import { addExpectedValueIssue } from './schema/schema-fields.ts';
 
 export {
@@ -77,7 +77,7 @@ export function commandLine(): z.ZodType<readonly string[]> {
 
 /** The schema of a command line that may be empty, in which case nothing runs. */
 export const commandArgvSchema: z.ZodArray<z.ZodType<string>> = z.array(
-  z.preprocess((input) => (isQuantity(input) ? formatQuantity(input) : input), z.string()),
+  z.preprocess((input) => (isQuantity(input) ? formatArgument(input) : input), z.string()),
 );
 
 function quantity(dimension: Dimension, bounds: QuantityBounds): z.ZodType<number> {

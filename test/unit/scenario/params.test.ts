@@ -3,6 +3,8 @@ import { ChaosError } from '../../../src/errors/chaos-error.ts';
 import { resolveParams, substituteParams } from '../../../src/scenario/params.ts';
 import { ProblemCollector } from '../../../src/scenario/problem-collector.ts';
 import { readScenario } from '../../../src/scenario/read-scenario.ts';
+import { labEnvironment } from '../../../src/scenario/lab-environment.ts';
+import { commandLine } from '../../../src/scenario/units.ts';
 
 /** Returns the substituted value of a fault's argument, or its error messages. */
 function substitute(written: string): unknown {
@@ -42,6 +44,26 @@ describe('strings with a $', () => {
     assert.match(String(substitute('echo $HOME; ls')), new RegExp(`; ${hint.replaceAll('$', '\\$')}$`));
     // A typo gets a name suggestion instead.
     assert.equal(substitute('$m'), "unknown parameter '$m'; ");
+  });
+});
+
+describe('the spelling of a parameter', () => {
+  const scenario = readScenario(
+    "name: s\nlab: { file: x, env: { V: $v } }\nparams: { v: '3.10', user: bond }\n",
+    's.yml',
+  );
+
+  it('is kept in a command and in a lab variable, unless the value is computed', () => {
+    const problems = new ProblemCollector(scenario.document);
+    const argv = substituteParams(problems, [], ['echo', '$v', '$v * 2'], resolveParams(scenario, {}));
+    assert.deepEqual(commandLine().parse(argv), ['echo', '3.10', '6.2']);
+    assert.deepEqual(labEnvironment(scenario, { v: '0644' }), { V: '0644' });
+  });
+
+  it('is free if the default is a text', () => {
+    for (const user of ['007', 'true', '5s', '2nd', '2001:db8::1']) {
+      assert.equal(resolveParams(scenario, { user }).get('user'), user);
+    }
   });
 });
 
