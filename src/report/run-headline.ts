@@ -22,10 +22,8 @@ export function formatRunHeadline(report: Report): string {
   if (outcome === 'pass') return hasLedgerSummary ? ledgerSummary : formatPassReason(report);
   const failed = report.checks.filter((check) => check.outcome === 'fail');
   const count = `${failed.length} of ${formatCount(report.checks.length, 'check')} failed`;
-  if (!hasLedgerSummary) return count;
-  // The ledger may have only good news.
-  const isAboutLedger = failed[0]?.signals.some((path) => path.startsWith(`${report.ledgers?.[0]?.name}.`)) ?? true;
-  return isAboutLedger ? ledgerSummary : `${count}. ${ledgerSummary}`;
+  // The ledger's summary may start with good news, even if the failed check is about the ledger.
+  return hasLedgerSummary ? `${count}. ${ledgerSummary}` : count;
 }
 
 /**

@@ -2,6 +2,7 @@ import { minOf } from '../../collections/lists.ts';
 import type { PlannedCheck } from '../../plan/plan.ts';
 import { describeAggregates, findAggregates } from '../../scenario/expression/describe-aggregates.ts';
 import { getSignalPaths } from '../../scenario/expression/evaluate.ts';
+import { withAnonymousViolation } from './anonymous-violation.ts';
 import { readSnapshot } from '../bounds/snapshot.ts';
 import { readTruth } from '../bounds/truth.ts';
 import type { CheckContext, CheckFinding } from '../check-context.ts';
@@ -9,8 +10,13 @@ import { getSignalIntervals } from '../log/signal-history.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import { longestNs } from '../time-spans.ts';
 
-/** Adds notes that name the nodes behind the aggregates of a check that failed or had no value. */
+/** Says which nodes, or the lack of one, made a check fail or left it without a value. */
 export function withMemberNotes(check: PlannedCheck, finding: CheckFinding, context: CheckContext): CheckFinding {
+  return withAggregateNotes(check, withAnonymousViolation(check, finding, context), context);
+}
+
+/** Adds notes that name the nodes behind the aggregates of a check that failed or had no value. */
+function withAggregateNotes(check: PlannedCheck, finding: CheckFinding, context: CheckContext): CheckFinding {
   if (finding.outcome === 'pass' || findAggregates(check.expression).length === 0) return finding;
   const moment = findMoment(check, finding, context);
   if (moment === undefined) return finding;

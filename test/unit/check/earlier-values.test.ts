@@ -52,6 +52,7 @@ describe('a check with an earlier value', () => {
     ['does not match none with its previous value', always('db.leader == previous(db.leader)'), { 'db.leader': '-1:none' }, 'inconclusive', /does not identify/u],
     ['matches none with a literal', that('db.leader at cut.start == none', END), { 'db.leader': '-1:none' }, 'pass', /was none/u],
     ['does not take none for a new leader', that('db.leader != db.leader at cut.start', END), { 'db.leader': '-1:a 12:none' }, 'fail', /db\.leader was 'none'/u],
+    ['does not say that none was the old leader', { ...always('db.leader == db.leader at cut.start', {}, during('cut')), form: 'never' }, { 'db.leader': '-1:a 10:none 15:b' }, 'fail', /^the check was violated for .*db\.leader was 'none' at 10 s/u],
     ['allows none in a list', always('db.leader in [none, db.leader at cut.start]'), { 'db.leader': '-1:a 12:none 15:a' }, 'pass', /was a/u],
     ['explains a window that starts in a gap', always('not a.responds or a.n >= previous(a.n)', {}, during('cut')), { 'a.n': '-1:9 5:? 12:1', 'a.responds': '-1:true 5:false 12:true' }, 'inconclusive', /\n[^\n]*Start the window before the gap$/u],
     ['needs the step', that('x == x at other.start', END), { x: '-1:1' }, 'inconclusive', /'other' was not injected/u],

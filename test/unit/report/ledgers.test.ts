@@ -7,6 +7,7 @@ import { renderTerminalSummary } from '../../../src/report/terminal-summary.ts';
 import type { RunEvent } from '../../../src/events/events.ts';
 import { makeRun } from '../check/make-run.ts';
 import { append, timedOut } from '../ledger/requests.ts';
+import { formatRunHeadline } from '../../../src/report/run-headline.ts';
 import { splitBrainEvents } from '../ledger/split-brain.ts';
 
 function renderWithEvents(more: readonly RunEvent[], plan = {}) {
@@ -33,6 +34,13 @@ describe('the ledger report', () => {
     const terminal = renderTerminalDetails(reports.report, { color: false, reportPath: 'r' });
     assert.equal(terminal.split('\n')[1], `  ${lostSentence}`);
     assert.match(reports.files['summary.md'] ?? '', /500 of 1,700 acknowledged orders were lost/);
+  });
+
+  it('starts the headline of a failed run with the failure', () => {
+    const { report } = reports;
+    const checks = [{ outcome: 'fail', signals: ['orders.duplicated'] }];
+    const headline = formatRunHeadline({ ...report, checks, verdict: { ...report.verdict, outcome: 'fail' } });
+    assert.match(headline, /^1 of 1 check failed\. 500 of/);
   });
 
   it('gives each of several ledgers a line that starts with its name', () => {
