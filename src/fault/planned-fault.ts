@@ -1,6 +1,5 @@
 import { unique } from '../collections/lists.ts';
 import type { WireDirection } from '../desired-state/desired-effect.ts';
-import type { Expression } from '../scenario/expression/ast.ts';
 import type { SelectedKey } from './target-selector.ts';
 
 /** The resolved target of a fault. */
@@ -17,11 +16,9 @@ export interface FaultTarget {
 export interface PlannedFault {
   readonly kind: string;
   readonly params: unknown;
-  /** Empty if `live` or `roles` selects the target at injection time. */
+  /** Empty if `roles` selects the target at injection time. */
   readonly target: FaultTarget;
-  /** A dynamic target, which is selected by the value of a signal when the fault is injected. */
-  readonly live?: LiveTarget;
-  /** Any other target that is selected when the step starts. The engine then resolves the fault. */
+  /** A target that is selected when the step starts. The engine then resolves the fault. */
   readonly roles?: RoleTarget;
   /** The targets that the planner chose at random, for a target written with `pick`. */
   readonly picked?: readonly PickedTarget[];
@@ -32,22 +29,7 @@ export interface PlannedFault {
   readonly drawnAs?: { readonly seed: number; readonly index: number };
 }
 
-/**
- * A target that depends on a signal's value at injection time. For example, `end: {now: gw.master}` selects the current
- * VRRP master.
- */
-export interface LiveTarget {
-  /** The target key, such as `end`. */
-  readonly key: string;
-  /** The name of the signal, or the text of a `which` call. */
-  readonly signal: string;
-  /** The expression to evaluate for a `which` call or a derived signal. */
-  readonly expression?: Expression;
-  /** Maps each possible signal value to a target. Other values have no target in the lab. */
-  readonly choices: Readonly<Record<string, FaultTarget>>;
-}
-
-/** A target with too many possible values to list them, such as `{pick: 2, of: {now: db.*.role == follower}}`. */
+/** A target that depends on the state of the run, such as `{now: gw.master}` or `{hit-by: cut}`. */
 export interface RoleTarget {
   /** The keys to select. A key that is a parameter has a placeholder in the fault's `params`. */
   readonly keys: readonly SelectedKey[];
@@ -57,13 +39,15 @@ export interface RoleTarget {
   readonly chosen: Readonly<Record<string, readonly string[]>>;
   /** Contains every target that may be selected. */
   readonly possible: FaultTarget;
+  /** Replaces `written` in the converted plan of an older run, which has only the resolved target for each name. */
+  readonly targetsByName?: Readonly<Record<string, FaultTarget>>;
   /** The names that the selectors chose. It is set after the fault has been resolved. */
   readonly selected?: readonly string[];
 }
 
 /** Returns targets that together contain everything that a fault may affect. */
-export function getPossibleTargets({ target, live, roles }: PlannedFault): readonly FaultTarget[] {
-  return [target, ...Object.values(live?.choices ?? {}), ...(roles ? [roles.possible] : [])];
+export function getPossibleTargets({ target, roles }: PlannedFault): readonly FaultTarget[] {
+  return [target, ...(roles ? [roles.possible] : [])];
 }
 
 export function mergeTargets(targets: readonly FaultTarget[]): FaultTarget {

@@ -8,6 +8,7 @@ import { faultKinds } from '../fault/registry.ts';
 import { COMMAND_SERVICE, runsCommand } from '../lab/node-command.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { Plan, PlannedStep } from '../plan/plan.ts';
+import { isNamedBySignal } from '../plan/target/resolve-roles.ts';
 import type { FaultProgram } from '../kernel/host/doctor.ts';
 import { suggestName } from '../scenario/suggest-name.ts';
 import { createBoundFileReader } from './bound/bound-files.ts';
@@ -24,10 +25,13 @@ interface NodeFaultInStep {
 
 function listNodeFaults(plan: Plan): readonly NodeFaultInStep[] {
   return plan.steps.flatMap((step) =>
-    step.faults.flatMap(({ kind: name, params, target, roles }): NodeFaultInStep[] => {
+    step.faults.flatMap((fault): NodeFaultInStep[] => {
+      const { kind: name, params, target, roles } = fault;
       const kind = faultKinds[name];
       if (kind?.scope !== 'node') return [];
-      return [{ step, kind, params, nodes: (roles?.possible ?? target).nodes ?? [] }];
+      // A signal may never name some of its candidates, such as a witness that runs other daemons.
+      const { nodes = [] } = isNamedBySignal(fault, kind) ? target : (roles?.possible ?? target);
+      return [{ step, kind, params, nodes }];
     }),
   );
 }

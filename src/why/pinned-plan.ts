@@ -77,7 +77,7 @@ function toPinnedStep(step: PlannedStep, boundaries: readonly StepBoundaryEvent[
     startNs,
     endNs,
     active: getTimes('on').map((fromNs, i) => ({ fromNs, toNs: offTimes[i] ?? endNs })),
-    faults: step.faults.map(({ live: _live, roles: _roles, ...fault }) => fault),
+    faults: step.faults.map(({ roles: _roles, ...fault }) => fault),
     ...(step.act !== undefined && { act: withFixedNode(step.act), ends: { type: 'act' } }),
   };
 }

@@ -8,7 +8,7 @@ import type { RunFile } from '../../events/run-file.ts';
 
 /**
  * Returns the run with the actual fault targets in its plan. Some faults select their target at run time from a signal,
- * such as the current leader. These faults have `live` or `roles` set in the plan.
+ * such as the current leader. These faults have `roles` set in the plan.
  */
 export function withResolvedTargets(run: RunFile, events: readonly RunEvent[]): RunFile {
   const targets = new Map<string, TargetResolvedEvent>();
@@ -32,10 +32,10 @@ function resolveStepTargets(
   }
   const faults = step.faults.map((fault, index): PlannedFault => {
     const found = targets.get(`${step.id} ${index}`);
-    if (found === undefined || (fault.live ?? fault.roles) === undefined) return fault;
+    if (found === undefined || fault.roles === undefined) return fault;
     const { directions, endpoints, nodes, names: selected, params = fault.params } = found;
-    const roles = fault.roles && { roles: { ...fault.roles, selected } };
-    return { ...fault, params, target: { directions, endpoints, ...(nodes && { nodes }) }, ...roles };
+    const roles = { ...fault.roles, selected };
+    return { ...fault, params, target: { directions, endpoints, ...(nodes && { nodes }) }, roles };
   });
   if (faults.every(({ roles }) => roles === undefined)) return { ...step, faults };
   const describeEach = faults.map((fault) => describeFault(fault, topology, faultKinds));

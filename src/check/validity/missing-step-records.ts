@@ -43,8 +43,8 @@ function listMissingRecords(step: PlannedStep, records: StepRecords): readonly s
   // `chaos why` removed the faults of this step.
   if (step.faults.length === 0) return missing;
   if (!records.boundaries.has('on') || !records.boundaries.has('off')) missing.push('the active period');
-  for (const [index, { target, live, roles }] of step.faults.entries()) {
-    if ((live ?? roles) !== undefined && !records.targets.has(index)) missing.push('the target');
+  for (const [index, { target, roles }] of step.faults.entries()) {
+    if (roles !== undefined && !records.targets.has(index)) missing.push('the target');
     const isInNodes = target.endpoints.length > 0 || target.nodes !== undefined;
     if (isInNodes) {
       if (!records.nodeFaults.has(index)) missing.push('the effect on the nodes');

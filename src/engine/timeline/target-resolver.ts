@@ -7,8 +7,7 @@ import type { LiveSelector, SelectedKey } from '../../fault/target-selector.ts';
 import { parseFaultName } from '../../fault/fault-name.ts';
 import type { Plan, PlannedStep } from '../../plan/plan.ts';
 import { getStepEffects } from '../../plan/steps/fault-conflicts.ts';
-import { findTargetName } from '../../plan/target/parse-selectors.ts';
-import { getHitNodes, getNodeOfPort, getTargetLab, tryResolveSelectedFault } from '../../plan/target/resolve-roles.ts';
+import { getHitNodes, getTargetLab, tryResolveSelectedFault } from '../../plan/target/resolve-roles.ts';
 import type { TargetLab } from '../../plan/target/resolve-roles.ts';
 import { getStepSelectors } from '../../plan/target/step-selectors.ts';
 import { drawAtRandom, selectNames } from '../../plan/target/select-names.ts';
@@ -63,11 +62,10 @@ export class TargetResolver {
   /** @param groups required if a step has selectors */
   add(steps: readonly PlannedStep[], groups: Plan['groups'] | undefined): void {
     this.#groups ??= groups;
-    const liveSteps = steps.filter((step) => getStepSelectors(step).length > 0 || step.faults.some(({ live }) => live));
+    const liveSteps = steps.filter((step) => getStepSelectors(step).length > 0);
     this.#hasRoles ||= liveSteps.some(({ faults }) => faults.some(({ roles }) => roles !== undefined));
     for (const step of liveSteps) {
       this.#steps.set(step.id, step);
-      for (const { live } of step.faults) if (live) this.#readers.set(live.signal, () => this.#readSignal(live));
       for (const selector of getStepSelectors(step)) {
         if (selector.type !== 'hit-by') this.#readers.set(selector.text, () => this.#read(selector, new Map()));
       }
@@ -100,10 +98,7 @@ export class TargetResolver {
   /** Returns whether a signal selects a target of this step. */
   readsSignals(id: string): boolean {
     const step = this.#steps.get(id);
-    return (
-      step !== undefined &&
-      (step.faults.some(({ live }) => live) || getStepSelectors(step).some(({ type }) => type !== 'hit-by'))
-    );
+    return step !== undefined && getStepSelectors(step).some(({ type }) => type !== 'hit-by');
   }
 
   /**
@@ -125,22 +120,13 @@ export class TargetResolver {
 
   /** Returns the names that each signal or condition of a step selects now. `keys` identify these results. */
   #readAll(step: PlannedStep): readonly SelectorReading[] {
-    const toReading = (text: string, paths: readonly string[], names: readonly string[]): SelectorReading => {
-      return { text, paths, names, keys: names.map((name) => `${text} ${name}`) };
-    };
-    const signals = step.faults.flatMap(({ live }) => {
-      if (live === undefined) return [];
-      const value = String(this.#readSignal(live));
-      const paths = live.expression ? getSignalPaths(live.expression) : [live.signal];
-      return toReading(live.signal, paths, Object.hasOwn(live.choices, value) ? [value] : []);
-    });
-    const selectors = getStepSelectors(step).flatMap((selector) => {
+    return getStepSelectors(step).flatMap((selector) => {
       if (selector.type === 'hit-by') return [];
       const matches = this.#read(selector, new Map());
       const paths = getSignalPaths(selector.type === 'signal' ? selector.expression : selector.call);
-      return toReading(selector.text, paths, typeof matches === 'string' ? [] : matches.names);
+      const names = typeof matches === 'string' ? [] : matches.names;
+      return { text: selector.text, paths, names, keys: names.map((name) => `${selector.text} ${name}`) };
     });
-    return [...signals, ...selectors];
   }
 
   /** Returns the placement with the current targets of all steps. */
@@ -194,15 +180,8 @@ export class TargetResolver {
     index: number,
     earlier: ReadonlyMap<string, PlacedStep>,
   ): FaultResolution | string {
-    const { live, roles, params } = fault;
+    const { roles, params } = fault;
     const kind = faultKinds[fault.kind]!;
-    if (live !== undefined) {
-      const value = this.#readSignal(live);
-      const target = typeof value === 'string' ? live.choices[value] : undefined;
-      if (target === undefined) return explainValue(live.signal, value);
-      const name = live.key === 'link' ? undefined : findTargetName(live.signal, String(value), this.#plan.topology);
-      return { fault: { ...fault, target }, hitNodes: name === undefined ? [] : [getNodeOfPort(name)] };
-    }
     if (roles === undefined) return { fault, hitNodes: [] };
     const selection = this.#select(roles.keys, step, index, earlier);
     if (typeof selection === 'string') return selection;
@@ -258,10 +237,6 @@ export class TargetResolver {
       default:
         return selector satisfies never;
     }
-  }
-
-  #readSignal({ signal, expression }: NonNullable<PlannedFault['live']>): SignalValue {
-    return expression === undefined ? this.#board.get(signal) : evaluate(expression, (path) => this.#board.get(path));
   }
 }
 

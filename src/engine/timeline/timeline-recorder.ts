@@ -71,7 +71,7 @@ export class TimelineRecorder {
       const by = describeSelection([act.as]);
       this.#log.add(labNs, { type: 'target', step: id, fault: 0, ...target, by, names: [act.node] });
     }
-    for (const [fault, { kind, params, target, live, roles, picked = [] }] of faults.entries()) {
+    for (const [fault, { kind, params, target, roles, picked = [] }] of faults.entries()) {
       const base = { type: 'target', step: id, fault, ...target } as const;
       for (const { key, names, of: candidateCount } of picked) {
         const selectionLabel = `${key}: pick ${names.length} of ${candidateCount}`;
@@ -81,9 +81,6 @@ export class TimelineRecorder {
         const resolved = faultKinds[kind]?.targetParams && { params };
         this.#log.add(labNs, { ...base, by: describeSelection(roles.keys), names: roles.selected ?? [], ...resolved });
       }
-      if (live === undefined) continue;
-      const [chosenName = ''] = Object.entries(live.choices).find(([, choice]) => choice === target) ?? [];
-      this.#log.add(labNs, { ...base, by: `${live.key}: now ${live.signal}`, names: [chosenName] });
     }
   }
 

@@ -1,7 +1,9 @@
 import { sumBy, unique } from '../../collections/lists.ts';
-import { getPossibleTargets, type PlannedFault } from '../../fault/planned-fault.ts';
+import { getPossibleTargets, type FaultTarget, type PlannedFault } from '../../fault/planned-fault.ts';
+import { faultKinds } from '../../fault/registry.ts';
 import type { HuntLimits } from '../../plan/plan-hunt.ts';
 import type { Plan, PlannedStep } from '../../plan/plan.ts';
+import { getTargetLab, isNamedBySignal, listPossibleFaults } from '../../plan/target/resolve-roles.ts';
 import type { HuntedLab } from '../hunted-lab.ts';
 import { getScheduleEndMs, getStepEndMs, getStepId, type Schedule } from '../schedule.ts';
 
@@ -86,17 +88,18 @@ function fitsIntoDomains(faults: readonly PlannedFault[], limits: HuntLimits, la
     const { id, a, b } = lab.findLink(name)!;
     return findDomains(`link ${id}`, [a.node, b.node]);
   };
-  // The target of a live fault is not known in advance, so every combination must fit. A target by role
-  // may be all of its candidates.
+  // A signal names one candidate, so every combination must fit. Any other target by role may be all of its candidates.
+  const listTargets = (fault: PlannedFault): readonly FaultTarget[] =>
+    isNamedBySignal(fault, faultKinds[fault.kind])
+      ? listPossibleFaults(fault, faultKinds[fault.kind], getTargetLab(lab.plan)).map(({ target }) => target)
+      : [fault.roles?.possible ?? fault.target];
   const combinations = faults.reduce<readonly (readonly (readonly string[])[])[]>(
-    (partial, { target, live, roles }) =>
-      (live === undefined ? [roles?.possible ?? target] : Object.values(live.choices)).flatMap(
-        ({ nodes, directions, endpoints }) => {
-          const links = unique([...directions.map(({ link }) => link), ...endpoints]);
-          const needs = nodes?.map((node) => findDomains(node, [node])) ?? links.map(findLinkDomains);
-          return partial.map((earlier) => [...earlier, ...needs]);
-        },
-      ),
+    (partial, fault) =>
+      listTargets(fault).flatMap(({ nodes, directions, endpoints }) => {
+        const links = unique([...directions.map(({ link }) => link), ...endpoints]);
+        const needs = nodes?.map((node) => findDomains(node, [node])) ?? links.map(findLinkDomains);
+        return partial.map((earlier) => [...earlier, ...needs]);
+      }),
     [[]],
   );
   return combinations.every((needs) => canCover(needs, atOnce));

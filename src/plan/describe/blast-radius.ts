@@ -118,7 +118,7 @@ function findSevered(
   const topology = { ...labTopology, links: moves.reduce(applyMove, labTopology.links) };
   const reachability = moves.length === 0 ? labReachability : new Reachability(topology);
   const getImpacts: ImpactFinder = (fault) => findImpacts(fault, kinds[fault.kind], topology);
-  const fixedFaults = faults.filter(({ live, roles }) => (live ?? roles) === undefined);
+  const fixedFaults = faults.filter(({ roles }) => roles === undefined);
   const blocked = fixedFaults.flatMap((fault) => filterCuts(getImpacts(fault)));
   let worst = { blocked, result: reachability.without(blocked) };
   // These faults get their target from a signal at run time. Only one of the possible targets is chosen, so assume the

@@ -56,14 +56,10 @@ function formatSelections({ picked = [], roles }: PlannedFault): string {
 
 /** Describes where a fault acts: on nodes, on endpoints, or on links and their directions. */
 export function describeTarget(
-  { kind, params, target, live, roles }: PlannedFault,
+  { kind, params, target, roles }: PlannedFault,
   topology: Topology,
   kinds: Readonly<Record<string, FaultKind<unknown>>>,
 ): string {
-  if (live !== undefined) {
-    const names = Object.keys(live.choices).join(' or ');
-    return `${live.key} named by ${live.signal} (${names})`;
-  }
   if (roles !== undefined && roles.selected === undefined) {
     if (kinds[kind]?.selectsOwnTarget === true) return 'selected when the step starts';
     const targetKeys = roles.keys.filter(({ key }) => !(key in (kinds[kind]?.targetParams ?? {})));

@@ -6,7 +6,7 @@ import { iterateActiveSteps, findConcurrentSets, type StepContainer } from './co
 import type { PlannedStep } from '../plan.ts';
 import type { PlanContext } from '../plan-context.ts';
 import type { PluginKinds } from '../kinds.ts';
-import { listPossibleFaults } from '../target/resolve-roles.ts';
+import { isNamedBySignal, listPossibleFaults } from '../target/resolve-roles.ts';
 import { getOverlapHint, getStepName } from './step-hints.ts';
 
 /** A step with the effects that can conflict: impairments (netem has limits) and all effects on the links of a move. */
@@ -18,7 +18,7 @@ interface StepImpairments extends StepContainer {
 export function reportFaultConflicts(context: PlanContext, steps: readonly PlannedStep[]): void {
   const stepEffects = steps.map((step) => ({
     step,
-    effects: getStepEffects(context.kinds.faults, withAllChoices(step)),
+    effects: getStepEffects(context.kinds.faults, withAllChoices(context, step)),
   }));
   const redirectedLinks = new Set(
     stepEffects.flatMap(({ effects }) => effects.filter(({ kind }) => kind === 'redirect').map(({ link }) => link)),
@@ -89,10 +89,12 @@ export function getStepImpairments(context: PlanContext, { id, faults }: Planned
   return getStepEffects(context.kinds.faults, { id, faults: possible }).filter((desired) => desired.kind === 'impair');
 }
 
-/** A signal may select any of its choices. Targets by role are left to the engine, which knows the selected ones. */
-function withAllChoices({ id, faults }: PlannedStep): Pick<PlannedStep, 'id' | 'faults'> {
+/** A signal may select any of its choices. Other targets by role are left to the engine, which knows the selected ones. */
+function withAllChoices({ kinds }: PlanContext, { id, faults }: PlannedStep): Pick<PlannedStep, 'id' | 'faults'> {
   const addChoices = (fault: PlannedFault): PlannedFault =>
-    fault.live === undefined ? fault : { ...fault, target: mergeTargets(getPossibleTargets(fault)) };
+    isNamedBySignal(fault, kinds.faults[fault.kind])
+      ? { ...fault, target: mergeTargets(getPossibleTargets(fault)) }
+      : fault;
   return { id, faults: faults.map(addChoices) };
 }
 

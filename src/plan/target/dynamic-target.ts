@@ -1,6 +1,6 @@
 import type { RandomGenerator } from 'pure-rand/types/RandomGenerator';
 import type { FaultKind } from '../../fault/fault.ts';
-import type { FaultTarget, LiveTarget, PlannedFault, RoleTarget } from '../../fault/planned-fault.ts';
+import type { PlannedFault, RoleTarget } from '../../fault/planned-fault.ts';
 import { mergeTargets } from '../../fault/planned-fault.ts';
 import { createRandomStream } from '../../fault/random.ts';
 import { getLiveSelectors, type SelectedKey, type TargetShape } from '../../fault/target-selector.ts';
@@ -9,7 +9,7 @@ import type { SignalPlanContext } from '../plan-context.ts';
 import type { ExampleHits } from '../steps/step-hits.ts';
 import { parseSelectedKeys, type SelectorContext } from './parse-selectors.ts';
 import { getHitNodes, listExampleSelections, listPossibleFaults, resolveSelectedFault } from './resolve-roles.ts';
-import { resolveTarget, targetKeys } from './resolve-target.ts';
+import { targetKeys } from './resolve-target.ts';
 import { drawAtRandom, selectNames, type TargetSelection } from './select-names.ts';
 
 type YamlMap = Readonly<Record<string, unknown>>;
@@ -96,18 +96,6 @@ export function planLiveFault(
     targetKeys.includes(name) && keys.every((each) => each.key !== name);
   const written = Object.fromEntries(Object.entries(selection.written).filter(isFixedTarget));
   const target = { directions: [], endpoints: [] };
-  const [selector, other] = keys.flatMap(({ lists }) => lists.flat());
-  if (key !== undefined && selector?.type === 'signal' && other === undefined) {
-    const choices: Record<string, FaultTarget> = {};
-    for (const [index, value] of selector.values.entries()) {
-      const found = resolveTarget(context, path, kind, params, { ...written, [key.key]: selector.names[index] });
-      if (found === undefined) return undefined;
-      choices[value] = found;
-    }
-    const expression = selector.expression.type === 'signal' ? selector.expression.definition : selector.expression;
-    const live: LiveTarget = { key: key.key, signal: selector.text, ...(expression && { expression }), choices };
-    return { params, target, live };
-  }
   const draft = { keys, written, chosen: selection.chosen, possible: target };
   const isValid = (example: TargetSelection | string): boolean =>
     typeof example === 'string' ||

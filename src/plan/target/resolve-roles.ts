@@ -47,7 +47,7 @@ export function resolveLabReferences(
 export interface SelectedFault {
   readonly kind: FaultKind<unknown>;
   readonly params: unknown;
-  readonly roles: Pick<RoleTarget, 'written'>;
+  readonly roles: Pick<RoleTarget, 'written' | 'targetsByName'>;
   readonly selection: TargetSelection;
   readonly random: RandomGenerator;
 }
@@ -60,6 +60,8 @@ export function resolveSelectedFault(
   path: YamlPath,
   { kind, params, roles, selection: { values }, random }: SelectedFault,
 ): ResolvedFault | undefined {
+  const stored = roles.targetsByName?.[Object.values(values).join()];
+  if (stored !== undefined) return { params, target: stored };
   const isParam = ([key]: readonly [string, unknown]): boolean => key in (kind.targetParams ?? {});
   const selectedParams = Object.entries(values).filter(isParam);
   const filled = { ...(params as object), ...Object.fromEntries(selectedParams) };
@@ -117,6 +119,13 @@ export function listWorstCases(
   return choosesSeveral ? [possible] : possible.map((each) => [each]);
 }
 
+/** Returns whether one signal names the target and no parameter is selected, so that the examples are all cases. */
+export function isNamedBySignal({ roles }: PlannedFault, kind: FaultKind<unknown> | undefined): boolean {
+  const keys = roles?.keys ?? [];
+  const [selector, other] = keys.flatMap(({ lists }) => lists.flat());
+  return selector?.type === 'signal' && other === undefined && keys.every(({ key }) => !kind?.targetParams?.[key]);
+}
+
 /** Repetitions of a step share their examples. */
 const examplesByKeys = new WeakMap<RoleTarget['keys'], readonly PlannedFault[]>();
 
@@ -159,6 +168,6 @@ export function getHitNodes(
   return unique(([names].flat() as string[]).flatMap((name) => groups.expand(name)).map(getNodeOfPort));
 }
 
-export function getNodeOfPort(name: string): string {
+function getNodeOfPort(name: string): string {
   return name.split(':', 1)[0] ?? name;
 }

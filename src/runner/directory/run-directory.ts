@@ -11,6 +11,7 @@ import { JEPSEN_DIRECTORY } from '../../report/jepsen-files.ts';
 import { LOG_TIMES_FILE } from '../../events/log-times.ts';
 import { KEEP_LAB_FILE } from '../../events/engine-message.ts';
 import type { RunFile } from '../../events/run-file.ts';
+import { convertOlderTargets } from '../../plan/target/older-targets.ts';
 import { userRuntimePath } from '../../linux/paths/runtime-directory.ts';
 import { makeDirectory } from '../../linux/fs/make-directory.ts';
 import { describeFileOwner } from '../../linux/fs/ownership.ts';
@@ -285,7 +286,7 @@ export function readRunFile(runDirectory: string): RunFile {
     );
   }
   if (run.plan === undefined) throw missingFieldError(path, 'plan');
-  return run as RunFile;
+  return { ...(run as RunFile), plan: convertOlderTargets(run.plan) };
 }
 
 function missingFieldError(path: string, field: string): ChaosError {

@@ -25,8 +25,8 @@ describe('targets that are resolved during the run', function () {
   }
 
   it("use the signal's value at the time of injection", () => {
-    assert.equal(describeTarget('master'), 'end: now gw.master is r1: to-r1');
-    assert.equal(describeTarget('next'), 'end: now gw.master is r2: to-r2');
+    assert.equal(describeTarget('master'), 'end: gw.master is r1: to-r1');
+    assert.equal(describeTarget('next'), 'end: gw.master is r2: to-r2');
   });
 
   it('receive the fault, so the master steps down shortly after', () => {

@@ -93,8 +93,8 @@ describe('derived signals', () => {
         scenario(`timeline: [{ id: s, at: 1s, for: 1s, node-pause: { node: { now: ${now} } } }]`),
         options,
       );
-      const { signal, expression, choices } = steps[0].faults[0].live;
-      assert.deepEqual([signal, expression.function, Object.keys(choices)], [now, 'which', NODES]);
+      const { text, expression, names } = steps[0].faults[0].roles.keys[0].lists[0][0];
+      assert.deepEqual([text, (expression.definition ?? expression).function, names], [now, 'which', NODES]);
     }
   });
 

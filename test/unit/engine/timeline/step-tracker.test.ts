@@ -3,6 +3,7 @@ import type { PlannedStep } from '../../../../src/plan/plan.ts';
 import type { EventLog } from '../../../../src/engine/event-log.ts';
 import { StepTracker } from '../../../../src/engine/timeline/step-tracker.ts';
 import { SignalBoard } from '../../../../src/engine/signal-board.ts';
+import { convertOlderTargets } from '../../../../src/plan/target/older-targets.ts';
 import { parseExpression } from '../../../../src/scenario/expression/parse.ts';
 
 const S = 1e9;
@@ -31,6 +32,16 @@ function step(id: string, startS: number, endS: number, overrides: Partial<Plann
     ...overrides,
   };
 }
+
+const toTarget = (link) => ({ directions: [{ link, direction: 'a>b' }], endpoints: [] });
+const live = { key: 'end', signal: 'x.name', choices: { r1: toTarget('l1'), r2: toTarget('l2') } };
+/** The step `a` from the stored plan of an older run. `x.name` selects its target. */
+const STEPS_BY_ROLE = convertOlderTargets({
+  ...plan,
+  steps: [
+    step('a', 5, 9, { faults: [{ kind: 'black-hole', params: {}, target: { directions: [], endpoints: [] }, live }] }),
+  ],
+}).steps;
 
 const toConditions = (text: string) => [{ text, expression: parseExpression(text) }];
 
@@ -132,10 +143,7 @@ describe('StepTracker', () => {
 
   it('follows a live target until the step starts, and then keeps it', () => {
     const signals = createBoard();
-    const target = (link: string) => ({ directions: [{ link, direction: 'a>b' as const }], endpoints: [] });
-    const live = { key: 'end', signal: 'x.name', choices: { r1: target('l1'), r2: target('l2') } };
-    const fault = { kind: 'black-hole', params: {}, target: { directions: [], endpoints: [] }, live };
-    const tracker = createTracker([step('a', 5, 9, { faults: [fault] })], signals, plan);
+    const tracker = createTracker(STEPS_BY_ROLE, signals, plan);
     const targetLinkAt = (nowS: number): string | undefined => {
       const placed = tracker.place(nowS * S).get('a');
       assert.ok(placed?.type === 'placed');
@@ -154,14 +162,7 @@ describe('StepTracker', () => {
 
   it('skips a step if the signal names no target', () => {
     const signals = createBoard();
-    const live = { key: 'end', signal: 'x.name', choices: {} };
-    const fault = {
-      kind: 'black-hole',
-      params: {},
-      target: { directions: [], endpoints: [] },
-      live,
-    };
-    const tracker = createTracker([step('a', 5, 9, { faults: [fault] })], signals, plan);
+    const tracker = createTracker(STEPS_BY_ROLE, signals, plan);
     setSignal(signals, tracker, 'none', 1);
     assert.equal(startStep(tracker, 'a', 5), false);
     assert.deepEqual(formatPlacement(tracker, 5), ['a skipped']);

@@ -85,11 +85,9 @@ describe('the blast radius of a plan', () => {
   });
 
   it('assumes the worst target that a signal may select', () => {
-    const choices = { sw1: bothDirections('sw2~sw3'), sw2: bothDirections('h2~sw2') };
-    const live: PlannedFault = {
-      ...blackHole(emptyTarget),
-      live: { key: 'link', signal: 'x', choices },
-    };
+    const names = ['sw2~sw3', 'h2~sw2'];
+    const keys = [{ key: 'link', shape: 'names', lists: [[{ type: 'signal', text: 'x', names }]] }];
+    const live = { ...blackHole(emptyTarget), roles: { keys, written: {}, possible: bothDirections(...names) } };
     assert.deepEqual(describeWorstCase(ring, step('s', 1, 2, live)), ['s', 'h1 h3 sw1 sw2 sw3 | h2']);
   });
 

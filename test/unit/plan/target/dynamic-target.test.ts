@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import type { PlannedFault } from '../../../../src/fault/planned-fault.ts';
+import { faultKinds } from '../../../../src/fault/registry.ts';
+import { getTargetLab, listPossibleFaults } from '../../../../src/plan/target/resolve-roles.ts';
 import { baseScenario, replaceInBase, plan } from '../fixture.ts';
 
 const target = 'link: dci, toward: west';
@@ -21,29 +23,28 @@ function picks(text: string, seed: number): string[] {
 }
 
 describe('signal-selected targets', () => {
-  it('are resolved for every value that names a node', () => {
-    const { live, target: fixedTarget } = faultWith('end: { now: gw.master }');
-    assert.deepEqual(fixedTarget, { directions: [], endpoints: [] });
-    assert.deepEqual([live?.key, live?.signal], ['end', 'gw.master']);
-    assert.deepEqual(Object.keys(live?.choices ?? {}), ['fw-a', 'fw-b']);
-    assert.deepEqual(
-      live?.choices['fw-b']?.directions.map(({ link, direction }) => `${link} ${direction}`),
-      ['fw-b~sw-b a>b', 'fw-b~sw-b b>a'],
+  const listChoices = (text) =>
+    listPossibleFaults(faultWith(text), faultKinds['black-hole'], getTargetLab(plan(baseScenario))).map((fault) =>
+      fault.target.directions.map(({ link, direction }) => `${link} ${direction}`).join(', '),
     );
+
+  it('are resolved for every value that names a node', () => {
+    assert.deepEqual(faultWith('end: { now: gw.master }').target, { directions: [], endpoints: [] });
+    assert.deepEqual(listChoices('end: { now: gw.master }'), [
+      'fw-a~sw-a a>b, fw-a~sw-a b>a',
+      'fw-b~sw-b a>b, fw-b~sw-b b>a',
+    ]);
   });
 
   it("can be ports of the node in the signal's path", () => {
-    const { live } = faultWith('link: { now: gw.sw-a.root-port }');
-    const links = Object.entries(live?.choices ?? {}).map(([value, { directions }]) => {
-      return `${value}: ${directions[0]?.link ?? ''}`;
-    });
-    assert.deepEqual(links, ['eth1: dci', 'eth2: fw-a~sw-a']);
+    assert.deepEqual(listChoices('link: { now: gw.sw-a.root-port }'), [
+      'dci a>b, dci b>a',
+      'fw-a~sw-a a>b, fw-a~sw-a b>a',
+    ]);
   });
 
   it('can select only the direction', () => {
-    const { live } = faultWith('link: dci, toward: { now: gw.master }');
-    const selected = Object.values(live?.choices ?? {}).map(({ directions }) => directions[0]?.direction);
-    assert.deepEqual(selected, ['b>a', 'a>b']);
+    assert.deepEqual(listChoices('link: dci, toward: { now: gw.master }'), ['dci b>a', 'dci a>b']);
   });
 });
 
