@@ -73,12 +73,16 @@ export async function runDeploy(
     );
 }
 
+interface NodeCommandFailure extends CommandFailure {
+  readonly node?: string;
+}
+
 /**
  * Finds the `exec` lines that failed, which containerlab only logs (exec/exec.go). A value with several lines follows
  * its key in indented lines. The messages have the format of the other drivers.
  */
-export function parseFailedCommands(log: string): readonly (CommandFailure & { readonly node?: string })[] {
-  return log.split(/^(?=\d\d:\d\d:\d\d )/mu).flatMap((entry) => {
+export function parseFailedCommands(log: string): readonly NodeCommandFailure[] {
+  return log.split(/^(?=\d\d:\d\d:\d\d )/mu).flatMap((entry): readonly NodeCommandFailure[] => {
     if (!/^\S+ ERRO Failed to execute command/u.test(entry)) return [];
     const [, command, node, code, stderr] = /command=(.*?)\s+node=(\S+)\s+rc=(\d+).*?\sstderr=(.*)/su.exec(entry) ?? [];
     if (node === undefined) return [{ message: entry.trim(), harmless: false }];
