@@ -49,6 +49,8 @@ export interface Cause {
     | ('slow-host' | 'clock-set' | 'out-of-memory' | 'killed')
     | ('missing-records' | 'left-behind');
   readonly text: string;
+  /** One change that removes the cause, as a sentence without a period. */
+  readonly advice?: string | undefined;
 }
 
 /**
@@ -56,11 +58,10 @@ export interface Cause {
  * - interference, wrong-duration, wrong-effect, not-undone: the run differed from the plan, so it is invalid.
  * - no-effect, unverified: the step may have tested nothing, so the run cannot pass.
  */
-export interface StepProblem {
+export interface StepProblem extends Cause {
   readonly type: 'interference' | 'wrong-duration' | 'wrong-effect' | 'not-undone' | 'no-effect' | 'unverified';
   /** Absent if the problem belongs to no single step. */
   readonly step?: string;
-  readonly text: string;
 }
 
 /** The combined result of the checks alone. */

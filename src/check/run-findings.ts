@@ -13,6 +13,7 @@ import { formatList, formatNs } from './format.ts';
 import type { MissingRunEvidence } from './validity/missing-evidence.ts';
 import type { Cause, CheckResult, CleanupAxis, StepProblem, Verdict } from './result.ts';
 import { explainEarlyEnd, type RunTimes } from './log/run-times.ts';
+import { withAdvice } from './validity/advice.ts';
 import { findSetupFailures } from './validity/setup-failures.ts';
 
 export type RunFinding = Finding<Cause>;
@@ -61,7 +62,9 @@ export function listFindings(evidence: RunEvidence): readonly RunFinding[] {
 
 /** Returns a finding with this verdict if there is a problem, and otherwise one that passes. */
 function toFinding(claim: string, verdict: Verdict, problem: Cause | undefined): RunFinding {
-  return problem === undefined ? { claim, verdict: 'pass', cause: SHOWN } : { claim, verdict, cause: problem };
+  return problem === undefined
+    ? { claim, verdict: 'pass', cause: SHOWN }
+    : { claim, verdict, cause: withAdvice(problem) };
 }
 
 function findInputProblem({ events, manualChange }: RunEvidence): Cause | undefined {
@@ -130,13 +133,13 @@ function findInstantEnd({ id, ends }: PlannedStep, events: readonly RunEvent[], 
 
 function listFaultFindings({ run, times, stepProblems }: RunEvidence): readonly RunFinding[] {
   const planned = new Set(run.plan.steps.map(({ id }) => id));
-  const problems = stepProblems.map(({ step, type, text }) => {
+  const problems = stepProblems.map(({ step, type, text, advice }) => {
     const claim = getClaimId('fault', step !== undefined && planned.has(step) ? step : undefined);
     const prefix = { interference: 'the timeline did not run as planned: ', 'not-undone': 'the fault ' }[
       type as string
     ];
     const verdict = type === 'no-effect' || type === 'unverified' ? 'inconclusive' : 'fail';
-    return toFinding(claim, verdict, { type, text: `${prefix ?? ''}${text}` });
+    return toFinding(claim, verdict, { type, text: `${prefix ?? ''}${text}`, advice });
   });
   // The measurements of a step are logged when it ends, and the last faults are undone when the run ends.
   const isComplete = times.reason === 'completed';

@@ -65,7 +65,8 @@ export function evaluateHost(input: HostEvaluationInput): HostAxis & { readonly 
     if (event.type === 'stall') {
       stalledMs += event.wallMs;
       isCausedByLab = true;
-      causes.push({ type: 'stalled', text: formatStall(run, event) });
+      const advice = (event.busiest ?? []).length > 0 ? 'Lower the rate of these links' : 'Try --clock real';
+      causes.push({ type: 'stalled', text: formatStall(run, event), advice });
     } else if (event.type === 'stood-still') {
       stalledMs += event.ms;
       delays.push(describeEngineStall(event, input));
@@ -78,7 +79,11 @@ export function evaluateHost(input: HostEvaluationInput): HostAxis & { readonly 
       delays.push({ ms: Math.abs(event.byMs), text, isClockJump: true });
     } else if (event.type === 'out-of-memory') {
       isCausedByLab = event.guestMemoryMb !== null;
-      causes.push({ type: 'out-of-memory', text: formatOutOfMemory(event) });
+      causes.push({
+        type: 'out-of-memory',
+        text: formatOutOfMemory(event),
+        advice: isCausedByLab ? undefined : 'Lower --jobs',
+      });
     } else if (event.type === 'killed') {
       causes.push({ type: 'killed', text: `the run was killed: ${event.reason}` });
     }
@@ -96,7 +101,10 @@ export function evaluateHost(input: HostEvaluationInput): HostAxis & { readonly 
   }
   const [first] = causes;
   const slowness = isCausedByLab ? 'the lab overloaded the host' : 'the host was too slow';
-  const cause = first?.type === 'slow-host' ? { ...first, text: `${slowness}: ${first.text}` } : first;
+  const advice = isCausedByLab
+    ? 'Lower the rate of the storm or of the links'
+    : 'Lower --jobs, or add --retry-stalled 1';
+  const cause = first?.type === 'slow-host' ? { ...first, text: `${slowness}: ${first.text}`, advice } : first;
   const problems = causes.map(({ text }) => text);
   const outcome = problems.length > 0 ? 'spoiled' : isUnknown ? 'unknown' : 'valid';
   return { outcome, problems, stalledMs, lateMaxMs, lateCount, byLab: isCausedByLab, cause };
@@ -114,7 +122,7 @@ function formatStall(
   const frames = links.length === 0 ? '' : `frames were looping on ${formatList(links)}; `;
   // The kernel waits in this function while a process runs its own code.
   const busy = culprit.includes('wait_stub_done')
-    ? 'a program computes without system calls, which stops the warp clock (try --clock real); '
+    ? 'a program computes without system calls, which stops the warp clock; '
     : '';
   return `lab time stalled for ${formatNs(wallMs * 1e6)}: ${frames}${busy}${culprit}`;
 }

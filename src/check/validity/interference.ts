@@ -15,7 +15,8 @@ export function findInterferences(run: RunFile, events: readonly RunEvent[]): re
     if (event.type === 'guard' && !checkedSignals.has(`guard.${event.guard}`)) {
       const effect = event.then === 'stop' ? 'stopped the timeline' : `ended step '${event.step}'`;
       const text = `guard '${event.guard}' ${effect} at ${formatNs(event.t)}, because its condition was met: ${event.text}`;
-      return { type: 'interference', step: event.step, text };
+      const advice = `If that is expected, use guard.${event.guard} in a check`;
+      return { type: 'interference', step: event.step, text, advice };
     }
     if (event.type !== 'act' || event.rc === event.expected) return [];
     const lastLine = event.output.trim().split('\n').at(-1) ?? '';
@@ -23,6 +24,7 @@ export function findInterferences(run: RunFile, events: readonly RunEvent[]): re
     // Without an exit code, the last line is probably not an error message.
     const output = event.rc === null ? ` (last output: ${lastLine})` : `: ${lastLine}`;
     const text = `action '${event.step}' on ${event.node}: ${withoutRepeatedProgram(problem)}${lastLine === '' ? '' : output}`;
-    return { type: 'interference', step: event.step, text };
+    const advice = event.rc === null ? undefined : `Fix the command, or set 'rc: ${event.rc}'`;
+    return { type: 'interference', step: event.step, text, advice };
   });
 }

@@ -50,7 +50,7 @@ export function findHiddenSizeLimit(
       .filter((other) => !measurements.includes(other) && isConcurrent(other.step));
     return near > sumBy(netems, ({ hit }) => hit);
   });
-  return hasSurvivors ? [] : ['another fault on the link may have lost all large packets'];
+  return hasSurvivors ? [] : ['another fault on the link may have lost all large packets; test this fault alone'];
 }
 
 /** Returns the reasons why frames may have escaped a link fault. One frame is enough to change what a lab does. */
@@ -61,8 +61,9 @@ export function findEscapedFrames(
 ): readonly string[] {
   const explain = (quantity: string): string => {
     if (quantity === 'refused')
-      return 'were dropped without a reply, because chaos cannot answer in their encapsulation';
-    if (kind !== 'partition') return 'passed with headers that the filter cannot parse, such as a pseudowire or MACsec';
+      return 'were dropped without a reply, because chaos cannot answer in their encapsulation; drop them without a reply, or use another link';
+    if (kind !== 'partition')
+      return 'passed with headers that the filter cannot parse, such as a pseudowire or MACsec; remove the filter, or use another link';
     return topology.attached === undefined
       ? 'may have crossed the partition, because chaos could not tell which node sent them; put the switches on the sides too'
       : 'may have crossed the partition, because their source MAC address is not that of the interface; put the switches on the sides too';

@@ -31,7 +31,12 @@ export function findMissingStepRecords(
     // A run that ended early may have ended during this step, or before it cleared a kept fault.
     if (times.reason !== 'completed' && (stepTimes.endNs === null || step.keep)) return [];
     return listMissingRecords(step, records.get(step.id) ?? emptyRecords()).map((record) => {
-      return { type: 'unverified', step: step.id, text: `the log does not record ${record} of step '${step.id}'` };
+      return {
+        type: 'unverified',
+        step: step.id,
+        text: `the log does not record ${record} of step '${step.id}'`,
+        advice: 'Run the scenario again',
+      };
     });
   });
 }

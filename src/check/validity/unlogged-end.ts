@@ -51,7 +51,10 @@ export function explainUnloggedEnd(
     return { reason: 'stalled', message: 'lab time stalled' };
   }
   if (isExternalSignal(ended.signal)) {
-    return { reason: 'lab-failed', message: `the engine was killed (${ended.signal ?? ''})` };
+    return {
+      reason: 'lab-failed',
+      message: `the engine was killed (${ended.signal ?? ''}). Look for a CI timeout, or lower --jobs if memory ran out`,
+    };
   }
   const { events } = host.findLast((event) => event.type === 'ended') ?? {};
   if (typeof events === 'string' || (events === undefined && ended.code === 0)) {

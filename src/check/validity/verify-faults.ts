@@ -36,7 +36,14 @@ function findUnevaluatedEndConditions(run: RunFile, context: CheckContext): read
       );
       if (unevaluated === undefined) return [];
       const reason = explainMissingData(unevaluated.expression, context, span) ?? `${unevaluated.text} was unknown`;
-      return [{ type: 'unverified', step: step.id, text: `${label} could not be evaluated: ${reason}` }];
+      return [
+        {
+          type: 'unverified',
+          step: step.id,
+          text: `${label} could not be evaluated: ${reason}`,
+          advice: 'Use a signal that has a value during the fault',
+        },
+      ];
     });
   });
 }
@@ -51,6 +58,7 @@ function findClearedKeptFaults(run: RunFile, events: readonly RunEvent[], times:
       type: 'unverified',
       step: id,
       text: `the fault of step '${id}' was not kept, because guard '${stop.guard}' stopped the timeline`,
+      advice: "Use 'then: heal' in that guard",
     }));
 }
 
@@ -90,6 +98,10 @@ export function verifyFaults(
       type: 'wrong-effect',
       step: fault.step,
       text,
+      advice:
+        fault.failures.length > 0
+          ? "Correct the fault's settings or its target"
+          : 'Check its target, and test it without other faults',
     })),
   );
   const reportedFailures = faults.flatMap(({ window, failures }) => (times.ready && window !== null ? failures : []));

@@ -441,7 +441,7 @@ describe('node faults', () => {
       problems: ['r1: zebra is not running'],
     });
     assert.equal(outcome, 'inconclusive');
-    assert.match(reason, /^step 'cut' could not be injected.*: zebra is not running$/);
+    assert.match(reason, /^step 'cut' could not be injected.*: zebra is not running\. Correct the fault/);
   });
 
   it('reports a failed undo once, and not as a missing effect', () => {
@@ -449,8 +449,11 @@ describe('node faults', () => {
     const retry: RunEvent = { t: 99 * S, type: 'not-undone', what: problems };
     const { outcome, reason, dose } = evaluateNodeFault({ edge: 'off', problems }, retry);
     assert.equal(outcome, 'inconclusive');
-    assert.equal(reason, "step 'cut' could not be undone on fw-a: remove the rules: exit code 1");
-    assert.deepEqual(dose.problems, [reason]);
+    assert.equal(
+      reason,
+      "step 'cut' could not be undone on fw-a: remove the rules: exit code 1. Correct the fault's settings or its target",
+    );
+    assert.deepEqual(dose.problems, [reason.split('. ')[0]]);
   });
 
   it('is inconclusive when the fault could not be undone', () => {

@@ -34,7 +34,7 @@ describe('a run with a manual change', () => {
   it('is inconclusive although its checks passed', () => {
     assert.deepEqual(getOutcomeAndReason({ signals: { x: [[-1, 1]] } }), [
       'inconclusive',
-      'the lab was changed manually: a shell or command ran in r1',
+      'the lab was changed manually: a shell or command ran in r1. Run again without a shell, a command or a pause',
     ]);
   });
 

@@ -88,7 +88,7 @@ describe('a run with incomplete logs', () => {
     assert.equal(outcome, 'inconclusive');
     assert.match(
       reason,
-      /not known whether the host was fast enough or whether cleanup succeeded \(host.ndjson is missing\)$/,
+      /not known whether the host was fast enough or whether cleanup succeeded \(host.ndjson is missing\)\. Run the scenario again/,
     );
   });
 

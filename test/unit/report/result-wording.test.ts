@@ -282,7 +282,7 @@ describe('the result of a run', () => {
     const report = makeReport({ more: [{ t: S, type: 'act', ...action, from: S, to: S }] });
     assert.equal(
       report.verdict.reason,
-      "the timeline did not run as planned: action 'promote' on r1: exit code 1 (expected 0)",
+      "the timeline did not run as planned: action 'promote' on r1: exit code 1 (expected 0). Fix the command, or set 'rc: 1'",
     );
   });
 
