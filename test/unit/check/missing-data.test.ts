@@ -63,7 +63,7 @@ describe('one missed sample', () => {
       ['inconclusive', ['no data for 4 s of the window: v had no value at 30 s. Leave that time out of the window']],
     );
     assert.doesNotMatch(observed, /was always true$/);
-    assert.equal(evaluate(4.5).outcome, 'pass');
+    assert.equal(evaluate(5).outcome, 'pass');
   });
 
   it('does not fail an eventually check whose condition may have stayed true', () => {
