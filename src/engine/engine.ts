@@ -159,9 +159,8 @@ function createRun(
   });
   const nodeFaults = new NodeFaultInjector({ linkNamespace, log, journal, undoContext, onPause: watchManager.onPause });
   const programWatch = new ProgramWatch(directory, (event) => log.add(linkNamespace.now(), event));
-  // With the real clock, a poll would compete with the fault for the CPU.
-  const onStepEdge = (): void => (file.clock === 'warp' ? watchManager.pollAll() : undefined);
-  const timeline = new TimelinePlayer({ file, input, linkNamespace, log, board, nodeFaults, onStepEdge });
+  const pollAll = (): void => watchManager.pollAll();
+  const timeline = new TimelinePlayer({ file, input, linkNamespace, log, board, nodeFaults, pollAll });
   const paceMonitor = file.clock === 'real' ? createPaceMonitor(linkNamespace, runner) : undefined;
   const labHold = new LabHold({
     file,

@@ -1,4 +1,4 @@
-import { unique } from '../../collections/lists.ts';
+import { maxOf, unique } from '../../collections/lists.ts';
 import { findFaultConflict } from '../../desired-state/conflicts.ts';
 import type { PlannedFault } from '../../fault/planned-fault.ts';
 import { createRandomStream } from '../../fault/random.ts';
@@ -25,6 +25,13 @@ interface SelectorReading {
   readonly paths: readonly string[];
   readonly names: readonly string[];
   readonly keys: readonly string[];
+}
+
+interface TargetContradiction {
+  readonly text: string;
+  readonly startNs: number;
+  /** The greatest age that a regular sample of the selecting signals can have. */
+  readonly resolutionNs: number;
 }
 
 interface FaultResolution {
@@ -102,11 +109,11 @@ export class TargetResolver {
   }
 
   /**
-   * Returns a warning for each step whose signals name a new node in their first sample after its start. The role may have
+   * Returns each step whose signals name a new node in their first sample after its start. The role may have
    * changed before the start, so the step may have hit the wrong node.
    * @param maxDelayNs the first sample comes within this time, even if the signal has a coarser resolution
    */
-  takeContradictions(atNs: number, maxDelayNs: number): readonly string[] {
+  takeContradictions(atNs: number, maxDelayNs: number): readonly TargetContradiction[] {
     return [...this.#recent].flatMap(([id, { startNs, names }]) => {
       const fresh = this.#readAll(this.#steps.get(id)!).filter(({ paths }) =>
         paths.some((path) => atNs - startNs <= Math.min(maxDelayNs, this.#board.getResolutionNs(path))),
@@ -114,7 +121,8 @@ export class TargetResolver {
       const changed = fresh.find(({ keys }) => keys.some((key) => !names.includes(key)));
       if (fresh.length === 0 || changed !== undefined) this.#recent.delete(id);
       if (changed === undefined) return [];
-      return `Step ${id} may have hit the wrong target: the first sample after its start gives ${changed.names.join(', ')} for ${changed.text}. If the step did not cause this, lower the observer's 'poll'.`;
+      const text = `Step ${id} may have hit the wrong target: the first sample after its start gives ${changed.names.join(', ')} for ${changed.text}`;
+      return { text, startNs, resolutionNs: maxOf(changed.paths.map((path) => this.#board.getResolutionNs(path))) };
     });
   }
 

@@ -25,6 +25,7 @@ import { getPointTimeNs, type SetupInput, type TimelineEnd, type TimelineInput }
 import type { InputReader } from '../input-reader.ts';
 import type { SignalBoard } from '../signal-board.ts';
 import { TimelineRecorder } from './timeline-recorder.ts';
+import { formatDuration } from '../../scenario/quantity-format.ts';
 import { NS_PER_US } from '../../scenario/units.ts';
 
 export interface TimelinePlayerContext {
@@ -34,8 +35,8 @@ export interface TimelinePlayerContext {
   readonly log: EventLog;
   readonly board: SignalBoard;
   readonly nodeFaults: NodeFaultInjector;
-  /** Called when a step has started or ended, and shortly before a signal selects its target. */
-  readonly onStepEdge: () => void;
+  /** Polls every polled observer now. */
+  readonly pollAll: () => void;
 }
 
 /** Node.js timers have a maximum delay, and take whole milliseconds. */
@@ -44,8 +45,8 @@ const MAX_SLEEP_NS = 2 ** 30 * 1e6;
 /** After a pause, the link namespace needs this long to receive the next boundary before it is due. */
 const RESUME_LEAD_NS = 100e6;
 
-/** With the warp clock, the observers are polled this long before a signal selects a target. */
-const POLL_LEAD_NS = 50e6;
+/** The observers are polled this long before a signal selects a target. In real time, the answers take longer. */
+const POLL_LEAD_NS = { warp: 50e6, real: 250e6 };
 
 /**
  * Executes the steps of the plan:
@@ -71,6 +72,7 @@ export class TimelinePlayer {
   readonly #nodeChangeRunner: NodeChangeRunner;
   readonly #actionRunner: ActionRunner;
   readonly #pollAgenda = new Agenda<null>((atNs, signal) => this.sleepUntil(atNs, signal));
+  readonly #targetPollTimesNs: number[] = [];
   #sender: BoundarySender | null = null;
   #placement: TimelinePlacement = new Map();
   #pause: TimelinePause | null = null;
@@ -98,14 +100,14 @@ export class TimelinePlayer {
         const isDifferent = this.#hasOtherTargets(step);
         const isStarted = this.#tracker.markStarted(step);
         if (isStarted) this.#recorder.logTargets(step, labNs);
-        if (isStarted) context.onStepEdge();
+        if (isStarted) this.#pollAtBoundary();
         if (!isStarted || isDifferent) this.#refresh();
         return isStarted;
       },
       onStepEnd: (id, node, labNs) => {
         context.nodeFaults.onCommandEnded(node);
         this.#tracker.markEnded(id, toPlannedNs(labNs - this.#originNs, this.#pause));
-        context.onStepEdge();
+        this.#pollAtBoundary();
         this.#refresh();
       },
       onProgress: () => this.#onChange?.(),
@@ -116,11 +118,7 @@ export class TimelinePlayer {
       // A probe reports at the instant of one of its packets. A step that this triggers must not share such an instant.
       const seenNs = context.file.clock === 'warp' ? Math.ceil(labNs / NS_PER_US) * NS_PER_US : labNs;
       if (!this.#tracker.updateFromSignals(seenNs - this.#originNs)) return;
-      const maxDelayNs = context.file.clock === 'warp' ? POLL_LEAD_NS : Infinity;
-      const atNs = toPlannedNs(labNs - this.#originNs, this.#pause);
-      for (const message of this.#tracker.targets.takeContradictions(atNs, maxDelayNs)) {
-        context.log.add(labNs, { type: 'notice', message });
-      }
+      this.#logContradictions(labNs);
       this.#refresh();
     });
   }
@@ -171,7 +169,7 @@ export class TimelinePlayer {
     const nodeFailure = this.#nodeChangeRunner.run(lab, signal);
     const actionsDone = this.#actionRunner.run(lab, signal);
     // This fails only if the run is aborted.
-    this.#pollAgenda.run(() => Promise.resolve(this.#context.onStepEdge()), signal).catch(() => undefined);
+    this.#pollAgenda.run(() => Promise.resolve(this.#pollForTargets()), signal).catch(() => undefined);
     // Avoid unhandled rejections. Both promises are awaited below.
     for (const each of [nodeFailure, actionsDone]) each.catch(() => undefined);
     this.#refresh();
@@ -232,8 +230,8 @@ export class TimelinePlayer {
     if (applied.boundary.stepChanges.some(isEdge)) {
       // A query that a node fault cuts off would make signals unknown.
       const isInjecting = nodeChanges.some(({ isInjection }) => isInjection);
-      if (isInjecting) this.#nodeChangeRunner.waitForPending().then(this.#context.onStepEdge, () => undefined);
-      else this.#context.onStepEdge();
+      if (isInjecting) this.#nodeChangeRunner.waitForPending().then(this.#pollAtBoundary, () => undefined);
+      else this.#pollAtBoundary();
     }
     this.#recorder.logBoundary(applied.boundary, report, (step) =>
       (this.#getPlacedStep(step)?.active ?? []).map(({ fromNs, toNs }) => ({
@@ -361,14 +359,46 @@ export class TimelinePlayer {
 
   /** Without a fresh sample, a signal could select a node that lost its role up to one polling interval ago. */
   #schedulePolls(): void {
+    const leadNs = POLL_LEAD_NS[this.#context.file.clock];
     const polls = [...this.#placement].flatMap(([id, placed]) => {
       if (placed.type !== 'placed' || this.#tracker.isInjected(id) || !this.#tracker.targets.readsSignals(id))
         return [];
-      const atNs = placed.step.startNs - POLL_LEAD_NS;
+      const atNs = placed.step.startNs - leadNs;
       return shiftByPause({ key: String(atNs), atNs, task: null }, this.#pause);
     });
     const nowNs = this.#nowNs();
-    this.#pollAgenda.plan(polls.filter(({ atNs }) => atNs + POLL_LEAD_NS > nowNs).sort((a, b) => a.atNs - b.atNs));
+    this.#pollAgenda.plan(polls.filter(({ atNs }) => atNs + leadNs > nowNs).sort((a, b) => a.atNs - b.atNs));
+  }
+
+  #pollForTargets(): void {
+    this.#targetPollTimesNs.push(toPlannedNs(this.#nowNs(), this.#pause));
+    this.#context.pollAll();
+  }
+
+  /** With the real clock, a poll would compete with the fault for the CPU. */
+  readonly #pollAtBoundary = (): void => {
+    if (this.#context.file.clock === 'warp') this.#context.pollAll();
+  };
+
+  /** If a fresh sample selected the target, the step itself has probably moved the role. An old sample shows nothing. */
+  #logContradictions(labNs: number): void {
+    const { file, log } = this.#context;
+    const leadNs = POLL_LEAD_NS[file.clock];
+    const atNs = toPlannedNs(labNs - this.#originNs, this.#pause);
+    const contradictions = this.#tracker.targets.takeContradictions(atNs, file.clock === 'warp' ? leadNs : Infinity);
+    for (const { text, startNs, resolutionNs } of contradictions) {
+      const wasPolled = this.#targetPollTimesNs.some((ns) => startNs - 2 * leadNs <= ns && ns <= startNs - leadNs / 2);
+      if (wasPolled || resolutionNs <= 2 * leadNs) {
+        log.add(labNs, {
+          type: 'notice',
+          message: `${text}. If the step did not cause this, lower the observer's 'poll'.`,
+        });
+        continue;
+      }
+      const lead = formatDuration(2 * leadNs);
+      const message = `${text}, and chaos had no time to poll before the step. Add 'hold: ${lead}' to its trigger, or start it ${lead} later`;
+      log.add(labNs, { type: 'notice', message, inconclusive: true });
+    }
   }
 
   /** Returns whether a guard ended the step. If so, logs the trip and sets the guard's signal. */

@@ -116,11 +116,13 @@ describe('the scenario raft-pre-vote', function () {
 describe('a role that changes between two regular polls', function () {
   this.timeout(600_000);
 
-  it('is polled again before the step, and gets a note if it changes after that poll', async () => {
+  it('is polled again before the step, gets a note if it changes after that poll, and is inconclusive without one', async () => {
     const { events, report } = await runLab('test/lab/run/scenarios/stale-role.yml');
     assert.equal(events.find(({ type, step }) => type === 'act' && step === 'fresh').output, 'leader\n');
     const warnings = report.notes.filter((note) => note.includes('wrong target'));
-    assert.equal(warnings.length, 1, report.notes.join('\n'));
+    assert.equal(warnings.length, 2, report.notes.join('\n'));
     assert.match(warnings[0], /^Step stale may have hit the wrong target: .* gives left for which/);
+    assert.equal(report.verdict.outcome, 'inconclusive');
+    assert.match(report.verdict.judgement, /^Step sudden may have hit the wrong target: .* start it 100ms later/);
   });
 });

@@ -27,4 +27,7 @@ timeline:
         - cd /tmp; (sleep 2; echo leader > role; sleep 2.98; echo follower > role) >/dev/null 2>&1 &
   - { id: fresh, at: 3s, act: { as: { now: app.*.role == leader }, argv: [cat, /tmp/role] } }
   - { id: stale, at: 5s, for: 1s, black-hole: { node: { now: which(app.*.role == leader) } } }
+  # right takes over at 7.5 s. The next step starts when this command exits, so there is no time for a poll.
+  - { id: wait, at: 7s, act: { as: right, argv: [sh, -c, 'sleep 0.5; echo leader > /tmp/role'] } }
+  - { id: sudden, after: wait, for: 1s, black-hole: { node: { now: app.*.role == leader } } }
 recovery: 1s
