@@ -29,7 +29,7 @@ observe:
   io:
     values:
       nodes: role=client
-      log: { file: /tmp/errors.log, program: python3 }
+      log: { file: /tmp/errors.log, program: python3, may-be-empty: true }
       signals:
         errors: { count: '^add failed', better: lower }
 probes:

@@ -229,8 +229,8 @@ export class WatchManager {
       beforeTimeline: (body) => this.#beforeTimelineHooks.push(body),
       onLabEvent: (listener) => this.#labListeners.push(listener),
       onPause: (node, listener) => appendTo(this.#pauseListeners, node, listener),
-      limitResolution: (resolutionNs) => {
-        for (const path of board.listPaths(id)) board.limitResolution(path, resolutionNs, linkNamespace.now());
+      limitResolution: (resolutionNs, paths = board.listPaths(id)) => {
+        for (const path of paths) board.limitResolution(path, resolutionNs, linkNamespace.now());
       },
       journal: (step) => journal.scope(`watch ${id}`, signal).step(step),
       every: (periodNs, body, firstNs = linkNamespace.now() + periodNs) =>

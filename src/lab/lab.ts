@@ -55,7 +55,7 @@ export interface LabContext {
   readonly getStartOffsetMs?: (node: string) => number;
   /** The nodes whose disks must be block devices, because a fault drops their unsynced data. */
   readonly blockDiskNodes?: readonly string[] | undefined;
-  /** The nodes whose daemons must not be able to truncate their logs, because an observer reads them. */
+  /** The nodes whose daemons must not truncate or buffer their logs, because an observer reads them. */
   readonly observedOutputNodes?: readonly string[];
   /** Returns the additional environment variables that a daemon needs for one of the run's faults. */
   extraEnvironment?(node: string, service: string): Readonly<Record<string, string>>;
@@ -133,6 +133,7 @@ export interface StartedNode {
 
 export interface ContainerStatus {
   readonly state: ContainerState;
+  readonly check: { readonly intervalS: number };
   /** The latest test of the health check: why it failed, and its start as a value of `performance.now()`. */
   readonly health: { readonly problem: string | undefined; readonly testedAtMs: number } | undefined;
   /** False from a crash or a stop until the command has run long enough again. See `STABLE_AFTER_S`. */

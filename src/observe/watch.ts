@@ -66,10 +66,10 @@ export interface WatchContext {
   onLabEvent(listener: (event: LabEvent) => void): void;
   onPause(node: string, listener: PauseListener): void;
   /**
-   * Reports that the data source is less precise than declared. The limit applies to all of the caller's signals for
-   * the whole run.
+   * Reports that the data source is less precise than declared. The limit applies for the whole run, by default to all
+   * of the caller's signals.
    */
-  limitResolution(resolutionNs: number): void;
+  limitResolution(resolutionNs: number, paths?: readonly string[]): void;
 }
 
 /**

@@ -453,6 +453,7 @@ export const OBSERVER_CASES: Readonly<Record<string, readonly ObserverCase[]>> =
           linkNamespace: { now: tickNs },
           lab: { topology: lab, node: (name) => ({ name, status, services: [{ pid: 1 }] }) },
           onPause: ignore,
+          beforeTimeline: ignore,
         };
         void startHealth(params, context);
         status.isStable = true;

@@ -13,7 +13,10 @@ const schema = z.strictObject({
 
 export type HealthParams = Readonly<z.output<typeof schema>>;
 
-/** Observes application containers. It runs no tests of its own, so it lags by up to one interval of a health check. */
+/**
+ * Observes application containers. It runs no tests of its own, so the interval of a health check limits its resolution.
+ * That interval may come from the image, so only the running observer knows it.
+ */
 export const health: ObserverKind<HealthParams> = {
   name: 'health',
   about: 'tracks whether the containers of a Compose file run and pass their health checks',
@@ -21,7 +24,10 @@ export const health: ObserverKind<HealthParams> = {
   example: 'services: { health: {} }',
   preferences: { ok: 'higher', stable: 'higher', state: { bad: ['stopped', 'paused', 'starting', 'unhealthy'] } },
   signals: (id, params, topology) => [
-    eventSignal.boolean(`${id}.ok`, 'all observed containers are ok'),
+    eventSignal.boolean(
+      `${id}.ok`,
+      'all observed containers are ok; with health checks, the resolution is their longest interval',
+    ),
     eventSignal.boolean(
       `${id}.stable`,
       `each container has run for ${STABLE_AFTER_S} s since its last restart, and longer than before any crash, up to ${MAX_STABLE_AFTER_S} s`,
@@ -29,9 +35,13 @@ export const health: ObserverKind<HealthParams> = {
     ...getHealthNodes(params, topology).flatMap((node) => [
       eventSignal.boolean(
         instancePath(`${id}.ok`, node),
-        `${node} runs and has passed the latest test of its health check, if it has one, or is a job that has completed`,
+        `${node} runs and has passed the latest test of its health check, if it has one, or is a job that has completed; the interval of the check replaces the resolution`,
       ),
-      eventSignal.state(instancePath(`${id}.state`, node), CONTAINER_STATES, `the state of ${node}`),
+      eventSignal.state(
+        instancePath(`${id}.state`, node),
+        CONTAINER_STATES,
+        `the state of ${node}; a health check limits its resolution in the same way`,
+      ),
     ]),
   ],
   validate({ nodes }, topology) {

@@ -32,8 +32,8 @@ export class LogSource implements ValueSource {
   readonly #logDirectory: string;
   /** The log that receives the program's output, if `file` is not set. */
   #outputPath: string | undefined;
-  /** Whether the log has had content, or a program that could write to it. */
-  #isInUse = false;
+  #hadContent = false;
+  #hadWriter = false;
   #hasFoundLog = false;
   #hasRunEnded = false;
   #isClosed = false;
@@ -76,8 +76,14 @@ export class LogSource implements ValueSource {
   }
 
   explainAbsence(): string | undefined {
-    if (this.#params.file !== undefined || this.#isInUse) return undefined;
-    return `no program was seen writing to the output of '${this.#params.program}'; set 'program' or 'file'`;
+    const { file, program, 'may-be-empty': mayBeEmpty = false } = this.#params;
+    if (this.#hadContent) return undefined;
+    if (file === undefined && !this.#hadWriter) {
+      return `no program was seen writing to the output of '${program}'; set 'program' or 'file'`;
+    }
+    // A log that could not be read has its own explanation.
+    if (mayBeEmpty || !this.#hasFoundLog || this.#failure !== undefined) return undefined;
+    return `${file ?? `the output of '${program}'`} stayed empty, so its lines may be buffered or written elsewhere; if the program flushes each line and may be silent, set 'may-be-empty: true' under 'log'`;
   }
 
   /** Returns a problem if the output of the process cannot be read. */
@@ -87,7 +93,7 @@ export class LogSource implements ValueSource {
     this.#outputPath = output.logPath;
     // The file is created with its first line.
     this.#hasFoundLog = true;
-    this.#isInUse ||= hasWriter(output.logPath, current, this.#node, this.#logDirectory);
+    this.#hadWriter ||= this.#hadContent || hasWriter(output.logPath, current, this.#node, this.#logDirectory);
     return undefined;
   }
 
@@ -143,7 +149,7 @@ export class LogSource implements ValueSource {
       this.#tail.read(path, onLine);
       if (this.#params.file !== undefined) this.#tail.follow(isNodeDown(this.#node) ? undefined : path);
       this.#hasFoundLog ||= this.#tail.isOpen;
-      this.#isInUse ||= this.#tail.hasContent;
+      this.#hadContent ||= this.#tail.hasContent;
     } catch (error) {
       // /dev/stdout and /dev/stderr lead through /proc/self, which has no target for a process outside the node.
       const isOwnOutput = (error as NodeJS.ErrnoException).path?.endsWith('/proc/self') === true;

@@ -45,6 +45,10 @@ const logSchema = z.strictObject({
     .min(1)
     .default('cmd')
     .describe("service or process that writes the log (default: the node's `cmd`)"),
+  'may-be-empty': z
+    .boolean()
+    .optional()
+    .describe('accept a log without any line, such as an error log (default: its signals are unknown)'),
 });
 
 const codeList = z.array(count({ min: 1, max: 599 })).optional();

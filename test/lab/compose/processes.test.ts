@@ -63,7 +63,7 @@ timeline:
   - { id: rights, at: 59s, for: 1s, exec: { node: db, argv: [ip, link, set, lo, mtu, '1500'], undo: [] } }
 expect:
   - { name: after kill, back: services.ok, of: kill.end, within: 3s }
-  - { name: after child, back: services.ok, of: child.end, within: 1s }
+  - { name: after child, back: 'services.ok["wrapped"]', of: child.end, within: 1s }
 `;
 
 describe('the processes of a Compose lab', function () {
@@ -261,6 +261,34 @@ expect: [{ back: services.ok, of: break.end, within: 5s }]`;
     const { code, output } = run('stale', { a }, scenario);
     assert.equal(code, 2, output);
     assert.match(output, /a was not ok at the first test after the end/);
+  });
+
+  it('decides a recovery only if the interval of the health check is short enough', () => {
+    // Both services are broken for the 8 s after the step, which lie between two tests of the slow one.
+    const script = 'until [ -e /break ]; do sleep 0.5; done; touch /broken; sleep 8; rm /broken; sleep 9999';
+    const test = '[ ! -e /broken ]';
+    const services = {
+      slow: { ...shell(`echo unbuffered=$PYTHONUNBUFFERED; ${script}`), healthcheck: { test } },
+      fast: { ...shell(script), healthcheck: { test, interval: '1s' } },
+    };
+    const scenario = `observe:
+  services: { health: {} }
+  log: { values: { nodes: slow, log: {}, signals: { unbuffered: { matches: unbuffered=1 } } } }
+ready: { that: [services.ok] }
+timeline:
+  - { id: break, at: 1s, for: 1s, exec: { node: [slow, fast], argv: [touch, /break], undo: [] } }
+  - { id: freeze, at: 16s, for: 2s, node-pause: { node: slow } }
+recovery: 2s
+expect:
+  - { name: inconclusive - slow, back: 'services.ok["slow"]', of: break.end, within: 4s }
+  - { name: fail - fast, back: 'services.ok["fast"]', of: break.end, within: 4s }
+  - { name: pass - fast, back: 'services.ok["fast"]', of: break.end, within: 11s }
+  - { name: pass - a pause is exact, that: 'services.state["slow"] == paused', at: freeze.start + 1s }
+  - { name: pass - the next test confirms the end, that: services.ok, at: run.end }
+  - { name: pass - Python does not buffer, that: log.slow.unbuffered, at: run.end }`;
+    const { output, read } = run('interval', services, scenario);
+    const checks = JSON.parse(read('report.json')).checks.filter(({ name }) => name.includes(' - '));
+    assert.equal(checks.filter(({ name, outcome }) => name.startsWith(outcome)).length, 6, output);
   });
 
   it('does not start a container again that has crashed after a restart fault', () => {
