@@ -17,6 +17,7 @@ import { mergeEqualNotices, type Topology } from '../../lab/topology.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { describeDeployment } from '../../plan/describe/describe-attached.ts';
 import { findLinkPitfalls } from '../../plan/link-pitfalls.ts';
+import { findLedgerPitfalls } from '../../plan/ledger-pitfalls.ts';
 import { findPitfalls, type ScenarioPitfall } from '../../plan/pitfalls.ts';
 import { findMisspelledParams } from '../../scenario/template/replace-params.ts';
 import { hasRandomTimes } from '../../plan/steps/step-hints.ts';
@@ -139,7 +140,7 @@ function printLabNotes({ file, notHonoured, drawing, attached }: Topology, print
 
 function printScenarioWarnings({ template }: Scenario, plan: Plan, print: Io['err']): void {
   const misspelled = template === undefined ? [] : findMisspelledParams(template, Object.keys(plan.params));
-  printPitfalls([...misspelled, ...findPitfalls(plan)], print);
+  printPitfalls([...misspelled, ...findPitfalls(plan), ...findLedgerPitfalls(plan)], print);
 }
 
 function printPitfalls(pitfalls: readonly ScenarioPitfall[], print: Io['err']): void {

@@ -12,13 +12,13 @@ import type { DatabaseContentEvent, DatabaseRequestEvent } from '../../events/le
 import type { SignalValue } from '../../scenario/expression/ast.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
 import { findStoreLogin } from '../../lab/container/container-software.ts';
-import type { DatabaseAdapter } from '../../database/database.ts';
+import type { DatabaseAdapter, StoredRecord } from '../../database/database.ts';
 import { databaseKinds, type DatabaseName } from '../../database/registry.ts';
 import { toNodeRef } from '../../undo/refs.ts';
 import type { UndoActionOf } from '../../undo/undo-action.ts';
 import type { ProbeOkThreshold, StartProbe } from '../probe.ts';
 import { RequestTracker } from '../requests/request-tracker-runtime.ts';
-import { isReadOnlyClient, getLedgerMembers, type LedgerParams } from './ledger.ts';
+import { isReadOnlyClient, getClientTargets, getLedgerMembers, type LedgerParams } from './ledger.ts';
 import { DatabaseClient, type CompletedRequest } from './database-client-runtime.ts';
 import type { CustomStore } from './custom/custom-store.ts';
 import { DatabaseTransport } from './database-transport-runtime.ts';
@@ -56,7 +56,7 @@ export const startLedger: StartProbe<LedgerParams> = async (params, ok, context)
     async stop() {
       await stopClients();
       recorder.recordClientsStopped();
-      const contents = await store.readRecords();
+      const contents = await store.readRecords(recorder.ackedRecords);
       // An interrupted read may have ended before the members had all records.
       if (context.signal.aborted) return;
       recorder.publishFinalSignals(contents, store.hasFailed === true);
@@ -89,9 +89,22 @@ async function openDatabase(
       release: stopClients,
     });
   }
+  const includesTargets = params.from.every((from) =>
+    getClientTargets(params, from).every((to) => members.includes(to)),
+  );
   return {
     createTransport: (client) => new DatabaseTransport({ name: client, port, params, adapter, ledgerKey, lab }),
-    readRecords: () => readMembers({ members, port: memberPort, settleTimeoutNs: settle, adapter, ledgerKey, context }),
+    readRecords: (acked) =>
+      readMembers({
+        members,
+        acked,
+        includesTargets,
+        port: memberPort,
+        settleTimeoutNs: settle,
+        adapter,
+        ledgerKey,
+        context,
+      }),
   };
 }
 
@@ -150,6 +163,10 @@ class LedgerRecorder {
         if (outage !== undefined) context.set(instancePath(`${context.id}.outage`, client), null, nowNs, outage.fromNs);
       }
     });
+  }
+
+  get ackedRecords(): readonly StoredRecord[] {
+    return this.#requests.flatMap((request) => (request.does === 'append' && request.told === 'acked' ? request : []));
   }
 
   readonly beginRequest = (): ((request: CompletedRequest) => void) => {

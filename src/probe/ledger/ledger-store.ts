@@ -1,3 +1,4 @@
+import type { StoredRecord } from '../../database/database.ts';
 import type { DatabaseContentEvent, DatabaseOperation, DatabaseRequestOutcome } from '../../events/ledger-events.ts';
 
 /** The result of one request. `told` is the outcome that the client saw: acknowledged, failed or unknown. */
@@ -22,7 +23,7 @@ export interface ClientTransport {
 export interface LedgerStore {
   createTransport(client: string): ClientTransport;
   /** Reads the stored records. It is called once, after all clients have stopped. */
-  readRecords(): Promise<readonly DatabaseContentEvent[]>;
+  readRecords(acked: readonly StoredRecord[]): Promise<readonly DatabaseContentEvent[]>;
   /** True if the user's code has misbehaved, so that its answers prove nothing. */
   readonly hasFailed?: boolean;
   /** Explains why requests are not acknowledged. */

@@ -14,6 +14,9 @@ import { selectShardMembers, type MemberReading } from './shard-members.ts';
 
 export interface ReadMembersOptions {
   readonly members: readonly string[];
+  /** Whether the clients wrote only to members. Otherwise, all members may be replicas that lag equally. */
+  readonly includesTargets: boolean;
+  readonly acked: readonly StoredRecord[];
   readonly port: number;
   /** How long to wait for all members to have the same data, in nanoseconds. */
   readonly settleTimeoutNs: number;
@@ -33,12 +36,12 @@ const LOOPBACKS = [toSocketAddress('::1'), toSocketAddress('127.0.0.1')];
  * records or the settle timeout has passed.
  */
 export function readMembers(options: ReadMembersOptions): Promise<readonly DatabaseContentEvent[]> {
-  const { members, settleTimeoutNs, context } = options;
+  const { members, includesTargets, acked, settleTimeoutNs, context } = options;
   const deadlineNs = context.linkNamespace.now() + settleTimeoutNs;
   return readUntilSettled({
-    read: async () => ({
-      contents: selectShardMembers(await Promise.all(members.map((member) => readMember(member, options)))),
-    }),
+    read: async () => selectShardMembers(await Promise.all(members.map((member) => readMember(member, options)))),
+    acked,
+    waitsForAcked: !includesTargets,
     isTimeUp: () => context.linkNamespace.now() >= deadlineNs || context.signal.aborted,
     pause: () => sleep(POLL_INTERVAL_MS),
   });

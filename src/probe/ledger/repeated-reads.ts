@@ -1,30 +1,48 @@
 import { getOrCreate, increment } from '../../collections/maps.ts';
 import { mapValues } from '../../collections/map-values.ts';
+import type { StoredRecord } from '../../database/database.ts';
 import type { DatabaseContentEvent } from '../../events/ledger-events.ts';
 import { formatNumberRanges, parseNumberRanges } from '../../ledger/number-ranges.ts';
 
 export interface RepeatedReadOptions {
-  /** Reads every copy of the data once. `isComplete: false` asks for another read even if the copies are equal. */
-  readonly read: () => Promise<{ readonly contents: readonly DatabaseContentEvent[]; readonly isComplete?: boolean }>;
+  /** Reads every copy of the data once. */
+  readonly read: () => Promise<readonly DatabaseContentEvent[]>;
+  readonly acked: readonly StoredRecord[];
+  /** Whether to read again while acknowledged records are missing, even if the copies are equal. */
+  readonly waitsForAcked: boolean;
   readonly isTimeUp: () => boolean;
   readonly pause: () => Promise<unknown>;
 }
 
+const STILL_CATCHING_UP = "it was still catching up when 'settle' ended; make 'settle' longer";
+
 /**
  * Repeats the final read until all copies are complete and equal, or until the time is up. A copy may catch up, but a
- * later read does not erase the duplicates or the vanished records that an earlier read has shown.
+ * later read does not erase the duplicates or the vanished records that an earlier read has shown. A copy that is
+ * still catching up at the end counts as unread, because its missing records may only be late.
  */
 export async function readUntilSettled(options: RepeatedReadOptions): Promise<readonly DatabaseContentEvent[]> {
   const histories = new Map<string, ReadHistory>();
+  const acked = options.acked.map(({ client, record }) => toRecordKey(client, record));
   // A good read after a bad one needs confirmation, because a proxy may only have chosen another server.
   for (let wasSettled = true; ;) {
-    const { contents, isComplete = true } = await options.read();
-    const results = contents.map((content) =>
+    const contents = await options.read();
+    const copies = contents.map((content) => {
       // Any member may answer for a single shared copy.
-      getOrCreate(histories, contents.length === 1 ? '' : content.member, () => new ReadHistory()).add(content),
-    );
+      const history = getOrCreate(histories, contents.length === 1 ? '' : content.member, () => new ReadHistory(acked));
+      return { result: history.add(content), history };
+    });
+    const isComplete = !options.waitsForAcked || copies.every(({ history }) => history.isComplete);
     const isSettled = isComplete && haveSameRecords(contents);
-    if ((isSettled && wasSettled) || options.isTimeUp()) return results;
+    if ((isSettled && wasSettled) || options.isTimeUp()) {
+      // A copy has caught up if it equals one that no longer changes.
+      const hasCaughtUp = haveSameRecords(contents) && copies.some(({ history }) => !history.isCatchingUp);
+      return copies.map(({ result, history }) =>
+        !isSettled && !hasCaughtUp && result.records !== null && history.isCatchingUp
+          ? { ...result, records: null, problem: STILL_CATCHING_UP }
+          : result,
+      );
+    }
     wasSettled = isSettled;
     await options.pause();
   }
@@ -35,11 +53,30 @@ function haveSameRecords(contents: readonly DatabaseContentEvent[]): boolean {
   return serialized.size <= 1 && !serialized.has('null');
 }
 
-/** The reads of one copy of the data. Records are keyed by their description, such as 'record 7 of client-a'. */
+const toRecordKey = (client: string, record: number): string => `record ${record} of ${client}`;
+
+/** The reads of one copy of the data. */
 class ReadHistory {
   /** The highest number of times that each record occurred in one read. */
   readonly #maxCounts = new Map<string, number>();
   readonly #vanished = new Set<string>();
+  readonly #acked: readonly string[];
+  /** The number of acknowledged records that each successful read lacked. */
+  readonly #missingCounts: number[] = [];
+
+  constructor(acked: readonly string[]) {
+    this.#acked = acked;
+  }
+
+  get isComplete(): boolean {
+    return this.#missingCounts.at(-1) === 0;
+  }
+
+  /** Whether records are missing, but some have arrived during the second half of the reads. */
+  get isCatchingUp(): boolean {
+    const [halfway = 0, ...later] = this.#missingCounts.slice(Math.floor((this.#missingCounts.length - 1) / 2));
+    return !this.isComplete && (later.at(-1) ?? halfway) < halfway;
+  }
 
   /** Returns the content with the duplicates of earlier reads, or as unread if the reads contradict each other. */
   add(content: DatabaseContentEvent): DatabaseContentEvent {
@@ -47,13 +84,14 @@ class ReadHistory {
     const counts = new Map<string, number>();
     const records = mapValues(content.records, (ranges, client) => {
       const numbers = parseNumberRanges(ranges);
-      const toKey = (number: number): string => `record ${number} of ${client}`;
+      const toKey = (number: number): string => toRecordKey(client, number);
       for (const number of numbers) increment(counts, toKey(number));
       const earlierDuplicates = numbers.filter(
         (number) => counts.get(toKey(number)) === 1 && (this.#maxCounts.get(toKey(number)) ?? 0) > 1,
       );
       return formatNumberRanges([...numbers, ...earlierDuplicates]);
     });
+    this.#missingCounts.push(this.#acked.filter((key) => !counts.has(key)).length);
     for (const key of this.#maxCounts.keys()) if (!counts.has(key)) this.#vanished.add(key);
     for (const [key, count] of counts) this.#maxCounts.set(key, Math.max(count, this.#maxCounts.get(key) ?? 0));
     const returned = [...this.#vanished].find((key) => counts.has(key));

@@ -20,7 +20,11 @@ import {
 import type { CustomStore } from './custom-store.ts';
 import { ElementNames } from './element-names.ts';
 import { readFinalRecords, type RecordsReply } from './final-read-runtime.ts';
+import { mayMissMember, MEMBER_READ_ADVICE } from './member-reads.ts';
 import { ProgramClient } from './program-client-runtime.ts';
+
+/** The empty label makes this an invalid host name, so a resolver rejects it without a query. */
+const NO_MEMBER = 'no-member..invalid';
 
 interface RunningClient {
   readonly launcher: ClientLauncher;
@@ -39,7 +43,8 @@ export class CustomLedgerStore implements LedgerStore {
   readonly #context: WatchContext;
   readonly #elements: ElementNames;
   readonly #clients: RunningClient[] = [];
-  readonly #acked: StoredRecord[] = [];
+  /** The client through which each member was last read. */
+  readonly #readers = new Map<string, RunningClient>();
 
   constructor(store: CustomStore, params: LedgerParams, ledgerKey: string, context: WatchContext) {
     this.#store = store;
@@ -82,7 +87,7 @@ export class CustomLedgerStore implements LedgerStore {
     });
   }
 
-  async readRecords(): Promise<readonly DatabaseContentEvent[]> {
+  async readRecords(acked: readonly StoredRecord[]): Promise<readonly DatabaseContentEvent[]> {
     const params = this.#params;
     const mode = this.#store['final-read'];
     const targets = unique(params.from.flatMap((name) => getClientTargets(params, name)));
@@ -90,13 +95,30 @@ export class CustomLedgerStore implements LedgerStore {
     const contents = await readFinalRecords(mode, {
       members: mode === 'each-member' ? getLedgerMembers(params) : (params.members ?? targets),
       read: (member) => this.#readMember(member),
-      acked: this.#acked,
+      acked,
       settleNs: params.settle,
       context: this.#context,
       isAbandoned: () => this.hasFailed,
     });
+    const problem = `'read' returns records whichever member it is given; ${MEMBER_READ_ADVICE}`;
+    const verified: DatabaseContentEvent[] = [];
+    for (const content of contents) {
+      const isMissed = content.records !== null && (await this.#hasMissedMember(content.member));
+      verified.push(isMissed ? { ...content, records: null, problem } : content);
+    }
     for (const { client } of this.#clients) client.close();
-    return contents;
+    return verified;
+  }
+
+  /** A command that returns records even for a member that does not exist has not chosen its copy by the member. */
+  async #hasMissedMember(member: string): Promise<boolean> {
+    const { launcher, client } = this.#readers.get(member)!;
+    if (!mayMissMember(this.#params, member, launcher.name)) return false;
+    const { port, 'member-port': memberPort = port, timeout } = this.#params;
+    const target = { member: NO_MEMBER, address: NO_MEMBER, ...(memberPort !== undefined && { port: memberPort }) };
+    const reply = await client.request({ type: 'read' }, target, Math.max(timeout, FINAL_TIMEOUT_NS));
+    const resolved = this.#elements.resolve(reply.told === 'acked' ? (reply.elements ?? []) : []);
+    return 'records' in resolved && resolved.records.length > 0;
   }
 
   async #waitUntilIdle(): Promise<void> {
@@ -109,7 +131,6 @@ export class CustomLedgerStore implements LedgerStore {
     const reply = await client.request(request, targets.get(member)!, this.#params.timeout);
     running.lastProblem = reply.told === 'acked' ? undefined : reply.problem;
     if (reply.told !== 'acked') return { ...reply, operation };
-    if (operation.does === 'append') this.#acked.push({ client: launcher.name, record: operation.record });
     return {
       told: 'acked',
       operation: operation.does === 'read' ? { ...operation, value: reply.value ?? null } : operation,
@@ -136,6 +157,7 @@ export class CustomLedgerStore implements LedgerStore {
     for (const running of this.#clients.toSorted((a, b) => rank(a) - rank(b))) {
       if (this.hasFailed) break;
       const reply = await this.#readThrough(running, member);
+      this.#readers.set(member, running);
       if (reply.told === 'acked' || (reply.told === 'unknown' && this.#store['final-read'] === 'drain')) return reply;
       firstFailure ??= reply;
     }

@@ -67,11 +67,9 @@ class FinalReader {
   /** Repeats the read until all copies are equal and have every acknowledged record, or until the time is up. */
   readUntilComplete(readCopies: () => Promise<readonly Copy[]>): Promise<readonly DatabaseContentEvent[]> {
     return readUntilSettled({
-      read: async () => {
-        const copies = await readCopies();
-        const isComplete = copies.every((copy) => 'records' in copy && this.#hasAllAcked(copy.records));
-        return { contents: copies.map((copy) => this.toEvent(copy)), isComplete };
-      },
+      read: async () => (await readCopies()).map((copy) => this.toEvent(copy)),
+      acked: this.#options.acked,
+      waitsForAcked: true,
       isTimeUp: () => this.#isTimeUp(),
       pause: () => this.#wait(POLL_INTERVAL_MS),
     });

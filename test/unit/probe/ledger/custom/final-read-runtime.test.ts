@@ -93,4 +93,17 @@ describe('the final read of a custom store', () => {
   it('reports a record that disappears for good', async () => {
     assert.deepEqual(await readFinal('each-member', { a: [[1, 2], [1]], b: [[1]] }), ['a: 1', 'b: 1']);
   });
+
+  it('does not count records as lost while their member is catching up', async () => {
+    // Reads are 500 ms apart, so the records arrive after 1.5 s and 3 s.
+    const lagging = () => [[], [], [], [1], [1], [1], [1, 2]];
+    assert.match((await readFinal('each-member', { a: [[1, 2]], b: lagging() }))[1], /make 'settle' longer/);
+    assert.match((await readFinal('shared', { a: lagging() }))[0], /make 'settle' longer/);
+    assert.deepEqual(await readFinal('each-member', { a: [[1, 2]], b: lagging() }, 4e9), ['a: 1-2', 'b: 1-2']);
+  });
+
+  it('counts records as lost once their member has stopped catching up', async () => {
+    assert.deepEqual(await readFinal('each-member', { a: [[1, 2]], b: [[], [1]] }), ['a: 1-2', 'b: 1']);
+    assert.deepEqual(await readFinal('each-member', { a: [[2]], b: [[], [], [], [2]] }), ['a: 2', 'b: 2']);
+  });
 });
