@@ -135,21 +135,31 @@ function openNodeSocket(node: SocketNamespace, open: () => number): NodeSocket {
 }
 
 /**
- * Connects a datagram socket, which may belong to any namespace. This fixes its source address, whether configured or
- * chosen by the route. Returns false if there is no route or source address yet, for example while a routing protocol
- * is converging.
+ * After 'no-route', each packet fails like any other without a route. After 'not-ready', nothing may be sent: the kernel
+ * would bind the socket to another source address.
  */
-export function connectDatagramSocket(fd: number, { target, source, port, sourcePort = 0 }: SocketEndpoints): boolean {
+export type ConnectResult = 'connected' | 'no-route' | 'not-ready';
+
+/**
+ * Connects a datagram socket, which may belong to any namespace. This fixes its source address, whether configured or
+ * chosen by the route. Either may still be missing, for example while a routing protocol is converging.
+ */
+export function connectDatagramSocket(
+  fd: number,
+  { target, source, port, sourcePort = 0 }: SocketEndpoints,
+): ConnectResult {
+  let isBound = false;
   try {
     const from = source ?? anyAddress(target.family);
     if (source !== undefined || sourcePort !== 0) bindOnce(fd, encodeSockaddr(from, sourcePort));
+    isBound = true;
     const to = encodeSockaddr(target, port);
     libc.connect(fd, to, to.length);
-    return true;
+    return 'connected';
   } catch (error) {
     const noRoute = error instanceof SystemCallError && NO_ROUTE_CODES.includes(error.code);
     if (!noRoute) throw error;
-    return false;
+    return isBound ? 'no-route' : 'not-ready';
   }
 }
 

@@ -1,4 +1,4 @@
-import { connectDatagramSocket, openPingSocket } from '../../linux/socket/datagram-socket.ts';
+import { connectDatagramSocket, openPingSocket, type ConnectResult } from '../../linux/socket/datagram-socket.ts';
 import type { SocketEndpoints } from '../../linux/socket/socket-address.ts';
 import { fnv1a, resolveSocketPath } from '../endpoints-runtime.ts';
 import { GroupConnection, sendsToGroup } from '../packets/group-runtime.ts';
@@ -27,7 +27,7 @@ export const startIcmp: StartProbe<IcmpParams> = (params, ok, context) => {
   const tag = fnv1a(context.id);
   if (testsSize) packet.writeUInt32BE(tag, TAG_OFFSET);
   const sizeWatch = testsSize ? watchPacketSize(lab, params, target.family, tag) : undefined;
-  const connect = (endpoints: SocketEndpoints): boolean => connectDatagramSocket(socket.fd, endpoints);
+  const connect = (endpoints: SocketEndpoints): ConnectResult => connectDatagramSocket(socket.fd, endpoints);
   const group = sendsToGroup(lab, params)
     ? new GroupConnection(params, { fd: socket.fd, path, connect, isPing: true }, context)
     : undefined;

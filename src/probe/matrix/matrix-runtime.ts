@@ -2,7 +2,7 @@ import { minOf } from '../../collections/lists.ts';
 import type { RunEventBody } from '../../events/events.ts';
 import type { Watch, WatchContext } from '../../observe/watch.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
-import { startPacketProbe, type PacketStream } from '../packets/packets-runtime.ts';
+import { startPacketProbe } from '../packets/packets-runtime.ts';
 import { getResultDelayNs } from '../packets/tracker-runtime.ts';
 import type { ReachSignal, StartProbe } from '../probe.ts';
 import { openUdpStream } from '../udp/udp-runtime.ts';
@@ -18,16 +18,8 @@ export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
   const intervalNs = Math.round(NS_PER_S / params.rate);
   const pairs = listMatrixPairs(id, params);
   const tracker = new MatrixTracker(id, pairs, intervalNs, set);
-  const streamsWithoutRoute = new Set<PacketStream>();
   /** Keyed by stream ID. */
   const flows = new Map<string, { readonly watch: Watch; completeToNs: number }>();
-  let stopRetrying: (() => void) | undefined;
-  const retryConnecting = (): void => {
-    for (const stream of streamsWithoutRoute) if (stream.connect()) streamsWithoutRoute.delete(stream);
-    if (streamsWithoutRoute.size > 0) return;
-    stopRetrying?.();
-    stopRetrying = undefined;
-  };
 
   let nextSizeProblemNs = -Infinity;
   /** The other events of a thousand pairs would flood the log. One pair per second is enough to explain a failure. */
@@ -44,18 +36,11 @@ export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
       emit: (atNs, event) => logSizeProblem(pair, atNs, event),
     });
     const stream = openUdpStream(flow, flowContext);
-    // A missing route is a valid result here. The flow starts anyway, and its packets are lost until a route exists.
-    const connect = (): boolean => {
-      if (!stream.connect()) {
-        streamsWithoutRoute.add(stream);
-        stopRetrying ??= context.every(intervalNs, retryConnecting);
-      }
-      return true;
-    };
     flows.set(flowContext.id, {
       watch: startPacketProbe(flow, ok, flowContext, {
         ...stream,
-        connect,
+        // The totals need every pair, so a node without its source address counts as unreachable.
+        connect: () => (stream.connect() === 'connected' ? 'connected' : 'no-route'),
         needsOnlyOk: true,
         drainIntervalNs: params.poll,
       }),
@@ -90,10 +75,8 @@ export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
       waitedToNs = decidedToNs;
       advance();
     },
-    explain: () =>
-      [...streamsWithoutRoute].slice(0, MAX_ROUTE_WARNINGS).map(({ from, to }) => `${from.name} has no route to ${to}`),
+    explain: (path) => allFlows.flatMap(({ watch }) => watch.explain?.(path) ?? []).slice(0, MAX_ROUTE_WARNINGS),
     async stop() {
-      stopRetrying?.();
       await Promise.all(allFlows.map(({ watch }) => watch.stop()));
       tracker.advance(Infinity, linkNamespace.now());
     },

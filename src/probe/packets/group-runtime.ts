@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { StartedLab } from '../../lab/lab.ts';
 import { findVrfIndex } from '../../linux/rtnetlink/link.ts';
+import type { ConnectResult } from '../../linux/socket/datagram-socket.ts';
 import { joinGroup, setMulticastSender } from '../../linux/socket/ip-options.ts';
 import { toSocketAddress, type SocketAddress, type SocketEndpoints } from '../../linux/socket/socket-address.ts';
 import { SO, setSocketOption } from '../../linux/socket/socket-options.ts';
@@ -31,8 +32,7 @@ export function sendsToGroup(lab: StartedLab, params: ReceiversParams): boolean 
 export interface GroupSender {
   readonly fd: number;
   readonly path: SocketEndpoints;
-  /** Returns false while there is no route or source address. */
-  readonly connect: (path: SocketEndpoints) => boolean;
+  readonly connect: (path: SocketEndpoints) => ConnectResult;
   /** If true, the receivers must answer echo requests to the group. */
   readonly isPing: boolean;
   /** The socket of each receiver, in the order of `to`. */
@@ -56,7 +56,7 @@ export class GroupConnection {
   readonly #unsubscribers: readonly ((() => void) | undefined)[];
   #source: SocketAddress | undefined;
   #hasJoined = false;
-  /** The reason why `connect` has failed, unless it is a missing route. */
+  /** The reason why `connect` has failed, unless it is a missing route or source address. */
   obstacle: string | undefined;
 
   constructor(params: ReceiversParams, sender: GroupSender, context: WatchContext) {
@@ -75,11 +75,12 @@ export class GroupConnection {
     });
   }
 
-  readonly connect = (): boolean => {
+  readonly connect = (): ConnectResult => {
     this.obstacle = undefined;
-    if (!this.#connectSender()) return false;
+    const result = this.#connectSender();
+    if (result === 'not-ready') return result;
     this.#hasJoined ||= this.#receivers.every((node) => this.#join(node));
-    return this.#hasJoined;
+    return this.#hasJoined ? result : 'not-ready';
   };
 
   /**
@@ -109,14 +110,14 @@ export class GroupConnection {
     if (fd !== undefined) libc.close(fd);
   }
 
-  #connectSender(): boolean {
+  #connectSender(): ConnectResult {
     const { fd, path, connect } = this.#sender;
     const { address, family } = this.#group;
     if (!isMulticast(address)) setSocketOption(fd, SO.BROADCAST, 1);
     // The route to a subnet's broadcast address selects the interface.
     if (!isGroupAddress(address)) return connect(path);
     const index = this.#findInterface(this.#from, this.#group, this.#receivers, path.source?.address);
-    if (index === undefined) return false;
+    if (index === undefined) return 'not-ready';
     if (address === LIMITED_BROADCAST) setSocketOption(fd, SO.BINDTOIFINDEX, index);
     else setMulticastSender(fd, family, index);
     const own = this.#interfaces.get(this.#from)?.address;

@@ -1,7 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { minOf } from '../../collections/lists.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
-import type { NodeSocket, PrepareSocket } from '../../linux/socket/datagram-socket.ts';
+import type { ConnectResult, NodeSocket, PrepareSocket } from '../../linux/socket/datagram-socket.ts';
 import { markReassembled, setPathMtuDiscovery } from '../../linux/socket/ip-options.ts';
 import type { IpFamily } from '../../net/ip-address.ts';
 import type { StartedNode } from '../../lab/lab.ts';
@@ -26,8 +26,8 @@ export interface PacketStream extends FlowOptions, Pick<StreamSpec, 'tag' | 'rep
   readonly sender: NodeSocket;
   /** The destination address. */
   readonly to: string;
-  /** Connects `sender` to the destination. Returns false while there is no route. */
-  readonly connect: () => boolean;
+  /** Connects `sender` to the destination. */
+  readonly connect: () => ConnectResult;
   /** The sockets on which packets arrive. May include `sender`. */
   readonly receivers: readonly NodeSocket[];
   readonly packet: Uint8Array;
@@ -58,6 +58,8 @@ const DRAIN_INTERVAL_NS = 500_000_000;
  */
 const MAX_PACKETS_PER_DRAIN = 250;
 const MIN_START_DELAY_NS = 50_000_000;
+/** A sender without a route looks for one this long before each packet, but at most once in this time. */
+const CONNECT_LEAD_NS = 2_000_000;
 /** Prevents a hang if the worker does not answer. A worker failure ends the run anyway. */
 const FINAL_REPORT_TIMEOUT_MS = 2_000;
 
@@ -79,17 +81,35 @@ export function startPacketProbe(
     context.emit(linkNamespace.now(), { type: 'notice', message });
   }
   const feed = context.openFeed(getResultDelayNs(params) + (stream.drainIntervalNs ?? 0));
-  const sending: { begun: boolean; stopped: boolean } = { begun: false, stopped: false };
+  const sending = { begun: false, isConnected: false, wasConnected: false };
+  const openedNs = linkNamespace.now();
+  const noRoute = `${stream.from.name} has no route to ${stream.to}`;
+  const findObstacle = (): string | undefined =>
+    sending.begun ? undefined : (stream.group?.obstacle ?? `${stream.from.name} does not have the address in 'source'`);
+  let stopRetrying: (() => void) | undefined;
+  const connect = (): ConnectResult => {
+    const result = stream.connect();
+    sending.isConnected = result === 'connected';
+    sending.wasConnected ||= sending.isConnected;
+    if (sending.isConnected && sending.begun) stopRetrying?.();
+    return result;
+  };
   const begin = (): void => {
-    if (sending.begun || sending.stopped || !stream.connect()) return;
+    if (connect() === 'not-ready') return;
+    stopRetrying?.();
     sending.begun = true;
-    context.emit(linkNamespace.now(), { type: 'flow-started', probe: id, address: stream.to });
-    linkNamespace.startStream(toStreamSpec(params, stream, id, linkNamespace.now()));
+    const nowNs = linkNamespace.now();
+    const spec = toStreamSpec(params, stream, id, nowNs);
+    context.emit(nowNs, { type: 'flow-started', probe: id, address: stream.to });
+    linkNamespace.startStream(spec);
+    if (sending.isConnected) return;
+    // The packets are lost until there is a route.
+    const periodNs = Math.max(spec.intervalNs, CONNECT_LEAD_NS);
+    stopRetrying = context.every(periodNs, () => void connect(), spec.firstAtNs - CONNECT_LEAD_NS);
   };
   begin();
-  // The signals stay unknown until the probe has a route.
-  if (!sending.begun) context.every(NS_PER_S, begin);
-  const stopReconnecting = retryAfterRestart(stream.from, stream.connect, context);
+  if (!sending.begun) stopRetrying = context.every(NS_PER_S, begin);
+  const stopReconnecting = retryAfterRestart(stream.from, () => connect() === 'connected', context);
   const finalReportReceived = new AbortController();
   return {
     onReport(report) {
@@ -107,16 +127,28 @@ export function startPacketProbe(
       if (sending.begun) await feed.waitUntilCovered(toNs);
     },
     explain(path) {
-      if (!sending.begun) return [stream.group?.obstacle ?? `${stream.from.name} has no route to ${stream.to}`];
+      if (!sending.isConnected) return [findObstacle() ?? noRoute];
       const tooBig = flows.find(
         ({ flow, sizeProblem }) => sizeProblem && (path === `${id}.ok` || path.startsWith(`${flow.id}.`)),
       );
       return tooBig === undefined ? [] : [`the last packet of ${tooBig.flow.id} was lost: ${tooBig.sizeProblem!}`];
     },
-    explainAbsence: () => (sending.begun ? undefined : stream.group?.obstacle),
+    explainAbsence: findObstacle,
     async stop() {
-      sending.stopped = true;
+      stopRetrying?.();
       const nowNs = linkNamespace.now();
+      // Only a route that never came explains every lost packet.
+      if (sending.begun && !sending.wasConnected) {
+        for (const { flow } of flows) {
+          context.emit(nowNs, {
+            type: 'request-failed',
+            probe: flow.id,
+            since: openedNs,
+            problem: 'unreachable',
+            detail: noRoute,
+          });
+        }
+      }
       linkNamespace.stopStream(id);
       // The worker sends one last report. After that, it no longer uses the sockets.
       const { signal } = finalReportReceived;

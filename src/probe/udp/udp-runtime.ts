@@ -2,6 +2,7 @@ import {
   connectDatagramSocket,
   openUdpReceiver,
   openUdpSender,
+  type ConnectResult,
   type NodeSocket,
 } from '../../linux/socket/datagram-socket.ts';
 import { toSocketAddress, type SocketEndpoints } from '../../linux/socket/socket-address.ts';
@@ -61,7 +62,7 @@ export function openUdpStream(
   const configuredPort = params['source-port'];
   const sourcePorts = configuredPort === undefined ? listSourcePorts(id) : [configuredPort];
   const sender = openUdpSender(from, family, prepare);
-  const connect = (endpoints: SocketEndpoints): boolean =>
+  const connect = (endpoints: SocketEndpoints): ConnectResult =>
     bindFreePort(from.name, sourcePorts, (sourcePort) =>
       connectDatagramSocket(sender.fd, { ...endpoints, port, sourcePort }),
     );

@@ -134,7 +134,7 @@ describe('probe sockets in network namespaces', () => {
   it('receives echo replies with the sequence number in place and a timestamp', async () => {
     const socket = openPingSocket(routers.lab.node('r1'));
     const { fd } = socket;
-    assert.equal(connectDatagramSocket(fd, pathTo('10.0.12.2')), true);
+    assert.equal(connectDatagramSocket(fd, pathTo('10.0.12.2')), 'connected');
     const packet = Buffer.alloc(64);
     packet[0] = ICMP_ECHO_REQUEST;
     packet.writeUInt32BE(0xdeadbeef, 8);
@@ -161,7 +161,7 @@ describe('probe sockets in network namespaces', () => {
     assert.throws(() => resolveTargetAddress(routers.lab, probe({ address: 'fe80::2%eth9' })), /no interface 'eth9'/);
     for (const target of [toSocketAddress('2001:db8::2'), local]) {
       const socket = openPingSocket(routers.lab.node('r1'), 'ipv6');
-      assert.equal(connectDatagramSocket(socket.fd, { target, port: 0 }), true);
+      assert.equal(connectDatagramSocket(socket.fd, { target, port: 0 }), 'connected');
       const packet = Buffer.alloc(44);
       packet[0] = ICMPV6_ECHO_REQUEST;
       packet.writeUInt32BE(0xdeadbeef, 8);
@@ -177,9 +177,9 @@ describe('probe sockets in network namespaces', () => {
     const path = resolveSocketPath(routers.lab, probe({ address: '10.0.12.2', source: '192.0.2.1' }), 0);
     for (const open of [openPingSocket, openUdpSender]) {
       const socket = open(routers.lab.node('r1'));
-      assert.equal(connectDatagramSocket(socket.fd, path), false);
+      assert.equal(connectDatagramSocket(socket.fd, path), 'not-ready');
       routers.ip('r1', 'address', 'add', '192.0.2.1/32', 'dev', 'lo');
-      assert.equal(connectDatagramSocket(socket.fd, path), true);
+      assert.equal(connectDatagramSocket(socket.fd, path), 'connected');
       assert.equal(getSourceAddress(socket.fd), '192.0.2.1');
       routers.ip('r1', 'address', 'del', '192.0.2.1/32', 'dev', 'lo');
       socket.close();
@@ -197,11 +197,11 @@ describe('probe sockets in network namespaces', () => {
       },
     } as unknown as StartedNode;
     const socket = openPingSocket(node);
-    assert.equal(connectDatagramSocket(socket.fd, pathTo('10.0.12.1')), true);
+    assert.equal(connectDatagramSocket(socket.fd, pathTo('10.0.12.1')), 'connected');
     currentNode = 'r1';
     for (const listener of listeners) listener();
     // In r2, the source address would be r2's own.
-    assert.equal(connectDatagramSocket(socket.fd, pathTo('10.0.12.2')), true);
+    assert.equal(connectDatagramSocket(socket.fd, pathTo('10.0.12.2')), 'connected');
     assert.equal(getSourceAddress(socket.fd), '10.0.12.1');
     socket.close();
     assert.deepEqual(listeners, []);
@@ -210,9 +210,9 @@ describe('probe sockets in network namespaces', () => {
   it('does not connect before there is a route', () => {
     const socket = openUdpSender(routers.lab.node('r1'));
     const { fd } = socket;
-    assert.equal(connectDatagramSocket(fd, pathTo('198.51.100.1', 23456)), false);
+    assert.equal(connectDatagramSocket(fd, pathTo('198.51.100.1', 23456)), 'no-route');
     routers.ip('r1', 'route', 'add', '198.51.100.0/24', 'via', '10.0.12.2');
-    assert.equal(connectDatagramSocket(fd, pathTo('198.51.100.1', 23456)), true);
+    assert.equal(connectDatagramSocket(fd, pathTo('198.51.100.1', 23456)), 'connected');
     routers.ip('r1', 'route', 'del', '198.51.100.0/24');
     socket.close();
   });
@@ -220,8 +220,11 @@ describe('probe sockets in network namespaces', () => {
   it('sends one-way datagrams, with several probes sharing a source port', async () => {
     const receiverSocket = openUdpReceiver(routers.lab.node('r2'), 23456);
     const [sender, otherSender] = [1, 2].map(() => openUdpSender(routers.lab.node('r1')));
-    assert.equal(connectDatagramSocket(otherSender.fd, { ...pathTo('10.0.12.2', 23457), sourcePort: 40000 }), true);
-    assert.equal(connectDatagramSocket(sender.fd, { ...pathTo('10.0.12.2', 23456), sourcePort: 40000 }), true);
+    assert.equal(
+      connectDatagramSocket(otherSender.fd, { ...pathTo('10.0.12.2', 23457), sourcePort: 40000 }),
+      'connected',
+    );
+    assert.equal(connectDatagramSocket(sender.fd, { ...pathTo('10.0.12.2', 23456), sourcePort: 40000 }), 'connected');
     for (const sequence of [1, 2, 3]) {
       const packet = Buffer.alloc(56);
       packet.writeUInt32BE(sequence);
