@@ -1,5 +1,6 @@
 import { subscribeToRouters } from '../clients/router-client-runtime.ts';
 import { getRouterNodes } from '../clients/router-nodes.ts';
+import { SilenceFiller } from '../clients/silence-filler.ts';
 import { UnknownReasons } from '../unknown-reasons.ts';
 import type { StartWatch } from '../watch.ts';
 import { BfdReducer } from './bfd-reducer.ts';
@@ -10,7 +11,8 @@ import { frrBfdDialect } from './frr-bfd.ts';
 export const startBfd: StartWatch<BfdParams> = (params, context) => {
   const { topology } = context.lab;
   const unknownReasons = new UnknownReasons(context);
-  const reducer = new BfdReducer(context.id, params, topology, context.set, unknownReasons.report);
+  const silences = new SilenceFiller(context.set);
+  const reducer = new BfdReducer(context.id, params, topology, silences.set, unknownReasons.report);
   const nodes = getRouterNodes(params.nodes, topology);
-  return subscribeToRouters({ nodes, params, dialect: frrBfdDialect, reducer, unknownReasons }, context);
+  return subscribeToRouters({ nodes, params, dialect: frrBfdDialect, reducer, silences, unknownReasons }, context);
 };

@@ -69,6 +69,8 @@ export const birdBfdDialect: BirdDialect<BirdBfdSession> = {
     getKey: ({ instance, neighbor }) => `${instance} ${neighbor}`,
     formatName: ({ neighbor }) => `session with ${neighbor}`,
     createLogParser: () => parseLogLine,
+    hasStayedUp: (row, before) => isSameSinceTime(row.since, before.since),
+    usesWallClock: true,
   },
   // BFD runs in a separate thread, and BIRD sends only the main thread's log messages to the control socket.
   unloggedChanges: { reason: 'BIRD does not report BFD state changes as they happen', hasFlapped },

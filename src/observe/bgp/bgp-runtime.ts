@@ -8,6 +8,7 @@ import { listListeningSockets } from '../clients/listening-sockets-runtime.ts';
 import { startPolling } from '../clients/polling-runtime.ts';
 import { getRouterNodes, runsBird } from '../clients/router-nodes.ts';
 import { subscribeToRouters } from '../clients/router-client-runtime.ts';
+import { SilenceFiller } from '../clients/silence-filler.ts';
 import { UnknownReasons, UnsupportedStateError } from '../unknown-reasons.ts';
 import type { StartWatch } from '../watch.ts';
 import { BgpReducer } from './bgp-reducer.ts';
@@ -22,9 +23,13 @@ export const startBgp: StartWatch<BgpParams> = (params, context) => {
   const { topology } = context.lab;
   const { prefix, poll: pollNs } = params;
   const unknownReasons = new UnknownReasons(context);
-  const reducer = new BgpReducer(context.id, params, topology, context.set, unknownReasons.report);
+  const silences = new SilenceFiller(context.set);
+  const reducer = new BgpReducer(context.id, params, topology, silences.set, unknownReasons.report);
   const nodes = getRouterNodes(params.nodes, topology);
-  const sessionWatch = subscribeToRouters({ nodes, params, dialect: frrBgpDialect, reducer, unknownReasons }, context);
+  const sessionWatch = subscribeToRouters(
+    { nodes, params, dialect: frrBgpDialect, reducer, silences, unknownReasons },
+    context,
+  );
   const routeWatch =
     prefix === undefined
       ? undefined

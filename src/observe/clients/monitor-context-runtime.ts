@@ -23,6 +23,7 @@ export interface DaemonMonitorContext {
     table: DaemonResponse<readonly NeighborRow[]>,
     sinceNs: number,
     isGap: boolean,
+    isUnchanged: boolean,
   ): void;
   /** Called when a change was not logged. The node's debug settings may have been turned off. */
   onUnloggedChange(): void;

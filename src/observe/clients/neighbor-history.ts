@@ -9,8 +9,9 @@ export interface NeighborTableListener<Row> {
   /**
    * Receives each version of the neighbor table, in chronological order. `isGap` means that changes may be missed until
    * the next table. An unresponsive daemon alone causes no gap, because its log reports the changes later.
+   * `isUnchanged` means that the daemon was unresponsive until this table, and that no neighbor changed in that time.
    */
-  onTable(table: DaemonResponse<readonly Row[]>, sinceNs: number, isGap: boolean): void;
+  onTable(table: DaemonResponse<readonly Row[]>, sinceNs: number, isGap: boolean, isUnchanged: boolean): void;
   /** Called when a neighbor came up or went down without a log line. */
   onUnloggedChange(): void;
   /** Reports why the table is unknown. `undefined` means that the last response was parsed. */
@@ -48,6 +49,8 @@ export class NeighborHistory<Row extends NeighborRow> {
   /** Whether the stored rows plus the later log lines describe the table completely. */
   #isKnown = false;
   #isUnresponsive = false;
+  /** Set while only the daemon's silence has made a known table unknown. */
+  #isOnlySilent = false;
   #lostSinceNs: number | undefined;
   #needsRecheck = false;
   /** False if the log cannot be used. Changes are then found only by polling, and are timestamped at the poll. */
@@ -111,7 +114,9 @@ export class NeighborHistory<Row extends NeighborRow> {
   /** Records that the daemon does not respond, and may have been frozen since `sinceNs`. */
   onUnresponsive(sinceNs: number): void {
     this.flush();
-    this.#report(null, sinceNs, !this.#isKnown || !this.hasReliableLog);
+    const isOnlySilent = this.#isKnown || this.#isOnlySilent;
+    this.#report(null, sinceNs, { isGap: !this.#isKnown || !this.hasReliableLog });
+    this.#isOnlySilent = isOnlySilent;
   }
 
   onDown(tNs: number): void {
@@ -174,9 +179,28 @@ export class NeighborHistory<Row extends NeighborRow> {
       this.#markUnknown(first.tNs);
     }
     const rows = this.#mergeLogDetails(response);
+    if (last === undefined && this.#isUnchangedAfterSilence(rows, tNs))
+      return this.#report(rows, tNs, { isUnchanged: true });
     if (!this.#isKnown) return this.#report(rows, tNs);
     if (first !== undefined) this.#notifyUpDownChanges(rows, first);
     this.#report(rows, this.#isUnresponsive ? tNs : (last?.tNs ?? this.#queriedNs));
+  }
+
+  /** A reliable log would have shown any change. Without one, every neighbor must prove that it has stayed up. */
+  #isUnchangedAfterSilence(response: readonly Row[], tNs: number): boolean {
+    if (!this.#isOnlySilent || response.length !== this.#rows.length) return false;
+    if (this.#isKnown) return this.#hasSameUpNeighbors(response);
+    const areAllUp = response.length > 0 && this.#getUpRows(response).size === response.length;
+    return areAllUp && this.#haveStayedUp(response, tNs - this.#respondedNs);
+  }
+
+  /** Returns whether the response proves that the same neighbors have been up for this long. */
+  #haveStayedUp(response: readonly Row[], durationNs: number): boolean {
+    const before = this.#getUpRows(this.#rows);
+    const hasStayedUp = ([key, row]: readonly [string, Row]): boolean =>
+      durationNs <= 0 ||
+      (this.#trustsUptime && this.#dialect.hasStayedUp?.(row, before.get(key)!, durationNs) === true);
+    return this.#hasSameUpNeighbors(response) && [...this.#getUpRows(response)].every(hasStayedUp);
   }
 
   /**
@@ -189,14 +213,7 @@ export class NeighborHistory<Row extends NeighborRow> {
     this.#lostSinceNs = undefined;
     const earlier = this.#changesBeforeQuery.filter((change) => change.tNs <= sinceNs);
     this.#replay(this.#changesBeforeQuery.splice(0, earlier.length), response);
-    const before = this.#getUpRows(this.#rows);
-    const durationNs = tNs - sinceNs - ROUTING_RESOLUTION_NS;
-    const hasStayedUp = ([key, row]: readonly [string, Row]): boolean =>
-      durationNs <= 0 ||
-      (this.#trustsUptime && this.#dialect.hasStayedUp?.(row, before.get(key)!, durationNs) === true);
-    if (!this.#hasSameUpNeighbors(response) || ![...this.#getUpRows(response)].every(hasStayedUp)) {
-      this.#markUnknown(sinceNs);
-    }
+    if (!this.#haveStayedUp(response, tNs - sinceNs - ROUTING_RESOLUTION_NS)) this.#markUnknown(sinceNs);
   }
 
   #replay(changes: readonly TimedNeighborChange<Row>[], response: readonly Row[]): void {
@@ -259,12 +276,17 @@ export class NeighborHistory<Row extends NeighborRow> {
     if (this.#isKnown) this.#report(null, sinceNs);
   }
 
-  #report(table: DaemonResponse<readonly Row[]>, sinceNs: number, isGap: boolean = table === null): void {
+  #report(
+    table: DaemonResponse<readonly Row[]>,
+    sinceNs: number,
+    { isGap = table === null, isUnchanged = false } = {},
+  ): void {
+    this.#isOnlySilent = false;
     this.#isKnown = !isGap;
     this.#isUnresponsive = table === null;
     if (isGap || table === 'down') this.#flapDetector.clear();
     if (table !== null && table !== 'down') this.#rows = table;
     this.#reportedNs = Math.max(this.#reportedNs, sinceNs);
-    this.#listener.onTable(table, this.#reportedNs, isGap);
+    this.#listener.onTable(table, this.#reportedNs, isGap, isUnchanged);
   }
 }

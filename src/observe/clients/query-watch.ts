@@ -6,8 +6,11 @@ const MAX_NORMAL_DELAY_NS = 250_000_000;
 export interface QueryListener extends Partial<PauseListener> {
   /** Must query the daemon. A paused daemon does not answer, so chaos need not know which process belongs to it. */
   onPause(): Promise<void> | void;
-  /** Called once for a query that is late. The daemon may have been frozen since `sinceNs`. */
-  onSilent(sinceNs: number): void;
+  /**
+   * Called once for a query that is late. The daemon may have been frozen since `sinceNs`, and has certainly been silent
+   * since `silentNs`.
+   */
+  onSilent(sinceNs: number, silentNs: number): void;
 }
 
 interface PendingQuery {
@@ -87,7 +90,8 @@ export class QueryWatch {
     pending.isLate = true;
     pending.stopTimer();
     // Only the start of a pause is known. Any other freeze can have begun right after the last answer.
-    this.#listener.onSilent(this.#pause ? Math.min(this.#pause.sinceNs, pending.queriedNs) : this.#answeredNs);
+    const silentNs = Math.min(this.#pause?.sinceNs ?? Infinity, pending.queriedNs);
+    this.#listener.onSilent(this.#pause ? silentNs : this.#answeredNs, silentNs);
     for (const wake of this.#waiters.splice(0)) wake();
   }
 }

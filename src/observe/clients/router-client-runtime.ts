@@ -29,10 +29,11 @@ import { listListeningSockets } from './listening-sockets-runtime.ts';
 import type { ResponseReducer } from './polling-runtime.ts';
 import { QueryWatch } from './query-watch.ts';
 import { runsBird } from './router-nodes.ts';
+import type { SilenceFiller } from './silence-filler.ts';
 import { toNodePath } from '../../linux/fs/node-path.ts';
 
 interface NeighborTableReducer<Row> extends ResponseReducer<readonly Row[]> {
-  /** Called when changes may be missed until the node's next table. */
+  /** Called before a table if changes may have been missed since the node's last one. */
   onGap?(node: string): void;
   /** Called for a node that runs the protocol but is not observed. */
   onUnobserved(node: string, tNs: number): void;
@@ -53,6 +54,8 @@ export interface RouterSubscription<Row extends NeighborRow> {
   readonly dialect: FrrDialect<Row>;
   /** Receives the whole table at each change, with the daemon's timestamp as `sinceNs`, and again at each poll. */
   readonly reducer: NeighborTableReducer<Row>;
+  /** The reducer must set its signals through it. */
+  readonly silences: SilenceFiller;
   readonly unknownReasons: UnknownReasons;
 }
 
@@ -74,11 +77,13 @@ export function subscribeToRouters<Row extends NeighborRow>(
   subscription: RouterSubscription<Row>,
   context: WatchContext,
 ): Watch {
-  const { nodes, params, dialect, reducer, unknownReasons } = subscription;
+  const { nodes, params, dialect, reducer, silences, unknownReasons } = subscription;
   const listener: RouterTableListener = {
     protocol: dialect.protocol,
     pollNs: params.poll,
     reducer,
+    silences,
+    nodesInGap: new Set(),
     reportUnknown: unknownReasons.report,
     context,
     absence: new AbsentProtocolDetector(),
@@ -152,6 +157,8 @@ interface RouterTableListener {
   readonly protocol: RoutingProtocol;
   readonly pollNs: number;
   readonly reducer: NeighborTableReducer<NeighborRow>;
+  readonly silences: SilenceFiller;
+  readonly nodesInGap: Set<string>;
   readonly reportUnknown: ReportUnknown;
   readonly context: WatchContext;
   readonly absence: AbsentProtocolDetector;
@@ -173,6 +180,7 @@ interface NeighborTableUpdate {
   readonly table: DaemonResponse<readonly NeighborRow[]>;
   readonly sinceNs: number;
   readonly isGap: boolean;
+  readonly isUnchanged: boolean;
 }
 
 const clients = new WeakMap<StartedLab, RouterClient>();
@@ -267,14 +275,15 @@ class RouterClient {
       watchQueries: (onSilent) =>
         new QueryWatch(node.name, DEFAULT_POLL_NS, this.#context, {
           onPause: () => void this.#poll((each) => each === monitored && each.listeners.length > 0),
-          onSilent,
+          // The log or the signals' resolution covers the time up to the unanswered query.
+          onSilent: (_sinceNs, silentNs) => onSilent(silentNs),
         }),
       isClockSkewed: () =>
         readNodeClock(node.initPid)?.wasChanged ?? toNodePath(node.initPid, skewFilePath(service)).exists(),
       emit: (event) => this.#context.emit(linkNamespace.now(), event),
-      onTable: (protocol, table, sinceNs, isGap) => {
+      onTable: (protocol, table, sinceNs, isGap, isUnchanged) => {
         if (monitored.listeners.length === 0) return;
-        this.#bufferedUpdates.push({ source: monitored, protocol, table, sinceNs, isGap });
+        this.#bufferedUpdates.push({ source: monitored, protocol, table, sinceNs, isGap, isUnchanged });
         this.#scheduleDelivery();
       },
       onUnloggedChange: () => {
@@ -353,16 +362,27 @@ class RouterClient {
     const nowNs = this.#context.linkNamespace.now();
     this.#bufferedUpdates.sort((a, b) => a.sinceNs - b.sinceNs);
     const dueCount = this.#bufferedUpdates.findLastIndex(({ sinceNs }) => sinceNs <= upToNs) + 1;
-    for (const { source, protocol, table, sinceNs, isGap } of this.#bufferedUpdates.splice(0, dueCount)) {
+    for (const update of this.#bufferedUpdates.splice(0, dueCount)) {
+      const { source, protocol } = update;
       const noLogReason = source.noLogReasons.get(protocol);
       for (const listener of source.listeners.filter((each) => each.protocol === protocol)) {
         if (noLogReason !== undefined) warnAboutResolution(listener, source.node, noLogReason);
-        if (isGap) listener.reducer.onGap?.(source.node);
-        listener.absence.onResponse(table);
-        listener.reducer.onResponse(source.node, table, nowNs, sinceNs);
+        deliverTable(listener, update, nowNs);
       }
     }
   }
+}
+
+function deliverTable(
+  { reducer, silences, nodesInGap, absence }: RouterTableListener,
+  { source: { node }, table, sinceNs, isGap, isUnchanged }: NeighborTableUpdate,
+  nowNs: number,
+): void {
+  const isKnown = table !== null;
+  if (isGap) nodesInGap.add(node);
+  else if (isKnown && nodesInGap.delete(node) && !isUnchanged) reducer.onGap?.(node);
+  absence.onResponse(table);
+  silences.deliver({ node, isKnown, isUnchanged }, () => reducer.onResponse(node, table, nowNs, sinceNs));
 }
 
 function warnAboutResolution(listener: RouterTableListener, node: string, reason: string): void {

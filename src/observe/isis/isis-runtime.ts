@@ -1,5 +1,6 @@
 import { subscribeToRouters } from '../clients/router-client-runtime.ts';
 import { getFrrNodes } from '../clients/frr/frr-nodes.ts';
+import { SilenceFiller } from '../clients/silence-filler.ts';
 import { UnknownReasons } from '../unknown-reasons.ts';
 import type { StartWatch } from '../watch.ts';
 import { IsisReducer } from './isis-reducer.ts';
@@ -10,7 +11,8 @@ import { frrIsisDialect } from './frr-isis.ts';
 export const startIsis: StartWatch<IsisParams> = (params, context) => {
   const { topology } = context.lab;
   const unknownReasons = new UnknownReasons(context);
-  const reducer = new IsisReducer(context.id, params, topology, context.set, unknownReasons.report);
+  const silences = new SilenceFiller(context.set);
+  const reducer = new IsisReducer(context.id, params, topology, silences.set, unknownReasons.report);
   const nodes = getFrrNodes(params.nodes, topology);
-  return subscribeToRouters({ nodes, params, dialect: frrIsisDialect, reducer, unknownReasons }, context);
+  return subscribeToRouters({ nodes, params, dialect: frrIsisDialect, reducer, silences, unknownReasons }, context);
 };

@@ -1,4 +1,5 @@
 import { subscribeToRouters } from '../clients/router-client-runtime.ts';
+import { SilenceFiller } from '../clients/silence-filler.ts';
 import { UnknownReasons } from '../unknown-reasons.ts';
 import type { StartWatch } from '../watch.ts';
 import { frrOspf6Dialect, frrOspfDialect } from './frr-ospf.ts';
@@ -9,11 +10,12 @@ import { getOspfNodes, listClosedRouters, type OspfParams } from './ospf.ts';
 export const startOspf: StartWatch<OspfParams> = (params, context) => {
   const { topology } = context.lab;
   const unknownReasons = new UnknownReasons(context);
-  const reducer = new OspfReducer(context.id, params, topology, context.set, unknownReasons.report);
+  const silences = new SilenceFiller(context.set);
+  const reducer = new OspfReducer(context.id, params, topology, silences.set, unknownReasons.report);
   const closedNodes = listClosedRouters(params, topology);
   const nodes = getOspfNodes(params, topology).filter((node) => !closedNodes.includes(node));
   const dialect = params.version === 2 ? frrOspfDialect : frrOspf6Dialect;
-  const watch = subscribeToRouters({ nodes, params, dialect, reducer, unknownReasons }, context);
+  const watch = subscribeToRouters({ nodes, params, dialect, reducer, silences, unknownReasons }, context);
   // A response also updates the hello gaps that are growing.
   const updateClosedNodes = (): void => {
     for (const node of closedNodes) reducer.onResponse(node, null, context.linkNamespace.now());

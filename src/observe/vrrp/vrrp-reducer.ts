@@ -72,6 +72,8 @@ export class VrrpReducer {
   #partialSinceNs = Infinity;
   #isInitialized = false;
   #hasWarned = false;
+  /** Called before an advertisement changes these signals. Only the expiry of a claim has their coarse resolution. */
+  onExactChange: (paths: readonly string[], atNs: number) => void = () => undefined;
 
   constructor(
     id: string,
@@ -149,6 +151,9 @@ export class VrrpReducer {
     const isClaiming = body.priority > 0;
     if (isClaiming) group.claims.set(node, claim);
     else group.claims.delete(node);
+    if (isClaiming !== wasClaiming && this.#getSelectedGroups().includes(group)) {
+      this.onExactChange([`${this.#id}.claimants`, instancePath(`${this.#id}.advertising`, node)], frame.tNs);
+    }
     if (isClaiming !== wasClaiming || isNew) this.#setClaims(frame.tNs);
   }
 

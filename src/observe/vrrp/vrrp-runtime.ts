@@ -1,3 +1,4 @@
+import { markExactChange } from '../exact-change.ts';
 import { UnknownReasons } from '../unknown-reasons.ts';
 import type { StartWatch } from '../watch.ts';
 import { VrrpReducer } from './vrrp-reducer.ts';
@@ -9,6 +10,11 @@ const TICK_NS = 1_000_000_000;
 export const startVrrp: StartWatch<VrrpParams> = (params, context) => {
   const unknownReasons = new UnknownReasons(context);
   const reducer = new VrrpReducer(context.id, params, context.lab.topology, context.set, unknownReasons.report);
+  let endNs = Infinity;
+  reducer.onExactChange = (paths, atNs) => {
+    // A poll after the end would stand for the end itself.
+    if (atNs <= endNs) markExactChange(paths, atNs, context);
+  };
   context.every(TICK_NS, () => {
     const nowNs = context.linkNamespace.now();
     const notice = reducer.tick(nowNs);
@@ -22,6 +28,7 @@ export const startVrrp: StartWatch<VrrpParams> = (params, context) => {
     onFrame: (frame) => reducer.onFrame(frame),
     explain: () => unknownReasons.all,
     waitUntilKnown(toNs) {
+      endNs = toNs;
       reducer.tick(context.linkNamespace.now(), toNs);
       return Promise.resolve();
     },

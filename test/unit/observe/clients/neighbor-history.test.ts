@@ -11,11 +11,13 @@ function createHistory(dialect, firstResponse) {
   const history = [];
   const calls = { detected: [], gaps: 0, unexplained: 0 };
   const unsupported = [];
+  const proofs = [];
   const table = new NeighborHistory(dialect.table, {
     onNeighborUpOrDown: (description) => calls.detected.push(description),
     onUnsupported: (reason) => unsupported.push(reason),
     onUnloggedChange: () => calls.unexplained++,
-    onTable(rows, sinceNs, isGap) {
+    onTable(rows, sinceNs, isGap, isUnchanged) {
+      if (isUnchanged) proofs.push(sinceNs / 1e6);
       if (isGap) calls.gaps++;
       const value = Array.isArray(rows) ? rows.map(({ state }) => state).join() : rows;
       if (history.at(-1)?.[0] !== value) history.push([value, sinceNs / 1e6]);
@@ -30,6 +32,7 @@ function createHistory(dialect, firstResponse) {
     table,
     calls,
     unsupported,
+    proofs,
     respond,
     line: (ms, text) => table.onLine(text, ms * 1e6),
     /** Returns the changes after the first response, as `state@milliseconds`. */
@@ -129,6 +132,19 @@ describe('NeighborHistory', () => {
     assert.equal(changes(), 'null@1000 empty@9000');
     assert.deepEqual([calls.detected.length, calls.gaps], [1, 0]);
   });
+
+  for (const hasReliableLog of [true, false]) {
+    it(`proves a freeze harmless only if the session is older than it, ${hasReliableLog ? 'with' : 'without'} a log`, () => {
+      const getProofs = (response) => {
+        const { table, respond, proofs } = createHistory(frrOspfDialect, ospfResponse());
+        table.hasReliableLog = hasReliableLog;
+        table.onUnresponsive(1000e6);
+        for (const ms of [9000, 9010]) respond(ms, response);
+        return proofs;
+      };
+      assert.deepEqual([ospfResponse(69_000), ospfResponse(2000), '{}'].map(getProofs), [[9001], [], []]);
+    });
+  }
 
   it('does not backdate a late response to the time of its query', () => {
     const { table, changes } = createHistory(frrOspfDialect, ospfResponse());
