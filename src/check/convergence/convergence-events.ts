@@ -7,6 +7,12 @@ import type { TimeSpan } from '../../collections/time-span.ts';
  * The sustained convergence validation time of RFC 6413: a converged network must stay stable for at least this long.
  */
 export const MIN_SUSTAINED_CONVERGENCE_NS = 5e9;
+const MIN_SUSTAINED_PACKETS = 5;
+
+/** Returns how long a flow with this time between its packets must stay stable. */
+export function getSustainedNs(packetGapNs: number): number {
+  return Math.max(MIN_SUSTAINED_CONVERGENCE_NS, MIN_SUSTAINED_PACKETS * packetGapNs);
+}
 
 export interface ConvergenceCause {
   readonly step: string;

@@ -1,12 +1,13 @@
 import type { TimeSpan } from '../../collections/time-span.ts';
 import { MIN_SUSTAINED_CONVERGENCE_NS } from './convergence-events.ts';
 
-/** Changes that continue for longer than this without a pause of 5 s are an oscillation. */
+// docs/reference/protocols.md lists these thresholds under their quoted names.
+/** "Oscillation": changes that continue for longer than this without a pause of 5 s do not settle. */
 const MAX_SETTLING_NS = 3 * MIN_SUSTAINED_CONVERGENCE_NS;
 /**
- * How long the network must be stable before the next event to count as recovered. Packets that are queued during a
- * fault arrive when it is cleared. They are dated by send time, so they can look like a short recovery before that
- * event.
+ * "Late recovery": how long the network must be stable before the next event to count as recovered. Packets that are
+ * queued during a fault arrive when it is cleared. They are dated by send time, so they can look like a short recovery
+ * before that event.
  */
 const MIN_STABLE_BEFORE_EVENT_NS = 2e9;
 

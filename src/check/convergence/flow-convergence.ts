@@ -5,8 +5,9 @@ import type { CheckContext } from '../check-context.ts';
 import { getSignalResolutionNs, getSignalValueAt } from '../log/signal-history.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import { spansWhere } from '../time-spans.ts';
-import { MIN_SUSTAINED_CONVERGENCE_NS } from './convergence-events.ts';
+import { getSustainedNs, MIN_SUSTAINED_CONVERGENCE_NS } from './convergence-events.ts';
 import { isConvergenceCutShort } from './cut-short.ts';
+import { explainPendingReaction, type PendingReaction } from './hitless.ts';
 import { formatRoutes, type ConvergenceMilestone, type RoutesChangedEvent, type RoutingLog } from './routing-log.ts';
 import { isBriefLoss, isScatteredLoss } from './scattered-loss.ts';
 
@@ -24,9 +25,15 @@ export type ConvergenceOutcome =
  * Explains a missing convergence time.
  * @param window For example "the 20 s from cut.start to the next event or the end".
  */
-export function explainMissingConvergence(id: string, outcome: ConvergenceOutcome, window: string): string {
-  if (outcome === 'unaffected') return `${id} saw no change in ${window}`;
-  if (outcome === 'no-reroute') return `${id} was not rerouted in ${window}`;
+export function explainMissingConvergence(
+  id: string,
+  outcome: ConvergenceOutcome,
+  window: string,
+  pending?: PendingReaction,
+): string {
+  if (pending !== undefined) return `${id} saw no change in ${window}, but ${explainPendingReaction(pending)}`;
+  if (outcome === 'no-reroute')
+    return `${id} was not rerouted in ${window}, but scattered packets were lost or reordered. Limit '${id}.loss' instead`;
   if (outcome !== 'too-early') return `${id} did not converge and stay stable for 5 s in ${window}`;
   return `${id} recovered, but the next event or the end of the run came before it had been stable for 5 s: make the step or 'recovery' longer`;
 }
@@ -84,8 +91,7 @@ export function computeFlowConvergence(probe: string, event: TimeSpan, context: 
   const stableFromNs = Math.max(transitionsNs.at(-1) ?? -Infinity, lastReordering?.to ?? -Infinity);
   if (stableFromNs === -Infinity) return { ...defaults, outcome: 'unaffected', losses };
 
-  // The flow must be stable for at least five packets and five seconds.
-  const isSustained = span.toNs - stableFromNs >= Math.max(MIN_SUSTAINED_CONVERGENCE_NS, 5 * resolutionNs);
+  const isSustained = span.toNs - stableFromNs >= getSustainedNs(resolutionNs);
   const paths = hasPathSignal
     ? { before: String(pathsTaken[0]?.value), after: String(pathsTaken.at(-1)?.value) }
     : null;

@@ -1,8 +1,9 @@
 import { partitionPoint } from '../../collections/partition-point.ts';
 import { groupBy } from '../../collections/group-by.ts';
+import { isRouter } from '../../observe/clients/router-nodes.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { RunEvent } from '../../events/events.ts';
-import type { RoutingStage } from '../../events/routing-events.ts';
+import type { RoutingStage, RoutingTimers } from '../../events/routing-events.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import { findConvergenceEvents, type ConvergenceEvent } from './convergence-events.ts';
 
@@ -40,6 +41,10 @@ export class RoutingLog {
   /** For each probe, the periods in which its packets were reordered or duplicated. */
   readonly disorders: ReadonlyMap<string, readonly RoutingLogEvent<'flow-disordered'>[]>;
   readonly routeObservers: readonly string[];
+  /** Whether any node runs FRR or BIRD. */
+  readonly hasRouters: boolean;
+  /** Every value that a protocol timer had in the run. */
+  readonly timers: RoutingTimers['timers'];
   readonly #changes: readonly RoutesChangedEvent[];
   readonly #steps: ReadonlyMap<string, readonly RoutingLogEvent<'routing-step'>[]>;
   readonly #nodesByLink: ReadonlyMap<string, readonly string[]>;
@@ -52,6 +57,8 @@ export class RoutingLog {
     this.addresses = new Map(eventsOfType('flow-started').map(({ probe, address }) => [probe, address]));
     this.disorders = groupBy(eventsOfType('flow-disordered'), ({ probe }) => probe);
     this.routeObservers = listRouteObservers(observers);
+    this.hasRouters = topology.nodes.some(isRouter);
+    this.timers = eventsOfType('routing-timers').flatMap(({ timers }) => timers);
     this.#changes = eventsOfType('routes-changed');
     this.#steps = groupBy(
       eventsOfType('routing-step').sort((a, b) => a.since - b.since),

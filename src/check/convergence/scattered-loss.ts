@@ -2,10 +2,13 @@ import type { TimeSpan } from '../../collections/time-span.ts';
 import { longestNs, totalNs } from '../time-spans.ts';
 import { MIN_SUSTAINED_CONVERGENCE_NS } from './convergence-events.ts';
 
-/** A flow that loses more than this counts as down. */
+// docs/reference/protocols.md lists these thresholds under their quoted names.
+/** "Mostly down": a flow that loses more than this counts as down. */
 const MAX_LOSS_RATIO = 0.9;
-/** The length of two lost packets plus a margin, measured in gaps between packets. */
+/** "Stray loss": the length of two lost packets plus a margin, measured in gaps between packets. */
 const FEW_PACKETS = 2.5;
+/** "Brief loss": a longer loss that ends in a lasting recovery is an outage, even on the same route. */
+const BRIEF_LOSS_NS = 1e9;
 
 /**
  * Returns whether the losses of a flow look like a lossy link rather than an outage. The flow must be alive at the end
@@ -36,5 +39,5 @@ export function isScatteredLoss(losses: readonly TimeSpan[], window: TimeSpan, p
 
 /** Returns whether a loss is shorter than one second, or than a few packets of a slow probe. */
 export function isBriefLoss({ fromNs, toNs }: TimeSpan, packetGapNs: number): boolean {
-  return toNs - fromNs < Math.max(1e9, FEW_PACKETS * packetGapNs);
+  return toNs - fromNs < Math.max(BRIEF_LOSS_NS, FEW_PACKETS * packetGapNs);
 }

@@ -4,20 +4,24 @@ import { LAST_FAULT } from '../../plan/time/last-fault.ts';
 import { fromBounds } from '../../scenario/expression/partial-value.ts';
 import { getSlowestNs } from '../bounds/signal-log.ts';
 import type { CheckContext } from '../check-context.ts';
-import { MIN_SUSTAINED_CONVERGENCE_NS } from '../convergence/convergence-events.ts';
+import { getSustainedNs } from '../convergence/convergence-events.ts';
 import {
   computeFlowConvergence,
   explainMissingConvergence,
   type ConvergenceOutcome,
   type FlowConvergence,
 } from '../convergence/flow-convergence.ts';
+import { findPendingReaction, type PendingReaction } from '../convergence/hitless.ts';
 import { computeTableConvergence } from '../convergence/table-convergence.ts';
 import { formatNs } from '../format.ts';
 import type { MeasureStatus } from '../result.ts';
 import { findLastFaultStep, resolveBoundary } from '../windows.ts';
 import { createUnknownValue, toMeasureBounds, type Measurement } from './measurement.ts';
 
-type Reaction = Pick<FlowConvergence, 'outcome' | 'firstNs' | 'fullNs' | 'resolutionNs'> & { readonly span: TimeSpan };
+type Reaction = Pick<FlowConvergence, 'outcome' | 'firstNs' | 'fullNs' | 'resolutionNs'> & {
+  readonly span: TimeSpan;
+  readonly pending?: PendingReaction;
+};
 
 const STATUS_BY_OUTCOME: Readonly<Partial<Record<ConvergenceOutcome, MeasureStatus>>> = {
   unaffected: 'no-change',
@@ -40,14 +44,14 @@ export function measureConvergence(planned: PlannedMeasure, context: CheckContex
     if (outcome === 'unknown') return createUnknownValue(`${id} has incomplete data for ${period}`, span);
     const status = STATUS_BY_OUTCOME[outcome] ?? 'unknown';
     return {
-      ...createUnknownValue(explainMissingConvergence(id, outcome, period), span),
+      ...createUnknownValue(explainMissingConvergence(id, outcome, period, found.pending), span),
       status,
       ...estimateUnfinished(found, planned, context),
     };
   }
   return {
     value: fullNs / 1e9,
-    bounds: toMeasureBounds({ low: Math.max(0, fullNs - resolutionNs), high: fullNs }, 1e-9),
+    bounds: toMeasureBounds({ low: Math.max(0, fullNs - resolutionNs), high: Math.max(fullNs, resolutionNs) }, 1e-9),
     unit: 's',
     resolution: resolutionNs / 1e9,
     n: 1,
@@ -63,7 +67,7 @@ function estimateUnfinished(
   context: CheckContext,
 ): Pick<Measurement, 'estimate'> {
   if (outcome !== 'unsettled' && outcome !== 'too-early') return {};
-  const stableNs = Math.max(MIN_SUSTAINED_CONVERGENCE_NS, 5 * getSlowestNs(expression, context));
+  const stableNs = getSustainedNs(getSlowestNs(expression, context));
   const unsettledNs = outcome === 'unsettled' ? span.toNs - span.fromNs - stableNs : 0;
   const leastNs = Math.max(0, unsettledNs, (firstNs ?? 0) - resolutionNs);
   return { estimate: { value: fromBounds(leastNs, Infinity), widenings: [] } };
@@ -81,5 +85,8 @@ function findConvergence({ text: id, window }: PlannedMeasure, context: CheckCon
   if (event === undefined) return undefined;
   const isObserver = context.routing().routeObservers.includes(id);
   const computeConvergence = isObserver ? computeTableConvergence : computeFlowConvergence;
-  return { ...computeConvergence(id, event, context), span: { fromNs: event.fromNs, toNs: event.toNs } };
+  const found = { ...computeConvergence(id, event, context), span: { fromNs: event.fromNs, toNs: event.toNs } };
+  if (found.outcome !== 'unaffected') return found;
+  const pending = findPendingReaction(id, event, found.resolutionNs, context);
+  return pending === undefined ? { ...found, fullNs: 0 } : { ...found, pending };
 }

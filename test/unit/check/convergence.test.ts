@@ -167,6 +167,37 @@ describe('convergence', () => {
     assert.equal(analyze({ signals: { 'users.way': [[-1, 'core'], [14, 'spare']] } }).values[1], null);
   });
 
+  describe('after an event that changes nothing', () => {
+    const signals = { 'users.answered': [[-1, true]], 'users.way': [[-1, 'core']], 'fib.unreachable': [[-1, 0]] };
+    const deadTimer = (valueS) => ({ t: -S, type: 'routing-timers', node: 'r1', protocol: 'ospf', timers: [{ name: 'dead', valueNs: valueS * S }] });
+    function measure(spec, plan = {}) {
+      const { run, events } = makeConvergingRun({ reroutes: false, signals, ...spec });
+      return evaluateRun({ ...run, plan: { ...run.plan, ...plan } }, events, healthyHostEvents).measures;
+    }
+
+    it('is 0 s, to within one packet, once the dead interval has passed', () => {
+      assert.deepEqual(measure({ more: [deadTimer(4)] }).map(({ value, bounds }) => [value, bounds]), Array(4).fill([0, [0, 0.01]]));
+    });
+
+    it('asks for a step that outlasts the dead interval', () => {
+      const more = [deadTimer(40)];
+      assert.match(measure({ more })[0].notes[0], /only after 45 s. Make the step/);
+      assert.equal(measure({ more, steps: { cut: [10, 56] }, endS: 60 })[0].value, 0);
+    });
+
+    it('asks for an observer if the timers of the routers are unknown', () => {
+      assert.match(measure({}, { observers: [] })[0].notes[0], /Add a 'routes' observer/);
+    });
+
+    it('has a value for a flow over static routes, but not for their tables', () => {
+      assert.deepEqual(measure({}).map(({ value }) => value), [0, 0, null, null]);
+    });
+
+    it('has no value for tables that still have the routes of the fault', () => {
+      assert.match(measure({ more: [deadTimer(4), routeChange(14, 'r1')] })[3].notes[0], /may still return/);
+    });
+  });
+
   it("has no value when records were lost", () => {
     const withGap = (source) => ({ more: [{ t: 21 * S, type: 'gap', source, lost: 1, since: 20 * S }] });
     assert.deepEqual(analyze(withGap('netlink')).values, [4, 2, null, 1.5]);
