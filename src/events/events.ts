@@ -17,6 +17,7 @@ import {
   frameEventSchema,
   framesOmittedEventSchema,
   probeSecondSchema,
+  probeWaitSchema,
   requestFailedSchema,
   stormAbortedSchema,
 } from './wire-events.ts';
@@ -187,6 +188,7 @@ export const runEventBodySchema = z.discriminatedUnion('type', [
   frameEventSchema,
   framesOmittedEventSchema,
   probeSecondSchema,
+  probeWaitSchema,
   requestFailedSchema,
   routingStepSchema,
   routingTimersSchema,

@@ -12,6 +12,7 @@ const LOG_ONLY_TYPES = [
   'frame',
   'frames-left-out',
   'probe',
+  'probe-wait',
   'request-failed',
   'routing-step',
   'routing-timers',

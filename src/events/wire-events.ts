@@ -70,3 +70,14 @@ export const requestFailedSchema = z.object({
   output: text.optional(),
 });
 export type RequestFailed = Stored<typeof requestFailedSchema>;
+
+/** Packets of a matrix, which logs no latencies, arrived in time but were held up from `since` on. */
+export const probeWaitSchema = z.object({
+  type: z.literal('probe-wait'),
+  probe: text,
+  since: number,
+  lengthNs: number,
+  /** The signals of the affected pairs. */
+  pairs: z.array(text),
+});
+export type ProbeWait = Stored<typeof probeWaitSchema>;

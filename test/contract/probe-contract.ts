@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { load } from 'js-yaml';
+import { findOldTiming } from '../../src/check/log/old-timings.ts';
 import type { Topology } from '../../src/lab/topology.ts';
 import type { ProbeKind } from '../../src/probe/probe.ts';
 import { lab as twoSites } from '../unit/observe/two-site-lab.ts';
@@ -59,6 +60,13 @@ export function defineProbeTests(kind: ProbeKind<unknown>): void {
       assertSignalPreferences(kind, specs);
       const ok = specs.find((spec) => spec.path === `${id}.ok`);
       assert.equal(ok?.valueType, 'boolean');
+    });
+
+    it('declares the timing that its signals have in older logs', () => {
+      for (const { path, timing } of kind.signals(id, parsed, probeLab)) {
+        const old = findOldTiming(kind.name, path.slice(id.length));
+        if (old !== undefined) assert.equal(timing, old, path);
+      }
     });
 
     it('shows only valid signal values and existing nodes and links in the diagram', () => {

@@ -6,12 +6,14 @@ import { maxOf, minOf } from '../../collections/lists.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import type { ProbeSecond } from '../../events/events.ts';
 import { delayErrorNs } from '../../probe/packets/delay-samples.ts';
+import { isWait } from '../../probe/packets/is-wait.ts';
 import type { Expression } from '../../scenario/expression/ast.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
 import { decodeRequests, listRequests, SEND_TIME_ERROR_NS, type SentRequest } from '../log/probe-log.ts';
 import { findFaultBoundaryAt } from '../log/run-times.ts';
 import { listLoggedValues } from '../log/signal-history.ts';
-import { getUsualLatencyNs, isWait } from './assumptions.ts';
+import { mergeSpans } from '../time-spans.ts';
+import { getUsualLatencyNs } from './assumptions.ts';
 import { listFlows, type Flow, type SignalLog } from './signal-log.ts';
 
 /** A period in which requests waited, and no answer arrived. Each end is known to within `errorNs`. */
@@ -27,8 +29,17 @@ const getArrivalNs = ({ sentNs, delayNs }: Answer): number => sentNs + delayNs;
 /** A run can have thousands of windows, which all need the same waits. */
 const knownWaits = new WeakMap<readonly ProbeSecond[], readonly Wait[]>();
 
-/** Lists the waits of a flow in order. They do not overlap. */
-export function listWaits({ seconds, intervalNs }: Flow): readonly Wait[] {
+/**
+ * Lists the waits of a flow in order. They do not overlap.
+ * @param path A signal of the flow. For one pair of a matrix, only the waits of that pair count.
+ */
+export function listWaits({ seconds, intervalNs, loggedWaits }: Flow, path: string = ''): readonly Wait[] {
+  if (loggedWaits.length > 0) {
+    const spans = loggedWaits
+      .filter(({ pairs }) => !path.endsWith(']') || pairs.includes(path))
+      .map(({ since, lengthNs }) => ({ fromNs: since, toNs: since + lengthNs }));
+    return mergeSpans(spans.sort((a, b) => a.fromNs - b.fromNs)).map((span) => ({ ...span, errorNs: 0 }));
+  }
   const waits = knownWaits.get(seconds) ?? findWaits(seconds, intervalNs);
   knownWaits.set(seconds, waits);
   return waits;
@@ -38,7 +49,7 @@ export function listWaits({ seconds, intervalNs }: Flow): readonly Wait[] {
 function findWaits(seconds: readonly ProbeSecond[], intervalNs: number): readonly Wait[] {
   const fastestNs = minOf(seconds.map(({ delayMinNs }) => delayMinNs ?? Infinity));
   const slowestNs = maxOf(seconds.map(({ delayMaxNs }) => delayMaxNs ?? 0));
-  if (!isWait(slowestNs - fastestNs, fastestNs, intervalNs)) return [];
+  if (!isWait(slowestNs, fastestNs, intervalNs)) return [];
   const waits: Wait[] = [];
   let next: Answer | undefined;
   let nextSentNs = Infinity;
@@ -48,9 +59,9 @@ function findWaits(seconds: readonly ProbeSecond[], intervalNs: number): readonl
       .filter(isAnswer)
       .filter(({ sentNs }, i, all) => sentNs !== all[i - 1]?.sentNs);
     for (const answer of answers.reverse()) {
-      // The usual latency is not part of the wait.
-      const toNs = next === undefined ? Infinity : getArrivalNs(next) - answer.delayNs;
-      if (next !== undefined && isWait(toNs - nextSentNs, answer.delayNs, intervalNs)) {
+      if (next !== undefined && isWait(getArrivalNs(next) - nextSentNs, answer.delayNs, intervalNs)) {
+        // The usual latency is not part of the wait.
+        const toNs = getArrivalNs(next) - answer.delayNs;
         const errorNs = Math.round(delayErrorNs(next.delayNs)) + next.slotNs;
         prepend(waits, { fromNs: nextSentNs - SEND_TIME_ERROR_NS, toNs, errorNs });
       }

@@ -62,11 +62,6 @@ export function getLatencyOverlapNs(intervalNs: number, periodNs: number): numbe
   return Math.min(intervalNs, periodNs / 2 - 1);
 }
 
-/** "Usual latency": an answer has waited if it takes over twice as long as the one before, and a tenth of an interval more. */
-export function isWait(extraNs: number, usualNs: number, intervalNs: number): boolean {
-  return extraNs > Math.max(usualNs, intervalNs / 10);
-}
-
 /** "Usual latency": returns how long a request can take without having waited, given the latencies before it. */
 export function getUsualLatencyNs(latencies: readonly number[]): number {
   return Math.min(maxOf(latencies), 2 * minOf(latencies));

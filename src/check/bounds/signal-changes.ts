@@ -95,8 +95,9 @@ function withWaitsAsFailures(
 ): readonly SignalChange[] {
   const { kind, probe } = timing;
   if (probe === undefined || !['answered', 'ok', 'loss', 'problem'].includes(kind ?? '')) return changes;
-  const value = isRequestResult(timing) ? false : null;
-  const replacements = listOverlapping(listWaits(probe), window).map(({ fromNs, toNs, errorNs }) => ({
+  // A logged wait may join those of several pairs, so it is not certain for each of them.
+  const value = isRequestResult(timing) && probe.loggedWaits.length === 0 ? false : null;
+  const replacements = listOverlapping(listWaits(probe, path), window).map(({ fromNs, toNs, errorNs }) => ({
     start: {
       ...toExactChange(path, value, fromNs),
       earliestNs: getEarliestChangeNs(fromNs, probe.intervalNs + errorNs, window),

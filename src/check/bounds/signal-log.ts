@@ -1,6 +1,8 @@
 import { groupBy } from '../../collections/group-by.ts';
 import { maxOf } from '../../collections/lists.ts';
+import type { TimeSpan } from '../../collections/time-span.ts';
 import type { ProbeSecond, RunEvent } from '../../events/events.ts';
+import type { ProbeWait } from '../../events/wire-events.ts';
 import { isAverageKind, summarizesRequests, type TimingKind } from '../../scenario/signal-timing.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { Expression } from '../../scenario/expression/ast.ts';
@@ -50,6 +52,8 @@ export interface Flow {
   readonly sendsPackets: boolean;
   readonly seconds: readonly ProbeSecond[];
   readonly lateSeconds: ReadonlySet<number>;
+  readonly loggedWaits: readonly ProbeWait[];
+  readonly ledgerTimeouts: readonly TimeSpan[];
   readonly answered: SignalHistory | undefined;
   readonly problem: SignalHistory | undefined;
 }
@@ -121,6 +125,8 @@ function getFlow(id: string, timeoutNs: number, resolutionNs: number, { historie
     sendsPackets,
     seconds: probes.seconds.get(id) ?? [],
     lateSeconds: (sendsPackets ? probes.lateSeconds.get(id) : undefined) ?? NO_SECONDS,
+    loggedWaits: probes.waits.get(id) ?? [],
+    ledgerTimeouts: probes.ledgerTimeouts.get(id) ?? [],
     answered,
     problem: histories.get(`${id}.problem`),
   };

@@ -1,6 +1,8 @@
 /** The logged latency signals cover only the requests that were answered in time. This file adds the others. */
 import { maxOf, sumBy } from '../../collections/lists.ts';
+import { partitionPoint } from '../../collections/partition-point.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
+import { delayErrorNs } from '../../probe/packets/delay-samples.ts';
 import { isLatency } from '../../scenario/signal-timing.ts';
 import type { Expression } from '../../scenario/expression/ast.ts';
 import { evaluate } from '../../scenario/expression/evaluate.ts';
@@ -47,7 +49,16 @@ export function countUnanswered(flow: Flow, span: TimeSpan): Unanswered {
     counts.unclear += inSecond.unclear - (slow - inSecond.slow);
     counts.lost += inSecond.lost;
   }
-  return counts;
+  const timedOut = Math.min(counts.unclear, countLedgerTimeouts(flow, span));
+  return { ...counts, slow: counts.slow + timedOut, unclear: counts.unclear - timedOut };
+}
+
+/** A ledger has no `problem` signal, but logs each request. Its client can also give up before the probe's timeout. */
+function countLedgerTimeouts({ ledgerTimeouts, timeoutNs }: Flow, span: TimeSpan): number {
+  const findIndex = (ns: number): number => partitionPoint(ledgerTimeouts, ({ fromNs }) => fromNs >= ns);
+  return ledgerTimeouts
+    .slice(findIndex(span.fromNs - SEND_TIME_ERROR_NS), findIndex(span.toNs + SEND_TIME_ERROR_NS))
+    .filter(({ fromNs, toNs }) => toNs - fromNs + delayErrorNs(timeoutNs) >= timeoutNs).length;
 }
 
 function classifyFailure({ problem, sendsPackets, timeoutNs }: Flow, sentNs: number, slotNs: number): keyof Unanswered {

@@ -6,6 +6,7 @@ import { decodeDelays } from '../../probe/packets/delay-samples.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
 import type { DatabaseProblemEvent } from '../../events/ledger-events.ts';
 import type { ProbeSecond, RequestFailed, RunEvent } from '../../events/events.ts';
+import type { ProbeWait } from '../../events/wire-events.ts';
 
 /** The one-second result buckets and the request failures of all probes, keyed by probe name and in log order. */
 export interface ProbeLog {
@@ -13,6 +14,9 @@ export interface ProbeLog {
   readonly failures: ReadonlyMap<string, readonly RequestFailed[]>;
   /** The start of each second of which a packet arrived so late that the bucket does not count it. */
   readonly lateSeconds: ReadonlyMap<string, ReadonlySet<number>>;
+  readonly waits: ReadonlyMap<string, readonly ProbeWait[]>;
+  /** The requests of each ledger that timed out, sorted by their start. */
+  readonly ledgerTimeouts: ReadonlyMap<string, readonly TimeSpan[]>;
   readonly ledgerProblems: readonly DatabaseProblemEvent[];
 }
 
@@ -23,10 +27,18 @@ export function buildProbeLog(events: readonly RunEvent[]): ProbeLog {
     failures.filter(({ problem }) => problem === 'timeout'),
     ({ probe }) => probe,
   );
+  const waits = events.filter((event) => event.type === 'probe-wait');
+  const ledgerTimeouts = events
+    .filter((event) => event.type === 'store-request')
+    .filter(({ problem }) => problem === 'timeout')
+    .map(({ ledger, since, t }) => ({ ledger, fromNs: since, toNs: t }))
+    .sort((a, b) => a.fromNs - b.fromNs);
   return {
     seconds: groupBy(buckets, ({ probe }) => probe),
     failures: groupBy(failures, ({ probe }) => probe),
     lateSeconds: new Map([...timeouts].map(([probe, all]) => [probe, new Set(all.map(({ since }) => since))])),
+    waits: groupBy(waits, ({ probe }) => probe),
+    ledgerTimeouts: groupBy(ledgerTimeouts, ({ ledger }) => ledger),
     ledgerProblems: events.filter((event) => event.type === 'store-problem'),
   };
 }

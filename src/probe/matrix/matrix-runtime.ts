@@ -1,5 +1,6 @@
 import { minOf } from '../../collections/lists.ts';
 import type { RunEventBody } from '../../events/events.ts';
+import type { ProbeWait } from '../../events/wire-events.ts';
 import type { Watch, WatchContext } from '../../observe/watch.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
 import { startPacketProbe } from '../packets/packets-runtime.ts';
@@ -8,6 +9,7 @@ import type { ReachSignal, StartProbe } from '../probe.ts';
 import { openUdpStream } from '../udp/udp-runtime.ts';
 import { MatrixTracker } from './matrix-tracker.ts';
 import { toFlowParams, listMatrixPairs, type MatrixParams } from './matrix.ts';
+import { mergeWaits } from './merge-waits.ts';
 
 const EVALUATE_INTERVAL_NS = 500_000_000;
 const MAX_ROUTE_WARNINGS = 5;
@@ -29,11 +31,21 @@ export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
     context.emit(atNs, { ...event, probe: id, detail: `from ${from} to ${to}, ${event.detail ?? ''}` });
   };
 
+  const waits: ProbeWait[] = [];
+  const publish = (decidedToNs: number): void => {
+    const nowNs = linkNamespace.now();
+    for (const wait of mergeWaits(waits.splice(0))) context.emit(nowNs, { ...wait, probe: id });
+    tracker.advance(decidedToNs, nowNs);
+  };
+
   for (const pair of pairs) {
     const flow = toFlowParams(pair, params);
     const flowContext = createPairContext(pair, tracker, {
       ...context,
-      emit: (atNs, event) => logSizeProblem(pair, atNs, event),
+      emit(atNs, event) {
+        if (event.type === 'probe-wait') waits.push(event);
+        else logSizeProblem(pair, atNs, event);
+      },
     });
     const stream = openUdpStream(flow, flowContext);
     flows.set(flowContext.id, {
@@ -56,7 +68,7 @@ export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
     feed.covered(() => {
       const completeToNs = minOf(allFlows.map((flow) => flow.completeToNs));
       const decidedToNs = Math.max(completeToNs - params.timeout, Math.min(completeToNs, waitedToNs));
-      tracker.advance(decidedToNs, linkNamespace.now());
+      publish(decidedToNs);
       return decidedToNs;
     });
   context.every(periodNs, advance);
@@ -78,7 +90,7 @@ export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
     explain: (path) => allFlows.flatMap(({ watch }) => watch.explain?.(path) ?? []).slice(0, MAX_ROUTE_WARNINGS),
     async stop() {
       await Promise.all(allFlows.map(({ watch }) => watch.stop()));
-      tracker.advance(Infinity, linkNamespace.now());
+      publish(Infinity);
     },
   };
 };

@@ -1,6 +1,7 @@
 import { partitionPoint } from '../../collections/partition-point.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
 import { encodeDelays, type EncodedDelays, type PacketDelay } from './delay-samples.ts';
+import { isWait } from './is-wait.ts';
 import { findSendGap } from './send-gap.ts';
 import { PacketRing, PACKET_STATE } from './packet-ring.ts';
 
@@ -70,6 +71,8 @@ export interface PacketTrackerSink {
   onBucketClosed(bucket: PacketBucket, knownNs: number, delays: EncodedDelays): void;
   /** Called for the first packet that arrives after its bucket was closed with a loss. */
   onLateArrival?(bucketStartNs: number, knownNs: number): void;
+  /** With `skipsBuckets`, called for a packet that took much longer than the one before. */
+  onWait?(sentNs: number, extraNs: number, knownNs: number): void;
 }
 
 interface OpenPacketBucket {
@@ -115,6 +118,7 @@ export class PacketTracker {
   #evaluatedSentNs: number | undefined;
   /** `ok` is unknown until its window lies after the last gap in sending. */
   #gapEndNs = -Infinity;
+  #lastDelayNs = Infinity;
   #lastOk: boolean | null = null;
   #lastAnswered: boolean | null = null;
 
@@ -252,8 +256,17 @@ export class PacketTracker {
       this.#gapEndNs = sentNs;
       this.#publish(null, null, gapNs, knownNs);
     }
+    if (answered === true && this.#options.skipsBuckets === true) this.#reportWait(sequence, knownNs);
     const ok = this.#options.windowNs === 0 ? answered : this.#advanceWindow(sentNs, answered);
     this.#publish(answered, sentNs - this.#options.windowNs < this.#gapEndNs ? null : ok, sentNs, knownNs);
+  }
+
+  #reportWait(sequence: number, knownNs: number): void {
+    const delayNs = this.#packets.getDelayNs(sequence);
+    if (isWait(delayNs, this.#lastDelayNs, this.#options.intervalNs ?? 0)) {
+      this.#sink.onWait?.(this.#packets.getSentNs(sequence), delayNs - this.#lastDelayNs, knownNs);
+    }
+    this.#lastDelayNs = delayNs;
   }
 
   #publish(answered: boolean | null, ok: boolean | null, sentNs: number, knownNs: number): void {

@@ -32,6 +32,8 @@ export function createTrackerSink(context: WatchContext, delayName: string): Pac
       const delays = { delayMinNs, delayMeanNs, delayMaxNs };
       context.emit(knownNs, { type: 'probe', probe: id, ...counts, ...delays, ...samples });
     },
+    onWait: (since, lengthNs, knownNs) =>
+      context.emit(knownNs, { type: 'probe-wait', probe: id, since, lengthNs, pairs: [id] }),
     onLateArrival(since, knownNs) {
       // Request probes log the cause of each failure themselves.
       if (delayName === 'latency') return;

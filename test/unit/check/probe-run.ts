@@ -56,6 +56,11 @@ export function makeProbeRun({
   }
   tracker.finish(completeToNs);
   const probes = [{ id: 'ping', kind: 'icmp', params: { timeout: timeoutS * S }, ok: options }];
-  const { run, events } = makeRun({ ...spec, endS, more, plan: { probes, ...spec.plan } });
+  const { run, events } = makeRun({
+    ...spec,
+    endS,
+    more: [...more, ...(spec.more ?? [])],
+    plan: { probes, ...spec.plan },
+  });
   return { packets, run, events, context: createCheckContext(run, events) };
 }

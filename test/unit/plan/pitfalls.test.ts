@@ -80,3 +80,18 @@ describe('checks that cannot fail', () => {
     });
   }
 });
+
+describe('a time limit below the resolution', () => {
+  it('gets a warning, unless it allows no outage at all', () => {
+    for (const check of [
+      'back: users-a.ok, of: bursts.start, within: 1ms',
+      'always: users-a.ok, budget: {total: 1ms}',
+    ]) {
+      assert.match(
+        getPitfallMessages(withCheck(check)).join(),
+        /\(1ms\) is shorter than the time between two samples of users-a.ok/u,
+      );
+    }
+    assert.deepEqual(getPitfallMessages(withCheck('always: users-a.ok, budget: {total: 0s}')), []);
+  });
+});

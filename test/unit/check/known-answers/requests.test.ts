@@ -1,7 +1,7 @@
 /** Grades limits on loss and latency against the packets that were sent. */
 import assert from 'node:assert/strict';
 import { evaluateCheck } from '../../../../src/check/evaluate-check.ts';
-import { always, during, makeMeasure, onMeasures } from '../make-run.ts';
+import { always, during, makeMeasure, onMeasures, S } from '../make-run.ts';
 import { makeProbeRun } from '../probe-run.ts';
 import { createDice, seeds } from '../reference/world.ts';
 
@@ -60,6 +60,18 @@ describe('a latency limit below the timeout', () => {
     assert.deepEqual(evaluate(0.05), ['pass', 'pass', 'pass', 'pass']);
     assert.deepEqual(evaluate(0.3), ['pass', 'inconclusive', 'inconclusive', 'inconclusive']);
     assert.deepEqual(evaluate(0.9), ['inconclusive', 'inconclusive', 'inconclusive', 'inconclusive']);
+  });
+
+  it("fails if a ledger's request ran into the timeout, but not if its client gave up earlier", () => {
+    const outcomes = [3, 1].map((waitedS) => {
+      const more = [
+        { t: (5 + waitedS) * S, type: 'store-request', ledger: 'ping', since: 5 * S + 5000, problem: 'timeout' },
+      ];
+      const getRttMs = (sentS) => (sentS >= 5 && sentS < 5.01 ? null : 1);
+      const { context } = makeProbeRun({ getRttMs, more, timeoutS: 3, delayName: 'latency' });
+      return evaluateCheck(always('ping.latency-max < 2s'), context).outcome;
+    });
+    assert.deepEqual(outcomes, ['fail', 'inconclusive']);
   });
 
   for (const rate of [1, 10]) {
