@@ -1,6 +1,6 @@
 import { partitionPoint } from '../../collections/partition-point.ts';
 import { groupBy } from '../../collections/group-by.ts';
-import { isRouter } from '../../observe/clients/router-nodes.ts';
+import { hasRouters } from '../../plan/has-routers.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { RunEvent } from '../../events/events.ts';
 import type { RoutingStage, RoutingTimers } from '../../events/routing-events.ts';
@@ -57,7 +57,7 @@ export class RoutingLog {
     this.addresses = new Map(eventsOfType('flow-started').map(({ probe, address }) => [probe, address]));
     this.disorders = groupBy(eventsOfType('flow-disordered'), ({ probe }) => probe);
     this.routeObservers = listRouteObservers(observers);
-    this.hasRouters = topology.nodes.some(isRouter);
+    this.hasRouters = hasRouters({ topology });
     this.timers = eventsOfType('routing-timers').flatMap(({ timers }) => timers);
     this.#changes = eventsOfType('routes-changed');
     this.#steps = groupBy(

@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { JITTER_RATIO } from '../../events/sample-jitter.ts';
 import type { ContainerState } from '../../lab/container/container-process.ts';
 import type { ContainerStatus, StartedNode } from '../../lab/lab.ts';
 import { isSuspended } from '../../linux/process/processes.ts';
@@ -122,9 +121,8 @@ class ObservedContainer {
     }
     if (!isTested(state)) return;
     // The interval starts when a test ends, so slow tests are further apart.
-    const intervalMs = status.check.intervalS * 1000;
-    const isLate = isOk !== last.isOk && nowMs - previousMs > intervalMs * (1 + JITTER_RATIO);
-    this.#context.limitResolution(Math.ceil(isLate ? nowMs - previousMs : intervalMs) * NS_PER_MS, paths);
+    const resolutionMs = Math.max(status.check.intervalS * 1000, isOk === last.isOk ? 0 : nowMs - previousMs);
+    this.#context.limitResolution(Math.round(resolutionMs) * NS_PER_MS, paths);
   }
 
   /** Resolves when a test that started after this call has a result, or when no such test can come. */
