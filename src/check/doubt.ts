@@ -14,10 +14,13 @@ export type Doubt =
   | { readonly type: 'unseen' }
   /** Requests succeeded, but no answer arrived for a while. */
   | { readonly type: 'wait'; readonly spans: readonly TimeSpan[] }
+  | { readonly type: 'late-answers' }
   | { readonly type: 'answer-time'; readonly afterNs: number }
+  /** At high rates, the log does not tell on which side of a window's edge a request was sent. */
+  | { readonly type: 'grouped-requests' }
   /** An episode did not end by itself. */
   | { readonly type: 'cut-off'; readonly by: CutOff['by'] }
-  | { readonly type: 'short-window'; readonly lengthNs: number }
+  | { readonly type: 'short-window'; readonly lengthNs: number; readonly resolutionNs: number }
   | { readonly type: 'no-time-limit' }
   | { readonly type: 'no-failover'; readonly step: string; readonly stableNs: number }
   | { readonly type: 'late-outage'; readonly step: string }

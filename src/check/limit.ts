@@ -19,12 +19,10 @@ export interface Widening {
   /** Null is any value. */
   readonly to: number | null;
   readonly doubt: Doubt;
-  /**
-   * Limits the widening to some checks:
-   * - tolerant: it is about events that no sample shows. A limit such as `outage == 0s` asks only for clean samples.
-   * - passing: the samples are enough for a failure, but not for a pass.
-   */
-  readonly only?: 'tolerant' | 'passing';
+  /** Set if the samples are enough for a failure, but not for a pass. */
+  readonly isPassOnly?: boolean;
+  /** Set for events that no sample shows. They do not count for a limit that asks only for clean samples, such as `== 0s`. */
+  readonly isUnsampled?: boolean;
   /** Limits the widening to checks that also accept this value. Such a check could not have failed. */
   readonly ifAccepted?: { readonly value: PartialValue; readonly subject: string };
 }
@@ -41,14 +39,16 @@ export interface LimitDecision {
 /** A limit is met only if all possible values meet it, and missed only if all of them miss it. */
 export function decideLimit(estimates: ReadonlyMap<string, Estimate>, limit: Limit): LimitDecision {
   const values = new Map([...estimates].map(([name, { value }]) => [name, value]));
-  const isMet = limit((name) => values.get(name) ?? null);
-  if (isMet === null) return { outcome: 'inconclusive', doubts: listSamplingDoubts(estimates, limit) };
+  const lookUp: SignalLookup = (name) => values.get(name) ?? null;
+  const isMet = limit(lookUp);
+  if (isMet === null) return { outcome: 'inconclusive', doubts: listSamplingDoubts(estimates, limit, lookUp) };
   for (const [name, { widenings }] of estimates) {
-    for (const widening of widenings.filter((each) => applies(each, name, estimates, limit))) {
-      values.set(name, widen(values.get(name) ?? null, widening.to));
-      if (limit((each) => values.get(each) ?? null) !== isMet) {
-        return { outcome: 'inconclusive', doubts: [[name, widening.doubt]] };
-      }
+    for (const { to, doubt, isPassOnly = false, isUnsampled = false, ifAccepted } of widenings) {
+      if (isPassOnly && isMet === false) continue;
+      if (isUnsampled && hasNoMargin(limit, lookUp, name, to)) continue;
+      if (ifAccepted !== undefined && limit(assumeAccepted(estimates, ifAccepted.subject)) !== true) continue;
+      values.set(name, widen(lookUp(name), to));
+      if (limit(lookUp) !== isMet) return { outcome: 'inconclusive', doubts: [[name, doubt]] };
     }
   }
   return { outcome: isMet === true ? 'pass' : 'fail', doubts: [] };
@@ -65,7 +65,7 @@ export function atMost(limits: Readonly<Record<string, number>>): Limit {
 
 /** Returns the values that an estimate can have, whatever its limit is. */
 export function getPossibleValues({ value, widenings }: Estimate): PartialValue {
-  return widenings.filter(({ only }) => only !== 'passing').reduce((range, { to }) => widen(range, to), value);
+  return widenings.filter(({ isPassOnly }) => isPassOnly !== true).reduce((range, { to }) => widen(range, to), value);
 }
 
 export function toUnavailable(reason: string): Estimate {
@@ -74,7 +74,7 @@ export function toUnavailable(reason: string): Estimate {
 
 /** Returns a widening with which a check can fail, but cannot pass. */
 export function preventPass(doubt: Doubt): Widening {
-  return { to: null, doubt, only: 'passing' };
+  return { to: null, doubt, isPassOnly: true };
 }
 
 function widen(value: PartialValue, to: number | null): PartialValue {
@@ -84,48 +84,40 @@ function widen(value: PartialValue, to: number | null): PartialValue {
 }
 
 /** Returns the doubts of the estimates for which an exact value could change the result, or else those of all inexact ones. */
-function listSamplingDoubts(estimates: ReadonlyMap<string, Estimate>, limit: Limit): LimitDecision['doubts'] {
+function listSamplingDoubts(
+  estimates: ReadonlyMap<string, Estimate>,
+  limit: Limit,
+  lookUp: SignalLookup,
+): LimitDecision['doubts'] {
   const inexact = [...estimates].filter(([, { value }]) => typeof value === 'object');
   const decisive = inexact.filter(([name, { value }]) => {
     const bounds = toBounds(value);
-    return (
-      bounds === undefined ||
-      [bounds.min, bounds.max].some((end) => limit(lookUpSampled(estimates, name, end)) !== null)
-    );
+    return bounds === undefined || [bounds.min, bounds.max].some((end) => limit(withValue(lookUp, name, end)) !== null);
   });
   return (decisive.length > 0 ? decisive : inexact).flatMap(([name, { doubt }]) =>
     doubt ? [[name, doubt] as const] : [],
   );
 }
 
-/** Looks up the sampled values, with another value for one estimate. */
-function lookUpSampled(
-  estimates: ReadonlyMap<string, Estimate>,
-  changed?: string,
-  value: PartialValue = null,
-): SignalLookup {
-  return (name) => (name === changed ? value : (estimates.get(name)?.value ?? null));
+function withValue(lookUp: SignalLookup, name: string, value: PartialValue): SignalLookup {
+  return (each) => (each === name ? value : lookUp(each));
 }
 
 /** A relative change that is below the precision of every limit, and above the rounding error of a number. */
 const SMALLEST_CHANGE = 1e-14;
 
-function applies(
-  { to, only, ifAccepted }: Widening,
-  name: string,
-  estimates: ReadonlyMap<string, Estimate>,
-  limit: Limit,
-): boolean {
-  const sampled = lookUpSampled(estimates);
-  const value = sampled(name);
-  if (only === 'passing' && limit(sampled) !== true) return false;
-  if (only === 'tolerant' && typeof value === 'number' && to !== null) {
-    const nearby = value + Math.sign(to - value) * Math.max(1, value) * SMALLEST_CHANGE;
-    return limit(lookUpSampled(estimates, name, nearby)) === limit(sampled);
-  }
-  if (ifAccepted === undefined) return true;
-  // The estimates of one subject change together, such as the number and the length of its outages.
-  const findAssumed = (each: string): Widening | undefined =>
-    estimates.get(each)?.widenings.find((other) => other.ifAccepted?.subject === ifAccepted.subject);
-  return limit((each) => findAssumed(each)?.ifAccepted?.value ?? sampled(each)) === true;
+/** Returns whether an estimate is exact, and the smallest move toward `to` would change the result. */
+function hasNoMargin(limit: Limit, lookUp: SignalLookup, name: string, to: number | null): boolean {
+  const value = lookUp(name);
+  if (typeof value !== 'number' || to === null) return false;
+  const nearby = value + Math.sign(to - value) * Math.max(1, value) * SMALLEST_CHANGE;
+  return limit(withValue(lookUp, name, nearby)) !== limit(lookUp);
+}
+
+/** The estimates of one subject change together, such as the number and the length of its outages. */
+function assumeAccepted(estimates: ReadonlyMap<string, Estimate>, subject: string): SignalLookup {
+  return (name) => {
+    const { value = null, widenings = [] } = estimates.get(name) ?? {};
+    return widenings.find(({ ifAccepted }) => ifAccepted?.subject === subject)?.ifAccepted?.value ?? value;
+  };
 }

@@ -19,6 +19,8 @@ import { listFlows, type Flow, type SignalLog } from './signal-log.ts';
 /** A period in which requests waited, and no answer arrived. Each end is known to within `errorNs`. */
 export interface Wait extends TimeSpan {
   readonly errorNs: number;
+  /** The latency before the wait. The service may have worked this long before the answer came. */
+  readonly usualNs: number;
 }
 
 type Answer = SentRequest & { readonly delayNs: number };
@@ -38,7 +40,7 @@ export function listWaits({ seconds, intervalNs, loggedWaits }: Flow, path: stri
     const spans = loggedWaits
       .filter(({ pairs }) => !path.endsWith(']') || pairs.includes(path))
       .map(({ since, lengthNs }) => ({ fromNs: since, toNs: since + lengthNs }));
-    return mergeSpans(spans.sort((a, b) => a.fromNs - b.fromNs)).map((span) => ({ ...span, errorNs: 0 }));
+    return mergeSpans(spans.sort((a, b) => a.fromNs - b.fromNs)).map((span) => ({ ...span, errorNs: 0, usualNs: 0 }));
   }
   const waits = knownWaits.get(seconds) ?? findWaits(seconds, intervalNs);
   knownWaits.set(seconds, waits);
@@ -60,10 +62,13 @@ function findWaits(seconds: readonly ProbeSecond[], intervalNs: number): readonl
       .filter(({ sentNs }, i, all) => sentNs !== all[i - 1]?.sentNs);
     for (const answer of answers.reverse()) {
       if (next !== undefined && isWait(getArrivalNs(next) - nextSentNs, answer.delayNs, intervalNs)) {
-        // The usual latency is not part of the wait.
-        const toNs = getArrivalNs(next) - answer.delayNs;
         const errorNs = Math.round(delayErrorNs(next.delayNs)) + next.slotNs;
-        prepend(waits, { fromNs: nextSentNs - SEND_TIME_ERROR_NS, toNs, errorNs });
+        prepend(waits, {
+          fromNs: nextSentNs - SEND_TIME_ERROR_NS,
+          toNs: getArrivalNs(next),
+          errorNs,
+          usualNs: answer.delayNs,
+        });
       }
       if (next === undefined || getArrivalNs(answer) < getArrivalNs(next)) next = answer;
       nextSentNs = answer.sentNs;
@@ -74,13 +79,12 @@ function findWaits(seconds: readonly ProbeSecond[], intervalNs: number): readonl
 
 /** Adds an earlier wait to a list in reverse order, and joins it with the waits that it reaches. */
 function prepend(reversed: Wait[], wait: Wait): void {
-  let { toNs, errorNs } = wait;
-  for (let later = reversed.at(-1); later !== undefined && later.fromNs <= toNs; later = reversed.at(-1)) {
-    toNs = Math.max(toNs, later.toNs);
-    errorNs = Math.max(errorNs, later.errorNs);
+  let joined = wait;
+  for (let later = reversed.at(-1); later !== undefined && later.fromNs <= joined.toNs; later = reversed.at(-1)) {
+    if (later.toNs > joined.toNs) joined = { ...later, fromNs: wait.fromNs };
     reversed.pop();
   }
-  reversed.push({ fromNs: wait.fromNs, toNs, errorNs });
+  reversed.push(joined);
 }
 
 /** Returns the time by which a request that was sent at `sentNs` or later had an answer, if the log shows one. */

@@ -22,6 +22,8 @@ export interface Episodes {
   readonly unseenNs: readonly number[];
   /** The greatest length of such an episode. */
   readonly gapNs: number;
+  /** The number of fault periods that are shorter than that. Simultaneous ones count once. */
+  readonly shortFaultCount: number;
   /** Set if the last episode may not have ended by itself. */
   readonly cutOff: CutOff | undefined;
 }
@@ -48,7 +50,11 @@ export function readEpisodes(expression: Expression, wanted: boolean, window: Re
   const unseenNs = phases.map((phase) =>
     Math.max(0, Math.min(gapNs, totalNs([phase])) - longestNs(listOverlapping(possible, phase))),
   );
-  const episodes = { window, truth, delayed, waits, unseenNs, gapNs };
+  const shortFaults = listFaultPeriods(log.times).filter(
+    (period) => totalNs([period]) < gapNs && overlapsAny([window], period),
+  );
+  const shortFaultCount = mergeSpans(shortFaults.sort((a, b) => a.fromNs - b.fromNs)).length;
+  const episodes = { window, truth, delayed, waits, unseenNs, gapNs, shortFaultCount };
   const cutOff = findCutOff(episodes, log.times);
   const earlier = cutOff === undefined ? window : withoutRequestsInFlight(expression, window, log);
   const isInFlight = earlier.toNs < window.toNs && readEpisodes(expression, wanted, earlier, log).cutOff === undefined;
@@ -98,8 +104,8 @@ function findCutOff({ window, truth, delayed, waits }: Omit<Episodes, 'cutOff'>,
 function classifyEnd(endNs: number, times: RunTimes): CutOff['by'] {
   if (endNs === times.endNs) return 'run';
   const faults = listFaultPeriods(times);
-  if (faults.some(({ fromNs, toNs }) => fromNs <= endNs && endNs < toNs)) return 'other-fault';
-  return faults.some(({ toNs }) => toNs === endNs) ? 'fault-end' : 'window';
+  if (faults.some(({ toNs }) => toNs === endNs)) return 'fault-end';
+  return faults.some(({ fromNs }) => fromNs === endNs) ? 'other-fault' : 'window';
 }
 
 /** On a lossy link, a window can end during one of many short episodes. */

@@ -33,7 +33,10 @@ export function readChanges(
     timing.average === undefined
       ? withoutInconclusiveProblems(readSampledChanges(path, window, timing.resolutionNs, log), timing, expression)
       : readAverageChanges(path, window, timing, log);
-  const completed = withSlowRequests(logged, path, expression, window, log);
+  const completed = [
+    ...withSlowRequests(logged, path, expression, window, log),
+    ...listUnsampledEnd(path, logged, timing, log),
+  ];
   const changes = log.countsWaits === true ? withWaitsAsFailures(completed, path, timing, window) : completed;
   const inFlightFromNs = findInFlightStartNs(changes, timing, window, log);
   return changes.map((change) =>
@@ -54,10 +57,11 @@ export function readChangesAt(
   log: SignalLog,
 ): readonly SignalChange[] {
   const timing = getSignalTiming(path, log);
-  const { kind, resolutionNs, lagNs, average } = timing;
+  const { kind, resolutionNs, lagNs, average, probe } = timing;
   const moment = { fromNs: atNs, toNs: atNs + 1 };
   const logged = readSampledChanges(path, moment, Math.max(resolutionNs, lagNs), log);
   const changes = withoutInconclusiveProblems(logged, timing, expression);
+  if (probe === undefined) return [...changes, ...listUnsampledEnd(path, changes, timing, log)];
   if (average === undefined)
     return withSlowRequests(changes, path, expression, { ...moment, toNs: atNs + resolutionNs }, log);
   // The second that ends at this moment can differ from both of the fixed seconds that it overlaps.
@@ -97,7 +101,7 @@ function withWaitsAsFailures(
   if (probe === undefined || !['answered', 'ok', 'loss', 'problem'].includes(kind ?? '')) return changes;
   // A logged wait may join those of several pairs, so it is not certain for each of them.
   const value = isRequestResult(timing) && probe.loggedWaits.length === 0 ? false : null;
-  const replacements = listOverlapping(listWaits(probe, path), window).map(({ fromNs, toNs, errorNs }) => ({
+  const replacements = listOverlapping(listWaits(probe, path), window).map(({ fromNs, toNs, errorNs, usualNs }) => ({
     start: {
       ...toExactChange(path, value, fromNs),
       earliestNs: getEarliestChangeNs(fromNs, probe.intervalNs + errorNs, window),
@@ -105,11 +109,24 @@ function withWaitsAsFailures(
     end: {
       atNs: toNs,
       sampledNs: toNs,
-      earliestNs: Math.max(fromNs + 1, toNs - probe.intervalNs - errorNs),
+      earliestNs: Math.max(fromNs + 1, toNs - usualNs - probe.intervalNs - errorNs),
       latestNs: toNs + errorNs,
     },
   }));
   return replacePeriods(changes, replacements);
+}
+
+/** A run that was cut short has no final poll, so an observer's signal may have changed since its last sample. */
+function listUnsampledEnd(
+  path: string,
+  changes: readonly SignalChange[],
+  { probe, resolutionNs }: SignalTiming,
+  log: SignalLog,
+): readonly SignalChange[] {
+  const { reason, endNs } = log.times;
+  const lastNs = Math.max(changes.at(-1)?.atNs ?? -Infinity, listPolls(path, log).at(-1)?.since ?? -Infinity);
+  if (reason === 'completed' || probe !== undefined || lastNs >= endNs) return [];
+  return [{ ...toExactChange(path, null, endNs + 1), earliestNs: Math.max(endNs - resolutionNs, lastNs) + 1 }];
 }
 
 /** Dates each change between the sample that showed it and the previous sample. */

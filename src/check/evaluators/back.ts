@@ -98,6 +98,7 @@ function listUnproven(
   const recoveredNs = fromNs + recovery.high;
   const minStableNs = Math.max(1, check.holdNs, getStalenessNs(check.expression, context));
   if (toNs < fromNs + check.withinNs) return [{ type: 'early-end', toNs: fromNs + check.withinNs }];
+  if (toNs === context.times.endNs && context.times.reason !== 'completed') return [{ type: 'early-end', toNs }];
   if (toNs - recoveredNs < minStableNs) {
     return [{ type: 'short-recovery', stableNs: toNs - recoveredNs, neededNs: minStableNs, ending }];
   }

@@ -15,7 +15,7 @@ import { explainDoubts } from '../explain/explain-doubt.ts';
 import { formatNs } from '../format.ts';
 import { atMost, preventPass, type Widening } from '../limit.ts';
 import { findFaultBoundaryAt, findNextFaultBoundary } from '../log/run-times.ts';
-import { dateRecoveryByAnswer, toLaterWait, toUnseenOutage } from '../measures/recovery-time.ts';
+import { dateRecoveryByAnswer, toLaterWait, toUnseenOutage, type RecoveryTime } from '../measures/recovery-time.ts';
 import { resolveBoundary } from '../windows.ts';
 import { listMissingFailovers, listUntouchedSignals } from './failover.ts';
 import { toOpenQuestion, type Question } from './question.ts';
@@ -93,7 +93,7 @@ function listHiddenOutages(
 function findSamplingDoubt(
   { expression, withinNs }: EventuallyCheck,
   truth: Truth,
-  firstHeld: Bounds,
+  firstHeld: RecoveryTime,
   { fromNs, holdNs, keptNs, wasTrue }: HoldRule,
   context: CheckContext,
 ): Doubt {
@@ -101,7 +101,8 @@ function findSamplingDoubt(
   const spans = truth.doubts.filter((span) => span.fromNs <= window.toNs);
   const doubt = { type: 'samples', window, truth, spans } as const;
   if (spans.some(({ cause, signals }) => cause !== 'timing' || signals.length > 1)) return doubt;
-  const isNearLimit = firstHeld.high - firstHeld.low <= 2 * getSlowestNs(expression, context);
+  const isNearLimit =
+    firstHeld.waits.length > 0 || firstHeld.high - firstHeld.low <= 2 * getSlowestNs(expression, context);
   if (isNearLimit) return { ...doubt, quantity: { ...firstHeld, unit: 'ns' } };
   return wasTrue === false ? doubt : { type: 'old-value', neededNs: keptNs };
 }

@@ -13,12 +13,12 @@ import type { LimitDecision } from '../limit.ts';
 import { describeRunEnd, type RunTimes } from '../log/run-times.ts';
 import { longestNs, mergeSpans } from '../time-spans.ts';
 import { adviseFinerSamples, findCoarsestSignal } from './advice.ts';
-import { explainGaps, explainSamples, explainUnanswered } from './explain-samples.ts';
+import { explainGaps, explainSamples, explainUnanswered, GROUPED_REQUESTS } from './explain-samples.ts';
 
 const CUT_OFFS: Readonly<Record<CutOff['by'], string>> = {
   // A run ends soon after its `ready` conditions are true again, even if a check still waits for something else.
   run: "the lab had not recovered when the run ended, so the outage can have any length. Add the healthy state to 'ready', or make 'recovery' longer",
-  'fault-end': 'the condition lasted until the fault ended, so this is not a failover. Make the fault longer',
+  'fault-end': 'the condition lasted until a fault ended, so this is not a failover. Make the fault longer',
   'other-fault':
     'another fault ended the window while the condition was still true. Leave more time between the faults',
   window: 'the condition lasted until the step ended. Make the step longer',
@@ -48,12 +48,16 @@ export function explainDoubt(doubt: Doubt, expression: Expression, log: SignalLo
       return `an outage can lie between two samples of ${findCoarsestSignal(expression, log)}, which are ${formatNs(getSampleGapNs(expression, log) + 1)} apart, so they cannot prove this limit. ${adviseFinerSamples(expression, log)}`;
     case 'wait':
       return `${formatList(listFlows(expression, log).map(({ id }) => id))} got no answer for up to ${formatNs(longestNs(doubt.spans))}, while requests waited within their timeout. Lower the probe's 'timeout', so that they count as failed`;
+    case 'grouped-requests':
+      return GROUPED_REQUESTS;
+    case 'late-answers':
+      return "requests from this window succeeded, but their answers came only after it. End the window earlier by the probe's 'timeout', or lower that";
     case 'answer-time':
       return `the first request that succeeded was sent in time, but its answer came after ${formatNs(doubt.afterNs)}. Add the probe's latency to 'within'`;
     case 'cut-off':
       return CUT_OFFS[doubt.by];
     case 'short-window':
-      return `the outage lasted until its window ended, and the window (${formatNs(doubt.lengthNs)}) is too short to exceed the limit. Make the window longer than the limit`;
+      return `the outage lasted until its window ended, and the window (${formatNs(doubt.lengthNs)}) is too short to exceed the limit. Make the window longer than the limit plus the resolution (${formatNs(doubt.resolutionNs)})`;
     case 'no-time-limit':
       return "the last episode had not ended at the end of the window, and the check has no time limit. Make the window longer, or also limit the 'longest' episode";
     case 'no-failover': {
@@ -63,7 +67,7 @@ export function explainDoubt(doubt: Doubt, expression: Expression, log: SignalLo
     case 'late-outage':
       return `the condition first failed after another fault had started or ended, so the outage may be a late effect of step '${doubt.step}'. Test the two faults in separate runs`;
     case 'short-recovery':
-      return `the recovery was observed for only ${formatNs(doubt.stableNs)} before ${doubt.ending}, but it must last at least ${formatNs(doubt.neededNs)}. Make the step or 'recovery' longer`;
+      return `the recovery was observed for only ${formatNs(doubt.stableNs)} before ${doubt.ending}, which is ${formatNs(doubt.neededNs - doubt.stableNs)} less than 'hold' and the signal's resolution require. Make the step or 'recovery' longer`;
     case 'old-value':
       return `the condition may already have been true before the window, and did not certainly stay true for ${formatNs(doubt.neededNs)}. To test a recovery, use 'back'`;
     case 'early-end':
@@ -74,7 +78,7 @@ export function explainDoubt(doubt: Doubt, expression: Expression, log: SignalLo
       return `evaluated only ${formatNs(doubt.afterNs)} after the last fault, but its signals lag by up to ${formatNs(doubt.neededNs)}: make 'recovery' longer`;
     case 'changed-with-step': {
       const text = printExpression(expression);
-      return `${text} changed when the step started. To read the value before the step, write '${text} at ${doubt.moment}' in the check. Otherwise, use a later moment`;
+      return `${text} changed when the step started. To read the value before the step, write '${expression.type === 'signal' ? text : 'SIGNAL'} at ${doubt.moment}' in the check. Otherwise, use a later moment`;
     }
     case 'early-total':
       return "a ledger's total is known only at the end of the run, and may have been different before. Check it with 'at: run.end'";

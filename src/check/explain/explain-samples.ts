@@ -13,12 +13,18 @@ import { overlapsAny, totalNs } from '../time-spans.ts';
 import { adviseFinerSamples } from './advice.ts';
 import { explainSilence } from './explain-silence.ts';
 
+export const GROUPED_REQUESTS =
+  "at this rate, chaos stores latencies in groups of 100 ms, and the result depends on a group that crosses an edge of the window. Lower the probe's 'rate' to 200/s";
+
 /** Explains why the samples do not decide a check. Missing data goes before the timing of changes. */
 export function explainSamples(doubt: SamplingDoubt, expression: Expression, log: SignalLog): string {
   const { truth, spans, quantity } = doubt;
   const short = spans.find(({ cause }) => cause === 'short-window');
   if (short !== undefined) {
     const [length, resolution] = [totalNs([short]), getStalenessNs(expression, log)].map(formatNs);
+    if (getStalenessNs(expression, log) > getSlowestNs(expression, log)) {
+      return `the window (${length}) is shorter than the ${resolution} that the probe's 'ok' covers. Make the window longer, or lower 'over'`;
+    }
     return `the window (${length}) is shorter than the signal's resolution (${resolution}), so it may contain no sample. Make the window longer`;
   }
   const gaps = spans.filter(({ cause }) => cause === 'no-data');
@@ -46,7 +52,7 @@ export function explainGaps(gaps: readonly TimeSpan[], expression: Expression, l
   const amount = Number.isFinite(totalNs(gaps)) ? formatNs(totalNs(gaps)) : 'the rest';
   const silence = explainSilence(expression, gaps, log);
   const cause = `no data for ${amount} of the window${silence}`;
-  if (fromNs >= times.endNs) {
+  if ((times.reason === 'completed' ? fromNs : toNs) >= times.endNs) {
     return `${cause}, because ${describeRunEnd(times)}${times.reason === 'completed' ? ". Make 'recovery' longer" : ''}`;
   }
   if (fromNs === 0) return `${cause}; to start the timeline after the first value, add a condition under 'ready'`;
@@ -101,6 +107,8 @@ function explainTiming({ fromNs, toNs, signals }: DoubtfulSpan, expression: Expr
     const advice = average.kind === 'loss' ? "Check the probe's 'ok' with 'over: 1s'" : "Limit a measure such as 'p99'";
     return `the result depends on where a second begins: the reported seconds before and after ${formatNs(toNs)} do not decide it for a second that spans both. ${advice}`;
   }
+  if (average?.probe?.seconds.some(({ delaySlotNs = 0 }) => delaySlotNs >= toNs - fromNs) === true)
+    return GROUPED_REQUESTS;
   if (signals.length > 1) {
     return `${formatList(signals.slice(0, 4))} changed too close together at about ${formatNs(fromNs)} to know their order (resolution ${resolution}). ${adviseFinerSamples(expression, log)}`;
   }

@@ -9,7 +9,7 @@ import { getSlowestNs } from '../bounds/signal-log.ts';
 import type { CheckContext } from '../check-context.ts';
 import { explainDoubt } from '../explain/explain-doubt.ts';
 import { getPossibleValues, type Estimate, type Widening } from '../limit.ts';
-import { totalNs } from '../time-spans.ts';
+import { longestNs, totalNs } from '../time-spans.ts';
 import { estimateEpisodes, listHiddenTime } from './episode-estimates.ts';
 import { getUnitFactor } from './measure-bounds.ts';
 import { createUnknownValue, toMeasureBounds, type Measurement } from './measurement.ts';
@@ -19,22 +19,32 @@ import { countRequestShare } from './request-share.ts';
 interface BothSides {
   readonly episodes: Episodes;
   readonly opposite: Episodes | undefined;
+  /** 'higher' if the condition is the healthy state. */
+  readonly better: PlannedMeasure['better'];
 }
 
 interface RawMeasurement extends Pick<Measurement, 'value' | 'resolution' | 'unit'> {
   readonly estimate: Estimate;
+  readonly notes?: readonly string[];
 }
+
+const SHARE_NOTE =
+  "this is a share of requests, and misses outages between them or within their timeout. Measure 'time' to include those";
 
 export function measureCondition(planned: PlannedMeasure, window: TimeSpan, context: CheckContext): Measurement {
   const { form, expression } = planned;
   const better = context.getDirection({ ...planned, form: 'time' });
   const episodes = readEpisodes(expression, true, window, context);
   const needsOpposite = better !== 'lower' && (form === 'time' || form === 'percent');
-  const sides = { episodes, opposite: needsOpposite ? readEpisodes(expression, false, window, context) : undefined };
+  const sides = {
+    better,
+    episodes,
+    opposite: needsOpposite ? readEpisodes(expression, false, window, context) : undefined,
+  };
   const raw = form === 'percent' ? measurePercent(planned, sides, context) : measureEpisodes(planned, sides, context);
   if (raw === undefined) return createUnknownValue('the condition had no value in this window');
 
-  const unfinished = form === 'count' ? [] : listUnfinished(planned, better, sides, context);
+  const unfinished = form === 'count' ? [] : listUnfinished(planned, sides, context);
   // A healthy state need not end, so the number of its episodes is exact.
   const others = form === 'count' && better === 'higher' ? [] : raw.estimate.widenings;
   const estimate = { ...raw.estimate, widenings: [...unfinished, ...others] };
@@ -46,7 +56,7 @@ export function measureCondition(planned: PlannedMeasure, window: TimeSpan, cont
     bounds: toMeasureBounds({ low: min, high: max }, getUnitFactor(raw)),
     n: episodes.truth.seen.length,
     window: null,
-    notes: unfinished.map(({ doubt }) => explainDoubt(doubt, expression, context)),
+    notes: [...unfinished.map(({ doubt }) => explainDoubt(doubt, expression, context)), ...(raw.notes ?? [])],
     ...(unfinished.length > 0 && { status: 'partial' }),
     ...(typeof estimate.value === 'number' && min < max && unfinished.length === 0 && { hasCleanSamples: true }),
     estimate,
@@ -73,7 +83,15 @@ function measurePercent(planned: PlannedMeasure, sides: BothSides, context: Chec
   const base = { resolution: Math.min(100, (100 * getErrorNs(planned, sides, context)) / knownNs), unit: '%' };
   const share = countRequestShare(planned.expression, sides.episodes, context);
   if (share !== undefined) {
-    return { ...base, value: 100 * share.seen, estimate: { value: fromBounds(share.low, share.high), widenings: [] } };
+    const { shortFaultCount, waits, gapNs } = sides.opposite ?? sides.episodes;
+    const mayHideOutages = shortFaultCount > 0 || longestNs(waits) > 3 * gapNs;
+    const notes = mayHideOutages ? [SHARE_NOTE] : [];
+    return {
+      ...base,
+      notes,
+      value: 100 * share.seen,
+      estimate: { value: fromBounds(share.low, share.high), widenings: [] },
+    };
   }
   const { low, high, seen } = getTotal(truth);
   const lengthNs = totalNs([window]);
@@ -88,13 +106,14 @@ function measurePercent(planned: PlannedMeasure, sides: BothSides, context: Chec
   };
 }
 
-/** An outage that no sample shows also shortens the uptime. */
-function listHiddenOpposite({ opposite }: BothSides): ReturnType<typeof listHiddenTime> {
+/** An outage that no sample shows also shortens the uptime. A condition of unknown direction may be one. */
+function listHiddenOpposite({ opposite, better }: BothSides): ReturnType<typeof listHiddenTime> {
   if (opposite === undefined || opposite.window.toNs === Infinity) return [];
   const lengthNs = totalNs([opposite.window]);
   return listHiddenTime('time', [opposite]).map((widening) => ({
     ...widening,
     to: Math.max(0, lengthNs - widening.to),
+    isPassOnly: better === undefined,
   }));
 }
 
@@ -111,8 +130,7 @@ function getErrorNs({ form, expression }: PlannedMeasure, { episodes }: BothSide
  */
 function listUnfinished(
   { form, window }: PlannedMeasure,
-  better: PlannedMeasure['better'],
-  { episodes, opposite }: BothSides,
+  { episodes, opposite, better }: BothSides,
   { times }: CheckContext,
 ): readonly Widening[] {
   const isUptime = form === 'percent' && better === 'higher';

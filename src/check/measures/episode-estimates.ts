@@ -30,9 +30,23 @@ export function estimateEpisodes(
     doubt: { type: 'samples', window, truth, spans: truth.doubts, quantity },
     widenings: [
       ...listCutOffs(form, periods, expression, log),
-      ...(form === 'count' ? [] : listHiddenTime(form, periods)),
+      ...(form === 'count' ? listMissedFaults(periods, bounds.high) : listHiddenTime(form, periods)),
+      ...listLateAnswers(periods),
     ],
   };
+}
+
+/** Each fault that fits between two samples can have caused an episode of its own. */
+function listMissedFaults(periods: readonly Episodes[], sampledCount: number): readonly Widening[] {
+  const to = sumBy(periods, ({ shortFaultCount }) => shortFaultCount);
+  return to > sampledCount ? [{ to, doubt: { type: 'unseen' }, isUnsampled: sampledCount === 0 }] : [];
+}
+
+/** Requests that were answered only after the window do not show that the service worked in it. */
+function listLateAnswers(periods: readonly Episodes[]): readonly Widening[] {
+  const wasSeen = periods.some(({ truth }) => truth.seen.length > 0);
+  const hasVanished = periods.every(({ delayed }) => delayed.seen.length + delayed.unknown.length === 0);
+  return wasSeen && hasVanished ? [{ to: 0, doubt: { type: 'late-answers' } }] : [];
 }
 
 /** Adds the time that no failed sample shows. */
@@ -51,8 +65,8 @@ export function listHiddenTime(
   return [
     ...(waits.length === 0
       ? []
-      : [{ to: withWaitsNs, doubt: { type: 'wait', spans: waits }, only: 'tolerant' } as const]),
-    { to: withUnseenNs, doubt: { type: 'unseen' }, only: 'tolerant' },
+      : [{ to: withWaitsNs, doubt: { type: 'wait', spans: waits }, isUnsampled: true } as const]),
+    { to: withUnseenNs, doubt: { type: 'unseen' }, isUnsampled: true },
   ];
 }
 
@@ -71,7 +85,7 @@ function listCutOffs(
   const windows = periods.map(({ window }) => window);
   const lengthNs = totalNs(windows);
   const subject = `${printExpression(expression)} ${windows[0]?.fromNs} ${lengthNs}`;
-  const open = { to: Infinity, only: 'passing' } as const;
+  const open = { to: Infinity, isPassOnly: true } as const;
   const isWaitOnly = periods.every(({ truth }) => truth.may.length === 0);
   if (form === 'count') {
     // A check that demands an episode, such as `takeovers == 1`, does not expect it to end.
@@ -81,8 +95,9 @@ function listCutOffs(
     return [{ ...open, doubt, ifAccepted }];
   }
   if (cutOff.by === 'run') {
-    return [{ ...open, doubt: { type: 'cut-off', by: 'run' }, ...(isWaitOnly && { only: 'tolerant' }) }];
+    return [{ ...open, doubt: { type: 'cut-off', by: 'run' }, isUnsampled: isWaitOnly }];
   }
-  const ifAccepted = { value: lengthNs - getSlowestNs(expression, log), subject };
-  return [{ ...open, doubt: { type: 'short-window', lengthNs }, ifAccepted }];
+  const resolutionNs = getSlowestNs(expression, log);
+  const ifAccepted = { value: lengthNs - resolutionNs, subject };
+  return [{ ...open, doubt: { type: 'short-window', lengthNs, resolutionNs }, ifAccepted }];
 }

@@ -14,7 +14,8 @@ import { bindEarlierValues } from '../bounds/earlier-values.ts';
 import { getSignalTiming, type Flow } from '../bounds/signal-log.ts';
 import { countUnanswered, hasHeavyLoss } from '../bounds/slow-requests.ts';
 import { readSignal } from '../bounds/truth.ts';
-import { collectRequests, listSeconds } from '../log/probe-log.ts';
+import { collectRequests, listRequests, listSeconds } from '../log/probe-log.ts';
+import { findFaultBoundaryAt } from '../log/run-times.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import { spansWhere, totalNs } from '../time-spans.ts';
 import { formatList, formatNs } from '../format.ts';
@@ -58,8 +59,15 @@ export function measureLatency(
   }
   const findQuantile = createQuantileFinder(planned, quantile, delayCounts, window, context);
   // In the best case, each slow request just missed the timeout. In the worst case, all doubtful ones took forever.
-  const best = findQuantile([flow.timeoutNs + 1, slow]);
-  const worst = findQuantile([Infinity, slow + unclear + (countsLoss(flow, window) ? lost : 0)]);
+  const timedOut = [flow.timeoutNs + 1, slow] as const;
+  const endless = [Infinity, slow + unclear + (countsLoss(flow, window) ? lost : 0)] as const;
+  const best = findQuantile([timedOut]);
+  const worst = findQuantile([endless]);
+  const crossing = listCrossingAnswers(flow, window, context);
+  const withCrossing = [
+    findQuantile([timedOut, ...crossing.filter(([delayNs]) => delayNs < best.delayNs)]),
+    findQuantile([endless, ...crossing.filter(([delayNs]) => delayNs > worst.delayNs)]),
+  ];
   const ends = [best, worst].flatMap(({ value, error }) => [value - error, value + error]);
   // The requests in a gap could have had any latency.
   const isObserved = readSignal(`${flow.id}.answered`, plannedWindow, context).every(({ value }) => value !== null);
@@ -83,6 +91,7 @@ export function measureLatency(
     n,
     window,
     notes,
+    widenings: withCrossing.map(({ value }) => ({ to: value, doubt: { type: 'grouped-requests' } })),
   };
 }
 
@@ -92,6 +101,20 @@ function countsLoss(flow: Flow, window: TimeSpan): boolean {
     hasHeavyLoss(flow, window) ||
     listSeconds(flow.seconds, window).some(({ sent, received }) => sent > 0 && received === 0)
   );
+}
+
+type DelayCount = readonly [delayNs: number, count: number];
+
+/** Lists the answers in the slots that cross an edge of the window. "Cause before effect" excuses the slot of a fault's start. */
+function listCrossingAnswers(
+  { seconds }: Flow,
+  { fromNs, toNs }: TimeSpan,
+  { times }: CheckContext,
+): readonly DelayCount[] {
+  const edges = findFaultBoundaryAt(times, toNs)?.edge === 'start' ? [fromNs] : [fromNs, toNs];
+  return edges
+    .flatMap((ns) => listRequests(seconds, { fromNs: ns, toNs: ns }))
+    .flatMap(({ delayNs, count }) => (delayNs === null ? [] : [[delayNs, count] as const]));
 }
 
 interface QuantileSample {
@@ -108,7 +131,7 @@ function createQuantileFinder(
   delayCounts: ReadonlyMap<number, number>,
   window: TimeSpan,
   context: CheckContext,
-): (further: readonly [delayNs: number, count: number]) => QuantileSample {
+): (further: readonly DelayCount[]) => QuantileSample {
   const { expression, constants } = bindEarlierValues(planned.expression, window.fromNs, context);
   const evaluateDelay = (delayNs: number): number => {
     const value = evaluate(expression, (path) => constants?.get(path)?.seen ?? delayNs);
@@ -116,7 +139,7 @@ function createQuantileFinder(
     return value;
   };
   return (further) => {
-    const sorted = [...delayCounts, further]
+    const sorted = [...delayCounts, ...further]
       .filter(([, count]) => count > 0)
       .map(([delayNs, count]) => ({ delayNs, count, value: evaluateDelay(delayNs) }))
       .sort((a, b) => a.value - b.value);

@@ -19,7 +19,7 @@ export function toEstimate(measure: BoundedMeasure): Estimate {
   const { bounds: _, ...sampled } = measure;
   return {
     value: toExpressionValue(sampled),
-    widenings: [range.min, range.max].map((to) => ({ to, doubt: { type: 'unseen' }, only: 'tolerant' })),
+    widenings: [range.min, range.max].map((to) => ({ to, doubt: { type: 'unseen' }, isUnsampled: true })),
   };
 }
 

@@ -2,6 +2,7 @@ import { maxOf } from '../../collections/lists.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import type { WindowBoundary } from '../../plan/plan.ts';
 import type { Expression, SignalValue } from '../../scenario/expression/ast.ts';
+import { findEarlierValues } from '../../scenario/expression/operands.ts';
 import { toOneValue } from '../../scenario/expression/partial-value.ts';
 import { getCurrentPaths } from '../bounds/earlier-terms.ts';
 import { readValueAt } from '../bounds/earlier-values.ts';
@@ -35,7 +36,11 @@ export function estimateMoment(expression: Expression, at: WindowBoundary, conte
       : readMoment(expression, atNs, context);
   if (seen === null) return { found: false, reason: explainMissingValue(expression, context, atNs), window };
   const doubt = { type: 'unsteady', atNs, isMissing: possible.includes(null) } as const;
-  const widenings = [...listMissedEnd(at, times), ...listStaleEnd(expression, atNs, context)];
+  const widenings = [
+    ...listMissedEnd(at, times),
+    ...listChangeWithStep(expression, at, possible, context),
+    ...listStaleEnd(expression, atNs, context),
+  ];
   return { found: true, window, seen, estimate: { value: toOneValue(possible), doubt, widenings } };
 }
 
@@ -44,6 +49,21 @@ function listMissedEnd({ of, edge }: WindowBoundary, times: RunTimes): readonly 
   const isAtEnd = (of === 'run' || of === 'recovery') && edge === 'end';
   if (!isAtEnd || times.reason === 'completed') return [];
   return [{ to: null, doubt: { type: 'unavailable', reason: `${describeRunEnd(times)} before this time` } }];
+}
+
+/** The value at `STEP.start` includes the step's immediate effect, although it reads like the value before the step. */
+function listChangeWithStep(
+  expression: Expression,
+  at: WindowBoundary,
+  possible: readonly SignalValue[],
+  context: CheckContext,
+): readonly Widening[] {
+  if (at.edge !== 'start' || at.offsetNs !== 0 || findEarlierValues(expression).length > 0) return [];
+  const moment = `${at.of}.start`;
+  const before = readValueAt(expression, { ...at, text: moment }, context).seen;
+  return before === null || possible.includes(before)
+    ? []
+    : [{ to: null, doubt: { type: 'changed-with-step', moment } }];
 }
 
 /** The run can end before the signals show the last start or end of a fault before `atNs`. */

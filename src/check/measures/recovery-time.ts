@@ -32,7 +32,7 @@ export function dateRecoveryByAnswer(
     const answerNs = before !== true && after === true ? findFirstAnswerNs(flow, sentNs) : undefined;
     if (answerNs === undefined) return [];
     const afterNs = answerNs - window.fromNs;
-    return [{ to: afterNs, doubt: { type: 'answer-time', afterNs }, only: 'passing' }];
+    return [{ to: afterNs, doubt: { type: 'answer-time', afterNs }, isPassOnly: true }];
   });
   // One more request can get through while the fault takes effect.
   const latestStartNs = sentNs + getSampleGapNs(expression, log);
@@ -57,10 +57,10 @@ export function dateRecoveryByAnswer(
 
 /** Returns the widening for an outage that ended before the first sample. */
 export function toUnseenOutage(expression: Expression, log: SignalLog): Widening {
-  return { to: getSampleGapNs(expression, log), doubt: { type: 'unseen' }, only: 'passing' };
+  return { to: getSampleGapNs(expression, log), doubt: { type: 'unseen' }, isPassOnly: true };
 }
 
 /** Returns the widening for a later wait, which may be an outage or only a slow answer. */
 export function toLaterWait(wait: TimeSpan, fromNs: number): Widening {
-  return { to: wait.toNs - fromNs, doubt: { type: 'wait', spans: [wait] }, only: 'passing' };
+  return { to: wait.toNs - fromNs, doubt: { type: 'wait', spans: [wait] }, isPassOnly: true };
 }

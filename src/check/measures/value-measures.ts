@@ -1,11 +1,8 @@
 /** The measures of a number or a state. */
 import { maxOf, minOf, sumBy } from '../../collections/lists.ts';
 import type { PlannedMeasure } from '../../plan/plan.ts';
-import { findEarlierValues } from '../../scenario/expression/operands.ts';
 import { toBounds } from '../../scenario/expression/partial-value.ts';
-import { readValueAt } from '../bounds/earlier-values.ts';
 import type { Segment } from '../bounds/segments.ts';
-import { readMoment } from '../bounds/truth.ts';
 import type { CheckContext } from '../check-context.ts';
 import { getExpressionUnit } from './display-unit.ts';
 import { getPerSecondNotes, listHiddenPackets, withInlinedSignals } from './latency-measures.ts';
@@ -66,7 +63,6 @@ export function measurePointValue(planned: PlannedMeasure, context: CheckContext
   if (!moment.found) return createUnknownValue(moment.reason, moment.window);
   const { window, seen: value, estimate } = moment;
   const isPartial = typeof value === 'number' ? estimate.value === null : estimate.value !== value;
-  const doubt = { type: 'changed-with-step', moment: planned.window.text } as const;
   const base = {
     resolution: null,
     n: 1,
@@ -74,17 +70,9 @@ export function measurePointValue(planned: PlannedMeasure, context: CheckContext
     status: isPartial ? 'partial' : 'exact',
     notes: isPartial ? ['the value may have changed between the last sample and this time'] : [],
     estimate,
-    widenings: changesWithStep(planned, window.toNs, context) ? [{ to: null, doubt }] : [],
   } as const;
   if (typeof value !== 'number') return { ...base, value, unit: '' };
   const { factor, unit } = getExpressionUnit(planned.expression, context.histories);
   const { min: low = -Infinity, max: high = Infinity } = toBounds(estimate.value) ?? {};
   return { ...base, value: value * factor, bounds: toMeasureBounds({ low, high }, factor), unit };
-}
-
-/** `value` with `at: STEP.start` includes the step's immediate effect, although it reads like the value before the step. */
-function changesWithStep({ expression, window }: PlannedMeasure, atNs: number, context: CheckContext): boolean {
-  if (window.to.edge !== 'start' || findEarlierValues(expression).length > 0) return false;
-  const before = readValueAt(expression, { ...window.to, text: '' }, context).seen;
-  return before !== null && !readMoment(expression, atNs, context).possible.includes(before);
 }

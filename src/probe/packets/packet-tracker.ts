@@ -72,7 +72,7 @@ export interface PacketTrackerSink {
   /** Called for the first packet that arrives after its bucket was closed with a loss. */
   onLateArrival?(bucketStartNs: number, knownNs: number): void;
   /** With `skipsBuckets`, called for a packet that took much longer than the one before. */
-  onWait?(sentNs: number, extraNs: number, knownNs: number): void;
+  onWait?(sentNs: number, delayNs: number, knownNs: number): void;
 }
 
 interface OpenPacketBucket {
@@ -264,7 +264,7 @@ export class PacketTracker {
   #reportWait(sequence: number, knownNs: number): void {
     const delayNs = this.#packets.getDelayNs(sequence);
     if (isWait(delayNs, this.#lastDelayNs, this.#options.intervalNs ?? 0)) {
-      this.#sink.onWait?.(this.#packets.getSentNs(sequence), delayNs - this.#lastDelayNs, knownNs);
+      this.#sink.onWait?.(this.#packets.getSentNs(sequence), delayNs, knownNs);
     }
     this.#lastDelayNs = delayNs;
   }

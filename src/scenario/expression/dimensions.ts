@@ -59,7 +59,10 @@ export function assertSameType(
 /** A state or text such as `true` or `1` needs quotes, because it would otherwise be a boolean or a number. */
 function suggestQuotes(signal: TypedExpression, literal: TypedExpression): string | undefined {
   if (signal.type !== 'state' || !['boolean', 'quantity'].includes(literal.expression.type)) return undefined;
-  return `to compare with a state or a text, put the value in quotes: "${printExpression(literal.expression)}"`;
+  const text = printExpression(literal.expression);
+  // The spelling of a number, such as 3.10, is lost at this point.
+  const example = text.includes('.') ? 'for example "3.10", or "${name}" for a parameter' : `"${text}"`;
+  return `to compare with a state or a text, put the value in quotes: ${example}`;
 }
 
 /** The quotient of two counts is a plain number, and that of two other values of one type is a ratio. */

@@ -220,5 +220,7 @@ class IssueReporter {
 
 function getQuoteHint(expectedType: string, text: string | undefined): string | undefined {
   if (text === undefined || text === '' || expectedType !== 'a string') return undefined;
+  const [, param] = /^\$([\w-]+)$/u.exec(text) ?? [];
+  if (param !== undefined) return `to use the parameter as a string, write '\${${param}}'`;
   return `YAML does not read ${text} as a string; put it in quotes: '${text}'`;
 }

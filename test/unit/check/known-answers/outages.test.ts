@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { evaluateCheck } from '../../../../src/check/evaluate-check.ts';
 import { createCheckContext } from '../../../../src/check/evaluate-run.ts';
-import { after, always, back, during, edge, eventually, makeMeasure, makeRun, onMeasures } from '../make-run.ts';
+import { after, always, back, during, edge, eventually, makeMeasure, makeRun, never, onMeasures } from '../make-run.ts';
 import { makeProbeRun } from '../probe-run.ts';
 import { createDice, seeds } from '../reference/world.ts';
 
@@ -37,8 +37,10 @@ const SOURCES = {
     const getRttMs = (sentS) => (sentS >= CUT_S[0] && sentS < upS ? null : 0.2);
     return { up: 'ping.answered', ...makeProbeRun({ ...RUN, ...probe, getRttMs }) };
   },
-  'packets that wait in a queue'({ upS, ...probe }) {
-    const getRttMs = (sentS) => 0.2 + (sentS >= CUT_S[0] && sentS < upS ? 1000 * (upS - sentS) : 0);
+  'packets that wait in a queue'({ upS, usualMs = 0.2, ...probe }) {
+    // A packet has covered half of its way when it reaches the queue.
+    const isHeld = (sentS) => sentS >= CUT_S[0] && sentS + usualMs / 2000 < upS;
+    const getRttMs = (sentS) => (isHeld(sentS) ? 1000 * (upS - sentS) + usualMs / 2 : usualMs);
     return { up: 'ping.answered', waits: true, ...makeProbeRun({ ...RUN, ...probe, getRttMs }) };
   },
   'requests that are sent again every second'({ upS, ...probe }) {
@@ -80,8 +82,8 @@ describe('the verdicts on an outage of known length', () => {
     });
 
     it(`show no failover for ${source} if the outage ends with the fault`, () => {
-      for (const timeoutS of [0.2, 5, 25]) {
-        const { up, context } = create({ rate: 10, timeoutS, phaseS: 0.03, upS: CUT_S[1] });
+      for (const [timeoutS, usualMs] of [[0.2], [5], [25], [5, 600], [25, 600]]) {
+        const { up, context } = create({ rate: 10, timeoutS, usualMs, phaseS: 0.03, upS: CUT_S[1] });
         for (const toCheck of [...Object.values(RECOVERIES), DURATIONS['time with of'], DURATIONS['longest budget']]) {
           const { outcome, expected } = evaluateCheck(toCheck(up, 25), context);
           assert.equal(outcome, 'inconclusive', `${expected}, timeout ${timeoutS} s`);
@@ -94,6 +96,16 @@ describe('the verdicts on an outage of known length', () => {
     const steps = Object.fromEntries([2, 4, 6, 8].map((atS) => [`cut${atS}`, [atS + 0.2, atS + 0.7]]));
     const { context } = makeProbeRun({ getRttMs: () => 1, rate: 1, steps });
     assert.equal(evaluateCheck(always('ping.answered', { total: 1.5 }), context).outcome, 'inconclusive');
+    assert.equal(evaluateCheck(always('ping.answered', { episodes: 2 }), context).outcome, 'inconclusive');
+    assert.equal(evaluateCheck(always('ping.answered', { episodes: 4 }), context).outcome, 'pass');
+  });
+
+  it('do not call a path open because of answers that came after the fault', () => {
+    for (const timeoutS of [1, 25]) {
+      const { context } = SOURCES['packets that wait in a queue']({ rate: 10, timeoutS, upS: CUT_S[1] + 0.2 });
+      const window = { ...during('cut'), from: edge('cut', 'start', 1) };
+      assert.equal(evaluateCheck(never('ping.answered', window), context).outcome, 'inconclusive');
+    }
   });
 
   it('pass a failover although the failback drops the packets in flight, but not an earlier one', () => {
