@@ -90,7 +90,12 @@ function describeIdleFaults({ idle, faults }: VerificationAxis): string {
           judged === 'not-reached' || judged === 'nothing-met-it' || (quantity === 'impair' && hit === 0),
       ),
   );
-  const inNodes = idle.filter((id) => faults.some(({ step, unheeded }) => step === id && unheeded.length > 0));
+  const inNodes = idle.filter((id) =>
+    faults.some(
+      ({ step, unheeded, doses }) =>
+        step === id && (unheeded.length > 0 || doses.some(({ judged }) => judged === 'off')),
+    ),
+  );
   const onLinks = idle.filter((id) => !inNodes.includes(id));
   return [
     ...(onLinks.length === 0 ? [] : [`; no traffic hit the fault in ${formatSteps(onLinks)}`]),

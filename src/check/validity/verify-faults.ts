@@ -93,17 +93,19 @@ export function verifyFaults(
     .filter((event) => event.type === 'node-fault')
     .filter(({ problems }) => problems.length > 0);
   const nodes = run.plan.topology.nodes.map(({ name }) => name);
-  const faultProblems = faults.flatMap((fault) =>
-    findFaultProblems(fault, failedEvents, nodes, times).map((text): StepProblem => ({
-      type: 'wrong-effect',
-      step: fault.step,
-      text,
-      advice:
-        fault.failures.length > 0
-          ? "Correct the fault's settings or its target"
-          : 'Check its target, and test it without other faults',
-    })),
-  );
+  const mayBeIdle = new Set(run.plan.steps.filter((step) => step.mayBeIdle).map(({ id }) => id));
+  const faultProblems = faults
+    .map((fault) =>
+      mayBeIdle.has(fault.step) ? { ...fault, doses: fault.doses.filter((each) => !wasIgnored(each)) } : fault,
+    )
+    .flatMap((fault) =>
+      findFaultProblems(fault, failedEvents, nodes, times).map((text): StepProblem => ({
+        type: 'wrong-effect',
+        step: fault.step,
+        text,
+        advice: adviseOnWrongEffect(fault),
+      })),
+    );
   const reportedFailures = faults.flatMap(({ window, failures }) => (times.ready && window !== null ? failures : []));
   const wrongDurations = times.ready ? findWrongDurations(events) : [];
   const problems = [
@@ -114,7 +116,12 @@ export function verifyFaults(
     ...findUndoFailures(run, events, reportedFailures),
   ];
   const idle = faults
-    .filter((fault) => sawNoTraffic(fault) || fault.unheeded.some((reason) => idleReasons.has(reason)))
+    .filter(
+      (fault) =>
+        sawNoTraffic(fault) ||
+        (mayBeIdle.has(fault.step) && fault.doses.some(wasIgnored)) ||
+        fault.unheeded.some((reason) => idleReasons.has(reason)),
+    )
     .map(({ step }) => step);
   const noEffect = times.hasEnd ? findIneffectiveSteps(run.plan.steps, faults, idleReasons) : [];
   const uncertainties = times.hasEnd
@@ -283,6 +290,18 @@ function findFaultProblems(
       return `measured ${measurement.quantity} ${measured}, configured ${configured} (${n}) on ${measurement.way}`;
     });
   return [...failed, ...mismatches.map((text) => `step '${fault.step}' did not have the configured effect: ${text}`)];
+}
+
+/** Returns whether the frames of a fault had receivers that did not act on them, as a switch with a root guard does. */
+function wasIgnored({ quantity, judged, seen }: FaultResult['doses'][number]): boolean {
+  return quantity === 'heeded' && judged === 'off' && seen > 0;
+}
+
+function adviseOnWrongEffect({ failures, doses }: FaultResult): string {
+  if (failures.length > 0) return "Correct the fault's settings or its target";
+  return doses.some(wasIgnored)
+    ? `Correct the fault, or ${IDLE_ADVICE}`
+    : 'Check its target, and test it without other faults';
 }
 
 /** Reports the steps whose faults had no effect in any repetition. The checks were not tested against these faults. */

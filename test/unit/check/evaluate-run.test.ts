@@ -137,6 +137,17 @@ describe('the combined outcome of a run', () => {
     assert.match(getReason(0), /no VRRP router with this VRID was seen on the LAN/);
   });
 
+  it("lets 'may-be-idle' excuse frames that were ignored, but not frames without a receiver", () => {
+    const rogue = { ...step, faults: [{ ...step.faults[0]!, kind: 'rogue-vrrp' }] };
+    const run = (seen, mayBeIdle) => {
+      const spec = withMeasurement({ quantity: 'heeded', asked: 1, measured: 0, seen, hit: 0 });
+      return evaluate({ ...spec, plan: { steps: [{ ...rogue, mayBeIdle }] } });
+    };
+    assert.match(run(1, undefined).reason, /add 'may-be-idle: true'/);
+    assert.deepEqual([run(1, true).outcome, run(0, true).outcome], ['pass', 'inconclusive']);
+    assert.match(run(1, true).reason, /a fault was idle in 'cut'/);
+  });
+
   it('reports each axis separately', () => {
     const result = evaluate(failingRun, [...healthyHostEvents, leftover]);
     assert.equal(result.verdict.outcome, 'fail');
