@@ -23,6 +23,8 @@ export function findLedgerPitfalls({ probes, checks }: Plan): readonly ScenarioP
 }
 
 function mayMissAnyMember(params: LedgerParams): boolean {
+  // A program has no text that shows which member it reads.
+  if (typeof params.store !== 'string' && 'run' in params.store) return false;
   return getLedgerMembers(params).some((member) =>
     mayMissMember(params, member, params.from.includes(member) ? member : undefined),
   );

@@ -62,7 +62,8 @@ function parseEtcdStatus(body: unknown): QuorumMemberStatus | null {
 
 /** Returns etcd's client address: the first URL in its environment, or the default of the built-in image. */
 function getClientAddress(urls = 'http://0.0.0.0:2379'): SocketEndpoints {
-  const { hostname, port } = new URL(urls.split(',')[0] ?? '');
+  // With the scheme `http`, the parser would drop the port 80.
+  const { hostname, port } = new URL((urls.split(',')[0] ?? '').replace(/^https?:/u, 'tcp:'));
   const host = hostname.replace(/^\[|\]$/g, '');
   return { target: toLocalAddress(host), port: Number(port || 2379) };
 }

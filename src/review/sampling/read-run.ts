@@ -72,7 +72,7 @@ function findViolations(
   indicator: Indicator,
   { fromMs, toMs }: ReadingWindow,
 ): { readonly violated: readonly RelativeSpan[]; readonly hasGap: boolean } {
-  // A probe has no value until its sender has a route.
+  // A probe has no value if it could never send.
   const values = indicator.type === 'traffic' ? log.histories.get(indicator.signal)?.values : undefined;
   if (values?.every((value) => value === null) === true) return { violated: [[fromMs, toMs]], hasGap: false };
   const window = { fromNs: fromMs * NS_PER_MS, toNs: toMs * NS_PER_MS };

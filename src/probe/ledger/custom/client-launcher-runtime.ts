@@ -42,6 +42,7 @@ export class ClientLauncher {
   #loggedBytes = 0;
   #failure: string | undefined;
   #isClosed = false;
+  #mayFail = false;
 
   constructor(name: string, context: WatchContext) {
     this.#node = context.lab.node(name);
@@ -70,6 +71,7 @@ export class ClientLauncher {
    * @param predicate continues the sentence "the client in <node> ..."
    */
   fail(predicate: string, stderr = ''): void {
+    if (this.#mayFail) this.close();
     if (this.#isClosed) return;
     const { id, linkNamespace } = this.#context;
     this.#failure = `the client of ${id} in ${this.name} ${predicate}${formatStderr(stderr)}`;
@@ -80,6 +82,11 @@ export class ClientLauncher {
       message: this.#failure,
     });
     this.close();
+  }
+
+  /** From now on, a failure only stops the client. Call it before a request that the client need not understand. */
+  allowFailure(): void {
+    this.#mayFail = true;
   }
 
   close(): void {

@@ -20,7 +20,7 @@ import {
 import type { CustomStore } from './custom-store.ts';
 import { ElementNames } from './element-names.ts';
 import { readFinalRecords, type RecordsReply } from './final-read-runtime.ts';
-import { mayMissMember, MEMBER_READ_ADVICE } from './member-reads.ts';
+import { mayMissMember, MEMBER_READ_ADVICE, PROGRAM_READ_ADVICE } from './member-reads.ts';
 import { ProgramClient } from './program-client-runtime.ts';
 
 /** The empty label makes this an invalid host name, so a resolver rejects it without a query. */
@@ -100,7 +100,7 @@ export class CustomLedgerStore implements LedgerStore {
       context: this.#context,
       isAbandoned: () => this.hasFailed,
     });
-    const problem = `'read' returns records whichever member it is given; ${MEMBER_READ_ADVICE}`;
+    const problem = `'read' returns records whichever member it is given; ${'run' in this.#store ? PROGRAM_READ_ADVICE : MEMBER_READ_ADVICE}`;
     const verified: DatabaseContentEvent[] = [];
     for (const content of contents) {
       const isMissed = content.records !== null && (await this.#hasMissedMember(content.member));
@@ -110,11 +110,12 @@ export class CustomLedgerStore implements LedgerStore {
     return verified;
   }
 
-  /** A command that returns records even for a member that does not exist has not chosen its copy by the member. */
+  /** A client that returns records even for a member that does not exist has not chosen its copy by the member. */
   async #hasMissedMember(member: string): Promise<boolean> {
     const { launcher, client } = this.#readers.get(member)!;
     if (!mayMissMember(this.#params, member, launcher.name)) return false;
     const { port, 'member-port': memberPort = port, timeout } = this.#params;
+    launcher.allowFailure();
     const target = { member: NO_MEMBER, address: NO_MEMBER, ...(memberPort !== undefined && { port: memberPort }) };
     const reply = await client.request({ type: 'read' }, target, Math.max(timeout, FINAL_TIMEOUT_NS));
     const resolved = this.#elements.resolve(reply.told === 'acked' ? (reply.elements ?? []) : []);

@@ -11,7 +11,7 @@ topology:
   nodes:
     a:
       cmd: sh -c 'touch /run/errors.log; sleep 999; true'
-      binds: [read.sh:/read.sh]
+      binds: [read.sh:/read.sh, client.sh:/client.sh]
       exec: [ip address add 10.0.0.1/30 dev eth1]
     b:
       exec:

@@ -14,7 +14,7 @@ describe('empty logs, missing routes, fixed reads and frozen daemons', () => {
 
   it('give the results that follow from the construction of the lab', () => {
     const checks = onlyReport(run).checks.filter(({ name }) => name.includes(' - '));
-    assert.equal(checks.length, 21, run.output);
+    assert.equal(checks.length, 23, run.output);
     assert.deepEqual(
       checks.flatMap(({ name, outcome }) => (name.startsWith(outcome) ? [] : name)),
       [],
@@ -29,6 +29,7 @@ describe('empty logs, missing routes, fixed reads and frozen daemons', () => {
     assert.match(notes, /stayed empty.*may-be-empty: true/);
     assert.match(notes, /a has no route to 10\.9\.0\.1/);
     assert.match(notes, /a does not have the address in 'source'/);
+    assert.match(notes, /read from the request's 'address'/);
     assert.match(notes, /whichever member it is given.*final-read: shared/);
   });
 

@@ -48,6 +48,10 @@ probes:
         settle: 0s,
         store: { append: *append, read: sh /read.sh },
       }
+  program:
+    ledger:
+      &program { from: a, to: r1, members: [r1, r2], rate: 0.2/s, store: { run: [sh, /client.sh] } }
+  strict: { ledger: { <<: *program, store: { run: [sh, /client.sh, strict] } } }
 ready: { that: [fast.up, core.full, gw.claimants == 1, not icmp.ok] }
 timeline:
   - { id: route, at: 5500ms, act: { as: a, argv: [ip, route, add, 10.9.0.2, via, 10.0.0.2] } }
@@ -80,6 +84,8 @@ expect:
   - { name: pass - late route, back: late.answered, of: route.start, within: 400ms }
   - { name: inconclusive - missing source, never: source.answered }
   - { name: inconclusive - one copy for all members, that: fixed.lost == 0, at: run.end }
+  - { name: inconclusive - program that ignores the member, that: program.lost == 0, at: run.end }
+  - { name: pass - program that exits for an unknown member, that: strict.lost == 0, at: run.end }
   - { name: pass - shared copy, that: shared.lost == 0, at: run.end }
   - { name: fail - script that reads each member, that: script.lost == 0, at: run.end }
   - {

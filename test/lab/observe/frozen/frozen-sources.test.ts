@@ -119,8 +119,6 @@ describe('a frozen source', function () {
         }
       });
 
-      // Whether these adjacencies are back before the hang, and survive it, depends on the seed.
-      if (['isis', 'ospf'].includes(kind)) continue;
       it(`makes the signals of ${kind} unknown for a hang that chaos did not cause`, () => {
         for (const signal of signals) {
           // Checks read a change as up to one resolution earlier.
@@ -128,7 +126,10 @@ describe('a frozen source', function () {
           // The log of a routing daemon covers the time until the first poll that it misses.
           const times = [9.15 * S + (SESSION_SIGNAL.test(signal) ? S : resolutionNs), 11 * S, 13 * S];
           const isKnown = times.map((ns) => getValueAt(events, signal, ns) !== null);
-          assert.deepEqual(isKnown, [survives(signal), survives(signal), true], signal);
+          // With short timers, it depends on the seed whether a session is back before the hang, and survives it.
+          const values = new Set([9 * S, ...times].map((ns) => getValueAt(events, signal, ns)));
+          const isUnchanged = survives(signal) || (SESSION_SIGNAL.test(signal) && values.size === 1);
+          assert.deepEqual(isKnown, [isUnchanged, isUnchanged, true], signal);
         }
       });
     }
