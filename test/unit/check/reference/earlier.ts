@@ -33,7 +33,9 @@ function findValueBefore({ period, samples }, start: number) {
 }
 
 function getStateAt(world, history, tick: number) {
-  const [x, y] = tick === world.cut[0] ? world.signals.map((signal) => findValueBefore(signal, tick)) : [];
+  const [x, y] = world.steps.some(({ start }) => start === tick)
+    ? world.signals.map((signal) => findValueBefore(signal, tick))
+    : [];
   return { x: x ?? history[tick].x, y: y ?? history[tick].y };
 }
 

@@ -1,6 +1,6 @@
 /** The documented meaning of each check and measure for one fully known history, and random instances of them. */
 import { parseExpression } from '../../../../src/scenario/expression/parse.ts';
-import { always, back, during, edge, eventually, makeMeasure, never, S, that } from '../make-run.ts';
+import { after, always, back, during, edge, eventually, makeMeasure, never, onMeasures, S, that } from '../make-run.ts';
 import { END, range, TICK_S } from './world.ts';
 
 const CONDITIONS = [
@@ -21,22 +21,48 @@ export const pickCondition = (world, { pick }) =>
   world.condition ?? pick(CONDITIONS.slice(0, world.signals.length === 1 ? 3 : undefined));
 const pickNumber = (world, { pick }) => world.number ?? pick(NUMBERS.slice(0, world.signals.length));
 
-/** `causeTick` is set if the window ends where the fault starts. */
-function pickWindow({ cut: [start, end] }, { roll, pick }) {
-  const extra = 1 + roll(6);
-  return pick([
-    { planned: during('cut'), from: start, to: end },
-    { planned: during('cut', extra * TICK_S), from: start, to: end + extra },
+const getFaultEnd = ({ active }) => active.at(-1)[1];
+/** The ticks at which a fault step starts or ends. Flaps do not count, and a kept fault does not end. */
+const listChanges = ({ steps }) => steps.flatMap((step) => [step.start, getFaultEnd(step)]).filter(Number.isFinite);
+const findNextChange = (world, tick: number) => Math.min(END, ...listChanges(world).filter((each) => each > tick));
+const getSlowest = ({ signals }, text: string, key: 'period' | 'lag') =>
+  Math.max(...signals.filter(({ name }) => text.includes(name)).map((signal) => signal[key]));
+
+/** Only a measure accepts `of`. `causeTick` is set if the window ends where a fault starts. */
+function pickWindow(world, dice, allowsOf = false) {
+  const { steps } = world;
+  const [{ id, start, end }, of] = [dice.pick(steps), pickMoment(world, dice)];
+  const extra = Math.min(1 + dice.roll(6), END - end);
+  const ofWindow = { planned: after(of.planned), from: of.tick, to: findNextChange(world, of.tick), isOf: true };
+  const window = dice.pick([
+    { planned: during(id), from: start, to: end },
+    { planned: during(id, extra * TICK_S), from: start, to: end + extra },
     { planned: during('run'), from: 0, to: END },
-    { planned: { text: 'recovery', from: edge('cut', 'end'), to: edge('run', 'end') }, from: end, to: END },
-    { planned: { text: 'baseline', from: edge('run', 'start'), to: edge('baseline', 'end') }, from: 0, to: start, causeTick: start },
+    { planned: during('recovery'), from: Math.max(...steps.map((step) => step.end)), to: END },
+    { planned: { text: 'baseline', from: edge('run', 'start'), to: edge('baseline', 'end') }, from: 0, to: steps[0].start },
+    ...(allowsOf ? [ofWindow, ofWindow] : []),
   ]); // prettier-ignore
+  return { ...window, causeTick: steps.some((step) => step.start === window.to) ? window.to : undefined };
 }
 
-export function pickMoment({ cut: [start, end] }, { roll, pick }) {
-  const offset = pick([0, 0, 1 + roll(3)]);
-  const [side, tick] = pick([['start', start], ['end', end]]); // prettier-ignore
-  return { planned: edge('cut', side, offset * TICK_S), side, offset, tick: tick + offset };
+export function pickMoment({ steps }, { roll, pick }) {
+  const [step, side] = [pick(steps), pick(['start', 'end'])];
+  const offset = Math.min(pick([0, 0, 1 + roll(3)]), END - 1 - step[side]);
+  return { planned: edge(step.id, side, offset * TICK_S), step, side, offset, tick: step[side] + offset };
+}
+
+const pickMomentOrEnd = (world, dice) =>
+  dice.roll(4) === 0 ? { planned: edge('run', 'end'), tick: END } : pickMoment(world, dice);
+
+/**
+ * "One unseen outage per change": returns a function that adds an outage to a history. It lasts from the tick `from` to
+ * the next sample of `x`. A change that a sample shows is the only one in its interval, so both samples must be equal.
+ */
+function withUnseenOutage({ signals: [{ samples }] }, holds, from: number) {
+  const next = samples.findIndex(([tick]) => tick >= from);
+  if (next < 0 || samples[next - 1][1] !== 1 || samples[next][1] !== 1) return (history) => history;
+  const isHidden = (state, tick) => tick >= from && tick < samples[next][0] && holds(state);
+  return (history) => history.map((state, tick) => (isHidden(state, tick) ? { ...state, x: 0 } : state));
 }
 
 /** Returns the [from, to) ticks of the episodes in which a condition holds. */
@@ -57,34 +83,34 @@ const longest = (episodes) => Math.max(0, ...episodes.map(([from, to]) => to - f
 const isRecurring = (episodes) => episodes.length > 3;
 const toVerdict = (isMet: boolean) => (isMet ? 'pass' : 'fail');
 
-/** A condition that was false until the fault ended has shown no failover. */
-function lacksFailover(history, holds, world, { side, tick }, minStable: number) {
-  const end = world.cut[1];
+/** A condition that was false until a fault ended has shown no failover. */
+function lacksFailover(history, holds, step, { tick }, minStable: number) {
+  const end = getFaultEnd(step);
+  if (step.start > tick || end === Infinity) return false;
   const outages = listEpisodes(history, not(holds), tick, end);
   const needed = outages.length > 1 ? Math.max(1, minStable) : 1;
-  return side === 'start' && outages.length > 0 && end - outages.at(-1)[1] < needed;
+  return outages.length > 0 && end - outages.at(-1)[1] < needed;
 }
 
-const withBudget = (name: string, measure, unit: number) => (world, dice) => {
-  const [[text, holds], window, limit] = [pickCondition(world, dice), pickWindow(world, dice), dice.roll(unit === 1 ? 4 : 12)]; // prettier-ignore
+/** Returns the result of a condition on measures in one history. */
+function judgeMeasures(history, measures, accepts) {
+  const values = measures.map(({ compute }) => compute(history));
+  if (!accepts(...values)) return 'fail';
+  const isOpen = measures.some(({ mayExceed }, i) =>
+    mayExceed?.(history, (value) => accepts(...values.with(i, value))),
+  );
+  return isOpen ? 'inconclusive' : 'pass';
+}
+
+/** A budget is a limit on a measure. */
+const withBudget = (key: string, measureName: string, unit: number) => (world, dice) => {
+  const made = MEASURES[measureName](world, dice, false);
+  const limit = dice.roll(unit === 1 ? 4 : 12) * unit;
   return {
-    ...window,
-    check: always(text, { [name]: limit * unit }, window.planned),
-    judge: (history) => {
-      const episodes = listEpisodes(history, not(holds), window.from, window.to);
-      const isWithin = measure(episodes) <= limit;
-      const isTooShort = name !== 'episodes' && limit >= window.to - window.from;
-      // Nothing shows how long a violation lasts after the run.
-      const ends = isTooShort
-        ? [window.to, world.cut[1]]
-        : name === 'episodes'
-          ? [window.to]
-          : isRecurring(episodes)
-            ? []
-            : [END];
-      const isUnfinished = ends.some((end) => end > window.from && end <= window.to && !holds(history[end - 1]));
-      return isWithin && isUnfinished ? 'inconclusive' : toVerdict(isWithin);
-    },
+    ...made,
+    check: always(made.text, { [key]: limit }, made.planned),
+    measureCheck: onMeasures(`m <= ${limit}${UNITS[made.measure.form] ?? ''}`, { m: made.measure }),
+    judge: (history) => judgeMeasures(history, [made], (value) => value <= limit),
   };
 };
 
@@ -100,35 +126,50 @@ export const CHECKS = {
     const judge = (history) => toVerdict(history.slice(window.from, window.to).every(holds));
     return { ...window, check: never(`not (${text})`, window.planned), judge };
   },
-  'always with a total': withBudget('total', total, TICK_S),
-  'always with a longest episode': withBudget('longest', longest, TICK_S),
-  'always with a number of episodes': withBudget('episodes', (episodes) => episodes.length, 1),
+  'always with a total': withBudget('total', 'time', TICK_S),
+  'always with a longest episode': withBudget('longest', 'longest', TICK_S),
+  'always with a number of episodes': withBudget('episodes', 'count of a condition', 1),
   'always while no fault is active'(world, dice) {
     const [[text, holds], grace] = [pickCondition(world, dice), 1 + dice.roll(2)];
-    const margin = Math.max(...world.signals.filter(({ name }) => text.includes(name)).map(({ period }) => period));
-    const ticks = [...range(0, world.cut[0] - margin), ...range(world.cut[1] + grace + margin, END)];
+    const before = getSlowest(world, text, 'period');
+    const behind = before + Math.max(grace, getSlowest(world, text, 'lag'));
+    const faults = world.steps.flatMap(({ active }) => active);
+    const ticks = range(0, END).filter((tick) =>
+      faults.every(([on, off]) => tick < on - before || tick >= off + behind),
+    );
     return {
+      to: END,
       check: always(text, {}, { ...during('run'), graceNs: grace * TICK_S * S }),
       judge: (history) => toVerdict(ticks.every((tick) => holds(history[tick]))),
     };
   },
   that(world, dice) {
     const [text, holds] = pickCondition(world, dice);
-    const { planned, tick } = dice.roll(4) === 0 ? { planned: edge('run', 'end'), tick: END } : pickMoment(world, dice);
-    return { check: that(text, planned), judge: (history) => toVerdict(holds(history[tick])) };
+    const { planned, tick } = pickMomentOrEnd(world, dice);
+    // A lagging signal has not yet shown the effect of a fault that ended just before the run did.
+    const isStale = tick === END && END - Math.max(...listChanges(world)) < getSlowest(world, text, 'lag');
+    const judge = (history) => (!holds(history[tick]) ? 'fail' : isStale ? 'inconclusive' : 'pass');
+    return { check: that(text, planned), judge, to: tick };
   },
   back(world, dice) {
     const [[text, holds], of] = [pickCondition(world, dice), pickMoment(world, dice)];
     const [within, hold] = [1 + dice.roll(of.side === 'start' ? 18 : 6), dice.roll(4)];
     const deadline = of.tick + within;
-    const to = world.cut[1] > deadline ? world.cut[1] : END;
+    const to = findNextChange(world, deadline);
+    const addUnseen = withUnseenOutage(world, holds, listChanges(world).includes(of.tick) ? of.tick : Infinity);
+    const findRecovery = (history) => listEpisodes(history, not(holds), of.tick, to).at(-1)?.[1] ?? of.tick;
     const judge = (history) => {
-      const recovered = listEpisodes(history, not(holds), of.tick, to).at(-1)?.[1] ?? of.tick;
+      const recovered = findRecovery(history);
       if (recovered > deadline) return 'fail';
-      const isProven = to >= deadline && to - recovered >= hold && !lacksFailover(history, holds, world, of, hold);
-      return isProven ? 'pass' : 'inconclusive';
+      const isFailover = !world.steps.some(
+        (step) => getFaultEnd(step) <= to && lacksFailover(history, holds, step, of, hold),
+      );
+      const isProven = to >= deadline && to - recovered >= hold && findRecovery(addUnseen(history)) <= deadline;
+      return isFailover && isProven ? 'pass' : 'inconclusive';
     };
-    return { check: back(text, of.planned, within * TICK_S, hold * TICK_S), judge, from: of.tick };
+    // "Outages of the next fault"
+    const causeTick = to < END && to !== of.step.end ? to : undefined;
+    return { check: back(text, of.planned, within * TICK_S, hold * TICK_S), judge, causeTick, from: of.tick, to };
   },
   eventually(world, dice) {
     const [[text, holds], of] = [pickCondition(world, dice), pickMoment(world, dice)];
@@ -139,14 +180,26 @@ export const CHECKS = {
         ([from, to]) => to - from >= (wasTrue && from === of.tick ? Math.max(within, hold) : hold),
       );
       if (first === undefined || first[0] > of.tick + within) return 'fail';
-      return holds(history[world.cut[0] - 1]) && first[0] >= world.cut[1] && lacksFailover(history, holds, world, of, 0)
-        ? 'inconclusive'
-        : 'pass';
+      const needsRepair = (step) =>
+        holds(history[step.start - 1]) && first[0] >= getFaultEnd(step) && lacksFailover(history, holds, step, of, 0);
+      return world.steps.some(needsRepair) ? 'inconclusive' : 'pass';
     };
     const causeTick = of.side === 'start' || of.offset === 0 ? of.tick - of.offset : undefined;
     return { check: eventually(text, of.planned, within * TICK_S, hold * TICK_S), judge, causeTick, from: of.tick };
   },
 };
+
+/** An upper limit on outages is the most common check on a measure, and has the most rules. */
+export function createOutageLimit(world, dice) {
+  const made = dice.pick([MEASURES.time, MEASURES.longest, MEASURES['count of a condition']])(world, dice);
+  const unit = UNITS[made.measure.form] ?? '';
+  const limit = unit === 's' ? dice.pick([1, 2, dice.roll(24)]) * TICK_S : 1 + dice.roll(3);
+  return {
+    ...made,
+    check: onMeasures(`m <= ${limit}${unit}`, { m: made.measure }),
+    judge: (history) => judgeMeasures(history, [made], (value) => value <= limit),
+  };
+}
 
 export function createReached(world, dice) {
   const [[text, holds], window] = [pickCondition(world, dice), pickWindow(world, dice)];
@@ -157,22 +210,37 @@ export function createReached(world, dice) {
   };
 }
 
-const ofEpisodes = (form: string, compute) => (world, dice) => {
-  const [[text, holds], window] = [pickCondition(world, dice), pickWindow(world, dice)];
-  return {
-    ...window,
-    measure: makeMeasure(form, `not (${text})`, window.planned),
-    compute: (history) => compute(listEpisodes(history, not(holds), window.from, window.to), window.to - window.from),
-    isUnfinished: (history) =>
-      ['time', 'longest'].includes(form) &&
-      window.to === END &&
-      !holds(history[END - 1]) &&
-      !isRecurring(listEpisodes(history, not(holds), window.from, END)),
+const ofEpisodes =
+  (form: string, summarize) =>
+  (world, dice, allowsOf = true) => {
+    const [[text, holds], window] = [pickCondition(world, dice), pickWindow(world, dice, allowsOf)];
+    const { from, to } = window;
+    const listOutages = (history) => listEpisodes(history, not(holds), from, to);
+    const compute = (history) => summarize(listOutages(history), to - from);
+    const addUnseen = withUnseenOutage(world, holds, Math.max(world.steps[0].start, from + dice.roll(to - from)));
+
+    /** "Outages that do not end by themselves" in docs/reference/scenario.md. */
+    const isUnfinished = (history, accepts) => {
+      if (form === 'percent' || holds(history[to - 1]) || isRecurring(listOutages(history))) return false;
+      return to === END || window.isOf || accepts(summarize([[from, to]]));
+    };
+    /** A check that allows no outage at all asks only that every sample is good. A count is about the samples too. */
+    const mayMissOutage = (history, accepts) =>
+      form !== 'count' && accepts(1e-6) && !accepts(compute(addUnseen(history)));
+
+    return {
+      ...window,
+      text,
+      measure: makeMeasure(form, `not (${text})`, window.planned),
+      compute,
+      /** Whether an upper limit that the value meets is still not proven. */
+      mayExceed: (history, accepts) =>
+        !accepts(Infinity) && (isUnfinished(history, accepts) || mayMissOutage(history, accepts)),
+    };
   };
-};
 
 const ofValues = (form: string, compute) => (world, dice) => {
-  const [[text, getValue], window] = [pickNumber(world, dice), pickWindow(world, dice)];
+  const [[text, getValue], window] = [pickNumber(world, dice), pickWindow(world, dice, true)];
   return {
     ...window,
     measure: makeMeasure(form, text, window.planned),
@@ -197,17 +265,10 @@ export function createMeasureCheck(world, dice) {
   const limit = unit === 's' ? dice.roll(16) * TICK_S : unit === '%' ? 10 * dice.roll(10) + 0.1 : dice.roll(3);
   const operator = dice.pick(Object.keys(OPERATORS));
   const text = `${b === undefined ? 'a' : 'a - b'} ${operator} ${limit}${unit}`;
-  const { at: _, ...check } = that(text, edge('run', 'end'));
   return {
-    check: { ...check, measures: { a: a.measure, ...(b && { b: b.measure }) } },
+    check: onMeasures(text, { a: a.measure, ...(b && { b: b.measure }) }),
     causeTick: a.causeTick,
-    judge: (history) => {
-      const holds = (first, second = 0) => OPERATORS[operator](first - second, limit);
-      const [first, second] = made.map(({ compute }) => compute(history));
-      const [isFirstOpen, isSecondOpen] = made.map(({ isUnfinished }) => isUnfinished?.(history));
-      const mayFailLater = (isFirstOpen && !holds(Infinity, second)) || (isSecondOpen && !holds(first, Infinity));
-      return !holds(first, second) ? 'fail' : mayFailLater ? 'inconclusive' : 'pass';
-    },
+    judge: (history) => judgeMeasures(history, made, (first, second = 0) => OPERATORS[operator](first - second, limit)),
   };
 }
 

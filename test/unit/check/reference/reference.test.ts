@@ -8,34 +8,17 @@ import { toMeasurePath } from '../../../../src/plan/checks/answers.ts';
 import { selectAnswer } from '../../../../src/report/sections/answer.ts';
 import { readOutage } from '../../../../src/review/sampling/read-run.ts';
 import { parseExpression } from '../../../../src/scenario/expression/parse.ts';
-import { edge, S, that } from '../make-run.ts';
+import { back, edge, makeMeasure, never, onMeasures, S, that } from '../make-run.ts';
 import { EARLIER_CHECKS, EARLIER_MEASURES } from './earlier.ts';
-import { CHECKS, createMeasureCheck, createReached, MEASURES, pickCondition } from './meanings.ts';
-import { createDice, createWorld, END, hideSamples, listHistories, seeds, TICK_S, toRun } from './world.ts';
-
-function toContext(world) {
-  const { run, events } = toRun(world);
-  return createCheckContext(run, events);
-}
-
-/** Calls `test` with a random world for each seed. It returns whether the evaluator gave a definite result. */
-function forEachWorld(name: string, test): void {
-  const definite = seeds.filter((seed) => {
-    const dice = createDice(seed, name);
-    const world = createWorld(dice);
-    const explain = (...details) =>
-      `seed ${seed}: ${[world, ...details].map((each) => JSON.stringify(each)).join('\n')}`;
-    return test(world, dice, explain);
-  });
-  // An evaluator that is always inconclusive would agree with any reference.
-  assert.ok(seeds.length < 20 || definite.length >= seeds.length / 4, `only ${definite.length} definite results`);
-}
+import { CHECKS, createMeasureCheck, createOutageLimit, createReached, MEASURES, pickCondition } from './meanings.ts';
+import { continueWith, END, forEachWorld, hideSamples, listHistories, TICK_S, toContext, toRun } from './world.ts';
 
 describe('the evaluator, compared with every history that fits the samples', () => {
   for (const [name, create] of Object.entries({
     ...CHECKS,
     ...EARLIER_CHECKS,
     'a check on measures': createMeasureCheck,
+    'a limit on outages': createOutageLimit,
   })) {
     it(`passes or fails ${name} only if all histories do`, () => {
       forEachWorld(name, (world, dice, explain) => {
@@ -47,7 +30,7 @@ describe('the evaluator, compared with every history that fits the samples', () 
           return false;
         }
         const other = listHistories(world, causeTick).find((history) => judge(history) !== result.outcome);
-        if (other !== undefined) assert.fail(explain(result, other));
+        if (other !== undefined) assert.fail(explain(check, result, judge(other), other));
         return true;
       });
     });
@@ -86,15 +69,15 @@ describe('the evaluator, compared with every history that fits the samples', () 
   it('gives a review an outage only if every history has it, to within one sample for each change', () => {
     forEachWorld('review', (complete, dice, explain) => {
       const world = dice.roll(2) === 0 ? hideSamples(complete, dice, 1) : complete;
-      const [{ cut }, { period, samples }] = [world, world.signals[0]];
-      const [fromMs, toMs, resolutionMs] = [...cut, period].map((ticks) => ticks * TICK_S * 1000);
+      const [{ start, end }, { period, samples }] = [world.steps[0], world.signals[0]];
+      const [fromMs, toMs, resolutionMs] = [start, end, period].map((ticks) => ticks * TICK_S * 1000);
       const indicator = { type: 'service', signal: 'x', comparison: '== 1', resolutionMs };
       const { value = 0 } = readOutage(toContext(world), indicator, { phase: 'failure', fromMs, toMs }) ?? {};
       if (!Number.isFinite(value)) return false;
       const known = samples.filter(([, sampled]) => typeof sampled === 'number');
       const changes = known.filter(([, sampled], i) => i > 0 && sampled !== known[i - 1][1]);
       for (const history of listHistories({ signals: world.signals.slice(0, 1) }, END + 1)) {
-        const trueMs = history.slice(...cut).filter(({ x }) => x !== 1).length * TICK_S * 1000;
+        const trueMs = history.slice(start, end).filter(({ x }) => x !== 1).length * TICK_S * 1000;
         assert.ok(Math.abs(trueMs - value) <= changes.length * resolutionMs, explain(value, trueMs));
       }
       return true;
@@ -139,6 +122,87 @@ describe('less evidence', () => {
       });
     });
   }
+});
+
+describe('a run that ends early', () => {
+  for (const [name, create] of Object.entries({ ...CHECKS, 'a limit on outages': createOutageLimit })) {
+    it(`decides ${name} only if the rest of the run could not change the result`, () => {
+      const test = (world, dice, explain) => {
+        const { check, judge, causeTick, to } = create(world, dice);
+        const stop = END - 1 - dice.roll(20);
+        const result = evaluateCheck(check, toContext({ ...world, stop }));
+        assert.doesNotMatch(result.notes.join(), /internal error/u);
+        // `run.end` moves with the end of the run, so only a violation before it keeps its meaning.
+        const hasMoved = to === END && (result.outcome === 'pass' || name === 'that');
+        if (result.outcome === 'inconclusive' || hasMoved) return false;
+        const histories = listHistories(continueWith(world, stop, dice.roll(2)), causeTick);
+        const other = histories.find((history) => judge(history) !== result.outcome);
+        if (other !== undefined) assert.fail(explain({ stop }, check, result, judge(other), other));
+        return true;
+      };
+      forEachWorld(`early ${name}`, test, 0.1);
+    });
+  }
+});
+
+describe('equivalent forms', () => {
+  const assertSameOutcome = (checks, world, explain) => {
+    const context = toContext(world);
+    const [first, second] = checks.map((check) => evaluateCheck(check, context));
+    assert.equal(first.outcome, second.outcome, explain({ stop: world.stop }, first, second));
+    return first.outcome !== 'inconclusive';
+  };
+  const mayStop = (world, { roll }) => (roll(5) === 0 ? { ...world, stop: END - 1 - roll(20) } : world);
+
+  for (const name of Object.keys(CHECKS).filter((each) => each.startsWith('always with'))) {
+    it(`give ${name} the result of a limit on its measure`, () => {
+      forEachWorld(`equivalent ${name}`, (world, dice, explain) => {
+        const { check, measureCheck } = CHECKS[name](world, dice);
+        return assertSameOutcome([check, measureCheck], mayStop(world, dice), explain);
+      });
+    });
+  }
+
+  it('give that the result of a check on a value', () => {
+    forEachWorld('that and value', (world, dice, explain) => {
+      const { check } = CHECKS.that(world, dice);
+      const m = makeMeasure('value', check.text, { text: '', from: check.at, to: check.at });
+      return assertSameOutcome([check, onMeasures('m', { m })], mayStop(world, dice), explain);
+    });
+  });
+
+  it('fail never if its state is reached, and pass it if the state is not reached', () => {
+    const outcomes = { reached: 'fail', 'not-reached': 'pass', unknown: 'inconclusive' };
+    forEachWorld('never and reached', (world, dice, explain) => {
+      const [{ entry }, context] = [createReached(world, dice), toContext(world)];
+      const result = evaluateCheck(never(`not (${entry.text})`, entry.during), context);
+      const reached = evaluateReached(entry, context);
+      assert.equal(result.outcome, outcomes[reached.outcome], explain(result, reached));
+      return result.outcome !== 'inconclusive';
+    });
+  });
+
+  it('give back a result that fits the outage in a review', () => {
+    forEachWorld('back and review', (complete, dice, explain) => {
+      const [{ start }, { period }, end] = [complete.steps[0], complete.signals[0], END - 2];
+      // A review has its own rule for an outage that starts or ends in the last 3 s, so the signal is steady by then.
+      const steady = continueWith(complete, end - 3 / TICK_S - period, dice.pick([0, 1, 1]));
+      const world = { ...steady, steps: [{ id: 'cut', start, end, active: [[start, end]] }] };
+      const [fromMs, toMs, resolutionMs, withinMs] = [start, end, period, 1 + dice.roll(16)].map(
+        (ticks) => ticks * TICK_S * 1000,
+      );
+      const context = toContext(world);
+      const indicator = { type: 'service', signal: 'x', comparison: '== 1', resolutionMs };
+      const { value = 0, spans = [] } =
+        readOutage(context, indicator, { phase: 'failure', fromMs, toMs, originMs: fromMs }) ?? {};
+      if (value === null) return false;
+      const recoveryMs = value === Infinity ? value : (spans.at(-1)?.[1] ?? 0);
+      const result = evaluateCheck(back('x == 1', edge('cut', 'start'), withinMs / 1000), context);
+      if (result.outcome === 'inconclusive' && Math.abs(recoveryMs - withinMs) <= resolutionMs) return false;
+      assert.equal(result.outcome, recoveryMs <= withinMs ? 'pass' : 'fail', explain(world, result, spans));
+      return true;
+    });
+  });
 });
 
 describe('the check settled', () => {
