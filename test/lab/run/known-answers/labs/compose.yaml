@@ -1,0 +1,21 @@
+# All services are down while the shared file /tmp/down exists.
+x-checked: &checked
+  image: acme/box:1
+  command: [sleep, '1000']
+  volumes: [state:/tmp]
+
+services:
+  # With this image name, the quorum observer takes the server for etcd.
+  app:
+    image: acme/etcd:1
+    environment: { ETCD_LISTEN_CLIENT_URLS: 'http://0.0.0.0:8080' }
+    volumes: [state:/tmp, ./server.py:/server.py]
+  every700:
+    <<: *checked
+    healthcheck: { test: &test [CMD, test, '!', -e, /tmp/down], interval: 700ms }
+  every5000:
+    <<: *checked
+    healthcheck: { test: *test, interval: 5s }
+
+volumes:
+  state:
