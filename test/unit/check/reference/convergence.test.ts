@@ -8,22 +8,25 @@ import { createDice, hideSamples, listHistories, range, seeds, TICK_S } from './
 const [START, CLEARED, END] = [10, 30, 50].map((seconds) => seconds / TICK_S);
 const STABLE_TICKS = 5 / TICK_S;
 const LOST = 0;
+const FIRST_PATH = 1;
 
 /** Returns a flow whose packets are lost, or take path 1 or 2. It changes up to three times after the first fault event. */
 function createFlow({ roll, pick }) {
   const period = pick([1, 2, 3]);
   const changeTicks = range(0, 1 + roll(3)).map(() => pick([START, CLEARED]) + roll(pick([8, 70])));
-  const states = [1, ...changeTicks.map((_, i) => (i % 2 === 0 ? pick([LOST, LOST, 2]) : pick([1, 2])))];
+  const states = [FIRST_PATH, ...changeTicks.map((_, i) => (i % 2 === 0 ? pick([LOST, LOST, 2]) : pick([1, 2])))];
   const ticks = range(-4, END + 4).filter((tick) => (tick + 1) % period === 0);
   const samples = ticks.map((tick) => [tick, states[changeTicks.filter((each) => each <= tick).length]]);
   const world = { signals: [{ period, samples }] };
   return roll(4) === 0 ? hideSamples(world, { roll }, 1) : world;
 }
 
-/** Returns the seconds until the state stayed the same and good, or null if it never changed or did not last for 5 s. */
+/** Returns the seconds until the state stayed the same and good, or null if it did not last for 5 s. */
 function computeConvergence(history, from: number, to: number) {
   const last = range(from, to).findLast((tick) => history[tick].x !== history[tick - 1].x);
-  return last === undefined || history[last].x === LOST || to - last < STABLE_TICKS ? null : (last - from) * TICK_S;
+  // An event without a change is hitless, unless the traffic is still down or on its detour.
+  if (last === undefined) return history[from].x === FIRST_PATH ? 0 : null;
+  return history[last].x === LOST || to - last < STABLE_TICKS ? null : (last - from) * TICK_S;
 }
 
 /** A lost packet has no path, so `way` keeps its value. */
