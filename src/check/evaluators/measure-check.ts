@@ -173,8 +173,11 @@ function describeValue(operand: Operand, comparisons: readonly BinaryExpression[
   return `${name} was ${isLowerBound ? range : shown}${details.length === 0 ? '' : ` (${details.join('; ')})`}`;
 }
 
-/** A network that did not converge has no convergence time, but a lower bound for it. */
+/** A network that did not converge and a request that timed out have no value, but they have a lower bound. */
 function withLowerBound({ result, estimate }: Operand): Operand['result'] {
-  const leastNs = result.value === null ? toBounds(estimate.value)?.min : undefined;
-  return leastNs === undefined ? result : { ...result, value: leastNs / 1e9, unit: 's', bounds: [leastNs / 1e9, null] };
+  const { min = -Infinity, max } = toBounds(estimate.value) ?? {};
+  const unit = result.form === 'convergence' ? 's' : result.unit;
+  const least = min * getUnitFactor({ unit });
+  const isAboveValue = max === Infinity && least > Number(result.value ?? -Infinity);
+  return isAboveValue ? { ...result, value: least, unit, bounds: [least, null] } : result;
 }

@@ -4,6 +4,7 @@ import { delayErrorNs } from '../../probe/packets/delay-samples.ts';
 import { isLatency } from '../../scenario/signal-timing.ts';
 import { evaluate } from '../../scenario/expression/evaluate.ts';
 import { inlineDerivedSignals } from '../../scenario/expression/operands.ts';
+import { fromBounds } from '../../scenario/expression/partial-value.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
 import type { CheckContext } from '../check-context.ts';
 import { preventPass, type Widening } from '../limit.ts';
@@ -52,46 +53,56 @@ export function measureLatency(
   const { delayCounts, lostCount, excludedSlotNs } = collectRequests(flow.seconds, window);
   const { slow, unclear, lost } = countUnanswered(flow, window);
   const n = sumBy([...delayCounts.values()], (count) => count);
-  if (n + slow === 0) {
-    return createUnknownValue(
-      `${path} has no value: no packet or request sent in this window succeeded before its timeout`,
-    );
-  }
+  const noValue = createUnknownValue(
+    `${path} has no value: no packet or request sent in this window succeeded before its timeout. Raise 'timeout', or use a window without an outage`,
+  );
+  if (n + slow === 0) return noValue;
+  // The requests in a gap could have had any latency.
+  const isObserved = readSignal(`${flow.id}.answered`, plannedWindow, context).every(({ value }) => value !== null);
   const findQuantile = createQuantileFinder(planned, quantile, delayCounts, window, context);
   // In the best case, each slow request just missed the timeout. In the worst case, all doubtful ones took forever.
   const timedOut = [flow.timeoutNs + 1, slow] as const;
   const endless = [Infinity, slow + unclear + (countsLoss(flow, window) ? lost : 0)] as const;
-  const best = findQuantile([timedOut]);
-  const worst = findQuantile([endless]);
+  const [best, worst] = [findQuantile([timedOut]), findQuantile([endless])];
   const crossing = listCrossingAnswers(flow, window, context);
-  const withCrossing = [
+  const widenings = [
     findQuantile([timedOut, ...crossing.filter(([delayNs]) => delayNs < best.delayNs)]),
     findQuantile([endless, ...crossing.filter(([delayNs]) => delayNs > worst.delayNs)]),
-  ];
-  const ends = [best, worst].flatMap(({ value, error }) => [value - error, value + error]);
-  // The requests in a gap could have had any latency.
-  const isObserved = readSignal(`${flow.id}.answered`, plannedWindow, context).every(({ value }) => value !== null);
-  const low = isObserved || planned.form === 'max' ? minOf(ends) : -Infinity;
-  const high = isObserved || planned.form === 'min' ? maxOf(ends) : Infinity;
+  ].map(({ value }): Widening => ({ to: value, doubt: { type: 'grouped-requests' } }));
+  const { low, high } = enclose([best, worst], planned, isObserved);
+  const estimate = { value: fromBounds(low, high), widenings };
   const { factor, unit } = getExpressionUnit(planned.expression, context.histories);
-  const notes = [
-    ...(slow > 0 ? [`${path} counts ${slow} of ${n + lostCount} samples as slower than the timeout`] : []),
-    ...(lostCount > slow
-      ? [`${path} excludes ${lostCount - slow} of ${n + lostCount} samples that failed or timed out`]
-      : []),
-    ...(excludedSlotNs > 0 ? [`${path} excludes up to ${formatNs(excludedSlotNs)} at each end of the window`] : []),
-  ];
+  if (n === 0) return { ...noValue, unit, estimate };
+
+  // The reported value describes the answers, so that one timeout does not take it out of trends and tables.
+  const answers = findQuantile([]);
   return {
-    value: best.value * factor,
-    bounds: toMeasureBounds({ low: planned.expression.type === 'signal' ? Math.max(0, low) : low, high }, factor),
-    status: isObserved && best.delayNs <= flow.timeoutNs ? 'exact' : 'partial',
+    value: answers.value * factor,
+    bounds: toMeasureBounds(enclose([answers, worst], planned, isObserved), factor),
+    status: isObserved ? 'exact' : 'partial',
     answered: n / (n + lostCount),
     unit,
-    resolution: best.error * factor,
+    resolution: answers.error * factor,
     n,
     window,
-    notes,
-    widenings: withCrossing.map(({ value }) => ({ to: value, doubt: { type: 'grouped-requests' } })),
+    notes: [
+      ...(lostCount > 0 ? [`${path} excludes ${lostCount} of ${n + lostCount} samples that failed or timed out`] : []),
+      ...(excludedSlotNs > 0 ? [`${path} excludes up to ${formatNs(excludedSlotNs)} at each end of the window`] : []),
+    ],
+    estimate,
+  };
+}
+
+function enclose(
+  samples: readonly QuantileSample[],
+  { form, expression }: PlannedMeasure,
+  isObserved: boolean,
+): Record<'low' | 'high', number> {
+  const ends = samples.flatMap(({ value, error }) => [value - error, value + error]);
+  const low = isObserved || form === 'max' ? minOf(ends) : -Infinity;
+  return {
+    low: expression.type === 'signal' ? Math.max(0, low) : low,
+    high: isObserved || form === 'min' ? maxOf(ends) : Infinity,
   };
 }
 
