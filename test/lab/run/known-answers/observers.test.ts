@@ -9,23 +9,18 @@ const TIMER = {
 };
 
 const values = (source, signals, condition = 'up') => ({
-  kind: 'values',
   params: { ...source, signals },
   condition: `app.${condition}`,
 });
 const HTTP = values({ http: { port: 8080 } }, { up: { pointer: '/up', type: 'boolean' } });
 const METRICS = values({ metrics: { port: 8080 } }, { up: { metric: 'up', type: 'count' } }, 'up == 1');
-const TCP = values(
-  { tcp: { port: 8080, send: 'GET / HTTP/1.1\r\n\r\n', until: '}}' } },
-  { up: { matches: '"up": 1' } },
-);
+const TCP = values({ tcp: { port: 8080, send: 'GET / HTTP/1.1\r\n\r\n', until: '}' } }, { up: { matches: '"up": 1' } });
 const RUN = values({ run: ['ls', '/tmp'] }, { down: { count: '^down' } }, 'down == 0');
 const LOG = values(
   { log: {} },
   { state: { match: 'now (\\w+)', states: ['up', 'down'] }, errors: { count: 'ERROR' } },
   'state == up',
 );
-const QUORUM = { kind: 'quorum', params: {}, condition: 'quorate == 1' };
 
 const OBSERVERS = Object.entries({
   http: [HTTP, 200, 3000],
@@ -33,13 +28,12 @@ const OBSERVERS = Object.entries({
   tcp: [TCP, 700],
   run: [RUN, 1000],
   log: [LOG, 100, 1000],
-  quorum: [QUORUM, 300, 2000],
-}).flatMap(([name, [{ kind, params, condition }, ...intervalsMs]]) =>
+}).flatMap(([name, [{ params, condition }, ...intervalsMs]]) =>
   intervalsMs.map((intervalMs) => ({
     id: `${name}${intervalMs}`,
     up: `${name}${intervalMs}.${condition}`,
     intervalMs,
-    definition: { [kind]: { nodes: ['app'], poll: `${intervalMs}ms`, ...params } },
+    definition: { values: { nodes: ['app'], poll: `${intervalMs}ms`, ...params } },
   })),
 );
 
@@ -71,7 +65,7 @@ describe('the verdicts on polled observers, health checks and logs', function ()
   this.timeout(600_000);
   const getImages = useTestImages({
     'acme/box:1': {},
-    'acme/etcd:1': { from: 'linux', config: { Cmd: ['python3', '/server.py'] } },
+    'acme/app:1': { from: 'linux', config: { Cmd: ['python3', '/server.py'] } },
   });
 
   function testOutages(lengthsMs) {

@@ -222,6 +222,8 @@ const ofEpisodes =
     /** "Outages that do not end by themselves" in docs/reference/scenario.md. */
     const isUnfinished = (history, accepts) => {
       if (form === 'percent' || holds(history[to - 1]) || isRecurring(listOutages(history))) return false;
+      // A check that demands episodes, such as `takeovers == 1`, is not an upper limit.
+      if (form === 'count' && !(accepts(0) && accepts(1))) return false;
       return to === END || window.isOf || accepts(summarize([[from, to]]));
     };
     /** A check that allows no outage at all asks only that every sample is good. A count is about the samples too. */

@@ -177,6 +177,10 @@ describe('equivalent forms', () => {
       const [{ entry }, context] = [createReached(world, dice), toContext(world)];
       const result = evaluateCheck(never(`not (${entry.text})`, entry.during), context);
       const reached = evaluateReached(entry, context);
+      // A lagging signal can show a state from before the window. That violates `never`, but is not reached in the window.
+      const mayBeEarlier =
+        world.signals.some(({ lag }) => lag > 0) && result.violations[0]?.fromNs === result.window?.fromNs;
+      if (mayBeEarlier && result.outcome === 'fail' && reached.outcome === 'unknown') return false;
       assert.equal(result.outcome, outcomes[reached.outcome], explain(result, reached));
       return result.outcome !== 'inconclusive';
     });

@@ -5,10 +5,8 @@ x-checked: &checked
   volumes: [state:/tmp]
 
 services:
-  # With this image name, the quorum observer takes the server for etcd.
   app:
-    image: acme/etcd:1
-    environment: { ETCD_LISTEN_CLIENT_URLS: 'http://0.0.0.0:8080' }
+    image: acme/app:1
     volumes: [state:/tmp, ./server.py:/server.py]
   every700:
     <<: *checked

@@ -12,8 +12,7 @@ def answer(path):
         return "".join(f"{record}\n" for record in records)
     if path == "/metrics":
         return f"up {up}\n"
-    # The other fields imitate an etcd member. A real election takes a random time.
-    return json.dumps({"up": up, "header": {"member_id": "1"}, "leader": str(up), "raftTerm": "1", "raft.status": {"term": 1}})
+    return json.dumps({"up": up})
 
 
 async def serve(reader, writer):
