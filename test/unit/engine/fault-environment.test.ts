@@ -10,9 +10,9 @@ const fault = (kind: string, params: unknown, ...nodes: readonly string[]) => ({
 });
 
 function createEnvironment(): ReturnType<typeof getFaultEnvironment> {
-  const live = { key: 'node', signal: 'gw.master', choices: { r3: nodeTarget('r3') } };
+  const roles = { possible: nodeTarget('r3') };
   const steps = [
-    { faults: [{ ...fault('clock-skew', { service: 'bgpd', ahead: 1 }), live }] },
+    { faults: [{ ...fault('clock-skew', { service: 'bgpd', ahead: 1 }), roles }] },
   ] as unknown as readonly PlannedStep[];
   return getFaultEnvironment(steps as unknown as Plan['steps']);
 }

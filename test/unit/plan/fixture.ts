@@ -192,7 +192,7 @@ const udp: ProbeKind<{ readonly from: string; readonly to: string; readonly rate
   example: 'users-a: { udp: { from: client-a, to: server } }',
   signals: (id) => [
     { path: `${id}.ok`, about: '', valueType: 'boolean', unit: '', resolutionNs: 10_000_000 },
-    { path: `${id}.loss`, about: '', valueType: 'ratio', unit: '%', resolutionNs: 1 },
+    { path: `${id}.loss`, about: '', valueType: 'ratio', unit: '%', resolutionNs: 1, timing: 'loss' },
   ],
 };
 

@@ -8,8 +8,8 @@ describe('ReactionMonitor', () => {
   const toTarget = (...directions) => ({ directions, endpoints: [] });
 
   it('monitors every possible choice of a live target', async () => {
-    const live = { key: 'end', signal: 'gw.master', choices: { 'fw-b': toTarget(linkDirection) } };
-    const fault = { kind: 'topology-change', params: {}, target: toTarget(), live };
+    const roles = { possible: toTarget(linkDirection) };
+    const fault = { kind: 'topology-change', params: {}, target: toTarget(), roles };
     const monitor = new ReactionMonitor();
     await monitor.prepare({ steps: [{ id: 'step', faults: [fault] }], topology: lab });
     monitor.onFrame(createBpduFrame(12, { topologyChangeAck: true }));
