@@ -2,6 +2,7 @@ import type { TimeSpan } from '../../collections/time-span.ts';
 import type { PlannedMeasure } from '../../plan/plan.ts';
 import { LAST_FAULT } from '../../plan/time/last-fault.ts';
 import { fromBounds } from '../../scenario/expression/partial-value.ts';
+import { readEpisodes } from '../bounds/episodes.ts';
 import { getSlowestNs } from '../bounds/signal-log.ts';
 import type { CheckContext } from '../check-context.ts';
 import { getSustainedNs } from '../convergence/convergence-events.ts';
@@ -14,13 +15,16 @@ import {
 import { findPendingReaction, type PendingReaction } from '../convergence/hitless.ts';
 import { computeTableConvergence } from '../convergence/table-convergence.ts';
 import { formatNs } from '../format.ts';
+import type { Widening } from '../limit.ts';
 import type { MeasureStatus } from '../result.ts';
 import { findLastFaultStep, resolveBoundary } from '../windows.ts';
 import { createUnknownValue, toMeasureBounds, type Measurement } from './measurement.ts';
+import { toLaterWait } from './recovery-time.ts';
 
 type Reaction = Pick<FlowConvergence, 'outcome' | 'firstNs' | 'fullNs' | 'resolutionNs'> & {
   readonly span: TimeSpan;
   readonly pending?: PendingReaction;
+  readonly losses?: FlowConvergence['losses'];
 };
 
 const STATUS_BY_OUTCOME: Readonly<Partial<Record<ConvergenceOutcome, MeasureStatus>>> = {
@@ -57,19 +61,33 @@ export function measureConvergence(planned: PlannedMeasure, context: CheckContex
     n: 1,
     window: span,
     notes: [],
+    ...(outcome === 'unaffected' && { hasCleanSamples: true }),
+    widenings: listWaits(id, span, fullNs, context),
   };
+}
+
+/** Packets that were only held up are not lost, but the flow has not converged until they arrive. */
+function listWaits(id: string, span: TimeSpan, fullNs: number, context: CheckContext): readonly Widening[] {
+  const answered = { type: 'signal', path: `${id}.answered`, offset: 0, length: 0 } as const;
+  if (!context.histories.has(answered.path)) return [];
+  const { waits, gapNs } = readEpisodes(answered, false, span, context);
+  return waits.map((wait) => {
+    const prolongsOutage = wait.fromNs <= span.fromNs + fullNs + gapNs;
+    return toLaterWait(wait, prolongsOutage ? span.fromNs : wait.fromNs);
+  });
 }
 
 /** The network became stable no earlier than its first reaction. If it did not settle, that was just before the end. */
 function estimateUnfinished(
-  { outcome, span, firstNs, resolutionNs }: Reaction,
+  { outcome, span, firstNs, losses, resolutionNs }: Reaction,
   { expression }: PlannedMeasure,
   context: CheckContext,
 ): Pick<Measurement, 'estimate'> {
   if (outcome !== 'unsettled' && outcome !== 'too-early') return {};
   const stableNs = getSustainedNs(getSlowestNs(expression, context));
   const unsettledNs = outcome === 'unsettled' ? span.toNs - span.fromNs - stableNs : 0;
-  const leastNs = Math.max(0, unsettledNs, (firstNs ?? 0) - resolutionNs);
+  const firstLossEndNs = (losses?.[0]?.toNs ?? span.fromNs) - span.fromNs;
+  const leastNs = Math.max(0, unsettledNs, (firstNs ?? firstLossEndNs) - resolutionNs);
   return { estimate: { value: fromBounds(leastNs, Infinity), widenings: [] } };
 }
 

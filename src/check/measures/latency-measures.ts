@@ -65,10 +65,11 @@ export function measureLatency(
   const endless = [Infinity, slow + unclear + (countsLoss(flow, window) ? lost : 0)] as const;
   const [best, worst] = [findQuantile([timedOut]), findQuantile([endless])];
   const crossing = listCrossingAnswers(flow, window, context);
-  const widenings = [
+  const withCrossing = [
     findQuantile([timedOut, ...crossing.filter(([delayNs]) => delayNs < best.delayNs)]),
     findQuantile([endless, ...crossing.filter(([delayNs]) => delayNs > worst.delayNs)]),
-  ].map(({ value }): Widening => ({ to: value, doubt: { type: 'grouped-requests' } }));
+  ];
+  const widenings = withCrossing.map(({ value }): Widening => ({ to: value, doubt: { type: 'grouped-requests' } }));
   const { low, high } = enclose([best, worst], planned, isObserved);
   const estimate = { value: fromBounds(low, high), widenings };
   const { factor, unit } = getExpressionUnit(planned.expression, context.histories);
@@ -78,7 +79,7 @@ export function measureLatency(
   const answers = findQuantile([]);
   return {
     value: answers.value * factor,
-    bounds: toMeasureBounds(enclose([answers, worst], planned, isObserved), factor),
+    bounds: toMeasureBounds(enclose([answers, worst, ...withCrossing], planned, isObserved), factor),
     status: isObserved ? 'exact' : 'partial',
     answered: n / (n + lostCount),
     unit,

@@ -131,7 +131,10 @@ function measure(planned: PlannedMeasure, context: CheckContext): Measurement {
   if (planned.form === 'value') return measurePointValue(planned, context);
   if (planned.form === 'convergence') {
     const measured = measureConvergence(planned, context);
-    return { ...measured, widenings: listEarlyEnd(planned.form, measured.window?.toNs ?? 0, times) };
+    return {
+      ...measured,
+      widenings: [...listEarlyEnd(planned.form, measured.window?.toNs ?? 0, times), ...(measured.widenings ?? [])],
+    };
   }
   const window = resolveWindow(planned.window, times);
   if (!window.found) return createUnknownValue(window.reason);

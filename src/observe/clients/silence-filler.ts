@@ -1,3 +1,4 @@
+import type { TimeSpan } from '../../collections/time-span.ts';
 import { isIncomplete, type ReportedValue } from '../../scenario/expression/incomplete-value.ts';
 import type { SetSignal } from '../observations.ts';
 
@@ -13,6 +14,9 @@ interface DatedValue {
   readonly fromNs: number;
 }
 
+/** A daemon can answer a query before it runs the timers that expired in its freeze. They have run after this time. */
+const CATCH_UP_NS = 1e9;
+
 const isKnown = (value: ReportedValue): boolean => value !== null && !isIncomplete(value);
 
 /**
@@ -24,6 +28,8 @@ export class SilenceFiller {
   readonly #latest = new Map<string, DatedValue>();
   /** For each signal that a silence has made unknown: its value before, and the start of the silence. */
   readonly #interrupted = new Map<string, DatedValue>();
+  /** The last silence that was filled in each signal. */
+  readonly #filled = new Map<string, TimeSpan>();
   readonly #silentNodes = new Set<string>();
   #delivery: TableDelivery | undefined;
 
@@ -42,6 +48,7 @@ export class SilenceFiller {
 
   /** Sets a signal. The caller must pass only changes. */
   readonly set: SetSignal = (path, value, atNs, sinceNs = atNs) => {
+    if (this.#isLateReaction(path, value, sinceNs)) this.#retract(sinceNs, atNs);
     const [latest, interrupted] = [this.#latest.get(path), this.#interrupted.get(path)];
     const startsSilence = this.#delivery?.isKnown === false && !isKnown(value);
     const endsSilence = this.#delivery?.isUnchanged === true;
@@ -57,7 +64,26 @@ export class SilenceFiller {
       // Another router has changed a total. If it has dropped a session, the silent daemon may not have noticed yet.
       this.#interrupted.clear();
     }
+    if (fromNs < sinceNs) this.#filled.set(path, { fromNs, toNs: sinceNs });
     this.#latest.set(path, { value, fromNs });
     this.#set(path, value, atNs, fromNs);
   };
+
+  /** Returns whether a state changes just after its silence was filled. Numbers such as an age change all the time. */
+  #isLateReaction(path: string, value: ReportedValue, sinceNs: number): boolean {
+    const isState = typeof value === 'boolean' || typeof value === 'string';
+    const isRecent = sinceNs < (this.#filled.get(path)?.toNs ?? -Infinity) + CATCH_UP_NS;
+    return isState && isRecent && this.#delivery?.isUnchanged !== true;
+  }
+
+  /** Makes the silences that were filled just before `sinceNs` unknown again. Each signal keeps its latest value. */
+  #retract(sinceNs: number, atNs: number): void {
+    for (const [path, { fromNs, toNs }] of this.#filled) {
+      const latest = this.#latest.get(path);
+      if (latest === undefined || sinceNs >= toNs + CATCH_UP_NS) continue;
+      this.#set(path, null, atNs, fromNs);
+      this.#set(path, latest.value, atNs, Math.max(toNs, latest.fromNs));
+    }
+    this.#filled.clear();
+  }
 }

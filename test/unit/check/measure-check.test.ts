@@ -4,7 +4,8 @@ import { createCheckContext } from '../../../src/check/evaluate-run.ts';
 import { evaluateMeasure } from '../../../src/check/measures/measures.ts';
 import { markAnonymousMatches } from '../../../src/scenario/expression/anonymous.ts';
 import { makeConvergingRun } from './converging-run.ts';
-import { during, edge, makeMeasure, makeRun, S, that } from './make-run.ts';
+import { during, edge, makeMeasure, makeRun, onMeasures, S, that } from './make-run.ts';
+import { makeProbeRun } from './probe-run.ts';
 
 /** Evaluates a check on measures. The step `cut` lasts from 10 s to 20 s, and `x` is polled every 500 ms. */
 function check(text, measures, x, spec = {}) {
@@ -157,6 +158,27 @@ describe('a check on measures', () => {
       return evaluateCheck({ ...base, measures: { m: run.plan.measures[0] } }, createCheckContext(run, events)).outcome;
     });
     assert.deepEqual(outcomes, ['fail', 'inconclusive']);
+  });
+
+  it('fails a convergence limit if the flow is down for all of a short fault', () => {
+    const signals = { 'users.way': [[-1, 'core']] };
+    const { run, events } = makeConvergingRun({ steps: { cut: [10, 14] }, signals, reroutes: false });
+    const limit = onMeasures('m < 1s', { m: run.plan.measures[0] });
+    assert.equal(evaluateCheck(limit, createCheckContext(run, events)).outcome, 'fail');
+  });
+
+  it('passes a convergence of zero for a hitless event, but no short limit if packets were held up', () => {
+    const evaluate = (text, heldS) => {
+      const getRttMs = (sentS) => 1 + (sentS >= 2 ? Math.max(0, 1000 * (2 + heldS - sentS)) : 0);
+      const { run, events } = makeProbeRun({ getRttMs, rate: 10, timeoutS: 5, steps: { cut: [2, 12] }, endS: 20 });
+      const plan = { ...run.plan, steps: makeConvergingRun().run.plan.steps, topology: { nodes: [], links: [] } };
+      const m = { ...makeMeasure('convergence', 'ping.answered', during('cut')), text: 'ping' };
+      return evaluateCheck(onMeasures(text, { m }), createCheckContext({ ...run, plan }, events)).outcome;
+    };
+    assert.deepEqual(
+      [evaluate('m == 0s', 0), evaluate('m < 1s', 2), evaluate('m < 3s', 2)],
+      ['pass', 'inconclusive', 'pass'],
+    );
   });
 
   it('explains a division by zero', () => {
