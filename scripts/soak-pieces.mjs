@@ -8,6 +8,8 @@ const SAMPLED_FILES = [
   ['unit/check/reference/reference', seeds(3500)],
   ['unit/check/reference/packets', seeds(3500)],
   ['unit/check/reference/convergence', seeds(3500)],
+  ['unit/check/known-answers/outages', seeds(400)],
+  ['unit/check/known-answers/requests', seeds(400)],
   ['unit/history/gate-property', seeds(1000)],
   ['unit/history/error-rates', seeds(1000)],
   ['unit/review/error-rates', seeds(1000)],

@@ -52,9 +52,9 @@ describe('a TCP session to the built-in echo server', () => {
 });
 
 describe('requests that time out while later ones succeed', () => {
-  it('count at their send time, and do not pass a latency limit', async () => {
+  it('count at their send time, and fail a latency limit below the timeout', async () => {
     const run = await chaosRun(fileURLToPath(new URL('requests/brief-timeouts.yml', import.meta.url)));
     const outcomes = onlyReport(run).checks.map(({ name, outcome }) => `${name}: ${outcome}`);
-    assert.deepEqual(outcomes.slice(0, 3), ['no timeout: fail', 'no failure: fail', 'fast: inconclusive'], run.output);
+    assert.deepEqual(outcomes.slice(0, 3), ['no timeout: fail', 'no failure: fail', 'fast: fail'], run.output);
   });
 });
