@@ -237,7 +237,7 @@ function collectCheckEvents(
   // An average is logged after the period that it describes.
   const getValue = (history: SignalHistory, atNs: number): SignalValue => {
     const { average, isSingleRequest } = getSignalTiming(history.name, context);
-    if (window === null || (average === undefined && isSingleRequest !== true)) return getSignalValueAt(history, atNs);
+    if (window === null || (average === undefined && !isSingleRequest)) return getSignalValueAt(history, atNs);
     // `eventually` also reports a condition that is met after its window.
     const span = form === 'eventually' ? { ...window, toNs: context.times.endNs } : window;
     const interval = readSignal(history.name, span, context).findLast((each) => each.fromNs <= atNs);
