@@ -14,7 +14,7 @@ import type { Environment } from '../linux/process/environment.ts';
 import type { PlannedRecovery } from '../plan/plan.ts';
 import { checkDeployedLab } from '../plan/check-deployed-lab.ts';
 import { listAssertionObservers } from '../plan/assertion-observers.ts';
-import { listNodesWithObservedOutput } from '../plan/observed-output.ts';
+import { listNodesWithObservedOutput, withUnbufferedLogs } from '../plan/observed-output.ts';
 import type { AssertionCollector } from '../observe/assertions/collector-runtime.ts';
 import { listSignals } from '../observe/signals.ts';
 import type { LinkNamespace, LinkNamespaceOptions } from '../wire/link-namespace.ts';
@@ -244,7 +244,8 @@ async function setUp(run: EngineRun, assertions: AssertionCollector | undefined)
       ...(otherLab && { otherLab }),
     });
   }
-  const topology = assertions?.addEnvironment(plan.topology) ?? plan.topology;
+  const unbuffered = withUnbufferedLogs(plan);
+  const topology = assertions?.addEnvironment(unbuffered) ?? unbuffered;
   const lab = await startLabWithDriver(run, topology, setup.driver, {
     signal: abortController.signal,
     ...(setup.kernel === 'host' && getFaultEnvironment(setup.timeline.steps)),

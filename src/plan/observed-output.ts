@@ -1,12 +1,26 @@
+import type { Topology } from '../lab/topology.ts';
+import { withoutOutputBuffers } from '../observe/values/interpreters.ts';
 import type { ValuesParams } from '../observe/values/values-schema.ts';
 import { values } from '../observe/values/values.ts';
 import type { Plan } from './plan.ts';
 
 /** Returns the nodes in which an observer reads the output of a program. */
 export function listNodesWithObservedOutput({ observers }: Pick<Plan, 'observers'>): readonly string[] {
-  return observers.flatMap(({ kind, params }) => {
-    if (kind !== values.name) return [];
-    const { nodes, log } = params as ValuesParams;
-    return log !== undefined && log.file === undefined ? nodes : [];
-  });
+  return listLogObservers(observers).flatMap(({ nodes, log }) => (log?.file === undefined ? nodes : []));
+}
+
+/** Returns the topology in which the nodes with an observed log do not buffer their output. */
+export function withUnbufferedLogs({ observers, topology }: Pick<Plan, 'observers' | 'topology'>): Topology {
+  const names = new Set(listLogObservers(observers).flatMap(({ nodes }) => nodes));
+  const nodes = topology.nodes.map((node) =>
+    names.has(node.name) ? { ...node, env: withoutOutputBuffers(node.env) } : node,
+  );
+  return { ...topology, nodes };
+}
+
+function listLogObservers(observers: Plan['observers']): readonly ValuesParams[] {
+  return observers
+    .filter(({ kind }) => kind === values.name)
+    .map(({ params }) => params as ValuesParams)
+    .filter(({ log }) => log !== undefined);
 }

@@ -212,11 +212,7 @@ export class ApplicationContainer implements NodeService, NodePower, ContainerSt
     return new ContainerCommand(node, {
       ...this.#parts,
       logPath,
-      extraEnvironment: {
-        // The output goes to a pipe, for which Python would hold back up to 8 KiB of lines.
-        ...(this.#context.observedOutputNodes?.includes(node.name) === true && { PYTHONUNBUFFERED: '1' }),
-        ...this.#context.extraEnvironment?.(node.name, this.name),
-      },
+      extraEnvironment: this.#context.extraEnvironment?.(node.name, this.name) ?? {},
       prepare: () => this.#parts.prepareFiles(isFirstBoot),
       onLimitRefused: ({ name }) => {
         if (isFirstBoot) this.#notify('ulimits', `${name} keeps its default, because this kernel refuses the value`);

@@ -3,12 +3,13 @@ import { errorMessage } from '../../errors/chaos-error.ts';
 import type { LabEvent, NodeDisk, StartedNode } from '../../lab/lab.ts';
 import { isAlive, processesInNetns, readProcess, type ProcessInfo } from '../../linux/process/processes.ts';
 import type { WatchContext } from '../watch.ts';
-import { LogTail } from './log-tail-runtime.ts';
+import { HeldLines } from './held-lines-runtime.ts';
+import { decodeLine, LogTail } from './log-tail-runtime.ts';
 import type { LogValues } from './log-values.ts';
 import { failedPoll, invalidPoll, silentPoll, type Poll, type Reading } from './poll.ts';
 import { isNodeDown, NODE_DOWN, waitUntilResumed, type ValueSource } from './source-runtime.ts';
 import type { LogSourceParams } from './values-schema.ts';
-import { findProgramOutput, hasWriter } from './program-output-runtime.ts';
+import { findProgramOutput, hasWriter, listPipeWriters } from './program-output-runtime.ts';
 import { toNodePath } from '../../linux/fs/node-path.ts';
 import { ConfinedPath } from '../../linux/fs/confined-path.ts';
 
@@ -16,6 +17,8 @@ import { ConfinedPath } from '../../linux/fs/confined-path.ts';
 const MAX_PROCESS_NAME_LENGTH = 15;
 
 const LINK_TO_OUTPUT = "the file is a link to the program's output, such as /dev/stdout; write log: {} instead";
+const UNBUFFER = "flush each line, start it with 'stdbuf -oL', or set 'tty: true' for a Compose service";
+const CONFIRM = "if the program flushes each line and may be silent, set 'may-be-empty: true' under 'log'";
 
 /** Reads the new lines of a log for each poll. The values of a line are valid only while its program runs. */
 export class LogSource implements ValueSource {
@@ -24,6 +27,9 @@ export class LogSource implements ValueSource {
   readonly #values: LogValues;
   readonly #tail = new LogTail();
   readonly #addLine = (line: string): void => this.#values.addLine(line);
+  readonly #heldLines = new HeldLines((line) => this.#values.matches(decodeLine(line)));
+  /** The number of polls of the running program. */
+  #pollCount = 0;
   #process: ProcessInfo | undefined;
   /** Why lines were skipped. This is permanent, because the counts and the last match are no longer known. */
   #failure: string | undefined;
@@ -68,6 +74,8 @@ export class LogSource implements ValueSource {
     const outputProblem = file === undefined ? this.#followOutput(current) : undefined;
     this.#readLines((line) => this.#values.addLine(line, isReplaced));
     if (!(await waitUntilResumed(current.pid, signal))) return silentPoll('the poll has timed out');
+    this.#pollCount = previous === current ? this.#pollCount + 1 : 1;
+    await this.#checkBuffers(current);
     if (!isAlive(current)) return this.#reportNotRunning();
     if (this.#failure !== undefined) return invalidPoll(this.#failure);
     if (outputProblem !== undefined) return invalidPoll(`'${program}' ${outputProblem}`);
@@ -77,13 +85,28 @@ export class LogSource implements ValueSource {
 
   explainAbsence(): string | undefined {
     const { file, program, 'may-be-empty': mayBeEmpty = false } = this.#params;
+    const { holder, suspect } = this.#heldLines;
+    if (holder !== undefined) return `'${holder}' kept a matching line in its output buffer; ${UNBUFFER}`;
+    if (suspect !== undefined && !mayBeEmpty) return `'${suspect}' may keep lines in its output buffer; ${CONFIRM}`;
     if (this.#hadContent) return undefined;
     if (file === undefined && !this.#hadWriter) {
       return `no program was seen writing to the output of '${program}'; set 'program' or 'file'`;
     }
     // A log that could not be read has its own explanation.
     if (mayBeEmpty || !this.#hasFoundLog || this.#failure !== undefined) return undefined;
-    return `${file ?? `the output of '${program}'`} stayed empty, so its lines may be buffered or written elsewhere; if the program flushes each line and may be silent, set 'may-be-empty: true' under 'log'`;
+    return `${file ?? `the output of '${program}'`} stayed empty, so its lines may be buffered or written elsewhere; ${CONFIRM}`;
+  }
+
+  /** A search through the processes is slow, so the time between two searches doubles. */
+  #checkBuffers(program: ProcessInfo): Promise<void> {
+    if (this.#hasRunEnded || Number.isInteger(Math.log2(this.#pollCount))) {
+      const processes = isNodeDown(this.#node) ? [] : processesInNetns(this.#node.netnsFd);
+      this.#heldLines.setWriters([
+        ...processes.filter(({ pid }) => this.#tail.isFile(`/proc/${pid}/fd/1`)),
+        ...(this.#params.file === undefined ? listPipeWriters(program, processes) : []),
+      ]);
+    }
+    return this.#heldLines.check();
   }
 
   /** Returns a problem if the output of the process cannot be read. */

@@ -1,10 +1,12 @@
 import { closeSync, fstatSync, openSync, readSync, statSync, type BigIntStats } from 'node:fs';
 import { errorCode } from '../../errors/chaos-error.ts';
+import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { watchFile } from './file-watch-runtime.ts';
 import type { ConfinedPath } from '../../linux/fs/confined-path.ts';
 
 const MAX_READ_BYTES = 8 * 2 ** 20;
 const TOO_FAST = `the log grew by more than ${MAX_READ_BYTES / 2 ** 20} MiB in one poll`;
+const AMBIGUOUS = 'so old lines cannot be told from new lines';
 const MAX_LINE_BYTES = 2 ** 16;
 /** The length of the samples that show whether a file still has the content that was read. */
 const SAMPLE_BYTES = 256;
@@ -43,6 +45,11 @@ export class LogTail {
   /** Whether the file has been found since the last `close`. */
   get isOpen(): boolean {
     return this.#fd !== undefined;
+  }
+
+  /** Returns whether a path leads to the file that was last opened. */
+  isFile(path: string): boolean {
+    return readOrDefault(false, () => getIdentity(statSync(path, { bigint: true })) === this.#identity);
   }
 
   /**
@@ -85,7 +92,15 @@ export class LogTail {
   }
 
   #readOpenFiles(onLine: (line: string) => void): void {
+    if (this.#rotated.some((tail) => tail.#hasBecomeCopyOf(this))) {
+      throw new Error(`the log was copied over an earlier log, ${AMBIGUOUS}; use only one method of rotation`);
+    }
     for (const tail of [...this.#rotated, this]) tail.#readNewLines(onLine);
+  }
+
+  #hasBecomeCopyOf(log: LogTail): boolean {
+    const hasChanged = !this.#hasLastBytes() || this.#readAt(this.#offset, 1).length > 0;
+    return hasChanged && log.hasContent && this.#hasLastBytes(log);
   }
 
   /** Reads the open files, and then the file at `path` if it is a new one. */
@@ -97,9 +112,11 @@ export class LogTail {
     // After a rotation, the program writes to the old file until it opens the new one.
     if (this.isOpen && stats.size === 0n) return;
     const wasDeleted = this.#fd !== undefined && fstatSync(this.#fd).nlink === 0;
+    // `sed -i` and `tail` with `mv` replace a log with a part of itself.
+    const replacedText = wasDeleted && !this.#hasWriterEnded ? this.#readOldText() : EMPTY;
     this.#deliverPartialLine(onLine);
     this.#keepRotatedFile(getIdentity(stats));
-    this.#open(path, wasDeleted && !this.#hasWriterEnded);
+    this.#open(path, replacedText);
     this.#readNewLines(onLine);
   }
 
@@ -125,7 +142,7 @@ export class LogTail {
   #keepRotatedFile(nextIdentity: string): void {
     if (this.#fd === undefined) return;
     if (this.#rotated.some((tail) => tail.#identity === nextIdentity)) {
-      throw new Error('an earlier file became the log again, so old lines cannot be told from new lines');
+      throw new Error(`an earlier file became the log again, ${AMBIGUOUS}`);
     }
     const tail = new LogTail();
     [tail.#fd, tail.#identity, tail.#offset] = [this.#fd, this.#identity, this.#offset];
@@ -134,19 +151,21 @@ export class LogTail {
     if (this.#rotated.push(tail) > MAX_ROTATED_FILES) this.#rotated.shift()?.close();
   }
 
-  #open(path: string, mayBeCopy: boolean): void {
+  #open(path: string, replacedText: Buffer): void {
     this.#fd = openSync(path, 'r');
     const identity = getIdentity(fstatSync(this.#fd, { bigint: true }));
-    if (mayBeCopy && this.#offset > 0 && this.#hasLastBytes()) {
+    const head = this.#readAt(0, SAMPLE_BYTES);
+    const firstLine = head.includes(NEWLINE) ? head.subarray(0, head.indexOf(NEWLINE)) : head;
+    if (replacedText.length > 0 && replacedText.includes(firstLine)) {
       throw new Error(
-        'the log was replaced by a file that starts with the same text, so old lines cannot be told from new lines',
+        `the log was replaced by a file that starts with one of its lines, ${AMBIGUOUS}; rotate it by renaming`,
       );
     }
     if (identity !== this.#identity) this.#rewind();
     this.#identity = identity;
-    const start = this.#readAt(0, this.#firstBytes.length);
+    const start = head.subarray(0, this.#firstBytes.length);
     if (!this.#hasLastBytes() && start.length > 0 && start.equals(this.#firstBytes.subarray(0, start.length))) {
-      throw new Error('the log lost its end when the node stopped, so old lines cannot be told from new lines');
+      throw new Error(`the log lost its end when the node stopped, ${AMBIGUOUS}`);
     }
   }
 
@@ -183,9 +202,16 @@ export class LogTail {
     this.#partialLine = Buffer.from(data.subarray(start));
   }
 
-  #hasLastBytes(): boolean {
-    const { length } = this.#lastBytes;
-    return length === 0 || this.#readAt(this.#offset - length, length).equals(this.#lastBytes);
+  /** Returns whether this file has the bytes that `reader` has read last, at the same position. */
+  #hasLastBytes(reader: LogTail = this): boolean {
+    const { length } = reader.#lastBytes;
+    return length === 0 || this.#readAt(reader.#offset - length, length).equals(reader.#lastBytes);
+  }
+
+  /** Returns the start and the end of the text that was read, which is all of it in a short file. */
+  #readOldText(): Buffer {
+    const length = Math.min(this.#offset, MAX_READ_BYTES);
+    return Buffer.concat([this.#firstBytes, this.#readAt(this.#offset - length, length)]);
   }
 
   #readAt(position: number, length: number): Buffer {
@@ -219,7 +245,7 @@ function countLeadingZeros(data: Buffer): number {
 }
 
 /** Removes a BOM, a carriage return, and terminal codes such as colors. */
-function decodeLine(line: Buffer): string {
+export function decodeLine(line: Buffer | string): string {
   return line
     .toString()
     .replaceAll(TERMINAL_CODES, '')

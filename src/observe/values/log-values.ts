@@ -37,6 +37,10 @@ export class LogValues {
     });
   }
 
+  matches(line: string): boolean {
+    return this.#signals.some(({ pattern }) => searchPattern(pattern, line) !== null);
+  }
+
   /** @param isAmbiguous whether the line may have come from an earlier process */
   addLine(line: string, isAmbiguous = false): void {
     for (const entry of this.#signals) {

@@ -18,6 +18,10 @@ topology:
         - ip address add 10.0.0.2/30 dev eth1
         - ip address add 10.9.0.1/32 dev lo
         - ip address add 10.9.0.2/32 dev lo
+    perl: { cmd: sh /print.sh perl, binds: [print.sh:/print.sh] }
+    held: { cmd: sh /print.sh held, binds: [print.sh:/print.sh] }
+    flushed: { cmd: sh /print.sh flushed, binds: [print.sh:/print.sh] }
+    opaque: { cmd: sh /print.sh opaque, binds: [print.sh:/print.sh] }
     r1: { group: routers }
     r2: { group: routers }
     g1: { group: gateways, exec: [ip address add 10.0.1.1/24 dev eth1] }

@@ -5,7 +5,7 @@ import { chaosRun, onlyReport } from '../../run/chaos-run.ts';
 
 const scenario = fileURLToPath(new URL('evidence.yml', import.meta.url));
 
-describe('empty logs, missing routes, fixed reads and frozen daemons', () => {
+describe('empty logs, buffers, missing routes, fixed reads and frozen daemons', () => {
   let run;
 
   before(async () => {
@@ -14,7 +14,7 @@ describe('empty logs, missing routes, fixed reads and frozen daemons', () => {
 
   it('give the results that follow from the construction of the lab', () => {
     const checks = onlyReport(run).checks.filter(({ name }) => name.includes(' - '));
-    assert.equal(checks.length, 23, run.output);
+    assert.equal(checks.length, 32, run.output);
     assert.deepEqual(
       checks.flatMap(({ name, outcome }) => (name.startsWith(outcome) ? [] : name)),
       [],
@@ -27,6 +27,7 @@ describe('empty logs, missing routes, fixed reads and frozen daemons', () => {
       .checks.flatMap((check) => check.notes)
       .join('\n');
     assert.match(notes, /stayed empty.*may-be-empty: true/);
+    assert.match(notes, /'cut' kept a matching line in its output buffer.*stdbuf -oL/);
     assert.match(notes, /a has no route to 10\.9\.0\.1/);
     assert.match(notes, /a does not have the address in 'source'/);
     assert.match(notes, /read from the request's 'address'/);

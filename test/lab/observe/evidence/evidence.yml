@@ -5,6 +5,9 @@ observe:
   empty: { values: { nodes: a, log: {}, signals: &errors { errors: { count: ERROR } } } }
   file: { values: { nodes: a, log: { file: /run/errors.log }, signals: *errors } }
   quiet: { values: { nodes: a, log: { may-be-empty: true }, signals: *errors } }
+  pipe: { values: { nodes: &printers [perl, held, flushed, opaque], log: {}, signals: *errors } }
+  redirected: { values: { nodes: *printers, log: { file: /run/app.log }, signals: *errors } }
+  other: { values: { nodes: held, log: {}, signals: { panics: { count: panic } } } }
   fast: { bfd: {} }
   core: { ospf: {} }
   gw: { vrrp: { group: 1 } }
@@ -74,6 +77,15 @@ expect:
   - { name: inconclusive - empty output, always: empty.a.errors == 0 }
   - { name: inconclusive - empty file, always: file.a.errors == 0 }
   - { name: pass - expected silence, always: quiet.a.errors == 0 }
+  - { name: fail - pipe perl, always: pipe.perl.errors == 0 }
+  - { name: inconclusive - pipe held, always: pipe.held.errors == 0 }
+  - { name: fail - pipe flushed, always: pipe.flushed.errors == 0 }
+  - { name: inconclusive - pipe opaque, always: pipe.opaque.errors == 0 }
+  - { name: fail - redirected perl, always: redirected.perl.errors == 0 }
+  - { name: inconclusive - redirected held, always: redirected.held.errors == 0 }
+  - { name: fail - redirected flushed, always: redirected.flushed.errors == 0 }
+  - { name: inconclusive - redirected opaque, always: redirected.opaque.errors == 0 }
+  - { name: pass - other line in a buffer, always: other.held.panics == 0 }
   - { name: fail - icmp without a route, always: icmp.answered }
   - { name: fail - udp without a route, always: udp.answered }
   - { name: fail - path without a route, always: path.answered }

@@ -98,12 +98,31 @@ describe('LogTail', () => {
     assert.deepEqual(append('three\n'), ['late', 'three']);
   });
 
-  it('fails if a running program replaces the log with a longer copy', () => {
+  for (const copy of ['one\ntwo\nthree\nfour\n', 'three\n', 'one\nthree\n', 'ree\n']) {
+    it(`fails if a running program replaces the log with the copy ${JSON.stringify(copy)}`, () => {
+      append('one\ntwo\nthree\n');
+      writeFileSync(`${path}.new`, copy);
+      renameSync(`${path}.new`, path);
+      assert.throws(read, /starts with one of its lines/);
+    });
+  }
+
+  it('reads a new file with other lines after the log was deleted', () => {
     append('one\n');
-    writeFileSync(`${path}.new`, 'one\ntwo\n');
-    renameSync(`${path}.new`, path);
-    assert.throws(read, /starts with the same text/);
+    rmSync(path);
+    assert.deepEqual(append('two\n'), ['two']);
   });
+
+  for (const text of ['two\n', 'one\ntwo\n']) {
+    it(`fails if the log ${JSON.stringify(text)} is copied over a rotated file`, () => {
+      append('one\n');
+      renameSync(path, `${path}.1`);
+      append(text);
+      writeFileSync(`${path}.1`, text);
+      truncateSync(path);
+      assert.throws(read, /copied over an earlier log/);
+    });
+  }
 
   it('reads the same text again if a restarted program has replaced the log', () => {
     append('one\n');
