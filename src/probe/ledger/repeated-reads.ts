@@ -1,3 +1,4 @@
+import { maxOf } from '../../collections/lists.ts';
 import { getOrCreate, increment } from '../../collections/maps.ts';
 import { mapValues } from '../../collections/map-values.ts';
 import type { StoredRecord } from '../../database/database.ts';
@@ -23,7 +24,7 @@ const STILL_CATCHING_UP = "it was still catching up when 'settle' ended; make 's
  */
 export async function readUntilSettled(options: RepeatedReadOptions): Promise<readonly DatabaseContentEvent[]> {
   const histories = new Map<string, ReadHistory>();
-  const acked = options.acked.map(({ client, record }) => toRecordKey(client, record));
+  const { acked } = options;
   // A good read after a bad one needs confirmation, because a proxy may only have chosen another server.
   for (let wasSettled = true; ;) {
     const contents = await options.read();
@@ -60,11 +61,13 @@ class ReadHistory {
   /** The highest number of times that each record occurred in one read. */
   readonly #maxCounts = new Map<string, number>();
   readonly #vanished = new Set<string>();
-  readonly #acked: readonly string[];
+  readonly #acked: readonly StoredRecord[];
   /** The number of acknowledged records that each successful read lacked. */
   readonly #missingCounts: number[] = [];
+  /** Whether the last read lacked a record, but had a later one of the same client. */
+  #hasGap = false;
 
-  constructor(acked: readonly string[]) {
+  constructor(acked: readonly StoredRecord[]) {
     this.#acked = acked;
   }
 
@@ -72,18 +75,24 @@ class ReadHistory {
     return this.#missingCounts.at(-1) === 0;
   }
 
-  /** Whether records are missing, but some have arrived during the second half of the reads. */
+  /**
+   * Whether records are missing, but others have arrived during the reads. A copy with a gap is not just behind, so its
+   * records must have arrived during the second half.
+   */
   get isCatchingUp(): boolean {
-    const [halfway = 0, ...later] = this.#missingCounts.slice(Math.floor((this.#missingCounts.length - 1) / 2));
-    return !this.isComplete && (later.at(-1) ?? halfway) < halfway;
+    const from = this.#hasGap ? Math.floor((this.#missingCounts.length - 1) / 2) : 0;
+    const [earlier = 0, ...later] = this.#missingCounts.slice(from);
+    return !this.isComplete && (later.at(-1) ?? earlier) < earlier;
   }
 
   /** Returns the content with the duplicates of earlier reads, or as unread if the reads contradict each other. */
   add(content: DatabaseContentEvent): DatabaseContentEvent {
     if (content.records === null) return content;
     const counts = new Map<string, number>();
+    const newest = new Map<string, number>();
     const records = mapValues(content.records, (ranges, client) => {
       const numbers = parseNumberRanges(ranges);
+      newest.set(client, maxOf(numbers));
       const toKey = (number: number): string => toRecordKey(client, number);
       for (const number of numbers) increment(counts, toKey(number));
       const earlierDuplicates = numbers.filter(
@@ -91,7 +100,9 @@ class ReadHistory {
       );
       return formatNumberRanges([...numbers, ...earlierDuplicates]);
     });
-    this.#missingCounts.push(this.#acked.filter((key) => !counts.has(key)).length);
+    const missing = this.#acked.filter(({ client, record }) => !counts.has(toRecordKey(client, record)));
+    this.#missingCounts.push(missing.length);
+    this.#hasGap = missing.some(({ client, record }) => record < (newest.get(client) ?? -Infinity));
     for (const key of this.#maxCounts.keys()) if (!counts.has(key)) this.#vanished.add(key);
     for (const [key, count] of counts) this.#maxCounts.set(key, Math.max(count, this.#maxCounts.get(key) ?? 0));
     const returned = [...this.#vanished].find((key) => counts.has(key));
