@@ -12,8 +12,7 @@ import type { RoutingLog } from './convergence/routing-log.ts';
 import { getSignalValueAt, listReportedValues, formatUnknownSignals } from './log/signal-history.ts';
 import type { CheckResult } from './result.ts';
 import { explainUnanswered } from './explain/explain-samples.ts';
-import { explainSilence } from './explain/explain-silence.ts';
-import { formatList } from './format.ts';
+import { adviseOnMissingData } from './explain/advice.ts';
 
 /** The recorded data of a run, from which all checks and measures (metrics) are computed. */
 export interface CheckContext extends SignalLog {
@@ -47,13 +46,8 @@ export type CheckFinding = Pick<
 export function explainMissingData(expression: Expression, context: CheckContext, span: TimeSpan): string | undefined {
   const missingSignals = getCurrentPaths(expression).filter((path) => !hasData(path, expression, span, context));
   if (missingSignals.length === 0 || isDecidedWithout(missingSignals, expression, context, span)) return undefined;
-  const names = formatUnknownSignals(
-    missingSignals,
-    context.histories,
-    span.toNs,
-    (id) => context.sources.get(id)?.probe !== undefined,
-  );
-  return `${names} had no value in this window${explainSilence(expression, [span], context)}`;
+  const names = nameSignals(missingSignals, span.toNs, context);
+  return `${names} had no value in this window${adviseOnMissingData(missingSignals, expression, span, context)}`;
 }
 
 /** A request that timed out gives a latency its lower bound. */
@@ -88,5 +82,9 @@ export function explainMissingValue(expression: Expression, context: CheckContex
   const unanswered = explainUnanswered(expression, [{ fromNs: atNs - NS_PER_S, toNs: atNs }], context);
   if (unanswered !== undefined) return unanswered;
   const missing = getCurrentPaths(expression).filter((path) => getSignalValueAt(histories.get(path), atNs) === null);
-  return `${formatList(missing) || 'the expression'} had no value at this time${explainSilence(expression, [{ fromNs: atNs, toNs: atNs + 1 }], context)}`;
+  return `${nameSignals(missing, atNs, context) || 'the expression'} had no value at this time${adviseOnMissingData(missing, expression, { fromNs: atNs, toNs: atNs + 1 }, context)}`;
+}
+
+function nameSignals(paths: readonly string[], atNs: number, { histories, sources }: CheckContext): string {
+  return formatUnknownSignals(paths, histories, atNs, (id) => sources.get(id)?.probe !== undefined);
 }

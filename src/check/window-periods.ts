@@ -39,7 +39,8 @@ export function resolvePeriods(window: PlannedWindow, expression: Expression, co
       return core.toNs > core.fromNs && period.toNs - period.fromNs >= stalenessNs;
     });
   const last = periods.at(-1);
-  if (last === undefined) return { found: false, reason: 'no period without a fault was long enough to evaluate' };
+  if (last === undefined)
+    return { found: false, reason: "no period without a fault was long enough to evaluate. Make 'recovery' longer" };
   const incompleteReason = explainUnobservedEnd(getCoreSpan(expression, last, context), expression, context);
   return { found: true, span, periods, incompleteReason };
 }
@@ -61,7 +62,7 @@ function explainUnobservedEnd(last: TimeSpan, expression: Expression, context: C
   const { times } = context;
   if (times.recoveryFromNs === null) return `${describeRunEnd(times)} before the end of the timeline`;
   if (last.toNs < times.endNs || last.toNs - last.fromNs < getSlowestNs(expression, context)) {
-    return `${describeRunEnd(times)} too soon after the last fault and its grace period`;
+    return `${describeRunEnd(times)} too soon after the last fault and its grace period. Make 'recovery' longer`;
   }
   const missing = explainMissingData(expression, context, last);
   return missing && `after the last fault, ${missing}`;

@@ -116,7 +116,7 @@ function listBatchFailures(lines: readonly ExecLine[], result: CommandResult): r
   for (let i = 0; i < parts.length; i += 2) {
     const [output = '', argv = []] = [parts[i], lines[Number(parts[i + 1]) - 1]];
     const harmless = isHarmlessFailure({ argv, code: result.code, output });
-    failures.push({ message: `${output}\n${argv.join(' ')}`.trim(), harmless });
+    failures.push({ message: formatCommandFailure({ ...result, argv, stdout: '', stderr: output }), harmless });
   }
   if (rest === '' && failures.length > 0) return failures;
   return [...failures, { message: rest || formatCommandFailure(result), harmless: false }];

@@ -16,6 +16,11 @@ export type TimingKind =
   | ('loss' | 'mean-latency' | 'max-latency' | 'per-second' | 'rate')
   | ('total' | 'dated-total' | 'outage');
 
+/** A total is computed at the end of the run, so it has no earlier values. */
+export function isTotal(kind: TimingKind | undefined): boolean {
+  return kind === 'total' || kind === 'dated-total';
+}
+
 export function isLatency(kind: TimingKind | undefined): boolean {
   return kind === 'mean-latency' || kind === 'max-latency';
 }

@@ -1,7 +1,9 @@
+import type { TimeSpan } from '../../collections/time-span.ts';
 import type { Expression } from '../../scenario/expression/ast.ts';
 import { getSampledPaths } from '../bounds/earlier-terms.ts';
 import { getSignalTiming, type SignalLog } from '../bounds/signal-log.ts';
 import { getSignalOwner } from '../log/signal-history.ts';
+import { explainSilence } from './explain-silence.ts';
 
 export function findCoarsestSignal(expression: Expression, log: SignalLog): string {
   const getResolutionNs = (path: string): number => getSignalTiming(path, log).resolutionNs;
@@ -20,4 +22,21 @@ export function adviseFinerSamples(expression: Expression, log: SignalLog): stri
   if (source?.kind === 'health') return "Lower the 'interval' of the health checks";
   if (source?.intervalKey !== undefined) return `Lower '${source.intervalKey}' in observer ${owner}`;
   return 'Choose a limit with a wider margin';
+}
+
+/** Returns the end of a sentence about signals that had no value in a span. */
+export function adviseOnMissingData(
+  paths: readonly string[],
+  expression: Expression,
+  span: TimeSpan,
+  log: SignalLog,
+): string {
+  const silence = explainSilence(expression, [span], log);
+  if (silence !== '') return `${silence}. Use a condition that the other nodes decide`;
+  // An observer that explains an absence gives its own advice.
+  const path = paths.find((each) => log.histories.get(each)?.absence === undefined);
+  if (path === undefined) return '';
+  return log.histories.get(path)?.values.some((value) => value !== null) === true
+    ? `. Choose a time at which the report's timeline shows a value for ${path}`
+    : `. To wait for its first value, add a condition on ${path} under 'ready'`;
 }

@@ -28,6 +28,8 @@ interface RawMeasurement extends Pick<Measurement, 'value' | 'resolution' | 'uni
   readonly notes?: readonly string[];
 }
 
+/** A shorter wait is within the precision of the samples, and gets no note. */
+const NOTABLE_WAIT_INTERVALS = 3;
 const SHARE_NOTE =
   "this is a share of requests, and misses outages between them or within their timeout. Measure 'time' to include those";
 
@@ -84,7 +86,7 @@ function measurePercent(planned: PlannedMeasure, sides: BothSides, context: Chec
   const share = countRequestShare(planned.expression, sides.episodes, context);
   if (share !== undefined) {
     const { shortFaultCount, waits, gapNs } = sides.opposite ?? sides.episodes;
-    const mayHideOutages = shortFaultCount > 0 || longestNs(waits) > 3 * gapNs;
+    const mayHideOutages = shortFaultCount > 0 || longestNs(waits) > NOTABLE_WAIT_INTERVALS * gapNs;
     const notes = mayHideOutages ? [SHARE_NOTE] : [];
     return {
       ...base,

@@ -1,3 +1,4 @@
+import { maxOf } from '../../collections/lists.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import type { PlannedMeasure } from '../../plan/plan.ts';
 import { LAST_FAULT } from '../../plan/time/last-fault.ts';
@@ -18,6 +19,7 @@ import { formatNs } from '../format.ts';
 import type { Widening } from '../limit.ts';
 import type { MeasureStatus } from '../result.ts';
 import { findLastFaultStep, resolveBoundary } from '../windows.ts';
+import { toEstimate } from './measure-bounds.ts';
 import { createUnknownValue, toMeasureBounds, type Measurement } from './measurement.ts';
 import { toLaterWait } from './recovery-time.ts';
 
@@ -53,21 +55,29 @@ export function measureConvergence(planned: PlannedMeasure, context: CheckContex
       ...estimateUnfinished(found, planned, context),
     };
   }
-  return {
+  const widenings = listHeldPackets(id, span, fullNs, context);
+  const sampled = { low: Math.max(0, fullNs - resolutionNs), high: Math.max(fullNs, resolutionNs) };
+  const result = {
     value: fullNs / 1e9,
-    bounds: toMeasureBounds({ low: Math.max(0, fullNs - resolutionNs), high: Math.max(fullNs, resolutionNs) }, 1e-9),
+    bounds: toMeasureBounds(sampled, 1e-9),
     unit: 's',
     resolution: resolutionNs / 1e9,
     n: 1,
     window: span,
     notes: [],
-    ...(outcome === 'unaffected' && { hasCleanSamples: true }),
-    widenings: listWaits(id, span, fullNs, context),
+    ...(outcome === 'unaffected' && { hasCleanSamples: true as const }),
+  } as const;
+  const high = maxOf([sampled.high, ...widenings.map(({ to }) => to ?? Infinity)]);
+  return {
+    ...result,
+    bounds: toMeasureBounds({ ...sampled, high }, 1e-9),
+    estimate: toEstimate({ ...result, form: 'convergence', status: 'exact' }),
+    widenings,
   };
 }
 
 /** Packets that were only held up are not lost, but the flow has not converged until they arrive. */
-function listWaits(id: string, span: TimeSpan, fullNs: number, context: CheckContext): readonly Widening[] {
+function listHeldPackets(id: string, span: TimeSpan, fullNs: number, context: CheckContext): readonly Widening[] {
   const answered = { type: 'signal', path: `${id}.answered`, offset: 0, length: 0 } as const;
   if (!context.histories.has(answered.path)) return [];
   const { waits, gapNs } = readEpisodes(answered, false, span, context);

@@ -48,7 +48,9 @@ const logSchema = z.strictObject({
   'may-be-empty': z
     .boolean()
     .optional()
-    .describe('accept a log without any line, such as an error log (default: its signals are unknown)'),
+    .describe(
+      'the program flushes each line, so accept a log without any, such as an error log (default: its signals are unknown)',
+    ),
 });
 
 const codeList = z.array(count({ min: 1, max: 599 })).optional();

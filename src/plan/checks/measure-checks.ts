@@ -1,3 +1,4 @@
+import { isTotal } from '../../scenario/signal-timing.ts';
 import { joinFirst, unique } from '../../collections/lists.ts';
 import { groupBy } from '../../collections/group-by.ts';
 import { markAnonymousMatches } from '../../scenario/expression/anonymous.ts';
@@ -90,7 +91,7 @@ function rejectEarlyTotal(
   name: string,
   { expression, window: { from, to }, form }: PlannedMeasure,
 ): void {
-  const total = getSignalPaths(expression).find((path) => signals.get(path)?.isFinal);
+  const total = getSignalPaths(expression).find((path) => isTotal(signals.get(path)?.timing));
   const reachesEnd = isRunEnd(to) && to.offsetNs >= 0;
   if (total === undefined || (reachesEnd && (form === 'value' || (form === 'max' && from.of === 'run')))) return;
   throw new ExpressionError(0, `cannot check the measure '${name}': ${total} is computed only at the end of the run`, {

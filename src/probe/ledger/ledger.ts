@@ -238,7 +238,6 @@ function ledgerSignals(id: string, params: LedgerParams): readonly SignalSpec[] 
     resolutionNs,
     valueType: 'count',
     unit: 'records',
-    isFinal: true,
     timing: 'total',
   } as const;
   const atEnd = 'available at the end of the run';
@@ -283,7 +282,6 @@ function ledgerSignals(id: string, params: LedgerParams): readonly SignalSpec[] 
     {
       ...durationSpec,
       resolutionNs,
-      isFinal: true,
       timing: 'total',
       path: `${id}.lost-span`,
       about: `time from the first to the last acknowledged record that was lost; ${atEnd}`,
@@ -315,7 +313,6 @@ function registerSignals(id: string, resolutionNs: number): readonly SignalSpec[
         'number of register reads that returned an overwritten value, or one that was never written there; available at the end of the run',
       valueType: 'count',
       unit: 'reads',
-      isFinal: true,
       timing: 'total',
       resolutionNs,
     },
@@ -325,7 +322,6 @@ function registerSignals(id: string, resolutionNs: number): readonly SignalSpec[
         'the register history is linearizable: a single copy of the data could have given all responses; available at the end of the run',
       valueType: 'boolean',
       unit: '',
-      isFinal: true,
       timing: 'total',
       resolutionNs,
     },

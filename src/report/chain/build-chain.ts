@@ -10,7 +10,9 @@ import {
 import type { TimeSpan } from '../../collections/time-span.ts';
 import { getSignalTiming } from '../../check/bounds/signal-log.ts';
 import { readSignal, readTruth } from '../../check/bounds/truth.ts';
+import { countUnanswered } from '../../check/bounds/slow-requests.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';
+import { isLatency } from '../../scenario/signal-timing.ts';
 import { resolveBoundary } from '../../check/windows.ts';
 import { formatNs } from '../../check/format.ts';
 import type { ChainEvent, SignalOrigin } from '../../observe/chain.ts';
@@ -243,10 +245,18 @@ function collectCheckEvents(
     const interval = readSignal(history.name, span, context).findLast((each) => each.fromNs <= atNs);
     return interval === undefined ? getSignalValueAt(history, atNs) : interval.value;
   };
+  const formatValue = (history: SignalHistory, atNs: number): string => {
+    const value = getValue(history, atNs);
+    const { kind, probe, average } = getSignalTiming(history.name, context);
+    const period = { fromNs: atNs, toNs: atNs + (average?.overNs ?? 1) };
+    const hasTimeout =
+      value === null && isLatency(kind) && probe !== undefined && countUnanswered(probe, period).slow > 0;
+    return hasTimeout ? `timeout (${formatNs(probe.timeoutNs)})` : formatHistoryValue(value, history);
+  };
   const createEvent = (atNs: number, label: string): TypedChainEvent => {
     const values = blamedSignals
       .slice(0, MAX_SIGNAL_VALUES_PER_EVENT)
-      .map((history) => `${history.name} = ${formatHistoryValue(getValue(history, atNs), history)}`);
+      .map((history) => `${history.name} = ${formatValue(history, atNs)}`);
     return { atNs, type: 'check', text: values.length === 0 ? label : `${label}: ${values.join(', ')}` };
   };
   if (fromNs === toNs) return [createEvent(fromNs, 'the check fails')];

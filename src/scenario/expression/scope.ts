@@ -22,8 +22,6 @@ export interface SignalValues {
    * alone does not identify it.
    */
   readonly role?: 'convergence';
-  /** Set if the value is computed at the end of the run. The log dates it back, so it has no earlier values. */
-  readonly isFinal?: true;
   /** Set unless the value is the state at the last sample. */
   readonly timing?: TimingKind;
   /** The reason why chaos cannot observe the signal in this lab. It is always unknown, so expressions cannot use it. */

@@ -1,3 +1,4 @@
+import { isTotal } from '../signal-timing.ts';
 import { suggestName } from '../suggest-name.ts';
 import { AGGREGATE_FUNCTIONS } from './ast.ts';
 import type { AggregateExpression, AggregateFunction, BinaryExpression, EarlierExpression, Expression } from './ast.ts';
@@ -210,7 +211,7 @@ class TypeChecker {
         expected: moment === undefined ? 'previous(SIGNAL)' : 'SIGNAL at MOMENT, or (CONDITION) at MOMENT',
       });
     }
-    const total = getSignalPaths(typed.expression).find((path) => this.#scope.signals.get(path)?.isFinal);
+    const total = getSignalPaths(typed.expression).find((path) => isTotal(this.#scope.signals.get(path)?.timing));
     if (total !== undefined) {
       throw new ExpressionError(
         of.offset,

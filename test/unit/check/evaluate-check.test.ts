@@ -137,7 +137,9 @@ describe('always, with and without a budget', () => {
 
   it('names the signal that never had a value', () => {
     const result = runCheck(always('x <= y'), runWithX(withViolations()));
-    assert.deepEqual(result.notes, ['y had no value in this window']);
+    assert.deepEqual(result.notes, [
+      "y had no value in this window. To wait for its first value, add a condition on y under 'ready'",
+    ]);
   });
 
   it('does not fail a check at the end of a run that was interrupted', () => {

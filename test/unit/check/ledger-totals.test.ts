@@ -80,7 +80,7 @@ describe("a ledger's totals before the end of the run", () => {
   it('include every signal that the ledger declares as final', () => {
     const kind = findProbeKind('ledger');
     const params = kind.schema.parse({ store: 'redis', from: ['a'], to: ['b'], registers: 1 });
-    const finals = kind.signals('orders', params).filter(({ isFinal }) => isFinal);
+    const finals = kind.signals('orders', params).filter(({ timing }) => timing?.endsWith('total'));
     assert.ok(finals.length >= 8);
     for (const { path } of finals) {
       const check = that(`${path} == 5`, edge('cut', 'start'));
