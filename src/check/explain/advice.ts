@@ -1,5 +1,6 @@
 import type { TimeSpan } from '../../collections/time-span.ts';
 import type { Expression } from '../../scenario/expression/ast.ts';
+import { isTotal } from '../../scenario/signal-timing.ts';
 import { getSampledPaths } from '../bounds/earlier-terms.ts';
 import { getSignalTiming, type SignalLog } from '../bounds/signal-log.ts';
 import { getSignalOwner } from '../log/signal-history.ts';
@@ -33,9 +34,9 @@ export function adviseOnMissingData(
 ): string {
   const silence = explainSilence(expression, [span], log);
   if (silence !== '') return `${silence}. Use a condition that the other nodes decide`;
-  // An observer that explains an absence gives its own advice.
+  // A ledger, and an observer that explains an absence, give their own advice.
   const path = paths.find((each) => log.histories.get(each)?.absence === undefined);
-  if (path === undefined) return '';
+  if (path === undefined || isTotal(getSignalTiming(path, log).kind)) return '';
   return log.histories.get(path)?.values.some((value) => value !== null) === true
     ? `. Choose a time at which the report's timeline shows a value for ${path}`
     : `. To wait for its first value, add a condition on ${path} under 'ready'`;

@@ -43,6 +43,7 @@ export function readMembers(options: ReadMembersOptions): Promise<readonly Datab
     acked,
     waitsForAcked: !includesTargets,
     isTimeUp: () => context.linkNamespace.now() >= deadlineNs || context.signal.aborted,
+    signal: context.signal,
     pause: () => sleep(POLL_INTERVAL_MS),
   });
 }

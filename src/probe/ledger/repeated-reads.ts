@@ -12,6 +12,7 @@ export interface RepeatedReadOptions {
   /** Whether to read again while acknowledged records are missing, even if the copies are equal. */
   readonly waitsForAcked: boolean;
   readonly isTimeUp: () => boolean;
+  readonly signal: AbortSignal;
   readonly pause: () => Promise<unknown>;
 }
 
@@ -25,28 +26,58 @@ const STILL_CATCHING_UP = "it was still catching up when 'settle' ended; make 's
 export async function readUntilSettled(options: RepeatedReadOptions): Promise<readonly DatabaseContentEvent[]> {
   const histories = new Map<string, ReadHistory>();
   const { acked } = options;
-  // A good read after a bad one needs confirmation, because a proxy may only have chosen another server.
-  for (let wasSettled = true; ;) {
-    const contents = await options.read();
-    const copies = contents.map((content) => {
+  const readCopies = async (): Promise<readonly Copy[]> =>
+    (await options.read()).map((content, _, { length }) => {
       // Any member may answer for a single shared copy.
-      const history = getOrCreate(histories, contents.length === 1 ? '' : content.member, () => new ReadHistory(acked));
-      return { result: history.add(content), history };
+      const history = getOrCreate(histories, length === 1 ? '' : content.member, () => new ReadHistory(acked));
+      return { content, result: history.add(content), history };
     });
-    const isComplete = !options.waitsForAcked || copies.every(({ history }) => history.isComplete);
-    const isSettled = isComplete && haveSameRecords(contents);
+  // A good read after a bad one needs confirmation, because a proxy may only have chosen another server.
+  for (let [wasSettled, pauseCount] = [true, 0]; ; pauseCount++) {
+    const copies = await readCopies();
+    const areEqual = haveSameRecords(copies.map(({ content }) => content));
+    const isSettled = areEqual && (!options.waitsForAcked || copies.every(({ history }) => history.isComplete));
     if ((isSettled && wasSettled) || options.isTimeUp()) {
       // A copy has caught up if it equals one that no longer changes.
-      const hasCaughtUp = haveSameRecords(contents) && copies.some(({ history }) => !history.isCatchingUp);
-      return copies.map(({ result, history }) =>
-        !isSettled && !hasCaughtUp && result.records !== null && history.isCatchingUp
-          ? { ...result, records: null, problem: STILL_CATCHING_UP }
-          : result,
+      const hasCaughtUp = isSettled || (areEqual && copies.some(({ history }) => !history.isCatchingUp));
+      const late = hasCaughtUp ? [] : await findLateCopies(copies, readCopies, pauseCount, options);
+      return copies.map((copy) =>
+        late.includes(copy) ? { ...copy.result, records: null, problem: STILL_CATCHING_UP } : copy.result,
       );
     }
     wasSettled = isSettled;
     await options.pause();
   }
+}
+
+interface Copy {
+  readonly content: DatabaseContentEvent;
+  /** The content with the findings of the earlier reads. */
+  readonly result: DatabaseContentEvent;
+  readonly history: ReadHistory;
+}
+
+/** A copy that is only behind gets one more read, after five times `settle`, but after a minute of pauses at most. */
+const [GRACE_FACTOR, MAX_GRACE_PAUSES] = [5, 120];
+
+/** Returns the copies that still receive records. A replica that has paused looks like a broken one until it resumes. */
+async function findLateCopies(
+  copies: readonly Copy[],
+  readAgain: () => Promise<unknown>,
+  pauseCount: number,
+  { pause, signal }: RepeatedReadOptions,
+): Promise<readonly Copy[]> {
+  const read = copies.filter(({ result }) => result.records !== null);
+  const catchingUp = read.filter(({ history }) => history.isCatchingUp);
+  const behind = new Map(
+    read.filter(({ history }) => history.isBehind).map((copy) => [copy, copy.history.missingCount]),
+  );
+  const hasSource = read.some(({ history }) => history.isComplete);
+  if (catchingUp.length > 0 || behind.size === 0 || !hasSource || pauseCount === 0) return catchingUp;
+  for (let i = 0; i < Math.min(GRACE_FACTOR * pauseCount, MAX_GRACE_PAUSES) && !signal.aborted; i++) await pause();
+  if (signal.aborted) return [...behind.keys()];
+  await readAgain();
+  return [...behind].flatMap(([copy, missingCount]) => (copy.history.missingCount < missingCount ? copy : []));
 }
 
 function haveSameRecords(contents: readonly DatabaseContentEvent[]): boolean {
@@ -71,18 +102,24 @@ class ReadHistory {
     this.#acked = acked;
   }
 
-  get isComplete(): boolean {
-    return this.#missingCounts.at(-1) === 0;
+  /** NaN before the first successful read. */
+  get missingCount(): number {
+    return this.#missingCounts.at(-1) ?? NaN;
   }
 
-  /**
-   * Whether records are missing, but others have arrived during the reads. A copy with a gap is not just behind, so its
-   * records must have arrived during the second half.
-   */
+  get isComplete(): boolean {
+    return this.missingCount === 0;
+  }
+
+  /** Whether only the newest records are missing, as on a replica that has paused. */
+  get isBehind(): boolean {
+    return this.missingCount > 0 && !this.#hasGap;
+  }
+
+  /** Whether records are missing, but some have arrived during the second half of the reads. */
   get isCatchingUp(): boolean {
-    const from = this.#hasGap ? Math.floor((this.#missingCounts.length - 1) / 2) : 0;
-    const [earlier = 0, ...later] = this.#missingCounts.slice(from);
-    return !this.isComplete && (later.at(-1) ?? earlier) < earlier;
+    const halfway = this.#missingCounts[Math.floor((this.#missingCounts.length - 1) / 2)] ?? 0;
+    return !this.isComplete && this.missingCount < halfway;
   }
 
   /** Returns the content with the duplicates of earlier reads, or as unread if the reads contradict each other. */

@@ -71,6 +71,7 @@ class FinalReader {
       acked: this.#options.acked,
       waitsForAcked: true,
       isTimeUp: () => this.#isTimeUp(),
+      signal: this.#options.context.signal,
       pause: () => this.#wait(POLL_INTERVAL_MS),
     });
   }

@@ -102,13 +102,16 @@ describe('the final read of a custom store', () => {
     assert.deepEqual(await readFinal('each-member', { a: [[1, 2]], b: lagging() }, 4e9), ['a: 1-2', 'b: 1-2']);
   });
 
-  it('does not count the newest records as lost if their member pauses while it catches up', async () => {
-    assert.match((await readFinal('each-member', { a: [[1, 2]], b: [[], [1]] }))[1], /make 'settle' longer/);
+  it('does not count the newest records as lost if their member resumes after the time to settle', async () => {
+    assert.match(
+      (await readFinal('each-member', { a: [[1, 2]], b: [...Array(5).fill([1]), [1, 2]] }))[1],
+      /make 'settle' longer/,
+    );
   });
 
-  it('counts records as lost if their member has skipped them, or receives none', async () => {
+  it('counts records as lost if their member has skipped them, or receives no more', async () => {
     assert.deepEqual(await readFinal('each-member', { a: [[1, 2]], b: [[], [2]] }), ['a: 1-2', 'b: 2']);
-    assert.deepEqual(await readFinal('each-member', { a: [[1, 2]], b: [[1]] }), ['a: 1-2', 'b: 1']);
+    assert.deepEqual(await readFinal('each-member', { a: [[1, 2]], b: [[], [1]] }), ['a: 1-2', 'b: 1']);
     assert.deepEqual(await readFinal('each-member', { a: [[2]], b: [[], [], [], [2]] }), ['a: 2', 'b: 2']);
   });
 });
