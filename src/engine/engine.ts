@@ -157,7 +157,8 @@ function createRun(
     onFrame: (frame) => timeline.onFrame(frame),
     onFailure: abort,
   });
-  const nodeFaults = new NodeFaultInjector({ linkNamespace, log, journal, undoContext, onPause: watchManager.onPause });
+  const { beforeNodeFault: beforeFault, onPause } = watchManager;
+  const nodeFaults = new NodeFaultInjector({ linkNamespace, log, journal, undoContext, beforeFault, onPause });
   const programWatch = new ProgramWatch(directory, (event) => log.add(linkNamespace.now(), event));
   const pollAll = (): void => watchManager.pollAll();
   const timeline = new TimelinePlayer({ file, input, linkNamespace, log, board, nodeFaults, pollAll });

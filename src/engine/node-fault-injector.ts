@@ -22,6 +22,7 @@ export interface NodeFaultInjectorContext {
   readonly log: EventLog;
   readonly journal: UndoJournal;
   readonly undoContext: Pick<EngineUndoContext, 'findExitedRestarts' | 'findRestartDifferences' | 'lab'>;
+  readonly beforeFault: (node: string) => void;
   /** Called when a fault has paused processes of a node. Returns the function to call just before they resume. */
   readonly onPause: (node: string) => () => void;
 }
@@ -126,6 +127,7 @@ export class NodeFaultInjector {
       this.#effectChecks.set(owner, checks);
       try {
         signal.throwIfAborted();
+        this.#context.beforeFault(node);
         const message = await startNodeFault({
           fault,
           allNodes: parts.map((part) => part.node),

@@ -127,6 +127,10 @@ export class WatchManager {
     return () => listeners.forEach((listener) => listener.onResume());
   };
 
+  readonly beforeNodeFault = (node: string): void => {
+    for (const watch of this.#watchesById.values()) watch.beforeNodeFault?.(node)?.catch(this.#context.onFailure);
+  };
+
   /** Polls every polled source now, so that checks can tell whether a change came before or after this moment. */
   pollAll(): void {
     if (this.#coverage.endNs < Infinity || this.#context.signal.aborted) return;

@@ -1,48 +1,88 @@
 import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { unique } from '../../collections/lists.ts';
 import { errorCode } from '../../errors/chaos-error.ts';
 import { readEnvironment, readProcLink } from '../../linux/process/process-details.ts';
 import { isExiting, isSuspended, readArgv, type ProcessInfo } from '../../linux/process/processes.ts';
 import { findStdoutBuffer, readStdoutBuffer, type StdoutBuffer } from '../../linux/process/stdout-buffer.ts';
 import { INTERPRETERS } from './interpreters.ts';
+import { decodeLine } from './log-tail-runtime.ts';
+import type { LogValues } from './log-values.ts';
+import type { LogWriters } from './log-writers-runtime.ts';
 
 /** A process that is just writing its buffer has finished after this time. */
 const FLUSH_MS = 10;
 
-/** Finds the processes that print lines for a log, but keep them in the buffer of their standard output. */
+export const CONFIRM_SILENCE =
+  "if the program flushes each line and may be silent, set 'may-be-empty: true' under 'log'";
+
+/** Finds the processes that print lines for a log, but may keep them in a buffer. */
 export class HeldLines {
-  /** The name of a process that has held back a wanted line. */
-  holder: string | undefined;
-  /** The name of a process whose buffer cannot be read. */
-  suspect: string | undefined;
-  readonly #isWanted: (line: string) => boolean;
+  readonly #values: LogValues;
+  /** For each signal, the name of a process that has held back a matching line. */
+  readonly #holders = new Map<string, string>();
+  /** The name of a process that buffers its output by default, where chaos cannot read it. */
+  #suspect: string | undefined;
+  #unverified: string | undefined;
+  #lineCountAtReady = 0;
   #buffers: readonly (readonly [ProcessInfo, StdoutBuffer])[] = [];
 
-  constructor(isWanted: (line: string) => boolean) {
-    this.#isWanted = isWanted;
+  constructor(values: LogValues) {
+    this.#values = values;
   }
 
-  setWriters(writers: readonly ProcessInfo[]): void {
-    this.#buffers = writers.flatMap((writer) => {
+  onReady(): void {
+    this.#lineCountAtReady = this.#values.lineCount;
+  }
+
+  /** Returns why the log may lack lines of a signal. The user can vouch for a program that was not caught. */
+  explain(name: string, isVouchedFor: boolean): string | undefined {
+    const holder = this.#holders.get(name);
+    if (holder !== undefined) {
+      return `'${holder}' kept a matching line in its output buffer; make it flush each line ('stdbuf -oL' works unless it is linked statically), or set 'tty: true' for a Compose service`;
+    }
+    if (isVouchedFor) return undefined;
+    if (this.#suspect !== undefined)
+      return `'${this.#suspect}' may keep lines in its output buffer; ${CONFIRM_SILENCE}`;
+    if (this.#unverified === undefined || this.#values.lineCount > this.#lineCountAtReady) return undefined;
+    return `the log got no line after the lab was ready, and '${this.#unverified}' may keep lines in a buffer; ${CONFIRM_SILENCE}`;
+  }
+
+  setWriters({ printers, unverified }: LogWriters): void {
+    this.#unverified ??= unverified?.command;
+    this.#buffers = printers.flatMap((writer) => {
       try {
-        if (hasOwnBuffer(writer.pid)) this.suspect ??= writer.command;
+        if (hasOwnBuffer(writer.pid)) this.#suspect ??= writer.command;
         const buffer = findStdoutBuffer(writer.pid);
         return buffer === undefined ? [] : [[writer, buffer] as const];
       } catch (error) {
         // Other errors mean that the process has exited, or has started another program.
-        if (errorCode(error) === 'EACCES' && !isExiting(writer)) this.suspect ??= writer.command;
+        if (errorCode(error) === 'EACCES' && !isExiting(writer)) this.#suspect ??= writer.command;
         return [];
       }
     });
   }
 
-  async check(): Promise<void> {
-    for (const [{ pid, command }, buffer] of this.#buffers) {
-      if (this.holder !== undefined) return;
-      const text = readHeldText(pid, buffer);
-      if (!text.split('\n').slice(0, -1).some(this.#isWanted)) continue;
-      await sleep(FLUSH_MS);
-      if (readHeldText(pid, buffer).startsWith(text) && !isSuspended(pid)) this.holder = command;
+  /** @param readLog adds the log's new lines to the values */
+  async check(readLog: () => void): Promise<void> {
+    const held = this.#buffers.flatMap(([writer, buffer]) => {
+      const text = readHeldText(writer.pid, buffer);
+      const names = text
+        .split('\n')
+        .slice(0, -1)
+        .flatMap((line) => this.#values.listMatches(decodeLine(line)));
+      return unique(names)
+        .filter((name) => !this.#holders.has(name))
+        .map((name) => ({ writer, buffer, text, name, count: this.#values.countMatches(name) }));
+    });
+    if (held.length === 0) return;
+    await sleep(FLUSH_MS);
+    readLog();
+    for (const { writer, buffer, text, name, count } of held) {
+      const isHeld = isExiting(writer)
+        ? this.#values.countMatches(name) === count
+        : readHeldText(writer.pid, buffer).startsWith(text) && !isSuspended(writer.pid);
+      if (isHeld) this.#holders.set(name, writer.command);
     }
   }
 }

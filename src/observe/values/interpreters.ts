@@ -12,13 +12,24 @@ const PERL_OPTION = '-M5;$|=1';
 export const INTERPRETERS: readonly Interpreter[] = [
   {
     executable: /^(?:python|pypy)[\d.]*$/u,
-    isUnbuffered: (env, argv) => (env['PYTHONUNBUFFERED'] ?? '') !== '' || argv[1] === '-u',
+    isUnbuffered: (env, argv) =>
+      hasOption(argv, 'u') || ((env['PYTHONUNBUFFERED'] ?? '') !== '' && !hasOption(argv, 'EI')),
   },
-  { executable: /^perl[\d.]*$/u, isUnbuffered: (env) => env['PERL5OPT']?.includes(PERL_OPTION) === true },
+  {
+    executable: /^perl[\d.]*$/u,
+    isUnbuffered: (env, argv) => env['PERL5OPT']?.includes(PERL_OPTION) === true && !hasOption(argv, 'Tt'),
+  },
   { executable: /^ruby[\d.]*$/u, isUnbuffered: () => false },
 ];
 
 /** Adds the variables that make Python and Perl write each line at once. */
 export function withoutOutputBuffers(env: Environment): Environment {
   return { ...env, PYTHONUNBUFFERED: '1', PERL5OPT: `${env['PERL5OPT'] ?? ''} ${PERL_OPTION}`.trim() };
+}
+
+/** Looks for one-letter options before the script's name. Some of them make an interpreter ignore its variables. */
+function hasOption([, ...args]: readonly string[], letters: string): boolean {
+  const script = args.findIndex((arg) => !arg.startsWith('-'));
+  const pattern = new RegExp(`^-[BEIOSbsuw]*[${letters}]`, 'u');
+  return args.slice(0, script < 0 ? undefined : script).some((arg) => pattern.test(arg));
 }

@@ -1,15 +1,17 @@
 import { basename, dirname, join } from 'node:path';
 import { errorMessage } from '../../errors/chaos-error.ts';
 import type { LabEvent, NodeDisk, StartedNode } from '../../lab/lab.ts';
+import { readStreamName } from '../../linux/process/background-output.ts';
 import { isAlive, processesInNetns, readProcess, type ProcessInfo } from '../../linux/process/processes.ts';
 import type { WatchContext } from '../watch.ts';
-import { HeldLines } from './held-lines-runtime.ts';
-import { decodeLine, LogTail } from './log-tail-runtime.ts';
+import { CONFIRM_SILENCE, HeldLines } from './held-lines-runtime.ts';
+import { LogTail } from './log-tail-runtime.ts';
 import type { LogValues } from './log-values.ts';
+import { findLogWriters } from './log-writers-runtime.ts';
 import { failedPoll, invalidPoll, silentPoll, type Poll, type Reading } from './poll.ts';
 import { isNodeDown, NODE_DOWN, waitUntilResumed, type ValueSource } from './source-runtime.ts';
 import type { LogSourceParams } from './values-schema.ts';
-import { findProgramOutput, hasWriter, listPipeWriters } from './program-output-runtime.ts';
+import { findProgramOutput, hasWriter } from './program-output-runtime.ts';
 import { toNodePath } from '../../linux/fs/node-path.ts';
 import { ConfinedPath } from '../../linux/fs/confined-path.ts';
 
@@ -17,8 +19,6 @@ import { ConfinedPath } from '../../linux/fs/confined-path.ts';
 const MAX_PROCESS_NAME_LENGTH = 15;
 
 const LINK_TO_OUTPUT = "the file is a link to the program's output, such as /dev/stdout; write log: {} instead";
-const UNBUFFER = "flush each line, start it with 'stdbuf -oL', or set 'tty: true' for a Compose service";
-const CONFIRM = "if the program flushes each line and may be silent, set 'may-be-empty: true' under 'log'";
 
 /** Reads the new lines of a log for each poll. The values of a line are valid only while its program runs. */
 export class LogSource implements ValueSource {
@@ -27,7 +27,9 @@ export class LogSource implements ValueSource {
   readonly #values: LogValues;
   readonly #tail = new LogTail();
   readonly #addLine = (line: string): void => this.#values.addLine(line);
-  readonly #heldLines = new HeldLines((line) => this.#values.matches(decodeLine(line)));
+  readonly #heldLines: HeldLines;
+  /** The path of `file` in the node, without symbolic links. */
+  #filePath = '';
   /** The number of polls of the running program. */
   #pollCount = 0;
   #process: ProcessInfo | undefined;
@@ -53,6 +55,7 @@ export class LogSource implements ValueSource {
     this.#node = node;
     this.#params = params;
     this.#values = values;
+    this.#heldLines = new HeldLines(values);
     this.#logDirectory = context.logDirectory;
     this.#outputPath = node.services.find(({ name }) => name === params.program)?.logPath;
     context.onLabEvent((event) => this.#onLabEvent(event));
@@ -73,9 +76,9 @@ export class LogSource implements ValueSource {
     if (isReplaced) this.#values.reset();
     const outputProblem = file === undefined ? this.#followOutput(current) : undefined;
     this.#readLines((line) => this.#values.addLine(line, isReplaced));
-    if (!(await waitUntilResumed(current.pid, signal))) return silentPoll('the poll has timed out');
     this.#pollCount = previous === current ? this.#pollCount + 1 : 1;
     await this.#checkBuffers(current);
+    if (!(await waitUntilResumed(current.pid, signal))) return silentPoll('the poll has timed out');
     if (!isAlive(current)) return this.#reportNotRunning();
     if (this.#failure !== undefined) return invalidPoll(this.#failure);
     if (outputProblem !== undefined) return invalidPoll(`'${program}' ${outputProblem}`);
@@ -83,30 +86,43 @@ export class LogSource implements ValueSource {
     return { responds: true, readings: this.#readValues(true) };
   }
 
-  explainAbsence(): string | undefined {
+  explainAbsence(name: string): string | undefined {
     const { file, program, 'may-be-empty': mayBeEmpty = false } = this.#params;
-    const { holder, suspect } = this.#heldLines;
-    if (holder !== undefined) return `'${holder}' kept a matching line in its output buffer; ${UNBUFFER}`;
-    if (suspect !== undefined && !mayBeEmpty) return `'${suspect}' may keep lines in its output buffer; ${CONFIRM}`;
-    if (this.#hadContent) return undefined;
+    const held = this.#heldLines.explain(name, mayBeEmpty);
+    if (held !== undefined || this.#hadContent) return held;
     if (file === undefined && !this.#hadWriter) {
       return `no program was seen writing to the output of '${program}'; set 'program' or 'file'`;
     }
     // A log that could not be read has its own explanation.
     if (mayBeEmpty || !this.#hasFoundLog || this.#failure !== undefined) return undefined;
-    return `${file ?? `the output of '${program}'`} stayed empty, so its lines may be buffered or written elsewhere; ${CONFIRM}`;
+    return `${file ?? `the output of '${program}'`} stayed empty, so its lines may be buffered or written elsewhere; ${CONFIRM_SILENCE}`;
+  }
+
+  onReady(): void {
+    this.#readBetweenPolls();
+    this.#heldLines.onReady();
+  }
+
+  /** A killed process takes its buffer with it. */
+  beforeFault(): Promise<void> {
+    return this.#heldLines.check(() => this.#readBetweenPolls());
   }
 
   /** A search through the processes is slow, so the time between two searches doubles. */
   #checkBuffers(program: ProcessInfo): Promise<void> {
     if (this.#hasRunEnded || Number.isInteger(Math.log2(this.#pollCount))) {
       const processes = isNodeDown(this.#node) ? [] : processesInNetns(this.#node.netnsFd);
-      this.#heldLines.setWriters([
-        ...processes.filter(({ pid }) => this.#tail.isFile(`/proc/${pid}/fd/1`)),
-        ...(this.#params.file === undefined ? listPipeWriters(program, processes) : []),
-      ]);
+      const logs =
+        this.#params.file === undefined ? [1, 2].map((fd) => readStreamName(program.pid, fd)) : [this.#filePath];
+      this.#heldLines.setWriters(findLogWriters(logs, processes));
     }
-    return this.#heldLines.check();
+    return this.#heldLines.check(() => this.#readBetweenPolls());
+  }
+
+  /** The program may have been replaced since the last poll. */
+  #readBetweenPolls(): void {
+    const isAmbiguous = this.#process !== undefined && !isAlive(this.#process);
+    this.#readLines((line) => this.#values.addLine(line, isAmbiguous));
   }
 
   /** Returns a problem if the output of the process cannot be read. */
@@ -191,6 +207,7 @@ export class LogSource implements ValueSource {
       return this.#onDisk && new ConfinedPath(this.#onDisk.disk.source, this.#onDisk.path);
     }
     const resolved = toNodePath(initPid, file).resolve();
+    this.#filePath = resolved.path;
     const disk = disks.findLast((each) => resolved.path.startsWith(join(each.path, '/')));
     this.#onDisk = disk && { disk, path: join('/', disk.subpath ?? '', resolved.path.slice(disk.path.length)) };
     return resolved;

@@ -1,6 +1,5 @@
 import { closeSync, fstatSync, openSync, readSync, statSync, type BigIntStats } from 'node:fs';
 import { errorCode } from '../../errors/chaos-error.ts';
-import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { watchFile } from './file-watch-runtime.ts';
 import type { ConfinedPath } from '../../linux/fs/confined-path.ts';
 
@@ -45,11 +44,6 @@ export class LogTail {
   /** Whether the file has been found since the last `close`. */
   get isOpen(): boolean {
     return this.#fd !== undefined;
-  }
-
-  /** Returns whether a path leads to the file that was last opened. */
-  isFile(path: string): boolean {
-    return readOrDefault(false, () => getIdentity(statSync(path, { bigint: true })) === this.#identity);
   }
 
   /**

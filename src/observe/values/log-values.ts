@@ -28,6 +28,7 @@ const NO_LINE: UnfinishedLine = { text: '', isFinal: false };
 
 /** Turns the lines of one node's log into values. */
 export class LogValues {
+  lineCount = 0;
   readonly #signals: readonly LogSignal[];
 
   constructor(signals: Readonly<Record<string, DeclaredSignal>>, compile: CompilePattern) {
@@ -37,12 +38,18 @@ export class LogValues {
     });
   }
 
-  matches(line: string): boolean {
-    return this.#signals.some(({ pattern }) => searchPattern(pattern, line) !== null);
+  /** Returns the names of the signals that a line matches. */
+  listMatches(line: string): readonly string[] {
+    return this.#signals.filter(({ pattern }) => searchPattern(pattern, line) !== null).map(({ name }) => name);
+  }
+
+  countMatches(name: string): number {
+    return this.#signals.find((signal) => signal.name === name)?.count ?? 0;
   }
 
   /** @param isAmbiguous whether the line may have come from an earlier process */
   addLine(line: string, isAmbiguous = false): void {
+    this.lineCount += 1;
     for (const entry of this.#signals) {
       const match = searchPattern(entry.pattern, line);
       if (match === null) continue;

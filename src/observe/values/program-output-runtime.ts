@@ -4,7 +4,7 @@ import type { StartedNode } from '../../lab/lab.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { getPipeLog, readStreamName } from '../../linux/process/background-output.ts';
 import { IDLE_PROGRAMS, isShell } from '../../linux/process/process-details.ts';
-import { descendants, listAncestors, processesInNetns, type ProcessInfo } from '../../linux/process/processes.ts';
+import { listAncestors, processesInNetns, type ProcessInfo } from '../../linux/process/processes.ts';
 
 /** Where a process writes its stdout and stderr. */
 export type ProgramOutput =
@@ -50,16 +50,6 @@ export function hasWriter(logPath: string, program: ProcessInfo, node: StartedNo
   return (isIdle(program) ? processesInNetns(node.netnsFd) : [program]).some((each) => {
     const output = isIdle(each) ? undefined : findProgramOutput(each, node, logDirectory);
     return output !== undefined && 'logPath' in output && output.logPath === logPath && output.isDirect;
-  });
-}
-
-/** Returns the processes that print to a program's pipe, or to a pipeline that the program has started. */
-export function listPipeWriters(program: ProcessInfo, processes: readonly ProcessInfo[]): readonly ProcessInfo[] {
-  const family = new Set(descendants(program.pid, processes));
-  const output = readStreamName(program.pid, 1);
-  return processes.filter((each) => {
-    const stream = readStreamName(each.pid, 1);
-    return /^(?:pipe|socket):/u.test(stream) && (stream === output || family.has(each));
   });
 }
 

@@ -12,8 +12,10 @@ export interface ValueSource {
   onTimeout?(): Poll | undefined;
   /** Announces that the next result is the last. */
   onRunEnd?(): void;
-  /** Returns a reason if the source was never connected to a program. */
-  explainAbsence?(): string | undefined;
+  onReady?(): void;
+  beforeFault?(): Promise<void>;
+  /** Returns a reason if the values of a signal prove nothing, for example because no program has written them. */
+  explainAbsence?(name: string): string | undefined;
   close?(): void;
 }
 

@@ -26,9 +26,11 @@ export const startValues: StartWatch<ValuesParams> = (params, context) => {
     context.emit(linkNamespace.now(), { type: 'notice', message }),
   );
   const problems = new ValueProblems(id, params, (notice) => context.emit(linkNamespace.now(), notice));
+  const sources = new Map<string, ValueSource>();
   context.beforeTimeline(() => {
     values.onReady();
     problems.onReady();
+    for (const source of sources.values()) source.onReady?.();
   });
   const reducer: ResponseReducer<TimedPoll> = {
     onResponse(node, poll, tNs) {
@@ -40,7 +42,6 @@ export const startValues: StartWatch<ValuesParams> = (params, context) => {
   };
   const addresses = new InterfaceAddresses();
   const openSource = createSourceOpener(params, addresses, context);
-  const sources = new Map<string, ValueSource>();
   const port = (params.http ?? params.metrics ?? params.tcp)?.port;
   const openSession = (node: StartedNode): DaemonSession<TimedPoll> => {
     const source = openSource(node);
@@ -55,10 +56,12 @@ export const startValues: StartWatch<ValuesParams> = (params, context) => {
         addresses.add(report.node, report.interface, toHostAddress(report.address));
       }
     },
+    beforeNodeFault: (node) => sources.get(node)?.beforeFault?.(),
     explain: (path) => problems.explain(path),
     explainAbsence(path) {
       const node = path.slice(id.length + 1, path.lastIndexOf('.'));
-      return path === getValuePath(id, node, RESPONDS) ? undefined : sources.get(node)?.explainAbsence?.();
+      const name = path.slice(path.lastIndexOf('.') + 1);
+      return name === RESPONDS ? undefined : sources.get(node)?.explainAbsence?.(name);
     },
     poll(isLast) {
       if (isLast) for (const source of sources.values()) source.onRunEnd?.();

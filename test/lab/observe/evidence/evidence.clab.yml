@@ -22,6 +22,12 @@ topology:
     held: { cmd: sh /print.sh held, binds: [print.sh:/print.sh] }
     flushed: { cmd: sh /print.sh flushed, binds: [print.sh:/print.sh] }
     opaque: { cmd: sh /print.sh opaque, binds: [print.sh:/print.sh] }
+    filtered: { cmd: sh /print.sh filtered, binds: [print.sh:/print.sh] }
+    killed: { cmd: sh /print.sh killed, binds: [print.sh:/print.sh] }
+    own:
+      {
+        cmd: "perl -e 'open(F, q(>/run/app.log)); syswrite(F, qq(started\\n)); print F qq(ERROR\\n); sleep 999'",
+      }
     r1: { group: routers }
     r2: { group: routers }
     g1: { group: gateways, exec: [ip address add 10.0.1.1/24 dev eth1] }

@@ -5,9 +5,18 @@ observe:
   empty: { values: { nodes: a, log: {}, signals: &errors { errors: { count: ERROR } } } }
   file: { values: { nodes: a, log: { file: /run/errors.log }, signals: *errors } }
   quiet: { values: { nodes: a, log: { may-be-empty: true }, signals: *errors } }
-  pipe: { values: { nodes: &printers [perl, held, flushed, opaque], log: {}, signals: *errors } }
+  pipe:
+    {
+      values:
+        {
+          nodes: &printers [perl, held, flushed, opaque, filtered, own],
+          log: {},
+          signals: *errors,
+        },
+    }
   redirected: { values: { nodes: *printers, log: { file: /run/app.log }, signals: *errors } }
-  other: { values: { nodes: held, log: {}, signals: { panics: { count: panic } } } }
+  rare: { values: { nodes: killed, poll: 2s, log: {}, signals: *errors } }
+  other: { values: { nodes: held, log: {}, signals: { <<: *errors, panics: { count: panic } } } }
   fast: { bfd: {} }
   core: { ospf: {} }
   gw: { vrrp: { group: 1 } }
@@ -58,6 +67,8 @@ probes:
 ready: { that: [fast.up, core.full, gw.claimants == 1, not icmp.ok] }
 timeline:
   - { id: route, at: 5500ms, act: { as: a, argv: [ip, route, add, 10.9.0.2, via, 10.0.0.2] } }
+  - { id: print, at: 15s, act: { as: killed, argv: [touch, /run/go] } }
+  - { id: stop, at: 15300ms, for: 1s, node-stop: { node: killed } }
   - { id: short, at: 1s, for: 1500ms, pause: { node: r2, service: bird } }
   - { id: both, at: 4s, for: 1s, node-pause: { node: [r1, r2] } }
   - { id: master, at: 1s, for: 7s, node-pause: { node: { now: gw.master } } }
@@ -85,6 +96,9 @@ expect:
   - { name: inconclusive - redirected held, always: redirected.held.errors == 0 }
   - { name: fail - redirected flushed, always: redirected.flushed.errors == 0 }
   - { name: inconclusive - redirected opaque, always: redirected.opaque.errors == 0 }
+  - { name: inconclusive - filter, always: pipe.filtered.errors == 0 }
+  - { name: inconclusive - file that the program opens, always: redirected.own.errors == 0 }
+  - { name: inconclusive - buffer of a stopped node, that: rare.killed.errors == 0, at: run.end }
   - { name: pass - other line in a buffer, always: other.held.panics == 0 }
   - { name: fail - icmp without a route, always: icmp.answered }
   - { name: fail - udp without a route, always: udp.answered }

@@ -4,10 +4,12 @@ print() {
   echo started
   case $1 in
     perl) perl -e 'print "ERROR\n"; sleep 999' ;;
-    held) (echo ERROR && sleep 999) | cut -c 1- ;;
-    flushed) (echo ERROR && sleep 999) | stdbuf -oL cut -c 1- ;;
+    held) while sleep 5; do echo alive; done & (echo ERROR && sleep 999) | cut -c 1- ;;
+    flushed) while sleep 5; do echo ERROR; done | stdbuf -oL cut -c 1- ;;
     opaque) env -i perl -e 'print "ERROR\n"; sleep 999' ;;
+    filtered) (echo ERROR && sleep 999) | sort ;;
+    killed) while sleep 1; do echo alive; done & (until [ -e /run/go ]; do sleep 0.2; done && echo ERROR && sleep 999) | cut -c 1- ;;
   esac
 }
-print "$1" >/run/app.log &
+print "$1" | tee /run/app.log >/dev/null &
 print "$1" | cat

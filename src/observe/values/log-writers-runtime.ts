@@ -1,0 +1,51 @@
+import { constants, lstatSync, readdirSync } from 'node:fs';
+import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { readStreamName } from '../../linux/process/background-output.ts';
+import { IDLE_PROGRAMS, isShell } from '../../linux/process/process-details.ts';
+import type { ProcessInfo } from '../../linux/process/processes.ts';
+
+export interface LogWriters {
+  /** The processes whose standard output leads to the log, and is not a terminal. */
+  readonly printers: readonly ProcessInfo[];
+  /** A process that has opened the log itself, or that filters it. Such a process can have buffers of its own. */
+  readonly unverified: ProcessInfo | undefined;
+}
+
+/** These programs write everything as soon as they have read it. */
+const COPIERS: readonly string[] = [...IDLE_PROGRAMS, 'tee'];
+
+/**
+ * Follows a log back through the pipes and files that feed it.
+ * @param logs the log's file, pipe or terminal, as `readStreamName` names it
+ */
+export function findLogWriters(logs: readonly string[], processes: readonly ProcessInfo[]): LogWriters {
+  const streams = new Set(logs);
+  const open = processes.map((info) => ({ info, files: listOpenFiles(info.pid) }));
+  const outputs = new Set(open.flatMap(({ files }) => files.filter(({ fd }) => fd === 1).map(({ id }) => id)));
+  const printers = new Set<ProcessInfo>();
+  let unverified: ProcessInfo | undefined;
+  // The loop also visits the streams that it adds.
+  for (const stream of streams) {
+    for (const { info, files } of open) {
+      const fds = files.filter(({ id, isWritable }) => id === stream && isWritable).map(({ fd }) => fd);
+      const hasOpenedLog = logs.includes(stream) && fds.length > 0 && fds.every((fd) => fd > 2);
+      if (!fds.includes(1) && !hasOpenedLog) continue;
+      if (fds.includes(1) && !stream.startsWith('terminal:')) printers.add(info);
+      const isCopier = COPIERS.includes(info.command);
+      const inputs = files.filter(({ fd, id, isWritable }) => !isWritable && (fd === 0 || isCopier) && outputs.has(id));
+      for (const { id } of inputs) streams.add(id);
+      if ((hasOpenedLog || inputs.length > 0) && !isCopier && !isShell(info.pid)) unverified ??= info;
+    }
+  }
+  return { printers: [...printers], unverified };
+}
+
+/** Files are identified by their names, because `stat` can block on a file system that a fault has cut off. */
+function listOpenFiles(pid: number): readonly { fd: number; id: string; isWritable: boolean }[] {
+  return readOrDefault([], () => readdirSync(`/proc/${pid}/fd`)).flatMap((name) => {
+    const id = readStreamName(pid, Number(name));
+    // The permissions of the link show how the file was opened (proc(5)).
+    const mode = readOrDefault(0, () => lstatSync(`/proc/${pid}/fd/${name}`).mode);
+    return ['', '/dev/null'].includes(id) ? [] : { fd: Number(name), id, isWritable: (mode & constants.S_IWUSR) !== 0 };
+  });
+}
