@@ -11,6 +11,7 @@ const SAMPLED_FILES = [
   ['unit/check/known-answers/outages', seeds(400)],
   ['unit/check/known-answers/requests', seeds(400)],
   ['unit/history/gate-property', seeds(1000)],
+  ['unit/history/gate-model', seeds(10_000)],
   ['unit/history/error-rates', seeds(1000)],
   ['unit/review/error-rates', seeds(1000)],
   ['unit/report/document/renderers', seeds(1000)],

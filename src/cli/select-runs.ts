@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { unique } from '../collections/lists.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
-import type { RunSet } from '../history/gate/gate.ts';
+import type { RunSet } from '../history/run-set.ts';
 import { createSweepJoiner } from '../history/join-swept-runs.ts';
 import { selectLatestResults, withoutReplays } from '../history/latest-results.ts';
 import { BATCH_RULE, groupIntoBatches, type RunBatch } from '../history/batches.ts';
@@ -11,19 +11,29 @@ import { findHistory, type FoundHistory } from '../runner/history/read-history.t
 import { holdsRun } from '../runner/bound/bound-entries.ts';
 import { findDashboardAbove } from '../runner/history/link-dashboard.ts';
 
+interface SelectOptions {
+  /** Limits the commands, by their `invokedAt` time. */
+  readonly isVisible?: (invokedAt: string) => boolean;
+  /** Includes the runs whose directories the user has deleted, as the gate does. */
+  readonly withDeleted?: boolean;
+}
+
 /**
  * Loads the runs that a selector names. `reports` selects all runs in the directory. `reports@last`, `reports@previous`
  * and `reports@2026-12-20` select by batch, and `reports@earlier` selects all batches except the last. A batch counts
  * even if none of its scenarios could run.
- * @param isVisible limits the commands, by their `invokedAt` time
  * @throws ChaosError 'not-found', 'usage'
  */
-export function selectRuns(selector: string, isVisible: (invokedAt: string) => boolean = () => true): RunSet {
+export function selectRuns(
+  selector: string,
+  { isVisible = () => true, withDeleted = false }: SelectOptions = {},
+): RunSet {
   const { directory, batch } = parseRunSelector(selector);
   const history = findHistory(directory);
+  const data = withDeleted ? history.withDeleted : history.data;
   const above = readHistoryAbove(directory, history);
-  const notRun = [...(history.data.notRun ?? []), ...above.notRun].filter(({ invokedAt }) => isVisible(invokedAt));
-  const runs = withoutReplays(history.data.runs).filter(({ invokedAt }) => isVisible(invokedAt));
+  const notRun = [...(data.notRun ?? []), ...above.notRun].filter(({ invokedAt }) => isVisible(invokedAt));
+  const runs = withoutReplays(data.runs).filter(({ invokedAt }) => isVisible(invokedAt));
   const batches = groupIntoBatches(runs, notRun);
   if (batches.length === 0) throw noRunsError(directory);
   const selected = batch === undefined ? batches : selectBatches(batches, batch);
@@ -32,7 +42,9 @@ export function selectRuns(selector: string, isVisible: (invokedAt: string) => b
   // A directory without `@BATCH` selects only its current runs. It excludes history entries of runs that a later run
   // replaced.
   const replacedRuns = new Set(
-    history.expectedLines.flatMap(({ run, isKept }) => (run.isGone === true && isKept !== true ? [run] : [])),
+    history.expectedLines.flatMap(({ run, isKept, isDeleted }) =>
+      run.isGone === true && isKept !== true && isDeleted !== true ? [run] : [],
+    ),
   );
   const isSelected = ({ invokedAt }: { invokedAt: string }): boolean => invocationTimes.has(invokedAt);
   const selectedRuns = runs.filter((run) => isSelected(run) && (batch !== undefined || !replacedRuns.has(run)));
@@ -40,17 +52,28 @@ export function selectRuns(selector: string, isVisible: (invokedAt: string) => b
   return {
     runs: selectedRuns,
     notRun: selectLatestResults({ runs: selectedRuns, notRun: notRun.filter(isSelected) }).notRun,
-    records: [...(history.data.records ?? []), ...above.records].filter(isSelected),
+    records: [...(data.records ?? []), ...above.records].filter(isSelected),
     unreadable:
       newestBatch === undefined ? [] : describeUnreadableRecords(directory, history, newestBatch.commandStartTimes),
   };
 }
 
-/** Loads both sides of a comparison, so that runs with the same parameter values have the same name in both. */
-export function selectSides(before: string, after: string): readonly [RunSet, RunSet] {
-  const [earlier, later] = [selectRuns(before), selectRuns(after)];
-  const joinTrends = createSweepJoiner([...earlier.runs, ...later.runs]);
-  return [joinTrends(earlier), joinTrends(later)];
+/** Gives the runs with the same parameter values the same name in all sets. */
+export function joinRunSets<const Sets extends readonly RunSet[]>(...sets: Sets): Sets {
+  return sets.map(createSweepJoiner(sets.flatMap(({ runs }) => runs))) as readonly RunSet[] as Sets;
+}
+
+/** Returns all runs of a history that can be part of a baseline. */
+export function toBaselineRuns(history: FoundHistory | undefined, isEarlier: (invokedAt: string) => boolean): RunSet {
+  const { runs = [], notRun = [], records = [] } = history?.withDeleted ?? {};
+  const select = <T extends { invokedAt: string }>(all: readonly T[]): T[] =>
+    all.filter(({ invokedAt }) => isEarlier(invokedAt));
+  return {
+    runs: select(withoutReplays(runs)),
+    notRun: selectLatestResults({ runs: select(runs), notRun: select(notRun) }).notRun,
+    records: select(records),
+    unreadable: [],
+  };
 }
 
 /**

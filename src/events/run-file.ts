@@ -37,6 +37,10 @@ export interface RunSources {
   readonly files?: string;
   /** The names of the bind-mounted files that are executable. Absent in files of older versions. */
   readonly executables?: string;
+  /** Each of these files, by the name that the user knows. Absent in files of older versions. */
+  readonly byName?: Readonly<Record<string, string>>;
+  /** The nodes and links, with the values of their variables. Absent in files of older versions. */
+  readonly topology?: string;
   /**
    * The checksum of engine.json and the lab date. With the same files and build, these two determine the result on the
    * warp clock.

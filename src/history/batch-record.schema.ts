@@ -9,6 +9,7 @@ const gateSettingsSchema = z.object({
   since: z.string(),
   tolerance: z.number(),
   baseline: z.string().optional(),
+  requiresBaseline: z.literal(true).optional(),
   /** The FILE arguments of that command. Empty for a merge. */
   paths: texts,
 });

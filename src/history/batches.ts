@@ -91,7 +91,10 @@ export function groupIntoBatches(runs: readonly RunEntry[], notRun: readonly Not
 /** Returns the checksums of what a user edits, or '' for a run that has no result to compare. */
 function getFilesVersion(run: RunEntry): string {
   if (run.digest === '') return '';
-  return ['scenario', 'lab', 'files of the lab', 'images'].map((input) => run.madeOf[input] ?? '').join();
+  return [
+    ...['scenario', 'lab', 'files of the lab', 'images'].map((input) => run.madeOf[input]),
+    run.inputs?.topology,
+  ].join();
 }
 
 const [REJECTED_PREFIX, REQUESTED_PREFIX] = ['!', '?'];

@@ -7,6 +7,8 @@ import type { RunEntry } from './run-entry.ts';
 export interface LiveHistory extends HistoryData {
   /** The directories of the runs in progress. */
   readonly running?: readonly string[];
+  /** The history with the runs whose directories the user has deleted. Absent if there are none. */
+  readonly withDeleted?: HistoryData;
   /** The real path of each recorded scenario file that still exists. */
   readonly realPaths?: ReadonlyMap<string, string>;
 }
@@ -159,7 +161,7 @@ function supersedesRejection(attempt: RunAttempt, rejection: NotRun): boolean {
 }
 
 /** A file that could not be parsed is recorded under its base name, which may differ from the scenario name. */
-function isSameScenario(a: RunAttempt, b: RunAttempt): boolean {
+export function isSameScenario(a: RunAttempt, b: RunAttempt): boolean {
   return a.scenario === b.scenario || isSameFile(a, b);
 }
 

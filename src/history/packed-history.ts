@@ -83,7 +83,7 @@ export interface PackedCheck {
   readonly isLatest: boolean;
 }
 
-export interface PackedRegression extends Pick<Regression, 'before' | 'after' | 'isConfirmed'> {
+export interface PackedRegression extends Omit<Regression, 'run' | 'measure'> {
   readonly row: number;
   readonly batch: number;
   /** An index into the measures of the row. */

@@ -63,6 +63,10 @@ export interface RunEntry {
    * and never counts as equal.
    */
   readonly madeOf: Readonly<Record<string, string>>;
+  /** The inputs in detail. Absent in older history files. */
+  readonly inputs?: NonNullable<Report['run']['inputs']>;
+  /** The scenario's `accept` line. */
+  readonly accept?: string;
 }
 
 export type RunEntries = readonly RunEntry[];
@@ -81,6 +85,9 @@ export interface EntryMeasure extends Pick<ReportMeasure, 'name' | 'unit' | 'val
   readonly status?: Exclude<MeasureStatus, 'exact'>;
   /** For the latency of a probe, the fraction of packets or requests that were answered. */
   readonly answered?: number;
+  /** The possible values and the typical error. Absent for an exact value, and in older history files. */
+  readonly bounds?: NonNullable<ReportMeasure['bounds']>;
+  readonly resolution?: number;
 }
 
 /**
@@ -91,6 +98,15 @@ export function isConclusive({ outcome, isAsAsked }: RunEntry): boolean {
   return outcome === 'fail' || (isAsAsked && (outcome === 'pass' || outcome === 'not-clean'));
 }
 
+/** Returns true if two warp-clock runs differ only in their seeds, as far as chaos has recorded it. */
+export function hasSameInputs(a: RunEntry, b: RunEntry): boolean {
+  if (a.clock !== 'warp' || a.madeOf['lab'] === undefined || a.inputs?.topology !== b.inputs?.topology) return false;
+  return (
+    a.madeOf === b.madeOf ||
+    Object.keys({ ...a.madeOf, ...b.madeOf }).every((name) => a.madeOf[name] === b.madeOf[name])
+  );
+}
+
 /** Creates an entry from a report of this version or an older one. */
 export function toRunEntry(report: Report, directory: string, reportFileName: string | null): RunEntry {
   const { run, verdict } = report;
@@ -99,6 +115,8 @@ export function toRunEntry(report: Report, directory: string, reportFileName: st
     ...toCommonFields(run, directory),
     report: reportFileName,
     ...(run.paramsChecksum !== undefined && { paramsChecksum: run.paramsChecksum }),
+    ...(run.inputs !== undefined && { inputs: run.inputs }),
+    ...(run.accept !== undefined && { accept: run.accept }),
     digest: report.digest,
     durationMs: run.durationMs,
     wallMs: run.wallMs,
@@ -113,7 +131,7 @@ export function toRunEntry(report: Report, directory: string, reportFileName: st
       ...(formerly !== undefined && { formerly }),
     })),
     measures: report.measures.map((measure) => {
-      const { name, unit, value, better = null, answered } = measure;
+      const { name, unit, value, better = null, answered, bounds, resolution } = measure;
       const status = isMeasured ? getMeasureStatus(measure) : 'unknown';
       return {
         name,
@@ -123,6 +141,8 @@ export function toRunEntry(report: Report, directory: string, reportFileName: st
         definition: `${measure.form}: ${measure.text}, ${measure.window}`,
         ...(status !== 'exact' && { status }),
         ...(answered !== undefined && { answered }),
+        ...(bounds !== undefined && { bounds }),
+        ...(resolution !== null && resolution > 0 && { resolution }),
       };
     }),
     ...(report.definitions !== undefined && { definitions: report.definitions }),

@@ -16,6 +16,7 @@ export function createEntrySharer(): (entry: RunEntry) => RunEntry {
     variant: share(entry.variant),
     checks: share(entry.checks),
     madeOf: share(entry.madeOf),
+    ...(entry.inputs !== undefined && { inputs: share(entry.inputs) }),
     ...(entry.definitions !== undefined && { definitions: share(entry.definitions) }),
     measures: entry.measures.map((measure) => {
       const { name, definition } = measure;

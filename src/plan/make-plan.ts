@@ -21,6 +21,7 @@ import { NodeGroups } from './node-groups.ts';
 import { allKinds, type PluginKinds } from './kinds.ts';
 import type { Plan } from './plan.ts';
 import { parseDurationAt, type PlanContext, type ScenarioFileReader, type SignalPlanContext } from './plan-context.ts';
+import { hashSteps } from './steps/hash-steps.ts';
 import { getIncludedSteps, planSteps } from './steps/plan-steps.ts';
 import { validateMoves } from './steps/validate-moves.ts';
 import { getObservationEndNs } from './time/observation-end.ts';
@@ -43,7 +44,7 @@ export interface MakePlanOptions {
  * @throws ChaosError 'invalid' with all problems, or 'usage' for invalid options
  */
 export function makePlan(source: Scenario, topology: Topology, options: MakePlanOptions): Plan {
-  const { seed, set = {}, kinds = allKinds, files: readFile = noFiles } = options;
+  const { seed, set = {}, kinds = allKinds, files = noFiles } = options;
   if (!Number.isSafeInteger(seed) || seed < 0) {
     throw new ChaosError('usage', `${seed} is not a valid seed; expected an integer from 0 to 2^53 - 1`);
   }
@@ -51,6 +52,12 @@ export function makePlan(source: Scenario, topology: Topology, options: MakePlan
   const scenario = applyParams(source, params);
   const problems = new ProblemCollector(scenario.document, (problem) => explainLeftOutNodes(problem, topology));
   const groups = new NodeGroups(topology, scenario.data.groups ?? {}, problems);
+  const fileTexts = new Map<string, string>();
+  const readFile: ScenarioFileReader = (name) => {
+    const file = files(name);
+    fileTexts.set(name, file.text);
+    return file;
+  };
   const baseContext: PlanContext = { scenario, seed, topology, kinds, params, problems, groups, readFile };
   const { observers, probes, signals: sourceSignals } = planSignalSources(baseContext);
   const context: SignalPlanContext = {
@@ -111,6 +118,8 @@ export function makePlan(source: Scenario, topology: Topology, options: MakePlan
     probes,
     ready,
     steps,
+    stepChecksums: hashSteps(context, fileTexts),
+    ...(data.accept !== undefined && { accept: data.accept }),
     ...(isEmptiedByOnly(context, steps) && { isEmptiedByOnly: true }),
     recovery,
     settled,

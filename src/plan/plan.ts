@@ -32,6 +32,10 @@ export interface Plan {
   readonly ready: PlannedReady;
   /** Sorted by `startNs`. Steps that are timed at run time come last. */
   readonly steps: readonly PlannedStep[];
+  /** The checksum of each step as it is written, by its ID. Absent in files of older versions. */
+  readonly stepChecksums?: Readonly<Record<string, string>>;
+  /** The scenario's `accept` line. */
+  readonly accept?: string;
   /** Set if `only` has excluded steps, and no fault or action remains. */
   readonly isEmptiedByOnly?: true;
   readonly recovery: PlannedRecovery;

@@ -4,6 +4,7 @@ import { findManualChanges } from '../check/validity/manual-changes.ts';
 import type { BudgetUsage, CheckResult, FaultResult, Margin, ReachedResult, RunResult } from '../check/result.ts';
 import type { TimeSpan } from '../collections/time-span.ts';
 import { capitalizeMessage, formatCount, toSentence } from '../check/format.ts';
+import { toChecksum } from '../collections/checksum.ts';
 import { unique } from '../collections/lists.ts';
 import { describeLinkProperties, LINK_NOTE_PREFIX } from '../plan/describe/describe-links.ts';
 import { describeSelectedTargets } from './sections/selected-targets.ts';
@@ -16,7 +17,8 @@ import { selectAnswer } from './sections/answer.ts';
 import { buildChain, findRelevantSpan } from './chain/build-chain.ts';
 import { VARIANT_PARAM } from '../scenario/variants.ts';
 import { listFixedStarts } from './batch/fixed-starts.ts';
-import { listDefinitions, toChecksum } from './sections/definitions.ts';
+import { listDefinitions } from './sections/definitions.ts';
+import { describeInputs } from './sections/inputs.ts';
 import { buildExcerpt } from './sections/excerpt.ts';
 import { buildConvergenceReport } from './sections/convergence.ts';
 import { toMs } from './format-values.ts';
@@ -133,6 +135,8 @@ function toReportRun(run: RunFile, host: readonly HostEvent[], result: RunResult
     },
     build: { ...run.build },
     ...(run.sources !== undefined && { sources: toReportSources(run.sources) }),
+    ...describeInputs(run),
+    ...(plan.accept !== undefined && { accept: plan.accept }),
     versions: { ...run.versions },
     git: run.git === null ? null : { ...run.git },
   };

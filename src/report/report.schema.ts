@@ -57,6 +57,15 @@ const run = z.strictObject({
     })
     .optional()
     .describe('Checksums of the input files.'),
+  inputs: z
+    .strictObject({
+      files: z.record(z.string(), z.string()).describe('The checksum of each file, by its name.'),
+      params: z.record(z.string(), z.string()),
+      topology: z.string().describe('Checksum of the nodes and links, with the values of their variables.'),
+    })
+    .optional()
+    .describe('The inputs that the gate names if they change.'),
+  accept: z.string().optional().describe("The scenario's `accept` line."),
   versions: z.record(z.string(), z.string()),
   git: z.strictObject({ head: z.string(), dirty: z.boolean() }).nullable(),
 });
@@ -123,6 +132,18 @@ const definition = z.strictObject({
     .record(z.string(), z.string())
     .optional()
     .describe('A checksum for each part of the scenario that decides what it reads, such as an observer.'),
+  meaning: z
+    .record(z.string(), z.string())
+    .optional()
+    .describe('The same without the settings that only decide how often and how long the lab is observed.'),
+  timeouts: z.record(z.string(), z.number()).optional().describe('The timeout of each probe that it reads, in ms.'),
+  threshold: z
+    .strictObject({ of: z.string(), slack: z.number() })
+    .optional()
+    .describe(
+      'For a comparison with a number: a checksum of the rest, and the number with the sign that makes higher looser.',
+    ),
+  isKnown: z.literal(true).optional().describe('Set if the check is an expected failure.'),
   limits: z
     .partialRecord(z.enum([...budgetPart.options, 'hold']), z.number())
     .optional()

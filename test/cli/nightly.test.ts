@@ -6,6 +6,7 @@ import { chaos, runInProcess } from './chaos.ts';
 
 const golden = JSON.parse(readFileSync(new URL('../golden/flaky-wan/report.json', import.meta.url), 'utf8'));
 const GATE = 'gate reports@last --baseline reports@earlier';
+const findLine = (output: string): string => /accept: (\S+)$/mu.exec(output)[1];
 
 describe('the result of a nightly batch', () => {
   const { path } = useTempDirectory();
@@ -176,13 +177,63 @@ describe('the result of a nightly batch', () => {
   it('asks for three seeds to confirm a clear change, and keeps comparing with the value before it', async () => {
     const mergeOne = (outage, code) => merge({ seeds: [1], outage }, code, '--gate');
     await mergeOne(1, 0);
-    assert.match(await mergeOne(3, 2), /1 s → 3 s .* about 3 seeds are needed on each side$/m);
-    assert.match(await mergeOne(3, 2), /compared with the batch of \S+ 1 s → 3 s, so a lasting regression/);
+    assert.match(await mergeOne(3, 2), /1 s → 3 s .* about 3 seeds are needed on each side\./);
+    assert.match(await mergeOne(3, 2), /1 s → 3 s/);
   });
 
   it('never lets the gate excuse a failed run, but accepts an expected failure', async () => {
     for (let i = 0; i < 2; i++) await merge({ outcome: 'fail' }, 1, '--gate');
-    await merge({ outcome: 'known' }, 0, '--gate');
+    const accept = findLine(await merge({ outcome: 'known' }, 2, '--gate'));
+    await merge({ outcome: 'known', runFields: { accept } }, 0, '--gate');
+  });
+
+  it('accepts a regression with a line from another history, but only for the same inputs', async () => {
+    const withLab = (topology, accept) => ({
+      inputs: { files: { 'lab.yml': topology }, params: {}, topology },
+      accept,
+    });
+    await merge({}, 0, '--gate');
+    const accept = findLine(await merge({ outage: 2, runFields: withLab('b') }, 1, '--gate'));
+    for (const [topology, code, message] of [
+      ['c', 1, /Changed: lab\.yml\. The current 'accept' line matches no batch/],
+      ['b', 0, /SKIPPED .* makes this batch the baseline/],
+    ]) {
+      rmSync(join(path(), 'reports'), { recursive: true });
+      await merge({ runFields: withLab('a') }, 0, '--gate');
+      assert.match(
+        await merge({ outage: 2, runFields: withLab(topology, accept) }, code, '--gate --require-baseline'),
+        message,
+      );
+    }
+    assert.match(await merge({ outage: 3, runFields: withLab('b', accept) }, 1, '--gate'), /2 s → 3 s/);
+  });
+
+  it('keeps the baseline after its runs are deleted, and is inconclusive if the history loses them too', async () => {
+    const [, oldest] = /^runs +(.*)/mu.exec(await merge({}, 0, '--gate'));
+    await merge({ outage: 2 }, 1, '--gate');
+    rmSync(join(path(), oldest), { recursive: true });
+    for (let i = 0; i < 2; i++) await merge({ outage: 2 }, 1, '--gate');
+    await run(GATE, 1);
+    writeFileSync(
+      join(path(), 'reports/history.ndjson'),
+      read('reports/history.ndjson').replaceAll('"values":[1]', ''),
+    );
+    await merge({ outage: 2 }, 2, '--gate');
+    assert.match(await merge({ outage: 2 }, 2, '--gate'), /the history has lost the runs of/);
+  });
+
+  it('is inconclusive after an edit has replaced a variant, until that is accepted', async () => {
+    const definitions = [{ of: 'check', name: 'the timeline', text: '', settings: {}, meaning: {} }];
+    const sweep = (value, accept) => ({
+      variant: [`loss=${value}`],
+      runFields: { sources: { scenario: value, lab: 'lab', plan: `${night}` }, accept },
+      reportFields: { definitions },
+      reached: null,
+    });
+    await merge(sweep('30%'), 0, '--gate');
+    await merge(sweep('10%'), 2, '--gate');
+    const accept = findLine(await merge(sweep('10%'), 2, '--gate'));
+    for (let i = 0; i < 2; i++) await merge(sweep('10%', accept), 0, '--gate');
   });
 
   it('accepts a new scenario, and reports a removed scenario or check once', async () => {

@@ -3,14 +3,15 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { ChaosError, toSafeJson } from '../../errors/chaos-error.ts';
 import { compareRuns } from '../../history/compare/compare.ts';
 import type { ComparedScenario, RunComparison } from '../../history/compare/comparison.ts';
-import { findAbsentRuns, type RunSet } from '../../history/gate/gate.ts';
+import { diffStoredInputs } from '../../history/compare/input-changes.ts';
+import { findAbsentRuns, type RunSet } from '../../history/run-set.ts';
 import { getVariantKey } from '../../history/latest-results.ts';
 import { findChangedInputs } from '../../runner/replay/changed-inputs.ts';
 import { makeDirectory } from '../../linux/fs/make-directory.ts';
 import { readPageAssets } from '../../runner/evaluate-run-directory.ts';
 import { findDashboardAbove, withDashboardLink } from '../../runner/history/link-dashboard.ts';
 import { defineCommand } from '../command.ts';
-import { parseRunSelector, selectSides, parseTolerance } from '../select-runs.ts';
+import { parseRunSelector, joinRunSets, selectRuns, parseTolerance } from '../select-runs.ts';
 import { renderHtml } from '../../report/document/html.ts';
 import { renderTerminal } from '../../report/document/terminal.ts';
 import { describeComparison, type ComparedLocation } from '../../history/compare/comparison-document.ts';
@@ -54,7 +55,7 @@ export const command = defineCommand({
     const tolerance = parseTolerance(args.tolerance);
     const [before, after] =
       args.after === undefined ? [`${args.before}@previous`, `${args.before}@last`] : [args.before, args.after];
-    const [earlier, later] = selectSides(before, after);
+    const [earlier, later] = joinRunSets(selectRuns(before), selectRuns(after));
     const [beforeSet, afterSet] = [withDirectory(earlier, before), withDirectory(later, after)];
     const baseComparison = compareRuns(beforeSet.runs, afterSet.runs, { tolerance });
     const comparison = {
@@ -90,16 +91,18 @@ function withChangedInputs(
   withDiffs: boolean,
 ): ComparedScenario {
   const [before, after] = runSets.map(({ runs, directory }) => {
-    const lastRun = runs.findLast((run) => getVariantKey(run) === getVariantKey(scenario));
-    return lastRun === undefined || lastRun.isGone === true ? undefined : join(directory, lastRun.directory);
+    const run = runs.findLast((each) => getVariantKey(each) === getVariantKey(scenario));
+    return run && { ...run, directory: join(directory, run.directory) };
   });
   if (before === undefined || after === undefined) return scenario;
+  let inputs = diffStoredInputs(before, after);
   try {
-    return { ...scenario, inputs: findChangedInputs(before, after, withDiffs) };
+    if (before.isGone !== true && after.isGone !== true)
+      inputs = findChangedInputs(before.directory, after.directory, withDiffs);
   } catch {
-    // Only the owner of a run can read its files. The checksums in `changed` still show that something differs.
-    return scenario;
+    // Only the owner of a run can read its files.
   }
+  return { ...scenario, ...(inputs && { inputs }) };
 }
 
 /** `before` and `after` are the run selectors, as the user gave them. */

@@ -1,15 +1,16 @@
 import { findBatchId } from '../../batch/batch-id.ts';
 import { ChaosError, toSafeJson } from '../../errors/chaos-error.ts';
-import { evaluateGate, excludeCandidateRuns, type RunSet } from '../../history/gate/gate.ts';
+import { evaluateGate } from '../../history/gate/gate.ts';
+import { excludeCandidateRuns, type RunSet } from '../../history/run-set.ts';
 import { describeGate } from '../../history/gate/format-gate.ts';
 import { describeOldRuns, getNewestBatchRuns, groupIntoBatches } from '../../history/batches.ts';
 import { findDashboardAbove } from '../../runner/history/link-dashboard.ts';
-import { readHistory } from '../../runner/history/read-history.ts';
+import { findHistory, readHistory } from '../../runner/history/read-history.ts';
 import { describeUnfinishedCommand } from '../../runner/unfinished-command.ts';
 import { defineCommand } from '../command.ts';
 import { allowInconclusiveOption } from '../common-arguments.ts';
 import { EXIT } from '../exit-code.ts';
-import { parseRunSelector, selectSides, parseTolerance } from '../select-runs.ts';
+import { parseRunSelector, joinRunSets, selectRuns, toBaselineRuns, parseTolerance } from '../select-runs.ts';
 import { renderTerminal } from '../../report/document/terminal.ts';
 
 export const command = defineCommand({
@@ -43,12 +44,17 @@ export const command = defineCommand({
       });
     }
     const tolerance = parseTolerance(args.tolerance);
-    const [baseline, candidate] = selectSides(args.baseline, args.runs);
+    const { directory, batch } = parseRunSelector(args.runs);
+    const selected = selectRuns(args.baseline, { withDeleted: true });
+    const tested = selectRuns(args.runs, { withDeleted: batch !== undefined });
+    const root = (batch === undefined ? findDashboardAbove(directory) : undefined) ?? directory;
+    const earlier = toBaselineRuns(findHistory(root), (invokedAt) => invokedAt < (tested.runs[0]?.invokedAt ?? ''));
+    const [baseline, history, candidate] = joinRunSets(selected, earlier, tested);
     const stale = describeStaleness(args.runs, candidate, findBatchId(args['batch-id'], io.env));
     const gate = evaluateGate(
       baseline,
       { ...candidate, unreadable: [...stale, ...candidate.unreadable] },
-      { tolerance },
+      { tolerance, history },
     );
     io.out(args.json ? toSafeJson(gate) : renderTerminal(describeGate(gate, { baseline, candidate })));
     // `--allow-inconclusive` accepts a doubtful result, but not the absence of any result.

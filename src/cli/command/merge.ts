@@ -38,6 +38,7 @@ export const command = defineCommand({
     summary,
     gate,
     baseline,
+    'require-baseline': runOptions['require-baseline'],
     tolerance,
     'batch-id': {
       ...runOptions['batch-id'],

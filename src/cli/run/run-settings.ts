@@ -68,11 +68,15 @@ export const runOptions = {
       value: 'FILE',
       about: 'write a Markdown summary, failures first (appends if FILE is $GITHUB_STEP_SUMMARY)',
     },
-    gate: { type: 'boolean', about: 'also fail if a check or a measure is worse than in the earlier batches' },
+    gate: { type: 'boolean', about: 'also fail if a check or a measure is worse than in its baseline' },
     baseline: {
       type: 'string',
       value: 'RUNS',
-      about: 'with --gate: the runs to compare with (default: all earlier batches)',
+      about: 'with --gate: the runs to compare with (default: the history of each scenario)',
+    },
+    'require-baseline': {
+      type: 'boolean',
+      about: 'with --gate: a scenario without a baseline is inconclusive, instead of starting one',
     },
     tolerance: {
       type: 'string',
@@ -161,4 +165,13 @@ export type OutputSettings = Pick<
   RunSettings,
   'out' | 'junit' | 'summary' | 'keep' | 'json' | 'gate' | 'baseline' | 'tolerance'
 > &
-  Partial<Pick<RunSettings, 'file' | 'shard' | 'last-failed' | 'allow-inconclusive'>>;
+  Partial<
+    Pick<
+      RunSettings,
+      'require-baseline' | 'keep-runs' | 'queue' | 'file' | 'shard' | 'last-failed' | 'allow-inconclusive'
+    >
+  >;
+
+export function getKeepPolicy(settings: OutputSettings): 'all' | 'failed' {
+  return settings['keep-runs'] ?? (settings.queue === undefined ? 'all' : 'failed');
+}

@@ -14,6 +14,7 @@ import type { Report } from '../../report/report.ts';
 import { compareMeans } from '../statistics/compare-means.ts';
 import { getComparableValue } from '../compare/compare-measures.ts';
 import { isConclusive, toRunEntry } from '../run-entry.ts';
+import { classifyDifference } from '../statistics/difference.ts';
 import { MIN_RUNS_FOR_INTERVAL } from '../statistics/significance.ts';
 import { evaluateDifference } from './evaluate-difference.ts';
 
@@ -148,6 +149,6 @@ function computeInterval(from: readonly number[], to: readonly number[]): Baseli
 
 function classifyInterval(interval: BaselineDifference['interval'], resolution: number): BaselineDifference['result'] {
   if (interval === null) return 'too-few-runs';
-  if (interval[1] < -resolution) return 'lower';
-  return interval[0] > resolution ? 'higher' : 'no-clear-difference';
+  const [low, high] = interval.map((end) => classifyDifference(end, { tolerance: 0, resolution }));
+  return low === high && (low === 'lower' || low === 'higher') ? low : 'no-clear-difference';
 }

@@ -8,10 +8,12 @@ import { DISPLAY_UNITS } from '../../scenario/format-signal-value.ts';
 import type { Quantity } from '../../scenario/quantity.ts';
 import type { CompareRelation } from '../../scenario/schema/schema-compare.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
+import { classifyDifference } from '../statistics/difference.ts';
 import { MIN_RUNS_FOR_INTERVAL } from '../statistics/significance.ts';
 
 /** A difference is below the tolerance band, inside it, or above it. */
-type Region = 'lower' | 'same' | 'higher';
+const REGIONS = ['lower', 'same', 'higher'] as const;
+type Region = (typeof REGIONS)[number];
 
 const ALLOWED_REGIONS: Readonly<Record<CompareRelation, readonly Region[]>> = {
   lower: ['lower'],
@@ -58,12 +60,10 @@ export function evaluateDifference(
 }
 
 function evaluateInterval(relation: CompareRelation, low: number, high: number, tolerance: number): Verdict {
-  const isPlausible = {
-    lower: low < -tolerance,
-    same: low <= tolerance && high >= -tolerance,
-    higher: high > tolerance,
-  };
-  const regions = (['lower', 'same', 'higher'] as const).filter((region) => isPlausible[region]);
+  const [from, to] = [low, high].map((end) =>
+    REGIONS.findIndex((region) => region === classifyDifference(end, { tolerance, resolution: 0 })),
+  );
+  const regions = REGIONS.slice(from, to! + 1);
   const allowedCount = regions.filter((region) => ALLOWED_REGIONS[relation].includes(region)).length;
   if (allowedCount === 0) return 'fail';
   return allowedCount === regions.length ? 'pass' : 'inconclusive';

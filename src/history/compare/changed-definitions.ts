@@ -1,124 +1,140 @@
-import { formatCount, formatList } from '../../check/format.ts';
+/** Finds the edits that make a scenario another experiment: other faults, looser checks or other measures. */
+import { formatList } from '../../check/format.ts';
+import { groupBy } from '../../collections/group-by.ts';
+import { unique } from '../../collections/lists.ts';
 import { BUILT_IN_CHECKS } from '../../plan/checks/built-in-checks.ts';
 import { formatMs } from '../../report/format-values.ts';
 import type { Report, ReportDefinition } from '../../report/report.ts';
-import { groupBy } from '../../collections/group-by.ts';
-import { unique } from '../../collections/lists.ts';
-import { getNewestBatchRuns } from '../batches.ts';
-import { groupMeasuresByName } from './compare-measures.ts';
-import type { MissingEvidence } from './comparison.ts';
+import { RECOVERY_SETTING, TIMELINE } from '../../report/sections/definitions.ts';
 import type { EntryMeasure, RunEntries, RunEntry } from '../run-entry.ts';
-
-/**
- * Finds the checks of one scenario that may demand less than in the newest earlier batch. If such a check passes, it
- * does not show that nothing got worse.
- */
-export function findWeakenedChecks(before: RunEntries, after: RunEntries): readonly MissingEvidence[] {
-  const previous = getNewestBatchRuns(before);
-  const [earlier, later] = [groupCheckDefinitions(previous), groupCheckDefinitions(after)];
-  const isEdited = unique([...previous, ...after].flatMap(({ madeOf }) => madeOf['scenario'] ?? [])).length > 1;
-  const isTooOld = isEdited && !previous.some(hasSettings) && after.some(hasSettings);
-  const why = 'the scenario file has changed, and the baseline is too old to record what its checks and measures read';
-  // The definitions can differ between seeds, so each one must be as strict as that of any one earlier run.
-  const weakened = [...later].flatMap(([what, definitions]) => {
-    const changes = definitions.map((now) => (earlier.get(what) ?? []).map((then) => describeWeakening(then, now)));
-    const reason = changes.find((reasons) => !reasons.includes(undefined))?.[0];
-    if (reason === undefined) return [];
-    const needsHint = what === BUILT_IN_CHECKS.settled.name && !reason.includes("'ready'");
-    return [{ what, why: needsHint ? `${reason} (by default, 'settled' has the conditions of 'ready')` : reason }];
-  });
-  return isTooOld ? [...weakened, { what: 'baseline', why }] : weakened;
-}
-
-/**
- * Finds the checks whose `known` key hides failures that the newest earlier batch did not have. The outcomes show this,
- * so it also works with old histories, and if the key was added while the check still passed.
- */
-export function findSilencedChecks(before: RunEntries, after: RunEntries): readonly MissingEvidence[] {
-  const previous = getNewestBatchRuns(before);
-  const versions = new Set(after.map(({ madeOf }) => madeOf['scenario']));
-  const unedited = before.filter(({ madeOf }) => versions.has(madeOf['scenario']));
-  const names = after.flatMap(({ checks }) => checks.flatMap(({ name, outcome }) => (outcome === 'known' ? name : [])));
-  return unique(names).flatMap((what) => {
-    const listOutcomes = (runs: RunEntries): string[] =>
-      runs.flatMap(({ checks }) => checks.filter(({ name }) => name === what).map(({ outcome }) => outcome));
-    // An expected failure that depends on the seed does not occur in every batch.
-    if (listOutcomes([...previous, ...unedited]).includes('known')) return [];
-    const [then, now] = [listOutcomes(previous), listOutcomes(after)];
-    const countFailures = (outcomes: readonly string[]): number =>
-      outcomes.filter((outcome) => outcome === 'fail' || outcome === 'known').length;
-    if (countFailures(now) * then.length <= countFailures(then) * now.length) return [];
-    const format = (outcomes: readonly string[]): string =>
-      `${countFailures(outcomes)} of ${formatCount(outcomes.length, 'run')}`;
-    return [
-      { what, why: `'known' hides a new failure: it failed in ${format(then)} before, and in ${format(now)} now` },
-    ];
-  });
-}
-
-/**
- * Returns a function that recognizes a check or measure with `during: each step` whose step has been removed. The
- * removal must be in the newest earlier batch too, so that the gate has reported it once.
- */
-export function createRemovedStepTest(before: RunEntries, after: RunEntries): (name: string) => boolean {
-  const recent = [...getNewestBatchRuns(before), ...after];
-  if (!recent.every(hasSettings)) return () => false;
-  const names = new Set(recent.flatMap(({ checks, measures }) => [...checks, ...measures].map(({ name }) => name)));
-  const settings = new Set(
-    unique(recent.map(({ definitions }) => definitions))
-      .flatMap((definitions) => definitions ?? [])
-      .flatMap((definition) => Object.keys(definition.settings ?? {})),
-  );
-  return (name) => {
-    const step = /\[([\w-]+(?:\[\d+\])?)\](?: \(\d+\))?$/u.exec(name)?.[1];
-    return step !== undefined && !names.has(name) && ![step, `${step}[1]`].some((id) => settings.has(`step '${id}'`));
-  };
-}
+import type { MissingEvidence } from './comparison.ts';
 
 /** Returns false for a run of an older version, which has no definitions or only some parts of them. */
 export function hasSettings({ definitions }: Pick<Report, 'definitions'> | RunEntry): boolean {
   return definitions?.[0]?.settings !== undefined;
 }
 
-/** Removes a measure from the earlier runs if the later runs define it, or anything that it reads, differently. */
-export function excludeRedefinedMeasures(before: RunEntries, after: RunEntries): RunEntries {
-  const describe = createMeasureComparer(after);
-  return before.map((run) => {
-    const measures = run.measures.filter((measure) => describe(run, measure) === undefined);
-    return measures.length === run.measures.length ? run : { ...run, measures };
+/** Returns false for a run of an older version, which has recorded only the kinds of its faults. */
+export function recordsFaults(run: RunEntry): boolean {
+  return findDefinition(run, 'check', TIMELINE)?.meaning !== undefined;
+}
+
+/** @param before one batch of a scenario variant. Neither list may be empty. */
+export function findEdits(before: RunEntries, after: RunEntries): readonly MissingEvidence[] {
+  const [earlier, later] = [before.at(-1)!, after.at(-1)!];
+  if (isOnlyUpgraded(earlier, later)) return [];
+  const why = 'the scenario file has changed, and the baseline is too old to record what its checks and measures read';
+  const isTooOld = earlier.madeOf['scenario'] !== undefined && !hasSettings(earlier) && hasSettings(later);
+  return [
+    ...findLooserChecks(before, after),
+    ...findSilencedChecks(before, after),
+    ...earlier.measures.flatMap((measure) =>
+      toEdit(measure.name, describeNewDirection(measure, later) ?? describeRedefinition(earlier, measure, later)),
+    ),
+    ...(isTooOld ? [{ what: 'baseline', why }] : []),
+  ];
+}
+
+/** Two versions of chaos can describe the same file differently. */
+function isOnlyUpgraded(earlier: RunEntry, later: RunEntry): boolean {
+  return recordsFaults(earlier) !== recordsFaults(later) && hasSameScenarioFile(earlier, later);
+}
+
+function hasSameScenarioFile({ madeOf: a }: RunEntry, { madeOf: b }: RunEntry): boolean {
+  return a['scenario'] !== undefined && a['scenario'] === b['scenario'];
+}
+
+function toEdit(what: string, why: string | undefined): readonly MissingEvidence[] {
+  return why === undefined ? [] : [{ what, why }];
+}
+
+function findLooserChecks(before: RunEntries, after: RunEntries): readonly MissingEvidence[] {
+  const [earlier, later] = [groupCheckDefinitions(before), groupCheckDefinitions(after)];
+  const hasNewCheck = [...later.keys()].some((name) => !earlier.has(name));
+  return [...(later.size === 0 ? [] : earlier)].flatMap(([what, definitions]) => {
+    // The definitions can differ between seeds, so each one must be as strict as that of any one earlier run.
+    const changes = later.get(what)?.map((now) => definitions.map((then) => describeLoosening(then, now)));
+    if (changes === undefined) return { what, why: hasNewCheck ? `it was removed. ${RENAME_HINT}` : 'it was removed' };
+    return toEdit(what, changes.find((reasons) => !reasons.includes(undefined))?.[0]);
   });
 }
 
-/** Finds the measures that no earlier run defines in the same way as the later runs, or that have lost their direction. */
-export function findRedefinedMeasures(before: RunEntries, after: RunEntries): readonly MissingEvidence[] {
-  const describe = createMeasureComparer(after);
-  const [earlier, later] = [groupMeasuresByName(before), groupMeasuresByName(after)];
-  const changes = before.flatMap((run) => run.measures.map((item) => ({ what: item.name, why: describe(run, item) })));
-  return [...groupBy(changes, ({ what }) => what)].flatMap(([what, group]) => {
-    const why = group.every((change) => change.why !== undefined) ? group.at(-1)?.why : undefined;
-    const [from, to] = [earlier, later].map((measures) => measures.get(what)?.at(-1)?.better);
-    if ((from === 'lower' || from === 'higher') && later.has(what) && to !== from) {
-      return { what, why: `its 'better' has changed from ${from} to ${to ?? 'no direction'}` };
-    }
-    if (from === null && to === 'neither') return { what, why: "'better: neither' has taken it out of the gate" };
-    return why === undefined || to === 'neither' ? [] : [{ what, why }];
-  });
+export const RENAME_HINT = "If you renamed the check, put its old name under 'formerly' in the scenario.";
+
+/** Older runs show the key `known` only by their outcomes. */
+function findSilencedChecks(before: RunEntries, after: RunEntries): readonly MissingEvidence[] {
+  const listKnown = (runs: RunEntries, readsKeys: boolean): readonly string[] =>
+    runs.flatMap(({ checks, definitions = [] }) => [
+      ...checks.flatMap(({ name, outcome }) => (outcome === 'known' ? name : [])),
+      ...definitions.flatMap(({ name, isKnown }) => (readsKeys && isKnown === true ? name : [])),
+    ]);
+  const known = new Set(listKnown(before, true));
+  return unique(listKnown(after, before.every(recordsFaults)))
+    .filter((name) => !known.has(name) && before.some(({ checks }) => checks.some((check) => check.name === name)))
+    .filter(() => !hasSameScenarioFile(before.at(-1)!, after.at(-1)!))
+    .map((what) => ({ what, why: "'known' now allows it to fail" }));
 }
 
-/** Returns a function that describes how a measure of an earlier run has been redefined since, if it has. */
-function createMeasureComparer(after: RunEntries): (run: RunEntry, measure: EntryMeasure) => string | undefined {
-  const current = new Map(after.flatMap((run) => run.measures.map((measure) => [measure.name, { run, measure }])));
-  return (run, { name, definition }) => {
-    const now = current.get(name);
-    const [from, to] = [run, now?.run].map((each) =>
-      each?.definitions?.find((item) => item.of === 'measure' && item.name === name),
-    );
-    return (
-      describeNewText(definition, now?.measure.definition) ??
-      describeNewText(from?.text, to?.text) ??
-      describeNewSettings(from, to)
-    );
-  };
+/** Removes a measure from a run if a later run defines it, or anything that it reads, differently. */
+export function excludeRedefinedMeasures(run: RunEntry, later: RunEntry): RunEntry {
+  const measures = run.measures.filter((measure) => describeRedefinition(run, measure, later) === undefined);
+  return measures.length === run.measures.length || isOnlyUpgraded(run, later) ? run : { ...run, measures };
+}
+
+/** Lists the edited settings, such as a probe's rate, that keep the meaning of a measure but can move its value. */
+export function listObservationEdits(name: string, earlier: RunEntry, later: RunEntry): readonly string[] {
+  if (hasSameScenarioFile(earlier, later)) return [];
+  const [from, to = {}] = [earlier, later].map((run) => findDefinition(run, 'measure', name)?.settings);
+  return Object.keys(to).filter((key) => from !== undefined && from[key] !== to[key]);
+}
+
+function describeNewDirection({ name, better: from }: EntryMeasure, { measures }: RunEntry): string | undefined {
+  const to = measures.find((measure) => measure.name === name)?.better;
+  if (to === undefined || to === from || from === 'neither') return undefined;
+  if (from === null) return to === 'neither' ? "'better: neither' has taken it out of the gate" : undefined;
+  return `its 'better' has changed from ${from} to ${to ?? 'no direction'}`;
+}
+
+function describeRedefinition(earlier: RunEntry, measure: EntryMeasure, later: RunEntry): string | undefined {
+  const now = later.measures.find(({ name }) => name === measure.name);
+  if (now === undefined || measure.better === 'neither') return undefined;
+  const [from, to] = [earlier, later].map((run) => findDefinition(run, 'measure', measure.name));
+  return describeNewText(measure.definition, now.definition) ?? (from && to && describeLoosening(from, to));
+}
+
+function findDefinition(run: RunEntry, of: ReportDefinition['of'], name: string): ReportDefinition | undefined {
+  return run.definitions?.find((each) => each.of === of && each.name === name);
+}
+
+function groupCheckDefinitions(runs: RunEntries): ReadonlyMap<string, readonly ReportDefinition[]> {
+  const all = unique(runs.map(({ definitions }) => definitions)).flatMap((definitions) => definitions ?? []);
+  const distinct = new Map(all.filter(({ of }) => of === 'check').map((item) => [JSON.stringify(item), item]));
+  return groupBy([...distinct.values()], ({ name }) => name);
+}
+
+function describeLoosening(before: ReportDefinition, after: ReportDefinition): string | undefined {
+  if (before === after) return undefined;
+  if (!isTextAsStrict(before, after)) {
+    const hint = before.name === BUILT_IN_CHECKS.settled.name ? " (by default, it has the conditions of 'ready')" : '';
+    return `${describeNewText(before.text, after.text)}${hint}`;
+  }
+  for (const name of ['within', 'hold', 'longest', 'total', 'episodes'] as const) {
+    const [from, to] = [before.limits?.[name] ?? Infinity, after.limits?.[name] ?? Infinity];
+    if (name === 'hold' ? to >= from : to <= from) continue;
+    const format = (value: number): string => (name === 'episodes' ? String(value) : formatMs(value));
+    return `its limit '${name}' was loosened from ${format(from)} to ${to === Infinity ? 'no limit' : format(to)}`;
+  }
+  const [probe] = Object.entries(before.timeouts ?? {}).find(([id, ms]) => (after.timeouts?.[id] ?? ms) > ms) ?? [];
+  return probe === undefined ? describeNewMeaning(before, after) : `the probe '${probe}' has a longer timeout`;
+}
+
+function isTextAsStrict(before: ReportDefinition, after: ReportDefinition): boolean {
+  const includesAll = (all: string, part: string): boolean =>
+    part === '' || part.split('; ').every((each) => all.split('; ').includes(each));
+  if (before.name === BUILT_IN_CHECKS.settled.name) return includesAll(after.text, before.text);
+  if (before.name === BUILT_IN_CHECKS.crashes.name) return includesAll(before.text, after.text);
+  const [from, to] = [before.threshold, after.threshold];
+  return before.text === after.text || (from !== undefined && from.of === to?.of && to.slack <= from.slack);
 }
 
 /** Older history files lack some parts of a definition. */
@@ -129,32 +145,14 @@ function describeNewText(from: string | undefined, to: string | undefined): stri
   return `its definition changed from '${format(from)}' to '${format(to)}'`;
 }
 
-function describeNewSettings(from: ReportDefinition | undefined, to: ReportDefinition | undefined): string | undefined {
-  if (from?.settings === undefined || to?.settings === undefined) return undefined;
-  const changed = Object.keys(from.settings).filter((name) => from.settings?.[name] !== to.settings?.[name]);
-  if (changed.length === 0) return undefined;
-  const isRemoved = changed.every((name) => to.settings?.[name] === undefined);
-  const hint = changed.includes("'recovery'") ? " (by default, 'recovery' waits for the conditions of 'ready')" : '';
-  if (hint !== '' && changed.length === 1) {
-    return `it depends on when the run ends, and 'recovery' or 'ready' has changed${hint}`;
-  }
-  return `it depends on ${formatList(changed)}, ${isRemoved ? 'which the scenario no longer has' : 'whose settings have changed'}${hint}`;
-}
-
-function groupCheckDefinitions(runs: RunEntries): ReadonlyMap<string, readonly ReportDefinition[]> {
-  const all = unique(runs.map(({ definitions }) => definitions)).flatMap((definitions) => definitions ?? []);
-  const distinct = new Map(all.filter(({ of }) => of === 'check').map((item) => [JSON.stringify(item), item]));
-  return groupBy([...distinct.values()], ({ name }) => name);
-}
-
-function describeWeakening(before: ReportDefinition, after: ReportDefinition): string | undefined {
-  // A built-in check without conditions is either absent, which is reported elsewhere, or as strict as possible.
-  if (before.text !== after.text) return after.text === '' ? undefined : describeNewText(before.text, after.text);
-  for (const name of ['within', 'hold', 'longest', 'total', 'episodes'] as const) {
-    const [from, to] = [before.limits?.[name] ?? Infinity, after.limits?.[name] ?? Infinity];
-    if (name === 'hold' ? to >= from : to <= from) continue;
-    const format = (value: number): string => (name === 'episodes' ? String(value) : formatMs(value));
-    return `its limit '${name}' was loosened from ${format(from)} to ${to === Infinity ? 'no limit' : format(to)}`;
-  }
-  return describeNewSettings(before, after);
+/** Older runs have only `settings`. A new step is another experiment, while any other new part demands more. */
+function describeNewMeaning(before: ReportDefinition, after: ReportDefinition): string | undefined {
+  const field = before.meaning && after.meaning ? 'meaning' : 'settings';
+  const [from, to] = [before[field], after[field]];
+  if (from === undefined || to === undefined) return undefined;
+  const names = Object.keys(before.name === TIMELINE && field === 'meaning' ? { ...from, ...to } : from);
+  const changes = names
+    .filter((name) => name !== RECOVERY_SETTING && from[name] !== to[name])
+    .map((name) => (name in from ? `${name} was ${name in to ? 'changed' : 'removed'}` : `${name} was added`));
+  return changes.length === 0 ? undefined : formatList(changes);
 }

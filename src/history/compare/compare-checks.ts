@@ -1,4 +1,5 @@
-import type { CheckCount, ComparedCheck } from './comparison.ts';
+import { memoize } from '../../collections/memoize.ts';
+import type { CheckCount, ComparedCheck, EarlierRuns } from './comparison.ts';
 import { compareMeans } from '../statistics/compare-means.ts';
 import { isConclusive, type RunEntry } from '../run-entry.ts';
 
@@ -15,14 +16,18 @@ const UNEXPLAINED_FAILURE_CHECK = 'the run fails only by its checks';
  * Computes the failure rate of every check in the earlier and in the later runs. `testSignificance` evaluates the
  * differences afterward.
  */
-export function compareChecks(before: readonly RunEntry[], after: readonly RunEntry[]): readonly ComparedCheck[] {
-  const [earlier = [], later = []] = [before, after].map((runs) => runs.filter(isConclusive).map(getDecidedOutcomes));
+export function compareChecks(
+  { runs: before, select }: Pick<EarlierRuns, 'runs' | 'select'>,
+  after: readonly RunEntry[],
+): readonly ComparedCheck[] {
+  const getOutcomes = memoize(getDecidedOutcomes);
+  const [earlier = [], later = []] = [before, after].map((runs) => runs.filter(isConclusive).map(getOutcomes));
   const names = new Set([...after, ...before].flatMap(({ checks }) => checks.map((c) => c.name)));
   for (const outcomes of [...later, ...earlier]) {
     for (const [name, outcome] of outcomes) if (outcome === 'fail') names.add(name);
   }
   return [...names].map((name) => {
-    const [earlierOutcomes = [], laterOutcomes = []] = [earlier, later].map((runs) =>
+    const [earlierOutcomes = [], laterOutcomes = []] = [select('check', name).map(getOutcomes), later].map((runs) =>
       runs.flatMap((outcomes) => outcomes.get(name) ?? []),
     );
     const toFailureIndicators = (all: readonly DecidedCheckOutcome[]): number[] =>

@@ -1,25 +1,31 @@
 import { mean } from 'simple-statistics';
 import { groupBy } from '../../collections/group-by.ts';
+import { maxOf, sumBy } from '../../collections/lists.ts';
 import { compareMeans } from '../statistics/compare-means.ts';
-import type { ComparedMeasure, ComparedValue } from './comparison.ts';
+import { classifyDifference, type DifferenceClass } from '../statistics/difference.ts';
+import type { ComparedMeasure, ComparedValue, EarlierRuns } from './comparison.ts';
 import { isConclusive, type EntryMeasure, type RunEntries, type RunEntry } from '../run-entry.ts';
 
 /**
  * Collects the values of every measure in the earlier and in the later runs, and computes the difference of the means.
  * `testSignificance` evaluates the differences afterward.
  */
-export function compareMeasures(before: readonly RunEntry[], after: readonly RunEntry[]): readonly ComparedMeasure[] {
-  const earlier = groupMeasuresByName(before.filter(isConclusive));
+export function compareMeasures(
+  { runs: before, select }: Pick<EarlierRuns, 'runs' | 'select'>,
+  after: readonly RunEntry[],
+): readonly ComparedMeasure[] {
   const later = groupMeasuresByName(after.filter(isConclusive));
   // Put the newest run first, so that its unit and its preferred direction are used.
   const all = groupMeasuresByName([...before, ...after].reverse());
   return [...all].map(([name, measures]) => {
-    const samples = toMeasureSamples(earlier.get(name), later.get(name));
+    const [from, to = []] = [findMeasures(select('measure', name), name), later.get(name)];
+    const [samples, resolution] = [toMeasureSamples(from, to), getResolution(from, to)];
     const isComparable = samples.before.length > 0 && samples.after.length > 0;
     const isConvergence = measures.some(({ status }) => status === 'no-change');
     return {
       name,
       ...samples,
+      ...(resolution > 0 && { resolution }),
       judged: 'unknown',
       unit: measures.find(({ unit }) => unit !== '')?.unit ?? (isConvergence ? 's' : ''),
       better: measures[0]?.better ?? null,
@@ -47,10 +53,7 @@ export function getComparableValue({ value, status }: EntryMeasure): ComparedVal
 type MeasureSamples = Pick<ComparedMeasure, 'before' | 'after'>;
 
 /** Collects the exact values of one measure in the earlier and in the later runs. */
-export function toMeasureSamples(
-  before: readonly EntryMeasure[] = [],
-  after: readonly EntryMeasure[] = [],
-): MeasureSamples {
+function toMeasureSamples(before: readonly EntryMeasure[], after: readonly EntryMeasure[]): MeasureSamples {
   const toValues = (measure: EntryMeasure): ComparedValue | [] => getComparableValue(measure) ?? [];
   return { before: before.flatMap(toValues), after: after.flatMap(toValues) };
 }
@@ -79,22 +82,19 @@ export function toAbsoluteTolerance({ before }: MeasureSamples, tolerance: numbe
   return Math.abs(mean(numbers)) * tolerance;
 }
 
-/** Returns the measures whose mean moved in the bad direction by more than the tolerance. */
-export function findWorseMeans(
-  earlierRuns: RunEntries,
-  laterRuns: RunEntries,
-  tolerance: number,
-): ReadonlyMap<string, Record<'before' | 'after', number>> {
-  const earlier = groupMeasuresByName(earlierRuns);
-  return new Map(
-    [...groupMeasuresByName(laterRuns)].flatMap(([name, measures]) => {
-      const better = measures.at(-1)?.better;
-      const samples = toMeasureSamples(earlier.get(name), measures);
-      const [before = NaN, after = NaN] = [samples.before, samples.after].map((values) =>
-        values.length > 0 && values.every((value) => typeof value === 'number') ? mean([...values]) : NaN,
-      );
-      const loss = better === 'lower' ? after - before : better === 'higher' ? before - after : NaN;
-      return loss > tolerance * Math.abs(before) ? [[name, { before, after }] as const] : [];
-    }),
-  );
+export function findMeasures(runs: RunEntries, name: string): readonly EntryMeasure[] {
+  return runs.flatMap(({ measures }) => measures.find((measure) => measure.name === name) ?? []);
+}
+
+/** Returns the mean resolution of the coarsest side. */
+export function getResolution(...sides: (readonly Pick<EntryMeasure, 'resolution'>[])[]): number {
+  return maxOf(sides.map((side) => sumBy(side, ({ resolution = 0 }) => resolution / side.length)));
+}
+
+export function classifyMeasure(measure: ComparedMeasure, tolerance: number): DifferenceClass {
+  const { difference, resolution = 0 } = measure;
+  return classifyDifference(difference?.difference ?? 0, {
+    tolerance: toAbsoluteTolerance(measure, tolerance),
+    resolution,
+  });
 }

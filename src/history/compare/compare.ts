@@ -1,10 +1,12 @@
 import { groupBy } from '../../collections/group-by.ts';
+import { memoize } from '../../collections/memoize.ts';
 import { excludeRedefinedMeasures } from './changed-definitions.ts';
 import { compareChecks } from './compare-checks.ts';
 import { compareMeasures } from './compare-measures.ts';
-import type { ComparedRuns, ComparedScenario, RunComparison, ScenarioName } from './comparison.ts';
+import type { ComparedRuns, ComparedScenario, EarlierRuns, RunComparison, ScenarioName } from './comparison.ts';
 import { getVariantKey } from '../latest-results.ts';
-import { findMissingEvidence } from '../gate/missing-evidence.ts';
+import { getNewestBatchRuns } from '../batches.ts';
+import { countSeeds, findMissingEvidence } from './missing-evidence.ts';
 import { createCheckRenamer, findRenamedChecks } from '../renamed-checks.ts';
 import { type RunEntries, isConclusive, type RunEntry } from '../run-entry.ts';
 import { testSignificance } from '../statistics/significance.ts';
@@ -28,7 +30,7 @@ export function compareRuns(before: RunEntries, after: RunEntries, { tolerance }
     });
   const pairs = [...laterGroups].flatMap(([key, later]) => {
     const earlier = earlierGroups.get(key);
-    return earlier === undefined ? [] : [compareScenario(earlier, later, tolerance)];
+    return earlier === undefined ? [] : [compareScenario(toEarlierRuns(earlier), later, tolerance)];
   });
   const renames = findRenamedChecks([...before, ...after]);
   return {
@@ -51,12 +53,22 @@ export function groupRunsByScenario(runs: RunEntries): ReadonlyMap<string, RunEn
   );
 }
 
-function compareScenario(before: RunEntries, after: RunEntries, tolerance: number): ComparedScenario {
+function toEarlierRuns(runs: RunEntries): EarlierRuns {
+  const conclusive = runs.filter(isConclusive);
+  const seedCount = countSeeds(getNewestBatchRuns(runs));
+  return { runs, reference: getNewestBatchRuns(conclusive), seedCount, select: () => conclusive };
+}
+
+/** `testSignificance` evaluates the differences afterward. */
+export function compareScenario(side: EarlierRuns, after: RunEntries, tolerance: number): ComparedScenario {
+  const before = side.runs;
   const [first] = after;
   const [earlier, later] = [deduplicateRuns(before), deduplicateRuns(after)];
   const earlierResultKeys = new Set(earlier.map(getResultKey));
   const laterRuns = new Set(after);
-  const comparableEarlier = excludeRedefinedMeasures(earlier, later);
+  const newest = later.findLast(isConclusive) ?? later.at(-1)!;
+  const toComparable = memoize((run: RunEntry) => excludeRedefinedMeasures(run, newest));
+  const select: EarlierRuns['select'] = (of, name) => deduplicateRuns(side.select(of, name)).map(toComparable);
   return {
     scenario: first?.scenario ?? '',
     variant: first?.variant ?? [],
@@ -67,9 +79,9 @@ function compareScenario(before: RunEntries, after: RunEntries, tolerance: numbe
     unrepeatable: [...findUnrepeatableRuns([...before, ...after])]
       .filter(([run]) => laterRuns.has(run))
       .map(([run, other]) => ({ before: other.directory, after: run.directory })),
-    checks: compareChecks(comparableEarlier, later),
-    measures: compareMeasures(comparableEarlier, later),
-    missing: findMissingEvidence(before, after, tolerance),
+    checks: compareChecks({ runs: earlier, select }, later),
+    measures: compareMeasures({ runs: earlier, select }, later),
+    missing: findMissingEvidence(side, after, tolerance),
   };
 }
 
@@ -77,17 +89,17 @@ function compareScenario(before: RunEntries, after: RunEntries, tolerance: numbe
  * Returns a key that is equal for identical runs. It includes the results as well as the checksum, because the same
  * events give different results after the scenario's checks or measures change.
  */
-function getResultKey({ digest, outcome, checks, measures }: RunEntry): string {
+const getResultKey = memoize(({ digest, outcome, checks, measures }: RunEntry): string => {
   const values = measures.map(({ name, value }) => [name, value]);
   const outcomes = checks.map((check) => [check.name, check.outcome]);
   return JSON.stringify([digest, outcome, outcomes, values]);
-}
+});
 
 /**
  * Removes duplicate warp-clock runs and keeps the newest. Such runs are deterministic, so a repetition is not an
  * independent sample.
  */
-export function deduplicateRuns(runs: RunEntries): RunEntries {
+function deduplicateRuns(runs: RunEntries): RunEntries {
   const getKey = (run: RunEntry): string | RunEntry =>
     run.clock === 'warp' && run.digest !== '' ? getResultKey(run) : run;
   const newest = new Set(new Map(runs.map((run) => [getKey(run), run])).values());

@@ -1,3 +1,4 @@
+import { classifyMeasure } from './compare-measures.ts';
 import { formatCount, formatList, formatPercent } from '../../check/format.ts';
 import { getOwn } from '../../collections/maps.ts';
 import {
@@ -28,6 +29,8 @@ import {
   classifyMeasureChange,
   classifyResults,
   countRegressions,
+  explainUndecided,
+  formatUnresolved,
   describeRenames,
   formatBeforeAfter,
   formatCheckChange,
@@ -209,8 +212,12 @@ function describeScenario(
       tabulate(isVerbose ? measures : changed),
       !isVerbose &&
         differing.length > 0 &&
-        group([paragraph('these values differ, but more runs are needed to rule out chance'), tabulate(differing)]),
-      differing.length > 0 && paragraph(formatSeedsNeeded(...differing)),
+        group([paragraph(`these values differ, but ${explainUndecided(differing)}`), tabulate(differing)]),
+      differing.some(({ seedsNeeded }) => seedsNeeded !== undefined) && paragraph(formatSeedsNeeded(...differing)),
+      ...differing.map(
+        (each) =>
+          classifyMeasure(each, tolerance) === 'unresolved' && paragraph(`${each.name}: ${formatUnresolved(each)}`),
+      ),
       !isVerbose && paragraph(formatUnchangedCounts(results, tolerance), { tone: 'dim' }),
       section(formatCount(others.length, 'other measure'), [tabulate(others)], { layout: 'folded', ...HTML }),
       ...(inputs?.files ?? []).map(({ diff }) =>
@@ -239,7 +246,8 @@ function tabulateMeasures(
 ): Block {
   const rows = measures.map((measure) => {
     const direction = classifyMeasureChange(measure, tolerance);
-    const label = SIGNIFICANCE_LABELS[measure.judged];
+    const isUnresolved = classifyMeasure(measure, tolerance) === 'unresolved';
+    const label = isUnresolved ? 'within resolution' : SIGNIFICANCE_LABELS[measure.judged];
     const mark = direction === undefined ? (isVerbose ? ' ' : UNKNOWN) : DIRECTIONS[direction];
     const interval = formatConfidenceInterval(measure);
     return [

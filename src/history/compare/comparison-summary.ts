@@ -6,7 +6,7 @@ import { getOwn } from '../../collections/maps.ts';
 import { formatDifference } from '../../report/baseline/format-baseline-comparison.ts';
 import { list, section, type Block } from '../../report/document/document.ts';
 import { formatMeasure, OUTCOME_COUNT_LABELS } from '../../report/format-values.ts';
-import { isOrdered, toAbsoluteTolerance } from './compare-measures.ts';
+import { classifyMeasure, isOrdered } from './compare-measures.ts';
 import {
   formatScenarioName,
   type CheckCount,
@@ -105,11 +105,11 @@ export type ChangeDirection = 'worse' | 'better' | 'moved';
  * Returns the direction of a change that is significant and exceeds the tolerance, or undefined for any other change.
  */
 export function classifyMeasureChange(measure: ComparedMeasure, tolerance: number): ChangeDirection | undefined {
-  const delta = measure.difference?.difference ?? 0;
-  if (measure.judged !== 'moved' || Math.abs(delta) <= toAbsoluteTolerance(measure, tolerance)) return undefined;
+  const change = classifyMeasure(measure, tolerance);
+  if (measure.judged !== 'moved' || change === 'same' || change === 'unresolved') return undefined;
   const { better } = measure;
   if (better === null || better === 'neither' || !isOrdered(measure)) return 'moved';
-  return delta > 0 === (better === 'lower') ? 'worse' : 'better';
+  return (change === 'higher') === (better === 'lower') ? 'worse' : 'better';
 }
 
 /**
@@ -129,7 +129,7 @@ export function classifyCheckChange({ before, after, judged, difference }: Compa
 export interface ClassifiedResults {
   readonly checks: readonly { readonly check: ComparedCheck; readonly direction: ChangeDirection }[];
   readonly measures: readonly { readonly measure: ComparedMeasure; readonly direction: ChangeDirection }[];
-  /** Measures whose means differ, but with too few runs to rule out chance. */
+  /** Measures whose means differ, but within their resolution, or with too few runs to rule out chance. */
   readonly possiblyChangedMeasures: readonly ComparedMeasure[];
   /** Checks that fail more often, but not significantly. */
   readonly possiblyWorseChecks: readonly ComparedCheck[];
@@ -160,10 +160,9 @@ export function classifyResults(scenario: ComparedScenario, tolerance: number): 
   ]);
   const remainingItems = [...scenario.checks, ...scenario.measures].filter((item) => !changedItems.has(item));
   const isDifferent = (item: (typeof remainingItems)[number]): boolean =>
-    item.seedsNeeded !== undefined &&
-    ('unit' in item
-      ? Math.abs(item.difference?.difference ?? 0) > toAbsoluteTolerance(item, tolerance)
-      : (item.difference?.difference ?? 0) > 0);
+    'unit' in item
+      ? classifyMeasure(item, tolerance) !== 'same'
+      : item.seedsNeeded !== undefined && (item.difference?.difference ?? 0) > 0;
   const count = (significance: readonly string[]): number =>
     remainingItems.filter((item) => significance.includes(item.judged) && !isDifferent(item)).length;
   return {
@@ -194,6 +193,15 @@ export function hasNothingToReport(scenario: ComparedScenario, classified: Class
   ];
   const hasNewInputs = (scenario.inputs?.files.length ?? 0) + (scenario.inputs?.parameters.length ?? 0) > 0;
   return unknown === 0 && !hasNewInputs && lists.every((list) => list.length === 0);
+}
+
+export function explainUndecided(items: readonly ComparedItem[]): string {
+  const needsRuns = items.some(({ seedsNeeded }) => seedsNeeded !== undefined);
+  return needsRuns ? 'more runs are needed to rule out chance' : 'the samples are too coarse to confirm it';
+}
+
+export function formatUnresolved({ resolution = 0, unit }: ComparedMeasure): string {
+  return `its resolution (${formatMeasure({ value: resolution, unit })}) can explain this; raise the probe's 'rate', or lower the observer's 'poll'`;
 }
 
 /** Returns, for example, 'about 6 seeds are needed on each side'. */
@@ -232,7 +240,8 @@ function formatChangeCounts({ scenarios, tolerance }: RunComparison): string {
   if (counts.length > 0) return `${formatList(counts)} in ${scenarioCount}`;
   if (differing.length > 0) {
     const share = differing.length < scenarios.length ? `${differing.length} of ${scenarioCount}` : scenarioCount;
-    return `Results differ in ${share}, but more runs are needed to rule out chance`;
+    const items = differing.flatMap((item) => [...item.possiblyChangedMeasures, ...item.possiblyWorseChecks]);
+    return `Results differ in ${share}, but ${explainUndecided(items)}`;
   }
   return scenarios.every(({ repeated, after }) => repeated === after.runs.length)
     ? `The runs are identical in ${scenarioCount}`

@@ -1,6 +1,6 @@
 import type { BetterDirection } from '../../scenario/schema/schema-check.ts';
 import type { MeanDifference } from '../statistics/compare-means.ts';
-import type { RunEntry, RunOutcome } from '../run-entry.ts';
+import type { RunEntries, RunEntry, RunOutcome } from '../run-entry.ts';
 import type { ChangedInputs, InputChanges } from './input-changes.ts';
 
 /** The comparison of two sets of runs. It is the output of `chaos compare --json`. */
@@ -36,6 +36,17 @@ export interface ScenarioName {
 /** Returns, for example, 'flaky-wan, loss=10%'. */
 export function formatScenarioName({ scenario, variant }: ScenarioName): string {
   return [scenario, ...variant].join(', ');
+}
+
+/** The earlier side of a comparison, for one scenario variant. */
+export interface EarlierRuns {
+  readonly runs: RunEntries;
+  /** The conclusive runs of the batch that defines the experiment. */
+  readonly reference: RunEntries;
+  /** The later runs must have as many seeds. */
+  readonly seedCount: number;
+  /** Returns the conclusive runs that count for one check or measure. */
+  readonly select: (of: 'check' | 'measure', name: string) => RunEntries;
 }
 
 export interface ComparedScenario extends ScenarioName {
@@ -113,6 +124,8 @@ export interface ComparedMeasure extends ComparedItem {
   readonly unit: string;
   /** The direction of improvement, or null if it is unknown. */
   readonly better: BetterDirection | null;
+  /** The measurement error of the coarser side. Absent if the values are exact, or if older versions stored them. */
+  readonly resolution?: number;
   /** The exact values. Identical runs count once. */
   readonly before: readonly ComparedValue[];
   readonly after: readonly ComparedValue[];

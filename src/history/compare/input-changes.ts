@@ -1,3 +1,4 @@
+import { getOwn } from '../../collections/maps.ts';
 import type { RunEntry } from '../run-entry.ts';
 
 type RunInputVersions = RunEntry['madeOf'];
@@ -64,6 +65,31 @@ export function formatInputChanges({ changes }: InputChanges, inputs?: ChangedIn
     ...files.map(({ name, change }) => (change === 'changed' ? name : `${name} (${change})`)),
     ...otherChanges.map(formatInputChange),
   ];
+}
+
+/** Names the parameters, files and versions that differ between two runs. It needs only their history entries. */
+export function listChangedInputs(before: RunEntry, after: RunEntry): readonly string[] {
+  const details = diffStoredInputs(before, after);
+  const isUnexplained = details !== undefined && details.files.length + details.parameters.length === 0;
+  const hasOtherVariables = isUnexplained && before.inputs?.topology !== after.inputs?.topology;
+  return [
+    ...formatInputChanges(diffRunInputs(before.madeOf, after.madeOf), details),
+    ...(hasOtherVariables ? ['the variables or included files of the lab'] : []),
+  ];
+}
+
+/** Returns undefined for the runs of older versions. */
+export function diffStoredInputs({ inputs: before }: RunEntry, { inputs: after }: RunEntry): ChangedInputs | undefined {
+  if (before === undefined || after === undefined) return undefined;
+  const diff = (of: 'params' | 'files'): readonly InputChange[] =>
+    Object.keys({ ...after[of], ...before[of] })
+      .map((name) => ({ name, from: getOwn(before[of], name) ?? '', to: getOwn(after[of], name) ?? '' }))
+      .filter(({ from, to }) => from !== to);
+  const files = diff('files').map(({ name, from, to }): ChangedFile => {
+    if (from === '') return { name, change: 'added' };
+    return { name, change: to === '' ? 'removed' : 'changed' };
+  });
+  return { parameters: diff('params'), files };
 }
 
 /** Compares the recorded inputs of two runs. */

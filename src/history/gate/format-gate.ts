@@ -1,6 +1,10 @@
-import { formatCount } from '../../check/format.ts';
+import { formatCount, formatList } from '../../check/format.ts';
+import { groupBy } from '../../collections/group-by.ts';
+import { joinFirst } from '../../collections/lists.ts';
 import { describeRenames } from '../compare/comparison-summary.ts';
-import { excludeCandidateRuns, type GateFinding, type GateResult, type RunSet } from './gate.ts';
+import { excludeCandidateRuns, type RunSet } from '../run-set.ts';
+import type { GateFinding } from './gate-rules.ts';
+import type { GatedScenario, GateResult } from './gate.ts';
 import {
   badge,
   fields,
@@ -30,7 +34,11 @@ export function describeGate(
     group([
       paragraph(title),
       list(
-        findings.map((each) => ({ badge: badge(status), text: formatSubject(each), blocks: [paragraph(each.why)] })),
+        findings.map((each) => ({
+          badge: badge(status),
+          text: formatSubject(each),
+          blocks: [paragraph(formatWhy(each))],
+        })),
       ),
     ]);
   const [outcome, text] = HEADLINES[gate.outcome];
@@ -43,10 +51,35 @@ export function describeGate(
       listFindings(outcome === 'fail' ? unknownTitle : '', 'inconclusive', unknown),
       listFindings('still failing, as in the baseline:', 'known', stillFailing),
       listFindings('expected failures, which never fail the gate:', 'known', expectedFailures),
+      list(gate.coarse.map((each) => `${formatSubject(each)}: ${each.why}`)),
+      list(gate.scenarios.flatMap((each) => listAdvice(each).map((advice) => `${each.scenario}: ${advice}`))),
       describeRenames(renamed),
       sets !== undefined && describeRunSets(sets.baseline, sets.candidate),
     ],
   };
+}
+
+/** Describes the findings of one scenario in one line. Results with the same reason share it. */
+export function formatFindings(findings: readonly GateFinding[], gated: GatedScenario | undefined): string {
+  const reasons = [...groupBy(findings, formatWhy)].map(
+    ([why, same]) => `${formatList(same.map(({ what }) => what))}: ${why.replace(/\.$/u, '')}`,
+  );
+  return [reasons.join('; '), ...(gated === undefined ? [] : listAdvice(gated))].join('. ');
+}
+
+function formatWhy({ why, since }: GateFinding): string {
+  return since === undefined ? why : `${why.replace(/\.$/u, '')}. First seen on ${formatUtcTime(since)}`;
+}
+
+const MAX_LISTED_CHANGES = 8;
+
+function listAdvice({ changed, accept, isAccepted }: GatedScenario): readonly string[] {
+  const advice = changed.length > 0 ? [`Changed: ${joinFirst(changed, MAX_LISTED_CHANGES)}`] : [];
+  if (accept === undefined) return advice;
+  if (isAccepted === false) advice.push("The current 'accept' line matches no batch of this history");
+  const action =
+    isAccepted === undefined ? `add this line to ${accept.file}` : `replace the line in ${accept.file} with`;
+  return [...advice, `To accept this, ${action}: ${accept.line}`];
 }
 
 /** The dates let the reader notice that the result is about old runs. */

@@ -1,28 +1,164 @@
 import { formatCount, formatList, formatPercent } from '../../check/format.ts';
-import { maxOf, minOf } from '../../collections/lists.ts';
+import { groupBy } from '../../collections/group-by.ts';
+import { formatMeasure } from '../../report/format-values.ts';
+import { TIMELINE } from '../../report/sections/definitions.ts';
+import { getNewestBatchRuns } from '../batches.ts';
+import { compareScenario } from '../compare/compare.ts';
 import {
   formatDifferenceWithInterval,
   formatBeforeAfter,
-  formatMeanOrCounts,
+  formatCheckChange,
+  formatUnresolved,
   formatSeedsNeeded,
 } from '../compare/comparison-summary.ts';
 import { countCheckRuns } from '../compare/compare-checks.ts';
-import { isOrdered, toAbsoluteTolerance } from '../compare/compare-measures.ts';
-import type { ComparedCheck, ComparedMeasure } from '../compare/comparison.ts';
+import { classifyMeasure, isOrdered, toAbsoluteTolerance } from '../compare/compare-measures.ts';
+import {
+  formatScenarioName,
+  type ComparedCheck,
+  type ComparedMeasure,
+  type ComparedScenario,
+} from '../compare/comparison.ts';
+import { isConclusive, type RunEntries, type RunEntry } from '../run-entry.ts';
+import type { MeanDifference } from '../statistics/compare-means.ts';
+import { MARGIN_IN_TOLERANCES, testSignificance } from '../statistics/significance.ts';
+import { collectSamples, type Baseline } from './baseline.ts';
+import { classifyBatch, type BatchEffect, type Level } from './level.ts';
+import type { GateSubject } from './subjects.ts';
 
-/** The reason why one check or measure does not pass `chaos gate`, which compares new runs with a baseline. */
-export interface GateObjection {
-  /**
-   * The kinds are:
-   * - worse: a regression
-   * - suspect: the result looks worse, or it changed in an unknown direction
-   * - imprecise: more runs are needed to rule out a regression
-   */
-  readonly kind: 'worse' | 'suspect' | 'imprecise';
+/** One item in the gate's result: its subject (`what`) and the reason (`why`). */
+export interface GateFinding {
+  /** The scenario name with its variant. */
+  readonly scenario: string;
+  /** The name of a check or a measure, or 'scenario', 'runs', 'baseline' or 'history'. */
+  readonly what: string;
   readonly why: string;
+  /** Set for a result that looks worse: the time of the first batch in which it did. */
+  readonly since?: string;
 }
 
-export function findCheckObjection(check: ComparedCheck): GateObjection | undefined {
+/**
+ * - worse: a regression
+ * - suspect: the result looks worse, or it cannot be compared
+ * - imprecise: more runs are needed to rule out a regression
+ * - still-failing, expected, coarse: remarks that do not affect the outcome
+ */
+const MOST_SEVERE_FIRST = ['worse', 'suspect', 'imprecise', 'still-failing', 'expected', 'coarse'] as const;
+
+export interface GateObjection extends GateFinding {
+  readonly kind: (typeof MOST_SEVERE_FIRST)[number];
+  readonly lastGood?: RunEntry | undefined;
+  readonly measure?: ComparedMeasure;
+}
+
+const UNREPEATABLE = {
+  what: 'runs',
+  why: 'the same scenario, seed and build gave a different run: this is a bug in chaos',
+};
+
+type Objection = Pick<GateObjection, 'kind' | 'why' | 'measure'>;
+
+/** Compares the tested runs with their baselines. Returns the most severe objection to each check and measure. */
+export function findObjections(subjects: readonly GateSubject[], tolerance: number): readonly GateObjection[] {
+  const parts = subjects.flatMap(({ tested, baseline }) => {
+    if (baseline === undefined) return [];
+    // Something that chaos does not record may have changed between two commands, so the last one also counts alone.
+    const last = tested.at(-1)!;
+    const newest =
+      last.batchId === undefined
+        ? tested.filter(({ invokedAt }) => invokedAt === last.invokedAt)
+        : getNewestBatchRuns(tested);
+    return (newest.length < tested.length ? [tested, newest] : [tested]).map((runs) => ({
+      runs,
+      baseline,
+      isWhole: runs === tested,
+    }));
+  });
+  const comparisons = testSignificance(
+    parts.map(({ runs, baseline }) => compareScenario(baseline, runs, tolerance)),
+    tolerance,
+  );
+  const objections = parts.flatMap(({ runs, baseline, isWhole }, i): readonly GateObjection[] => {
+    const compared = comparisons[i]!;
+    const found = objectToResults(compared, baseline, runs, tolerance);
+    if (!isWhole)
+      return found.flatMap((each) =>
+        each.since ? { ...each, why: `in the last command of the batch: ${each.why}` } : [],
+      );
+    const { missing, unrepeatable } = compared;
+    const common = {
+      scenario: formatScenarioName(compared),
+      kind: 'suspect',
+      lastGood: baseline.reference.at(-1),
+    } as const;
+    const gaps = [...missing, ...(unrepeatable.length > 0 ? [UNREPEATABLE] : [])];
+    return [...gaps.map((gap) => ({ ...common, ...gap })), ...found];
+  });
+  const getRank = ({ kind }: GateObjection): number => MOST_SEVERE_FIRST.indexOf(kind);
+  const groups = groupBy(objections, ({ scenario, what, why }) =>
+    JSON.stringify([scenario, what === 'runs' ? why : what]),
+  );
+  return [...groups.values()].map((group) => group.sort((a, b) => getRank(a) - getRank(b))[0]!);
+}
+
+function objectToResults(
+  compared: ComparedScenario,
+  { levels }: Baseline,
+  runs: RunEntries,
+  tolerance: number,
+): readonly GateObjection[] {
+  const samples = collectSamples(runs.filter(isConclusive));
+  const hasOtherFaults = compared.missing.some(({ what }) => what === TIMELINE);
+  return [...compared.checks, ...compared.measures].flatMap((item): GateObjection | [] => {
+    const key = `${'unit' in item ? 'measure' : 'check'} ${item.name}`;
+    const [level, batch] = [levels.get(key), samples.get(key)];
+    const effect = level && batch && classifyBatch(level, batch, tolerance);
+    const objection =
+      'unit' in item
+        ? objectToMeasure(item, level, effect, tolerance)
+        : (findCheckObjection(item) ?? remarkOnCheck(item));
+    if (objection === undefined) return [];
+    const found = { ...objection, scenario: formatScenarioName(compared), what: item.name, lastGood: level?.lastGood };
+    if (hasOtherFaults) return found.kind === 'worse' ? { ...found, kind: 'suspect' } : found;
+    if (found.kind !== 'worse' && (found.kind !== 'suspect' || effect?.type !== 'worse')) return found;
+    const since = (level?.worse?.[0]?.run ?? runs.at(-1)!).invokedAt;
+    return { ...found, since };
+  });
+}
+
+function objectToMeasure(
+  measure: ComparedMeasure,
+  level: Level | undefined,
+  effect: BatchEffect | undefined,
+  tolerance: number,
+): Objection | undefined {
+  const { resolution = 0, unit, difference, better } = measure;
+  // A measure without values is reported elsewhere, by `findMissingEvidence`.
+  if (better === 'neither' || difference === null) return undefined;
+  const objection = effect?.type === 'same-system' ? undefined : findMeasureObjection(measure, difference, tolerance);
+  if (objection !== undefined && objection.kind !== 'imprecise') return { ...objection, measure };
+  if (effect?.type === 'doubtful') return { kind: 'suspect', why: `${formatBeforeAfter(measure)}, but ${effect.why}` };
+  if (effect?.type === 'worse') {
+    const drifted = { ...measure, before: level!.first.flatMap(({ value }) => value ?? []) };
+    return {
+      kind: 'suspect',
+      measure: drifted,
+      why: `${formatBeforeAfter(drifted)}: it has drifted beyond the tolerance`,
+    };
+  }
+  const allowed = toAbsoluteTolerance(measure, tolerance);
+  const why = `a change below its resolution (${formatMeasure({ value: resolution, unit })}) may not show`;
+  return objection ?? (resolution > allowed ? { kind: 'coarse', why } : undefined);
+}
+
+function remarkOnCheck(check: ComparedCheck): Objection | undefined {
+  const { failed, known } = check.after;
+  return failed + known === 0
+    ? undefined
+    : { kind: failed > 0 ? 'still-failing' : 'expected', why: formatCheckChange(check) };
+}
+
+function findCheckObjection(check: ComparedCheck): Objection | undefined {
   const { before, after, judged, difference } = check;
   // Expected failures do not fail the gate.
   if (after.failed === 0) return undefined;
@@ -45,15 +181,12 @@ export function findCheckObjection(check: ComparedCheck): GateObjection | undefi
   return judged === 'too-few' && before.held > 0 ? { kind: 'imprecise', why } : undefined;
 }
 
-/**
- * A measure passes only if its confidence interval rules out a regression larger than this multiple of the tolerance.
- */
-export const MARGIN_IN_TOLERANCES = 2;
-
-export function findMeasureObjection(measure: ComparedMeasure, tolerance: number): GateObjection | undefined {
-  const { better, before, after, difference, judged } = measure;
-  // A measure without values is reported elsewhere, by `findMissingEvidence`.
-  if (better === 'neither' || difference === null) return undefined;
+function findMeasureObjection(
+  measure: ComparedMeasure,
+  difference: MeanDifference,
+  tolerance: number,
+): Objection | undefined {
+  const { better, before, after, judged } = measure;
   const newValues = new Set(after.filter((value) => typeof value === 'string' && !before.includes(value)));
   if (newValues.size > 0) {
     const values = formatList([...newValues].map((value) => `'${value}'`));
@@ -67,31 +200,25 @@ export function findMeasureObjection(measure: ComparedMeasure, tolerance: number
   };
   const allowedChange = toAbsoluteTolerance(measure, tolerance);
   const change = `${formatBeforeAfter(measure)} (${formatDifferenceWithInterval(measure)})`;
-  if (toRegression(difference.difference) > allowedChange) {
+  const size = classifyMeasure(measure, tolerance);
+  if (size !== 'same' && toRegression(difference.difference) > 0) {
     if (!hasDirection) {
       const hint = isOrdered(measure) ? DIRECTION_HINT : TEXT_VALUE_HINT;
       return { kind: 'suspect', why: `${change}, and chaos cannot tell whether this is better or worse. ${hint}` };
     }
+    if (size === 'unresolved') return { kind: 'suspect', why: `${change}: ${formatUnresolved(measure)}` };
     if (judged === 'moved') return { kind: 'worse', why: change };
-    const why = `${change}: too few runs to rule out chance; ${formatSeedsNeeded(measure)}${describeBaselineSpread(measure)}`;
+    const why = `${change}: too few runs to rule out chance; ${formatSeedsNeeded(measure)}`;
     return { kind: 'suspect', why };
   }
   const worstCaseRegression = Math.max(toRegression(difference.low), toRegression(difference.high));
   const hasImproved = judged === 'moved' && toRegression(difference.difference) < 0;
   if (hasImproved || worstCaseRegression <= MARGIN_IN_TOLERANCES * allowedChange) return undefined;
-  const advice = judged === 'moved' ? 'add seeds' : formatSeedsNeeded(measure);
+  const advice = measure.seedsNeeded === undefined ? 'add seeds' : formatSeedsNeeded(measure);
   const runs = `${before.length} before, ${after.length} now`;
   const margin = formatPercent(MARGIN_IN_TOLERANCES * tolerance);
   const why = `${change}: too few runs (${runs}) to rule out a regression of ${margin} (twice the tolerance); ${advice}`;
   return { kind: 'imprecise', why };
-}
-
-/** A baseline that includes the first runs after a change has a mean that no run had, and it needs more seeds. */
-function describeBaselineSpread({ before, unit }: ComparedMeasure): string {
-  const numbers = before.filter((value) => typeof value === 'number');
-  const [low, high] = [minOf(numbers), maxOf(numbers)].map((value) => formatMeanOrCounts([value], unit));
-  if (numbers.length === 0 || low === high) return '';
-  return `, because the baseline is the mean of ${numbers.length} runs that range from ${low} to ${high}`;
 }
 
 const DIRECTION_HINT = "Add 'better: lower', 'higher' or 'neither' to the measure.";

@@ -1,28 +1,20 @@
 import { decide, type Finding } from '../../check/decide.ts';
-import { formatCount } from '../../check/format.ts';
 import type { Verdict } from '../../check/result.ts';
 import { groupBy } from '../../collections/group-by.ts';
 import { unique } from '../../collections/lists.ts';
-import type { BatchCheck } from '../../report/batch/batch-checks.ts';
-import { includesVariants, selectLatestChecks, type BatchRecord } from '../batch-records.ts';
-import { compareRuns, groupRunsByScenario, type CompareOptions } from '../compare/compare.ts';
-import { formatCheckChange } from '../compare/comparison-summary.ts';
-import {
-  formatScenarioName,
-  type CheckCount,
-  type ComparedMeasure,
-  type RunComparison,
-  type RenamedCheck,
-} from '../compare/comparison.ts';
-import { findCheckObjection, findMeasureObjection, type GateObjection } from './gate-rules.ts';
-import { findLastingRegressions } from './lasting-regressions.ts';
-import { getVariantKey } from '../latest-results.ts';
-import { findInconclusiveRuns } from './missing-evidence.ts';
-import { passesWithoutWorseBatches } from './reverted-regressions.ts';
-import { getNewestBatchRuns, groupRunsByBatch } from '../batches.ts';
-import type { NotRun } from '../history-data.ts';
+import { getNewestBatchRuns } from '../batches.ts';
+import type { CompareOptions } from '../compare/compare.ts';
+import { formatScenarioName, type RenamedCheck } from '../compare/comparison.ts';
+import { listChangedInputs } from '../compare/input-changes.ts';
+import { isSameScenario } from '../latest-results.ts';
 import { createCheckRenamer, findRenamedChecks } from '../renamed-checks.ts';
-import { isConclusive, type RunEntry } from '../run-entry.ts';
+import { isConclusive, type RunEntries, type RunEntry } from '../run-entry.ts';
+import { excludeCandidateRuns, findAbsentRuns, type RunSet } from '../run-set.ts';
+import { formatAcceptLine } from './acceptance.ts';
+import { compareBatchChecks } from './batch-checks.ts';
+import { findObjections, type GateFinding, type GateObjection } from './gate-rules.ts';
+import { findDroppedVariants, findLostBatches, findSelfComparisons, findStartProblems } from './missing-runs.ts';
+import { isNewSubject, listSubjects, type GateSubject } from './subjects.ts';
 
 /**
  * The result of `chaos gate`, which compares the tested runs (the candidate) with a baseline. One regression is enough
@@ -39,343 +31,125 @@ export interface GateResult {
   readonly expectedFailures: readonly GateFinding[];
   /** The checks that were renamed, and were matched by their old names (`formerly` in the scenario). */
   readonly renamed: readonly RenamedCheck[];
+  /** Measures that pass, although their resolution is coarser than the tolerance. */
+  readonly coarse: readonly GateFinding[];
+  readonly scenarios: readonly GatedScenario[];
 }
 
-/** One item in the gate's result: its subject (`what`) and the reason (`why`). */
-export interface GateFinding {
+export interface GatedScenario {
   /** The scenario name with its variant. */
   readonly scenario: string;
-  /** The name of a check or a measure, or 'scenario', 'runs', 'baseline' or 'history'. */
-  readonly what: string;
-  readonly why: string;
+  /** The time of the batch that has started the baseline. Absent if there is none. */
+  readonly baselineSince?: string | undefined;
+  /** Whether the scenario's `accept` line has started the baseline. Absent without such a line. */
+  readonly isAccepted?: boolean | undefined;
+  /** The files, parameters and versions that have changed since the last good batch. */
+  readonly changed: readonly string[];
+  /** The line that accepts the tested runs, and its place. Absent if there is nothing to accept. */
+  readonly accept?: { readonly line: string; readonly file: string } | undefined;
 }
 
-/** One side of a comparison, including the runs that have no result. */
-export interface RunSet {
-  /** Sorted with the oldest first. */
-  readonly runs: readonly RunEntry[];
-  readonly notRun: readonly NotRun[];
-  readonly records?: readonly BatchRecord[];
-  /** The reasons why results may be missing from this set, such as a damaged line of the history file. */
-  readonly unreadable: readonly string[];
-}
-
-type ClassifiedFinding = GateFinding & Pick<GateObjection, 'kind'> & { readonly isOngoing?: boolean };
-
-/** Passes only if there is evidence that every scenario, check and measure of the baseline is no worse in the candidate. */
-export function evaluateGate(givenBaseline: RunSet, givenCandidate: RunSet, options: CompareOptions): GateResult {
-  const filteredBaseline = excludeCandidateRuns(givenBaseline, givenCandidate);
-  // Renames are resolved over all runs, because the rules below also compare single batches.
-  const allRuns = [...filteredBaseline.runs, ...givenCandidate.runs];
-  const applyCheckRenames = createCheckRenamer(allRuns);
-  const baseline = { ...filteredBaseline, runs: filteredBaseline.runs.map(applyCheckRenames) };
-  const candidate = { ...givenCandidate, runs: givenCandidate.runs.map(applyCheckRenames) };
-  const comparison = compareRuns(baseline.runs, candidate.runs, options);
-  const batchChecks = compareBatchChecks(baseline, candidate);
-  const allFindings = [
-    ...findObjections(comparison, baseline.runs, candidate.runs),
-    ...findRecentObjections(baseline.runs, candidate.runs, options),
-    ...findLastCommandObjections(baseline.runs, candidate.runs, options),
-    ...findLastingObjections(baseline.runs, candidate.runs, options),
-    ...batchChecks.objections,
-  ];
-  // Each check or measure is listed once, with its most severe finding. An ongoing regression comes next, because the
-  // other findings compare with runs that already have it.
-  const objections = [...groupBy(allFindings, getFindingKey).values()].flatMap(
-    (group) =>
-      group.find(({ kind }) => kind === 'worse') ??
-      group.find(({ isOngoing }) => isOngoing === true) ??
-      group.slice(0, 1),
-  );
-  const selectFindings = (isWorse: boolean): GateFinding[] =>
-    objections
-      .filter(({ kind }) => (kind === 'worse') === isWorse)
-      .map(({ scenario, what, why }) => ({ scenario, what, why }));
-  const worse = selectFindings(true);
-  const unknown = [
-    ...findAbsentRuns(baseline, candidate),
-    ...findSelfComparisons(givenBaseline, givenCandidate),
-    ...findUnmatchedScenarios(comparison, baseline, candidate),
-    ...findIncompleteScenarios(comparison),
-    ...selectFindings(false),
-  ];
-  const reported = new Set(objections.map(getFindingKey));
-  const selectAcceptedChecks = (predicate: (after: CheckCount) => boolean): readonly GateFinding[] =>
-    selectChecks(comparison, predicate).filter((finding) => !reported.has(getFindingKey(finding)));
-  const details = {
-    worse,
-    unknown,
-    stillFailing: [...selectAcceptedChecks(({ failed }) => failed > 0), ...batchChecks.stillFailing],
-    expectedFailures: selectAcceptedChecks(({ failed, known }) => failed === 0 && known > 0),
-    renamed: findRenamedChecks(allRuns),
-  };
-  // Each scenario on either side is a claim. Only a comparison, or the pass of a new scenario, is evidence for it.
-  const toFindings = (verdict: Verdict, subjects: readonly { scenario: string }[]): Finding<null>[] =>
-    subjects.map(({ scenario }) => ({ claim: scenario, verdict, cause: null }));
-  const tested = [...comparison.scenarios, ...comparison.onlyAfter].map((name) => ({
-    scenario: formatScenarioName(name),
-  }));
-  const findings = [
-    ...toFindings('pass', tested),
-    ...toFindings('fail', worse),
-    ...toFindings('inconclusive', unknown),
-  ];
-  const ids = unique([...comparison.onlyBefore.map(formatScenarioName), ...findings.map(({ claim }) => claim)]);
-  const claims = ids.map((id) => ({ id }));
-  return { outcome: GATE_OUTCOMES[decide(claims, findings).verdict], ...details };
+export interface GateOptions extends CompareOptions {
+  /** The earlier runs of the job, if the baseline is another set of runs. */
+  readonly history?: RunSet | undefined;
+  /** Set if the baseline is a part of `history` that only says which scenarios must run. */
+  readonly usesHistory?: boolean;
+  readonly requiresBaseline?: boolean | undefined;
 }
 
 const GATE_OUTCOMES = { pass: 'nothing-worse', fail: 'worse', inconclusive: 'unknown' } as const;
+const DROPPED = 'the scenario is in the baseline, but did not run';
+const NO_COMPARISON = 'the baseline has no runs of these scenarios, other than the tested runs themselves';
 
-/** Applies the rules for the checks of a run to the `reached` and `compare` checks, which have one result per batch. */
-function compareBatchChecks(
-  baseline: RunSet,
-  { runs, records = [] }: RunSet,
-): { readonly objections: readonly ClassifiedFinding[]; readonly stillFailing: readonly GateFinding[] } {
-  const [before = [], after = []] = [baseline.records ?? [], records].map((side) =>
-    selectLatestChecks(side).filter(({ check }) => check.kind !== 'gate'),
+/** Passes only if there is evidence that every scenario, check and measure of the baseline is no worse in the candidate. */
+export function evaluateGate(givenBaseline: RunSet, givenCandidate: RunSet, options: GateOptions): GateResult {
+  const allRuns = [...givenBaseline.runs, ...(options.history?.runs ?? []), ...givenCandidate.runs];
+  const rename = createCheckRenamer(allRuns);
+  const withNewNames = (set: RunSet): RunSet => ({ ...set, runs: set.runs.map(rename) });
+  const toEarlier = (set: RunSet): RunSet => withNewNames(excludeCandidateRuns(set, givenCandidate));
+  const [baseline, candidate] = [toEarlier(givenBaseline), withNewNames(givenCandidate)];
+  const isOwnBaseline = givenBaseline.runs.length > 0 && baseline.runs.length === 0;
+  const history = options.history === undefined || isOwnBaseline ? baseline : toEarlier(options.history);
+  const subjects = listSubjects(candidate.runs, options.usesHistory ? history : baseline, history, options.tolerance);
+  const dropped = findDroppedVariants(baseline, candidate, subjects);
+  const byScenario = groupBy(subjects, ({ tested }) => tested[0]?.scenario);
+  const records = unique([history, baseline].flatMap((set) => set.records ?? [])).filter(({ scenario, invokedAt }) =>
+    byScenario.get(scenario)?.some((subject) => subject.baseline?.commands.has(invokedAt)),
   );
-  const earlierChecks = (baseline.records ?? []).flatMap(({ checks }) => checks);
-  const objections: ClassifiedFinding[] = [];
-  const stillFailing: GateFinding[] = [];
-  const object = ({ scenario, name }: Pick<BatchCheck, 'scenario' | 'name'>, why: string, isWorse = false): void =>
-    void objections.push({ scenario, what: name, kind: isWorse ? 'worse' : 'suspect', why });
-  const isSame = (a: BatchCheck, b: BatchCheck): boolean => a.scenario === b.scenario && a.name === b.name;
-  for (const { scenario, distrusted } of records) {
-    for (const run of distrusted)
-      object({ scenario: formatScenarioName({ ...run, scenario }), name: 'runs' }, run.reason);
-  }
-  for (const { check } of after) {
-    const { scenario, name: what, outcome, reason } = check;
-    if (outcome === 'pass') continue;
-    const outcomes = earlierChecks.filter((earlier) => isSame(earlier, check)).map((earlier) => earlier.outcome);
-    if (outcome !== 'fail') object(check, `inconclusive: ${reason}`);
-    else if (outcomes.includes('pass')) object(check, `passed in the baseline, and fails now: ${reason}`, true);
-    else if (outcomes.includes('fail')) stillFailing.push({ scenario, what, why: reason });
-    else object(check, `failed, and the baseline has no result for it: ${reason}`);
-  }
-  for (const { check, record } of before) {
-    const variants = runs.flatMap((run) => (run.scenario === check.scenario ? [run.variant] : []));
-    if (after.some((later) => isSame(later.check, check)) || !includesVariants(variants, record.variants)) continue;
-    object(check, 'it was not evaluated, although the baseline has it');
-  }
-  return { objections, stillFailing };
-}
-
-/** Selects checks by their results in the tested runs. */
-function selectChecks({ scenarios }: RunComparison, predicate: (after: CheckCount) => boolean): readonly GateFinding[] {
-  return scenarios.flatMap((compared) =>
-    compared.checks
-      .filter(({ after }) => predicate(after))
-      .map((check) => ({ scenario: formatScenarioName(compared), what: check.name, why: formatCheckChange(check) })),
-  );
-}
-
-/**
- * Removes the tested runs from the baseline, along with the other runs of the same scenario and command. Comparing a
- * run with itself, or with the run that it retries, proves nothing.
- */
-export function excludeCandidateRuns(baseline: RunSet, candidate: RunSet): RunSet {
-  const isTested = createMembershipTest(candidate);
-  const listOriginals = ({ retried = [], gate }: BatchRecord): string[] => [...retried, ...(gate ? [gate.since] : [])];
-  const originals = new Set(candidate.records?.flatMap(listOriginals));
-  const otherRetries = (baseline.records ?? []).filter((record) =>
-    listOriginals(record).some((at) => originals.has(at)),
-  );
-  const retried = [...originals, ...otherRetries.map(({ invokedAt }) => invokedAt)];
-  const testedVariants = new Set(candidate.runs.map(getVariantKey));
-  const runs = [...groupBy(baseline.runs, getVariantKey)].flatMap(([key, group]) => {
-    if (!testedVariants.has(key)) return group;
-    const commands = new Set([...retried, ...group.filter(isTested).map(({ invokedAt }) => invokedAt)]);
-    return group.filter(({ invokedAt }) => !commands.has(invokedAt));
-  });
-  const testedCommands = new Set([...retried, ...candidate.runs.map(({ invokedAt }) => invokedAt)]);
+  const isUnrelated = !options.usesHistory && dropped.length === 0 && subjects.every(isNewSubject);
+  const missing: readonly GateFinding[] = [
+    ...findAbsentRuns(baseline, candidate),
+    ...findSelfComparisons(givenBaseline, givenCandidate),
+    ...findLostBatches(history, subjects),
+    ...dropped.map((run) => ({ scenario: formatScenarioName(run), what: 'scenario', why: DROPPED })),
+    ...(isUnrelated ? [{ scenario: '', what: 'baseline', why: NO_COMPARISON }] : []),
+    ...subjects.flatMap((subject) => findStartProblems(subject, baseline.notRun, options.requiresBaseline)),
+  ];
+  const objections: readonly GateObjection[] = [
+    ...missing.map((finding) => ({ ...finding, kind: 'suspect' as const })),
+    ...findObjections(subjects, options.tolerance),
+    ...compareBatchChecks(records, candidate),
+  ];
+  const select = (...kinds: GateObjection['kind'][]): readonly GateFinding[] =>
+    objections
+      .filter(({ kind }) => kinds.includes(kind))
+      .map(({ scenario, what, why, since }) => ({ scenario, what, why, ...(since && { since }) }));
+  const [worse, unknown] = [select('worse'), select('suspect', 'imprecise')];
+  const scenarios = describeScenarios(subjects, dropped, objections, candidate.runs);
+  // Each scenario on either side is a claim. Only its tested runs are evidence for it.
+  const toFindings = (verdict: Verdict, items: readonly { scenario: string }[]): Finding<null>[] =>
+    items.map(({ scenario }) => ({ claim: scenario, verdict, cause: null }));
+  const findings = [
+    ...toFindings('pass', scenarios.slice(0, subjects.length)),
+    ...toFindings('fail', worse),
+    ...toFindings('inconclusive', unknown),
+  ];
+  const claims = unique([...scenarios, ...worse, ...unknown].map(({ scenario }) => scenario)).map((id) => ({ id }));
   return {
-    ...baseline,
-    runs,
-    records: (baseline.records ?? []).filter(({ invokedAt }) => !testedCommands.has(invokedAt)),
+    outcome: GATE_OUTCOMES[decide(claims, findings).verdict],
+    worse,
+    unknown,
+    stillFailing: select('still-failing'),
+    expectedFailures: select('expected'),
+    renamed: findRenamedChecks(allRuns),
+    coarse: select('coarse'),
+    scenarios,
   };
 }
 
-function createMembershipTest({ runs }: RunSet): (run: RunEntry) => boolean {
-  const identities = new Set(runs.map(getRunKey));
-  return (run) => identities.has(getRunKey(run));
-}
-
-function getRunKey(run: RunEntry): string {
-  return JSON.stringify([run.id, run.startedAt, run.digest]);
-}
-
-/**
- * Finds scenarios that have several tested batches and no other baseline. They would count as new, which would hide a
- * regression between the batches.
- */
-function findSelfComparisons(baseline: RunSet, candidate: RunSet): readonly GateFinding[] {
-  const isInBaseline = createMembershipTest(baseline);
-  const compared = new Set(excludeCandidateRuns(baseline, candidate).runs.map(getVariantKey));
-  const why =
-    'the baseline contains only the tested runs. To compare the last batch with earlier ones, use DIR@last --baseline DIR@earlier';
-  return [...groupBy(candidate.runs, getVariantKey).values()]
-    .filter((runs) => !compared.has(getVariantKey(runs[0]!)) && groupRunsByBatch(runs).length > 1)
-    .filter((runs) => getNewestBatchRuns(runs).some(isInBaseline))
-    .map((runs) => ({ scenario: formatScenarioName(runs[0]!), what: 'baseline', why }));
-}
-
-function getFindingKey({ scenario, what }: GateFinding): string {
-  return JSON.stringify([scenario, what]);
-}
-
-function findObjections(
-  { scenarios, tolerance }: RunComparison,
-  baseline: readonly RunEntry[],
-  candidate: readonly RunEntry[],
-): readonly ClassifiedFinding[] {
-  const [before, after] = [groupRunsByScenario(baseline), groupRunsByScenario(candidate)];
-  return scenarios.flatMap((compared) => {
-    const key = getVariantKey(compared);
-    const objectToMeasure = (measure: ComparedMeasure): GateObjection | undefined => {
-      const objection = findMeasureObjection(measure, tolerance);
-      const isRuledOut =
-        objection?.kind === 'imprecise' &&
-        passesWithoutWorseBatches(measure.name, before.get(key) ?? [], after.get(key) ?? [], tolerance);
-      return isRuledOut ? undefined : objection;
+function describeScenarios(
+  subjects: readonly GateSubject[],
+  dropped: RunEntries,
+  objections: readonly GateObjection[],
+  runs: RunEntries,
+): readonly GatedScenario[] {
+  const problems = groupBy(
+    objections.filter(({ kind }) => kind === 'worse' || kind === 'suspect'),
+    ({ scenario }) => scenario,
+  );
+  const lines = [...groupBy(runs.filter(isConclusive), ({ scenario }) => scenario).values()].map(
+    (group) => [group.at(-1)!, formatAcceptLine(getNewestBatchRuns(group))] as const,
+  );
+  const findLine = (run: RunEntry): GatedScenario['accept'] => {
+    const [last, line] = lines.find(([each]) => isSameScenario(each, run)) ?? [];
+    return last && { line: line!, file: last.file ?? 'the scenario file' };
+  };
+  const tested = subjects.map(({ tested: own, baseline, acceptedAt }): GatedScenario => {
+    const run = own.at(-1)!;
+    const scenario = formatScenarioName(own[0]!);
+    const found = problems.get(scenario) ?? problems.get(run.scenario) ?? [];
+    return {
+      scenario,
+      baselineSince: baseline?.startedAt,
+      isAccepted: run.accept === undefined ? undefined : acceptedAt !== undefined,
+      changed: unique(
+        unique(found.flatMap(({ lastGood }) => lastGood ?? [])).flatMap((good) => listChangedInputs(good, run)),
+      ),
+      accept: found.length > 0 && own.every(isConclusive) ? findLine(run) : undefined,
     };
-    return [
-      ...compared.checks.map((check) => [check.name, findCheckObjection(check)] as const),
-      ...compared.measures.map((measure) => [measure.name, objectToMeasure(measure)] as const),
-    ].flatMap(([what, objection]) =>
-      objection === undefined ? [] : [{ scenario: formatScenarioName(compared), what, ...objection }],
-    );
   });
-}
-
-/**
- * Compares only the newest batch of the baseline with the newest batch of the candidate. This catches two cases that
- * the full comparison misses. A failure that was fixed and has returned would look like an old failure. A new
- * regression would be averaged with older passes.
- */
-function findRecentObjections(
-  baseline: readonly RunEntry[],
-  candidate: readonly RunEntry[],
-  options: CompareOptions,
-): readonly ClassifiedFinding[] {
-  const [before = [], after = []] = [baseline, candidate].map((runs) =>
-    [...groupRunsByScenario(runs.filter(isConclusive)).values()].flatMap(getNewestBatchRuns),
-  );
-  const all = [...baseline, ...candidate].filter(isConclusive);
-  if (before.length + after.length === all.length) return [];
-  return findObjections(compareRuns(before, after, options), before, after)
-    .filter(({ kind }) => kind !== 'imprecise')
-    .map((finding) => ({ ...finding, why: `compared with the newest batch of the baseline: ${finding.why}` }));
-}
-
-/**
- * Without a batch ID, commands form a batch only because they ran at about the same time. Something that chaos does not
- * record may have changed between them, so the earlier ones must not dilute the last one.
- */
-function findLastCommandObjections(
-  baseline: readonly RunEntry[],
-  candidate: readonly RunEntry[],
-  options: CompareOptions,
-): readonly ClassifiedFinding[] {
-  const after = [...groupRunsByScenario(candidate.filter(isConclusive)).values()].flatMap((runs) => {
-    const batch = getNewestBatchRuns(runs);
-    const last = batch.filter(({ invokedAt }) => invokedAt === batch.at(-1)?.invokedAt);
-    return last.length < batch.length && last[0]?.batchId === undefined ? last : [];
-  });
-  return findObjections(compareRuns(baseline, after, options), baseline, after)
-    .filter(({ kind }) => kind !== 'imprecise')
-    .map((finding) => ({ ...finding, why: `in the last command of the batch: ${finding.why}` }));
-}
-
-function findLastingObjections(
-  baseline: readonly RunEntry[],
-  candidate: readonly RunEntry[],
-  { tolerance }: CompareOptions,
-): readonly ClassifiedFinding[] {
-  const before = groupRunsByScenario(baseline.filter(isConclusive));
-  return [...groupRunsByScenario(candidate.filter(isConclusive))].flatMap(([key, runs]) =>
-    findLastingRegressions(before.get(key) ?? [], runs, tolerance, before.size).map((regression) => ({
-      scenario: formatScenarioName(runs[0]!),
-      ...regression,
-    })),
-  );
-}
-
-/** Returns the runs that were requested but left no result to compare. */
-export function findAbsentRuns(baseline: RunSet, candidate: RunSet): readonly GateFinding[] {
-  const unreadable = unique([...candidate.unreadable, ...baseline.unreadable]);
   return [
-    ...unreadable.map((why) => ({ scenario: '', what: 'history', why })),
-    ...[...groupBy(candidate.notRun, formatScenarioName)].map(([scenario, group]) => {
-      const problem =
-        group.length > 1 ? `${formatCount(group.length, 'run')} could not start` : 'the scenario could not run';
-      return { scenario, what: 'scenario', why: `${problem}: ${group[0]?.reason ?? ''}` };
-    }),
+    ...tested,
+    ...dropped.map((run) => ({ scenario: formatScenarioName(run), changed: [], accept: findLine(run) })),
   ];
-}
-
-function findUnmatchedScenarios(
-  { scenarios, onlyBefore, onlyAfter }: RunComparison,
-  baseline: RunSet,
-  candidate: RunSet,
-): readonly GateFinding[] {
-  const notRunKeys = new Set(candidate.notRun.map(getVariantKey));
-  const findings: GateFinding[] = onlyBefore
-    .filter((name) => !notRunKeys.has(getVariantKey(name)))
-    .map((name) => ({
-      scenario: formatScenarioName(name),
-      what: 'scenario',
-      why: 'the scenario is in the baseline, but did not run',
-    }));
-  if (scenarios.length + onlyBefore.length === 0) {
-    findings.push({
-      scenario: '',
-      what: 'baseline',
-      why: 'the baseline has no runs of these scenarios, other than the tested runs themselves',
-    });
-  }
-  const runs = groupRunsByScenario(candidate.runs);
-  for (const name of onlyAfter) {
-    const group = runs.get(getVariantKey(name)) ?? [];
-    for (const problem of findNewScenarioProblems(group, baseline.notRun)) {
-      findings.push({ scenario: formatScenarioName(name), ...problem });
-    }
-  }
-  return findings;
-}
-
-/**
- * Returns the problems of a scenario that has no runs in the baseline. It passes only if all its runs pass and the
- * baseline did not try and fail to run it.
- */
-function findNewScenarioProblems(
-  runs: readonly RunEntry[],
-  notRunBefore: readonly NotRun[],
-): readonly Omit<GateFinding, 'scenario'>[] {
-  const problems = [...findInconclusiveRuns(runs)];
-  const failed = runs.filter((run) => isConclusive(run) && run.outcome !== 'pass').length;
-  if (failed > 0) {
-    const why = `failed in ${failed} of ${formatCount(runs.length, 'run')}, and the baseline has no runs of this scenario`;
-    problems.push({ what: 'scenario', why });
-  }
-  const notRunEntry = notRunBefore.find(({ scenario, file }) =>
-    runs.some((run) => run.scenario === scenario || (file !== undefined && run.file === file)),
-  );
-  if (notRunEntry !== undefined) {
-    const isSameVariant = runs.some(({ variant }) => variant.join() === notRunEntry.variant.join());
-    const subject = isSameVariant ? 'this scenario' : 'with other parameters, this scenario';
-    problems.push({ what: 'baseline', why: `${subject} could not run in the baseline: ${notRunEntry.reason}` });
-  }
-  return problems;
-}
-
-function findIncompleteScenarios({ scenarios }: RunComparison): readonly GateFinding[] {
-  const why = 'the same scenario, seed and build gave a different run: this is a bug in chaos';
-  return scenarios.flatMap((compared) =>
-    [...compared.missing, ...(compared.unrepeatable.length > 0 ? [{ what: 'runs', why }] : [])].map((missing) => ({
-      scenario: formatScenarioName(compared),
-      ...missing,
-    })),
-  );
 }

@@ -1,4 +1,6 @@
 import { computed, useSignal, type ReadonlySignal } from '@preact/signals';
+import { joinFirst } from '../../collections/lists.ts';
+import { formatUtcTime } from '../../report/format-values.ts';
 import { formatScenarioName } from '../compare/comparison.ts';
 import type { PackedRegression } from '../packed-history.ts';
 import { buildTrend } from '../trends.ts';
@@ -44,7 +46,15 @@ export function RegressionList() {
   );
 }
 
-function RegressionItem({ row: rowIndex, measure: measureIndex, before, after, isConfirmed }: PackedRegression) {
+function RegressionItem({
+  row: rowIndex,
+  measure: measureIndex,
+  before,
+  after,
+  isConfirmed,
+  since,
+  changed,
+}: PackedRegression) {
   const row = dashboard.value.rows[rowIndex];
   const measure = row?.measures[measureIndex];
   if (row === undefined || measure === undefined) return null;
@@ -62,7 +72,11 @@ function RegressionItem({ row: rowIndex, measure: measureIndex, before, after, i
         {before !== 0 && <span class="badge regressed">{`${percent > 0 ? '+' : ''}${percent} %`}</span>}
       </p>
       <Sparkline points={buildTrend(runsByRow.value.get(rowIndex) ?? [], measureIndex).slice(-SPARKLINE_BATCHES)} />
-      {!isConfirmed && <p class="dim">Too few runs to rule out chance</p>}
+      <p class="dim">
+        {!isConfirmed && 'Too few runs or samples to be certain. '}
+        {`First seen on ${formatUtcTime(since)}.`}
+        {changed.length > 0 && ` Changed: ${joinFirst(changed, INITIAL_ITEMS)}.`}
+      </p>
     </li>
   );
 }

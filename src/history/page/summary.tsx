@@ -154,7 +154,9 @@ export function describeDashboardRun({ answer, reason, outcome }: DashboardRun):
 
 function CellLinks({ cell: { state, runs } }: { readonly cell: DashboardCell }) {
   if (state === 'pass') return null;
-  return <RunLinks runs={runs.filter((run) => getRunState(run) === state)} />;
+  // If only a check over all runs has failed, such as the gate, any run shows the result.
+  const matching = runs.filter((run) => getRunState(run) === state);
+  return <RunLinks runs={matching.length > 0 || state === 'not-run' ? matching : runs} />;
 }
 
 function RunLinks({ runs }: { readonly runs: readonly DashboardRun[] }) {

@@ -12,7 +12,12 @@ import type {
 import { benjaminiHochberg } from './benjamini-hochberg.ts';
 import { computeMinPValue } from './p-value.ts';
 
-export const FALSE_DISCOVERY_RATE = 0.01;
+const FALSE_DISCOVERY_RATE = 0.01;
+
+/**
+ * A measure passes only if its confidence interval rules out a regression larger than this multiple of the tolerance.
+ */
+export const MARGIN_IN_TOLERANCES = 2;
 
 type TestedItem = ComparedCheck | ComparedMeasure;
 
@@ -63,14 +68,14 @@ export function testSignificance(
   });
 }
 
-const MIN_DETERMINISTIC_RUNS = 3;
+export const MIN_DETERMINISTIC_RUNS = 3;
 const MIN_GAP_IN_RANGES = 4;
 
 /**
  * Returns true if each sample hardly varies and the gap between the samples is much larger than their ranges. Such a
  * change needs no significance test.
  */
-export function isDeterministicChange(from: number[], to: number[]): boolean {
+function isDeterministicChange(from: number[], to: number[]): boolean {
   return Math.min(from.length, to.length) >= MIN_DETERMINISTIC_RUNS && isGapLarge(from, to);
 }
 

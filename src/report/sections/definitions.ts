@@ -1,5 +1,5 @@
 import { formatNs } from '../../check/format.ts';
-import { hashText } from '../../collections/hash-text.ts';
+import { toChecksum } from '../../collections/checksum.ts';
 import { unique } from '../../collections/lists.ts';
 import { BUILT_IN_CHECKS } from '../../plan/checks/built-in-checks.ts';
 import { formatWindowBoundary } from '../../plan/describe/format-window-boundary.ts';
@@ -12,9 +12,17 @@ import type {
   WindowBoundary,
 } from '../../plan/plan.ts';
 import type { Expression } from '../../scenario/expression/ast.ts';
-import { getSignalPaths } from '../../scenario/expression/evaluate.ts';
+import { evaluate, getSignalPaths } from '../../scenario/expression/evaluate.ts';
 import { printExpression } from '../../scenario/expression/print.ts';
+import { isMap } from '../../scenario/is-map.ts';
 import type { ReportDefinition } from '../report.ts';
+
+/** The name under which the steps are listed, as if they were a check. */
+export const TIMELINE = 'the timeline';
+export const RECOVERY_SETTING = "'recovery'";
+
+/** These keys of observers and probes decide how often a signal is sampled, and not what it means. */
+const SAMPLING_KEYS: readonly string[] = ['rate', 'poll', 'every'];
 
 /** Lists the meaning of each check and measure, so that the gate can tell whether two results are comparable. */
 export function listDefinitions(plan: Plan): ReportDefinition[] {
@@ -23,22 +31,18 @@ export function listDefinitions(plan: Plan): ReportDefinition[] {
     getSignalPaths(expression).flatMap((path) => signals.get(path) ?? []);
   const describe = (expression: Expression, time: string): string =>
     [`${printExpression(expression)} ${time}`, ...where(expression)].join('; ');
-  const watches = [...plan.observers, ...plan.probes];
-  const getSettings = (...expressions: Expression[]): Record<string, string> => {
-    const owners = new Set(expressions.flatMap(getSignalPaths).map((path) => path.split('.')[0]));
-    const guards = unique(plan.steps.flatMap(({ guard }) => (guard === undefined ? [] : toChecksum(guard))));
-    return {
-      ...Object.fromEntries(watches.filter(({ id }) => owners.has(id)).map(toSetting)),
-      ...(owners.has('guard') && { 'a guard': toChecksum(guards.sort()) }),
-      // It decides when the run ends, and with it every window that has no other end.
-      ...(owners.size > 0 && { "'recovery'": toChecksum(plan.recovery) }),
-    };
+  const describeCheck = (check: PlannedCheck, condition: Expression): string => {
+    if (!('measures' in check)) return `${check.form} ${describe(condition, formatCheckTime(check))}`;
+    const parts = Object.entries(check.measures).map(
+      ([path, { form, expression, window }]) => `${path} = ${form} ${describe(expression, formatWindow(window))}`,
+    );
+    return [`that ${printExpression(condition)}`, ...parts].join('; ');
   };
-  const toCheck = (name: string, text: string, settings: Record<string, string> = {}): ReportDefinition => ({
+  const toCheck = (name: string, text: string, read: readonly Expression[] = []): ReportDefinition => ({
     of: 'check',
     name,
     text,
-    settings,
+    ...describeSources(plan, read, read.length > 0),
   });
   const settled = plan.settled.map(({ expression }) => expression);
   const exits = (plan.allowedExits ?? []).map(({ nodes, program, code, signal, during }) =>
@@ -49,61 +53,115 @@ export function listDefinitions(plan: Plan): ReportDefinition[] {
   const join = (parts: string[]): string => parts.sort().join('; ');
   return [
     ...plan.checks.map((check) => {
-      if ('measures' in check) {
-        const measures = Object.entries(check.measures);
-        const parts = measures.map(
-          ([path, { form, expression, window }]) => `${path} = ${form} ${describe(expression, formatWindow(window))}`,
-        );
-        const text = [`that ${printExpression(check.expression)}`, ...parts].join('; ');
-        return toCheck(check.name, text, getSettings(...measures.map(([, { expression }]) => expression)));
-      }
-      const text = `${check.form} ${describe(check.expression, formatCheckTime(check))}`;
-      return { ...toCheck(check.name, text, getSettings(check.expression)), limits: getLimits(check) };
+      const read = 'measures' in check ? Object.values(check.measures) : [check];
+      return {
+        ...toCheck(
+          check.name,
+          describeCheck(check, check.expression),
+          read.map(({ expression }) => expression),
+        ),
+        limits: getLimits(check),
+        threshold: findThreshold(check, (subject) => describeCheck(check, subject)),
+        ...(check.known !== null && { isKnown: true as const }),
+      };
     }),
     ...(plan.reached ?? []).map(({ name, expression, during }) =>
-      toCheck(name, `reached ${describe(expression, formatWindow(during))}`, getSettings(expression)),
+      toCheck(name, `reached ${describe(expression, formatWindow(during))}`, [expression]),
     ),
     toCheck(
       BUILT_IN_CHECKS.settled.name,
       join(settled.map((expression) => describe(expression, 'at the end'))),
-      getSettings(...settled),
+      settled,
     ),
     toCheck(BUILT_IN_CHECKS.crashes.name, join(exits)),
-    // A step that is gone tests nothing, even if no check names it.
-    toCheck(
-      'the timeline',
-      '',
-      Object.fromEntries(
-        plan.steps.map(({ id, faults }) => [`step '${id}'`, toChecksum(faults.map(({ kind }) => kind))]),
-      ),
-    ),
-    // These checks have names that no plan knows.
-    ...plan.observers
-      .filter(({ kind }) => kind === 'assertions')
-      .map((watch) => toCheck(`assertions of ${watch.id}`, '', Object.fromEntries([toSetting(watch)]))),
-    ...(plan.compare === undefined ? [] : [toCheck('compare', `with the baseline ${plan.compare.baseline}`)]),
+    ...listOtherParts(plan).map((part) => ({ of: 'check' as const, text: '', settings: {}, ...part })),
     // A report has the expression and the window of each measure already.
-    ...plan.measures.map(({ name, expression }) => ({
+    ...plan.measures.map(({ name, expression, window }) => ({
       of: 'measure' as const,
       name,
       text: where(expression).join('; '),
-      settings: getSettings(expression),
+      ...describeSources(plan, [expression], ['run', 'recovery'].includes(window.to.of)),
     })),
   ];
+}
+
+/** Describes the steps, and the checks whose names no plan knows. */
+function listOtherParts({
+  steps,
+  stepChecksums,
+  observers,
+  compare,
+}: Plan): readonly (Partial<ReportDefinition> & { name: string })[] {
+  const nameSteps = (entries: readonly (readonly [string, string])[]): Record<string, string> =>
+    Object.fromEntries(entries.map(([id, checksum]) => [`step '${id}'`, checksum]));
+  const expectations = (compare?.expect ?? []).map(
+    ({ measure, of, is, tolerance }) =>
+      [`the expectation that ${measure} of ${of} is ${is}`, toChecksum(tolerance)] as const,
+  );
+  return [
+    {
+      name: TIMELINE,
+      settings: nameSteps(steps.map(({ id, faults }) => [id, toChecksum(faults.map(({ kind }) => kind))])),
+      meaning: stepChecksums && nameSteps(Object.entries(stepChecksums)),
+    },
+    ...observers
+      .filter(({ kind }) => kind === 'assertions')
+      .map((watch) => ({ name: `assertions of ${watch.id}`, settings: Object.fromEntries([toSetting(watch)]) })),
+    ...(compare
+      ? [{ name: 'compare', text: `with the baseline ${compare.baseline}`, meaning: Object.fromEntries(expectations) }]
+      : []),
+  ];
+}
+
+/** Describes the observers, probes and guards that some expressions read. */
+function describeSources(
+  plan: Plan,
+  expressions: readonly Expression[],
+  endsWithRun: boolean,
+): Pick<ReportDefinition, 'settings' | 'meaning' | 'timeouts'> {
+  const owners = new Set(expressions.flatMap(getSignalPaths).map((path) => path.split('.')[0]));
+  const watches = [...plan.observers, ...plan.probes].filter(({ id }) => owners.has(id));
+  const listGuards = (): string[] =>
+    unique(plan.steps.flatMap(({ guard }) => (guard === undefined ? [] : toChecksum(guard))));
+  const timeouts = watches.flatMap(({ id, params }) =>
+    isMap(params) && typeof params['timeout'] === 'number' ? [[id, params['timeout'] / 1e6] as const] : [],
+  );
+  return {
+    settings: {
+      ...Object.fromEntries(watches.map(toSetting)),
+      ...(owners.has('guard') && { 'a guard': toChecksum(listGuards().sort()) }),
+      ...(endsWithRun && { [RECOVERY_SETTING]: toChecksum(plan.recovery) }),
+    },
+    meaning: Object.fromEntries(watches.map((watch) => [toSetting(watch)[0], hashMeaning(watch, expressions)])),
+    ...(timeouts.length > 0 && { timeouts: Object.fromEntries(timeouts) }),
+  };
+}
+
+/** Leaves out the parts that are compared by themselves, and the declared signals that the expressions do not read. */
+function hashMeaning({ params }: PlannedObserver, expressions: readonly Expression[]): string {
+  const { signals, ...rest } = isMap(params) ? params : {};
+  const names = new Set(expressions.flatMap(getSignalPaths).map((path) => path.split('.').at(-1)));
+  const read = isMap(signals) ? Object.entries(signals).filter(([name]) => names.has(name)) : [];
+  const kept = Object.entries(rest).filter(([key]) => ![...SAMPLING_KEYS, 'timeout', 'ok', 'derived'].includes(key));
+  return toChecksum([Object.fromEntries(kept), Object.fromEntries(read)]);
+}
+
+/** For a condition such as `outage < 2s`, separates the number from the rest, so that a stricter limit is recognized. */
+function findThreshold(
+  { expression, form }: PlannedCheck,
+  describe: (subject: Expression) => string,
+): ReportDefinition['threshold'] {
+  if (expression.type !== 'binary' || !['<', '<=', '>', '>='].includes(expression.operator)) return undefined;
+  const { left, operator, right } = expression;
+  const limit = getSignalPaths(right).length === 0 ? evaluate(right, () => null) : null;
+  if (typeof limit !== 'number') return undefined;
+  const isMaximum = operator.startsWith('<') !== (form === 'never');
+  return { of: toChecksum([describe(left), operator]), slack: isMaximum ? limit : 0 - limit };
 }
 
 /** Covers every field of an observer or a probe, except for the derived signals, which count only if they are read. */
 function toSetting({ derived: _, ...watch }: PlannedObserver): [string, string] {
   return [`the ${watch.kind} ${'ok' in watch ? 'probe' : 'observer'} '${watch.id}'`, toChecksum(watch)];
-}
-
-/** Settings may contain secrets, so reports have only their checksum. The order of keys does not matter. */
-export function toChecksum(settings: unknown): string {
-  const sortKeys = (_: string, value: unknown): unknown =>
-    typeof value !== 'object' || value === null || Array.isArray(value)
-      ? value
-      : Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
-  return (hashText(JSON.stringify(settings, sortKeys)) >>> 0).toString(16);
 }
 
 /** Describes the signals whose meaning the scenario sets: derived signals, and the `ok` signal of each probe. */

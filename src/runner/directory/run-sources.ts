@@ -1,11 +1,12 @@
 import { createHash, type Hash } from 'node:crypto';
 import { constants, readdirSync, readlinkSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
+import { groupBy } from '../../collections/group-by.ts';
 import { compareText } from '../../collections/lists.ts';
 import { shortChecksum, toShortHex } from '../../linux/hash/short-checksum.ts';
 import { readChunks } from './read-log-file.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
-import { serializeEngineFile } from '../../events/engine-file.ts';
+import { serializeEngineFile, type EngineFile } from '../../events/engine-file.ts';
 import type { RunFile, RunSources } from '../../events/run-file.ts';
 
 /**
@@ -15,17 +16,41 @@ import type { RunFile, RunSources } from '../../events/run-file.ts';
 export function hashRunSources(run: RunFile, labDirectory: string): RunSources {
   const files = createHash('sha256');
   const executables = createHash('sha256');
+  const byCopy = new Map<string, string>();
   // A copy keeps the mode of its source, so even its owner may be unable to read it.
   const isReadable = readOrDefault(false, () => {
-    addDirectoryToHashes({ files, executables }, labDirectory, '');
+    addDirectoryToHashes({ files, executables, byCopy }, labDirectory, '');
     return true;
   });
+  const engineFile = serializeEngineFile(run);
+  const { nodes, links } = (JSON.parse(engineFile) as EngineFile).plan.topology;
+  const [scenario, lab] = [shortChecksum(run.scenarioText), shortChecksum(run.labText)];
   return {
-    scenario: shortChecksum(run.scenarioText),
-    lab: shortChecksum(run.labText),
+    scenario,
+    lab,
     ...(isReadable && { files: toShortHex(files), executables: toShortHex(executables) }),
-    plan: shortChecksum(serializeEngineFile(run) + (run.labDate ?? '')),
+    byName: {
+      ...nameCopies(run, byCopy),
+      [basename(run.plan.file)]: scenario,
+      [basename(run.plan.topology.file)]: lab,
+    },
+    topology: shortChecksum(JSON.stringify([nodes, links])),
+    plan: shortChecksum(engineFile + (run.labDate ?? '')),
   };
+}
+
+/** With more files, each mounted directory gets one checksum, so that the history stays small. */
+const MAX_NAMED_FILES = 200;
+
+/** @param checksums by the path of each copy, which starts with a number and the name of the mounted file or directory */
+function nameCopies({ boundPaths }: RunFile, checksums: ReadonlyMap<string, string>): Record<string, string> {
+  const groups = groupBy([...checksums], ([path]) => {
+    const [number = '', name = '', ...rest] = path.split('/');
+    return join(boundPaths?.[join('lab', number, name)] ?? name, ...(checksums.size > MAX_NAMED_FILES ? [] : rest));
+  });
+  return Object.fromEntries(
+    [...groups].map(([name, group]) => [name, shortChecksum(group.map(([, checksum]) => checksum).join())]),
+  );
 }
 
 /**
@@ -33,11 +58,11 @@ export function hashRunSources(run: RunFile, labDirectory: string): RunSources {
  * Git, this checks only the owner's execute bit, because the other bits depend on the umask of a copy.
  */
 function addDirectoryToHashes(
-  hashes: { readonly files: Hash; readonly executables: Hash },
+  hashes: { readonly files: Hash; readonly executables: Hash; readonly byCopy: Map<string, string> },
   labDirectory: string,
   directory: string,
 ): void {
-  const { files, executables } = hashes;
+  const { files, executables, byCopy } = hashes;
   const entries = readdirSync(join(labDirectory, directory), { withFileTypes: true });
   for (const entry of entries.sort((a, b) => compareText(a.name, b.name))) {
     const name = join(directory, entry.name);
@@ -46,7 +71,9 @@ function addDirectoryToHashes(
     if (entry.isDirectory()) addDirectoryToHashes(hashes, labDirectory, name);
     else if (entry.isSymbolicLink()) files.update(readlinkSync(path));
     else if (entry.isFile()) {
-      addFileToHash(files, path);
+      const own = createHash('sha256');
+      for (const chunk of readChunks(path)) for (const hash of [files, own]) hash.update(chunk);
+      byCopy.set(name, toShortHex(own));
       if ((statSync(path).mode & constants.S_IXUSR) !== 0) executables.update(`${name}\0`);
     }
     files.update('\0');

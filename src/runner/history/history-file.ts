@@ -25,6 +25,8 @@ export interface HistoryRunLine {
   readonly stamp: string;
   /** True if the run directory was removed to save space, but its values stay in the trends. */
   readonly isKept?: boolean;
+  /** True if the user deleted the run directory. The run then counts only for the baseline of the gate. */
+  readonly isDeleted?: boolean;
 }
 
 export interface HistoryLines {
@@ -56,7 +58,7 @@ export interface UnreadableLine {
  */
 type SharedRunFields = Pick<
   RunEntry,
-  'scenario' | 'file' | 'about' | 'variant' | 'clock' | 'madeOf' | 'definitions'
+  'scenario' | 'file' | 'about' | 'variant' | 'clock' | 'madeOf' | 'definitions' | 'inputs'
 > & {
   readonly checks: readonly string[];
   /** The former names of each check, by index. Absent if no check was renamed. */
@@ -75,7 +77,7 @@ type PerRunFields = Omit<RunEntry, keyof SharedRunFields> & {
   readonly outcomes: readonly RunEntry['checks'][number]['outcome'][];
   readonly values: readonly EntryMeasure['value'][];
   /** The other fields of the measures, by index. Absent if no measure has any. */
-  readonly details?: readonly Pick<EntryMeasure, 'status' | 'answered'>[];
+  readonly details?: readonly Pick<EntryMeasure, 'status' | 'answered' | 'bounds' | 'resolution'>[];
 };
 
 interface StoredHistoryLine {
@@ -87,6 +89,7 @@ interface StoredHistoryLine {
   readonly id?: string;
   readonly run?: PerRunFields;
   readonly stamp?: string;
+  readonly isDeleted?: boolean;
   readonly isKept?: boolean;
 }
 
@@ -129,10 +132,10 @@ export function readHistoryLines(directory: string): HistoryLines {
     } else if (typeof record.kind === 'object') sharedRecords.set(record.id ?? '', record.kind);
     else {
       const run = toRunEntry(record.run, sharedRecords.get(record.kind ?? ''));
-      const { stamp = '', isKept = false } = record;
+      const { stamp = '', isKept = false, isDeleted = false } = record;
       if (run === undefined) pendingLineNumbers.push(i + 1);
       else {
-        runs.set(historyKey(run), { run, stamp, ...(isKept && { isKept }) });
+        runs.set(historyKey(run), { run, stamp, ...(isKept && { isKept }), ...(isDeleted && { isDeleted }) });
         assignPendingLines(run.invokedAt);
       }
     }
@@ -214,7 +217,7 @@ function hasRequiredFields({ id, directory, scenario, startedAt, invokedAt }: Pa
  * @param writtenRecordIds the IDs of the shared records that are already written. A new ID is added to this set.
  */
 export function serializeRun({ run, ...line }: HistoryRunLine, writtenRecordIds: Set<string>): readonly string[] {
-  const { scenario, file, about, variant, clock, madeOf, checks, measures, definitions, ...perRun } = run;
+  const { scenario, file, about, variant, clock, madeOf, checks, measures, definitions, inputs, ...perRun } = run;
   const kind: SharedRunFields = {
     scenario,
     about,
@@ -223,15 +226,18 @@ export function serializeRun({ run, ...line }: HistoryRunLine, writtenRecordIds:
     madeOf,
     ...(file !== undefined && { file }),
     ...(definitions !== undefined && { definitions }),
+    ...(inputs !== undefined && { inputs }),
     checks: checks.map(({ name }) => name),
     ...(checks.some(({ formerly }) => formerly !== undefined) && {
       formerly: checks.map(({ formerly = [] }) => formerly),
     }),
     measures: measures.map(({ name, unit, better, definition = null }) => [name, unit, better, definition]),
   };
-  const details = measures.map(({ status, answered }) => ({
+  const details = measures.map(({ status, answered, bounds, resolution }) => ({
     ...(status !== undefined && { status }),
     ...(answered !== undefined && { answered }),
+    ...(bounds !== undefined && { bounds }),
+    ...(resolution !== undefined && { resolution }),
   }));
   const id = shortChecksum(JSON.stringify(kind));
   const perRunFields: PerRunFields = {

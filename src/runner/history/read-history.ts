@@ -40,6 +40,8 @@ export function readHistory(directory: string): readonly RunEntry[] {
 
 export interface FoundHistory {
   readonly data: HistoryData;
+  /** The same with the runs whose directories the user has deleted, which still count for a baseline. */
+  readonly withDeleted: HistoryData;
   /** Reads the sweep, hunt and review pages, which only the dashboard needs. */
   readonly readPages: () => readonly ListedPage[];
   /** The lines that the history file should contain, one per run. */
@@ -74,11 +76,12 @@ export function findHistory(
   const lines = [...foundLines, ...findRetainedLines(directory, storedLines, foundLines)]
     .map((line) => ({ ...line, run: applyDistrust(line.run) }))
     .sort(byStart);
-  const entries = lines.map(({ run }) => run);
+  const entries = lines.filter(({ isDeleted }) => isDeleted !== true).map(({ run }) => run);
   const data = { runs: entries, notRun: storedLines.notRun, records: selectRecords(storedLines, entries), tables };
   const readDirectories = new Set(foundLines.map(({ run }) => run.directory));
   return {
     data,
+    withDeleted: { ...data, runs: lines.map(({ run }) => run), records: storedLines.records },
     readPages: () => readListedPages(directory, [...tables, ...pages]),
     expectedLines: lines,
     storedLines,
@@ -105,14 +108,12 @@ function byStart({ run: a }: HistoryRunLine, { run: b }: HistoryRunLine): number
  */
 function isHistoryWithoutRuns(directory: string, { runs }: HistoryLines): boolean {
   return [...runs.values()].every(
-    ({ run, isKept }) => isKept === true || !exists(join(directory, originalDirectory(run.directory))),
+    ({ run, isKept, isDeleted }) =>
+      isKept === true || isDeleted === true || !exists(join(directory, originalDirectory(run.directory))),
   );
 }
 
-/**
- * Returns the lines of runs that no longer exist but stay in the trends: those replaced by a later run or removed by
- * `--keep`. A run whose directory the user deleted is dropped.
- */
+/** Returns the lines of runs that no longer exist. Those that a later run replaced, or `--keep` removed, stay in the trends. */
 function findRetainedLines(
   directory: string,
   storedLines: HistoryLines,
@@ -123,17 +124,22 @@ function findRetainedLines(
   const seenIds = new Set(foundLines.map(({ run }) => runIdentity(run)));
   return [...storedLines.runs.values()]
     .reverse()
-    .filter(({ run, isKept }) => {
+    .filter(({ run }) => {
       const id = runIdentity(run);
       if (seenIds.has(id)) return false;
       seenIds.add(id);
-      return isKept === true || hasOnlyHistory || exists(join(directory, originalDirectory(run.directory)));
+      return true;
     })
-    .map((line) => ({
-      ...line,
-      ...(hasOnlyHistory && { isKept: true }),
-      run: { ...line.run, report: null, isGone: true },
-    }));
+    .map((line) => {
+      const isKept = line.isKept === true || hasOnlyHistory;
+      const isDeleted = !isKept && !exists(join(directory, originalDirectory(line.run.directory)));
+      return {
+        ...line,
+        ...(isKept && { isKept }),
+        ...(isDeleted && { isDeleted }),
+        run: { ...line.run, report: null, isGone: true },
+      };
+    });
 }
 
 function runIdentity({ id, startedAt }: RunEntry): string {
@@ -284,10 +290,17 @@ function readEntries(root: string, relativePath: string): readonly Dirent[] {
  * Prepares a history for display: joins its trends, and adds the directories of the runs in progress. Such a run is
  * recognized by its empty `stamp`.
  */
-export function toLiveHistory({ data, expectedLines, readPages }: FoundHistory): LiveHistory {
+export function toLiveHistory({ data, withDeleted, expectedLines, readPages }: FoundHistory): LiveHistory {
   const running = expectedLines.filter(({ run, stamp }) => stamp === '' && run.isGone !== true);
   const files = unique([...data.runs, ...(data.notRun ?? [])].flatMap(({ file }) => file ?? []));
   const realPaths = new Map(files.filter(existsSync).map((file) => [file, realpathSync(file)]));
   const joined = createSweepJoiner(data.runs)(data);
-  return { ...joined, pages: readPages(), running: running.map(({ run }) => run.directory), realPaths };
+  const hasDeleted = withDeleted.runs.length > data.runs.length;
+  return {
+    ...joined,
+    ...(hasDeleted && { withDeleted: createSweepJoiner(withDeleted.runs)(withDeleted) }),
+    pages: readPages(),
+    running: running.map(({ run }) => run.directory),
+    realPaths,
+  };
 }

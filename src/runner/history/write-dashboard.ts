@@ -90,10 +90,10 @@ export function copyHistory(from: string, to: string): void {
   ]);
 }
 
-/** Appends the new runs. Rewrites the file if runs were deleted or most of its lines are outdated. */
+/** Appends the new runs. Rewrites the file if runs were moved or most of its lines are outdated. */
 function updateHistoryFile(
   directory: string,
-  { data: { records = [] }, expectedLines, storedLines }: FoundHistory,
+  { withDeleted: { records = [] }, expectedLines, storedLines }: FoundHistory,
   notRun: readonly NotRun[],
 ): void {
   const added = expectedLines.filter((line) => !isAlreadyStored(line, storedLines.runs.get(historyKey(line.run))));
@@ -123,7 +123,11 @@ function updateHistoryFile(
 
 function isAlreadyStored(line: HistoryRunLine, storedLine: HistoryRunLine | undefined): boolean {
   if (storedLine === undefined || storedLine.stamp !== line.stamp) return false;
-  return storedLine.isKept === line.isKept && storedLine.run.isGone === line.run.isGone;
+  return (
+    storedLine.isKept === line.isKept &&
+    storedLine.isDeleted === line.isDeleted &&
+    storedLine.run.isGone === line.run.isGone
+  );
 }
 
 /**

@@ -7,7 +7,7 @@ import type { ChangedFile, ChangedInputs } from '../../history/compare/input-cha
 import type { RunFile } from '../../events/run-file.ts';
 import { listNodesWithSetup } from '../../lab/topology.ts';
 import { createSecretMasker, collectRunSecrets } from '../../report/secrets/mask-secrets.ts';
-import { formatQuantity } from '../../scenario/quantity-format.ts';
+import { formatParameter, maskParameter } from '../../report/sections/inputs.ts';
 import { walkBoundEntries, type BoundEntry } from '../bound/bound-entries.ts';
 import { readRunFile } from '../directory/run-directory.ts';
 import { addFileToHash } from '../directory/run-sources.ts';
@@ -42,16 +42,10 @@ export function findChangedInputs(before: string, after: string, withDiffs: bool
   const names = new Set([afterRun, beforeRun].flatMap(({ plan }) => Object.keys(plan.params)));
   const parameters = [...names].flatMap((name) => {
     const [previous, current] = [formatParameter(beforeRun, name), formatParameter(afterRun, name)];
-    // The masker needs the name to recognize the value as a password.
-    const maskValue = (value: string): string => (value === '' ? '' : mask(`${name}=${value}`).replace(/^[^=]*=/u, ''));
+    const maskValue = (value: string): string => maskParameter(name, value, mask);
     return previous === current ? [] : [{ name, from: maskValue(previous), to: maskValue(current) }];
   });
   return { parameters, files: [...files.values()] };
-}
-
-function formatParameter({ plan }: RunFile, name: string): string {
-  const value = plan.params[name] ?? '';
-  return typeof value === 'object' ? formatQuantity(value) : String(value);
 }
 
 /**

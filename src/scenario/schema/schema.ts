@@ -42,6 +42,8 @@ const mayExitSchema: z.ZodType<readonly MayExitData[]> = z
   )
   .describe('programs that may crash or exit with an error without failing the run');
 
+const ACCEPT_ERROR = "expected the value from the gate's message, such as 20261220T021705.123-3f9a1c2e";
+
 const MEGABYTE = 2 ** 20;
 const MAX_MEMORY_BYTES = 2 ** 40;
 
@@ -68,6 +70,7 @@ export interface ScenarioData {
   readonly sweep?: Readonly<Record<string, unknown>> | undefined;
   readonly hunt?: HuntData | undefined;
   readonly compare?: CompareData | undefined;
+  readonly accept?: string | undefined;
   readonly tags?: readonly string[] | undefined;
   readonly needs?: NeedsData | undefined;
   readonly 'wall-limit'?: string | undefined;
@@ -289,6 +292,11 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
     .describe('a list or range of values per parameter, and seeds: 1..20; every combination is run'),
   hunt: huntSchema.optional(),
   compare: compareSchema.optional(),
+  accept: z
+    .string({ error: ACCEPT_ERROR })
+    .regex(/^\d{8}T\d{6}\.\d{3}-[0-9a-f]{8}$/, { error: ACCEPT_ERROR })
+    .optional()
+    .describe('makes a batch the new baseline of the gate; copy the line from its message'),
   tags: z.array(z.string()).optional().describe('tags for selecting scenarios with chaos run --tag'),
   needs: z
     .strictObject({

@@ -23,31 +23,36 @@ topology:
     - { endpoints: [left:eth1, right:eth1], vars: { chaos: { name: wire } } }
 `;
 
-/** The check passes with any length of the cut, so only the gate can notice a longer outage. */
-const makeCheckout = (cutLength) => ({
-  'scenarios/pair.clab.yml': LAB,
+/** The check passes with each delay of the link, so only the gate can notice a longer one. */
+const makeCheckout = ({ delay = '10ms', cut = '1s' } = {}) => ({
+  'scenarios/pair.clab.yml': LAB.replace('name: wire', `name: wire, delay: ${delay}`),
   'scenarios/cut.yml': `name: cut
 lab: pair.clab.yml
 probes:
   ping: { icmp: { from: left, to: right, rate: 10/s } }
 ready: { that: [ping.ok] }
 timeline:
-  - { id: cut, at: 1s, for: ${cutLength}, black-hole: { link: wire } }
+  - { id: cut, at: 1s, for: ${cut}, black-hole: { link: wire } }
 recovery: 3s
 measure:
-  outage: { time: not ping.answered }
+  rtt: { p50: ping.rtt, during: baseline }
 expect:
   - { name: recovers, back: ping.answered, of: cut.end, within: 1s }
 `,
 });
 
-const REGRESSION = { cut: '2s', code: 1, log: /FAIL {2}cut {2}"no regression": outage/u, junit: ['failure'] };
+const REGRESSION = {
+  delay: '20ms',
+  code: 1,
+  log: /FAIL {2}cut {2}"no regression": rtt: 20 ms → 40 ms .*Changed: pair\.clab\.yml\./u,
+  junit: ['failure'],
+};
 const NIGHTS = [
-  { about: 'no history', cut: '1s', code: 0, log: /SKIPPED {2}cut {2}"no regression"/u, junit: ['skipped'] },
+  { about: 'no history', code: 0, log: /SKIPPED {2}cut {2}"no regression"/u, junit: ['skipped'] },
   { about: 'a regression', ...REGRESSION },
   { about: 'an invalid scenario', cut: 'ever', code: 64, log: /cut\.yml:7/u, junit: ['error'], runs: 0 },
   { about: 'the same regression', ...REGRESSION },
-  { about: 'the fix', cut: '1s', code: 0, log: /PASS {2}cut {2}"no regression"/u, junit: [] },
+  { about: 'the fix', code: 0, log: /PASS {2}cut {2}"no regression"/u, junit: [] },
 ];
 
 const JOBS = {
@@ -67,8 +72,8 @@ describe('a nightly job', function () {
       const cache = new Map();
       const source = createSourceRepository(join(path(), 'source'));
       let totalRuns = 0;
-      for (const [i, { about, cut, code, log, junit, runs = 5 }] of NIGHTS.entries()) {
-        const job = runJob(source, new Machine(join(path(), `night-${i}`), makeCheckout(cut)), cache, 100 + i);
+      for (const [i, { about, code, log, junit, runs = 5, ...files }] of NIGHTS.entries()) {
+        const job = runJob(source, new Machine(join(path(), `night-${i}`), makeCheckout(files)), cache, 100 + i);
         const message = `night with ${about}:\n${job.log}`;
         assert.equal(job.code, code, message);
         assert.match(job.log, log, message);
@@ -92,13 +97,13 @@ describe('a nightly job', function () {
   }
 
   it('fails in action.yml without a version', () => {
-    const job = runAction({}, new Machine(path(), makeCheckout('1s')), new Map(), 1);
+    const job = runAction({}, new Machine(path(), makeCheckout()), new Map(), 1);
     assert.notEqual(job.code, 0);
     assert.match(job.log, /set the input version/u);
   });
 
   it('passes the inputs of action.yml to chaos without running them as shell code', () => {
-    const machine = new Machine(path(), makeCheckout('1s'));
+    const machine = new Machine(path(), makeCheckout());
     const job = runAction({ version, scenarios: '$(>ran)', options: '; >ran' }, machine, new Map(), 1);
     assert.equal(job.code, 64, job.log);
     assert.deepEqual(machine.read(['ran']), {});

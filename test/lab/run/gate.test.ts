@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { chaos } from '../../cli/chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
@@ -53,6 +53,19 @@ describe('chaos run --gate and --last-failed', () => {
     for (const command of ['gate reports@last --baseline reports@earlier', 'run cut.yml --clock warp --gate']) {
       assert.match(run(command, 2), /its limit 'within' was loosened from 1 s to 2 s/);
     }
+  });
+
+  it('keeps a report only while the gate objects, and accepts the edit with the printed line', () => {
+    const command = 'run cut.yml --clock warp --gate --seeds 1..2 --keep-runs failed';
+    edit('1s');
+    run(command, 0);
+    edit('2s');
+    const output = run(command, 2);
+    assert.ok(existsSync(join(path(), /^report +(\S+\.html)$/mu.exec(output)[1])));
+    appendFileSync(join(path(), 'cut.yml'), /Changed: cut\.yml\. .*(accept: \S+)$/mu.exec(output)[1]);
+    assert.match(run(command, 0), /PASS {2}cut {2}"no regression"/);
+    const files = readdirSync(join(path(), 'reports'), { recursive: true });
+    assert.equal(files.filter((name) => name.endsWith('report.html')).length, 1);
   });
 
   it("repeats the runs of a failed 'reached' check", () => {

@@ -19,7 +19,8 @@ topology:
 
 const SCENARIO = `name: link
 lab: lab.clab.yml
-params: { limit: 3s, most: 50% }
+params: { limit: 3s, most: 50%, cut: 1s }
+groups: { ends: [left] }
 observe:
   app:
     values:
@@ -36,7 +37,7 @@ probes:
   ping: { icmp: { from: left, to: right } }
 timeline:
   - { id: cut, at: 1s, for: 1s, black-hole: { link: wire } }
-  - { id: again, at: 9s, for: 1s, black-hole: { link: wire } }
+  - { id: again, at: 9s, for: $cut, node-pause: { node: ends } }
 recovery: 20s
 settled: [ping.answered]
 measure:
@@ -82,13 +83,13 @@ describe('the gate after an edit of the scenario', () => {
     ['another threshold in a parameter', 'most: 50%', 'most: 90%', ['strict']],
     ['a narrower window', 'never: app.stuck', 'never: app.stuck, during: baseline', ['idle']],
     ['a derived signal that another one reads', 'queue > 5', 'queue > 50', ['idle', 'outage']],
-    ["the threshold of a probe's ok signal", 'to: right } }', 'to: right, ok: { loss: "< 90%" } } }', PING_READERS],
+    ["the threshold of a probe's ok signal", 'to: right } }', 'to: right, ok: { loss: "< 90%" } } }', ['recovers']],
     ["a probe's timeout", 'to: right } }', 'to: right, timeout: 5s } }', PING_READERS],
     ['a pattern of values that an aggregate reads', 'count: ERROR', 'count: FATAL', ['quiet']],
     ['a pointer of values that a derived signal reads', 'pointer: /queue', 'pointer: /other', ['idle', 'outage']],
     ["a ledger's read command", 'read: [list]', 'read: [cached]', ['durable']],
     ['fewer nodes with assertions', 'nodes: [left, right]', 'nodes: [left]', ['assertions of sdk']],
-    ['another end of the run', 'recovery: 20s', 'recovery: 30s', [...PING_READERS, 'durable', 'idle', 'outage', 'quiet'].sort()],
+    ['another end of the run', 'recovery: 20s', 'recovery: 30s', []],
     ['another kind of fault', 'black-hole:', 'carrier-loss:', ['the timeline']],
     ['a step that is commented out', '- { id: again', '# - { id: again', ['the timeline']],
     ['a reached condition', 'loss > 10%', 'loss >= 0%', ['lossy']],
@@ -99,31 +100,54 @@ describe('the gate after an edit of the scenario', () => {
     ['a comment', 'observe:', '# moves all lines\nobserve:', []],
     ['a shorter deadline', 'limit: 3s', 'limit: 2s', []],
     ['a smaller allowance', 'longest: 2s', 'longest: 1s, episodes: 1', []],
-    ['a longer fault', 'for: 1s', 'for: 1500ms', []],
+    ['a longer fault', 'for: 1s', 'for: 1500ms', ['the timeline']],
+    ['a longer fault in a parameter', 'cut: 1s', 'cut: 2s', ['the timeline']],
+    ['a new step', 'recovery:', '  - { id: third, at: 12s, for: 1s, black-hole: { link: wire } }\nrecovery:', ['the timeline']],
+    ['another member of a group', 'ends: [left]', 'ends: [right]', ['the timeline']],
+    ['a parameter in place of its value', 'for: 1s', 'for: $cut', []],
+    ['another unit and a description of a step', 'for: 1s', 'for: 1000ms, about: the first cut', []],
+    ["a probe's rate", 'to: right } }', 'to: right, rate: 20/s } }', []],
+    ["a probe's direction", 'from: left, to: right } }', 'from: right, to: left } }', PING_READERS],
+    ["an observer's interval", 'log: { program: cmd }', 'poll: 2s, log: { program: cmd }', []],
+    ['another signal of an observer', 'errors: {', 'panics: { count: panic }, errors: {', []],
+    ['a stricter threshold', 'most: 50%', 'most: 40%', []],
+    ["a higher threshold under 'never'", 'errors) > 0', 'errors) > 1', ['quiet']],
+    ['another settled condition', 'settled: [', 'settled: [ping.ok, ', []],
+    ["'known' for a check that still passes", 'name: idle,', 'name: idle, known: a bug,', ['idle']],
+    ["a removed 'reached' check", '- { name: lossy', '# - { name: lossy', ['lossy']],
     ['other spaces in an expression', 'queue > 5', 'queue>5', []],
   ]; // prettier-ignore
   for (const [edit, from, to, expected] of edits) {
     it(`${expected.length > 0 ? 'notices' : 'accepts'} ${edit}`, async () => {
       const [before, after] = [await makeBatch(10, SCENARIO), await makeBatch(11, SCENARIO.replace(from, to))];
       assert.deepEqual(listUnknown(before, after), expected);
-      assert.deepEqual(listUnknown([...before, ...after], await makeBatch(12, SCENARIO.replace(from, to))), []);
+      assert.deepEqual(listUnknown([...before, ...after], await makeBatch(12, SCENARIO.replace(from, to))), expected);
+      if (expected.length > 0) assert.deepEqual(listUnknown([...before, ...after], await makeBatch(12, SCENARIO)), []);
     });
   }
 
-  it('reports the checks of a removed step once, but a removed check as long as the baseline has it', async () => {
+  it('reports the checks of a removed step, and a removed check, on every night', async () => {
     const text = `${SCENARIO}  - { name: up, always: ping.ok, during: each step }\n`;
     const before = await makeBatch(10, text);
-    for (const [edited, first, second] of [
-      [text.replace('- { id: again', '# - { id: again'), ['the timeline', 'up[again]'], []],
-      [SCENARIO, ['up[again]', 'up[cut]'], ['up[again]', 'up[cut]']],
+    for (const [edited, expected] of [
+      [text.replace('- { id: again', '# - { id: again'), ['the timeline', 'up[again]']],
+      [SCENARIO, ['up[again]', 'up[cut]']],
     ]) {
       const after = await makeBatch(11, edited);
-      assert.deepEqual(listUnknown(before, after), first);
-      assert.deepEqual(listUnknown([...before, ...after], await makeBatch(12, edited)), second);
+      assert.deepEqual(listUnknown(before, after), expected);
+      assert.deepEqual(listUnknown([...before, ...after], await makeBatch(12, edited)), expected);
     }
   });
 
-  describe("with a check that is marked as 'known'", () => {
+  it('keeps an edit that an older version has accepted, and notices the next one', async () => {
+    const toOld = (run) => ({ ...run, definitions: run.definitions.map(({ meaning: _, ...rest }) => rest) });
+    const edited = SCENARIO.replace('limit: 3s', 'limit: 5s').replace('queue > 5', 'queue > 50');
+    const old = [...(await makeBatch(10, SCENARIO)), ...(await makeBatch(11, edited))].map(toOld);
+    assert.deepEqual(listUnknown(old, await makeBatch(12, edited)), []);
+    assert.deepEqual(listUnknown(old, await makeBatch(12, edited.replace('limit: 5s', 'limit: 6s'))), ['recovers']);
+  });
+
+  describe("with a check that is marked as 'known' in the runs of an older version", () => {
     /** Gates the last batch. Each batch is the version of the scenario file, and the check's outcome in each run. */
     function gateLast(...batches: string[]): string[] {
       const entries = batches.map((batch, day) => {
@@ -147,14 +171,12 @@ describe('the gate after an edit of the scenario', () => {
       assert.deepEqual(gateLast('a pass pass', 'b known pass', 'b known pass'), []);
     });
 
-    it('notices it if the key was added while the check still passed, or was added again', () => {
-      assert.deepEqual(gateLast('a pass pass', 'b pass pass', 'b known known'), ['failover']);
+    it('notices it if the key was added again', () => {
       assert.deepEqual(gateLast('a known known', 'b pass pass', 'c known known'), ['failover']);
-      assert.deepEqual(gateLast('a known known', 'b pass pass', 'c pass pass', 'c known known'), ['failover']);
     });
 
-    it('accepts the key for a failure that was reported, unless the failure has become more frequent', () => {
-      assert.deepEqual(gateLast('a fail pass', 'b known pass'), []);
+    it('notices the key for a failure that was reported', () => {
+      assert.deepEqual(gateLast('a fail pass', 'b known pass'), ['failover']);
       assert.deepEqual(gateLast('a fail pass', 'b known known'), ['failover']);
     });
 
@@ -163,14 +185,17 @@ describe('the gate after an edit of the scenario', () => {
     });
   });
 
-  it("names 'ready' if an edit of it changes the defaults of 'recovery' and 'settled'", async () => {
+  it("names 'ready' if an edit of it changes the default of 'settled'", async () => {
     const withReady = (that: string) => SCENARIO.replace(/recovery: .*\nsettled: .*/, `ready: { that: [${that}] }`);
     const [baseline, tested] = [
       await makeBatch(10, withReady('ping.ok, ping.answered')),
       await makeBatch(11, withReady('ping.ok')),
     ].map((runs) => ({ runs, notRun: [], unreadable: [] }));
     const { unknown } = evaluateGate(baseline, tested, { tolerance: 0.1 });
-    assert.ok(['settled', 'short', 'outage'].every((name) => unknown.some(({ what }) => what === name)));
+    assert.deepEqual(
+      unknown.map(({ what }) => what),
+      ['settled'],
+    );
     for (const { why } of unknown) {
       assert.match(why, /'ready'/);
       assert.doesNotMatch(why, /over 0 s/);
@@ -182,16 +207,23 @@ describe('the gate after an edit of the scenario', () => {
     ['lower', 'neither'],
     [null, 'neither'],
   ]) {
-    it(`notices once that the direction of a measure has changed from ${from} to ${better}`, () => {
-      const before = makeBatchEntries('d1', 5, () => 1, { better: from });
-      const [after, next] = ['d2', 'd3'].map((batch) => makeBatchEntries(batch, 5, () => 1, { better }));
-      assert.deepEqual([listUnknown(before, after), listUnknown([...before, ...after], next)], [['outage'], []]);
+    it(`notices on every night that the direction of a measure has changed from ${from} to ${better}`, async () => {
+      const make = async (day, direction) =>
+        (await makeBatch(day, SCENARIO)).map((run) => ({
+          ...run,
+          measures: [{ ...run.measures[0], better: direction }],
+        }));
+      const [before, after, next] = [await make(10, from), await make(11, better), await make(12, better)];
+      assert.deepEqual(
+        [listUnknown(before, after), listUnknown([...before, ...after], next)],
+        [['outage'], ['outage']],
+      );
     });
   }
 
   for (const [missing, strip] of [
     ['definitions', () => undefined],
-    ['settings', (definitions) => definitions.map(({ settings: _, ...rest }) => rest)],
+    ['settings', (definitions) => definitions.map(({ settings: _, meaning: _meaning, ...rest }) => rest)],
   ]) {
     it(`accepts a history without ${missing} only if the scenario file is unchanged`, async () => {
       const old = (await makeBatch(10, SCENARIO)).map((run) => ({ ...run, definitions: strip(run.definitions) }));

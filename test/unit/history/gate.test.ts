@@ -1,5 +1,10 @@
 import assert from 'node:assert/strict';
-import { evaluateGate, excludeCandidateRuns } from '../../../src/history/gate/gate.ts';
+import { compareWithBaseline } from '../../../src/history/baseline/compare-with-baseline.ts';
+import { compareRuns } from '../../../src/history/compare/compare.ts';
+import { classifyMeasureChange } from '../../../src/history/compare/comparison-summary.ts';
+import { findRegressions } from '../../../src/history/regressions.ts';
+import { evaluateGate } from '../../../src/history/gate/gate.ts';
+import { excludeCandidateRuns } from '../../../src/history/run-set.ts';
 import { makeBatchEntries, makeRunEntry } from './make-run-entries.ts';
 import { createNoiseSources } from './noise-sources.ts';
 import { renderGateText } from '../../documents.ts';
@@ -109,7 +114,7 @@ describe('the gate', () => {
 
     it('quotes the value from before the regression, not a mean that includes it', () => {
       const [{ why }] = gate(earlier, makeNight(12, 1, 2.2)).unknown;
-      assert.match(why, /^compared with the batch of 2026-12-10T\S+ 1\.69 s → 2\.2 s.*start a new history/);
+      assert.match(why, /^1\.69 s → 2\.2 s/);
     });
   });
 
@@ -128,6 +133,76 @@ describe('the gate', () => {
     const before = makeBatchEntries('a', 8, () => 2);
     assert.equal(gate(before, runs).outcome, 'nothing-worse');
     assert.match(gate(before, merged).worse[0].why, /^in the last command of the batch: 2 s → 2\.3 s/);
+  });
+
+  it('does not hold a lucky first run against more seeds of the same files', () => {
+    const makeNight = (day, seeds, lab, shift = 0) =>
+      onDay(
+        day,
+        makeBatchEntries(`n${day}`, seeds, (seed) => shift + (seed === 1 ? 8 : 10 + Math.sin(seed) / 2), {
+          madeOf: { lab },
+        }),
+      );
+    const [lucky, more] = [makeNight(10, 1, 'a'), makeNight(11, 10, 'a')];
+    assert.equal(gate(lucky, more).outcome, 'nothing-worse');
+    assert.equal(gate([...lucky, ...more], makeNight(12, 10, 'b')).outcome, 'nothing-worse');
+    assert.equal(gate(lucky, makeNight(11, 10, 'b')).outcome, 'unknown');
+    assert.equal(gate([...lucky, ...more], makeNight(12, 10, 'a', 5)).outcome, 'worse');
+  });
+
+  describe('with the bounds of a measure', () => {
+    const makeNight = (day, value, resolution, high = value + resolution) =>
+      onDay(
+        day,
+        makeBatchEntries(`n${day}`, 5, () => value),
+      ).map((run) => ({
+        ...run,
+        measures: [{ ...run.measures[0], resolution, bounds: [Math.max(0, value - resolution), high] }],
+      }));
+
+    for (const [value, outcome, change, confirmed, inScenario] of [
+      [1.2, 'unknown', undefined, [false], 'inconclusive'],
+      [1.7, 'worse', 'worse', [true], 'fail'],
+      [0.3, 'nothing-worse', 'better', [], 'pass'],
+    ]) {
+      it(`agrees with both comparisons and the dashboard on 1 s → ${value} s at a resolution of 0.5 s`, () => {
+        const [before, after] = [makeNight(10, 1, 0.5), makeNight(11, value, 0.5)];
+        assert.equal(gate(before, after).outcome, outcome);
+        const [compared] = compareRuns(before, after, { tolerance: 0.1 }).scenarios[0].measures;
+        assert.equal(classifyMeasureChange(compared, 0.1), change);
+        assert.deepEqual(
+          findRegressions({ runs: [...before, ...after] }).map(({ isConfirmed }) => isConfirmed),
+          confirmed,
+        );
+        const runs = [before, after].flatMap((side, i) =>
+          side.map(({ measures }) => ({ variant: [`p=${i}`], measures: new Map([['outage', measures[0]]]) })),
+        );
+        const expect = [
+          { measure: 'outage', of: '1', is: 'not-higher', tolerance: { dimension: 'ratio', value: 0.1 } },
+        ];
+        assert.equal(
+          compareWithBaseline({ parameter: 'p', baseline: '0', expect }, runs).checks[0].outcome,
+          inScenario,
+        );
+      });
+    }
+
+    it('passes equal values, and says if their resolution is coarser than the tolerance', () => {
+      const { outcome, coarse } = gate(makeNight(10, 1, 0.05), makeNight(11, 1, 0.5));
+      assert.equal(outcome, 'nothing-worse');
+      assert.match(coarse[0].why, /below its resolution \(500 ms\)/);
+    });
+
+    it('is unknown if requests now wait out an outage', () => {
+      assert.match(gate(makeNight(10, 0, 0.05), makeNight(11, 0, 0.05, 3)).unknown[0].why, /can now be 3 s/);
+    });
+
+    it('is unknown if fewer samples can hide a standing regression, or make a value look better', () => {
+      const earlier = [...makeNight(10, 0, 0.01), ...makeNight(11, 0.45, 0.01)];
+      assert.equal(gate(earlier, makeNight(12, 0, 1)).outcome, 'unknown');
+      assert.equal(gate(earlier, makeNight(12, 0, 0.1)).outcome, 'nothing-worse');
+      assert.equal(gate(makeNight(10, 1, 0.05), makeNight(11, 0, 5)).outcome, 'unknown');
+    });
   });
 
   it('fails when the cleanup fails', () => {
@@ -178,7 +253,7 @@ describe('the gate', () => {
     ];
     const { outcome, worse } = gate(before, onDay(22, bad));
     assert.equal(outcome, 'worse');
-    assert.match(worse[0].why, /^compared with the newest batch of the baseline: failed in 2 of 2/);
+    assert.match(worse[0].why, /^failed in 2 of 2 runs, but never in the baseline/);
   });
 
   it('keeps failing when a regression has become most of the baseline', () => {
@@ -192,7 +267,7 @@ describe('the gate', () => {
     );
     for (const all of [slower, broken]) {
       const { worse } = gate(all.slice(0, -1).flat(), all.at(-1));
-      assert.match(worse[0].why, /^compared with the batch of 2026-12-10T02:00: /);
+      assert.equal(worse[0].since, '2026-12-11T02:00:00.000Z');
       assert.equal(gate(all.at(-2), all.at(-1)).outcome, 'nothing-worse');
     }
   });
@@ -205,10 +280,7 @@ describe('the gate', () => {
       ),
     );
     const { worse } = gate(all.slice(0, -1).flat(), all.at(-1));
-    assert.match(
-      worse[0].why,
-      /^compared with the batches of 2026-12-10T02:00 to 2026-12-11T02:00: 10.14 s → 12.83 s$/,
-    );
+    assert.match(worse[0].why, /^10.14 s → 12.83 s /);
     assert.equal(gate(all.at(-2), all.at(-1)).outcome, 'nothing-worse');
   });
 
@@ -218,7 +290,7 @@ describe('the gate', () => {
     );
     assert.equal(gate(onDay(10, good), onDay(11, bad)).outcome, 'unknown');
     const { unknown } = gate([...onDay(10, good), ...onDay(11, bad)], onDay(12, bad));
-    assert.match(unknown[0].why, /^compared with the batch of 2026-12-10T02:00: .* cannot be ruled out\. Fix it/);
+    assert.match(unknown[0].why, /^10.07 s → 11.87 s .*too few runs/);
   });
 
   it('keeps failing when a check has failed more often for many batches', () => {
@@ -232,7 +304,7 @@ describe('the gate', () => {
       ),
     );
     const { worse } = gate(all.slice(0, -1).flat(), all.at(-1));
-    assert.match(worse[0].why, /: failed in 3 of 60 runs then, and in 12 of 20 runs now$/);
+    assert.match(worse[0].why, /^failed in 12 of 20 runs, and in 3 of 60 in the baseline$/);
   });
 
   it('is unknown when a steady measure becomes erratic, however long the history is', () => {

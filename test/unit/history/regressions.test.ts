@@ -13,7 +13,7 @@ describe('the regressions on the dashboard', () => {
     ['include a longer outage in the latest batch', makeNightlyEntries([3.45, 3.45, 5.03]), ['3.45 5.03']],
     ['are not confirmed with one seed', makeNightlyEntries([3, 5], 1), ['3.00 5.00?']],
     ['stay while the measure stays worse', makeNightlyEntries([3, 5, 5, 5]), ['3.00 5.00']],
-    ['end after 14 further batches', makeNightlyEntries([3, ...Array(15).fill(5)]), []],
+    ['do not end with time', makeNightlyEntries([3, ...Array(30).fill(5)]), ['3.00 5.00']],
     ['end when the measure recovers', makeNightlyEntries([3, 5, 3]), []],
     ['exclude a change within the tolerance', makeNightlyEntries([3, 3.2]), []],
     ['exclude an improvement', makeNightlyEntries([5, 3]), []],
@@ -23,6 +23,13 @@ describe('the regressions on the dashboard', () => {
   ]) {
     it(title, () => assert.deepEqual(find(runs), expected));
   }
+
+  it('do not average two commands of one batch', () => {
+    const runs = makeNightlyEntries([2, 2], 8).map((run, i) =>
+      i < 12 ? run : { ...run, invokedAt: '2026-12-02T02:10:00.000Z', measures: [{ ...run.measures[0], value: 2.3 }] },
+    );
+    assert.deepEqual(find(runs), ['2.00 2.30']);
+  });
 
   it('use the tolerance of the latest gate', () => {
     assert.deepEqual(find(makeNightlyEntries([3, 3.2]), [{ gate: { tolerance: 0.05 } }]), ['3.00 3.20']);

@@ -176,8 +176,7 @@ describe('the text of gate and compare', () => {
 
   it('shows a check that passed and is now an expected failure', () => {
     const text = renderGateText(gate([runOn(10, [check('b')])], [runOn(11, [check('c', 'known', 'b')])]));
-    assert.match(text, /^UNKNOWN .*\n+.*flaky-wan: c\n +'known' hides a new failure/);
-    assert.match(text, /~ flaky-wan: c\n +passed in 1 run → failed as expected in 1 run/);
+    assert.match(text, /^UNKNOWN .*\n+.*flaky-wan: c\n +'known' now allows it to fail/);
     const next = gate([runOn(10, [check('b', 'known')])], [runOn(11, [check('c', 'known', 'b')])]);
     assert.match(renderGateText(next), /^PASS .* \(1 expected failure\)\n/);
   });

@@ -31,6 +31,7 @@ export const RESULT_OPTIONS = [
   'allow-inconclusive',
   'gate',
   'baseline',
+  'require-baseline',
   'tolerance',
 ] as const;
 

@@ -1,3 +1,4 @@
+import { getVariantKey } from '../../../history/latest-results.ts';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Batch } from '../../../batch/batch.ts';
 import type { BatchEvent, MissingResult } from '../../../batch/events.ts';
@@ -6,6 +7,7 @@ import type { ListedRun } from '../../../runner/read/planned-runs.ts';
 import { createCaller, type ProcessSignals } from '../../process-signals.ts';
 import { OutcomeCollector, type RunOutcome } from '../output/outcomes.ts';
 import { BatchPrinter, type PrinterContext } from '../progress/batch-printer.ts';
+import { getKeepPolicy } from '../run-settings.ts';
 import type { Executor } from '../../../batch/executor.ts';
 
 /** The runs of a command, with the executors for them. */
@@ -45,9 +47,11 @@ export async function executeRuns(
     createProgress: ({ label }, run, nowMs) => printer.trackRun(label, run, nowMs),
     onEvent,
   });
-  const keep = settings['keep-runs'] ?? (settings.queue === undefined ? 'all' : 'failed');
-  const createRequest = async ({ plan, label }: ListedRun): Promise<BatchRequest> =>
-    createBatchRequest(await plan(), label, batchDirectory === undefined ? 'all' : keep);
+  const keep = getKeepPolicy(settings);
+  // A run can pass and still fail the gate, so each variant keeps one report until the gate has decided.
+  const samples = new Set(new Map(settings.gate ? runs.map((run) => [getVariantKey(run), run.name]) : []).values());
+  const createRequest = async ({ plan, label, name }: ListedRun): Promise<BatchRequest> =>
+    createBatchRequest(await plan(), label, batchDirectory === undefined || samples.has(name) ? 'all' : keep);
   const reportMissing = ({ name, label }: ListedRun, stop: Pick<MissingResult, 'type' | 'error'>): void =>
     onEvent({ type: 'result', result: { key: '', name, label, ...stop } });
 

@@ -180,7 +180,10 @@ function rejectConflictingOptions(settings: RunSettings, history: LiveHistory): 
   const originalAt = listOriginalAttempts(history).at(-1)?.invokedAt ?? '';
   const gate = history.records?.findLast((record) => record.gate !== undefined && record.invokedAt >= originalAt)?.gate;
   const isOtherTolerance = tolerance !== undefined && parseTolerance(tolerance) !== gate?.tolerance;
-  if (settings.gate && (gate === undefined || isOtherTolerance || (baseline ?? gate.baseline) !== gate.baseline)) {
+  const isOtherBaseline =
+    (baseline ?? gate?.baseline) !== gate?.baseline ||
+    (settings['require-baseline'] && gate?.requiresBaseline !== true);
+  if (settings.gate && (gate === undefined || isOtherTolerance || isOtherBaseline)) {
     throw new ChaosError(
       'usage',
       '--last-failed repeats the gate of the original command, which had other options or no --gate',

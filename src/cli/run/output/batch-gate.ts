@@ -3,17 +3,27 @@ import { join, relative, resolve } from 'node:path';
 import { formatCount } from '../../../check/format.ts';
 import { groupBy } from '../../../collections/group-by.ts';
 import { ChaosError } from '../../../errors/chaos-error.ts';
-import type { BatchRecord, GateSettings } from '../../../history/batch-records.ts';
+import type { GateSettings } from '../../../history/batch-records.ts';
 import { formatScenarioName, type ScenarioName } from '../../../history/compare/comparison.ts';
-import { evaluateGate, excludeCandidateRuns, type GateFinding, type RunSet } from '../../../history/gate/gate.ts';
-import type { HistoryData } from '../../../history/history-data.ts';
-import { createSweepJoiner } from '../../../history/join-swept-runs.ts';
-import { getSeedKey, getVariantKey, selectLatestResults, withoutReplays } from '../../../history/latest-results.ts';
-import { isConclusive, type RunEntry } from '../../../history/run-entry.ts';
+import { recordsFaults } from '../../../history/compare/changed-definitions.ts';
+import { formatFindings } from '../../../history/gate/format-gate.ts';
+import type { GateFinding } from '../../../history/gate/gate-rules.ts';
+import { evaluateGate } from '../../../history/gate/gate.ts';
+import { getSeedKey, getVariantKey, isSameScenario, selectLatestResults } from '../../../history/latest-results.ts';
+import { isConclusive, type RunEntries, type RunEntry } from '../../../history/run-entry.ts';
+import { excludeCandidateRuns, type RunSet } from '../../../history/run-set.ts';
+import { formatUtcTime } from '../../../report/format-values.ts';
 import type { BatchCheck } from '../../../report/batch/batch-checks.ts';
 import { HISTORY_FILE } from '../../../runner/history/history-file.ts';
 import type { FoundHistory } from '../../../runner/history/read-history.ts';
-import { describeUnreadableRecords, parseRunSelector, parseTolerance, selectRuns } from '../../select-runs.ts';
+import {
+  describeUnreadableRecords,
+  parseRunSelector,
+  joinRunSets,
+  parseTolerance,
+  selectRuns,
+  toBaselineRuns,
+} from '../../select-runs.ts';
 import type { OutputSettings } from '../run-settings.ts';
 import { checkWritable } from './check-writable.ts';
 
@@ -26,11 +36,13 @@ export interface GateScope {
 /** Checks the options of the gate before the first run starts. */
 export function checkGateOptions(settings: OutputSettings, root: string, reports: string): void {
   const { gate, baseline, tolerance } = settings;
-  const option = (['baseline', 'tolerance'] as const).find((name) => settings[name] !== undefined);
+  const option = (['baseline', 'require-baseline', 'tolerance'] as const).find(
+    (name) => (settings[name] ?? false) !== false,
+  );
   if (option !== undefined && !gate) throw new ChaosError('usage', `--${option} requires --gate`);
   if (tolerance !== undefined) parseTolerance(tolerance);
   const gateRoot = findGateRoot(settings, root, reports);
-  if (baseline !== undefined && !isInRoot(baseline, gateRoot)) selectRuns(baseline);
+  if (baseline !== undefined && !isInRoot(baseline, gateRoot)) selectRuns(baseline, { withDeleted: true });
   if (gate && gateRoot !== root) checkWritable('--gate', join(gateRoot, HISTORY_FILE), HISTORY_FILE);
 }
 
@@ -54,10 +66,17 @@ export function gateBatch(
 ): readonly BatchCheck[] {
   const { gate, scenarios } = scope;
   const candidate = scenarios === undefined ? own : withOriginalRuns(own, gate, history);
-  const baseline = excludeCandidateRuns(loadBaseline(scope, candidate, root, history), candidate);
-  const isFirstBatch = baseline.runs.length + baseline.unreadable.length === 0;
-  const result = isFirstBatch ? { worse: [], unknown: [] } : evaluateGate(baseline, candidate, gate);
-  const compared = new Set(baseline.runs.map(getVariantKey));
+  const { baseline, ...sources } = loadBaseline(scope, candidate, root, history);
+  const result = evaluateGate(baseline, candidate, { ...gate, ...sources });
+  const gated = new Map(result.scenarios.map((each) => [each.scenario, each]));
+  const testedNames = new Set(candidate.runs.map(({ scenario }) => scenario));
+  const hadGate =
+    baseline.records?.some(
+      (record) => record.gate && record.variants.length > 0 && testedNames.has(record.scenario),
+    ) === true;
+  // In a job's first batch, the runs report their own problems.
+  const isFirstBatch = sources.usesHistory && baseline.runs.length + baseline.unreadable.length === 0 && !hadGate;
+  const problems = isFirstBatch && gate.requiresBaseline !== true ? [] : [...result.worse, ...result.unknown];
   const subjects = new Map(
     [...baseline.runs, ...candidate.notRun, ...candidate.runs].map((run) => [formatScenarioName(run), run]),
   );
@@ -66,15 +85,24 @@ export function gateBatch(
     // A finding about the history, or about all runs of a scenario, counts for each variant.
     const names = [name, '', ...(subjects.has(scenario) ? [] : [scenario])];
     const isRelevant = (finding: GateFinding): boolean => names.includes(finding.scenario);
-    const findings = [...result.worse, ...result.unknown].filter(isRelevant);
+    const findings = problems.filter(isRelevant);
     const check = { kind: 'gate', scenario, file, variant, name: 'no regression' } as const;
     if (findings.length > 0) {
-      const reason = findings.map(({ what, why }) => `${what}: ${why}`).join('; ');
+      const reason = formatFindings(findings, gated.get(name));
       return { ...check, outcome: result.worse.some(isRelevant) ? 'fail' : 'inconclusive', reason };
     }
-    return compared.has(getVariantKey(check))
-      ? { ...check, outcome: 'pass', reason: 'nothing is worse than the baseline' }
-      : { ...check, outcome: 'skipped', reason: describeFirstRuns(getVariantKey(check), candidate) };
+    // The removal of this variant has been accepted.
+    if (!isFirstBatch && !gated.has(name)) return [];
+    const { baselineSince, isAccepted = false } = gated.get(name) ?? {};
+    if (baselineSince === undefined) {
+      const reason = isAccepted
+        ? "the 'accept' line makes this batch the baseline"
+        : describeFirstRuns(getVariantKey(check), candidate);
+      return { ...check, outcome: 'skipped', reason };
+    }
+    const note = formatFindings(result.coarse.filter(isRelevant), undefined);
+    const reason = `nothing is worse than the baseline, which started on ${formatUtcTime(baselineSince)}`;
+    return { ...check, outcome: 'pass', reason: note === '' ? reason : `${reason}; ${note}` };
   });
 }
 
@@ -100,7 +128,7 @@ function isInRoot(selector: string, root: string): boolean {
 
 /** Returns the gated batch as it is after its reruns, each of which replaces the earlier run of its seed. */
 function withOriginalRuns(own: RunSet, { since }: GateSettings, history: FoundHistory | undefined): RunSet {
-  const { runs = [], notRun = [], records = [] } = history?.data ?? {};
+  const { runs = [], notRun = [], records = [] } = history?.withDeleted ?? {};
   const commands = new Set([
     since,
     ...records.flatMap(({ gate, invokedAt }) => (gate?.since === since ? invokedAt : [])),
@@ -120,72 +148,71 @@ function withOriginalRuns(own: RunSet, { since }: GateSettings, history: FoundHi
   };
 }
 
-function loadBaseline(scope: GateScope, candidate: RunSet, root: string, history: FoundHistory | undefined): RunSet {
+interface LoadedBaseline {
+  /** Has only the scenarios that the command has run, or was expected to run. */
+  readonly baseline: RunSet;
+  readonly history: RunSet;
+  readonly usesHistory: boolean;
+}
+
+function loadBaseline(
+  scope: GateScope,
+  candidate: RunSet,
+  root: string,
+  found: FoundHistory | undefined,
+): LoadedBaseline {
   const { since, baseline: selector, paths } = scope.gate;
   const isVisible = (invokedAt: string): boolean => scope.scenarios === undefined || invokedAt <= since;
-  const isEarlier = ({ invokedAt }: { invokedAt: string }): boolean => invokedAt !== since && isVisible(invokedAt);
-  const { runs, notRun = [], records = [] } = joinTrends<HistoryData>(history?.data ?? { runs: [] }, candidate);
-  const earlier: RunSet = {
-    runs: withoutUngatedEdits(withoutReplays(runs).filter(isEarlier), records),
-    notRun: selectLatestResults({ runs: runs.filter(isEarlier), notRun: notRun.filter(isEarlier) }).notRun,
-    records: records.filter(isEarlier),
-    unreadable: history === undefined ? [] : describeUnreadableRecords(root, history, [since]),
-  };
-  const isDefault = selector === undefined || (isInRoot(selector, root) && earlier.runs.length === 0);
-  const baseline = isDefault
-    ? earlier
-    : loadSelected(selector, candidate, (at) => !isInRoot(selector, root) || isVisible(at));
+  const earlier = toBaselineRuns(found, (invokedAt) => invokedAt !== since && isVisible(invokedAt));
+  const usesHistory = selector === undefined || (isInRoot(selector, root) && earlier.runs.length === 0);
+  const selected = usesHistory
+    ? { ...earlier, unreadable: found === undefined ? [] : describeUnreadableRecords(root, found, [since]) }
+    : loadSelected(selector, (invokedAt) => !isInRoot(selector, root) || isVisible(invokedAt));
+  const [joined, history] = joinRunSets(selected, earlier, candidate);
+  const baseline = excludeCandidateRuns(joined, candidate);
+  if (!usesHistory && baseline.runs.length === 0) return { baseline, history: baseline, usesHistory };
   // The baseline may have scenarios that this command was not meant to run.
   const isRequested = ({ file }: RunEntry): boolean =>
     file === undefined || !existsSync(file) || isInPaths(file, paths);
-  const expected = (isDefault ? findPreviousCommand(baseline, candidate) : baseline.runs).filter(isRequested);
+  const expected = (usesHistory ? listExpectedRuns(baseline, candidate) : baseline.runs).filter(isRequested);
   const keys = new Set([...expected, ...candidate.runs, ...candidate.notRun].map(getVariantKey));
-  const selectedRuns = baseline.runs.filter((run) => keys.has(getVariantKey(run)));
-  const isUnrelated = !isDefault && selectedRuns.length === 0;
   return {
-    ...baseline,
-    runs: selectedRuns,
-    unreadable: [...baseline.unreadable, ...(isUnrelated ? [`${selector} has no other runs of these scenarios`] : [])],
+    baseline: { ...baseline, runs: baseline.runs.filter((run) => keys.has(getVariantKey(run))) },
+    history,
+    usesHistory,
   };
 }
 
-function joinTrends<Data extends HistoryData>(baseline: Data, candidate: RunSet): Data {
-  return createSweepJoiner([...baseline.runs, ...candidate.runs])(baseline);
-}
-
-/**
- * Removes the runs of a scenario file that was edited after its last gated run. Otherwise a run without `--gate` would
- * make a loosened limit the baseline before any gate has reported it.
- */
-function withoutUngatedEdits(runs: readonly RunEntry[], records: readonly BatchRecord[]): readonly RunEntry[] {
-  const gated = new Set(records.flatMap(({ gate, invokedAt, scenario }) => (gate ? `${invokedAt} ${scenario}` : [])));
-  const lastGated = new Map(
-    runs.filter((run) => gated.has(`${run.invokedAt} ${run.scenario}`)).map((run) => [getVariantKey(run), run]),
-  );
-  return runs.filter((run) => {
-    const last = lastGated.get(getVariantKey(run)) ?? run;
-    return run.invokedAt <= last.invokedAt || run.madeOf['scenario'] === last.madeOf['scenario'];
-  });
-}
-
 /** The runs have finished, so a baseline that cannot be loaded must not prevent their reports. */
-function loadSelected(selector: string, candidate: RunSet, isVisible: (invokedAt: string) => boolean): RunSet {
+function loadSelected(selector: string, isVisible: (invokedAt: string) => boolean): RunSet {
   try {
-    return excludeCandidateRuns(joinTrends(selectRuns(selector, isVisible), candidate), candidate);
+    return selectRuns(selector, { isVisible, withDeleted: true });
   } catch (error) {
     if (!(error instanceof ChaosError)) throw error;
     return { runs: [], notRun: [], unreadable: [error.message] };
   }
 }
 
-/** Returns the runs of the previous command that had any of the tested scenarios. A gated command is preferred. */
-function findPreviousCommand({ runs, records = [] }: RunSet, candidate: RunSet): readonly RunEntry[] {
+/**
+ * Returns the runs of the previous command that had any of the tested scenarios, preferably a gated one. A name or a
+ * variant that has disappeared with an edit of its file is expected for as long as that file runs.
+ */
+function listExpectedRuns({ runs, records = [] }: RunSet, candidate: RunSet): RunEntries {
   const tested = new Set(
     [...candidate.runs, ...candidate.notRun].flatMap(({ scenario, file = scenario }) => [scenario, file]),
   );
-  const gated = new Set(records.map(({ gate }) => gate?.since));
-  const commands = [...groupBy(runs, ({ invokedAt }) => invokedAt)].filter(([, group]) =>
-    group.some(({ scenario, file = scenario }) => tested.has(scenario) || tested.has(file)),
-  );
-  return (commands.findLast(([invokedAt]) => gated.has(invokedAt)) ?? commands.at(-1))?.[1] ?? [];
+  const isTested = ({ scenario, file = scenario }: RunEntry): boolean => tested.has(scenario) || tested.has(file);
+  const gatedTimes = new Set(records.map(({ gate }) => gate?.since));
+  const commands = [...groupBy(runs, ({ invokedAt }) => invokedAt).values()].filter((group) => group.some(isTested));
+  const gated = commands.filter(([run]) => gatedTimes.has(run?.invokedAt));
+  const gatedRuns = gated.flat().filter(isTested);
+  const lastRuns = new Map(gatedRuns.map((run) => [getVariantKey(run), run]));
+  const versions = new Set(candidate.runs.map(({ madeOf }) => madeOf['scenario']));
+  const removed = [...lastRuns.values()].filter((last) => {
+    const version = last.madeOf['scenario'];
+    if (versions.has(version) || gated.at(-1)?.[0]?.invokedAt === last.invokedAt) return false;
+    const next = gatedRuns.find((run) => run.invokedAt > last.invokedAt && isSameScenario(run, last));
+    return next !== undefined && recordsFaults(next) && next.madeOf['scenario'] !== version;
+  });
+  return [...removed, ...(gated.at(-1) ?? commands.at(-1) ?? [])];
 }

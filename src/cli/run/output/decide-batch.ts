@@ -1,12 +1,14 @@
-import { serializeError } from '../../../runner/serialized-error.ts';
+import { serializeError, type SerializedError } from '../../../runner/serialized-error.ts';
 import { ChaosError } from '../../../errors/chaos-error.ts';
-import { decide } from '../../../check/decide.ts';
+import { decide, type Finding } from '../../../check/decide.ts';
 import type { Verdict } from '../../../check/result.ts';
 import { groupBy } from '../../../collections/group-by.ts';
+import { unique } from '../../../collections/lists.ts';
 import { exists } from '../../../linux/fs/read-or-default.ts';
 import type { BatchRecord } from '../../../history/batch-records.ts';
-import type { RunSet } from '../../../history/gate/gate.ts';
+import type { RunSet } from '../../../history/run-set.ts';
 import type { NotRun } from '../../../history/history-data.ts';
+import { getVariantKey } from '../../../history/latest-results.ts';
 import { createEntrySharer } from '../../../history/share-fields.ts';
 import { toRunEntry } from '../../../history/run-entry.ts';
 import type { BaselineComparison } from '../../../report/baseline/baseline-comparison.ts';
@@ -18,7 +20,7 @@ import { copyHistory } from '../../../runner/history/write-dashboard.ts';
 import { combineExitCodes, EXIT, exitCodeForError, exitCodeForOutcome } from '../../exit-code.ts';
 import { parseTolerance } from '../../select-runs.ts';
 import type { OutputSettings } from '../run-settings.ts';
-import { findGateRoot, gateBatch } from './batch-gate.ts';
+import { findGateRoot, gateBatch, type GateScope } from './batch-gate.ts';
 import { describeNotRun, describeRejected } from './not-run.ts';
 import {
   applyDistrust,
@@ -66,7 +68,10 @@ export function decideBatch(
   });
   const ownRecords = toRecords(results.outcomes, own, checks, rerun);
   const { baseline, tolerance = '10%', file: paths = [] } = settings;
-  const requested = { gate: { since: invokedAt, tolerance: parseTolerance(tolerance), baseline, paths } };
+  const requiresBaseline = settings['require-baseline'] === true || undefined;
+  const requested: GateScope = {
+    gate: { since: invokedAt, tolerance: parseTolerance(tolerance), baseline, requiresBaseline, paths },
+  };
   const records = new Map(ownRecords.map((record) => [record.scenario, record]));
   const allChecks = [...checks];
   for (const scope of rerun?.gates ?? (settings.gate ? [requested] : [])) {
@@ -84,13 +89,14 @@ export function decideBatch(
   const unfinished = isRerun && root !== undefined ? describeUnfinishedCommand(root) : undefined;
   const error =
     results.error ?? (unfinished === undefined ? undefined : serializeError(new ChaosError('not-found', unfinished)));
-  const evidence = listEvidence({ ...results, error }, allChecks, settings['allow-inconclusive'] === true);
-  const findings = evidence.map(([verdict], i) => ({ claim: String(i), verdict, cause: null }));
-  const claims = findings.map(({ claim }) => ({ id: claim }));
+  const findings = listFindings({ ...results, error }, allChecks, settings['allow-inconclusive'] === true);
+  const gateClaims = settings.gate && !isRerun ? own.runs.map((run) => `gate ${getVariantKey(run)}`) : [];
+  const claims = unique([...gateClaims, ...findings.map(({ claim }) => claim)]).map((id) => ({ id }));
+  const { verdict, rulings } = decide(claims, findings);
   return {
     ...results,
-    verdict: decide(claims, findings).verdict,
-    exitCode: combineExitCodes(evidence.map(([, exitCode]) => exitCode)),
+    verdict,
+    exitCode: combineExitCodes(rulings.map(({ finding }) => finding?.cause ?? EXIT.inconclusive)),
     checks: [...(error === undefined ? [] : [{ ...COMPLETENESS_CHECK, reason: error.message }]), ...allChecks],
     comparisons,
     seedHints: findSeedHints(results),
@@ -113,25 +119,30 @@ const COMPLETENESS_CHECK = {
   outcome: 'inconclusive',
 } as const;
 
-type Evidence = readonly [verdict: Verdict, exitCode: number];
-
-/** Returns the evidence for the command itself, and for each listed run, rejected scenario and requested check. */
-function listEvidence(
+/** Returns the findings for the command itself, and for each listed run, rejected scenario and check. A cause is an exit code. */
+function listFindings(
   { outcomes, rejected, error }: BatchResults,
   checks: readonly BatchCheck[],
   allowInconclusive: boolean,
-): readonly Evidence[] {
+): readonly Finding<number>[] {
   const getVerdict = (run: RunOutcome): Verdict => {
     if (run.type !== 'finished' || (run.outcome === 'pass' && run.code !== EXIT.pass)) return 'inconclusive';
     return run.outcome === 'not-clean' ? 'fail' : run.outcome;
   };
+  const toError = (claim: string, { code }: SerializedError): Finding<number> => ({
+    claim,
+    verdict: 'inconclusive',
+    cause: exitCodeForError(code),
+  });
   return [
-    error === undefined ? ['pass', EXIT.pass] : ['inconclusive', exitCodeForError(error.code)],
-    ...outcomes.map((run): Evidence => [getVerdict(run), run.code]),
-    ...rejected.map((each): Evidence => ['inconclusive', exitCodeForError(each.error.code)]),
-    ...checks.flatMap(({ outcome }): Evidence[] =>
-      outcome === 'skipped' ? [] : [[outcome, exitCodeForOutcome(outcome, { allowInconclusive })]],
-    ),
+    error === undefined ? { claim: 'command', verdict: 'pass', cause: EXIT.pass } : toError('command', error),
+    ...outcomes.map((run, i) => ({ claim: `run ${i}`, verdict: getVerdict(run), cause: run.code })),
+    ...rejected.map((each, i) => toError(`rejected ${i}`, each.error)),
+    ...checks.map(({ kind, scenario, variant = [], outcome }, i) => {
+      const claim = kind === 'gate' ? `gate ${getVariantKey({ scenario, variant })}` : `check ${i}`;
+      const verdict = outcome === 'skipped' ? 'pass' : outcome;
+      return { claim, verdict, cause: exitCodeForOutcome(verdict, { allowInconclusive }) };
+    }),
   ];
 }
 

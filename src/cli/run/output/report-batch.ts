@@ -5,17 +5,20 @@ import { exists } from '../../../linux/fs/read-or-default.ts';
 import { formatLabeledLine } from '../../../report/paint.ts';
 import { listBatchFileNames } from '../../../report/batch/batch-files.ts';
 import { pruneBatches } from '../../../runner/history/prune-batches.ts';
-import { shortenPath } from '../../../runner/directory/run-directory.ts';
+import { findReportPath, shortenPath } from '../../../runner/directory/run-directory.ts';
 import { EXIT } from '../../exit-code.ts';
 import type { Io } from '../../io.ts';
-import type { OutputSettings } from '../run-settings.ts';
+import { getKeepPolicy, type OutputSettings } from '../run-settings.ts';
 import { checkGateOptions } from './batch-gate.ts';
 import { decideBatch } from './decide-batch.ts';
+import { listGateReports, summarizeGatedRuns } from './gate-reports.ts';
 import { prepareSummary, writeSummary } from './markdown-summary.ts';
 import type { BatchResults } from './outcomes.ts';
 import { prepareJunit, reportOutcomes } from './report-outcomes.ts';
 import { writeComparisons } from './scenario-checks.ts';
 import { findBatchRoot, findReportsRoot, getReportsRoot, recordBatch } from './update-dashboard.ts';
+
+const MAX_GATE_REPORTS = 5;
 
 /** Checks the options for the results before the first run starts, and clears the files of an earlier command. */
 export function prepareOutputs(settings: OutputSettings, io: Io): void {
@@ -28,7 +31,12 @@ export function prepareOutputs(settings: OutputSettings, io: Io): void {
 export function reportBatch(collected: BatchResults, settings: OutputSettings, io: Io): number {
   const root = findBatchRoot(collected, settings, io);
   const batch = decideBatch(collected, settings, root, getReportsRoot(undefined, io.cwd));
+  const isBatch = batch.batchDirectory !== undefined;
+  if (isBatch && getKeepPolicy(settings) === 'failed') summarizeGatedRuns(batch);
   reportOutcomes(batch, settings, io);
+  for (const { directory } of isBatch && !settings.json ? listGateReports(batch).slice(0, MAX_GATE_REPORTS) : []) {
+    io.out(`${formatLabeledLine('report', shortenPath(findReportPath(directory), io.cwd))}\n`);
+  }
   writeSummary(batch, settings, io);
   if (batch.batchDirectory !== undefined) writeComparisons(batch.batchDirectory, batch.comparisons);
   removeOldBatches(batch, settings, io);

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { groupBy } from '../../../collections/group-by.ts';
 import { unique } from '../../../collections/lists.ts';
 import { listCheckedRuns, type RecordedCheck } from '../../../history/batch-records.ts';
-import type { RunSet } from '../../../history/gate/gate.ts';
+import type { RunSet } from '../../../history/run-set.ts';
 import type { HistoryData, NotRun } from '../../../history/history-data.ts';
 import { getSeedKey, selectLatestResults, withoutReplays } from '../../../history/latest-results.ts';
 import type { RunEntry } from '../../../history/run-entry.ts';

@@ -1,45 +1,48 @@
 import { mean } from 'simple-statistics';
 import { formatCount, formatList, formatPercent } from '../../check/format.ts';
+import { groupBy } from '../../collections/group-by.ts';
 import { unique } from '../../collections/lists.ts';
-import {
-  createRemovedStepTest,
-  excludeRedefinedMeasures,
-  findRedefinedMeasures,
-  findSilencedChecks,
-  findWeakenedChecks,
-} from '../compare/changed-definitions.ts';
-import { getDecidedOutcomes } from '../compare/compare-checks.ts';
-import { getComparableValue, groupMeasuresByName } from '../compare/compare-measures.ts';
-import type { MissingEvidence } from '../compare/comparison.ts';
-import { BATCH_RULE, getNewestBatchRuns } from '../batches.ts';
+import { BUILT_IN_CHECKS } from '../../plan/checks/built-in-checks.ts';
+import { findEdits, RENAME_HINT } from './changed-definitions.ts';
+import { getDecidedOutcomes } from './compare-checks.ts';
+import { findMeasures, getComparableValue, groupMeasuresByName } from './compare-measures.ts';
+import type { EarlierRuns, MissingEvidence } from './comparison.ts';
+import { BATCH_RULE } from '../batches.ts';
 import { findAmbiguousRenames } from '../renamed-checks.ts';
-import { type RunEntries, isConclusive, type EntryMeasure, type RunEntry } from '../run-entry.ts';
+import { type RunEntries, isConclusive, type EntryMeasure } from '../run-entry.ts';
 
 /**
  * Lists the runs, checks and measures of one scenario that cannot be compared, with the reasons. The statistics use
  * only the results that exist, and a missing result often hides a serious failure.
  */
 export function findMissingEvidence(
-  before: RunEntries,
+  before: EarlierRuns,
   after: RunEntries,
   tolerance: number,
 ): readonly MissingEvidence[] {
-  const [earlier, later] = [before.filter(isConclusive), after.filter(isConclusive)];
+  const { runs, reference, select } = before;
+  const later = after.filter(isConclusive);
   const missing = [...findInconclusiveRuns(after), ...findSeedShortfall(before, after)];
-  if (earlier.length === 0) {
-    missing.push({ what: 'baseline', why: `no conclusive result in ${formatCount(before.length, 'run')}` });
+  if (reference.length === 0) {
+    missing.push({ what: 'baseline', why: `no conclusive result in ${formatCount(runs.length, 'run')}` });
   }
-  if (earlier.length === 0 || later.length === 0) return missing;
-  const isRemoved = createRemovedStepTest(earlier, later);
-  return [
-    ...missing,
-    ...findAmbiguousRenames([...before, ...after]),
-    ...findMissingChecks(earlier, later),
-    ...findWeakenedChecks(earlier, later),
-    ...findSilencedChecks(earlier, later),
-    ...findRedefinedMeasures(earlier, later),
-    ...findMissingMeasures(excludeRedefinedMeasures(earlier, later), later, tolerance),
-  ].filter(({ what }) => !isRemoved(what));
+  if (reference.length === 0 || later.length === 0) return missing;
+  const gaps = [...groupMeasuresByName(later)].flatMap(([what, measures]) => {
+    const why = explainMeasureGap(findMeasures(select('measure', what), what), measures, tolerance);
+    return why === undefined || measures.at(-1)?.better === 'neither' ? [] : { what, why };
+  });
+  const problems = [
+    ...findAmbiguousRenames([...runs, ...after]),
+    ...findEdits(reference, later),
+    ...findAbsentResults(reference, later),
+    ...findUndecidedChecks(later),
+    ...gaps,
+  ];
+  return [...missing, ...problems.filter(({ what }, i) => problems.findIndex((other) => other.what === what) === i)];
+}
+
+export function countSeeds(runs: RunEntries): number {
+  return new Set(runs.map(({ seed }) => seed)).size;
 }
 
 export function findInconclusiveRuns(runs: RunEntries): readonly MissingEvidence[] {
@@ -51,10 +54,11 @@ export function findInconclusiveRuns(runs: RunEntries): readonly MissingEvidence
   return [{ what: 'runs', why }];
 }
 
-function findSeedShortfall(before: RunEntries, after: RunEntries): readonly MissingEvidence[] {
-  const seedCount = (runs: RunEntries): number => new Set(runs.map(({ seed }) => seed)).size;
-  const newest = getNewestBatchRuns(before);
-  const [expected, actual] = [seedCount(newest), seedCount(after)];
+function findSeedShortfall(
+  { reference: newest, seedCount: expected }: EarlierRuns,
+  after: RunEntries,
+): readonly MissingEvidence[] {
+  const actual = countSeeds(after);
   if (actual >= expected) return [];
   const why = `only ${formatCount(actual, 'seed')} ran, but the baseline has ${expected}; run at least ${expected} seeds`;
   const commandCount = unique(newest.map(({ invokedAt }) => invokedAt)).length;
@@ -62,23 +66,40 @@ function findSeedShortfall(before: RunEntries, after: RunEntries): readonly Miss
   return [{ what: 'runs', why: why + note }];
 }
 
-function findMissingChecks(before: RunEntries, after: RunEntries): readonly MissingEvidence[] {
-  const hasCheck = (name: string) => (run: RunEntry) => run.checks.some((item) => item.name === name);
-  const names = unique([...before, ...after].flatMap(({ checks }) => checks.map(({ name }) => name)));
-  const decided = new Map(after.map((run) => [run, getDecidedOutcomes(run)]));
-  return names.flatMap((what) => {
-    const undecided = after.filter(hasCheck(what)).filter((run) => decided.get(run)?.has(what) !== true);
-    if (undecided.length > 0) {
-      const why = `inconclusive in ${undecided.length} of ${formatCount(after.length, 'run')}`;
-      return [{ what, why }];
-    }
-    const why = explainAbsence(before, after, hasCheck(what));
-    if (why === undefined) return [];
-    return [{ what, why: mayBeRenamed(what, before, after) ? `${why}. ${RENAME_HINT}` : why }];
+function findUndecidedChecks(runs: RunEntries): readonly MissingEvidence[] {
+  const undecided = runs.flatMap((run) => {
+    const decided = getDecidedOutcomes(run);
+    return run.checks.filter(({ name }) => !decided.has(name));
   });
+  return [...groupBy(undecided, ({ name }) => name)].map(([what, { length }]) => ({
+    what,
+    why: `inconclusive in ${length} of ${formatCount(runs.length, 'run')}`,
+  }));
 }
 
-const RENAME_HINT = "If you renamed the check, put its old name under 'formerly' in the scenario.";
+/** These checks appear only in a run that has something to report. */
+const OCCASIONAL_CHECKS: readonly string[] = Object.values(BUILT_IN_CHECKS)
+  .filter((check) => check !== BUILT_IN_CHECKS.settled)
+  .map(({ name }) => name);
+
+/** Finds the checks and measures that a smaller fraction of the later runs has. They may exist only for some seeds. */
+export function findAbsentResults(before: RunEntries, after: RunEntries): readonly MissingEvidence[] {
+  return (['checks', 'measures'] as const).flatMap((of) => {
+    const group = (runs: RunEntries): ReadonlyMap<string, readonly Partial<EntryMeasure>[]> =>
+      groupBy(
+        runs.flatMap((run): readonly { name: string }[] => run[of]),
+        ({ name }) => name,
+      );
+    const later = group(after);
+    return [...group(before)].flatMap(([what, items]) => {
+      const count = later.get(what)?.length ?? 0;
+      const isOptional = of === 'checks' ? OCCASIONAL_CHECKS.includes(what) : items.at(-1)?.better === 'neither';
+      if (isOptional || count * before.length >= items.length * after.length) return [];
+      const why = `missing in ${after.length - count} of ${formatCount(after.length, 'run')}, although the baseline has it`;
+      return { what, why: of === 'checks' && mayBeRenamed(what, before, after) ? `${why}. ${RENAME_HINT}` : why };
+    });
+  });
+}
 
 /**
  * Returns true if a check was probably renamed: it is missing from the later runs, no check lists it under `formerly`,
@@ -92,38 +113,15 @@ function mayBeRenamed(name: string, before: RunEntries, after: RunEntries): bool
   return currentChecks.some((check) => !earlier.has(check.name));
 }
 
-/**
- * Returns an explanation if a smaller fraction of the later runs has a check or measure. Fractions are compared because
- * it may exist only for some seeds.
- */
-function explainAbsence(
-  before: RunEntries,
-  after: RunEntries,
-  hasItem: (run: RunEntry) => boolean,
-): string | undefined {
-  const [earlierCount, laterCount] = [before.filter(hasItem).length, after.filter(hasItem).length];
-  if (laterCount * before.length >= earlierCount * after.length) return undefined;
-  return `missing in ${after.length - laterCount} of ${formatCount(after.length, 'run')}, although the baseline has it`;
-}
-
-function findMissingMeasures(before: RunEntries, after: RunEntries, tolerance: number): readonly MissingEvidence[] {
-  const [earlier, later] = [groupMeasuresByName(before), groupMeasuresByName(after)];
-  return unique([...earlier.keys(), ...later.keys()]).flatMap((what) => {
-    const [from, to] = [earlier.get(what) ?? [], later.get(what) ?? []];
-    if ((to.at(-1) ?? from.at(-1))?.better === 'neither') return [];
-    const why =
-      explainAbsence(before, after, ({ measures }) => measures.some(({ name }) => name === what)) ??
-      explainInexact(from, to) ??
-      explainRerouteChange(from, to) ??
-      explainIncomparable(from, to, tolerance);
-    return why === undefined ? [] : [{ what, why }];
-  });
+/** Explains why the values of one measure cannot be compared, or returns undefined if they can. */
+export function explainMeasureGap(from: EntryMeasureList, to: EntryMeasureList, tolerance: number): string | undefined {
+  return explainInexact(from, to) ?? explainRerouteChange(from, to) ?? explainIncomparable(from, to, tolerance);
 }
 
 type EntryMeasureList = readonly EntryMeasure[];
 
 /** "Not converged" and "no reroute" are results too, although they have no value. */
-function hasResult(measure: EntryMeasure): boolean {
+export function hasResult(measure: EntryMeasure): boolean {
   const { status } = measure;
   return getComparableValue(measure) !== undefined || status === 'not-converged' || status === 'no-reroute';
 }

@@ -1,0 +1,236 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { gateBatch } from '../../../src/cli/run/output/batch-gate.ts';
+import { listDefinitions } from '../../../src/report/sections/definitions.ts';
+import { appendHistoryLines, serializeBatchRecord, serializeRun } from '../../../src/runner/history/history-file.ts';
+import { findHistory } from '../../../src/runner/history/read-history.ts';
+import { planScenario } from '../../../src/runner/read/read-plan.ts';
+import { readScenario } from '../../../src/scenario/read-scenario.ts';
+import { useTempDirectory } from '../../scratch.ts';
+import { countTrials, SEED } from '../simulated-rate.ts';
+import { makeBatchEntries } from './make-run-entries.ts';
+
+const LAB = `name: pair
+topology:
+  defaults: { kind: linux, image: chaos/linux }
+  nodes:
+    left: { exec: [ip address add 10.0.0.1/24 dev eth1] }
+    right: { exec: [ip address add 10.0.0.2/24 dev eth1] }
+  links:
+    - { endpoints: [left:eth1, right:eth1], vars: { chaos: { name: wire } } }
+    - { endpoints: [left:eth2, right:eth2], vars: { chaos: { name: spare } } }
+`;
+
+const formatScenario = ({ link, within, recovery, rate }) => `name: cut
+lab: lab.clab.yml
+probes: { ping: { icmp: { from: left, to: 10.0.0.2, rate: ${rate}/s } } }
+timeline: [{ id: cut, at: 'uniform(1s, 2s)', for: 2s, black-hole: { link: ${link} } }]
+recovery: ${recovery}s
+measure: { outage: { time: not ping.answered } }
+expect: [{ name: failover, back: ping.answered, of: cut.end, within: ${within}s }]
+`;
+
+/** The lab decides `outage` and `fails`. The rest is in the scenario file. An outage of 4.2 s is within the tolerance of 4 s. */
+const CHOICES = {
+  outage: [4, 2, 4.2, 4.6, 8],
+  fails: [false, true],
+  link: ['wire', 'spare'],
+  within: [2, 1],
+  recovery: [3, 4],
+  rate: [20, 50],
+};
+const INITIAL = Object.fromEntries(Object.entries(CHOICES).map(([key, [value]]) => [key, value]));
+const SEEDS = [1, 2, 3, 4, 5];
+
+/** The rule of docs/guides/gate.md. Returns the outcome of a night, and the baseline after it. */
+function applyRule(baseline, night) {
+  if (night.link !== baseline.link) return ['inconclusive', baseline];
+  const [isWorse, isBetter] = [night.outage > 1.1 * baseline.outage, night.outage < 0.9 * baseline.outage];
+  const isNewFailure = night.fails && !baseline.fails;
+  const isOther = night.within > baseline.within || night.seeds < baseline.seeds;
+  const isDoubtful = isBetter && (night.recovery !== baseline.recovery || night.rate !== baseline.rate);
+  const next = {
+    ...baseline,
+    fails: baseline.fails && night.fails,
+    ...(!isNewFailure && { within: night.within }),
+    ...(!isWorse && !isDoubtful && { recovery: night.recovery, rate: night.rate }),
+    ...(isBetter && !isDoubtful && { outage: night.outage }),
+  };
+  const doubt = isOther || isDoubtful || night.seeds < SEEDS.length ? 'inconclusive' : 'pass';
+  return [isWorse || isNewFailure ? 'fail' : doubt, isOther ? baseline : next];
+}
+
+/** The baseline starts with the accepted night, or else with the first one. Only an acceptance replaces a fixed baseline. */
+function predict(earlier, night, { fixed, requiresBaseline }) {
+  const isAccepted = earlier.includes(night.accepted);
+  const start = earlier.findIndex((each) => (isAccepted ? each === night.accepted : !each.requiresBaseline));
+  if (fixed !== undefined && (!isAccepted || night.accepted === fixed)) return applyRule(fixed, night)[0];
+  if (start < 0) return requiresBaseline ? 'inconclusive' : 'first';
+  return applyRule(
+    earlier.slice(start).reduce((baseline, each) => applyRule(baseline, each)[1]),
+    night,
+  )[0];
+}
+
+const edits = Object.entries(CHOICES).flatMap(([key, values]) => values.map((value) => ({ [key]: value })));
+const action = fc.oneof(
+  { weight: 6, arbitrary: fc.constantFrom(...edits) },
+  { weight: 4, arbitrary: fc.constantFrom('accept', 'revert', 'delete oldest') },
+  fc.constantFrom('keep only history', 'lose cache', 'lose shard', 'no gate'),
+);
+const jobs = fc.record({
+  mode: fc.constantFrom('history', 'history', 'fixed', 'required'),
+  nights: fc.array(fc.record({ target: fc.constantFrom('old', 'new'), actions: fc.array(action, { maxLength: 2 }) }), {
+    minLength: 2,
+    maxLength: 8,
+  }),
+});
+
+describe('the gate over several nights', () => {
+  const { path } = useTempDirectory();
+  const definitions = new Map();
+
+  async function define(files, seed) {
+    const text = formatScenario(files);
+    if (!definitions.has(text + seed)) {
+      writeFileSync(join(path(), 'lab.clab.yml'), LAB);
+      const { plan } = await planScenario(readScenario(text, join(path(), 'cut.yml')), { set: {}, seed });
+      definitions.set(text + seed, listDefinitions(plan));
+    }
+    return definitions.get(text + seed);
+  }
+
+  /** The runs come from shards, so they have started before their command, and are not in the order of their seeds. */
+  async function makeRuns(scenario, night, day) {
+    const outcome = night.fails ? 'fail' : 'pass';
+    const runs = makeBatchEntries(`night-${day}`, night.seeds, (seed) => night.outage + seed / 1000, {
+      scenario,
+      outcome,
+      invokedAt: getTime(day, 59),
+      checks: [{ name: 'failover', outcome }],
+      madeOf: { scenario: formatScenario(night) + night.accepted?.line, lab: `${night.outage} ${night.fails}` },
+      inputs: { files: {}, params: {}, topology: `night ${day}` },
+      accept: night.accepted?.line,
+    });
+    for (const run of runs)
+      Object.assign(run, { startedAt: getTime(day, 9 - run.seed), definitions: await define(night, run.seed) });
+    return runs;
+  }
+
+  const getTime = (day, minute) => new Date(Date.UTC(2026, 11, 1 + day, 2, minute)).toISOString();
+
+  function runGate(root, gate, runs, isGated) {
+    const invokedAt = gate.since;
+    const scenarios = [...new Set(runs.map(({ scenario }) => scenario))];
+    const notRun = scenarios
+      .filter((scenario) => !runs.some((run) => run.scenario === scenario && run.seed === 5))
+      .map((scenario) => ({ scenario, variant: [], seed: 5, invokedAt, reason: 'the shard is missing' }));
+    const checks = isGated ? gateBatch({ gate }, { runs, notRun, unreadable: [] }, root, findHistory(root)) : [];
+    const shared = new Set();
+    for (const { directory } of runs) mkdirSync(join(root, directory), { recursive: true });
+    appendHistoryLines(root, [
+      ...runs.flatMap((run) => serializeRun({ run, stamp: '' }, shared)),
+      ...checks.map((check) =>
+        serializeBatchRecord({
+          scenario: check.scenario,
+          invokedAt,
+          variants: [[]],
+          checks: [check],
+          distrusted: [],
+          gate,
+        }),
+      ),
+    ]);
+    return checks;
+  }
+
+  /** The scenario 'old' runs from a first night without edits. The scenario 'new' joins on the second night. */
+  async function checkJob({ mode, nights }) {
+    const root = mkdtempSync(join(path(), 'reports-'));
+    const remove = (name) => rmSync(join(root, name), { recursive: true, force: true });
+    const states = { old: { versions: [INITIAL], earlier: [] }, new: { versions: [INITIAL], earlier: [] } };
+    const directories = [];
+    for (const [day, { target, actions }] of [{ target: 'old', actions: [] }, ...nights].entries()) {
+      const { versions, earlier } = states[target];
+      for (const each of actions) {
+        if (typeof each === 'object') versions.push({ ...versions.at(-1), ...each });
+        if (each === 'revert' && versions.length > 1) versions.pop();
+        if (each === 'accept' && earlier.at(-1)?.line) versions.push({ ...versions.at(-1), accepted: earlier.at(-1) });
+        if (each === 'delete oldest') directories.splice(0, 1).forEach(remove);
+        if (each === 'keep only history') directories.splice(0).forEach(remove);
+        if (each === 'lose cache' && mode !== 'fixed') {
+          remove('history.ndjson');
+          for (const state of Object.values(states)) state.earlier.length = 0;
+        }
+      }
+      const isGated = !actions.includes('no gate');
+      const requiresBaseline = (mode === 'required' && day > 0 && isGated) || undefined;
+      const baseline = mode === 'fixed' && day > 0 ? `${root}@2026-12-01` : undefined;
+      const [tonight, runs] = [{}, []];
+      for (const name of day === 0 ? ['old'] : ['old', 'new']) {
+        const seeds = name === target && actions.includes('lose shard') ? 4 : 5;
+        tonight[name] = { ...states[name].versions.at(-1), seeds, requiresBaseline };
+        runs.push(...(await makeRuns(name, tonight[name], day)));
+      }
+      const checks = runGate(
+        root,
+        { since: getTime(day, 59), tolerance: 0.1, paths: [], baseline, requiresBaseline },
+        runs,
+        isGated,
+      );
+      assert.equal(checks.length, isGated ? Object.keys(tonight).length : 0);
+      for (const { scenario, outcome, reason } of checks) {
+        const night = tonight[scenario];
+        const fixed = mode === 'fixed' && scenario === 'old' ? states.old.earlier[0] : undefined;
+        const expected = predict(states[scenario].earlier, night, { fixed, requiresBaseline });
+        // A first night with a failed or missing run is red in any case.
+        const firstOutcomes = night.fails || night.seeds < 5 ? ['skipped', 'inconclusive'] : ['skipped'];
+        const message = `${scenario} on night ${day}: expected ${expected}, but got ${outcome}: ${reason}`;
+        assert.ok(expected === 'first' ? firstOutcomes.includes(outcome) : outcome === expected, message);
+        night.line = /accept: (\S+)$/.exec(reason)?.[1];
+      }
+      for (const [name, night] of Object.entries(tonight)) states[name].earlier.push(night);
+      directories.push(`night-${day}`);
+    }
+    remove('');
+    return states;
+  }
+
+  for (const [title, mode, target, ...actions] of [
+    ['keeps failing after a longer recovery', 'history', 'old', [{ outage: 8 }], [{ recovery: 4 }], []],
+    ['gates a scenario that a fixed baseline lacks', 'fixed', 'new', [], [{ outage: 8 }]],
+    ['keeps failing after the oldest runs are deleted', 'history', 'old', [{ outage: 8 }], ['delete oldest']],
+    [
+      'is inconclusive while a fault has another target',
+      'history',
+      'old',
+      [{ link: 'spare', outage: 2 }],
+      [],
+      ['revert'],
+    ],
+    ['passes equal values after a longer recovery', 'history', 'old', [{ recovery: 4 }]],
+    ['stays inconclusive after a required history is lost', 'required', 'old', ['lose cache'], [], ['accept']],
+  ]) {
+    it(title, () => checkJob({ mode, nights: actions.map((each) => ({ target, actions: each })) }));
+  }
+
+  it('accepts the reported regression, but not a larger one that comes with the line', async () => {
+    const nights = [[{ outage: 4.6 }], ['accept', { outage: 8 }], ['revert']].map((actions) => ({
+      target: 'old',
+      actions,
+    }));
+    const { old } = await checkJob({ mode: 'history', nights });
+    assert.deepEqual(
+      old.earlier.map(({ line }) => line !== undefined),
+      [false, true, true, false],
+    );
+  });
+
+  it('agrees with the rule in generated sequences', () =>
+    fc.assert(
+      fc.asyncProperty(jobs, async (job) => void (await checkJob(job))),
+      { seed: SEED, numRuns: countTrials(40) },
+    ));
+});
