@@ -30,7 +30,7 @@ export function compareRuns(before: RunEntries, after: RunEntries, { tolerance }
     });
   const pairs = [...laterGroups].flatMap(([key, later]) => {
     const earlier = earlierGroups.get(key);
-    return earlier === undefined ? [] : [compareScenario(toEarlierRuns(earlier), later, tolerance)];
+    return earlier === undefined ? [] : [compareScenario(toEarlierRuns(earlier, later), later, tolerance)];
   });
   const renames = findRenamedChecks([...before, ...after]);
   return {
@@ -53,10 +53,12 @@ export function groupRunsByScenario(runs: RunEntries): ReadonlyMap<string, RunEn
   );
 }
 
-function toEarlierRuns(runs: RunEntries): EarlierRuns {
+function toEarlierRuns(runs: RunEntries, later: RunEntries): EarlierRuns {
   const conclusive = runs.filter(isConclusive);
+  const newest = later.findLast(isConclusive) ?? later.at(-1)!;
+  const comparable = conclusive.map((run) => excludeRedefinedMeasures(run, newest));
   const seedCount = countSeeds(getNewestBatchRuns(runs));
-  return { runs, reference: getNewestBatchRuns(conclusive), seedCount, select: () => conclusive };
+  return { runs, reference: getNewestBatchRuns(conclusive), seedCount, select: () => comparable };
 }
 
 /** `testSignificance` evaluates the differences afterward. */
@@ -66,9 +68,7 @@ export function compareScenario(side: EarlierRuns, after: RunEntries, tolerance:
   const [earlier, later] = [deduplicateRuns(before), deduplicateRuns(after)];
   const earlierResultKeys = new Set(earlier.map(getResultKey));
   const laterRuns = new Set(after);
-  const newest = later.findLast(isConclusive) ?? later.at(-1)!;
-  const toComparable = memoize((run: RunEntry) => excludeRedefinedMeasures(run, newest));
-  const select: EarlierRuns['select'] = (of, name) => deduplicateRuns(side.select(of, name)).map(toComparable);
+  const select: EarlierRuns['select'] = (of, name) => deduplicateRuns(side.select(of, name));
   return {
     scenario: first?.scenario ?? '',
     variant: first?.variant ?? [],

@@ -77,12 +77,13 @@ export function collectSamples(runs: RunEntries): ReadonlyMap<string, readonly L
 
 /** Older versions accepted an edit or a new text value after one batch. An upgrade does not take that back. */
 function acceptOldEdits(levels: Map<string, Level>, edited: ReadonlySet<string>, batch: RunEntries): void {
+  for (const name of edited) levels.delete(`measure ${name}`);
   for (const [key, samples] of collectSamples(batch)) {
     const [level, { run, measure }] = [levels.get(key), samples.at(-1)!];
     if (level === undefined || measure === undefined) continue;
     const isReobserved =
       level.worse === undefined && listObservationEdits(measure.name, level.lastGood, run).length > 0;
-    if (edited.has(measure.name) || isReobserved) levels.delete(key);
+    if (isReobserved) levels.delete(key);
     else if (typeof measure.value === 'string') levels.set(key, startLevel([...level.first, ...samples]));
   }
 }

@@ -3,8 +3,10 @@ import { groupBy } from '../../collections/group-by.ts';
 import { formatMeasure } from '../../report/format-values.ts';
 import { TIMELINE } from '../../report/sections/definitions.ts';
 import { getNewestBatchRuns } from '../batches.ts';
+import { findEdits } from '../compare/changed-definitions.ts';
 import { compareScenario } from '../compare/compare.ts';
 import {
+  classifyCheckChange,
   formatDifferenceWithInterval,
   formatBeforeAfter,
   formatCheckChange,
@@ -51,78 +53,54 @@ export interface GateObjection extends GateFinding {
   readonly measure?: ComparedMeasure;
 }
 
-const UNREPEATABLE = {
-  what: 'runs',
-  why: 'the same scenario, seed and build gave a different run: this is a bug in chaos',
-};
-
 type Objection = Pick<GateObjection, 'kind' | 'why' | 'measure'>;
 
 /** Compares the tested runs with their baselines. Returns the most severe objection to each check and measure. */
 export function findObjections(subjects: readonly GateSubject[], tolerance: number): readonly GateObjection[] {
-  const parts = subjects.flatMap(({ tested, baseline }) => {
-    if (baseline === undefined) return [];
-    // Something that chaos does not record may have changed between two commands, so the last one also counts alone.
-    const last = tested.at(-1)!;
-    const newest =
-      last.batchId === undefined
-        ? tested.filter(({ invokedAt }) => invokedAt === last.invokedAt)
-        : getNewestBatchRuns(tested);
-    return (newest.length < tested.length ? [tested, newest] : [tested]).map((runs) => ({
-      runs,
-      baseline,
-      isWhole: runs === tested,
-    }));
-  });
-  const comparisons = testSignificance(
-    parts.map(({ runs, baseline }) => compareScenario(baseline, runs, tolerance)),
-    tolerance,
+  const parts = subjects.flatMap(({ tested, baseline }) =>
+    baseline ? listParts(tested).map((runs) => ({ runs, baseline, isWhole: runs === tested })) : [],
   );
-  const objections = parts.flatMap(({ runs, baseline, isWhole }, i): readonly GateObjection[] => {
-    const compared = comparisons[i]!;
-    const found = objectToResults(compared, baseline, runs, tolerance);
-    if (!isWhole)
-      return found.flatMap((each) =>
-        each.since ? { ...each, why: `in the last command of the batch: ${each.why}` } : [],
-      );
-    const { missing, unrepeatable } = compared;
-    const common = {
-      scenario: formatScenarioName(compared),
-      kind: 'suspect',
-      lastGood: baseline.reference.at(-1),
-    } as const;
-    const gaps = [...missing, ...(unrepeatable.length > 0 ? [UNREPEATABLE] : [])];
-    return [...gaps.map((gap) => ({ ...common, ...gap })), ...found];
+  const untested = parts.map(({ runs, baseline }) => compareScenario(baseline, runs, tolerance));
+  const objections = testSignificance(untested, tolerance).flatMap((compared, i): readonly GateObjection[] => {
+    const { runs, baseline, isWhole } = parts[i]!;
+    const found = objectToResults(compared, baseline, runs.filter(isConclusive), tolerance);
+    if (!isWhole) return found.flatMap((each) => (each.since ? { ...each, why: IN_LAST_COMMAND + each.why } : []));
+    const [scenario, lastGood] = [formatScenarioName(compared), baseline.reference.at(-1)];
+    const gaps = [...compared.missing, ...compared.unrepeatable.map(() => ({ what: 'runs', why: UNREPEATABLE }))];
+    return [...gaps.map((gap) => ({ ...gap, scenario, lastGood, kind: 'suspect' as const })), ...found];
   });
   const getRank = ({ kind }: GateObjection): number => MOST_SEVERE_FIRST.indexOf(kind);
-  const groups = groupBy(objections, ({ scenario, what, why }) =>
-    JSON.stringify([scenario, what === 'runs' ? why : what]),
-  );
+  const groups = groupBy(objections, ({ scenario, what, why }) => `${scenario}\0${what === 'runs' ? why : what}`);
   return [...groups.values()].map((group) => group.sort((a, b) => getRank(a) - getRank(b))[0]!);
+}
+
+/** Something that chaos does not record may have changed between two commands, so the last one also counts alone. */
+function listParts(runs: RunEntries): readonly RunEntries[] {
+  const { batchId, invokedAt } = runs.at(-1)!;
+  const last = batchId === undefined ? runs.filter((run) => run.invokedAt === invokedAt) : getNewestBatchRuns(runs);
+  return last.length < runs.length ? [runs, last] : [runs];
 }
 
 function objectToResults(
   compared: ComparedScenario,
-  { levels }: Baseline,
+  { levels, reference }: Baseline,
   runs: RunEntries,
   tolerance: number,
 ): readonly GateObjection[] {
-  const samples = collectSamples(runs.filter(isConclusive));
-  const hasOtherFaults = compared.missing.some(({ what }) => what === TIMELINE);
+  if (runs.length === 0) return [];
+  const samples = collectSamples(runs);
+  const edited = new Set(findEdits(reference, runs).map(({ what }) => what));
   return [...compared.checks, ...compared.measures].flatMap((item): GateObjection | [] => {
     const key = `${'unit' in item ? 'measure' : 'check'} ${item.name}`;
     const [level, batch] = [levels.get(key), samples.get(key)];
     const effect = level && batch && classifyBatch(level, batch, tolerance);
-    const objection =
-      'unit' in item
-        ? objectToMeasure(item, level, effect, tolerance)
-        : (findCheckObjection(item) ?? remarkOnCheck(item));
+    const objection = 'unit' in item ? objectToMeasure(item, level, effect, tolerance) : objectToCheck(item);
     if (objection === undefined) return [];
     const found = { ...objection, scenario: formatScenarioName(compared), what: item.name, lastGood: level?.lastGood };
-    if (hasOtherFaults) return found.kind === 'worse' ? { ...found, kind: 'suspect' } : found;
+    const isOtherExperiment = edited.has(TIMELINE) || ('unit' in item && edited.has(item.name));
+    if (isOtherExperiment) return found.kind === 'worse' ? { ...found, kind: 'suspect' } : found;
     if (found.kind !== 'worse' && (found.kind !== 'suspect' || effect?.type !== 'worse')) return found;
-    const since = (level?.worse?.[0]?.run ?? runs.at(-1)!).invokedAt;
-    return { ...found, since };
+    return { ...found, since: (level?.worse?.[0]?.run ?? runs.at(-1)!).invokedAt };
   });
 }
 
@@ -140,45 +118,28 @@ function objectToMeasure(
   if (effect?.type === 'doubtful') return { kind: 'suspect', why: `${formatBeforeAfter(measure)}, but ${effect.why}` };
   if (effect?.type === 'worse') {
     const drifted = { ...measure, before: level!.first.flatMap(({ value }) => value ?? []) };
-    return {
-      kind: 'suspect',
-      measure: drifted,
-      why: `${formatBeforeAfter(drifted)}: it has drifted beyond the tolerance`,
-    };
+    return { kind: 'suspect', measure: drifted, why: `it has drifted too far: ${formatBeforeAfter(drifted)}` };
   }
   const allowed = toAbsoluteTolerance(measure, tolerance);
   const why = `a change below its resolution (${formatMeasure({ value: resolution, unit })}) may not show`;
   return objection ?? (resolution > allowed ? { kind: 'coarse', why } : undefined);
 }
 
-function remarkOnCheck(check: ComparedCheck): Objection | undefined {
-  const { failed, known } = check.after;
-  return failed + known === 0
-    ? undefined
-    : { kind: failed > 0 ? 'still-failing' : 'expected', why: formatCheckChange(check) };
-}
-
-function findCheckObjection(check: ComparedCheck): Objection | undefined {
+function objectToCheck(check: ComparedCheck): Objection | undefined {
   const { before, after, judged, difference } = check;
-  // Expected failures do not fail the gate.
-  if (after.failed === 0) return undefined;
+  if (after.failed === 0) return after.known === 0 ? undefined : { kind: 'expected', why: formatCheckChange(check) };
   const failureText = `failed in ${after.failed} of ${formatCount(countCheckRuns(after), 'run')}`;
-  if (difference === null) {
-    return { kind: 'suspect', why: `${failureText}, and the baseline has no result for it` };
-  }
-  const baselineRunCount = countCheckRuns(before);
-  if (before.held === baselineRunCount) {
-    return {
-      kind: 'worse',
-      why: `${failureText}, but never in the baseline (${formatCount(baselineRunCount, 'run')})`,
-    };
-  }
-  const comparisonText = `${failureText}, and in ${baselineRunCount - before.held} of ${baselineRunCount} in the baseline`;
-  const isMoreFrequent = after.held * baselineRunCount < before.held * countCheckRuns(after);
-  if (isMoreFrequent && judged === 'moved') return { kind: 'worse', why: comparisonText };
-  const why = `${comparisonText}: too few runs to rule out chance; ${formatSeedsNeeded(check)}`;
-  if (isMoreFrequent) return { kind: 'suspect', why };
-  return judged === 'too-few' && before.held > 0 ? { kind: 'imprecise', why } : undefined;
+  if (difference === null) return { kind: 'suspect', why: `${failureText}, and the baseline has no result for it` };
+  const count = countCheckRuns(before);
+  const comparison =
+    before.held === count
+      ? `${failureText}, but never in the baseline (${formatCount(count, 'run')})`
+      : `${failureText}, and in ${count - before.held} of ${count} in the baseline`;
+  if (classifyCheckChange(check) === 'worse') return { kind: 'worse', why: comparison };
+  const why = `${comparison}: too few runs to rule out chance; ${formatSeedsNeeded(check)}`;
+  if (after.held * count < before.held * countCheckRuns(after)) return { kind: 'suspect', why };
+  if (judged === 'too-few' && before.held > 0) return { kind: 'imprecise', why };
+  return { kind: 'still-failing', why: formatCheckChange(check) };
 }
 
 function findMeasureObjection(
@@ -223,3 +184,5 @@ function findMeasureObjection(
 
 const DIRECTION_HINT = "Add 'better: lower', 'higher' or 'neither' to the measure.";
 const TEXT_VALUE_HINT = "Add 'better: neither' to the measure if any value is acceptable.";
+const IN_LAST_COMMAND = 'in the last command of the batch: ';
+const UNREPEATABLE = 'the same scenario, seed and build gave a different run: this is a bug in chaos';

@@ -138,13 +138,12 @@ function describeScenarios(
     const run = own.at(-1)!;
     const scenario = formatScenarioName(own[0]!);
     const found = problems.get(scenario) ?? problems.get(run.scenario) ?? [];
+    const goodRuns = unique(found.flatMap(({ lastGood }) => lastGood ?? []));
     return {
       scenario,
       baselineSince: baseline?.startedAt,
       isAccepted: run.accept === undefined ? undefined : acceptedAt !== undefined,
-      changed: unique(
-        unique(found.flatMap(({ lastGood }) => lastGood ?? [])).flatMap((good) => listChangedInputs(good, run)),
-      ),
+      changed: unique(goodRuns.flatMap((good) => listChangedInputs(good, run))),
       accept: found.length > 0 && own.every(isConclusive) ? findLine(run) : undefined,
     };
   });

@@ -147,6 +147,15 @@ describe('the gate after an edit of the scenario', () => {
     assert.deepEqual(listUnknown(old, await makeBatch(12, edited.replace('limit: 5s', 'limit: 6s'))), ['recovers']);
   });
 
+  it('keeps failing for a regression from before an upgrade, after an edit of a rate', async () => {
+    const toOld = (run) => ({ ...run, definitions: run.definitions.map(({ meaning: _, ...rest }) => rest) });
+    const worsen = (run) => ({ ...run, measures: [{ ...run.measures[0], value: 2 }] });
+    const before = [...(await makeBatch(10, SCENARIO)).map(toOld), ...(await makeBatch(11, SCENARIO)).map(worsen)];
+    const after = (await makeBatch(12, SCENARIO.replace('run: [echo', 'poll: 2s\n      run: [echo'))).map(worsen);
+    const [baseline, tested] = [before, after].map((runs) => ({ runs, notRun: [], unreadable: [] }));
+    assert.equal(evaluateGate(baseline, tested, { tolerance: 0.1 }).outcome, 'worse');
+  });
+
   describe("with a check that is marked as 'known' in the runs of an older version", () => {
     /** Gates the last batch. Each batch is the version of the scenario file, and the check's outcome in each run. */
     function gateLast(...batches: string[]): string[] {
