@@ -42,6 +42,8 @@ interface SeedGroup {
 const START_TOLERANCE_MS = 10;
 /** The seed changes the order in which nodes start. That shifts their timers by milliseconds, but not to another phase. */
 const TIME_TOLERANCE_MS = 20;
+/** Results that differ by more than this share are not the same, even if they are only one sample apart. */
+const MAX_TOLERANCE_RATIO = 0.1;
 const MAX_LINES = 3;
 
 /**
@@ -128,7 +130,7 @@ function describeOutcomes({ verdict, checks, measures, reached = [], faults }: R
 }
 
 function listReadings({ checks, measures, faults }: Report): readonly Reading[] {
-  return [
+  const results = [
     ...measures.map((measure) => ({ value: measure.value, tolerance: getTolerance(measure) })),
     ...checks.flatMap(({ budget }) =>
       budget.map(({ observed, unit, resolution }) => ({
@@ -136,9 +138,15 @@ function listReadings({ checks, measures, faults }: Report): readonly Reading[] 
         tolerance: Math.max(resolution, unit === 'ms' ? TIME_TOLERANCE_MS : 0),
       })),
     ),
-    // A step can also start at different times because it follows an action, or a step of random length.
-    ...faults.map(({ startMs }) => ({ value: startMs, tolerance: START_TOLERANCE_MS })),
   ].filter((reading): reading is Reading => typeof reading.value === 'number');
+  return [
+    ...results.map(({ value, tolerance }) => ({
+      value,
+      tolerance: Math.min(tolerance, MAX_TOLERANCE_RATIO * Math.abs(value)),
+    })),
+    // A step can also start at different times because it follows an action, or a step of random length.
+    ...faults.flatMap(({ startMs }) => (startMs === null ? [] : { value: startMs, tolerance: START_TOLERANCE_MS })),
+  ];
 }
 
 /** A short time may differ by only 1 %, because the table would otherwise show clearly different values. */

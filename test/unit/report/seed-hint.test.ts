@@ -89,6 +89,13 @@ describe('the hint about equal seeds', () => {
     assert.equal(findHint({ outage: 0.086, measure }, { outage: 0.094, measure }), undefined);
   });
 
+  it('is absent if values that are only a few samples long differ by one sample', () => {
+    const measure = { resolution: 0.01 };
+    assert.equal(findHint({ outage: 0.03, measure }, { outage: 0.04, measure }), undefined);
+    assert.equal(findHint({ recoveryMs: 30 }, { recoveryMs: 40 }), undefined);
+    assert.ok(findHint({ outage: 0.04, measure }, { outage: 0.04, measure }));
+  });
+
   it('lists the steps of all variants, and warns that they can overlap', () => {
     const fixedStarts = [{ step: 'cut', line: 9, suggestion: 'at: y' }];
     const [a, b] = [{ variant: ['variant=a'] }, { variant: ['variant=b'], startMs: 3000, fixedStarts }];
