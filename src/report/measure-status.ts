@@ -15,7 +15,22 @@ function inferStatusFromNotes({ value, notes }: ReportMeasure): MeasureStatus {
   return hasNote(' did not converge ') ? 'not-converged' : 'unknown';
 }
 
-/** Returns the value for statistics over several runs. A value from a partly observed window would look exact there. */
-export function getExactValue<T>({ value, status }: { readonly value: T; readonly status?: MeasureStatus }): T | null {
-  return status === 'partial' ? null : value;
+/**
+ * The only rule for which values count in statistics over several runs. A value from a partly observed window would look
+ * exact there. 'no-change' means that a fault did not disturb the traffic, which is a convergence time of 0 s.
+ */
+export function getExactValue<T>({
+  value,
+  status = 'exact',
+}: {
+  readonly value: T;
+  readonly status?: MeasureStatus;
+}): T | 0 | null {
+  if (status === 'no-change') return 0;
+  return status === 'exact' ? value : null;
+}
+
+/** Returns the unit of `getExactValue`. A report has no unit for a measure without a value. */
+export function getExactUnit({ unit, status }: { readonly unit: string; readonly status?: MeasureStatus }): string {
+  return status === 'no-change' ? 's' : unit;
 }

@@ -2,7 +2,7 @@ import { max, mean, median, min, sampleStandardDeviation } from 'simple-statisti
 import { isUsable } from '../../check/is-usable.ts';
 import { getClaims } from '../report-claims.ts';
 import { buildCurves, type CurveRun, type Curves } from '../curves/build-curves.ts';
-import { getExactValue, getMeasureStatus } from '../measure-status.ts';
+import { getExactUnit, getExactValue, getMeasureStatus } from '../measure-status.ts';
 import type { Report, ReportMeasure } from '../report.ts';
 import type { SeedHint } from './seed-hint.ts';
 
@@ -65,9 +65,11 @@ export function buildRunTable(
   let scenario: string | undefined;
   for (const report of reports) {
     scenario ??= report.run.scenario;
-    for (const { name, unit } of report.measures) if ((unitsByName.get(name) ?? '') === '') unitsByName.set(name, unit);
+    const curveRun = toCurveRun(report);
+    for (const { name, unit } of curveRun.measures)
+      if ((unitsByName.get(name) ?? '') === '') unitsByName.set(name, unit);
     partialRows.push(toRow(report, links[partialRows.length] ?? null, [...unitsByName.keys()]));
-    curveRuns.push(toCurveRun(report));
+    curveRuns.push(curveRun);
   }
   const measures = [...unitsByName].map(([name, unit]) => ({ name, unit }));
   // A later run can have measures that the earlier runs lack.
@@ -91,7 +93,8 @@ function toCurveRun(report: Report): CurveRun {
     identity: `${run.seed} ${digest}`,
     measures: measures.map((measure) => {
       const { name, unit, value } = measure;
-      return { name, unit, value, status: getMeasureStatus(measure) };
+      const status = getMeasureStatus(measure);
+      return { name, unit: getExactUnit({ unit, status }), value, status };
     }),
     ...(!isUsable(getClaims(report), 'pass') && { problem: 'invalid-run' }),
   };

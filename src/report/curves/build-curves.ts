@@ -1,6 +1,7 @@
 import type { MeasureStatus } from '../../check/result.ts';
 import { groupBy } from '../../collections/group-by.ts';
 import { maxOf, minOf } from '../../collections/lists.ts';
+import { getExactValue } from '../measure-status.ts';
 import type { ReportMeasure } from '../report.ts';
 import { CONFIDENCE } from './confidence-intervals.ts';
 import { estimateMean, estimatePercentage, type Estimate, type ExclusionReason, type Sample } from './estimate.ts';
@@ -89,7 +90,8 @@ function isText(all: readonly RunMeasure[]): boolean {
   return !all.some(hasMean) && all.some(({ value }) => value !== null);
 }
 
-function hasMean({ value }: RunMeasure): boolean {
+function hasMean(measure: RunMeasure): boolean {
+  const value = measure.value ?? getExactValue(measure);
   return typeof value === 'number' || typeof value === 'boolean';
 }
 
@@ -118,10 +120,10 @@ function readSample(run: CurveRun, name: string, example: RunMeasure | undefined
   if (run.problem !== undefined) return run.problem;
   const measure = run.measures.find((candidate) => candidate.name === name);
   if (measure === undefined) return 'not-measured';
-  const { value, unit, status } = measure;
-  if (status !== 'exact') return status;
-  if (value === null) return 'unknown';
-  if (typeof value === 'string' || typeof value !== typeof example?.value || unit !== example?.unit)
+  const { unit, status } = measure;
+  const value = getExactValue(measure);
+  if (value === null) return status === 'exact' || status === 'no-change' ? 'unknown' : status;
+  if (typeof value === 'string' || typeof value !== typeof (example?.value ?? 0) || unit !== example?.unit)
     return 'other-type';
   if (typeof value === 'boolean') return value ? 100 : 0;
   return Number.isFinite(value) ? value : 'unknown';

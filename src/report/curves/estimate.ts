@@ -5,7 +5,12 @@ import { computeMeanInterval, computeWilsonInterval, type ConfidenceInterval } f
 
 /** Why a run contributes no value to a mean. */
 export type ExclusionReason =
-  Exclude<MeasureStatus, 'exact'> | 'invalid-run' | 'no-report' | 'duplicate-run' | 'not-measured' | 'other-type';
+  | Exclude<MeasureStatus, 'exact' | 'no-change'>
+  | 'invalid-run'
+  | 'no-report'
+  | 'duplicate-run'
+  | 'not-measured'
+  | 'other-type';
 
 /** The value of a measure in one run, or the reason why it has none. */
 export type Sample = number | ExclusionReason;

@@ -7,7 +7,6 @@ import { countExcluded, type Estimate, type ExclusionReason } from './estimate.t
 const EXCLUSION_LABELS: Readonly<Record<ExclusionReason, string>> = {
   partial: 'cut off or incomplete',
   unknown: 'unknown',
-  'no-change': 'with no change seen',
   'no-reroute': 'not rerouted',
   'not-converged': 'not converged',
   'invalid-run': 'invalid',

@@ -89,12 +89,11 @@ describe('the curves of a sweep', () => {
     const missing = ['a=1', 'a=2'].map((assignment) => ({ file: 'swept.yml', variant: [assignment] }));
     const { curves } = buildRunTable([...reports, spoiled, reports[0]], [], missing);
     const [first, second] = curves.measures[0].estimates;
-    assert.deepEqual([curves.cells[0].runs, first.n, first.mean], [14, 2, 5]);
+    assert.deepEqual([curves.cells[0].runs, first.n, first.mean], [14, 3, 10 / 3]);
     assert.deepEqual(first.excluded, {
       unknown: 2,
       partial: 2,
       'not-converged': 1,
-      'no-change': 1,
       'other-type': 2,
       'not-measured': 1,
       'invalid-run': 1,
@@ -102,6 +101,22 @@ describe('the curves of a sweep', () => {
       'no-report': 1,
     });
     assert.deepEqual([second.mean, second.interval, second.excluded], [null, 'no-values', { 'no-report': 1 }]);
+  });
+
+  it('count a convergence without a change as 0 s, like the table', () => {
+    const unchanged = { value: null, unit: '', status: 'no-change' };
+    for (const [other, expected] of [
+      [4, 4],
+      [unchanged, 0],
+    ]) {
+      const { curves, rows, measures } = buildRunTable([
+        makeReport(['a=1'], { outage: unchanged }),
+        makeReport(['a=2'], { outage: other }),
+      ]);
+      const [{ unit, estimates }] = curves.measures;
+      assert.deepEqual([unit, ...estimates.map(({ mean }) => mean)], ['s', 0, expected]);
+      assert.deepEqual([measures[0].unit, ...rows.flatMap(({ values }) => values)], ['s', 0, expected]);
+    }
   });
 
   it('give no interval for one run, or for equal values', () => {
