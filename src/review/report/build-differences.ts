@@ -22,7 +22,7 @@ import {
   type ReportedTimeline,
   type ReviewFindings,
 } from './review-report.ts';
-import { describeCase, describeDifference } from './sentences.ts';
+import { describeCase, describeDifference, describeResolution } from './sentences.ts';
 
 /** Writes a scenario into the review's directory, and returns its file name. */
 export type SaveScenario = (name: string, side: Side, draft: ScenarioDraft, about: string) => string;
@@ -124,12 +124,12 @@ function listOpenQuestions(
       : '';
   const [suspect] = differences.filter(({ change }) => change !== 'better').sort(compareEffects);
   const more = gaps.length > 1 ? ` (and ${formatCount(gaps.length - 1, 'similar problem')})` : '';
+  const doubt =
+    suspect?.isUnresolved === true
+      ? `Its ${describeResolution(suspect.of)} can explain that. Probe or poll more often, or raise --tolerance.`
+      : `${formatCount(roundCount, 'round')} did not rule out chance.${advice}`;
   return [
-    ...(suspect === undefined
-      ? []
-      : [
-          `${describeEffect(scheduled, suspect, timing)} ${formatCount(roundCount, 'round')} did not rule out chance.${advice}`,
-        ]),
+    ...(suspect === undefined ? [] : [`${describeEffect(scheduled, suspect, timing)} ${doubt}`]),
     ...gaps
       .slice(0, isFinished(scheduled) ? 1 : 0)
       .map((gap) => `${describeCase(scheduled)}, ${gap.replace(/\.$/u, '')}${more}.`),

@@ -3,10 +3,10 @@ import { maxOf, minOf, unique } from '../../collections/lists.ts';
 import { formatMs } from '../../report/format-values.ts';
 import { getIndicatorKey } from '../lab/indicators.ts';
 import type { Review, ReviewSetup } from '../review.ts';
-import { getToleratedOutageMs } from '../sampling/judge.ts';
-import type { CaseSample } from '../sampling/sample.ts';
+import { getToleratedOutageMs, toBadness } from '../sampling/judge.ts';
+import { getValue, listReviewedValues, type CaseSample } from '../sampling/sample.ts';
 import { abbreviate } from './list-changes.ts';
-import { formatOutage } from './sentences.ts';
+import { describeResolution, formatOutage } from './sentences.ts';
 
 /** Says how far a review got before it ended early. */
 export function describeProgress({ cases }: Review): readonly string[] {
@@ -51,11 +51,21 @@ export function describeCoverage(
       listFailing(samples.old).includes(check) ? `${check} (${id})` : [],
     ),
   );
+  const coarse = cases.flatMap(({ scenario, reviewCase: { id, samples } }) =>
+    listReviewedValues(scenario === undefined ? [] : [...samples.old, ...samples.new]).flatMap((of) => {
+      const worst = maxOf(
+        samples.old.flatMap((sample) => getValue(sample, of) ?? []).map((value) => toBadness(value, of)),
+      );
+      const isCoarse = of.type === 'measure' && of.resolution > settings.tolerance * Math.abs(worst);
+      return isCoarse ? `${of.subject} (${id}, ${describeResolution(of)})` : [];
+    }),
+  );
   const sentences = [
     rounds.length > 0 &&
       `Tried ${formatCount(rounds.length, 'failure')}${rounds.length > 1 ? ', each' : ''} ${moments}. A failure lasts ${formatOutage(timing.holdMs)}, and the recovery is observed for ${formatOutage(timing.recoveryMs)}.`,
     followed.length > 0 && `Observed ${abbreviate([...flows, ...services])}.`,
     scenarios.length > 0 && `Also compared the checks and measures of ${abbreviate(scenarios)}.`,
+    coarse.length > 0 && `A change above the tolerance can go unnoticed in ${abbreviate(coarse)}.`,
     unfollowed.length > 0 &&
       `Left out during failures, because it already happens without one${topologies.old === undefined ? '' : ' in at least one of the labs'}: ${abbreviate(unfollowed.map(getIndicatorKey))}.`,
     failing.length > 0 && `Both labs fail ${abbreviate(failing)}.`,

@@ -15,6 +15,10 @@ export function formatOutage(ms: number): string {
   return `${formatDecimal(ms / 1000, ms >= 10_000 ? 0 : ms >= 1000 ? 1 : 2)} s`;
 }
 
+export function describeResolution({ resolution, unit = '' }: ReviewedValue): string {
+  return `resolution of ${formatMeasure({ value: resolution, unit })}`;
+}
+
 /** Returns the start of a sentence about a case, such as 'When link core fails silently'. */
 export function describeCase({ failure, scenario }: ScheduledCase, phase?: ReviewedValue['phase']): string {
   if (scenario !== undefined) return `In scenario ${scenario.label}`;

@@ -1,4 +1,5 @@
 import { maxOf, minOf, sumBy, unique } from '../../collections/lists.ts';
+import { classifyDifference, type DifferenceClass } from '../../history/statistics/difference.ts';
 import {
   getEstimatedValue,
   getValue,
@@ -40,6 +41,8 @@ export interface ValueDifference {
   readonly isConfirmed: boolean;
   /** Set if only the estimates differ. */
   readonly isEstimated?: true;
+  /** Set if the resolution of a measure can explain the difference. It is then never confirmed. */
+  readonly isUnresolved?: true;
 }
 
 export interface CaseJudgement {
@@ -76,7 +79,7 @@ export function getMaxPValue(cases: readonly ReviewCase[], tolerance: number): n
         all.map((sample) => getEstimatedValue(sample, of)),
         of,
       );
-      return samples.old.length === 0 || maxOf(values) > getToleratedLimit(minOf(values), of, tolerance);
+      return samples.old.length === 0 || classifyRise(minOf(values), maxOf(values), of, tolerance) === 'higher';
     }).length;
   });
   return Math.min(MAX_P_VALUE, FAMILY_ERROR_RATE / (TESTS_PER_VALUE * valueCount));
@@ -99,7 +102,21 @@ function countNeededSamples(maxPValue: number): number {
   return count;
 }
 
-/** Returns the highest value that does not differ from this one. */
+/**
+ * Applies the shared rule for a difference. The tolerance of an outage has a floor that covers its resolution. chaos
+ * chooses the rate of hundreds of flows, and one packet more in any of them would otherwise leave a review open.
+ */
+function classifyRise(low: number, high: number, of: ReviewedValue, tolerance: number): DifferenceClass {
+  if (high <= low) return 'same';
+  return classifyDifference(
+    high - low,
+    of.type === 'measure'
+      ? { tolerance: tolerance * Math.abs(low), resolution: of.resolution }
+      : { tolerance: getToleratedLimit(low, of, tolerance) - low, resolution: 0 },
+  );
+}
+
+/** Returns the highest value of a single sample that agrees with this one. */
 export function getToleratedLimit(value: number, of: ReviewedValue, tolerance: number): number {
   const least = of.type === 'outage' ? getToleratedOutageMs(of.resolution) : RESOLUTIONS_PER_DIFFERENCE * of.resolution;
   return value + Math.max(least, tolerance * Math.abs(value));
@@ -184,9 +201,13 @@ function compareWorstCases(
   const hasRisen = newWorst > oldWorst;
   const [high, low] = hasRisen ? [newValues, oldValues] : [oldValues, newValues];
   const lowWorst = Math.min(oldWorst, newWorst);
-  if (Math.max(oldWorst, newWorst) <= getToleratedLimit(lowWorst, of, tolerance)) return undefined;
-  if (of.better === 'role' && !hasRisen) return undefined;
-  const exceeding = high.filter((value) => value > lowWorst + of.resolution).length;
+  const highWorst = Math.max(oldWorst, newWorst);
+  const rise = classifyRise(lowWorst, highWorst, of, tolerance);
+  if (rise === 'same' || (of.better === 'role' && !hasRisen)) return undefined;
+  // The worst cases of equal labs are often a sample or two apart. So little counts only if every round shows it.
+  if (highWorst <= getToleratedLimit(lowWorst, of, tolerance) && minOf(high) <= lowWorst) return undefined;
+  const isUnresolved = rise === 'unresolved';
+  const exceeding = high.filter((value) => value > lowWorst + (isUnresolved ? 0 : of.resolution)).length;
   const pValue = computeExceedancePValue(exceeding, high.length, low.length);
   const isPredicted = predicted?.risesByKey.get(of.key) === hasRisen;
   const isSeparated = exceeding === high.length && !values.old.includes(null) && !values.new.includes(null);
@@ -197,9 +218,10 @@ function compareWorstCases(
     old: toBadness(oldWorst, of),
     new: toBadness(newWorst, of),
     hasRisen,
-    ...(isSeparated && { gap: [lowWorst, minOf(high)] }),
+    ...(isUnresolved && { isUnresolved }),
+    ...(isSeparated && !isUnresolved && { gap: [lowWorst, minOf(high)] }),
     pValue: isPredicted ? predicted.pValue : pValue,
-    isConfirmed: isPredicted || pValue <= maxPValue,
+    isConfirmed: !isUnresolved && (isPredicted || pValue <= maxPValue),
   };
 }
 
@@ -219,7 +241,9 @@ export function planRounds(
   const suspects = differences.filter(({ change }) => change !== 'better');
   if (suspects.some(({ isConfirmed }) => isConfirmed)) return rounds;
   const needed = countNeededSamples(maxPValue);
-  const limit = Math.max(gaps.length > 0 ? 2 * minSamples : 0, suspects.length > 0 ? MAX_ROUNDS : 0);
+  // More rounds can show that an unresolved difference is due to chance, but they cannot resolve it.
+  const isOpen = suspects.some(({ isUnresolved, pValue }) => isUnresolved !== true || pValue > maxPValue);
+  const limit = Math.max(gaps.length > 0 ? 2 * minSamples : 0, isOpen ? MAX_ROUNDS : 0);
   const next = rounds < FIRST_FOLLOW_UP ? FIRST_FOLLOW_UP : rounds < needed ? needed : rounds + EXTRA_ROUNDS;
   return Math.max(rounds, Math.min(next, limit));
 }

@@ -80,10 +80,14 @@ export function getEstimatedValue(sample: CaseSample, of: ReviewedValue): number
   return value === null ? null : Math.max(value, sample.estimates?.get(of.key)?.value ?? -Infinity);
 }
 
-/** Lists the values that have a reading or an estimate in any of these samples. */
+/** Lists the values that have a reading or an estimate in any of these samples, each measure with its coarsest resolution. */
 export function listReviewedValues(samples: readonly CaseSample[]): readonly ReviewedValue[] {
   const all = samples.flatMap(({ readings, estimates }) => [...readings.values(), ...(estimates?.values() ?? [])]);
-  return [...new Map(all.map(({ of }) => [of.key, of])).values()];
+  const byKey = new Map<string, ReviewedValue>();
+  for (const { of } of all) {
+    if (of.type !== 'measure' || of.resolution >= (byKey.get(of.key)?.resolution ?? 0)) byKey.set(of.key, of);
+  }
+  return [...byKey.values()];
 }
 
 export function toReadings(readings: readonly ValueReading[]): CaseSample['readings'] {

@@ -1,4 +1,5 @@
 import { maxOf, sumBy } from '../../collections/lists.ts';
+import { getExactUnit, getExactValue, getMeasureStatus } from '../../report/measure-status.ts';
 import type { Report, ReportCheck, ReportMeasure } from '../../report/report.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import type { ScenarioDraft, YamlSection } from '../review-runner.ts';
@@ -50,13 +51,12 @@ function readViolation({ name, outcome, violations, budget }: ReportCheck): read
 }
 
 function readMeasure(measure: ReportMeasure): ValueReading {
-  const { name, value, unit, better, resolution, notes, answered = 0 } = measure;
+  const { name, value, unit, better, resolution, notes } = measure;
   const subject = `the measure ${name}`;
-  // A latency always describes only the answered packets.
-  const status = measure.status === 'partial' && answered > 0 ? 'exact' : (measure.status ?? 'exact');
+  const status = getMeasureStatus(measure);
   // A result such as 'not converged' is compared like a text.
   const text =
-    status === 'unknown' || status === 'partial' ? null : status === 'exact' ? value : status.replace('-', ' ');
+    status === 'not-converged' || status === 'no-reroute' ? status.replace('-', ' ') : getExactValue({ value, status });
   if (text !== null && typeof text !== 'number') {
     return { of: { ...createEvent(subject, String(text)), better: 'role' }, value: 1 };
   }
@@ -69,7 +69,7 @@ function readMeasure(measure: ReportMeasure): ValueReading {
       problem: '',
       better: better ?? 'neither',
       resolution: resolution ?? 0,
-      unit,
+      unit: getExactUnit({ unit, status }),
     },
     value: text,
     ...(notes[0] !== undefined && { detail: notes[0] }),

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { createRandomStream, uniform } from '../../../src/fault/random.ts';
 import { equalCostLab, LINKS, routedLab, runModeledReview } from './modeled-review.ts';
 
 const only = (failure: string, outage) => (each, chance, startsFromBoot) =>
@@ -499,6 +500,41 @@ describe('a review of two labs', () => {
       assert.ok(report.coverage.includes('Both labs fail the check "up" (scenario mine).'));
     });
 
+    describe('whose measure has a resolution of 0.5 s', () => {
+      const coarse = (getValue) => ({
+        report: (...args) =>
+          measuring({ value: getValue(), unit: 's', better: 'lower', resolution: 0.5 }).report(...args),
+      });
+      const review = (before, after) =>
+        runModeledReview(
+          { old: coarse(before), new: coarse(after) },
+          { scenarios, tolerance: 0.1, kinds: ['node-stop'] },
+        );
+
+      for (const [value, outcome, rounds, text] of [
+        [0.8, 'pass', 2, /no difference/],
+        [1, 'pass', 2, /unnoticed in the measure m \(scenario mine, resolution of 500 ms\)/],
+        [1.1, 'pass', 2, /no difference/],
+        [1.2, 'inconclusive', 7, /now 1.2 s instead of 1 s\. Its resolution of 500 ms can explain that/],
+        [1.7, 'fail', 4, /1 regression/],
+      ] as const) {
+        it(`gives "${outcome}" if it goes from 1 s to ${value} s`, async () => {
+          const { report, countSamples } = await review(
+            () => 1,
+            () => value,
+          );
+          assert.deepEqual([report.outcome, countSamples('scenario mine')], [outcome, rounds]);
+          assert.match([report.headline, ...report.coverage].join(), text);
+        });
+      }
+
+      it('passes equal labs whose values are a sample apart by chance', async () => {
+        const random = createRandomStream(1, 'samples');
+        const getValue = () => (uniform(random) < 0.5 ? 1 : 1.5);
+        for (let i = 0; i < 20; i++) assert.equal((await review(getValue, getValue)).report.outcome, 'pass');
+      });
+    });
+
     it('reports a state that is no longer reached', async () => {
       const [old, next] = ['reached', 'not-reached'].map((outcome) =>
         reporting({ reached: [{ name: 'up', outcome }] }),
@@ -520,10 +556,24 @@ describe('a review of two labs', () => {
       ['another text', { value: 'r1' }, { value: 'r2' }, 'fail', /the measure m is now r2/],
       [
         'the latency of a probe that lost packets',
-        { value: 2, better: 'lower', status: 'partial', answered: 0.9 },
+        { value: 2, better: 'lower', status: 'exact', answered: 0.9 },
         { value: 9 },
         'fail',
         /now 9 instead of 2/,
+      ],
+      [
+        'a partly observed latency',
+        { value: 2, better: 'lower', answered: 0.9 },
+        { status: 'partial' },
+        'inconclusive',
+        /^$/,
+      ],
+      [
+        'a convergence that no longer loses packets',
+        { value: 2, unit: 's', better: 'lower' },
+        { value: null, unit: '', status: 'no-change' },
+        'pass',
+        /now 0 m?s instead of 2 s/,
       ],
       ['a lower bound', { value: 2, better: 'lower' }, { status: 'partial' }, 'inconclusive', /^$/],
     ] as const) {
