@@ -38,7 +38,7 @@ export function readChanges(
     ...listUnsampledEnd(path, logged, timing, log),
   ];
   const changes = log.countsWaits === true ? withWaitsAsFailures(completed, path, timing, window) : completed;
-  const inFlightFromNs = findInFlightStartNs(changes, timing, window, log);
+  const inFlightFromNs = findInFlightStartNs(path, changes, timing, window, log);
   return changes.map((change) =>
     change.atNs >= inFlightFromNs && change.atNs > window.fromNs
       ? { ...change, latestNs: Math.max(change.latestNs, window.toNs) }
@@ -156,6 +156,7 @@ function readSampledChanges(path: string, window: TimeSpan, reachNs: number, log
  * is in flight can be dropped by a fault that starts there, or be answered only because a fault ends there.
  */
 function findInFlightStartNs(
+  path: string,
   changes: readonly SignalChange[],
   { probe, average, resolutionNs }: SignalTiming,
   { toNs }: TimeSpan,
@@ -163,7 +164,9 @@ function findInFlightStartNs(
 ): number {
   const boundary = findFaultBoundaryAt(times, toNs);
   if (probe === undefined || boundary === undefined) return Infinity;
-  const { fromNs = [], values = [] } = probe.answered ?? histories.get(`${probe.id}.ok`) ?? {};
+  // Each pair of a matrix has its own packets.
+  const results = probe.answered ?? histories.get(path.endsWith(']') ? path : `${probe.id}.ok`);
+  const { fromNs = [], values = [] } = results ?? {};
   const index = findLastChangeIndex(fromNs, toNs - 1);
   const changedNs = fromNs[index] ?? -Infinity;
   const isInFlight = values[index] === (boundary.edge === 'end') && changedNs >= toNs - probe.timeoutNs;

@@ -16,6 +16,8 @@ export interface Indicator {
   /** Set for a flow of large packets. */
   readonly packetBytes?: number | undefined;
   readonly signal: string;
+  /** The expression from which the signal is derived, if that reads flows. */
+  readonly definition?: string | undefined;
   /** The rest of the condition after the signal, such as '>= 1'. Absent if the signal itself must be true. */
   readonly comparison?: string;
   readonly resolutionMs: number;

@@ -82,6 +82,7 @@ function listDatabaseIndicators(
       problem: `unreachable from ${name}`,
       nodes: [name],
       signal: `database.reachable${i + 1}`,
+      definition: derived[`reachable${i + 1}`],
     })),
   ];
 }

@@ -9,10 +9,14 @@ import {
   type SampledReading,
 } from '../sampling/assess-failures.ts';
 import { explainUnconfirmed } from '../sampling/boot-check.ts';
+import { getViolatedMs } from '../sampling/sample.ts';
 import type { ScheduledCase } from '../sampling/scheduled-case.ts';
 import type { SaveScenario } from './build-differences.ts';
 import { toReportedValue, type AuditedFailure, type ReviewFindings } from './review-report.ts';
 import { describeCase, describeDuration, formatOutage, measureOverrunMs } from './sentences.ts';
+
+/** The scenario of a finding allows this share of its outage, so that it fails. */
+const LIMIT_RATIO = 0.9;
 
 /** Ranks the failures of one lab by the outage that they cause. */
 export function buildAudit(
@@ -126,7 +130,9 @@ function toAuditedFailure(
       ? save(
           `failure-${number}`,
           'new',
-          scheduled.reviewCase.draftScenario('new', worst.sample, [{ of: worst.of, limit: Infinity }]),
+          scheduled.reviewCase.draftScenario('new', worst.sample, [
+            { of: worst.of, limit: LIMIT_RATIO * getViolatedMs(worst) },
+          ]),
           sentence,
         )
       : null,

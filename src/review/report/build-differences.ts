@@ -14,7 +14,7 @@ import {
   type ValueDifference,
 } from '../sampling/judge.ts';
 import { STEADY_MS } from '../sampling/lab-experiment.ts';
-import type { CaseSample, ReviewedValue } from '../sampling/sample.ts';
+import { getViolatedMs, type CaseSample, type ReviewCase } from '../sampling/sample.ts';
 import { mapSides, type PerSide, type Side } from '../sides.ts';
 import {
   toReportedValue,
@@ -69,7 +69,7 @@ export function buildDifferences(
       const limits = effects
         .filter(({ change }) => change === main.change)
         .slice(0, MAX_TIMELINE_ROWS)
-        .map(({ of, ...values }) => ({ of, limit: getLimit(of, values, review.settings.tolerance) }));
+        .map((effect) => ({ of: effect.of, limit: getLimit(effect, reviewCase, review.settings.tolerance) }));
       const sides = { ...((failure === undefined || existsOn(failure, 'old')) && { old: '-old' }), new: '' };
       return {
         number: index + 1,
@@ -170,9 +170,13 @@ function compareEffects(a: ValueDifference, b: ValueDifference): number {
 }
 
 /** Returns a limit that the better side meets and the other side exceeds. */
-function getLimit(of: ReviewedValue, values: Record<Side, number>, tolerance: number): number {
+function getLimit({ of, ...values }: ValueDifference, { samples }: ReviewCase, tolerance: number): number {
   const [low, high] = [Math.min(values.old, values.new), Math.max(values.old, values.new)];
-  return Math.min(getToleratedLimit(low, of, tolerance), (low + high) / 2);
+  const permanent =
+    high === Infinity ? findWorstSample([...samples.old, ...samples.new], of)?.readings.get(of.key) : undefined;
+  const highest = permanent === undefined ? high : getViolatedMs(permanent);
+  // The reference for a new failure can be as long as the failure itself.
+  return Math.min(getToleratedLimit(low, of, tolerance), ((low < highest ? low : 0) + highest) / 2);
 }
 
 function buildTimeline(

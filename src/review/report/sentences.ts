@@ -38,7 +38,7 @@ export function describeDuration(
   overrunMs = 0,
 ): string {
   if (ms !== Infinity) return `for ${formatOutage(ms)}`;
-  if (phase === 'recovery') return `for more than ${formatOutage(timing.recoveryMs)}`;
+  if (phase === 'recovery') return `even ${formatOutage(timing.recoveryMs)} later`;
   if (failure === undefined) return 'all the time';
   const [first, second] = failure.parts;
   const end = second === undefined ? `the ${first?.element.type} recovers` : 'both recover';

@@ -11,16 +11,11 @@ import { replayInventory, STATE_OBSERVER, SURVEY_OBSERVERS, type LabSurvey } fro
 import type { ReviewTiming } from '../lab/timing.ts';
 import type { ReviewRun, ScenarioDraft, YamlSection } from '../review-runner.ts';
 import type { Side } from '../sides.ts';
-import {
-  createUnreadySample,
-  IN_FLIGHT_MS,
-  readChecks,
-  readOutage,
-  readUnusableRun,
-  toOutageValue,
-} from './read-run.ts';
+import { readOutage, toOutageValue } from './read-outage.ts';
+import { createUnreadySample, readChecks, readUnusableRun } from './read-run.ts';
 import {
   createEvent,
+  getViolatedMs,
   toReadings,
   type ValueReading,
   type SampleContent,
@@ -32,8 +27,9 @@ import {
 export const STEADY_MS = 20_000;
 /** Before a failure, the lab must have been healthy and unchanged for this long. */
 const QUIET_MS = 3000;
-const FAILURE_START_MS = QUIET_MS + IN_FLIGHT_MS;
-/** Probes need this time after the last window to learn the fate of their packets. */
+/** The pause keeps the failure from dropping a packet of the quiet time. */
+const FAILURE_START_MS = QUIET_MS + 1500;
+/** Probes need this time after the last window to learn the fate of their packets. It also shows whether an outage continues. */
 const TAIL_MS = 3000;
 /** The time until a booted router is reachable varies by one or two retransmission intervals of 5 s. */
 const BOOT_RESOLUTION_MS = 4500;
@@ -111,14 +107,13 @@ export class LabExperiment {
   }
 
   #draftChecks(limits: readonly ValueLimit[]): readonly YamlSection[] {
-    const { holdMs, recoveryMs } = this.#timing;
+    const { recoveryMs } = this.#timing;
     const windows = {
       steady: `run.start .. run.start + ${toDuration(STEADY_MS)}`,
       failure: 'failure',
       recovery: `failure.end .. failure.end + ${toDuration(recoveryMs)}`,
       run: 'run',
     };
-    const longestMs = { steady: STEADY_MS, failure: holdMs, recovery: recoveryMs, run: Infinity };
     return limits.flatMap(({ of, limit }): YamlSection[] => {
       if (of.key === NOT_RESTORED.key) {
         return [{ name: 'the lab returns to its initial state', that: this.#initialState, at: 'run.end' }];
@@ -127,7 +122,7 @@ export class LabExperiment {
         (each) => of.indicator && getIndicatorKey(each) === getIndicatorKey(of.indicator),
       );
       if (indicator === undefined) return [];
-      const limitMs = Math.ceil(Math.min(limit, longestMs[of.phase] - 2 * IN_FLIGHT_MS));
+      const limitMs = Math.ceil(limit);
       const when = { steady: '', failure: ' during the failure', recovery: ' after the failure', run: '' }[of.phase];
       const claim = of.phase === 'steady' ? `not ${of.problem}` : `${of.problem} for at most ${formatMs(limitMs)}`;
       const check = { name: `${of.subject} is ${claim}${when}`, always: formatCondition(indicator) };
@@ -213,7 +208,10 @@ export class LabExperiment {
     const window = { phase: 'steady', fromMs: 0, toMs: QUIET_MS, originMs: 0 } as const;
     const reading = this.#indicators
       .flatMap((indicator) => readOutage(signals, indicator, window) ?? [])
-      .find(({ of, value }) => of.indicator?.backgroundRatio === undefined || !Number.isFinite(value));
+      .find(
+        (each) =>
+          each.of.indicator?.backgroundRatio === undefined || each.value === null || getViolatedMs(each) >= QUIET_MS,
+      );
     if (reading !== undefined) {
       return `${reading.of.subject} was ${reading.value === null ? 'unknown' : reading.of.problem} before the failure`;
     }

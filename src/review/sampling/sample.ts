@@ -1,3 +1,4 @@
+import { sumBy } from '../../collections/lists.ts';
 import type { Indicator } from '../lab/indicators.ts';
 import type { ReviewRun, ScenarioDraft } from '../review-runner.ts';
 import type { Side } from '../sides.ts';
@@ -72,6 +73,11 @@ export function getValue({ readings, problem }: CaseSample, { key, type }: Revie
   const reading = readings.get(key);
   if (reading !== undefined) return reading.value;
   return problem !== undefined || type === 'measure' ? null : 0;
+}
+
+/** Returns the length of an outage within its window. It is finite for a permanent outage too. */
+export function getViolatedMs({ spans = [] }: ValueReading): number {
+  return sumBy(spans, ([fromMs, toMs]) => toMs - fromMs);
 }
 
 /** Like `getValue`, but returns the estimate if it is higher. */

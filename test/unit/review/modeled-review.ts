@@ -62,6 +62,8 @@ export interface LabModel {
   isBroken?: boolean;
   /** Further events of every run. */
   events?: object[];
+  /** Further events that follow a failure. */
+  lateEvents?: object[];
   /** Returns the outgoing interfaces of each node by prefix, in a run with this seed. */
   routes?: (seed: number) => Record<string, Record<string, string[]>>;
   /** If true, each flow loses a packet every four seconds. */
@@ -165,6 +167,7 @@ function simulate(model: LabModel, draft) {
       set(flow, parseMs(at) + largeOutage, true);
     }
     if (model.lasting?.includes(failure)) set('state.restored', parseMs(at), false);
+    events.push(...(model.lateEvents ?? []));
     return failure;
   });
   const report = {
@@ -177,7 +180,12 @@ function simulate(model: LabModel, draft) {
     ...model.report?.(failures, draft.name),
   };
   const plan = { observers: [], probes: [], steps: [] };
-  const signals = createCheckContext({ plan }, [...events, { t: 1e15, type: 'run-ended', reason: 'completed' }]);
+  const { at = '0s', for: hold = '0s' } = draft.timeline?.[0] ?? {};
+  const endNs = (parseMs(at) + parseMs(hold) + parseMs(draft.recovery ?? '0s')) * NS_PER_MS;
+  const signals = createCheckContext({ plan }, [
+    ...events.filter(({ t }) => t <= endNs),
+    { t: endNs, type: 'run-ended', reason: 'completed' },
+  ]);
   return { report, events, signals, failures, keep: (name: string) => `${name}/report.html` };
 }
 

@@ -631,6 +631,17 @@ describe('an audit of one lab', () => {
     });
   }
 
+  it('fails if a flow goes down for good shortly before the recovery ends, and saves a scenario that fails', async () => {
+    const events = [{ t: 82e9, type: 'signal', signal: 'ipv4.reaches["h1","h2"]', value: false }];
+    const { report, saved } = await runModeledReview(
+      { new: { lateEvents: events } },
+      { kinds: ['black-hole'], recoveryMs: 20_000 },
+    );
+    assert.deepEqual([report.outcome, report.failures[0].severity], ['fail', 'no-recovery']);
+    assert.match(report.failures[0].sentence, /traffic from h1 to h2 is lost even 20 s later/);
+    assert.deepEqual(saved.get('failure-1').expect[0].budget, { total: '2250ms' });
+  });
+
   it('lists only the pairs whose failures are each survived alone', async () => {
     const { report } = await runModeledReview({ new: { outage } }, { depth: 2, kinds: ['black-hole'] });
     assert.deepEqual(

@@ -6,7 +6,7 @@ import { evaluateReached } from '../../../../src/check/evaluators/reached.ts';
 import { evaluateSettled } from '../../../../src/check/evaluators/settled.ts';
 import { toMeasurePath } from '../../../../src/plan/checks/answers.ts';
 import { selectAnswer } from '../../../../src/report/sections/answer.ts';
-import { readOutage } from '../../../../src/review/sampling/read-run.ts';
+import { readOutage } from '../../../../src/review/sampling/read-outage.ts';
 import { parseExpression } from '../../../../src/scenario/expression/parse.ts';
 import { back, edge, makeMeasure, never, onMeasures, S, that } from '../make-run.ts';
 import { EARLIER_CHECKS, EARLIER_MEASURES } from './earlier.ts';
@@ -189,9 +189,7 @@ describe('equivalent forms', () => {
   it('give back a result that fits the outage in a review', () => {
     forEachWorld('back and review', (complete, dice, explain) => {
       const [{ start }, { period }, end] = [complete.steps[0], complete.signals[0], END - 2];
-      // A review has its own rule for an outage that starts or ends in the last 3 s, so the signal is steady by then.
-      const steady = continueWith(complete, end - 3 / TICK_S - period, dice.pick([0, 1, 1]));
-      const world = { ...steady, steps: [{ id: 'cut', start, end, active: [[start, end]] }] };
+      const world = { ...complete, steps: [{ id: 'cut', start, end, active: [[start, end]] }] };
       const [fromMs, toMs, resolutionMs, withinMs] = [start, end, period, 1 + dice.roll(16)].map(
         (ticks) => ticks * TICK_S * 1000,
       );
@@ -203,6 +201,11 @@ describe('equivalent forms', () => {
       const recoveryMs = value === Infinity ? value : (spans.at(-1)?.[1] ?? 0);
       const result = evaluateCheck(back('x == 1', edge('cut', 'start'), withinMs / 1000), context);
       if (result.outcome === 'inconclusive' && Math.abs(recoveryMs - withinMs) <= resolutionMs) return false;
+      // Only `back` demands that a recovery lasts for a second, and that the next sample confirms it.
+      const isUnsteady = world.signals[0].samples.some(
+        ([tick, sampled]) => sampled !== 1 && tick >= end - 1 / TICK_S - period && tick <= end + period,
+      );
+      if (result.outcome === 'inconclusive' && isUnsteady) return false;
       assert.equal(result.outcome, recoveryMs <= withinMs ? 'pass' : 'fail', explain(world, result, spans));
       return true;
     });
