@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { useTempDirectory } from '../scratch.ts';
 import { chaos, runInProcess } from './chaos.ts';
@@ -287,7 +287,7 @@ describe('the result of a nightly batch', () => {
   });
 
   it("does not take last night's batch for tonight's if there is no batch ID", async () => {
-    const mergeOld = (hoursAgo, options = '') => merge({ hoursAgo, reached: null }, 0, options);
+    const mergeOld = (hoursAgo, options = `--batch-id ${night + 1}`) => merge({ hoursAgo, reached: null }, 0, options);
     await mergeOld(8 * 7 * 24);
     await mergeOld(23);
     const [, named] = /select them as (\S+)/.exec(await run(`${GATE} --allow-inconclusive`, 2));
@@ -298,6 +298,25 @@ describe('the result of a nightly batch', () => {
     assert.match(await run('merge shard --gate', 64), /more than 12 hours ago/);
     await mergeOld(7, '--gate');
     await run(GATE, 0);
+  });
+
+  it('rejects one old shard among new ones without a batch ID, unless it is asked for', async () => {
+    const files = [23, 0].map((hoursAgo, i) => {
+      writeShard({ hoursAgo, seeds: [i + 1] });
+      const file = JSON.parse(read('shard/shard-1-of-1.json'));
+      rmSync(join(path(), 'shard/shard-1-of-1.json'));
+      renameSync(join(path(), 'shard'), join(path(), `s${i + 1}`));
+      return { ...file, shard: { number: i + 1, count: 2 } };
+    });
+    const batch = { ...files[0].batch, id: null, runs: files.flatMap((file) => file.batch.runs) };
+    for (const file of files) {
+      const { number } = file.shard;
+      writeFileSync(join(path(), `s${number}/shard-${number}-of-2.json`), JSON.stringify({ ...file, batch }));
+    }
+    for (const command of ['merge s1 s2', 'merge s1 s2 --gate']) {
+      assert.match(await run(command, 64), /shard-1-of-2.json: .* more than 12 hours ago.*--batch-id none/s);
+    }
+    await run('merge s1 s2 --batch-id none', 0);
   });
 
   it('does not call the runs of an interrupted first night a baseline', async () => {

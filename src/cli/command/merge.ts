@@ -7,16 +7,16 @@ import { printError } from '../print-error.ts';
 import { prepareOutputs, reportBatch } from '../run/output/report-batch.ts';
 import { announceBatch, getReportsRoot } from '../run/output/update-dashboard.ts';
 import { runOptions } from '../run/run-settings.ts';
+import { checkShardAges } from '../run/shards/check-age.ts';
 import { checkShardCommands, findShards } from '../run/shards/find-shards.ts';
 import { gatherRuns } from '../run/shards/gather-runs.ts';
 import { describeAbsentShards, readShardResults } from '../run/shards/read-results.ts';
-import { ChaosError } from '../../errors/chaos-error.ts';
-import { describeOldRuns, getNewestBatchRuns } from '../../history/batches.ts';
+import { getNewestBatchRuns } from '../../history/batches.ts';
 import { exists } from '../../linux/fs/read-or-default.ts';
 import { readHistory } from '../../runner/history/read-history.ts';
 import { serializeError } from '../../runner/serialized-error.ts';
 import type { RejectedScenario } from '../run/batch/rejected-scenario.ts';
-import { listFinished, type BatchResults } from '../run/output/outcomes.ts';
+import type { BatchResults } from '../run/output/outcomes.ts';
 
 const { junit, summary, keep, json, gate, baseline, tolerance } = runOptions;
 
@@ -63,7 +63,7 @@ export const command = defineCommand({
       shards = findShards(settings.directory, expectedId);
       checkShardCommands(shards, root);
       results = readShardResults(shards, settings['allow-inconclusive']);
-      if (settings.gate && expectedId === undefined) checkAge(results);
+      if (expectedId === undefined) checkShardAges(shards, results, Date.now());
     } catch (error) {
       printError(error, io);
       const rejected = listExpectedScenarios(root).map((each) => ({ ...each, error: serializeError(error) }));
@@ -91,15 +91,6 @@ export const command = defineCommand({
     }
   },
 });
-
-function checkAge({ outcomes }: BatchResults): void {
-  const runs = listFinished(outcomes).map(({ readReport }) => readReport().run);
-  const problem = describeOldRuns(runs, Date.now());
-  if (problem === undefined) return;
-  throw new ChaosError('usage', `--gate cannot test these shards: ${problem}`, {
-    hint: 'check that every shard job has run, or give the shards and chaos merge the same --batch-id',
-  });
-}
 
 /**
  * Returns the scenarios that a failed merge is recorded for: those of the latest batch. Without such a record, the gate

@@ -14,6 +14,9 @@ export interface FoundShard extends ShardFile {
   readonly directory: string;
 }
 
+/** The value of `--batch-id` that selects shards without an ID. */
+export const NO_BATCH_ID = 'none';
+
 const SEARCH_DEPTH = 6;
 
 /**
@@ -30,7 +33,7 @@ export function findShards(
   let first: FoundShard | undefined;
   for (const path of files.values()) {
     const found = { ...readShardFile(path), path, directory: dirname(path) };
-    if (batchId !== undefined && found.batch.id !== batchId) {
+    if (batchId !== undefined && (found.batch.id ?? NO_BATCH_ID) !== batchId) {
       const ids = `its batch ID is ${found.batch.id ?? 'empty'}, not ${batchId}`;
       throw new ChaosError('usage', `${path} is not from this CI run: ${ids}`, {
         hint: 'check that every shard job has run; if the shards were given --batch-id, give chaos merge the same ID',
