@@ -11,14 +11,13 @@ import { REVIEW_MARKDOWN_FILE, REVIEW_PAGE_FILE } from '../../review/report/revi
 import { Review } from '../../review/review.ts';
 import { listSides, mapSides, type PerSide } from '../../review/sides.ts';
 import { readStaticPageAssets } from '../../runner/evaluate-run-directory.ts';
-import type { TargetMachine } from '../../runner/read/read-lab.ts';
 import { REVIEW_RESULT_FILE } from '../../runner/directory/output-names.ts';
 import { defineCommand } from '../command.ts';
 import { exitCodeForOutcome } from '../exit-code.ts';
 import { formatElapsedMs } from '../format-time.ts';
 import type { Io } from '../io.ts';
 import { findLabSources, resolveLabVersions, type LabSource } from '../review/lab-versions.ts';
-import { prepareReview, type PreparedReview } from '../review/prepare-review.ts';
+import { prepareReview, type PreparedReview, type ReviewTarget } from '../review/prepare-review.ts';
 import { ReviewRuns } from '../review/review-runs.ts';
 import { formatReviewCommand, reviewOptions, type ReviewArguments } from '../review/review-settings.ts';
 import { checkQueueOptions } from '../run/batch/run-targets.ts';
@@ -26,6 +25,7 @@ import { supportsColor } from '../run/output/print-report.ts';
 import { ResultsDirectory, type ResultsLayout } from '../trials/results-directory.ts';
 import type { TrialBatch } from '../trials/trial-batch.ts';
 import { runTrialCommand, type TrialSession } from '../trials/trial-command.ts';
+import { createInstaller } from '../with-images.ts';
 import { renderHtml } from '../../report/document/html.ts';
 import { renderTerminal } from '../../report/document/terminal.ts';
 import { describeReview, renderReviewComment } from '../../review/report/review-document.ts';
@@ -58,27 +58,28 @@ export const command = defineCommand({
       const sources = await findLabSources(args);
       const labFiles = listSides(sources).map(([, { path }]) => path);
       ResultsDirectory.checkInputs(LAYOUT, args.out, [...labFiles, ...args.scenario]);
-      const prepared = await validateInputs(args, sources, host);
+      const target = { host, installer: createInstaller(io) };
+      const prepared = await validateInputs(args, sources, target);
       return {
         subject: prepared.topologies.new?.name.replaceAll(/[^\w.-]/gu, '_') ?? 'lab',
-        start: (batch) => startReview(args, { ...prepared, sources, host }, batch, io),
+        start: (batch) => startReview(args, { ...prepared, sources, target }, batch, io),
       };
     }),
 });
 
 async function startReview(
   args: ReviewArguments,
-  inputs: PreparedReview & { readonly sources: PerSide<LabSource>; readonly host: TargetMachine | undefined },
+  inputs: PreparedReview & { readonly sources: PerSide<LabSource>; readonly target: ReviewTarget },
   batch: TrialBatch,
   io: Io,
 ): Promise<TrialSession> {
-  const { topologies, settings, listUntestedChanges, sources, host } = inputs;
+  const { topologies, settings, listUntestedChanges, sources, target } = inputs;
   const { directory } = batch;
   const startedAt = new Date();
   directory.write(REVIEW_RESULT_FILE, '');
   // The saved scenarios need the files of a revision, so they are checked out again next to them.
   const versions = await resolveLabVersions(sources, directory.path);
-  const runs = new ReviewRuns({ batch, settings, versions, host });
+  const runs = new ReviewRuns({ batch, settings, versions, target });
   const session = new Review(topologies, settings, runs, (...found) => batch.print(announceDifference(...found)));
   const getWallMs = (): number => Date.now() - startedAt.getTime();
   return {
@@ -117,11 +118,11 @@ async function startReview(
 async function validateInputs(
   args: ReviewArguments,
   sources: PerSide<LabSource>,
-  host: TargetMachine | undefined,
+  target: ReviewTarget,
 ): Promise<PreparedReview> {
   const temporary = mkdtempSync(join(tmpdir(), 'chaos-review-'));
   try {
-    return await prepareReview(args, await resolveLabVersions(sources, temporary), host);
+    return await prepareReview(args, await resolveLabVersions(sources, temporary), target);
   } finally {
     removeTree(temporary);
   }

@@ -9,7 +9,8 @@ import { checkFailureCount, countFailures, FAILURE_KINDS } from '../../review/la
 import type { ScenarioDraft } from '../../review/review-runner.ts';
 import type { ReviewSettings } from '../../review/review.ts';
 import type { UserScenario } from '../../review/sampling/user-scenario.ts';
-import { listSides, mapSides, type PerSide } from '../../review/sides.ts';
+import { listSides, type PerSide, type Side } from '../../review/sides.ts';
+import type { ImageInstaller } from '../../runner/images/install-images.ts';
 import { chooseKernelConfig } from '../../runner/kernel-needs.ts';
 import { identifyRun } from '../../runner/read/planned-runs.ts';
 import { rejectVendorLab } from '../../runner/driver.ts';
@@ -28,6 +29,12 @@ import type { LabVersion } from './lab-versions.ts';
 import type { ReviewArguments } from './review-settings.ts';
 import { prepareUntestedChanges, type ListUntestedChanges } from './untested-changes.ts';
 
+/** The machine that runs the labs, and the installer of their missing images. */
+export interface ReviewTarget {
+  readonly host: TargetMachine | undefined;
+  readonly installer: ImageInstaller;
+}
+
 export interface PreparedReview {
   readonly topologies: PerSide<Topology>;
   readonly settings: ReviewSettings;
@@ -41,9 +48,10 @@ const MAX_FAILURES_FOR_TWO_MOMENTS = 40;
 export async function prepareReview(
   args: ReviewArguments,
   versions: PerSide<LabVersion>,
-  host: TargetMachine | undefined,
+  target: ReviewTarget,
 ): Promise<PreparedReview> {
-  const topologies = mapSides(versions, (version) => {
+  const topologies: Partial<Record<Side, Topology>> = {};
+  for (const [side, version] of listSides(versions)) {
     try {
       if (exists(version.file) && !isLabFile(version.file)) {
         throw new ChaosError(
@@ -54,20 +62,18 @@ export async function prepareReview(
           },
         );
       }
-      const { topology } = readLab(
-        version.file,
-        {},
-        TRIAL_PLACE.driver,
-        { images: version.images, ...version.labKeys },
-        host,
-      );
-      rejectVendorLab(topology, 'a review needs the warp clock, which cannot run them');
-      rejectForeignFiles(topology, version);
-      return topology;
+      const { topology } = await target.installer(() => {
+        const changes = { images: version.images, ...version.labKeys };
+        const lab = readLab(version.file, {}, TRIAL_PLACE.driver, changes, target.host);
+        rejectVendorLab(lab.topology, 'a review needs the warp clock, which cannot run them');
+        rejectForeignFiles(lab.topology, version);
+        return lab;
+      });
+      topologies[side] = topology;
     } catch (error) {
       throw withUserPaths(error, version);
     }
-  });
+  }
   const selection = { kinds: args.kind.length > 0 ? unique(args.kind) : FAILURE_KINDS, depth: args.failures };
   for (const [, topology] of listSides(topologies)) checkFailureCount(topology, selection);
   checkEndpoints(unique(args.endpoint), topologies);
@@ -76,7 +82,7 @@ export async function prepareReview(
     throw new ChaosError('usage', `--${option} needs two labs to compare`, { hint: 'give the old and the new lab' });
   }
   const scenarios: UserScenario[] = [];
-  for (const file of unique(args.scenario)) scenarios.push(...(await readUserScenario(file, versions, host)));
+  for (const file of unique(args.scenario)) scenarios.push(...(await readUserScenario(file, versions, target)));
   return {
     topologies,
     listUntestedChanges: prepareUntestedChanges(topologies, scenarios.length > 0),
@@ -135,7 +141,7 @@ function checkEndpoints(names: readonly string[], topologies: PerSide<Topology>)
 async function readUserScenario(
   file: string,
   versions: PerSide<LabVersion>,
-  host: TargetMachine | undefined,
+  target: ReviewTarget,
 ): Promise<readonly UserScenario[]> {
   const scenario = readScenarioFile(file);
   const cells = expandSweep(scenario, { seeds: '1' });
@@ -156,7 +162,10 @@ async function readUserScenario(
     for (const [side, version] of listSides(versions)) {
       const lab = { ...applied.lab, type: 'file', file: resolve(version.file), ...version.labKeys } as const;
       try {
-        const { plan } = await planScenario({ ...applied, lab }, { set: cell.values, images: version.images, host });
+        const { plan } = await planScenario(
+          { ...applied, lab },
+          { set: cell.values, images: version.images, ...target },
+        );
         ready = plan.ready;
         needsFullKernel ||= chooseKernelConfig(plan) === 'full';
       } catch (error) {

@@ -7,7 +7,6 @@ import { buildId } from '../../runner/provenance.ts';
 import { findEventsFile, readEventsFile } from '../../runner/directory/read-log-file.ts';
 import { InputCache } from '../../runner/read/input-cache.ts';
 import { planRun } from '../../runner/read/planned-runs.ts';
-import type { TargetMachine } from '../../runner/read/read-lab.ts';
 import { findReportPath } from '../../runner/directory/run-directory.ts';
 import type { RunRequest } from '../../runner/run.ts';
 import { isMap } from '../../scenario/is-map.ts';
@@ -20,12 +19,13 @@ import { formatScenarioYaml } from '../../scenario/write-scenario.ts';
 import { toScenarioPath } from '../trials/results-directory.ts';
 import { TRIAL_PLACE, type FinishedTrial, type TrialBatch } from '../trials/trial-batch.ts';
 import type { LabVersion } from './lab-versions.ts';
+import type { ReviewTarget } from './prepare-review.ts';
 
 export interface ReviewRunsOptions {
   readonly batch: TrialBatch;
   readonly settings: ReviewSettings;
   readonly versions: PerSide<LabVersion>;
-  readonly host: TargetMachine | undefined;
+  readonly target: ReviewTarget;
 }
 
 /** Turns the drafts of a review into scenario files and runs. */
@@ -70,11 +70,11 @@ export class ReviewRuns implements ReviewRunner {
   };
 
   async #plan(side: Side, draft: ScenarioDraft): Promise<RunRequest> {
-    const { batch, host } = this.#options;
+    const { batch, target } = this.#options;
     const scenario = readScenario(this.#render(side, draft), batch.directory.locate(`${draft.name}.yml`));
     const settings = { place: TRIAL_PLACE, noFaults: false, pauseAt: null };
     const [cell] = expandSweep(scenario, { variants: draft.variant === undefined ? [] : [draft.variant] });
-    const request = await planRun(scenario, cell!, { host, cache: this.#caches[side] }, settings);
+    const request = await planRun(scenario, cell!, { ...target, cache: this.#caches[side] }, settings);
     const { sharedUntilMs } = draft;
     return sharedUntilMs === undefined ? request : { ...request, sharedUntilNs: [sharedUntilMs * NS_PER_MS] };
   }

@@ -1,4 +1,3 @@
-import { findSetupFailures } from '../../check/validity/setup-failures.ts';
 import { buildSignalHistories, withoutAbsences, type SignalHistory } from '../../check/log/signal-history.ts';
 import { maxOf } from '../../collections/lists.ts';
 import { getOrCreate } from '../../collections/maps.ts';
@@ -37,7 +36,7 @@ export interface LabSurvey {
   readonly versions: Readonly<Record<string, string>>;
 }
 
-/** A lab that cannot be reviewed. It is a finding if the lab is at fault, and not chaos or the machine. */
+/** A lab that cannot be reviewed. It is a finding if its run fails, or if it never settles. */
 export interface UnreadyLab {
   readonly reason: string;
   readonly details: readonly string[];
@@ -72,19 +71,14 @@ export async function surveyLab(
 ): Promise<LabSurvey | UnreadyLab> {
   for (const durationMs of SURVEY_MS) {
     const result = await runner.run(side, draftSurvey(topology, durationMs, seed), (run) => {
-      const { verdict, run: details } = run.report;
+      const { verdict } = run.report;
       const reject = (reason: string, isFinding: boolean): UnreadyLab => ({
         reason,
         details: verdict.details,
         isFinding,
         reportFile: run.keep(`${side}-startup`),
       });
-      if (verdict.outcome !== 'pass') {
-        return reject(
-          verdict.judgement,
-          verdict.outcome === 'fail' || details.endReason === 'lab-failed' || hasSetupFailure(run),
-        );
-      }
+      if (verdict.outcome !== 'pass') return reject(verdict.judgement, verdict.outcome === 'fail');
       const { lastChange, ...survey } = readSurvey(run, topology);
       if (survey.settledMs <= durationMs / 2) return survey;
       if (durationMs !== SURVEY_MS.at(-1)) return undefined;
@@ -93,11 +87,6 @@ export async function surveyLab(
     if (result !== undefined) return result;
   }
   throw new RangeError('no survey was run');
-}
-
-/** A setting that only this environment cannot apply is no fault of the lab. */
-function hasSetupFailure({ events }: ReviewRun): boolean {
-  return findSetupFailures(events.filter((event) => event.type === 'notice' && event.otherLab !== true)).length > 0;
 }
 
 function draftSurvey(topology: Topology, durationMs: number, seed: number): ScenarioDraft {

@@ -186,8 +186,8 @@ describe('chaos review', function () {
   it('reports a lab that does not start, and keeps its run', () => {
     writeBothLabs(path(), 'vrrpPriority');
     edit(join(path(), 'new/gateway-pair.clab.yml'), '10.0.0.10/24 dev eth1', '10.0.0.10/24 dev eth9');
-    const { labProblems } = runReview(path(), 'old new', 1);
-    assert.match(labProblems[0].sentence, /^The new lab never became ready: .*client/);
-    assert.ok(existsSync(join(path(), 'out', labProblems[0].reportFile)));
+    const { headline } = runReview(path(), 'old new', 2);
+    assert.match(headline, /^The new lab gives no result without failures: .*client.*new-startup\/report\.html/);
+    assert.ok(existsSync(join(path(), 'out/new-startup/report.html')));
   });
 });

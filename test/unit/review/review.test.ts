@@ -83,8 +83,8 @@ describe('a review of two labs', () => {
       );
     });
 
-    it(`reports it as a finding if the ${side} lab never becomes ready`, async () => {
-      const broken = { report: () => ({ ...inconclusive('r1 did not start'), run: { endReason: 'lab-failed' } }) };
+    it(`reports it as a finding if the first run of the ${side} lab fails`, async () => {
+      const broken = { report: () => ({ verdict: { outcome: 'fail', judgement: 'r1 did not start', details: [] } }) };
       const { report } = await runModeledReview({ old: {}, new: {}, [side]: broken });
       assert.equal(report.outcome, 'fail');
       assert.deepEqual(report.labProblems, [
@@ -97,19 +97,17 @@ describe('a review of two labs', () => {
     });
   }
 
-  it('blames a lab for its failed setup command', async () => {
+  it('is inconclusive like a run if a setup command fails or the lab cannot start', async () => {
     const message = 'ip route add 10.5.0.0/24 via 10.77.0.1: exit code 2: Nexthop has invalid gateway';
-    const { report } = await runModeledReview({
-      old: {},
-      new: {
-        events: [{ t: -1, type: 'notice', node: 'h2', key: 'exec', message }],
-        report: () => inconclusive('the lab setup was incomplete'),
-      },
-    });
-    assert.deepEqual(
-      [report.outcome, report.headline],
-      ['fail', 'The new lab never became ready: the lab setup was incomplete.'],
-    );
+    const events = [{ t: -1, type: 'notice', node: 'h2', key: 'exec', message }];
+    for (const endReason of ['completed', 'lab-failed']) {
+      const broken = { events, report: () => ({ ...inconclusive('no route'), run: { endReason } }) };
+      const { report } = await runModeledReview({ old: {}, new: broken });
+      assert.deepEqual(
+        [report.outcome, report.headline],
+        ['inconclusive', 'The new lab gives no result without failures: no route (see new-startup/report.html).'],
+      );
+    }
   });
 
   for (const [signal, before, after, expected] of [
