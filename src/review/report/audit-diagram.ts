@@ -88,7 +88,7 @@ function renderText(className: string, x: number, y: number, text: string): stri
 }
 
 function getLevel(failure: AuditedFailure | undefined): keyof typeof LEVELS {
-  if (failure === undefined || failure.severity === 'unknown') return 'untested';
+  if (failure === undefined || failure.severity === 'unknown' || failure.isUnjudged === true) return 'untested';
   const { severity, outage } = failure;
   if (severity === 'access') return 'access';
   if (severity === 'none') return 'unaffected';

@@ -1,4 +1,5 @@
 import { unique } from '../../collections/lists.ts';
+import { listStoppedNodes } from '../lab/failures.ts';
 import type { Review, ReviewSetup } from '../review.ts';
 import {
   assessFailures,
@@ -33,7 +34,14 @@ export function buildAudit(
         countAffected(b) - countAffected(a),
     );
   return {
-    failures: assessments.map((assessment, index) => toAuditedFailure(assessment, index + 1, setup, save)),
+    failures: assessments.map((assessment, index) => {
+      const audited = toAuditedFailure(assessment, index + 1, setup, save);
+      const stopped = listStoppedNodes(assessment.failure);
+      const isJudged = review.followed.some(({ nodes }) => !nodes.some((node) => stopped.includes(node)));
+      if (isJudged || assessment.severity !== 'none') return audited;
+      const sentence = `${describeCase(assessment.scheduled)}, no traffic between other nodes is left to judge.`;
+      return { ...audited, sentence, isUnjudged: true };
+    }),
     undecided: [
       ...review.cases
         .filter(({ failure }) => failure === undefined)

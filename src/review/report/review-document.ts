@@ -136,11 +136,14 @@ function tabulateFailures(failures: readonly AuditedFailure[]): Block {
     // A crash fails an audit, but has no length.
     return outage > 0 || severity === 'none' || severity === 'outage' ? formatOutage(outage) : '';
   };
+  const describeResult = (failure: AuditedFailure): readonly [Badge, string] => {
+    if (failure.isUnjudged === true) return [badge('known', 'not judged'), ''];
+    if (addsNothing(failure)) return [badge('known', 'no further outage'), ''];
+    return [SEVERITIES[failure.severity].result, formatValue(failure)];
+  };
   const rows = failures.map((each) => [
     each.case,
-    ...(addsNothing(each)
-      ? [badge('known', 'no further outage'), '']
-      : [SEVERITIES[each.severity].result, formatValue(each)]),
+    ...describeResult(each),
     each.failoverMs === undefined ? '' : formatOutage(each.failoverMs),
     [each.sentence, ' ', linkScenario(each.scenarioFile)],
   ]);

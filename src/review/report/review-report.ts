@@ -90,6 +90,8 @@ export interface AuditedFailure {
   readonly outage: ReportedValue;
   /** The longest outage that ended while the failure was active, in ms. Older files do not have it. */
   readonly failoverMs?: number;
+  /** Set if the failure stops an end of every flow, and no service is left to judge. The severity is then 'none'. */
+  readonly isUnjudged?: true;
   /** The number of flows and services that had an outage. */
   readonly affectedCount: number;
   readonly scenarioFile: string | null;

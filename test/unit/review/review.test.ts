@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { createRandomStream, uniform } from '../../../src/fault/random.ts';
+import { describeReview, renderReviewComment } from '../../../src/review/report/review-document.ts';
 import { equalCostLab, LINKS, routedLab, runModeledReview } from './modeled-review.ts';
 
 const only = (failure: string, outage) => (each, chance, startsFromBoot) =>
@@ -638,6 +639,21 @@ describe('an audit of one lab', () => {
     assert.deepEqual([report.outcome, report.failures[0].severity], ['fail', 'no-recovery']);
     assert.match(report.failures[0].sentence, /traffic from h1 to h2 is lost even 20 s later/);
     assert.deepEqual(saved.get('failure-1').expect[0].budget, { total: '2250ms' });
+  });
+
+  it('does not claim "no outage" for a failure that stops an end of every flow', async () => {
+    for (const [lab, expected] of [
+      [{}, ['node-stop h1', 'node-stop h2']],
+      [THREE_HOSTS, []],
+    ]) {
+      const { report, topology } = await runModeledReview({ new: lab }, { kinds: ['node-stop'] });
+      const unjudged = report.failures.filter(({ isUnjudged }) => isUnjudged).map((each) => each.case);
+      assert.deepEqual([report.outcome, unjudged], ['pass', expected]);
+      assert.equal(
+        renderReviewComment(describeReview(report, topology)).split(/not judged/i).length - 1,
+        expected.length,
+      );
+    }
   });
 
   it('lists only the pairs whose failures are each survived alone', async () => {
