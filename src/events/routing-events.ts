@@ -93,6 +93,15 @@ export const inventoryEventSchema = z.object({
   addresses: z.array(z.object({ interface: text, address: text })).exactOptional(),
   /** The MTU of each interface that can carry traffic to other nodes. Absent if none has changed. */
   mtus: z.record(z.string(), number).exactOptional(),
+  /** The interfaces whose paths the routes do not show. Absent if they have not changed. */
+  lowerLayers: z
+    .object({
+      /** The sending members of each bond that spreads flows or packets over them. */
+      bonds: z.record(z.string(), texts),
+      /** The VXLAN interfaces that have a fixed source address. */
+      tunnels: z.array(z.object({ vni: number, local: text })),
+    })
+    .exactOptional(),
   /** The routes that have changed. */
   routes: z.array(inventoryRouteSchema).exactOptional(),
   vrrp: z.object({ group: number, addresses: texts, intervalMs: number }).exactOptional(),

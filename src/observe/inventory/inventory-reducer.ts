@@ -49,13 +49,16 @@ export class InventoryReducer {
     const hasNewAddresses = inventory.updateAddresses(addressTexts);
     const mtus = network && getMtus(devices);
     const hasNewMtus = mtus !== undefined && inventory.updateMtus(mtus);
+    const lowerLayers = network && getLowerLayers(devices);
+    const hasNewLayers = lowerLayers !== undefined && inventory.updateLowerLayers(lowerLayers);
     const routes = changes
       .flatMap((change) => toInventoryRoute(change, devices) ?? [])
       .filter(({ table, prefix, via }) => inventory.updateRoute(`${table} ${prefix}`, via));
-    if (hasNewAddresses || hasNewMtus || routes.length > 0) {
+    if (hasNewAddresses || hasNewMtus || hasNewLayers || routes.length > 0) {
       const changed = {
         ...(hasNewAddresses && { addresses }),
         ...(hasNewMtus && { mtus }),
+        ...(hasNewLayers && { lowerLayers }),
         ...(routes.length > 0 && { routes }),
       };
       this.#emit(tNs, { type: 'inventory', observer: this.#id, node, ...changed });
@@ -94,6 +97,20 @@ function getMtus(devices: readonly NetworkDevice[]): Readonly<Record<string, num
   return Object.fromEntries(
     devices.flatMap((each) => (isLocal(each) || isUnused(each) ? [] : [[each.name, each.mtu]])),
   );
+}
+
+function getLowerLayers(devices: readonly NetworkDevice[]): NonNullable<InventoryEvent['lowerLayers']> {
+  const active = devices.filter(({ isUp, bridgePort }) => isUp && bridgePort?.forwards !== false);
+  const bonds = active.flatMap(({ name, index, type }) => {
+    // MAC addresses are the same in every run, so a hash of them leaves nothing to chance.
+    if (type.kind !== 'bond' || type.sharing !== 'spread') return [];
+    const members = devices.filter(({ master, bondMember }) => master === index && bondMember?.sends === true);
+    return members.length > 1 ? [[name, members.map((member) => member.name)] as const] : [];
+  });
+  const tunnels = active.flatMap(({ type }) =>
+    type.kind === 'vxlan' && type.local !== null ? { vni: type.vni, local: type.local } : [],
+  );
+  return { bonds: Object.fromEntries(bonds), tunnels };
 }
 
 function toInventoryRoute(

@@ -1,9 +1,11 @@
 import { getOrCreate } from '../../collections/maps.ts';
+import type { InventoryEvent } from '../../events/routing-events.ts';
 
 /** The addresses and routes of one node, compared with those that it had when the lab was ready. */
 export class NodeInventory {
   #addresses = '';
   #mtus = '{}';
+  #lowerLayers = JSON.stringify({ bonds: {}, tunnels: [] });
   #initialAddresses: string | undefined;
   readonly #routes = new Map<string, readonly string[]>();
   /** The number of routes that use each next hop. */
@@ -48,6 +50,13 @@ export class NodeInventory {
     const before = this.#mtus;
     this.#mtus = JSON.stringify(mtus);
     return this.#mtus !== before;
+  }
+
+  /** Returns true if a bond or a tunnel has changed. They are not part of the initial state. */
+  updateLowerLayers(layers: InventoryEvent['lowerLayers']): boolean {
+    const before = this.#lowerLayers;
+    this.#lowerLayers = JSON.stringify(layers);
+    return this.#lowerLayers !== before;
   }
 
   /** Returns true if the route has changed. An empty list removes it. */

@@ -1,7 +1,9 @@
+import { unique } from '../../collections/lists.ts';
 import { getOrCreate } from '../../collections/maps.ts';
 import { endpointName, type TopologyEndpoint } from '../../lab/topology.ts';
 import { coveringPrefixes, isInPrefix, toHostAddress, toNetworkPrefix } from '../../net/ip-prefix.ts';
 import type { Side } from '../sides.ts';
+import { listLinksBetween } from './cabling.ts';
 import { toParentInterface } from './endpoints.ts';
 import type { LabFailure } from './failures.ts';
 import type { LabSurvey } from './survey.ts';
@@ -22,7 +24,7 @@ export type FlowExposure = 'always' | 'by-chance' | 'not-seen';
 
 const NO_ELEMENTS: PathElements = { onSome: new Set(), onAll: new Set() };
 
-/** Follows flows through the main routing tables of a lab without failures. It does not look inside tunnels or LANs. */
+/** Follows flows through the main routing tables of a lab without failures. Below them, it sees only bonds and VXLANs. */
 export class FlowPaths {
   readonly #side: Side;
   readonly #survey: LabSurvey;
@@ -95,12 +97,34 @@ export class FlowPaths {
     const [device = '', gateway = address] = hop.split(' ');
     const peer = this.#peers.get(`${node}:${device}`);
     const owner = this.#owners.get(gateway);
-    const next = owner?.node ?? peer?.node;
+    const [member] = this.#survey.lowerLayers.get(node)?.bonds[toParentInterface(device)] ?? [];
+    const next = owner?.node ?? peer?.node ?? this.#peers.get(`${node}:${member ?? ''}`)?.node;
     if (next === undefined) return NO_ELEMENTS;
     // On a LAN, the links at both ends and their switches are known.
     const ends = [peer, ...(owner === undefined || peer?.node === next ? [] : [this.#peers.get(endpointName(owner))])];
     const own = [...ends.flatMap((end) => (end ? [`link ${end.link}`, `node ${end.node}`] : [])), `node ${next}`];
     const rest = this.#trace(next, address);
-    return { onSome: new Set([...own, ...rest.onSome]), onAll: new Set([...own, ...rest.onAll]) };
+    const hashed = this.#listHashedElements(peer?.node ?? node, ends[1]?.node ?? next);
+    return { onSome: new Set([...own, ...hashed, ...rest.onSome]), onAll: new Set([...own, ...rest.onAll]) };
+  }
+
+  /** Lists the members of bonds, and the equal-cost paths of tunnels, on the shortest way between two nodes of one hop. */
+  #listHashedElements(from: string, to: string): readonly string[] {
+    const { topology, lowerLayers, runsSpanningTree } = this.#survey;
+    if (from === to || lowerLayers.size === 0) return [];
+    const links = listLinksBetween(topology, from, to);
+    const isMember = (end: TopologyEndpoint): boolean =>
+      Object.values(lowerLayers.get(end.node)?.bonds ?? {}).some((members) => members.includes(end.interface));
+    // Spanning tree blocks a bond at only one of its ends.
+    const members = links.filter(({ a, b }) => (runsSpanningTree ? [a, b].every(isMember) : [a, b].some(isMember)));
+    const nodes = unique(links.flatMap(({ a, b }) => [a.node, b.node]));
+    const tunnels = nodes.flatMap((node) => (lowerLayers.get(node)?.tunnels ?? []).map((each) => ({ ...each, node })));
+    const underlays = tunnels.flatMap(({ node, vni }) =>
+      tunnels.flatMap((remote) => (remote.vni === vni ? this.#trace(node, remote.local) : [])),
+    );
+    return [
+      ...members.map(({ id }) => `link ${id}`),
+      ...underlays.flatMap(({ onSome, onAll }) => [...onSome].filter((element) => !onAll.has(element))),
+    ];
   }
 }

@@ -23,6 +23,7 @@ export interface LabSurvey {
   readonly routes: ReadonlyMap<string, ReadonlyMap<string, readonly string[]>>;
   /** The MTUs of each node's interfaces, except the management interface. */
   readonly mtus: ReadonlyMap<string, ReadonlyMap<string, number>>;
+  readonly lowerLayers: ReadonlyMap<string, NonNullable<InventoryEvent['lowerLayers']>>;
   readonly vrrpGroups: readonly SurveyedVrrpGroup[];
   /** The last value of each signal of `SURVEY_OBSERVERS`. */
   readonly signals: ReadonlyMap<string, SignalValue>;
@@ -129,6 +130,7 @@ function readSurvey({ report, events }: ReviewRun, topology: Topology): LabSurve
     topology,
     ...replayInventory(inventory),
     mtus: readMtus(inventory, topology),
+    lowerLayers: new Map(inventory.flatMap(({ node, lowerLayers }) => (lowerLayers ? [[node, lowerLayers]] : []))),
     vrrpGroups: listVrrpGroups(inventory),
     signals: new Map(histories.map(({ name, values }) => [name, values.at(-1) ?? null])),
     timers: listTimers(events),

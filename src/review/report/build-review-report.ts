@@ -173,7 +173,7 @@ function listGaps(
       cases.every(({ failure }) => failure === undefined) &&
       'The lab has no failure of the chosen kinds.',
     missed.length > 0 &&
-      `No flow lost a packet in a silent failure of ${abbreviate(missed)}, so the flows may have taken other equal-cost paths in every round. Add endpoints, raise --rate, or remove a fixed fib_multipath_hash_seed from the lab.`,
+      `No flow lost a packet in a silent failure of ${abbreviate(missed)}, so the flows may have taken other equal-cost paths or bond members in every round. Add endpoints, raise --rate, let a bond hash by ports, or remove a fixed fib_multipath_hash_seed from the lab.`,
     unused.length > 0 &&
       `No traffic was sent to ${abbreviate(unused)}. An endpoint needs an IP address of its own in each lab.`,
     removed.length > 0 &&

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { FlowPaths } from '../../../src/review/lab/flow-paths.ts';
 import { judgeCase, computeExceedancePValue } from '../../../src/review/sampling/judge.ts';
-import { createTopology } from './modeled-review.ts';
+import { createTopology, LINKS } from './modeled-review.ts';
 
 describe('FlowPaths', () => {
   const addresses = {
@@ -21,6 +21,7 @@ describe('FlowPaths', () => {
     const toEntry = (text: string) => ({ interface: text.split(' ')[0], address: `${text.split(' ')[1]}/24` });
     const paths = new FlowPaths('new', {
       topology: createTopology(),
+      lowerLayers: new Map(),
       addresses: new Map(Object.entries(addresses).map(([node, list]) => [node, list.map(toEntry)])),
       routes: new Map(Object.entries(routes).map(([node, table]) => [node, new Map(Object.entries(table))])),
     });
@@ -49,6 +50,42 @@ describe('FlowPaths', () => {
       ELEMENTS.map((element) => getExposure(hops, ...element)),
       ['by-chance', 'by-chance', 'by-chance', 'always'],
     );
+  });
+});
+
+describe('FlowPaths in one subnet', () => {
+  const links = { ...LINKS, second: ['r1:eth4', 'r2:eth4'] };
+  const listByChance = (layers, runsSpanningTree = false) => {
+    const addresses = { h2: ['eth1', '10.0.0.2/24'], r1: ['lo', '10.9.0.1/32'], r2: ['lo', '10.9.0.2/32'] };
+    const routes = {
+      h1: ['10.0.0.0/24', ['eth1']],
+      r1: ['10.9.0.2/32', ['eth2 fe80::1', 'eth3 fe80::1']],
+      r3: ['10.9.0.2/32', ['eth2 fe80::1']],
+    };
+    const toMap = (byNode, convert) => new Map(Object.entries(byNode).map(([node, each]) => [node, convert(each)]));
+    const paths = new FlowPaths('new', {
+      topology: createTopology(links),
+      runsSpanningTree,
+      lowerLayers: toMap(layers, (each) => ({ bonds: {}, tunnels: [], ...each })),
+      addresses: toMap(addresses, ([name, address]) => [{ interface: name, address }]),
+      routes: toMap(routes, (route) => new Map([route])),
+    });
+    const toFailure = (name) => ({ parts: [{ element: { type: 'link', names: { new: name } } }] });
+    return Object.keys(links).filter(
+      (name) => paths.getExposure({ from: 'h1', address: '10.0.0.2' }, toFailure(name)) === 'by-chance',
+    );
+  };
+
+  it('leaves the members of a bond to chance, unless it is blocked or off the path', () => {
+    const bonded = { bonds: { bond0: ['eth2', 'eth4'] } };
+    assert.deepEqual(listByChance({ r1: bonded, r2: bonded }, true), ['core', 'second']);
+    assert.deepEqual(listByChance({ r1: bonded }, true), []);
+    assert.deepEqual(listByChance({ r3: { bonds: { bond0: ['eth1', 'eth2'] } } }), []);
+  });
+
+  it('leaves the equal-cost paths below a VXLAN to chance', () => {
+    const [r1, r2] = ['10.9.0.1', '10.9.0.2'].map((local) => ({ tunnels: [{ vni: 10, local }] }));
+    assert.deepEqual(listByChance({ r1, r2 }), ['core', 'up', 'down']);
   });
 });
 

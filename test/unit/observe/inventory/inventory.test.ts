@@ -36,6 +36,25 @@ describe('InventoryReducer', () => {
     return { events, report, getState, wasKnown, recorder };
   }
 
+  it('logs VXLANs, and the members of a bond only if chance chooses among them', () => {
+    const device = (index, name, type, more = {}) => ({ index, name, type, isUp: true, addresses: [], ...more });
+    for (const [sharing, sends, bonds] of [
+      ['spread', true, { bond0: ['eth1', 'eth2'] }],
+      ['spread', false, {}],
+      ['by-mac', true, {}],
+    ]) {
+      const { events, report } = start();
+      const devices = [
+        device(2, 'eth1', { kind: 'veth' }, { master: 4, bondMember: { sends: true } }),
+        device(3, 'eth2', { kind: 'veth' }, { master: 4, bondMember: { sends } }),
+        device(4, 'bond0', { kind: 'bond', sharing }),
+        device(5, 'vx', { kind: 'vxlan', vni: 10, local: '10.9.0.1' }),
+      ];
+      report([], { network: { devices } });
+      assert.deepEqual(events.at(-1).lowerLayers, { bonds, tunnels: [{ vni: 10, local: '10.9.0.1' }] });
+    }
+  });
+
   it('logs addresses, MTUs and routes, except those that every node has', () => {
     const { events, wasKnown, recorder } = start();
     assert.deepEqual(events, [
