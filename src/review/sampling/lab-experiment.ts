@@ -208,16 +208,20 @@ export class LabExperiment {
     const window = { phase: 'steady', fromMs: 0, toMs: QUIET_MS, originMs: 0 } as const;
     const reading = this.#indicators
       .flatMap((indicator) => readOutage(signals, indicator, window) ?? [])
-      .find(
-        (each) =>
-          each.of.indicator?.backgroundRatio === undefined || each.value === null || getViolatedMs(each) >= QUIET_MS,
-      );
+      .find((each) => !isBackgroundLoss(each));
     if (reading !== undefined) {
       return `${reading.of.subject} was ${reading.value === null ? 'unknown' : reading.of.problem} before the failure`;
     }
     const isQuiet = [0, FAILURE_START_MS - 1].every((atMs) => findStateChange(signals, atMs) === undefined);
     return isQuiet ? undefined : 'routes or roles still changed before the failure';
   }
+}
+
+/** A lossy path can drop all of the few large packets of the quiet time, because each one has several fragments. */
+function isBackgroundLoss(reading: ValueReading): boolean {
+  const { backgroundRatio, packetBytes } = reading.of.indicator ?? {};
+  if (backgroundRatio === undefined || reading.value === null) return false;
+  return packetBytes !== undefined || getViolatedMs(reading) < QUIET_MS;
 }
 
 /** Describes how the lab differs from its initial state. Returns undefined if it does not. */

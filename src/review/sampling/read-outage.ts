@@ -46,7 +46,9 @@ export function readOutage(signals: SignalLog, indicator: Indicator, window: Rea
   const hasGap = doubts.some(({ cause }) => cause !== 'timing');
   if (totalMs < 1 && !hasGap) return undefined;
   const isPermanent =
-    phase === 'failure' ? lastsUntilRepair(indicator, episodes, condition, log) : outlastsRun(episodes, condition, log);
+    phase === 'failure'
+      ? lastsUntilRepair(indicator, episodes, condition, log)
+      : outlastsRun(indicator, episodes, condition, log);
   const toRelativeMs = (ns: number): number => Math.round(ns / NS_PER_MS - originMs);
   return {
     of,
@@ -67,11 +69,13 @@ function endFaultsAt(toNs: number, log: SignalLog): SignalLog {
 }
 
 /** A run continues after its last window, which shows whether an outage at the end of that window was only a brief one. */
-function outlastsRun({ window, truth, cutOff }: Episodes, condition: Expression, log: SignalLog): boolean {
+function outlastsRun(indicator: Indicator, episodes: Episodes, condition: Expression, log: SignalLog): boolean {
+  const { window, truth, cutOff } = episodes;
   if (cutOff === undefined || truth.seen.at(-1)?.toNs !== window.toNs) return false;
   if (coversSpan(truth.seen, window)) return true;
   const last = readEpisodes(condition, false, { ...window, toNs: log.times.endNs }, log).cutOff;
-  return last !== undefined && !last.isRecurring && last.episode.fromNs < window.toNs;
+  if (last === undefined || last.isRecurring || last.episode.fromNs >= window.toNs) return false;
+  return listFlows(condition, log).every((flow) => totalNs([last.episode]) > getStrayLossNs(flow, indicator, episodes));
 }
 
 function lastsUntilRepair(indicator: Indicator, episodes: Episodes, condition: Expression, log: SignalLog): boolean {
@@ -82,8 +86,7 @@ function lastsUntilRepair(indicator: Indicator, episodes: Episodes, condition: E
   if (cutOff === undefined) return false;
   const [flow] = listFlows(source, log);
   if (flow === undefined) return !cutOff.isRecurring && truth.seen.at(-1)?.toNs === window.toNs;
-  const lossRatio = indicator.backgroundRatio ?? (truth.seen.length > MIN_RECURRENCES ? 0 : undefined);
-  const strayNs = Math.min(getStrayLossNs(flow, lossRatio), totalNs([window]) / 2);
+  const strayNs = getStrayLossNs(flow, indicator, episodes);
   const outages = withWaits(
     truth.seen,
     waits.filter((wait) => !overlapsAny(truth.unknown, wait)),
@@ -98,13 +101,18 @@ function lastsUntilRepair(indicator: Indicator, episodes: Episodes, condition: E
 }
 
 /**
- * Returns the longest loss that a working flow can have at the end of a failure. The repair can drop the packets in
+ * Returns the longest loss that a working flow can have at the end of a window. A repair can drop the packets in
  * flight, and a lossy path can drop several in a row.
  */
-function getStrayLossNs({ timeoutNs, intervalNs }: Flow, lossRatio: number | undefined): number {
+function getStrayLossNs(
+  { timeoutNs, intervalNs }: Flow,
+  { backgroundRatio }: Indicator,
+  { window, truth }: Episodes,
+): number {
+  const lossRatio = backgroundRatio ?? (truth.seen.length > MIN_RECURRENCES ? 0 : undefined);
   if (lossRatio === undefined) return timeoutNs + intervalNs / 2;
   const packetCount = Math.abs(Math.log(MIN_LOSS_CHANCE) / Math.log(Math.max(MIN_LOSS_RATIO, lossRatio)));
-  return Math.max(timeoutNs, packetCount * intervalNs);
+  return Math.max(timeoutNs, Math.min(packetCount * intervalNs, totalNs([window]) / 2));
 }
 
 export function toOutageValue(indicator: Indicator, phase: ReviewedValue['phase'], windowMs: number): ReviewedValue {

@@ -108,6 +108,12 @@ describe('the outage in a review', () => {
     assert.equal(readSeconds(SOURCES.matrix(lose(2, 33), 10, { cut: [2, 37] }), 'failure'), Infinity);
   });
 
+  it('is finite if background loss explains the last few packets of a slow flow', () => {
+    const run = SOURCES.matrix(lose(51, Infinity), 1);
+    assert.equal(readSeconds({ ...run, backgroundRatio: 0.3 }, 'recovery'), 0.75);
+    assert.equal(readSeconds(run, 'recovery'), Infinity);
+  });
+
   for (const name of ['ping', 'matrix']) {
     it(`is finite if the repair drops the packets of a ${name} in flight`, () => {
       const run = SOURCES[name]((atS) => lose(2, 5)(atS) && lose(31.9, 32, 100)(atS));

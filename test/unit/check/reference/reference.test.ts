@@ -188,7 +188,7 @@ describe('equivalent forms', () => {
 
   it('give back a result that fits the outage in a review', () => {
     forEachWorld('back and review', (complete, dice, explain) => {
-      const [{ start }, { period }, end] = [complete.steps[0], complete.signals[0], END - 2];
+      const [{ start }, { period, lag }, end] = [complete.steps[0], complete.signals[0], END - 2];
       const world = { ...complete, steps: [{ id: 'cut', start, end, active: [[start, end]] }] };
       const [fromMs, toMs, resolutionMs, withinMs] = [start, end, period, 1 + dice.roll(16)].map(
         (ticks) => ticks * TICK_S * 1000,
@@ -201,9 +201,9 @@ describe('equivalent forms', () => {
       const recoveryMs = value === Infinity ? value : (spans.at(-1)?.[1] ?? 0);
       const result = evaluateCheck(back('x == 1', edge('cut', 'start'), withinMs / 1000), context);
       if (result.outcome === 'inconclusive' && Math.abs(recoveryMs - withinMs) <= resolutionMs) return false;
-      // Only `back` demands that a recovery lasts for a second, and that the next sample confirms it.
+      // Only `back` demands that a recovery outlasts `hold` and the lag, and that the next sample confirms it.
       const isUnsteady = world.signals[0].samples.some(
-        ([tick, sampled]) => sampled !== 1 && tick >= end - 1 / TICK_S - period && tick <= end + period,
+        ([tick, sampled]) => sampled !== 1 && tick >= end - Math.max(1 / TICK_S, lag) - period && tick <= end + period,
       );
       if (result.outcome === 'inconclusive' && isUnsteady) return false;
       assert.equal(result.outcome, recoveryMs <= withinMs ? 'pass' : 'fail', explain(world, result, spans));
