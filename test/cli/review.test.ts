@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { useTempDirectory } from '../scratch.ts';
-import { runInProcess } from './chaos.ts';
+import { chaos, runInProcess } from './chaos.ts';
 
 describe('chaos review, before its first run', () => {
   const { path } = useTempDirectory();
@@ -32,6 +32,14 @@ describe('chaos review, before its first run', () => {
     assert.match(stderr, expected);
     assert.deepEqual(readdirSync(path()), before);
   }
+
+  it('tries to install a missing image, as a run does', () => {
+    write('compose.yaml', 'services:\n  web: { image: localhost/missing:1, pull_policy: never }\n');
+    const env = { DOCKER_HOST: `unix://${join(path(), 'no-docker')}` };
+    const { code, stderr } = chaos(['review', 'compose.yaml'], path(), { env });
+    assert.match(stderr, /its pull policy is never/);
+    assert.equal(code, 69);
+  });
 
   for (const [args, expected] of [
     [`${LAB} broken.clab.yml`, /broken\.clab\.yml:\d+:\d+: /],
