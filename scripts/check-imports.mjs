@@ -114,7 +114,7 @@ const LAYERS = [
   {
     name: 'review',
     files: /^review\//,
-    may: `${CORE} fault observe probe plan events check report`,
+    may: `${CORE} fault observe probe plan events check report history`,
     packages: PURE,
   },
   // Converts the frames of a run to a file for Wireshark.
