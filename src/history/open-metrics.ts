@@ -1,6 +1,6 @@
 import { max, mean, min } from 'simple-statistics';
 import { groupBy } from '../collections/group-by.ts';
-import { getExactValue } from '../report/measure-status.ts';
+import { getExactUnit, getExactValue } from '../report/measure-status.ts';
 import { selectLatestResults, getVariantKey, type LiveHistory } from './latest-results.ts';
 import { getCheckedVariants } from './batch-records.ts';
 import type { ScenarioName } from './compare/comparison.ts';
@@ -166,8 +166,8 @@ function buildMeasureFamilies(variants: readonly (readonly RunEntry[])[]): reado
   const samplesWithUnits = variants.flatMap((variantRuns) => {
     return [...groupMeasuresByName(variantRuns)].flatMap(([measure, group]) => {
       const known = group.filter((each) => typeof getExactValue(each) === 'number');
-      const values = known.flatMap(({ value }) => (typeof value === 'number' ? [value] : []));
-      const [unit, factor] = BASE_UNITS[known[0]?.unit ?? ''] ?? ['', 1];
+      const values = known.map((each) => Number(getExactValue(each)));
+      const [unit, factor] = BASE_UNITS[known.map(getExactUnit)[0] ?? ''] ?? ['', 1];
       if (values.length === 0) return [];
       return Object.entries({ min, mean, max }).map(([statistic, compute]) => {
         const labels = { ...getVariantLabels(variantRuns), measure, statistic };

@@ -1,7 +1,7 @@
 import { getOrCreate } from '../collections/maps.ts';
 import { replaceControlCharacters } from '../errors/chaos-error.ts';
 import { InternTable } from '../report/intern-table.ts';
-import { getExactValue } from '../report/measure-status.ts';
+import { getExactUnit, getExactValue } from '../report/measure-status.ts';
 import { getCheckedVariants, listRecordedProblems } from './batch-records.ts';
 import { groupIntoBatches } from './batches.ts';
 import type { HistoryData, ListedPage, NotRun } from './history-data.ts';
@@ -231,7 +231,7 @@ function getReasonWithoutAnswer({ answer, reason }: RunEntry): string {
 function packMeasureValues({ measures }: RunEntry, row: MutableDashboardRow): PackedMeasureValue[] {
   const values: PackedMeasureValue[] = [];
   for (const measure of measures) {
-    const { name, unit } = measure;
+    const [name, unit] = [measure.name, getExactUnit(measure)];
     const index = getOrCreate(row.measureIndexes, name, () => {
       row.measures.push({ name: replaceControlCharacters(name), unit: replaceControlCharacters(unit) });
       return row.measures.length - 1;

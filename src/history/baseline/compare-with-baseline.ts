@@ -12,7 +12,7 @@ import type {
 } from '../../report/baseline/baseline-comparison.ts';
 import type { Report } from '../../report/report.ts';
 import { compareMeans } from '../statistics/compare-means.ts';
-import { getComparableValue } from '../compare/compare-measures.ts';
+import { getExactValue } from '../../report/measure-status.ts';
 import { isConclusive, toRunEntry } from '../run-entry.ts';
 import { classifyDifference } from '../statistics/difference.ts';
 import { MIN_RUNS_FOR_INTERVAL } from '../statistics/significance.ts';
@@ -44,7 +44,7 @@ export function readMeasuredValues(report: Report, isTrusted: boolean): Readonly
     report.measures.flatMap((measure, index) => {
       const { name, form, unit, value: reported } = measure;
       if (reported !== null && typeof reported !== 'number') return [];
-      const value = isUsable ? getComparableValue(entry.measures[index]!) : undefined;
+      const value = isUsable ? getExactValue(entry.measures[index]!) : undefined;
       const measured = {
         value: typeof value === 'number' ? value : null,
         // A convergence time without a change has no unit, but counts as 0 s.

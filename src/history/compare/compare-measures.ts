@@ -1,6 +1,7 @@
 import { mean } from 'simple-statistics';
 import { groupBy } from '../../collections/group-by.ts';
 import { maxOf, sumBy } from '../../collections/lists.ts';
+import { getExactUnit, getExactValue } from '../../report/measure-status.ts';
 import { compareMeans } from '../statistics/compare-means.ts';
 import { classifyDifference, type DifferenceClass } from '../statistics/difference.ts';
 import type { ComparedMeasure, ComparedValue, EarlierRuns } from './comparison.ts';
@@ -21,13 +22,12 @@ export function compareMeasures(
     const [from, to = []] = [findMeasures(select('measure', name), name), later.get(name)];
     const [samples, resolution] = [toMeasureSamples(from, to), getResolution(from, to)];
     const isComparable = samples.before.length > 0 && samples.after.length > 0;
-    const isConvergence = measures.some(({ status }) => status === 'no-change');
     return {
       name,
       ...samples,
       ...(resolution > 0 && { resolution }),
       judged: 'unknown',
-      unit: measures.find(({ unit }) => unit !== '')?.unit ?? (isConvergence ? 's' : ''),
+      unit: measures.map(getExactUnit).find((unit) => unit !== '') ?? '',
       better: measures[0]?.better ?? null,
       difference: isComparable ? compareMeans(...toNumericSamples(samples)) : null,
     };
@@ -41,20 +41,11 @@ export function groupMeasuresByName(runs: readonly RunEntry[]): Map<string, Entr
   );
 }
 
-/**
- * Returns the value of a measure if it is exact, and undefined otherwise. The status 'no-change' means that a fault did
- * not disturb the traffic, which counts as a convergence time of 0 s.
- */
-export function getComparableValue({ value, status }: EntryMeasure): ComparedValue | undefined {
-  if (status === 'no-change') return 0;
-  return status === undefined ? (value ?? undefined) : undefined;
-}
-
 type MeasureSamples = Pick<ComparedMeasure, 'before' | 'after'>;
 
 /** Collects the exact values of one measure in the earlier and in the later runs. */
 function toMeasureSamples(before: readonly EntryMeasure[], after: readonly EntryMeasure[]): MeasureSamples {
-  const toValues = (measure: EntryMeasure): ComparedValue | [] => getComparableValue(measure) ?? [];
+  const toValues = (measure: EntryMeasure): ComparedValue | [] => getExactValue(measure) ?? [];
   return { before: before.flatMap(toValues), after: after.flatMap(toValues) };
 }
 

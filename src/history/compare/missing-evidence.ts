@@ -3,9 +3,10 @@ import { formatCount, formatList, formatPercent } from '../../check/format.ts';
 import { groupBy } from '../../collections/group-by.ts';
 import { unique } from '../../collections/lists.ts';
 import { BUILT_IN_CHECKS } from '../../plan/checks/built-in-checks.ts';
+import { getExactValue } from '../../report/measure-status.ts';
 import { findEdits, RENAME_HINT } from './changed-definitions.ts';
 import { getDecidedOutcomes } from './compare-checks.ts';
-import { findMeasures, getComparableValue, groupMeasuresByName } from './compare-measures.ts';
+import { findMeasures, groupMeasuresByName } from './compare-measures.ts';
 import type { EarlierRuns, MissingEvidence } from './comparison.ts';
 import { BATCH_RULE } from '../batches.ts';
 import { findAmbiguousRenames } from '../renamed-checks.ts';
@@ -123,7 +124,7 @@ type EntryMeasureList = readonly EntryMeasure[];
 /** "Not converged" and "no reroute" are results too, although they have no value. */
 export function hasResult(measure: EntryMeasure): boolean {
   const { status } = measure;
-  return getComparableValue(measure) !== undefined || status === 'not-converged' || status === 'no-reroute';
+  return getExactValue(measure) !== null || status === 'not-converged' || status === 'no-reroute';
 }
 
 function explainInexact(before: EntryMeasureList, after: EntryMeasureList): string | undefined {

@@ -3,7 +3,7 @@ import { unique } from '../../collections/lists.ts';
 import { appendTo } from '../../collections/maps.ts';
 import { findEdits, listObservationEdits, recordsFaults } from '../compare/changed-definitions.ts';
 import { getDecidedOutcomes } from '../compare/compare-checks.ts';
-import { getComparableValue } from '../compare/compare-measures.ts';
+import { getExactValue } from '../../report/measure-status.ts';
 import type { EarlierRuns } from '../compare/comparison.ts';
 import { countSeeds, findAbsentResults, hasResult } from '../compare/missing-evidence.ts';
 import { isConclusive, type RunEntries } from '../run-entry.ts';
@@ -69,7 +69,7 @@ export function collectSamples(runs: RunEntries): ReadonlyMap<string, readonly L
     for (const [name, outcome] of getDecidedOutcomes(run))
       appendTo(samples, `check ${name}`, { run, value: outcome !== 'pass' });
     for (const measure of run.measures.filter(({ better }) => better !== 'neither')) {
-      appendTo(samples, `measure ${measure.name}`, { run, measure, value: getComparableValue(measure) });
+      appendTo(samples, `measure ${measure.name}`, { run, measure, value: getExactValue(measure) });
     }
   }
   return samples;

@@ -14,7 +14,7 @@ import { MARGIN_IN_TOLERANCES, MIN_DETERMINISTIC_RUNS, MIN_RUNS_FOR_INTERVAL } f
 /** The result of one run. The value of a check is true if it failed. */
 export interface LevelSample {
   readonly run: RunEntry;
-  readonly value: ComparedValue | undefined;
+  readonly value: ComparedValue | null;
   readonly measure?: EntryMeasure;
 }
 
@@ -140,7 +140,7 @@ function listMeasures(samples: Samples): readonly EntryMeasure[] {
 function toBadness(samples: Samples, measure = samples.at(-1)?.measure): number[] {
   const sign = measure?.better === 'higher' ? -1 : 1;
   return samples
-    .filter(({ value }) => value !== undefined && typeof value !== 'string')
+    .filter(({ value }) => value !== null && typeof value !== 'string')
     .map(({ value }) => sign * Number(value));
 }
 
