@@ -55,7 +55,7 @@ export interface LabContext {
   readonly getStartOffsetMs?: (node: string) => number;
   /** The nodes whose disks must be block devices, because a fault drops their unsynced data. */
   readonly blockDiskNodes?: readonly string[] | undefined;
-  /** The nodes whose daemons must not truncate or buffer their logs, because an observer reads them. */
+  /** The nodes whose daemons must not truncate their logs, because an observer reads them. */
   readonly observedOutputNodes?: readonly string[];
   /** Returns the additional environment variables that a daemon needs for one of the run's faults. */
   extraEnvironment?(node: string, service: string): Readonly<Record<string, string>>;
