@@ -12,6 +12,8 @@ import type { LogWriters } from './log-writers-runtime.ts';
 
 /** A process that is just writing its buffer has finished after this time. */
 const FLUSH_MS = 10;
+/** Output buffers have 4 KiB or more. The complete lines of a full one, without terminal codes, can be shorter. */
+const MIN_BLOCK_BYTES = 3000;
 
 export const CONFIRM_SILENCE =
   "if the program flushes each line and may be silent, set 'may-be-empty: true' under 'log'";
@@ -24,7 +26,8 @@ export class HeldLines {
   /** The name of a process that buffers its output by default, where chaos cannot read it. */
   #suspect: string | undefined;
   #unverified: string | undefined;
-  #lineCountAtReady = 0;
+  /** How the log has grown from poll to poll, since the lab was ready. */
+  #growth = { length: 0, smallest: Infinity, busyPolls: 0, idlePolls: 0 };
   #buffers: readonly (readonly [ProcessInfo, StdoutBuffer])[] = [];
 
   constructor(values: LogValues) {
@@ -32,19 +35,31 @@ export class HeldLines {
   }
 
   onReady(): void {
-    this.#lineCountAtReady = this.#values.lineCount;
+    this.#growth = { length: this.#values.length, smallest: Infinity, busyPolls: 0, idlePolls: 0 };
+  }
+
+  onPoll(): void {
+    const growth = this.#growth;
+    const added = this.#values.length - growth.length;
+    growth.length += added;
+    growth[added > 0 ? 'busyPolls' : 'idlePolls'] += 1;
+    if (added > 0) growth.smallest = Math.min(growth.smallest, added);
   }
 
   /** Returns why the log may lack lines of a signal. The user can vouch for a program that was not caught. */
   explain(name: string, isVouchedFor: boolean): string | undefined {
     const holder = this.#holders.get(name);
     if (holder !== undefined) {
-      return `'${holder}' kept a matching line in its output buffer; make it flush each line ('stdbuf -oL' works unless it is linked statically), or set 'tty: true' for a Compose service`;
+      return `'${holder}' kept a matching line in its output buffer; make it flush each line ('stdbuf -oL' works unless it is linked statically). For a Compose service without a pipe or a redirection, 'tty: true' also works`;
     }
     if (isVouchedFor) return undefined;
     if (this.#suspect !== undefined)
       return `'${this.#suspect}' may keep lines in its output buffer; ${CONFIRM_SILENCE}`;
-    if (this.#unverified === undefined || this.#values.lineCount > this.#lineCountAtReady) return undefined;
+    const { length, smallest, busyPolls, idlePolls } = this.#growth;
+    if (busyPolls > 0 && busyPolls < idlePolls && smallest >= MIN_BLOCK_BYTES) {
+      return `the log grew only in large blocks, so its lines may wait in a buffer; ${CONFIRM_SILENCE}`;
+    }
+    if (this.#unverified === undefined || busyPolls > 0 || this.#values.length > length) return undefined;
     return `the log got no line after the lab was ready, and '${this.#unverified}' may keep lines in a buffer; ${CONFIRM_SILENCE}`;
   }
 

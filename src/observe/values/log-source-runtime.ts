@@ -77,6 +77,7 @@ export class LogSource implements ValueSource {
     const outputProblem = file === undefined ? this.#followOutput(current) : undefined;
     this.#readLines((line) => this.#values.addLine(line, isReplaced));
     this.#pollCount = previous === current ? this.#pollCount + 1 : 1;
+    this.#heldLines.onPoll();
     await this.#checkBuffers(current);
     if (!(await waitUntilResumed(current.pid, signal))) return silentPoll('the poll has timed out');
     if (!isAlive(current)) return this.#reportNotRunning();

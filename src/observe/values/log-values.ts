@@ -28,7 +28,8 @@ const NO_LINE: UnfinishedLine = { text: '', isFinal: false };
 
 /** Turns the lines of one node's log into values. */
 export class LogValues {
-  lineCount = 0;
+  /** The total length of all lines. */
+  length = 0;
   readonly #signals: readonly LogSignal[];
 
   constructor(signals: Readonly<Record<string, DeclaredSignal>>, compile: CompilePattern) {
@@ -49,7 +50,7 @@ export class LogValues {
 
   /** @param isAmbiguous whether the line may have come from an earlier process */
   addLine(line: string, isAmbiguous = false): void {
-    this.lineCount += 1;
+    this.length += Buffer.byteLength(line) + 1;
     for (const entry of this.#signals) {
       const match = searchPattern(entry.pattern, line);
       if (match === null) continue;

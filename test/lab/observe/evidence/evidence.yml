@@ -9,7 +9,7 @@ observe:
     {
       values:
         {
-          nodes: &printers [perl, held, flushed, opaque, filtered, own],
+          nodes: &printers [perl, held, flushed, opaque, filtered, blocks, own],
           log: {},
           signals: *errors,
         },
@@ -67,6 +67,7 @@ probes:
 ready: { that: [fast.up, core.full, gw.claimants == 1, not icmp.ok] }
 timeline:
   - { id: route, at: 5500ms, act: { as: a, argv: [ip, route, add, 10.9.0.2, via, 10.0.0.2] } }
+  - { id: fill, at: 2s, act: { as: blocks, argv: [touch, /run/go] } }
   - { id: print, at: 15s, act: { as: killed, argv: [touch, /run/go] } }
   - { id: stop, at: 15300ms, for: 1s, node-stop: { node: killed } }
   - { id: short, at: 1s, for: 1500ms, pause: { node: r2, service: bird } }
@@ -102,6 +103,7 @@ expect:
   - { name: pass - other line in a buffer, always: other.held.panics == 0 }
   - { name: fail - icmp without a route, always: icmp.answered }
   - { name: fail - udp without a route, always: udp.answered }
+  - { name: inconclusive - log that grows in blocks, always: pipe.blocks.errors == 0 }
   - { name: fail - path without a route, always: path.answered }
   - { name: fail - tcp without a route, always: tcp.answered }
   - { name: fail - http without a route, always: http.answered }
