@@ -6,7 +6,7 @@ import { findEarlierValues } from '../../scenario/expression/operands.ts';
 import { toOneValue } from '../../scenario/expression/partial-value.ts';
 import { getCurrentPaths } from '../bounds/earlier-terms.ts';
 import { readValueAt } from '../bounds/earlier-values.ts';
-import { findFinalPoll, getSignalTiming } from '../bounds/signal-log.ts';
+import { findFinalPoll, getSampleGapNs, getSignalTiming } from '../bounds/signal-log.ts';
 import { readMoment } from '../bounds/truth.ts';
 import { explainMissingValue, type CheckContext } from '../check-context.ts';
 import { preventPass, type Estimate, type Widening } from '../limit.ts';
@@ -40,6 +40,7 @@ export function estimateMoment(expression: Expression, at: WindowBoundary, conte
     ...listMissedEnd(at, times),
     ...listChangeWithStep(expression, at, possible, context),
     ...listStaleEnd(expression, atNs, context),
+    ...(at.offsetNs === 0 ? [] : listUnseenState(expression, atNs, seen, context)),
   ];
   return { found: true, window, seen, estimate: { value: toOneValue(possible), doubt, widenings } };
 }
@@ -76,6 +77,19 @@ function listStaleEnd(expression: Expression, atNs: number, context: CheckContex
     }),
   );
   return afterNs >= neededNs ? [] : [preventPass({ type: 'stale', afterNs, neededNs })];
+}
+
+/** "One unseen outage per change": a moment soon after a change can lie in a state that ends before the next sample. */
+function listUnseenState(
+  expression: Expression,
+  atNs: number,
+  seen: SignalValue,
+  context: CheckContext,
+): readonly Widening[] {
+  const starts = [...context.times.steps.values()].map(({ startNs }) => startNs).filter((ns) => ns < atNs);
+  const changeNs = maxOf([...starts, findLastFaultChangeNs(context.times, atNs - 1)]);
+  if (getCurrentPaths(expression).length === 0 || atNs - changeNs >= getSampleGapNs(expression, context)) return [];
+  return readMoment(expression, changeNs - 1, context).seen === seen ? [{ to: null, doubt: { type: 'unseen' } }] : [];
 }
 
 function findLastFaultChangeNs({ steps }: RunTimes, atNs: number): number {

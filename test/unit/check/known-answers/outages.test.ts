@@ -2,7 +2,19 @@
 import assert from 'node:assert/strict';
 import { evaluateCheck } from '../../../../src/check/evaluate-check.ts';
 import { createCheckContext } from '../../../../src/check/evaluate-run.ts';
-import { after, always, back, during, edge, eventually, makeMeasure, makeRun, never, onMeasures } from '../make-run.ts';
+import {
+  after,
+  always,
+  back,
+  during,
+  edge,
+  eventually,
+  makeMeasure,
+  makeRun,
+  never,
+  onMeasures,
+  that,
+} from '../make-run.ts';
 import { makeProbeRun } from '../probe-run.ts';
 import { createDice, seeds } from '../reference/world.ts';
 
@@ -91,6 +103,21 @@ describe('the verdicts on an outage of known length', () => {
       }
     });
   }
+
+  it('are right for a moment in or after the outage', () => {
+    for (const seed of seeds) {
+      const { roll, pick } = createDice(seed, 'moment');
+      const [rate, outageS] = [pick([1, 2, 10]), pick([0.2, 0.45, 2.5])];
+      const create = SOURCES[pick(['a polled signal', 'packets that are lost'])];
+      const { up, context } = create({ rate, timeoutS: 1, phaseS: roll(1000) / 1000, upS: CUT_S[0] + outageS });
+      for (const afterS of [0.125, 0.375, 1.25, 6]) {
+        const { outcome } = evaluateCheck(that(up, edge('cut', 'start', afterS)), context);
+        const isClear = Math.min(afterS, Math.abs(afterS - outageS)) > 3 / rate;
+        const allowed = [afterS < outageS ? 'fail' : 'pass', ...(isClear ? [] : ['inconclusive'])];
+        assert.ok(allowed.includes(outcome), `seed ${seed}: ${outcome} after ${afterS} s`);
+      }
+    }
+  });
 
   it('count one missed outage for each fault', () => {
     const steps = Object.fromEntries([2, 4, 6, 8].map((atS) => [`cut${atS}`, [atS + 0.2, atS + 0.7]]));
