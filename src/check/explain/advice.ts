@@ -20,9 +20,16 @@ export function adviseFinerSamples(expression: Expression, log: SignalLog): stri
   if (kind === 'loss' && average !== undefined)
     return `Check ${probe?.id}.answered, which has a value for every request`;
   if (probe !== undefined && average === undefined && kind !== 'outage') return `Raise the 'rate' of probe ${owner}`;
-  if (source?.kind === 'health') return "Lower the 'interval' of the health checks";
+  if (source?.kind === 'health') return "Lower the 'interval', 'start_interval' and 'timeout' of the health checks";
   if (source?.intervalKey !== undefined) return `Lower '${source.intervalKey}' in observer ${owner}`;
   return 'Choose a limit with a wider margin';
+}
+
+/** The signals of the `health` observer lack a value only until a test has its result. */
+export function adviseOnWaitingTests(paths: readonly string[], { sources }: SignalLog): string | undefined {
+  return paths.some((path) => sources.get(getSignalOwner(path))?.kind === 'health')
+    ? "A health check had no result yet. Lower its 'timeout' and 'interval'"
+    : undefined;
 }
 
 /** Returns the end of a sentence about signals that had no value in a span. */
@@ -38,6 +45,6 @@ export function adviseOnMissingData(
   const path = paths.find((each) => log.histories.get(each)?.absence === undefined);
   if (path === undefined || isTotal(getSignalTiming(path, log).kind)) return '';
   return log.histories.get(path)?.values.some((value) => value !== null) === true
-    ? `. Choose a time at which the report's timeline shows a value for ${path}`
+    ? `. ${adviseOnWaitingTests(paths, log) ?? `Choose a time at which the report's timeline shows a value for ${path}`}`
     : `. To wait for its first value, add a condition on ${path} under 'ready'`;
 }

@@ -10,7 +10,7 @@ import { formatCount, formatList, formatNs } from '../format.ts';
 import { describeRunEnd, findFaultBoundaryAt } from '../log/run-times.ts';
 import { listLoggedValues } from '../log/signal-history.ts';
 import { overlapsAny, totalNs } from '../time-spans.ts';
-import { adviseFinerSamples } from './advice.ts';
+import { adviseFinerSamples, adviseOnWaitingTests } from './advice.ts';
 import { explainSilence } from './explain-silence.ts';
 
 export const GROUPED_REQUESTS =
@@ -60,7 +60,8 @@ export function explainGaps(gaps: readonly TimeSpan[], expression: Expression, l
   const missing = getSampledPaths(expression).filter((path) =>
     listLoggedValues(log.histories.get(path), { fromNs, toNs: toNs + 1 }).some(([, value]) => value === null),
   );
-  return `${cause}: ${formatList(missing.slice(0, 4)) || 'the condition'} had no value at ${formatNs(fromNs)}. Leave that time out of the window`;
+  const advice = adviseOnWaitingTests(missing, log) ?? 'Leave that time out of the window';
+  return `${cause}: ${formatList(missing.slice(0, 4)) || 'the condition'} had no value at ${formatNs(fromNs)}. ${advice}`;
 }
 
 /** Explains that a latency is in doubt because of the requests that had no answer in these spans, if there were any. */

@@ -263,6 +263,20 @@ expect: [{ back: services.ok, of: break.end, within: 5s }]`;
     assert.match(output, /a was not ok at the first test after the end/);
   });
 
+  it('does not count a health check that hangs until the end, but keeps the outage of another service', () => {
+    const a = { ...shell('sleep 9999'), healthcheck: { test: '[ ! -e /broken ] || sleep 99', interval: '1s' } };
+    const scenario = `observe: { services: { health: {} } }
+ready: { that: [services.ok] }
+timeline:
+  - { id: hang, at: 1s, for: 8s, exec: { node: a, argv: [touch, /broken], undo: [] } }
+  - { id: stall, at: 12s, for: 4s, pause: { node: b, service: cmd } }
+recovery: 3s
+expect: [{ name: hung, always: services.ok, during: hang }, { name: stalled, always: services.ok, during: stall }]`;
+    const { output } = run('hung', { a, b: shell('sleep 9999') }, scenario);
+    assert.match(output, /could not evaluate "hung".*Lower its 'timeout'/);
+    assert.match(output, /✗ +stalled/);
+  });
+
   it('decides a recovery only if the interval of the health check is short enough', () => {
     // Both services are broken for the 8 s after the step, which lie between two tests of the slow one.
     const script = 'until [ -e /break ]; do sleep 0.5; done; touch /broken; sleep 8; rm /broken; sleep 9999';

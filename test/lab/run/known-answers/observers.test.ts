@@ -73,7 +73,8 @@ describe('the verdicts on polled observers, health checks and logs', function ()
     const scenario = {
       lab: 'compose.yaml',
       observe: {
-        services: { health: {} },
+        services: { health: { nodes: ['app', 'every700', 'every5000'] } },
+        slow: { health: { nodes: ['app', 'waiting'] } },
         ...Object.fromEntries(OBSERVERS.map(({ id, definition }) => [id, definition])),
       },
       ready: { that: CONDITIONS.map(({ up }) => up), hold: '1s', within: '15s' },
@@ -83,6 +84,10 @@ describe('the verdicts on polled observers, health checks and logs', function ()
     const logs = OBSERVERS.filter(({ id }) => id.startsWith('log'));
     const questions = outages.flatMap((outage, i) => [
       ...CONDITIONS.flatMap((source) => askOutage(source.up, outage, source)),
+      // A health test that waits does not fail, so it can only prevent a pass.
+      ...['slow.ok', 'slow.ok["waiting"]']
+        .flatMap((up) => askOutage(up, outage, { intervalMs: 1000 }))
+        .map((question) => ({ ...question, unclear: [0, question.unclear[1]] })),
       ...logs.flatMap(({ id }) => askErrors(`${id}.app.errors`, outage, i)),
     ]);
     assertRightVerdicts(scenario, questions, getImages().env);

@@ -14,6 +14,9 @@ services:
   every5000:
     <<: *checked
     healthcheck: { test: *test, interval: 5s }
+  waiting:
+    <<: *checked
+    healthcheck: { test: 'while [ -e /tmp/down ]; do sleep 0.05; done', interval: 500ms }
 
 volumes:
   state:
