@@ -70,7 +70,7 @@ export function formatInputChanges({ changes }: InputChanges, inputs?: ChangedIn
 /** Names the parameters, files and versions that differ between two runs. It needs only their history entries. */
 export function listChangedInputs(before: RunEntry, after: RunEntry): readonly string[] {
   const details = diffStoredInputs(before, after);
-  const isUnexplained = details !== undefined && details.files.length + details.parameters.length === 0;
+  const isUnexplained = details?.parameters.length === 0 && before.madeOf['lab'] === after.madeOf['lab'];
   const hasOtherVariables = isUnexplained && before.inputs?.topology !== after.inputs?.topology;
   return [
     ...formatInputChanges(diffRunInputs(before.madeOf, after.madeOf), details),

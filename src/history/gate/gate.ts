@@ -41,7 +41,7 @@ export interface GatedScenario {
   readonly scenario: string;
   /** The time of the batch that has started the baseline. Absent if there is none. */
   readonly baselineSince?: string | undefined;
-  /** Whether the scenario's `accept` line has started the baseline. Absent without such a line. */
+  /** Whether the scenario's `accept` line is in effect. Absent without such a line. */
   readonly isAccepted?: boolean | undefined;
   /** The files, parameters and versions that have changed since the last good batch. */
   readonly changed: readonly string[];
@@ -58,7 +58,7 @@ export interface GateOptions extends CompareOptions {
 }
 
 const GATE_OUTCOMES = { pass: 'nothing-worse', fail: 'worse', inconclusive: 'unknown' } as const;
-const DROPPED = 'the scenario is in the baseline, but did not run';
+const DROPPED = 'the scenario is in the baseline, but did not run, so its results were not compared';
 const NO_COMPARISON = 'the baseline has no runs of these scenarios, other than the tested runs themselves';
 
 /** Passes only if there is evidence that every scenario, check and measure of the baseline is no worse in the candidate. */
@@ -134,15 +134,16 @@ function describeScenarios(
     const [last, line] = lines.find(([each]) => isSameScenario(each, run)) ?? [];
     return last && { line: line!, file: last.file ?? 'the scenario file' };
   };
-  const tested = subjects.map(({ tested: own, baseline, acceptedAt }): GatedScenario => {
+  const tested = subjects.map(({ tested: own, baseline, accepted, acceptedAt }): GatedScenario => {
     const run = own.at(-1)!;
     const scenario = formatScenarioName(own[0]!);
     const found = problems.get(scenario) ?? problems.get(run.scenario) ?? [];
     const goodRuns = unique(found.flatMap(({ lastGood }) => lastGood ?? []));
+    const isAccepted = baseline === undefined ? acceptedAt !== undefined : accepted.length > 0;
     return {
       scenario,
       baselineSince: baseline?.startedAt,
-      isAccepted: run.accept === undefined ? undefined : acceptedAt !== undefined,
+      isAccepted: run.accept === undefined ? undefined : isAccepted,
       changed: unique(goodRuns.flatMap((good) => listChangedInputs(good, run))),
       accept: found.length > 0 && own.every(isConclusive) ? findLine(run) : undefined,
     };

@@ -39,8 +39,15 @@ export function findLostBatches(
   const lost = records.filter(
     ({ scenario, invokedAt, gate, variants }) => gate && variants.length > 0 && !stored.has(`${scenario} ${invokedAt}`),
   );
-  return subjects.flatMap(({ tested: [run], acceptedAt = '' }) => {
-    const record = lost.find(({ scenario, invokedAt }) => scenario === run!.scenario && invokedAt > acceptedAt);
+  return subjects.flatMap(({ tested, tested: [run], acceptedAt = '' }) => {
+    // A second merge of the same shards takes over their runs.
+    const isMergedAgain = (at: string): boolean =>
+      [...runs, ...tested].some(
+        (each) => each.scenario === run!.scenario && each.startedAt < at && at < each.invokedAt,
+      );
+    const record = lost.find(
+      ({ scenario, invokedAt }) => scenario === run!.scenario && invokedAt > acceptedAt && !isMergedAgain(invokedAt),
+    );
     if (record === undefined) return [];
     return {
       scenario: formatScenarioName(run!),

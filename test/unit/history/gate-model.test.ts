@@ -136,7 +136,7 @@ describe('the gate over several nights', () => {
         serializeBatchRecord({
           scenario: check.scenario,
           invokedAt,
-          variants: [[]],
+          variants: scenarios.includes(check.scenario) ? [check.variant] : [],
           checks: [check],
           distrusted: [],
           gate,
@@ -226,6 +226,66 @@ describe('the gate over several nights', () => {
       old.earlier.map(({ line }) => line !== undefined),
       [false, true, true, false],
     );
+  });
+
+  /** Returns the outcome of each night. A night lists its variants, and can change any field of their runs. */
+  async function runNights(nights) {
+    const root = mkdtempSync(join(path(), 'reports-'));
+    const outcomes = [];
+    let [line, accept] = [];
+    for (const [day, { variants = ['a'], isAccepted, startDay = day, ...fields }] of nights.entries()) {
+      if (isAccepted) accept = line;
+      const runs = (await makeRuns('cut', { ...INITIAL, seeds: 5 }, startDay)).flatMap((run) =>
+        variants.map((name) => ({
+          ...run,
+          ...{ id: run.id + name, directory: run.directory + name, variant: [`kind=${name}`], file: 'cut.yml' },
+          ...{ invokedAt: getTime(day, 59), accept, ...fields },
+        })),
+      );
+      const checks = runGate(root, { since: getTime(day, 59), tolerance: 0.1, paths: [] }, runs, true);
+      const problem = checks.find(({ outcome }) => outcome === 'fail' || outcome === 'inconclusive');
+      line = /accept: (\S+)$/.exec(problem?.reason)?.[1];
+      outcomes.push(problem?.outcome ?? 'pass');
+    }
+    return outcomes;
+  }
+
+  it('expects each variant until its removal is accepted, and forgets those of a reverted edit', () =>
+    fc.assert(
+      fc.asyncProperty(
+        fc.array(fc.record({ variants: fc.subarray(['a', 'b', 'c'], { minLength: 1 }), isAccepted: fc.boolean() }), {
+          minLength: 3,
+          maxLength: 6,
+        }),
+        async (generated) => {
+          const [nights, expected] = [[], []];
+          let known = [];
+          for (const { variants, isAccepted } of generated) {
+            const night = { variants, isAccepted: isAccepted && expected.at(-1) === 'inconclusive' };
+            if (night.isAccepted) known = nights.at(-1).variants;
+            const isComplete = known.every((name) => variants.includes(name));
+            if (isComplete) known = variants;
+            nights.push(night);
+            expected.push(isComplete ? 'pass' : 'inconclusive');
+          }
+          assert.deepEqual(await runNights(nights), expected);
+        },
+      ),
+      { seed: SEED, numRuns: 60 },
+    ));
+
+  for (const file of ['cut.yml', 'moved.yml']) {
+    it(`is inconclusive for another name in ${file} until it is reverted or accepted`, async () => {
+      const renamed = { scenario: 'other', file };
+      for (const ending of [{}, { ...renamed, isAccepted: true }]) {
+        const outcomes = await runNights([{}, renamed, renamed, ending]);
+        assert.deepEqual(outcomes, ['pass', 'inconclusive', 'inconclusive', 'pass']);
+      }
+    });
+  }
+
+  it('passes when the same shards are merged twice', async () => {
+    assert.deepEqual(await runNights([{}, {}, { startDay: 1 }, {}]), ['pass', 'pass', 'pass', 'pass']);
   });
 
   it('agrees with the rule in generated sequences', () =>

@@ -1,16 +1,14 @@
 import { existsSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { formatCount } from '../../../check/format.ts';
-import { groupBy } from '../../../collections/group-by.ts';
 import { ChaosError } from '../../../errors/chaos-error.ts';
 import type { GateSettings } from '../../../history/batch-records.ts';
 import { formatScenarioName, type ScenarioName } from '../../../history/compare/comparison.ts';
-import { recordsFaults } from '../../../history/compare/changed-definitions.ts';
 import { formatFindings } from '../../../history/gate/format-gate.ts';
 import type { GateFinding } from '../../../history/gate/gate-rules.ts';
 import { evaluateGate } from '../../../history/gate/gate.ts';
-import { getSeedKey, getVariantKey, isSameScenario, selectLatestResults } from '../../../history/latest-results.ts';
-import { isConclusive, type RunEntries, type RunEntry } from '../../../history/run-entry.ts';
+import { getSeedKey, getVariantKey, selectLatestResults } from '../../../history/latest-results.ts';
+import { isConclusive, type RunEntry } from '../../../history/run-entry.ts';
 import { excludeCandidateRuns, type RunSet } from '../../../history/run-set.ts';
 import { formatUtcTime } from '../../../report/format-values.ts';
 import type { BatchCheck } from '../../../report/batch/batch-checks.ts';
@@ -26,6 +24,7 @@ import {
 } from '../../select-runs.ts';
 import type { OutputSettings } from '../run-settings.ts';
 import { checkWritable } from './check-writable.ts';
+import { followMovedFiles, listExpectedRuns } from './expected-runs.ts';
 
 export interface GateScope {
   readonly gate: GateSettings;
@@ -169,7 +168,7 @@ function loadBaseline(
     ? { ...earlier, unreadable: found === undefined ? [] : describeUnreadableRecords(root, found, [since]) }
     : loadSelected(selector, (invokedAt) => !isInRoot(selector, root) || isVisible(invokedAt));
   const [joined, history] = joinRunSets(selected, earlier, candidate);
-  const baseline = excludeCandidateRuns(joined, candidate);
+  const baseline = followMovedFiles(excludeCandidateRuns(joined, candidate), candidate);
   if (!usesHistory && baseline.runs.length === 0) return { baseline, history: baseline, usesHistory };
   // The baseline may have scenarios that this command was not meant to run.
   const isRequested = ({ file }: RunEntry): boolean =>
@@ -191,28 +190,4 @@ function loadSelected(selector: string, isVisible: (invokedAt: string) => boolea
     if (!(error instanceof ChaosError)) throw error;
     return { runs: [], notRun: [], unreadable: [error.message] };
   }
-}
-
-/**
- * Returns the runs of the previous command that had any of the tested scenarios, preferably a gated one. A name or a
- * variant that has disappeared with an edit of its file is expected for as long as that file runs.
- */
-function listExpectedRuns({ runs, records = [] }: RunSet, candidate: RunSet): RunEntries {
-  const tested = new Set(
-    [...candidate.runs, ...candidate.notRun].flatMap(({ scenario, file = scenario }) => [scenario, file]),
-  );
-  const isTested = ({ scenario, file = scenario }: RunEntry): boolean => tested.has(scenario) || tested.has(file);
-  const gatedTimes = new Set(records.map(({ gate }) => gate?.since));
-  const commands = [...groupBy(runs, ({ invokedAt }) => invokedAt).values()].filter((group) => group.some(isTested));
-  const gated = commands.filter(([run]) => gatedTimes.has(run?.invokedAt));
-  const gatedRuns = gated.flat().filter(isTested);
-  const lastRuns = new Map(gatedRuns.map((run) => [getVariantKey(run), run]));
-  const versions = new Set(candidate.runs.map(({ madeOf }) => madeOf['scenario']));
-  const removed = [...lastRuns.values()].filter((last) => {
-    const version = last.madeOf['scenario'];
-    if (versions.has(version) || gated.at(-1)?.[0]?.invokedAt === last.invokedAt) return false;
-    const next = gatedRuns.find((run) => run.invokedAt > last.invokedAt && isSameScenario(run, last));
-    return next !== undefined && recordsFaults(next) && next.madeOf['scenario'] !== version;
-  });
-  return [...removed, ...(gated.at(-1) ?? commands.at(-1) ?? [])];
 }

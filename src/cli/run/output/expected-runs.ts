@@ -1,0 +1,71 @@
+/** Finds the scenarios and variants that a gated command must run, because earlier ones did. */
+import { existsSync } from 'node:fs';
+import { groupBy } from '../../../collections/group-by.ts';
+import { findEdits, recordsFaults } from '../../../history/compare/changed-definitions.ts';
+import { listAcceptedBatches } from '../../../history/gate/acceptance.ts';
+import { getVariantKey, isSameScenario } from '../../../history/latest-results.ts';
+import type { RunEntries, RunEntry } from '../../../history/run-entry.ts';
+import type { RunSet } from '../../../history/run-set.ts';
+import { TIMELINE } from '../../../report/sections/definitions.ts';
+
+/** The groups and their runs are sorted with the oldest first. */
+function groupRuns(runs: RunEntries, key: 'invokedAt' | 'scenario'): readonly RunEntries[] {
+  const sorted = runs.toSorted((a, b) => Date.parse(a.invokedAt) - Date.parse(b.invokedAt));
+  return [...groupBy(sorted, (run) => run[key]).values()];
+}
+
+/**
+ * Returns a run for each variant that a tested file is known to have, and the other runs of the previous command that
+ * had one of these files. Gated commands are preferred.
+ */
+export function listExpectedRuns({ runs, records = [] }: RunSet, candidate: RunSet): RunEntries {
+  const tested = new Set(
+    [...candidate.runs, ...candidate.notRun].flatMap(({ scenario, file = scenario }) => [scenario, file]),
+  );
+  const isTested = ({ scenario, file = scenario }: RunEntry): boolean => tested.has(scenario) || tested.has(file);
+  const gatedTimes = new Set(records.map(({ gate }) => gate?.since));
+  const commands = groupRuns(runs, 'invokedAt').filter((group) => group.some(isTested));
+  const gated = commands.filter(([run]) => gatedTimes.has(run?.invokedAt));
+  const earlier = gated.length > 0 ? gated : commands.slice(-1);
+  const scenarios = groupRuns(candidate.runs, 'scenario');
+  const variants = scenarios.flatMap((own) => {
+    const last = own.at(-1)!;
+    const namesakes = runs.filter(({ scenario }) => scenario === last.scenario);
+    const acceptedAt = listAcceptedBatches(last.accept, [...namesakes, ...own])[0]?.[0]?.invokedAt ?? '';
+    const isRelevant = (run: RunEntry): boolean => run.invokedAt >= acceptedAt && isSameScenario(run, last);
+    return listKnownVariants(earlier.map((command) => command.filter(isRelevant)));
+  });
+  const others = earlier.at(-1)?.filter((run) => !scenarios.some(([own]) => isSameScenario(run, own!))) ?? [];
+  return [...variants, ...others];
+}
+
+/** A command that lacks a known variant is another experiment, so it adds none. Older versions accepted it at once. */
+function listKnownVariants(commands: readonly RunEntries[]): RunEntries {
+  let known: RunEntries = [];
+  for (const runs of commands.filter(({ length }) => length > 0)) {
+    const keys = new Set(runs.map(getVariantKey));
+    const isOld = ![...known, ...runs].some(recordsFaults);
+    if (isOld || known.every((run) => keys.has(getVariantKey(run)))) known = runs;
+  }
+  return known;
+}
+
+/** A scenario has another file and another name if its file is gone, and a newer scenario has the same steps. */
+export function followMovedFiles(baseline: RunSet, candidate: RunSet): RunSet {
+  const tested = new Set(candidate.runs.map(({ scenario }) => scenario));
+  const scenarios = groupRuns([...baseline.runs, ...candidate.runs], 'scenario');
+  const files = new Map<string, string>();
+  for (const runs of scenarios) {
+    const last = runs.at(-1)!;
+    if (tested.has(last.scenario) || !recordsFaults(last) || last.file === undefined || existsSync(last.file)) continue;
+    const isSuccessor = (later: RunEntries): boolean =>
+      tested.has(later[0]!.scenario) &&
+      later[0]!.invokedAt > last.invokedAt &&
+      later.some((run) => recordsFaults(run) && findEdits([last], [run]).every(({ what }) => what !== TIMELINE));
+    const file = scenarios.find(isSuccessor)?.at(-1)?.file;
+    if (file !== undefined) files.set(last.scenario, file);
+  }
+  const move = (run: RunEntry): RunEntry =>
+    files.has(run.scenario) ? { ...run, file: files.get(run.scenario)! } : run;
+  return { ...baseline, runs: baseline.runs.map(move) };
+}
