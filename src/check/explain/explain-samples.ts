@@ -55,13 +55,14 @@ export function explainGaps(gaps: readonly TimeSpan[], expression: Expression, l
   if ((times.reason === 'completed' ? fromNs : toNs) >= times.endNs) {
     return `${cause}, because ${describeRunEnd(times)}${times.reason === 'completed' ? ". Make 'recovery' longer" : ''}`;
   }
-  if (fromNs === 0) return `${cause}; to start the timeline after the first value, add a condition under 'ready'`;
-  if (silence !== '') return `${cause}. Use a condition that the other nodes decide`;
   const missing = getSampledPaths(expression).filter((path) =>
     listLoggedValues(log.histories.get(path), { fromNs, toNs: toNs + 1 }).some(([, value]) => value === null),
   );
-  const advice = adviseOnWaitingTests(missing, log) ?? 'Leave that time out of the window';
-  return `${cause}: ${formatList(missing.slice(0, 4)) || 'the condition'} had no value at ${formatNs(fromNs)}. ${advice}`;
+  const advice = adviseOnWaitingTests(missing, log);
+  if (advice !== undefined) return `${cause}. ${advice}`;
+  if (fromNs === 0) return `${cause}; to start the timeline after the first value, add a condition under 'ready'`;
+  if (silence !== '') return `${cause}. Use a condition that the other nodes decide`;
+  return `${cause}: ${formatList(missing.slice(0, 4)) || 'the condition'} had no value at ${formatNs(fromNs)}. Leave that time out of the window`;
 }
 
 /** Explains that a latency is in doubt because of the requests that had no answer in these spans, if there were any. */
