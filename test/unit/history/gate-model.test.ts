@@ -284,6 +284,11 @@ describe('the gate over several nights', () => {
     });
   }
 
+  it('expects an accepted name when the earlier one returns', async () => {
+    const outcomes = await runNights([{}, { scenario: 'other' }, { scenario: 'other', isAccepted: true }, {}]);
+    assert.deepEqual(outcomes, ['pass', 'inconclusive', 'pass', 'inconclusive']);
+  });
+
   it('passes when the same shards are merged twice', async () => {
     assert.deepEqual(await runNights([{}, {}, { startDay: 1 }, {}]), ['pass', 'pass', 'pass', 'pass']);
   });

@@ -13,7 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { renderReports } from '../../../src/report/render-reports.ts';
-import { readHistory } from '../../../src/runner/history/read-history.ts';
+import { findHistory, readHistory } from '../../../src/runner/history/read-history.ts';
 import { retainInHistory, writeDashboard } from '../../../src/runner/history/write-dashboard.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
@@ -222,7 +222,7 @@ describe('the history of a directory', () => {
     assert.deepEqual(reasons(), ['old', 'new']);
   });
 
-  it('drops a deleted run, and lists a moved run once', () => {
+  it('keeps a deleted run only for the baseline, and lists a moved run once', () => {
     addRun('deleted', 1);
     addRun('moved', 2);
     addRun('stays', 3);
@@ -234,7 +234,7 @@ describe('the history of a directory', () => {
       readHistory(root).map(({ directory }) => directory),
       ['elsewhere', 'stays'],
     );
-    assert.doesNotMatch(readFileSync(historyFile(), 'utf8'), /deleted/);
+    assert.equal(findHistory(root).withDeleted.runs[0].directory, 'deleted');
   });
 
   it('keeps the values of runs that are removed to save space', () => {

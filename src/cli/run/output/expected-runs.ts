@@ -30,8 +30,8 @@ export function listExpectedRuns({ runs, records = [] }: RunSet, candidate: RunS
   const scenarios = groupRuns(candidate.runs, 'scenario');
   const variants = scenarios.flatMap((own) => {
     const last = own.at(-1)!;
-    const namesakes = runs.filter(({ scenario }) => scenario === last.scenario);
-    const acceptedAt = listAcceptedBatches(last.accept, [...namesakes, ...own])[0]?.[0]?.invokedAt ?? '';
+    const ofFile = runs.filter((run) => isSameScenario(run, last));
+    const acceptedAt = listAcceptedBatches(last.accept, [...ofFile, ...own])[0]?.[0]?.invokedAt ?? '';
     const isRelevant = (run: RunEntry): boolean => run.invokedAt >= acceptedAt && isSameScenario(run, last);
     return listKnownVariants(earlier.map((command) => command.filter(isRelevant)));
   });
