@@ -114,7 +114,7 @@ export class SenderTracker {
     ];
   }
 
-  /** A switch can have forwarded only the frames of nodes behind it. Any other frame is its own, even if identical. */
+  /** A switch can have forwarded only the frames of nodes behind it. Any other frame is its own, or a reflected one. */
   #trunkCommands(trunk: Wire, wires: readonly Wire[]): readonly string[] {
     if (!bothEnds(trunk).every(({ spec }) => spec.isSwitch)) return [];
     const pairs = wires.filter((wire) => wire !== trunk).map((wire) => bothEnds(wire).map(({ spec }) => spec.node));
@@ -127,7 +127,7 @@ export class SenderTracker {
       for (const node of behind) for (const [, peer] of neighbors.get(node) ?? []) behind.add(peer);
       const senders = [...behind].map((node) => toPriority(this.#getNumber(node))).join(' , ');
       const node = this.#getNumber(spec.node);
-      return `add rule ${TABLE} trunks_${node} iifname "${device}" meta priority != { ${senders} } jump record_${node}`;
+      return `add rule ${TABLE} trunks_${node} iifname "${device}" meta priority != { ${senders} } jump unforwarded_${node}`;
     });
   }
 
@@ -155,13 +155,13 @@ export class SenderTracker {
     const elements = unique(blocked).join(' , ');
     const senders = unique(states.flatMap(({ drops }) => drops.flatMap(({ match }) => match.senders ?? [])));
     const marks = senders.map((node) => toMark(this.#getNumber(node))).join(' , ');
+    const priorities = senders.map((node) => toPriority(this.#getNumber(node))).join(' , ');
     if (`${elements} / ${marks}` === this.#blockedAtSwitches) return;
     this.#blockedAtSwitches = `${elements} / ${marks}`;
     this.#run([
-      `flush set ${TABLE} blocked`,
-      ...(marks === '' ? [] : [`add element ${TABLE} blocked { ${marks} }`]),
-      `flush set ${TABLE} unheard`,
-      ...(elements === '' ? [] : [`add element ${TABLE} unheard { ${elements} }`]),
+      ...fillSet('blocked', marks),
+      ...fillSet('blocked_senders', priorities),
+      ...fillSet('unheard', elements),
     ]);
   }
 
@@ -173,7 +173,7 @@ export class SenderTracker {
       .join(' , ');
     if (devices === this.#cutDevices) return;
     this.#cutDevices = devices;
-    this.#run([`flush set ${TABLE} cut`, ...(devices === '' ? [] : [`add element ${TABLE} cut { ${devices} }`])]);
+    this.#run(fillSet('cut', devices));
   }
 
   /** Restores the hooks of recreated devices. */
@@ -195,6 +195,10 @@ export class SenderTracker {
   #run(commands: readonly string[]): void {
     this.#netns?.nft.runInBatches(commands.map((command) => `${command}\n`));
   }
+}
+
+function fillSet(name: string, elements: string): readonly string[] {
+  return [`flush set ${TABLE} ${name}`, ...(elements === '' ? [] : [`add element ${TABLE} ${name} { ${elements} }`])];
 }
 
 function isTracked(wire: Wire): boolean {
@@ -254,6 +258,7 @@ function sharedCommands(): readonly string[] {
     `add set ${TABLE} borrowed { type ether_addr ; flags dynamic ; size 1048576 ; }`,
     // The nodes whose frames a partition drops somewhere.
     `add set ${TABLE} blocked { type mark ; }`,
+    `add set ${TABLE} blocked_senders { type classid ; }`,
     // Pairs of a sender and a switch that a partition separates.
     `add set ${TABLE} unheard { type classid . mark ; }`,
     `add map ${TABLE} networks { type ifname : mark ; }`,
@@ -276,6 +281,11 @@ function sharedCommands(): readonly string[] {
       'goto hash_2',
     ]),
     ...chainCommands(TABLE, 'doubt_contested', [`${FRAME} @contested meta priority set ${UNKNOWN_SENDER}`]),
+    ...chainCommands(TABLE, 'record_unknown', [
+      'jump hash',
+      `delete @frames { ${FRAME} : ${UNKNOWN_SENDER} }`,
+      `meta priority set ${UNKNOWN_SENDER} update @frames { ${FRAME} : ${UNKNOWN_SENDER} }`,
+    ]),
     `add chain ${TABLE} if_delayed`,
   ];
 }
@@ -310,7 +320,12 @@ function nodeCommands(node: number, ends: readonly WireEnd[], isShared: (mac: st
     `add @frames { ${FRAME} : meta priority }`,
     'jump if_delayed',
     `meta mark set ${toMark(node)} meta priority . meta mark @unheard jump record_${node}`,
-    `meta mark set ${toMark(node)} meta mark @blocked meta priority != ${UNKNOWN_SENDER} jump trunks_${node}`,
+    `meta priority != ${UNKNOWN_SENDER} jump trunks_${node}`,
+  ];
+  // From a switch on no side, its own frame must pass, but a reflected frame of a blocked node must not.
+  const unforwardedRules = [
+    `meta mark set ${toMark(node)} meta mark @blocked goto record_${node}`,
+    'meta priority @blocked_senders goto record_unknown',
   ];
   const address = 'ether saddr . meta mark';
   const sharedEntry = `{ ${address} : ${toSharedMark(node)} }`;
@@ -335,6 +350,7 @@ function nodeCommands(node: number, ends: readonly WireEnd[], isShared: (mac: st
     ),
     ...chainCommands(TABLE, `record_${node}`, recordRules),
     ...chainCommands(TABLE, `learn_${node}`, learningRules),
+    ...chainCommands(TABLE, `unforwarded_${node}`, unforwardedRules),
     `add chain ${TABLE} trunks_${node}`,
     ...chainCommands(TABLE, `node_${node}`, [
       ...(ends.some(({ spec }) => spec.isSwitch) ? switchRules : hostRules),

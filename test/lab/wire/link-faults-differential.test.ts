@@ -6,10 +6,9 @@ import { fileURLToPath } from 'node:url';
 import { RunEvents } from '../fault/run-events.ts';
 import { createFilterLab, createPartitionLab, DELAY_MS, ROUNDS } from './random-traffic/random-labs.ts';
 
-const FIRST_SEED = Number(process.env['CHAOS_TEST_SEED'] ?? 1);
+/** In seed 21, a bridge on no side of a partition sends the same frame as a blocked node. */
+const FIRST_SEED = Number(process.env['CHAOS_TEST_SEED'] ?? 21);
 const SEEDS = Number(process.env['CHAOS_TEST_SEEDS'] ?? 2);
-/** Independent labs share a run, because booting the kernel costs more than a lab. */
-const SEEDS_PER_RUN = 4;
 const PROGRAM = fileURLToPath(new URL('random-traffic/exchange-frames.py', import.meta.url));
 const START_S = 3;
 const NO_IPV6 = { 'net.ipv6.conf.all.disable_ipv6': 1, 'net.ipv6.conf.default.disable_ipv6': 1 };
@@ -132,17 +131,13 @@ function assertNone(differences) {
   assert.ok(differences.length === 0, `${differences.length} differences:\n${differences.slice(0, 20).join('\n')}`);
 }
 
-for (let first = FIRST_SEED; first < FIRST_SEED + SEEDS; first += SEEDS_PER_RUN) {
-  const count = Math.min(SEEDS_PER_RUN, FIRST_SEED + SEEDS - first);
-  describe(`link faults compared with captures in the nodes, seeds ${first} to ${first + count - 1}`, () => {
+for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+  describe(`link faults compared with captures in the nodes, seed ${seed}`, () => {
     let rounds;
 
     before(() => {
-      const labs = Array.from({ length: count }, (_, i) => [
-        createFilterLab(first + i),
-        createPartitionLab(first + i),
-      ]).flat();
-      const run = runLabs(labs, first);
+      const labs = [createFilterLab(seed), createPartitionLab(seed)];
+      const run = runLabs(labs, seed);
       assert.equal(run.events.at(-1).reason, 'completed', run.output);
       rounds = labs.flatMap((lab) => compareRounds(run, lab));
     });

@@ -171,7 +171,8 @@ export function createPartitionLab(seed) {
       const [origin, router] = [dice.pick(hosts), dice.pick(hosts)];
       const packet = ipv6(17, udp(++frameCount, seed % 256)).fill(0xff, 0, 6);
       const routed = withSourceMac(router.mac, packet).fill(63, 21, 22);
-      const bypasses = (receiver) => isBlocked(origin.name, receiver);
+      // A node cannot route a packet that it has not received.
+      const bypasses = (receiver) => isBlocked(origin.name, receiver) && !isLost(origin.name, router.name);
       frames.push(
         { ...send(origin, withSourceMac(origin.mac, packet)), text: 'packet' },
         { ...send(router, routed), text: 'routed packet', bypasses },
