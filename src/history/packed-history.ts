@@ -79,6 +79,8 @@ export interface PackedCheck {
   readonly batch: number;
   readonly state: 'fail' | 'inconclusive';
   readonly text: string;
+  /** A short text for a result of the gate. */
+  readonly brief?: string;
   /** True if it is the latest result of the check. */
   readonly isLatest: boolean;
 }
@@ -167,8 +169,16 @@ export function packHistory(
     if (batch === undefined) return [];
     const [state, label] = check.outcome === 'fail' ? (['fail', 'Failed: '] as const) : (['inconclusive', ''] as const);
     const text = replaceControlCharacters(`${label}"${check.name}": ${check.reason}`);
+    const brief = state === 'fail' ? 'worse than the baseline' : 'the gate cannot rule out a regression';
     return getCheckedVariants({ check, record }).map((variant): PackedCheck => {
-      return { row: internRow(check.scenario, variant), batch, state, text, isLatest };
+      return {
+        row: internRow(check.scenario, variant),
+        batch,
+        state,
+        text,
+        isLatest,
+        ...(check.kind === 'gate' && { brief }),
+      };
     });
   });
   const packedRegressions = regressions.map(({ run, measure, ...values }): PackedRegression => {

@@ -190,6 +190,7 @@ describe('the result of a nightly batch', () => {
   it('accepts a regression with a line from another history, but only for the same inputs', async () => {
     const withLab = (topology, accept) => ({
       inputs: { files: { 'lab.yml': topology }, params: {}, topology },
+      sources: { scenario: 'wan', lab: topology, plan: topology },
       accept,
     });
     await merge({}, 0, '--gate');

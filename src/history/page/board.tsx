@@ -114,7 +114,7 @@ function GridRow({ row, columns }: GridRowProps) {
       <p class="latest-result">
         <span class={`badge ${newest.state}`}>{STATE_LABELS[newest.state]}</span>
         {regressions.length > 0 && <span class="badge regressed">{isConfirmed ? 'Worse' : 'May be worse'}</span>}
-        {describeDashboardCell(newest)}
+        {describeDashboardCell(newest, true)}
         {newest.batch !== visibleBatches.value.at(-1) && (
           <span class="dim"> Last result: {formatBatchName(newest.batch)}.</span>
         )}

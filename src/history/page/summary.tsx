@@ -122,11 +122,16 @@ function StatusItem({ status: { kind, cell, sinceBatch } }: { readonly status: R
   );
 }
 
-/** Describes the most severe run or check of a cell, and counts the runs with the same state. */
-export function describeDashboardCell(cell: DashboardCell): string {
+/**
+ * Describes the most severe run or check of a cell, and counts the runs with the same state.
+ * @param isBrief leaves out the gate's reasons, which the top of the page gives
+ */
+export function describeDashboardCell(cell: DashboardCell, isBrief = false): string {
   const { state, runs, notRun, checks } = cell;
   const [first] = runs;
-  const checkTexts = checks.filter((check) => check.state === state).map(({ text }) => toSentence(text));
+  const checkTexts = checks
+    .filter((check) => check.state === state)
+    .map(({ text, brief = text }) => toSentence(isBrief ? brief : text));
   if (checkTexts.length > 0 && (first === undefined || getRunState(first) !== state)) return checkTexts.join(' ');
   if (state === 'not-run' || first === undefined) return toSentence(notRun[0] ?? '');
   const sameStateCount = runs.filter((run) => getRunState(run) === state).length;
@@ -156,7 +161,8 @@ function CellLinks({ cell: { state, runs } }: { readonly cell: DashboardCell }) 
   if (state === 'pass') return null;
   // If only a check over all runs has failed, such as the gate, any run shows the result.
   const matching = runs.filter((run) => getRunState(run) === state);
-  return <RunLinks runs={matching.length > 0 || state === 'not-run' ? matching : runs} />;
+  const withPage = runs.filter(({ href }) => href?.endsWith('.html'));
+  return <RunLinks runs={matching.length > 0 || state === 'not-run' ? matching : withPage} />;
 }
 
 function RunLinks({ runs }: { readonly runs: readonly DashboardRun[] }) {

@@ -74,7 +74,8 @@ describe('the latest results on the dashboard', () => {
       { kind: 'gate', scenario, variant, name: 'no regression', outcome: 'inconclusive', reason: 'noisy' },
     ];
     const records = [{ scenario, invokedAt, variants: [variant], checks, distrusted: [] }];
-    assert.equal(packHistory({ runs: [entry], records }).checks[0].text, '"no regression": noisy');
+    const [{ text, brief }] = packHistory({ runs: [entry], records }).checks;
+    assert.deepEqual([text, brief], ['"no regression": noisy', 'the gate cannot rule out a regression']);
   });
 });
 
