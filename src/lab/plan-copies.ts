@@ -1,4 +1,4 @@
-import { basename } from 'node:path';
+import { basename, dirname, relative } from 'node:path';
 import { listNodesWithSetup, type Topology, type TopologyNode } from './topology.ts';
 
 export interface PlannedCopies {
@@ -30,4 +30,10 @@ export function mapBindSources(topology: Topology, mapSource: (source: string) =
   });
   const { nodes, setup } = topology;
   return { ...topology, nodes: nodes.map(mapNode), ...(setup && { setup: { ...setup, node: mapNode(setup.node) } }) };
+}
+
+/** Maps each copy to the path of its source from the lab file, if the source is in that directory. */
+export function listBoundPaths({ topology, copies }: PlannedCopies): Readonly<Record<string, string>> {
+  const paths = copies.map(({ from, to }) => [to, relative(dirname(topology.file), from)] as const);
+  return Object.fromEntries(paths.filter(([, path]) => !path.startsWith('..')));
 }

@@ -29,6 +29,7 @@ export interface ClientContext {
    * separately from the regular files, because they could resolve to a file on the lab host.
    */
   readonly links: readonly { readonly name: string; readonly target: string }[];
+  readonly boundPaths?: RunFile['boundPaths'];
 }
 
 /**

@@ -107,7 +107,7 @@ export async function executeRun(
   using runDirectory = acquireRunDirectory(out, id, caller.environment);
   const times = { startedAt: startedAt.toISOString(), invokedAt: request.invokedAt ?? startedAt.toISOString() };
   const { batchId } = request;
-  const preparedRun = fillRunDirectory(runDirectory.path, { ...setup, id, ...times, batchId }, request.home?.links);
+  const preparedRun = fillRunDirectory(runDirectory.path, { ...setup, id, ...times, batchId }, request.home);
   const { directory, run } = preparedRun;
   if (request.keepsFrames === true) requestFrameCapture(directory);
   using _keepLab = request.keepsLab === true ? requestKeepLab(directory) : undefined;

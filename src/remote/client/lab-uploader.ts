@@ -1,7 +1,7 @@
 import { readlinkSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { getOrCreate } from '../../collections/maps.ts';
-import { planCopies, mapBindSources } from '../../lab/plan-copies.ts';
+import { listBoundPaths, planCopies, mapBindSources } from '../../lab/plan-copies.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { walkBoundEntries, withoutSpecialFiles } from '../../runner/bound/bound-entries.ts';
 import type { ClientContext } from '../../runner/caller.ts';
@@ -58,7 +58,7 @@ export class LabUploader {
     );
     return {
       topology: mapBindSources(topology, (source) => uploaded.get(source)!.path),
-      home: { ...clientContext, links },
+      home: { ...clientContext, links, boundPaths: listBoundPaths({ topology, copies }) },
     };
   }
 

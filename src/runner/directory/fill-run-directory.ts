@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, statSync, symlinkSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { planCopies } from '../../lab/plan-copies.ts';
+import { listBoundPaths, planCopies } from '../../lab/plan-copies.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { PROMISED_RECORDS, type RunFile } from '../../events/run-file.ts';
 import { copyBoundFiles, withoutSpecialFiles } from '../bound/bound-entries.ts';
@@ -41,7 +41,7 @@ export interface PreparedRun {
 export function fillRunDirectory(
   path: string,
   runFields: Omit<RunFile, 'schema'>,
-  symlinks: ClientContext['links'] = [],
+  client?: ClientContext,
 ): PreparedRun {
   const directory = prepareRunDirectory(path);
   // Only the owner may read these directories. The original of a copied file may have been protected by its parent
@@ -55,13 +55,10 @@ export function fillRunDirectory(
     copyBoundFiles(from, join(directory, to), directory);
   }
   normalizeBoundFiles(topology, directory);
-  for (const { name, target } of symlinks) addSymlink(join(directory, name), target);
+  for (const { name, target } of client?.links ?? []) addSymlink(join(directory, name), target);
   const plan = { ...runFields.plan, topology };
-  const boundPaths = Object.fromEntries(
-    copies
-      .map(({ from, to }) => [to, relative(dirname(topology.file), from)] as const)
-      .filter(([, path]) => !path.startsWith('..')),
-  );
+  // The files of a client arrive under temporary names.
+  const boundPaths = client === undefined ? listBoundPaths({ topology, copies }) : (client.boundPaths ?? {});
   const runFile: RunFile = {
     schema: 'chaos.run/1',
     records: PROMISED_RECORDS,

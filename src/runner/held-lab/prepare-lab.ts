@@ -65,7 +65,7 @@ export async function prepareLab(request: RunRequest, caller: Caller): Promise<P
   }
   removeTree(path);
   const startedAt = new Date().toISOString();
-  const prepared = fillRunDirectory(path, { ...setup, command, id: name, startedAt }, client?.links);
+  const prepared = fillRunDirectory(path, { ...setup, command, id: name, startedAt }, client);
   if (setup.kernel === 'embedded') caller.log(formatKernelChoice(setup));
   if (setup.docker) caller.log(`docker: ${setup.docker.why}`);
   prepareDocker(prepared, caller.environment);
