@@ -72,8 +72,8 @@ describe('a nightly job', function () {
       const cache = new Map();
       const source = createSourceRepository(join(path(), 'source'));
       let totalRuns = 0;
-      for (const [i, { about, code, log, junit, runs = 5, ...files }] of NIGHTS.entries()) {
-        const job = runJob(source, new Machine(join(path(), `night-${i}`), makeCheckout(files)), cache, 100 + i);
+      for (const [i, { about, code, log, junit, runs = 5, ...edits }] of NIGHTS.entries()) {
+        const job = runJob(source, new Machine(join(path(), `night-${i}`), makeCheckout(edits)), cache, 100 + i);
         const message = `night with ${about}:\n${job.log}`;
         assert.equal(job.code, code, message);
         assert.match(job.log, log, message);

@@ -47,7 +47,9 @@ const SEEDS = [1, 2, 3, 4, 5];
 /** The rule of docs/guides/gate.md. Returns the outcome of a night, and the baseline after it. */
 function applyRule(baseline, night) {
   if (night.link !== baseline.link) return ['inconclusive', baseline];
-  const [isWorse, isBetter] = [night.outage > 1.1 * baseline.outage, night.outage < 0.9 * baseline.outage];
+  // A slightly better night adds evidence, which tightens the limit.
+  const { lowest = baseline.outage } = baseline;
+  const [isWorse, isBetter] = [night.outage > 1.1 * lowest, night.outage < 0.9 * baseline.outage];
   const isNewFailure = night.fails && !baseline.fails;
   const isOther = night.within > baseline.within || night.seeds < baseline.seeds;
   const isDoubtful = isBetter && (night.recovery !== baseline.recovery || night.rate !== baseline.rate);
@@ -56,6 +58,7 @@ function applyRule(baseline, night) {
     fails: baseline.fails && night.fails,
     ...(!isNewFailure && { within: night.within }),
     ...(!isWorse && !isDoubtful && { recovery: night.recovery, rate: night.rate }),
+    ...(!isDoubtful && { lowest: Math.min(lowest, night.outage) }),
     ...(isBetter && !isDoubtful && { outage: night.outage }),
   };
   const doubt = isOther || isDoubtful || night.seeds < SEEDS.length ? 'inconclusive' : 'pass';
@@ -209,6 +212,14 @@ describe('the gate over several nights', () => {
       [{ link: 'spare', outage: 2 }],
       [],
       ['revert'],
+    ],
+    [
+      'counts slightly better nights as evidence',
+      'history',
+      'new',
+      [{ outage: 4.2 }],
+      [{ outage: 4 }],
+      [{ outage: 4.6 }],
     ],
     ['passes equal values after a longer recovery', 'history', 'old', [{ recovery: 4 }]],
     ['stays inconclusive after a required history is lost', 'required', 'old', ['lose cache'], [], ['accept']],
