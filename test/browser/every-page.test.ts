@@ -132,7 +132,10 @@ describe('every page in a browser', function () {
     await openTab();
     await open('worse/index.html');
     const item = page.getByRole('region', { name: 'Got worse' }).getByRole('listitem');
-    assert.match(await item.innerText(), /^flaky-wan outage\s+3\.45\ss → 5\.03\ss \+46 %$/);
+    assert.match(
+      await item.innerText(),
+      /^flaky-wan outage\s+3\.45\ss → 5\.03\ss \+46 %\s+First seen on 2026-12-03 02:00 UTC\.$/,
+    );
     assert.ok((await item.locator('.sparkline').boundingBox()).y < 690);
   });
 

@@ -51,6 +51,7 @@ describe('the page of a review in a browser', () => {
       const strokes = await page
         .locator('.diagram > svg :is(path, rect)')
         .evaluateAll((shapes) => shapes.map((shape) => getComputedStyle(shape).stroke));
-      assert.equal(new Set(strokes).size, 3);
+      assert.match((await titles('untested')).join('|'), /no traffic between other nodes is left to judge/);
+      assert.equal(new Set(strokes).size, 4);
     }));
 });
