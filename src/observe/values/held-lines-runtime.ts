@@ -59,7 +59,8 @@ export class HeldLines {
     if (busyPolls > 0 && busyPolls < idlePolls && smallest >= MIN_BLOCK_BYTES) {
       return `the log grew only in large blocks, so its lines may wait in a buffer; ${CONFIRM_SILENCE}`;
     }
-    if (this.#unverified === undefined || busyPolls > 0 || this.#values.length > length) return undefined;
+    const isSilent = busyPolls === 0 && this.#values.length === length;
+    if (!isSilent || this.#unverified === undefined || this.#values.isUpToDate(name)) return undefined;
     return `the log got no line after the lab was ready, and '${this.#unverified}' may keep lines in a buffer; ${CONFIRM_SILENCE}`;
   }
 

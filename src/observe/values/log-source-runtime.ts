@@ -78,7 +78,8 @@ export class LogSource implements ValueSource {
     this.#readLines((line) => this.#values.addLine(line, isReplaced));
     this.#pollCount = previous === current ? this.#pollCount + 1 : 1;
     this.#heldLines.onPoll();
-    await this.#checkBuffers(current);
+    // A search through the processes is slow, so the time between two searches doubles.
+    await this.#checkBuffers(this.#hasRunEnded || Number.isInteger(Math.log2(this.#pollCount)));
     if (!(await waitUntilResumed(current.pid, signal))) return silentPoll('the poll has timed out');
     if (!isAlive(current)) return this.#reportNotRunning();
     if (this.#failure !== undefined) return invalidPoll(this.#failure);
@@ -106,12 +107,12 @@ export class LogSource implements ValueSource {
 
   /** A killed process takes its buffer with it. */
   beforeFault(): Promise<void> {
-    return this.#heldLines.check(() => this.#readBetweenPolls());
+    return this.#checkBuffers(true);
   }
 
-  /** A search through the processes is slow, so the time between two searches doubles. */
-  #checkBuffers(program: ProcessInfo): Promise<void> {
-    if (this.#hasRunEnded || Number.isInteger(Math.log2(this.#pollCount))) {
+  #checkBuffers(searchesWriters: boolean): Promise<void> {
+    const program = this.#process;
+    if (searchesWriters && program !== undefined) {
       const processes = isNodeDown(this.#node) ? [] : processesInNetns(this.#node.netnsFd);
       const logs =
         this.#params.file === undefined ? [1, 2].map((fd) => readStreamName(program.pid, fd)) : [this.#filePath];

@@ -7,7 +7,7 @@ import type { ProcessInfo } from '../../linux/process/processes.ts';
 export interface LogWriters {
   /** The processes whose standard output leads to the log, and is not a terminal. */
   readonly printers: readonly ProcessInfo[];
-  /** A process that has opened the log itself, or that filters it. Such a process can have buffers of its own. */
+  /** A writer that can have a buffer of its own, which chaos cannot read. That is any but a shell or a copier. */
   readonly unverified: ProcessInfo | undefined;
 }
 
@@ -28,13 +28,12 @@ export function findLogWriters(logs: readonly string[], processes: readonly Proc
   for (const stream of streams) {
     for (const { info, files } of open) {
       const fds = files.filter(({ id, isWritable }) => id === stream && isWritable).map(({ fd }) => fd);
-      const hasOpenedLog = logs.includes(stream) && fds.length > 0 && fds.every((fd) => fd > 2);
-      if (!fds.includes(1) && !hasOpenedLog) continue;
+      if (!fds.some((fd) => fd <= 2 || logs.includes(stream))) continue;
       if (fds.includes(1) && !stream.startsWith('terminal:')) printers.add(info);
       const isCopier = COPIERS.includes(info.command);
       const inputs = files.filter(({ fd, id, isWritable }) => !isWritable && (fd === 0 || isCopier) && outputs.has(id));
       for (const { id } of inputs) streams.add(id);
-      if ((hasOpenedLog || inputs.length > 0) && !isCopier && !isShell(info.pid)) unverified ??= info;
+      if (!isCopier && !isShell(info.pid)) unverified ??= info;
     }
   }
   return { printers: [...printers], unverified };

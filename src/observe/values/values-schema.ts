@@ -49,7 +49,7 @@ const logSchema = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      'the program flushes each line, so accept a log without any, such as an error log (default: its signals are unknown)',
+      'the program flushes each line, so accept a silent log, such as an error log (default: its signals are unknown)',
     ),
 });
 

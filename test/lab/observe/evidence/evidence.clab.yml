@@ -23,6 +23,8 @@ topology:
     flushed: { cmd: sh /print.sh flushed, binds: [print.sh:/print.sh] }
     opaque: { cmd: sh /print.sh opaque, binds: [print.sh:/print.sh] }
     filtered: { cmd: sh /print.sh filtered, binds: [print.sh:/print.sh] }
+    wrapped: { cmd: sh /print.sh wrapped, binds: [print.sh:/print.sh] }
+    silent: { cmd: sh /print.sh silent, binds: [print.sh:/print.sh] }
     blocks: { cmd: sh /print.sh blocks, binds: [print.sh:/print.sh] }
     killed: { cmd: sh /print.sh killed, binds: [print.sh:/print.sh] }
     own:

@@ -9,7 +9,7 @@ observe:
     {
       values:
         {
-          nodes: &printers [perl, held, flushed, opaque, filtered, blocks, own],
+          nodes: &printers [perl, held, flushed, opaque, filtered, blocks, own, wrapped, silent],
           log: {},
           signals: *errors,
         },
@@ -17,6 +17,7 @@ observe:
   redirected: { values: { nodes: *printers, log: { file: /run/app.log }, signals: *errors } }
   rare: { values: { nodes: killed, poll: 2s, log: {}, signals: *errors } }
   other: { values: { nodes: held, log: {}, signals: { <<: *errors, panics: { count: panic } } } }
+  banner: { values: { nodes: wrapped, log: {}, signals: { started: { matches: started } } } }
   fast: { bfd: {} }
   core: { ospf: {} }
   gw: { vrrp: { group: 1 } }
@@ -97,6 +98,9 @@ expect:
   - { name: inconclusive - redirected held, always: redirected.held.errors == 0 }
   - { name: fail - redirected flushed, always: redirected.flushed.errors == 0 }
   - { name: inconclusive - redirected opaque, always: redirected.opaque.errors == 0 }
+  - { name: inconclusive - buffer of the program's own, always: pipe.wrapped.errors == 0 }
+  - { name: pass - line that has arrived, always: banner.wrapped.started }
+  - { name: pass - silent shell, always: pipe.silent.errors == 0 }
   - { name: inconclusive - filter, always: pipe.filtered.errors == 0 }
   - { name: inconclusive - file that the program opens, always: redirected.own.errors == 0 }
   - { name: inconclusive - buffer of a stopped node, that: rare.killed.errors == 0, at: run.end }

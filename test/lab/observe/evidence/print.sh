@@ -8,6 +8,8 @@ print() {
     flushed) while sleep 5; do echo ERROR; done | stdbuf -oL cut -c 1- ;;
     opaque) env -i perl -e 'print "ERROR\n"; sleep 999' ;;
     blocks) perl -e 'open(F, ">&1"); until (-e "/run/go") { sleep 1 } print F "line\n" x 2000, "ERROR\n"; sleep 999' ;;
+    wrapped) perl -e 'open(F, ">&1"); print F "ERROR\n"; sleep 999' ;;
+    silent) sleep 999 ;;
     filtered) (echo ERROR && sleep 999) | sort ;;
     killed) while sleep 1; do echo alive; done & (until [ -e /run/go ]; do sleep 0.2; done && echo ERROR && sleep 999) | cut -c 1- ;;
   esac
