@@ -23,16 +23,21 @@ export function recordsFaults(run: RunEntry): boolean {
 export function findEdits(before: RunEntries, after: RunEntries): readonly MissingEvidence[] {
   const [earlier, later] = [before.at(-1)!, after.at(-1)!];
   if (isOnlyUpgraded(earlier, later)) return [];
-  const why = 'the scenario file has changed, and the baseline is too old to record what its checks and measures read';
-  const isTooOld = earlier.madeOf['scenario'] !== undefined && !hasSettings(earlier) && hasSettings(later);
   return [
     ...findLooserChecks(before, after),
     ...findSilencedChecks(before, after),
     ...earlier.measures.flatMap((measure) =>
       toEdit(measure.name, describeNewDirection(measure, later) ?? describeRedefinition(earlier, measure, later)),
     ),
-    ...(isTooOld ? [{ what: 'baseline', why }] : []),
+    ...toEdit('baseline', describeUnrecordedEdit(earlier, later)),
   ];
+}
+
+/** An edit of the file may concern a part that the older run has not recorded. */
+function describeUnrecordedEdit(earlier: RunEntry, later: RunEntry): string | undefined {
+  const isOlder = [hasSettings, recordsFaults].some((records) => !records(earlier) && records(later));
+  if (!isOlder || earlier.madeOf['scenario'] === undefined) return undefined;
+  return 'the scenario file has changed, and the baseline is too old to show whether the faults and checks are the same. Run the earlier file once with this version';
 }
 
 /** Two versions of chaos can describe the same file differently. */

@@ -52,6 +52,8 @@ expect:
   - { name: lossy, reached: ping.loss > 10% }
 `;
 
+const toOld = (run) => ({ ...run, definitions: run.definitions.map(({ meaning: _, ...rest }) => rest) });
+
 const PING_READERS = ['lossy', 'recovers', 'settled', 'short', 'strict'];
 
 describe('the gate after an edit of the scenario', () => {
@@ -124,6 +126,15 @@ describe('the gate after an edit of the scenario', () => {
       assert.deepEqual(listUnknown([...before, ...after], await makeBatch(12, SCENARIO.replace(from, to))), expected);
       if (expected.length > 0) assert.deepEqual(listUnknown([...before, ...after], await makeBatch(12, SCENARIO)), []);
     });
+
+    it(`judges ${edit} after an upgrade only once the earlier file has run again`, async () => {
+      const [old, after] = [
+        (await makeBatch(10, SCENARIO)).map(toOld),
+        await makeBatch(12, SCENARIO.replace(from, to)),
+      ];
+      assert.ok(listUnknown(old, after).includes('baseline'));
+      assert.deepEqual(listUnknown([...old, ...(await makeBatch(11, SCENARIO))], after), expected);
+    });
   }
 
   it('reports the checks of a removed step, and a removed check, on every night', async () => {
@@ -140,15 +151,16 @@ describe('the gate after an edit of the scenario', () => {
   });
 
   it('keeps an edit that an older version has accepted, and notices the next one', async () => {
-    const toOld = (run) => ({ ...run, definitions: run.definitions.map(({ meaning: _, ...rest }) => rest) });
     const edited = SCENARIO.replace('limit: 3s', 'limit: 5s').replace('queue > 5', 'queue > 50');
     const old = [...(await makeBatch(10, SCENARIO)), ...(await makeBatch(11, edited))].map(toOld);
     assert.deepEqual(listUnknown(old, await makeBatch(12, edited)), []);
-    assert.deepEqual(listUnknown(old, await makeBatch(12, edited.replace('limit: 5s', 'limit: 6s'))), ['recovers']);
+    assert.deepEqual(listUnknown(old, await makeBatch(12, edited.replace('limit: 5s', 'limit: 6s'))), [
+      'baseline',
+      'recovers',
+    ]);
   });
 
   it('keeps failing for a regression from before an upgrade, after an edit of a rate', async () => {
-    const toOld = (run) => ({ ...run, definitions: run.definitions.map(({ meaning: _, ...rest }) => rest) });
     const worsen = (run) => ({ ...run, measures: [{ ...run.measures[0], value: 2 }] });
     const before = [...(await makeBatch(10, SCENARIO)).map(toOld), ...(await makeBatch(11, SCENARIO)).map(worsen)];
     const after = (await makeBatch(12, SCENARIO.replace('run: [echo', 'poll: 2s\n      run: [echo'))).map(worsen);
