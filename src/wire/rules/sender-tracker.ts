@@ -57,8 +57,8 @@ export class SenderTracker {
   #netns: NetnsHandle | undefined;
   #hasDelay = false;
   #hasLinkDelay = false;
-  #blockedAtSwitches = ' / ';
-  #cutDevices = '';
+  /** The current elements of each set that depends on the active faults. */
+  readonly #elements = new Map<string, string>();
 
   constructor(wires: WireSet) {
     this.#wires = wires;
@@ -145,35 +145,29 @@ export class SenderTracker {
       ]);
     }
     this.#hasDelay = hasDelay;
-    this.#updateCutDevices(states);
+    // A switch learns nothing from a link that is cut.
+    const cut = states
+      .filter((state) => state.cut.length > 0 && isTracked(this.#wires.get(state.link)))
+      .map(({ link, direction }) => `"${getIngressEnd(this.#wires.get(link), direction).device}"`);
     // A switch cannot have forwarded the frame of a sender that it does not hear.
-    const blocked = states.flatMap(({ link, direction, drops }) => {
+    const unheard = states.flatMap(({ link, direction, drops }) => {
       const { node, isSwitch } = getEgressEnd(this.#wires.get(link), direction).spec;
       const senders = isSwitch ? drops.flatMap(({ match }) => match.senders ?? []) : [];
       return senders.map((sender) => `${toPriority(this.#getNumber(sender))} . ${toMark(this.#getNumber(node))}`);
     });
-    const elements = unique(blocked).join(' , ');
-    const senders = unique(states.flatMap(({ drops }) => drops.flatMap(({ match }) => match.senders ?? [])));
-    const marks = senders.map((node) => toMark(this.#getNumber(node))).join(' , ');
-    const priorities = senders.map((node) => toPriority(this.#getNumber(node))).join(' , ');
-    if (`${elements} / ${marks}` === this.#blockedAtSwitches) return;
-    this.#blockedAtSwitches = `${elements} / ${marks}`;
-    this.#run([
-      ...fillSet('blocked', marks),
-      ...fillSet('blocked_senders', priorities),
-      ...fillSet('unheard', elements),
-    ]);
+    const blocked = states
+      .flatMap(({ drops }) => drops.flatMap(({ match }) => match.senders ?? []))
+      .map((node) => this.#getNumber(node));
+    // A set has one type, and the rules look up both a mark and a priority.
+    this.#updateSets({ cut, unheard, blocked: blocked.map(toMark), blocked_senders: blocked.map(toPriority) });
   }
 
-  /** A switch learns nothing from a link that is cut. */
-  #updateCutDevices(states: readonly DirectionState[]): void {
-    const devices = states
-      .filter(({ link, cut }) => cut.length > 0 && isTracked(this.#wires.get(link)))
-      .map(({ link, direction }) => `"${getIngressEnd(this.#wires.get(link), direction).device}"`)
-      .join(' , ');
-    if (devices === this.#cutDevices) return;
-    this.#cutDevices = devices;
-    this.#run(fillSet('cut', devices));
+  #updateSets(sets: Readonly<Record<string, readonly (string | number)[]>>): void {
+    const changed = Object.entries(sets)
+      .map(([name, elements]) => [name, unique(elements).join(' , ')] as const)
+      .filter(([name, elements]) => elements !== (this.#elements.get(name) ?? ''));
+    if (changed.length > 0) this.#run(changed.flatMap(([name, elements]) => fillSet(name, elements)));
+    for (const [name, elements] of changed) this.#elements.set(name, elements);
   }
 
   /** Restores the hooks of recreated devices. */
