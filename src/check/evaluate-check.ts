@@ -22,7 +22,8 @@ import { withMemberNotes } from './explain/member-notes.ts';
 import { withRequestFailures } from './explain/request-failures.ts';
 import type { CheckResult } from './result.ts';
 import { askThat } from './evaluators/that.ts';
-import { describeUntouched, formatCount, formatNs, formatList } from './format.ts';
+import { formatCount, formatNs, formatList } from './format.ts';
+import { describeUntouched } from './pass-notes.ts';
 
 /**
  * Evaluates one check. If the evaluation throws, the check is inconclusive and reports the error. Other checks are not

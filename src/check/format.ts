@@ -2,7 +2,6 @@
  * Number and text formatting shared by all reports. It ignores the locale, so that golden files match on every machine.
  */
 
-import { joinFirst, unique } from '../collections/lists.ts';
 import type { MeasureResult } from './result.ts';
 
 export { formatCount } from '../scenario/format-count.ts';
@@ -61,16 +60,4 @@ export function capitalizeMessage(text: string): string {
 /** Turns a message into a sentence with final punctuation. A name at its start keeps its case. */
 export function toSentence(text: string): string {
   return text === '' || /[.?!…]$/u.test(text) ? capitalizeMessage(text) : `${capitalizeMessage(text)}.`;
-}
-
-export function describeUntouched(signals: readonly string[]): string {
-  return `no failover was visible: ${joinFirst(unique(signals), 3)} never changed`;
-}
-
-/** Adds the notes of a pass, such as one about a fault without effect, which follow a semicolon in its reason. */
-export function withFaultNotes(headline: string, passReason: string): string {
-  const notes =
-    /; ((?:no fault was|no failover was|no traffic hit|a fault was idle|traffic stayed) .*)$/u.exec(passReason)?.[1] ??
-    '';
-  return headline.endsWith(notes) ? headline : `${headline} (${notes})`;
 }

@@ -1,16 +1,14 @@
-import { unique } from '../collections/lists.ts';
 import type { RunClaim } from './claims.ts';
 import { decide, type Decision, type Ruling } from './decide.ts';
-import { describeUntouched, formatCount, formatList } from './format.ts';
-import type { Cause, CheckResult, ClaimResult, RunResult, VerificationAxis } from './result.ts';
+import { formatCount, formatList } from './format.ts';
+import { listPassNotes } from './pass-notes.ts';
+import type { Cause, CheckResult, ClaimResult, RunResult } from './result.ts';
 import type { RunFinding } from './run-findings.ts';
 
 type RunRuling = Ruling<RunClaim, Cause>;
 
 /** These claims have their own axes in a result. All others belong to the axis `verdict`. */
 const SEPARATE_AXES: readonly RunClaim['about'][] = ['host', 'log', 'fault', 'cleanup'];
-
-const EMPTY_TIMELINE_NOTE = "; no fault was injected, because 'only' excludes every fault";
 
 /** Decides the claims of a run, and describes the decision. */
 export function decideRun(
@@ -36,8 +34,7 @@ export function decideRun(
     outcome: failedCleanup === undefined ? decision.verdict : 'not-clean',
     reason: lacksOnlyEvidence
       ? `${passReason}, but ${problem ?? ''}`
-      : (problem ??
-        passReason + (isEmptiedByOnly ? EMPTY_TIMELINE_NOTE : describeIdleFaults(dose) + describeIdleChecks(checks))),
+      : (problem ?? [passReason, ...listPassNotes({ checks, dose }, isEmptiedByOnly)].join('; ')),
     verdict: { outcome: axis.verdict, reason: explainDecision(axis) ?? passReason },
     claims: decision.rulings.map((ruling) => toClaimResult(ruling, ruling === decisive)),
   };
@@ -72,43 +69,6 @@ function explainDecision({ verdict, rulings, decisive }: Decision<RunClaim, Caus
     ...(more === 0 ? [] : [`${formatCount(more, 'more check')} failed`]),
     ...(lab === undefined ? [] : [`Also, ${explainRuling(lab)}`]),
   ].join('. ');
-}
-
-/**
- * Describes the steps that were active but had no effect, because they met nothing or the traffic stayed below the
- * rate limit.
- */
-function describeIdleFaults({ idle, faults }: VerificationAxis): string {
-  const formatSteps = (steps: readonly string[]): string => formatList(unique(steps).map((step) => `'${step}'`));
-  const belowLimit = faults.filter(
-    ({ step, doses }) =>
-      !idle.includes(step) &&
-      doses.some(({ judged }) => judged === 'not-reached') &&
-      // Every impairment also has the counter 'impair', whose hits are the frames that its queue dropped.
-      doses.every(
-        ({ judged, quantity, hit }) =>
-          judged === 'not-reached' || judged === 'nothing-met-it' || (quantity === 'impair' && hit === 0),
-      ),
-  );
-  const inNodes = idle.filter((id) =>
-    faults.some(
-      ({ step, unheeded, doses }) =>
-        step === id && (unheeded.length > 0 || doses.some(({ judged }) => judged === 'off')),
-    ),
-  );
-  const onLinks = idle.filter((id) => !inNodes.includes(id));
-  return [
-    ...(onLinks.length === 0 ? [] : [`; no traffic hit the fault in ${formatSteps(onLinks)}`]),
-    ...(inNodes.length === 0 ? [] : [`; a fault was idle in ${formatSteps(inNodes)}`]),
-    ...(belowLimit.length === 0
-      ? []
-      : [`; traffic stayed below the rate limit in ${formatSteps(belowLimit.map(({ step }) => step))}`]),
-  ].join('');
-}
-
-function describeIdleChecks(checks: readonly CheckResult[]): string {
-  const signals = checks.flatMap(({ untouched = [] }) => untouched);
-  return signals.length === 0 ? '' : `; ${describeUntouched(signals)}`;
 }
 
 function formatPassReason(checks: readonly CheckResult[]): string {

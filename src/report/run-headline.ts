@@ -1,4 +1,5 @@
-import { formatCount, formatList, withFaultNotes } from '../check/format.ts';
+import { formatCount, formatList } from '../check/format.ts';
+import { withPassNotes } from '../check/pass-notes.ts';
 import { formatExpectedFailures } from '../check/verdict.ts';
 import { getLedgerSentences } from './format-ledger.ts';
 import type { Report } from './report.ts';
@@ -32,7 +33,7 @@ export function formatRunHeadline(report: Report): string {
  */
 export function formatHeadlineWithChecks(report: Report): string {
   const headline = formatRunHeadline(report);
-  if (report.verdict.outcome === 'pass') return withFaultNotes(headline, report.verdict.judgement);
+  if (report.verdict.outcome === 'pass') return withPassNotes(headline, report.verdict.judgement);
   const names = report.checks.filter(({ outcome }) => outcome === 'fail').map(({ name }) => `"${name}"`);
   if (report.verdict.outcome !== 'fail' || names.length === 0) return headline;
   const more = names.length > MAX_NAMED_CHECKS ? [`${names.length - MAX_NAMED_CHECKS} more`] : [];

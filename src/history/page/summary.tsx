@@ -1,4 +1,5 @@
-import { formatCount, formatList, toSentence, withFaultNotes } from '../../check/format.ts';
+import { formatCount, formatList, toSentence } from '../../check/format.ts';
+import { withPassNotes } from '../../check/pass-notes.ts';
 import { maxOf, unique } from '../../collections/lists.ts';
 import { Header } from '../../report/html/page/header.tsx';
 import {
@@ -152,9 +153,7 @@ function describeCarriedOverRuns(runs: readonly DashboardRun[]): string {
  */
 export function describeDashboardRun({ answer, reason, outcome }: DashboardRun): string {
   if (answer === '') return toSentence(reason);
-  return outcome === 'pass'
-    ? toSentence(withFaultNotes(answer, reason))
-    : `${toSentence(reason)} ${toSentence(answer)}`;
+  return outcome === 'pass' ? toSentence(withPassNotes(answer, reason)) : `${toSentence(reason)} ${toSentence(answer)}`;
 }
 
 function CellLinks({ cell: { state, runs } }: { readonly cell: DashboardCell }) {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { evaluateCheck } from '../../../../src/check/evaluate-check.ts';
 import { createCheckContext, evaluateRun } from '../../../../src/check/evaluate-run.ts';
-import { withFaultNotes } from '../../../../src/check/format.ts';
+import { withPassNotes } from '../../../../src/check/pass-notes.ts';
 import {
   after,
   always,
@@ -91,7 +91,7 @@ describe('equivalent forms of a check', () => {
     ]) {
       const headlines = [3, 3.5].map((upS) => {
         const { run, events } = createRun(3, upS, { checks: [check] });
-        return withFaultNotes('Done', evaluateRun(run, events, healthyHostEvents).reason);
+        return withPassNotes('Done', evaluateRun(run, events, healthyHostEvents).reason);
       });
       assert.deepEqual(headlines, ['Done (no failover was visible: ping.answered never changed)', 'Done']);
     }
