@@ -110,7 +110,7 @@ export class LogSource implements ValueSource {
     return this.#checkBuffers(true);
   }
 
-  #checkBuffers(searchesWriters: boolean): Promise<void> {
+  async #checkBuffers(searchesWriters: boolean): Promise<void> {
     const program = this.#process;
     if (searchesWriters && program !== undefined) {
       const processes = isNodeDown(this.#node) ? [] : processesInNetns(this.#node.netnsFd);
@@ -118,7 +118,7 @@ export class LogSource implements ValueSource {
         this.#params.file === undefined ? [1, 2].map((fd) => readStreamName(program.pid, fd)) : [this.#filePath];
       this.#heldLines.setWriters(findLogWriters(logs, processes));
     }
-    return this.#heldLines.check(() => this.#readBetweenPolls());
+    await this.#heldLines.check(() => this.#readBetweenPolls());
   }
 
   /** The program may have been replaced since the last poll. */

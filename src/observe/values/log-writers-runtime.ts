@@ -28,12 +28,14 @@ export function findLogWriters(logs: readonly string[], processes: readonly Proc
   for (const stream of streams) {
     for (const { info, files } of open) {
       const fds = files.filter(({ id, isWritable }) => id === stream && isWritable).map(({ fd }) => fd);
-      if (!fds.some((fd) => fd <= 2 || logs.includes(stream))) continue;
-      if (fds.includes(1) && !stream.startsWith('terminal:')) printers.add(info);
+      if (!fds.includes(1) && (fds.length === 0 || !logs.includes(stream))) continue;
       const isCopier = COPIERS.includes(info.command);
+      if (!isCopier && !isShell(info.pid)) unverified ??= info;
+      if (fds.includes(1) && !stream.startsWith('terminal:')) printers.add(info);
+      // A filter does not pass its input to its standard error.
+      if (fds.every((fd) => fd === 2)) continue;
       const inputs = files.filter(({ fd, id, isWritable }) => !isWritable && (fd === 0 || isCopier) && outputs.has(id));
       for (const { id } of inputs) streams.add(id);
-      if (!isCopier && !isShell(info.pid)) unverified ??= info;
     }
   }
   return { printers: [...printers], unverified };
