@@ -1,5 +1,4 @@
 import { toChecksum } from '../../collections/checksum.ts';
-import { getOwn } from '../../collections/maps.ts';
 import { formatQuantity, parseQuantity } from '../../scenario/quantity-format.ts';
 import type { PlanContext } from '../plan-context.ts';
 import { getIncludedSteps } from './plan-steps.ts';
@@ -10,11 +9,15 @@ import { getIncludedSteps } from './plan-steps.ts';
  * @param files the text of each file that the steps have read, by its name in the scenario
  */
 export function hashSteps(context: PlanContext, files: ReadonlyMap<string, string>): Readonly<Record<string, string>> {
-  const { groups = {} } = context.scenario.data;
+  const groups = new Map<string, string>();
+  // A group can contain the groups above it.
+  for (const [name, members] of Object.entries(context.scenario.data.groups ?? {})) {
+    groups.set(name, toChecksum(members.map((member) => groups.get(member) ?? member)));
+  }
   const resolve = (_: string, value: unknown): unknown => {
     if (typeof value !== 'string' && typeof value !== 'number') return value;
     const text = insertParams(String(value), context.params);
-    return files.get(text) ?? getOwn(groups, text)?.join() ?? normalizeQuantity(text);
+    return files.get(text) ?? groups.get(text) ?? normalizeQuantity(text);
   };
   return Object.fromEntries(
     [...getIncludedSteps(context).values()].map(({ id, about: _about, only: _only, ...step }) => [

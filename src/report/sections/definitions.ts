@@ -8,9 +8,11 @@ import type {
   Plan,
   PlannedCheck,
   PlannedObserver,
+  PlannedStep,
   PlannedWindow,
   WindowBoundary,
 } from '../../plan/plan.ts';
+import { getStepSelectors } from '../../plan/target/step-selectors.ts';
 import type { Expression } from '../../scenario/expression/ast.ts';
 import { evaluate, getSignalPaths } from '../../scenario/expression/evaluate.ts';
 import { printExpression } from '../../scenario/expression/print.ts';
@@ -74,7 +76,7 @@ export function listDefinitions(plan: Plan): ReportDefinition[] {
       settled,
     ),
     toCheck(BUILT_IN_CHECKS.crashes.name, join(exits)),
-    ...listOtherParts(plan).map((part) => ({ of: 'check' as const, text: '', settings: {}, ...part })),
+    ...listOtherParts(plan, signals).map((part) => ({ of: 'check' as const, text: '', settings: {}, ...part })),
     // A report has the expression and the window of each measure already.
     ...plan.measures.map(({ name, expression, window }) => ({
       of: 'measure' as const,
@@ -86,12 +88,11 @@ export function listDefinitions(plan: Plan): ReportDefinition[] {
 }
 
 /** Describes the steps, and the checks whose names no plan knows. */
-function listOtherParts({
-  steps,
-  stepChecksums,
-  observers,
-  compare,
-}: Plan): readonly (Partial<ReportDefinition> & { name: string })[] {
+function listOtherParts(
+  plan: Plan,
+  signals: ReadonlyMap<string, string>,
+): readonly (Partial<ReportDefinition> & { name: string })[] {
+  const { steps, stepChecksums, observers, compare } = plan;
   const nameSteps = (entries: readonly (readonly [string, string])[]): Record<string, string> =>
     Object.fromEntries(entries.map(([id, checksum]) => [`step '${id}'`, checksum]));
   const expectations = (compare?.expect ?? []).map(
@@ -102,7 +103,7 @@ function listOtherParts({
     {
       name: TIMELINE,
       settings: nameSteps(steps.map(({ id, faults }) => [id, toChecksum(faults.map(({ kind }) => kind))])),
-      meaning: stepChecksums && nameSteps(Object.entries(stepChecksums)),
+      meaning: stepChecksums && { ...nameSteps(Object.entries(stepChecksums)), ...describeStepSignals(plan, signals) },
     },
     ...observers
       .filter(({ kind }) => kind === 'assertions')
@@ -110,6 +111,27 @@ function listOtherParts({
     ...(compare
       ? [{ name: 'compare', text: `with the baseline ${compare.baseline}`, meaning: Object.fromEntries(expectations) }]
       : []),
+  ];
+}
+
+/** The signals of triggers, end conditions, guards and roles decide when and where a fault acts. */
+function describeStepSignals(plan: Plan, signals: ReadonlyMap<string, string>): ReportDefinition['meaning'] {
+  const expressions = plan.steps.flatMap(listStepExpressions);
+  const defined = unique(expressions.flatMap(getSignalPaths)).filter((path) => signals.has(path));
+  return {
+    ...describeSources(plan, expressions, false).meaning,
+    ...Object.fromEntries(defined.map((path) => [`the signal '${path}'`, toChecksum(signals.get(path))])),
+  };
+}
+
+function listStepExpressions(step: PlannedStep): readonly Expression[] {
+  const conditions = [step.starts, step.ends, step.guard].flatMap((part) =>
+    part !== undefined && 'conditions' in part ? part.conditions : [],
+  );
+  const selectors = getStepSelectors(step).filter((selector) => selector.type !== 'hit-by');
+  return [
+    ...conditions.map(({ expression }) => expression),
+    ...selectors.map((selector) => (selector.type === 'signal' ? selector.expression : selector.call)),
   ];
 }
 

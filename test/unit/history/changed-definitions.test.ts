@@ -20,7 +20,7 @@ topology:
 const SCENARIO = `name: link
 lab: lab.clab.yml
 params: { limit: 3s, most: 50%, cut: 1s }
-groups: { ends: [left] }
+groups: { near: [left], ends: [near] }
 observe:
   app:
     values:
@@ -30,6 +30,12 @@ observe:
       derived: { busy: app.left.queue > 5, stuck: app.busy and app.left.queue < 100 }
   log:
     values: { nodes: [left], log: { program: cmd }, signals: { errors: { count: ERROR } } }
+  state:
+    values:
+      nodes: [left, right]
+      run: [status]
+      signals: { depth: { count: item }, leads: { matches: leader } }
+      derived: { full: state.left.depth > 3 }
   sdk: { assertions: { nodes: [left, right] } }
   unread: { link: { link: wire } }
 probes:
@@ -37,6 +43,7 @@ probes:
   ping: { icmp: { from: left, to: right } }
 timeline:
   - { id: cut, at: 1s, for: 1s, black-hole: { link: wire } }
+  - { id: late, when: { that: state.full, at-most: 5s }, for: 3s, pause: { node: { now: state.*.leads }, process: app } }
   - { id: again, at: 9s, for: $cut, node-pause: { node: ends } }
 recovery: 20s
 settled: [ping.answered]
@@ -90,7 +97,7 @@ describe('the gate after an edit of the scenario', () => {
     ['a pattern of values that an aggregate reads', 'count: ERROR', 'count: FATAL', ['quiet']],
     ['a pointer of values that a derived signal reads', 'pointer: /queue', 'pointer: /other', ['idle', 'outage']],
     ["a ledger's read command", 'read: [list]', 'read: [cached]', ['durable']],
-    ['fewer nodes with assertions', 'nodes: [left, right]', 'nodes: [left]', ['assertions of sdk']],
+    ['fewer nodes with assertions', '{ nodes: [left, right]', '{ nodes: [left]', ['assertions of sdk']],
     ['another end of the run', 'recovery: 20s', 'recovery: 30s', []],
     ['another kind of fault', 'black-hole:', 'carrier-loss:', ['the timeline']],
     ['a step that is commented out', '- { id: again', '# - { id: again', ['the timeline']],
@@ -105,7 +112,10 @@ describe('the gate after an edit of the scenario', () => {
     ['a longer fault', 'for: 1s', 'for: 1500ms', ['the timeline']],
     ['a longer fault in a parameter', 'cut: 1s', 'cut: 2s', ['the timeline']],
     ['a new step', 'recovery:', '  - { id: third, at: 12s, for: 1s, black-hole: { link: wire } }\nrecovery:', ['the timeline']],
-    ['another member of a group', 'ends: [left]', 'ends: [right]', ['the timeline']],
+    ['another member of a group', 'ends: [near]', 'ends: [right]', ['the timeline']],
+    ['another member of a group in a group', 'near: [left]', 'near: [right]', ['the timeline']],
+    ['a derived signal that a trigger reads', 'depth > 3', 'depth > 30', ['the timeline']],
+    ['a pattern that selects a target', 'matches: leader', 'matches: follower', ['the timeline']],
     ['a parameter in place of its value', 'for: 1s', 'for: $cut', []],
     ['another unit and a description of a step', 'for: 1s', 'for: 1000ms, about: the first cut', []],
     ["a probe's rate", 'to: right } }', 'to: right, rate: 20/s } }', []],
@@ -142,7 +152,7 @@ describe('the gate after an edit of the scenario', () => {
     const before = await makeBatch(10, text);
     for (const [edited, expected] of [
       [text.replace('- { id: again', '# - { id: again'), ['the timeline', 'up[again]']],
-      [SCENARIO, ['up[again]', 'up[cut]']],
+      [SCENARIO, ['up[again]', 'up[cut]', 'up[late]']],
     ]) {
       const after = await makeBatch(11, edited);
       assert.deepEqual(listUnknown(before, after), expected);
