@@ -25,13 +25,16 @@ export class HeldLines {
   readonly #holders = new Map<string, string>();
   /** The name of a process that buffers its output by default, where chaos cannot read it. */
   #suspect: string | undefined;
+  /** A writer that can have a buffer of its own. */
   #unverified: string | undefined;
   /** How the log has grown from poll to poll, since the lab was ready. */
   #growth = { length: 0, smallest: Infinity, busyPolls: 0, idlePolls: 0 };
   #buffers: readonly (readonly [ProcessInfo, StdoutBuffer])[] = [];
 
-  constructor(values: LogValues) {
+  constructor(values: LogValues, isFile: boolean) {
     this.#values = values;
+    // A writer that opens a file for each line is never seen.
+    if (isFile) this.#unverified = 'its writer';
   }
 
   onReady(): void {
@@ -60,12 +63,12 @@ export class HeldLines {
       return `the log grew only in large blocks, so its lines may wait in a buffer; ${CONFIRM_SILENCE}`;
     }
     const isSilent = busyPolls === 0 && this.#values.length === length;
-    if (!isSilent || this.#unverified === undefined || this.#values.isUpToDate(name)) return undefined;
-    return `the log got no line after the lab was ready, and '${this.#unverified}' may keep lines in a buffer; ${CONFIRM_SILENCE}`;
+    if (!isSilent || this.#unverified === undefined || this.#values.isFinal(name)) return undefined;
+    return `the log got no line after the lab was ready, and ${this.#unverified} may keep lines in a buffer; ${CONFIRM_SILENCE}`;
   }
 
   setWriters({ printers, unverified }: LogWriters): void {
-    this.#unverified ??= unverified?.command;
+    if (unverified !== undefined) this.#unverified ??= `'${unverified.command}'`;
     this.#buffers = printers.flatMap((writer) => {
       try {
         if (hasOwnBuffer(writer.pid)) this.#suspect ??= writer.command;

@@ -19,7 +19,7 @@ export const INTERPRETERS: readonly Interpreter[] = [
     executable: /^perl[\d.]*$/u,
     isUnbuffered: (env, argv) => env['PERL5OPT']?.includes(PERL_OPTION) === true && !hasOption(argv, 'Tt'),
   },
-  { executable: /^ruby[\d.]*$/u, isUnbuffered: () => false },
+  { executable: /^(?:ruby[\d.]*|mawk)$/u, isUnbuffered: () => false },
 ];
 
 /** Adds the variables that make Python and Perl write each line at once. */

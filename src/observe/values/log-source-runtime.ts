@@ -55,7 +55,7 @@ export class LogSource implements ValueSource {
     this.#node = node;
     this.#params = params;
     this.#values = values;
-    this.#heldLines = new HeldLines(values);
+    this.#heldLines = new HeldLines(values, params.file !== undefined);
     this.#logDirectory = context.logDirectory;
     this.#outputPath = node.services.find(({ name }) => name === params.program)?.logPath;
     context.onLabEvent((event) => this.#onLabEvent(event));
@@ -90,7 +90,8 @@ export class LogSource implements ValueSource {
 
   explainAbsence(name: string): string | undefined {
     const { file, program, 'may-be-empty': mayBeEmpty = false } = this.#params;
-    const held = this.#heldLines.explain(name, mayBeEmpty);
+    // An empty log gets a more specific reason below.
+    const held = this.#heldLines.explain(name, mayBeEmpty || !this.#hadContent);
     if (held !== undefined || this.#hadContent) return held;
     if (file === undefined && !this.#hadWriter) {
       return `no program was seen writing to the output of '${program}'; set 'program' or 'file'`;

@@ -9,8 +9,6 @@ interface LogSignal {
   readonly signal: DeclaredSignal;
   readonly pattern: RegExp;
   count: number;
-  /** The length of the log up to the end of the last matching line. */
-  lastMatchEnd?: number;
   /** From the last matching line of the running program. */
   last?: Reading | undefined;
   /** Whether `last` has been read since the running program first matched. */
@@ -50,13 +48,10 @@ export class LogValues {
     return this.#signals.find((signal) => signal.name === name)?.count ?? 0;
   }
 
-  /**
-   * Returns whether a buffer cannot hide a change of a signal. Either `matches` is already true, or the log ends with a
-   * matching line, which shows that the program flushes such lines.
-   */
-  isUpToDate(name: string): boolean {
+  /** Returns whether no further line of the running program can change a signal. */
+  isFinal(name: string): boolean {
     const entry = this.#signals.find((signal) => signal.name === name);
-    return entry?.lastMatchEnd === this.length || (entry?.signal.matches !== undefined && entry.last !== undefined);
+    return entry?.signal.matches !== undefined && entry.last !== undefined;
   }
 
   /** @param isAmbiguous whether the line may have come from an earlier process */
@@ -66,7 +61,6 @@ export class LogValues {
       const match = searchPattern(entry.pattern, line);
       if (match === null) continue;
       entry.count += 1;
-      entry.lastMatchEnd = this.length;
       if (entry.last === undefined) entry.isReported = false;
       const reading = entry.signal.match === undefined ? { value: true } : convertOnlyMatch(match, entry);
       if ('isInvalid' in reading) entry.unreported ??= reading;

@@ -17,7 +17,15 @@ observe:
   redirected: { values: { nodes: *printers, log: { file: /run/app.log }, signals: *errors } }
   rare: { values: { nodes: killed, poll: 2s, log: {}, signals: *errors } }
   other: { values: { nodes: held, log: {}, signals: { <<: *errors, panics: { count: panic } } } }
-  banner: { values: { nodes: wrapped, log: {}, signals: { started: { matches: started } } } }
+  banner:
+    {
+      values:
+        {
+          nodes: wrapped,
+          log: {},
+          signals: { started: { matches: started }, lines: { count: started|ERROR } },
+        },
+    }
   fast: { bfd: {} }
   core: { ospf: {} }
   gw: { vrrp: { group: 1 } }
@@ -100,6 +108,8 @@ expect:
   - { name: inconclusive - redirected opaque, always: redirected.opaque.errors == 0 }
   - { name: inconclusive - buffer of the program's own, always: pipe.wrapped.errors == 0 }
   - { name: pass - line that has arrived, always: banner.wrapped.started }
+  - { name: inconclusive - silent file, always: redirected.silent.errors == 0 }
+  - { name: inconclusive - last line matches, always: banner.wrapped.lines == 1 }
   - { name: pass - silent shell, always: pipe.silent.errors == 0 }
   - { name: inconclusive - filter, always: pipe.filtered.errors == 0 }
   - { name: inconclusive - file that the program opens, always: redirected.own.errors == 0 }

@@ -3,7 +3,7 @@
 print() {
   echo started
   case $1 in
-    perl) perl -e 'print "ERROR\n"; sleep 999' ;;
+    perl) perl -e 'print "ERROR\n" while sleep 5' ;;
     held) while sleep 5; do echo alive; done & (echo ERROR && sleep 999) | cut -c 1- ;;
     flushed) while sleep 5; do echo ERROR; done | stdbuf -oL cut -c 1- ;;
     opaque) env -i perl -e 'print "ERROR\n"; sleep 999' ;;
