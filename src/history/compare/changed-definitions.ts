@@ -93,6 +93,17 @@ export function listObservationEdits(name: string, earlier: RunEntry, later: Run
   return Object.keys(to).filter((key) => from !== undefined && from[key] !== to[key]);
 }
 
+/** Lists the settings with which a run may have missed a regression. Neither the good nor the worse run had them. */
+export function listUntriedSettings(good: RunEntry, worse: RunEntry, later: RunEntry): readonly string[] {
+  if (!recordsFaults(later) || [good, worse].some((run) => hasSameScenarioFile(run, later))) return [];
+  const collect = ({ definitions = [] }: RunEntry): ReadonlyMap<string, string> =>
+    new Map(definitions.flatMap(({ name, settings = {} }) => (name === TIMELINE ? [] : Object.entries(settings))));
+  const [inGood, inWorse] = [collect(good), collect(worse)];
+  return [...collect(later)]
+    .filter(([name, value]) => (inWorse.get(name) ?? value) !== value && inGood.get(name) !== value)
+    .map(([name]) => name);
+}
+
 function describeNewDirection({ name, better: from }: EntryMeasure, { measures }: RunEntry): string | undefined {
   const to = measures.find((measure) => measure.name === name)?.better;
   if (to === undefined || to === from || from === 'neither') return undefined;
@@ -157,7 +168,7 @@ function describeNewMeaning(before: ReportDefinition, after: ReportDefinition): 
   if (from === undefined || to === undefined) return undefined;
   const names = Object.keys(before.name === TIMELINE && field === 'meaning' ? { ...from, ...to } : from);
   const changes = names
-    .filter((name) => name !== RECOVERY_SETTING && from[name] !== to[name])
+    .filter((name) => name !== RECOVERY_SETTING && from[name] !== (to[name] ?? after.settings?.[name]))
     .map((name) => (name in from ? `${name} was ${name in to ? 'changed' : 'removed'}` : `${name} was added`));
   return changes.length === 0 ? undefined : formatList(changes);
 }

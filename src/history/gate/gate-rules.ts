@@ -94,7 +94,7 @@ function objectToResults(
     const key = `${'unit' in item ? 'measure' : 'check'} ${item.name}`;
     const [level, batch] = [levels.get(key), samples.get(key)];
     const effect = level && batch && classifyBatch(level, batch, tolerance);
-    const objection = 'unit' in item ? objectToMeasure(item, level, effect, tolerance) : objectToCheck(item);
+    const objection = 'unit' in item ? objectToMeasure(item, level, effect, tolerance) : objectToCheck(item, effect);
     if (objection === undefined) return [];
     const found = { ...objection, scenario: formatScenarioName(compared), what: item.name, lastGood: level?.lastGood };
     const isOtherExperiment = edited.has(TIMELINE) || ('unit' in item && edited.has(item.name));
@@ -125,7 +125,8 @@ function objectToMeasure(
   return objection ?? (resolution > allowed ? { kind: 'coarse', why } : undefined);
 }
 
-function objectToCheck(check: ComparedCheck): Objection | undefined {
+function objectToCheck(check: ComparedCheck, effect: BatchEffect | undefined): Objection | undefined {
+  if (effect?.type === 'doubtful') return { kind: 'suspect', why: effect.why };
   const { before, after, judged, difference } = check;
   if (after.failed === 0) return after.known === 0 ? undefined : { kind: 'expected', why: formatCheckChange(check) };
   const failureText = `failed in ${after.failed} of ${formatCount(countCheckRuns(after), 'run')}`;

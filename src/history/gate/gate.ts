@@ -58,7 +58,7 @@ export interface GateOptions extends CompareOptions {
 }
 
 const GATE_OUTCOMES = { pass: 'nothing-worse', fail: 'worse', inconclusive: 'unknown' } as const;
-const DROPPED = 'the scenario is in the baseline, but did not run, so its results were not compared';
+const DROPPED = 'the scenario is in the baseline, but did not run with this name and these parameters';
 const NO_COMPARISON = 'the baseline has no runs of these scenarios, other than the tested runs themselves';
 
 /** Passes only if there is evidence that every scenario, check and measure of the baseline is no worse in the candidate. */

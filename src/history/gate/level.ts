@@ -3,7 +3,7 @@ import { mean, sampleVariance } from 'simple-statistics';
 import { formatList } from '../../check/format.ts';
 import { maxOf } from '../../collections/lists.ts';
 import { formatMeasure } from '../../report/format-values.ts';
-import { listObservationEdits } from '../compare/changed-definitions.ts';
+import { listObservationEdits, listUntriedSettings } from '../compare/changed-definitions.ts';
 import { getResolution } from '../compare/compare-measures.ts';
 import type { ComparedValue } from '../compare/comparison.ts';
 import { explainMeasureGap } from '../compare/missing-evidence.ts';
@@ -27,8 +27,9 @@ export interface Level {
   readonly evidence: readonly Samples[];
   /** A run of the newest batch that was not worse. */
   readonly lastGood: RunEntry;
-  /** The first batch of a regression that is still standing. */
+  /** The first batch of a regression that is still standing, and the last run that has shown it. */
   readonly worse?: Samples;
+  readonly lastWorse?: RunEntry | undefined;
 }
 
 /** 'same-system' means that only the seeds differ from the first batch, so that any difference is chance. */
@@ -51,7 +52,8 @@ export function listSamples({ first, evidence }: Level): Samples {
 
 export function advanceLevel(level: Level, batch: Samples, tolerance: number): Level {
   const { type } = classifyBatch(level, batch, tolerance);
-  if (type === 'worse') return { ...level, worse: level.worse ?? batch };
+  const lastWorse = batch.findLast(({ run, measure }) => measure !== undefined || run.outcome !== 'pass')?.run;
+  if (type === 'worse') return { ...level, worse: level.worse ?? batch, lastWorse };
   if (type === 'doubtful' || type === 'incomparable') return level;
   if (type === 'better') return startLevel(batch);
   const { first, evidence } = level;
@@ -65,6 +67,13 @@ export function advanceLevel(level: Level, batch: Samples, tolerance: number): L
 }
 
 export function classifyBatch(level: Level, batch: Samples, tolerance: number): BatchEffect {
+  const effect = classifyValues(level, batch, tolerance);
+  if (level.lastWorse === undefined || (effect.type !== 'same' && effect.type !== 'better')) return effect;
+  const edits = formatList(listUntriedSettings(level.lastGood, level.lastWorse, batch.at(-1)!.run));
+  return edits === '' ? effect : { type: 'doubtful', why: `the edit of ${edits} may only hide its regression` };
+}
+
+function classifyValues(level: Level, batch: Samples, tolerance: number): BatchEffect {
   const { first, lastGood } = level;
   const { measure, run } = batch.at(-1)!;
   if (measure === undefined) return classifyFailures(level, batch);

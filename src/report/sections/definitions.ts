@@ -53,15 +53,15 @@ export function listDefinitions(plan: Plan): ReportDefinition[] {
       .join(' '),
   );
   const join = (parts: string[]): string => parts.sort().join('; ');
-  return [
+  const definitions: readonly ReportDefinition[] = [
     ...plan.checks.map((check) => {
-      const read = 'measures' in check ? Object.values(check.measures) : [check];
+      const read = ('measures' in check ? Object.values(check.measures) : [check]).map(({ expression }) => expression);
+      const definition = toCheck(check.name, describeCheck(check, check.expression), read);
+      // If its condition is already true, `within` is the time for which `eventually` observes it.
+      const period = check.form === 'eventually' && { [`the limit of '${check.name}'`]: toChecksum(check.withinNs) };
       return {
-        ...toCheck(
-          check.name,
-          describeCheck(check, check.expression),
-          read.map(({ expression }) => expression),
-        ),
+        ...definition,
+        settings: { ...definition.settings, ...period },
         limits: getLimits(check),
         threshold: findThreshold(check, (subject) => describeCheck(check, subject)),
         ...(check.known !== null && { isKnown: true as const }),
@@ -85,6 +85,15 @@ export function listDefinitions(plan: Plan): ReportDefinition[] {
       ...describeSources(plan, [expression], ['run', 'recovery'].includes(window.to.of)),
     })),
   ];
+  return [...definitions, describeLoad(plan, definitions)];
+}
+
+/** A probe that nothing reads only puts load on the lab, so all of its settings belong to the experiment. */
+function describeLoad({ probes }: Plan, definitions: readonly ReportDefinition[]): ReportDefinition {
+  const read = new Set(definitions.flatMap(({ meaning = {} }) => Object.keys(meaning)));
+  const all = probes.map(toSetting);
+  const meaning = Object.fromEntries(all.filter(([name]) => !read.has(name)));
+  return { of: 'check', name: 'the traffic', text: '', settings: Object.fromEntries(all), meaning };
 }
 
 /** Describes the steps, and the checks whose names no plan knows. */

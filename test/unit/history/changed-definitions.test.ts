@@ -41,6 +41,7 @@ observe:
 probes:
   writes: { ledger: { store: { append: [add], read: [list] }, from: [left], to: [right] } }
   ping: { icmp: { from: left, to: right } }
+  load: { udp: { from: left, to: right, rate: 500/s } }
 timeline:
   - { id: cut, at: 1s, for: 1s, black-hole: { link: wire } }
   - { id: late, when: { that: state.full, at-most: 5s }, for: 3s, pause: { node: { now: state.*.leads }, process: app } }
@@ -106,6 +107,9 @@ describe('the gate after an edit of the scenario', () => {
     ['an allowed exit', 'recovery: 20s', 'recovery: 20s\nmay-exit: [{ node: left, program: app }]', ['no crashes']],
     ['an observer that nothing reads', 'unread: { link: { link: wire } }', 'other: { traffic: { links: [wire] } }', []],
     ['a default value that is spelled out', 'to: right } }', 'to: right, timeout: 1000ms } }', []],
+    ['less load from a probe that nothing reads', '500/s', '5/s', ['the traffic']],
+    ['a removed load', 'load: {', '# load: {', ['the traffic']],
+    ['a first check on the load', 'settled: [', 'settled: [load.ok, ', []],
     ['a comment', 'observe:', '# moves all lines\nobserve:', []],
     ['a shorter deadline', 'limit: 3s', 'limit: 2s', []],
     ['a smaller allowance', 'longest: 2s', 'longest: 1s, episodes: 1', []],

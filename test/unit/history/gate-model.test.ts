@@ -52,16 +52,21 @@ function applyRule(baseline, night) {
   const [isWorse, isBetter] = [night.outage > 1.1 * lowest, night.outage < 0.9 * baseline.outage];
   const isNewFailure = night.fails && !baseline.fails;
   const isOther = night.within > baseline.within || night.seeds < baseline.seeds;
-  const isDoubtful = isBetter && (night.recovery !== baseline.recovery || night.rate !== baseline.rate);
+  const hasEditSince = (...earlier) =>
+    ['recovery', 'rate'].some((key) => earlier.every((each) => each !== undefined && each[key] !== night[key]));
+  const { goodOutage = baseline, badOutage, goodCheck = baseline, badCheck } = baseline;
+  const isDoubtful = (isBetter && hasEditSince(goodOutage)) || hasEditSince(goodOutage, badOutage);
+  const mayHideFailure = hasEditSince(goodCheck, badCheck);
   const next = {
     ...baseline,
     fails: baseline.fails && night.fails,
-    ...(!isNewFailure && { within: night.within }),
-    ...(!isWorse && !isDoubtful && { recovery: night.recovery, rate: night.rate }),
-    ...(!isDoubtful && { lowest: Math.min(lowest, night.outage) }),
+    ...(isNewFailure ? { badCheck: night } : { within: night.within }),
+    ...(!isNewFailure && !mayHideFailure && { goodCheck: night, badCheck: undefined }),
+    ...(isWorse && { badOutage: night }),
+    ...(!isWorse && !isDoubtful && { goodOutage: night, badOutage: undefined, lowest: Math.min(lowest, night.outage) }),
     ...(isBetter && !isDoubtful && { outage: night.outage }),
   };
-  const doubt = isOther || isDoubtful || night.seeds < SEEDS.length ? 'inconclusive' : 'pass';
+  const doubt = isOther || isDoubtful || mayHideFailure || night.seeds < SEEDS.length ? 'inconclusive' : 'pass';
   return [isWorse || isNewFailure ? 'fail' : doubt, isOther ? baseline : next];
 }
 
@@ -221,6 +226,9 @@ describe('the gate over several nights', () => {
       [{ outage: 4 }],
       [{ outage: 4.6 }],
     ],
+    ['doubts a regression that ends with an edit', 'history', 'old', [{ outage: 8 }], [{ outage: 4, rate: 50 }], []],
+    ['doubts a failure that ends with an edit', 'history', 'old', [{ fails: true }], [{ fails: false, recovery: 4 }]],
+    ['passes a fix after an edit', 'history', 'old', [{ outage: 8 }], [{ recovery: 4 }], [{ outage: 4 }]],
     ['passes equal values after a longer recovery', 'history', 'old', [{ recovery: 4 }]],
     ['stays inconclusive after a required history is lost', 'required', 'old', ['lose cache'], [], ['accept']],
   ]) {
