@@ -5,7 +5,7 @@ import { IDLE_PROGRAMS, isShell } from '../../linux/process/process-details.ts';
 import type { ProcessInfo } from '../../linux/process/processes.ts';
 
 export interface LogWriters {
-  /** The processes whose standard output leads to the log, and is not a terminal. */
+  /** The processes whose standard output leads to the log, and may be buffered. */
   readonly printers: readonly ProcessInfo[];
   /** A writer that can have a buffer of its own, which chaos cannot read. That is any but a shell or a copier. */
   readonly unverified: ProcessInfo | undefined;
@@ -13,6 +13,8 @@ export interface LogWriters {
 
 /** These programs write everything as soon as they have read it. */
 const COPIERS: readonly string[] = [...IDLE_PROGRAMS, 'tee'];
+/** mawk waits for a full block of input, even if its output is a terminal. */
+const BLOCK_READERS: readonly string[] = ['awk', 'mawk'];
 
 /**
  * Follows a log back through the pipes and files that feed it.
@@ -31,7 +33,8 @@ export function findLogWriters(logs: readonly string[], processes: readonly Proc
       if (!fds.includes(1) && (fds.length === 0 || !logs.includes(stream))) continue;
       const isCopier = COPIERS.includes(info.command);
       if (!isCopier && !isShell(info.pid)) unverified ??= info;
-      if (fds.includes(1) && !stream.startsWith('terminal:')) printers.add(info);
+      const mayBuffer = !stream.startsWith('terminal:') || BLOCK_READERS.includes(info.command);
+      if (fds.includes(1) && mayBuffer) printers.add(info);
       // A filter does not pass its input to its standard error.
       if (fds.every((fd) => fd === 2)) continue;
       const inputs = files.filter(({ fd, id, isWritable }) => !isWritable && (fd === 0 || isCopier) && outputs.has(id));

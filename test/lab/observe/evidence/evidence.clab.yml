@@ -25,6 +25,7 @@ topology:
     filtered: { cmd: sh /print.sh filtered, binds: [print.sh:/print.sh] }
     wrapped: { cmd: sh /print.sh wrapped, binds: [print.sh:/print.sh] }
     silent: { cmd: sh /print.sh silent, binds: [print.sh:/print.sh] }
+    awk: { cmd: sh /print.sh awk, binds: [print.sh:/print.sh] }
     blocks: { cmd: sh /print.sh blocks, binds: [print.sh:/print.sh] }
     killed: { cmd: sh /print.sh killed, binds: [print.sh:/print.sh] }
     own:

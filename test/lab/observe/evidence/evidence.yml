@@ -26,6 +26,7 @@ observe:
           signals: { started: { matches: started }, lines: { count: started|ERROR } },
         },
     }
+  terminal: { values: { nodes: awk, log: {}, signals: *errors } }
   fast: { bfd: {} }
   core: { ospf: {} }
   gw: { vrrp: { group: 1 } }
@@ -110,6 +111,7 @@ expect:
   - { name: pass - line that has arrived, always: banner.wrapped.started }
   - { name: inconclusive - silent file, always: redirected.silent.errors == 0 }
   - { name: inconclusive - last line matches, always: banner.wrapped.lines == 1 }
+  - { name: inconclusive - input of awk, always: terminal.awk.errors == 0 }
   - { name: pass - silent shell, always: pipe.silent.errors == 0 }
   - { name: inconclusive - filter, always: pipe.filtered.errors == 0 }
   - { name: inconclusive - file that the program opens, always: redirected.own.errors == 0 }

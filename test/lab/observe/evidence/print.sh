@@ -14,5 +14,9 @@ print() {
     killed) while sleep 1; do echo alive; done & (until [ -e /run/go ]; do sleep 0.2; done && echo ERROR && sleep 999) | cut -c 1- ;;
   esac
 }
+if [ "$1" = awk ]; then
+  while sleep 5; do echo alive; done &
+  (echo ERROR && sleep 999) | awk 1
+fi
 print "$1" | tee /run/app.log >/dev/null &
 print "$1" | cat
