@@ -11,7 +11,7 @@ RUN package=/opt/chaos/lib/node_modules/chaos-orchestrator/node_modules/chaos-or
 
 FROM ${BASE}
 # The upgrade ensures that Debian's mirrors still have the source of every package. An empty list needs no network.
-ARG PACKAGES="ca-certificates git iproute2 nftables procps"
+ARG PACKAGES="ca-certificates git iproute2 nftables procps skopeo"
 RUN [ -z "$PACKAGES" ] || { apt-get update && apt-get upgrade -y && apt-get install -y --no-install-recommends $PACKAGES \
   && rm -r /var/lib/apt/lists/*; }
 COPY --from=unpacked /opt/chaos /opt/chaos

@@ -56,7 +56,7 @@ export async function runDoctor({ plans, driver, fix, json, connection }: Doctor
       ? [
           ...checkBuiltInImages(plans, listUsableImages(io.env), buildTools.builder),
           buildTools.check,
-          checkImagePullTools(),
+          checkImagePullTools(plans),
         ]
       : [];
     const canBuildImages = buildTools?.check.ok === true && archive.ok;

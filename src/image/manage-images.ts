@@ -1,21 +1,14 @@
 import { existsSync, statSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { Environment } from '../linux/process/environment.ts';
 import { createImportCommand } from './transfer/import-source.ts';
-import { updateStore, exportFromStore, type StoreOptions } from './store/update-store.ts';
-import { lockUnusedLayers } from './locks/layer-locks.ts';
+import { exportFromStore, removeStoredImages, transferToStore, type StoreOptions } from './store/update-store.ts';
 import type { ImageToPull } from './transfer/pull.ts';
 import { parseBuiltInName } from './recipes.ts';
 import { didYouMean } from '../scenario/suggest-name.ts';
-import {
-  normalizeImageReference,
-  isLoopbackRegistry,
-  isImageReference,
-  dropTagIfDigest,
-} from '../service/image-reference.ts';
+import { normalizeImageReference, isImageReference, dropTagIfDigest } from '../service/image-reference.ts';
 import { DEFAULT_RELEASE } from '../service/release.ts';
-import { planRemoval } from './store/remove.ts';
 import { formatImageName, userStorePath, imageStorePaths, listImagesIn } from './store/store.ts';
 import type { ImageManifest, ImageOrigin } from './manifest.ts';
 
@@ -56,26 +49,22 @@ export function findStoredImages(names: readonly string[], stored: readonly Stor
   });
 }
 
-/** Pulls third-party images from their registries, or from a source in containers-transports(5) syntax. */
+/** Pulls third-party images from their registries. */
 export async function pullImages(references: readonly string[], options: StoreOptions): Promise<void> {
-  const images = references.map((reference) => parsePullReference(reference, options.environment));
-  await updateStore(options, () => ({ action: 'pull', images }));
-  await removeOrphanedLayers(options);
+  const images = references.map((reference): ImageToPull => {
+    const name = parsePullReference(reference);
+    return { name, source: `docker://${dropTagIfDigest(name)}` };
+  });
+  await transferToStore({ action: 'pull', images }, options);
 }
 
-const DOCKER_TRANSPORT = 'docker-daemon:';
-
-/** @throws ChaosError 'usage' if the text does not name an image in a registry or in Docker */
-export function parsePullReference(reference: string, { DOCKER_HOST: dockerHost = '' }: Environment): ImageToPull {
-  const isFromDocker = reference.startsWith(DOCKER_TRANSPORT);
-  const name = reference.replace(/^(?:docker-daemon:|docker:\/\/)/, '');
-  if (isImageReference(name) && parseBuiltInName(name) === undefined) {
-    const target = dropTagIfDigest(name);
-    if (!isFromDocker) return { name, source: `docker://${target}`, isLocal: isLoopbackRegistry(name) };
-    // Unlike Docker, skopeo ignores DOCKER_HOST and has no default tag for a daemon's images.
-    const tagged = /[:@][^/]*$/.test(target) ? target : `${target}:latest`;
-    return { name, source: `${DOCKER_TRANSPORT}${tagged}`, ...(dockerHost !== '' && { dockerHost }) };
-  }
+/**
+ * Returns the image's name without the prefix `transportPrefix`.
+ * @throws ChaosError 'usage' if the text does not name a third-party image
+ */
+export function parsePullReference(reference: string, transportPrefix = 'docker://'): string {
+  const name = reference.startsWith(transportPrefix) ? reference.slice(transportPrefix.length) : reference;
+  if (isImageReference(name) && parseBuiltInName(name) === undefined) return name;
   const [transport, path = ''] = reference.split(/:(.*)/s);
   throw new ChaosError('usage', `'${reference}' is not a registry image reference`, {
     hint: FILE_TRANSPORTS.includes(transport ?? '') ? `chaos images import ${path}` : hintForInvalidName(name),
@@ -105,9 +94,7 @@ export async function importImages(
   options: StoreOptions,
   origin?: ImageOrigin,
 ): Promise<void> {
-  const command = await createImportCommand(resolve(path), name, origin);
-  await updateStore(options, () => command);
-  await removeOrphanedLayers(options);
+  await transferToStore(await createImportCommand(resolve(path), name, origin), options);
 }
 
 /** Writes images to one archive, for an offline machine or a CI cache. */
@@ -144,33 +131,5 @@ export async function removeImages(names: readonly string[], options: StoreOptio
       },
     );
   });
-  await removeManifests(manifests, options);
-}
-
-/**
- * Removes the layers that no image uses, for example after a tag has moved to a newer image. It ignores the abort
- * signal, because the new images are already stored.
- */
-function removeOrphanedLayers(options: StoreOptions): Promise<void> {
-  return removeManifests([], { ...options, signal: undefined });
-}
-
-/** Removes the images, and also all layers that belong to no image and are not in use. */
-async function removeManifests(manifests: readonly ImageManifest[], options: StoreOptions): Promise<void> {
-  const userStore = userStorePath(options.environment);
-  const layers = join(userStore, 'layers');
-  let release = (): void => undefined;
-  try {
-    await updateStore(options, () => {
-      const removal = planRemoval({ layers, images: join(userStore, 'images') }, manifests);
-      const layerPath = (digest: string): string => join(layers, digest);
-      const unused = lockUnusedLayers(removal.layers.map(layerPath), removal.orphanedLayers.map(layerPath));
-      release = unused.release;
-      const digests = unused.directories.map((path) => basename(path));
-      if (removal.manifestFiles.length + digests.length === 0) return undefined;
-      return { action: 'remove', files: removal.manifestFiles, layers: digests };
-    });
-  } finally {
-    release();
-  }
+  await removeStoredImages(manifests, options);
 }

@@ -11,8 +11,8 @@ import { convertLayers } from './layers/convert-layers.ts';
 import { getFailureOutput } from './build/explain-failure.ts';
 
 /**
- * The program that writes to a store. It runs as root of the store's sandbox, because file owners are part of an image.
- * Its arguments are a workspace and a command, and it prints its progress to standard output.
+ * The program that writes to a store. Except for a pull, it runs as root of the store's sandbox, because file owners
+ * are part of an image. Its arguments are a workspace and a command, and it prints its progress to standard output.
  */
 async function main(workspace: StoreWorkspace, command: StoreCommand): Promise<void> {
   const report: StoreProgressCallback = (line) => void process.stdout.write(`${line}\n`);
@@ -26,7 +26,7 @@ async function main(workspace: StoreWorkspace, command: StoreCommand): Promise<v
     case 'packages':
       return buildPackages(workspace, command, report);
     case 'pull':
-      return fetchThirdPartyImages(workspace, command, report);
+      return fetchThirdPartyImages(workspace, command, process.env, report);
     case 'remove':
       return removeFromStore(workspace, command);
     case 'convert':

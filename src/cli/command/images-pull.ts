@@ -18,7 +18,7 @@ export const command = defineCommand({
   options: { image: imageOption, without: labFileOptions.without, set: setOption },
   examples: [
     ['chaos images pull bgp.clab.yml', 'pull or build every missing image of a lab'],
-    ['chaos images pull quay.io/frrouting/frr:10.2.1', 'pull from a registry (needs skopeo and umoci)'],
+    ['chaos images pull quay.io/frrouting/frr:10.2.1', 'pull from a registry (needs skopeo)'],
     ['chaos images pull docker-daemon:acme/router:7', 'copy from the local Docker daemon'],
   ],
   labHostMode: 'forward-command',

@@ -1,6 +1,6 @@
 import { joinFirst, unique } from '../../collections/lists.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
-import { findContainerTools } from '../../image/transfer/container-tool.ts';
+import { findContainerTools, importToolImage } from '../../image/transfer/container-tool.ts';
 import { installLabImage, needsOwnImage } from '../../image/build/install-lab-image.ts';
 import { findPulledImage } from '../../image/known-images.ts';
 import { LabRepository } from '../../image/debian/lab-repository.ts';
@@ -14,6 +14,8 @@ import type { Io } from '../io.ts';
 import { formatError } from '../print-error.ts';
 import type { ImagesOfLab } from './images-to-pull.ts';
 import { createImageInstaller } from '../../runner/images/install-images.ts';
+
+const DOCKER_TRANSPORT = 'docker-daemon:';
 
 interface ImageJob {
   readonly name: string;
@@ -32,14 +34,11 @@ export async function pullAll(
   io: Io,
   options: StoreOptions,
 ): Promise<void> {
-  for (const reference of references) parsePullReference(reference, options.environment);
-  if (labs.length === 0 && references.length === 1) return pullImages(references, options);
+  const namedJobs = unique(references).map((reference) => createNamedJob(reference, options));
+  if (labs.length === 0 && namedJobs.length === 1) return namedJobs[0]!.install();
   const installer = createImageInstaller((action) => action(options));
   for (const { read } of labs) if (read !== undefined) await installer(read);
-  const jobs: readonly ImageJob[] = [
-    ...unique(references).map((name) => ({ name, nodes: [], install: () => pullImages([name], options) })),
-    ...(await listLabJobs(labs, options)),
-  ];
+  const jobs: readonly ImageJob[] = [...namedJobs, ...(await listLabJobs(labs, options))];
   if (jobs.length === 0) options.progress('no image is missing');
   const failed: ImageJob[] = [];
   for (const job of jobs) {
@@ -69,6 +68,15 @@ export async function pullAll(
           : `you can also use built-in images with ${formatShellCommand(replace)}, or leave out the nodes with ${formatShellCommand(leaveOut)}`,
     },
   );
+}
+
+/** skopeo cannot copy from Docker: before 1.14.2, it uses an API version that Docker 25 and later reject. */
+function createNamedJob(reference: string, options: StoreOptions): ImageJob {
+  const isFromDocker = reference.startsWith(DOCKER_TRANSPORT);
+  const name = parsePullReference(reference, isFromDocker ? DOCKER_TRANSPORT : undefined);
+  const install = (): Promise<void> =>
+    isFromDocker ? importToolImage('docker', name, options) : pullImages([name], options);
+  return { name: reference, nodes: [], install };
 }
 
 async function listLabJobs(labs: readonly ImagesOfLab[], options: StoreOptions): Promise<readonly ImageJob[]> {

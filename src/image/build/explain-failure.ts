@@ -36,7 +36,7 @@ export interface ImageFailure {
   readonly hint?: string;
 }
 
-/** Hints for the error messages of apt, skopeo and umoci. */
+/** Hints for the error messages of apt and skopeo. */
 const HINTS: readonly (readonly [RegExp, string])[] = [
   [/NO_PUBKEY|EXPKEYSIG|Missing key|no keyring is specified/, NEWER_KEYS_HINT],
   [/no space left/i, 'free some disk space, or choose another disk: XDG_CACHE_HOME=/DIRECTORY chaos …'],
@@ -49,17 +49,16 @@ const HINTS: readonly (readonly [RegExp, string])[] = [
     'check the network, or set CHAOS_DEBIAN_MIRROR and CHAOS_DEBIAN_SECURITY_MIRROR; to work offline, run chaos images export on a machine that has the image, then chaos images import here',
   ],
   [
-    // Before 1.14.2, skopeo uses an API version that Docker 25 and later reject.
-    /cannot connect to the docker daemon|client version \S+ is too old/i,
-    'run docker save NAME -o FILE, then chaos images import FILE',
-  ],
-  [
     /toomanyrequests|too many requests/i,
-    'the registry limits the number of pulls: log in with skopeo login REGISTRY, or try again later',
+    'the registry limits the number of pulls: log in with docker login REGISTRY or skopeo login REGISTRY, or try again later',
   ],
   [
     /unauthorized|authentication required|access.*denied/i,
-    'check the image name, and log in with skopeo login REGISTRY',
+    'check the image name, and log in with docker login REGISTRY or skopeo login REGISTRY',
+  ],
+  [
+    /no image found in (?:manifest list|image index)/i,
+    "choose an image or a tag that is built for this machine's platform",
   ],
   [/manifest unknown|name unknown/i, 'check the image name and tag'],
   [/http response to https/i, 'chaos uses plain HTTP only for registries on localhost; other registries need HTTPS'],

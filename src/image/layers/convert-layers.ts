@@ -27,7 +27,9 @@ const RENAME_EXCHANGE = 2;
 export function findLegacyLayers(layersDirectory: string): readonly string[] {
   const { uid } = lstatSync(layersDirectory);
   return readdirSync(layersDirectory).filter((digest) => {
-    const stats = lstatSync(join(layersDirectory, digest));
+    const stats = lstatSync(join(layersDirectory, digest), { throwIfNoEntry: false });
+    // Another process may remove a layer during the scan.
+    if (stats === undefined) return false;
     // If other users can write to the layer, they may have written the attributes file.
     const isProtected = stats.isDirectory() && stats.uid === uid && (stats.mode & 0o022) === 0;
     return !isProtected || !existsSync(join(layersDirectory, digest, ATTRIBUTES_FILE));

@@ -15,17 +15,16 @@ export interface RemoveImagesCommand {
 interface RemovalPlan {
   /** The manifest files of the images, including those built by other versions of chaos. */
   readonly manifestFiles: readonly string[];
-  /** The digests of the images' layers that no other image uses. */
+  /** The directories of the images' layers that no other image uses. */
   readonly layers: readonly string[];
   /** The layers that belong to no image, for example after a tag moved to a newer image. */
   readonly orphanedLayers: readonly string[];
 }
 
 /** Determines the files and layers to remove with these images. */
-export function planRemoval(
-  { layers, images }: Pick<StoreWorkspace, 'layers' | 'images'>,
-  manifests: readonly ImageManifest[],
-): RemovalPlan {
+export function planRemoval(store: string, manifests: readonly ImageManifest[]): RemovalPlan {
+  const [layers, images] = [join(store, 'layers'), join(store, 'images')];
+  const toDirectory = (digest: string): string => join(layers, digest);
   const names = new Set(manifests.map(formatImageName));
   const all = readManifests(images);
   const removed = all.filter(({ manifest }) => names.has(formatImageName(manifest)));
@@ -35,8 +34,8 @@ export function planRemoval(
   const unneeded = readdirSync(layers).filter((digest) => !needed.has(digest));
   return {
     manifestFiles: removed.map(({ file }) => file),
-    layers: unneeded.filter((digest) => removedLayers.has(digest)),
-    orphanedLayers: unneeded.filter((digest) => !removedLayers.has(digest)),
+    layers: unneeded.filter((digest) => removedLayers.has(digest)).map(toDirectory),
+    orphanedLayers: unneeded.filter((digest) => !removedLayers.has(digest)).map(toDirectory),
   };
 }
 

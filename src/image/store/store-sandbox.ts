@@ -18,7 +18,7 @@ export const BUILD_ELSEWHERE_HINT =
  * These commands unpack files that belong to several users, so they need a range of user IDs. The other commands work
  * with a single user.
  */
-const MULTI_USER_COMMANDS: readonly StoreCommand['action'][] = ['build', 'packages', 'pull', 'trial'];
+const MULTI_USER_COMMANDS: readonly StoreCommand['action'][] = ['build', 'packages', 'trial'];
 
 function unshareArgs(): readonly string[] {
   const users = process.getuid?.() === 0 ? [] : USER_NAMESPACE_ARGS;
@@ -36,6 +36,8 @@ export function findStoreSandboxProblem(): string | undefined {
  * @throws ChaosError 'cannot-run-here' if the command needs an unavailable sandbox
  */
 export function storeSandboxArgv(commandName: StoreCommand['action'], kernel?: ImageKernel): readonly string[] {
+  // A pull needs no privileges. In a user namespace, skopeo and credential helpers would look for root's logins.
+  if (commandName === 'pull') return [];
   const problem = findStoreSandboxProblem();
   if (problem === undefined) return ['unshare', ...unshareArgs()];
   if (process.getuid?.() === 0) {
@@ -50,6 +52,6 @@ export function storeSandboxArgv(commandName: StoreCommand['action'], kernel?: I
     hint:
       kernel === 'host'
         ? 'chaos run --kernel embedded, or give this user subordinate UIDs and GIDs: sudo usermod --add-subuids 100000-165535 --add-subgids 100000-165535 $USER'
-        : 'all users can use images that root builds, pulls or imports: sudo env "PATH=$PATH" chaos images build',
+        : 'all users can use images that root builds: sudo env "PATH=$PATH" chaos images build',
   });
 }

@@ -1,35 +1,28 @@
-import {
-  accessSync,
-  closeSync,
-  constants,
-  existsSync,
-  fchmodSync,
-  mkdtempSync,
-  openSync,
-  readdirSync,
-  rmSync,
-} from 'node:fs';
+import { accessSync, constants, existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ChaosError, errorMessage } from '../../errors/chaos-error.ts';
 import { makeCacheDirectory } from '../../linux/paths/cache-directory.ts';
-import { tryLock } from '../../linux/fs/file-lock.ts';
-import type { ExportImagesCommand } from '../transfer/export-import.ts';
-import { lockUnusedLayers } from '../locks/layer-locks.ts';
+import type { ImageManifest } from '../manifest.ts';
+import type { ExportImagesCommand, ImportImagesCommand } from '../transfer/export-import.ts';
+import type { PullImagesCommand } from '../transfer/pull.ts';
+import { planRemoval } from './remove.ts';
+import { lockStore, tryLockStore } from './store-locks.ts';
+import { lockUnusedLayers, type LockedLayers } from '../locks/layer-locks.ts';
 import type { StoreCommand } from './store-command.ts';
 import type { StoreWorkspace } from './store-workspace.ts';
 import { findLegacyLayers } from '../layers/convert-layers.ts';
-import { runStoreCommand, imageInterruptedError, type StoreOptions } from '../run-store-command.ts';
+import { runStoreCommand, type StoreOptions } from '../run-store-command.ts';
 import { storeSandboxArgv } from './store-sandbox.ts';
 import { formatImageName, userStorePath } from './store.ts';
 
 export type { StoreOptions };
 
+/** A process holds the build lock while it has a `work-` directory, and another lock for a `transfer-` directory. */
 const WORK_PREFIX = 'work-';
-const RETRY_MS = 200;
+const TRANSFER_PREFIX = 'transfer-';
 
 /**
- * Changes this user's store under an exclusive lock, after converting layers from earlier versions.
+ * Changes this user's store under the build lock, after converting layers from earlier versions.
  * @param chooseCommand Called with the lock held. Returns undefined if there is nothing left to do.
  * @param isDone Polled while another process holds the lock, so that a caller that needs one image does not wait for
  * all builds.
@@ -42,20 +35,79 @@ export async function updateStore(
   isDone = (): boolean => false,
 ): Promise<void> {
   if (options.isReadOnly === true) return rejectChange(chooseCommand());
-  const store = userStorePath(options.environment);
-  for (const name of ['layers', 'images']) makeCacheDirectory(join(store, name));
-  const lock = await lockStore(store, options, isDone);
+  const store = createStore(options);
+  using lock = await lockStore(store, 'build', options, isDone);
   if (lock === undefined) return;
-  try {
-    // These work directories were left by killed processes. A live process would still hold the lock.
-    const staleDirectories = readdirSync(store).filter((name) => name.startsWith(WORK_PREFIX));
-    if (staleDirectories.length > 0) await removeAll(storeSandboxArgv('remove'), store, staleDirectories);
-    await convertLegacyLayers(store, options);
-    const command = chooseCommand();
-    if (command !== undefined) await runInStore(store, command, options);
-  } finally {
-    closeSync(lock);
+  await removeStaleDirectories(store, WORK_PREFIX);
+  await convertLegacyLayers(store, options);
+  const command = chooseCommand();
+  if (command !== undefined) await runInStore(store, command, options);
+}
+
+/** Pulls or imports images into this user's store. It does not wait for builds or for other transfers. */
+export async function transferToStore(
+  command: PullImagesCommand | ImportImagesCommand,
+  options: StoreOptions,
+): Promise<void> {
+  if (options.isReadOnly === true) return rejectChange(command);
+  const store = createStore(options);
+  await cleanStoreIfIdle(store, options);
+  {
+    using _lock = await lockStore(store, 'transfer', options);
+    await runInStore(store, command, options, store, TRANSFER_PREFIX);
   }
+  // The new images are already stored, so the abort signal no longer applies.
+  await cleanStoreIfIdle(store, { ...options, signal: undefined });
+}
+
+/** Removes images from this user's store. It waits for a build only to remove a built-in image, which a build may use. */
+export async function removeStoredImages(manifests: readonly ImageManifest[], options: StoreOptions): Promise<void> {
+  const store = createStore(options);
+  {
+    const hasBuiltIn = manifests.some(({ release }) => release !== '');
+    using _buildLock = hasBuiltIn ? await lockStore(store, 'build', options) : undefined;
+    using _removalLock = await lockStore(store, 'removal', options);
+    const { manifestFiles, layers } = planRemoval(store, manifests);
+    await runRemoval(store, manifestFiles, lockUnusedLayers(layers, []), options);
+  }
+  await cleanStoreIfIdle(store, { ...options, signal: undefined });
+}
+
+function createStore({ environment }: StoreOptions): string {
+  const store = userStorePath(environment);
+  for (const name of ['layers', 'images']) makeCacheDirectory(join(store, name));
+  return store;
+}
+
+/** Removes leftovers and unused layers, and converts legacy layers, unless another process is changing the store. */
+async function cleanStoreIfIdle(store: string, options: StoreOptions): Promise<void> {
+  using buildLock = tryLockStore(store, 'build');
+  using removalLock = buildLock && tryLockStore(store, 'removal');
+  if (removalLock === undefined) return;
+  await removeStaleDirectories(store, WORK_PREFIX, TRANSFER_PREFIX);
+  await runRemoval(store, [], lockUnusedLayers([], planRemoval(store, []).orphanedLayers), options);
+  await convertLegacyLayers(store, options);
+}
+
+async function runRemoval(
+  store: string,
+  files: readonly string[],
+  { directories, release }: LockedLayers,
+  options: StoreOptions,
+): Promise<void> {
+  try {
+    if (files.length + directories.length === 0) return;
+    const layers = directories.map((path) => basename(path));
+    await runInStore(store, { action: 'remove', files, layers }, options, store, TRANSFER_PREFIX);
+  } finally {
+    release();
+  }
+}
+
+/** Removes the work directories of killed processes. The caller must hold the locks that exclude live processes. */
+async function removeStaleDirectories(store: string, ...prefixes: readonly string[]): Promise<void> {
+  const names = readdirSync(store).filter((name) => prefixes.some((prefix) => name.startsWith(prefix)));
+  if (names.length > 0) await removeAll(storeSandboxArgv('remove'), store, names);
 }
 
 function rejectChange(command: StoreCommand | undefined): void {
@@ -179,35 +231,6 @@ export async function exportFromStore(
     await runStoreCommand(sandboxArgv, createWorkspace(store, work, sandboxArgv), command, options);
   } finally {
     rmSync(work, { recursive: true, force: true });
-  }
-}
-
-/**
- * Waits for the store's exclusive lock and returns its file descriptor. Returns undefined if `isDone` becomes true
- * first.
- */
-async function lockStore(
-  store: string,
-  { progress, signal }: StoreOptions,
-  isDone: () => boolean,
-): Promise<number | undefined> {
-  // Only the owner may open the file, because any user who can open it could hold the lock forever.
-  const fd = openSync(join(store, 'lock'), 'a+', 0o600);
-  fchmodSync(fd, 0o600);
-  for (let tries = 0; ; tries += 1) {
-    const outcome = tryLock(fd);
-    if (outcome === 'acquired') return fd;
-    if (outcome !== 'busy') {
-      closeSync(fd);
-      throw new ChaosError('cannot-run-here', `cannot lock ${store} (${outcome})`);
-    }
-    if (tries === 0) progress('waiting for another process that is building images');
-    await sleep(RETRY_MS);
-    const isStopped = signal?.aborted === true;
-    if (!isStopped && !isDone()) continue;
-    closeSync(fd);
-    if (isStopped) throw imageInterruptedError();
-    return undefined;
   }
 }
 

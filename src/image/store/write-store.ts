@@ -20,7 +20,13 @@ export async function storeLayer({ layers, canChown }: StoreWorkspace, root: str
   convertToPlainLayer(root, canChown);
   // Sync before the rename, so that a crash cannot leave a layer with incomplete files.
   await execa('sync', ['--file-system', root]);
-  renameSync(root, directory);
+  try {
+    renameSync(root, directory);
+  } catch (error) {
+    // Another process may have stored the same layer in the meantime.
+    if (!existsSync(directory)) throw error;
+    rmSync(root, { recursive: true });
+  }
 }
 
 /** Saves the manifest of an image whose layers are all stored, which makes the image available. */
@@ -36,7 +42,7 @@ export function storeManifest(
   );
   writeFileSync(join(work, 'tree.json'), `${JSON.stringify(manifest, null, 2)}\n`);
   renameSync(join(work, 'tree.json'), join(images, fileName));
-  for (const { file } of previous) if (file !== fileName) rmSync(join(images, file));
+  for (const { file } of previous) if (file !== fileName) rmSync(join(images, file), { force: true });
   const replaced = previous.find((each) => each.manifest.layers.join() !== manifest.layers.join())?.manifest.layers;
   report(`${formatImageName(manifest)} is ready${replaced ? ` and replaces ${replaced.at(-1) ?? ''}` : ''}`);
 }

@@ -1,18 +1,21 @@
-import { createHash } from 'node:crypto';
-import { mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { readFileStart } from '../../linux/fs/read-file-start.ts';
 import { ConfinedPath } from '../../linux/fs/confined-path.ts';
 import { parseSignal } from '../../linux/process/parse-signal.ts';
 import type { ImageConfig, ImageOrigin } from '../manifest.ts';
 import { storeLayer, storeManifest } from '../store/write-store.ts';
-import { layerDigest } from '../layers/layer-digest.ts';
-import { ATTRIBUTES_FILE } from '../layers/layer-files.ts';
+import { hashFile, layerDigest } from '../layers/layer-digest.ts';
 import { toImageConfig, type OciConfig } from './oci-config.ts';
 import { architecture } from '../locks/package-lock.ts';
 import type { StoreWorkspace, StoreProgressCallback } from '../store/store-workspace.ts';
-import { getFailureOutput } from '../build/explain-failure.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { dieWithParent } from '../../linux/process/die-with-parent.ts';
+import type { Environment } from '../../linux/process/environment.ts';
+import { isLoopbackRegistry, parseImageReference } from '../../service/image-reference.ts';
+import { exposeDockerLogin } from './docker-login.ts';
+import { unpackImage } from './unpack-image.ts';
 
 export interface PullImagesCommand {
   readonly action: 'pull';
@@ -22,12 +25,8 @@ export interface PullImagesCommand {
 export interface ImageToPull {
   /** The local name, as used in a lab's `image:`. */
   readonly name: string;
-  /** A containers-transports(5) reference (docker://…, docker-daemon:…), or a file. */
+  /** A registry reference (docker://…), or a file. */
   readonly source: string | ImageFileSource;
-  /** Whether the registry is on this machine, and may use plain HTTP. */
-  readonly isLocal?: boolean;
-  /** The address of the Docker daemon, if the source is not the default daemon. */
-  readonly dockerHost?: string;
   readonly origin?: ImageOrigin | undefined;
 }
 
@@ -39,38 +38,30 @@ export interface ImageFileSource {
   readonly selector?: string;
 }
 
-/** The tag of the single image in the layout that skopeo writes and umoci reads. */
-const LAYOUT_TAG = 'image';
-
 /** skopeo repeats a fetch only after a network error. */
 const FETCH_RETRIES = 3;
-
-/** The mount points of every container. A minimal image may lack them, so a runtime creates them. */
-const MOUNT_POINTS = ['dev', 'etc', 'proc', 'run', 'sys', 'tmp'];
 
 /** Fetches third-party images and stores each one unmodified, as a single layer. */
 export async function fetchThirdPartyImages(
   workspace: StoreWorkspace,
   { images }: PullImagesCommand,
+  environment: Environment,
   report: StoreProgressCallback,
 ): Promise<void> {
-  // Check for umoci before a large download.
-  await execa('umoci', ['--version']);
+  await requireSkopeo(workspace);
   for (const [index, image] of images.entries()) {
-    const pathTo = (part: string): string => join(workspace.work, `${index}-${part}`);
+    const work = join(workspace.work, String(index));
+    mkdirSync(work);
     report(`${image.name}: fetching`);
-    const { config, origin } = await fetchToLayout(workspace, image, pathTo);
+    const { config, archives, origin } = await fetchImage(image, work, environment, report);
     const platform = `${config.os ?? 'linux'}/${config.architecture ?? architecture}`;
     if (platform !== `linux/${architecture}`) {
       throw new Error(`${image.name} is built for ${platform}, but this machine is linux/${architecture}`);
     }
     report(`${image.name}: unpacking`);
-    await unpack(pathTo('oci'), pathTo('bundle'));
-    const root = join(pathTo('bundle'), 'rootfs');
-    for (const name of MOUNT_POINTS) mkdirSync(join(root, name), { recursive: true });
-    // Remove the attributes file, which an image has if it was made from a chaos layer. The attributes of the unpacked
-    // files apply instead.
-    rmSync(join(root, ATTRIBUTES_FILE), { recursive: true, force: true });
+    const root = join(work, 'root');
+    unpackImage(archives, root);
+    for (const archive of archives) rmSync(archive, { force: true });
     const imageConfig = resolveImageConfig(toImageConfig(config), root);
     const digest = layerDigest(root);
     await storeLayer(workspace, root, digest);
@@ -79,36 +70,60 @@ export async function fetchThirdPartyImages(
   }
 }
 
+async function requireSkopeo({ isRoot }: StoreWorkspace): Promise<void> {
+  const { code } = await execa('skopeo', ['--version'], { reject: false });
+  // The error for a missing program is EACCES if the user cannot read a directory in PATH.
+  if (code !== 'ENOENT' && code !== 'EACCES') return;
+  const apt = isRoot ? 'apt-get' : 'sudo apt-get';
+  throw new ChaosError('cannot-run-here', 'skopeo is not installed', {
+    hint: `run: ${apt} update && ${apt} install -y --no-install-recommends skopeo ca-certificates`,
+  });
+}
+
+interface FetchedImage {
+  readonly config: OciConfig;
+  /** The uncompressed layers, lowest first. */
+  readonly archives: readonly string[];
+  readonly origin: ImageOrigin | undefined;
+}
+
 /**
- * Copies an image to the OCI layout `pathTo('oci')`, and returns its configuration. The image is first fetched in its
- * original format, because the conversion to OCI drops Docker's health check.
+ * The image is first fetched in its original format, because the conversion to OCI changes its digest and drops
+ * Docker's health check.
  */
-async function fetchToLayout(
-  { work }: StoreWorkspace,
-  { source, isLocal, dockerHost, origin }: ImageToPull,
-  pathTo: (part: string) => string,
-): Promise<{ readonly config: OciConfig; readonly origin: ImageOrigin | undefined }> {
-  const copy = (...argv: readonly string[]): Promise<unknown> =>
-    execa('skopeo', ['--insecure-policy', '--tmpdir', work, 'copy', '--quiet', '--remove-signatures', ...argv], {
-      stdin: 'ignore',
+async function fetchImage(
+  { name, source, origin }: ImageToPull,
+  work: string,
+  environment: Environment,
+  report: StoreProgressCallback,
+): Promise<FetchedImage> {
+  const [original, converted] = [join(work, 'original'), join(work, 'converted')];
+  const copy = (argv: readonly string[], env: Environment = {}): Promise<unknown> =>
+    run(['skopeo', '--insecure-policy', '--tmpdir', work, 'copy', '--quiet', '--remove-signatures', ...argv], env);
+  if (typeof source === 'string') {
+    const dockerConfig = join(work, 'docker');
+    using login = await exposeDockerLogin(parseImageReference(name).registry, dockerConfig, environment, report);
+    // skopeo looks for logins in this directory, and fails if it is missing or belongs to another user.
+    const runtimeDirectory = environment['XDG_RUNTIME_DIR'] || '/run/containers';
+    const tls = isLoopbackRegistry(name) ? ['--src-tls-verify=false'] : [];
+    await copy(['--retry-times', String(FETCH_RETRIES), ...tls, source, `dir:${original}`], {
+      ...(login && { DOCKER_CONFIG: dockerConfig }),
+      ...(!existsSync(`${runtimeDirectory}/.`) && { XDG_RUNTIME_DIR: work }),
     });
-  const original = pathTo('original');
-  await copy(
-    ...(typeof source === 'string' ? ['--retry-times', String(FETCH_RETRIES)] : []),
-    ...(isLocal === true ? ['--src-tls-verify=false'] : []),
-    ...(dockerHost === undefined ? [] : ['--src-daemon-host', dockerHost]),
-    ...[await toSkopeoSource(source, pathTo('source')), `dir:${original}`],
-  );
-  // umoci reads zstd only since 0.5. Layers that are already gzip stay unchanged.
-  await copy('--dest-compress-format', 'gzip', `dir:${original}`, `oci:${pathTo('oci')}:${LAYOUT_TAG}`);
-  const config = readOriginalConfig(original) ?? readConfig(pathTo('oci'));
-  const fetchedDigest = createHash('sha256')
-    .update(readFileSync(join(original, 'manifest.json')))
-    .digest('hex');
+  } else await copy([await toSkopeoSource(source, join(work, 'source')), `dir:${original}`]);
+  await copy(['--format', 'oci', '--dest-decompress', `dir:${original}`, `dir:${converted}`]);
+  const config = readConfig(original) ?? readConfig(converted)!;
+  const archives = (readManifest(converted).layers ?? []).map((layer) => getBlobPath(converted, layer));
+  const fetchedDigest = hashFile(join(original, 'manifest.json'));
   rmSync(original, { recursive: true });
-  if (typeof source !== 'string' || !source.startsWith('docker://')) return { config, origin };
+  if (typeof source !== 'string') return { config, archives, origin };
   // A requested digest may be that of an index for several platforms.
-  return { config, origin: { digest: source.split('@')[1] ?? `sha256:${fetchedDigest}` } };
+  return { config, archives, origin: { digest: source.split('@')[1] ?? `sha256:${fetchedDigest}` } };
+}
+
+function run(command: readonly string[], env: Environment = {}): Promise<unknown> {
+  const [program, ...argv] = dieWithParent(command);
+  return execa(program, argv, { stdin: 'ignore', env });
 }
 
 /** Follows symbolic links in the volumes' paths, as Docker does, and rejects an invalid stop signal. */
@@ -118,25 +133,8 @@ function resolveImageConfig(config: ImageConfig, root: string): ImageConfig {
   return { ...config, volumes };
 }
 
-/**
- * Retries once if umoci 0.4 crashes in its read-ahead, as it sometimes does when it cannot write. The stack trace would
- * hide the cause.
- */
-async function unpack(layout: string, bundle: string): Promise<void> {
-  const argv = ['unpack', '--image', `${layout}:${LAYOUT_TAG}`, bundle];
-  try {
-    await execa('umoci', argv, { stdin: 'ignore' });
-  } catch (error) {
-    if (!getFailureOutput(error).includes('pgzip.(*Reader).doReadAhead')) throw error;
-    rmSync(bundle, { recursive: true, force: true });
-    await execa('umoci', argv, { stdin: 'ignore' });
-  }
-}
-
 /** skopeo needs an uncompressed source without a colon in its path. */
-async function toSkopeoSource(source: string | ImageFileSource, link: string): Promise<string> {
-  if (typeof source === 'string') return source;
-  const { transport, path, selector } = source;
+async function toSkopeoSource({ transport, path, selector }: ImageFileSource, link: string): Promise<string> {
   if (transport === 'oci' || isPlainTar(path)) symlinkSync(path, link);
   else await decompress(path, link);
   return [transport, link, ...(selector === undefined ? [] : [selector])].join(':');
@@ -151,8 +149,8 @@ function isPlainTar(path: string): boolean {
 async function decompress(path: string, to: string): Promise<void> {
   const directory = `${to}-members`;
   mkdirSync(directory);
-  await execa('tar', ['--extract', '--force-local', '--file', path, '-C', directory]);
-  await execa('tar', ['--create', '--force-local', '--file', to, '-C', directory, '.']);
+  await run(['tar', '--extract', '--force-local', '--file', path, '-C', directory]);
+  await run(['tar', '--create', '--force-local', '--file', to, '-C', directory, '.']);
   rmSync(directory, { recursive: true });
 }
 
@@ -160,18 +158,22 @@ interface OciDescriptor {
   readonly digest: string;
 }
 
-/** Reads the configuration from skopeo's `dir` format. An image with Docker's manifest schema 1 has none. */
-function readOriginalConfig(directory: string): OciConfig | undefined {
-  const read = (name: string): unknown => JSON.parse(readFileSync(join(directory, name), 'utf8'));
-  const { config } = read('manifest.json') as { config?: OciDescriptor };
-  return config && (read(config.digest.replace(/^\w+:/, '')) as OciConfig);
+interface OciManifest {
+  /** An image with Docker's manifest schema 1 has none. */
+  readonly config?: OciDescriptor;
+  readonly layers?: readonly OciDescriptor[] | null;
 }
 
-/** Reads the image configuration from a layout with a single image. */
-function readConfig(layout: string): OciConfig {
-  const read = (...names: string[]): unknown => JSON.parse(readFileSync(join(layout, ...names), 'utf8'));
-  const readBlob = ({ digest }: OciDescriptor): unknown => read('blobs', ...digest.split(':'));
-  const [manifest] = (read('index.json') as { manifests: readonly OciDescriptor[] }).manifests;
-  if (manifest === undefined) throw new Error('the image has no manifest');
-  return readBlob((readBlob(manifest) as { config: OciDescriptor }).config) as OciConfig;
+/** @param directory An image in skopeo's `dir` format. */
+function readManifest(directory: string): OciManifest {
+  return JSON.parse(readFileSync(join(directory, 'manifest.json'), 'utf8')) as OciManifest;
+}
+
+function readConfig(directory: string): OciConfig | undefined {
+  const { config } = readManifest(directory);
+  return config && (JSON.parse(readFileSync(getBlobPath(directory, config), 'utf8')) as OciConfig);
+}
+
+function getBlobPath(directory: string, { digest }: OciDescriptor): string {
+  return join(directory, basename(digest.replace(/^\w+:/, '')));
 }

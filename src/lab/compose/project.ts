@@ -40,6 +40,7 @@ export interface ComposeService {
     readonly dockerfile_inline?: string;
     readonly args?: Dictionary<string | null>;
     readonly target?: string;
+    readonly tags?: readonly string[];
   };
   readonly pull_policy?: string;
   readonly platform?: string;

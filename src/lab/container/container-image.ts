@@ -5,6 +5,8 @@ export interface ImageSource {
   /** The place in the lab file that names the image. */
   readonly position: SourcePosition;
   readonly build?: ImageBuild;
+  /** The other names of the built image, by which a Dockerfile can start from it. */
+  readonly buildAliases?: readonly string[];
   /** Set if the image may not come from a registry. */
   readonly isNeverPulled?: true;
   /** The exact image to run. Absent if the image is neither locked nor installed. */

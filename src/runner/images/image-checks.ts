@@ -147,13 +147,14 @@ export async function checkImageBuildTools(
   return { check: { ...check, ok: true, detail }, builder: 'user' };
 }
 
-export function checkImagePullTools(): DoctorCheck {
-  const trials = ['skopeo', 'umoci'].map((name) => ({
-    argv: [name, '--version'] as const,
-    package: name,
-    path: withSystemPath()['PATH'] ?? SYSTEM_PATH,
-  }));
-  return { ...checkPrograms('tools for chaos images pull', trials), onlyFor: 'chaos images pull' };
+/** `chaos doctor --fix` installs skopeo only if a run of these plans would install an image. */
+export function checkImagePullTools(plans: readonly Plan[] = []): DoctorCheck {
+  const path = withSystemPath()['PATH'] ?? SYSTEM_PATH;
+  const check = checkPrograms('tools for chaos images pull', [
+    { argv: ['skopeo', '--version'], package: 'skopeo', path },
+  ]);
+  const isNeeded = plans.some(({ topology }) => topology.nodes.some(({ imageSource }) => imageSource?.isMissing));
+  return isNeeded ? check : { ...check, onlyFor: 'chaos images pull' };
 }
 
 function formatFailure({ reason, hint }: { readonly reason: string; readonly hint?: string | undefined }): string {

@@ -106,7 +106,12 @@ async function installEach(
   tools?: readonly ContainerTool[],
 ): Promise<void> {
   const problems: Problem[] = [];
+  const startedBuilds = new Set<string>();
   for (const node of nodes) {
+    // Services can run one build under several names.
+    const { build } = node.imageSource;
+    if (build !== undefined && startedBuilds.has(getBuildName(build))) continue;
+    if (build !== undefined) startedBuilds.add(getBuildName(build));
     try {
       await install(node, (tools ??= await findContainerTools(options)));
     } catch (error) {
@@ -132,20 +137,24 @@ async function installMissingImage(
   if (build !== undefined) return buildImage(node, topology, tools, options);
   const reference = formatPullReference(node.image, pin?.digest);
   if (pin === undefined) return fetchImage(node, reference, tools, options);
-  let reason = 'the image with this name has other content';
+  let failure: Pick<ChaosError, 'message' | 'hint'> = {
+    message: 'the image with this name has other content',
+    hint: undefined,
+  };
   // Without a digest, a fetch would replace an image that other labs may have locked.
   if (pin.digest !== undefined || findPulledImage(reference, options.environment) === undefined) {
     await fetchImage(node, reference, tools, options).catch((error: unknown) => {
       if (!(error instanceof ChaosError) || error.code === 'interrupted') throw error;
-      reason = error.message;
+      failure = error;
     });
   }
   if (findNodeImage(listUsableImages(options.environment), node) !== undefined) return;
+  const firstHint = failure.hint === undefined ? '' : `${failure.hint}\n        or `;
   throw new ChaosError(
     'cannot-run-here',
-    `the locked image ${pin.digest ?? pin.checksum} is not available: ${reason}`,
+    `the locked image ${pin.digest ?? pin.checksum} is not available: ${failure.message}`,
     {
-      hint: `import it with chaos images import, or lock the current image with: ${formatShellCommand(['chaos', 'lab', 'lock', topology.file])}`,
+      hint: `${firstHint}import it with chaos images import, or lock the current image with: ${formatShellCommand(['chaos', 'lab', 'lock', topology.file])}`,
     },
   );
 }

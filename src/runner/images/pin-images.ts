@@ -81,19 +81,22 @@ export function digestBuild(build: ImageBuild, topology: Topology): string {
 
 /** Returns the lab's other builds that a Dockerfile starts from, by image name and in build order. */
 export function listBaseBuilds(build: ImageBuild, { nodes }: Topology): ReadonlyMap<string, ImageBuild> {
-  const [bases, visited] = [new Map<string, ImageBuild>(), new Set([build])];
-  const visit = (dependent: ImageBuild): void => {
-    for (const name of parseBaseImages(readDockerfile(dependent)).map(normalizeImageReference)) {
-      const node = nodes.find(
-        ({ image, imageSource }) => imageSource?.build && normalizeImageReference(image) === name,
-      );
-      const base = node?.imageSource?.build;
-      if (base === undefined || visited.has(base)) continue;
-      visited.add(base);
-      visit(base);
-      bases.set(node!.image, base);
+  const builds = new Map(
+    nodes.flatMap(({ image, imageSource }) => {
+      const { build: base, buildAliases = [] } = imageSource ?? {};
+      if (base === undefined) return [];
+      return [image, ...buildAliases].map((name) => [normalizeImageReference(name), { name, base }] as const);
+    }),
+  );
+  const bases = new Map<string, ImageBuild>();
+  const visit = (dependent: ImageBuild, chain: readonly string[]): void => {
+    for (const reference of parseBaseImages(readDockerfile(dependent))) {
+      const found = builds.get(normalizeImageReference(reference));
+      if (found === undefined || bases.has(found.name) || chain.includes(getBuildName(found.base))) continue;
+      visit(found.base, [...chain, getBuildName(found.base)]);
+      bases.set(found.name, found.base);
     }
   };
-  visit(build);
+  visit(build, [getBuildName(build)]);
   return bases;
 }

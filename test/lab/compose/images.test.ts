@@ -15,7 +15,7 @@ describe('the images of a Compose file', () => {
   let work, registry;
 
   before(async function () {
-    const programs = ['docker-registry', 'skopeo', 'umoci', 'buildah'];
+    const programs = ['docker-registry', 'skopeo', 'buildah'];
     if (process.getuid() !== 0 || !programs.every((name) => findProgram(name))) this.skip();
     work = mkdtempSync(join(tmpdir(), 'chaos-compose-images-'));
     registry = await startRegistry(work);
@@ -117,6 +117,28 @@ describe('the images of a Compose file', () => {
     write({ 'c/base/marker': 'changed' });
     await run('one', 'c', PULL);
     assert.deepEqual(readMarkers('one', await readTopology('one', 'c')), ['changed', 'changed']);
+  });
+
+  it('gives a build to the services and Dockerfiles that name one of its tags', async () => {
+    const [runTag, baseTag] = [toReference('shop:dev'), toReference('shop:base')];
+    for (const tag of [runTag, baseTag]) publish(tag, 'from the registry');
+    const services = {
+      app: { build: { context: 'worker', dockerfile_inline: `FROM ${baseTag}\nENV A=1\n` } },
+      coordinator: { image: runTag },
+      worker: { build: { context: 'worker', tags: [runTag, baseTag] } },
+    };
+    write({
+      't/compose.yaml': { services },
+      't/worker/Dockerfile': 'FROM scratch\nCOPY marker /\n',
+      't/worker/marker': 'built',
+    });
+    const { stderr } = await run('one', 't', PULL);
+    assert.equal(stderr.match(/building with/g).length, 2);
+    assert.deepEqual(readMarkers('one', await readTopology('one', 't')), ['built', 'built', 'built']);
+
+    services.app.build.tags = [runTag];
+    write({ 't/compose.yaml': { services } });
+    assert.match((await run('one', 't', PULL, 64)).stderr, /compose.yaml:\d+:\d+: .*another service builds .*shop:dev/);
   });
 
   it('names the line of each image that it cannot install, and installs the others @extended', async () => {

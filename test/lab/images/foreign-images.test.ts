@@ -1,8 +1,16 @@
 import assert from 'node:assert/strict';
 import { execFile, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -10,6 +18,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { ensureBuiltInImages } from '../../../src/image/ensure-images.ts';
 import { layerDirectory } from '../../../src/image/store/store.ts';
+import { tryLockStore } from '../../../src/image/store/store-locks.ts';
 import { chaos } from '../../cli/chaos.ts';
 import { makeSmallImage } from './small-image.ts';
 import { startRegistry, startStallingProxy, type TestRegistry } from './registry.ts';
@@ -70,7 +79,7 @@ describe('foreign images', function () {
     return list.filter(({ release }) => release === '').map((image) => image.name);
   };
 
-  it('pulls by tag and digest, including layers that umoci cannot read', () => {
+  it('pulls by tag and digest, including zstd layers', () => {
     const { env } = newCache();
     const zstd = join(work, 'zstd');
     const tag = name.replace(/7$/, 'zstd');
@@ -138,23 +147,27 @@ describe('foreign images', function () {
     assert.deepEqual(digests[0], digests[1]);
   });
 
-  it('pulls from the Docker daemon that DOCKER_HOST names, with the default tag', async () => {
-    const archive = join(work, 'daemon.tar');
-    skopeo('copy', `oci:${layout}:7`, `docker-archive:${archive}:acme/box:latest`);
-    const socket = join(work, 'docker.sock');
-    const daemon = createServer((request, response) => {
-      const isImage = /\/images\/get\?names=.*acme%2Fbox%3Alatest$/.test(request.url ?? '');
-      response.writeHead(isImage ? 200 : 404).end(isImage ? readFileSync(archive) : '');
-    }).listen(socket);
-    const { env } = newCache();
-    try {
-      await promisify(execFile)(process.execPath, [main, 'images', 'pull', 'docker-daemon:acme/box'], {
-        env: { ...process.env, ...env, DOCKER_HOST: `unix://${socket}` },
-      });
-    } finally {
-      daemon.close();
+  it('imports and removes an image during a build, and leaves the files of the build alone', () => {
+    const { env, store } = newCache();
+    const unfinished = [join(store, 'work-build'), join(store, 'layers', '0'.repeat(16))];
+    for (const path of unfinished) mkdirSync(path, { recursive: true });
+    using _build = tryLockStore(store, 'build');
+    {
+      using _otherPull = tryLockStore(store, 'transfer');
+      assert.equal(chaos(['images', 'import', layout, '--as', 'acme/other'], work, { env }).code, 0);
     }
-    assert.deepEqual(listForeignImages(env), ['acme/box']);
+    assert.equal(chaos(['images', 'remove', 'acme/other'], work, { env }).code, 0);
+    assert.deepEqual(readdirSync(join(store, 'layers')), ['0'.repeat(16)]);
+    assert.ok(unfinished.every(existsSync));
+  });
+
+  it('pulls the same image in several processes at once', async () => {
+    const { env, store } = newCache();
+    const pull = () =>
+      promisify(execFile)(process.execPath, [main, 'images', 'pull', name], { env: { ...process.env, ...env } });
+    await Promise.all([pull(), pull()]);
+    assert.deepEqual(listForeignImages(env), [name]);
+    assert.equal(readdirSync(join(store, 'layers')).length, 1);
   });
 
   it('rejects an image for another architecture', () => {
@@ -203,7 +216,7 @@ describe('foreign images', function () {
       // The next pull removes the leftovers and succeeds.
       const retry = chaos(['images', 'pull', name], work, { env });
       assert.equal(retry.code, 0, retry.stderr);
-      assert.deepEqual(readdirSync(store).sort(), ['images', 'layers', 'lock']);
+      assert.deepEqual(readdirSync(store).sort(), ['images', 'layers', 'lock', 'transfers.lock']);
     });
   }
 
@@ -218,17 +231,17 @@ describe('foreign images', function () {
     });
     assert.equal(status, 69, stderr);
     assert.match(stderr, /no space left/i);
-    assert.doesNotMatch(stdout, /\.json|work-|[0-9a-f]{16}/);
+    assert.doesNotMatch(stdout, /\.json|transfer-|[0-9a-f]{16}/);
   });
 
   const hasStartedPull = (store: string): boolean => {
-    const work = readdirIfExists(store).find((entry) => entry.startsWith('work-'));
+    const work = readdirIfExists(store).find((entry) => entry.startsWith('transfer-'));
     return work !== undefined && readdirIfExists(join(store, work)).length > 0;
   };
 
   const assertEmpty = (store: string, env: Readonly<Record<string, string>>): void => {
     assert.deepEqual(listForeignImages(env), []);
-    assert.deepEqual(readdirSync(store).sort(), ['images', 'layers', 'lock']);
+    assert.deepEqual(readdirSync(store).sort(), ['images', 'layers', 'lock', 'transfers.lock']);
     assert.deepEqual(readdirSync(join(store, 'layers')), []);
   };
 });

@@ -126,6 +126,18 @@ describe('chaos images pull with a lab @extended', function () {
     assert.equal((await chaos(['validate', 'a/lab.clab.yml', ...without], variables)).exitCode, 0);
   });
 
+  it('copies docker-daemon:NAME from the daemon that DOCKER_HOST names, with the default tag', async () => {
+    const cache = { XDG_CACHE_HOME: join(work, 'cache-daemon') };
+    for (const tag of ['latest', 'other']) {
+      write({ marker: tag });
+      execFileSync('tar', ['-cf', 'root.tar', 'marker'], { cwd: work });
+      assert.equal(run('docker', 'import', 'root.tar', `acme/tagged:${tag}`).status, 0);
+    }
+    const { exitCode, stderr } = await chaos(['images', 'pull', 'docker-daemon:acme/tagged'], cache);
+    assert.equal(exitCode, 0, stderr);
+    assert.equal(readImage('acme/tagged', cache).marker, 'latest');
+  });
+
   it('builds the images of a vendor lab into Docker, which a run does not pull', async () => {
     const cache = { XDG_CACHE_HOME: join(work, 'cache-vendor') };
     write({

@@ -9,12 +9,17 @@ export interface TestRegistry {
   stop(): Promise<void>;
 }
 
+export const LOGIN = { Username: 'alice', Secret: 'secret' };
+const HTPASSWD = 'alice:$2b$04$6AGx1uP/4Mxz7m84KzfKuuCbVRZ8A1Pxy3XC9sNIFK6Z.p30GkyBW\n';
+
 /** Starts Debian's docker-registry on loopback, with its blobs below `directory`. */
-export async function startRegistry(directory: string): Promise<TestRegistry> {
+export async function startRegistry(directory: string, { needsLogin = false } = {}): Promise<TestRegistry> {
   const port = await freePort();
   const config = join(directory, 'registry.yml');
   const storage = `{filesystem: {rootdirectory: ${join(directory, 'blobs')}}}`;
-  writeFileSync(config, `version: 0.1\nstorage: ${storage}\nhttp: {addr: '127.0.0.1:${String(port)}'}\n`);
+  if (needsLogin) writeFileSync(join(directory, 'htpasswd'), HTPASSWD);
+  const auth = needsLogin ? `auth: {htpasswd: {realm: test, path: ${join(directory, 'htpasswd')}}}\n` : '';
+  writeFileSync(config, `version: 0.1\n${auth}storage: ${storage}\nhttp: {addr: '127.0.0.1:${String(port)}'}\n`);
   const child = spawn('docker-registry', ['serve', config], { stdio: 'ignore' });
   const ended = new Promise<void>((resolve) => child.once('exit', () => resolve()));
   while (!(await acceptsConnections(port))) await sleep(50);

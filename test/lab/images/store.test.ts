@@ -121,7 +121,7 @@ describe('image store', () => {
     assert.equal(status, 0, stderr);
     assertStoreIsSafe(0);
     for (const [path, stats] of walkDirectory(join(work.path(), 'cache', 'chaos'))) {
-      if (path !== store('lock')) assert.equal(stats.mode & 0o444, 0o444, path);
+      if (![store('lock'), store('transfers.lock')].includes(path)) assert.equal(stats.mode & 0o444, 0o444, path);
     }
   });
 

@@ -16,21 +16,15 @@ describe('explainImageFailure', () => {
   });
 
   it('reports a missing program', () => {
-    const stderr = 'Command failed with ENOENT: umoci unpack\nspawn umoci ENOENT';
+    const stderr = 'Command failed with ENOENT: npm pack\nspawn npm ENOENT';
     assert.deepEqual(explainImageFailure(stderr), {
-      reason: 'umoci is not installed',
-      hint: 'apt-get install --no-install-recommends umoci',
+      reason: 'npm is not installed',
+      hint: 'apt-get install --no-install-recommends npm',
     });
   });
 
   it('suggests export and import if apt is missing', () => {
     assert.match(explainImageFailure('spawn apt-config ENOENT').hint ?? '', /images export .* images import/);
-  });
-
-  it('suggests docker save if skopeo is too old for Docker', () => {
-    const stderr =
-      'time="2026-12-18T16:09:13Z" level=fatal msg="Error response from daemon: client version 1.22 is too old. Minimum supported API version is 1.44"\n';
-    assert.match(explainImageFailure(stderr).hint ?? '', /docker save .* chaos images import/);
   });
 
   it("suggests installing Debian's keys", () => {

@@ -45,10 +45,11 @@ const build = fields(
     dockerfile_inline: string,
     args: variables,
     target: string,
+    tags: strings,
     secrets: fileMounts('/run/secrets'),
   },
   `additional_contexts cache_from cache_to entitlements extra_hosts isolation labels network no_cache no_cache_filter
-  platforms privileged provenance pull sbom shm_size ssh tags ulimits`,
+  platforms privileged provenance pull sbom shm_size ssh ulimits`,
 );
 
 const deploy = fields(

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { getOrCreate } from '../../../collections/maps.ts';
 import { isImageReference, normalizeImageReference } from '../../../service/image-reference.ts';
 import type { ImageBuild } from '../../container/container-image.ts';
@@ -8,8 +9,13 @@ import type { NodeFields, ServiceReplica, Translation } from './translation.ts';
 const NATIVE_PLATFORM = /^(?:linux|(?:linux\/)?(?:amd64|x86[_-]64)(?:\/v\d)?)$/iu;
 const REFRESHING_POLICY = /^(?:always|refresh|daily|weekly|every_.*)$/u;
 
+interface NamedBuild {
+  readonly name: string;
+  readonly build: ImageBuild;
+}
+
 /** The builds of each project, by normalized image name. */
-const buildsByTranslation = new WeakMap<Translation, ReadonlyMap<string, ImageBuild>>();
+const buildsByTranslation = new WeakMap<Translation, ReadonlyMap<string, NamedBuild>>();
 
 export function translateImage(
   { service, serviceName, path }: ServiceReplica,
@@ -25,7 +31,10 @@ export function translateImage(
   const builds = buildsByTranslation.get(translation) ?? collectBuilds(translation);
   buildsByTranslation.set(translation, builds);
   // A service can run the image that another service builds.
-  const build = image === writtenImage ? builds.get(normalizeImageReference(image)) : undefined;
+  const build = image === writtenImage ? builds.get(normalizeImageReference(image))?.build : undefined;
+  const buildAliases = [...builds.values()].flatMap((each) =>
+    isDeepStrictEqual(each.build, build) && each.name !== image ? each.name : [],
+  );
   const { platform = 'linux', pull_policy: policy = 'missing' } = service;
   if (!NATIVE_PLATFORM.test(platform)) {
     translation.notify([...path, 'platform'], 'platform', `chaos runs the image for linux/amd64, not for ${platform}`);
@@ -38,7 +47,12 @@ export function translateImage(
   return {
     image,
     ...(image !== writtenImage && { writtenImage }),
-    imageSource: { position, ...(build && { build }), ...(policy === 'never' && { isNeverPulled: true }) },
+    imageSource: {
+      position,
+      ...(build && { build }),
+      ...(buildAliases.length > 0 && { buildAliases }),
+      ...(policy === 'never' && { isNeverPulled: true }),
+    },
   };
 }
 
@@ -46,9 +60,13 @@ function getImageName(name: string, { image = '' }: ComposeService, { project }:
   return image === '' ? `${project.model.name}-${name}`.toLowerCase() : image;
 }
 
-function collectBuilds(translation: Translation): ReadonlyMap<string, ImageBuild> {
-  const builds = new Map<string, ImageBuild>();
-  for (const [name, service] of Object.entries(translation.project.model.services)) {
+function collectBuilds(translation: Translation): ReadonlyMap<string, NamedBuild> {
+  const builds = new Map<string, NamedBuild>();
+  const services = Object.entries(translation.project.model.services);
+  const usedImages = new Set(
+    services.map(([name, service]) => normalizeImageReference(getImageName(name, service, translation))),
+  );
+  for (const [name, service] of services) {
     if (service.build === undefined) continue;
     const { context, dockerfile = 'Dockerfile', dockerfile_inline: dockerfileText, args = {}, target } = service.build;
     const buildArguments = Object.entries(args).flatMap(([key, value]) => (value === null ? [] : `${key}=${value}`));
@@ -57,13 +75,17 @@ function collectBuilds(translation: Translation): ReadonlyMap<string, ImageBuild
       ...(dockerfileText !== undefined && { dockerfileText }),
       ...(target !== undefined && { target }),
     };
-    const image = getImageName(name, service, translation);
-    const first = getOrCreate(builds, normalizeImageReference(image), () => build);
-    if (JSON.stringify(first) === JSON.stringify(build)) continue;
-    translation.refuse(['services', name, 'image'], {
-      message: `another service builds ${image} differently, and Docker would run only one of the two builds`,
-      hint: 'give each build its own image name',
-    });
+    const addName = (image: string, ...path: readonly (string | number)[]): void => {
+      const key = normalizeImageReference(image);
+      const first = getOrCreate(builds, key, () => ({ name: image, build }));
+      if (isDeepStrictEqual(first.build, build) || !usedImages.has(key)) return;
+      translation.refuse(['services', name, ...path], {
+        message: `another service builds ${image} differently, and Docker would run only one of the two builds`,
+        hint: 'give each build its own image name',
+      });
+    };
+    addName(getImageName(name, service, translation), 'image');
+    for (const [index, tag] of (service.build.tags ?? []).entries()) addName(tag, 'build', 'tags', index);
   }
   return builds;
 }

@@ -34,8 +34,8 @@ const OWN_NAMESPACE = 'each service has its own namespaces';
 const FILE_MOUNTS = entries(['source target uid gid mode', APPLIED]);
 
 const BUILD = map(
-  ['context dockerfile dockerfile_inline args target', APPLIED],
-  ['labels cache_from cache_to no_cache no_cache_filter pull provenance sbom tags isolation', UNUSED],
+  ['context dockerfile dockerfile_inline args target tags', APPLIED],
+  ['labels cache_from cache_to no_cache no_cache_filter pull provenance sbom isolation', UNUSED],
   [
     'additional_contexts entitlements extra_hosts network platforms privileged secrets shm_size ssh ulimits',
     ignored('chaos builds without it; if the build needs it, run docker compose build and remove build'),
