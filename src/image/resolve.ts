@@ -38,12 +38,16 @@ export function resolveBuiltInImage(
 
 /** Checks whether a reference without a version, such as `redis:alpine`, means the newest version of a public image. */
 function isRollingTag(image: string): boolean {
-  const { registry, repository, digest } = parseImageReference(image);
-  // FRR moved to quay.io after 8.4.1, so `latest` on Docker Hub stays at 8.4 (FRRouting/frr#12772).
-  if (digest !== undefined || (registry === 'docker.io' && repository === 'frrouting/frr')) return false;
+  if (parseImageReference(image).digest !== undefined || findFrozenVersion(image) !== undefined) return false;
   // Without a tag, a name such as `redis` selects the built-in image itself.
   if (OFFICIAL_IMAGES_WITH_BUILT_IN_NAME.includes(getRepository(image))) return /:[^/]+$/.test(image);
   return findBuiltInImage(image)?.isExact === false;
+}
+
+/** FRR moved to quay.io after 8.4.1, so `latest` on Docker Hub stays at 8.4 (FRRouting/frr#12772). */
+function findFrozenVersion(image: string): string | undefined {
+  const { registry, repository, digest } = parseImageReference(image);
+  return digest === undefined && registry === 'docker.io' && repository === 'frrouting/frr' ? '8.4' : undefined;
 }
 
 /** Returns '10.2.1' for `frrouting/frr:v10.2.1-alpine`, or undefined if the tag has no version. */
@@ -109,14 +113,23 @@ function isSameVersion(requested: string, actual: string): boolean {
   return actual === requested || actual.startsWith(`${requested}.`);
 }
 
-/** Sets `versionAdvice` if the node's built-in image replaces a public image whose version is different or unknown. */
+/** Ignores the patch level. In keepalived and nginx, the third number counts releases with new features. */
+function isSameRelease(name: string, requested: string, actual: string): boolean {
+  const release = requested.split('.', ['keepalived', 'nginx'].includes(name) ? 3 : 2).join('.');
+  return !isOlder(release, actual) && !isOlder(actual, release);
+}
+
+/** Sets `versionAdvice` if the node's built-in image replaces a public image whose release is different or unknown. */
 export function withVersionAdvice(node: TopologyNode, lookUpVersion: ImageVersionLookup): TopologyNode {
   const { image } = node;
   const builtIn = resolveBuiltInImage(node, lookUpVersion);
   const actual = builtIn && lookUpVersion(builtIn);
   if (builtIn === undefined || actual === undefined || parseImageRelease(image) !== undefined) return node;
-  const requested = parseTagVersion(image);
-  if (requested === undefined ? getPublicImage({ image }) === undefined : isSameVersion(requested, actual)) return node;
+  const requested = parseTagVersion(image) ?? findFrozenVersion(image);
+  if (
+    requested === undefined ? getPublicImage({ image }) === undefined : isSameRelease(builtIn.name, requested, actual)
+  )
+    return node;
   const { name } = builtIn;
   const choices = RELEASES.map((release) => `${name}@${release} is ${lookUpVersion({ name, release }) ?? 'unknown'}`);
   const versionAdvice = `chaos ran ${name} ${actual} instead of ${image}; choose a version with --image ${node.writtenImage ?? image}=${name}@RELEASE: ${choices.join(', ')}`;

@@ -1,6 +1,7 @@
 import { errorMessage } from '../errors/chaos-error.ts';
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { getMissingProgramAdvice } from '../service/missing-program.ts';
 import type { ServiceSpec } from '../service/service.ts';
 import type { CommandResult, LabContext, NodeExecOptions, StartedNode } from './lab.ts';
@@ -17,6 +18,12 @@ import { diagnoseStartFailure } from './diagnose-start-failure.ts';
  * minutes of lab time in total.
  */
 export const EXEC_TIMEOUT_MIN = 6;
+
+/**
+ * About the shortest time that `docker exec` takes. Labs depend on this pause between two commands: for example, FRR 8.4
+ * drops an address that it sees before it has processed the new interface.
+ */
+const EXEC_PAUSE_MS = 30;
 
 export type ExecNode = Pick<StartedNode, 'name' | 'topology' | 'initPid' | 'exec' | 'power' | 'runInNamespaces'>;
 
@@ -52,16 +59,21 @@ export async function runExecLinesWithServices(
 }
 
 /**
- * Runs a node's `exec` lines in order. Consecutive ip(8) lines share one process (`ip -batch`), because most lines
- * assign addresses and a process costs 20-40 ms in the embedded kernel. A failed line is logged as an event, and the
- * following lines still run, as in containerlab.
+ * Runs a node's `exec` lines in order. A failed line is logged as an event, and the following lines still run, as in
+ * containerlab.
  */
 export async function runExecLines(
   node: ExecNode,
   context: LabContext,
   lines: readonly ExecLine[] = node.topology.exec,
 ): Promise<void> {
-  for (const group of groupExecLines(lines)) {
+  // A third-party image may have BusyBox's `ip`, which has no batch mode.
+  const groups = node.topology.foreign === undefined ? groupExecLines(lines) : lines.map((line) => [line]);
+  for (const [index, group] of groups.entries()) {
+    const { initPid } = node;
+    if (index > 0) await sleep(EXEC_PAUSE_MS);
+    // A new boot runs the lines from the start.
+    if (node.initPid !== initPid) return;
     const failures = await runGroup(node, group, context);
     // A power-off during the boot kills the line, which is not a failure of the lab file.
     if (node.power?.isOn === false) return;
@@ -164,9 +176,12 @@ function groupExecLines(lines: readonly ExecLine[]): readonly (readonly ExecLine
 }
 
 /**
- * Checks whether a line can run in `ip -batch`: it must be an `ip` command without options and without arguments that
- * need quotes.
+ * Most lines only add an IPv4 address or route. Their effect does not depend on a pause, so they share one `ip -batch`,
+ * because a process costs 20-40 ms in the embedded kernel.
  */
-function isBatchable([program, ...words]: ExecLine): boolean {
-  return program === 'ip' && words.length > 0 && words.every((word) => /^[^-\s"'\\#][^\s"'\\#]*$/.test(word));
+function isBatchable(line: ExecLine): boolean {
+  return (
+    /^ip (?:a|addr|address|r|route) (?:add|replace) /u.test(line.join(' ')) &&
+    line.every((word) => /^\w[\w./-]*$/u.test(word))
+  );
 }

@@ -90,6 +90,8 @@ export interface Deployment {
   readonly variables?: Readonly<Record<string, string>>;
   /** The name of the Docker network for management. */
   readonly network: string;
+  /** Set if the lab has several management networks. */
+  readonly otherNetworks?: readonly string[];
   readonly images: readonly DeployedImage[];
   readonly licenses: readonly string[];
   /** The files that the lab reads from its clab-NAME directory, relative to the lab file's directory. */

@@ -27,18 +27,19 @@ export const sysctlBaseline: Readonly<Record<string, string>> = {
   // Allow ICMP sockets (icmp(7)) for root, which the probes need. A wider range fails with EINVAL in a user namespace
   // that maps only one group.
   'net.ipv4.ping_group_range': '0 0',
-  // Disable the randomly timed parts of IPv6: duplicate address detection and router discovery. Derive addresses from
+  // Disable the randomly timed parts of IPv6: duplicate address detection and router solicitations. Derive addresses from
   // the MAC, because a stable secret would differ between machines.
   'net.ipv6.conf.all.disable_ipv6': '0',
   'net.ipv6.conf.default.disable_ipv6': '0',
   'net.ipv6.conf.all.accept_dad': '0',
   'net.ipv6.conf.default.accept_dad': '0',
   'net.ipv6.conf.default.dad_transmits': '0',
-  'net.ipv6.conf.all.accept_ra': '0',
-  'net.ipv6.conf.default.accept_ra': '0',
-  'net.ipv6.conf.default.autoconf': '0',
   'net.ipv6.conf.default.router_solicitations': '0',
   'net.ipv6.conf.default.addr_gen_mode': '0',
+  // Hosts take addresses and routes from router advertisements, which is the Linux default.
+  'net.ipv6.conf.all.accept_ra': '1',
+  'net.ipv6.conf.default.accept_ra': '1',
+  'net.ipv6.conf.default.autoconf': '1',
 };
 
 /** The additional sysctls of a router, which also forwards IPv6. */

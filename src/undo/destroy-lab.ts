@@ -55,8 +55,9 @@ export async function destroyLab(action: UndoActionOf<'destroy-lab'>, { engine }
     ({ Labels }) => Labels[NODE_DIRECTORY_LABEL]?.startsWith(`${action.directory}/`) === true,
     existsSync(join(action.directory, DEPLOY_ENDED_FILE)) ? 0 : PENDING_REQUEST_MS,
   );
-  const network = action.network === null ? undefined : await findUnusedNetwork(docker, action.network);
-  if (network !== undefined) {
+  for (const name of [action.network ?? [], action.otherNetworks ?? []].flat()) {
+    const network = await findUnusedNetwork(docker, name);
+    if (network === undefined) continue;
     // The rules go first, because the name of the bridge is unknown once the network is gone.
     onHost(() =>
       removeForwardingRules(network.Options?.['com.docker.network.bridge.name'] ?? `br-${network.Id.slice(0, 12)}`),

@@ -290,6 +290,7 @@ interface DestroyLabAction {
   readonly directory: string;
   /** The management network, unless it existed before the run. */
   readonly network: string | null;
+  readonly otherNetworks?: readonly string[];
   /** The host bridges that the run creates. The MAC address tells them from a later bridge with the same name. */
   readonly bridges: readonly { readonly name: string; readonly mac: string }[];
   /** The host's interfaces before the run. */

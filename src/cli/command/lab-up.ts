@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { ChaosError } from '../../errors/chaos-error.ts';
+import { toLabId } from '../../lab/lab-id.ts';
 import { defineCommand } from '../command.ts';
 import {
   dockerOption,
@@ -59,7 +60,7 @@ export const command = defineCommand({
       driver,
       docker,
       kernel,
-      name: name ?? lab.topology.name,
+      name: name ?? toLabId(lab.topology.name),
     });
     if (host === undefined) return runLabUp({ request, isBackground, commandSuffix: '' }, io);
     const sentRequest = await withCaller(io, (caller) => host.uploadRunFiles(request, caller));

@@ -41,14 +41,18 @@ export async function deployLab(topology: Topology, deployment: Deployment, cont
   const bridges = deployment.bridges
     .filter((name) => !interfaces.includes(name))
     .map((name) => ({ name, mac: `02${randomBytes(5).toString('hex').replaceAll(/../gu, ':$&')}` }));
-  const hasNetwork = (await nullIfGone(docker.getNetwork(deployment.network).inspect())) !== null;
+  const newNetworks: string[] = [];
+  for (const name of [deployment.network, ...(deployment.otherNetworks ?? [])]) {
+    if ((await nullIfGone(docker.getNetwork(name).inspect())) === null) newNetworks.push(name);
+  }
   await context.journal(`remove ${directory}`, { do: 'remove-directories', paths: [directory] });
   await context.journal(`destroy lab ${lab}`, {
     do: 'destroy-lab',
     docker: `unix://${socket}`,
     lab,
     directory,
-    network: hasNetwork ? null : deployment.network,
+    network: newNetworks[0] ?? null,
+    ...(newNetworks.length > 1 && { otherNetworks: newNetworks.slice(1) }),
     bridges,
     interfaces,
     nodes: topology.nodes.map(({ name }) => name),

@@ -31,7 +31,14 @@ const mgmt: ValueShape = {
     'external-access': 'flag',
     'skip-when-unused': 'flag',
     'driver-opts': textMap,
+    driver: 'text',
+    ipam: { fields: { provider: 'text', dad: 'flag' } },
+    'macvlan-parent': 'text',
+    'macvlan-mode': 'text',
+    'macvlan-aux': 'flag',
+    tailscale: { fields: { 'auth-key': 'text', 'auth-mode': 'text' } },
   },
+  allowsList: true,
 };
 
 const settings: ValueShape = {

@@ -1,9 +1,10 @@
+import { mapValues } from '../../collections/map-values.ts';
 import { nestedShapes, textMap, textList } from './shape.ts';
-import type { ValueShape } from './shape.ts';
+import type { FieldShapes, ValueShape } from './shape.ts';
 
 /** How a driver handles a key. The sentences appear in docs/reference/lab-keys.md. */
 export type KeySupport =
-  /** The key works, or ignoring it changes nothing. */
+  /** The key works. */
   | { readonly behavior: string }
   /**
    * The key is ignored, and chaos prints this note for each node that uses it. `supportedValue` is a value that works, and
@@ -43,13 +44,30 @@ const RESOURCE_LIMIT_UNSUPPORTED = {
 };
 const VENDOR_ONLY_NOTE = 'this key applies only to vendor kinds; configure Linux nodes with binds and exec';
 const REMOVED_NOTE = 'containerlab has removed this key; delete it from the lab file';
-const NO_EFFECT = 'no effect on a running lab';
+const NO_EFFECT_NOTE = 'this key has no effect on a test; keep it if you also use containerlab';
+const DOCKER_ONLY = { ignoredNote: 'this key applies only to containers; use --driver containerlab' };
 const SAME_AS_DOCKER = { behavior: 'same as in Docker' };
 
-/**
- * All keys that containerlab 0.79 accepts in a node, a kind, a group and `defaults` (types/node_definition.go), followed
- * by the keys that only other versions accept.
- */
+/** The keys of individual kinds (nodes/KIND in containerlab). */
+const VENDOR_FIELDS: FieldShapes = {
+  'bootstrap-config': 'text',
+  breakouts: { list: { fields: { port: 'text', channels: 'integer' } } },
+  components: nestedShapes.components,
+  'config-mode': 'text',
+  'copy-to-flash': textList,
+  'custom-prompt': 'flag',
+  'eda-default-grpc-server': 'flag',
+  'gen-component-config': 'flag',
+  'inject-ssh-keys': 'flag',
+  kubeconfig: 'text',
+  'mgmt-intf': 'text',
+  'pid-offset': 'integer',
+  'port-count': 'integer',
+  sfm: 'text',
+  wait: 'text',
+};
+
+/** All keys that containerlab up to 0.81 accepts in a node, a kind, a group and `defaults` (types/node_definition.go). */
 export const nodeKeys: Readonly<Record<string, NodeKey>> = {
   kind: supported(
     'text',
@@ -91,7 +109,7 @@ export const nodeKeys: Readonly<Record<string, NodeKey>> = {
     textMap,
     {
       behavior:
-        "network sysctls (`net.*`) are set before interfaces are created and override the image's defaults; other sysctls are skipped with a note",
+        "network sysctls (`net.*`) are set before interfaces are created and override the image's defaults; other sysctls are set before the daemons start; a sysctl that [all nodes share](lab-files.md#how-a-node-differs-from-a-real-machine) makes the run inconclusive",
     },
     { behavior: "set before interfaces are created, overriding the image's defaults" },
   ),
@@ -130,14 +148,21 @@ export const nodeKeys: Readonly<Record<string, NodeKey>> = {
     },
     SAME_AS_DOCKER,
   ),
-  'security-opts': perDriver(textList, { behavior: 'no effect: nodes have no security profile' }, SAME_AS_DOCKER),
-  'cgroupns-mode': perDriver('text', { behavior: "no effect: nodes see only the sandbox's cgroups" }, SAME_AS_DOCKER),
-  devices: perDriver(textList, { behavior: 'not needed: nodes see all devices of the sandbox' }, SAME_AS_DOCKER),
-  type: supported('text', NO_EFFECT),
-  position: supported('text', NO_EFFECT),
-  'image-pull-policy': supported(
+  'security-opts': perDriver(textList, DOCKER_ONLY, SAME_AS_DOCKER),
+  'cgroupns-mode': perDriver('text', DOCKER_ONLY, SAME_AS_DOCKER),
+  devices: perDriver(
+    textList,
+    { ignoredNote: 'nodes have only the devices of the sandbox; for other devices, use --driver containerlab' },
+    SAME_AS_DOCKER,
+  ),
+  type: ignored('text', NO_EFFECT_NOTE),
+  position: ignored('text', NO_EFFECT_NOTE),
+  'image-pull-policy': perDriver(
     'text',
-    'applies only to images that no built-in image replaces; other images are never pulled',
+    {
+      ignoredNote: 'nodes run built-in images or images from the image store; update an image with `chaos images pull`',
+    },
+    { behavior: 'applies only to images that no built-in image replaces' },
   ),
   'restart-policy': perDriver(
     'text',
@@ -147,13 +172,14 @@ export const nodeKeys: Readonly<Record<string, NodeKey>> = {
     },
     { behavior: 'same as netns for built-in images; ignored with a notice for other images' },
   ),
-  'auto-remove': supported('flag', 'no effect: everything is removed when the run ends'),
-  'link-apply-mode': supported('text', NO_EFFECT),
-  runtime: supported('text', 'no effect: select the driver with `--driver`'),
-  license: supported('text', 'no effect: Linux nodes need no license'),
-  credentials: supported(nestedShapes.credentials, 'no effect: chaos does not log in to nodes'),
-  username: supported('text', 'no effect: chaos does not log in to nodes'),
-  password: supported('text', 'no effect: chaos does not log in to nodes'),
+  'auto-remove': ignored('flag', NO_EFFECT_NOTE),
+  'link-apply-mode': ignored('text', NO_EFFECT_NOTE),
+  runtime: ignored('text', NO_EFFECT_NOTE),
+  license: ignored('text', NO_EFFECT_NOTE),
+  credentials: ignored(nestedShapes.credentials, NO_EFFECT_NOTE),
+  username: ignored('text', NO_EFFECT_NOTE),
+  password: ignored('text', NO_EFFECT_NOTE),
+  'mgmt-net': supported('text', 'selects the entry of `mgmt` that has the subnet of eth0'),
   aliases: ignored(textList, NO_MANAGEMENT_NETWORK_NOTE),
   'mgmt-ipv4': supported('text', 'the address of eth0, which is not connected to other nodes'),
   'mgmt-ipv6': ignored('text', NO_MANAGEMENT_NETWORK_NOTE),
@@ -177,7 +203,7 @@ export const nodeKeys: Readonly<Record<string, NodeKey>> = {
     '`vars.chaos.addresses` turns on [automatic addresses](lab-files.md#addresses-and-names). `vars.chaos.packages` adds packages to the image, but only with the netns driver. `vars.chaos.disks` declares [disks](own-software.md#disks), also only with the netns driver',
   ),
   extras: ignored(nestedShapes.extras, VENDOR_ONLY_NOTE),
-  components: ignored(nestedShapes.components, VENDOR_ONLY_NOTE),
+  ...mapValues(VENDOR_FIELDS, (shape) => ignored(shape, VENDOR_ONLY_NOTE)),
   daemons: ignored(textList, 'this key applies only to the kind frr; bind /etc/frr/daemons instead'),
   mgmt_ipv4: supported('text', 'the earlier name of `mgmt-ipv4`'),
   mgmt_ipv6: ignored('text', NO_MANAGEMENT_NETWORK_NOTE),

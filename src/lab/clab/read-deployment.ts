@@ -6,6 +6,7 @@ import { endpointName, type AttachedLab, type DeployedImage, type Topology } fro
 import { findCopyCommand, resolveHostPath } from './nodes/binds.ts';
 import { InheritedNode } from './nodes/inherited-node.ts';
 import type { LabFile } from './lab-file.ts';
+import { listManagementNetworks } from './network/management.ts';
 import { findVendorRuntime, KINDS_WITHOUT_CONTAINER, nodeKinds, vendorKinds } from './nodes/node-kinds.ts';
 import { expandMagicVariables, IMAGE_LABEL, type ReadNodeContext } from './nodes/read-node.ts';
 
@@ -45,6 +46,8 @@ export function withDeployment(file: LabFile, topology: Topology, context: ReadN
     ...files.flatMap(({ config }) => config ?? []),
     ...topology.nodes.flatMap(({ binds }) => binds.map(({ source }) => source)),
   ];
+  checkManagementNetworks(file, topology.file);
+  const [network, ...otherNetworks] = listManagementNetworks(file);
   const attached: AttachedLab = {
     lab: topology.name,
     socket: '',
@@ -56,7 +59,8 @@ export function withDeployment(file: LabFile, topology: Topology, context: ReadN
     }),
     deploy: {
       file: resolve(topology.file),
-      network: file.textAt(['mgmt', 'network']) || 'clab',
+      network: network.name,
+      ...(otherNetworks.length > 0 && { otherNetworks: otherNetworks.map(({ name }) => name) }),
       images,
       licenses: unique(files.flatMap(({ license }) => license ?? [])),
       labDirectoryFiles: unique(sources.map((source) => relative(context.directory, source))).filter((path) =>
@@ -71,6 +75,18 @@ export function withDeployment(file: LabFile, topology: Topology, context: ReadN
     ...(node.vendor === undefined && node.binds.some(({ target }) => isFrrFile(target)) && { mappedImage: 'frr' }),
   }));
   return { ...topology, nodes, attached };
+}
+
+/** Tailscale registers devices in the tailnet, and macvlan adds an interface and routes to the host. */
+function checkManagementNetworks(file: LabFile, labPath: string): void {
+  for (const { path } of listManagementNetworks(file)) {
+    const isMacvlan = file.textAt([...path, 'driver']) === 'macvlan';
+    if (!isMacvlan && file.keysAt([...path, 'tailscale']).length === 0) continue;
+    file.reportProblem([...path, isMacvlan ? 'driver' : 'tailscale'], {
+      message: `chaos does not deploy a ${isMacvlan ? 'macvlan' : 'Tailscale'} management network, because it could not clean up after it`,
+      hint: `run: sudo containerlab deploy --topo ${labPath}, and use lab: {attach: NAME}`,
+    });
+  }
 }
 
 function isFrrFile(path: string): boolean {
@@ -92,7 +108,7 @@ function checkKind(file: LabFile, { name, kind: entry }: InheritedNode, path: st
     });
   } else if (getOwn(nodeKinds, kind) === undefined && !vendorKinds.includes(kind)) {
     const near = suggestName(kind, [...Object.keys(nodeKinds), ...vendorKinds]);
-    const problem = { message: `unknown kind '${kind}'`, expected: 'a kind of containerlab 0.79' };
+    const problem = { message: `unknown kind '${kind}'`, expected: 'a kind of containerlab 0.81' };
     file.reportProblem(entry.path, { ...problem, ...(near !== undefined && { near }) });
   }
 }

@@ -4,12 +4,14 @@ import { increment } from '../../collections/maps.ts';
 import { rejectOtherToolFile } from '../../scenario/other-tool-file.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import { endpointName, groupLinksByNode, isBridge } from '../topology.ts';
-import type { IgnoredSetting, Topology, TopologyLink, TopologyNode } from '../topology.ts';
+import type { Topology, TopologyLink, TopologyNode } from '../topology.ts';
 import { formatShellCommand } from '../shell/shlex.ts';
 import { checkHostNames } from './nodes/node-name.ts';
 import { assignAddresses } from './network/assign-addresses.ts';
 import type { LabDocument } from './document.ts';
 import { describeFixes, type LabInvocation, type NodeFix } from './fix-command.ts';
+import { findIgnoredChaosVars, findIgnoredLabKeys } from './ignored-keys.ts';
+import { findIgnoredLinkKeys, findUnassignedAddresses } from './network/ignored-link-keys.ts';
 import { InheritedNode } from './nodes/inherited-node.ts';
 import { buildAltNameCommands } from './network/interface-name.ts';
 import { LabFile } from './lab-file.ts';
@@ -59,7 +61,7 @@ export interface ReadTopologyOptions {
 }
 
 /**
- * Reads a containerlab topology file as containerlab 0.79 does, including substitution and inheritance.
+ * Reads a containerlab topology file as containerlab does, including substitution and inheritance.
  * @param file The path as the user gave it. It appears in errors and in `Topology.file`.
  * @param options Without `environment`, no variable is set.
  * @throws ChaosError 'invalid' with the position of every problem
@@ -132,6 +134,7 @@ export function readTopology(text: string, file: string, options: Partial<ReadTo
     ...findIgnoredLabKeys(lab),
     ...nodes.flatMap((n) => n.ignoredSettings),
     ...parsedLinks.ignoredSettings,
+    ...findIgnoredLinkKeys(lab),
   ];
   const linkEnds = isRunning ? [] : links.flatMap(({ a, b }) => [a, b]);
   // Group by node once, because a search per node is too slow for labs with thousands of nodes.
@@ -150,7 +153,7 @@ export function readTopology(text: string, file: string, options: Partial<ReadTo
   ];
   const header = { name, file, ...readContainerPrefix(lab, name), ...(leftOut.size > 0 && { leftOut: [...leftOut] }) };
   if (isRunning) {
-    const unchanged = { ...header, nodes: topologyNodes, links, notHonoured: [] };
+    const unchanged = { ...header, nodes: topologyNodes, links, notHonoured: findIgnoredChaosVars(lab, topologyNodes) };
     const topology = isDeployed ? withDeployment(lab, unchanged, context) : unchanged;
     lab.throwIfInvalid(getHint);
     return topology;
@@ -160,9 +163,12 @@ export function readTopology(text: string, file: string, options: Partial<ReadTo
     { nodes: topologyNodes, links },
     { linkAddresses: parsedLinks.addresses, usesContainers: context.allowsForeignImages },
   );
-  const nameNotices = checkHostNames(lab, addressedNodes);
+  notHonoured.push(
+    ...checkHostNames(lab, addressedNodes),
+    ...findUnassignedAddresses(addressedNodes, parsedLinks.addresses),
+  );
   lab.throwIfInvalid();
-  return { ...header, nodes: addressedNodes, links, notHonoured: [...notHonoured, ...nameNotices] };
+  return { ...header, nodes: addressedNodes, links, notHonoured };
 }
 
 /**
@@ -224,6 +230,10 @@ function readName(lab: LabFile): string {
     lab.reportProblem(['name'], {
       message: "__gitBranch__ and __gitHash__ are not supported: a lab's name must not change",
     });
+  } else if (readContainerPrefix(lab, name).containerPrefix === '') {
+    // The name is not part of the container names then, but it still names a directory.
+    const problem = { message: `'${name}' is not a valid lab name`, expected: "one line without '/'" };
+    if (/[/\p{Cc}]/u.test(name)) lab.reportProblem(['name'], problem);
   } else if (!/^[a-zA-Z0-9][a-zA-Z0-9._-]*$/.test(name)) {
     lab.reportProblem(['name'], { message: `'${name}' is not a valid lab name`, expected });
   }
@@ -325,14 +335,4 @@ function checkWaitForDependencies(lab: LabFile, nodes: readonly ParsedNode[], us
       lab.reportProblem(['topology', 'nodes', name], { message }, 'key');
     }
   }
-}
-
-function findIgnoredLabKeys(lab: LabFile): readonly IgnoredSetting[] {
-  const messages = {
-    mgmt: 'nodes get their management addresses, but the network is not connected, because traffic on it would bypass every fault',
-    settings: 'chaos does not issue certificates',
-  };
-  return Object.entries(messages)
-    .filter(([key]) => lab.keysAt([]).includes(key))
-    .map(([key, message]) => ({ key, message, position: lab.positionOf([key], 'key') }));
 }

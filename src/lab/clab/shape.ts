@@ -1,5 +1,5 @@
 /**
- * The schema of a value in a lab file. Each shape stands for the Go type that containerlab 0.79 decodes the value into.
+ * The schema of a value in a lab file. Each shape stands for the Go type that containerlab decodes the value into.
  * text: string; integer: int; unsigned: non-negative integer; number: float64; flag: bool; duration: time.Duration;
  * any: interface{}; link: the link definition selected by `type`.
  */
@@ -15,8 +15,8 @@ export type ValueShape =
   | { readonly list: ValueShape }
   /** A Go map, with arbitrary keys. */
   | { readonly map: ValueShape }
-  /** A Go struct. Unknown keys are rejected. */
-  | { readonly fields: FieldShapes };
+  /** A Go struct. Unknown keys are rejected. With `allowsList`, a list of such structs is valid too. */
+  | { readonly fields: FieldShapes; readonly allowsList?: true };
 
 export type FieldShapes = Readonly<Record<string, ValueShape>>;
 
@@ -66,6 +66,7 @@ export const nestedShapes: Readonly<Record<NestedKey, ValueShape>> = {
       'srl-agents': textList,
       'mysocket-proxy': 'text',
       'ceos-copy-to-flash': textList,
+      frr: { fields: { daemons: textList } },
       k8s_kind: { fields: { deploy: { fields: { kubeconfig: 'text', wait: 'text' } } } },
     },
   },
@@ -76,6 +77,9 @@ export const nestedShapes: Readonly<Record<NestedKey, ValueShape>> = {
         type: 'text',
         env: textMap,
         sfm: 'text',
+        cpu: 'integer',
+        ram: 'integer',
+        'max-nics': 'integer',
         xiom: { list: { fields: { slot: 'integer', type: 'text', mda } } },
         mda,
       },
@@ -152,5 +156,6 @@ export function getShapeFields(shape: ValueShape, type?: string): FieldShapes | 
 export function getElementShape(shape: ValueShape): ValueShape {
   if (typeof shape !== 'object') return 'any';
   if ('list' in shape) return shape.list;
-  return 'map' in shape ? shape.map : 'any';
+  if ('map' in shape) return shape.map;
+  return shape.allowsList ? { fields: shape.fields } : 'any';
 }

@@ -23,6 +23,9 @@ export function checkStrictly(file: LabFile, path: YamlPath, shape: ValueShape, 
     const message = `${subject} cannot be ${describeType(value)}`;
     file.reportProblem(path, { message, expected, ...(isLikelyUnquotedString && { hint }) });
   };
+  if (typeof shape === 'object' && 'allowsList' in shape && Array.isArray(value)) {
+    return checkStrictly(file, path, { list: { fields: shape.fields } }, subject);
+  }
   const fields = getShapeFields(shape, file.textAt([...path, 'type']));
   if (fields !== undefined) {
     if (isMap(value)) checkFields(file, path, fields, subject, shape === 'link' ? ENDPOINT_KEYS : []);

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
+import { toLabId } from '../lab-id.ts';
 import { serializeLabDocument } from '../clab/write-document.ts';
 import type { LabContext, StartedLab, StartedNode } from '../lab.ts';
 import { StartupStageTracker, startNodeInStages } from '../start-node.ts';
@@ -61,7 +62,7 @@ async function deployLab(topology: Topology, labDocker: LabDocker, context: LabC
     reportMissingCpuset(node, context);
   }
   const file = join(directory, 'lab.clab.yml');
-  const name = ['chaos', topology.name, ...(runId === null ? [] : [runId])].join('-');
+  const name = ['chaos', toLabId(topology.name), ...(runId === null ? [] : [runId])].join('-');
   const getBindSource = (node: string, index: number): string => bindCopyPath(directory, node, index);
   // A private Docker daemon inherits the engine's clock filter.
   const clockGuard = runId === null ? undefined : context.clockGuard;

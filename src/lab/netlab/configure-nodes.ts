@@ -5,6 +5,7 @@ import { REMOVE_MANAGEMENT_ROUTE } from '../network/management-route.ts';
 import type { Topology, TopologyBind, TopologyNode } from '../topology.ts';
 import { findDnsmasqCommand } from './dnsmasq.ts';
 import { readInventory, RECREATE_HINT, type FileReader, type NetlabHost } from './inventory.ts';
+import { readIsTcEnabled } from './source-files.ts';
 
 /** netlab binds at least one file of each node from this directory, which was `clab_files` in older releases. */
 const GENERATED_FILE = /\/(?:node|clab)_files\//;
@@ -13,13 +14,11 @@ const GENERATED_HEADER = /^mgmt:\r?\n {2}network: .*\r?\n {2}ipv4-subnet: /m;
 /** netlab lets its LANs forward LLDP and other link-local frames (netsim/utils/linuxbridge.py). */
 const FORWARD_LINK_LOCAL = ['ip', 'link', 'set', 'br0', 'type', 'bridge', 'group_fwd_mask', '65528'];
 
-/** netlab's hosts learn their IPv6 routes from router advertisements. These are the defaults of Linux. */
-const ROUTER_DISCOVERY_SYSCTLS = {
-  'net.ipv6.conf.all.accept_ra': '1',
-  'net.ipv6.conf.default.accept_ra': '1',
-  'net.ipv6.conf.default.autoconf': '1',
-  'net.ipv6.conf.default.router_solicitations': '-1',
-};
+/** netlab's hosts learn their IPv6 routes from router advertisements. This is the default of Linux. */
+const ROUTER_DISCOVERY_SYSCTLS = { 'net.ipv6.conf.default.router_solicitations': '-1' };
+
+const TC_NOTE =
+  "the links' tc attributes are applied, because no file in the lab's directory sets defaults.tc.enable; chaos does not see netlab's options, variables or user defaults";
 
 /**
  * netlab's scripts end with `do write`, which has no effect in a file that vtysh reads. Without a saved configuration, a
@@ -59,17 +58,22 @@ export function withNetlabConfiguration(topology: Topology, text: string, readFi
       problems: [{ position: vendorNode.position, message, hint: attachHint }],
     });
   }
+  const hasTc = [...hosts.values()].some(({ interfaces }) => interfaces.some(({ tc }) => tc !== undefined));
+  const isTcEnabled = hasTc && readIsTcEnabled(directory, readFile);
+  const position = { file: topology.file, line: 1, column: 1 };
+  const notes = isTcEnabled === undefined ? [{ key: 'tc', message: TC_NOTE, position }] : [];
   const problems: Problem[] = [];
   const nodes = topology.nodes.map((node) => {
     const host = hosts.get(node.name);
     const report = (message: string, hint = attachHint): void => {
       problems.push({ position: node.position, message: `node '${node.name}': ${message}`, hint });
     };
-    if (host !== undefined) return configureNode(node, host, { directory, readFile, report });
+    if (host !== undefined)
+      return configureNode(node, host, { directory, readFile, report, appliesTc: isTcEnabled ?? true });
     if (bindsGeneratedFile(node)) report("netlab's inventory does not list it", RECREATE_HINT);
     return node.kind === 'bridge' ? { ...node, provisioning: [FORWARD_LINK_LOCAL] } : node;
   });
-  if (problems.length === 0) return { ...topology, nodes };
+  if (problems.length === 0) return { ...topology, nodes, notHonoured: [...topology.notHonoured, ...notes] };
   const count = formatCount(problems.length, 'problem');
   throw new ChaosError('invalid', `the netlab lab ${topology.file} has ${count}`, { problems });
 }
@@ -92,6 +96,7 @@ function bindsGeneratedFile({ binds }: TopologyNode): boolean {
 interface NodeContext {
   readonly directory: string;
   readonly readFile: FileReader;
+  readonly appliesTc: boolean;
   /** By default, the hint is to let netlab start the lab. */
   readonly report: (message: string, hint?: string) => void;
 }
@@ -108,7 +113,7 @@ interface Script {
 function configureNode(node: TopologyNode, host: NetlabHost, context: NodeContext): TopologyNode {
   const binds: TopologyBind[] = [...node.binds];
   const configuresFrr = host.device === 'frr' && !host.isUnprovisioned;
-  const provisioning = host.interfaces.flatMap(buildNetemCommands);
+  const provisioning = context.appliesTc ? host.interfaces.flatMap(buildNetemCommands) : [];
   // FRR's first script moves the default route into a VRF, which fails for a route without a gateway.
   if (configuresFrr) provisioning.push([...REMOVE_MANAGEMENT_ROUTE]);
   for (const [index, { name, target, mode }] of listScripts(host).entries()) {

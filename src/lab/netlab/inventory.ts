@@ -30,7 +30,8 @@ const interfaceSchema = z.object({
   tc: z.record(z.string(), z.union([z.number(), z.string(), z.boolean()])).optional(),
 });
 
-const hostSchema = z.object({
+/** The variables of a node that chaos uses. netlab has already turned the others into scripts. */
+export const hostSchema = z.object({
   provider: z.string().optional(),
   role: z.string().optional(),
   module: names,

@@ -8,7 +8,7 @@ import { createEnvironmentBuilder } from '../container/container-environment.ts'
 import { DEFAULT_DISK_BYTES, isAtOrBelow, listVolumePaths } from '../../service/disks.ts';
 import { createHostsFile } from '../network/hosts-file.ts';
 import type { LabContext, LabDriver, StartedLab, StartedNode } from '../lab.ts';
-import { mergeSysctls, toSysctlNode, setInitialSysctls } from '../network/set-sysctl.ts';
+import { mergeSysctls, toSysctlNode, setInitialSysctls, setOtherSysctls } from '../network/set-sysctl.ts';
 import { groupLinksByNode, listNodeInterfaces } from '../topology.ts';
 import type { Topology, TopologyLink, TopologyNode, ThirdPartyImageSettings } from '../topology.ts';
 import { toWireSpecs } from '../network/wire-specs.ts';
@@ -65,6 +65,7 @@ async function startLab(topology: Topology, context: LabContext): Promise<Starte
   const containers = createdNodes.flatMap((each) => createContainer(each, context) ?? []);
   forwardPublishedPorts(topology, nodes);
   const stopResolvers = startResolvers(topology, nodes);
+  await Promise.all(nodes.map((node) => setOtherSysctls(node, context)));
   const stages = new StartupStageTracker(topology.nodes);
   await Promise.all(
     createdNodes
@@ -147,10 +148,12 @@ function createPowerControl(created: CreatedNode, context: LabContext): NetnsNod
     },
     prepareNetns: () => setNodeSysctls(node.topology, image, context),
     watchNetns: () => context.linkNamespace.watchNode(node.name, node.netnsFd),
-    startServices: () => {
-      if (node.status !== undefined) return Promise.resolve();
+    startServices: async () => {
+      if (node.status !== undefined) return;
       bootIfNeeded(node, image);
-      return restartNodeServices(node, prepareFiles(created, false), context);
+      const startPlan = prepareFiles(created, false);
+      await setOtherSysctls(node, context);
+      await restartNodeServices(node, startPlan, context);
     },
     onMissingInterfaces: (names) => {
       const problems = names.map((name) => `${name} was deleted or moved to another namespace`);

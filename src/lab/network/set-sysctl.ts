@@ -2,8 +2,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { errorCode, errorMessage } from '../../errors/chaos-error.ts';
 import type { ImageDefinition } from '../../service/service.ts';
 import { sysctlBaseline } from '../../service/sysctl.ts';
-import type { LabContext } from '../lab.ts';
+import type { LabContext, StartedNode } from '../lab.ts';
 import type { TopologyNode } from '../topology.ts';
+import { formatCommandFailure } from '../shell/command-failures.ts';
+import { isNetworkSysctl, isSysctlName, sysctlPath } from '../../net/sysctl-scope.ts';
 
 /** The information about a node that is needed to report a sysctl that cannot be set. */
 export interface SysctlNode {
@@ -31,30 +33,43 @@ export function toSysctlNode(
   return { name, configuredKeys: new Set(keys) };
 }
 
-/**
- * Sets a sysctl. Call it in the node's network namespace. Sysctls outside `net.*` and kernel errors are logged as
- * notices.
- */
+/** Sets a `net.*` sysctl, and skips any other. Call it in the node's network namespace. Errors are logged as notices. */
 export function setSysctl(
   key: string,
   value: string,
   { name: node, configuredKeys }: SysctlNode,
   context: LabContext,
 ): void {
-  const reportSkipped = (reason: string, noticeKey = 'sysctls'): void => {
-    context.onEvent({ type: 'notice', node, key: noticeKey, message: `${key} = ${value}: ${reason}` });
-  };
-  if (!isNetworkSysctl(key)) {
-    reportSkipped('skipped, because this key sets only net.* sysctls; try `sysctl -w` in an exec line');
-    return;
-  }
+  if (!isNetworkSysctl(key)) return;
   try {
     writeFileSync(sysctlPath(key), value);
   } catch (error) {
     // The notice key is 'sysctl' for a value from the lab file and 'sysctls' for a default. Result evaluation relies on
     // this difference.
     const reason = WRITE_FAILURES[errorCode(error) ?? ''] ?? errorMessage(error);
-    reportSkipped(reason, configuredKeys.has(key) ? 'sysctl' : 'sysctls');
+    const message = `${key} = ${value}: ${reason}`;
+    context.onEvent({ type: 'notice', node, key: configuredKeys.has(key) ? 'sysctl' : 'sysctls', message });
+  }
+}
+
+/**
+ * Sets a node's sysctls outside `net.*`. A process of the node writes them, because a write by the engine would change
+ * a shared setting for the whole kernel.
+ */
+export async function setOtherSysctls(
+  node: Pick<StartedNode, 'name' | 'topology' | 'exec' | 'power'>,
+  context: LabContext,
+): Promise<void> {
+  for (const [key, value] of Object.entries(node.topology.sysctls).filter(([name]) => !isNetworkSysctl(name))) {
+    const setting = `${key} = ${value}`;
+    const message = isSysctlName(key)
+      ? await node.exec(['tee', sysctlPath(key)], { input: `${value}\n` }).then(
+          (result) => (result.code === 0 ? undefined : formatCommandFailure({ ...result, argv: [setting] })),
+          (error: unknown) => `${setting}: ${errorMessage(error)}`,
+        )
+      : `${setting}: invalid sysctl name`;
+    if (node.power?.isOn === false) return;
+    if (message !== undefined) context.onEvent({ type: 'notice', node: node.name, key: 'sysctl', message });
   }
 }
 
@@ -65,7 +80,7 @@ export function setSysctl(
 const unchangedKeysCache = new Map<string, ReadonlySet<string>>();
 
 /**
- * Sets all sysctls of a node in its new network namespace, in order. Values that equal the kernel's default are not
+ * Sets the network sysctls of a node in its new network namespace, in order. Values that equal the kernel's default are not
  * written. That comparison is made once for all nodes with the same sysctls.
  */
 export function setInitialSysctls(
@@ -84,12 +99,6 @@ export function setInitialSysctls(
   if (knownDefaults === undefined) unchangedKeysCache.set(list, defaults);
 }
 
-/** Only `net.*` sysctls belong to a network namespace. All others are host-wide. A path with `..` is rejected. */
-export function isNetworkSysctl(key: string): boolean {
-  const [, , , first, ...rest] = sysctlPath(key).split('/');
-  return first === 'net' && rest.every((part) => !['', '.', '..'].includes(part));
-}
-
 /**
  * Checks whether a sysctl has the given value. Whitespace is normalized, because the kernel separates multiple numbers
  * with tabs.
@@ -100,9 +109,4 @@ export function hasSysctlValue(key: string, value: string): boolean {
   } catch {
     return false;
   }
-}
-
-/** Also accepts paths with slashes, as sysctl(8) does, because interface names can contain dots ('eth1.10'). */
-function sysctlPath(key: string): string {
-  return `/proc/sys/${key.includes('/') ? key : key.replaceAll('.', '/')}`;
 }

@@ -4,6 +4,7 @@ import { explainRefusedSysctl } from '../../linux/process/refused-sysctl.ts';
 import { getMissingProgramAdvice } from '../../service/missing-program.ts';
 import {
   EXISTS_ERROR,
+  isAllowedToFail,
   isHarmlessFailure,
   isRemoval,
   MISSING_OBJECT_ERROR,
@@ -51,7 +52,7 @@ export function listFailures(result: TracedResult, otherErrors: readonly string[
   const own = result.code === 0 ? [] : [{ message: formatCommandFailure(result), harmless: isHarmless(result) }];
   if (own.some(({ harmless }) => !harmless)) return own;
   const inner = (result.innerFailures ?? [])
-    .filter((failure) => !isExpectedFailure(failure))
+    .filter((failure) => !isExpectedFailure(isAllowedToFail(result.argv) ? { ...failure, isHandled: true } : failure))
     .map((failure) => ({ message: formatInnerFailure(failure), harmless: isHarmless(failure) }));
   const printed = [...findHiddenErrors(result), ...otherErrors].filter(
     (line) => !inner.some(({ message }) => message.includes(line)),

@@ -36,9 +36,16 @@ export interface FailedCommand {
   readonly isTraced?: boolean;
 }
 
-/** Returns whether a command failed only because it removes something absent, or adds an address that exists. */
+/** Checks whether a command without a shell ends in `|| true`. The program gets these words, but their intent is clear. */
+export function isAllowedToFail(argv: readonly string[]): boolean {
+  return argv.some((_, i) => /^\|\| ?(?:(?:\S*\/)?true|:|exit 0);?$/u.test(argv.slice(i).join(' ')));
+}
+
+/** Returns whether a command may fail, or failed only because it removes something absent or adds an address that exists. */
 export function isHarmlessFailure({ argv, code, output, isTraced = false }: FailedCommand): boolean {
-  if (code === 0 || NOT_STARTED_CODES.includes(code ?? 0) || DENIED_ERROR.test(output)) return false;
+  if (code === 0 || NOT_STARTED_CODES.includes(code ?? 0)) return false;
+  if (code !== null && isAllowedToFail(argv)) return true;
+  if (DENIED_ERROR.test(output)) return false;
   const [program = '', flags = '', script = ''] = argv;
   const isScript = SHELL.test(program) && /^-\w*c\w*$/u.test(flags);
   // The commands after `&&` may not have run.

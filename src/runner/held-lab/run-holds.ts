@@ -1,6 +1,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { tryParseJson } from '../../collections/try-parse-json.ts';
+import { toLabId } from '../../lab/lab-id.ts';
 import { errorMessage } from '../../errors/chaos-error.ts';
 import type { Sandbox } from '../../kernel/sandbox.ts';
 import { KEEP_LAB_FILE, type EngineMessage, type HoldCause } from '../../events/engine-message.ts';
@@ -97,7 +98,7 @@ export class LabHoldController implements Disposable {
       this.release();
       return;
     }
-    const registration = registerRunAsLab(directory, run.plan.topology.name, environment);
+    const registration = registerRunAsLab(directory, toLabId(run.plan.topology.name), environment);
     this.#cleanups.push(() => registration[Symbol.dispose]());
     const close = await this.#relay.listen(registration.socketPath);
     this.#cleanups.push(close);

@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { listSourceFiles } from '../../lab/netlab/source-files.ts';
 import type { IgnoredSetting, Topology } from '../../lab/topology.ts';
 import { readTextFileIfExists } from '../../linux/fs/text-file.ts';
 
@@ -9,8 +10,7 @@ const CHECKOUT_MS = 2000;
 /** Returns a notice if the topology from which netlab created a lab was edited afterwards. */
 export function findNewerNetlabSource({ file, nodes }: Topology): readonly IgnoredSetting[] {
   if (nodes.every(({ provisioning }) => provisioning === undefined)) return [];
-  const inventory = readTextFileIfExists(join(dirname(file), 'hosts.yml')) ?? '';
-  const name = basename(/^# Ansible inventory created from \['([^']+)'/u.exec(inventory)?.[1] ?? 'topology.yml');
+  const [name] = listSourceFiles(dirname(file), readTextFileIfExists);
   const [source, lab] = [join(dirname(file), name), file].map((path) => statSync(path, { throwIfNoEntry: false }));
   if (source === undefined || lab === undefined || source.mtimeMs <= lab.mtimeMs + CHECKOUT_MS) return [];
   const message = `${name} is newer than ${basename(file)}, so its latest changes may be missing; run: netlab create ${name}`;

@@ -101,7 +101,7 @@ export function planFrrStart(node: TopologyNode, files: BoundFileReader): ImageS
   const defaultDaemonsFile = generateDaemonsFile(node, files);
   const settings = parseDaemonsFile(files(FRR_DAEMONS_PATH) ?? defaultDaemonsFile);
   const allConfig = [config ?? '', ...listConfiguringTexts(node, files)].join('\n');
-  const mayHaveStaticRoutes = node.scriptedCommands !== undefined || /^\s*ip(?:v6)? route\s/m.test(allConfig);
+  const mayHaveStaticRoutes = !canOmitStaticd(node, files);
   const services = FRR_DAEMONS.filter((daemon) => shouldStart(daemon, settings, mayHaveStaticRoutes)).map((daemon) => ({
     ...createFrrService(daemon, settings),
     warningPatterns: USES_MPLS.test(allConfig) ? mplsWarningPatterns : daemonWarningPatterns,
@@ -122,6 +122,21 @@ export function planFrrStart(node: TopologyNode, files: BoundFileReader): ImageS
     configure: config === undefined ? [] : [['vtysh', '-b']],
     configureWarnings: vtyshWarningPatterns,
   };
+}
+
+/**
+ * FRR always starts staticd, but an idle process costs up to half a second of wall time in the embedded kernel. A node
+ * that names a built-in image runs without it, if none of its files and commands can add a static route.
+ */
+function canOmitStaticd(node: TopologyNode, files: BoundFileReader): boolean {
+  return (
+    [node.mappedImage, `chaos/${node.mappedImage}`].includes(
+      (node.writtenImage ?? node.image).replace(/[@:].*/u, ''),
+    ) &&
+    (node.scriptedCommands ?? node.provisioning ?? files('/etc/frr/staticd.conf')) === undefined &&
+    node.exec.every(([program = '']) => ['ip', 'bridge', 'sysctl'].includes(program)) &&
+    !/^\s*ip(?:v6)?\s+route\s/mu.test(files(FRR_CONFIG_PATH) ?? '')
+  );
 }
 
 /** Returns the vtysh arguments and the scripts that configure a node after it has started. */
@@ -173,8 +188,7 @@ export function getFrrNotices(node: TopologyNode, files: BoundFileReader): reado
 
 /**
  * zebra always starts, and so does mgmtd if it exists (FRR 9 and later). Since FRR 10, mgmtd handles interface
- * addresses and static routes, which vtysh silently skips without it. Unlike in frrcommon.sh, staticd starts only if
- * there may be static routes, because an idle process costs up to half a second of wall time in the embedded kernel.
+ * addresses and static routes, which vtysh silently skips without it.
  */
 function shouldStart(daemon: string, settings: ReadonlyMap<string, string>, mayHaveStaticRoutes: boolean): boolean {
   if (daemon === 'zebra' || daemon === 'mgmtd') return true;

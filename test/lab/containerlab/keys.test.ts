@@ -66,8 +66,7 @@ const CONTAINER_CHECKS: Readonly<Record<string, KeyCheck>> = {
 /** These keys are tested elsewhere, or have no effect that a command could see. */
 const UNCHECKED_KEYS: readonly string[] = [
   ...['kind', 'group', 'image', 'labels', 'network-mode', 'cpu-set'],
-  ...['type', 'position', 'image-pull-policy', 'restart-policy', 'auto-remove', 'link-apply-mode'],
-  ...['runtime', 'license', 'credentials', 'username', 'password', 'mgmt_ipv4'],
+  ...['image-pull-policy', 'restart-policy', 'mgmt-net', 'mgmt_ipv4'],
 ];
 
 /** Returns a shell expression for a process's start time in seconds since boot (proc(5), field 22, in hundredths). */
@@ -123,7 +122,11 @@ describe('node keys', function () {
         const ignoredSettings = getSettingsIgnoredBy(lab, driver).map(({ node, key }) => ({ node, key }));
         const reported = [...ignoredSettings, ...notices].map(({ node, key }) => `${node ?? ''} ${key ?? ''}`);
         const alwaysIgnored = ['bad-cmd cmd', 'web cpu-set'];
-        const ignoredByNetns = ['web memory', 'web cpu', 'limited privileged'];
+        const ignoredByNetns = [
+          'web memory',
+          'web cpu',
+          ...['privileged', 'devices', 'cgroupns-mode', 'security-opts'].map((key) => `limited ${key}`),
+        ];
         assert.deepEqual(reported.sort(), [...alwaysIgnored, ...(driver === 'netns' ? ignoredByNetns : [])].sort());
       });
     });

@@ -22,6 +22,8 @@ describe('findSetupFailures', () => {
     assert.equal(findSetupFailures(lines.map((line) => notice(`sh -c ${line} && ip link del eth2`))).length, 2);
   });
 
+  const ADD = 'ip address add 10.0.0.1/24 dev eth1';
+  const EXISTS = 'RTNETLINK answers: File exists\nCommand failed -:1\n';
   const NO_DEVICE = 'Cannot find device "eth9"';
   for (const [lines, code, stderr, count] of [
     ["vtysh -c 'conf t' -c 'neighbor 10.0.0.1 remove-private-AS'", 1, '', 1],
@@ -33,14 +35,14 @@ describe('findSetupFailures', () => {
     ['ip link set eth9 down mtu 9000', 1, NO_DEVICE, 1],
     ['ip route del defualt', 1, 'Error: any valid prefix is expected rather than "defualt".', 1],
     ['rm /etc', 1, 'Is a directory', 1],
-    [
-      'ip link del eth9\nip link set eth9 up',
-      1,
-      `${NO_DEVICE}\nCommand failed -:1\n${NO_DEVICE}\nCommand failed -:2\n`,
-      1,
-    ],
-    ['ip link del eth9\nip link del a b c', 255, `${NO_DEVICE}\nCommand failed -:1\nError: "b" is a garbage.\n`, 1],
-    ['ip link del eth9\nip link set lo up', 1, `${NO_DEVICE}\nCommand failed -:1\n`, 0],
+    [`${ADD}\nip route add default dev eth9`, 1, `${EXISTS}${NO_DEVICE}\nCommand failed -:2\n`, 1],
+    [`${ADD}\nip route add default b`, 255, `${EXISTS}Error: "b" is a garbage.\n`, 1],
+    [`${ADD}\nip route add default dev eth1`, 1, EXISTS, 0],
+    ['ip link set eth9 up || true', 255, 'Error: "||" is a garbage.', 0],
+    ['mkdir /a ||:', 1, 'Permission denied', 0],
+    ['ip link set eth9 up || exit 1', 255, 'Error: "||" is a garbage.', 1],
+    ['ip link del eth9 || true && ip link set eth1 up', 255, 'Error: "||" is a garbage.', 1],
+    ['ethtool -K eth1 tx off || true', 127, 'not found', 1],
     ['ip link set dev eth9 down', 1, NO_DEVICE, 0],
     ['/sbin/ip -6 route del default', 2, 'RTNETLINK answers: No such process', 0],
     ['ip addr add 10.0.0.1/24 dev eth1', 2, 'Error: ipv4: Address already assigned.', 0],

@@ -118,12 +118,13 @@ describe('withVersionAdvice', () => {
       getAdvice('frrouting/frr:9.1.0'),
       'chaos ran frr 10.3 instead of frrouting/frr:9.1.0; choose a version with --image frrouting/frr:9.1.0=frr@RELEASE: frr@bookworm is 8.4.4, frr@trixie is 10.3',
     );
-    for (const image of ['frrouting/frr:7.5', 'frrouting/frr:latest', 'acme/router'])
+    for (const image of ['frrouting/frr:7.5', 'frrouting/frr:v8.3.1', 'quay.io/frrouting/frr:master', 'acme/router'])
       assert.ok(getAdvice(image), image);
   });
 
-  it('leaves a node alone if it runs the requested version', () => {
-    for (const image of ['frrouting/frr:8.4', 'chaos/frr', 'frr@trixie'])
+  it('leaves a node alone if it runs the requested release', () => {
+    const tags = ['8.4', 'v8.4.1', 'latest', '10.3.1'];
+    for (const image of [...tags.map((tag) => `frrouting/frr:${tag}`), 'chaos/frr', 'frr@trixie'])
       assert.equal(getAdvice(image), undefined, image);
   });
 });

@@ -5,6 +5,17 @@ import { runExecLines } from '../../../src/lab/exec-lines.ts';
 describe('runExecLines', () => {
   afterEach(() => mock.restoreAll());
 
+  it('batches only IPv4 addresses and routes, and only in a built-in image', async () => {
+    const lines = ['ip link add x type dummy', 'ip addr add 10.0.0.1/24 dev x', 'ip route add default dev x'];
+    const listCommands = async (foreign) => {
+      const exec = mock.fn((argv) => Promise.resolve({ argv, code: 0, signal: null, stdout: '', stderr: '' }));
+      await runExecLines({ topology: { exec: lines.map((line) => line.split(' ')), foreign }, exec }, {});
+      return exec.mock.calls.map((call) => call.arguments[0].join(' '));
+    };
+    assert.deepEqual(await listCommands(undefined), [lines[0], 'ip -force -batch -']);
+    assert.deepEqual(await listCommands({}), lines);
+  });
+
   it('kills a line that does not exit, and suggests running it in the background', async () => {
     let nowMs = 0;
     mock.method(performance, 'now', () => nowMs);

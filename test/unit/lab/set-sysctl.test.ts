@@ -3,7 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { LabContext } from '../../../src/lab/lab.ts';
-import { toSysctlNode, isNetworkSysctl, setSysctl } from '../../../src/lab/network/set-sysctl.ts';
+import { toSysctlNode, setOtherSysctls, setSysctl } from '../../../src/lab/network/set-sysctl.ts';
+import { isNetworkSysctl } from '../../../src/net/sysctl-scope.ts';
 
 describe('node sysctls', () => {
   for (const key of ['net.ipv4.ip_forward', 'net/ipv4/conf/eth1.10/forwarding']) {
@@ -26,7 +27,7 @@ describe('node sysctls', () => {
     });
   }
 
-  it('writes no file for a path with .., and logs a notice', () => {
+  it('writes no file for a path with .., and logs a notice', async () => {
     const directory = mkdtempSync(join(tmpdir(), 'chaos-test-'));
     try {
       const file = join(directory, 'file');
@@ -34,8 +35,9 @@ describe('node sysctls', () => {
       const notices: unknown[] = [];
       const context = { onEvent: (event: unknown) => notices.push(event) } as unknown as LabContext;
       setSysctl(`../..${file}`, '7', { name: 'a', configuredKeys: new Set([`../..${file}`]) }, context);
+      await setOtherSysctls({ name: 'a', topology: { sysctls: { [`../..${file}`]: '7' } } }, context);
       assert.equal(readFileSync(file, 'utf8'), 'before');
-      assert.match(JSON.stringify(notices), /"node":"a","key":"sysctls".*sets only net/);
+      assert.match(JSON.stringify(notices), /"node":"a","key":"sysctl".*invalid sysctl name/);
     } finally {
       rmSync(directory, { recursive: true });
     }

@@ -199,7 +199,7 @@ segment-routing
       exec: [['sed', '-i', 's/bgpd=no/bgpd=yes/', '/etc/frr/daemons']],
     };
     const files = { '/etc/frr/frr.conf': config };
-    assert.deepEqual(serviceNames(start('frr', files, manualNode)), ['zebra']);
+    assert.deepEqual(serviceNames(start('frr', files, manualNode)), ['zebra', 'staticd']);
     assert.deepEqual(notices(files, manualNode), []);
   });
 

@@ -4,13 +4,16 @@ import { FRR_DAEMONS } from '../../../service/daemons/frr-start.ts';
 import { resolveHostPath, type BindContext } from './binds.ts';
 import type { InheritedNode } from './inherited-node.ts';
 import type { LabFile } from '../lab-file.ts';
-import type { LocatedString } from './node-definition.ts';
+import { NodeDefinition, type LocatedString } from './node-definition.ts';
 
-/** containerlab added this kind after 0.79 (nodes/frr). It is a Linux node whose files in /etc/frr are generated. */
+/** containerlab added this kind in 0.80 (nodes/frr). It is a Linux node whose files in /etc/frr are generated. */
 export const FRR_KINDS: readonly string[] = ['frr', 'frrouting'];
 
-/** The keys that have an effect only with this kind. */
-export const FRR_KIND_KEYS: readonly string[] = ['startup-config', 'daemons'];
+/** Checks whether this kind applies a key that other Linux nodes ignore. */
+export function isFrrKindKey(file: LabFile, node: InheritedNode, key: string): boolean {
+  if (key !== 'extras') return key === 'startup-config' || key === 'daemons';
+  return node.levels.every(({ path }) => file.keysAt([...path, key]).every((name) => name === 'frr'));
+}
 
 /** Returns the bind that `startup-config` stands for, and the listed daemons. */
 export function readFrrKind(
@@ -18,7 +21,11 @@ export function readFrrKind(
   node: InheritedNode,
   context: BindContext & { readonly readFile: ((path: string) => string | undefined) | undefined },
 ): { readonly binds: readonly LocatedString[]; readonly daemons: readonly string[] } {
-  const listed = node.findDefinition('daemons')?.getList('daemons') ?? [];
+  // containerlab 0.80 has the list under `extras.frr`.
+  const extras = node.findDefinition('extras');
+  const definition =
+    node.findDefinition('daemons') ?? (extras && new NodeDefinition(file, [...extras.path, 'extras', 'frr']));
+  const listed = definition?.getList('daemons') ?? [];
   for (const { text, path } of listed.filter((entry) => ![...FRR_DAEMONS, 'watchfrr'].includes(entry.text))) {
     const near = suggestName(text, FRR_DAEMONS);
     file.reportProblem(path, { message: `unknown FRR daemon '${text}'`, ...(near !== undefined && { near }) });

@@ -7,7 +7,7 @@ import type { LabFile } from '../lab-file.ts';
 
 /**
  * A node with its inherited settings. The settings come from up to four levels, most specific first: node, group, kind,
- * defaults (containerlab 0.79, types/topology.go). Kind and group lookups are case-sensitive.
+ * defaults (containerlab 0.81, types/topology.go). Group lookups are case-sensitive.
  */
 export class InheritedNode {
   readonly name: string;
@@ -33,7 +33,7 @@ export class InheritedNode {
       kindOfGroup(node.getString('group')) ??
       kindOfGroup(defaults.getString('group')) ??
       defaults.getString('kind');
-    const kind = this.kind && definitionAt('kinds', this.kind.text);
+    const kind = this.kind && definitionAt('kinds', findKindKey(file, this.kind.text));
     const groupOfKind = this.#isEmpty ? undefined : kind?.getString('group');
     this.group = node.getString('group') ?? groupOfKind ?? defaults.getString('group');
     const levels = [node, this.group && definitionAt('groups', this.group.text), kind, defaults];
@@ -92,4 +92,10 @@ export class InheritedNode {
   keys(): readonly string[] {
     return unique(this.levels.flatMap((level) => level.keys()));
   }
+}
+
+/** The names under `kinds` match in any case, but an exact match comes first. */
+function findKindKey(file: LabFile, kind: string): string {
+  const keys = file.keysAt(['topology', 'kinds']);
+  return keys.includes(kind) ? kind : (keys.toSorted().find((key) => key.toLowerCase() === kind.toLowerCase()) ?? kind);
 }

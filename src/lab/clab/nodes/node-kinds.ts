@@ -41,7 +41,7 @@ const VM_KINDS = splitWords(`
   vr-fortigate paloalto_panos vr-pan generic_vm f5_bigip-ve c8000 ciena_saos cisco_xrd_vrouter cjunosevolved
   nvidia_cumulusvx plvision_sonic vr-arista_veos vr-aruba_aoscx vr-ciena_saos vr-cisco_csr1000v vr-cisco_n9kv
   vr-cisco_xrv vr-cisco_xrv9k vr-dell_ftosv vr-juniper_vmx vr-juniper_vqfx vr-juniper_vsrx vr-mikrotik_ros
-  vr-nokia_sros vr-paloalto_panos`);
+  vr-nokia_sros vr-paloalto_panos fortinet_fortiproxy`);
 
 /** The containerlab kinds for vendor network operating systems. They need the vendor's image and Docker. */
 export const vendorKinds: readonly string[] = [...CONTAINER_KINDS, ...VM_KINDS];

@@ -17,9 +17,9 @@ import { findCopyCommand, resolveHostPath, readNodeBinds, type BindContext } fro
 import type { LocatedString } from './node-definition.ts';
 import { parseEnvFile } from '../text/env-file.ts';
 import { readExec } from './exec.ts';
-import { FRR_KIND_KEYS, FRR_KINDS, readFrrKind } from './frr-kind.ts';
+import { FRR_KINDS, isFrrKindKey, readFrrKind } from './frr-kind.ts';
 import { InheritedNode } from './inherited-node.ts';
-import { findIgnoredKeys } from '../ignored-keys.ts';
+import { findIgnoredKeys, findSharedSysctls } from '../ignored-keys.ts';
 import { findVendorRuntime, nodeKinds, vendorKinds } from './node-kinds.ts';
 import { readNodeSettings, readRestartPolicy } from './node-settings.ts';
 import type { LabFile } from '../lab-file.ts';
@@ -100,7 +100,10 @@ class NodeReader {
     const image = baseImage && withAddedDaemons(baseImage, packages);
     this.#checkNetworkMode();
     const ignoredKeys = findIgnoredKeys(this.#file, this.#node);
-    this.#ignoredSettings.push(...ignoredKeys.filter(({ key }) => !isFrr || !FRR_KIND_KEYS.includes(key)));
+    this.#ignoredSettings.push(
+      ...ignoredKeys.filter(({ key }) => !isFrr || !isFrrKindKey(this.#file, this.#node, key)),
+      ...findSharedSysctls(this.#file, this.#node),
+    );
     const bindContext = { ...this.#context, node: this.#node.name, expand: this.#expandMagicVariables };
     const frr = isFrr ? readFrrKind(this.#file, this.#node, bindContext) : undefined;
     const binds = readNodeBinds(
@@ -222,7 +225,6 @@ class NodeReader {
     }
     const kind = entry.text.toLowerCase();
     if (this.#context.isRunning) return kind;
-    this.#reportKindCaseMismatch(entry);
     const kindSupport = nodeKinds[kind];
     if (kindSupport !== undefined && typeof kindSupport !== 'string') {
       this.#file.reportProblem(entry.path, {
@@ -235,20 +237,10 @@ class NodeReader {
     const near = suggestName(kind, [...Object.keys(nodeKinds), ...vendorKinds]);
     this.#file.reportProblem(entry.path, {
       message: `unknown kind '${kind}'`,
-      expected: 'linux, bridge or a vendor kind of containerlab 0.79',
+      expected: 'linux, bridge or a vendor kind of containerlab 0.81',
       ...(near !== undefined && { near }),
     });
     return undefined;
-  }
-
-  /** containerlab accepts a kind in any case, but its lookup in `kinds` is case-sensitive. */
-  #reportKindCaseMismatch(entry: LocatedString): void {
-    const kinds = this.#file.keysAt(['topology', 'kinds']);
-    if (kinds.includes(entry.text)) return;
-    const other = kinds.find((kind) => kind.toLowerCase() === entry.text.toLowerCase());
-    if (other === undefined) return;
-    const message = `'${entry.text}' does not inherit from kinds.${other}, because containerlab matches these names case-sensitively`;
-    this.#reportIgnored('kind', entry.path, message);
   }
 
   /** A group may be only a label, but a name similar to a defined group is probably a typo. */
@@ -279,8 +271,8 @@ class NodeReader {
     }
     if (entry === undefined) {
       const message = `node '${this.#node.name}' has no image and does not inherit one`;
-      // A misspelled kind or group may be the reason why the node inherits no image.
-      const cause = this.#ignoredSettings.findLast(({ key }) => key === 'kind' || key === 'group');
+      // A misspelled group may be the reason why the node inherits no image.
+      const cause = this.#ignoredSettings.findLast(({ key }) => key === 'group');
       const problem = { message, expected: `image: ${EXPECTED_IMAGES}`, ...(cause && { hint: cause.message }) };
       this.#file.reportProblem(this.#path, problem, 'key');
       return undefined;

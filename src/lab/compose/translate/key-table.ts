@@ -98,8 +98,7 @@ const SERVICE = entries(
     'ports',
     entries(
       ['target published host_ip protocol', APPLIED],
-      // Without Swarm, both modes are the same.
-      ['mode', APPLIED],
+      ['mode', ignored('without Swarm, both modes are the same', 'ingress')],
       ['name app_protocol', UNUSED],
     ),
   ],

@@ -97,7 +97,12 @@ function translateDependencies(
   byService: ReadonlyMap<string, readonly ServiceReplica[]>,
   translation: Translation,
 ): readonly WaitFor[] {
-  return Object.entries(service.depends_on ?? {}).flatMap(([name, { condition, required }]) => {
+  return Object.entries(service.depends_on ?? {}).flatMap(([name, { condition, required, restart }]) => {
+    // `links` implies this key.
+    if (restart === true && service.links?.some((link) => link.split(':')[0] === name) !== true) {
+      const message = 'ignored: only Compose commands restart a service with its dependency, and faults do not';
+      translation.notify([...path, 'depends_on', name, 'restart'], 'depends_on.restart', message);
+    }
     const until = getOwn(CONDITIONS, condition);
     if (until !== undefined) {
       return (byService.get(name) ?? []).map(({ node }) => ({ node, until, ...(!required && { isOptional: true }) }));

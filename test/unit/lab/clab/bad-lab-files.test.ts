@@ -186,9 +186,9 @@ describe('invalid lab files', () => {
   });
 
   it('explains why a node inherited no image', () => {
-    const kinds = 'kinds: {linux: {image: linux}}';
-    const { problems } = readInvalidLab(topology(kinds, 'nodes: {a: {kind: Linux}}'));
-    assert.match(problems[0]?.hint ?? '', /'Linux' does not inherit from kinds\.linux/);
+    const groups = 'groups: {routers: {image: linux}}';
+    const { problems } = readInvalidLab(topology(groups, 'nodes: {a: {kind: linux, group: ruoters}}'));
+    assert.match(problems[0]?.hint ?? '', /group 'ruoters' is not defined/);
   });
 
   it('reports positions in the original file, before substitution', () => {

@@ -223,24 +223,17 @@ topology:
     assert(!notHonoured.some(({ key }) => key === 'ports'));
   });
 
-  it('looks up kinds case-sensitively and warns about a mismatch', () => {
-    const { nodes, notHonoured } = read(`
+  it('looks up kinds in any case, and prefers an exact match', () => {
+    const { nodes } = read(`
 name: lab
 topology:
   defaults: {image: alpine}
-  kinds: {Linux: {env: {A: 1}}}
+  kinds: {Linux: {env: {A: 1}}, LINUX: {env: {A: 2}}}
   nodes: {a: {kind: Linux}, b: {kind: linux}}
 `);
     assert.deepEqual(
-      nodes.map(({ kind, env }) => [kind, env]),
-      [
-        ['linux', { A: '1' }],
-        ['linux', {}],
-      ],
-    );
-    assert.deepEqual(
-      notHonoured.map(({ node, key }) => [node, key]),
-      [['b', 'kind']],
+      nodes.map(({ kind, env }) => `${kind} ${env.A}`),
+      ['linux 1', 'linux 2'],
     );
   });
 

@@ -139,7 +139,7 @@ topology:
     assert.deepEqual(nodes[0].binds, [{ source: '/lab/a.conf', target: '/etc/frr/frr.conf', readOnly: false }]);
     const files = (path) => (path === '/etc/frr/frr.conf' ? config : undefined);
     const [a, b] = nodes.map((node) => planFrrStart(node, files).services.map(({ name }) => name));
-    assert.deepEqual(a, ['mgmtd', 'zebra', 'ospfd']);
+    assert.deepEqual(a, ['mgmtd', 'zebra', 'ospfd', 'staticd']);
     assert.ok(b.includes('ripd') && b.includes('bgpd'));
     assert.deepEqual(
       nodes.map((node) => getFrrNotices(node, files).length),

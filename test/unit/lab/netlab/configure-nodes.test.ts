@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { hostSchema } from '../../../../src/lab/netlab/inventory.ts';
 import { isBridge } from '../../../../src/lab/topology.ts';
 import { readLab } from '../../../../src/runner/read/read-lab.ts';
 import { useTempDirectory } from '../../../scratch.ts';
+import { findEffect, withValue } from '../key-effects.ts';
 import { writeNetlabDirectory } from './netlab-directory.ts';
 
 describe('a directory that netlab has created', () => {
@@ -76,6 +78,53 @@ describe('a directory that netlab has created', () => {
     const [host, lan] = read({ h: { ...HOST, vars: { interfaces } }, lan: {} }, [['h:eth1', 'lan:p1']]).nodes;
     assert.equal(listCommands(host)[0], 'tc qdisc add dev eth1 root netem delay 0ms 5ms loss 2');
     assert.deepEqual(listCommands(lan), ['ip link set br0 type bridge group_fwd_mask 65528']);
+  });
+
+  it('follows defaults.tc.enable, and notes that it may not see the setting', () => {
+    const h = { ...HOST, vars: { interfaces: [{ ifname: 'eth1', tc: { loss: 2 } }] } };
+    const inventory =
+      "# Ansible inventory created from ['/old/wan.yml', '/old/own.yml', 'package:x.yml']\nlinux: {hosts: {h: {id: 1}}}";
+    for (const [topology, defaults, expected] of [
+      ['defaults.tc.enable: False', '', [false, false]],
+      ['defaults: {device: frr, tc.enable: no}', '', [false, false]],
+      ['nodes: [h]', 'tc: {enable: false}', [false, false]],
+      ['defaults.tc: {enable: True}', 'tc.enable: false', [true, false]],
+      ['defaults.stp.enable: False', '', [true, true]],
+    ]) {
+      const { nodes, notHonoured } = read({ h }, [], {
+        'hosts.yml': inventory,
+        'wan.yml': topology,
+        'own.yml': defaults,
+      });
+      assert.deepEqual(
+        [listCommands(nodes[0])[0].startsWith('tc '), notHonoured.some(({ key }) => key === 'tc')],
+        expected,
+        topology,
+      );
+    }
+  });
+
+  it('applies every variable that it reads', () => {
+    const { provider: _refusedBelow, interfaces, clab, ...others } = hostSchema.shape;
+    const paths = [
+      ...Object.keys(others).map((key) => [key]),
+      ...Object.keys(clab.unwrap().shape).map((key) => ['clab', key]),
+      ...Object.keys(interfaces.unwrap().element.shape).map((key) => ['interfaces', '0', key]),
+      ...['delay', 'jitter', 'loss', 'corrupt', 'duplicate', 'reorder', 'rate'].map((key) => [
+        'interfaces',
+        '0',
+        'tc',
+        key,
+      ]),
+    ];
+    const samples = { role: 'host', module: [], config: ['ospf'], skip_config: ['ospf'], netlab_ansible_skip_module: [], config_templates: [], ifname: 'eth2', type: 'lan', tc: {} }; // prettier-ignore
+    const readWith = (vars) => read({ h: { ...HOST, files: [INITIAL, ['ospf', '', '']], vars } });
+    for (const path of paths) {
+      const svi = { ifname: 'eth1', type: 'svi', tc: { loss: 1 }, ipv4: path[0] === 'role' };
+      const vars = { role: 'router', module: ['ospf'], interfaces: [svi] };
+      const changed = withValue(vars, path, samples[path.at(-1)] ?? 7);
+      assert.equal(findEffect(readWith(vars), readWith(changed)), 'applied', path.join('.'));
+    }
   });
 
   it('treats a node as a switch only if it bridges and has no routed interface', () => {
