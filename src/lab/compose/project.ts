@@ -73,7 +73,11 @@ export interface ComposeService {
   readonly restart?: string;
   readonly stop_signal?: string;
   readonly stop_grace_period?: number;
-  readonly depends_on?: Dictionary<{ readonly condition: string; readonly required: boolean }>;
+  readonly depends_on?: Dictionary<{
+    readonly condition: string;
+    readonly required: boolean;
+    readonly restart?: boolean;
+  }>;
   readonly healthcheck?: {
     readonly test?: readonly string[];
     readonly interval?: number;
