@@ -31,9 +31,10 @@ interface StoreRules {
 }
 
 const REDIS_CLUSTER = /cluster-enabled yes/u;
-const REPLICA = /(?:replica|slave)of |pg_basebackup|primary_conninfo|^(?:REDIS|MARIADB)_MASTER_HOST=./mu;
+const REPLICA =
+  /(?:replica|slave)of |pg_basebackup|primary_conninfo|^(?:REDIS|MARIADB)_MASTER_HOST=.|^\w+_REPLICATION_MODE=(?:slave|replica)/mu;
 /** All servers that list the same peers form one cluster. */
-const PEERS = /(?:initial.cluster|wsrep.cluster.address)[= ]+(\S+)/iu;
+const PEERS = /(?:initial.cluster|(?:wsrep|galera).cluster.address)[= ]+(\S+)/iu;
 
 const RULES: Readonly<Record<Exclude<StoreSoftware, 'sentinel'>, StoreRules>> = {
   redis: {
@@ -61,7 +62,7 @@ const RULES: Readonly<Record<Exclude<StoreSoftware, 'sentinel'>, StoreRules>> = 
     findLoginProblem: (server, hasPassword) =>
       (/^(?:MARIADB|MYSQL)_ROOT_HOST=(?!%$)/mu.test(server) && 'set MYSQL_ROOT_HOST to %') ||
       ((/^(?:MARIADB|MYSQL)_(?:RANDOM_ROOT_PASSWORD|ROOT_PASSWORD_\w+)=./mu.test(server) ||
-        (!hasPassword && !/^(?:MARIADB|MYSQL)_ALLOW_EMPTY_\w+=./mu.test(server))) &&
+        (!hasPassword && !/^(?:MARIADB_|MYSQL_)?ALLOW_EMPTY_\w+=./mu.test(server))) &&
         "set MYSQL_ROOT_PASSWORD, and set the other variables for root's password to ''"),
   },
 };
@@ -84,7 +85,9 @@ export function findStores({ nodes, networks = [] }: Topology): readonly FoundSt
       describeServer(primaries[0] ?? members[0]!),
       login?.password !== undefined,
     );
-    const [peers, ...otherPeers] = unique(servers.map((server) => PEERS.exec(server)?.[1]));
+    const peerLists = servers.map((server) => PEERS.exec(server)?.[1]);
+    // The Galera server that starts a cluster lists no peers.
+    const [peers, ...otherPeers] = unique(peerLists.filter((_, i) => i !== peerLists.indexOf('gcomm://')));
     const isSharded = servers.every((server) => REDIS_CLUSTER.test(server));
     const isOneCluster = primaries.length === 1 || isSharded || (peers !== undefined && otherPeers.length === 0);
     const doubts = [

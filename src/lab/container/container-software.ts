@@ -3,14 +3,42 @@ import type { TopologyNode } from '../topology.ts';
 
 export type StoreSoftware = 'redis' | 'sentinel' | 'postgres' | 'etcd' | 'mariadb';
 
-/** The last part of an image's repository name, and the programs that start its server. */
-const SERVERS: readonly (readonly [StoreSoftware, RegExp, RegExp])[] = [
-  ['sentinel', /^(?:redis|valkey)$/u, /(?:^|\/)(?:redis|valkey)-sentinel$|^--sentinel$/u],
-  ['sentinel', /^(?:redis|valkey)-sentinel$/u, /./u],
-  ['redis', /^(?:redis|valkey|redis-cluster)$/u, /(?:^|\/)(?:redis|valkey)-server$/u],
-  ['postgres', /^(?:postgres|postgresql|postgis|pgvector|timescaledb)$/u, /(?:^|\/)postgres$/u],
-  ['etcd', /^etcd$/u, /(?:^|\/)etcd$/u],
-  ['mariadb', /^(?:mariadb|mysql)$/u, /(?:^|\/)(?:mariadb|mysql)d$/u],
+interface ServerSigns {
+  readonly store: StoreSoftware;
+  /** The last part of the image's repository name. */
+  readonly image: RegExp;
+  /** A word of the command that starts the server. */
+  readonly program: RegExp;
+  /** A variable that only a server needs. Clients often have the variables for the login too. */
+  readonly variable?: RegExp;
+}
+
+const SERVERS: readonly ServerSigns[] = [
+  { store: 'sentinel', image: /^(?:redis|valkey)-sentinel$/u, program: /(?:^|\/)(?:redis|valkey)-sentinel$/u },
+  {
+    store: 'redis',
+    image: /^(?:redis|valkey)(?:-cluster|-stack|-stack-server)?$/u,
+    program: /(?:^|\/)(?:redis|valkey)-server$/u,
+    variable: /^(?:REDIS|VALKEY)_REPLICATION_MODE$/u,
+  },
+  {
+    store: 'postgres',
+    image: /^(?:postgres|postgresql(?:-repmgr)?|postgis|pgvector|timescaledb(?:-ha)?|citus|patroni|spilo(?:-\d+)?)$/u,
+    program: /(?:^|\/)(?:postgres|patroni)$/u,
+    variable: /^(?:PATRONI_NAME|REPMGR_NODE_NAME|POSTGRESQL_REPLICATION_MODE)$/u,
+  },
+  {
+    store: 'etcd',
+    image: /^etcd$/u,
+    program: /(?:^|\/)etcd$/u,
+    variable: /^ETCD_(?:INITIAL_CLUSTER|LISTEN_PEER_URLS)$/u,
+  },
+  {
+    store: 'mariadb',
+    image: /^(?:(?:mariadb|mysql|percona)(?:-galera|-server)?|percona-xtradb-cluster)$/u,
+    program: /(?:^|\/)(?:mariadb|mysql)d(?:[_-]safe)?$/u,
+    variable: /^(?:MARIADB_GALERA_CLUSTER_ADDRESS|(?:MARIADB|MYSQL)_REPLICATION_MODE)$/u,
+  },
 ];
 
 /**
@@ -51,18 +79,39 @@ function readLogin(node: TopologyNode): StoreLogin {
 }
 
 /**
- * Recognizes the server in an application container by its image name and its command. A container that runs only a
- * client from such an image, such as `redis-cli`, has none.
+ * Recognizes the server in an application container by its command, image name or variables. A container that runs
+ * only a client from such an image, such as `redis-cli`, has none.
  */
 export function recognizeStore(node: TopologyNode): StoreSoftware | undefined {
   if (node.process === undefined || node.process.isOneShot) return undefined;
   const name = /([^/:@]*)(?::[^/@]*)?(?:@.*)?$/u.exec(node.image)?.[1] ?? '';
   const words = listCommandWords(node);
-  const candidates = SERVERS.filter(([, image]) => image.test(name));
-  const named = candidates.find(([, , program]) => words.some((word) => program.test(word)));
+  const programs = listPrograms(node);
+  const variables = Object.keys(node.env);
+  const likely =
+    SERVERS.find(({ image }) => image.test(name)) ??
+    SERVERS.find(({ variable }) => variables.some((each) => variable?.test(each)));
+  // In any other image, a word such as `postgres` may be a host name, unless it starts a command.
+  const named = SERVERS.find(({ store, image, program }) => {
+    const isOwnImage = image.test(store === 'sentinel' ? `${name}-sentinel` : name);
+    return (isOwnImage ? words : programs).some((word) => program.test(word));
+  });
   // The image's entrypoint passes options and a configuration file to its server.
-  const runsDefault = words.length === 0 || /^-|\.conf$/u.test(words[0]!);
-  return (named ?? (runsDefault ? candidates.at(-1) : undefined))?.[0];
+  const runsDefault = words.length === 0 || /^-|\.conf$/u.test(words[0]!) || likely?.store === 'sentinel';
+  const store = (named ?? (runsDefault ? likely : undefined))?.store;
+  return store === 'redis' && words.includes('--sentinel') ? 'sentinel' : store;
+}
+
+/** Lists the first word of a container's command line, or of each command in its script for `sh -c`. */
+function listPrograms({ process }: TopologyNode): readonly string[] {
+  const line = [...(process?.entrypoint ?? []), ...(process?.command ?? [])].join(' ').replaceAll('\\\n', ' ');
+  return line
+    .replace(/^\S*sh (?:-\w+ )+/u, '')
+    .split(/[;&|\n]/u)
+    .flatMap(
+      (command) =>
+        /^\s*(?:exec +|\S*entrypoint\S* +|(?:gosu|su-exec) +\S+ +|\w+=\S* +)*(\S+)/u.exec(command)?.[1] ?? [],
+    );
 }
 
 /** Returns the name of the built-in image that runs the same software as the node, or '' if it is unknown. */
