@@ -1,93 +1,132 @@
 import { statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { joinFirst } from '../../collections/lists.ts';
+import { groupBy } from '../../collections/group-by.ts';
+import { joinFirst, unique } from '../../collections/lists.ts';
+import { getOrCreate } from '../../collections/maps.ts';
 import { formatShellCommand } from '../../lab/shell/shlex.ts';
-import { getContainerPrefix, SETUP_HINT_KEY, type IgnoredSetting, type Topology } from '../../lab/topology.ts';
+import { SETUP_HINT_KEY, type IgnoredSetting, type Topology } from '../../lab/topology.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { readNormalizedText } from '../bound/bound-files.ts';
 import { listNames } from './script-files.ts';
+import { readScriptRole, type ScriptRole } from './script-role.ts';
 
 const MAX_SCRIPT_BYTES = 2 ** 20;
 const MAX_LISTED_SCRIPTS = 5;
-const EXEC_CALL = /\b(?:docker|podman|containerlab|clab|ip netns)\W+(?:exec|cp|tools netem)\b|\bip -n /iu;
-const CONFIGURATION =
-  /\bip\b.* (?:add|set|replace) |\bvtysh\b.*(?:conf|-f|-b|<)|\b(?:ifconfig|route add|sysctl|docker cp|netem)\b|\bexec\b.*\.sh\b/u;
-const SETUP_NAME = /setup|deploy|start|run|init|conf|up\b/iu;
-const EXPERIMENT_NAME = /test|verify|valid|check|demo|fault|fail|break|stop|clean|destroy|down/iu;
+const MAX_SETUP_CHOICES = 4;
+const MAX_SOURCED_FILES = 20;
+const SOURCE_LINE = /(?:^|&&|;)[ \t]*(?:source|\.) .{0,200}/gmu;
 
-interface NearbyScript {
+/** A script that configures the lab, by itself or through the scripts that it calls. */
+interface SetupScript extends ScriptRole {
   /** The path from the lab file's directory. */
   readonly path: string;
-  /** The text without comments and messages. */
-  readonly code: string;
+  /** The configuring scripts that it runs, which may include itself. */
+  readonly covered: readonly string[];
 }
 
 /** Returns a notice if scripts near the lab file seem to configure the lab's containers, and chaos does not run them. */
 export function suggestSetupScript(topology: Topology): readonly IgnoredSetting[] {
   const { file, setup } = topology;
-  const scripts = listScripts(dirname(file)).map((path) => ({
-    path,
-    code: readShellScript(join(dirname(file), path)).replaceAll(/^[ \t]*(?:#|echo [^|\n]*$).*/gmu, ''),
-  }));
-  const configuring = scripts.filter((script) => configuresLab(script, topology));
-  const listCovered = (caller: NearbyScript): readonly NearbyScript[] =>
-    configuring.filter((script) => script === caller || caller.code.includes(basename(script.path)));
-  const toNotice = (message: string): IgnoredSetting => ({
-    key: SETUP_HINT_KEY,
-    message,
-    position: { file, line: 1, column: 1 },
-  });
-  const listOthers = (chosen: readonly NearbyScript[]): readonly string[] => {
-    const covered = new Set(chosen.flatMap(listCovered));
-    return configuring.filter((script) => !covered.has(script) && !isExperiment(script)).map(({ path }) => path);
-  };
-  if (setup !== undefined) {
-    const others = listOthers(scripts.filter(({ path }) => setup.scripts.some(({ name }) => name === path)));
-    const list = joinFirst(others, MAX_LISTED_SCRIPTS);
-    return others.length === 0
-      ? []
-      : [
-          toNotice(
-            `chaos does not run ${list}, which may also configure this lab. To run more scripts, list them in 'setup', or repeat --setup`,
-          ),
-        ];
-  }
-  // A wrapper that deploys the lab and calls the other scripts knows their order.
-  const score = (script: NearbyScript): number =>
-    isExperiment(script) ? 0 : listCovered(script).length + Number(SETUP_NAME.test(basename(script.path))) / 2;
-  const [best] = scripts
-    .filter(
-      (script) =>
-        configuring.includes(script) || (script.code.includes(basename(file)) && listCovered(script).length > 0),
-    )
-    .toSorted((a, b) => score(b) - score(a));
+  const scripts = findSetupScripts(topology);
+  const [best] = scripts;
   if (best === undefined) return [];
-  const script = formatShellCommand([best.path]);
-  const others = listOthers([best]);
-  const more = others.length === 0 ? '' : `. The lab may also need ${joinFirst(others, MAX_LISTED_SCRIPTS)}`;
-  return [
-    toNotice(
-      `${best.path} seems to configure this lab, but chaos does not run it. To run it, add 'setup: ${script}' to the scenario's 'lab', or use --setup ${script} with a lab file${more}`,
-    ),
+  const toNotice = (message: string): readonly IgnoredSetting[] => [
+    { key: SETUP_HINT_KEY, message, position: { file, line: 1, column: 1 } },
   ];
-}
-
-function isExperiment({ path }: NearbyScript): boolean {
-  return EXPERIMENT_NAME.test(basename(path));
-}
-
-function configuresLab({ code }: NearbyScript, topology: Topology): boolean {
-  const { name, file, nodes } = topology;
-  const prefix = getContainerPrefix(topology);
-  const names = [
-    basename(file),
-    ...(prefix === '' ? nodes.map((node) => node.name) : [prefix, `"${name}"`, `=${name}\n`]),
-  ];
-  return (
-    EXEC_CALL.test(code) &&
-    code.split('\n').some((line) => CONFIGURATION.test(line.slice(0, 500))) &&
-    names.some((each) => code.includes(each))
+  const chosen = setup?.scripts.map(({ name }) => name) ?? [best.path];
+  const others = joinFirst(
+    listUncovered(scripts, chosen).map(({ path }) => path),
+    MAX_LISTED_SCRIPTS,
   );
+  if (setup !== undefined) {
+    return others === ''
+      ? []
+      : toNotice(
+          `chaos does not run ${others}, which may also configure this lab. To run more scripts, list them in 'setup', or repeat --setup`,
+        );
+  }
+  const script = formatShellCommand([best.path]);
+  const more = others === '' ? '' : `. The lab may also need ${others}`;
+  return toNotice(
+    `${best.path} seems to configure this lab, but chaos does not run it. To run it, add 'setup: ${script}' to the scenario's 'lab', or use --setup ${script} with a lab file${more}`,
+  );
+}
+
+/**
+ * Lists the values of `setup` that are worth a try, with the most likely one first. A wrapper may need something that
+ * chaos cannot imitate, so its parts follow it. A script that may be optional comes after the lab without scripts.
+ */
+export function listSetupChoices(topology: Topology): readonly (readonly string[])[] {
+  const scripts = findSetupScripts(topology);
+  const essential = scripts.filter(({ isEssential }) => isEssential);
+  const [best] = essential;
+  if (best === undefined) return [[], ...scripts.slice(0, 1).map(({ path }) => [path])];
+  const parts = essential
+    .filter(({ path, covered, deploys }) => !deploys && covered.every((each) => each === path))
+    .map(({ path }) => path)
+    .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+  const calledParts = best.covered.filter((path) => path !== best.path);
+  const choices = [
+    ...(parts.includes(best.path) ? [parts] : [[best.path], calledParts]),
+    ...essential.map(({ path }) => [path]),
+  ].filter(({ length }) => length > 0);
+  return [...[...new Map(choices.map((each) => [each.join(), each])).values()].slice(0, MAX_SETUP_CHOICES), []];
+}
+
+function listUncovered(scripts: readonly SetupScript[], chosen: readonly string[]): readonly SetupScript[] {
+  const covered = new Set(scripts.flatMap((script) => (chosen.includes(script.path) ? script.covered : [])));
+  return scripts.filter(({ path, configures }) => configures && !covered.has(path));
+}
+
+/** Returns the most likely script first. */
+function findSetupScripts(topology: Topology): readonly SetupScript[] {
+  const directory = dirname(topology.file);
+  const codes = new Map<string, string>();
+  const readCode = (path: string): string =>
+    getOrCreate(codes, path, () =>
+      readShellScript(join(directory, path)).replaceAll(/^[ \t]*(?:#|echo [^|\n]*$).*/gmu, ''),
+    );
+  const scripts = listScripts(directory).flatMap((path) => {
+    const role = readScriptRole(
+      path,
+      readCode(path),
+      listSourcedFiles(path, readCode).map(readCode).join('\n'),
+      topology,
+    );
+    const isChosen = topology.setup?.scripts.some(({ name }) => name === path) === true;
+    return role.isExperiment && !isChosen ? [] : { ...role, path };
+  });
+  const configuring = groupBy(
+    scripts.filter(({ configures }) => configures),
+    ({ path }) => basename(path),
+  );
+  const listCovered = ({ path, configures }: (typeof scripts)[number]): readonly string[] => {
+    const called = (readCode(path).match(/[\w.-]+/gu) ?? []).flatMap((word) => configuring.get(word) ?? []);
+    return unique([...(configures ? [path] : []), ...called.map((script) => script.path)]);
+  };
+  // A wrapper that deploys the lab and calls the other scripts knows their order.
+  const score = ({ isEssential, covered, deploys }: SetupScript): number =>
+    (isEssential ? scripts.length : 0) + covered.length + Number(deploys) / 2;
+  return scripts
+    .map((script) => ({ ...script, covered: listCovered(script) }))
+    .filter(
+      ({ configures, deploys, isEssential, covered }) => covered.length > 0 && (configures || deploys || isEssential),
+    )
+    .sort((a, b) => score(b) - score(a));
+}
+
+/** A path usually starts with a variable, which is taken to be the directory of the script or of the lab, or its parent. */
+function listSourcedFiles(script: string, readCode: (path: string) => string): readonly string[] {
+  const paths = new Set([script]);
+  for (const path of paths) {
+    for (const line of readCode(path).match(SOURCE_LINE) ?? []) {
+      const name = /(?<![\w$.-])[\w./-]+$/u.exec(line.replaceAll(/["']| +(?:#|\|\||2?>)[^)]*$/gu, '').trim())?.[0];
+      const candidates = name === undefined ? [] : [dirname(path), '.', '..'].map((start) => join(start, name));
+      const found = candidates.find((each) => readCode(each) !== '');
+      if (found !== undefined && paths.size <= MAX_SOURCED_FILES) paths.add(found);
+    }
+  }
+  return [...paths].slice(1);
 }
 
 /** Lists the scripts near a lab file, as paths from its directory. */

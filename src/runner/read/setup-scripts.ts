@@ -11,14 +11,12 @@ import { formatHostPath, readNormalizedText } from '../bound/bound-files.ts';
 import { LabOptionError } from '../../lab/clab/lab-option-error.ts';
 import { isFile, listScripts, readShellScript } from './nearby-scripts.ts';
 import { listScriptFiles } from './script-files.ts';
+import { DEPLOY_CALL } from './script-role.ts';
 import { withScriptedCommands } from './scripted-commands.ts';
 
 /** Where the script's node has the directory that contains both the lab file and the scripts. */
 const ROOT_IN_NODE = '/lab';
 const SHELL_OPERATOR = /^(?:&&?|\|\|?|;|[<>].*)$|;$/u;
-/** Matches `containerlab deploy` as a command, but not in a comment or a message. */
-const DEPLOY_CALL =
-  /^(?![ \t]*(?:#|echo |printf ))(?:[^"'\n]{0,200}[ \t])?(?:containerlab|clab) +(?:re)?dep(?:loy)?\b/mu;
 /** Matches the name of a variable in a lab file, except for those that describe the script's node. */
 const LAB_VARIABLE = /(?<=(?<!\$)\$\{?)(?!(?:PWD|PATH|HOME|USER|HOSTNAME|SHLVL|_)\b)[A-Za-z_]\w*/gu;
 

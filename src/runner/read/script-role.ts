@@ -1,0 +1,82 @@
+import { basename } from 'node:path';
+import { getContainerPrefix, type Topology } from '../../lab/topology.ts';
+
+/** Matches `containerlab deploy` as a command, but not in a comment or a message. */
+export const DEPLOY_CALL =
+  /^(?![ \t]*(?:#|echo |printf ))(?:[^"'\n]{0,200}[ \t])?(?:containerlab|clab) +(?:re)?dep(?:loy)?\b/mu;
+/** A function or a variable often stands for the tool, so the tool and its subcommand can be on different lines. */
+const CONTAINER_TOOL = /\b(?:docker|podman|containerlab|clab|ip netns|ip -n|nsenter)\b(?![.-])/iu;
+const NODE_ACCESS = /\S[ "',]{1,4}(?:exec|cp|tools netem)\b|\bip -n |\bnsenter /u;
+const CONFIGURATION =
+  /\bip\b.* (?:add|set|replace) |\bvtysh\b.*(?:(?<![\w-])conf|-f|-b|<)|\bconf(?:igure)? t(?:erminal)?\b|\b(?:ifconfig|route add|sysctl .*=|docker cp|netem|(?:brctl|ovs-vsctl) add)|\bexec\b.*\.sh\b/u;
+const ADDRESSING = /\bip (?:-\w+ (?:\S+ )?)?a\w* (?:add |replace |\d)|\bifconfig \S+ \d/u;
+/** A script with both patterns of a pair causes a failure and repairs it. */
+const OUTAGES = [
+  [/\b(?:link set|ifconfig) .{1,80} down\b/u, /\b(?:link set|ifconfig) .{1,80} up\b/u],
+  [/(?<!no )\bshutdown\b/u, /\bno .{0,80}shutdown\b/u],
+  [/\bnetem\b/u, /\bqdisc del|\bnetem reset/u],
+  [/tables -[AI] /u, /tables -D /u],
+] as const;
+const SETUP_NAME = /setup|deploy|(?<!re)start|init|conf|provision|bootstrap|(?<![a-z])(?:run|up)\b/iu;
+const EXPERIMENT_NAME =
+  /test|verif|valid|check|demo|(?<!de)fault|fail|break|stop|clean|destroy|down|outage|inject|restore|reset|heal|diagnos|show|attack|experiment/iu;
+/** Matches a shell function on one line, or up to a closing brace at the start of a line. */
+const FUNCTION = /^(?:function +([\w-]+)(?: *\(\))?|([\w-]+) *\(\))\s*\{(?:.*\}[ \t]*$|[^]{0,20000}?^\})/gmu;
+
+/** What the text and the name of a script suggest about its purpose. */
+export interface ScriptRole {
+  /** It changes the nodes of this lab. */
+  readonly configures: boolean;
+  readonly deploys: boolean;
+  /** The lab is probably incomplete without it. Other scripts may only apply a variant, such as another policy. */
+  readonly isEssential: boolean;
+  /** It tests, breaks or repairs a lab that is already complete. */
+  readonly isExperiment: boolean;
+}
+
+/**
+ * @param ownCode the script without comments and messages
+ * @param sourcedCode the same for the files that it sources
+ */
+export function readScriptRole(path: string, ownCode: string, sourcedCode: string, topology: Topology): ScriptRole {
+  const allCode = `${sourcedCode}\n${ownCode}`;
+  const code = removeUnusedFunctions(allCode);
+  const namesLab = listLabNames(topology).some((name) => allCode.includes(name));
+  const deploys = namesLab && DEPLOY_CALL.test(code);
+  const assignsAddresses = ADDRESSING.test(code);
+  const hasSetupName = SETUP_NAME.test(basename(path));
+  const isEssential = deploys || assignsAddresses || hasSetupName;
+  // A script such as setup-failover.sh is named after the subject of its lab.
+  const hasExperimentName = EXPERIMENT_NAME.test(path) && !(hasSetupName && assignsAddresses);
+  const showsOutage = OUTAGES.some(
+    ([cause, repair]) => cause.test(code) && repair.test(code.slice(code.search(cause))),
+  );
+  return {
+    configures:
+      namesLab &&
+      CONTAINER_TOOL.test(allCode) &&
+      NODE_ACCESS.test(code) &&
+      code.split('\n').some((line) => CONFIGURATION.test(line.slice(0, 500))),
+    deploys,
+    isEssential,
+    isExperiment: hasExperimentName || (showsOutage && !isEssential),
+  };
+}
+
+function listLabNames(topology: Topology): readonly string[] {
+  const { name, file, nodes } = topology;
+  const prefix = getContainerPrefix(topology);
+  if (prefix === '') return [basename(file), ...nodes.map((node) => node.name)];
+  const values = [name, prefix.slice(0, -1)];
+  return [basename(file), prefix, ...values.flatMap((each) => [`"${each}"`, `'${each}'`, `=${each}\n`, `:-${each}}`])];
+}
+
+/** A library of functions does nothing by itself, and a script that sources it may use only a part of it. */
+function removeUnusedFunctions(code: string): string {
+  const functions = new Map([...code.matchAll(FUNCTION)].map((match) => [match[1] ?? match[2], match[0]]));
+  const used = new Set([code.replaceAll(FUNCTION, '')]);
+  for (const part of used) {
+    for (const word of part.match(/[\w-]+/gu) ?? []) used.add(functions.get(word) ?? '');
+  }
+  return [...used].join('\n');
+}
