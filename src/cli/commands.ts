@@ -100,7 +100,11 @@ export const commandSections: readonly CommandSection[] = [
   {
     title: 'Get started',
     commands: [
-      lazyCommand('init', 'write a starter scenario, or copy a bundled scenario', () => import('./command/init.ts')),
+      lazyCommand(
+        'init',
+        'write a first scenario for your lab, or copy a bundled example',
+        () => import('./command/init.ts'),
+      ),
       lazyCommand('run', 'run scenarios and write their reports', importRunCommand),
       lazyCommand('open', 'open the report of the latest run in your browser', () => import('./command/open.ts')),
       lazyCommand(

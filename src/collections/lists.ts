@@ -40,3 +40,8 @@ export function joinFirst(items: readonly string[], limit: number, separator: ',
   const rest = items.length > limit ? `${separator === ', ' ? ' ' : separator}and ${items.length - limit} more` : '';
   return items.slice(0, limit).join(separator) + rest;
 }
+
+/** Returns at most `count` items, spread evenly over the list. */
+export function sampleEvenly<Item>(list: readonly Item[], count: number): readonly Item[] {
+  return list.filter((_, i) => Math.floor(((i + 1) * count) / list.length) > Math.floor((i * count) / list.length));
+}

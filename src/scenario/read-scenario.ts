@@ -98,7 +98,7 @@ function rejectLabFile(problems: ProblemCollector): void {
   const { file } = document.positionOf([]);
   problems.addAtKey(['topology'], 'this is a lab file, not a scenario', {
     expected: "a scenario that names its lab with 'lab: FILE'",
-    hint: `to start this lab, run: chaos lab up ${file}`,
+    hint: `to write a scenario for it, run: chaos init ${file}; to start this lab, run: chaos lab up ${file}`,
   });
   problems.throwIfAny();
 }

@@ -1,24 +1,31 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
-import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { exists, readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { formatShellCommand } from '../../report/format-values.ts';
 import { listBundledScenarios, hasYamlExtension, parseScenarioName } from '../../runner/read/named-scenarios.ts';
+import { readUserFile } from '../../runner/read/read-lab.ts';
+import { listNames } from '../../runner/read/script-files.ts';
+import { isComposeFile } from '../../scenario/other-tool-file.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import { defineCommand } from '../command.ts';
+import { imageOption, labFileOptions, parseAssignments } from '../common-arguments.ts';
 import { EXIT } from '../exit-code.ts';
 import { loadBundledTemplate } from '../init/bundled-template.ts';
 import { listBundledComposeFiles, loadComposeTemplate } from '../init/compose-template.ts';
+import { deriveNetworkTemplate } from '../init/network-template.ts';
+import { readLabWithFixes } from '../init/readable-lab.ts';
 import { STARTER_TEMPLATE } from '../init/starter.ts';
 import { writeTemplate, type ScenarioTemplate } from '../init/template.ts';
 
 export const command = defineCommand({
   name: 'init',
-  about: 'write a starter scenario or one for a Compose file, or copy a bundled example',
+  about: 'write a first scenario for your lab, or copy a bundled example',
   positionals: [
     {
       name: 'name',
-      about: 'a Compose file or a bundled example (default: a two-node, ten-second scenario)',
+      about:
+        'a containerlab or Compose file, a netlab directory or a bundled example (default: a two-node, ten-second scenario)',
       required: false,
       suggestions: () => [...listBundledScenarios().keys(), ...listBundledComposeFiles().keys()],
       file: true,
@@ -30,18 +37,27 @@ export const command = defineCommand({
       file: true,
     },
   ],
-  options: {},
+  options: { image: imageOption, ...labFileOptions },
   examples: [
     ['chaos init && chaos run two-nodes.yml', 'write the starter scenario and run it'],
     ['chaos init scenarios', 'write it to the directory scenarios'],
+    ['chaos init site.clab.yml', 'start a containerlab topology, and write a scenario that cuts one of its links'],
     ['chaos init compose.yaml', 'write a scenario for the services of a Compose file'],
     ['chaos init flaky-wan', 'copy a bundled scenario (see chaos list scenarios)'],
     ['chaos init flaky-wan wan-tests', 'copy it into the directory wan-tests'],
   ],
   async run(args, io) {
     const request = parseInitRequest(args.name, args.directory);
-    const { directory, note } = request;
-    const template = await loadTemplate(request);
+    const { directory, note, networkLab } = request;
+    const keys = { images: parseAssignments(args.image, '--image'), setup: args.setup, without: args.without };
+    const option = (['image', 'setup', 'without'] as const).find((name) => args[name].length > 0);
+    if (option !== undefined && networkLab === undefined) {
+      throw new ChaosError('usage', `--${option} needs a containerlab file or a netlab directory`);
+    }
+    const template = await (networkLab === undefined
+      ? loadTemplate(request)
+      : deriveNetworkTemplate(readLabWithFixes(networkLab, keys), directory, io));
+    if (typeof template === 'number') return template;
     const { writtenPaths, outdatedSchema } = writeTemplate(template, directory);
     for (const path of writtenPaths) io.out(`wrote ${path}\n`);
     if (outdatedSchema !== undefined) {
@@ -60,6 +76,8 @@ interface InitRequest {
   /** The path of the bundled scenario to copy. Undefined for the starter scenario. */
   readonly bundledScenarioFile?: string;
   readonly compose?: { readonly file: string; readonly isBundled: boolean };
+  /** A containerlab file, which netlab may have created. */
+  readonly networkLab?: string;
   readonly directory: string;
   readonly note?: string;
 }
@@ -71,7 +89,7 @@ async function loadTemplate({ bundledScenarioFile, compose, directory }: InitReq
 
 /**
  * Interprets the arguments of `chaos init`. A single argument is the target directory for the starter scenario, unless
- * it is a file or the name of a bundled example.
+ * it is a file, a netlab directory or the name of a bundled example.
  */
 function parseInitRequest(argument: string | undefined, directory: string | undefined): InitRequest {
   if (argument === undefined) return { directory: '.' };
@@ -91,14 +109,23 @@ function parseInitRequest(argument: string | undefined, directory: string | unde
   if (example !== undefined && (directory !== undefined || !isDirectory)) {
     return { compose: { file: example, isBundled: true }, directory: directory ?? '.' };
   }
-  // A missing Compose file is an error. Its name must not become a directory.
+  const netlabFile = join(argument, 'clab.yml');
+  if (isDirectory && exists(netlabFile)) return { networkLab: netlabFile, directory: directory ?? '.' };
+  // A missing lab file is an error. Its name must not become a directory.
   if (!isDirectory && (stats?.isFile() === true || (hasYamlExtension(argument) && suggestion === undefined))) {
-    return { compose: { file: argument, isBundled: false }, directory: directory ?? '.' };
+    const isCompose = isComposeFile(readUserFile(argument, 'the lab file'), argument);
+    const lab = isCompose ? { compose: { file: argument, isBundled: false } } : { networkLab: argument };
+    return { ...lab, directory: directory ?? '.' };
   }
   if (directory !== undefined || (hasYamlExtension(argument) && suggestion !== undefined && !isDirectory)) {
     throw new ChaosError('not-found', `there is no bundled scenario ${argument}`, {
       hint: suggestion === undefined ? 'run: chaos list scenarios' : `did you mean ${suggestion}?`,
     });
+  }
+  const ownLab = listNames(argument).find((file) => /(?<!^two-nodes)\.clab\.ya?ml$/u.test(file));
+  if (ownLab !== undefined) {
+    const command = formatShellCommand(['chaos', 'init', join(argument, ownLab)]);
+    return { directory: argument, note: `this is the starter scenario. To write one for your lab, run: ${command}` };
   }
   // Only a bare name can be a misspelled scenario. `scenarios` is the usual name of the directory.
   const isPath = argument.includes('/') || argument === 'scenarios';

@@ -16,12 +16,12 @@ export function listBundledComposeFiles(): ReadonlyMap<string, string> {
 
 /**
  * Derives a scenario from a Compose file. A bundled file is copied with it.
- * @throws ChaosError 'usage' for another kind of lab file
+ * @throws ChaosError 'usage' if no service keeps running
  */
 export function loadComposeTemplate(file: string, directory: string, isBundled: boolean): ScenarioTemplate {
   const { topology } = readLab(file, {});
   if (!topology.nodes.some(({ process }) => process !== undefined && !process.isOneShot)) {
-    throw new ChaosError('usage', `cannot write a scenario for ${file}: it is not a Compose file with services`, {
+    throw new ChaosError('usage', `cannot write a scenario for ${file}: it has no service that keeps running`, {
       hint: `run chaos init, and set 'lab' in the new scenario to ${file}`,
     });
   }

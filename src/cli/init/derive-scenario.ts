@@ -1,13 +1,12 @@
 import { maxOf } from '../../collections/lists.ts';
-import { toFlowYaml } from '../../hunt/scenario-template.ts';
 import { listPublishedPorts, type PublishedPort } from '../../lab/container/container-networks.ts';
 import { MAX_STABLE_AFTER_S } from '../../lab/container/container-process.ts';
+import { listCommandWords } from '../../lab/container/container-software.ts';
 import { COMMAND_SERVICE } from '../../lab/node-command.ts';
-import type { Topology } from '../../lab/topology.ts';
-import { formatShellCommand } from '../../report/format-values.ts';
-import { isMap } from '../../scenario/is-map.ts';
+import type { Topology, TopologyNode } from '../../lab/topology.ts';
 import { findStores, type FoundStore } from './find-stores.ts';
-import { SCHEMA_COMMENT, type ScenarioTemplate } from './template.ts';
+import { flow, formatHeader, nameScenario } from './scenario-text.ts';
+import type { ScenarioTemplate } from './template.ts';
 
 /** A range of published ports can have thousands. */
 const MAX_PORT_PROBES = 20;
@@ -18,6 +17,10 @@ const MIN_RECOVERY_S = 90;
 const MIN_HOLD_S = 10;
 const DEFAULT_HEALTH_INTERVAL_S = 30;
 
+/** A command that only keeps a container alive, such as that of a console. */
+const IDLE_COMMAND =
+  /^(?:\S*\b(?:ba|a)?sh(?: -\w+ |$))?(?:exec )?(?:\S*sleep \S+|\S*tail -[fF] \/dev\/null|cat|while \S+ do sleep \S+ done|(?<=sh))$/u;
+
 /** The lines that one aspect of the lab adds to each section of the scenario. */
 type Part = Partial<Record<'observe' | 'probes' | 'ready' | 'expect' | 'notes', readonly string[]>>;
 
@@ -26,8 +29,7 @@ type Part = Partial<Record<'observe' | 'probes' | 'ready' | 'expect' | 'notes', 
  * @param labFile the path of the lab file from the scenario's directory
  */
 export function deriveScenario(topology: Topology, labFile: string): ScenarioTemplate {
-  const name = topology.name.slice(0, 100);
-  const path = `${name}.chaos.yml`;
+  const { path } = nameScenario(topology);
   const services = topology.nodes.filter(({ process }) => process !== undefined && !process.isOneShot);
   const healthChecks = services.flatMap(({ settings }) => settings?.healthcheck ?? []);
   const intervalS = maxOf([0, ...healthChecks.map((check) => check.intervalS ?? DEFAULT_HEALTH_INTERVAL_S)]);
@@ -49,21 +51,11 @@ export function deriveScenario(topology: Topology, labFile: string): ScenarioTem
   const probes = section('probes');
   const hasProbes = probes.some((line) => !line.startsWith('  #'));
   const restarted = services.filter(({ settings }) => settings?.restartPolicy !== undefined).map((node) => node.name);
-  // A service without any of these signs may be a job that ends by itself.
-  const server =
-    ports[0]?.node ??
-    restarted[0] ??
-    (services.find(({ settings, process }) => settings?.healthcheck ?? process?.hasPorts) ?? services.at(-1)!).name;
   // Any of these may lead its cluster, or hold the ledger's shard.
   const primaries = stores.flatMap((store) => store.primaries);
-  const targets = primaries.length === 0 ? [server] : primaries.slice(0, MAX_TARGETS);
+  const targets = primaries.length === 0 ? [chooseServer(services, ports)] : primaries.slice(0, MAX_TARGETS);
   const lines = [
-    SCHEMA_COMMENT,
-    `# To run the timeline below:  ${formatShellCommand(['chaos', 'run', path])}`,
-    `# To search for other faults: ${formatShellCommand(['chaos', 'hunt', path])}`,
-    `name: ${flow(name)}`,
-    'about: Do the services recover from a network outage and a restart?',
-    `lab: ${flow(labFile)}`,
+    ...formatHeader(topology, 'Do the services recover from a network outage and a restart?', labFile),
     ...['', 'observe:', ...section('observe')],
     ...(probes.length === 0 ? [] : [hasProbes ? 'probes:' : '# probes:', ...probes]),
     ...[
@@ -96,6 +88,16 @@ export function deriveScenario(topology: Topology, labFile: string): ScenarioTem
       : []),
   ];
   return { scenario: { path, content: `${lines.join('\n')}\n` }, files: [], notes };
+}
+
+/** Chooses the service that is most likely a server. A service without any sign of that may be a job that ends by itself. */
+function chooseServer(services: readonly TopologyNode[], ports: readonly PublishedPort[]): string {
+  const busy = services.filter((node) => !IDLE_COMMAND.test(listCommandWords(node).join(' ')));
+  const server =
+    busy.find(({ name }) => ports.some(({ node }) => node === name)) ??
+    busy.find(({ settings }) => settings?.restartPolicy !== undefined) ??
+    busy.find(({ settings, process }) => settings?.healthcheck ?? process?.hasPorts);
+  return (server ?? busy.at(-1) ?? services.at(-1)!).name;
 }
 
 /** A `back` check would make every run of a hunt as long as its limit. */
@@ -168,13 +170,4 @@ function listSteps({ links }: Topology, node: string, index: number): readonly s
       restart: { node, service: COMMAND_SERVICE },
     },
   ].map((step) => `  - ${flow(step)}`);
-}
-
-/** Formats a value as one line of YAML, with spaces inside braces. */
-function flow(value: unknown): string {
-  return isMap(value)
-    ? `{ ${Object.entries(value)
-        .map(([key, item]) => `${key}: ${flow(item)}`)
-        .join(', ')} }`
-    : toFlowYaml([value]).slice(1, -1);
 }

@@ -54,14 +54,12 @@ export function writeTemplate({ scenario, files }: ScenarioTemplate, directory: 
     path: join(directory, file.path),
   });
   const schema = inDirectory({ path: SCHEMA_FILE, content: toSafeJson(scenarioJsonSchema()) });
-  const filesToWrite = [...files.map(inDirectory).filter((file) => !matchesFileOnDisk(file)), inDirectory(scenario)];
-  const conflicts = filesToWrite.map(({ path }) => path).filter(pathExists);
-  if (conflicts.length > 0) {
-    const verb = conflicts.length === 1 ? 'exists' : 'exist';
-    throw new ChaosError('usage', `${conflicts.join(', ')} already ${verb}; nothing was written`, {
-      hint: 'choose another directory: chaos init [NAME] DIRECTORY',
-    });
-  }
+  const newFiles = [...files.filter((file) => !matchesFileOnDisk(inDirectory(file))), scenario];
+  rejectExistingFiles(
+    directory,
+    newFiles.map(({ path }) => path),
+  );
+  const filesToWrite = newFiles.map(inDirectory);
   const hasSchema = pathExists(schema.path);
   const missing = hasSchema ? filesToWrite : [...filesToWrite, schema];
   writeAll(missing);
@@ -69,6 +67,16 @@ export function writeTemplate({ scenario, files }: ScenarioTemplate, directory: 
     writtenPaths: missing.map(({ path }) => path),
     outdatedSchema: hasSchema && !matchesFileOnDisk(schema) ? schema.path : undefined,
   };
+}
+
+/** @throws ChaosError 'usage' if the directory has any of these files */
+export function rejectExistingFiles(directory: string, paths: readonly string[]): void {
+  const conflicts = paths.map((path) => join(directory, path)).filter(pathExists);
+  if (conflicts.length === 0) return;
+  const verb = conflicts.length === 1 ? 'exists' : 'exist';
+  throw new ChaosError('usage', `${conflicts.join(', ')} already ${verb}; nothing was written`, {
+    hint: 'choose another directory: chaos init [NAME] DIRECTORY',
+  });
 }
 
 /** Returns true if the path exists, even as a dangling symbolic link. */

@@ -23,8 +23,9 @@ import type { ReviewTarget } from './prepare-review.ts';
 
 export interface ReviewRunsOptions {
   readonly batch: TrialBatch;
-  readonly settings: ReviewSettings;
-  readonly versions: PerSide<LabVersion>;
+  /** They identify the review that `resume` may continue. */
+  readonly settings?: ReviewSettings;
+  readonly versions: PerSide<Pick<LabVersion, 'file' | 'images' | 'labKeys'>>;
   readonly target: ReviewTarget;
 }
 

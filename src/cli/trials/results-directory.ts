@@ -19,7 +19,7 @@ const RUNS_DIRECTORY = '.runs';
 
 /** Describes the directory of one command. */
 export interface ResultsLayout {
-  readonly command: 'hunt' | 'review' | 'why';
+  readonly command: 'hunt' | 'init' | 'review' | 'why';
   /** The file that identifies such a directory, if users can choose it. */
   readonly marker?: string;
   /** The file with the results of the runs, if the command can resume. */

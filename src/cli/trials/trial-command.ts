@@ -28,7 +28,7 @@ interface PreparedCommand {
 }
 
 /**
- * Runs `hunt`, `review` or `why`. It owns the signals, the executors, the directory, the progress and the exit code.
+ * Runs `hunt`, `init`, `review` or `why`. It owns the signals, the executors, the directory, the progress and the exit code.
  * @param prepare reads the input for the given machine. It comes first, so that bad input changes nothing.
  */
 export async function runTrialCommand(

@@ -1,5 +1,5 @@
 import { groupBy } from '../../collections/group-by.ts';
-import { unique } from '../../collections/lists.ts';
+import { sampleEvenly, unique } from '../../collections/lists.ts';
 import { groupLinksByNode, type TopologyNode } from '../../lab/topology.ts';
 import { getIpFamily, type IpFamily } from '../../net/ip-address.ts';
 import { isHostPrefix, toHostAddress } from '../../net/ip-prefix.ts';
@@ -140,14 +140,12 @@ function toEndpoint(
 
 /** Keeps the hosts before the routers, and an even sample of the group that does not fit. */
 function limitEndpoints<Endpoint extends TrafficEndpoint>(endpoints: readonly Endpoint[]): readonly Endpoint[] {
-  const sample = (list: readonly Endpoint[], count: number): readonly Endpoint[] =>
-    list.filter((_, i) => Math.floor(((i + 1) * count) / list.length) > Math.floor((i * count) / list.length));
-  const hosts = sample(
+  const hosts = sampleEvenly(
     endpoints.filter(({ isRouter }) => !isRouter),
     MAX_DERIVED_ENDPOINTS,
   );
   const routers = endpoints.filter(({ isRouter }) => isRouter);
-  return [...hosts, ...sample(routers, MAX_DERIVED_ENDPOINTS - hosts.length)];
+  return [...hosts, ...sampleEvenly(routers, MAX_DERIVED_ENDPOINTS - hosts.length)];
 }
 
 function readAddresses(survey: LabSurvey, virtual: ReadonlySet<string>): AddressedLab {
@@ -177,7 +175,11 @@ function readAddresses(survey: LabSurvey, virtual: ReadonlySet<string>): Address
   };
 }
 
-function listAddresses({ addresses }: LabSurvey, { name, management, looseEnds = [] }: TopologyNode): NodeAddress[] {
+/** Lists the addresses of a node, except its management address. */
+export function listAddresses(
+  { addresses }: LabSurvey,
+  { name, management, looseEnds = [] }: TopologyNode,
+): NodeAddress[] {
   return (addresses.get(name) ?? [])
     .filter(({ address }) => address !== management?.address)
     .map(({ interface: device, address }) => ({

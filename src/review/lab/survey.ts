@@ -43,6 +43,8 @@ export interface UnreadyLab {
   readonly details: readonly string[];
   readonly isFinding: boolean;
   readonly reportFile: string;
+  /** The state that the lab reached anyway, if it started. */
+  readonly survey?: LabSurvey | undefined;
 }
 
 export const STATE_OBSERVER = { state: { inventory: {} } } as const;
@@ -69,6 +71,7 @@ export async function surveyLab(
   side: Side,
   topology: Topology,
   seed: number,
+  keptRunName = `${side}-startup`,
 ): Promise<LabSurvey | UnreadyLab> {
   for (const durationMs of SURVEY_MS) {
     const result = await runner.run(side, draftSurvey(topology, durationMs, seed), (run) => {
@@ -77,7 +80,8 @@ export async function surveyLab(
         reason,
         details: verdict.details,
         isFinding,
-        reportFile: run.keep(`${side}-startup`),
+        reportFile: run.keep(keptRunName),
+        survey: run.events.some(({ type }) => type === 'ready') ? readSurvey(run, topology) : undefined,
       });
       if (verdict.outcome !== 'pass') return reject(verdict.judgement, verdict.outcome === 'fail');
       const { lastChange, ...survey } = readSurvey(run, topology);

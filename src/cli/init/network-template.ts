@@ -1,0 +1,106 @@
+import { lstatSync, readdirSync, rmdirSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { SETUP_HINT_KEY } from '../../lab/topology.ts';
+import { formatShellCommand } from '../../report/format-values.ts';
+import { chooseCut } from '../../review/first-scenario/choose-cut.ts';
+import { surveyLab } from '../../review/lab/survey.ts';
+import { rejectVendorLab } from '../../runner/driver.ts';
+import { listSetupChoices } from '../../runner/read/nearby-scripts.ts';
+import { EXIT } from '../exit-code.ts';
+import type { Io } from '../io.ts';
+import { ReviewRuns } from '../review/review-runs.ts';
+import { toScenarioPath, type ResultsLayout } from '../trials/results-directory.ts';
+import type { TrialBatch } from '../trials/trial-batch.ts';
+import { runTrialCommand } from '../trials/trial-command.ts';
+import { createInstaller } from '../with-images.ts';
+import { formatCutScenario } from './cut-scenario.ts';
+import { readIfValid, readLabTopology, type ReadableLab } from './readable-lab.ts';
+import { nameScenario } from './scenario-text.ts';
+import { rejectExistingFiles, type ScenarioTemplate } from './template.ts';
+
+const LAYOUT: ResultsLayout = { command: 'init', resultPattern: /^startup-\d+$/u };
+/** The default seed of `chaos run`. */
+const SEED = 1;
+
+/**
+ * Derives a scenario from trial runs of a containerlab or netlab lab. Only a running lab shows its addresses and paths.
+ * @returns an exit code if the runs ended with an error, which has been printed
+ */
+export async function deriveNetworkTemplate(
+  lab: ReadableLab,
+  directory: string,
+  io: Io,
+): Promise<ScenarioTemplate | number> {
+  const { topology } = lab;
+  const { name, path } = nameScenario(topology);
+  rejectVendorLab(topology, 'chaos init needs the warp clock, which cannot run them');
+  if (topology.links.length === 0) {
+    throw new ChaosError('usage', `cannot write a scenario for ${topology.file}: it has no link between two nodes`, {
+      hint: "add 'links' to the lab. Link faults do not affect the management network",
+    });
+  }
+  rejectExistingFiles(directory, [path]);
+  const result: { template?: ScenarioTemplate; runs?: string } = {};
+  const exitCode = await runTrialCommand(LAYOUT, { out: undefined, quiet: false }, { io, hosts: undefined }, () => ({
+    subject: name,
+    start: (batch) => ({
+      async run() {
+        result.runs = batch.directory.path;
+        result.template = await trySetups(lab, directory, batch, io);
+      },
+      formatProgress: () => [`trial run ${batch.finishedCount + 1}`],
+      finish: () => EXIT.pass,
+    }),
+  }));
+  // The directory is empty unless it has the report of a failed start.
+  for (const each of result.runs === undefined ? [] : [result.runs, dirname(result.runs)]) {
+    if (lstatSync(each).isDirectory() && readdirSync(each).length === 0) rmdirSync(each);
+  }
+  return result.template ?? exitCode;
+}
+
+/** Takes the first choice of setup scripts with which the lab starts cleanly and carries traffic, or else only carries traffic. */
+async function trySetups(lab: ReadableLab, directory: string, batch: TrialBatch, io: Io): Promise<ScenarioTemplate> {
+  const { file } = lab.topology;
+  const { images } = lab.keys;
+  const target = { host: undefined, installer: createInstaller(io) };
+  const choices = lab.keys.setup.length > 0 ? [lab.keys.setup] : listSetupChoices(lab.topology);
+  const flawed: (() => Promise<ScenarioTemplate | undefined>)[] = [];
+  for (const [index, setup] of choices.entries()) {
+    const keys = { ...lab.keys, setup };
+    const topology = readIfValid(() => readLabTopology(file, keys));
+    if (topology === undefined) continue;
+    const subject = setup.length === 0 ? 'the lab' : `the lab with ${setup.join(', ')}`;
+    batch.print(`starting ${subject} to find its daemons and the paths of its traffic`);
+    const labKeys = Object.fromEntries(Object.entries(keys).filter(([, value]) => Object.keys(value).length > 0));
+    const runner = new ReviewRuns({ batch, target, versions: { new: { file, images, labKeys } } });
+    const outcome = await surveyLab(runner, 'new', topology, SEED, `startup-${index + 1}`);
+    const survey = 'reason' in outcome ? outcome.survey : outcome;
+    const derive = async (ownNotes: readonly string[]): Promise<ScenarioTemplate | undefined> => {
+      const cut = survey && (await chooseCut(runner, survey));
+      const path = toScenarioPath(directory, file);
+      const hints = topology.notHonoured.flatMap(({ key, message }) => (key === SETUP_HINT_KEY ? message : []));
+      const value = Object.keys(labKeys).length === 0 ? path : { file: path, ...labKeys };
+      return cut && formatCutScenario(topology, value, cut, [...lab.notes, ...ownNotes, ...hints]);
+    };
+    if ('reason' in outcome) {
+      const report = batch.directory.locate(outcome.reportFile);
+      batch.print(`${subject} does not start cleanly: ${outcome.reason} (see ${report})`);
+      flawed.push(() => derive([`${subject} does not start cleanly, so the scenario may not pass until you fix that`]));
+      continue;
+    }
+    const template = await derive(
+      flawed.length === 0 ? [] : [`another choice of setup scripts failed, so ${subject} may be incomplete`],
+    );
+    if (template !== undefined) return template;
+  }
+  for (const derive of flawed) {
+    const template = await derive();
+    if (template !== undefined) return template;
+  }
+  const reason = flawed.length > 0 ? 'the lab does not start cleanly' : 'no node answers pings across a link';
+  throw new ChaosError('lab-failed', [`cannot write a scenario for ${file}: ${reason}`, ...lab.notes].join('. '), {
+    hint: `if a script configures the nodes, name it with --setup. To look inside the lab, run: ${formatShellCommand(['chaos', 'lab', 'up', file])}`,
+  });
+}

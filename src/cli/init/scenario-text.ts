@@ -1,0 +1,37 @@
+import { toFlowYaml } from '../../hunt/scenario-template.ts';
+import type { Topology } from '../../lab/topology.ts';
+import { formatShellCommand } from '../../report/format-values.ts';
+import { isMap } from '../../scenario/is-map.ts';
+import { SCHEMA_COMMENT } from './template.ts';
+
+/** Returns the name of a lab's scenario and of its file. A lab's name allows more characters. */
+export function nameScenario(topology: Topology): { readonly name: string; readonly path: string } {
+  const name =
+    topology.name
+      .replaceAll(/[^\w.-]+/gu, '-')
+      .replace(/^[_.-]+/u, '')
+      .slice(0, 100) || 'lab';
+  return { name, path: `${name}.chaos.yml` };
+}
+
+/** Returns the first lines of a generated scenario. */
+export function formatHeader(topology: Topology, about: string, lab: unknown): readonly string[] {
+  const { name, path } = nameScenario(topology);
+  return [
+    SCHEMA_COMMENT,
+    `# To run the timeline below:  ${formatShellCommand(['chaos', 'run', path])}`,
+    `# To search for other faults: ${formatShellCommand(['chaos', 'hunt', path])}`,
+    `name: ${flow(name)}`,
+    `about: ${flow(about)}`,
+    `lab: ${flow(lab)}`,
+  ];
+}
+
+/** Formats a value as one line of YAML, with spaces inside braces. */
+export function flow(value: unknown): string {
+  return isMap(value)
+    ? `{ ${Object.entries(value)
+        .map(([key, item]) => `${flow(key)}: ${flow(item)}`)
+        .join(', ')} }`.replace(/^\{ +\}$/u, '{}')
+    : toFlowYaml([value]).slice(1, -1);
+}

@@ -1,0 +1,124 @@
+import { groupBy } from '../../collections/group-by.ts';
+import { unique } from '../../collections/lists.ts';
+import { groupLinksByNode, type TopologyLink } from '../../lab/topology.ts';
+import { getIpFamily } from '../../net/ip-address.ts';
+import { listLinksBetween } from '../lab/cabling.ts';
+import { chooseEndpoints } from '../lab/endpoints.ts';
+import { matchLabs } from '../lab/match-labs.ts';
+import type { LabSurvey } from '../lab/survey.ts';
+import { deriveTiming } from '../lab/timing.ts';
+import type { ReviewRunner, YamlSection } from '../review-runner.ts';
+import { toDuration } from '../sampling/lab-experiment.ts';
+import { listCandidatePings, toProbeSettings, type Ping } from './candidate-pings.ts';
+import { listDaemonObservers } from './daemon-observers.ts';
+import { listValues, tracePings, type TracedPing } from './trace-pings.ts';
+
+/** The sections of a scenario that decide what happens in the lab. */
+interface CutSections {
+  readonly observe: YamlSection;
+  readonly probes: YamlSection;
+  readonly ready: { readonly hold: string; readonly within: string; readonly that: readonly string[] };
+  readonly timeline: readonly YamlSection[];
+}
+
+/** A cut that has interrupted traffic in a trial run. */
+export interface TestedCut {
+  readonly link: string;
+  readonly sections: CutSections;
+  readonly pings: readonly (Ping & { readonly signal: string; readonly failsOver: boolean })[];
+  readonly durationMs: number;
+  readonly failoverMs: number;
+  readonly recoveryMs: number;
+  /** The pings of the first choice that got no answer without any failure. */
+  readonly unanswered: readonly Ping[];
+}
+
+const MAX_PINGS = 3;
+const MAX_TRIED_CUTS = 3;
+const CUT_START_MS = 5000;
+/** A failover must end this long before the cut does. */
+const FAILOVER_MARGIN_MS = 5000;
+/** The limit for a lab that never stops changing. */
+const MAX_WARMUP_MS = 300_000;
+/** BGP's default connect retry timer of 120 s, and time to exchange routes. */
+const BGP_RECOVERY_MS = 150_000;
+const LOSSY_OK = { loss: '< 70%', over: '2s' };
+
+/** Finds traffic that works, and a link on its path. Returns undefined if no ping crosses a link. */
+export async function chooseCut(runner: ReviewRunner, survey: LabSurvey): Promise<TestedCut | undefined> {
+  const traffic = chooseEndpoints({ new: survey }, matchLabs({ new: survey }), []);
+  const observers = listDaemonObservers(survey, traffic);
+  const observe = Object.fromEntries(observers.flatMap((each) => Object.entries(each.observe)));
+  const timing = deriveTiming([survey], { holdMs: undefined, recoveryMs: undefined });
+  const warmupMs = Math.min(timing.warmupMs, MAX_WARMUP_MS);
+  const failoverMs = timing.holdMs - FAILOVER_MARGIN_MS;
+  const recoveryMs = Math.max(timing.recoveryMs, 'bgp' in observe ? BGP_RECOVERY_MS : 0);
+  let unanswered: readonly Ping[] | undefined;
+  for (const candidates of listCandidatePings(survey, traffic)) {
+    const traced = await tracePings(runner, survey.topology, candidates, warmupMs);
+    unanswered ??= traced.filter(({ isAnswered }) => !isAnswered);
+    const isLossy = traced.some((ping) => ping.isLossy);
+    for (const link of rankLinks(survey, traced).slice(0, MAX_TRIED_CUTS)) {
+      const chosen = choosePings(traced, link).map((ping, i, { length }) => {
+        const id = length === 1 ? 'ping' : `ping${i + 1}`;
+        return { ...ping, id, signal: `${id}.${isLossy ? 'ok' : 'answered'}` };
+      });
+      const sections: CutSections = {
+        observe,
+        probes: Object.fromEntries(
+          chosen.map((ping) => [
+            ping.id,
+            { icmp: { ...toProbeSettings(ping, '10/s'), ...(isLossy && { ok: LOSSY_OK }) } },
+          ]),
+        ),
+        ready: {
+          hold: toDuration(warmupMs),
+          within: toDuration(2 * warmupMs + recoveryMs),
+          that: [...chosen.map(({ id }) => `${id}.ok`), ...observers.flatMap(({ healthy }) => healthy ?? [])],
+        },
+        timeline: [
+          { id: 'cut', at: toDuration(CUT_START_MS), for: toDuration(timing.holdMs), 'black-hole': { link: link.id } },
+        ],
+      };
+      const pings = await runner.run('new', { name: 'cut', ...sections, recovery: '2s' }, ({ signals }) =>
+        chosen.map((ping) => {
+          const isDownAfter = (ms: number): boolean =>
+            listValues(signals.histories.get(ping.signal), CUT_START_MS + ms, CUT_START_MS + timing.holdMs).includes(
+              false,
+            );
+          const isHit = signals.times.ready && isDownAfter(0);
+          return { ...ping, isHit, failsOver: isHit && !isDownAfter(failoverMs) };
+        }),
+      );
+      if (pings.some(({ isHit }) => isHit))
+        return { link: link.id, sections, pings, durationMs: timing.holdMs, failoverMs, recoveryMs, unanswered };
+    }
+  }
+  return undefined;
+}
+
+/** Prefers a link that traffic can avoid, then a link between two inner nodes, and then the busiest link. */
+function rankLinks({ topology, vrrpGroups }: LabSurvey, pings: readonly TracedPing[]): readonly TopologyLink[] {
+  const linksByNode = groupLinksByNode(topology.links);
+  const score = (link: TopologyLink): number => {
+    const ends = [link.a.node, link.b.node] as const;
+    const others = { ...topology, links: topology.links.filter((each) => each !== link) };
+    const hasBackup =
+      listLinksBetween(others, ...ends).length > 0 || vrrpGroups.some(({ node }) => ends.includes(node));
+    const isInner = ends.every((node) => linksByNode.get(node)!.length > 1);
+    return (
+      2 * Number(hasBackup) + Number(isInner) + pings.filter(({ links }) => links.includes(link)).length / pings.length
+    );
+  };
+  return unique(pings.flatMap(({ links }) => links))
+    .map((link) => ({ link, score: score(link) }))
+    .sort((a, b) => b.score - a.score)
+    .map(({ link }) => link);
+}
+
+/** Takes the longest paths over a link, with one direction for each pair of nodes. */
+function choosePings(pings: readonly TracedPing[], link: TopologyLink): readonly TracedPing[] {
+  const crossing = pings.filter(({ links }) => links.includes(link)).sort((a, b) => b.links.length - a.links.length);
+  const pairs = groupBy(crossing, ({ from, target, address }) => [from, target, getIpFamily(address)].sort().join());
+  return [...pairs.values()].slice(0, MAX_PINGS).map(([first]) => first!);
+}
