@@ -69,10 +69,10 @@ describe('chaos init with a Compose file', () => {
     assert.equal(readFileSync(tempPath('tests/shop.chaos.yml'), 'utf8'), 'edited');
   });
 
-  it('writes nothing for a missing file or a containerlab file', async () => {
+  it('writes nothing for a missing file or a lab without links', async () => {
     writeFileSync(tempPath('a.clab.yml'), 'name: a\ntopology: { nodes: { a: { kind: linux, image: linux } } }\n');
     assert.match((await run('init', 'compose.yaml')).stderr, /compose\.yaml does not exist/u);
-    assert.match((await run('init', 'a.clab.yml')).stderr, /not a Compose file/u);
+    assert.match((await run('init', 'a.clab.yml')).stderr, /no link between two nodes/u);
     assert.deepEqual(readdirSync(directory.path()), ['a.clab.yml']);
   });
 
@@ -89,6 +89,10 @@ describe('chaos init with a Compose file', () => {
     command: `etcd --listen-client-urls http://0.0.0.0:2379 --initial-cluster ${peers}`,
   });
   const clusterNode = { image: 'redis:7-alpine', command: '--cluster-enabled yes --cluster-config-file nodes.conf' };
+  const galera = (peers) => ({
+    image: 'bitnami/mariadb-galera',
+    environment: { ALLOW_EMPTY_PASSWORD: 'yes', MARIADB_GALERA_CLUSTER_ADDRESS: `gcomm://${peers}` },
+  });
   const trust = { POSTGRES_HOST_AUTH_METHOD: 'trust' };
 
   for (const [title, services, expected] of [
@@ -104,6 +108,17 @@ describe('chaos init with a Compose file', () => {
       { store: 'redis-cluster', to: ['a', 'b'] },
     ],
     ['etcd', { a: etcd('a=x,b=y'), b: etcd('a=x,b=y') }, { store: 'etcd', to: ['a', 'b'] }],
+    ['etcd in a private image', { a: { ...etcd('a=x'), image: 'acme/all' } }, { store: 'etcd' }],
+    ['Galera', { a: galera(''), b: galera('a') }, { store: 'mariadb', to: ['a', 'b'] }],
+    ['Galera in a private image', { a: { ...galera(''), image: 'acme/db' } }, { store: 'mariadb' }],
+    [
+      'Redis that a script starts in a private image',
+      {
+        a: { image: 'acme/all', command: 'sh -c "sleep 1 && exec redis-server"' },
+        b: { image: 'acme/all', command: 'redis-server --sentinel' },
+      },
+      { store: 'redis' },
+    ],
     ['PostgreSQL that trusts its clients', { a: { image: 'postgres:16', environment: trust } }, { store: 'postgres' }],
     ['Redis with a password', { a: { image: 'redis', command: '--requirepass hunter2' } }, { store: 'redis' }],
     [
@@ -140,6 +155,19 @@ describe('chaos init with a Compose file', () => {
       assert.equal(scenario.expect.at(-1).that, `${expected.store}-ledger.lost == 0`);
     });
   }
+
+  it('takes no client for a database, and no idle helper for a server', async () => {
+    const idle = (command) => ({ image: 'debian', command, restart: 'always' });
+    const { scenario, text } = await init({
+      console: idle('sleep infinity'),
+      shell: idle('/bin/bash'),
+      tools: { ...idle('sh -c "tail -f /dev/null"'), environment: { ETCD_INITIAL_CLUSTER: 'a=x' } },
+      metrics: { image: 'acme/postgres-exporter', environment: { POSTGRES_PASSWORD: 'x' } },
+      web: { image: 'acme/web', command: 'serve --db postgres --store etcd' },
+    });
+    assert.doesNotMatch(text, /ledger/u);
+    assert.equal(scenario.timeline[0]['black-hole'].node, 'web');
+  });
 
   it('aims the faults at each server that is not a replica', async () => {
     writeFileSync(tempPath('r.conf'), 'replicaof b 6379\n');

@@ -6,7 +6,7 @@ import { toDuration } from '../../review/sampling/lab-experiment.ts';
 import { flow, formatHeader, nameScenario } from './scenario-text.ts';
 import type { ScenarioTemplate } from './template.ts';
 
-const MAX_LISTED_PINGS = 4;
+const MAX_LISTED = 4;
 
 /**
  * Writes the scenario for a cut in a network lab. Its notes are also comments, because they limit what a pass means.
@@ -23,7 +23,7 @@ export function formatCutScenario(
   const describe = (list: TestedCut['unanswered']): string =>
     joinFirst(
       unique(list.map(({ from, target, address }) => `${from} to ${target}${address.includes(':') ? ' (IPv6)' : ''}`)),
-      MAX_LISTED_PINGS,
+      MAX_LISTED,
     );
   const listEntries = (section: YamlSection): readonly string[] =>
     Object.entries(section).map(([key, value]) => `  ${key}: ${flow(value)}`);
@@ -45,6 +45,9 @@ export function formatCutScenario(
   ];
   const notes = [
     ...labNotes,
+    ...(cut.unaddressed.length === 0
+      ? []
+      : [`these hosts have no address, and are not tested: ${joinFirst(cut.unaddressed, MAX_LISTED)}`]),
     ...(cut.unanswered.length === 0
       ? []
       : [`these pings fail even without a fault, and are not tested: ${describe(cut.unanswered)}`]),

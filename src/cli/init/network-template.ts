@@ -99,7 +99,7 @@ async function trySetups(lab: ReadableLab, directory: string, batch: TrialBatch,
     const template = await derive();
     if (template !== undefined) return template;
   }
-  const reason = flawed.length > 0 ? 'the lab does not start cleanly' : 'no node answers pings across a link';
+  const reason = flawed.length > 0 ? 'the lab does not start cleanly' : 'no ping works steadily across a link';
   throw new ChaosError('lab-failed', [`cannot write a scenario for ${file}: ${reason}`, ...lab.notes].join('. '), {
     hint: `if a script configures the nodes, name it with --setup. To look inside the lab, run: ${formatShellCommand(['chaos', 'lab', 'up', file])}`,
   });

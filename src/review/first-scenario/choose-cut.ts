@@ -2,6 +2,7 @@ import { groupBy } from '../../collections/group-by.ts';
 import { unique } from '../../collections/lists.ts';
 import { groupLinksByNode, type TopologyLink } from '../../lab/topology.ts';
 import { getIpFamily } from '../../net/ip-address.ts';
+import { toHostAddress } from '../../net/ip-prefix.ts';
 import { listLinksBetween } from '../lab/cabling.ts';
 import { chooseEndpoints } from '../lab/endpoints.ts';
 import { matchLabs } from '../lab/match-labs.ts';
@@ -31,6 +32,8 @@ export interface TestedCut {
   readonly recoveryMs: number;
   /** The pings of the first choice that got no answer without any failure. */
   readonly unanswered: readonly Ping[];
+  /** The hosts that have no address. */
+  readonly unaddressed: readonly string[];
 }
 
 const MAX_PINGS = 3;
@@ -91,14 +94,24 @@ export async function chooseCut(runner: ReviewRunner, survey: LabSurvey): Promis
         }),
       );
       if (pings.some(({ isHit }) => isHit))
-        return { link: link.id, sections, pings, durationMs: timing.holdMs, failoverMs, recoveryMs, unanswered };
+        return {
+          link: link.id,
+          sections,
+          pings,
+          durationMs: timing.holdMs,
+          failoverMs,
+          recoveryMs,
+          unanswered,
+          unaddressed: traffic.unaddressed,
+        };
     }
   }
   return undefined;
 }
 
 /** Prefers a link that traffic can avoid, then a link between two inner nodes, and then the busiest link. */
-function rankLinks({ topology, vrrpGroups }: LabSurvey, pings: readonly TracedPing[]): readonly TopologyLink[] {
+function rankLinks(survey: LabSurvey, pings: readonly TracedPing[]): readonly TopologyLink[] {
+  const { topology, vrrpGroups } = survey;
   const linksByNode = groupLinksByNode(topology.links);
   const score = (link: TopologyLink): number => {
     const ends = [link.a.node, link.b.node] as const;
@@ -106,14 +119,24 @@ function rankLinks({ topology, vrrpGroups }: LabSurvey, pings: readonly TracedPi
     const hasBackup =
       listLinksBetween(others, ...ends).length > 0 || vrrpGroups.some(({ node }) => ends.includes(node));
     const isInner = ends.every((node) => linksByNode.get(node)!.length > 1);
-    return (
-      2 * Number(hasBackup) + Number(isInner) + pings.filter(({ links }) => links.includes(link)).length / pings.length
-    );
+    const crossing = pings.filter(({ links }) => links.includes(link));
+    const isAvoidable = hasBackup && crossing.some((ping) => !endsOnLink(survey, ping, link));
+    return 2 * Number(isAvoidable) + Number(isInner) + crossing.length / pings.length;
   };
   return unique(pings.flatMap(({ links }) => links))
     .map((link) => ({ link, score: score(link) }))
     .sort((a, b) => b.score - a.score)
     .map(({ link }) => link);
+}
+
+/** No other path can help a ping whose own address belongs to the link. */
+function endsOnLink({ addresses }: LabSurvey, { source, address, target }: Ping, { a, b }: TopologyLink): boolean {
+  const fixed = target === address ? [source] : [source, address];
+  return [a, b].some((end) =>
+    addresses
+      .get(end.node)
+      ?.some((each) => each.interface === end.interface && fixed.includes(toHostAddress(each.address))),
+  );
 }
 
 /** Takes the longest paths over a link, with one direction for each pair of nodes. */

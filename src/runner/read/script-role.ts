@@ -47,7 +47,7 @@ export function readScriptRole(path: string, ownCode: string, sourcedCode: strin
   const hasSetupName = SETUP_NAME.test(basename(path));
   const isEssential = deploys || assignsAddresses || hasSetupName;
   // A script such as setup-failover.sh is named after the subject of its lab.
-  const hasExperimentName = EXPERIMENT_NAME.test(path) && !(hasSetupName && assignsAddresses);
+  const hasExperimentName = EXPERIMENT_NAME.test(path) && !((hasSetupName || deploys) && assignsAddresses);
   const showsOutage = OUTAGES.some(
     ([cause, repair]) => cause.test(code) && repair.test(code.slice(code.search(cause))),
   );

@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { suggestSetupScript } from '../../../src/runner/read/nearby-scripts.ts';
+import { listSetupChoices, suggestSetupScript } from '../../../src/runner/read/nearby-scripts.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
 describe('suggestSetupScript', () => {
   const { path } = useTempDirectory();
   const CONFIGURE = 'exec clab-t-b ip link set eth1 down';
+  const ADDRESS = 'docker exec clab-t-b ip addr add 10.0.0.1/24 dev eth1';
 
   for (const [index, [name, text, isSuggested = true]] of [
     ['lab.sh', 'containerlab tools netem set -n clab-t-b -i eth1 --loss 100'],
@@ -14,6 +15,12 @@ describe('suggestSetupScript', () => {
     ['scripts/post/setup.sh', `$DOCKER ${CONFIGURE}`],
     ['setup.sh', 'sudo ip -n clab-t-b link set eth1 down'],
     ['setup.sh', 'docker exec clab-t-b ping 10.0.0.1', false],
+    ['outage-demo.sh', `docker ${CONFIGURE}`, false],
+    ['step2.sh', `docker ${CONFIGURE}\ndocker exec clab-t-b ip link set eth1 up`, false],
+    ['tests/one.sh', `docker ${CONFIGURE}`, false],
+    ['save.sh', 'docker exec clab-t-b vtysh -c "show running-config"', false],
+    ['default-routes.sh', 'docker exec clab-t-b ip route add default via 10.0.0.1'],
+    ['setup-failover.sh', ADDRESS],
   ].entries()) {
     it(`${isSuggested ? 'names' : 'ignores'} ${name} with: ${text}`, () => {
       const directory = join(path(), String(index), 'lab');
@@ -26,4 +33,28 @@ describe('suggestSetupScript', () => {
       );
     });
   }
+
+  function writeLab(files) {
+    mkdirSync(join(path(), 'lab/scripts'), { recursive: true });
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(path(), 'lab', name), text);
+    return { name: 't', file: join(path(), 'lab/t.clab.yml'), nodes: [] };
+  }
+
+  it('follows sourced files, and counts only the functions that a script calls', () => {
+    const lab = writeLab({
+      'scripts/names.env': 'LAB=t\n',
+      'scripts/lib.sh':
+        '. "$HERE/names.env"\ntool() { docker "$@"; }\non() { tool exec "clab-$LAB-$@"; }\nassign() {\n  on "$1" ip addr add "$2" dev eth1\n}\n',
+      'scripts/hosts.sh': 'source "$(dirname "$0")/lib.sh"\nassign a 10.0.0.1/24\n',
+      'scripts/look.sh': 'source scripts/lib.sh\non a ip route\n',
+    });
+    assert.deepEqual(new Set(suggestSetupScript(lab)[0].message.match(/\w+\.sh/gu)), new Set(['hosts.sh']));
+  });
+
+  it('tries an optional script last, numbered scripts in order, and a wrapper before its parts', () => {
+    assert.deepEqual(listSetupChoices(writeLab({ 'variant.sh': `docker ${CONFIGURE}` })), [[], ['variant.sh']]);
+    assert.deepEqual(listSetupChoices(writeLab({ '10.sh': ADDRESS, '9.sh': ADDRESS }))[0], ['9.sh', '10.sh']);
+    const wrapped = writeLab({ 'all.sh': 'clab deploy -t t.clab.yml\n./10.sh\n./9.sh\n' });
+    assert.deepEqual(listSetupChoices(wrapped).slice(0, 2), [['all.sh'], ['10.sh', '9.sh']]);
+  });
 });

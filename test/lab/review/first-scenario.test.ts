@@ -1,0 +1,103 @@
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { load } from 'js-yaml';
+import { chaos } from '../../cli/chaos.ts';
+import { useTempDirectory } from '../../scratch.ts';
+import { writeNetlabDirectory } from '../../unit/lab/netlab/netlab-directory.ts';
+
+describe('the scenario that chaos init writes for a network lab', () => {
+  const { path } = useTempDirectory();
+  const write = (name, text) => writeFileSync(join(path(), name), text);
+
+  function run(expectedCode, ...argv) {
+    const { code, stdout, stderr } = chaos(argv, path(), { timeoutMs: 500_000 });
+    assert.equal(code, expectedCode, stdout + stderr);
+    return stdout + stderr;
+  }
+
+  function writeLab(nodes, links) {
+    const topology = {
+      defaults: { kind: 'linux', image: 'linux' },
+      nodes,
+      links: links.map((link) => ({ endpoints: link.split(' ') })),
+    };
+    write('lab.clab.yml', JSON.stringify({ name: 'site', topology }));
+  }
+
+  it('cuts the link that the traffic takes, and fails when the backup path is gone', () => {
+    const router = (id, backup = 'ip ospf area 0') => {
+      const timers = 'ip ospf network point-to-point\nip ospf hello-interval 2\nip ospf dead-interval 8';
+      write(
+        `r${id}.conf`,
+        `interface eth1
+ip address 10.0.${id}.1/24
+ip ospf area 0
+interface eth2
+ip address 10.2.0.${id}/24
+ip ospf cost 500
+${backup}
+${timers}
+interface eth3
+ip address 10.3.0.${id}/24
+ip ospf cost 5
+ip ospf area 0
+${timers}
+router ospf
+`,
+      );
+      return { image: 'my-frr', binds: [`r${id}.conf:/etc/frr/frr.conf`, 'daemons:/etc/frr/daemons'] };
+    };
+    write('daemons', 'ospfd=yes\n');
+    write(
+      'hosts.sh',
+      `for i in 1 2; do
+docker exec clab-site-h$i ip address add 10.0.$i.2/24 dev eth1
+docker exec clab-site-h$i ip route add 10.0.0.0/8 via 10.0.$i.1
+done
+`,
+    );
+    writeLab({ h1: {}, h2: {}, r1: router(1), r2: router(2), charts: { image: 'acme/charts' } }, [
+      'h1:eth1 r1:eth1',
+      'h2:eth1 r2:eth1',
+      'r1:eth2 r2:eth2',
+      'r1:eth3 r2:eth3',
+    ]);
+    assert.match(run(0, 'init', 'lab.clab.yml'), /my-frr is not installed/u);
+    assert.ok(!readdirSync(path()).includes('reports'));
+    const text = readFileSync(join(path(), 'site.chaos.yml'), 'utf8');
+    const { lab, ready, timeline } = load(text);
+    assert.deepEqual(lab, {
+      file: 'lab.clab.yml',
+      images: { 'my-frr': 'frr' },
+      setup: ['hosts.sh'],
+      without: ['charts'],
+    });
+    assert.deepEqual(ready.that, ['ping.ok', 'ospf.neighbors >= 2']);
+    assert.equal(timeline[0]['black-hole'].link, 'r1:eth3~r2:eth3');
+    assert.match(run(0, 'run', 'site.chaos.yml'), /Traffic was down for [678]\b/u);
+
+    router(2, '');
+    write('site.chaos.yml', text.replace('>= 2', '>= 1'));
+    assert.match(run(1, 'run', 'site.chaos.yml'), /traffic fails over/u);
+  });
+
+  it('runs for a netlab directory with a lossy link', () => {
+    const host = (id) => ({
+      device: 'linux',
+      files: [
+        ['initial', '', 'ns', `ip address add 10.0.0.${id}/24 dev eth1\ntc qdisc add dev eth1 root netem loss 3%\n`],
+      ],
+    });
+    writeNetlabDirectory(path(), { a: host(1), b: host(2) }, [['a:eth1', 'b:eth1']]);
+    const output = run(0, 'init', '.');
+    assert.match(output, /did not fail over/u);
+    run(0, 'run', /next: chaos run (\S+)/u.exec(output)[1]);
+  });
+
+  it('is not written for a lab without addresses', () => {
+    writeLab({ a: {}, b: {} }, ['a:eth1 b:eth1']);
+    assert.match(run(2, 'init', 'lab.clab.yml'), /no ping works[^]*--setup/u);
+    assert.deepEqual(readdirSync(path()), ['lab.clab.yml']);
+  });
+});
