@@ -257,6 +257,8 @@ async function setUp(run: EngineRun, assertions: AssertionCollector | undefined)
     userEnvironment: JSON.parse(process.env['CHAOS_USER_ENVIRONMENT'] ?? '{}') as Environment,
     onProgress: (text) => runner.send({ type: 'progress', text }),
     isHostRoot: process.env['CHAOS_ROOT_OF'] === 'machine',
+    ownsKernel: setup.kernel === 'embedded',
+    hasWarpClock: setup.clock === 'warp',
     clockGuard: setup.kernel === 'embedded' ? undefined : createClockGuard(run),
     onNodeBoot: (node) => {
       getClockSkews(node.name).followBoot(node);

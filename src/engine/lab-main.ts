@@ -60,6 +60,7 @@ async function main(): Promise<void> {
     lab = await startLabWithDriver(resources, topology, file.driver, {
       ...locateImageLayers(file.images, process.env['CHAOS_LAYERS']),
       isHostRoot: process.env['CHAOS_ROOT_OF'] === 'machine',
+      ownsKernel: file.kernel === 'embedded',
       clockGuard: file.kernel === 'embedded' ? undefined : new ClockGuard(reportEvent, () => false),
       signal: abort.signal,
       onExecOutput: (node, text) => runner.send({ type: 'progress', text: `${node}: ${text.trimEnd()}` }),

@@ -49,6 +49,9 @@ export interface LabContext {
   readonly images?: AvailableImages;
   /** Whether root in a node is the host's real root. That is the case on the host kernel without a user namespace. */
   readonly isHostRoot?: boolean;
+  /** Whether the lab has the embedded kernel to itself, so that chaos may change global settings and cgroups. */
+  readonly ownsKernel?: boolean;
+  readonly hasWarpClock?: boolean;
   /** Absent in the embedded kernel, where each node has its own clock. */
   readonly clockGuard?: LabClockGuard | undefined;
   /** Returns how long a node waits before it starts, in addition to its `startup-delay`. */

@@ -23,6 +23,12 @@ const BARE_NODE_OPEN_FILES = 1;
 /** The file descriptors for a node's namespaces and root directory. */
 const NODE_OPEN_FILES = 6;
 const DEFAULT_NODE_USAGE: NodeFootprint = { memoryMb: 8, processes: 3 };
+const CONTAINER_USAGE: NodeFootprint = { memoryMb: 32, processes: 3 };
+
+/** The guest has this much room for a container without a memory limit. The host provides only the pages in use. */
+const CONTAINER_ROOM_MB = 512;
+/** Unused guest memory still needs free space for its file, so a larger guest needs `needs.memory`. */
+const MAX_ROOM_MB = 8192;
 
 /**
  * Estimates the memory, processes and open files that a run needs. The result depends only on the plan, so the embedded
@@ -33,10 +39,11 @@ export function estimateLabSize({ topology, needs }: Pick<Plan, 'topology' | 'ne
   const requestedMb = Math.ceil((needs.memoryBytes ?? 0) / MEGABYTE);
   const nodesMb = Math.ceil(sumBy(nodes, (node) => node.memoryMb));
   const memoryMb = ENGINE_USAGE.memoryMb + Math.max(requestedMb, nodesMb);
+  const roomMb = Math.min(ENGINE_USAGE.memoryMb + sumBy(topology.nodes, getContainerRoomMb), MAX_ROOM_MB);
   const nodeOpenFiles = sumBy(nodes, (node) => (node === BARE_NODE_USAGE ? BARE_NODE_OPEN_FILES : NODE_OPEN_FILES));
   return {
     memoryMb,
-    guestMemoryMb: GUEST_MEMORY_STEP_MB * Math.ceil(memoryMb / GUEST_MEMORY_STEP_MB),
+    guestMemoryMb: GUEST_MEMORY_STEP_MB * Math.ceil(Math.max(memoryMb, roomMb) / GUEST_MEMORY_STEP_MB),
     processes: ENGINE_USAGE.processes + sumBy(nodes, (node) => node.processes),
     openFiles: ENGINE_OPEN_FILES + nodeOpenFiles,
   };
@@ -56,7 +63,13 @@ export function maxLabSize(sizes: readonly LabSize[]): LabSize {
   );
 }
 
+function getContainerRoomMb({ process, foreign }: TopologyNode): number {
+  if (process?.memoryLimitBytes !== undefined) return process.memoryLimitBytes / MEGABYTE;
+  return (process ?? foreign) === undefined ? 0 : CONTAINER_ROOM_MB;
+}
+
 function estimateNodeUsage(node: TopologyNode): NodeFootprint {
+  if (node.process !== undefined) return CONTAINER_USAGE;
   const image = getNodeImageDefinition(node);
   if (image?.isolation === 'net' && node.settings?.command === undefined) return BARE_NODE_USAGE;
   return image?.footprint ?? DEFAULT_NODE_USAGE;

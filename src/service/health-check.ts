@@ -7,12 +7,10 @@ export const DEFAULT_START_INTERVAL_S = 5;
 type HealthCheckTiming = Omit<HealthCheck, 'argv'>;
 
 /** Converts Docker's `test` list to a command. It is empty for NONE, and undefined if the list is invalid. */
-export function parseHealthTest(
-  [form, ...words]: readonly string[],
-  shell: readonly string[] = ['/bin/sh', '-c'],
-): readonly string[] | undefined {
+export function parseHealthTest([form, ...words]: readonly string[]): readonly string[] | undefined {
   if (form === 'NONE') return [];
-  if (form === 'CMD-SHELL') return [...shell, words.join(' ')];
+  // Docker does not use the image's SHELL here.
+  if (form === 'CMD-SHELL') return ['/bin/sh', '-c', words.join(' ')];
   return form === 'CMD' && words.length > 0 ? words : undefined;
 }
 

@@ -14,9 +14,8 @@ export interface OciConfig {
     readonly WorkingDir?: string;
     readonly Volumes?: Readonly<Record<string, unknown>> | null;
     readonly StopSignal?: string;
-    /** This field and the next are Docker's extensions. */
+    /** This field is Docker's extension. */
     readonly Healthcheck?: DockerHealthCheck | null | undefined;
-    readonly Shell?: readonly string[] | null;
   };
 }
 
@@ -32,8 +31,8 @@ interface DockerHealthCheck {
 
 /** Converts an OCI image configuration to `ImageConfig`. It omits empty values, except for `volumes`. */
 export function toImageConfig({ config = {} }: OciConfig): ImageConfig {
-  const { Entrypoint, Cmd, Env, User, WorkingDir, Volumes, StopSignal, Healthcheck, Shell } = config;
-  const healthcheck = toHealthCheck(Healthcheck ?? {}, isNonEmptyList(Shell) ? Shell : undefined);
+  const { Entrypoint, Cmd, Env, User, WorkingDir, Volumes, StopSignal, Healthcheck } = config;
+  const healthcheck = toHealthCheck(Healthcheck ?? {});
   const env = (Env ?? []).map((line): [string, string] => {
     const separator = line.indexOf('=');
     return separator < 0 ? [line, ''] : [line.slice(0, separator), line.slice(separator + 1)];
@@ -50,11 +49,15 @@ export function toImageConfig({ config = {} }: OciConfig): ImageConfig {
   };
 }
 
-function toHealthCheck(
-  { Test, Interval = 0, Timeout = 0, StartPeriod = 0, StartInterval = 0, Retries = 0 }: DockerHealthCheck,
-  shell: readonly string[] | undefined,
-): Partial<HealthCheck> | undefined {
-  const argv = parseHealthTest(Test ?? [], shell);
+function toHealthCheck({
+  Test,
+  Interval = 0,
+  Timeout = 0,
+  StartPeriod = 0,
+  StartInterval = 0,
+  Retries = 0,
+}: DockerHealthCheck): Partial<HealthCheck> | undefined {
+  const argv = parseHealthTest(Test ?? []);
   if (!isNonEmptyList(argv)) return undefined;
   const timing = { intervalS: Interval / 1e9, timeoutS: Timeout / 1e9, startPeriodS: StartPeriod / 1e9 };
   return { argv, ...omitInheritedTiming({ ...timing, startIntervalS: StartInterval / 1e9, retries: Retries }) };

@@ -52,7 +52,13 @@ export interface ComposeService {
   readonly deploy?: {
     readonly replicas?: number;
     readonly restart_policy?: { readonly condition?: string; readonly max_attempts?: number };
+    readonly resources?: { readonly limits?: { readonly memory?: number } };
   };
+  readonly mem_limit?: number;
+  readonly post_start?: readonly Pick<
+    ComposeService,
+    'command' | 'user' | 'privileged' | 'working_dir' | 'environment'
+  >[];
 
   /** Null keeps the image's value, and an empty list clears it. */
   readonly command: readonly string[] | null;

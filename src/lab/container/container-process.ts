@@ -24,12 +24,25 @@ export interface ContainerProcess {
   /** The numbers of the capabilities in the bounding set. Default: all. */
   readonly capabilities?: readonly number[];
   readonly limits?: readonly ResourceLimit[];
+  /** Programs can read this limit, but it is not enforced. */
+  readonly memoryLimitBytes?: number;
+  /** The commands that run in the container after its first start, in order. */
+  readonly postStart?: readonly ContainerExec[];
   /** The sysctls of the IPC namespace. */
   readonly ipcSysctls?: Readonly<Record<string, string>>;
   readonly stopSignal?: string;
   readonly stopTimeoutS?: number;
   /** How often the restart policy starts the container again. Default: no limit. */
   readonly maxRestarts?: number;
+}
+
+/** An additional command in a running container. A missing field keeps the container's value. */
+export interface ContainerExec {
+  readonly argv: readonly string[];
+  readonly user?: string;
+  readonly workingDirectory?: string;
+  readonly isPrivileged?: true;
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 /** See getrlimit(2). -1 is unlimited. */

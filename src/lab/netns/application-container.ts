@@ -19,6 +19,7 @@ import { COMMAND_SERVICE } from '../node-command.ts';
 import { RestartScheduler } from '../supervise/restart-scheduler.ts';
 import { setAddresses } from '../network/set-addresses.ts';
 import type { HealthCheck } from '../topology.ts';
+import { showCgroup } from './container-cgroup.ts';
 import { ContainerCommand } from './container-command.ts';
 import type { NetnsNode } from './netns-node.ts';
 
@@ -50,6 +51,8 @@ export class ApplicationContainer implements NodeService, NodePower, ContainerSt
   readonly stopTimeoutS: number | undefined;
   readonly check: HealthCheck;
   process: ProcessInfo | undefined;
+  /** The command of the latest boot. */
+  command: ContainerCommand | undefined;
   health: HealthMonitor | undefined;
   /** How the command ended, or undefined if it is running or has never run. */
   exit: (ExitStatus & { readonly outcome: 'stopped' | 'completed' | 'crashed' }) | undefined;
@@ -182,7 +185,7 @@ export class ApplicationContainer implements NodeService, NodePower, ContainerSt
     this.#run = run;
     let command: ContainerCommand;
     try {
-      command = this.#startCommand();
+      command = this.command = this.#startCommand();
     } catch (error) {
       this.#run = undefined;
       this.exit = { code: 127, signal: null, outcome: 'crashed' };
@@ -213,7 +216,10 @@ export class ApplicationContainer implements NodeService, NodePower, ContainerSt
       ...this.#parts,
       logPath,
       extraEnvironment: this.#context.extraEnvironment?.(node.name, this.name) ?? {},
-      prepare: () => this.#parts.prepareFiles(isFirstBoot),
+      prepare: () => {
+        this.#parts.prepareFiles(isFirstBoot);
+        if (this.#context.ownsKernel === true) showCgroup(node, this.#parts.process);
+      },
       onLimitRefused: ({ name }) => {
         if (isFirstBoot) this.#notify('ulimits', `${name} keeps its default, because this kernel refuses the value`);
       },

@@ -1,4 +1,4 @@
-import { closeSync, constants, openSync, readSync, writeFileSync } from 'node:fs';
+import { closeSync, constants, fchownSync, openSync, readSync, writeFileSync } from 'node:fs';
 import { unique } from '../../collections/lists.ts';
 import { omitUndefined } from '../../collections/omit-undefined.ts';
 import type { ImageConfig } from '../../image/manifest.ts';
@@ -11,7 +11,12 @@ import { resolveProcessOwner, type CommandResult, type NodeUser } from '../../li
 import { openTerminal, useAsConsole } from '../../linux/process/terminal.ts';
 import { VforkProcess } from '../../linux/process/vfork.ts';
 import { libc } from '../../linux/syscall/libc.ts';
-import { resolveContainerCommand, type ContainerProcess, type ResourceLimit } from '../container/container-process.ts';
+import {
+  resolveContainerCommand,
+  type ContainerExec,
+  type ContainerProcess,
+  type ResourceLimit,
+} from '../container/container-process.ts';
 import { diagnoseStartFailure } from '../diagnose-start-failure.ts';
 import { createFaketimeSharedMemory } from '../faketime-memory.ts';
 import type { TopologyNode } from '../topology.ts';
@@ -25,6 +30,12 @@ const MAX_TEST_OUTPUT_BYTES = 4096;
 const [AT_EMPTY_PATH, MFD_CLOEXEC, MNT_DETACH] = [0x1000, 1, 2];
 const [PR_SET_DUMPABLE, PR_SET_NAME, SIGTERM, SIGCHLD] = [4, 15, 15, 17];
 const [READY_FD, GATE_FD, LAUNCHER_FD] = [3, 4, 5];
+
+/** Containers inherit these limits from Docker's systemd unit. If the host kernel refuses one, the user's limit stays. */
+const DEFAULT_LIMITS: readonly ResourceLimit[] = [
+  { name: 'nproc', resource: 6, soft: -1, hard: -1 },
+  { name: 'nofile', resource: 7, soft: 2 ** 20, hard: 2 ** 20 },
+];
 
 /**
  * The first program of PID 1. Like a node's init (init-program.ts), it finishes the mounts. It then waits until the
@@ -72,13 +83,20 @@ export interface CommandOptions {
   onLimitRefused(limit: ResourceLimit): void;
 }
 
+interface ProcessSettings {
+  readonly user: NodeUser;
+  readonly cwd: string;
+  readonly env: Environment;
+  /** The calls that turn a process of the engine into one of the container. */
+  readonly calls: readonly LauncherCall[];
+}
+
 /** The command of an application container in one boot of its node, with the user and the rights that Docker gives it. */
 export class ContainerCommand {
   readonly main: VforkProcess;
   readonly #node: NetnsNode;
-  readonly #env: Environment;
-  /** The calls that turn a process of the engine into one of the container. */
-  readonly #calls: readonly LauncherCall[];
+  readonly #options: CommandOptions;
+  readonly #settings: ProcessSettings;
 
   /**
    * Boots the node and starts the command. All processes of the node end when it exits.
@@ -87,6 +105,7 @@ export class ContainerCommand {
   constructor(node: NetnsNode, options: CommandOptions) {
     const { process, image, logPath } = options;
     this.#node = node;
+    this.#options = options;
     const output = openOutputPipe(logPath);
     const [gate, input] = [createPipe(), process.keepsStdinOpen && createPipe()];
     const stdio = [input?.read ?? openSync('/dev/null', 'r'), output.fd, output.fd] as const;
@@ -97,35 +116,29 @@ export class ContainerCommand {
         (readyFd) => new VforkProcess(toPath(bootFd), ['init'], {}, [...stdio, readyFd, gate.read, launcherFd]),
       );
       options.prepare();
-      const user = resolveUser(init.pid, node.topology.settings?.user ?? image.user ?? '', process.groups ?? []);
-      const env = getContainerEnvironment(node.topology, image);
-      const cwd = process.workingDirectory ?? image.workingDirectory ?? '/';
       const argv = resolveContainerCommand(process, image);
-      this.#env = { ...env, HOME: env['HOME'] || user.home };
-      checkProgram(init.pid, argv, cwd, this.#env);
+      this.#settings = this.#resolveSettings({ argv });
+      const { user, cwd, env, calls } = this.#settings;
+      checkProgram(init.pid, argv, cwd, env);
+      // As in runc, the user owns the pipes and can open them again in any mode.
+      for (const fd of [output.fd, ...keptFds]) fchownSync(fd, user.uid, -1);
       applyKernelSettings(node, init.pid, options);
       createFaketimeSharedMemory(init.pid, options.extraEnvironment);
-      const bounding = process.capabilities?.reduce((mask, bit) => mask | (1n << BigInt(bit)), 0n) ?? -1n;
-      this.#calls = [
-        ...CLOSE_CALLS,
-        ...(process.limits ?? []).map(({ resource, soft, hard }): LauncherCall => {
-          return { name: 'prlimit64', args: [0, resource, [soft, hard]], onFailure: 'next' };
-        }),
-        { name: 'chdir', args: [cwd] },
-        ...listPrivilegeCalls(bounding, user),
-      ];
       const terminal = process.hasTerminal && node.runInNamespaces(() => openTerminal(user));
       const flush = terminal === undefined ? output.flush : logTerminal(terminal, logPath);
       if (terminal !== undefined) {
         keptFds.push(terminal.slaveFd);
         node.runInNamespaces(() => useAsConsole(terminal.path));
       }
-      const launcher = this.#buildLauncher(argv, options.extraEnvironment, listTerminalCalls(terminal?.path, 0));
+      const launcher = buildSessionLauncher(argv, { ...env, ...options.extraEnvironment }, [
+        ...listTerminalCalls(terminal?.path, 0),
+        ...calls,
+      ]);
       const { domainname = '' } = process;
       if (domainname !== '') node.runInNamespaces(() => libc.setdomainname(domainname, Buffer.byteLength(domainname)));
       if (process.hasInit === true) {
-        const calls = [...listTerminalCalls(terminal?.path, constants.O_NOCTTY), ...this.#calls, ...INIT_CALLS];
-        writeFileSync(launcherFd, buildLauncher(calls, []));
+        const initCalls = [...listTerminalCalls(terminal?.path, constants.O_NOCTTY), ...calls, ...INIT_CALLS];
+        writeFileSync(launcherFd, buildLauncher(initCalls, []));
         this.main = this.#spawn(launcher, stdio);
       } else {
         writeFileSync(launcherFd, launcher);
@@ -143,11 +156,21 @@ export class ContainerCommand {
   }
 
   /** Runs a health check's test like the command. The result has both output streams in `stdout`. */
-  async runTest(argv: readonly string[], timeoutMs: number): Promise<CommandResult> {
+  runTest(argv: readonly string[], timeoutMs: number): Promise<CommandResult> {
+    return this.#run(argv, this.#settings, timeoutMs);
+  }
+
+  /** Like `runTest`, but with other settings. Rejects if the container has stopped or the user does not exist. */
+  async exec(command: ContainerExec, timeoutMs: number): Promise<CommandResult> {
+    if (this.main.exitStatus !== null) throw new Error('the container has exited');
+    return this.#run(command.argv, this.#resolveSettings(command), timeoutMs);
+  }
+
+  async #run(argv: readonly string[], { env, calls }: ProcessSettings, timeoutMs: number): Promise<CommandResult> {
     const [inputFd, outputFd] = [openSync('/dev/null', 'r'), libc.memfd_create('output', MFD_CLOEXEC)];
     let timer: NodeJS.Timeout | undefined;
     try {
-      const child = this.#spawn(this.#buildLauncher(argv, {}, []), [inputFd, outputFd, outputFd]);
+      const child = this.#spawn(buildSessionLauncher(argv, env, calls), [inputFd, outputFd, outputFd]);
       timer = setTimeout(() => killTree(child.pid), timeoutMs);
       await new Promise((resolve) => child.onExit(resolve));
       const output = Buffer.alloc(MAX_TEST_OUTPUT_BYTES);
@@ -159,10 +182,27 @@ export class ContainerCommand {
     }
   }
 
-  #buildLauncher(argv: readonly string[], extraEnvironment: Environment, calls: readonly LauncherCall[]): Buffer {
-    const env = Object.entries({ ...this.#env, ...extraEnvironment }).map(([name, value]) => `${name}=${value}`);
-    const paths = listProgramPaths(argv[0] ?? '', this.#env['PATH'] ?? '');
-    return buildLauncher([{ name: 'setsid', args: [] }, ...calls, ...this.#calls], paths, { argv, env });
+  #resolveSettings(command: ContainerExec): ProcessSettings {
+    const { process, image } = this.#options;
+    const { topology, initPid } = this.#node;
+    const user = resolveUser(
+      initPid!,
+      command.user ?? topology.settings?.user ?? image.user ?? '',
+      process.groups ?? [],
+    );
+    const env = { ...getContainerEnvironment(topology, image), ...command.env };
+    const cwd = command.workingDirectory ?? process.workingDirectory ?? image.workingDirectory ?? '/';
+    const capabilities = command.isPrivileged ? undefined : process.capabilities;
+    const bounding = capabilities?.reduce((mask, bit) => mask | (1n << BigInt(bit)), 0n) ?? -1n;
+    const calls: readonly LauncherCall[] = [
+      ...CLOSE_CALLS,
+      ...[...DEFAULT_LIMITS, ...(process.limits ?? [])].map(({ resource, soft, hard }): LauncherCall => {
+        return { name: 'prlimit64', args: [0, resource, [soft, hard]], onFailure: 'next' };
+      }),
+      { name: 'chdir', args: [cwd] },
+      ...listPrivilegeCalls(bounding, user),
+    ];
+    return { user, cwd, env: { ...env, HOME: env['HOME'] || user.home }, calls };
   }
 
   #spawn(launcher: Buffer, stdio: readonly [number, number, number]): VforkProcess {
@@ -173,6 +213,12 @@ export class ContainerCommand {
       closeSync(fd);
     }
   }
+}
+
+function buildSessionLauncher(argv: readonly string[], variables: Environment, calls: readonly LauncherCall[]): Buffer {
+  const env = Object.entries(variables).map(([name, value]) => `${name}=${value}`);
+  const paths = listProgramPaths(argv[0] ?? '', variables['PATH'] ?? '');
+  return buildLauncher([{ name: 'setsid', args: [] }, ...calls], paths, { argv, env });
 }
 
 function createProgram(content: Buffer): number {

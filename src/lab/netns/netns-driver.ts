@@ -13,12 +13,14 @@ import { groupLinksByNode, listNodeInterfaces } from '../topology.ts';
 import type { Topology, TopologyLink, TopologyNode, ThirdPartyImageSettings } from '../topology.ts';
 import { toWireSpecs } from '../network/wire-specs.ts';
 import { startResolvers } from './container-resolver.ts';
+import { disableParallelIndexBuilds } from './postgres-template.ts';
 import { forwardPublishedPorts } from './published-ports.ts';
 import { ApplicationContainer } from './application-container.ts';
 import { getContainerEnvironment } from './container-command.ts';
 import { startContainers } from './start-containers.ts';
 import type { ContainerStorage } from './container-storage.ts';
 import { createContainerStorage, type ContainerImage } from './create-storage.ts';
+import { raiseMachineLimits } from './machine-limits.ts';
 import { NetnsNode, type NodeRootFiles } from './netns-node.ts';
 import { NetnsNodePower } from './node-power.ts';
 import { toBoundFileReader, readBoundNodeFiles, toNodeFiles, writeNodeFiles } from '../node-files.ts';
@@ -47,6 +49,7 @@ interface CreatedNode {
 
 async function startLab(topology: Topology, context: LabContext): Promise<StartedLab> {
   prepareStagingDirectory();
+  if (context.ownsKernel === true) raiseMachineLimits();
   context.signal.throwIfAborted();
   const buildEnvironment = createEnvironmentBuilder(topology);
   const nodeLinks = groupLinksByNode(topology.links);
@@ -87,6 +90,10 @@ function createContainer(created: CreatedNode, context: LabContext): Application
   const { process } = node.topology;
   if (process === undefined || node.power === null) return undefined;
   const image = getNodeImage(node.topology, context).config;
+  if (context.hasWarpClock === true && node.storage !== undefined && disableParallelIndexBuilds(node.storage, image)) {
+    const message = 'the default is 0 here, because a parallel index build would stop the warp clock';
+    context.onEvent({ type: 'notice', node: node.name, key: 'max_parallel_maintenance_workers', message });
+  }
   const parts = { process, image, power: node.power, prepareFiles: prepareFiles.bind(undefined, created) };
   const container = new ApplicationContainer(node, parts, context);
   [node.power, node.status, node.services] = [container, container, [container]];

@@ -1,7 +1,10 @@
+import { appendFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ChaosError } from '../../errors/chaos-error.ts';
+import { ChaosError, errorMessage } from '../../errors/chaos-error.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import type { LabContext } from '../lab.ts';
+import { formatCommandFailure } from '../shell/command-failures.ts';
 import { readLogTail } from '../supervise/log-tail.ts';
 import type { WaitFor } from '../topology.ts';
 import type { ApplicationContainer } from './application-container.ts';
@@ -9,6 +12,7 @@ import type { ApplicationContainer } from './application-container.ts';
 const POLL_MS = 100;
 /** It is below the margin of the run's time limits, so that the error can name the container. */
 const START_TIMEOUT_MINUTES = 8;
+const HOOK_TIMEOUT_MINUTES = 5;
 /** The back-off of this many restarts adds up to more than 100 s. */
 const MAX_RESTARTS = 10;
 /** Docker regards a restart as successful after this time. */
@@ -53,6 +57,7 @@ export async function startContainers(all: readonly ApplicationContainer[], cont
       waiting.delete(container);
       sleep(context.getStartOffsetMs?.(container.node.name) ?? 0, undefined, { signal })
         .then(() => container.start())
+        .then(() => runPostStart(container))
         .then(
           () => started.add(container),
           (error: unknown) => failures.push(error),
@@ -68,6 +73,26 @@ export async function startContainers(all: readonly ApplicationContainer[], cont
     await sleep(POLL_MS, undefined, { signal });
   }
   throw failures[0];
+}
+
+/** Compose runs the hooks, so Docker does not repeat them when it restarts a container. */
+async function runPostStart(container: ApplicationContainer): Promise<void> {
+  const { node, logPath } = container;
+  for (const [index, hook] of (node.topology.process?.postStart ?? []).entries()) {
+    // The command may contain a password.
+    const name = `node '${node.name}' cannot start: post_start command ${index + 1}`;
+    const result = await container.command!.exec(hook, HOOK_TIMEOUT_MINUTES * 60_000).catch((error: unknown) => {
+      throw createStartError(container, `${name}: ${errorMessage(error)}`);
+    });
+    appendFileSync(join(dirname(logPath), 'post-start.log'), result.stdout);
+    if (result.signal === 'SIGKILL') {
+      throw createStartError(
+        container,
+        `${name} took more than ${HOOK_TIMEOUT_MINUTES} minutes, or the container exited`,
+      );
+    }
+    if (result.code !== 0) throw createStartError(container, formatCommandFailure({ ...result, argv: [name] }));
+  }
 }
 
 function getProgress(container: ApplicationContainer, goal: WaitFor['until'] | 'up'): Progress {

@@ -24,7 +24,7 @@ describe('toImageConfig', () => {
       workingDirectory: '/srv',
       volumes: ['/data'],
       stopSignal: 'SIGINT',
-      healthcheck: { argv: ['/bin/bash', '-c', 'ready'], intervalS: 0.5, retries: 2 },
+      healthcheck: { argv: ['/bin/sh', '-c', 'ready'], intervalS: 0.5, retries: 2 },
     });
     assert.deepEqual(toImageConfig({ config: toOciConfig(toImageConfig({ config })) }), toImageConfig({ config }));
   });

@@ -26,6 +26,17 @@ describe('estimateLabSize', () => {
     assert.equal(guestMemoryMb({ frr: 300 }, { netem: false, memoryBytes: 1e9 }), 6144);
   });
 
+  it('has room for the memory limits of containers, but does not require that much free memory', () => {
+    const size = (length, process) =>
+      estimateLabSize({ needs: {}, topology: { nodes: Array(length).fill({ process }) } });
+    assert.deepEqual(
+      [3, 6, 100].map((count) => size(count, {}).guestMemoryMb),
+      [2048, 4096, 8192],
+    );
+    const { guestMemoryMb, memoryMb } = size(3, { memoryLimitBytes: 2 ** 30 });
+    assert.deepEqual([guestMemoryMb, memoryMb], [4096, 296]);
+  });
+
   it('never decreases when a node is added', () => {
     const counts = fc.record({ linux: fc.nat(400), frr: fc.nat(400), mariadb: fc.nat(20) });
     const grows = fc.property(counts, fc.constantFrom('linux', 'frr', 'mariadb'), (nodeCounts, image) => {

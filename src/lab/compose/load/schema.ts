@@ -52,12 +52,19 @@ const build = fields(
   platforms privileged provenance pull sbom shm_size ssh ulimits`,
 );
 
+/** -1 is unlimited. */
+const memoryLimit: is.Rule = (value, scope, key) =>
+  (value.data === -1n || value.data === '-1' ? integer : is.size)(value, scope, key);
+
+const hook = fields({ command, user: string, privileged: boolean, working_dir: string, environment: variables });
+
 const deploy = fields(
   {
     replicas: kept(count),
     restart_policy: fields({ condition: string, max_attempts: kept(count), delay: duration, window: duration }),
+    resources: fields({ limits: fields({ memory: memoryLimit }, 'cpus pids') }, 'reservations'),
   },
-  'endpoint_mode labels mode placement resources rollback_config update_config',
+  'endpoint_mode labels mode placement rollback_config update_config',
 );
 
 const healthcheck = fields({
@@ -187,6 +194,8 @@ const service = fields(
     cap_drop: strings,
     sysctls: labels,
     ulimits: is.map((value, scope, key) => (value.data instanceof Map ? limits : integer)(value, scope, key)),
+    mem_limit: memoryLimit,
+    post_start: list(is.requiring(['command'], hook)),
     restart: string,
     stop_signal: string,
     stop_grace_period: kept(duration),
@@ -213,8 +222,8 @@ const service = fields(
   },
   `annotations blkio_config cgroup cgroup_parent cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period cpu_rt_runtime
   cpu_shares cpus cpuset credential_spec develop device_cgroup_rules devices expose external_links gpus ipc isolation
-  logging mem_limit mem_reservation mem_swappiness memswap_limit models oom_kill_disable oom_score_adj pid pids_limit
-  post_start pre_start pre_stop provider pull_refresh_after runtime security_opt storage_opt use_api_socket userns_mode
+  logging mem_reservation mem_swappiness memswap_limit models oom_kill_disable oom_score_adj pid pids_limit
+  pre_start pre_stop provider pull_refresh_after runtime security_opt storage_opt use_api_socket userns_mode
   uts`,
 );
 

@@ -27,7 +27,6 @@ function createTable(rows: readonly KeyRow[]): KeyTable {
 }
 
 const CPU_LIMIT = ignored('services have no CPU limit; use the fault cpu-pressure');
-const MEMORY_LIMIT = ignored('services have no memory limit; use the fault memory-pressure');
 const PROCESS_LIMIT = ignored('services have no limit on processes');
 const DEVICES = refused('a lab cannot use the devices of the machine');
 const OWN_NAMESPACE = 'each service has its own namespaces';
@@ -48,7 +47,7 @@ const DEPLOY = map(
   [
     'resources',
     map(
-      ['limits', map(['cpus', CPU_LIMIT], ['memory', MEMORY_LIMIT], ['pids', PROCESS_LIMIT])],
+      ['limits', map(['cpus', CPU_LIMIT], ['memory', APPLIED], ['pids', PROCESS_LIMIT])],
       ['reservations', map(['cpus memory generic_resources', UNUSED], ['devices', DEVICES])],
     ),
   ],
@@ -105,14 +104,16 @@ const SERVICE = entries(
   ['annotations attach cgroup_parent develop isolation logging pull_refresh_after', UNUSED],
   ['mem_reservation mem_swappiness oom_kill_disable oom_score_adj', UNUSED],
   ['cpus cpuset cpu_count cpu_percent cpu_shares cpu_quota cpu_period cpu_rt_period cpu_rt_runtime', CPU_LIMIT],
-  ['mem_limit memswap_limit', MEMORY_LIMIT],
+  ['mem_limit', APPLIED],
+  ['memswap_limit', ignored('services have no swap limit')],
   ['pids_limit', PROCESS_LIMIT],
   ['blkio_config storage_opt', ignored('disks have no such limits; use the faults disk-slow and disk-full')],
   ['security_opt userns_mode device_cgroup_rules', ignored('services run without these restrictions')],
-  ['cgroup', ignored('services cannot use cgroups')],
+  ['cgroup', ignored('services have no cgroup namespace')],
   ['external_links', ignored('containers outside the file are not part of the lab, so their names do not resolve')],
   ['pre_stop', ignored('faults stop a service without running these commands')],
-  ['pre_start post_start', refused("chaos does not run hooks; move the commands to a service or to 'command'")],
+  ['post_start', entries(['command user privileged working_dir environment', APPLIED])],
+  ['pre_start', refused("move the commands to a service or to 'command'")],
   ['umask', refused("set the umask in 'command' or in the image")],
   ['pid uts', refused(OWN_NAMESPACE)],
   ['ipc', refused(OWN_NAMESPACE, 'private', 'shareable')],

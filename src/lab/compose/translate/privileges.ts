@@ -54,6 +54,17 @@ export function translateLimits({ service, path }: ServiceReplica, translation: 
   });
 }
 
+/** `deploy` overrides `mem_limit`. */
+export function translateMemoryLimit({ service, path }: ServiceReplica, translation: Translation): number | undefined {
+  const deployed = service.deploy?.resources?.limits?.memory;
+  const bytes = deployed ?? service.mem_limit ?? 0;
+  if (bytes <= 0) return undefined;
+  const keys = deployed === undefined ? ['mem_limit'] : ['deploy', 'resources', 'limits', 'memory'];
+  const message = 'not enforced, but programs can read the limit in the embedded kernel; use the fault memory-pressure';
+  translation.notify([...path, ...keys], keys.join('.'), message);
+  return Math.min(bytes, Number.MAX_SAFE_INTEGER);
+}
+
 /** Splits the sysctls by namespace. Docker rejects all others too, because they would change the host. */
 export function translateSysctls(
   { service, path }: ServiceReplica,

@@ -2,9 +2,11 @@ import { groupBy } from '../../../collections/group-by.ts';
 import { hashText } from '../../../collections/hash-text.ts';
 import { getOwn } from '../../../collections/maps.ts';
 import { omitUndefined } from '../../../collections/omit-undefined.ts';
+import type { YamlPath } from '../../../scenario/yaml/yaml.ts';
 import { omitInheritedTiming, parseHealthTest } from '../../../service/health-check.ts';
+import type { ContainerExec } from '../../container/container-process.ts';
 import type { HealthCheck, RestartPolicy, WaitFor } from '../../topology.ts';
-import { translateCapabilities, translateLimits, translateSysctls } from './privileges.ts';
+import { translateCapabilities, translateLimits, translateMemoryLimit, translateSysctls } from './privileges.ts';
 import type { NodeFields, ServiceReplica, Translation } from './translation.ts';
 
 const CONDITIONS: Readonly<Record<string, WaitFor['until']>> = {
@@ -47,11 +49,8 @@ function translateProcess(
     const expected = 'a name such as SIGINT, or a number';
     translation.refuse([...path, 'stop_signal'], { message: `unknown signal '${stopSignal}'`, expected });
   }
-  if (service.working_dir && !service.working_dir.startsWith('/')) {
-    translation.refuse([...path, 'working_dir'], { message: 'the working directory must be an absolute path' });
-  }
   return {
-    env: Object.fromEntries(variables.filter((entry): entry is [string, string] => entry[1] !== null)),
+    env: omitUnset(service.environment),
     sysctls: sysctls.net,
     settings: omitUndefined({
       hostname: service.hostname || deriveContainerId(replica.containerName),
@@ -68,19 +67,52 @@ function translateProcess(
       hasPorts: [service.ports ?? [], service.expose ?? []].flat().length > 0 || undefined,
       unsetVariables: variables.flatMap(([name, value]) => (value === null ? [name] : [])),
       groups: service.group_add?.map(String),
-      workingDirectory: service.working_dir || undefined,
+      workingDirectory: translateDirectory(service.working_dir, path, translation),
       domainname: service.domainname || undefined,
       hasInit: service.init || undefined,
       hasTerminal: service.tty || undefined,
       keepsStdinOpen: service.stdin_open || undefined,
       capabilities: translateCapabilities(replica, translation),
       limits: translateLimits(replica, translation),
+      memoryLimitBytes: translateMemoryLimit(replica, translation),
+      postStart: translatePostStart(replica, translation),
       ipcSysctls: sysctls.ipc,
       stopSignal,
       stopTimeoutS: service.stop_grace_period,
       maxRestarts,
     }),
   };
+}
+
+function omitUnset(variables: Readonly<Record<string, string | null>> = {}): Readonly<Record<string, string>> {
+  return Object.fromEntries(Object.entries(variables).filter((entry): entry is [string, string] => entry[1] !== null));
+}
+
+function translateDirectory(
+  directory: string | undefined,
+  path: YamlPath,
+  translation: Translation,
+): string | undefined {
+  if (directory && !directory.startsWith('/')) {
+    translation.refuse([...path, 'working_dir'], { message: 'the working directory must be an absolute path' });
+  }
+  return directory || undefined;
+}
+
+function translatePostStart(
+  { service, path }: ServiceReplica,
+  translation: Translation,
+): readonly ContainerExec[] | undefined {
+  return service.post_start?.map((hook, index) => {
+    const [argv, at] = [hook.command ?? [], [...path, 'post_start', index]];
+    if (argv.length === 0) translation.refuse([...at, 'command'], { message: 'the command is empty' });
+    const overrides = omitUndefined({
+      user: hook.user || undefined,
+      workingDirectory: translateDirectory(hook.working_dir, at, translation),
+      isPrivileged: hook.privileged || undefined,
+    });
+    return { argv, env: omitUnset(hook.environment), ...overrides };
+  });
 }
 
 /** Docker's default host name is the first 12 hex digits of the random container ID. */

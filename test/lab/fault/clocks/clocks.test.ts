@@ -100,7 +100,7 @@ describe('what each node has for itself', function () {
   it('has its own boot ID, uptime and memory settings for each boot', () => {
     const [a, b, afterBoot] = ['settings-a', 'settings-b', 'settings-after-boot'].map(readSettings);
     assert.equal(new Set([a.bootId, b.bootId, afterBoot.bootId]).size, 3);
-    assert.deepEqual([a.mapCount, b.mapCount, afterBoot.mapCount], ['123456', '65530', '65530']);
+    assert.deepEqual([a.mapCount, b.mapCount, afterBoot.mapCount], ['123456', '1048576', '1048576']);
     // Uptime starts at 2 s, and the node has had power for 3 s.
     assert.ok(Math.abs(afterBoot.uptime - 5) <= 1, String(afterBoot.uptime));
   });

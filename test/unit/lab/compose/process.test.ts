@@ -43,6 +43,18 @@ describe('the processes of a Compose file', () => {
     assert.notEqual(nodes['job-1'].settings.hostname, nodes['job-2'].settings.hostname);
   });
 
+  it('reads a memory limit of 0 or -1 as unlimited', () => {
+    const { a, b, c } = read(
+      'a: { image: x, mem_limit: 0 }',
+      'b: { image: x, mem_limit: -1 }',
+      'c: { image: x, mem_limit: 1.5g }',
+    );
+    assert.deepEqual(
+      [a, b, c].map(({ process }) => process.memoryLimitBytes),
+      [undefined, undefined, 1610612736],
+    );
+  });
+
   it('prefers deploy.restart_policy to restart', () => {
     const { a } = read(
       'a: { image: x, restart: always, deploy: { restart_policy: { condition: on-failure, max_attempts: 4 } } }',
@@ -58,6 +70,10 @@ describe('the processes of a Compose file', () => {
     ['stop_signal: SIGHALT', /unknown signal/],
     ['restart: sometimes', /invalid restart policy/],
     ['restart: always', /restarts it forever/],
+    ['mem_limit: much', /mem_limit cannot be 'much'/],
+    ['post_start: [{ user: root }]', /needs the key 'command'/],
+    ['post_start: [{ command: [] }]', /command is empty/],
+    ['post_start: [{ command: id, working_dir: app }]', /absolute path/],
     ['working_dir: app', /absolute path/],
   ] as const) {
     it(`rejects { ${keys} } with its position`, () => {

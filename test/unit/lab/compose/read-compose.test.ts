@@ -44,11 +44,11 @@ describe('a Docker Compose file as a lab', () => {
   });
 
   it('gives one notice for all keys without an effect, and one for each limit', () => {
-    const lab = read(`  a: { image: app, attach: false, mem_limit: 1g }
-  b: { image: app, attach: false, logging: { driver: none }, deploy: { resources: { limits: { memory: 1g } } } }`);
+    const lab = read(`  a: { image: app, attach: false, cpus: 1 }
+  b: { image: app, attach: false, logging: { driver: none }, deploy: { resources: { limits: { cpus: 1 } } } }`);
     assert.deepEqual(listNotices(lab).sort(), [
       '3: attach, logging: ignored, without an effect on the test',
-      '3: mem_limit, deploy.resources.limits.memory: ignored: services have no memory limit; use the fault memory-pressure',
+      '3: cpus, deploy.resources.limits.cpus: ignored: services have no CPU limit; use the fault cpu-pressure',
     ]);
   });
 
