@@ -55,9 +55,10 @@ async function startDocker() {
     mountDataRoot('/mnt/images', '/var/lib/docker');
   } else runOrThrow('mount', '-t', 'tmpfs', '-o', 'mode=711', 'docker', '/var/lib');
   const log = openSync('/var/log/dockerd.log', 'a');
-  // Containers inherit the limits that Docker's systemd unit sets.
-  const argv = ['--nofile=1048576', '--nproc=unlimited', 'dockerd', '--host', `unix://${SOCKET}`];
-  spawn('prlimit', argv, { stdio: ['ignore', log, log], detached: true }).unref();
+  const argv = ['--host', `unix://${SOCKET}`];
+  // Compose services inherit this limit from Docker's systemd unit.
+  if (docker === 'empty') runOrThrow('prlimit', `--pid=${process.pid}`, '--nofile=1048576');
+  spawn('dockerd', argv, { stdio: ['ignore', log, log], detached: true }).unref();
   const daemon = new Docker({ socketPath: SOCKET });
   for (;;) {
     const isUp = await daemon.ping().then(
