@@ -1,4 +1,5 @@
 import { toFlowYaml } from '../../hunt/scenario-template.ts';
+import { toLabId } from '../../lab/lab-id.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { formatShellCommand } from '../../report/format-values.ts';
 import { isMap } from '../../scenario/is-map.ts';
@@ -6,11 +7,7 @@ import { SCHEMA_COMMENT } from './template.ts';
 
 /** Returns the name of a lab's scenario and of its file. A lab's name allows more characters. */
 export function nameScenario(topology: Topology): { readonly name: string; readonly path: string } {
-  const name =
-    topology.name
-      .replaceAll(/[^\w.-]+/gu, '-')
-      .replace(/^[_.-]+/u, '')
-      .slice(0, 100) || 'lab';
+  const name = toLabId(topology.name).slice(0, 100);
   return { name, path: `${name}.chaos.yml` };
 }
 
