@@ -53,7 +53,8 @@ export async function containerlabDeploy(
 }
 
 export async function containerlabDestroy(cli: ContainerlabCli, file: string): Promise<void> {
-  await runContainerlab(cli, ['destroy', '--topo', file, '--cleanup']);
+  // The lab has no management network. containerlab would still remove the network `clab`, which other labs use.
+  await runContainerlab(cli, ['destroy', '--topo', file, '--cleanup', '--keep-mgmt-net']);
 }
 
 async function runContainerlab(

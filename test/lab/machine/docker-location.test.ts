@@ -20,7 +20,9 @@ describe('the choice of Docker daemon @extended', function () {
     return JSON.parse(await machine().read(`${directory}/report.json`)) as ReportFields;
   }
 
-  it('does not change the result, and leaves nothing behind', async () => {
+  it('does not change the result, and leaves the machine as it was', async () => {
+    // This is the management network of another lab, which has no running container.
+    const network = await machine().run('docker', 'network', 'create', '--label', 'containerlab', 'clab');
     const before = await machine().readState();
     const variants = {
       netns: ['--kernel', 'host'],
@@ -46,6 +48,8 @@ describe('the choice of Docker daemon @extended', function () {
     }
     assert.deepEqual(outcomes['own'], outcomes['netns']);
     assert.deepEqual(outcomes['host'], outcomes['netns']);
+    const id = network.stdout.trim();
+    assert.match((await machine().run('docker', 'network', 'rm', id)).stdout, /^[\da-f]{64}$/mu);
   });
 
   it("allows two concurrent runs in the machine's daemon", async () => {
