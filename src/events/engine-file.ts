@@ -19,7 +19,7 @@ const BLOCK_BYTES = 64 * 1024;
 export function serializeEngineFile(run: RunFile): string {
   const { kernel, clock, driver, noFaults, pauseAt, images, holdAtNs } = run;
   const { answers: _answers, compare: _compare, stepChecksums: _stepChecksums, accept: _accept, ...plan } = run.plan;
-  const { drawing: _drawing, ...lab } = plan.topology;
+  const { drawing: _drawing, secrets: _secrets, ...lab } = plan.topology;
   const nodes = lab.nodes.map(({ imageSource: _imageSource, ...node }) => node);
   const topology = { ...lab, nodes, file: '' };
   const checks = plan.checks.map(({ formerly: _formerly, ...check }) => check);

@@ -47,6 +47,8 @@ export interface ReportSource {
   readonly ledgers: readonly LedgerStats[];
   /** Reads the daemon log lines when the HTML report is rendered. Absent if no logs are available. */
   readonly daemonLines?: (report: Report) => readonly PageLine[];
+  /** The contents of the secret files that the lab mounts. */
+  readonly fileSecrets?: readonly string[];
   /** Set if the run is in progress and has no result yet. */
   readonly isInProgress?: true;
 }
@@ -177,7 +179,7 @@ function toReportChecks(source: ReportSource): ReportCheck[] {
   const firstFailedCheck = source.result.checks.find((check) => check.outcome === 'fail');
   let mask: ((text: string) => string) | undefined;
   const formatQuote = (quote: string): string => {
-    const masked = (mask ??= createSecretMasker(collectRunSecrets(source.run)))(quote);
+    const masked = (mask ??= createSecretMasker(collectRunSecrets(source.run, source.fileSecrets)))(quote);
     return masked.length > MAX_QUOTE_CHARS ? `${masked.slice(0, MAX_QUOTE_CHARS)}...` : masked;
   };
   return source.result.checks.map((check) => ({

@@ -12,7 +12,7 @@ import { matchFrameTransits } from './sections/frame-transits.ts';
 import { buildPageData } from './html/build-page-data.ts';
 import type { PageAssets } from './html/html-page.ts';
 import { renderReportHtml } from './html/report-html.ts';
-import { createClientOutputMasker } from './secrets/mask-client-output.ts';
+import { createEventMasker } from './secrets/mask-events.ts';
 import { computeRunLedgerStats } from './sections/ledgers.ts';
 import { renderRunJunit } from './junit.ts';
 import { buildReport, type ReportSource } from './build-report.ts';
@@ -60,6 +60,7 @@ export interface RunLogs extends Pick<RunText, 'run'> {
   /** True if the run is still writing the logs. */
   readonly isInProgress?: boolean;
   readonly daemonLines?: ReportSource['daemonLines'];
+  readonly fileSecrets?: readonly string[];
 }
 
 /** Renders all reports of a run. It is a pure function: the same input always gives the same reports. */
@@ -76,9 +77,8 @@ export function renderReports({ run, events, host, page }: RunText): RenderedRep
 
 /** Evaluates a run from its logs and builds its report. */
 export function evaluateLogs(logs: RunLogs): EvaluatedRun {
-  const { digest, readError, daemonLines, isInProgress = false } = logs;
-  const mask = createClientOutputMasker(logs.run);
-  const events = mask === undefined ? logs.events : logs.events.map(mask);
+  const { digest, readError, daemonLines, fileSecrets = [], isInProgress = false } = logs;
+  const events = logs.events.map(createEventMasker(logs.run, fileSecrets));
   const run = withResolvedTargets(logs.run, events);
   const hostLog = readHostEvents(logs.host ?? '');
   const hostEvents = hostLog.records;
@@ -97,6 +97,7 @@ export function evaluateLogs(logs: RunLogs): EvaluatedRun {
     context,
     frames,
     ledgers,
+    fileSecrets,
     ...(daemonLines && { daemonLines }),
   };
   return { reportSource: source, report: buildReport(source), result };

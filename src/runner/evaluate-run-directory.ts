@@ -13,6 +13,7 @@ import { readDaemonLines } from './directory/daemon-logs.ts';
 import { withDashboardLink } from './history/link-dashboard.ts';
 import { isRunDirectoryLocked, readRunFile } from './directory/run-directory.ts';
 import { findEventsFile, readEventsFile, type EventsFile } from './directory/read-log-file.ts';
+import { readFileSecrets } from './directory/file-secrets.ts';
 
 export interface EvaluateDirectoryOptions {
   /**
@@ -40,6 +41,7 @@ export function evaluateRunDirectory(runDirectory: string, options: EvaluateDire
     readError: damage,
     host: options.host ?? (exists(hostLogPath) ? readText(hostLogPath) : undefined),
     isInProgress: options.isFinished !== true && isRunDirectoryLocked(runDirectory),
+    fileSecrets: readFileSecrets(runDirectory, run),
     daemonLines: (report) => readDaemonLines(runDirectory, run, records, report),
   });
 }

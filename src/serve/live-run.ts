@@ -8,6 +8,7 @@ import type { RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
 import { evaluateLogs, type EvaluatedRun } from '../report/render-reports.ts';
 import { readRunFile } from '../runner/directory/run-directory.ts';
+import { readFileSecrets } from '../runner/directory/file-secrets.ts';
 
 const CHUNK_BYTES = 4 * 1024 * 1024;
 
@@ -50,6 +51,7 @@ export class LiveRun {
       events: this.#eventReader.records,
       digest: this.#hash.copy().digest('hex'),
       host: readOrDefault(undefined, () => readFileSync(path, 'utf8')),
+      fileSecrets: readFileSecrets(this.#directory, this.#run),
       isInProgress: true,
     });
   }

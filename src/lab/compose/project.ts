@@ -7,6 +7,8 @@ export interface ComposeProject {
   readonly directory: string;
   /** The text of each file that was read, by absolute path. Env files are included. */
   readonly files: ReadonlyMap<string, string>;
+  /** The environment, completed by `.env`. */
+  readonly variables: ReadonlyMap<string, string>;
   readonly model: ComposeModel;
   readonly warnings: readonly Problem[];
   /** Returns where the value at a path of `model` was written, or else the position of its nearest parent. */

@@ -7,6 +7,10 @@ const MASK = '***';
 
 /** Matches the names of variables whose value is always masked, even if it is short and ordinary. */
 const SECRET_NAME_PATTERN = /pass|pwd|secret|token|key|auth|cred|pin|salt|private/iu;
+/** Matches `DB_PASSWORD` and `api-key.txt`, but not `SPINE_AS` or `tokenizer.py`. */
+const CREDENTIAL_NAME_PATTERN =
+  /(?:pass(?:word|wd|phrase)?|_pwd?|secret|token|key|auth|credential|cookie|(?<![a-z])pin)s?(?![a-z])/iu;
+const PATH_NAME_PATTERN = /_(?:FILE|PATH|DIR|SOCK)$/iu;
 /** Matches values such as `1`, `30s`, `10.0.0.1/24`, `true` and `eth1`. Masking them would make the logs unreadable. */
 const HARMLESS_VALUE_PATTERN = /^(?:[\d.:/,-]+\s*[a-z%]{0,3}|[a-z]{1,5}\d{0,2})$/iu;
 
@@ -28,26 +32,62 @@ export function findPasswords(text: string): readonly string[] {
   return [...assigned, ...inUrls].filter((word) => word !== '' && !NON_SECRET_WORD.test(word));
 }
 
-/**
- * Returns the strings to mask in a run's logs: the nontrivial values of the nodes' `env` and `env-files`, the
- * passwords in the scenario and lab files, and the credentials in HTTP request headers.
- */
-export function collectRunSecrets({ plan, labText, scenarioText }: RunFile): readonly string[] {
-  const { nodes } = plan.topology;
-  const names = new Set(nodes.flatMap(({ name, kind, image }) => [name, kind, image]));
-  const values = nodes
+/** Returns whether the name of a variable or a file says that it holds a credential. */
+export function isCredentialName(name: string): boolean {
+  return CREDENTIAL_NAME_PATTERN.test(name);
+}
+
+/** Returns the value of a variable such as `DB_PASSWORD`, or else the passwords inside the value. */
+export function findVariableSecrets([name, value]: readonly [string, string]): readonly string[] {
+  return value !== '' && isCredentialName(name) && !PATH_NAME_PATTERN.test(name) ? [value] : findPasswords(value);
+}
+
+/** Returns the values that the lab or the scenario declares as secret, for example by the name of a variable. */
+function listDeclaredSecrets({ plan }: RunFile): readonly string[] {
+  const { nodes, secrets, setup, attached } = plan.topology;
+  const variables = [...nodes.map(({ env }) => env), setup?.variables ?? {}, attached?.deploy?.variables ?? {}];
+  return [
+    ...(secrets?.values ?? []),
+    ...variables.flatMap((each) => Object.entries(each)).flatMap(findVariableSecrets),
+    ...nodes.flatMap(({ mounts }) => mounts?.files ?? []).flatMap(({ text, isSecret }) => (isSecret ? text : [])),
+    ...[...plan.probes, ...plan.observers].flatMap(({ params }) => findHeaderSecrets(params)),
+  ];
+}
+
+/** Returns the words that follow `password` or a similar word in the run's files and commands. */
+function findWrittenPasswords({ plan, labText, scenarioText }: RunFile): readonly string[] {
+  const texts = plan.topology.nodes.flatMap(({ process, exec, mounts }) => [
+    // Unlike the lab file, the commands have the values of their variables.
+    [process?.entrypoint ?? [], process?.command ?? []].flat().join(' '),
+    [exec].flat(2).join(' '),
+    ...(mounts?.files ?? []).map(({ text }) => text),
+  ]);
+  return [labText, scenarioText, ...texts].flatMap(findPasswords);
+}
+
+/** Returns a test for the values that are too common in a run's texts to be masked without a good reason. */
+function createCommonValueTest({ plan }: RunFile): (value: string) => boolean {
+  const names = new Set(plan.topology.nodes.flatMap(({ name, kind, image }) => [name, kind, image]));
+  return (value) => HARMLESS_VALUE_PATTERN.test(value) || names.has(value);
+}
+
+/** Returns the strings to mask in a run's logs. They include all nontrivial values of `env` and `env-files`. */
+export function collectRunSecrets(run: RunFile, fileSecrets: readonly string[] = []): readonly string[] {
+  const isCommon = createCommonValueTest(run);
+  const values = run.plan.topology.nodes
     .flatMap(({ env }) => Object.entries(env))
-    .filter(
-      ([name, value]) => SECRET_NAME_PATTERN.test(name) || !(HARMLESS_VALUE_PATTERN.test(value) || names.has(value)),
-    )
+    .filter(([name, value]) => SECRET_NAME_PATTERN.test(name) || !isCommon(value))
     .map(([, value]) => value);
-  const inHeaders = [...plan.probes, ...plan.observers].flatMap(({ params }) => findHeaderSecrets(params));
-  const inFiles = nodes
-    .flatMap(({ mounts }) => mounts?.files ?? [])
-    .flatMap(({ text, isSecret }) => (isSecret ? text : findPasswords(text)));
-  // Unlike the lab file, the commands of a container have the values of their variables.
-  const commands = nodes.map(({ process }) => [process?.entrypoint ?? [], process?.command ?? []].flat().join(' '));
-  return [...values, ...inFiles, ...inHeaders, ...[labText, scenarioText, ...commands].flatMap(findPasswords)];
+  return [...values, ...fileSecrets, ...listDeclaredSecrets(run), ...findWrittenPasswords(run)];
+}
+
+/** Returns a function that masks credentials in an error message. It leaves ordinary words and numbers readable. */
+export function createMessageMasker(run: RunFile, fileSecrets: readonly string[]): (text: string) => string {
+  const isCommon = createCommonValueTest(run);
+  const written = findWrittenPasswords(run).filter((word) => /\d/u.test(word) && !isCommon(word));
+  const declared = [...fileSecrets, ...listDeclaredSecrets(run)];
+  // A value such as `123456` or `admin1` is a password here, although it looks like a number or an interface.
+  return createValueMasker([...written, ...declared.filter((value) => !isCommon(value) || /^\w{5,}\d$/u.test(value))]);
 }
 
 /**
@@ -55,6 +95,15 @@ export function collectRunSecrets({ plan, labText, scenarioText }: RunFile): rea
  * finds in the line.
  */
 export function createSecretMasker(secrets: Iterable<string>): (line: string) => string {
+  const maskValues = createValueMasker(secrets);
+  return (line) => {
+    let masked = maskValues(line);
+    for (const password of findPasswords(masked)) masked = masked.replaceAll(password, MASK);
+    return masked;
+  };
+}
+
+function createValueMasker(secrets: Iterable<string>): (text: string) => string {
   // A multi-line secret appears in a log as separate lines.
   const texts = unique([...secrets].flatMap((secret) => secret.split(/\r?\n/u)))
     .map((text) => text.trim())
@@ -65,9 +114,5 @@ export function createSecretMasker(secrets: Iterable<string>): (line: string) =>
     texts.length === 0
       ? undefined
       : new RegExp(`(?<![\\p{L}\\p{N}])(?:${texts.map(escapeRegExp).join('|')})(?![\\p{L}\\p{N}])`, 'gu');
-  return (line) => {
-    let masked = pattern === undefined ? line : line.replace(pattern, MASK);
-    for (const password of findPasswords(masked)) masked = masked.replaceAll(password, MASK);
-    return masked;
-  };
+  return (text) => (pattern === undefined ? text : text.replace(pattern, MASK));
 }

@@ -15,6 +15,7 @@ import {
 import type { PageLine } from '../../report/html/page-data.ts';
 import type { Report } from '../../report/report.ts';
 import { createSecretMasker, findPasswords, collectRunSecrets } from '../../report/secrets/mask-secrets.ts';
+import { readFileSecrets } from './file-secrets.ts';
 
 const MAX_TIMES_FILE_BYTES = 256 * 2 ** 20;
 /** A larger bound file is not a configuration file. */
@@ -32,7 +33,9 @@ export function readDaemonLines(
 ): readonly PageLine[] {
   const chunks = selectLogChunks(readLogChunks(directory, events), report);
   if (chunks.length === 0) return [];
-  const mask = createSecretMasker([...collectRunSecrets(run), ...findBoundPasswords(directory)]);
+  const mask = createSecretMasker(
+    collectRunSecrets(run, [...readFileSecrets(directory, run), ...findBoundPasswords(directory)]),
+  );
   const descriptorsByLog = new Map<string, number | undefined>();
   const readChunk = ({ log, fromByte, toByte }: DaemonLogChunk): string => {
     const file = getOrCreate(descriptorsByLog, log, () => openIfExists(join(directory, 'logs', log)));

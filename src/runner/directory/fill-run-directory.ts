@@ -23,7 +23,7 @@ export function matchesPlan(directory: string, run: RunFile, plan: Plan): boolea
 }
 
 function toComparablePlan(plan: Plan): unknown {
-  const ignoredKeys = ['file', 'position', 'notHonoured', 'drawing'];
+  const ignoredKeys = ['file', 'position', 'notHonoured', 'drawing', 'secrets'];
   return JSON.parse(JSON.stringify(plan, (key, value: unknown) => (ignoredKeys.includes(key) ? undefined : value)));
 }
 

@@ -7,6 +7,8 @@ import { ClockJumpDetector } from './clock-jump-detector.ts';
 import type { SandboxProcessTracker } from '../machine/host-state.ts';
 import type { HostLog } from '../directory/host-log.ts';
 import type { InterruptSignal, Interrupts } from '../interrupts.ts';
+import { createEventMasker } from '../../report/secrets/mask-events.ts';
+import { readFileSecrets } from '../directory/file-secrets.ts';
 
 /** The time that the engine gets to shut down cleanly after a stop request. */
 const SHUTDOWN_GRACE_MS = 20_000;
@@ -68,6 +70,7 @@ export async function superviseSandbox(context: SupervisionContext): Promise<San
       else if (run.holdAtNs !== undefined) stopper.startGracePeriod('released');
     },
   });
+  const mask = createEventMasker(run, readFileSecrets(context.directory, run));
   sandbox.onLine((line) => {
     const message = tryParseJson(line) as EngineMessage | undefined;
     // A kill may have truncated the line.
@@ -75,7 +78,7 @@ export async function superviseSandbox(context: SupervisionContext): Promise<San
     limits.handleMessage(message);
     if (holds.handleMessage(message)) return;
     recordMessage(message);
-    progress.handleMessage(message);
+    progress.handleMessage(message.type === 'event' ? { ...message, event: mask(message.event) } : message);
     if (message.type === 'done') done = message;
   });
   processTracker.scan();

@@ -9,6 +9,7 @@ import { readTextFileIfExists } from '../../linux/fs/text-file.ts';
 import type { Environment } from '../../linux/process/environment.ts';
 import { hostFiles } from '../bound/host-files.ts';
 import type { LabChanges, LoadedLab } from './loaded-lab.ts';
+import { withSecrets } from './with-secrets.ts';
 
 /** The variables with which Compose selects files, services and names. */
 const COMPOSE_VARIABLES = ['FILE', 'PATH_SEPARATOR', 'PROFILES', 'PROJECT_NAME'].map((name) => `COMPOSE_${name}`);
@@ -34,10 +35,14 @@ export function readComposeLab(
   const imageMap = new ImageMap(images);
   const topology = translateProject(project, path, { without, mapImage: imageMap.map, hostFiles });
   imageMap.assertAllMappingsUsed(path);
+  const labText = joinYamlFiles(project, text);
+  const secretPaths = Object.values(project.model.services).flatMap(({ secrets = [] }) =>
+    secrets.flatMap(({ target }) => target ?? []),
+  );
   return {
-    text: joinYamlFiles(project, text),
+    text: labText,
     variables: listVariables(project, environment),
-    topology,
+    topology: withSecrets(topology, labText, Object.fromEntries(project.variables), secretPaths),
   };
 }
 

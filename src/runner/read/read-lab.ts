@@ -32,6 +32,7 @@ import { findNewerNetlabSource } from './netlab-source.ts';
 import { readComposeLab } from './read-compose-lab.ts';
 import { withSetupScripts } from './setup-scripts.ts';
 import { withNodePositions } from './with-node-positions.ts';
+import { withSecrets } from './with-secrets.ts';
 import { readTemplateVariables } from './template-variables.ts';
 import { withPinnedImages } from '../images/pin-images.ts';
 
@@ -134,7 +135,7 @@ export function readLab(
     text,
     getLabVariables(environment),
   );
-  const topology = withImageVolumes(configured, storedImages);
+  const topology = withSecrets(withImageVolumes(configured, storedImages), text, getLabVariables(environment));
   imageMap.assertAllMappingsUsed(path);
   if (parsed.attached?.deploy !== undefined) {
     if (host !== undefined) {

@@ -11,6 +11,7 @@ import { formatParameter, maskParameter } from '../../report/sections/inputs.ts'
 import { walkBoundEntries, type BoundEntry } from '../bound/bound-entries.ts';
 import { readRunFile } from '../directory/run-directory.ts';
 import { addFileToHash } from '../directory/run-sources.ts';
+import { readFileSecrets } from '../directory/file-secrets.ts';
 
 const MAX_DIFF_BYTES = 2 ** 20;
 const MAX_DIFF_LINES = 2_000;
@@ -28,7 +29,10 @@ interface InputFile {
  */
 export function findChangedInputs(before: string, after: string, withDiffs: boolean): ChangedInputs {
   const [beforeRun, afterRun] = [readRunFile(before), readRunFile(after)];
-  const mask = createSecretMasker([...collectRunSecrets(beforeRun), ...collectRunSecrets(afterRun)]);
+  const mask = createSecretMasker([
+    ...collectRunSecrets(beforeRun, readFileSecrets(before, beforeRun)),
+    ...collectRunSecrets(afterRun, readFileSecrets(after, afterRun)),
+  ]);
   const [beforeFiles, afterFiles] = [readInputFiles(beforeRun, before), readInputFiles(afterRun, after)];
   const files = new Map<string, ChangedFile>();
   for (const key of new Set([...afterFiles.keys(), ...beforeFiles.keys()])) {

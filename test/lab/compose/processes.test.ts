@@ -324,6 +324,30 @@ expect: [{ that: services.ok, at: run.end }]`;
     assert.match(output, /the assertion was false on a/);
   });
 
+  it('keeps secret files and variables out of the reports, even if a program prints them and crashes', () => {
+    writeFileSync(join(path(), '.env'), 'API_TOKEN=Marlin-four');
+    writeFileSync(join(path(), 'first'), 'Herring-five\n');
+    writeFileSync(join(path(), '.pgpass'), 'db:5432:*:app:Sardine-six\n');
+    const print = 'echo got ${API_TOKEN} ${DB_PASS:-Turbot-seven} $$(cat /first) $$(cut -d: -f5 /second) end';
+    const a = {
+      ...shell(`sleep 3; ${print}; exit 1`),
+      environment: { DB_PASSWORD_FILE: '/first' },
+      volumes: ['./first:/first:ro', './.pgpass:/second:ro'],
+    };
+    const { code, output, read } = run(
+      'printed',
+      { a },
+      'timeline: [{ id: show, at: 1s, for: 5s, exec: { node: a, argv: [cat, /first], undo: [] } }]',
+    );
+    assert.equal(code, 1, output);
+    assert.match(read('logs/a/cmd.log'), /got Marlin-four Turbot-seven Herring-five Sardine-six end/);
+    for (const text of [output, ...['report.html', 'report.json', 'summary.md', 'junit.xml'].map(read)]) {
+      assert.equal(/.{0,80}(?:Marlin|Turbot|Herring|Sardine)/.exec(text)?.[0], undefined);
+    }
+    assert.match(output, /got( \*\*\*){4} end/);
+    assert.doesNotMatch(read('run.json'), /Herring|Sardine/);
+  });
+
   it('keeps the passwords in commands and health checks out of the reports', () => {
     writeFileSync(join(path(), '.env'), 'A=Hunter2\nB=Swordfish3');
     const healthcheck = { test: 'true ${A}; echo denied ${B}; [ ! -e /broken ]', interval: '1s' };

@@ -1,6 +1,5 @@
 import type { EngineMessage } from '../../../events/engine-message.ts';
 import type { RunFile } from '../../../events/run-file.ts';
-import { createClientOutputMasker } from '../../../report/secrets/mask-client-output.ts';
 import { silentProgress, type RunProgress } from '../../../runner/caller.ts';
 import type { Io } from '../../io.ts';
 import { describeEvent, describeStall } from './describe-event.ts';
@@ -41,13 +40,8 @@ export async function startProgress(
   if (verbose) screen.print(formatVerboseHeader(run));
   else screen.print(`${formatRunHeader(run).join('\n')}\n`);
   const view = verbose ? createVerboseProgress(screen) : createStepProgress(run, screen, nowMs);
-  const mask = createClientOutputMasker(run);
   return {
     ...view,
-    handleMessage(message) {
-      const isMasked = mask !== undefined && message.type === 'event';
-      view.handleMessage(isMasked ? { ...message, event: mask(message.event) } : message);
-    },
     offerResume: enterListener.offerResume,
     [Symbol.dispose]() {
       enterListener[Symbol.dispose]();

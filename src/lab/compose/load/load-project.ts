@@ -38,6 +38,7 @@ export function loadProject(text: string, file: string, { environment, readFile 
     return {
       directory: scope.directory,
       files: sources.files,
+      variables: scope.variables,
       model: toPlain(project) as ComposeModel,
       warnings: sources.warnings,
       positionOf: (path, part) => findPosition(project, path, part),

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { createClientOutputMasker } from '../../../src/report/secrets/mask-client-output.ts';
+import { createEventMasker } from '../../../src/report/secrets/mask-events.ts';
 
-describe('createClientOutputMasker', () => {
+describe('createEventMasker', () => {
   it('masks secrets in the responses that a values observer quotes', () => {
     const topology = { nodes: [{ name: 'a', env: { API_KEY: 's3cr3t' } }] };
     const plan = { topology, probes: [], observers: [{ id: 'app', kind: 'values', params: {} }] };
@@ -9,7 +9,7 @@ describe('createClientOutputMasker', () => {
       { type: 'notice', message: 'app.a.token cannot be read: "bad s3cr3t" is not a number' },
       { type: 'never-ready', conditions: [{ because: ['a: exit code 1 ("redis://u:hunter2@db")'] }] },
     ];
-    assert.deepEqual(events.map(createClientOutputMasker({ plan, labText: '', scenarioText: '' })), [
+    assert.deepEqual(events.map(createEventMasker({ plan, labText: '', scenarioText: '' })), [
       { type: 'notice', message: 'app.a.token cannot be read: "bad ***" is not a number' },
       { type: 'never-ready', conditions: [{ because: ['a: exit code 1 ("redis://u:***@db")'] }] },
     ]);

@@ -1,20 +1,49 @@
 import type { RunEvent } from '../../events/events.ts';
 import type { RunFile } from '../../events/run-file.ts';
 import { isMap } from '../../scenario/is-map.ts';
-import { collectRunSecrets, createSecretMasker } from './mask-secrets.ts';
+import { collectRunSecrets, createMessageMasker, createSecretMasker } from './mask-secrets.ts';
+
+type EventMasker = (event: RunEvent) => RunEvent;
+
+/** The fields that may quote a command or its output. They are only displayed, so masking cannot change a result. */
+const MESSAGE_FIELDS: Partial<Record<RunEvent['type'], readonly string[]>> = {
+  act: ['output', 'problem'],
+  'node-fault': ['readBack', 'problems'],
+  'not-back': ['what'],
+  'not-undone': ['what'],
+  notice: ['message'],
+  'program-exited': ['output'],
+  'request-failed': ['output', 'problem'],
+  'run-ended': ['message'],
+};
+
+/** @param fileSecrets the contents of the secret files that the lab mounts */
+export function createEventMasker(run: RunFile, fileSecrets: readonly string[] = []): EventMasker {
+  const maskClientOutput = createClientOutputMasker(run, fileSecrets);
+  const mask = createMessageMasker(run, fileSecrets);
+  const maskField = (value: unknown): unknown =>
+    typeof value === 'string' ? mask(value) : Array.isArray(value) ? value.map(maskField) : value;
+  return (original) => {
+    const event = maskClientOutput?.(original) ?? original;
+    const fields = MESSAGE_FIELDS[event.type];
+    if (fields === undefined) return event;
+    const messages = Object.entries(event).filter(([key]) => fields.includes(key));
+    return { ...event, ...Object.fromEntries(messages.map(([key, value]) => [key, maskField(value)])) };
+  };
+}
 
 /**
  * Returns a function that masks secrets in the events that quote a user's own ledger client, a health check or a
  * response to a `values` observer, such as a connection URL in a stack trace. Returns undefined if the run has none.
  */
-export function createClientOutputMasker(run: RunFile): ((event: RunEvent) => RunEvent) | undefined {
+function createClientOutputMasker(run: RunFile, fileSecrets: readonly string[]): EventMasker | undefined {
   const hasCustomClient = run.plan.probes.some(
     ({ kind, params }) => kind === 'ledger' && isMap(params) && isMap(params['store']),
   );
   const valuesIds = new Set(run.plan.observers.filter(({ kind }) => kind === 'values').map(({ id }) => id));
   const hasHealthChecks = run.plan.observers.some(({ kind }) => kind === 'health');
   if (!hasCustomClient && !hasHealthChecks && valuesIds.size === 0) return undefined;
-  const mask = createSecretMasker(collectRunSecrets(run));
+  const mask = createSecretMasker(collectRunSecrets(run, fileSecrets));
   return (event) => {
     // Such a notice has the form '<observer>.<node>.<signal> is unknown: <reason>' or '<observer>: <reason>'.
     if (event.type === 'notice' && valuesIds.has(event.message.split(/[.:]/u, 1)[0] ?? '')) {
