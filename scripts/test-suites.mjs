@@ -36,6 +36,7 @@ const REAL_TIME = [
   'kernel/leftovers',
   'kernel/run-during-build',
   'kernel/sandbox',
+  'kernel/single-user',
   'kernel/stall',
   'machine/',
   'observe/assertions/drivers',

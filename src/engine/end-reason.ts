@@ -4,6 +4,10 @@ import { toFileError } from '../linux/fs/file-error.ts';
 import type { SetupInput } from '../events/engine-input.ts';
 import type { RunEndReason } from '../events/events.ts';
 import type { LinkNamespaceReport } from '../wire/link-namespace.ts';
+import { hasSingleUser } from '../linux/process/single-user.ts';
+
+const SINGLE_USER_HINT =
+  'the user namespace has only one ID, so no program can run as another user. Use --kernel embedded, or add subordinate IDs in /etc/subuid and /etc/subgid';
 
 /**
  * Converts an error report from the link namespace to an Error. In an existing lab, another process may have changed
@@ -30,6 +34,10 @@ export function getEndReason(error: unknown, signal: AbortSignal): { reason: Run
           hint: resourceError.hint,
           cause: original,
         });
+  // The kernel rejects an unmapped user ID with EINVAL.
+  if (/EINVAL|Invalid argument/u.test(errorMessage(cause)) && hasSingleUser()) {
+    return { reason: 'lab-failed', message: `${errorMessage(cause)}\n${SINGLE_USER_HINT}` };
+  }
   if (cause instanceof ChaosError) {
     const hint = cause.hint === undefined ? '' : `\n${cause.hint}`;
     if (cause.code === 'interrupted') return { reason: 'interrupted', message: cause.message };

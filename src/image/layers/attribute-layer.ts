@@ -14,6 +14,7 @@ import { dirname, join } from 'node:path';
 import { setXattr } from '../../linux/fs/extended-attributes.ts';
 import { libc } from '../../linux/syscall/libc.ts';
 import { ATTRIBUTES_FILE, readAttributes, FILE_TYPE_MASK, getFileType, type FileAttributes } from './layer-files.ts';
+import { hasSingleUser } from '../../linux/process/single-user.ts';
 
 /**
  * How the files of an attribute layer get their contents. With `metacopy`, overlayfs reads them from the layer below,
@@ -103,7 +104,7 @@ function makeFile(from: string, to: string, attributes: FileAttributes, layerMod
 
 /** The order matters, because chown clears setuid bits and capabilities. */
 function applyAttributes(from: string, to: string, { mode, uid, gid, capability }: FileAttributes): void {
-  lchownSync(to, uid, gid);
+  if (!hasSingleUser()) lchownSync(to, uid, gid);
   if (getFileType({ mode }) !== 'link') chmodSync(to, mode & 0o7777);
   if (capability !== undefined) {
     setXattr(to, 'security.capability', Buffer.from(capability, 'hex'));
