@@ -26,6 +26,7 @@ export function openEtcdSession(node: StartedNode): DaemonSession<QuorumMemberSt
   const listenAddress = getClientAddress(node.topology.env['ETCD_LISTEN_CLIENT_URLS']);
   const session = new JsonHttpSession(node, listenAddress);
   let hasListened = false;
+  let cancelCount = 0;
   return {
     async query() {
       const response = await session.query('/v3/maintenance/status', {});
@@ -38,12 +39,18 @@ export function openEtcdSession(node: StartedNode): DaemonSession<QuorumMemberSt
       const status = hasResponseData(response) ? parseEtcdStatus(response.body) : response;
       if (!hasResponseData(status) || status.leader !== null) return status;
       // `raftTerm` is the term of the last applied entry, so it misses the elections that an isolated member starts.
+      const cancelCountBefore = cancelCount;
       const variables = await session.query('/debug/vars');
-      if (!hasResponseData(variables)) return variables;
-      const term = variablesSchema.safeParse(variables.body).data?.['raft.status'].term;
-      return term === undefined ? null : { ...status, term };
+      if (variables === 'down') return variables;
+      // After a timeout, the status is too old.
+      if (cancelCount > cancelCountBefore) return null;
+      const term = variablesSchema.safeParse(variables?.body).data?.['raft.status'].term;
+      return term === undefined ? { ...status, isTermLowerBound: true } : { ...status, term };
     },
-    cancelQuery: () => session.cancelQuery(),
+    cancelQuery() {
+      cancelCount++;
+      session.cancelQuery();
+    },
     close: () => session.close(),
   };
 }

@@ -28,6 +28,8 @@ export interface QuorumMemberStatus {
   /** The address of a leader that is not a member, such as the master that sentinels monitor. */
   readonly leaderAddress?: string;
   readonly term: number;
+  /** Set if the member may have started elections that `term` does not show. */
+  readonly isTermLowerBound?: true;
   /** The membership that the member reports. If absent, the leader and the term identify the membership. */
   readonly view?: MemberView;
   /**
@@ -158,9 +160,11 @@ export class QuorumReducer {
     if (this.#hasLeader) totals.publishHolderCount('leaders', leaders);
   }
 
-  /** Publishes the highest term. A silent member may have a higher one. */
+  /** Publishes the highest term. A member that does not report its current term may have a higher one. */
   #publishTerm(): void {
-    const { silent } = this.#totals;
+    const silent = [...this.#responses].flatMap(([node, response]) =>
+      response === null || (hasResponseData(response) && response.isTermLowerBound) ? node : [],
+    );
     const terms = [...this.#responses.values()].filter(hasResponseData).map(({ term }) => term);
     const term = (this.#highestTerm = Math.max(this.#highestTerm, maxOf(terms)));
     this.#totals.publish(

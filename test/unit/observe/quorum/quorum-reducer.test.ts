@@ -119,6 +119,19 @@ describe('QuorumReducer', () => {
     }
   });
 
+  it('knows everything except the term if a member without a leader reports only an old term', () => {
+    const recorder = new SignalRecorder(quorum.signals('db', params, lab));
+    const reducer = new QuorumReducer('db', params.nodes, recorder.set);
+    reducer.onResponse('db-1', parseResponse('1>1@2'), 0);
+    reducer.onResponse('db-2', parseResponse('2>1@2'), 0);
+    reducer.onResponse('db-3', { id: '3', leader: null, term: 2, isTermLowerBound: true }, 0);
+    reducer.onRound(0);
+    assert.deepEqual(
+      ['quorate', 'leaders', 'term'].map((name) => recorder.get(`db.${name}`)),
+      [2, 1, null],
+    );
+  });
+
   it('reports an unknown term and election count while members do not respond', () => {
     const recorder = runRounds(['1>2@3', '2>2@3', '3>2@3'], ['?', '?', '3>@9'], ['1>2@10', '2>2@10', '3>2@10']);
     assert.deepEqual(recorder.history('db.term'), [
