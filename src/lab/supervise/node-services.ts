@@ -296,6 +296,14 @@ class RunningService implements NodeService {
       if (this.#isReady()) return;
       await sleep(READY_POLL_MS);
     }
+    // A daemon often waits for an earlier one, whose crash is then the real cause.
+    for (const other of this.#node.services) {
+      if (!(other instanceof RunningService)) continue;
+      const exit = other.#lastExit;
+      const crashSignal = exit === undefined || 'error' in exit ? undefined : findCrashSignal(exit);
+      if (crashSignal !== undefined)
+        throw other.#notReadyError(`crashed (${crashSignal}), and '${this.name}' did not become ready`);
+    }
     const missing = readyPort === undefined ? `has not created ${readyPath}` : `is not listening on port ${readyPort}`;
     const hasReadyFile = readyPath !== null && toNodePath(this.#node.initPid, readyPath).exists();
     throw this.#notReadyError(`${hasReadyFile ? 'is not ready' : missing} after ${readyTimeoutS} s`);

@@ -51,8 +51,12 @@ const corosyncService: ServiceSpec = {
   afterExec: true,
 };
 
-/** Waits for corosync's socket. Its PID file appears earlier, and qdevice exits if it cannot connect. */
-const WAIT_FOR_COROSYNC = 'until grep -q @cmap /proc/net/unix; do sleep 0.1; done; exec "$0" "$@"';
+/**
+ * Waits for corosync's socket. Its PID file appears earlier, and qdevice exits if it cannot connect. It then lets the
+ * members find each other. If qdevice registers while they merge, a peer gets the device's votes from a node that it
+ * does not know yet, and aborts on an assertion in votequorum.c.
+ */
+const WAIT_FOR_COROSYNC = 'until grep -q @cmap /proc/net/unix; do sleep 0.1; done; sleep 0.2; exec "$0" "$@"';
 
 const qdeviceService: ServiceSpec = {
   name: 'qdevice',
