@@ -121,9 +121,10 @@ export class NodeFaultInjector {
   ): Promise<readonly NodeFaultPartResult[]> {
     const { journal, linkNamespace } = this.#context;
     const now = (): number => linkNamespace.now();
+    const requestedNs = now();
     const results = await this.#forEachPart(parts, async ({ node, owner, fault }) => {
       const undo = journal.scope(owner, signal);
-      const checks: EffectCheck[] = [];
+      const checks: EffectCheck[] = [createLateStartCheck(node, requestedNs, now)];
       this.#effectChecks.set(owner, checks);
       try {
         signal.throwIfAborted();
@@ -195,8 +196,15 @@ export class NodeFaultInjector {
     const nowNs = linkNamespace.now();
     const { step, index } = parseFaultName(faultName);
     const noEffectReasons = results.flatMap((each) => each.noEffectReasons ?? []);
-    const unheeded = noEffectReasons.map((reason) => (typeof reason === 'string' ? reason : reason.idle));
-    const idle = noEffectReasons.flatMap((reason) => (typeof reason === 'string' ? [] : reason.idle));
+    const unheeded = noEffectReasons.map((reason) =>
+      typeof reason === 'string' ? reason : 'idle' in reason ? reason.idle : reason.partial,
+    );
+    const idle = noEffectReasons.flatMap((reason) =>
+      typeof reason !== 'string' && 'idle' in reason ? reason.idle : [],
+    );
+    const partial = noEffectReasons.flatMap((reason) =>
+      typeof reason !== 'string' && 'partial' in reason ? reason.partial : [],
+    );
     log.add(nowNs, {
       type: 'node-fault',
       step,
@@ -209,8 +217,21 @@ export class NodeFaultInjector {
       problems: results.flatMap(({ problems }) => problems),
       ...(unheeded.length > 0 && { unheeded }),
       ...(idle.length > 0 && { idle }),
+      ...(partial.length > 0 && { partial }),
     });
   }
+}
+
+/** An ordinary change to a node, such as a vtysh command, takes less time. */
+const MAX_START_DELAY_NS = 2e9;
+
+/** Reports a fault that spent most of its step waiting for another change to its node, such as a slow shutdown. */
+function createLateStartCheck(node: string, requestedNs: number, now: () => number): EffectCheck {
+  const startedNs = now();
+  return () =>
+    startedNs - requestedNs > Math.max(MAX_START_DELAY_NS, now() - startedNs)
+      ? { partial: `it started late, because ${node} was still busy with another fault` }
+      : undefined;
 }
 
 /** The part of a fault that affects one node. */

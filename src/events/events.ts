@@ -151,6 +151,8 @@ const nodeFaultEventSchema = z.object({
   unheeded: texts.exactOptional(),
   /** The reasons in `unheeded` that mean that the fault worked, but met nothing to act on. */
   idle: texts.exactOptional(),
+  /** The reasons in `unheeded` that mean that the target escaped from the fault. */
+  partial: texts.exactOptional(),
 });
 export type NodeFaultEvent = Stored<typeof nodeFaultEventSchema>;
 

@@ -4,9 +4,10 @@ import type { PlannedFault } from './planned-fault.ts';
 
 /**
  * The reason why a fault had no effect. `idle` means that the fault worked, but met nothing to act on, which a step can
- * allow with `may-be-idle`. A plain text means that the fault did not work, or may not have.
+ * allow with `may-be-idle`. `partial` means that the target escaped from the fault, which counts even if it happened in
+ * only one repetition. A plain text means that the fault did not work, or may not have.
  */
-export type MissingEffect = string | { readonly idle: string };
+export type MissingEffect = string | { readonly idle: string } | { readonly partial: string };
 
 /** Returns undefined if the fault had an effect, or if the effect cannot be observed. */
 export type EffectCheck = () => MissingEffect | undefined | Promise<MissingEffect | undefined>;

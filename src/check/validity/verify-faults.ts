@@ -23,6 +23,9 @@ import { totalNs } from '../time-spans.ts';
 
 const IDLE_ADVICE = "if that is expected, add 'may-be-idle: true' to the step";
 
+/** The reasons of a run's node faults, by their type. See `MissingEffect`. */
+type ReasonTypes = Readonly<Record<'idle' | 'partial', ReadonlySet<string>>>;
+
 /** Reports the guards and end conditions whose value was unknown for the whole duration of their step. */
 function findUnevaluatedEndConditions(run: RunFile, context: CheckContext): readonly StepProblem[] {
   const { times } = context;
@@ -86,8 +89,10 @@ export function verifyFaults(
   context: CheckContext,
 ): VerificationAxis & { readonly causes: readonly StepProblem[] } {
   const { times } = context;
-  const idleReasons = new Set(events.flatMap((event) => (event.type === 'node-fault' ? (event.idle ?? []) : [])));
-  const faults = getFaultResults(run, events, times, idleReasons);
+  const collectReasons = (key: keyof ReasonTypes): ReadonlySet<string> =>
+    new Set(events.flatMap((event) => (event.type === 'node-fault' ? (event[key] ?? []) : [])));
+  const reasonTypes = { idle: collectReasons('idle'), partial: collectReasons('partial') };
+  const faults = getFaultResults(run, events, times, reasonTypes);
   if (run.noFaults) return { outcome: 'not-asked', problems: [], idle: [], faults, causes: [] };
   const failedEvents = events
     .filter((event) => event.type === 'node-fault')
@@ -120,10 +125,10 @@ export function verifyFaults(
       (fault) =>
         sawNoTraffic(fault) ||
         (mayBeIdle.has(fault.step) && fault.doses.some(wasIgnored)) ||
-        fault.unheeded.some((reason) => idleReasons.has(reason)),
+        fault.unheeded.some((reason) => reasonTypes.idle.has(reason)),
     )
     .map(({ step }) => step);
-  const noEffect = times.hasEnd ? findIneffectiveSteps(run.plan.steps, faults, idleReasons) : [];
+  const noEffect = times.hasEnd ? findIneffectiveSteps(run.plan.steps, faults, reasonTypes) : [];
   const uncertainties = times.hasEnd
     ? [
         ...findMissingStepRecords(run, events, times),
@@ -196,16 +201,17 @@ function sawNoTraffic({ doses }: FaultResult): boolean {
 
 /**
  * Returns the reasons why a fault had no effect in any of its attempts, which are its active periods or its repetitions.
- * An idle node counts only if it was idle every time, because the fault may have several nodes.
+ * An idle node counts only if it was idle every time, because the fault may have several nodes. An escape always counts.
  */
 function findNoEffectReasons(
   attempts: readonly Pick<NodeFaultEvent, 'unheeded'>[],
-  idleReasons: ReadonlySet<string>,
+  reasonTypes: ReasonTypes,
 ): readonly string[] {
   const lists = attempts.map(({ unheeded = [] }) => unheeded);
-  if (lists.some((reasons) => reasons.length === 0)) return [];
+  if (lists.some((reasons) => reasons.length === 0))
+    return unique(lists.flat()).filter((reason) => reasonTypes.partial.has(reason));
   return unique(lists.flat()).filter(
-    (reason) => !idleReasons.has(reason) || lists.every((reasons) => reasons.includes(reason)),
+    (reason) => !reasonTypes.idle.has(reason) || lists.every((reasons) => reasons.includes(reason)),
   );
 }
 
@@ -213,7 +219,7 @@ function getFaultResults(
   run: RunFile,
   events: readonly RunEvent[],
   times: RunTimes,
-  idleReasons: ReadonlySet<string>,
+  reasonTypes: ReasonTypes,
 ): readonly FaultResult[] {
   const allMeasurements = events.filter((event) => event.type === 'dose');
   const allNodeEvents = events.filter((event) => event.type === 'node-fault');
@@ -238,7 +244,7 @@ function getFaultResults(
         unheeded: [
           ...findNoEffectReasons(
             nodeEvents.filter(({ edge }) => edge === 'off'),
-            idleReasons,
+            reasonTypes,
           ),
           ...findMissingEffects(step, fault, measurements),
           ...findHiddenSizeLimit(measurements, allMeasurements, isConcurrent),
@@ -308,7 +314,7 @@ function adviseOnWrongEffect({ failures, doses }: FaultResult): string {
 function findIneffectiveSteps(
   steps: readonly PlannedStep[],
   faults: readonly FaultResult[],
-  idleReasons: ReadonlySet<string>,
+  reasonTypes: ReasonTypes,
 ): readonly StepProblem[] {
   const injected = faults.filter(({ window }) => window !== null);
   const byStep = groupBy(injected, ({ step, index }) => `${getStepName(step)} ${index}`);
@@ -326,9 +332,9 @@ function findIneffectiveSteps(
       ...(repetitions.every((fault) => fault.needsFrames && sawNoTraffic(fault))
         ? reportIdle(`no packet matched the filter of step '${step}' (${formatFilter(first)})`)
         : []),
-      ...findNoEffectReasons(repetitions, idleReasons).flatMap((reason) => {
-        const text = `step '${step}' ${problem}: ${reason}`;
-        return idleReasons.has(reason) ? reportIdle(text) : text;
+      ...findNoEffectReasons(repetitions, reasonTypes).flatMap((reason) => {
+        const text = `step '${step}' ${reasonTypes.partial.has(reason) ? 'did not have its full effect' : problem}: ${reason}`;
+        return reasonTypes.idle.has(reason) ? reportIdle(text) : text;
       }),
     ].map((text) => ({ type: 'no-effect', step, text }));
   });

@@ -42,7 +42,7 @@ export const injectAdminDown: InjectNodeFault = async ({ fault, lab, undo, verif
     });
     verifyEffect(() =>
       !isPoweredOff(node) && findInterface(node, name)?.adminUp === true
-        ? `${endpoint} came up again before the fault ended`
+        ? { partial: `${endpoint} came up again before the fault ended` }
         : undefined,
     );
   }

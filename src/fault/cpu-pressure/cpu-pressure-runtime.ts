@@ -1,12 +1,13 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { processesInNode } from '../../linux/process/processes.ts';
 import type { CpuPressureParams } from './cpu-pressure.ts';
-import { createFreezer, type Freezer } from '../node/freezer-runtime.ts';
+import { createFreezer } from '../node/freezer-runtime.ts';
 import type { InjectNodeFault } from '../inject.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 import { findProcessTrees } from '../node/process-runtime.ts';
 import { verifySameBoot } from '../node/verify-same-boot-runtime.ts';
 import { formatCount } from '../../scenario/format-count.ts';
+import { ThrottledProcesses } from './throttled-processes-runtime.ts';
 
 /** Simulates a CPU quota by repeatedly freezing and thawing the target processes. */
 export const injectCpuPressure: InjectNodeFault = injectInEachNode(async (node, context) => {
@@ -17,10 +18,13 @@ export const injectCpuPressure: InjectNodeFault = injectInEachNode(async (node, 
   const [first] = processes;
   if (first === undefined) throw new Error(`${node.name} has no processes`);
   const freezer = createFreezer(`cpu-${node.name}-${first.pid}`, processes);
-  const throttle = new CpuThrottle(freezer, runFraction, period, now);
+  const throttle = new CpuThrottle(new ThrottledProcesses(node, service, freezer, undo), runFraction, period, now);
   await undo.step({
     about: `${node.name}: stop throttling ${formatCount(processes.length, 'process', 'processes')}`,
-    apply: () => throttle.start(),
+    apply: async () => {
+      await freezer.freeze();
+      throttle.start(context.signal);
+    },
     undo: freezer.undoAction,
     release: () => throttle.stop(),
     describeUndo: () =>
@@ -31,7 +35,7 @@ export const injectCpuPressure: InjectNodeFault = injectInEachNode(async (node, 
 
 /** Freezes processes for the first part of each period. It uses absolute times, so the periods do not drift. */
 class CpuThrottle {
-  readonly #freezer: Freezer;
+  readonly #processes: ThrottledProcesses;
   readonly #frozenPerPeriodNs: number;
   readonly #periodNs: number;
   readonly #now: () => number;
@@ -43,18 +47,18 @@ class CpuThrottle {
   #totalFrozenNs = 0;
   periodCount = 0;
 
-  constructor(freezer: Freezer, runFraction: number, periodNs: number, now: () => number) {
-    this.#freezer = freezer;
+  constructor(processes: ThrottledProcesses, runFraction: number, periodNs: number, now: () => number) {
+    this.#processes = processes;
     this.#frozenPerPeriodNs = (1 - runFraction) * periodNs;
     this.#periodNs = periodNs;
     this.#now = now;
   }
 
-  async start(): Promise<void> {
-    await this.#freezer.freeze();
+  /** The processes must already be frozen. */
+  start(runSignal: AbortSignal): void {
     this.#startedAtNs = this.#now();
     this.#loop = this.#run().catch((error: unknown) => {
-      if (this.#stopController.signal.aborted) return;
+      if (this.#stopController.signal.aborted || runSignal.aborted) return;
       this.#failure = error instanceof Error ? error : new Error(String(error));
     });
   }
@@ -65,7 +69,7 @@ class CpuThrottle {
     this.#stopController.abort();
     this.#stoppedAtNs = this.#now();
     await this.#loop;
-    this.#freezer.setFrozen(false);
+    this.#processes.setFrozen(false);
   }
 
   /** The percentage of the time for which the processes were frozen. */
@@ -81,11 +85,12 @@ class CpuThrottle {
       try {
         await this.#waitUntil(atNs + this.#frozenPerPeriodNs);
       } finally {
-        this.#freezer.setFrozen(false);
+        this.#processes.setFrozen(false);
         this.#totalFrozenNs += this.#now() - frozenFromNs;
       }
       await this.#waitUntil(atNs + this.#periodNs);
-      this.#freezer.setFrozen(true);
+      await this.#processes.addNewProcesses();
+      this.#processes.setFrozen(true);
     }
   }
 

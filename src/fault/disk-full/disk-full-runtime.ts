@@ -2,7 +2,7 @@ import { closeSync, constants, openSync, readFileSync, statfsSync, writeSync } f
 import { join } from 'node:path';
 import { resizeTmpfs } from '../../linux/syscall/mount.ts';
 import type { Ext4Volume } from '../../linux/block/ext4-volume.ts';
-import type { NodeDisk, StartedNode } from '../../lab/lab.ts';
+import { isPoweredOff, type NodeDisk, type StartedNode } from '../../lab/lab.ts';
 import { toNodeRef } from '../../undo/refs.ts';
 import { execOrThrow } from '../../undo/node-actions.ts';
 import type { UndoScope } from '../../undo/journal.ts';
@@ -25,9 +25,27 @@ interface ResizableTmpfs {
 }
 
 /** Makes a filesystem full by shrinking its tmpfs to the used size plus the requested free space. */
-export const injectDiskFull: InjectNodeFault = injectInEachNode(async (node, { fault, undo }) => {
-  const { path, free } = fault.params as DiskFullParams;
-  const mount = findMount(node, path);
+export const injectDiskFull: InjectNodeFault = injectInEachNode(async (node, { fault, undo, verifyEffect }) => {
+  const params = fault.params as DiskFullParams;
+  const mount = findMount(node, params.path);
+  const message = await fillFilesystem(node, mount, params, undo);
+  const readSize = (): number => toNodePath(node.initPid, mount.mountPoint).use((each) => statfsSync(each).blocks);
+  const size = readSize();
+  // A boot creates a new tmpfs, and a program in the node can resize one.
+  verifyEffect(() =>
+    node.initPid === null || isPoweredOff(node) || readSize() <= size
+      ? undefined
+      : { partial: `${params.path} on ${node.name} got its free space back, after a restart or a remount` },
+  );
+  return message;
+});
+
+async function fillFilesystem(
+  node: StartedNode,
+  mount: NodeMount,
+  { path, free }: DiskFullParams,
+  undo: UndoScope,
+): Promise<string> {
   const disk = node.disks?.find((each) => each.path === mount.mountPoint);
   if (disk?.volume !== undefined) return fillBlockDisk(node, disk.volume, { path, free }, undo);
   if (node.topology.mounts !== undefined) return fillContainerTmpfs(node, mount, disk, { path, free }, undo);
@@ -49,7 +67,7 @@ export const injectDiskFull: InjectNodeFault = injectInEachNode(async (node, { f
   if (bytes === 0) await fillPage(node, path, undo);
   const { bfree, bsize } = volume.directory.use((each) => statfsSync(each));
   return `${node.name}: ${path}: ${bfree * bsize} bytes free, was ${originalStats.bfree * originalStats.bsize} bytes`;
-});
+}
 
 /** The limit needs no undo action in the journal, because the disk disappears with the embedded kernel. */
 async function fillBlockDisk(

@@ -9,6 +9,7 @@ import type { InjectNodeFault } from '../inject.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 import { findProcessTrees } from '../node/process-runtime.ts';
 import { formatProcessTarget } from '../node/process-target.ts';
+import { verifyNotReplaced } from '../node/verify-not-replaced-runtime.ts';
 
 const ATTACH_TIMEOUT_MS = 5000;
 const POLL_INTERVAL_MS = 2;
@@ -29,6 +30,7 @@ export const injectDiskSlow: InjectNodeFault = injectInEachNode(async (node, con
     release: () => tracer?.stop(),
     describeUndo: () => `${node.name}: ${tracer?.delayedCallCount ?? 0} sync calls were delayed`,
   });
+  verifyNotReplaced(node, target, (each) => readTracerPid(each) !== 0, context);
   context.verifyEffect(() => {
     if (tracer?.delayedCallCount !== 0) return undefined;
     return {

@@ -1,6 +1,6 @@
 import { unique } from '../../collections/lists.ts';
 import type { NodeService, StartedNode } from '../../lab/lab.ts';
-import { sendSignal, type ProcessInfo } from '../../linux/process/processes.ts';
+import { isAlive, sendSignal, type ProcessInfo } from '../../linux/process/processes.ts';
 import { predictSignalEffect } from '../../linux/process/signal-effect.ts';
 import { formatProcessName } from '../../undo/processes.ts';
 import type { TerminatedProgram, UndoAction } from '../../undo/undo-action.ts';
@@ -18,6 +18,7 @@ import {
   waitForServiceExit,
 } from '../node/process-runtime.ts';
 import { buildRestartActions } from './restart-actions-runtime.ts';
+import { followSlowExit } from './slow-exit-runtime.ts';
 
 /** Signals after which a daemon is expected to exit, even if it has a handler. */
 const TERMINATING_SIGNALS: readonly string[] = ['KILL', 'TERM', 'INT', 'QUIT', 'ABRT', 'SEGV', 'BUS'];
@@ -50,7 +51,7 @@ export const injectKill: InjectNodeFault = injectInEachNode(async (node, context
   // Only SIGKILL is certain to be the cause of the exit. After another signal, the process may have exited or crashed
   // in its handler.
   const ended = params.signal === 'KILL' ? 'ended by' : 'ended after';
-  const outcome = terminates ? ended : 'received';
+  const outcome = terminates && !terminating.some(isAlive) ? ended : 'received';
   const noRestart =
     node.topology.settings?.restartPolicy === undefined ? ' (no restart)' : ' (left to the restart policy)';
   const restartNote = terminates && !params.restart ? noRestart : '';
@@ -98,8 +99,9 @@ async function signalProcesses(
   processes: readonly ProcessInfo[],
   terminating: readonly ProcessInfo[],
   { signal: name }: KillParams,
-  { signal }: NodeFaultContext,
+  context: NodeFaultContext,
 ): Promise<void> {
+  const { signal } = context;
   const services = node.services.filter((service) => terminating.some(({ pid }) => pid === service.pid));
   markExpectedExits(node, terminating, `SIG${name}`);
   // Stop all processes first, so that none can react to the exit of another.
@@ -107,9 +109,9 @@ async function signalProcesses(
   for (const target of processes) sendSignal(target, `SIG${name}`);
   if (processes.length > 1) for (const target of processes) sendSignal(target, 'SIGCONT');
   for (const target of terminating) {
-    if (!(await waitForProcessExit(target, signal))) {
-      throw new Error(`${formatProcessName(target)} did not exit after SIG${name}`);
-    }
+    if (await waitForProcessExit(target, signal)) continue;
+    if (name === 'KILL') throw new Error(`${formatProcessName(target)} did not exit after SIGKILL`);
+    return followSlowExit(node, terminating, services, context);
   }
   for (const service of services) await waitForServiceExit(service, terminating, signal);
 }

@@ -34,11 +34,11 @@ export const kill: NodeFaultKind<KillParams> = {
   vendorSupport: 'containers',
   targetType: 'nodes',
   about:
-    'Sends a signal (SIGKILL by default) to a daemon or another process. If the process exits, it stays down until the fault ends.',
+    'Sends a signal (SIGKILL by default) to a daemon or another process. If the process exits, it stays down until the fault ends. If it is still shutting down then, chaos waits up to 90 s before the restart, and then sends SIGKILL.',
   schema,
   example: 'kill: { node: r1, service: keepalived }',
   verificationMethod:
-    'the process must exit or have a handler for the signal. If it ignores the signal, the run is inconclusive',
+    'the process must exit or have a handler for the signal. If it ignores the signal, or never exits after a signal such as `TERM`, the run is inconclusive',
   describe: (params) => `SIG${params.signal} to ${formatProcessTarget(params)}${params.restart ? '' : ', no restart'}`,
   validate: validateProcessTarget,
   getRequiredServices: getTargetServices,

@@ -21,6 +21,10 @@ export interface Freezer {
   readonly undoAction: UndoActionOf<'go-on'>;
   /** Resolves when all processes are frozen. */
   freeze(): Promise<void>;
+  /** Puts the processes under the control of `setFrozen`, without freezing them. */
+  attach(): void;
+  /** Returns whether `setFrozen` acts on a process. Only a cgroup also holds the children that are forked later. */
+  holds(process: ProcessInfo): boolean;
   /** Thaws (false) or refreezes (true) the processes, between `freeze` and the undo. */
   setFrozen(frozen: boolean): void;
 }
@@ -55,7 +59,7 @@ export async function freezeProcesses(
 async function freezeOnce(
   node: StartedNode,
   processes: readonly ProcessInfo[],
-  { undo, now }: NodeFaultContext,
+  { undo, now, verifyEffect }: NodeFaultContext,
   onFrozen?: () => void,
 ): Promise<string> {
   const freezer = createFreezer(`${node.name}-${processes[0]?.pid ?? 0}`, processes);
@@ -71,6 +75,12 @@ async function freezeOnce(
     undo: freezer.undoAction,
     release: () => freezer.setFrozen(false),
     describeUndo: () => `${node.name}: resumed after ${((now() - fromNs) / 1e9).toFixed(3)} s`,
+  });
+  // Any SIGCONT ends a SIGSTOP, and a privileged program can move a process out of the cgroup.
+  const hasResumed = (each: ProcessInfo): boolean => (runsInEmbeddedKernel() ? !freezer.holds(each) : isRunning(each));
+  verifyEffect(() => {
+    const resumed = processes.find((each) => hasResumed(each) && isAlive(each) && !isExiting(each));
+    return resumed && { partial: `${resumed.command} on ${node.name} was resumed before the fault ended` };
   });
   return `${node.name}: ${processNames} paused (${freezer.method})`;
 }
@@ -99,10 +109,19 @@ class CgroupFreezer implements Freezer {
     this.undoAction = { do: 'go-on', processes: processes.map(toProcessRef), group: this.#cgroup };
   }
 
-  async freeze(): Promise<void> {
+  attach(): void {
     const { directory, homes } = this.#cgroup;
     for (const path of listFreezerDirectories(this.#cgroup)) mkdirSync(path);
     for (const [pid, home] of homes) moveToCgroup(join(home, directory), pid);
+  }
+
+  holds({ pid }: ProcessInfo): boolean {
+    return readCgroupDirectory(pid).split('/').includes(this.#cgroup.directory);
+  }
+
+  async freeze(): Promise<void> {
+    const { directory } = this.#cgroup;
+    this.attach();
     this.setFrozen(true);
     for (let waitedMs = 0; !this.#isFrozen(); waitedMs += POLL_INTERVAL_MS) {
       if (waitedMs >= FREEZE_TIMEOUT_MS) throw new Error(`cgroup ${directory} did not freeze in time`);
@@ -142,6 +161,14 @@ class SigstopFreezer implements Freezer {
   constructor(processes: readonly ProcessInfo[]) {
     this.#processes = processes;
     this.undoAction = { do: 'go-on', processes: processes.map(toProcessRef), group: null };
+  }
+
+  attach(): void {
+    // A signal needs no preparation.
+  }
+
+  holds({ pid, startTicks }: ProcessInfo): boolean {
+    return this.#processes.some((each) => each.pid === pid && each.startTicks === startTicks);
   }
 
   async freeze(): Promise<void> {

@@ -57,7 +57,7 @@ export function negateConfigLine({ parentBlocks, text }: FrrConfigLine): FrrConf
  */
 export async function changeFrrConfig(
   node: StartedNode,
-  { undo }: NodeFaultContext,
+  { undo, verifyEffect }: NodeFaultContext,
   lines: readonly string[],
   undoLines: readonly string[],
   compareKeywords?: readonly string[],
@@ -87,9 +87,17 @@ export async function changeFrrConfig(
       },
     },
   });
-  const change = diffConfig(before, after);
-  if (change === '') throw new Error(`${node.name}: ${lines.join(' / ')} does not change the configuration`);
-  return `${node.name}: ${change}`;
+  const changes = diffConfig(before, after);
+  if (changes.length === 0) throw new Error(`${node.name}: ${lines.join(' / ')} does not change the configuration`);
+  const pids = node.services.map(({ pid }) => pid);
+  verifyEffect(async () => {
+    // A restarted daemon loads its saved configuration.
+    if (node.services.every(({ pid }) => pid === null || pids.includes(pid))) return undefined;
+    const remaining = diffConfig(before, await readRunningConfig(node));
+    if (changes.every((line) => remaining.includes(line))) return undefined;
+    return { partial: `${node.name} lost the configuration change when a daemon was restarted` };
+  });
+  return `${node.name}: ${changes.join(', ')}`;
 }
 
 /**
@@ -149,11 +157,11 @@ function buildVtyshArgv(lines: readonly string[], ...options: readonly string[])
 }
 
 /** Returns the added and removed lines, such as '+ router bgp 1 > network 10.9.0.0/24'. */
-function diffConfig(before: readonly FrrConfigLine[], after: readonly FrrConfigLine[]): string {
+function diffConfig(before: readonly FrrConfigLine[], after: readonly FrrConfigLine[]): readonly string[] {
   const formatLine = ({ parentBlocks, text }: FrrConfigLine): string => [...parentBlocks, text].join(' > ');
   const [oldLines, newLines] = [before.map(formatLine), after.map(formatLine)];
   return [
     ...newLines.filter((line) => !oldLines.includes(line)).map((line) => `+ ${line}`),
     ...oldLines.filter((line) => !newLines.includes(line)).map((line) => `- ${line}`),
-  ].join(', ');
+  ];
 }

@@ -41,26 +41,33 @@ export function getNodeService(node: StartedNode, name: string): NodeService {
   return service;
 }
 
-/**
- * Returns a daemon's main process, or all processes with a given name, sorted by PID.
- * @throws if no process matches, because the fault would have no effect
- */
-export function findMainProcesses(
+/** Returns a daemon's main process, or all processes with a given name, sorted by PID. */
+export function listMainProcesses(
   node: StartedNode,
   { service, process: name = '' }: ProcessTarget,
 ): readonly ProcessInfo[] {
+  if (service === undefined) {
+    return processesInNetns(node.netnsFd).filter(({ command }) => command === name.slice(0, COMM_CHARS));
+  }
+  const pid = node.services.find((each) => each.name === service)?.pid ?? null;
+  const found = pid === null ? undefined : readProcess(pid);
+  return found === undefined ? [] : [found];
+}
+
+/**
+ * Like `listMainProcesses`.
+ * @throws if no process matches, because the fault would have no effect
+ */
+export function findMainProcesses(node: StartedNode, target: ProcessTarget): readonly ProcessInfo[] {
+  const found = listMainProcesses(node, target);
+  if (found.length > 0) return found;
+  const { service, process: name = '' } = target;
   if (service !== undefined) {
-    const { pid } = getNodeService(node, service);
-    const found = pid === null ? undefined : readProcess(pid);
     const advice =
       node.status?.state === 'completed' ? ', because it is a job that has finished; choose another node' : '';
-    if (found === undefined) throw new Error(`${node.name}: ${service} is not running${advice}`);
-    return [found];
+    throw new Error(`${node.name}: ${getNodeService(node, service).name} is not running${advice}`);
   }
-  const comm = name.slice(0, COMM_CHARS);
-  const found = processesInNetns(node.netnsFd).filter(({ command }) => command === comm);
-  if (found.length > 0) return found;
-  if (runsInPidNamespace(node, comm)) {
+  if (runsInPidNamespace(node, name.slice(0, COMM_CHARS))) {
     throw new Error(
       `${node.name}: process '${name}' runs in a nested network namespace, where faults cannot select it by name. Run it as the node's cmd and select it with service: cmd, or use an exec fault.`,
     );

@@ -6,6 +6,8 @@ export function verifySameBoot(node: StartedNode, { verifyEffect }: NodeFaultCon
   if (node.status === undefined) return;
   const { initPid } = node;
   verifyEffect(() =>
-    node.initPid === initPid ? undefined : `${node.name} was restarted during the fault, which may have ended it early`,
+    node.initPid === initPid
+      ? undefined
+      : { partial: `${node.name} was restarted during the fault, which may have ended it early` },
   );
 }

@@ -1,5 +1,5 @@
 import { canonicalAddress, getIpFamily } from '../../net/ip-address.ts';
-import type { StartedNode } from '../../lab/lab.ts';
+import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
 import { toNodeRef } from '../../undo/refs.ts';
 import { execOrThrow, summarizeOutput } from '../../undo/node-actions.ts';
 import {
@@ -57,7 +57,11 @@ async function blackHolePrefix(
     },
   });
   const reason = await explainIneffectiveBlackHole(node, canonicalPrefix(prefix));
-  verifyEffect(() => reason);
+  verifyEffect(async () =>
+    isPoweredOff(node) || (await showRules()) !== ''
+      ? reason
+      : { partial: `the ip rule for ${prefix} on ${node.name} was gone before the fault ended` },
+  );
   return `${node.name}: ${await showRules()}`;
 }
 

@@ -330,7 +330,7 @@ expect: [{ that: services.ok, at: run.end }]`;
     writeFileSync(join(path(), '.pgpass'), 'db:5432:*:app:Sardine-six\n');
     const print = 'echo got ${API_TOKEN} ${DB_PASS:-Turbot-seven} $$(cat /first) $$(cut -d: -f5 /second) end';
     const a = {
-      ...shell(`sleep 3; ${print}; exit 1`),
+      command: ['sh', '-c', `sleep 3; ${print}; exit 1`],
       environment: { DB_PASSWORD_FILE: '/first' },
       volumes: ['./first:/first:ro', './.pgpass:/second:ro'],
     };
