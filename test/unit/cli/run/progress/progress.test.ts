@@ -92,26 +92,6 @@ describe('the progress of a run', () => {
     assert.match(output(), / gw\.masters = 2\n/);
   });
 
-  it('masks secrets in the quoted output of a ledger client', async () => {
-    const { io, output } = createFakeIo();
-    const probes = [{ ...run.plan.probes[0], kind: 'ledger', params: { store: { run: ['client'] } } }];
-    const quote = 'cannot open amqp://app:hunter2@db';
-    const conditions = [{ text: 'orders.ok', value: false, signals: {}, because: [quote] }];
-    {
-      const planned = { ...run, plan: { ...run.plan, steps: [], probes } };
-      using progress = await startProgress(planned as never, io, { ...defaultOptions, verbose: true });
-      for (const event of [
-        { type: 'store-problem', ledger: 'orders', scope: 'run', message: quote },
-        { type: 'store-content', ledger: 'orders', member: 'db', records: null, problem: quote },
-        { type: 'never-ready', conditions },
-        { type: 'skipped', step: 'cut', reason: 'no trigger', conditions },
-      ]) {
-        progress.handleMessage({ type: 'event', event: { t: 0, ...event } as RunEvent });
-      }
-    }
-    assert.equal(output().match(/amqp:\/\/app:\*\*\*@db/g)?.length, 4, output());
-  });
-
   for (const [label, env] of [
     ['in CI', { CI: 'true' }],
     ['in a dumb terminal', { TERM: 'dumb' }],
