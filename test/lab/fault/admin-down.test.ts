@@ -173,7 +173,7 @@ describe('admin-down in a node', () => {
     await harness.inject(adminDownFault('r1:e0'), node.lab);
     assert.equal(await harness.effectChecks[0]?.(), undefined);
     node.sh('ip link set e0 up');
-    assert.equal(await harness.effectChecks[0]?.(), 'r1:e0 came up again before the fault ended');
+    assert.deepEqual(await harness.effectChecks[0]?.(), { partial: 'r1:e0 came up again before the fault ended' });
   });
 
   it('heals idempotently', async () => {
