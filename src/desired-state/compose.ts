@@ -12,6 +12,7 @@ import type {
   RedirectRule,
   SendRule,
 } from './direction-state.ts';
+import { isLowRate } from '../net/low-rate.ts';
 import { frameClassKey } from './frame-class-key.ts';
 import type { Impairment, DesiredEffect, FrameClass, WireDirection } from './desired-effect.ts';
 
@@ -150,11 +151,13 @@ export function hasQdiscImpairment(impairment: Impairment): boolean {
   return Object.entries(impairment).some(([name, value]) => value !== undefined && !NFTABLES_FIELDS.has(name));
 }
 
-/** Returns true if the effect needs netem. The rate and queue limit of a whole link do not. */
+/** Returns true if the effect needs netem. A queue limit and a high rate of a whole link do not. */
 export function needsNetem(effect: DesiredEffect): boolean {
   if (effect.kind !== 'impair') return false;
   const { limitPackets: _, rateBitPerSec, ...rest } = effect.impairment;
-  return hasQdiscImpairment(rest) || (rateBitPerSec !== undefined && !matchesAllFrames(effect));
+  return (
+    hasQdiscImpairment(rest) || (rateBitPerSec !== undefined && (isLowRate(rateBitPerSec) || !matchesAllFrames(effect)))
+  );
 }
 
 function composeClasses(rules: readonly ImpairRule[]): readonly TrafficClassState[] {

@@ -3,6 +3,7 @@ import { joinFirst, unique } from '../collections/lists.ts';
 import { appendTo, getOwn } from '../collections/maps.ts';
 import { buildUnionFind } from '../collections/union-find.ts';
 import type { SourcePosition } from '../errors/chaos-error.ts';
+import { isLowRate } from '../net/low-rate.ts';
 import type { ImageSource } from './container/container-image.ts';
 import type { ContainerMounts } from './container/container-mounts.ts';
 import type { ContainerNetwork, ContainerNetworking } from './container/container-networks.ts';
@@ -336,6 +337,8 @@ export interface TopologyLink {
   /** The MTU of the node interfaces. */
   readonly mtu: number;
   readonly rateBitPerSec: number;
+  /** True if the lab file sets the rate. Each packet then has a transmission time. */
+  readonly hasRate?: true;
   readonly queueLimitPackets: number;
   /** Absent if the link has no delay and no loss. */
   readonly properties?: LinkProperties;
@@ -431,9 +434,9 @@ export function groupLinksByNode(links: readonly TopologyLink[]): ReadonlyMap<st
   return linksByNode;
 }
 
-/** Checks whether a link has a permanent delay. The lab then needs netem, even in a run without faults. */
+/** Checks whether a link has a permanent delay or a low rate. The lab then needs netem, even in a run without faults. */
 export function hasLinkDelay({ links }: Pick<Topology, 'links'>): boolean {
-  return links.some(({ properties }) => properties?.delayNs !== undefined);
+  return links.some(({ properties, rateBitPerSec }) => properties?.delayNs !== undefined || isLowRate(rateBitPerSec));
 }
 
 /** Returns both ends of every link. */

@@ -76,6 +76,8 @@ export interface QdiscSupport {
   readonly netem: boolean;
   /** True if sch_prio and sch_netem are available, for impairing a single traffic class. */
   readonly bands: boolean;
+  /** True if a `Transmitter` can be built: from ifb, HTB, netem and a tc redirect. */
+  readonly ifb: boolean;
 }
 
 export interface WatchedLogs {
@@ -118,6 +120,8 @@ export const SENT_LATE = -1;
 export interface WireSpec {
   readonly link: string;
   readonly rateBitPerSec: number;
+  /** True if the lab file sets the rate. Each frame then has a transmission time. */
+  readonly hasRate?: true;
   readonly queueLimitPackets: number;
   /** The permanent delay, jitter and loss in each direction. A direct wire has none. */
   readonly properties?: Impairment;

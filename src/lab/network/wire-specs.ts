@@ -34,6 +34,7 @@ export function toWireSpecs(topology: Topology, options: WireSpecsOptions): read
   return topology.links.map((link, index) => ({
     link: link.id,
     rateBitPerSec: link.rateBitPerSec,
+    ...(link.hasRate && options.isDirect !== true && { hasRate: true }),
     queueLimitPackets: link.queueLimitPackets,
     ...(link.properties && { properties: link.properties }),
     ...(options.isDirect === true && { isDirect: true }),

@@ -12,6 +12,7 @@ import type { NetlinkSocket } from '../netlink/socket.ts';
 import { ERRNO, lastErrno, libcUnchecked } from '../syscall/libc.ts';
 import { getSystemCallNumber } from '../syscall/numbers.ts';
 import { decodeVeth, dumpLinks } from './link.ts';
+import { addQdisc } from './qdisc.ts';
 
 /** Reads and changes the tc filters of an `ingress` or `clsact` qdisc. See linux/pkt_cls.h and tc_act/tc_mirred.h. */
 
@@ -24,7 +25,10 @@ const TCX = { PROG_QUERY: 16, hooks: [46, 47], queryBytes: 64, hookAt: 4, countA
 const ETH_P_ALL = 3;
 const TCA = { KIND: 1, OPTIONS: 2 } as const;
 const U32 = { SELECTOR: 5, TERMINAL: 1, selectorBytes: 16, keyBytes: 16 } as const;
-const MIRRED = { PARAMS: 2, directionAt: 20, ifindexAt: 24, EGRESS_REDIRECT: 1 } as const;
+const CLSACT = { handle: 0xffff0000, parent: 0xfffffff1 } as const;
+const MATCHALL_ACTIONS = 2;
+const TC_ACT_STOLEN = 4;
+const MIRRED = { PARAMS: 2, verdictAt: 8, directionAt: 20, ifindexAt: 24, EGRESS_REDIRECT: 1 } as const;
 /** The priority of the filter that chaos adds. It is the first one that the kernel tries. */
 const PASS_PRIORITY = 1;
 
@@ -32,7 +36,7 @@ const PASS_PRIORITY = 1;
 const CLASSIFIERS: Readonly<Record<string, { readonly actions: number; readonly others: readonly number[] }>> = {
   u32: { actions: 7, others: [1, 2, U32.SELECTOR, 9, 11, 12] },
   flower: { actions: 3, others: [1, 22, 86] },
-  matchall: { actions: 2, others: [1, 3, 4, 5] },
+  matchall: { actions: MATCHALL_ACTIONS, others: [1, 3, 4, 5] },
 };
 
 export interface IngressRedirect {
@@ -67,6 +71,26 @@ export function mayRedirectTo(socket: NetlinkSocket, target: number): boolean {
   return socket
     .dump(dumpLinks(), decodeVeth)
     .some(({ index }) => hasFilter(index, INGRESS_PARENT) || hasFilter(index, EGRESS_PARENT) || hasTcxProgram(index));
+}
+
+/** Adds a `clsact` qdisc and a filter that redirects all outgoing frames to another interface. */
+export function redirectEgress(index: number, toIndex: number): readonly NetlinkRequest[] {
+  const params = Buffer.alloc(MIRRED.ifindexAt + 4);
+  params.writeUInt32LE(TC_ACT_STOLEN, MIRRED.verdictAt);
+  params.writeUInt32LE(MIRRED.EGRESS_REDIRECT, MIRRED.directionAt);
+  params.writeUInt32LE(toIndex, MIRRED.ifindexAt);
+  const encodeKind = (kind: string, option: Buffer): Buffer[] => [
+    attribute(TCA.KIND, encodeCString(kind)),
+    nestedAttribute(TCA.OPTIONS, [option]),
+  ];
+  const action = nestedAttribute(1, encodeKind('mirred', attribute(MIRRED.PARAMS, params)));
+  const header = filterHeader(index, EGRESS_PARENT);
+  header.writeUInt16BE(ETH_P_ALL, HEADER.protocol);
+  const body = Buffer.concat([header, ...encodeKind('matchall', nestedAttribute(MATCHALL_ACTIONS, [action]))]);
+  return [
+    addQdisc({ ifindex: index, ...CLSACT }, { kind: 'clsact', options: Buffer.alloc(0) }),
+    { description: 'add a tc redirect', type: RTM_FILTER.NEW, flags: NLM_F.CREATE | NLM_F.EXCL, body },
+  ];
 }
 
 function hasTcxProgram(index: number): boolean {

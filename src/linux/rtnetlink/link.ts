@@ -100,6 +100,13 @@ export function createDummy(end: VethEnd): NetlinkRequest {
   return createLink(`create ${end.name}`, end, 'dummy', []);
 }
 
+/** Creates an ifb device, which is down. It returns each frame to the device that redirected it. */
+export function createIfb(index: number, name: string): NetlinkRequest {
+  const kind = nestedAttribute(IFLA.LINKINFO, [attribute(IFLA_INFO.KIND, encodeCString('ifb'))]);
+  const request = changeLink(`create ${name}`, index, [attribute(IFLA.IFNAME, encodeCString(name)), kind]);
+  return { ...request, flags: NLM_F.CREATE | NLM_F.EXCL };
+}
+
 function createLink(description: string, end: VethEnd, kind: string, kindData: readonly Buffer[]): NetlinkRequest {
   return {
     description,

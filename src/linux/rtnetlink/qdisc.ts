@@ -6,6 +6,7 @@ import {
   decodeAttributes,
   decodeCString,
   encodeCString,
+  encodeU32,
   type NetlinkMessage,
   type NetlinkRequest,
 } from '../netlink/message.ts';
@@ -19,6 +20,9 @@ const RTM_QDISC = { NEW: 36, DEL: 37, GET: 38 } as const;
 const TCA = { KIND: 1, OPTIONS: 2, STATS2: 7 } as const;
 const TCA_STATS = { BASIC: 1, QUEUE: 3, PKT64: 8 } as const;
 const TCA_TBF = { PARMS: 1, RATE64: 4, BURST: 6 } as const;
+const RTM_NEWTCLASS = 40;
+const TCA_HTB = { PARMS: 1, INIT: 2, RATE64: 6, CEIL64: 7 } as const;
+const NS_PER_TICK = 64;
 const LINK_LAYER_ETHERNET = 1;
 
 export const TC_ROOT = 0xffffffff;
@@ -123,6 +127,37 @@ export function tokenBucket(spec: {
       ...(bytesPerSec > U32_MAX ? [attribute(TCA_TBF.RATE64, rate64)] : []),
       attribute(TCA_TBF.BURST, burst),
     ]),
+  };
+}
+
+/** Builds an HTB qdisc (tc-htb(8)) that sends all frames to its class 1. */
+export function singleClassHtb(): QdiscSpec {
+  // struct tc_htb_glob: version, rate2quantum, defcls, debug and direct_pkts.
+  return { kind: 'htb', options: attribute(TCA_HTB.INIT, Buffer.concat([3, 10, 1, 0, 0].map(encodeU32))) };
+}
+
+/**
+ * Creates or changes class 1 of an HTB qdisc. Unlike tbf, it sends a frame first and pays for it afterwards, so its
+ * burst can be smaller than a frame.
+ */
+export function setHtbRate(qdisc: QdiscLocation, rateBitPerSec: number, burstNs: number): NetlinkRequest {
+  const bytesPerSec = Math.max(1, Math.round(rateBitPerSec / 8));
+  const rate = Buffer.alloc(12);
+  rate.writeUInt8(LINK_LAYER_ETHERNET, 1);
+  rate.writeUInt32LE(Math.min(bytesPerSec, U32_MAX), 8);
+  const rate64 = Buffer.alloc(8);
+  rate64.writeBigUInt64LE(BigInt(bytesPerSec));
+  const ticks = Math.round(burstNs / NS_PER_TICK);
+  const options = Buffer.concat([
+    // struct tc_htb_opt: rate, ceil, buffer, cbuffer, quantum, level and prio.
+    attribute(TCA_HTB.PARMS, Buffer.concat([rate, rate, ...[ticks, ticks, 100_000, 0, 0].map(encodeU32)])),
+    attribute(TCA_HTB.RATE64, rate64),
+    attribute(TCA_HTB.CEIL64, rate64),
+  ]);
+  const location = { ifindex: qdisc.ifindex, handle: qdisc.handle + 1, parent: qdisc.handle };
+  return {
+    ...buildQdiscRequest('set the rate of', NLM_F.CREATE, location, { kind: 'htb', options }),
+    type: RTM_NEWTCLASS,
   };
 }
 

@@ -7,8 +7,7 @@ import { baseRuleset } from '../rules/nft-commands.ts';
 import type { NetnsHandle } from './netns-handle.ts';
 import { requireInterface, adoptVethPairs } from './adopt-veth-pairs.ts';
 import { FRAME_OVERHEAD_BYTES, maxFrameBytes, installQdiscTree } from '../queue/qdisc-tree.ts';
-import { NEUTRAL_NETEM_OPTIONS } from '../queue/netem-options.ts';
-import { hasPermanentDelay, isDirectWire, type WireEnd, type WireEndpoint } from './wire.ts';
+import { isDirectWire, type WireEnd, type WireEndpoint } from './wire.ts';
 import type { QdiscSupport } from '../link-namespace.ts';
 
 export interface WireBuilderContext {
@@ -91,16 +90,10 @@ export class WireBuilder {
     const { qdiscSupport, linkNamespace } = this.#context;
     const wires = new Set(endpoints.map(({ wire }) => wire));
     linkNamespace.nft.runInBatches(baseRuleset([...wires]));
-    const trees = endpoints.map(({ wire, end }) => ({
-      device: end.deviceIfindex,
-      rateBitPerSec: wire.spec.rateBitPerSec,
-      queueLimitPackets: wire.spec.queueLimitPackets,
-      mtu: end.spec.mtu,
-      hasLinkDelay: hasPermanentDelay(wire),
-    }));
-    linkNamespace.socket.request(trees.flatMap((tree) => installQdiscTree(tree, qdiscSupport, NEUTRAL_NETEM_OPTIONS)));
+    linkNamespace.socket.request(endpoints.flatMap((endpoint) => installQdiscTree(endpoint, qdiscSupport)));
     for (const { end } of endpoints) {
       end.isBuilt = true;
+      end.buildCount++;
       end.isAdminUp = false;
     }
   }
@@ -130,7 +123,7 @@ const IPV6_CONF = '/proc/sys/net/ipv6/conf';
  * Runs `create` with IPv6 disabled by default, so that new devices have no addresses and send no router solicitations
  * or MLD. Disabling it per device needs a lock that other processes hold for a long time while they remove labs.
  */
-function withoutIpv6(create: () => void): void {
+export function withoutIpv6(create: () => void): void {
   const path = `${IPV6_CONF}/default/disable_ipv6`;
   if (!existsSync(path)) {
     // The kernel has no IPv6.

@@ -7,7 +7,16 @@ import type { WireBuilder } from './wire-builder.ts';
 import type { InterfaceChange, InterfaceTable } from './interfaces.ts';
 import type { WatchedNodes } from './watched-nodes.ts';
 import type { NetnsHandles } from './netns-handle.ts';
-import { bothEnds, isDirectWire, createWire, otherSide, type Wire, type WireEnd, type WireEndpoint } from './wire.ts';
+import {
+  bothEnds,
+  isDirectWire,
+  createWire,
+  listQueueDevices,
+  otherSide,
+  type Wire,
+  type WireEnd,
+  type WireEndpoint,
+} from './wire.ts';
 import type { WireSpec } from '../link-namespace.ts';
 import { findNodeIfindex } from './adopt-veth-pairs.ts';
 
@@ -175,7 +184,9 @@ export class WireSet {
     if (changes.length === 0) return;
     for (const end of changes) end.isAdminUp = !end.isAdminUp;
     ignoreMissingDevice(() => {
-      this.#context.socket.request(changes.map((end) => setLinkUp(end.deviceIfindex, end.isAdminUp, end.device)));
+      this.#context.socket.request(
+        changes.flatMap((end) => listQueueDevices(end).map((index) => setLinkUp(index, end.isAdminUp, end.device))),
+      );
     });
   }
 

@@ -18,6 +18,8 @@ export interface WireEnd {
   readonly device: string;
   /** The device's index in its namespace. It changes only if another tool recreates the device. */
   deviceIfindex: number;
+  /** Set when the qdisc tree has moved to an ifb device (see `Transmitter`). */
+  ifbIndex?: number;
   /** For a direct wire, the interface's original queue length. The kernel changes it when a qdisc tree is installed. */
   queueLength: number;
   /** The namespace in which faults apply to frames that enter here. */
@@ -28,6 +30,8 @@ export interface WireEnd {
   nsid: number;
   /** True if the veth pair, its chains and its qdiscs exist. */
   isBuilt: boolean;
+  /** How often the device was created. A new device has the default tree, and no sockets are bound to it. */
+  buildCount: number;
   /** True if the device in the link namespace is admin-up. */
   isAdminUp: boolean;
   /** True while a fault removes this end's carrier. */
@@ -69,6 +73,7 @@ export function createWire(spec: WireSpec, number: number, getNetns: (end: WireE
     spec: spec[side],
     nsid: -1,
     isBuilt: false,
+    buildCount: 0,
     isAdminUp: false,
     isCarrierLost: false,
     isRedirected: false,
@@ -105,6 +110,20 @@ export function isDirectWire({ spec }: Wire): boolean {
 
 export function hasPermanentDelay({ spec }: Wire): boolean {
   return spec.properties?.delayNs !== undefined;
+}
+
+/**
+ * Returns the rate from which frames get their transmission time, or 0 if neither the lab file nor a fault sets one. A
+ * fault can only lower the link's rate.
+ */
+export function getLineRate({ spec }: Wire, faultRateBitPerSec: number): number {
+  if (faultRateBitPerSec > 0) return Math.min(faultRateBitPerSec, spec.rateBitPerSec);
+  return spec.hasRate === true ? spec.rateBitPerSec : 0;
+}
+
+/** Returns the indexes of the devices that can hold frames on their way out of this end. */
+export function listQueueDevices({ deviceIfindex, ifbIndex }: WireEnd): readonly number[] {
+  return ifbIndex === undefined ? [deviceIfindex] : [ifbIndex, deviceIfindex];
 }
 
 export function bothEnds(wire: Wire): readonly WireEnd[] {

@@ -4,6 +4,7 @@ import type { DirectionState, ImpairRule, NetemSettings } from '../../desired-st
 import { NEUTRAL_NETEM } from '../../desired-state/direction-state.ts';
 import { frameClassKey } from '../../desired-state/frame-class-key.ts';
 import { addDelays, expectedNetemDelay, jitterVariance, type NetemDelay } from './netem-delay.ts';
+import type { TransmissionStage } from '../queue/qdisc-tree.ts';
 import { BAND_MASK, markToBand, bandNetems, type LinkDirectionState } from '../../desired-state/steering.ts';
 
 /**
@@ -45,10 +46,12 @@ export interface ExpectedTransit {
   readonly linkRate: LinkRate;
 }
 
-/** The token bucket filter (tbf) that limits the rate of a link direction. */
+/** The rate limit of a link direction. */
 export interface LinkRate {
   readonly rateBitPerSec: number;
   readonly burstBytes: number;
+  /** With 'none', the limit is only a token bucket of `burstBytes`. */
+  readonly stage: TransmissionStage;
 }
 
 const cache = new WeakMap<readonly ImpairRule[], ExpectedTransit | null>();
@@ -120,6 +123,11 @@ function toFaultTiming({ fault, match, impairment }: ImpairRule, state: LinkDire
 function minClassRate({ impairRules }: DirectionState, classKey: string): number {
   const classRules = impairRules.filter(({ match }) => frameClassKey(match) === classKey);
   return minOf(classRules.flatMap(({ impairment }) => impairment.rateBitPerSec ?? []));
+}
+
+/** Returns the time that the link takes to send a frame. Marked frames do not pass the link's queue. */
+export function getTransmissionNs({ stage, rateBitPerSec }: LinkRate, bytes: number, mark: number): number {
+  return stage === 'transmitter' || (stage === 'queue' && mark === 0) ? (bytes * 8e9) / rateBitPerSec : 0;
 }
 
 /** Returns true if the fault applies to frames with this mark. */

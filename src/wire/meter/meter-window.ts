@@ -1,12 +1,14 @@
 import { increment } from '../../collections/maps.ts';
 import {
   appliesToMark,
+  getTransmissionNs,
   type FaultTiming,
   type ExpectedTransit,
   type LinkRate,
   type TransitModel,
 } from './expected-transit.ts';
 import { expectedBlockedDelay } from './netem-delay.ts';
+import { TIMER_LATENESS_NS } from '../queue/qdisc-tree.ts';
 import { BAND_MASK } from '../../desired-state/steering.ts';
 
 /** A frame that was captured when it left a link direction. */
@@ -48,8 +50,8 @@ interface FrameArrival {
  * probability that it did not wait is at least this value.
  */
 const MIN_UNBLOCKED_PROBABILITY = 0.05;
-/** A late timer adds tokens to the bucket. Within this margin, a frame still counts as having waited for tokens. */
-const TIMER_LATENESS_NS = 1e6;
+/** After a shorter pause, a frame may have waited for the previous frame. */
+const MIN_IDLE_NS = 100e3;
 
 /**
  * Collects the frames that enter and leave one link direction during a time window, and turns them into delay and rate
@@ -102,6 +104,8 @@ class SampleExtractor {
   #tokens = 0;
   #tokensAtNs: number | undefined;
   #linkRate: LinkRate | undefined;
+  /** The periods in which the line took no further frame. */
+  readonly #busySpans: { readonly fromNs: number; readonly toNs: number }[] = [];
   #waitedOnLink = false;
   readonly #waitedInBand = new Set<number>();
 
@@ -120,12 +124,20 @@ class SampleExtractor {
     if (arrivalNs !== undefined && expected !== undefined && transit !== undefined) {
       if (arrivalNs >= this.#samplesFromNs) {
         for (const timing of timingsForMark(expected, mark)) this.#sink.countFrame(timing);
-        if (hadTokens) this.#sampleDelay(frame, arrivalNs, expected, transit);
+        const { linkRate } = expected;
+        const start = { ...frame, tNs: frame.tNs - getTransmissionNs(linkRate, frame.bytes, mark) };
+        const isUsable = start.tNs === frame.tNs ? hadTokens : this.#isStartUsable(start, arrivalNs, expected);
+        if (isUsable && this.#hasSameRateSince(arrivalNs, frame))
+          this.#sampleDelay(start, arrivalNs, expected, transit);
       }
       this.#sampleRates(frame, arrivalNs, transit, atDeparture);
     } else {
       this.#waitedOnLink = false;
       this.#waitedInBand.delete(mark);
+    }
+    if (atDeparture?.linkRate.stage === 'transmitter') {
+      const toNs = frame.tNs - TIMER_LATENESS_NS;
+      this.#busySpans.push({ fromNs: toNs - getTransmissionNs(atDeparture.linkRate, frame.bytes, mark), toNs });
     }
     this.#lastDepartureNs = frame.tNs;
     this.#lastDepartureNsByMark.set(mark, frame.tNs);
@@ -133,6 +145,26 @@ class SampleExtractor {
 
   #epochAt(ns: number): ExpectedTransit | undefined {
     return this.#epochs.findLast(({ fromNs, untilNs }) => fromNs <= ns && ns <= untilNs)?.expected;
+  }
+
+  /** A frame that is in flight when the rate changes has an unknown transmission time. */
+  #hasSameRateSince(sinceNs: number, frame: FrameDeparture): boolean {
+    const [first, ...others] = this.#epochs
+      .filter(({ fromNs, untilNs }) => fromNs <= frame.tNs && sinceNs <= untilNs)
+      .map(({ expected }) => expected?.linkRate);
+    return others.every((rate) => rate?.rateBitPerSec === first?.rateBitPerSec && rate?.stage === first?.stage);
+  }
+
+  /**
+   * Returns whether the start of a transmission shows the frame's delay, because the line was free. With jitter, this
+   * would select the long delays. `#sampleBlockedDelay` accounts for the wait of those frames instead.
+   */
+  #isStartUsable({ tNs, mark }: FrameDeparture, arrivalNs: number, { allFramesDelay }: ExpectedTransit): boolean {
+    const wasLineFree = tNs - this.#lastDepartureNs > MIN_IDLE_NS;
+    if ((mark & BAND_MASK) === 0) return wasLineFree || allFramesDelay.varianceNs2 > 0;
+    // The delay of a traffic class also begins only when the line is free.
+    const busy = this.#busySpans.findLast(({ fromNs }) => fromNs <= arrivalNs + allFramesDelay.maxNs);
+    return wasLineFree && (busy === undefined || busy.toNs < arrivalNs + allFramesDelay.minNs);
   }
 
   /**
@@ -207,12 +239,14 @@ class SampleExtractor {
     const mark = frame.mark & BAND_MASK;
     const readyNs = arrivalNs + transit.delay.maxNs;
     const inBand = transit.rateBitPerSec > 0;
-    const waitedOnLink = !inBand && readyNs <= this.#lastDepartureNs;
+    // A late timer must not look like a queue.
+    const waitedOnLink = !inBand && readyNs + TIMER_LATENESS_NS <= this.#lastDepartureNs;
+    const rateSetNs = atDeparture?.linkRate.stage === 'queue' ? arrivalNs : this.#lastDepartureNs - TIMER_LATENESS_NS;
     const previousInBandNs = this.#lastDepartureNsByMark.get(mark) ?? -Infinity;
     const waitedInBand = inBand && readyNs <= previousInBandNs;
     for (const timing of atDeparture === undefined ? [] : timingsForMark(atDeparture, mark)) {
       if (timing.rateBitPerSec === 0) continue;
-      if (timing.markBit === null && waitedOnLink && this.#waitedOnLink)
+      if (timing.markBit === null && waitedOnLink && this.#waitedOnLink && this.#hasSameRateSince(rateSetNs, frame))
         this.#sink.rate(timing, frame.bytes, frame.tNs - this.#lastDepartureNs);
       if (timing.markBit !== null && waitedInBand && this.#waitedInBand.has(mark))
         this.#sink.rate(timing, frame.bytes, frame.tNs - previousInBandNs);

@@ -2,13 +2,13 @@ import { maxOf } from '../../collections/lists.ts';
 import type { TimestampConverter } from '../../linux/syscall/clock.ts';
 import { FrameTap } from '../../linux/packet/frame-tap.ts';
 import { directionKey } from '../../desired-state/direction-state.ts';
-import { expectedTransit, type ExpectedTransit } from './expected-transit.ts';
+import { expectedTransit, getTransmissionNs, type ExpectedTransit } from './expected-transit.ts';
 import { MeterStats } from './meter-stats.ts';
 import { MeterWindow, type TransitEpoch } from './meter-window.ts';
-import { burstBytes } from '../queue/qdisc-tree.ts';
-import { getIngressEnd, isDirectWire, getEgressEnd } from '../links/wire.ts';
+import { burstBytes, getTransmissionStage } from '../queue/qdisc-tree.ts';
+import { getIngressEnd, isDirectWire, getEgressEnd, getLineRate } from '../links/wire.ts';
 import type { WireSet } from '../links/wire-set.ts';
-import type { FaultFilter, VerificationReport } from '../link-namespace.ts';
+import type { FaultFilter, QdiscSupport, VerificationReport } from '../link-namespace.ts';
 import type { LinkDirectionState } from '../../desired-state/steering.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 
@@ -17,6 +17,7 @@ const INITIAL_WINDOW_NS = 500e6;
 const MIN_WINDOW_NS = 10e6;
 /** An allowance for delays other than the impairments, on a link that is not overloaded. */
 const MARGIN_NS = 50e6;
+const FULL_FRAME_BYTES = 1514;
 const MAX_TRANSIT_NS = 10e9;
 /** On average, at most one frame is captured per this interval, which keeps the overhead negligible. */
 const NS_PER_FRAME = 10e6;
@@ -45,6 +46,7 @@ interface OpenWindow {
 export interface MeterContext {
   readonly clock: TimestampConverter;
   readonly wires: WireSet;
+  readonly qdiscSupport: QdiscSupport;
   readonly now: () => number;
 }
 
@@ -106,10 +108,11 @@ export class TimingMeter {
     const wire = this.#context.wires.get(state.link);
     // In an existing lab, which has no link namespace, frames get no timestamp when they enter the link.
     if (isDirectWire(wire)) return undefined;
-    const { rateBitPerSec: linkRate } = wire.spec;
-    const rateBitPerSec = Math.min(state.rateBitPerSec || Infinity, linkRate);
+    const lineRate = getLineRate(wire, state.rateBitPerSec);
+    const rateBitPerSec = lineRate || wire.spec.rateBitPerSec;
+    const stage = lineRate === 0 ? 'none' : getTransmissionStage(wire, this.#context.qdiscSupport);
     const { mtu } = getEgressEnd(wire, state.direction).spec;
-    return expectedTransit(state, { rateBitPerSec, burstBytes: burstBytes(rateBitPerSec, mtu) });
+    return expectedTransit(state, { rateBitPerSec, burstBytes: burstBytes(rateBitPerSec, mtu), stage });
   }
 
   /** Returns the directions to meter now, truncated to the tap's capacity. */
@@ -208,7 +211,11 @@ export class TimingMeter {
 /** Returns the longest time that a frame can be in flight. */
 function maxTransitNs(epochs: readonly TransitEpoch[]): number {
   const maxDelays = epochs.flatMap(({ expected }) =>
-    [...(expected?.byMark.values() ?? [])].map(({ delay }) => delay.maxNs),
+    expected === undefined
+      ? []
+      : [...expected.byMark].map(
+          ([mark, { delay }]) => delay.maxNs + getTransmissionNs(expected.linkRate, FULL_FRAME_BYTES, mark),
+        ),
   );
   return maxDelays.length === 0 ? 0 : Math.min(MAX_TRANSIT_NS, maxOf(maxDelays) + MARGIN_NS);
 }

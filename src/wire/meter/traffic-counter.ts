@@ -3,7 +3,7 @@ import { readNftCounters } from '../../linux/nftables/counters.ts';
 import { decodeQdisc, dumpQdiscs, getQdisc, type QdiscState } from '../../linux/rtnetlink/qdisc.ts';
 import type { NetnsHandle } from '../links/netns-handle.ts';
 import { queueLocation } from '../queue/qdisc-tree.ts';
-import { bothEnds, getIngressEnd, isDirectWire, getQdiscEnd, type WireEnd } from '../links/wire.ts';
+import { bothEnds, getIngressEnd, isDirectWire, getQdiscEnd, listQueueDevices, type WireEnd } from '../links/wire.ts';
 import type { WireSet } from '../links/wire-set.ts';
 import type { QdiscSupport, ReportSink, SegmentTraffic } from '../link-namespace.ts';
 import { DIRECTIONS, STORM_MAC_PREFIX, type WireDirection } from '../../desired-state/desired-effect.ts';
@@ -160,9 +160,14 @@ export class TrafficCounter {
   #readQueueStats(): ReadonlyMap<string, QueueStats> {
     const { qdiscSupport, wires } = this.#context;
     const found = new Map<string, QueueStats>();
-    const all = [...this.#segments()].map(({ wireDirection, end }) => {
-      const { netns, deviceIfindex } = getQdiscEnd(wires.get(wireDirection.link), wireDirection.direction);
-      return { end, netns, location: queueLocation(deviceIfindex, qdiscSupport) };
+    const all = [...this.#segments()].flatMap(({ wireDirection, end }) => {
+      const qdiscEnd = getQdiscEnd(wires.get(wireDirection.link), wireDirection.direction);
+      const { netns } = qdiscEnd;
+      return listQueueDevices(qdiscEnd).map((device) => ({
+        end,
+        netns,
+        location: queueLocation(device, qdiscSupport),
+      }));
     });
     for (const [netns, group] of groupBy(all, (each) => each.netns)) {
       const states =
@@ -174,7 +179,12 @@ export class TrafficCounter {
           : netns.socket.dump(dumpQdiscs(), decodeQdisc);
       for (const { end, location } of group) {
         const state = states.find((each) => hasLocation(each, location));
-        if (state !== undefined) found.set(end.device, { queueDrops: state.drops, queuedFrames: state.queuePackets });
+        if (state === undefined) continue;
+        const { queueDrops, queuedFrames } = found.get(end.device) ?? NO_QUEUE;
+        found.set(end.device, {
+          queueDrops: queueDrops + state.drops,
+          queuedFrames: queuedFrames + state.queuePackets,
+        });
       }
     }
     return found;

@@ -95,7 +95,7 @@ export function createComponents(context: ComponentsContext): LinkNamespaceCompo
   const injector = new FrameInjector({ wires, traffic, now, report });
   const announcer = new MoveAnnouncer({ wires, interfaces, addresses });
   const rejecter = new Rejecter({ clock, epoll: context.epoll, wires, now });
-  const meter = new TimingMeter({ clock, wires, now });
+  const meter = new TimingMeter({ clock, wires, qdiscSupport, now });
   const applier = new StateApplier({ wires, qdiscSupport, now, injector, announcer, rejecter, meter });
   const capture = new ControlCapture(clock, context.epoll, context.waiter);
   const { frames } = context.options;

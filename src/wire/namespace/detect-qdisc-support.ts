@@ -1,11 +1,22 @@
+import { readFileSync } from 'node:fs';
+import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { redirectEgress } from '../../linux/rtnetlink/ingress-filter.ts';
 import { NetlinkError, type NetlinkSocket } from '../../linux/netlink/socket.ts';
-import { TC_ROOT, addQdisc, classId, priorityBands, type QdiscSpec } from '../../linux/rtnetlink/qdisc.ts';
-import { createVeth, deleteLink } from '../../linux/rtnetlink/link.ts';
+import {
+  TC_ROOT,
+  addQdisc,
+  classId,
+  priorityBands,
+  singleClassHtb,
+  type QdiscSpec,
+} from '../../linux/rtnetlink/qdisc.ts';
+import { createIfb, createVeth, deleteLink } from '../../linux/rtnetlink/link.ts';
 import { NEUTRAL_NETEM_OPTIONS } from '../queue/netem-options.ts';
 import type { QdiscSupport } from '../link-namespace.ts';
 
 /** The temporary veth pair. Its interface indexes are lower than those that chaos uses for links. */
 const TEST_PAIR = { index: 998, peerIndex: 999, name: 'w0a', peerName: 'w0b', mtu: 1500 } as const;
+const TEST_IFB = { index: 997, name: 'qw0a' } as const;
 
 /** Detects the available qdiscs by adding them to a temporary veth pair. */
 export function detectQdiscSupport(socket: NetlinkSocket, netnsFd: number): QdiscSupport {
@@ -15,9 +26,32 @@ export function detectQdiscSupport(socket: NetlinkSocket, netnsFd: number): Qdis
   try {
     const netem = acceptsQdisc(socket, index, { kind: 'netem', options: NEUTRAL_NETEM_OPTIONS });
     // Impairing a traffic class needs a netem inside a band, so prio is useless without netem.
-    return { netem, bands: netem && acceptsQdisc(socket, peerIndex, priorityBands(16)) };
+    return {
+      netem,
+      bands: netem && acceptsQdisc(socket, peerIndex, priorityBands(16)),
+      ifb: netem && acceptsIfb(socket),
+    };
   } finally {
     socket.request([deleteLink(index, name)]);
+  }
+}
+
+function acceptsIfb(socket: NetlinkSocket): boolean {
+  // Loading the module would leave the devices ifb0 and ifb1 on the host.
+  const modules = readOrDefault('', () => readFileSync('/proc/modules', 'utf8'));
+  if (modules !== '' && !/^ifb /mu.test(modules)) return false;
+  const { index, name } = TEST_IFB;
+  try {
+    socket.request([createIfb(index, name)]);
+    try {
+      socket.request(redirectEgress(TEST_PAIR.peerIndex, index));
+      return acceptsQdisc(socket, index, singleClassHtb());
+    } finally {
+      socket.request([deleteLink(index, name)]);
+    }
+  } catch (error) {
+    if (error instanceof NetlinkError) return false;
+    throw error;
   }
 }
 

@@ -1,4 +1,5 @@
 import { groupBy } from '../../collections/group-by.ts';
+import { sumBy } from '../../collections/lists.ts';
 import { getOrCreate, memoizeByIdentity } from '../../collections/maps.ts';
 import type { NetlinkRequest } from '../../linux/netlink/message.ts';
 import { queuedPackets } from '../../linux/rtnetlink/qdisc.ts';
@@ -17,7 +18,7 @@ import type { MoveAnnouncer } from '../send/move-announcer.ts';
 import type { TimingMeter } from '../meter/timing-meter.ts';
 import { rateLocation } from '../queue/qdisc-tree.ts';
 import type { WireSet } from '../links/wire-set.ts';
-import { getIngressEnd, isDirectWire, getEgressEnd, getQdiscEnd, type Wire } from '../links/wire.ts';
+import { getIngressEnd, isDirectWire, getEgressEnd, getQdiscEnd, listQueueDevices, type Wire } from '../links/wire.ts';
 import { assignClassBits, type LinkDirectionState } from '../../desired-state/steering.ts';
 import type { VerificationReport, QdiscSupport, ScheduledBoundary, BoundaryReport } from '../link-namespace.ts';
 import {
@@ -108,7 +109,7 @@ export class StateApplier {
   /** Applies the permanent properties of new wires. A rebuilt wire already has a queue, which restores them. */
   applyLinkProperties(wires: readonly Wire[]): void {
     const states = wires
-      .filter(({ spec }) => spec.properties !== undefined)
+      .filter(({ spec }) => spec.properties !== undefined || spec.hasRate === true)
       .flatMap(({ link }) => DIRECTIONS.map((direction) => ({ link, direction })))
       .filter((wireDirection) => !this.#queues.has(directionKey(wireDirection)))
       .map(this.#getIdleState);
@@ -129,7 +130,7 @@ export class StateApplier {
     if (this.#preparedStateKeys.size >= MAX_PREPARED_STATES) this.#preparedStateKeys.clear();
     this.#preparedStateKeys.add(key);
     const states = [...this.#compose(effects).values()];
-    for (const state of states) DirectionQueue.warmUp(state);
+    for (const state of states) this.#getQueue(state).warmUp(state);
     this.#senders.warmUp(states);
     this.#rules.warmUp(states.map((state) => ({ ...state, markedClasses: assignClassBits([], state) })));
     this.#context.injector.warmUp(states);
@@ -292,8 +293,8 @@ export class StateApplier {
       end.isCarrierLost = lost;
       // The frames queued toward this end are discarded when it loses carrier.
       if (lost && state !== undefined) {
-        const location = rateLocation(end.deviceIfindex);
-        this.#verification.recordFlushed(state, queuedPackets(end.netns.socket, location));
+        const frames = sumBy(listQueueDevices(end), (device) => queuedPackets(end.netns.socket, rateLocation(device)));
+        this.#verification.recordFlushed(state, frames);
       }
       return [wire];
     });

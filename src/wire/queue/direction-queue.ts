@@ -7,30 +7,43 @@ import {
   decodeQdisc,
   deleteQdisc,
   getQdisc,
-  packetFifo,
   queuedPackets,
+  setHtbRate,
   tokenBucket,
   type QdiscLocation,
 } from '../../linux/rtnetlink/qdisc.ts';
 import { setQueueLength } from '../../linux/rtnetlink/link.ts';
 import { composeNetem } from '../../desired-state/compose.ts';
 import { NEUTRAL_NETEM, type DirectionState } from '../../desired-state/direction-state.ts';
-import { encodeNetemOptions, NEUTRAL_NETEM_OPTIONS } from './netem-options.ts';
+import { encodeNetemOptions } from './netem-options.ts';
 import type { FaultRules } from '../rules/fault-rules.ts';
 import { NetemQdisc } from './netem-qdisc.ts';
-import { readNetemDrops, type NetemDrops } from './netem-drops.ts';
+import { addDrops, NO_DROPS, readNetemDrops, type NetemDrops } from './netem-drops.ts';
 import {
   bandNetemLocation,
   bandsLocation,
   burstBytes,
+  getTransmissionStage,
   installQdiscTree,
+  linkQueue,
   queueLocation,
   rateLocation,
   reorderNetemLocation,
   allFramesNetemLocation,
+  TIMER_LATENESS_NS,
+  type TransmissionStage,
 } from './qdisc-tree.ts';
+import { Transmitter } from './transmitter.ts';
 import type { NetnsHandle } from '../links/netns-handle.ts';
-import { getIngressEnd, hasPermanentDelay, isDirectWire, getQdiscEnd, type Wire } from '../links/wire.ts';
+import {
+  getIngressEnd,
+  hasPermanentDelay,
+  isDirectWire,
+  getLineRate,
+  getQdiscEnd,
+  type Wire,
+  type WireEnd,
+} from '../links/wire.ts';
 import type { WireSet } from '../links/wire-set.ts';
 import { BAND_MASK, markToBand, bandNetems, type LinkDirectionState } from '../../desired-state/steering.ts';
 import type { QdiscSupport } from '../link-namespace.ts';
@@ -49,10 +62,17 @@ export class DirectionQueue {
   #allFramesNetem: NetemQdisc | undefined;
   readonly #reorderNetem: NetemQdisc | undefined;
   readonly #bandNetems = new Map<number, NetemQdisc>();
-  #rateBitPerSec: number;
+  readonly #stage: TransmissionStage;
+  #transmitter: Transmitter | undefined;
+  /** The drops in trees that the direction no longer uses. */
+  #earlierDrops = NO_DROPS;
+  /** See `getLineRate`. */
+  #lineRate = 0;
   #limitPackets: number;
   #isInstalled: boolean;
   #installCount = 0;
+  /** The `buildCount` of the device that has the current settings. */
+  #buildCount: number;
   /** True if the tree is permanent, or an active fault needs it. */
   #isNeeded = false;
 
@@ -63,7 +83,8 @@ export class DirectionQueue {
     this.#qdiscSupport = qdiscSupport;
     this.#allFramesNetem = this.#createAllFramesNetem();
     if (hasPermanentDelay(wire)) this.#reorderNetem = new NetemQdisc(() => reorderNetemLocation(this.#device), true);
-    this.#rateBitPerSec = wire.spec.rateBitPerSec;
+    this.#buildCount = this.#end.buildCount;
+    this.#stage = getTransmissionStage(wire, qdiscSupport);
     this.#limitPackets = wire.spec.queueLimitPackets;
     this.#isInstalled = !isDirectWire(wire);
   }
@@ -73,15 +94,40 @@ export class DirectionQueue {
     return new NetemQdisc(() => allFramesNetemLocation(this.#device, hasPermanentDelay(this.#wire)), true);
   }
 
-  /** Precomputes the delay tables that this state needs. */
-  static warmUp(state: DirectionState): void {
+  /** Prepares the delay tables and the device that this state needs. */
+  warmUp(state: DirectionState): void {
+    this.#getTransmitterFor(state);
     encodeNetemOptions(state.allFramesNetem);
     if (state.reorderNetem !== undefined) encodeNetemOptions(state.reorderNetem);
     for (const { impairments } of state.classes) encodeNetemOptions(composeNetem(impairments));
   }
 
+  #getTransmitterFor({ rateBitPerSec }: DirectionState): Transmitter | undefined {
+    if (this.#stage !== 'transmitter' || getLineRate(this.#wire, rateBitPerSec) === 0) return undefined;
+    return (this.#transmitter ??= new Transmitter({ wire: this.#wire, end: this.#end }, this.#qdiscSupport));
+  }
+
+  /** Moves the tree's settings to the ifb device for good. Frames in the old tree leave at their times, and in order. */
+  #moveTreeTo(transmitter: Transmitter): void {
+    this.#earlierDrops = this.netemDrops();
+    const neutral = { kind: 'netem', options: encodeNetemOptions(NEUTRAL_NETEM, { keepOrder: true }) };
+    const resets = [...this.#netems()]
+      .filter(({ isNeutral }) => !isNeutral)
+      .map(({ location }) => changeQdisc(location, neutral));
+    transmitter.connect(() => this.#configureDefaultTree());
+    this.netns.socket.request(resets);
+  }
+
+  get #end(): WireEnd {
+    return getQdiscEnd(this.#wire, this.direction);
+  }
+
   get #device(): number {
-    return getQdiscEnd(this.#wire, this.direction).deviceIfindex;
+    return this.#end.ifbIndex ?? this.#end.deviceIfindex;
+  }
+
+  get #rateBitPerSec(): number {
+    return this.#lineRate || this.#wire.spec.rateBitPerSec;
   }
 
   /** Identifies the installed tree, whose counters began at 0. Undefined while there is none. */
@@ -91,15 +137,20 @@ export class DirectionQueue {
 
   /** The namespace that has the tree. */
   get netns(): NetnsHandle {
-    return getQdiscEnd(this.#wire, this.direction).netns;
+    return this.#end.netns;
   }
 
   /** Returns the requests that bring the tree to `state`. */
   buildChangeRequests(state: LinkDirectionState): NetlinkRequest[] {
     this.#isNeeded = !isDirectWire(this.#wire) || needsTree(state);
     if (!this.#isInstalled && !this.#isNeeded) return [];
+    if (this.#end.ifbIndex === undefined) {
+      const transmitter = this.#getTransmitterFor(state);
+      if (transmitter !== undefined) this.#moveTreeTo(transmitter);
+    }
     const requests = this.#isInstalled ? [] : this.#install();
     requests.push(...this.#rateAndLimitRequests(state));
+    pushIfDefined(requests, this.#transmitter?.setRate(this.#lineRate));
     if (this.#allFramesNetem !== undefined) pushIfDefined(requests, this.#allFramesNetem.change(state.allFramesNetem));
     pushIfDefined(requests, this.#reorderNetem?.change(state.reorderNetem ?? NEUTRAL_NETEM));
     const netems = bandNetems(state.markedClasses);
@@ -111,10 +162,7 @@ export class DirectionQueue {
   #install(): NetlinkRequest[] {
     this.#isInstalled = true;
     this.#installCount += 1;
-    const { rateBitPerSec, queueLimitPackets } = this.#wire.spec;
-    const { mtu } = getQdiscEnd(this.#wire, this.direction).spec;
-    const tree = { device: this.#device, rateBitPerSec, queueLimitPackets, mtu, hasLinkDelay: false };
-    return installQdiscTree(tree, this.#qdiscSupport, NEUTRAL_NETEM_OPTIONS);
+    return installQdiscTree({ wire: this.#wire, end: this.#end }, this.#qdiscSupport);
   }
 
   /** Restores the node's interface. The tree must be empty. */
@@ -122,34 +170,33 @@ export class DirectionQueue {
     this.#isInstalled = false;
     this.#allFramesNetem = this.#createAllFramesNetem();
     this.#bandNetems.clear();
-    this.#rateBitPerSec = this.#wire.spec.rateBitPerSec;
+    this.#lineRate = 0;
     this.#limitPackets = this.#wire.spec.queueLimitPackets;
-    const { device, queueLength } = getQdiscEnd(this.#wire, this.direction);
+    const { device, queueLength } = this.#end;
     return [deleteQdisc(rateLocation(this.#device)), setQueueLength(this.#device, queueLength, device)];
   }
 
   *#rateAndLimitRequests(state: LinkDirectionState): Generator<NetlinkRequest> {
-    const { spec } = this.#wire;
-    // A fault can only lower the link's rate.
-    const rateBitPerSec = Math.min(state.rateBitPerSec || Infinity, spec.rateBitPerSec);
-    const limitPackets = state.limitPackets || spec.queueLimitPackets;
-    if (rateBitPerSec !== this.#rateBitPerSec) {
-      this.#rateBitPerSec = rateBitPerSec;
-      yield this.#rateRequest();
-    }
-    if (limitPackets !== this.#limitPackets) {
-      this.#limitPackets = limitPackets;
-      yield this.#limitRequest();
-    }
+    const lineRate = getLineRate(this.#wire, state.rateBitPerSec);
+    const limitPackets = state.limitPackets || this.#wire.spec.queueLimitPackets;
+    if (lineRate === this.#lineRate && limitPackets === this.#limitPackets) return;
+    const hasNewRate = lineRate !== this.#lineRate;
+    this.#lineRate = lineRate;
+    this.#limitPackets = limitPackets;
+    if (hasNewRate) yield this.#rateRequest();
+    yield this.#queueRequest();
   }
 
-  #limitRequest(): NetlinkRequest {
-    return changeQdisc(queueLocation(this.#device, this.#qdiscSupport), packetFifo(this.#limitPackets));
+  #queueRequest(): NetlinkRequest {
+    const queue = linkQueue(this.#stage, this.#limitPackets, this.#lineRate);
+    return changeQdisc(queueLocation(this.#device, this.#qdiscSupport), queue);
   }
 
   #rateRequest(): NetlinkRequest {
     const rateBitPerSec = this.#rateBitPerSec;
-    const { mtu } = getQdiscEnd(this.#wire, this.direction).spec;
+    if (this.#end.ifbIndex !== undefined)
+      return setHtbRate(rateLocation(this.#device), rateBitPerSec, TIMER_LATENESS_NS);
+    const { mtu } = this.#end.spec;
     return changeQdisc(
       rateLocation(this.#device),
       tokenBucket({
@@ -168,7 +215,13 @@ export class DirectionQueue {
 
   /** True if a netem may still hold frames from an earlier delay, or if an unused tree is waiting for removal. */
   get isDraining(): boolean {
-    return this.#isUnused || [...this.#netems()].some((netem) => netem.isDraining);
+    return this.#isUnused || this.#listDrainingNetems().length > 0;
+  }
+
+  #listDrainingNetems(): readonly NetemQdisc[] {
+    return [...this.#netems(), ...(this.#transmitter ? [this.#transmitter.netem] : [])].filter(
+      (netem) => netem.isDraining,
+    );
   }
 
   get #isUnused(): boolean {
@@ -196,29 +249,36 @@ export class DirectionQueue {
     const { socket } = this.netns;
     const requests: NetlinkRequest[] = [];
     if (this.#isUnused && queuedPackets(socket, rateLocation(this.#device)) === 0) return this.#uninstall();
-    for (const netem of this.#netems()) {
-      if (netem.isDraining && queuedPackets(socket, netem.location) === 0) pushIfDefined(requests, netem.finishReset());
+    for (const netem of this.#listDrainingNetems()) {
+      if (queuedPackets(socket, netem.location) === 0) pushIfDefined(requests, netem.finishReset());
     }
     return requests;
   }
 
   /** Returns each netem's own drops. The kernel's counter for a parent includes its children's drops. */
   netemDrops(): NetemDrops {
-    if (this.#allFramesNetem === undefined || !this.#isInstalled) return { allFrames: 0, bands: new Map() };
+    if (this.#allFramesNetem === undefined || !this.#isInstalled) return NO_DROPS;
     const child = this.#qdiscSupport.bands
       ? bandsLocation(this.#device)
       : queueLocation(this.#device, this.#qdiscSupport);
     const installed = [...this.#bandNetems].filter(([, netem]) => netem.isInstalled);
     const bands = installed.map(([band, { location }]) => [band, location] as const);
-    return readNetemDrops(this.netns.socket, { allFrames: this.#allFramesNetem.location, child, bands });
+    const locations = { allFrames: this.#allFramesNetem.location, child, bands };
+    return addDrops(this.#earlierDrops, readNetemDrops(this.netns.socket, locations));
   }
 
   /** Returns the requests that restore the current state on a recreated device, which has the default tree. */
   reapply(): NetlinkRequest[] {
-    const requests: NetlinkRequest[] = [];
-    const { spec } = this.#wire;
-    if (this.#rateBitPerSec !== spec.rateBitPerSec) requests.push(this.#rateRequest());
-    if (this.#limitPackets !== spec.queueLimitPackets) requests.push(this.#limitRequest());
+    if (this.#buildCount === this.#end.buildCount) return [];
+    this.#buildCount = this.#end.buildCount;
+    const transmitter = this.#transmitter;
+    if (transmitter === undefined || this.#end.ifbIndex === undefined) return this.#configureDefaultTree();
+    transmitter.connect(() => [transmitter.netem.reapply(true) ?? []].flat());
+    return [];
+  }
+
+  #configureDefaultTree(): NetlinkRequest[] {
+    const requests = [this.#rateRequest(), this.#queueRequest()];
     const defaultNetems = [this.#reorderNetem, this.#allFramesNetem];
     for (const netem of this.#netems()) pushIfDefined(requests, netem.reapply(defaultNetems.includes(netem)));
     return requests;

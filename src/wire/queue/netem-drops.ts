@@ -18,6 +18,13 @@ export interface NetemDrops {
   readonly bands: ReadonlyMap<number, number>;
 }
 
+export const NO_DROPS: NetemDrops = { allFrames: 0, bands: new Map() };
+
+export function addDrops(earlier: NetemDrops, current: NetemDrops): NetemDrops {
+  const bands = [...current.bands].map(([mark, drops]) => [mark, drops + (earlier.bands.get(mark) ?? 0)] as const);
+  return { allFrames: earlier.allFrames + current.allFrames, bands: new Map(bands) };
+}
+
 function bandToMark(band: number): number {
   return band - markToBand(0);
 }

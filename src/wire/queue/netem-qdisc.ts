@@ -50,6 +50,10 @@ export class NetemQdisc {
     return this.#buildRequest(encodeNetemOptions(this.#desired));
   }
 
+  get isNeutral(): boolean {
+    return this.#options.equals(NEUTRAL_NETEM_OPTIONS);
+  }
+
   get isInstalled(): boolean {
     return this.#installed;
   }

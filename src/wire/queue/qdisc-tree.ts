@@ -5,11 +5,17 @@ import {
   classId,
   packetFifo,
   priorityBands,
+  setHtbRate,
+  singleClassHtb,
   tokenBucket,
   type QdiscLocation,
+  type QdiscSpec,
 } from '../../linux/rtnetlink/qdisc.ts';
 import type { NetlinkRequest } from '../../linux/netlink/message.ts';
 import type { QdiscSupport } from '../link-namespace.ts';
+import { NEUTRAL_NETEM } from '../../desired-state/direction-state.ts';
+import { hasPermanentDelay, isDirectWire, type Wire, type WireEndpoint } from '../links/wire.ts';
+import { encodeNetemOptions, NEUTRAL_NETEM_OPTIONS } from './netem-options.ts';
 
 /**
  * The qdisc tree on each link namespace device, for the direction that leaves through it:
@@ -20,7 +26,8 @@ import type { QdiscSupport } from '../link-namespace.ts';
  * - ca20 (below ca21): pfifo for all other frames. It is the link's queue, and drops only on overflow.
  * On a link with a permanent delay, the netem for all frames is ca02, above ca10, and ca10 is only for a fault that
  * reorders frames. A reordered frame skips all qdiscs below its netem.
- * The rate uses tbf, which passes frames immediately while it has tokens. A netem rate would need a timer per frame.
+ * tbf passes frames immediately while it has tokens, so a link without a configured rate needs no timer per frame. See
+ * `TransmissionStage` for the other links.
  */
 export const TREE_HANDLE = {
   RATE: 0xca01,
@@ -40,17 +47,35 @@ export function maxFrameBytes(mtu: number): number {
   return Math.max(WIRE_DEVICE_MTU, mtu) + FRAME_OVERHEAD_BYTES;
 }
 
-/** Returns a bucket size that fits any frame and covers the 1 ms that a timer may be late. */
+/** A rate limit makes up for a timer that is late by this much. */
+export const TIMER_LATENESS_NS = 1e6;
+
+/** Returns a bucket size that fits any frame and covers a late timer. */
 export function burstBytes(rateBitPerSec: number, mtu: number): number {
-  return Math.max(maxFrameBytes(mtu), Math.ceil(rateBitPerSec / 8 / 1000));
+  return Math.max(maxFrameBytes(mtu), Math.ceil((rateBitPerSec * TIMER_LATENESS_NS) / 8e9));
 }
 
-export interface QdiscTreeSpec {
-  readonly device: number;
-  readonly rateBitPerSec: number;
-  readonly queueLimitPackets: number;
-  readonly mtu: number;
-  readonly hasLinkDelay: boolean;
+/**
+ * The place where a frame gets its transmission time, if the link or a fault has a rate:
+ * - transmitter: after the tree (see `Transmitter`)
+ * - queue: in ca20, which is then a netem. This needs no extra device, which the node of a direct wire would see. But
+ *   queued frames keep their times when the rate changes.
+ * - none: the kernel has no netem
+ */
+export type TransmissionStage = 'transmitter' | 'queue' | 'none';
+
+export function getTransmissionStage(wire: Wire, { netem, ifb }: QdiscSupport): TransmissionStage {
+  if (!netem) return 'none';
+  return ifb && !isDirectWire(wire) ? 'transmitter' : 'queue';
+}
+
+/** Builds the link's queue. `lineRateBitPerSec` is 0 if frames have no transmission time. */
+export function linkQueue(stage: TransmissionStage, limit: number, lineRateBitPerSec: number): QdiscSpec {
+  if (stage !== 'queue') return packetFifo(limit);
+  // netem also counts the frame that it is sending.
+  const limitPackets = limit + Number(lineRateBitPerSec > 0);
+  const settings = { ...NEUTRAL_NETEM, rateBitPerSec: lineRateBitPerSec };
+  return { kind: 'netem', options: encodeNetemOptions(settings, { limitPackets }) };
 }
 
 function toLocation(device: number, handle: number, parent: number): QdiscLocation {
@@ -89,19 +114,21 @@ export function queueLocation(device: number, qdiscSupport: QdiscSupport): Qdisc
 
 const BPDUS_FIRST = priorityBands(2, (priority) => (priority === TC_PRIO_CONTROL ? 0 : 1));
 
-/**
- * Returns the requests that install the tree on a device before it is brought up. The last parameter holds the encoded
- * options of a netem qdisc that has no effect.
- */
+/** Returns the requests that install the default tree on an end's device, or with HTB as the root on its ifb device. */
 export function installQdiscTree(
-  spec: QdiscTreeSpec,
+  { wire, end }: WireEndpoint,
   qdiscSupport: QdiscSupport,
-  neutralOptions: Buffer,
+  ifbIndex?: number,
 ): NetlinkRequest[] {
-  const { device, rateBitPerSec, mtu, hasLinkDelay } = spec;
-  const rateLimit = tokenBucket({ rateBitPerSec, burstBytes: burstBytes(rateBitPerSec, mtu) });
-  const requests = [addQdisc(rateLocation(device), rateLimit)];
-  const netem = { kind: 'netem', options: neutralOptions };
+  const device = ifbIndex ?? end.deviceIfindex;
+  const { rateBitPerSec, queueLimitPackets } = wire.spec;
+  const hasLinkDelay = hasPermanentDelay(wire);
+  const root = rateLocation(device);
+  const requests =
+    ifbIndex === undefined
+      ? [addQdisc(root, tokenBucket({ rateBitPerSec, burstBytes: burstBytes(rateBitPerSec, end.spec.mtu) }))]
+      : [addQdisc(root, singleClassHtb()), setHtbRate(root, rateBitPerSec, TIMER_LATENESS_NS)];
+  const netem = { kind: 'netem', options: NEUTRAL_NETEM_OPTIONS };
   if (hasLinkDelay && !qdiscSupport.netem) throw new Error('a link has a delay, but the kernel has no netem');
   if (qdiscSupport.netem) requests.push(addQdisc(allFramesNetemLocation(device, hasLinkDelay), netem));
   if (hasLinkDelay) requests.push(addQdisc(reorderNetemLocation(device), netem));
@@ -111,5 +138,6 @@ export function installQdiscTree(
       addQdisc(toLocation(device, TREE_HANDLE.BPDU_PRIORITY, classId(TREE_HANDLE.BANDS, 1)), BPDUS_FIRST),
     );
   }
-  return [...requests, addQdisc(queueLocation(device, qdiscSupport), packetFifo(spec.queueLimitPackets))];
+  const queue = linkQueue(getTransmissionStage(wire, qdiscSupport), queueLimitPackets, 0);
+  return [...requests, addQdisc(queueLocation(device, qdiscSupport), queue)];
 }

@@ -35,7 +35,7 @@ describe('the link namespace with netem in the embedded kernel', function () {
   const resultFor = (name: string): StreamResult => results.get(name) as StreamResult;
 
   it('detects netem and prio', () => {
-    assert.deepEqual(results.get('qdiscSupport'), { netem: true, bands: true });
+    assert.deepEqual(results.get('qdiscSupport'), { netem: true, bands: true, ifb: true });
   });
 
   it('passes all frames without delay when no fault is active', () => {

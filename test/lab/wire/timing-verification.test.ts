@@ -107,7 +107,7 @@ describe('verification of delay, jitter and rate in the embedded kernel', functi
     const [, high = Infinity] = jitter.interval ?? [];
     assertInInterval(jitter, 2e6);
     assert.ok(high < 3e6);
-    assert.ok(Math.abs((findReport('tampered rate', 'rate').measured ?? 0) - 6e6) < 0.02 * 6e6);
+    assert.ok(Math.abs((findReport('tampered rate', 'rate').measured ?? 0) - 3.8e6) < 0.02 * 3.8e6);
   });
 
   it('measures the rate of a saturated link and of a traffic class', () => {

@@ -30,10 +30,17 @@ export function createLanSwitch(
     position,
     sysctls: findBuiltInImage('bridge')?.image.sysctls ?? {},
   };
-  const links = ends.map(({ endpoint, path, mtu, rateBitPerSec, queueLimitPackets, properties, name: linkName }, n) => {
+  const links = ends.map((end, n) => {
+    const { endpoint, path, mtu, rateBitPerSec, hasRate, queueLimitPackets, properties, name: linkName } = end;
     const port = `port${n + 1}`;
     const b = { node: name, interface: port, mac: deriveMac(name, port) };
-    const vars = { mtu, rateBitPerSec, queueLimitPackets, ...(properties && { properties }) };
+    const vars = {
+      mtu,
+      rateBitPerSec,
+      queueLimitPackets,
+      ...(hasRate && { hasRate }),
+      ...(properties && { properties }),
+    };
     return { ...vars, name: linkName, path, a: endpoint, b, position: file.positionOf(path) };
   });
   return { node, links };

@@ -11,6 +11,7 @@ import { USER_ERROR_MESSAGES } from '../../../scenario/schema/issue-messages.ts'
 export interface ChaosVars {
   readonly name: string | undefined;
   readonly rateBitPerSec: number;
+  readonly hasRate?: true;
   readonly queueLimitPackets: number;
   readonly properties?: LinkProperties;
   /** The MTU of the node interfaces, in bytes. */
@@ -79,6 +80,7 @@ export function readChaosVars(file: LabFile, path: YamlPath): ChaosVars {
   return {
     name: read('name'),
     rateBitPerSec: read('rate') ?? DEFAULT_RATE_BIT_PER_SEC,
+    ...(keys.includes('rate') && { hasRate: true }),
     queueLimitPackets: read('limit') ?? DEFAULT_QUEUE_LIMIT_PACKETS,
     ...(properties.length > 0 && { properties: Object.fromEntries(properties) }),
     mtu: read('mtu'),

@@ -100,6 +100,7 @@ class LinkReader {
       b,
       mtu,
       rateBitPerSec: vars.rateBitPerSec,
+      ...(vars.hasRate && { hasRate: true }),
       queueLimitPackets: vars.queueLimitPackets,
       ...(vars.properties && { properties: vars.properties }),
       position: this.#file.positionOf(path),

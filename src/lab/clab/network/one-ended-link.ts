@@ -14,7 +14,10 @@ export interface UnpairedEndpoint {
 }
 
 /** The settings of a link with one endpoint. */
-export type OneEndedLink = Pick<ChaosVars, 'name' | 'rateBitPerSec' | 'queueLimitPackets' | 'properties'> & {
+export type OneEndedLink = Pick<
+  ChaosVars,
+  'name' | 'rateBitPerSec' | 'hasRate' | 'queueLimitPackets' | 'properties'
+> & {
   readonly mtu: number;
 };
 

@@ -112,6 +112,6 @@ await runStream('unsaturated rate', { effects: [impair({ rateBitPerSec: 4e6 })] 
 await runStream('tampered rate', {
   ...saturatingTraffic,
   effects: [impair({ rateBitPerSec: 4e6 })],
-  tampered: ['root', 'handle', 'ca01:', 'tbf', 'rate', '6mbit', 'burst', '9518', 'limit', '1000000'],
+  tampered: [...netemArgs.slice(0, -1), '3.8mbit'],
 });
 await lab.close();

@@ -112,11 +112,17 @@ describe('impair', () => {
     const usesNetem = (input: unknown): boolean =>
       impair.getDesiredEffects(parse(input), linkDirection, 'f').some(needsNetem);
     const burst = { mean: '30%', length: '200ms' };
-    for (const input of [{ loss: '1%' }, { loss: { burst } }, { duplicate: '1%' }, { rate: '1mbit' }, { limit: 5 }]) {
+    for (const input of [{ loss: '1%' }, { loss: { burst } }, { duplicate: '1%' }, { rate: '10mbit' }, { limit: 5 }]) {
       assert.equal(usesNetem(input), false, JSON.stringify(input));
     }
     const gemodel = { p: '1%', r: '10%' };
-    for (const input of [{ delay: '1ms' }, { corrupt: '1%' }, { loss: { gemodel } }, { rate: '1mbit', match: 'bgp' }]) {
+    for (const input of [
+      { delay: '1ms' },
+      { corrupt: '1%' },
+      { loss: { gemodel } },
+      { rate: '9mbit' },
+      { rate: '10mbit', match: 'bgp' },
+    ]) {
       assert.equal(usesNetem(input), true, JSON.stringify(input));
     }
   });

@@ -114,7 +114,7 @@ describe('impair with a trace', () => {
     const usesNetem = (text: string, input = {}): boolean =>
       impair.getDesiredEffects(resolveWithCsv({ trace: 'a.csv', ...input }, text), linkDirection, 'f').some(needsNetem);
     assert.equal(usesNetem(csv), true);
-    const rates = 'time in s,rate in mbit\n0,1\n1,2\n';
+    const rates = 'time in s,rate in mbit\n0,10\n1,20\n';
     assert.equal(usesNetem(rates), false);
     assert.equal(usesNetem(rates, { match: 'tcp' }), true);
   });

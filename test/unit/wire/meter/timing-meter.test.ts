@@ -43,7 +43,7 @@ interface SimulatedWire {
   readonly rateBitPerSec?: number;
 }
 
-const LINK: LinkRate = { rateBitPerSec: 100e6, burstBytes: 12_500 };
+const LINK: LinkRate = { rateBitPerSec: 100e6, burstBytes: 12_500, stage: 'none' };
 
 /** Sends frames through a simulated wire and returns the verification reports of one window. */
 function simulate(
