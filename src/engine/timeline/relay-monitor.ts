@@ -1,4 +1,4 @@
-import { appendTo } from '../../collections/maps.ts';
+import { appendTo, getOrCreate } from '../../collections/maps.ts';
 import { formatFaultName } from '../../fault/fault-name.ts';
 import {
   findPossibleRelays,
@@ -14,6 +14,7 @@ import {
   listRedirectedConnections,
 } from '../../linux/netlink/forwarding.ts';
 import { withNetlink } from '../../linux/netlink/socket.ts';
+import { ForwardedFlows } from '../../linux/nftables/forwarded-flows.ts';
 import { decodeAddress, dumpAddressesRequest } from '../../linux/rtnetlink/address.ts';
 import type { PlannedStep } from '../../plan/plan.ts';
 import type { StepChange } from './boundaries.ts';
@@ -66,6 +67,7 @@ class PartitionWatch {
   readonly #lab: StartedLab;
   readonly #partition: PartitionRelays;
   readonly #routedCounts = new Map<string, number>();
+  readonly #flows = new Map<string, ForwardedFlows>();
   #timer: NodeJS.Timeout | undefined;
 
   constructor(lab: StartedLab, partition: PartitionRelays) {
@@ -86,6 +88,8 @@ class PartitionWatch {
     clearInterval(this.#timer);
     this.#timer = undefined;
     this.#inspectAll();
+    for (const flows of this.#flows.values()) flows.close();
+    this.#flows.clear();
   }
 
   #inspectAll(): void {
@@ -114,26 +118,41 @@ class PartitionWatch {
 
   #findRedirection(relay: string): string | undefined {
     const connections = this.#read(relay, listRedirectedConnections) ?? [];
-    if (connections.length === 0) return undefined;
+    const crossing = this.#findCrossing(
+      relay,
+      connections.map(({ client, server }) => [client, server]),
+    );
+    return crossing && `has a NAT entry ${crossing}`;
+  }
+
+  /** Describes the first pair of addresses that belong to separated nodes, as 'from 10.0.0.1 to 10.0.0.2'. */
+  #findCrossing(relay: string, pairs: readonly (readonly [string, string])[]): string | undefined {
+    if (pairs.length === 0) return undefined;
     const { hosts, areSeparated } = this.#partition;
     const owners = new Map<string, string[]>();
     for (const host of hosts) for (const address of this.#listAddresses(host)) appendTo(owners, address, host);
     // A connection that ends in the node itself, as with a proxy, does not cross.
     for (const address of this.#listAddresses(relay)) owners.delete(address);
-    const crossing = connections.find(({ client, server }) =>
+    const crossing = pairs.find(([client, server]) =>
       owners.get(client)?.some((from) => owners.get(server)?.some((to) => areSeparated(from, to))),
     );
-    return crossing && `has a NAT entry from ${crossing.client} to ${crossing.server}`;
+    return crossing && `from ${crossing[0]} to ${crossing[1]}`;
   }
 
   /**
-   * In an existing lab, link rules do not recognize routed packets either. A node with several links may be a gateway
-   * to another network, so its counters prove nothing. No link rule blocks the path through an application container
-   * that routes between two networks.
+   * In an existing lab, link rules do not recognize routed packets either. No link rule blocks the path through an
+   * application container that routes between two networks.
    */
   #findRouting({ name, isSwitch, hasOneLink }: PossibleRelay): string | undefined {
-    const isAttachedRelay = this.#lab.topology.attached !== undefined && (isSwitch || hasOneLink);
-    if (!isAttachedRelay && (this.#lab.node(name).status === undefined || hasOneLink)) return undefined;
+    const isVendor = (host: string): boolean => this.#lab.node(host).topology.vendor !== undefined;
+    if (this.#lab.topology.attached === undefined) {
+      if (this.#lab.node(name).status === undefined || hasOneLink) return undefined;
+    } else if (!isSwitch && !hasOneLink && !this.#partition.hosts.some(isVendor)) {
+      // A gateway also routes to other networks, so the addresses decide. Those of a vendor node are unknown.
+      const flows = this.#read(name, () => getOrCreate(this.#flows, name, () => new ForwardedFlows()).list());
+      const crossing = this.#findCrossing(name, flows ?? []);
+      return crossing && `routed packets ${crossing}`;
+    }
     const count = this.#read(name, countRoutedPackets) ?? 0;
     const previous = this.#routedCounts.get(name) ?? count;
     this.#routedCounts.set(name, count);

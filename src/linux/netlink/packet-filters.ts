@@ -41,7 +41,7 @@ const LAYERS_BY_FAMILY: Readonly<Record<number, readonly FilterLayer[]>> = {
   10: ['ipv6'],
 };
 /** Expressions that only match, count or log. Masquerading changes the source, not the destination. */
-const HARMLESS_EXPRESSIONS = new Set('cmp range bitwise byteorder ct match counter log limit masq'.split(' '));
+const HARMLESS_EXPRESSIONS = new Set('cmp range bitwise byteorder ct match counter dynset log limit masq'.split(' '));
 const HARMLESS_TARGETS = new Set(['MASQUERADE', 'LOG', 'NFLOG', 'TCPMSS']);
 const XFRM_MSG_GETPOLICY = 21;
 /** The offset of `dir` in struct xfrm_userpolicy_info. Higher direction values belong to per-socket policies. */

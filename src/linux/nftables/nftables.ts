@@ -121,5 +121,6 @@ export interface NftObject {
     readonly packets: number;
     readonly bytes: number;
   };
+  readonly set?: { readonly elem?: readonly { readonly concat: readonly [string, string] }[] };
   readonly chain?: { readonly table: string; readonly name: string; readonly dev?: string };
 }
