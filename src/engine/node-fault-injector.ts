@@ -13,7 +13,7 @@ import type { UndoJournal } from '../undo/journal.ts';
 import { KeyedMutex } from '../undo/keyed-mutex.ts';
 import type { LinkNamespace } from '../wire/link-namespace.ts';
 import type { EventLog } from './event-log.ts';
-import { CarrierLossRestorer } from './carrier-loss-restorer.ts';
+import { NetworkRepair, REPAIR_JOURNAL_OWNER } from './network-repair.ts';
 import { LAB_JOURNAL_OWNER } from './lab-lifecycle.ts';
 import type { EngineUndoContext } from './engine-undo-context.ts';
 
@@ -40,7 +40,7 @@ export class NodeFaultInjector {
   readonly #resumeHooks = new Map<string, () => void>();
   /** The restart failures that were already logged. */
   readonly #reportedNotRecovered = new Set<string>();
-  #carrierRestorer: CarrierLossRestorer | undefined;
+  #networkRepair: NetworkRepair | undefined;
 
   constructor(context: NodeFaultInjectorContext) {
     this.#context = context;
@@ -61,34 +61,20 @@ export class NodeFaultInjector {
         const parts = splitByNode(change);
         const results = change.isInjection ? await this.#inject(parts, lab, signal) : await this.#verifyAndHeal(parts);
         this.#log(change, scheduledNs, results);
-        for (const { node } of parts) this.#carrierRestorer?.takeSnapshot(node, dropsCarrier(change.fault));
       }),
     );
   }
 
   /**
-   * Imports the code of the steps' fault kinds in advance, because importing it later would delay the timeline. If a
-   * fault causes carrier loss, this also starts the `CarrierLossRestorer`.
+   * Imports the code of the steps' fault kinds in advance, because importing it later would delay the timeline. In
+   * an existing lab, it also saves the configuration that they can destroy.
    */
   async prepare(steps: readonly PlannedStep[]): Promise<void> {
     const kinds = new Set(steps.flatMap(({ faults }) => faults.map(({ kind }) => kind)));
     for (const kind of kinds) await loadNodeFault(kind);
-    const { linkNamespace, undoContext } = this.#context;
-    if (this.#carrierRestorer !== undefined || undoContext.lab === null) return;
-    if (!steps.some(({ faults }) => faults.some(dropsCarrier))) return;
-    const restorer = new CarrierLossRestorer(undoContext.lab);
-    this.#carrierRestorer = restorer;
-    linkNamespace.onReport((reports) => {
-      for (const report of reports) restorer.onReport(report);
-    });
-  }
-
-  /**
-   * Called when the command of an `act` step has ended. The command may have changed the node's configuration, so a new
-   * snapshot is taken.
-   */
-  onCommandEnded(node: string): void {
-    this.#carrierRestorer?.takeSnapshot(node);
+    const { lab } = this.#context.undoContext;
+    if (lab?.topology.attached === undefined || lab.topology.attached.deploy !== undefined) return;
+    if (steps.some(({ faults }) => faults.some(dropsCarrier))) this.#networkRepair ??= new NetworkRepair(lab);
   }
 
   /**
@@ -96,13 +82,15 @@ export class NodeFaultInjector {
    */
   async undoAll(): Promise<void> {
     const { linkNamespace, log, journal, undoContext } = this.#context;
-    const { failures, notRecovered, notReady } = await journal.undoAll(LAB_JOURNAL_OWNER);
+    const { failures, notRecovered, notReady } = await journal.undoAll(LAB_JOURNAL_OWNER, REPAIR_JOURNAL_OWNER);
+    const repairs = await journal.undo(REPAIR_JOURNAL_OWNER);
+    for (const message of repairs.messages) log.add(linkNamespace.now(), { type: 'notice', key: 'cleanup', message });
     const differences = await undoContext.findRestartDifferences();
     this.#logNotRecovered(notRecovered);
     for (const { message, ...restart } of await undoContext.findExitedRestarts()) {
       log.add(linkNamespace.now(), { type: 'not-back', what: [message], restart });
     }
-    const problems = [...failures, ...notReady, ...differences, ...((await this.#carrierRestorer?.failures()) ?? [])];
+    const problems = [...failures, ...notReady, ...differences, ...repairs.failures];
     if (problems.length > 0) log.add(linkNamespace.now(), { type: 'not-undone', what: problems });
   }
 
@@ -129,6 +117,8 @@ export class NodeFaultInjector {
       try {
         signal.throwIfAborted();
         this.#context.beforeFault(node);
+        if (dropsCarrier(fault))
+          await this.#networkRepair?.journal(fault.target.endpoints, journal.scope(REPAIR_JOURNAL_OWNER, signal));
         const message = await startNodeFault({
           fault,
           allNodes: parts.map((part) => part.node),

@@ -2,7 +2,7 @@ import { removeCgroup } from '../linux/process/cgroups.ts';
 import { destroyLab } from './destroy-lab.ts';
 import { restoreContainerState, removeContainers, removeDirectories } from './docker.ts';
 import { restoreFile, restoreTmpfsSize, runUndoCommand } from './node-actions.ts';
-import { restoreInterface, removeQdisc, removeTable, restoreRoutes, restoreTaps } from './network.ts';
+import { restoreInterface, removeQdisc, removeTable, repairNetwork, restoreRoutes, restoreTaps } from './network.ts';
 import { startPrograms } from './programs.ts';
 import { restoreAddressSpaceLimit, resumeProcesses, detachTracers } from './processes.ts';
 import { removeRecords } from './remove-records.ts';
@@ -25,6 +25,8 @@ export async function executeUndo(action: UndoAction, context: UndoContext): Pro
       return withNode(action.node, context, (node) => restoreTmpfsSize(action, node, context.engine));
     case 'interface-up':
       return withNode(action.node, context, (node) => restoreInterface(action, node));
+    case 'repair-network':
+      return withNode(action.node, context, (node) => repairNetwork(action, node));
     case 'restore-routes':
       return withNode(action.node, context, (node) => restoreRoutes(action, node));
     case 'remove-table':

@@ -126,9 +126,9 @@ export class UndoJournal {
     return this.#mutex.runExclusive([owner], () => this.#undo((pending) => pending.owner === owner));
   }
 
-  /** Undoes all remaining steps, except those of one owner. */
-  undoAll(exceptOwner?: string): Promise<UndoResult> {
-    const isSelected = ({ owner }: PendingUndoStep): boolean => owner !== exceptOwner;
+  /** Undoes all remaining steps, except those of the given owners. */
+  undoAll(...exceptOwners: readonly string[]): Promise<UndoResult> {
+    const isSelected = ({ owner }: PendingUndoStep): boolean => !exceptOwners.includes(owner);
     const owners = new Set(this.#pendingSteps.filter(isSelected).map(({ owner }) => owner));
     return this.#mutex.runExclusive([...owners], () => this.#undo(isSelected));
   }

@@ -1,3 +1,4 @@
+import { joinFirst } from '../collections/lists.ts';
 import { NetlinkError, withNetlink, type NetlinkSocket } from '../linux/netlink/socket.ts';
 import { NftError, Nftables } from '../linux/nftables/nftables.ts';
 import { deletePassFilter } from '../linux/rtnetlink/ingress-filter.ts';
@@ -6,6 +7,8 @@ import { setLinkUp, setQueueLength, listLinks } from '../linux/rtnetlink/link.ts
 import { restoreNetwork } from './network-state/restore.ts';
 import type { UndoActionOf } from './undo-action.ts';
 import type { UndoNode } from './undo-context.ts';
+
+const MAX_SHOWN_REPAIRS = 10;
 
 type NodeNetworkAccess = Pick<UndoNode, 'name' | 'inNet'>;
 
@@ -29,23 +32,25 @@ export function runNft(node: NodeNetworkAccess, commands: string): void {
   });
 }
 
-/** Brings an interface up again, and restores the configuration that the kernel deleted while it was down. */
+/** Brings an interface up again, like `ip link set up`. */
 export async function restoreInterface(action: UndoActionOf<'interface-up'>, node: UndoNode): Promise<string> {
   const name = `${node.name}:${action.interface}`;
   if (!action.wasUp) return `${name} was already down before the fault`;
   const exists = withNodeNetlink(node, (socket) => {
-    const links = listLinks(socket);
     // A node that was powered off in the meantime has new, fully configured interfaces.
-    if (!links.some(({ index }) => index === action.index)) return false;
+    if (!listLinks(socket).some(({ index }) => index === action.index)) return false;
     socket.request([setLinkUp(action.index, true, name)]);
-    for (const { index, wasUp } of action.stacked ?? []) {
-      const link = links.find((each) => each.index === index);
-      if (link !== undefined && !wasUp) socket.request([setLinkUp(index, false, link.name)]);
-    }
     return true;
   });
-  if (exists) await restoreNetwork(node, action);
+  if (exists && action.routes !== undefined) await restoreNetwork(node, action);
   return `${name} up`;
+}
+
+/** Returns '' if nothing was missing. */
+export async function repairNetwork(action: UndoActionOf<'repair-network'>, node: UndoNode): Promise<string> {
+  const restored = await restoreNetwork(node, action);
+  if (restored.length === 0) return '';
+  return `${node.name}:${action.interface} lost configuration when its link went down. After the test, chaos restored: ${joinFirst(restored, MAX_SHOWN_REPAIRS, ', ')}`;
 }
 
 export async function restoreRoutes(action: UndoActionOf<'restore-routes'>, node: UndoNode): Promise<string> {

@@ -14,6 +14,7 @@ export type UndoAction =
   | RestoreFileAction
   | RestoreSizeAction
   | RestoreInterfaceAction
+  | RepairNetworkAction
   | RestoreRoutesAction
   | RemoveTableAction
   | RemoveQdiscAction
@@ -185,14 +186,21 @@ export interface SavedNetwork {
   readonly savedAtMs?: number;
 }
 
-/** Brings up an interface, and restores the configuration that the kernel deleted when it went down. */
-interface RestoreInterfaceAction extends SavedNetwork {
+/** Brings up an interface. In the journals of earlier releases, it also has the configuration to restore. */
+interface RestoreInterfaceAction extends Partial<SavedNetwork> {
   readonly do: 'interface-up';
   readonly node: NodeRef;
   readonly interface: string;
   readonly index: number;
   /** If false, the interface stays down. */
   readonly wasUp: boolean;
+}
+
+/** Restores the configuration that the kernel deleted when an interface went down or lost carrier. */
+interface RepairNetworkAction extends SavedNetwork {
+  readonly do: 'repair-network';
+  readonly node: NodeRef;
+  readonly interface: string;
 }
 
 /** Adds deleted kernel routes again. */

@@ -22,7 +22,7 @@ export interface ActionRunnerContext {
   readonly toLabNs: (atNs: number) => number;
   /** Returns false if the step is skipped, because it has no node to run on. */
   readonly onStepStart: (step: PlacedStep, labNs: number) => boolean;
-  readonly onStepEnd: (step: string, node: string, labNs: number) => void;
+  readonly onStepEnd: (step: string, labNs: number) => void;
   /** Called when `isDone` may have changed. */
   readonly onProgress: () => void;
 }
@@ -70,7 +70,7 @@ export class ActionRunner {
     const { node, argv } = act;
     log.add(endNs, { type: 'act', step: id, node, argv, expected: act.rc, ...result, from: startNs, to: endNs });
     log.add(endNs, { type: 'edge', step: id, edge: 'end', scheduled: endNs, from: endNs, to: endNs });
-    onStepEnd(id, node, endNs);
+    onStepEnd(id, endNs);
   }
 }
 

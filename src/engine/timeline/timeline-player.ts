@@ -104,8 +104,7 @@ export class TimelinePlayer {
         if (!isStarted || isDifferent) this.#refresh();
         return isStarted;
       },
-      onStepEnd: (id, node, labNs) => {
-        context.nodeFaults.onCommandEnded(node);
+      onStepEnd: (id, labNs) => {
         this.#tracker.markEnded(id, toPlannedNs(labNs - this.#originNs, this.#pause));
         this.#pollAtBoundary();
         this.#refresh();

@@ -2,7 +2,6 @@ import { setLinkUp } from '../../linux/rtnetlink/link.ts';
 import { isPoweredOff, type StartedLab } from '../../lab/lab.ts';
 import { endpointName, getDeviceName } from '../../lab/topology.ts';
 import { toNodeRef } from '../../undo/refs.ts';
-import { saveInterface } from '../../undo/network-state/save.ts';
 import { withNodeNetlink } from '../../undo/network.ts';
 import type { InjectNodeFault } from '../inject.ts';
 import { findInterface } from '../node/find-interface-runtime.ts';
@@ -10,7 +9,7 @@ import { findInterface } from '../node/find-interface-runtime.ts';
 /**
  * Runs the equivalent of `ip link set DEV down` for every target interface. The kernel then deletes configuration, such
  * as routes and IPv6 addresses, from that interface and from the interfaces stacked on it. When the fault ends, chaos
- * restores the static configuration. Daemons restore the configuration that they had added.
+ * only brings the interface up. In an existing lab, `NetworkRepair` restores the rest after the test.
  */
 export const injectAdminDown: InjectNodeFault = async ({ fault, lab, undo, verifyEffect }) => {
   const { endpoints } = fault.target;
@@ -31,14 +30,7 @@ export const injectAdminDown: InjectNodeFault = async ({ fault, lab, undo, verif
         });
         if (findInterface(node, name)?.adminUp !== false) throw new Error(`${endpoint} is still up`);
       },
-      undo: {
-        do: 'interface-up',
-        node: toNodeRef(node),
-        interface: name,
-        index,
-        wasUp,
-        ...withNodeNetlink(node, (socket) => saveInterface(socket, index)),
-      },
+      undo: { do: 'interface-up', node: toNodeRef(node), interface: name, index, wasUp },
     });
     verifyEffect(() =>
       !isPoweredOff(node) && findInterface(node, name)?.adminUp === true

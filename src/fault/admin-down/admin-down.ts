@@ -8,7 +8,7 @@ export const adminDown: NodeFaultKind<Record<string, never>> = {
   targetType: 'ends',
   disconnects: 'end',
   about:
-    'Shuts down an interface in the node, like `ip link set down`. The interface loses its routes and IPv6 addresses, and the other end of the link loses carrier.',
+    'Shuts down an interface in the node, like `ip link set down`. The interface loses its routes and IPv6 addresses, and the other end of the link loses carrier. When the fault ends, chaos only brings the interface up. Static routes and IPv6 addresses stay lost, unless a daemon adds them again.',
   schema: z.strictObject({}),
   dropsCarrier: true,
   example: 'admin-down: { end: "leaf1:eth1" }',

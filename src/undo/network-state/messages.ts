@@ -52,11 +52,19 @@ export function pickAttributes(attributes: ReadonlyMap<number, Buffer>, types: r
   );
 }
 
-/** Sends each request and returns the kernel's errors. An object that already exists is not an error. */
-export function sendEachRequest(socket: NetlinkSocket, requests: readonly NetlinkRequest[]): readonly string[] {
+/**
+ * Sends each request and returns the kernel's errors. An object that already exists is not an error.
+ * @param changes receives the descriptions of the accepted requests
+ */
+export function sendEachRequest(
+  socket: NetlinkSocket,
+  requests: readonly NetlinkRequest[],
+  changes: Set<string>,
+): readonly string[] {
   return requests.flatMap((request) => {
     try {
       socket.request([request]);
+      changes.add(request.description);
       return [];
     } catch (error) {
       if (!(error instanceof NetlinkError)) throw error;

@@ -37,16 +37,12 @@ export function buildNeighborRequests(
     }));
 }
 
-export function getNeighborInterfaceIndex(body: Buffer): number {
+function getNeighborInterfaceIndex(body: Buffer): number {
   return body.readInt32LE(HEADER.index);
 }
 
-export function listProxyNeighbors(socket: NetlinkSocket): readonly Buffer[] {
-  return listNeighbors(socket, NTF.PROXY);
-}
-
 function listStatic(socket: NetlinkSocket): readonly Buffer[] {
-  return [...listNeighbors(socket, 0).filter(isStatic), ...listProxyNeighbors(socket)];
+  return [...listNeighbors(socket, 0).filter(isStatic), ...listNeighbors(socket, NTF.PROXY)];
 }
 
 function listNeighbors(socket: NetlinkSocket, flags: number): readonly Buffer[] {

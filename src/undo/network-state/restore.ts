@@ -1,7 +1,8 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { joinFirst } from '../../collections/lists.ts';
+import type { NetlinkRequest } from '../../linux/netlink/message.ts';
 import { withNetlink, type NetlinkSocket } from '../../linux/netlink/socket.ts';
-import { getLink, listLinks } from '../../linux/rtnetlink/link.ts';
+import { getLink, listLinks, setLinkUp } from '../../linux/rtnetlink/link.ts';
 import type { SavedNetwork } from '../undo-action.ts';
 import type { UndoNode } from '../undo-context.ts';
 import { buildAddressRequests } from './addresses.ts';
@@ -22,14 +23,18 @@ const POLL_MS = 50;
 const MAX_SHOWN_ERRORS = 3;
 
 /**
- * Adds the saved addresses, neighbor entries, next hops and routes that are missing from the node.
+ * Adds the saved addresses, neighbor entries, next hops and routes that are missing from the node, and names them.
  * @throws if the kernel still rejects some of them after a few seconds; all others are restored
  */
-export async function restoreNetwork(node: Pick<UndoNode, 'inNet'>, saved: SavedNetwork): Promise<void> {
+export async function restoreNetwork(
+  node: Pick<UndoNode, 'inNet'>,
+  saved: Partial<SavedNetwork>,
+): Promise<readonly string[]> {
+  const changes = new Set<string>();
   const deadlineMs = monotonicMs() + RETRY_TIMEOUT_MS;
   for (let previousErrorCount = Infinity; ;) {
-    const errors = node.inNet(() => withNetlink((socket) => restoreOnce(socket, saved)));
-    if (errors.length === 0) return;
+    const errors = node.inNet(() => withNetlink((socket) => restoreOnce(socket, saved, changes)));
+    if (errors.length === 0) return [...changes];
     // Retry immediately as long as the error count falls, because a gateway may be reachable only through a route that
     // was just added.
     if (errors.length >= previousErrorCount) {
@@ -40,7 +45,8 @@ export async function restoreNetwork(node: Pick<UndoNode, 'inNet'>, saved: Saved
   }
 }
 
-function restoreOnce(socket: NetlinkSocket, saved: SavedNetwork): readonly string[] {
+function restoreOnce(socket: NetlinkSocket, saved: Partial<SavedNetwork>, changes: Set<string>): readonly string[] {
+  const send = (requests: readonly NetlinkRequest[]): readonly string[] => sendEachRequest(socket, requests, changes);
   const decode = (bodies: readonly string[] = []): readonly Buffer[] =>
     bodies.map((body) => Buffer.from(body, 'base64'));
   const elapsedS = Math.floor((monotonicMs() - (saved.savedAtMs ?? monotonicMs())) / 1000);
@@ -50,19 +56,28 @@ function restoreOnce(socket: NetlinkSocket, saved: SavedNetwork): readonly strin
   for (const { index, name } of links) socket.get([getLink(index, undefined, name)], () => null);
   const addresses = decode(saved.addresses).filter((body) => upInterfaces.has(body.readUInt32LE(4)));
   const nextHops = decode(saved.nextHops).map(parseNextHop);
+  const wasDown = (index: number): boolean =>
+    saved.stacked?.some((each) => each.index === index && !each.wasUp) === true;
+  const toTakeDown = links.filter(({ index, adminUp }) => adminUp && wasDown(index));
   const errors = [
-    ...sendEachRequest(socket, buildAddressRequests(addresses, elapsedS)),
-    ...sendEachRequest(socket, buildNeighborRequests(socket, decode(saved.neighbors), upInterfaces)),
-    ...sendEachRequest(socket, buildNextHopRequests(nextHops, listNextHops(socket), upInterfaces)),
-    ...sendEachRequest(socket, buildNextHopGroupRequests(nextHops, listNextHops(socket))),
+    ...send(
+      toTakeDown.map(({ index, name }) => ({
+        ...setLinkUp(index, false, name),
+        description: `the down state of ${name}`,
+      })),
+    ),
+    ...send(buildAddressRequests(addresses, elapsedS)),
+    ...send(buildNeighborRequests(socket, decode(saved.neighbors), upInterfaces)),
+    ...send(buildNextHopRequests(nextHops, listNextHops(socket), upInterfaces)),
+    ...send(buildNextHopGroupRequests(nextHops, listNextHops(socket))),
   ];
   const missingNextHops = new Set(nextHops.map(({ id }) => id));
   for (const { id } of listNextHops(socket)) missingNextHops.delete(id);
   const conditions = { currentRoutes: listRoutes(socket), upInterfaces, missingNextHops, elapsedS };
   const routes = buildRouteRequests(decode(saved.routes).map(parseRoute), conditions);
-  errors.push(...sendEachRequest(socket, routes));
+  errors.push(...send(routes));
   if (errors.length > 0) return errors;
   // Delete unwanted connected routes last, because the kernel accepts a gateway only while it has a route to that
   // gateway.
-  return sendEachRequest(socket, buildConnectedRouteDeletions(socket, saved.withoutConnectedRoute ?? []));
+  return send(buildConnectedRouteDeletions(socket, saved.withoutConnectedRoute ?? []));
 }

@@ -8,6 +8,8 @@ import { closeNamespaces, inNetns, createNamespaces } from '../../../src/linux/s
 import type { NamespaceFds } from '../../../src/linux/syscall/namespaces.ts';
 import type { StartedLab, StartedNode } from '../../../src/lab/lab.ts';
 import { EngineUndoContext } from '../../../src/engine/engine-undo-context.ts';
+import { NetworkRepair, REPAIR_JOURNAL_OWNER } from '../../../src/engine/network-repair.ts';
+import { NodeFaultInjector } from '../../../src/engine/node-fault-injector.ts';
 import { UndoJournal } from '../../../src/undo/journal.ts';
 
 /** A network namespace that acts as a node. The tests add the veth pair e0 and p0 to it. */
@@ -26,7 +28,11 @@ class TestNode {
   get lab(): StartedLab {
     const inNet: StartedNode['inNet'] = (body) => this.inNet(body);
     const node: Partial<StartedNode> = { name: 'r1', initPid: null, power: null, inNet };
-    const lab: Partial<StartedLab> = { topology: {} as StartedLab['topology'], node: () => node as StartedNode };
+    const links = [0, 1].map((k) => ({ a: { node: 'r1', interface: `e${k}` }, b: { node: 'r1', interface: `p${k}` } }));
+    const lab: Partial<StartedLab> = {
+      topology: { nodes: [node], links } as StartedLab['topology'],
+      node: () => node as StartedNode,
+    };
     return lab as StartedLab;
   }
 
@@ -35,18 +41,21 @@ class TestNode {
   }
 }
 
-/** Injects faults with an undo journal, as the engine does. */
+/** Injects faults with an undo journal, as the engine does in an existing lab. */
 class FaultHarness {
-  readonly #undoContext = new EngineUndoContext();
+  #repair: NetworkRepair | undefined;
+  readonly undoContext = new EngineUndoContext();
   readonly effectChecks: EffectCheck[] = [];
   readonly journal: UndoJournal = new UndoJournal({ write: () => undefined, close: () => undefined }, (action) =>
-    this.#undoContext.execute(action),
+    this.undoContext.execute(action),
   );
 
-  inject(fault: PlannedFault, lab: StartedLab, owner = 'down'): Promise<string> {
-    this.#undoContext.lab = lab;
+  async inject(fault: PlannedFault, lab: StartedLab, owner = 'down'): Promise<string> {
+    this.undoContext.lab = lab;
     const { signal } = new AbortController();
     const verifyEffect = (check: EffectCheck): void => void this.effectChecks.push(check);
+    this.#repair ??= new NetworkRepair(lab);
+    await this.#repair.journal(fault.target.endpoints, this.journal.scope(REPAIR_JOURNAL_OWNER, signal));
     const undo = this.journal.scope(owner, signal);
     return startNodeFault({ fault, lab, undo, signal, now: () => 0, verifyEffect });
   }
@@ -92,13 +101,54 @@ describe('admin-down in a node', () => {
   };
   const isUp = (): boolean => /\bUP\b/.test(node.sh('ip -br link show e0').split('<')[1] ?? '');
 
-  it('takes the interface down, and restores everything that Linux deletes', async () => {
+  it('takes the interface down, and restores what Linux deletes only in the repair', async () => {
     const before = readNetworkState();
     assert.equal(await harness.inject(adminDownFault('r1:e0'), node.lab), 'r1:e0 down');
     assert.equal(isUp(), false);
     assert.doesNotMatch(readNetworkState().join('\n'), /10\.9\.0\.0|fd00::1/);
-    await harness.heal();
+    await harness.journal.undo('down');
     assert.equal(isUp(), true);
+    assert.doesNotMatch(readNetworkState().join('\n'), /10\.9\.0\.0|fd00::1/);
+    const { messages } = await harness.journal.undoAll();
+    assert.match(messages.join('\n'), /^r1:e0 lost .* chaos restored: address fd00::1, .*route 10\.9\.0\.0\/16.*$/);
+    await assertRestored(before);
+  });
+
+  it('logs the repair of an existing lab at the end of the run', async () => {
+    const before = readNetworkState();
+    const lab = { ...node.lab, topology: { ...node.lab.topology, attached: { nodes: [] } } };
+    const { journal, undoContext } = harness;
+    undoContext.lab = lab;
+    const events = [];
+    const log = { add: (_, event) => events.push(event) };
+    const injector = new NodeFaultInjector({
+      linkNamespace: { now: () => 0 },
+      log,
+      journal,
+      undoContext,
+      beforeFault: () => undefined,
+    });
+    const fault = adminDownFault('r1:e0');
+    await injector.prepare([{ faults: [fault] }]);
+    for (const isInjection of [true, false, true, false]) {
+      await injector.apply([{ faultName: 'flap', fault, isInjection }], 0, lab, new AbortController().signal);
+    }
+    assert.equal(node.sh('ip route show 10.9.0.0/16'), '');
+    await injector.undoAll();
+    assert.deepEqual(
+      events.slice(4).map(({ type, key }) => `${type} ${key}`),
+      ['notice cleanup'],
+    );
+    await assertRestored(before);
+  });
+
+  it('repairs the next hops of the peer, and names only those that were lost', async () => {
+    node.sh('ip link show e0; ip nexthop add id 1 via 10.1.0.2 dev e0; ip route add 10.6.0.0/16 nhid 1');
+    const before = readNetworkState();
+    await harness.inject(adminDownFault('r1:p0'), node.lab);
+    assert.equal(node.sh('ip link show e0 >/dev/null; ip nexthop'), '');
+    const { messages } = await harness.journal.undoAll();
+    assert.match(messages.at(-1), /chaos restored: next hop 1, route 10\.6\.0\.0\/16$/);
     await assertRestored(before);
   });
 
@@ -122,9 +172,7 @@ describe('admin-down in a node', () => {
       for (const dev of ['e0', 'e1']) await harness.inject(adminDownFault(`r1:${dev}`), node.lab, dev);
       assert.equal(multipath(), '');
       assert.deepEqual((await harness.journal.undo(first)).failures, []);
-      for (const to of ['10.5.0.1', '10.6.0.1']) {
-        assert.match(node.sh(`ip route get ${to}`), new RegExp(`dev ${first}`));
-      }
+      assert.equal(multipath(), '');
       await harness.heal();
       for (let attempts = 100; attempts > 0 && multipath() !== before; attempts--) await sleep(50);
       assert.equal(multipath(), before);

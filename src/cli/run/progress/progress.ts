@@ -138,6 +138,8 @@ export function formatUrgentMessage(message: EngineMessage): string | undefined 
     case 'not-back':
     case 'not-undone':
       return describeEvent(event);
+    case 'notice':
+      return event.key === 'cleanup' ? describeEvent(event) : undefined;
     case 'act':
       return event.rc === event.expected ? undefined : describeEvent(event)?.trim();
     case 'node-fault':

@@ -18,16 +18,20 @@ interface HealingCase {
   readonly faults: readonly Fault[];
   /** The nodes whose state is compared afterwards. Default: the router. */
   readonly nodes?: readonly string[];
+  /** Set if Linux deletes configuration. It names the case that causes the same damage with a command. */
+  readonly like?: string;
 }
 
 const BOTH_ROUTERS = ['router', 'peer'];
-const LINKS = ['trunk', 'bonded', 'bridged'];
+const REBOOT: HealingCase = { name: 'node-stop', faults: [{ 'node-stop': router }] };
+
+function bounce(node: string, device: string): Fault {
+  const set = ['ip', 'link', 'set', device];
+  return { exec: { node, argv: [...set, 'down'], undo: [...set, 'up'] } };
+}
 
 /** Faults that do not interfere share a case, because reading the state costs more than a fault. */
 const CASES: readonly HealingCase[] = [
-  { name: 'admin-down of a VLAN trunk', faults: [{ 'admin-down': { end: 'router:eth1' } }] },
-  { name: 'admin-down of both ends of the trunk, a bond member and a bridge port', nodes: BOTH_ROUTERS, faults: LINKS.map((link) => ({ 'admin-down': { link } })) },
-  { name: 'carrier-loss', faults: LINKS.map((link) => ({ 'carrier-loss': { link } })) },
   { name: 'faults that drop frames', faults: [
     { impair: { ...trunk, loss: '10%', delay: '20ms' } },
     { drop: { ...trunk, protocol: 'udp' } },
@@ -67,8 +71,16 @@ const CASES: readonly HealingCase[] = [
   ] },
   { name: 'pauses', nodes: BOTH_ROUTERS, faults: [{ pause: bgpd }, { 'node-pause': router }] },
   { name: 'daemon restarts', nodes: BOTH_ROUTERS, faults: [{ kill: bird }, { restart: bgpd }] },
-  { name: 'node-stop of a neighbor', nodes: BOTH_ROUTERS, faults: [{ 'node-stop': peer }] },
-  { name: 'node-stop', faults: [{ 'node-stop': router }] },
+  REBOOT,
+  { name: 'ip link set down', faults: [bounce('router', 'eth1')], like: 'itself' },
+  REBOOT,
+  { name: 'admin-down', faults: [{ 'admin-down': { end: 'router:eth1' } }], like: 'ip link set down' },
+  REBOOT,
+  { name: 'ip link set down in the peer', faults: [bounce('peer', 'eth1'), bounce('peer', 'eth2')], like: 'itself' },
+  REBOOT,
+  { name: 'carrier-loss', faults: ['trunk', 'bonded'].map((link) => ({ 'carrier-loss': { link } })), like: 'ip link set down in the peer' },
+  REBOOT,
+  { name: 'node-stop of a neighbor', faults: [{ 'node-stop': peer }], like: 'ip link set down in the peer' },
 ]; // prettier-ignore
 
 /** The seconds between two cases. The state is read one second before the next case starts. */
@@ -86,7 +98,6 @@ const scenario = {
   ready: { that: ['wires.up'] },
   timeline: [
     ...BOTH_ROUTERS.map((node) => buildReadStateStep('before', node, SLOT_S - 1)),
-    buildReadStateStep('during', 'router', SLOT_S + 1),
     ...CASES.flatMap(({ faults, nodes = ['router'] }, k) => [
       { id: `case-${k}`, at: `${(k + 1) * SLOT_S}s`, for: '2s', faults },
       ...nodes.map((node) => buildReadStateStep(`after-${k}`, node, (k + 2) * SLOT_S - 1)),
@@ -116,12 +127,17 @@ describe('healing', function () {
       assert.deepEqual(problems, []);
     });
 
-    it('differs while a fault is active', () => {
-      assert.notEqual(run.actionOutput('during-router'), run.actionOutput('before-router'));
-    });
-
-    CASES.forEach(({ name, nodes = ['router'] }, k) => {
-      it(`is restored after ${name}`, () => {
+    CASES.forEach(({ name, nodes = ['router'], like }, k) => {
+      if (like === 'itself') return;
+      if (like !== undefined) {
+        it(`has the same damage after ${name} as after ${like}`, () => {
+          const damaged = run.actionOutput(`after-${CASES.findIndex((each) => each.name === like)}-router`);
+          assert.notEqual(damaged, run.actionOutput('before-router'));
+          assert.equal(run.actionOutput(`after-${k}-router`), damaged);
+        });
+        return;
+      }
+      it(`is restored after case ${k}: ${name}`, () => {
         for (const node of nodes) {
           assert.equal(run.actionOutput(`after-${k}-${node}`), run.actionOutput(`before-${node}`), node);
         }

@@ -122,6 +122,7 @@ describe('an existing lab', function () {
     assertRunPassed(report, result);
     assert.equal(report.run.driver, 'attach');
     assert.ok(report.notes.some((note) => note.startsWith('Lab ring is already running')));
+    assert.match(result.output, /r1:eth1 lost configuration .* chaos restored: route 203\.0\.113\.0\/24/u);
     const verifications = report.faults.flatMap((fault) => fault.doses.map((dose) => ({ step: fault.step, ...dose })));
     const lossy = verifications.filter(({ step, quantity }) => step === 'lossy' && quantity === 'loss');
     assert.deepEqual(

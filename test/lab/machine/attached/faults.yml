@@ -31,6 +31,7 @@ timeline:
           undo: [interface eth1, no ip ospf cost 500],
         },
     }
+  - { id: shut, at: 78s, for: 1s, admin-down: { end: 'r1:eth1' } }
 
 recovery: { until: [core.neighbors == 3, ping-r3.ok, ping-r2.ok], hold: 2s, at-most: 30s }
 

@@ -48,6 +48,14 @@ timeline:
     }
   - { id: reboot, at: 6s, for: 1s, node-stop: { node: a } }
   - { id: flap, at: 6s, for: 1s, admin-down: { end: 'b:eth1' } }
+  - id: reconfigure
+    at: 7100ms
+    act:
+      as: b
+      argv:
+        - sh
+        - -ec
+        - ip address add fd00:3::10/64 dev eth1; ip route replace default via 10.3.0.1; ip route replace default via fd00:3::1
 recovery: 8s
 measure:
   delay-a: { p50: udp4.a.delay, during: lossy }

@@ -19,6 +19,7 @@ topology:
         - ip address add 10.0.13.1/24 dev eth2
         - ip address add 10.255.0.1/32 dev lo
         - ip route add blackhole 192.0.2.0/24
+        - ip route add 203.0.113.0/24 via 10.0.12.2
         - /usr/lib/frr/frrinit.sh start
     r2:
       exec:
