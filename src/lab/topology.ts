@@ -435,7 +435,7 @@ export function groupLinksByNode(links: readonly TopologyLink[]): ReadonlyMap<st
 }
 
 /** Checks whether a link has a permanent delay or a low rate. The lab then needs netem, even in a run without faults. */
-export function hasLinkDelay({ links }: Pick<Topology, 'links'>): boolean {
+export function hasSlowLink({ links }: Pick<Topology, 'links'>): boolean {
   return links.some(({ properties, rateBitPerSec }) => properties?.delayNs !== undefined || isLowRate(rateBitPerSec));
 }
 

@@ -1,7 +1,7 @@
 import { unique } from '../collections/lists.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { getPossibleTargets } from '../fault/planned-fault.ts';
-import { hasLinkDelay, type Topology } from '../lab/topology.ts';
+import { hasSlowLink, type Topology } from '../lab/topology.ts';
 import type { KnownSignal } from '../scenario/expression/scope.ts';
 import { resolveParams, type ParamOverrides } from '../scenario/params.ts';
 import { buildGuardSignals } from '../observe/signals.ts';
@@ -132,7 +132,7 @@ export function makePlan(source: Scenario, topology: Topology, options: MakePlan
     needs: {
       netem:
         data.needs?.netem === true ||
-        hasLinkDelay(topology) ||
+        hasSlowLink(topology) ||
         steps.some((step) => getStepImpairments(context, step).some(needsNetem)),
       ...(data.needs?.kernel !== undefined && { kernel: data.needs.kernel }),
       ...(data.needs?.memory !== undefined && { memoryBytes: data.needs.memory }),

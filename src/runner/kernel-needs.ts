@@ -1,7 +1,7 @@
 import type { KernelFeature } from '../kernel/host/host-features.ts';
 import type { KernelRequest, KernelRequirements } from '../kernel/choose-kernel.ts';
 import type { KernelConfig } from '../kernel/recipe.ts';
-import { hasLinkDelay, type Topology, type TopologyNode } from '../lab/topology.ts';
+import { hasSlowLink, type Topology, type TopologyNode } from '../lab/topology.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { RunFile } from '../events/run-file.ts';
 import { findBoundFile } from './bound/bound-entries.ts';
@@ -35,7 +35,7 @@ export function findKernelRequirements(
     config: chooseKernelConfig(plan),
     ...(embeddedOnlyReason !== undefined && { embeddedOnlyReason }),
     size: estimateLabSize(plan),
-    netem: (plan.needs.netem && !noFaults) || hasLinkDelay(plan.topology) || features.some(isNetem),
+    netem: (plan.needs.netem && !noFaults) || hasSlowLink(plan.topology) || features.some(isNetem),
     features: features.filter((feature) => !isNetem(feature)),
     findProblem: (target) => findUnsupportedFaults(plan, { ...target, driver })[0],
   };

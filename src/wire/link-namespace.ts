@@ -25,6 +25,8 @@ export interface LinkNamespace {
    * up.
    */
   addWires(wires: readonly WireSpec[]): Promise<void>;
+  /** Replaces a node's link interfaces with new ones in its new namespace, which must be watched. Faults stay active. */
+  replaceInterfaces(node: string, netnsFd: number): Promise<void>;
   /**
    * Takes a dead node's links down, or brings them back up. chaos holds the node's namespace open, so its peers would
    * otherwise still see carrier.

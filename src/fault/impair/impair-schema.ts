@@ -78,7 +78,9 @@ const inputSchema = z.strictObject({
     .describe('with `reorder`: only every nth packet can be reordered (1 means any packet)'),
   rate: bitRate({ min: 1e3 })
     .optional()
-    .describe('bandwidth limit; without `match`, it lowers the rate of the link itself'),
+    .describe(
+      'bandwidth limit, which also gives each packet its transmission time; without `match`, it lowers the rate of the link itself',
+    ),
   limit: count({ min: 1 })
     .optional()
     .describe('queue length of the link, in packets; packets that do not fit are dropped'),

@@ -154,18 +154,16 @@ function createPowerControl(created: CreatedNode, context: LabContext): NetnsNod
       return context.linkNamespace.flush();
     },
     prepareNetns: () => setNodeSysctls(node.topology, image, context),
-    watchNetns: () => context.linkNamespace.watchNode(node.name, node.netnsFd),
+    connectNetns: async () => {
+      await context.linkNamespace.watchNode(node.name, node.netnsFd);
+      await context.linkNamespace.replaceInterfaces(node.name, node.netnsFd);
+    },
     startServices: async () => {
       if (node.status !== undefined) return;
       bootIfNeeded(node, image);
       const startPlan = prepareFiles(created, false);
       await setOtherSysctls(node, context);
       await restartNodeServices(node, startPlan, context);
-    },
-    onMissingInterfaces: (names) => {
-      const problems = names.map((name) => `${name} was deleted or moved to another namespace`);
-      const message = `the node did not boot in its initial state: ${problems.join('; ')}`;
-      context.onEvent({ type: 'notice', node: node.name, key: 'boot', message, otherLab: true });
     },
     beforePowerOff: () => context.beforePowerOff?.(node.name),
     onPowerChange: (isOn) => {

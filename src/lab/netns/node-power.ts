@@ -9,8 +9,6 @@ import {
   detachNestedNamespaces,
   findMissingLinks,
   readInitialLinks,
-  setInterfacesUp,
-  unparkInterfaces,
   type PowerHooks,
 } from '../network/park-wires.ts';
 import type { NetnsNode } from './netns-node.ts';
@@ -18,15 +16,13 @@ import { powerOffDisks } from './node-disks.ts';
 
 /** The callbacks that the driver provides for powering a node off and on. */
 interface NetnsPowerHooks extends PowerHooks {
-  /** Registers the node's new network namespace with the link namespace. */
-  watchNetns(): Promise<void>;
-  /** Reports the link interfaces without which the node boots. */
-  onMissingInterfaces(names: readonly string[]): void;
+  /** Registers the node's new network namespace with the link namespace, and creates its link interfaces. */
+  connectNetns(): Promise<void>;
 }
 
 /**
- * The power switch of a node. Each boot gets new namespaces, so it inherits no kernel state. While the node is off, its
- * link interfaces wait in a temporary "parking" namespace.
+ * The power switch of a node. Each boot gets new namespaces and link interfaces, so it inherits no kernel state. While
+ * the node is off, a temporary "parking" namespace holds its old interfaces, so that faults can still change its links.
  */
 export class NetnsNodePower implements NodePower {
   readonly #node: NetnsNode;
@@ -82,19 +78,12 @@ export class NetnsNodePower implements NodePower {
 
   /** Returns false if the node is already on. */
   async #restorePower(): Promise<boolean> {
-    const parkingNetnsFd = this.#parkingNetnsFd;
-    if (parkingNetnsFd === null) return false;
+    if (this.isOn) return false;
     this.#node.replaceNetns(() => this.#hooks.prepareNetns());
-    await this.#hooks.watchNetns();
-    unparkInterfaces(parkingNetnsFd, this.#node.netnsFd, this.#initialLinkSettings, this.#hooks.linkInterfaces);
-    this.#node.inNet(() => {
-      setInterfacesUp(this.#hooks.linkInterfaces);
-    });
+    await this.#hooks.connectNetns();
     this.release();
     this.#hooks.setPeerCarrier(true);
     this.#hooks.onPowerChange(true);
-    const missing = this.findMissingInterfaces();
-    if (missing.length > 0) this.#hooks.onMissingInterfaces(missing);
     return true;
   }
 

@@ -31,6 +31,7 @@ const IFLA = {
   PROTINFO: 12,
   LINKINFO: 18,
   STATS64: 23,
+  GROUP: 27,
   NET_NS_FD: 28,
   LINK_NETNSID: 37,
   EXT_MASK: 29,
@@ -159,6 +160,16 @@ export function setQueueLength(index: number, packets: number, label: string): N
 
 export function deleteLink(index: number, label: string): NetlinkRequest {
   return { description: `delete ${label}`, type: RTM_LINK.DEL, flags: 0, body: interfaceHeader(index) };
+}
+
+/** Deletes links as group 1, which must be unused. The kernel then waits for their release once, not for each link. */
+export function deleteLinksTogether(indexes: readonly number[]): readonly NetlinkRequest[] {
+  if (indexes.length === 0) return [];
+  const group = [attribute(IFLA.GROUP, encodeU32(1))];
+  return [
+    ...indexes.map((index) => changeLink(`group interface ${index}`, index, group)),
+    { ...changeLink('delete a group of interfaces', 0, group), type: RTM_LINK.DEL },
+  ];
 }
 
 /**

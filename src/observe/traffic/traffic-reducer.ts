@@ -45,7 +45,8 @@ export class TrafficReducer {
     for (const [name, counter] of RATE_COUNTERS) {
       let total = 0;
       for (const link of this.#links) {
-        const frames = sumCounter(sample, link, counter) - sumCounter(previous, link, counter);
+        // The drop counter of a queue restarts when its node boots.
+        const frames = Math.max(0, sumCounter(sample, link, counter) - sumCounter(previous, link, counter));
         total += frames;
         this.#publishRate(instancePath(`${this.#id}.${name}`, link), frames / seconds, sample, previous);
       }

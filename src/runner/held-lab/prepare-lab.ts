@@ -3,7 +3,7 @@ import { ChaosError } from '../../errors/chaos-error.ts';
 import { REAL_CLOCK_REASON, type KernelChoice } from '../../kernel/choose-kernel.ts';
 import { formatKernelChoice } from '../../kernel/format-choice.ts';
 import { removeTree } from '../../linux/fs/remove-tree.ts';
-import { hasLinkDelay, type Topology } from '../../lab/topology.ts';
+import { hasSlowLink, type Topology } from '../../lab/topology.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { Caller } from '../caller.ts';
 import { prepareDocker } from '../docker/docker-setup.ts';
@@ -97,7 +97,7 @@ function createEmptyPlan(topology: Topology): Plan {
     settled: [],
     measures: [],
     checks: [],
-    needs: { netem: hasLinkDelay(topology) },
+    needs: { netem: hasSlowLink(topology) },
     wallLimitNs: null,
     longestNs: 0,
   };

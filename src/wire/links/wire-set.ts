@@ -1,7 +1,7 @@
 import { unique } from '../../collections/lists.ts';
 import { getOrCreate } from '../../collections/maps.ts';
 import { NetlinkError, type NetlinkSocket } from '../../linux/netlink/socket.ts';
-import { deleteLink, getLink, setLinkUp } from '../../linux/rtnetlink/link.ts';
+import { deleteLink, deleteLinksTogether, getLink, setLinkUp } from '../../linux/rtnetlink/link.ts';
 import { LOCAL_NSID } from './rtnetlink-listener.ts';
 import type { WireBuilder } from './wire-builder.ts';
 import type { InterfaceChange, InterfaceTable } from './interfaces.ts';
@@ -87,6 +87,21 @@ export class WireSet {
     this.syncAdminState(wires);
     this.#flushCarrierChanges(unbuiltEndpoints);
     return wires;
+  }
+
+  /** Deletes a node's veth pairs and creates them again, with the same indexes. */
+  replaceEnds(node: string, netnsFd: number, drainEvents: () => void): void {
+    const isInNode = ({ spec }: WireEnd): boolean => spec.node === node;
+    const wires = [...this].filter((wire) => bothEnds(wire).some(isInNode));
+    const ends = wires.flatMap(bothEnds).filter((end) => isInNode(end) && end.isBuilt);
+    this.#context.socket.request(deleteLinksTogether(ends.map(({ deviceIfindex }) => deviceIfindex)));
+    for (const end of ends) end.isBuilt = false;
+    drainEvents();
+    const follow = (end: WireSpec['a']): WireSpec['a'] => (end.node === node ? { ...end, netnsFd } : end);
+    this.add(
+      wires.map(({ spec }) => ({ ...spec, a: follow(spec.a), b: follow(spec.b) })),
+      drainEvents,
+    );
   }
 
   /** Makes the kernel process pending carrier changes now. Until it does, no frame can leave these interfaces. */

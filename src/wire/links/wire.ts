@@ -126,6 +126,11 @@ export function listQueueDevices({ deviceIfindex, ifbIndex }: WireEnd): readonly
   return ifbIndex === undefined ? [deviceIfindex] : [ifbIndex, deviceIfindex];
 }
 
+/** Identifies an end's current device, for sockets that are bound to it. */
+export function getDeviceKey({ device, buildCount }: WireEnd): string {
+  return `${device} ${buildCount}`;
+}
+
 export function bothEnds(wire: Wire): readonly WireEnd[] {
   return [wire.ends.a, wire.ends.b];
 }

@@ -104,6 +104,10 @@ class LinkNamespaceClient implements LinkNamespace {
     return this.#call({ type: 'add-wires', wires });
   }
 
+  replaceInterfaces(node: string, netnsFd: number): Promise<void> {
+    return this.#call({ type: 'replace-interfaces', node, netnsFd });
+  }
+
   setNodeAlive(node: string, alive: boolean): void {
     this.#send({ type: 'set-node-alive', node, alive });
   }

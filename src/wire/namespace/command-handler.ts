@@ -101,6 +101,12 @@ export class LinkCommandHandler {
       case 'add-wires':
         this.#addWires(command.wires, done);
         return;
+      case 'replace-interfaces':
+        components.network.drain();
+        components.applier.saveDropsToward(command.node);
+        components.wires.replaceEnds(command.node, command.netnsFd, () => components.network.drain());
+        done();
+        return;
       case 'watch-routes':
         components.network.watchRoutes(this.#context.epoll, command.pollsSettings);
         done();

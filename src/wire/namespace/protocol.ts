@@ -27,6 +27,7 @@ export interface LinkWorkerData {
 /** A command from the main thread. A command with `callId` gets exactly one `returned` or `failed` reply. */
 export type LinkWorkerCommand =
   | { readonly type: 'watch-node'; readonly callId: number; readonly node: string; readonly netnsFd: number }
+  | { readonly type: 'replace-interfaces'; readonly callId: number; readonly node: string; readonly netnsFd: number }
   | { readonly type: 'add-wires'; readonly callId: number; readonly wires: readonly WireSpec[] }
   | { readonly type: 'set-node-alive'; readonly node: string; readonly alive: boolean }
   | { readonly type: 'schedule'; readonly boundary: ScheduledBoundary }

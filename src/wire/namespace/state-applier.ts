@@ -242,6 +242,14 @@ export class StateApplier {
     this.dueNs = draining || hasStaleSteering ? nowNs + DRAIN_POLL_NS : Infinity;
   }
 
+  /** Call it before a node's devices are replaced. */
+  saveDropsToward(node: string): void {
+    for (const queue of this.#queues.values()) {
+      const { spec, isBuilt } = getQdiscEnd(this.#context.wires.get(queue.link), queue.direction);
+      if (spec.node === node && isBuilt) queue.saveDrops();
+    }
+  }
+
   /** Restores the qdisc settings on a wire's recreated devices. The rules still exist. */
   onWireBuilt(wire: Wire): void {
     this.#senders.onWireBuilt(wire);

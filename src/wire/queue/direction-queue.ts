@@ -109,7 +109,7 @@ export class DirectionQueue {
 
   /** Moves the tree's settings to the ifb device for good. Frames in the old tree leave at their times, and in order. */
   #moveTreeTo(transmitter: Transmitter): void {
-    this.#earlierDrops = this.netemDrops();
+    this.saveDrops();
     const neutral = { kind: 'netem', options: encodeNetemOptions(NEUTRAL_NETEM, { keepOrder: true }) };
     const resets = [...this.#netems()]
       .filter(({ isNeutral }) => !isNeutral)
@@ -265,6 +265,11 @@ export class DirectionQueue {
     const bands = installed.map(([band, { location }]) => [band, location] as const);
     const locations = { allFrames: this.#allFramesNetem.location, child, bands };
     return addDrops(this.#earlierDrops, readNetemDrops(this.netns.socket, locations));
+  }
+
+  /** Keeps the drop counters of the tree on the wire's device, which is about to be replaced. */
+  saveDrops(): void {
+    if (this.#end.ifbIndex === undefined) this.#earlierDrops = this.netemDrops();
   }
 
   /** Returns the requests that restore the current state on a recreated device, which has the default tree. */

@@ -7,7 +7,7 @@ import { faultDirectionKey, type SendRule } from '../../desired-state/direction-
 import type { LinkDirectionState } from '../../desired-state/steering.ts';
 import { SEND_FLAGS } from '../stream/stream-state.ts';
 import type { TrafficCounter } from '../meter/traffic-counter.ts';
-import { getEgressEnd } from '../links/wire.ts';
+import { getDeviceKey, getEgressEnd } from '../links/wire.ts';
 import type { WireSet } from '../links/wire-set.ts';
 import type { FaultFilter, VerificationReport, ReportSink } from '../link-namespace.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
@@ -20,9 +20,6 @@ const MAX_BATCH = 64;
 const MAX_CATCH_UP_NS = 100e6;
 /** How often to check a storm's amplification. */
 const STORM_POLL_NS = 100e6;
-/** These errors mean that the device is gone or down. */
-const DEVICE_GONE_ERRNOS = new Set([6 /* ENXIO */, 19 /* ENODEV */, 100 /* ENETDOWN */]);
-
 interface FrameSender {
   readonly wireDirection: WireDirection;
   readonly rule: SendRule;
@@ -59,7 +56,7 @@ export class FrameInjector {
   readonly #context: FrameInjectorContext;
   #senders: FrameSender[] = [];
   readonly #tallies = new Map<string, SendTally>();
-  readonly #sockets = new Map<number, number>();
+  readonly #sockets = new Map<string, number>();
   /** When to call `tick` next, or Infinity if there is nothing to send. */
   dueNs: number = Infinity;
   #stormPollNs = Infinity;
@@ -138,11 +135,10 @@ export class FrameInjector {
     const intervalNs = 1e9 / rule.perSecond;
     const due = Math.floor((untilNs - startNs) / intervalNs) + 1;
     const tally = this.#getTally(wireDirection, rule.fault);
-    const { deviceIfindex } = getEgressEnd(this.#context.wires.get(wireDirection.link), wireDirection.direction);
-    const fd = getOrCreate(this.#sockets, deviceIfindex, () => openPacketSender(deviceIfindex));
+    const end = getEgressEnd(this.#context.wires.get(wireDirection.link), wireDirection.direction);
+    const fd = getOrCreate(this.#sockets, getDeviceKey(end), () => openPacketSender(end.deviceIfindex));
     const skipped = Math.max(0, due - sender.attemptedCount - Math.ceil(MAX_CATCH_UP_NS / intervalNs));
     sender.attemptedCount += skipped;
-    const errnos = new Set<number>();
     while (sender.attemptedCount < due) {
       const count = Math.min(datagramSender.batchSize, due - sender.attemptedCount);
       for (let k = 0; k < count; k++) {
@@ -152,16 +148,11 @@ export class FrameInjector {
         const start = datagramSender.setDatagram(k, frame);
         if (rule.countAt !== null) datagramSender.data.writeUInt32BE(number >>> 0, start + rule.countAt);
       }
-      const accepted = datagramSender.send(fd, count, SEND_FLAGS, (errno) => errnos.add(errno));
+      const accepted = datagramSender.send(fd, count, SEND_FLAGS, () => undefined);
       sender.attemptedCount += count;
       tally.attemptedCount += count;
       tally.acceptedCount += accepted;
       if (rule.mostAmplified !== null) this.#context.traffic.sent += count;
-    }
-    if ([...errnos].some((errno) => DEVICE_GONE_ERRNOS.has(errno))) {
-      // The next frame reopens the socket, in case the device was recreated.
-      libc.close(fd);
-      this.#sockets.delete(deviceIfindex);
     }
   }
 

@@ -13,7 +13,7 @@ import { libc } from '../../linux/syscall/libc.ts';
 import type { FaultFilter, VerificationReport } from '../link-namespace.ts';
 import type { AddressTable, InterfaceTable } from '../links/interfaces.ts';
 import type { WireSet } from '../links/wire-set.ts';
-import { getEgressEnd, getIngressEnd } from '../links/wire.ts';
+import { getDeviceKey, getEgressEnd, getIngressEnd } from '../links/wire.ts';
 import { SEND_FLAGS } from '../stream/stream-state.ts';
 import { createSettingsReader, listAnnouncedInterfaces, type MovedNode } from './announced-interfaces.ts';
 import { paddedFrame } from './frame-injector.ts';
@@ -51,7 +51,7 @@ export class MoveAnnouncer {
   /** Keyed by the direction in which the node sends. */
   readonly #series = new Map<string, AnnouncementSeries>();
   readonly #tallies = new Map<string, RoundTally>();
-  readonly #sockets = new Map<number, number>();
+  readonly #sockets = new Map<string, number>();
   #sender: DatagramSender | undefined;
   /** When to call `tick` next, or Infinity if there is nothing to send. */
   dueNs: number = Infinity;
@@ -112,9 +112,10 @@ export class MoveAnnouncer {
   /** Returns true if the node has addresses, and the kernel accepted all their announcements. */
   #sendRound({ from, to }: AnnouncementSeries): boolean {
     const frames = buildAnnouncements(this.#listInterfaces(from));
-    const { deviceIfindex, isBuilt, isAdminUp } = getEgressEnd(this.#context.wires.get(to.link), to.direction);
+    const end = getEgressEnd(this.#context.wires.get(to.link), to.direction);
+    const { deviceIfindex, isBuilt, isAdminUp } = end;
     if (frames.length === 0 || !isBuilt || !isAdminUp) return false;
-    const fd = getOrCreate(this.#sockets, deviceIfindex, () => openPacketSender(deviceIfindex));
+    const fd = getOrCreate(this.#sockets, getDeviceKey(end), () => openPacketSender(deviceIfindex));
     const sender = (this.#sender ??= new DatagramSender({ batchSize: 1, dataBytes: MAX_FRAME_BYTES }));
     const accepted = frames.filter(({ hex, bytes }) => {
       sender.setDatagram(0, paddedFrame(hex, bytes));

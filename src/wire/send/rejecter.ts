@@ -8,7 +8,7 @@ import { openPacketSender } from '../../linux/packet/packet-sender.ts';
 import type { LinkDirectionState } from '../../desired-state/steering.ts';
 import { oppositeDirection, REJECT_REPLIES, type WireDirection } from '../../desired-state/desired-effect.ts';
 import { SEND_FLAGS } from '../stream/stream-state.ts';
-import { getIngressEnd, isDirectWire, getQdiscEnd, type WireEnd } from '../links/wire.ts';
+import { getIngressEnd, isDirectWire, getDeviceKey, getQdiscEnd, type WireEnd } from '../links/wire.ts';
 import type { WireSet } from '../links/wire-set.ts';
 import { buildRejectReply } from './reject-reply.ts';
 import type { FaultFilter, VerificationReport } from '../link-namespace.ts';
@@ -124,7 +124,7 @@ export class Rejecter {
     const end = getQdiscEnd(wire, oppositeDirection(direction));
     // In an existing lab, which has no link namespace, the reply is sent from the peer node. Its packet mark bypasses
     // the faults there.
-    const fd = getOrCreate(this.#sockets, `${end.device} ${end.deviceIfindex}`, () =>
+    const fd = getOrCreate(this.#sockets, getDeviceKey(end), () =>
       isDirectWire(wire)
         ? inNetns(end.spec.netnsFd, () => openPacketSender(end.deviceIfindex, Number(DUPLICATED_MARK)))
         : openPacketSender(end.deviceIfindex),

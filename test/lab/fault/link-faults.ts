@@ -27,7 +27,8 @@ export const linkFaults: MeasuredScenario = {
       check: (run) => {
         const { sent, received, min, max } = parseFping(run, 'delay-fping');
         assert.deepEqual([sent, received], [50, 50]);
-        assert.ok(min >= 40 && max < 41, `${min} to ${max} ms`);
+        // The three links take 0.78 ms to send 98 bytes there and back.
+        assert.ok(min >= 40.78 && max < 41.78, `${min} to ${max} ms`);
       },
     },
     {

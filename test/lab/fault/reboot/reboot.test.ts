@@ -27,7 +27,7 @@ describe('a node that boots after node-stop', function () {
     run = new RunEvents('reboot/reboot.yml');
   });
 
-  it('has its initial sysctls, link settings, rules, MPTCP endpoints and message queues', () => {
+  it('has its initial sysctls, link settings, counters, rules, MPTCP endpoints and message queues', () => {
     assert.equal(run.actionOutput('tune').includes('ip_default_ttl = 9'), true);
     assert.match(run.actionOutput('before'), /ip_default_ttl:64/);
     assert.equal(run.actionOutput('after'), run.actionOutput('before'));
@@ -42,9 +42,13 @@ describe('a node that boots after node-stop', function () {
     assert.equal(run.signalAt('ping.ok', 7.9), true);
   });
 
-  it("makes the run inconclusive if a link's interface cannot be restored", () => {
-    assert.equal(run.exitCode, 2, run.output);
-    assert.doesNotMatch(run.output, /\ufffd/);
-    assert.match(JSON.stringify(run.events), /did not boot in its initial state: eth1 was deleted/);
+  it('keeps the faults on its links', () => {
+    // 50 ms of delay, and 10 ms for 1,250 bytes.
+    assert.match(run.actionOutput('slow-ping'), /time=60\.\d ms/u);
+  });
+
+  it('gets back an interface that it had deleted', () => {
+    assert.equal(run.exitCode, 0, run.output);
+    assert.equal(run.signalAt('ping.ok', 11.9), true);
   });
 });
