@@ -20,6 +20,7 @@ const MAX_BATCH = 64;
 const MAX_CATCH_UP_NS = 100e6;
 /** How often to check a storm's amplification. */
 const STORM_POLL_NS = 100e6;
+
 interface FrameSender {
   readonly wireDirection: WireDirection;
   readonly rule: SendRule;

@@ -47,8 +47,9 @@ describe('permanent link properties in a plan', () => {
   });
 
   it('are never left out if the kernel lacks netem', () => {
-    const tree = { device: 1, rateBitPerSec: 1e6, queueLimitPackets: 1, mtu: 1500, hasLinkDelay: true };
-    assert.throws(() => installQdiscTree(tree, { netem: false, bands: false }, Buffer.alloc(0)), /no netem/u);
+    const wire = { spec: { rateBitPerSec: 1e6, queueLimitPackets: 1, properties: { delayNs: 1e6 } } };
+    const end = { deviceIfindex: 1, spec: { mtu: 1500 } };
+    assert.throws(() => installQdiscTree({ wire, end }, { netem: false, bands: false }), /no netem/u);
   });
 
   it('appear in the plan, in the round trip of a fault and in the graph', () => {
