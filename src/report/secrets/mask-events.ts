@@ -13,7 +13,7 @@ const MESSAGE_FIELDS: Partial<Record<RunEvent['type'], readonly string[]>> = {
   'not-undone': ['what'],
   notice: ['message'],
   'program-exited': ['output'],
-  'request-failed': ['output', 'problem'],
+  'request-failed': ['output'],
   'run-ended': ['message'],
 };
 
