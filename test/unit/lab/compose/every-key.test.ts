@@ -52,6 +52,7 @@ const CONTEXTS = [
   [/\.bind\./, 'services.s.volumes.0', { type: 'bind', source: './missing', target: '/data', bind: {} }],
   [/\.tmpfs\./, 'services.s.volumes.0', { type: 'tmpfs', target: '/data' }],
   [/s\.read_only/, 'services.s', { image: 'app' }],
+  [/post_start/, 'services.s.post_start', [{ command: ['true'] }]],
   [/gw_priority/, 'services.s.networks.other.gw_priority', 1],
   [/x\.priority/, 'services.s.mac_address', '02:00:00:00:00:09'],
 ];
