@@ -27,9 +27,12 @@ export function formatCutScenario(
     );
   const listEntries = (section: YamlSection): readonly string[] =>
     Object.entries(section).map(([key, value]) => `  ${key}: ${flow(value)}`);
-  const anyDown = pings.length === 1 ? `not ${allWork(pings)}` : `not (${allWork(pings)})`;
+  const anyDown = (list: TestedCut['pings']): string =>
+    list.length === 1 ? `not ${allWork(list)}` : `not (${allWork(list)})`;
   const rerouted = pings.filter(({ failsOver }) => failsOver);
   const others = pings.filter(({ failsOver }) => !failsOver);
+  const waiting = others.filter(({ recovers }) => recovers);
+  const broken = pings.filter(({ recovers }) => !recovers);
   const observers = listEntries(sections.observe);
   const within = toDuration(cut.recoveryMs);
   const failover = {
@@ -39,9 +42,25 @@ export function formatCutScenario(
     within: toDuration(cut.failoverMs),
   };
   const checks = [
-    { name: 'the cut interrupts traffic', reached: anyDown, during: 'cut' },
     ...(rerouted.length === 0 ? [] : [failover]),
     { name: 'traffic works after the repair', back: allWork(pings), of: 'cut.end', within },
+  ];
+  // A ping without a backup path is down for the whole cut, which would hide the failover of the other pings.
+  const isMixed = rerouted.length > 0 && others.length > 0;
+  const measures = isMixed
+    ? { failover: { time: anyDown(rerouted), of: 'cut.start' }, outage: { time: anyDown(others) } }
+    : { outage: { time: anyDown(pings) } };
+  const whenCut = `when ${link} was cut for ${cut.durationMs / 1000} s`;
+  const missed = {
+    when: 'outage == 0s',
+    say: `No outage was visible ${whenCut}. The traffic may have taken another path, so try other seeds`,
+  };
+  const answers = [
+    // A failover check reports by itself that the cut has missed its traffic.
+    ...(rerouted.length === 0 ? [missed] : []),
+    isMixed
+      ? `Traffic from ${describe(rerouted)} was down for {failover} ${whenCut}. Traffic from ${describe(others)} is not expected to fail over, and was down for {outage}`
+      : `Traffic was down for {outage} ${whenCut}`,
   ];
   const notes = [
     ...labNotes,
@@ -51,9 +70,14 @@ export function formatCutScenario(
     ...(cut.unanswered.length === 0
       ? []
       : [`these pings fail even without a fault, and are not tested: ${describe(cut.unanswered)}`]),
-    ...(others.length === 0
+    ...(waiting.length === 0
       ? []
-      : [`these pings did not fail over during the cut, so only their recovery is checked: ${describe(others)}`]),
+      : [`these pings did not fail over during the cut, so only their recovery is checked: ${describe(waiting)}`]),
+    ...(broken.length === 0
+      ? []
+      : [
+          `these pings had not recovered ${cut.recoveryMs / 1000} s after the link was repaired: ${describe(broken)}. Expect the scenario to fail. Run it, and look for the cause in its report`,
+        ]),
   ];
   const lines = [
     ...formatHeader(topology, `Does traffic recover when the link ${link} fails silently?`, lab),
@@ -71,9 +95,10 @@ export function formatCutScenario(
     `recovery: ${within}`,
     '',
     'measure:',
-    `  outage: ${flow({ time: anyDown })}`,
-    `answer: ${flow(`Traffic was down for {outage} when ${link} was cut for ${cut.durationMs / 1000} s`)}`,
-    "expect: # the limits come from the lab's timers. Replace them with your requirements.",
+    ...listEntries(measures),
+    'answer:',
+    ...answers.map((answer) => `  - ${flow(answer)}`),
+    "expect: # the limits come from a trial run and the lab's timers. Replace them with your requirements.",
     ...checks.map((check) => `  - ${flow(check)}`),
   ];
   return { scenario: { path: nameScenario(topology).path, content: `${lines.join('\n')}\n` }, files: [], notes };

@@ -3,8 +3,9 @@ import { dirname } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { SETUP_HINT_KEY } from '../../lab/topology.ts';
 import { formatShellCommand } from '../../report/format-values.ts';
-import { chooseCut } from '../../review/first-scenario/choose-cut.ts';
+import { chooseCut, type TestedCut } from '../../review/first-scenario/choose-cut.ts';
 import { surveyLab } from '../../review/lab/survey.ts';
+import type { ReviewRunner } from '../../review/review-runner.ts';
 import { rejectVendorLab } from '../../runner/driver.ts';
 import { listSetupChoices } from '../../runner/read/nearby-scripts.ts';
 import { EXIT } from '../exit-code.ts';
@@ -22,6 +23,12 @@ import { rejectExistingFiles, type ScenarioTemplate } from './template.ts';
 const LAYOUT: ResultsLayout = { command: 'init', resultPattern: /^startup-\d+$/u };
 /** The default seed of `chaos run`. */
 const SEED = 1;
+/** The purpose of each trial run, by the name of its scenario. */
+const PURPOSES: Readonly<Record<string, string>> = {
+  startup: 'finding the daemons and addresses',
+  paths: 'tracing the paths of pings',
+  cut: 'cutting a link',
+};
 
 /**
  * Derives a scenario from trial runs of a containerlab or netlab lab. Only a running lab shows its addresses and paths.
@@ -42,6 +49,7 @@ export async function deriveNetworkTemplate(
   }
   rejectExistingFiles(directory, [path]);
   const result: { template?: ScenarioTemplate; runs?: string } = {};
+  const startMs = performance.now();
   const exitCode = await runTrialCommand(LAYOUT, { out: undefined, quiet: false }, { io, hosts: undefined }, () => ({
     subject: name,
     start: (batch) => ({
@@ -49,7 +57,7 @@ export async function deriveNetworkTemplate(
         result.runs = batch.directory.path;
         result.template = await trySetups(lab, directory, batch, io);
       },
-      formatProgress: () => [`trial run ${batch.finishedCount + 1}`],
+      formatProgress: () => [`  running (${Math.round((performance.now() - startMs) / 1000)} s in total)`],
       finish: () => EXIT.pass,
     }),
   }));
@@ -58,6 +66,16 @@ export async function deriveNetworkTemplate(
     if (lstatSync(each).isDirectory() && readdirSync(each).length === 0) rmdirSync(each);
   }
   return result.template ?? exitCode;
+}
+
+/** Prints one line at the start of each run. The runs must not overlap. */
+function announceRuns(runner: ReviewRunner, batch: TrialBatch): ReviewRunner {
+  return {
+    run(side, draft, read, explain) {
+      batch.print(`trial run ${batch.finishedCount + 1}: ${PURPOSES[draft.name] ?? draft.name}`);
+      return runner.run(side, draft, read, explain);
+    },
+  };
 }
 
 /** Takes the first choice of setup scripts with which the lab starts cleanly and carries traffic, or else only carries traffic. */
@@ -72,27 +90,42 @@ async function trySetups(lab: ReadableLab, directory: string, batch: TrialBatch,
     const topology = readIfValid(() => readLabTopology(file, keys));
     if (topology === undefined) continue;
     const subject = setup.length === 0 ? 'the lab' : `the lab with ${setup.join(', ')}`;
-    batch.print(`starting ${subject} to find its daemons and the paths of its traffic`);
+    batch.print(`starting ${subject}`);
     const labKeys = Object.fromEntries(Object.entries(keys).filter(([, value]) => Object.keys(value).length > 0));
-    const runner = new ReviewRuns({ batch, target, versions: { new: { file, images, labKeys } } });
+    const runner = announceRuns(new ReviewRuns({ batch, target, versions: { new: { file, images, labKeys } } }), batch);
     const outcome = await surveyLab(runner, 'new', topology, SEED, `startup-${index + 1}`);
     const survey = 'reason' in outcome ? outcome.survey : outcome;
-    const derive = async (ownNotes: readonly string[]): Promise<ScenarioTemplate | undefined> => {
+    const derive = async (listNotes: (cut: TestedCut) => readonly string[]): Promise<ScenarioTemplate | undefined> => {
       const cut = survey && (await chooseCut(runner, survey));
       const path = toScenarioPath(directory, file);
       const hints = topology.notHonoured.flatMap(({ key, message }) => (key === SETUP_HINT_KEY ? message : []));
       const value = Object.keys(labKeys).length === 0 ? path : { file: path, ...labKeys };
-      return cut && formatCutScenario(topology, value, cut, [...lab.notes, ...ownNotes, ...hints]);
+      return cut && formatCutScenario(topology, value, cut, [...lab.notes, ...listNotes(cut), ...hints]);
     };
     if ('reason' in outcome) {
       const report = batch.directory.locate(outcome.reportFile);
-      batch.print(`${subject} does not start cleanly: ${outcome.reason} (see ${report})`);
-      flawed.push(() => derive([`${subject} does not start cleanly, so the scenario may not pass until you fix that`]));
+      const guess =
+        setup.length > 0 && lab.keys.setup.length === 0
+          ? '. chaos guessed the setup scripts. If they are wrong, name the right ones with --setup'
+          : '';
+      batch.print(`${subject} does not start cleanly: ${outcome.reason} (see ${report})${guess}`);
+      flawed.push(() =>
+        derive(({ problem }) => [
+          // A lab whose only flaw is that it never settles can pass.
+          problem === undefined
+            ? `${subject} does not start cleanly, so results may vary (see ${report})`
+            : `the scenario cannot pass, because ${subject} does not start cleanly. Fix the errors listed in ${report}, delete the scenario, and run chaos init again${guess}`,
+        ]),
+      );
       continue;
     }
-    const template = await derive(
-      flawed.length === 0 ? [] : [`another choice of setup scripts failed, so ${subject} may be incomplete`],
-    );
+    const template = await derive(({ problem, pings }) => [
+      ...(flawed.length === 0 ? [] : [`another choice of setup scripts failed, so ${subject} may be incomplete`]),
+      // Pings that do not recover have their own note.
+      ...(problem !== undefined && pings.every(({ recovers }) => recovers)
+        ? [`the trial run of this cut did not pass: ${problem}`]
+        : []),
+    ]);
     if (template !== undefined) return template;
   }
   for (const derive of flawed) {

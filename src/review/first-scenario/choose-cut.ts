@@ -1,8 +1,10 @@
+import type { SignalHistory } from '../../check/log/signal-history.ts';
 import { groupBy } from '../../collections/group-by.ts';
-import { unique } from '../../collections/lists.ts';
+import { maxOf, unique } from '../../collections/lists.ts';
 import { groupLinksByNode, type TopologyLink } from '../../lab/topology.ts';
 import { getIpFamily } from '../../net/ip-address.ts';
 import { toHostAddress } from '../../net/ip-prefix.ts';
+import { NS_PER_MS } from '../../scenario/units.ts';
 import { listLinksBetween } from '../lab/cabling.ts';
 import { chooseEndpoints } from '../lab/endpoints.ts';
 import { matchLabs } from '../lab/match-labs.ts';
@@ -12,7 +14,8 @@ import type { ReviewRunner, YamlSection } from '../review-runner.ts';
 import { toDuration } from '../sampling/lab-experiment.ts';
 import { listCandidatePings, toProbeSettings, type Ping } from './candidate-pings.ts';
 import { listDaemonObservers } from './daemon-observers.ts';
-import { listValues, tracePings, type TracedPing } from './trace-pings.ts';
+import { deriveFailoverLimitMs } from './failover-limit.ts';
+import { tracePings, type TracedPing } from './trace-pings.ts';
 
 /** The sections of a scenario that decide what happens in the lab. */
 interface CutSections {
@@ -22,11 +25,21 @@ interface CutSections {
   readonly timeline: readonly YamlSection[];
 }
 
+interface TestedPing extends Ping {
+  readonly signal: string;
+  /** It worked well before the cut ended. */
+  readonly failsOver: boolean;
+  /** It worked at the end of the trial run. */
+  readonly recovers: boolean;
+}
+
 /** A cut that has interrupted traffic in a trial run. */
 export interface TestedCut {
   readonly link: string;
   readonly sections: CutSections;
-  readonly pings: readonly (Ping & { readonly signal: string; readonly failsOver: boolean })[];
+  readonly pings: readonly TestedPing[];
+  /** The reason why the trial run did not pass its built-in checks. */
+  readonly problem: string | undefined;
   readonly durationMs: number;
   readonly failoverMs: number;
   readonly recoveryMs: number;
@@ -54,7 +67,7 @@ export async function chooseCut(runner: ReviewRunner, survey: LabSurvey): Promis
   const observe = Object.fromEntries(observers.flatMap((each) => Object.entries(each.observe)));
   const timing = deriveTiming([survey], { holdMs: undefined, recoveryMs: undefined });
   const warmupMs = Math.min(timing.warmupMs, MAX_WARMUP_MS);
-  const failoverMs = timing.holdMs - FAILOVER_MARGIN_MS;
+  const maxFailoverMs = timing.holdMs - FAILOVER_MARGIN_MS;
   const recoveryMs = Math.max(timing.recoveryMs, 'bgp' in observe ? BGP_RECOVERY_MS : 0);
   let unanswered: readonly Ping[] | undefined;
   for (const candidates of listCandidatePings(survey, traffic)) {
@@ -83,30 +96,39 @@ export async function chooseCut(runner: ReviewRunner, survey: LabSurvey): Promis
           { id: 'cut', at: toDuration(CUT_START_MS), for: toDuration(timing.holdMs), 'black-hole': { link: link.id } },
         ],
       };
-      const pings = await runner.run('new', { name: 'cut', ...sections, recovery: '2s' }, ({ signals }) =>
-        chosen.map((ping) => {
-          const isDownAfter = (ms: number): boolean =>
-            listValues(signals.histories.get(ping.signal), CUT_START_MS + ms, CUT_START_MS + timing.holdMs).includes(
-              false,
-            );
-          const isHit = signals.times.ready && isDownAfter(0);
-          return { ...ping, isHit, failsOver: isHit && !isDownAfter(failoverMs) };
+      const recovery = { until: 'ready', hold: '10s', 'at-most': toDuration(recoveryMs) };
+      const trial = await runner.run('new', { name: 'cut', ...sections, recovery }, ({ signals, report }) => ({
+        problem: report.verdict.outcome === 'pass' ? undefined : report.verdict.judgement,
+        pings: chosen.map((ping) => {
+          const history = signals.histories.get(ping.signal);
+          const backMs = signals.times.ready ? measureReturnMs(history, timing.holdMs) : 0;
+          const recovers = history?.values.findLast((value) => typeof value === 'boolean') === true;
+          return { ...ping, backMs, failsOver: backMs <= maxFailoverMs, recovers };
         }),
-      );
-      if (pings.some(({ isHit }) => isHit))
-        return {
-          link: link.id,
-          sections,
-          pings,
-          durationMs: timing.holdMs,
-          failoverMs,
-          recoveryMs,
-          unanswered,
-          unaddressed: traffic.unaddressed,
-        };
+      }));
+      if (trial.pings.every(({ backMs }) => backMs === 0)) continue;
+      const measuredMs = maxOf(trial.pings.map(({ failsOver, backMs }) => (failsOver ? backMs : 0)));
+      return {
+        ...trial,
+        link: link.id,
+        sections,
+        durationMs: timing.holdMs,
+        failoverMs: measuredMs === 0 ? maxFailoverMs : deriveFailoverLimitMs(measuredMs, survey.timers, maxFailoverMs),
+        recoveryMs,
+        unanswered,
+        unaddressed: traffic.unaddressed,
+      };
     }
   }
   return undefined;
+}
+
+/** Returns the time from the start of the cut to the end of the last outage that it overlaps, or 0 without an outage. */
+function measureReturnMs(history: SignalHistory | undefined, cutMs: number): number {
+  const { values = [], fromNs = [] } = history ?? {};
+  const getStartMs = (i: number): number => (fromNs[i] ?? Infinity) / NS_PER_MS - CUT_START_MS;
+  const last = values.findLastIndex((value, i) => value === false && getStartMs(i) < cutMs);
+  return last === -1 ? 0 : Math.max(0, getStartMs(last + 1));
 }
 
 /** Prefers a link that traffic can avoid, then a link between two inner nodes, and then the busiest link. */

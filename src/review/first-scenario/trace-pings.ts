@@ -69,7 +69,7 @@ export function tracePings(
 }
 
 /** Lists the values that a signal had in a period. */
-export function listValues(history: SignalHistory | undefined, fromMs: number, toMs: number): SignalHistory['values'] {
+function listValues(history: SignalHistory | undefined, fromMs: number, toMs: number): SignalHistory['values'] {
   const { values = [], fromNs = [] } = history ?? {};
   return values.filter((_, i) => fromNs[i]! < toMs * NS_PER_MS && (fromNs[i + 1] ?? Infinity) > fromMs * NS_PER_MS);
 }

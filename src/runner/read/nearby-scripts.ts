@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { groupBy } from '../../collections/group-by.ts';
 import { joinFirst, unique } from '../../collections/lists.ts';
 import { getOrCreate } from '../../collections/maps.ts';
@@ -30,25 +30,36 @@ export function suggestSetupScript(topology: Topology): readonly IgnoredSetting[
   const scripts = findSetupScripts(topology);
   const [best] = scripts;
   if (best === undefined) return [];
-  const toNotice = (message: string): readonly IgnoredSetting[] => [
-    { key: SETUP_HINT_KEY, message, position: { file, line: 1, column: 1 } },
-  ];
+  const toNotice = (...sentences: readonly string[]): readonly IgnoredSetting[] => {
+    const message = sentences.filter((sentence) => sentence !== '').join('. ');
+    return message === '' ? [] : [{ key: SETUP_HINT_KEY, message, position: { file, line: 1, column: 1 } }];
+  };
   const chosen = setup?.scripts.map(({ name }) => name) ?? [best.path];
-  const others = joinFirst(
-    listUncovered(scripts, chosen).map(({ path }) => path),
-    MAX_LISTED_SCRIPTS,
-  );
+  const describe = (list: readonly SetupScript[]): string =>
+    joinFirst(
+      list.map(({ path }) => path),
+      MAX_LISTED_SCRIPTS,
+    );
+  const uncovered = listUncovered(scripts, chosen);
+  const running = scripts.filter(({ path }) => chosen.includes(path));
+  const alternatives = uncovered.filter((script) => running.some((each) => areAlternatives(each, script)));
+  const others = describe(uncovered.filter((script) => !alternatives.includes(script)));
+  const instead =
+    alternatives.length === 0
+      ? ''
+      : `chaos also found alternative setup scripts, which create the same interfaces: ${describe(alternatives)}`;
   if (setup !== undefined) {
-    return others === ''
-      ? []
-      : toNotice(
-          `chaos does not run ${others}, which may also configure this lab. To run more scripts, list them in 'setup', or repeat --setup`,
-        );
+    return toNotice(
+      others &&
+        `chaos does not run ${others}, which may also configure this lab. To run more scripts, list them in 'setup', or repeat --setup`,
+      instead,
+    );
   }
   const script = formatShellCommand([best.path]);
   const more = others === '' ? '' : `. The lab may also need ${others}`;
   return toNotice(
     `${best.path} seems to configure this lab, but chaos does not run it. To run it, add 'setup: ${script}' to the scenario's 'lab', or use --setup ${script} with a lab file${more}`,
+    instead,
   );
 }
 
@@ -63,14 +74,27 @@ export function listSetupChoices(topology: Topology): readonly (readonly string[
   if (best === undefined) return [[], ...scripts.slice(0, 1).map(({ path }) => [path])];
   const parts = essential
     .filter(({ path, covered, deploys }) => !deploys && covered.every((each) => each === path))
-    .map(({ path }) => path)
-    .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+    .sort((a, b) => a.path.localeCompare(b.path, 'en', { numeric: true }));
   const calledParts = best.covered.filter((path) => path !== best.path);
   const choices = [
-    ...(parts.includes(best.path) ? [parts] : [[best.path], calledParts]),
+    ...(parts.includes(best) ? parts.map((part) => combineWith(part, parts)) : [[best.path], calledParts]),
     ...essential.map(({ path }) => [path]),
   ].filter(({ length }) => length > 0);
   return [...[...new Map(choices.map((each) => [each.join(), each])).values()].slice(0, MAX_SETUP_CHOICES), []];
+}
+
+/** Two scripts that create the same interface cannot both run. */
+function areAlternatives(a: SetupScript, b: SetupScript): boolean {
+  return a.creates.some((name) => b.creates.includes(name));
+}
+
+/** Returns the paths of one part and of the other parts that can run with it, in their order. */
+function combineWith(required: SetupScript, parts: readonly SetupScript[]): readonly string[] {
+  const taken = [required];
+  for (const part of parts) {
+    if (!taken.some((each) => areAlternatives(each, part))) taken.push(part);
+  }
+  return parts.filter((part) => taken.includes(part)).map(({ path }) => path);
 }
 
 function listUncovered(scripts: readonly SetupScript[], chosen: readonly string[]): readonly SetupScript[] {
@@ -86,6 +110,15 @@ function findSetupScripts(topology: Topology): readonly SetupScript[] {
     getOrCreate(codes, path, () =>
       readShellScript(join(directory, path)).replaceAll(/^[ \t]*(?:#|echo [^|\n]*$).*/gmu, ''),
     );
+  const similarLabs = new Map<string, boolean>();
+  const belongsToOtherLab = (path: string): boolean => {
+    if (!path.includes('/')) return false;
+    const home = join(directory, path.split('/')[0]!);
+    return (
+      !readCode(path).includes(relative(home, topology.file)) &&
+      getOrCreate(similarLabs, home, () => hasSimilarLab(home, topology))
+    );
+  };
   const scripts = listScripts(directory).flatMap((path) => {
     const role = readScriptRole(
       path,
@@ -94,7 +127,7 @@ function findSetupScripts(topology: Topology): readonly SetupScript[] {
       topology,
     );
     const isChosen = topology.setup?.scripts.some(({ name }) => name === path) === true;
-    return role.isExperiment && !isChosen ? [] : { ...role, path };
+    return !isChosen && (role.isExperiment || belongsToOtherLab(path)) ? [] : { ...role, path };
   });
   const configuring = groupBy(
     scripts.filter(({ configures }) => configures),
@@ -113,6 +146,17 @@ function findSetupScripts(topology: Topology): readonly SetupScript[] {
       ({ configures, deploys, isEssential, covered }) => covered.length > 0 && (configures || deploys || isEssential),
     )
     .sort((a, b) => score(b) - score(a));
+}
+
+/** Returns true if the directory has a lab with the same name or file name. Its scripts seem to name this lab too. */
+function hasSimilarLab(directory: string, { name, file }: Topology): boolean {
+  return listNames(directory)
+    .filter((each) => /^[^.].*\.ya?ml$/u.test(each))
+    .some((each) => {
+      const text = readShellScript(join(directory, each));
+      const otherName = /^name: *["']?([^"'#\n]*)/mu.exec(text)?.[1]?.trim();
+      return /^topology:/mu.test(text) && (otherName === name || each === basename(file));
+    });
 }
 
 /** A path usually starts with a variable, which is taken to be the directory of the script or of the lab, or its parent. */

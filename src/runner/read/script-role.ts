@@ -10,16 +10,20 @@ const NODE_ACCESS = /\S[ "',]{1,4}(?:exec|cp|tools netem)\b|\bip -n |\bnsenter /
 const CONFIGURATION =
   /\bip\b.* (?:add|set|replace) |\bvtysh\b.*(?:(?<![\w-])conf|-f|-b|<)|\bconf(?:igure)? t(?:erminal)?\b|\b(?:ifconfig|route add|sysctl .*=|docker cp|netem|(?:brctl|ovs-vsctl) add)|\bexec\b.*\.sh\b/u;
 const ADDRESSING = /\bip (?:-\w+ (?:\S+ )?)?a\w* (?:add |replace |\d)|\bifconfig \S+ \d/u;
+/** Captures the container and the interface, if both are written out and the script does not tolerate an error. */
+const NEW_INTERFACE =
+  /\bexec (?:-\w+ )*(\w[\w.-]*) (?:brctl addbr|ip link add(?: link \S+)?(?: name| dev)?) (?!(?:link|name|dev|type) )([\w.-]+)(?: [^|\n]{0,200})?$/gmu;
 /** A script with both patterns of a pair causes a failure and repairs it. */
 const OUTAGES = [
   [/\b(?:link set|ifconfig) .{1,80} down\b/u, /\b(?:link set|ifconfig) .{1,80} up\b/u],
   [/(?<!no )\bshutdown\b/u, /\bno .{0,80}shutdown\b/u],
   [/\bnetem\b/u, /\bqdisc del|\bnetem reset/u],
+  [/\bno network /u, /(?<!no )\bnetwork [\d$]/u],
   [/tables -[AI] /u, /tables -D /u],
 ] as const;
 const SETUP_NAME = /setup|deploy|(?<!re)start|init|conf|provision|bootstrap|(?<![a-z])(?:run|up)\b/iu;
 const EXPERIMENT_NAME =
-  /test|verif|valid|check|demo|(?<!de)fault|fail|break|stop|clean|destroy|down|outage|inject|restore|reset|heal|diagnos|show|attack|experiment/iu;
+  /test|verif|valid|check|demo|(?<!de)fault|fail|break|stop|clean|destroy|down|outage|inject|restore|reset|heal|diagnos|show|attack|experiment|trigger|flap|withdraw|capture/iu;
 /** Matches a shell function on one line, or up to a closing brace at the start of a line. */
 const FUNCTION = /^(?:function +([\w-]+)(?: *\(\))?|([\w-]+) *\(\))\s*\{(?:.*\}[ \t]*$|[^]{0,20000}?^\})/gmu;
 
@@ -32,6 +36,8 @@ export interface ScriptRole {
   readonly isEssential: boolean;
   /** It tests, breaks or repairs a lab that is already complete. */
   readonly isExperiment: boolean;
+  /** The interfaces that must not exist before it runs, as `container:name`. */
+  readonly creates: readonly string[];
 }
 
 /**
@@ -60,6 +66,9 @@ export function readScriptRole(path: string, ownCode: string, sourcedCode: strin
     deploys,
     isEssential,
     isExperiment: hasExperimentName || (showsOutage && !isEssential),
+    creates: /\blink del|\bdelbr /u.test(code)
+      ? []
+      : [...code.matchAll(NEW_INTERFACE)].map((match) => match.slice(1).join(':')),
   };
 }
 

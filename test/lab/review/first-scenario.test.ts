@@ -66,7 +66,7 @@ done
     assert.match(run(0, 'init', 'lab.clab.yml'), /my-frr is not installed/u);
     assert.ok(!readdirSync(path()).includes('reports'));
     const text = readFileSync(join(path(), 'site.chaos.yml'), 'utf8');
-    const { lab, ready, timeline } = load(text);
+    const { lab, ready, timeline, expect } = load(text);
     assert.deepEqual(lab, {
       file: 'lab.clab.yml',
       images: { 'my-frr': 'frr' },
@@ -75,6 +75,7 @@ done
     });
     assert.deepEqual(ready.that, ['ping.ok', 'ospf.neighbors >= 2']);
     assert.equal(timeline[0]['black-hole'].link, 'r1:eth3~r2:eth3');
+    assert.match(expect[0].within, /^1[4-9]s$/u);
     assert.match(run(0, 'run', 'site.chaos.yml'), /Traffic was down for [678]\b/u);
 
     router(2, '');
@@ -93,6 +94,25 @@ done
     const output = run(0, 'init', '.');
     assert.match(output, /did not fail over/u);
     run(0, 'run', /next: chaos run (\S+)/u.exec(output)[1]);
+  });
+
+  const onSubnet = (id, ...more) => ({ exec: [`ip address add 10.0.0.${id}/24 dev eth1`, ...more] });
+
+  it('passes and says so when the cut misses the traffic', () => {
+    writeLab({ a: onSubnet(1), b: onSubnet(2) }, ['a:eth1 b:eth1', 'a:eth2 b:eth2']);
+    assert.deepEqual(run(0, 'init', 'lab.clab.yml').match(/(?<=trial run )\d/gu), ['1', '2', '3']);
+    write('lab.clab.yml', readFileSync(join(path(), 'lab.clab.yml'), 'utf8').replaceAll('dev eth1', 'dev eth2'));
+    assert.match(run(0, 'run', 'site.chaos.yml'), /PASS +No outage was visible/u);
+  });
+
+  it('has notes for a failed setup command and for traffic that never recovers', () => {
+    // The node drops its address when it loses its peer.
+    write('quit.sh', 'sleep 10; while ping -c1 -W2 10.0.0.2; do sleep 10; done; ip address flush dev eth1\n');
+    const a = { ...onSubnet(1, "sh -c 'sh /quit.sh >/dev/null 2>&1 &'"), binds: ['quit.sh:/quit.sh'] };
+    writeLab({ a, b: onSubnet(2, 'no-such-program') }, ['a:eth1 b:eth1']);
+    const output = run(0, 'init', 'lab.clab.yml');
+    assert.match(output, /cannot pass.*run chaos init again[^]*had not recovered/u);
+    assert.doesNotMatch(output, /did not fail over/u);
   });
 
   it('is not written for a lab without addresses', () => {

@@ -20,6 +20,8 @@ describe('suggestSetupScript', () => {
     ['tests/one.sh', `docker ${CONFIGURE}`, false],
     ['save.sh', 'docker exec clab-t-b vtysh -c "show running-config"', false],
     ['default-routes.sh', 'docker exec clab-t-b ip route add default via 10.0.0.1'],
+    ['trigger_update.sh', `docker ${CONFIGURE}`, false],
+    ['bgp.sh', 'docker exec clab-t-b vtysh -c "conf t" -c "no network $P" -c "network $P"', false],
     ['setup-failover.sh', ADDRESS],
   ].entries()) {
     it(`${isSuggested ? 'names' : 'ignores'} ${name} with: ${text}`, () => {
@@ -49,6 +51,23 @@ describe('suggestSetupScript', () => {
       'scripts/look.sh': 'source scripts/lib.sh\non a ip route\n',
     });
     assert.deepEqual(new Set(suggestSetupScript(lab)[0].message.match(/\w+\.sh/gu)), new Set(['hosts.sh']));
+  });
+
+  it('leaves a script to a lab of the same name in its own directory, unless it names this lab file', () => {
+    const choose = (files) => listSetupChoices(writeLab(files))[0];
+    assert.deepEqual(choose({ '../setup.sh': ADDRESS, '../old.yml': 'name: u\ntopology:\n' }), ['../setup.sh']);
+    assert.deepEqual(choose({ '../old.yml': 'name: t\ntopology:\n' }), []);
+    assert.deepEqual(choose({ '../setup.sh': `clab deploy -t lab/t.clab.yml\n${ADDRESS}` }), ['../setup.sh']);
+  });
+
+  it('does not combine scripts that create the same interface in the same node', () => {
+    const create = (node, id) => `docker exec -it clab-t-${node} ip link add vx type vxlan id ${id}\n`;
+    const lab = writeLab({ 'setup1.sh': create('a', 1), 'setup2.sh': create('a', 2), 'setup3.sh': create('b', 1) });
+    assert.deepEqual(listSetupChoices(lab).slice(0, 2), [
+      ['setup1.sh', 'setup3.sh'],
+      ['setup2.sh', 'setup3.sh'],
+    ]);
+    assert.match(suggestSetupScript(lab)[0].message, /may also need setup3.sh\. .*alternative.*: setup2.sh$/u);
   });
 
   it('tries an optional script last, numbered scripts in order, and a wrapper before its parts', () => {
