@@ -58,13 +58,16 @@ const getFaultKind = ({ at: _at, for: _for, ...fault }: FaultStep): string => Ob
 export const allFaultNames: readonly string[] = createSteps(false).map(getFaultKind);
 
 /**
- * Returns a short scenario with every fault kind, most of them at the same time. `netem` adds the impairments that need
- * netem.
+ * Returns a short scenario with every fault kind, most of them at the same time. `netem` adds the impairments and the low
+ * link rates that need netem.
  */
 export function createAllFaultsScenario(netem: boolean): object {
   return {
     name: 'all-faults',
-    lab: { file: fileURLToPath(new URL('../fault/switched/switched.clab.yml', import.meta.url)) },
+    lab: {
+      file: fileURLToPath(new URL('../fault/switched/switched.clab.yml', import.meta.url)),
+      env: netem ? {} : { SLOW_RATE: '10mbit' },
+    },
     observe: { wires: { link: {} } },
     probes: { ping: { icmp: { from: 'h1', to: 'h2', rate: '10/s' } } },
     ready: { within: '60s', that: ['wires.up'] },

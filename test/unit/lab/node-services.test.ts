@@ -100,7 +100,7 @@ describe('node services', () => {
     const stderr = 'line 7: Failure to communicate[13] to bgpd, line:  neighbor 10.0.0.2 local-as 64900';
     const load = async (versionAdvice) => {
       const events = [];
-      const topology = { exec: [], versionAdvice };
+      const topology = { image: 'frr:9', exec: [], versionAdvice };
       const exec = (argv) =>
         Promise.resolve({ argv, code: 13, signal: null, stdout: '% Cannot have local-as', stderr });
       const plan = { ...planFrrStart(topology, () => ''), services: [] };

@@ -59,13 +59,13 @@ topology:
       vars: { chaos: { name: dci, rate: 10mbit } }
     - endpoints: [sw-a:eth2, sw-b:eth2]
       mtu: 1500
-      vars: { chaos: { name: spare, rate: 100kbit, limit: 10 } }
+      vars: { chaos: { name: spare, rate: '${SLOW_RATE:-100kbit}', limit: 10 } }
     - endpoints: [h1:eth1, sw-a:eth3]
       mtu: 1500
-      vars: { chaos: { name: to-h1, rate: 5mbit } }
+      vars: { chaos: { name: to-h1, rate: '${SLOW_RATE:-5mbit}' } }
     - endpoints: [h2:eth1, sw-b:eth3]
       mtu: 1500
-      vars: { chaos: { name: to-h2, rate: 5mbit } }
+      vars: { chaos: { name: to-h2, rate: '${SLOW_RATE:-5mbit}' } }
     - endpoints: [r1:eth1, sw-a:eth4]
       mtu: 1500
       vars: { chaos: { name: to-r1, rate: 10mbit } }
@@ -74,4 +74,4 @@ topology:
       vars: { chaos: { name: to-r2, rate: 10mbit } }
     - endpoints: [unused:eth1, sw-b:eth5]
       mtu: 1500
-      vars: { chaos: { name: to-unused, rate: 5mbit } }
+      vars: { chaos: { name: to-unused, rate: '${SLOW_RATE:-5mbit}' } }
