@@ -43,6 +43,8 @@ export interface EarlierRuns {
   readonly runs: RunEntries;
   /** The conclusive runs of the batch that defines the experiment. */
   readonly reference: RunEntries;
+  /** Set if a program crashed or did not restart in the newest batch of the experiment. */
+  readonly lastCrash?: RunEntries[number] | undefined;
   /** The later runs must have as many seeds. */
   readonly seedCount: number;
   /** Returns the conclusive runs that count for one check or measure. */

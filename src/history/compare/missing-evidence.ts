@@ -4,7 +4,7 @@ import { groupBy } from '../../collections/group-by.ts';
 import { unique } from '../../collections/lists.ts';
 import { BUILT_IN_CHECKS } from '../../plan/checks/built-in-checks.ts';
 import { getExactValue } from '../../report/measure-status.ts';
-import { findEdits, RENAME_HINT } from './changed-definitions.ts';
+import { findEdits, listUntriedSettings, RENAME_HINT } from './changed-definitions.ts';
 import { getDecidedOutcomes } from './compare-checks.ts';
 import { findMeasures, groupMeasuresByName } from './compare-measures.ts';
 import type { EarlierRuns, MissingEvidence } from './comparison.ts';
@@ -36,6 +36,7 @@ export function findMissingEvidence(
     ...findAmbiguousRenames([...runs, ...after]),
     ...findEdits(reference, later),
     ...findAbsentResults(reference, later),
+    ...findHiddenCrash(reference, before.lastCrash, later),
     ...findUndecidedChecks(later),
     ...gaps,
   ];
@@ -82,6 +83,23 @@ function findUndecidedChecks(runs: RunEntries): readonly MissingEvidence[] {
 const OCCASIONAL_CHECKS: readonly string[] = Object.values(BUILT_IN_CHECKS)
   .filter((check) => check !== BUILT_IN_CHECKS.settled)
   .map(({ name }) => name);
+
+export function hasCrash({ checks }: RunEntries[number]): boolean {
+  return checks.some(({ name, outcome }) => outcome === 'fail' && OCCASIONAL_CHECKS.includes(name));
+}
+
+/** A run without a crash has no check for it that could be compared. It may only have ended before the crash. */
+export function findHiddenCrash(
+  good: RunEntries,
+  crash: EarlierRuns['lastCrash'],
+  later: RunEntries,
+): readonly MissingEvidence[] {
+  if (crash === undefined || later.some(hasCrash)) return [];
+  const edits = formatList(listUntriedSettings(good.at(-1)!, crash, later.at(-1)!));
+  return edits === ''
+    ? []
+    : [{ what: BUILT_IN_CHECKS.crashes.name, why: `the edit of ${edits} may only hide a crash` }];
+}
 
 /** Finds the checks and measures that a smaller fraction of the later runs has. They may exist only for some seeds. */
 export function findAbsentResults(before: RunEntries, after: RunEntries): readonly MissingEvidence[] {

@@ -5,7 +5,7 @@ import { findEdits, listObservationEdits, recordsFaults } from '../compare/chang
 import { getDecidedOutcomes } from '../compare/compare-checks.ts';
 import { getExactValue } from '../../report/measure-status.ts';
 import type { EarlierRuns } from '../compare/comparison.ts';
-import { countSeeds, findAbsentResults, hasResult } from '../compare/missing-evidence.ts';
+import { countSeeds, findAbsentResults, findHiddenCrash, hasCrash, hasResult } from '../compare/missing-evidence.ts';
 import { isConclusive, type RunEntries } from '../run-entry.ts';
 import { advanceLevel, listSamples, startLevel, type Level, type LevelSample } from './level.ts';
 
@@ -25,13 +25,16 @@ export function buildBaseline(allBatches: readonly RunEntries[], tolerance: numb
   const levels = new Map<string, Level>();
   const commands = new Set<string>();
   let [reference, seedCount] = [start, countSeeds(start)];
+  let lastCrash: Baseline['lastCrash'];
   for (const batch of batches) {
+    if (findHiddenCrash(reference, lastCrash, batch).length > 0) continue;
     const edits = [...findEdits(reference, batch), ...findAbsentResults(reference, batch)];
     const isOld = ![...reference, ...batch].some(recordsFaults);
     if (isOld) {
       seedCount = Math.min(seedCount, countSeeds(batch));
       acceptOldEdits(levels, new Set(edits.map(({ what }) => what)), batch);
     } else if (edits.length > 0 || countSeeds(batch) < seedCount) continue;
+    lastCrash = batch.findLast(hasCrash);
     let hasNewFailure = false;
     for (const [key, samples] of collectSamples(batch)) {
       const level = levels.get(key);
@@ -53,6 +56,7 @@ export function buildBaseline(allBatches: readonly RunEntries[], tolerance: numb
     levels,
     commands,
     reference,
+    lastCrash,
     seedCount,
     runs: unique([...[...levels.values()].flatMap(listRuns), ...reference]),
     select(of, name) {

@@ -164,6 +164,20 @@ describe('the gate after an edit of the scenario', () => {
     }
   });
 
+  it('doubts a crash that ends with a shorter recovery on every night, but not one that is fixed', async () => {
+    const crash = (run) => ({
+      ...run,
+      outcome: 'fail',
+      checks: [...run.checks, { name: 'no crashes', outcome: 'fail' }],
+    });
+    const before = [...(await makeBatch(10, SCENARIO)), ...(await makeBatch(11, SCENARIO)).map(crash)];
+    const shorter = SCENARIO.replace('recovery: 20s', 'recovery: 10s');
+    const last = await makeBatch(13, shorter);
+    assert.deepEqual(listUnknown(before, last), ['no crashes']);
+    assert.deepEqual(listUnknown([...before, ...(await makeBatch(12, shorter))], last), ['no crashes']);
+    assert.deepEqual(listUnknown([...before, ...(await makeBatch(12, SCENARIO))], last), []);
+  });
+
   it('keeps an edit that an older version has accepted, and notices the next one', async () => {
     const edited = SCENARIO.replace('limit: 3s', 'limit: 5s').replace('queue > 5', 'queue > 50');
     const old = [...(await makeBatch(10, SCENARIO)), ...(await makeBatch(11, edited))].map(toOld);
