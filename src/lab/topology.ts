@@ -27,7 +27,7 @@ export interface Topology {
   /** The nodes of the lab file that the user has left out. Never empty. */
   readonly leftOut?: readonly string[];
   readonly setup?: LabSetup;
-  /** What reports must mask: the secret values of the lab file's variables, and the paths of secret files in nodes. */
+  /** Reports mask these: the secret values of the lab file's variables, and the paths of secret files in nodes. */
   readonly secrets?: { readonly values: readonly string[]; readonly paths: readonly string[] };
   /** The networks whose nodes find each other through a name server, as in Docker. */
   readonly networks?: readonly ContainerNetwork[];

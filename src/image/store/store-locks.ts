@@ -6,7 +6,7 @@ import { tryLock, trySharedLock } from '../../linux/fs/file-lock.ts';
 import { imageInterruptedError, type StoreOptions } from '../run-store-command.ts';
 
 /**
- * Builds run one at a time. Transfers (pulls and imports) run beside builds and beside each other. A removal excludes
+ * Builds run one at a time. Transfers (pulls and imports) can overlap builds and each other. A removal excludes
  * transfers, because they store a layer before the manifest that refers to it. Take `build` before `removal`.
  */
 const LOCKS = {

@@ -25,7 +25,7 @@ export class HeldLines {
   readonly #holders = new Map<string, string>();
   /** The name of a process that buffers its output by default, where chaos cannot read it. */
   #suspect: string | undefined;
-  /** A writer that can have a buffer of its own. */
+  /** Names a writer that may have a private buffer, for the message. */
   #unverified: string | undefined;
   /** How the log has grown from poll to poll, since the lab was ready. */
   #growth = { length: 0, smallest: Infinity, busyPolls: 0, idlePolls: 0 };

@@ -7,7 +7,7 @@ import type { ProcessInfo } from '../../linux/process/processes.ts';
 export interface LogWriters {
   /** The processes whose standard output leads to the log, and may be buffered. */
   readonly printers: readonly ProcessInfo[];
-  /** A writer that can have a buffer of its own, which chaos cannot read. That is any but a shell or a copier. */
+  /** The first writer that is neither a shell nor a copier. It may have a buffer that chaos cannot read. */
   readonly unverified: ProcessInfo | undefined;
 }
 

@@ -27,7 +27,7 @@ const EXPERIMENT_NAME =
 /** Matches a shell function on one line, or up to a closing brace at the start of a line. */
 const FUNCTION = /^(?:function +([\w-]+)(?: *\(\))?|([\w-]+) *\(\))\s*\{(?:.*\}[ \t]*$|[^]{0,20000}?^\})/gmu;
 
-/** What the text and the name of a script suggest about its purpose. */
+/** The likely purpose of a script, from its text and its name. */
 export interface ScriptRole {
   /** It changes the nodes of this lab. */
   readonly configures: boolean;
