@@ -164,6 +164,14 @@ describe('the gate after an edit of the scenario', () => {
     }
   });
 
+  it("doubts a failure of 'eventually' that ends with a shorter limit", async () => {
+    const text = `${SCENARIO}  - { name: up, eventually: ping.ok, of: cut.end, within: 6s }\n`;
+    const fail = (run) => ({ ...run, outcome: 'fail', checks: run.checks.with(-1, { name: 'up', outcome: 'fail' }) });
+    const before = [...(await makeBatch(10, text)), ...(await makeBatch(11, text)).map(fail)];
+    assert.deepEqual(listUnknown(before, await makeBatch(12, text.replace('within: 6s', 'within: 1s'))), ['up']);
+    assert.deepEqual(listUnknown(before, await makeBatch(12, text)), []);
+  });
+
   it('doubts a crash that ends with a shorter recovery on every night, but not one that is fixed', async () => {
     const crash = (run) => ({
       ...run,
