@@ -43,6 +43,18 @@ export function listOverlapping<Span extends TimeSpan>(
   );
 }
 
+/** Returns the spans that overlap any of `others`. Both lists are sorted and disjoint. */
+export function selectOverlapping<Span extends TimeSpan>(
+  spans: readonly Span[],
+  others: readonly TimeSpan[],
+): readonly Span[] {
+  let next = 0;
+  return spans.filter(({ fromNs, toNs }) => {
+    while ((others[next]?.toNs ?? Infinity) <= fromNs) next += 1;
+    return (others[next]?.fromNs ?? Infinity) < toNs;
+  });
+}
+
 export function totalNs(spans: readonly TimeSpan[]): number {
   return sumBy(spans, ({ fromNs, toNs }) => toNs - fromNs);
 }

@@ -3,6 +3,13 @@ export function unique<Item>(items: Iterable<Item>): Item[] {
   return [...new Set(items)];
 }
 
+/** Like `flat`, which is many times slower for long lists. */
+export function concat<Item>(lists: readonly (readonly Item[])[]): Item[] {
+  const all: Item[] = [];
+  for (const list of lists) for (const item of list) all.push(item);
+  return all;
+}
+
 export function sum(numbers: Iterable<number>): number {
   return sumBy(numbers, (number) => number);
 }

@@ -1,7 +1,10 @@
 /** Returns the value for a key. If the key is missing, creates the value and stores it first. */
 export function getOrCreate<Key, Value>(map: Map<Key, Value>, key: Key, create: () => NoInfer<Value>): Value {
-  if (!map.has(key)) map.set(key, create());
-  return map.get(key) as Value;
+  const existing = map.get(key);
+  if (existing !== undefined || map.has(key)) return existing as Value;
+  const created = create();
+  map.set(key, created);
+  return created;
 }
 
 /** Caches the results of a pure function by the identity of its argument, which must never change. */

@@ -167,8 +167,8 @@ export function excuseEdges(
       : ignoresLaterSamples
         ? window.toNs
         : Infinity;
-  return changes.flatMap((change) => {
-    if (change.earliestNs >= inner.toNs || change.sampledNs >= laterFromNs) return [];
+  const inWindow = changes.filter(({ earliestNs, sampledNs }) => earliestNs < inner.toNs && sampledNs < laterFromNs);
+  return inWindow.map((change) => {
     const isInitial = change.latestNs <= inner.fromNs || endsEarlierState(change);
     return isInitial && change.atNs > window.fromNs
       ? { ...change, ...toExactChange(change.path, change.value, window.fromNs) }

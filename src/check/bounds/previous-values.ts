@@ -39,6 +39,7 @@ export class PreviousValues {
 
   /** Moves to the next time, from which the `opened` samples may have happened and the `certain` ones have. */
   advance(opened: readonly Sample[], certain: readonly Sample[]): void {
+    if (this.#trackers.length === 0) return;
     const [openedOf, certainOf] = [this.#assign(opened), this.#assign(certain)];
     for (const tracker of this.#hasStarted ? new Set([...openedOf.keys(), ...certainOf.keys()]) : this.#trackers) {
       tracker[this.#hasStarted ? 'advance' : 'start'](openedOf.get(tracker) ?? [], certainOf.get(tracker) ?? []);
@@ -49,12 +50,13 @@ export class PreviousValues {
 
   /** Sets the values for the case that `happened` are the undated samples that have happened. Undefined is any case. */
   assume(undated: readonly Sample[], happened: readonly Sample[] | undefined): void {
+    if (this.#trackers.length === 0) return;
     for (const tracker of this.#assign(undated).keys()) this.#evaluator.set(tracker.term.path, tracker.get(happened));
   }
 
   #assign(samples: readonly Sample[]): ReadonlyMap<Tracker, readonly Sample[]> {
     const byTracker = new Map<Tracker, Sample[]>();
-    for (const sample of this.#trackers.length === 0 ? [] : samples) {
+    for (const sample of samples) {
       const trackers = new Set(sample.changes.flatMap(({ path }) => this.#trackersBySignal.get(path) ?? []));
       for (const tracker of trackers) appendTo(byTracker, tracker, sample);
     }

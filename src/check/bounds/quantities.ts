@@ -50,6 +50,7 @@ export function countPossibleStarts({ maxChanges }: DoubtfulSpan, holdsBefore: b
 
 /** Joins the truths of periods that are sorted and do not touch. */
 export function joinTruths(truths: readonly Truth[]): Truth {
+  if (truths.length === 1) return truths[0]!;
   const join = <Item>(select: (truth: Truth) => readonly Item[]): readonly Item[] => truths.flatMap(select);
   return {
     must: join(({ must }) => must),

@@ -1,6 +1,7 @@
 import { groupBy } from '../../collections/group-by.ts';
 import { fromCandidates, toSignalValue, type PartialValue } from '../../scenario/expression/partial-value.ts';
-import { maxOf, minOf, unique } from '../../collections/lists.ts';
+import { unique } from '../../collections/lists.ts';
+import { getOrCreate } from '../../collections/maps.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import type { Expression, SignalValue } from '../../scenario/expression/ast.ts';
 import { IncrementalEvaluator } from '../../scenario/expression/incremental-evaluator.ts';
@@ -23,32 +24,55 @@ export interface BoundExpression {
   readonly previous?: readonly PreviousTerm[];
 }
 
+/** The state of one signal while its changes are grouped. */
+interface Track {
+  readonly resolutionNs: number;
+  /** Shared by the signals of one observer or probe: its newest group, and the resolution of that group's first change. */
+  readonly owner: { group: SignalChange[]; resolutionNs: number };
+  /** The group with the signal's newest change. */
+  group?: SignalChange[];
+  certainFromNs: number;
+}
+
 /** Groups the changes of all signals into samples, in order of time. */
 export function toSamples(changes: readonly SignalChange[], histories: SignalHistories): readonly Sample[] {
-  const groups: SignalChange[][] = [];
-  const lastByOwner = new Map<string, { readonly group: SignalChange[]; readonly paths: Set<string> }>();
-  const getResolutionNs = ({ path }: SignalChange): number => getSignalResolutionNs(histories.get(path));
-  for (const change of changes.toSorted((a, b) => (a.atNs === b.atNs ? 0 : a.atNs - b.atNs))) {
-    const owner = getSignalOwner(change.path);
-    const last = lastByOwner.get(owner);
-    const first = last?.group[0];
-    const resolutionNs = Math.min(getResolutionNs(change), getResolutionNs(first ?? change));
-    if (first !== undefined && !last?.paths.has(change.path) && isSameSample(change.atNs - first.atNs, resolutionNs)) {
-      last?.group.push(change);
-      last?.paths.add(change.path);
-    } else {
-      groups.push([change]);
-      lastByOwner.set(owner, { group: groups.at(-1) ?? [], paths: new Set([change.path]) });
-    }
-  }
-  // A change is never certain before an earlier change of the same signal.
-  const certainFromNs = new Map<string, number>();
-  return groups.map((group) => {
-    const latestNs = maxOf(group.map(({ path, latestNs: ns }) => Math.max(ns, certainFromNs.get(path) ?? ns)));
-    for (const { path } of group) certainFromNs.set(path, latestNs);
-    const earliestNs = minOf(group.map((change) => change.earliestNs));
-    return { changes: group, atNs: maxOf(group.map(({ atNs }) => atNs)), earliestNs, latestNs };
+  const [tracks, owners] = [new Map<string, Track>(), new Map<string, Track['owner']>()];
+  const createTrack = (path: string): Track => ({
+    resolutionNs: getSignalResolutionNs(histories.get(path)),
+    owner: getOrCreate(owners, getSignalOwner(path), () => ({ group: [], resolutionNs: 0 })),
+    certainFromNs: -Infinity,
   });
+  const getTrack = ({ path }: SignalChange): Track => getOrCreate(tracks, path, () => createTrack(path));
+  const groups: SignalChange[][] = [];
+  for (const change of changes.toSorted((a, b) => compareTimes(a.atNs, b.atNs))) {
+    const track = getTrack(change);
+    const { owner, resolutionNs } = track;
+    const first = track.group === owner.group ? undefined : owner.group[0];
+    if (first !== undefined && isSameSample(change.atNs - first.atNs, Math.min(resolutionNs, owner.resolutionNs))) {
+      owner.group.push(change);
+    } else {
+      owner.group = [change];
+      owner.resolutionNs = resolutionNs;
+      groups.push(owner.group);
+    }
+    track.group = owner.group;
+  }
+  return groups.map((group) => {
+    const sample = { changes: group, atNs: -Infinity, earliestNs: Infinity, latestNs: -Infinity };
+    for (const change of group) {
+      sample.atNs = Math.max(sample.atNs, change.atNs);
+      sample.earliestNs = Math.min(sample.earliestNs, change.earliestNs);
+      // A change is never certain before an earlier change of the same signal.
+      sample.latestNs = Math.max(sample.latestNs, change.latestNs, getTrack(change).certainFromNs);
+    }
+    for (const change of group) getTrack(change).certainFromNs = sample.latestNs;
+    return sample;
+  });
+}
+
+/** A subtraction alone would give NaN for two infinite times. */
+function compareTimes(a: number, b: number): number {
+  return a < b ? -1 : a > b ? 1 : 0;
 }
 
 /** Evaluates an expression for every state that fits the samples. It is unknown from `endNs` on. */
@@ -59,10 +83,9 @@ export function toSegments(
   endNs: number,
 ): readonly Segment[] {
   const observedToNs = Math.max(fromNs, Math.min(toNs, endNs));
-  const times = unique([fromNs, ...samples.flatMap(({ earliestNs, atNs, latestNs }) => [earliestNs, atNs, latestNs])])
-    .filter((ns) => ns >= fromNs && ns < observedToNs)
-    .sort((a, b) => a - b);
-  const cursors = (['earliestNs', 'atNs', 'latestNs'] as const).map((key) => createCursor(samples, key));
+  const opening = new SampleCursor(samples, ({ earliestNs }) => earliestNs);
+  const showing = new SampleCursor(samples, ({ atNs }) => atNs);
+  const settling = new SampleCursor(samples, ({ latestNs }) => latestNs);
   const [seen, candidate] = [new IncrementalEvaluator(expression), new IncrementalEvaluator(expression)];
   for (const [path, value] of constants ?? []) {
     seen.set(path, value.seen);
@@ -71,8 +94,11 @@ export function toSegments(
   const [seenPast, past] = [new PreviousValues(previous, seen), new PreviousValues(previous, candidate)];
   const certainValues = new Map<string, PartialValue>();
   const undated = new Set<Sample>();
-  const segments = times.map((ns, i): Segment => {
-    const [opened = [], shown = [], certain = []] = cursors.map((take) => take(ns));
+  const segments: Segment[] = [];
+  for (let ns = fromNs; ns < observedToNs;) {
+    const opened = opening.takeUntil(ns);
+    const shown = showing.takeUntil(ns);
+    const certain = settling.takeUntil(ns);
     seenPast.advance(shown, shown);
     past.advance(opened, certain);
     for (const sample of opened) undated.add(sample);
@@ -87,9 +113,12 @@ export function toSegments(
     const value = seen.evaluate();
     const isCertain = undated.size === 0 && constants === undefined;
     const possible = isCertain ? [value] : listPossibleValues(candidate, [...undated], certainValues, past);
-    return { fromNs: ns, toNs: times[i + 1] ?? observedToNs, seen: value, possible };
-  });
-  return toNs > observedToNs ? [...segments, { fromNs: observedToNs, toNs, seen: null, possible: [null] }] : segments;
+    const nextNs = Math.min(opening.nextNs, showing.nextNs, settling.nextNs, observedToNs);
+    segments.push({ fromNs: ns, toNs: nextNs, seen: value, possible });
+    ns = nextNs;
+  }
+  if (toNs > observedToNs) segments.push({ fromNs: observedToNs, toNs, seen: null, possible: [null] });
+  return segments;
 }
 
 /** Evaluates the expression for each subset of the undated samples that may already have happened. */
@@ -121,16 +150,25 @@ function listPossibleValues(
   return unique(values);
 }
 
-/** Returns a function that hands out each sample once, as soon as the given time has reached its `key`. */
-function createCursor(
-  samples: readonly Sample[],
-  key: Exclude<keyof Sample, 'changes'>,
-): (ns: number) => readonly Sample[] {
-  const sorted = samples.toSorted((a, b) => (a[key] === b[key] ? 0 : a[key] - b[key]));
-  let next = 0;
-  return (ns) => {
-    const first = next;
-    while ((sorted[next]?.[key] ?? Infinity) <= ns) next += 1;
-    return sorted.slice(first, next);
-  };
+/** Hands out each sample once, as soon as one of its times is reached. */
+class SampleCursor {
+  readonly #sorted: readonly Sample[];
+  readonly #getTimeNs: (sample: Sample) => number;
+  #index = 0;
+
+  constructor(samples: readonly Sample[], getTimeNs: (sample: Sample) => number) {
+    this.#sorted = samples.toSorted((a, b) => compareTimes(getTimeNs(a), getTimeNs(b)));
+    this.#getTimeNs = getTimeNs;
+  }
+
+  get nextNs(): number {
+    const next = this.#sorted[this.#index];
+    return next === undefined ? Infinity : this.#getTimeNs(next);
+  }
+
+  takeUntil(ns: number): readonly Sample[] {
+    const first = this.#index;
+    while (this.nextNs <= ns) this.#index += 1;
+    return this.#sorted.slice(first, this.#index);
+  }
 }

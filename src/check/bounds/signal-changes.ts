@@ -137,18 +137,22 @@ function readSampledChanges(path: string, window: TimeSpan, reachNs: number, log
   const history = getSignalTiming(path, log).isSingleRequest ? dateByRequest(path, log) : log.histories.get(path);
   const toNs = window.toNs + reachNs;
   let previousNs = -Infinity;
-  return listReportedValues(history, { fromNs: window.fromNs, toNs }).flatMap(([loggedNs, reported]) => {
-    const [value, range] = isIncomplete(reported) ? [null, toPartialValue(reported)] : [reported];
+  const changes: SignalChange[] = [];
+  for (const [loggedNs, reported] of listReportedValues(history, { fromNs: window.fromNs, toNs })) {
+    const value = isIncomplete(reported) ? null : reported;
+    const range = isIncomplete(reported) ? toPartialValue(reported) : undefined;
     // The poll after the end of the observation stands for the end itself.
     const isFinal = loggedNs <= (finalPoll?.t ?? -Infinity) && loggedNs - reachNs < endNs;
     const atNs = isFinal ? Math.min(loggedNs, endNs) : loggedNs;
     // A source that is shut down afterwards has missed nothing.
-    if (atNs > endNs && value === null) return [];
+    if (atNs > endNs && value === null) continue;
     const lastPollNs = polls[partitionPoint(polls, ({ t }) => t >= loggedNs) - 1]?.since ?? -Infinity;
     const earliestNs = Math.max(getEarliestChangeNs(loggedNs, reachNs, window), previousNs + 1, lastPollNs + 1);
     previousNs = atNs;
-    return { ...toExactChange(path, value, atNs), ...(range && { range }), earliestNs: Math.min(earliestNs, atNs) };
-  });
+    const change = { path, value, atNs, sampledNs: atNs, earliestNs: Math.min(earliestNs, atNs), latestNs: atNs };
+    changes.push(range ? { ...change, range } : change);
+  }
+  return changes;
 }
 
 /**

@@ -1,11 +1,11 @@
 /** The only reader of signals for checks, measures and reviews. It tells certain values from possible ones. */
-import { maxOf, minOf, unique } from '../../collections/lists.ts';
+import { concat, maxOf, minOf, unique } from '../../collections/lists.ts';
 import { partitionPoint } from '../../collections/partition-point.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import type { Expression, SignalValue } from '../../scenario/expression/ast.ts';
 import { findFaultBoundaryAt } from '../log/run-times.ts';
 import { getSignalResolutionNs } from '../log/signal-history.ts';
-import { mergeSpans, overlapsAny } from '../time-spans.ts';
+import { mergeSpans, overlapsAny, selectOverlapping } from '../time-spans.ts';
 import { excuseEdges, withoutFaultMargins, type ReadWindow, type Sample, type SignalChange } from './assumptions.ts';
 import { bindEarlierValues } from './earlier-values.ts';
 import { getSampledPaths } from './earlier-terms.ts';
@@ -43,9 +43,10 @@ export function readTruth(expression: Expression, wanted: boolean, window: ReadW
   const { samples, segments, lenientSegments } = read(expression, window, log);
   const mayHold = ({ possible }: Segment): boolean => possible.some((value) => value === wanted || value === null);
   const mustHold = ({ possible }: Segment): boolean => possible.every((value) => value === wanted);
-  const unexcused = mergeSpans(lenientSegments.filter(mayHold));
-  const may = mergeSpans(segments.filter(mayHold)).filter((span) => overlapsAny(unexcused, span));
-  const counted = segments.filter((segment) => overlapsAny(may, segment));
+  const possible = mergeSpans(segments.filter(mayHold));
+  const unexcused = lenientSegments === segments ? possible : mergeSpans(lenientSegments.filter(mayHold));
+  const may = selectOverlapping(possible, unexcused);
+  const counted = selectOverlapping(segments, may);
   const core = getCoreSpan(expression, window, log);
   const selectInCore = (predicate: (segment: Segment) => boolean): readonly TimeSpan[] =>
     mergeSpans(counted.filter(predicate).map((segment) => intersect(segment, core)));
@@ -57,9 +58,12 @@ export function readTruth(expression: Expression, wanted: boolean, window: ReadW
     return { must, may: [whole], extent: { must, may: [whole] }, seen, unknown, doubts: [doubt] };
   }
   const gaps = mergeSpans(counted.filter((segment) => segment.seen === null));
-  const describeDoubt = createDoubtDescriber(expression, samples, gaps, window, log);
-  const extent = blurAverages({ must, may }, samples, window, log);
-  return { must, may, extent, seen, unknown, doubts: subtract(may, must).map(describeDoubt) };
+  const doubtful = subtract(may, must);
+  const doubts =
+    doubtful.length === 0 ? [] : doubtful.map(createDoubtDescriber(expression, samples, gaps, window, log));
+  const hasAverage = getSampledPaths(expression).some((path) => getSignalTiming(path, log).average !== undefined);
+  const extent = hasAverage ? blurAverages({ must, may }, samples, window, log) : { must, may };
+  return { must, may, extent, seen, unknown, doubts };
 }
 
 /** Returns the possible values of any expression in a window, without the states that only touch its edges. */
@@ -111,7 +115,18 @@ interface Reading {
   readonly lenientSegments: readonly Segment[];
 }
 
+/** A measure reads one window up to three times in a row: for its values, its episodes and those of its opposite. */
+const lastReadings = new WeakMap<SignalLog, { expression: Expression; window: ReadWindow; reading: Reading }>();
+
 function read(expression: Expression, window: ReadWindow, log: SignalLog): Reading {
+  const last = lastReadings.get(log);
+  if (last?.expression === expression && last.window === window) return last.reading;
+  const reading = createReading(expression, window, log);
+  lastReadings.set(log, { expression, window, reading });
+  return reading;
+}
+
+function createReading(expression: Expression, window: ReadWindow, log: SignalLog): Reading {
   const [first, last] = [window.fromNs, window.toNs].map((atNs) => findFaultBoundaryAt(log.times, atNs));
   const bound = bindEarlierValues(expression, window.fromNs, log);
   const remembered = new Set(bound.previous?.flatMap(({ of }) => getSampledPaths(of)));
@@ -125,13 +140,13 @@ function read(expression: Expression, window: ReadWindow, log: SignalLog): Readi
     const samples = toSamples(changes, log.histories);
     return { samples, segments: toSegments(bound, samples, window, log.times.endNs) };
   };
-  const reading = evaluate(tracks.flatMap(({ strict }) => strict));
+  const reading = evaluate(concat(tracks.map(({ strict }) => strict)));
   const isSame = tracks.every(({ strict, lenient }) =>
     strict.every((change, i) => change === lenient[i] || change.earliestNs >= window.toNs),
   );
   return {
     ...reading,
-    lenientSegments: (isSame ? reading : evaluate(tracks.flatMap((each) => each.lenient))).segments,
+    lenientSegments: (isSame ? reading : evaluate(concat(tracks.map(({ lenient }) => lenient)))).segments,
   };
 }
 
@@ -197,8 +212,15 @@ function intersect(a: TimeSpan, b: TimeSpan): TimeSpan {
 
 /** Returns the parts of `spans` that are not in `inner`. Each span of `inner` lies within one of `spans`. */
 function subtract(spans: readonly TimeSpan[], inner: readonly TimeSpan[]): readonly TimeSpan[] {
-  const sort = (times: number[]): number[] => times.sort((a, b) => a - b);
-  const starts = sort([...spans.map(({ fromNs }) => fromNs), ...inner.map(({ toNs }) => toNs)]);
-  const ends = sort([...spans.map(({ toNs }) => toNs), ...inner.map(({ fromNs }) => fromNs)]);
-  return starts.map((fromNs, i) => ({ fromNs, toNs: ends[i] ?? fromNs })).filter(({ fromNs, toNs }) => toNs > fromNs);
+  const parts: TimeSpan[] = [];
+  let next = 0;
+  for (const { fromNs, toNs } of spans) {
+    let startNs = fromNs;
+    for (let hole = inner[next]; hole !== undefined && hole.fromNs < toNs; hole = inner[++next]) {
+      if (hole.fromNs > startNs) parts.push({ fromNs: startNs, toNs: hole.fromNs });
+      startNs = hole.toNs;
+    }
+    if (toNs > startNs) parts.push({ fromNs: startNs, toNs });
+  }
+  return parts;
 }

@@ -3,6 +3,7 @@ import type { ExecParams } from '../../fault/exec/exec.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { RunEvent } from '../../events/events.ts';
 import type { ProgramExited } from '../../events/lab-events.ts';
+import { selectEvents } from '../../events/select-events.ts';
 
 /** How long a program may take to shut down after a stop signal. */
 const MAX_SHUTDOWN_NS = 11e9;
@@ -36,8 +37,7 @@ export function findExitCause(
   // A server may handle a command's signal and exit with 0.
   const signal = findStopSignal(exit) ?? (exit.code === 0 ? HANDLED_SIGNAL : undefined);
   if (signal === undefined) return undefined;
-  const causes = events.flatMap((event): ExitCause[] => {
-    if (event.type !== 'act' && event.type !== 'node-fault') return [];
+  const causes = selectEvents(events, 'act', 'node-fault').flatMap((event): ExitCause[] => {
     const stops = eventStopsPrograms(event, exit.node, signal, steps);
     if (stops === 'no' || (stops === 'unknown' && signal === HANDLED_SIGNAL)) return [];
     const graceNs = stops === 'yes' && signal !== 'SIGKILL' ? MAX_SHUTDOWN_NS : MAX_REPORT_DELAY_NS;

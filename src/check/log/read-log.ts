@@ -1,4 +1,4 @@
-import type { z } from 'zod';
+import { z } from 'zod';
 import { ChaosError, type Problem } from '../../errors/chaos-error.ts';
 import { runEventBodySchema, type RunEvent } from '../../events/events.ts';
 import { hostEventBodySchema, type HostEvent } from '../../events/host-events.ts';
@@ -36,7 +36,7 @@ function readAll<T>(reader: LogReader<T>, text: string): ParsedLog<T> {
 export class LogReader<T> {
   readonly #file: string;
   readonly #timeKey: string;
-  readonly #schema: z.ZodType;
+  #schema: z.ZodType;
   readonly #records: T[] = [];
   /** Interning saves memory, because millions of events repeat a few hundred strings. */
   readonly #internedStrings = new Map<string, string>();
@@ -83,7 +83,8 @@ export class LogReader<T> {
   #parseLine(raw: string): boolean {
     const record = parseRecord(raw, this.#timeKey);
     if (record === undefined) return false;
-    const issue = this.#schema.safeParse(record).error?.issues[0];
+    if (this.#records.length === COMPILE_AFTER_RECORDS) this.#schema = z.compile(this.#schema);
+    const issue = z.validate(this.#schema, record) ? undefined : this.#schema.safeParse(record).error?.issues[0];
     // Another release may log types that this one does not know.
     if (issue !== undefined && issue.path[0] !== 'type') {
       throw invalidFieldError(this.#file, { line: this.#lineNumber, raw, record, issue });
@@ -103,6 +104,9 @@ export class LogReader<T> {
     return text;
   }
 }
+
+/** A compiled schema is many times faster, but compiling it takes longer than validating a short log. */
+const COMPILE_AFTER_RECORDS = 10_000;
 
 /** Far above the size of any event. Without this limit, a log without newlines would be buffered completely. */
 const MAX_LINE_LENGTH = 2 ** 26;

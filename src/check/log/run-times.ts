@@ -2,6 +2,7 @@ import { getOrCreate } from '../../collections/maps.ts';
 import type { PlannedStep } from '../../plan/plan.ts';
 import type { RunEvent } from '../../events/events.ts';
 import type { RunFile } from '../../events/run-file.ts';
+import { selectEvents } from '../../events/select-events.ts';
 import { formatConditionState } from '../explain/format-condition-state.ts';
 import type { UnloggedEnd } from '../validity/unlogged-end.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
@@ -175,11 +176,10 @@ function closeActivePeriod(step: MutableStepTimes, toNs: number): void {
 
 function findSkippedSteps(events: readonly RunEvent[]): ReadonlyMap<string, string> {
   return new Map(
-    events.flatMap((event) => {
-      if (event.type !== 'skipped') return [];
+    selectEvents(events, 'skipped').map((event) => {
       const unmet = (event.conditions ?? []).filter((condition) => condition.value !== true);
       const suffix = unmet.length === 0 ? '' : `; when the wait ended: ${unmet.map(formatConditionState).join('; ')}`;
-      return [[event.step, `${event.reason}${suffix}`] as const];
+      return [event.step, `${event.reason}${suffix}`];
     }),
   );
 }

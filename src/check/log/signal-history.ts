@@ -119,7 +119,9 @@ export function listLoggedValues<T>(
     first + 1,
     partitionPoint(times, (ns) => ns >= toNs),
   );
-  return Array.from({ length: end - first }, (_, i) => [times[first + i] ?? -Infinity, values[first + i] ?? null]);
+  const logged: [number, T | null][] = [];
+  for (let i = first; i < end; i++) logged.push([times[i] ?? -Infinity, values[i] ?? null]);
+  return logged;
 }
 
 /** Returns the logged values of a signal in a span, for display. Verdicts use `readTruth` instead. */

@@ -1,5 +1,6 @@
 import type { RunEvent } from '../../events/events.ts';
 import type { RunFile } from '../../events/run-file.ts';
+import { selectEvents } from '../../events/select-events.ts';
 import { getCheckedSignals } from '../../plan/checks/measure-checks.ts';
 import { withoutRepeatedProgram } from '../explain/format-fault-failure.ts';
 import { formatNs } from '../format.ts';
@@ -11,7 +12,7 @@ import type { StepProblem } from '../result.ts';
  */
 export function findInterferences(run: RunFile, events: readonly RunEvent[]): readonly StepProblem[] {
   const checkedSignals = new Set(run.plan.checks.flatMap(getCheckedSignals));
-  return events.flatMap((event): StepProblem | [] => {
+  return selectEvents(events, 'guard', 'act').flatMap((event): StepProblem | [] => {
     if (event.type === 'guard' && !checkedSignals.has(`guard.${event.guard}`)) {
       const effect = event.then === 'stop' ? 'stopped the timeline' : `ended step '${event.step}'`;
       const text = `guard '${event.guard}' ${effect} at ${formatNs(event.t)}, because its condition was met: ${event.text}`;

@@ -1,4 +1,5 @@
 import type { RunEvent } from '../../events/events.ts';
+import { selectEvents } from '../../events/select-events.ts';
 import { isHarmlessFailure, splitLoggedCommand, type FailedCommand } from '../../lab/shell/harmless-failure.ts';
 
 /**
@@ -8,8 +9,8 @@ import { isHarmlessFailure, splitLoggedCommand, type FailedCommand } from '../..
 export function findSetupFailures(events: readonly RunEvent[]): readonly string[] {
   // Nodes also boot during the cleanup, when nothing is observed any more.
   const endNs = events.find(({ type }) => type === 'settled')?.t ?? Infinity;
-  return events.flatMap((event) => {
-    if (event.type !== 'notice' || event.t > endNs) return [];
+  return selectEvents(events, 'notice').flatMap((event) => {
+    if (event.t > endNs) return [];
     const { t, node, key = '', message, otherLab, harmless } = event;
     const prefix = node === undefined ? '' : `${node}${t > 0 && key !== '' ? ' (after a restart)' : ''}: `;
     const toLine = (text: string): string => `${prefix}${text.replaceAll('\n', '; ')}`;

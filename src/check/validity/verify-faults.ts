@@ -6,6 +6,7 @@ import { faultKinds } from '../../fault/registry.ts';
 import type { Topology } from '../../lab/topology.ts';
 import type { NodeFaultEvent, RunEvent } from '../../events/events.ts';
 import type { RunFile } from '../../events/run-file.ts';
+import { selectEvents } from '../../events/select-events.ts';
 import type { VerificationAxis, FaultResult, StepProblem } from '../result.ts';
 import { readSegments } from '../bounds/truth.ts';
 import { explainMissingData, type CheckContext } from '../check-context.ts';
@@ -89,14 +90,13 @@ export function verifyFaults(
   context: CheckContext,
 ): VerificationAxis & { readonly causes: readonly StepProblem[] } {
   const { times } = context;
+  const nodeFaults = selectEvents(events, 'node-fault');
   const collectReasons = (key: keyof ReasonTypes): ReadonlySet<string> =>
-    new Set(events.flatMap((event) => (event.type === 'node-fault' ? (event[key] ?? []) : [])));
+    new Set(nodeFaults.flatMap((event) => event[key] ?? []));
   const reasonTypes = { idle: collectReasons('idle'), partial: collectReasons('partial') };
   const faults = getFaultResults(run, events, times, reasonTypes);
   if (run.noFaults) return { outcome: 'not-asked', problems: [], idle: [], faults, causes: [] };
-  const failedEvents = events
-    .filter((event) => event.type === 'node-fault')
-    .filter(({ problems }) => problems.length > 0);
+  const failedEvents = nodeFaults.filter(({ problems }) => problems.length > 0);
   const nodes = run.plan.topology.nodes.map(({ name }) => name);
   const mayBeIdle = new Set(run.plan.steps.filter((step) => step.mayBeIdle).map(({ id }) => id));
   const faultProblems = faults
@@ -188,7 +188,7 @@ function findUndoFailures(
   reported: readonly string[],
 ): readonly StepProblem[] {
   if (labOutlivesRun(run)) return [];
-  const failures = events.flatMap((event) => (event.type === 'not-undone' ? event.what : []));
+  const failures = selectEvents(events, 'not-undone').flatMap(({ what }) => what);
   return failures
     .filter((text) => !reported.includes(text))
     .map((text) => ({ type: 'not-undone', text: `could not be undone: ${text}` }));

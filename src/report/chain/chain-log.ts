@@ -3,6 +3,7 @@ import { groupBy } from '../../collections/group-by.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import { formatNs } from '../../check/format.ts';
 import type { RoutingProtocol } from '../../events/routing-events.ts';
+import { selectEvents } from '../../events/select-events.ts';
 import type { ChainEvent, ChainLog, SignalChange } from '../../observe/chain.ts';
 import { ROUTING_RESOLUTION_NS } from '../../observe/time-resolution.ts';
 import type { ChainSource } from './chain-source.ts';
@@ -38,8 +39,8 @@ function findHiddenNeighborChanges(
   span: TimeSpan,
   { events, context }: ChainSource,
 ): readonly ChainEvent[] {
-  const messages = events.flatMap((event) =>
-    event.type === 'routing-step' && event.stage === 'detected' && event.protocol === protocol ? event : [],
+  const messages = selectEvents(events, 'routing-step').filter(
+    (event) => event.stage === 'detected' && event.protocol === protocol,
   );
   const states = groupBy([...context.histories.values()], ({ name }) => parseSignalKeys(name, `${id}.state`)?.[0]);
   return [...groupBy(messages, ({ node }) => node)].flatMap(([node, own]) => {

@@ -2,6 +2,7 @@ import { formatLinkDirection } from '../../check/explain/format-verification.ts'
 import type { SignalHistories } from '../../check/log/signal-history.ts';
 import { formatCount } from '../../check/format.ts';
 import { formatAssertion } from '../../events/format-events.ts';
+import { selectEvents } from '../../events/select-events.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { formatRequestFailure } from '../../probe/requests/failure.ts';
 import type { RunPhase, RunEndReason, RunEvent } from '../../events/events.ts';
@@ -12,12 +13,9 @@ import { toRoundedMs } from '../format-values.ts';
 import { formatFrameOutcome, formatFrame } from '../sections/frame-transits.ts';
 import type { Report } from '../report.ts';
 import { formatHistoryValue } from '../sections/signal-summary.ts';
+import { LineSelection, type EventList } from './line-selection.ts';
 import type { PageLane, PageLine } from './page-data.ts';
 import { findLastingChanges } from './probe-noise.ts';
-
-const MAX_LINES = 20_000;
-/** Lines within this time of a fault's start or end, or of a violation, have priority. */
-const PRIORITY_DISTANCE_MS = 3000;
 
 /** Matches the counters that precede the action in every fault's nftables rules. */
 const NFT_COUNTER_PATTERN = /counter name "[^"]*"; /gu;
@@ -40,12 +38,6 @@ const END_MESSAGES: Readonly<Record<RunEndReason, string>> = {
   bug: 'run ended: internal error',
 };
 
-interface EventList {
-  readonly lines: readonly PageLine[];
-  /** The number of lines that were omitted because of the size limit. */
-  readonly omittedLineCount: number;
-}
-
 /**
  * Builds the report's event list from changes of the visible signals, faults, phases, control frames and daemon logs.
  */
@@ -60,23 +52,22 @@ export function buildEventList(source: ReportSource, report: Report, lanes: read
     lastingChangeTimes: findLastingChanges(histories, plan),
     stepDescriptions: new Map(plan.steps.map(({ id, describe }) => [id, describe])),
     stepBoundaryKeys: new Set(
-      source.events.flatMap((event) =>
-        event.type === 'edge' && (event.edge === 'start' || event.edge === 'end') ? getBoundaryKey(event) : [],
-      ),
+      selectEvents(source.events, 'edge')
+        .filter(({ edge }) => edge === 'start' || edge === 'end')
+        .map(getBoundaryKey),
     ),
   };
-  const lines: PageLine[] = [];
+  const lines = new LineSelection(getKeyTimesMs(report));
   for (const event of source.events) {
     const line = toEventLine(event, context);
-    if (line !== undefined) lines.push(line);
+    if (line !== undefined) lines.add(line);
   }
   for (const frame of source.frames) {
     const text = `${formatFrame(frame, topology)}, ${formatFrameOutcome(frame)}`;
-    lines.push({ t: toRoundedMs(frame.t), kind: 'frame', text });
+    lines.add({ t: toRoundedMs(frame.t), kind: 'frame', text });
   }
-  for (const line of source.daemonLines?.(report) ?? []) lines.push(line);
-  lines.sort((a, b) => a.t - b.t);
-  return limitLines(lines, report);
+  for (const line of source.daemonLines?.(report) ?? []) lines.add(line);
+  return lines.finish();
 }
 
 interface EventLineContext {
@@ -175,37 +166,4 @@ function toEventLine(event: RunEvent, context: EventLineContext): PageLine | und
     default:
       return undefined;
   }
-}
-
-/** Limits the number of lines, preferring those nearest to violations and faults. */
-function limitLines(lines: readonly PageLine[], report: Report): EventList {
-  if (lines.length <= MAX_LINES) return { lines, omittedLineCount: 0 };
-  const getDistanceToKeyTime = createDistanceLookup(Float64Array.from(getKeyTimesMs(report)).sort());
-  const ranks = Float64Array.from(lines, (line) => {
-    const distanceMs = getDistanceToKeyTime(line.t);
-    if (line.kind === 'fault' || line.kind === 'run') return distanceMs;
-    const isLowPriority = line.kind === 'frame' || line.kind === 'probe';
-    return distanceMs + (distanceMs <= PRIORITY_DISTANCE_MS ? 1 : isLowPriority ? 3 : 2) * RANK_OFFSET_MS;
-  });
-  const limit = Float64Array.from(ranks).sort()[MAX_LINES] ?? Infinity;
-  const chosen = lines.filter((_, i) => (ranks[i] ?? Infinity) < limit);
-  return { lines: chosen, omittedLineCount: lines.length - chosen.length };
-}
-
-/**
- * The rank offset between priority classes. It is longer than any run, so a line's class always counts more than its
- * distance to a fault or violation.
- */
-const RANK_OFFSET_MS = 1e12;
-
-/**
- * Returns a function that gives the distance from a time to the nearest of `times`. It must be called with ascending
- * times.
- */
-function createDistanceLookup(times: Float64Array): (ms: number) => number {
-  let next = 0;
-  return (ms) => {
-    while (next < times.length && (times[next] ?? 0) < ms) next += 1;
-    return Math.min((times[next] ?? RANK_OFFSET_MS) - ms, ms - (times[next - 1] ?? -RANK_OFFSET_MS));
-  };
 }

@@ -8,9 +8,12 @@ import { exists } from '../../linux/fs/read-or-default.ts';
 import { toFileError } from '../../linux/fs/file-error.ts';
 import { CorruptGzipError, gunzipChunks } from '../../linux/gunzip/gunzip-chunks.ts';
 import type { RunEvent } from '../../events/events.ts';
+import { limitHeapGrowth } from '../../linux/process/heap-growth.ts';
 
 /** Larger buffers make V8 collect garbage more often, even if the file is short. */
 const CHUNK_BYTES = 64 * 1024;
+const LARGE_LOG_EVENTS = 100_000;
+const LARGE_LOG_HEAP_GROWTH_PERCENT = 75;
 
 export interface EventsFile extends ParsedLog<RunEvent> {
   /** The SHA-256 of the uncompressed text. */
@@ -86,6 +89,7 @@ class HashingLogReader {
   }
 
   add(chunk: Uint8Array): void {
+    if (this.#reader.records.length > LARGE_LOG_EVENTS) limitHeapGrowth(LARGE_LOG_HEAP_GROWTH_PERCENT);
     this.#hash.update(chunk);
     this.#reader.add(this.#decoder.write(chunk));
   }

@@ -1,4 +1,3 @@
-import { setFlagsFromString } from 'node:v8';
 import { createBatchDirectory, removeIfEmpty } from '../../../runner/directory/run-directory.ts';
 import type { Io } from '../../io.ts';
 import { ProcessSignals } from '../../process-signals.ts';
@@ -10,6 +9,7 @@ import { executeRuns, type OrderedRuns } from './execute-runs.ts';
 import type { RejectedScenario } from './rejected-scenario.ts';
 import { writeShardFile, type ShardedBatch } from '../shards/shard-file.ts';
 import type { BatchResults } from '../output/outcomes.ts';
+import { limitHeapGrowth } from '../../../linux/process/heap-growth.ts';
 
 export interface CommandBatch extends OrderedRuns {
   readonly rejected: readonly RejectedScenario[];
@@ -22,20 +22,13 @@ export interface CommandBatch extends OrderedRuns {
 }
 
 const LARGE_BATCH_RUNS = 1000;
-
-/**
- * Makes V8 collect garbage earlier. By default, it lets the heap grow to four times its live size, which would be most of
- * the memory that a long command uses.
- */
-function limitHeapGrowth(): void {
-  setFlagsFromString('--heap-growing-percent=15');
-}
+const LARGE_BATCH_HEAP_GROWTH_PERCENT = 15;
 
 /** Executes the runs of a command, and prints and writes their combined results. Returns the exit code. */
 export async function runBatch(batch: CommandBatch, settings: RunSettings, io: Io): Promise<number> {
   const { runs, rejected, shardedBatch, root } = batch;
   const { out, shard } = settings;
-  if (runs.length >= LARGE_BATCH_RUNS) limitHeapGrowth();
+  if (runs.length >= LARGE_BATCH_RUNS) limitHeapGrowth(LARGE_BATCH_HEAP_GROWTH_PERCENT);
   using interrupts = new ProcessSignals();
   // The directory of a shard has the same layout for any number of runs, and the gate needs a place for the history.
   const needsHistory = settings.gate && (root ?? findReportsRoot(out, false, io.cwd)) === undefined;

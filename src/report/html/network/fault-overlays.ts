@@ -6,6 +6,7 @@ import { faultKinds } from '../../../fault/registry.ts';
 import { endpointName, type Topology } from '../../../lab/topology.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import type { RunEvent } from '../../../events/events.ts';
+import { selectEvents } from '../../../events/select-events.ts';
 import type { OverlayState, OverlayStateTable, PageOverlayTarget, PageOverlay, PageSteps } from './network-data.ts';
 import { formatVerificationValue } from '../../../check/explain/format-verification.ts';
 import type { FaultKind } from '../../../fault/fault.ts';
@@ -69,8 +70,8 @@ export function buildFaultOverlays(
 ): readonly PageOverlay[] {
   const selectedTargets = collectSelectedTargets(events);
   const traceFaultKeys = new Set(
-    events.flatMap((event) =>
-      event.type === 'edge' && event.edge === 'row' ? [`${event.step}#${String(event.fault)}`] : [],
+    selectEvents(events, 'edge').flatMap((event) =>
+      event.edge === 'row' ? [`${event.step}#${String(event.fault)}`] : [],
     ),
   );
   const endpointsByName = new Map(
@@ -115,9 +116,7 @@ export function buildFaultOverlays(
 
 /** Returns the targets that were selected during the run, by signals or at random. */
 function collectSelectedTargets(events: readonly RunEvent[]): ReadonlyMap<string, FaultTarget> {
-  return new Map(
-    events.flatMap((event) => (event.type === 'target' ? [[`${event.step}#${event.fault}`, event] as const] : [])),
-  );
+  return new Map(selectEvents(events, 'target').map((event) => [`${event.step}#${event.fault}`, event]));
 }
 
 function toOverlayTargets(
