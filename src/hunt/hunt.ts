@@ -1,6 +1,7 @@
 import type { HuntLimits } from '../plan/plan-hunt.ts';
 import { Coverage } from './coverage.ts';
 import { Experiments, OutOfTime, type ScheduleRunner } from './findings/experiments.ts';
+import { isOutOfResources } from './findings/finding.ts';
 import type { Trial } from './findings/shrink.ts';
 import { Triage, type TriageInputs } from './findings/triage.ts';
 import type { HuntedLab } from './hunted-lab.ts';
@@ -31,6 +32,8 @@ export interface HuntInputs extends Pick<
   readonly maxFindings: number;
   /** Once this returns true, the search and the shrinking continue only as far as the results are known. */
   readonly isTimeUp: () => boolean;
+  /** Aborts with `OutOfTime` soon after the time is up. It stops the runs that decide nothing about a failure. */
+  readonly deadline?: AbortSignal;
   /** Is called for each suspect of an earlier hunt that the limits no longer allow. */
   readonly onExcludedSuspect: (scheduleNumber: number) => void;
 }
@@ -47,6 +50,10 @@ function countKnownResults(index: number): number {
   return Math.max(0, Math.floor(index * 0.75) - 8);
 }
 
+interface NumberedTrial extends Trial {
+  readonly number: number;
+}
+
 /** Generates schedules, has them run, and examines their results in order. */
 export class Hunt {
   readonly coverage = new Coverage();
@@ -54,8 +61,12 @@ export class Hunt {
   readonly #inputs: HuntInputs;
   /** The schedules that have not started, and those that have started but were not examined. */
   readonly #waiting: GeneratedSchedule[] = [];
-  readonly #started: { readonly generated: GeneratedSchedule; readonly result: Promise<RunSummary> }[] = [];
+  readonly #started: { readonly generated: GeneratedSchedule; readonly result: Promise<RunSummary | undefined> }[] = [];
+  /** The failures that wait until the search has had its share of the runs. */
+  readonly #postponed: NumberedTrial[] = [];
   readonly #examinedSuspects = new Set<string>();
+  /** The number of the last schedule that has a result. */
+  lastScheduleNumber = 0;
   #generatedCount = 0;
   #activeCount = 0;
   #unexaminedFailureCount = 0;
@@ -81,7 +92,7 @@ export class Hunt {
 
   /** The number of runs that have failed, but whose cause is not known yet. */
   get unexaminedFailureCount(): number {
-    return this.#unexaminedFailureCount;
+    return this.#unexaminedFailureCount + this.#postponed.length;
   }
 
   /** @param baseline the result of `NO_FAULTS` */
@@ -96,15 +107,18 @@ export class Hunt {
       this.coverage.source = source;
       this.coverage.addStates(baseline);
       await this.triage.examine({ schedule: NO_FAULTS, summary: baseline }, 0);
-      while (this.#wantsFindings) {
+      for (let number = 1; this.#wantsFindings; number++) {
         this.#generate(source);
         this.#startRuns();
         const next = this.#started.shift();
         if (next === undefined) break;
         const summary = await next.result;
+        if (summary === undefined) continue;
+        this.lastScheduleNumber = number;
         source.learn(next.generated, summary);
-        await this.#examine({ schedule: next.generated.schedule, summary });
+        await this.#examine({ schedule: next.generated.schedule, summary, number });
       }
+      await this.#examinePostponed(() => true);
       await this.#examineEarlierSuspects();
     } finally {
       this.#hasEnded = true;
@@ -112,7 +126,16 @@ export class Hunt {
   }
 
   get #wantsFindings(): boolean {
-    return this.triage.findings.filter(({ status }) => status === 'open').length < this.#inputs.maxFindings;
+    return this.#findingCount < this.#inputs.maxFindings;
+  }
+
+  get #findingCount(): number {
+    return this.triage.findings.filter((finding) => finding.status === 'open' && !isOutOfResources(finding)).length;
+  }
+
+  /** The first finding decides the result, so it never waits. After it, the search gets at least half of the runs. */
+  get #mayExperiment(): boolean {
+    return this.#findingCount === 0 || this.triage.experimentCount <= this.coverage.scheduleCount;
   }
 
   #generate(source: ScheduleSource): void {
@@ -125,7 +148,7 @@ export class Hunt {
   }
 
   #startRuns(): void {
-    const { runner, history, isTimeUp } = this.#inputs;
+    const { runner, history, isTimeUp, deadline } = this.#inputs;
     // The search waits for the shrinking, so that few failures are left to shrink when the time is up.
     const hasRoom = (): boolean => this.#activeCount + this.#unexaminedFailureCount < runner.countSlots();
     const isIdle = (): boolean => this.#started.length + this.#activeCount + this.#unexaminedFailureCount === 0;
@@ -135,24 +158,44 @@ export class Hunt {
       this.#waiting.shift();
       const suspect = { number: this.#generatedCount - this.#waiting.length, schedule: generated.schedule };
       this.#activeCount += 1;
-      const result = runner.run(generated.schedule).then((summary) => {
-        this.#activeCount -= 1;
-        if (summary.failures.length > 0) this.#unexaminedFailureCount += 1;
-        if (summary.failures.length > 0 || isUndecided(summary)) history.addSuspect(suspect);
-        this.#startRuns();
-        return summary;
-      });
+      const result = runner
+        .run(generated.schedule, deadline)
+        .then((summary) => {
+          this.#activeCount -= 1;
+          if (summary.failures.length > 0) this.#unexaminedFailureCount += 1;
+          if (summary.failures.length > 0 || isUndecided(summary)) history.addSuspect(suspect);
+          this.#startRuns();
+          return summary;
+        })
+        .catch((error: unknown) => {
+          if (!(error instanceof OutOfTime)) throw error;
+          this.#hasEnded = true;
+          return undefined;
+        });
       // The error is thrown when it is this run's turn.
       result.catch(() => undefined);
       this.#started.push({ generated, result });
     }
   }
 
-  async #examine(trial: Trial): Promise<void> {
+  async #examine(trial: NumberedTrial): Promise<void> {
     this.coverage.add(trial);
     if (trial.summary.outcome !== 'pass') this.#examinedSuspects.add(getScheduleKey(trial.schedule));
-    await this.triage.examine(trial, this.coverage.scheduleCount);
-    if (trial.summary.failures.length > 0) this.#unexaminedFailureCount -= 1;
+    if (trial.summary.failures.length === 0) await this.triage.examine(trial, trial.number);
+    else {
+      this.#unexaminedFailureCount -= 1;
+      this.#postponed.push(trial);
+    }
+    await this.#examinePostponed(() => this.#mayExperiment);
+  }
+
+  async #examinePostponed(mayExperiment: () => boolean): Promise<void> {
+    while (this.#postponed.length > 0 && this.#wantsFindings && mayExperiment()) {
+      const trial = this.#postponed.shift()!;
+      this.#unexaminedFailureCount += 1;
+      await this.triage.examine(trial, trial.number);
+      this.#unexaminedFailureCount -= 1;
+    }
   }
 
   /** Another `hunt` block or control, or a lower `--runs`, gives other schedules. It must not hide the earlier failures. */
@@ -178,11 +221,11 @@ export class Hunt {
   }
 }
 
-/** Returns a runner that starts no run after the time limit. */
-function createTimedRunner({ runner, history, isTimeUp }: HuntInputs): ScheduleRunner {
+/** Returns a runner that starts no run after the time limit, and stops its runs at the deadline. */
+function createTimedRunner({ runner, history, isTimeUp, deadline }: HuntInputs): ScheduleRunner {
   const limit =
-    <T>(run: (schedule: Schedule) => Promise<T>, place?: 'control') =>
+    <T>(run: (schedule: Schedule, signal?: AbortSignal) => Promise<T>, place?: 'control') =>
     (schedule: Schedule): Promise<T> =>
-      isTimeUp() && !history.hasResult(schedule, place) ? Promise.reject(new OutOfTime()) : run(schedule);
+      isTimeUp() && !history.hasResult(schedule, place) ? Promise.reject(new OutOfTime()) : run(schedule, deadline);
   return { ...runner, run: limit(runner.run), runControl: runner.runControl && limit(runner.runControl, 'control') };
 }

@@ -1,4 +1,5 @@
 import { groupBy } from '../collections/group-by.ts';
+import { unique } from '../collections/lists.ts';
 import { getOrCreate } from '../collections/maps.ts';
 import { listCommandWords, recognizeStore } from '../lab/container/container-software.ts';
 import {
@@ -66,17 +67,13 @@ export class HuntedLab {
    * Returns the lab with the processes that the run without faults has shown. A node with its own command may not start
    * the services of its image, and only some versions of an image have a daemon such as FRR's mgmtd.
    */
-  withProcesses({ programs }: RunSummary): HuntedLab {
-    const programsByNode = groupBy(programs, (each) => each.slice(0, each.indexOf('/')));
+  withProcesses(baseline: RunSummary): HuntedLab {
+    const [started, running] = [groupNamesByNode(baseline.services), groupNamesByNode(baseline.programs)];
     return new HuntedLab(this.plan, ({ name }) => {
-      const { services, hasOwnCommand, diskPaths } = this.findNode(name)!;
-      const running = (programsByNode.get(name) ?? []).map((each) => each.slice(name.length + 1));
-      return {
-        services: services.filter((service) => !hasOwnCommand || running.includes(service)),
-        programs: running.filter((program) => !services.includes(program)).sort(),
-        hasOwnCommand,
-        diskPaths,
-      };
+      const { services: listed, hasOwnCommand, diskPaths } = this.findNode(name)!;
+      const services = listed.filter((service) => !hasOwnCommand || started(name).includes(service));
+      const programs = unique([...started(name), ...running(name)]).filter((program) => !services.includes(program));
+      return { services, programs: programs.sort(), hasOwnCommand, diskPaths };
     });
   }
 
@@ -110,6 +107,12 @@ export class HuntedLab {
   }
 }
 
+/** @param paths entries such as `r1/zebra` */
+function groupNamesByNode(paths: readonly string[]): (node: string) => readonly string[] {
+  const byNode = groupBy(paths, (path) => path.slice(0, path.indexOf('/')));
+  return (node) => (byNode.get(node) ?? []).map((path) => path.slice(node.length + 1));
+}
+
 export function hasProcesses({ services, programs = [] }: NodeContents): boolean {
   return services.length + programs.length > 0;
 }
@@ -123,7 +126,7 @@ function describeSoftware({ node, services, programs = [] }: HuntedNode): string
       .join(' ')
       .split(/(?:^| )-/u)[0]!
       .replaceAll(/\d+/gu, '');
-  return [node.image, ...(command === '' ? [] : [command]), ...services, ...programs].join(' ');
+  return JSON.stringify([node.image, command, services, programs]);
 }
 
 /** Returns the settings that leave the restart after SIGKILL to the restart policy of an application container. */

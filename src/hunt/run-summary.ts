@@ -29,6 +29,10 @@ export const runSummarySchema = z.object({
       atMs: z.number().nullable(),
       /** The time after which no event could have made the check pass. Absent if the end of the run matters. */
       decidedAtMs: z.number().optional(),
+      /** Equal for crashes that look the same. */
+      signature: z.string().optional(),
+      /** Set for a crash while a fault denied the program memory or disk space. */
+      isOutOfResources: z.literal(true).optional(),
     }),
   ),
   passedChecks: z.array(z.string()),
@@ -46,13 +50,21 @@ export const runSummarySchema = z.object({
   combinations: z.array(z.number()),
   /** Hashes of the daemons' log messages, without their variable parts. */
   logMessages: z.array(z.number()),
-  /** The services and other programs that ran, such as `r1/zebra`. Empty for a schedule with steps. */
+  /** The services that chaos started, such as `r1/zebra`. Empty for a schedule with steps. */
+  services: z.array(z.string()).default([]),
+  /** The other programs that ran, in the same form. A program can have the name of a service that did not start. */
   programs: z.array(z.string()).default([]),
   /** The times after t = 0 at which something happened for the first time in this run, in order. */
   moments: z.array(momentSchema).default([]),
 });
 
 export type RunSummary = Readonly<z.output<typeof runSummarySchema>>;
+
+export type CheckFailure = RunSummary['failures'][number];
+
+export function findFailure({ failures }: RunSummary, check: string): CheckFailure | undefined {
+  return failures.find((failure) => failure.check === check);
+}
 
 /** Returns whether the run shows, beyond doubt, that the check fails. */
 export function showsFailure({ outcome, failures }: RunSummary, check: string): boolean {

@@ -9,6 +9,7 @@ import {
 import { groupBy } from '../collections/group-by.ts';
 import { minOf, unique } from '../collections/lists.ts';
 import type { RunEvent } from '../events/events.ts';
+import { selectEvents } from '../events/select-events.ts';
 import { listAssertionObservers } from '../plan/assertion-observers.ts';
 import { BUILT_IN_CHECKS } from '../plan/checks/built-in-checks.ts';
 import { isRunEnd } from '../plan/time/earlier-moments.ts';
@@ -17,6 +18,7 @@ import { getClaims } from '../report/report-claims.ts';
 import type { Report, ReportCheck, ReportSpan } from '../report/report.ts';
 import { evaluate, getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { NS_PER_MS } from '../scenario/units.ts';
+import { identifyCrash } from './identify-crash.ts';
 import type { RunSummary } from './run-summary.ts';
 import { getStepId, withoutStepSuffix, type Schedule } from './schedule.ts';
 import { traceRun, type RunLogs } from './trace-run.ts';
@@ -43,6 +45,7 @@ export function summarizeRun(records: RunRecords, schedule: Schedule, plan: Plan
   const discrete = [...histories.values()].filter(({ declared }) =>
     ['boolean', 'state', 'count'].includes(declared?.valueType ?? ''),
   );
+  const steps = schedule.steps.map((_, index) => findStepTimes(report, getStepId(index)));
   return {
     outcome: verdict.outcome === 'not-clean' ? 'inconclusive' : verdict.outcome,
     reason: verdict.judgement,
@@ -57,9 +60,10 @@ export function summarizeRun(records: RunRecords, schedule: Schedule, plan: Plan
       sentence: formatFailureSentence({ ...first!, name: check }).replace(/\. Last output: .*$/su, ''),
       atMs: first!.violations[0]?.toMs ?? null,
       ...findDecision(first!, plan),
+      ...(check === BUILT_IN_CHECKS.crashes.name && identifyCrash(first!, events, schedule, steps)),
     })),
     passedChecks: unique(passed.map(({ name }) => withoutStepSuffix(name))),
-    steps: schedule.steps.map((_, index) => findStepTimes(report, getStepId(index))),
+    steps,
     blamedSteps: [...schedule.steps.keys()].filter((index) => blamed.includes(getStepId(index))),
     ...(unhealthyAtMs !== undefined && { unhealthyAtMs }),
     goals: [
@@ -71,7 +75,7 @@ export function summarizeRun(records: RunRecords, schedule: Schedule, plan: Plan
       ...listAssertionGoals(events, plan),
     ],
     ...traceRun(discrete, records, plan.topology),
-    programs: schedule.steps.length === 0 ? listPrograms(events) : [],
+    ...listProcesses(schedule.steps.length === 0 ? events : []),
   };
 }
 
@@ -125,15 +129,13 @@ function findStepTimes({ faults }: Report, id: string): RunSummary['steps'][numb
   return { atMs: Math.round(startMs), forMs: Math.max(1, Math.round(endMs - startMs)) };
 }
 
-function listPrograms(events: readonly RunEvent[]): string[] {
-  const jobs = events.flatMap((event) =>
-    event.type === 'service-exited' && event.outcome === 'completed' ? event.node : [],
-  );
-  const names = events.flatMap((event) => {
-    if (event.type === 'service-started' && !jobs.includes(event.node)) return `${event.node}/${event.service}`;
-    return event.type === 'program-running' ? `${event.node}/${event.program}` : [];
-  });
-  return unique(names);
+function listProcesses(events: readonly RunEvent[]): Pick<RunSummary, 'services' | 'programs'> {
+  const jobs = selectEvents(events, 'service-exited').filter(({ outcome }) => outcome === 'completed');
+  const started = selectEvents(events, 'service-started').filter(({ node }) => !jobs.some((job) => job.node === node));
+  return {
+    services: unique(started.map(({ node, service }) => `${node}/${service}`)),
+    programs: unique(selectEvents(events, 'program-running').map(({ node, program }) => `${node}/${program}`)),
+  };
 }
 
 function listAssertionGoals(events: readonly RunEvent[], plan: Plan): RunSummary['goals'] {

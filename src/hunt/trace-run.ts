@@ -105,13 +105,8 @@ function traceLogs({ logFiles, logChunks, readLog }: RunLogs): { logMessages: nu
     for (const line of readLog(file).split('\n')) {
       endByte += line.length + 1;
       while ((chunks[chunkIndex]?.toByte ?? Infinity) < endByte) chunkIndex += 1;
-      // Words with a digit are times, addresses, counters and IDs.
-      const words = line
-        .slice(0, 300)
-        .split(/[\s,=]+/u)
-        .filter((word) => !/\d/u.test(word) && !/^(?:[A-Z][a-z]{2})?$/u.test(word));
-      if (words.length === 0 || hashes.size >= MAX_FEATURES) continue;
-      const hash = hashText(`${file.slice(slash)} ${words.join(' ')}`);
+      const hash = hashLogLine(file.slice(slash), line);
+      if (hash === undefined || hashes.size >= MAX_FEATURES) continue;
       hashes.add(hash);
       const atMs = Math.ceil(chunks[chunkIndex]?.tMs ?? 0);
       if (atMs > 0 && atMs < (firstLines.get(hash)?.atMs ?? Infinity)) {
@@ -120,4 +115,14 @@ function traceLogs({ logFiles, logChunks, readLog }: RunLogs): { logMessages: nu
     }
   }
   return { logMessages: [...hashes], firstLines: [...firstLines.values()] };
+}
+
+/** Returns a hash of a message without its variable parts, or undefined if it has no other part. */
+export function hashLogLine(source: string, line: string): number | undefined {
+  // Words with a digit are times, addresses, counters and IDs.
+  const words = line
+    .slice(0, 300)
+    .split(/[\s,=]+/u)
+    .filter((word) => !/\d/u.test(word) && !/^(?:[A-Z][a-z]{2})?$/u.test(word));
+  return words.length === 0 ? undefined : hashText(`${source} ${words.join(' ')}`);
 }

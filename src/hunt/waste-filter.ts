@@ -154,7 +154,7 @@ export class WasteFilter {
     return neighbors.every(({ atMs }) => atMs >= step.atMs + neededMs);
   }
 
-  /** A clean shutdown may wait for the other nodes, and `kill` then gives up. `restart` does not, so it can be combined. */
+  /** A clean shutdown may wait for the other nodes, which makes `kill` inconclusive. `restart` can be combined. */
   #willExit(step: ScheduleStep, steps: readonly ScheduleStep[]): boolean {
     if (step.fault.settings['signal'] !== 'TERM') return true;
     const shutdown = { ...step, forMs: this.#settlingMs };

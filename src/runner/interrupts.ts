@@ -30,6 +30,12 @@ export class Interrupts {
     return () => this.#listeners.delete(listener);
   }
 
+  /** Passes on the interrupts of a parent. Returns a function that ends this. */
+  follow(parent: Interrupts): () => void {
+    const forward = (signal: InterruptSignal): void => this.interrupt(signal);
+    return parent.listen({ onFirstInterrupt: forward, onSecondInterrupt: forward });
+  }
+
   interrupt(signal: InterruptSignal): void {
     const isFirst = this.#receivedSignal === undefined;
     this.#receivedSignal ??= signal;

@@ -75,19 +75,27 @@ export class HuntRuns {
   run(
     subject: HuntSubject,
     schedule: Schedule,
-    options: { readonly startsFromBoot?: boolean } = {},
+    options: { readonly startsFromBoot?: boolean; readonly signal?: AbortSignal | undefined } = {},
   ): Promise<RunSummary> {
-    const { startsFromBoot = false } = options;
+    const { startsFromBoot = false, signal } = options;
     const key = this.#getKey(subject, schedule);
+    const recentKey = `${key} ${startsFromBoot}`;
     const [oldest] = this.#recent.keys();
     if (oldest !== undefined && this.#recent.size > MAX_RECENT_RUNS) this.#recent.delete(oldest);
-    return getOrCreate(this.#recent, `${key} ${startsFromBoot}`, () =>
-      this.batch.run({
-        key,
-        startsFromBoot,
-        plan: () => subject.createRequest(schedule),
-        read: (run) => summarize(run, subject, schedule),
-      }),
+    return getOrCreate(this.#recent, recentKey, () =>
+      this.batch
+        .run({
+          key,
+          startsFromBoot,
+          signal,
+          plan: () => subject.createRequest(schedule),
+          read: (run) => summarize(run, subject, schedule),
+        })
+        .catch((error: unknown) => {
+          // A run that was stopped may be needed again.
+          this.#recent.delete(recentKey);
+          throw error;
+        }),
     );
   }
 

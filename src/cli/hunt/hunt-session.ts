@@ -1,7 +1,9 @@
+import { setMaxListeners } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { formatCount, toSentence } from '../../check/format.ts';
 import { toSafeJson } from '../../errors/chaos-error.ts';
+import { OutOfTime } from '../../hunt/findings/experiments.ts';
 import type { Finding } from '../../hunt/findings/finding.ts';
 import { Hunt } from '../../hunt/hunt.ts';
 import { buildHuntReport, formatSteps, listReportedFindings } from '../../hunt/report/build-hunt-report.ts';
@@ -33,6 +35,11 @@ export interface SessionInputs {
 
 /** The limit for a scenario's name. */
 const MAX_NAME_CHARS = 100;
+/** The runs that are active at the time limit get this long to end. */
+const GRACE_MS = 10_000;
+/** The runs without faults count up to this share of the time limit. They may have to wait for images to be built. */
+const MAX_BASELINE_SHARE = 0.25;
+const DEADLINE_POLL_MS = 500;
 
 /** Connects a hunt to the clock, its runs and its files. */
 export class HuntSession {
@@ -40,13 +47,16 @@ export class HuntSession {
   readonly #hunt: Hunt;
   readonly #startedAt = new Date();
   readonly #limitMs: number;
-  /** Set after the runs without faults, which may have to wait for images to be built. */
+  readonly #deadline = new AbortController();
+  /** Set after the runs without faults. */
   #searchStartMs: number | undefined;
 
   constructor(inputs: SessionInputs) {
     const { settings, prepared, runs, print } = inputs;
     const { subject, control } = prepared;
     this.#inputs = inputs;
+    // Each active run listens.
+    setMaxListeners(0, this.#deadline.signal);
     this.#limitMs = (settings.for ?? (settings.runs === undefined ? DEFAULT_HUNT_NS : Infinity)) / NS_PER_MS;
     this.#hunt = new Hunt({
       ...prepared,
@@ -56,10 +66,13 @@ export class HuntSession {
       maxFindings: settings['max-findings'] ?? Infinity,
       otherSeedCount: settings['other-seeds'],
       isTimeUp: () => this.#searchMs >= this.#limitMs,
+      deadline: this.#deadline.signal,
       history: runs.getHistory(settings.seed, control),
       runner: {
-        run: (schedule) => runs.run(subject, schedule),
-        runControl: control && (async (schedule) => control.planSchedule(schedule) && runs.run(control, schedule)),
+        run: (schedule, signal) => runs.run(subject, schedule, { signal }),
+        runControl:
+          control &&
+          (async (schedule, signal) => control.planSchedule(schedule) && runs.run(control, schedule, { signal })),
         isValid: prepared.isValid,
         countSlots: runs.countSlots,
       },
@@ -85,6 +98,7 @@ export class HuntSession {
   /** @throws TrialAbort, or the error of a run */
   async run(): Promise<void> {
     const { settings, prepared, runs, directory, print } = this.#inputs;
+    const startMs = performance.now();
     if (hasPowerFailures(prepared.catalog)) await runs.requirePowerFailures();
     const baseline = await runs.runBaseline(prepared.subject, 'baseline');
     if (!baseline.isComplete) {
@@ -103,8 +117,12 @@ export class HuntSession {
     await runs.openJournal();
     for (const seed of listOtherSeeds(runs.batch, settings.seed))
       print(`an earlier hunt with --seed ${seed} had runs that did not pass; repeat it here to get its results again`);
-    this.#searchStartMs = performance.now();
-    await this.#hunt.run(baseline);
+    this.#searchStartMs = Math.max(startMs, performance.now() - MAX_BASELINE_SHARE * this.#limitMs);
+    // A single timer cannot wait for more than 24 days.
+    const timer = setInterval(() => {
+      if (this.#searchMs >= this.#limitMs + GRACE_MS) this.#deadline.abort(new OutOfTime());
+    }, DEADLINE_POLL_MS);
+    await this.#hunt.run(baseline).finally(() => clearInterval(timer));
   }
 
   formatProgress(): readonly string[] {
@@ -130,7 +148,7 @@ export class HuntSession {
    */
   writeReports(problem: string | undefined): HuntReport {
     const { settings, prepared, directory } = this.#inputs;
-    const { coverage, triage, unexaminedFailureCount } = this.#hunt;
+    const { coverage, triage, unexaminedFailureCount, lastScheduleNumber } = this.#hunt;
     for (const finding of listReportedFindings(triage))
       finding.saved ??= { scenarioFile: this.#writeFinding(finding).name };
     const unexamined = `${formatCount(unexaminedFailureCount, 'failed schedule')} could not be examined to the end`;
@@ -143,7 +161,7 @@ export class HuntSession {
         seed: settings.seed,
         search: settings.search,
         command: [
-          ...formatCommand(settings, coverage.scheduleCount),
+          ...formatCommand(settings, lastScheduleNumber),
           ...(triage.findings.some(({ isEarlier }) => isEarlier) ? ['--out', directory.path] : []),
         ],
         startedAt: this.#startedAt.toISOString(),

@@ -58,6 +58,8 @@ interface TrialOrder<Result> {
   readonly startsFromBoot?: boolean | undefined;
   /** An urgent run overtakes the other runs that wait for a slot. */
   readonly isUrgent?: boolean | undefined;
+  /** Stops only this run. Its promise then rejects with the signal's reason. */
+  readonly signal?: AbortSignal | undefined;
   /** The place for a run that stays, with its reports. Any other run is removed after `read`. */
   readonly directory?: string;
   /** Replaces an error before it ends the command. */
@@ -101,11 +103,10 @@ export class TrialBatch implements AsyncDisposable {
 
   constructor(options: TrialBatchOptions) {
     const { executors, caller } = options;
-    const forward = (signal: 'SIGINT' | 'SIGTERM'): void => this.#interrupts.interrupt(signal);
     this.#options = options;
     this.directory = options.directory;
     this.print = options.print;
-    this.#stopListening = caller.interrupts.listen({ onFirstInterrupt: forward, onSecondInterrupt: forward });
+    this.#stopListening = this.#interrupts.follow(caller.interrupts);
     this.#batch = new Batch({
       executors,
       caller: { ...caller, interrupts: this.#interrupts },
@@ -145,7 +146,8 @@ export class TrialBatch implements AsyncDisposable {
     this.#active.add(work);
     work.then(onEnd, (error: unknown) => {
       onEnd();
-      if (!this.#interrupts.signal.aborted && error instanceof Error) this.#abort(error);
+      const wasStopped = this.#interrupts.signal.aborted || error === order.signal?.reason;
+      if (!wasStopped && error instanceof Error) this.#abort(error);
     });
     return work;
   }
@@ -179,12 +181,27 @@ export class TrialBatch implements AsyncDisposable {
       const key = journal && getKey(request);
       if (isKnown(key)) return { key };
       const directory = order.directory ?? this.directory.locateRun(number);
-      return { request, submitted: this.#batch.submit(request, { directory }) };
+      return { request, submitted: this.#submit(request, directory, order.signal) };
     });
     if (key !== undefined) return await reuse(key);
     const { value, isReusable } = this.#read(order, request, await submitted);
     if (isReusable) journal?.addResult(getKey(request)!, value);
     return value;
+  }
+
+  async #submit(request: BatchRequest, directory: string, signal: AbortSignal | undefined): Promise<BatchResult> {
+    if (signal === undefined) return await this.#batch.submit(request, { directory });
+    const interrupts = new Interrupts();
+    const stop = (): void => interrupts.interrupt('SIGTERM');
+    if (signal.aborted) stop();
+    const stopForwarding = interrupts.follow(this.#interrupts);
+    signal.addEventListener('abort', stop);
+    try {
+      return await this.#batch.submit(request, { directory, caller: { ...this.#options.caller, interrupts } });
+    } finally {
+      signal.removeEventListener('abort', stop);
+      stopForwarding();
+    }
   }
 
   #takeTurn<Value>({ isUrgent }: TrialOrder<unknown>, submit: () => Promise<Value>): Promise<Value> {
@@ -214,6 +231,7 @@ export class TrialBatch implements AsyncDisposable {
     result: BatchResult,
   ): { readonly value: Result; readonly isReusable: boolean } {
     this.#interrupts.signal.throwIfAborted();
+    if (result.type === 'cancelled') order.signal?.throwIfAborted();
     if (result.type !== 'finished') throw result.error;
     const { directory, report, internalErrorLog } = result;
     if (directory === undefined || !exists(join(directory, 'run.json'))) {
@@ -229,6 +247,10 @@ export class TrialBatch implements AsyncDisposable {
       const kept = keptAs ?? keep(`aborted-${basename(directory)}-${Date.now()}`);
       const cause = internalErrorLog === null ? 'not-clean' : 'bug';
       throw new TrialAbort(cause, `${report.verdict.judgement} (see ${kept})`);
+    }
+    if (report.run.endReason === 'interrupted' && order.signal?.aborted === true) {
+      removeRun(directory);
+      throw order.signal.reason;
     }
     this.finishedCount += 1;
     if (order.key === undefined) {

@@ -5,15 +5,16 @@ import type { Trial } from './shrink.ts';
 
 /** Runs schedules. The result depends only on the schedule, so it may come from a cache. */
 export interface ScheduleRunner {
-  readonly run: (schedule: Schedule) => Promise<RunSummary>;
+  /** If `signal` aborts before the run has ended, the promise rejects with its reason. */
+  readonly run: (schedule: Schedule, signal?: AbortSignal) => Promise<RunSummary>;
   /** Runs the schedule in the control's lab. Returns undefined if its faults do not fit that lab. */
-  readonly runControl?: ((schedule: Schedule) => Promise<RunSummary | undefined>) | undefined;
+  readonly runControl?: ((schedule: Schedule, signal?: AbortSignal) => Promise<RunSummary | undefined>) | undefined;
   readonly isValid: (schedule: Schedule) => boolean;
   /** The number of runs that can be active at once. It affects only the speed of a hunt. */
   readonly countSlots: () => number;
 }
 
-/** An experiment needs a new run, but the hunt has reached its time limit. */
+/** A run did not start or was stopped, because the hunt has reached its time limit. */
 export class OutOfTime extends Error {}
 
 interface ExperimentOptions {
@@ -24,6 +25,8 @@ interface ExperimentOptions {
 
 /** The questions that a hunt answers with further runs when a check has failed. */
 export class Experiments {
+  /** The number of schedules that were needed. Those that ran only because a slot was free do not count. */
+  scheduleCount = 0;
   readonly #runner: ScheduleRunner;
 
   constructor(runner: ScheduleRunner) {
@@ -53,6 +56,7 @@ export class Experiments {
       // An error matters only if no earlier candidate fails, so that the result does not depend on the width.
       for (const result of await Promise.allSettled(candidates.slice(start, start + width).map(test))) {
         if (result.status === 'rejected') throw result.reason;
+        this.scheduleCount += 1;
         if (result.value !== undefined) return result.value;
       }
     }
@@ -100,6 +104,7 @@ export class Experiments {
       const next = seeds.slice(outcomes.length, Math.min(total, outcomes.length + countSlots()));
       outcomes.push(...(await Promise.all(next.map((seed) => test({ ...schedule, seed })))));
     }
+    this.scheduleCount += total;
     const count = (wanted: RunSummary['outcome']): number => outcomes.filter((outcome) => outcome === wanted).length;
     return { failed: count('fail'), inconclusive: count('inconclusive'), total };
   }

@@ -1,4 +1,5 @@
 import type { ReportChain } from '../../report/report.ts';
+import { findFailure } from '../run-summary.ts';
 import type { Schedule } from '../schedule.ts';
 import type { Trial } from './shrink.ts';
 
@@ -48,4 +49,9 @@ export interface Finding {
 /** Returns the check of a finding, followed by the other checks that fail in its run. */
 export function listFailedChecks({ check, trial }: Pick<Finding, 'check' | 'trial'>): readonly string[] {
   return [check, ...trial.summary.failures.map((failure) => failure.check).filter((other) => other !== check)];
+}
+
+/** Many programs exit on purpose when they get no memory or disk space, so a hunt spends little on such a finding. */
+export function isOutOfResources({ check, trial }: Pick<Finding, 'check' | 'trial'>): boolean {
+  return findFailure(trial.summary, check)?.isOutOfResources === true;
 }

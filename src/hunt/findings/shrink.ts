@@ -2,7 +2,7 @@ import { maxOf } from '../../collections/lists.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { NS_PER_MS } from '../../scenario/units.ts';
 import type { HuntedLab } from '../hunted-lab.ts';
-import type { RunSummary } from '../run-summary.ts';
+import { findFailure, type RunSummary } from '../run-summary.ts';
 import { getScheduleEndMs, withoutFaults, withSteps, type Schedule, type ScheduleStep } from '../schedule.ts';
 import { listSimplerFaults } from './simpler-faults.ts';
 
@@ -35,7 +35,7 @@ const FAILURE_MARGIN_MS = 5000;
  * The shorter run equals the start of the full one, so it can miss a failure, but does not add one.
  */
 export function cutRecovery(schedule: Schedule, check: string, { summary }: Trial, { recovery }: Plan): Schedule {
-  const decidedAtMs = summary.failures.find((failure) => failure.check === check)?.decidedAtMs;
+  const decidedAtMs = findFailure(summary, check)?.decidedAtMs;
   if (decidedAtMs === undefined || recovery.type !== 'time' || schedule.steps.length === 0) return schedule;
   // The failure may follow the last step, or come from a timer that runs regardless of it.
   const endedMs = maxOf(summary.steps.map((step) => (step === null ? 0 : step.atMs + step.forMs)));
@@ -117,7 +117,7 @@ export class Shrinker {
 
   /** Removes everything that happens after the failure. */
   async #removeTail(): Promise<void> {
-    const failure = this.best.summary.failures.find(({ check }) => check === this.#check);
+    const failure = findFailure(this.best.summary, this.#check);
     const failedAtMs = failure?.decidedAtMs ?? failure?.atMs ?? Infinity;
     const cut = (step: ScheduleStep): ScheduleStep => {
       const forMs = Math.ceil(failedAtMs + FAILURE_MARGIN_MS - step.atMs);

@@ -1,10 +1,11 @@
 import type { AcceptedFinding } from '../../plan/plan-hunt.ts';
 import type { HuntedLab } from '../hunted-lab.ts';
+import { findFailure } from '../run-summary.ts';
 import { listFaults, withoutFaults, withSteps, type Schedule, type ScheduleStep } from '../schedule.ts';
 import { ControlSuspects } from './control-suspects.ts';
 import { OutOfTime, type Experiments } from './experiments.ts';
 import { containsPattern, toExactPattern, toSimilarPattern, type FaultPattern } from './fault-patterns.ts';
-import { listFailedChecks, type Finding } from './finding.ts';
+import { isOutOfResources, listFailedChecks, type Finding } from './finding.ts';
 import { cutRecovery, Shrinker, type FindFailing, type Trial } from './shrink.ts';
 
 export interface TriageInputs {
@@ -37,6 +38,8 @@ interface KnownCause {
   readonly schedules: Set<number>;
   /** Absent for an accepted cause. */
   readonly finding?: Finding;
+  /** Set if the finding is a crash. */
+  readonly signature?: string | undefined;
 }
 
 /** Finds the cause of each failure: a known one if possible, and otherwise a new finding. */
@@ -70,6 +73,11 @@ export class Triage {
     this.#causes = [...this.#acceptedCauses];
   }
 
+  /** The number of schedules that it has tried in order to explain failures. */
+  get experimentCount(): number {
+    return this.#inputs.experiments.scheduleCount + this.#inputs.timedExperiments.scheduleCount;
+  }
+
   /** Returns whether the steps contain the known or probable cause of an earlier failure. */
   hasKnownCause(steps: readonly ScheduleStep[]): boolean {
     if (this.#controlSuspects.hasSuspect(steps)) return true;
@@ -94,8 +102,7 @@ export class Triage {
         return undefined;
       });
       if (cause === undefined) continue;
-      // An accepted cause hides failures, so each of its checks must be shown to fail for this cause.
-      for (const name of cause.finding === undefined ? [check] : cause.checks) {
+      for (const name of listExplainedChecks(cause, check)) {
         explained.add(name);
         if (scheduleNumber === 0) this.#brokenChecks.set(name, cause);
       }
@@ -135,20 +142,42 @@ export class Triage {
       return undefined;
     }
     for (const cause of this.#causes.filter(({ checks }) => checks.includes(check))) {
-      const experiments = cause.finding === undefined ? this.#inputs.experiments : this.#inputs.timedExperiments;
       for (const pattern of cause.patterns.filter((each) => containsPattern(schedule.steps, each))) {
-        if (!(await this.#isSufficient(pattern, failure, experiments))) continue;
+        if (!(await this.#isSufficient(pattern, failure, this.#getExperiments(cause)))) continue;
         cause.schedules.add(failure.scheduleNumber);
         cause.finding?.variants.push(withSteps(schedule, selectSteps(schedule, pattern)));
-        // The other steps may contain a second cause.
-        const rests = pattern.map((matches) => schedule.steps.filter(({ fault }) => !matches(fault)));
-        const candidates = rests.filter(({ length }) => length > 0).map((steps) => withSteps(schedule, steps));
-        const rest = await experiments.findFailing(check, candidates);
-        if (rest !== undefined) await this.#explain({ ...failure, ...rest });
+        await this.#explainRest(failure, cause, pattern);
         return cause;
       }
     }
-    return await this.#shrink(failure);
+    const stages: Schedule[] = [];
+    const cause = await this.#shrink(failure, stages);
+    if (cause !== undefined && stages[0] !== undefined) {
+      await this.#explainRest(failure, cause, toSimilarPattern(listFaults(stages[0]), lab));
+    }
+    return cause;
+  }
+
+  /** An accepted cause hides failures, so its experiments are made even after the time limit. */
+  #getExperiments({ finding }: KnownCause): Experiments {
+    return finding === undefined ? this.#inputs.experiments : this.#inputs.timedExperiments;
+  }
+
+  /** Looks for a second cause in the steps that remain without a part of the first one. */
+  async #explainRest(failure: Failure, cause: KnownCause, pattern: FaultPattern): Promise<void> {
+    const { schedule, summary, scheduleNumber } = failure;
+    const rests = pattern.map((matches) => schedule.steps.filter(({ fault }) => !matches(fault)));
+    const candidates = rests.filter(({ length }) => length > 0).map((steps) => withSteps(schedule, steps));
+    try {
+      for (const check of listExplainedChecks(cause, failure.check)) {
+        if (findFailure(summary, check) === undefined) continue;
+        const rest = await this.#getExperiments(cause).findFailing(check, candidates);
+        if (rest !== undefined) await this.#explain({ ...rest, check, scheduleNumber });
+      }
+    } catch (error) {
+      if (!(error instanceof OutOfTime)) throw error;
+      this.unexamined.add(scheduleNumber);
+    }
   }
 
   /** Returns whether the steps that match the pattern are enough for the failure, and the lab alone is not. */
@@ -169,7 +198,11 @@ export class Triage {
     return !isAccepted || !(await failsWithoutFaults(alone.summary.labMs));
   }
 
-  async #shrink({ check, scheduleNumber, schedule, summary }: Failure): Promise<KnownCause | undefined> {
+  /** @param stages receives the schedule after each stage of the shrinking */
+  async #shrink(
+    { check, scheduleNumber, schedule, summary }: Failure,
+    stages: Schedule[],
+  ): Promise<KnownCause | undefined> {
     const { lab, onShrinking, onKnownCause, onFinding } = this.#inputs;
     const finding: Finding = {
       check,
@@ -183,7 +216,6 @@ export class Triage {
     };
     this.findings.push(finding);
     onShrinking(finding);
-    const stages: Schedule[] = [];
     try {
       const known = await this.#reduce(finding, stages, true);
       if (known !== undefined) {
@@ -213,15 +245,13 @@ export class Triage {
     }
     finding.status = 'open';
     await onFinding(finding);
-    const cause = { checks: listFailedChecks(finding), patterns, schedules: finding.schedules, finding };
+    const { signature } = findFailure(finding.trial.summary, check) ?? {};
+    const cause = { checks: listFailedChecks(finding), patterns, schedules: finding.schedules, finding, signature };
     this.#causes.push(cause);
     return cause;
   }
 
-  /**
-   * Shrinks the trial of a finding, and stops early if it has a known cause.
-   * @param stages receives the schedule after each stage
-   */
+  /** Shrinks the trial of a finding, and stops early if it has a known cause. */
   async #reduce(finding: Finding, stages: Schedule[], cutsRecovery: boolean): Promise<KnownCause | undefined> {
     const { experiments, timedExperiments, lab } = this.#inputs;
     const { check, trial: original } = finding;
@@ -238,7 +268,7 @@ export class Triage {
     for (const stage of ['removeSteps', 'simplifySteps', 'reduceTimes', 'removeSteps'] as const) {
       await shrinker[stage]();
       stages.push(shrinker.best.schedule);
-      const known = this.#causes.find((cause) => isCause(cause, check, shrinker.best.schedule, 'exactly'));
+      const known = this.#findKnownCause(check, shrinker.best);
       if (known !== undefined) return known;
     }
     if (!cutsRecovery || shrinker.best === original) return undefined;
@@ -248,6 +278,14 @@ export class Triage {
     if (complete !== undefined) return undefined;
     stages.length = 0;
     return await this.#reduce(finding, stages, false);
+  }
+
+  #findKnownCause(check: string, { schedule, summary }: Trial): KnownCause | undefined {
+    const { signature } = findFailure(summary, check) ?? {};
+    return (
+      this.#causes.find((cause) => isCause(cause, check, schedule, 'exactly')) ??
+      this.#causes.find((cause) => signature !== undefined && cause.signature === signature)
+    );
   }
 
   #mayBeAccepted({ check, trial }: Finding): boolean {
@@ -272,17 +310,19 @@ export class Triage {
     return this.#acceptedCauses.some((cause) => isCause(cause, check, candidate, 'exactly'));
   }
 
-  /** Lets the earlier stages of a failure's shrinking identify its cause from now on. */
+  /** Lets the stages of a failure's shrinking identify its cause from now on. */
   #merge(cause: KnownCause, stages: readonly Schedule[]): void {
     const { finding } = cause;
     // An accepted finding hides failures, so it covers only the faults that the user has listed.
     if (finding === undefined) return;
-    cause.patterns.push(...stages.slice(0, -1).map((stage) => toSimilarPattern(listFaults(stage), this.#inputs.lab)));
+    const unknown = stages.filter((stage) => !isCause(cause, finding.check, stage, 'exactly'));
+    cause.patterns.push(...unknown.map((stage) => toSimilarPattern(listFaults(stage), this.#inputs.lab)));
     finding.variants.push(stages[0]!);
   }
 
   async #tryOtherSeeds(finding: Finding): Promise<void> {
-    const { timedExperiments: experiments, otherSeedCount } = this.#inputs;
+    const { timedExperiments: experiments } = this.#inputs;
+    const otherSeedCount = isOutOfResources(finding) ? 0 : this.#inputs.otherSeedCount;
     const { check, trial } = finding;
     const control = await experiments.askControl(check, trial.schedule);
     if (control !== undefined) {
@@ -297,6 +337,11 @@ export class Triage {
       shorten: (schedule) => this.#shorten(schedule, finding),
     });
   }
+}
+
+/** An accepted cause hides failures, so each of its checks must be shown to fail for this cause. */
+function listExplainedChecks({ finding, checks }: KnownCause, check: string): readonly string[] {
+  return finding === undefined ? [check] : checks;
 }
 
 function selectSteps({ steps }: Schedule, pattern: FaultPattern): readonly ScheduleStep[] {

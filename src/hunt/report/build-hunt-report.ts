@@ -8,9 +8,10 @@ import type { Plan } from '../../plan/plan.ts';
 import { NS_PER_MS } from '../../scenario/units.ts';
 import type { Coverage } from '../coverage.ts';
 import { withoutStrength } from '../findings/fault-patterns.ts';
-import { listFailedChecks, type Finding } from '../findings/finding.ts';
+import { isOutOfResources, listFailedChecks, type Finding } from '../findings/finding.ts';
 import type { Failure, Triage } from '../findings/triage.ts';
 import type { HuntedLab } from '../hunted-lab.ts';
+import { findFailure } from '../run-summary.ts';
 import { toFlowYaml } from '../scenario-template.ts';
 import { listFaults, toTimeline, withoutStepSuffix, type Schedule } from '../schedule.ts';
 import type { FaultCatalog } from '../search/catalog.ts';
@@ -154,6 +155,11 @@ function toReportFinding(finding: Finding, index: number, { subject }: HuntRecor
           `Not ${isShrunk ? 'tried with other seeds' : 'fully shrunk'}, because the time was up. Resume the hunt with --out to continue.`,
         ]
       : []),
+    ...(isOutOfResources(finding)
+      ? [
+          'Many programs exit on purpose when they get no memory or disk space. If that is intended, accept this finding.',
+        ]
+      : []),
     ...(faults.length === 0
       ? [`The check fails without any fault, within ${formatNs(trial.summary.labMs * NS_PER_MS)}.`]
       : []),
@@ -168,7 +174,7 @@ function toReportFinding(finding: Finding, index: number, { subject }: HuntRecor
   return {
     number: index + 1,
     checks,
-    sentence: trial.summary.failures.find((failure) => failure.check === check)?.sentence ?? '',
+    sentence: findFailure(trial.summary, check)?.sentence ?? '',
     steps: formatSteps(trial.schedule),
     ...(plan && { faults: describeSchedule(trial.schedule, plan) }),
     seed: trial.schedule.seed,

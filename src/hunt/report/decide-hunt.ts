@@ -15,7 +15,13 @@ interface HuntEvidence {
 
 /** A hunt passes only if it has tested every check, has met every goal, and has seen nothing that it cannot explain. */
 export function decideHunt(
-  { schedules, findings, checks, goals }: Pick<HuntReport, 'schedules' | 'findings' | 'checks' | 'goals'>,
+  {
+    schedules,
+    findings,
+    checks,
+    goals,
+    coverage,
+  }: Pick<HuntReport, 'schedules' | 'findings' | 'checks' | 'goals' | 'coverage'>,
   { coverage: { undecidedReasons }, triage, problems: stops, lacksChecks }: HuntEvidence,
 ): Pick<HuntReport, 'outcome' | 'headline' | 'problems'> {
   const required = goals.filter(({ type }) => type !== 'optional-assertion');
@@ -69,10 +75,22 @@ export function decideHunt(
     evidence.filter(({ verdict }) => verdict === wanted).map(({ cause }) => cause);
   const problems = listCauses('inconclusive');
   const { verdict } = decide(claims, evidence);
-  if (verdict === 'pass' || findings.length > 0) return { outcome: verdict, headline: found, problems };
+  if (verdict === 'pass') return { outcome: verdict, headline: `${found}${describeGaps(coverage)}`, problems };
+  if (findings.length > 0) return { outcome: verdict, headline: found, problems };
   const objection =
     verdict === 'fail'
       ? `no run reached ${listCauses('fail').join(', ')}`
       : (problems[0] ?? 'no schedule had a result');
   return { outcome: verdict, headline: `${found}, but ${objection}`, problems };
+}
+
+/** A pass says little if the hunt has not even tried each fault once. */
+function describeGaps({ systematic, kinds }: HuntReport['coverage']): string {
+  const triedCount = kinds.filter(({ steps }) => steps > 0).length;
+  const { tested = 0, total = 0 } = systematic ?? {};
+  const parts = [
+    ...(tested < total ? [`${tested} of ${formatCount(total, 'systematic case')}`] : []),
+    ...(triedCount < kinds.length ? [`${triedCount} of ${formatCount(kinds.length, 'kind')} of fault`] : []),
+  ];
+  return parts.length === 0 ? '' : `, which tested only ${parts.join(' and ')}`;
 }

@@ -101,6 +101,17 @@ describe('chaos hunt', function () {
     assert.match(run('hunt short.yml --control control.yml', 2), /the control does not pass without faults/);
   });
 
+  it('stops a run that is still active at the time limit, and does not count it', () => {
+    const busy = "exec: { node: left, argv: [sh, -c, 'while true; do /bin/true; done >/dev/null 2>&1 &'], undo: [] }";
+    const text = SHORT.replace('black-hole', 'exec').replace('recovery: 3s', 'recovery: 20m');
+    write('short.yml', `${text.replace('10/s', '1/s')}timeline: [{ id: busy, at: 1s, for: 1s, ${busy} }]\n`);
+    assert.match(
+      run('hunt short.yml --for 1s --jobs 1 --out out', 2),
+      /No findings in 0 schedules, but no schedule ran/,
+    );
+    assert.ok(!readdirSync(join(path(), 'out')).includes('.runs'));
+  });
+
   it('is inconclusive if the lab does not become ready', () => {
     write('short.yml', SHORT.replace('10.0.0.2', '10.0.0.9').replace('hold: 1s', 'within: 5s, hold: 1s'));
     assert.match(

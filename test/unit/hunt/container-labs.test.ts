@@ -42,8 +42,8 @@ describe('a hunt in a lab of application containers', () => {
 
   it('leaves out a service that has ended in the run without faults', async () => {
     const { catalog, lab, limits } = await prepare();
-    const programs = [...limits.nodes].filter((name) => name !== 'worker').map((name) => `${name}/cmd`);
-    const { optionsByKind } = catalog.rebuild(lab.withProcesses({ programs }));
+    const services = [...limits.nodes].filter((name) => name !== 'worker').map((name) => `${name}/cmd`);
+    const { optionsByKind } = catalog.rebuild(lab.withProcesses({ services, programs: [] }));
     const targets = JSON.stringify([...optionsByKind.values()].flat().map(({ settings }) => settings));
     assert.match(targets, /"web1~default"/u);
     assert.doesNotMatch(targets, /worker/u);

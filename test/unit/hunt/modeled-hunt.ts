@@ -58,6 +58,7 @@ function toSummary(schedule, { failed = [], outcome = failed.length > 0 ? 'fail'
     values: [],
     combinations: steps.map(({ fault, forMs }) => fault.kind.length * 100 + Math.round(Math.log(forMs))),
     logMessages: [],
+    services: [],
     programs: [],
     moments: steps.map(({ fault, atMs, forMs }) => ({ atMs: atMs + forMs, nodes: [], events: [fault.kind.length] })),
     ...fields,
@@ -72,8 +73,11 @@ export async function runModeledHunt(prepared, model, options = {}) {
   const { history = NO_HISTORY, isTimeUp = () => false, onFinding = () => undefined } = options;
   const schedules = [];
   const excluded = [];
-  const runWith = async (chosenModel, schedule) => {
-    for (let turns = countTurns(schedule); turns > 0; turns--) await nextTurn();
+  const runWith = async (chosenModel, schedule, signal) => {
+    for (let turns = countTurns(schedule); turns > 0; turns--) {
+      await nextTurn();
+      signal?.throwIfAborted();
+    }
     return toSummary(schedule, chosenModel(schedule));
   };
   const hunt = new Hunt({
@@ -84,10 +88,11 @@ export async function runModeledHunt(prepared, model, options = {}) {
     maxFindings: options.maxFindings ?? Infinity,
     otherSeedCount: 10,
     isTimeUp: () => isTimeUp(schedules),
+    deadline: options.deadline,
     history,
     runner: {
-      run: (schedule) => (schedules.push(schedule), runWith(model, schedule)),
-      runControl: control && ((schedule) => runWith(control, schedule)),
+      run: (schedule, signal) => (schedules.push(schedule), runWith(model, schedule, signal)),
+      runControl: control && ((schedule, signal) => runWith(control, schedule, signal)),
       isValid: prepared.isValid,
       countSlots: () => slots,
     },

@@ -88,9 +88,15 @@ describe('the schedules of a hunt', () => {
   it("does not aim at an image's service that a node's own command has replaced", async () => {
     const editLab = (text) => text.replace('a1: { ', 'a1: { cmd: sleep 1000, ');
     const prepared = await prepare(path(), 'hunt: { nodes: a1, kinds: kill }\n', { editLab });
-    const { schedules } = await runModeledHunt(prepared, () => ({ programs: ['a1/cmd'] }));
-    const services = schedules.flatMap(({ steps }) => steps.map(({ fault }) => fault.settings.service));
-    assert.deepEqual(new Set(services), new Set(['cmd']));
+    const [, replaced] = prepared.lab.findNode('a1').services;
+    const { schedules } = await runModeledHunt(prepared, () => ({
+      services: ['a1/cmd'],
+      programs: [`a1/${replaced}`],
+    }));
+    const targets = schedules.flatMap(({ steps }) =>
+      steps.map(({ fault: { settings } }) => settings.service ?? `process ${settings.process}`),
+    );
+    assert.deepEqual(new Set(targets), new Set(['cmd', `process ${replaced}`]));
   });
 
   it('finds a bug that needs three rare events by branching, but not at random', async () => {

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
+import { sumBy } from '../../../src/collections/lists.ts';
+import { OutOfTime } from '../../../src/hunt/findings/experiments.ts';
 import { getScheduleEndMs } from '../../../src/hunt/schedule.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { failsIf, isFault, prepare, runModeledHunt, SCENARIO } from './modeled-hunt.ts';
@@ -61,6 +63,74 @@ describe('the cost of shrinking', () => {
     const { report } = await runModeledHunt(await prepare(path(), KINDS), failsOnPause, { runs: 1, onFinding });
     assert.deepEqual([report.outcome, report.problems], ['fail', ['1 finding did not fail in a run from boot']]);
     assert.match(report.findings[0].notes.join(), /CHAOS_CHECKPOINTS=off/);
+  });
+
+  it('stops a long run at the deadline, and still reports a later schedule that has failed', async () => {
+    const controller = new AbortController();
+    let startedCount = 0;
+    const model = ({ steps }) => {
+      if (steps.length > 0) controller.abort(new OutOfTime());
+      return { failed: steps.length > 0 ? ['safe'] : [] };
+    };
+    const { report } = await runModeledHunt(await prepare(path(), KINDS), model, {
+      slots: 2,
+      countTurns: () => (++startedCount === 1 ? Infinity : 1),
+      deadline: controller.signal,
+      isTimeUp: () => controller.signal.aborted,
+    });
+    assert.deepEqual([report.outcome, report.schedules.total, report.findings[0].scheduleNumber], ['fail', 1, 2]);
+  });
+
+  it('gives the search half of the runs after the first finding, and explains every failure in the end', async () => {
+    const prepared = await prepare(path(), 'hunt: { kinds: [pause, kill, node-stop, node-pause], at-once: 1 }\n');
+    const model = ({ steps }) => ({ failed: steps.length === 1 ? [steps[0].fault.kind] : [] });
+    const timed = await runModeledHunt(prepared, model, { runs: 1000, isTimeUp: ({ length }) => length >= 60 });
+    assert.ok(timed.report.schedules.total >= 24, `${timed.report.schedules.total} of 60 runs`);
+    const { report } = await runModeledHunt(prepared, model, { runs: 12 });
+    assert.deepEqual([report.problems, report.findings.every(({ isShrunk }) => isShrunk)], [[], true]);
+    assert.equal(
+      sumBy(report.findings, ({ count }) => count),
+      report.schedules.fail,
+    );
+  });
+
+  describe('with crashes', () => {
+    const crash = (fields) => ({ check: 'no crashes', sentence: 'crashed', atMs: null, ...fields });
+    const toResult = (failures) => ({ outcome: failures.length > 0 ? 'fail' : 'pass', failures });
+
+    for (const [what, getSignature, findingCount] of [
+      ['one crash', () => 'assertion', 1],
+      ['two different crashes', (step) => step.fault.kind, 2],
+    ]) {
+      it(`has one finding for each signature, with all its triggers: ${what}`, async () => {
+        const prepared = await prepare(path(), 'hunt: { kinds: [pause, restart], nodes: [a1] }\n');
+        const model = ({ steps }) =>
+          toResult(steps.slice(0, 1).map((step) => crash({ signature: getSignature(step) })));
+        const { report, schedules } = await runModeledHunt(prepared, model, { runs: 4 });
+        assert.equal(report.findings.length, findingCount);
+        assert.equal(schedules.filter(({ seed }) => seed === 5).length, findingCount);
+        assert.match(report.findings.flatMap(({ accept }) => accept).join(), /^(?=.*\{pause)(?=.*restart)/);
+      });
+    }
+
+    it('continues after a crash without memory, and finds a failure that it would hide', async () => {
+      const prepared = await prepare(path(), 'hunt: { kinds: [memory-pressure, pause], nodes: [a1, a2] }\n');
+      const settled = { check: 'settled', sentence: '', atMs: null };
+      const model = ({ steps }) => {
+        if (steps.some((step) => isFault(step, 'memory-pressure')))
+          return toResult([crash({ signature: 'memory-pressure', isOutOfResources: true }), settled]);
+        return toResult(new Set(steps.map(({ fault }) => fault.settings.node)).size > 1 ? [settled] : []);
+      };
+      const { report } = await runModeledHunt(prepared, model, { runs: 60, maxFindings: 1 });
+      assert.deepEqual(
+        report.findings.map(({ checks, otherSeeds }) => [checks[0], otherSeeds.total]),
+        [
+          ['no crashes', 0],
+          ['settled', 10],
+        ],
+      );
+      assert.match(report.findings[0].notes.join(), /exit on purpose/);
+    });
   });
 
   describe('with a recovery of 30 minutes', () => {

@@ -99,6 +99,16 @@ describe('the systematic pass of a hunt', () => {
     assert.deepEqual(findings[0].steps, ['{at: 1s, for: 1s, node-pause: {node: [a1, b1]}}']);
   });
 
+  it('says in the headline of a pass how much is untested', async () => {
+    const prepared = await prepare(path(), 'hunt: { kinds: [pause, node-stop], nodes: [a1], longest-schedule: 1m }\n');
+    const getHeadline = async (runs) => (await runModeledHunt(prepared, () => ({}), { runs })).report.headline;
+    assert.equal(
+      await getHeadline(1),
+      'No findings in 1 schedule, which tested only 1 of 4 systematic cases and 1 of 2 kinds of fault',
+    );
+    assert.equal(await getHeadline(4), 'No findings in 4 schedules');
+  });
+
   it('reports the cases that were inconclusive or have not run, and renders a report of an older version', async () => {
     const model = ({ steps }) => (steps.some((step) => isFault(step, 'pause')) ? { outcome: 'inconclusive' } : {});
     const { report } = await hunt('nodes: a1, kinds: [pause, restart], at-once: 1', model, 4, {
