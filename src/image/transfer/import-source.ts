@@ -1,6 +1,8 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
+import { z } from 'zod';
+import { tryParseJson } from '../../collections/try-parse-json.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { isImageReference } from '../../service/image-reference.ts';
 import type { ImportImagesCommand } from './export-import.ts';
@@ -9,14 +11,12 @@ import type { ImageFileSource, ImageToPull, PullImagesCommand } from './pull.ts'
 import { parseBuiltInName } from '../recipes.ts';
 import { ARCHIVE_INDEX_FILE } from '../store/store.ts';
 
-/** An entry in the manifest of `docker save`. */
-interface DockerSaveEntry {
-  readonly RepoTags?: readonly string[] | null;
-}
+/** The manifest.json of `docker save`. */
+const dockerSaveSchema = z.array(z.object({ RepoTags: z.array(z.string()).nullish() }));
 
-interface OciLayoutIndex {
-  readonly manifests?: readonly { readonly annotations?: Readonly<Record<string, string>> }[];
-}
+const ociIndexSchema = z.object({
+  manifests: z.array(z.object({ annotations: z.record(z.string(), z.string()).nullish() })).nullish(),
+});
 
 const REFERENCE_ANNOTATION = 'org.opencontainers.image.ref.name';
 /** containerd and Docker store the full name here, and only the tag in the OCI annotation. */
@@ -71,13 +71,15 @@ async function listImagesInFile(path: string): Promise<readonly ImageToPull[] | 
     return (await execa('tar', argv)).stdout;
   };
   if (members.has('manifest.json')) {
-    return parseDockerArchive(path, JSON.parse(await read('manifest.json')) as readonly DockerSaveEntry[]);
+    return parseDockerArchive(path, await read('manifest.json'));
   }
   if (!members.has('index.json')) throw noImagesError(path);
   return parseOciLayout({ transport: 'oci-archive', path }, await read('index.json'));
 }
 
-function parseDockerArchive(path: string, saved: readonly DockerSaveEntry[]): readonly ImageToPull[] {
+function parseDockerArchive(path: string, text: string): readonly ImageToPull[] {
+  const saved = parseIndex(dockerSaveSchema, text, 'manifest.json', path);
+  if (saved.length === 0) throw noImagesError(path);
   return saved.flatMap(({ RepoTags }, index) => {
     const source: ImageFileSource = { transport: 'docker-archive', path, selector: `@${index}` };
     const tags = RepoTags ?? [];
@@ -86,15 +88,23 @@ function parseDockerArchive(path: string, saved: readonly DockerSaveEntry[]): re
 }
 
 function parseOciLayout(source: ImageFileSource, text: string): readonly ImageToPull[] {
-  const { manifests = [] } = JSON.parse(text) as OciLayoutIndex;
+  const manifests = parseIndex(ociIndexSchema, text, 'index.json', source.path).manifests ?? [];
   if (manifests.length === 0) throw noImagesError(source.path);
-  return manifests.map(({ annotations = {} }) => {
-    const reference = annotations[REFERENCE_ANNOTATION];
-    const fullName = annotations[FULL_NAME_ANNOTATION] ?? (reference?.includes('/') ? reference : undefined);
+  return manifests.map(({ annotations }) => {
+    const reference = annotations?.[REFERENCE_ANNOTATION];
+    const fullName = annotations?.[FULL_NAME_ANNOTATION] ?? (reference?.includes('/') ? reference : undefined);
     return {
       name: fullName ?? `${imageNameFromPath(source.path)}:${reference ?? 'latest'}`,
       source: { ...source, ...(reference !== undefined && { selector: reference }) },
     };
+  });
+}
+
+function parseIndex<Index>(schema: z.ZodType<Index>, text: string, member: string, path: string): Index {
+  const { data } = schema.safeParse(tryParseJson(text));
+  if (data !== undefined) return data;
+  throw new ChaosError('invalid', `${path} is damaged: its ${member} is not a list of images`, {
+    hint: 'copy or export the image again',
   });
 }
 
