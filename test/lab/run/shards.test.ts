@@ -11,6 +11,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { globSync } from 'tinyglobby';
 import { readHistory } from '../../../src/runner/history/read-history.ts';
 import { chaos } from '../../cli/chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
@@ -96,6 +97,9 @@ describe('chaos run --shard and chaos merge', () => {
     appendFileSync(at('pair.yml'), 'recovery: 2s\nmeasure: { down: { time: not ping.answered } }\n');
     appendFileSync(at('pair.yml'), 'sweep: { outage: [1s, 500ms], seeds: 1..2 }\n');
     for (const number of [1, 2]) run(`run pair.yml --shard ${number}/2 --keep-runs failed --out swept/${number}`);
+    // The last seed of each variant keeps its report, in case the merge fails the gate.
+    const reports = [1, 2].flatMap((number) => globSync('*/report.html', { cwd: at(`swept/${number}`) }));
+    assert.equal(reports.length, 2);
     const readCurves = (directory: string) => JSON.parse(read(`${directory}/table-pair.json`)).curves;
 
     assert.match(run('merge swept --out complete'), /^outage +down \(s\)\n500ms +0\.\d+ \(/m);

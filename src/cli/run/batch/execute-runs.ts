@@ -8,6 +8,7 @@ import { createCaller, type ProcessSignals } from '../../process-signals.ts';
 import { OutcomeCollector, type RunOutcome } from '../output/outcomes.ts';
 import { BatchPrinter, type PrinterContext } from '../progress/batch-printer.ts';
 import { getKeepPolicy } from '../run-settings.ts';
+import type { ShardedBatch } from '../shards/shard-file.ts';
 import type { Executor } from '../../../batch/executor.ts';
 
 /** The runs of a command, with the executors for them. */
@@ -16,6 +17,8 @@ export interface OrderedRuns {
   /** The indexes of the runs, in the order in which they start. */
   readonly order: readonly number[];
   readonly executors: readonly Executor[];
+  /** For `--shard`: the whole batch, of which the runs are a part. */
+  readonly shardedBatch?: ShardedBatch | undefined;
 }
 
 interface BatchContext extends PrinterContext {
@@ -24,7 +27,7 @@ interface BatchContext extends PrinterContext {
 
 /** Feeds the runs of a command to a batch, and its events to the terminal. Returns one outcome for each run. */
 export async function executeRuns(
-  { runs, order, executors }: OrderedRuns,
+  { runs, order, executors, shardedBatch }: OrderedRuns,
   context: BatchContext,
 ): Promise<readonly RunOutcome[]> {
   const { settings, interrupts, batchDirectory } = context;
@@ -49,7 +52,9 @@ export async function executeRuns(
   });
   const keep = getKeepPolicy(settings);
   // A run can pass and still fail the gate, so each variant keeps one report until the gate has decided.
-  const samples = new Set(new Map(settings.gate ? runs.map((run) => [getVariantKey(run), run.name]) : []).values());
+  // The gate for a shard comes only in the merge.
+  const gated = shardedBatch?.runs ?? (settings.gate ? runs : []);
+  const samples = new Set(new Map(gated.map((run) => [getVariantKey(run), run.name])).values());
   const createRequest = async ({ plan, label, name }: ListedRun): Promise<BatchRequest> =>
     createBatchRequest(await plan(), label, batchDirectory === undefined || samples.has(name) ? 'all' : keep);
   const reportMissing = ({ name, label }: ListedRun, stop: Pick<MissingResult, 'type' | 'error'>): void =>

@@ -7,14 +7,12 @@ import { findReportsRoot } from '../output/update-dashboard.ts';
 import type { RunSettings } from '../run-settings.ts';
 import { executeRuns, type OrderedRuns } from './execute-runs.ts';
 import type { RejectedScenario } from './rejected-scenario.ts';
-import { writeShardFile, type ShardedBatch } from '../shards/shard-file.ts';
+import { writeShardFile } from '../shards/shard-file.ts';
 import type { BatchResults } from '../output/outcomes.ts';
 import { limitHeapGrowth } from '../../../linux/process/heap-growth.ts';
 
 export interface CommandBatch extends OrderedRuns {
   readonly rejected: readonly RejectedScenario[];
-  /** For `--shard`: the whole batch, of which the runs are a part. */
-  readonly shardedBatch?: ShardedBatch | undefined;
   /** For `--last-failed`: the directory whose runs are repeated. */
   readonly root?: string | undefined;
   /** Called with the parent of the run directories before the first run starts, if there are several runs. */

@@ -1,7 +1,8 @@
+import { join } from 'node:path';
 import { groupBy } from '../../../collections/group-by.ts';
 import { getVariantKey } from '../../../history/latest-results.ts';
+import { exists } from '../../../linux/fs/read-or-default.ts';
 import { isProblem } from '../../../report/batch/batch-checks.ts';
-import { isRunDirectory } from '../../../runner/bound/bound-entries.ts';
 import { writeRunSummary } from '../../../runner/directory/run-summary.ts';
 import { EXIT } from '../../exit-code.ts';
 import type { DecidedBatch } from './decide-batch.ts';
@@ -23,8 +24,11 @@ function listPassedRuns(
 ): readonly (readonly FinishedOutcome[])[] {
   const passed = listFinished(outcomes).filter(({ outcome, code }) => outcome === 'pass' && code === EXIT.pass);
   const byVariant = groupBy(passed, ({ run }) => getVariantKey(run));
-  return checks
-    .filter((check) => check.kind === 'gate' && isProblem(check) === hasProblem)
-    .map(({ scenario, variant = [] }) => byVariant.get(getVariantKey({ scenario, variant })) ?? [])
-    .map((runs) => runs.filter(({ directory }) => isRunDirectory(directory)));
+  return (
+    checks
+      .filter((check) => check.kind === 'gate' && isProblem(check) === hasProblem)
+      .map(({ scenario, variant = [] }) => byVariant.get(getVariantKey({ scenario, variant })) ?? [])
+      // A shard may have uploaded only the reports of a run.
+      .map((runs) => runs.filter(({ directory }) => exists(join(directory, 'report.json'))))
+  );
 }
