@@ -67,6 +67,9 @@ export function getUsualLatencyNs(latencies: readonly number[]): number {
   return Math.min(maxOf(latencies), 2 * minOf(latencies));
 }
 
+/** "One unseen outage per change": a wait that spans at most this many samples can be a few slow answers in a row. */
+export const NOTABLE_WAIT_INTERVALS = 3;
+
 /** "Light loss has no latency": the answers show the latency of a window that lost at most a tenth of its requests. */
 export function isLightLoss(lostCount: number, sentCount: number): boolean {
   return 10 * lostCount <= sentCount;

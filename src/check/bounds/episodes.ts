@@ -7,7 +7,7 @@ import type { Expression } from '../../scenario/expression/ast.ts';
 import { listFaultPeriods, type RunTimes } from '../log/run-times.ts';
 import { coversSpan, listOverlapping, longestNs, mergeSpans, overlapsAny, totalNs } from '../time-spans.ts';
 import { listWaits, withoutRequestsInFlight } from './answer-times.ts';
-import { MIN_RECURRENCES, type ReadWindow } from './assumptions.ts';
+import { MIN_RECURRENCES, NOTABLE_WAIT_INTERVALS, type ReadWindow } from './assumptions.ts';
 import { getSampleGapNs, getSlowestNs, listFlows, type SignalLog } from './signal-log.ts';
 import { readTruth, type Truth } from './truth.ts';
 
@@ -44,7 +44,7 @@ export function readEpisodes(expression: Expression, wanted: boolean, window: Re
   const hasWaits = listFlows(expression, log).some((flow) => overlapsAny(listWaits(flow), window));
   const delayed = hasWaits ? readTruth(expression, wanted, window, { ...log, countsWaits: true }) : truth;
   const phases = splitAtFaultChanges(window, log.times);
-  const waits = hasWaits ? selectWaits(truth, delayed, phases) : [];
+  const waits = hasWaits ? selectWaits(truth, delayed, phases, listNotableWaits(expression, window, log)) : [];
   const gapNs = Math.min(getSampleGapNs(expression, log), totalNs([window]));
   const possible = withWaits(truth.may, waits);
   const unseenNs = phases.map((phase) =>
@@ -76,8 +76,22 @@ function splitAtFaultChanges(window: TimeSpan, times: RunTimes): readonly TimeSp
   return [window.fromNs, ...inside].map((fromNs, i) => ({ fromNs, toNs: inside[i] ?? window.toNs }));
 }
 
-/** A wait counts if it prolongs an episode, or as the one unseen outage of its phase. */
-function selectWaits({ may }: Truth, delayed: Truth, phases: readonly TimeSpan[]): readonly TimeSpan[] {
+function listNotableWaits(expression: Expression, window: TimeSpan, log: SignalLog): readonly TimeSpan[] {
+  const waits = listFlows(expression, log).flatMap((flow) =>
+    listOverlapping(listWaits(flow), window).filter(
+      (wait) => totalNs([wait]) > NOTABLE_WAIT_INTERVALS * flow.intervalNs,
+    ),
+  );
+  return withWaits([], waits);
+}
+
+/** A wait counts if it prolongs an episode, if it spans several samples, or as the one unseen outage of its phase. */
+function selectWaits(
+  { may }: Truth,
+  delayed: Truth,
+  phases: readonly TimeSpan[],
+  notable: readonly TimeSpan[],
+): readonly TimeSpan[] {
   const changed = delayed.may.filter((span) => !coversSpan(may, span));
   const byPhase = groupBy(
     changed.filter((span) => !overlapsAny(may, span)),
@@ -86,7 +100,7 @@ function selectWaits({ may }: Truth, delayed: Truth, phases: readonly TimeSpan[]
   const longest = new Set(
     [...byPhase.values()].map((spans) => spans.toSorted((a, b) => totalNs([b]) - totalNs([a]))[0]),
   );
-  return changed.filter((span) => longest.has(span) || overlapsAny(may, span));
+  return changed.filter((span) => longest.has(span) || overlapsAny(notable, span) || overlapsAny(may, span));
 }
 
 function findCutOff({ window, truth, delayed, waits }: Omit<Episodes, 'cutOff'>, times: RunTimes): CutOff | undefined {

@@ -75,7 +75,9 @@ function estimateRecovery(check: BackCheck, observation: BackObservation, contex
   const deadlineNs = window.fromNs + check.withinNs;
   const spans = truth.doubts.filter(({ toNs }) => toNs > deadlineNs);
   const isNearLimit = recovery.seen > 0 && spans.every(({ fromNs }) => fromNs <= deadlineNs);
-  const laterWaits = outages.waits.filter((wait) => wait.fromNs <= deadlineNs || totalNs([wait]) > check.withinNs);
+  // "Slow answers after a recovery": these count only if they add up to more than the limit.
+  const areSlowAnswers = totalNs(outages.waits.filter(({ fromNs }) => fromNs > deadlineNs)) <= check.withinNs;
+  const laterWaits = outages.waits.filter(({ fromNs }) => fromNs <= deadlineNs || !areSlowAnswers);
   return {
     value: fromBounds(recovery.low, recovery.high),
     doubt: { type: 'samples', window, truth, spans, ...(isNearLimit && { quantity: { ...recovery, unit: 'ns' } }) },

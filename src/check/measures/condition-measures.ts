@@ -14,6 +14,7 @@ import { estimateEpisodes, listHiddenTime } from './episode-estimates.ts';
 import { getUnitFactor } from './measure-bounds.ts';
 import { createUnknownValue, toMeasureBounds, type Measurement } from './measurement.ts';
 import { countRequestShare } from './request-share.ts';
+import { NOTABLE_WAIT_INTERVALS } from '../bounds/assumptions.ts';
 
 /** The episodes of a condition and of its opposite. The opposite is read only if it may be the unhealthy state. */
 interface BothSides {
@@ -28,8 +29,6 @@ interface RawMeasurement extends Pick<Measurement, 'value' | 'resolution' | 'uni
   readonly notes?: readonly string[];
 }
 
-/** A shorter wait is within the precision of the samples, and gets no note. */
-const NOTABLE_WAIT_INTERVALS = 3;
 const SHARE_NOTE =
   "this is a share of requests, and misses outages between them or within their timeout. Measure 'time' to include those";
 

@@ -17,6 +17,7 @@ import { countUnanswered, hasHeavyLoss } from '../bounds/slow-requests.ts';
 import { readSignal } from '../bounds/truth.ts';
 import { collectRequests, listRequests, listSeconds } from '../log/probe-log.ts';
 import { findFaultBoundaryAt } from '../log/run-times.ts';
+import { listLoggedValues } from '../log/signal-history.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import { spansWhere, totalNs } from '../time-spans.ts';
 import { formatList, formatNs } from '../format.ts';
@@ -57,8 +58,7 @@ export function measureLatency(
     `${path} has no value: no packet or request sent in this window succeeded before its timeout. Raise 'timeout', or use a window without an outage`,
   );
   if (n + slow === 0) return noValue;
-  // The requests in a gap could have had any latency.
-  const isObserved = readSignal(`${flow.id}.answered`, plannedWindow, context).every(({ value }) => value !== null);
+  const isObserved = hasAllRequests(flow, plannedWindow, context);
   const findQuantile = createQuantileFinder(planned, quantile, delayCounts, window, context);
   // In the best case, each slow request just missed the timeout. In the worst case, all doubtful ones took forever.
   const timedOut = [flow.timeoutNs + 1, slow] as const;
@@ -92,6 +92,14 @@ export function measureLatency(
     ],
     estimate,
   };
+}
+
+/** The requests in a gap could have had any latency. The time before the probe's first request has none. */
+function hasAllRequests({ id, answered, intervalNs }: Flow, window: TimeSpan, context: CheckContext): boolean {
+  const [firstNs = Infinity] =
+    listLoggedValues(answered, { fromNs: -Infinity, toNs: window.toNs }).find(([, value]) => value !== null) ?? [];
+  const fromNs = firstNs - window.fromNs <= intervalNs ? Math.max(firstNs, window.fromNs) : window.fromNs;
+  return readSignal(`${id}.answered`, { ...window, fromNs }, context).every(({ value }) => value !== null);
 }
 
 function enclose(

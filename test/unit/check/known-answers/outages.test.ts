@@ -153,8 +153,9 @@ describe('the verdicts on an outage of known length', () => {
   it('do not take slow answers on a lossy link for an outage', () => {
     const { roll } = createDice(1, 'retries');
     const { context } = makeProbeRun({ ...RUN, getRttMs: () => (roll(10) === 0 ? 1001 : 1), rate: 10, timeoutS: 5 });
-    for (const toCheck of Object.values({ ...RECOVERIES, ...DURATIONS })) {
-      assert.equal(evaluateCheck(toCheck('ping.answered', 1.5), context).outcome, 'pass');
+    for (const [form, toCheck] of Object.entries({ ...RECOVERIES, ...DURATIONS })) {
+      const { outcome, notes } = evaluateCheck(toCheck('ping.answered', 1.5), context);
+      assert.equal(outcome, 'pass', `${form}: ${notes.join()}`);
     }
   });
 });

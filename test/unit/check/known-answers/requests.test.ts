@@ -1,7 +1,7 @@
 /** Grades limits on loss and latency against the packets that were sent. */
 import assert from 'node:assert/strict';
 import { evaluateCheck } from '../../../../src/check/evaluate-check.ts';
-import { always, during, makeMeasure, onMeasures, S } from '../make-run.ts';
+import { always, back, during, edge, makeMeasure, onMeasures, S } from '../make-run.ts';
 import { makeProbeRun } from '../probe-run.ts';
 import { createDice, seeds } from '../reference/world.ts';
 
@@ -92,4 +92,33 @@ describe('a latency limit below the timeout', () => {
       );
     });
   }
+});
+
+describe('a server that stalls repeatedly, and answers every request in the end', () => {
+  it('passes a limit only if the stalls together keep it', () => {
+    for (const seed of seeds) {
+      const dice = createDice(seed, 'stalls');
+      const [count, lengthS, rate] = [2 + dice.roll(3), dice.pick([0.6, 1.2]), dice.pick([10, 50])];
+      const getRttMs = (sentS) =>
+        1 + (isInCut(sentS) && sentS < 2 + 2 * count ? 1000 * Math.max(0, lengthS - (sentS % 2)) : 0);
+      const { context } = makeProbeRun({ getRttMs, steps, rate, endS: 15, timeoutS: 5, phaseS: dice.roll(10) / 10 });
+      const judge = (check) => evaluateCheck(check, context).outcome;
+      const judgeTotal = (limitS) => judge(limit('time', 'not ping.answered', `< ${limitS.toFixed(2)}s`));
+      const judgeBack = (limitS) => judge(back('ping.answered', edge('cut', 'start'), limitS));
+      assert.notEqual(judgeTotal(count * lengthS - 0.05), 'pass', `seed ${seed}`);
+      assert.equal(judgeTotal(count * (lengthS + 3 / rate)), 'pass', `seed ${seed}`);
+      if (count > 2) assert.notEqual(judgeBack(1.5 * lengthS), 'pass', `seed ${seed}`);
+      assert.equal(judgeBack(2 * count), 'pass', `seed ${seed}`);
+    }
+  });
+});
+
+describe('a latency in a window that starts before the first request', () => {
+  it('is known if the first request comes within one interval', () => {
+    const outcomes = [0.5, 3.5].map((firstS) => {
+      const { context } = makeProbeRun({ getRttMs: () => 10, steps: { cut: [0, 8] }, rate: 1, phaseS: -2 - firstS });
+      return evaluateCheck(limit('p50', 'ping.rtt', '< 50ms'), context).outcome;
+    });
+    assert.deepEqual(outcomes, ['pass', 'inconclusive']);
+  });
 });
