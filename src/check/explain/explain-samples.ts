@@ -43,7 +43,7 @@ export function explainSamples(doubt: SamplingDoubt, expression: Expression, log
     return `too close to the limit, within the signal's resolution (${resolution}). ${advice}`;
   const { low, high, unit } = quantity;
   if (unit === 'episodes') return `the samples fit ${low} to ${formatCount(high, 'episode')}. ${advice}`;
-  return `too close to the limit: at the signal's resolution (${resolution}), the true value lies between ${formatNs(low)} and ${formatNs(high)}. ${advice}`;
+  return `too close to the limit: at the signal's resolution (${resolution}), the samples put the value between ${formatNs(low)} and ${formatNs(high)}. ${advice}`;
 }
 
 export function explainGaps(gaps: readonly TimeSpan[], expression: Expression, log: SignalLog): string {
@@ -62,7 +62,10 @@ export function explainGaps(gaps: readonly TimeSpan[], expression: Expression, l
   if (advice !== undefined) return `${cause}. ${advice}`;
   if (fromNs === 0) return `${cause}; to start the timeline after the first value, add a condition under 'ready'`;
   if (silence !== '') return `${cause}. Use a condition that the other nodes decide`;
-  return `${cause}: ${formatList(missing.slice(0, 4)) || 'the condition'} had no value at ${formatNs(fromNs)}. Leave that time out of the window`;
+  const subject = formatList(missing.slice(0, 4)) || 'the condition';
+  return toNs >= times.endNs
+    ? `${cause}: ${subject} had no value from ${formatNs(fromNs)} until the run ended. Remove the cause, or end the window before that`
+    : `${cause}: ${subject} had no value at ${formatNs(fromNs)}. Leave that time out of the window`;
 }
 
 /** Explains that a latency is in doubt because of the requests that had no answer in these spans, if there were any. */
