@@ -1,8 +1,7 @@
-import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { unique } from '../../collections/lists.ts';
 import { errorCode } from '../../errors/chaos-error.ts';
-import { readEnvironment, readProcLink } from '../../linux/process/process-details.ts';
+import { readEnvironment, readExecutableName, readProcFile } from '../../linux/process/process-details.ts';
 import { isExiting, isSuspended, readArgv, type ProcessInfo } from '../../linux/process/processes.ts';
 import { findStdoutBuffer, readStdoutBuffer, type StdoutBuffer } from '../../linux/process/stdout-buffer.ts';
 import { INTERPRETERS } from './interpreters.ts';
@@ -27,6 +26,9 @@ export class HeldLines {
   #suspect: string | undefined;
   /** Names a writer that may have a private buffer, for the message. */
   #unverified: string | undefined;
+  #blockReader: string | undefined;
+  /** For each interpreter that has opened the log itself, its positions in the file. No variable turns its buffer off. */
+  readonly #handles = new Map<string, Set<string>>();
   /** How the log has grown from poll to poll, since the lab was ready. */
   #growth = { length: 0, smallest: Infinity, busyPolls: 0, idlePolls: 0 };
   #buffers: readonly (readonly [ProcessInfo, StdoutBuffer])[] = [];
@@ -55,6 +57,8 @@ export class HeldLines {
     if (holder !== undefined) {
       return `'${holder}' kept a matching line in its output buffer; make it flush each line ('stdbuf -oL' works unless it is linked statically). For a Compose service without a pipe or a redirection, 'tty: true' also works`;
     }
+    if (this.#blockReader !== undefined)
+      return `'${this.#blockReader}' is mawk, which keeps its input in a buffer; start it with '-W interactive'`;
     if (isVouchedFor) return undefined;
     if (this.#suspect !== undefined)
       return `'${this.#suspect}' may keep lines in its output buffer; ${CONFIRM_SILENCE}`;
@@ -63,11 +67,23 @@ export class HeldLines {
       return `the log grew only in large blocks, so its lines may wait in a buffer; ${CONFIRM_SILENCE}`;
     }
     const isSilent = busyPolls === 0 && this.#values.length === length;
-    if (!isSilent || this.#unverified === undefined || this.#values.isFinal(name)) return undefined;
-    return `the log got no line after the lab was ready, and ${this.#unverified} may keep lines in a buffer; ${CONFIRM_SILENCE}`;
+    if (this.#values.isFinal(name)) return undefined;
+    if (isSilent && this.#unverified !== undefined) {
+      return `the log got no line after the lab was ready, and ${this.#unverified} may keep lines in a buffer; ${CONFIRM_SILENCE}`;
+    }
+    const [idle] = [...this.#handles].find(([, positions]) => positions.size === 1) ?? [];
+    return idle && `'${idle}' opened the log but added no line, so it may keep lines in a buffer; ${CONFIRM_SILENCE}`;
   }
 
-  setWriters({ printers, unverified }: LogWriters): void {
+  setWriters({ printers, handles, blockReader, unverified }: LogWriters): void {
+    this.#blockReader ??= blockReader?.command;
+    for (const [{ pid, command }, fd] of handles) {
+      const name = readExecutableName(pid);
+      const position = /^pos:.*/mu.exec(readProcFile(pid, `fdinfo/${fd}`))?.[0];
+      if (position === undefined || !INTERPRETERS.some(({ executable }) => executable.test(name))) continue;
+      // The workers of one program count together, because an idle one has nothing to write.
+      this.#handles.set(command, (this.#handles.get(command) ?? new Set<string>()).add(position));
+    }
     if (unverified !== undefined) this.#unverified ??= `'${unverified.command}'`;
     this.#buffers = printers.flatMap((writer) => {
       try {
@@ -107,7 +123,7 @@ export class HeldLines {
 }
 
 function hasOwnBuffer(pid: number): boolean {
-  const name = basename(readProcLink(pid, 'exe'));
+  const name = readExecutableName(pid);
   return INTERPRETERS.some(
     ({ executable, isUnbuffered }) => executable.test(name) && !isUnbuffered(readEnvironment(pid), readArgv(pid)),
   );

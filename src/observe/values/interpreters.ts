@@ -19,8 +19,13 @@ export const INTERPRETERS: readonly Interpreter[] = [
     executable: /^perl[\d.]*$/u,
     isUnbuffered: (env, argv) => env['PERL5OPT']?.includes(PERL_OPTION) === true && !hasOption(argv, 'Tt'),
   },
-  { executable: /^(?:ruby[\d.]*|mawk)$/u, isUnbuffered: () => false },
+  { executable: /^ruby[\d.]*$/u, isUnbuffered: () => false },
 ];
+
+/** mawk waits for a full block of input, whatever its script flushes, and even if its output is a terminal. */
+export function readsBlocks(executable: string, argv: readonly string[]): boolean {
+  return executable === 'mawk' && !/ -W ?i/u.test(argv.join(' '));
+}
 
 /** Adds the variables that make Python and Perl write each line at once. */
 export function withoutOutputBuffers(env: Environment): Environment {

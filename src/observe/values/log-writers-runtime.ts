@@ -1,20 +1,23 @@
 import { constants, lstatSync, readdirSync } from 'node:fs';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { readStreamName } from '../../linux/process/background-output.ts';
-import { IDLE_PROGRAMS, isShell } from '../../linux/process/process-details.ts';
-import type { ProcessInfo } from '../../linux/process/processes.ts';
+import { IDLE_PROGRAMS, isShell, readExecutableName } from '../../linux/process/process-details.ts';
+import { readArgv, type ProcessInfo } from '../../linux/process/processes.ts';
+import { readsBlocks } from './interpreters.ts';
 
 export interface LogWriters {
   /** The processes whose standard output leads to the log, and may be buffered. */
   readonly printers: readonly ProcessInfo[];
+  /** The processes that have opened the log themselves, and their file descriptors. */
+  readonly handles: readonly (readonly [ProcessInfo, number])[];
+  /** The first writer that keeps its input in a buffer. */
+  readonly blockReader: ProcessInfo | undefined;
   /** The first writer that is neither a shell nor a copier. It may have a buffer that chaos cannot read. */
   readonly unverified: ProcessInfo | undefined;
 }
 
 /** These programs write everything as soon as they have read it. */
 const COPIERS: readonly string[] = [...IDLE_PROGRAMS, 'tee'];
-/** mawk waits for a full block of input, even if its output is a terminal. */
-const BLOCK_READERS: readonly string[] = ['awk', 'mawk'];
 
 /**
  * Follows a log back through the pipes and files that feed it.
@@ -25,6 +28,8 @@ export function findLogWriters(logs: readonly string[], processes: readonly Proc
   const open = processes.map((info) => ({ info, files: listOpenFiles(info.pid) }));
   const outputs = new Set(open.flatMap(({ files }) => files.filter(({ fd }) => fd === 1).map(({ id }) => id)));
   const printers = new Set<ProcessInfo>();
+  const handles: (readonly [ProcessInfo, number])[] = [];
+  let blockReader: ProcessInfo | undefined;
   let unverified: ProcessInfo | undefined;
   // The loop also visits the streams that it adds.
   for (const stream of streams) {
@@ -33,15 +38,16 @@ export function findLogWriters(logs: readonly string[], processes: readonly Proc
       if (!fds.includes(1) && (fds.length === 0 || !logs.includes(stream))) continue;
       const isCopier = COPIERS.includes(info.command);
       if (!isCopier && !isShell(info.pid)) unverified ??= info;
-      const mayBuffer = !stream.startsWith('terminal:') || BLOCK_READERS.includes(info.command);
-      if (fds.includes(1) && mayBuffer) printers.add(info);
+      if (readsBlocks(readExecutableName(info.pid), readArgv(info.pid))) blockReader ??= info;
+      if (fds.includes(1) && !stream.startsWith('terminal:')) printers.add(info);
+      if (stream.startsWith('/')) handles.push(...fds.filter((fd) => fd > 2).map((fd) => [info, fd] as const));
       // A filter does not pass its input to its standard error.
       if (fds.every((fd) => fd === 2)) continue;
       const inputs = files.filter(({ fd, id, isWritable }) => !isWritable && (fd === 0 || isCopier) && outputs.has(id));
       for (const { id } of inputs) streams.add(id);
     }
   }
-  return { printers: [...printers], unverified };
+  return { printers: [...printers], handles, blockReader, unverified };
 }
 
 /** Files are identified by their names, because `stat` can block on a file system that a fault has cut off. */

@@ -26,6 +26,9 @@ topology:
     wrapped: { cmd: sh /print.sh wrapped, binds: [print.sh:/print.sh] }
     silent: { cmd: sh /print.sh silent, binds: [print.sh:/print.sh] }
     awk: { cmd: sh /print.sh awk, binds: [print.sh:/print.sh] }
+    lines: { cmd: sh /print.sh awk -Winteractive, binds: [print.sh:/print.sh] }
+    shared: { cmd: sh /print.sh shared, binds: [print.sh:/print.sh] }
+    active: { cmd: sh /print.sh shared flush, binds: [print.sh:/print.sh] }
     blocks: { cmd: sh /print.sh blocks, binds: [print.sh:/print.sh] }
     killed: { cmd: sh /print.sh killed, binds: [print.sh:/print.sh] }
     own:

@@ -26,7 +26,16 @@ observe:
           signals: { started: { matches: started }, lines: { count: started|ERROR } },
         },
     }
-  terminal: { values: { nodes: awk, log: {}, signals: *errors } }
+  terminal: { values: { nodes: [awk, lines], log: { may-be-empty: true }, signals: *errors } }
+  writers:
+    {
+      values:
+        {
+          nodes: [shared, active],
+          log: { file: /run/app.log },
+          signals: { <<: *errors, panics: { count: panic } },
+        },
+    }
   fast: { bfd: {} }
   core: { ospf: {} }
   gw: { vrrp: { group: 1 } }
@@ -112,6 +121,9 @@ expect:
   - { name: inconclusive - silent file, always: redirected.silent.errors == 0 }
   - { name: inconclusive - last line matches, always: banner.wrapped.lines == 1 }
   - { name: inconclusive - input of awk, always: terminal.awk.errors == 0 }
+  - { name: fail - awk that reads lines, always: terminal.lines.errors == 0 }
+  - { name: inconclusive - second writer with a buffer, always: writers.shared.errors == 0 }
+  - { name: pass - second writer that flushes, always: writers.active.panics == 0 }
   - { name: pass - silent shell, always: pipe.silent.errors == 0 }
   - { name: inconclusive - filter, always: pipe.filtered.errors == 0 }
   - { name: inconclusive - file that the program opens, always: redirected.own.errors == 0 }

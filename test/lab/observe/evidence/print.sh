@@ -14,9 +14,15 @@ print() {
     killed) while sleep 1; do echo alive; done & (until [ -e /run/go ]; do sleep 0.2; done && echo ERROR && sleep 999) | cut -c 1- ;;
   esac
 }
-if [ "$1" = awk ]; then
-  while sleep 5; do echo alive; done &
-  (echo ERROR && sleep 999) | awk 1
-fi
+case $1 in
+  awk)
+    while sleep 5; do echo alive; done &
+    (echo ERROR && sleep 999) | awk $2 '{ print; fflush() }'
+    ;;
+  shared)
+    while sleep 1; do echo alive >>/run/app.log; done &
+    perl -e 'open(F, ">>/run/app.log"); select F; $| = @ARGV; print "ERROR\n" while sleep 2' $2
+    ;;
+esac
 print "$1" | tee /run/app.log >/dev/null &
 print "$1" | cat
