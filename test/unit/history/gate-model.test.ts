@@ -303,6 +303,26 @@ describe('the gate over several nights', () => {
     });
   }
 
+  it('names a deleted file once, even if no command had it together with the tested ones', async () => {
+    const root = mkdtempSync(join(path(), 'reports-'));
+    const getFile = (name) => join(root, `${name}.yml`);
+    const runNight = async (name, day) => {
+      writeFileSync(getFile(name), '');
+      const runs = await makeRuns(name, { ...INITIAL, link: name, seeds: 5 }, day);
+      const gate = { since: getTime(day, 59), tolerance: 0.1, paths: [] };
+      const checks = runGate(
+        root,
+        gate,
+        runs.map((run) => ({ ...run, file: getFile(name) })),
+        true,
+      );
+      return checks.filter(({ outcome }) => outcome === 'inconclusive').map(({ scenario }) => scenario);
+    };
+    assert.deepEqual([await runNight('wire', 0), await runNight('spare', 1)], [[], []]);
+    rmSync(getFile('wire'));
+    assert.deepEqual([await runNight('spare', 2), await runNight('spare', 3)], [['wire'], []]);
+  });
+
   it('expects an accepted name when the earlier one returns', async () => {
     const outcomes = await runNights([{}, { scenario: 'other' }, { scenario: 'other', isAccepted: true }, {}]);
     assert.deepEqual(outcomes, ['pass', 'inconclusive', 'pass', 'inconclusive']);

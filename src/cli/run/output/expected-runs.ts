@@ -1,6 +1,7 @@
 /** Finds the scenarios and variants that a gated command must run, because earlier ones did. */
 import { existsSync } from 'node:fs';
 import { groupBy } from '../../../collections/group-by.ts';
+import type { BatchRecord } from '../../../history/batch-records.ts';
 import { findEdits, recordsFaults } from '../../../history/compare/changed-definitions.ts';
 import { listAcceptedBatches } from '../../../history/gate/acceptance.ts';
 import { getVariantKey, isSameScenario } from '../../../history/latest-results.ts';
@@ -16,7 +17,7 @@ function groupRuns(runs: RunEntries, key: 'invokedAt' | 'scenario'): readonly Ru
 
 /**
  * Returns a run for each variant that a tested file is known to have, and the other runs of the previous command that
- * had one of these files. Gated commands are preferred.
+ * had one of these files. Gated commands are preferred. The runs of a deleted file are expected once.
  */
 export function listExpectedRuns({ runs, records = [] }: RunSet, candidate: RunSet): RunEntries {
   const tested = new Set(
@@ -36,7 +37,19 @@ export function listExpectedRuns({ runs, records = [] }: RunSet, candidate: RunS
     return listKnownVariants(earlier.map((command) => command.filter(isRelevant)));
   });
   const others = earlier.at(-1)?.filter((run) => !scenarios.some(([own]) => isSameScenario(run, own!))) ?? [];
-  return [...variants, ...others];
+  return [...variants, ...others, ...listDeletedScenarios(runs, records, candidate)];
+}
+
+/** Returns the last gated runs of each scenario whose file has been deleted since its last gate. */
+function listDeletedScenarios(runs: RunEntries, records: readonly BatchRecord[], candidate: RunSet): RunEntries {
+  const isDeleted = ({ file }: RunEntry): boolean => file !== undefined && !existsSync(file);
+  // A job that only merges shards may have no scenario files.
+  if (candidate.runs.some(isDeleted)) return [];
+  const gated = records
+    .filter(({ gate }) => gate)
+    .toSorted((a, b) => Date.parse(a.invokedAt) - Date.parse(b.invokedAt));
+  const lastGates = new Map(gated.map(({ scenario, invokedAt }) => [scenario, invokedAt]));
+  return runs.filter((run) => lastGates.get(run.scenario) === run.invokedAt && recordsFaults(run) && isDeleted(run));
 }
 
 /** A command that lacks a known variant is another experiment, so it adds none. Older versions accepted it at once. */
