@@ -21,6 +21,7 @@ import { NetemQdisc } from './netem-qdisc.ts';
 import { addDrops, NO_DROPS, readNetemDrops, type NetemDrops } from './netem-drops.ts';
 import {
   bandNetemLocation,
+  bandQueueLocation,
   bandsLocation,
   burstBytes,
   getTransmissionStage,
@@ -62,6 +63,7 @@ export class DirectionQueue {
   #allFramesNetem: NetemQdisc | undefined;
   readonly #reorderNetem: NetemQdisc | undefined;
   readonly #bandNetems = new Map<number, NetemQdisc>();
+  readonly #bandQueues = new Map<number, NetemQdisc>();
   readonly #stage: TransmissionStage;
   #transmitter: Transmitter | undefined;
   /** The drops in trees that the direction no longer uses. */
@@ -155,7 +157,10 @@ export class DirectionQueue {
     pushIfDefined(requests, this.#reorderNetem?.change(state.reorderNetem ?? NEUTRAL_NETEM));
     const netems = bandNetems(state.markedClasses);
     // A netem that is no longer needed stays in place, because no frames are steered to it.
-    for (const [band, netem] of netems) pushIfDefined(requests, this.#getBandNetem(band).change(netem));
+    for (const [band, { rateBitPerSec, ...netem }] of netems) {
+      pushIfDefined(requests, this.#getBandNetem(band).change({ ...netem, rateBitPerSec: 0 }));
+      pushIfDefined(requests, this.#changeBandRate(band, rateBitPerSec));
+    }
     return requests;
   }
 
@@ -170,6 +175,7 @@ export class DirectionQueue {
     this.#isInstalled = false;
     this.#allFramesNetem = this.#createAllFramesNetem();
     this.#bandNetems.clear();
+    this.#bandQueues.clear();
     this.#lineRate = 0;
     this.#limitPackets = this.#wire.spec.queueLimitPackets;
     const { device, queueLength } = this.#end;
@@ -213,6 +219,14 @@ export class DirectionQueue {
     return getOrCreate(this.#bandNetems, band, () => new NetemQdisc(getLocation, false));
   }
 
+  /** A class with a rate has a queue as long as the link's. netem also counts the frame that it is sending. */
+  #changeBandRate(band: number, rateBitPerSec: number): NetlinkRequest | undefined {
+    if (rateBitPerSec === 0) return this.#bandQueues.get(band)?.change(NEUTRAL_NETEM);
+    const getLocation = (): QdiscLocation => bandQueueLocation(this.#device, band);
+    const queue = getOrCreate(this.#bandQueues, band, () => new NetemQdisc(getLocation, false));
+    return queue.change({ ...NEUTRAL_NETEM, rateBitPerSec }, this.#limitPackets + 1);
+  }
+
   /** True if a netem may still hold frames from an earlier delay, or if an unused tree is waiting for removal. */
   get isDraining(): boolean {
     return this.#isUnused || this.#listDrainingNetems().length > 0;
@@ -232,14 +246,16 @@ export class DirectionQueue {
     if (this.#allFramesNetem !== undefined) yield this.#allFramesNetem;
     if (this.#reorderNetem !== undefined) yield this.#reorderNetem;
     yield* this.#bandNetems.values();
+    yield* this.#bandQueues.values();
   }
 
   /** Returns true if all prio bands of the traffic class with this mark bit are empty. */
   isDrained(bit: number): boolean {
     const { socket } = this.netns;
     for (let mark = 1; mark <= BAND_MASK; mark++) {
-      const netem = (mark & (1 << bit)) === 0 ? undefined : this.#bandNetems.get(markToBand(mark));
-      if (netem !== undefined && (netem.isDraining || queuedPackets(socket, netem.location) > 0)) return false;
+      if ((mark & (1 << bit)) === 0) continue;
+      const netems = [this.#bandNetems, this.#bandQueues].flatMap((byBand) => byBand.get(markToBand(mark)) ?? []);
+      if (netems.some((netem) => netem.isDraining || queuedPackets(socket, netem.location) > 0)) return false;
     }
     return true;
   }
@@ -262,8 +278,12 @@ export class DirectionQueue {
       ? bandsLocation(this.#device)
       : queueLocation(this.#device, this.#qdiscSupport);
     const installed = [...this.#bandNetems].filter(([, netem]) => netem.isInstalled);
-    const bands = installed.map(([band, { location }]) => [band, location] as const);
-    const locations = { allFrames: this.#allFramesNetem.location, child, bands };
+    const bands = installed.map(([band, { location }]) => ({
+      band,
+      location,
+      child: this.#bandQueues.get(band)?.location,
+    }));
+    const locations = { allFrames: { location: this.#allFramesNetem.location, child }, bands };
     return addDrops(this.#earlierDrops, readNetemDrops(this.netns.socket, locations));
   }
 

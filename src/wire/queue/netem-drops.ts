@@ -2,11 +2,15 @@ import type { NetlinkSocket } from '../../linux/netlink/socket.ts';
 import { decodeQdisc, getQdisc, type QdiscLocation } from '../../linux/rtnetlink/qdisc.ts';
 import { markToBand } from '../../desired-state/steering.ts';
 
+interface NetemLocation {
+  readonly location: QdiscLocation;
+  /** The qdisc directly below the netem qdisc, if there is one. */
+  readonly child: QdiscLocation | undefined;
+}
+
 export interface NetemLocations {
-  readonly allFrames: QdiscLocation;
-  /** The qdisc directly below the netem qdisc for all frames. */
-  readonly child: QdiscLocation;
-  readonly bands: readonly (readonly [band: number, location: QdiscLocation])[];
+  readonly allFrames: NetemLocation;
+  readonly bands: readonly (NetemLocation & { readonly band: number })[];
 }
 
 /**
@@ -33,14 +37,14 @@ function bandToMark(band: number): number {
  * Reads the drop counters of a link direction's netem qdiscs. The kernel's counter for a parent includes its children,
  * so their drops are subtracted.
  */
-export function readNetemDrops(socket: NetlinkSocket, { allFrames, child, bands }: NetemLocations): NetemDrops {
-  const locations = [allFrames, child, ...bands.map(([, location]) => location)];
-  const [totalDrops = 0, childDrops = 0, ...bandDrops] = socket.get(
-    locations.map(getQdisc),
-    (message) => decodeQdisc(message).drops,
-  );
+export function readNetemDrops(socket: NetlinkSocket, { allFrames, bands }: NetemLocations): NetemDrops {
+  const locations = [allFrames, ...bands].flatMap(({ location, child }) => (child ? [location, child] : [location]));
+  const drops = socket.get(locations.map(getQdisc), (message) => decodeQdisc(message).drops);
+  const getDrops = (location: QdiscLocation | undefined): number =>
+    (location && drops[locations.indexOf(location)]) ?? 0;
+  const getOwnDrops = ({ location, child }: NetemLocation): number => getDrops(location) - getDrops(child);
   return {
-    allFrames: totalDrops - childDrops,
-    bands: new Map(bands.map(([band], k) => [bandToMark(band), bandDrops[k] ?? 0])),
+    allFrames: getOwnDrops(allFrames),
+    bands: new Map(bands.map((netem) => [bandToMark(netem.band), getOwnDrops(netem)])),
   };
 }

@@ -18,10 +18,7 @@ import { NEUTRAL_NETEM, type LossModel, type NetemSettings } from '../../desired
  */
 export const ORDER_PRESERVING_RATE_BIT_PER_SEC = 10e9;
 
-/**
- * The maximum number of frames that a netem holds. It is never lowered, because frames above a lowered limit would be
- * lost.
- */
+/** The maximum number of frames that a netem holds, unless it serves as a queue. Frames above the limit are lost. */
 export const NETEM_LIMIT_PACKETS = 100_000;
 
 export interface NetemOptions {

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { NetlinkRequest } from '../../linux/netlink/message.ts';
 import { addQdisc, changeQdisc, type QdiscLocation } from '../../linux/rtnetlink/qdisc.ts';
 import { NEUTRAL_NETEM, type NetemSettings } from '../../desired-state/direction-state.ts';
-import { encodeNetemOptions, NEUTRAL_NETEM_OPTIONS } from './netem-options.ts';
+import { encodeNetemOptions, NETEM_LIMIT_PACKETS, NEUTRAL_NETEM_OPTIONS } from './netem-options.ts';
 
 /**
  * One netem qdisc. It is changed in place and never replaced, because replacing it would lose its queued frames.
@@ -12,6 +12,7 @@ import { encodeNetemOptions, NEUTRAL_NETEM_OPTIONS } from './netem-options.ts';
 export class NetemQdisc {
   readonly #getLocation: () => QdiscLocation;
   #desired: NetemSettings = NEUTRAL_NETEM;
+  #limitPackets = NETEM_LIMIT_PACKETS;
   #keepsOrder = false;
   #options = NEUTRAL_NETEM_OPTIONS;
   #installed: boolean;
@@ -30,13 +31,15 @@ export class NetemQdisc {
   }
 
   /** Returns the request that applies `netem`, or undefined if nothing changes. */
-  change(netem: NetemSettings): NetlinkRequest | undefined {
+  change(netem: NetemSettings, limitPackets: number = NETEM_LIMIT_PACKETS): NetlinkRequest | undefined {
     // Burst loss causes hundreds of state changes that do not affect the netem.
-    if (this.#installed && isDeepStrictEqual(netem, this.#desired)) return undefined;
+    if (this.#installed && limitPackets === this.#limitPackets && isDeepStrictEqual(netem, this.#desired))
+      return undefined;
     const mayHoldFrames = this.#keepsOrder || delaysFrames(this.#desired);
     this.#desired = netem;
+    this.#limitPackets = limitPackets;
     this.#keepsOrder = mayHoldFrames && !delaysFrames(netem);
-    return this.#buildRequest(encodeNetemOptions(netem, { keepOrder: this.#keepsOrder }));
+    return this.#buildRequest(encodeNetemOptions(netem, { limitPackets, keepOrder: this.#keepsOrder }));
   }
 
   /** True if frames from an earlier delay may still be queued. */
@@ -47,7 +50,7 @@ export class NetemQdisc {
   /** Performs the second step of the reset. Call it when the queue is empty. */
   finishReset(): NetlinkRequest | undefined {
     this.#keepsOrder = false;
-    return this.#buildRequest(encodeNetemOptions(this.#desired));
+    return this.#buildRequest(encodeNetemOptions(this.#desired, { limitPackets: this.#limitPackets }));
   }
 
   get isNeutral(): boolean {

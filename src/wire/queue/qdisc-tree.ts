@@ -22,6 +22,7 @@ import { encodeNetemOptions, NEUTRAL_NETEM_OPTIONS } from './netem-options.ts';
  * - ca01 (root): tbf with the link's rate. Every direction has one, which bounds the traffic in a loop.
  * - ca10 (below ca01): netem for faults that affect all frames. It is usually neutral, with no timer or queue.
  * - ca05 (below ca10): prio with 16 bands. Band 1 is the default, and the others are for impaired classes.
+ * - ca22 to ca30 (in the other bands): netem for a class. If the class has a rate, its queue is a netem below (ca42 to ca50).
  * - ca21 (in band 1): prio that sends BPDUs first, as Linux does on a network card.
  * - ca20 (below ca21): pfifo for all other frames. It is the link's queue, and drops only on overflow.
  * On a link with a permanent delay, the netem for all frames is ca02, above ca10, and ca10 is only for a fault that
@@ -36,6 +37,7 @@ export const TREE_HANDLE = {
   BANDS: 0xca05,
   QUEUE: 0xca20,
   BPDU_PRIORITY: 0xca21,
+  BAND_QUEUE: 0xca40,
 } as const;
 
 /** The minimum MTU of link namespace devices. The token bucket always holds at least one frame of this size. */
@@ -102,6 +104,11 @@ export function bandsLocation(device: number): QdiscLocation {
 /** Returns the location of a band's netem. `band` is 2 to 16. */
 export function bandNetemLocation(device: number, band: number): QdiscLocation {
   return toLocation(device, TREE_HANDLE.QUEUE + band, classId(TREE_HANDLE.BANDS, band));
+}
+
+/** Returns the location of the netem that gives a band its rate. */
+export function bandQueueLocation(device: number, band: number): QdiscLocation {
+  return toLocation(device, TREE_HANDLE.BAND_QUEUE + band, classId(TREE_HANDLE.QUEUE + band, 1));
 }
 
 /** Returns the location of the link's queue: in band 1, or higher up if the kernel lacks prio or netem. */

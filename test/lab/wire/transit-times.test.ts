@@ -38,7 +38,14 @@ describe('rate, queue, jitter and reordering, compared with captures in the node
     results = await runInEmbeddedKernel('capture-transit.ts');
   });
 
-  for (const [name, delayMs] of Object.entries({ link: 0, fault: 0, 'direct wire': 0, delay: 500 })) {
+  for (const [name, delayMs] of Object.entries({
+    link: 0,
+    fault: 0,
+    'direct wire': 0,
+    delay: 500,
+    class: 0,
+    'class with a delay': 500,
+  })) {
     it(`sends and drops each frame as a serial line does: ${name}`, () => {
       assertSerialLine(results.get(name).frames, 5, delayMs);
     });

@@ -86,6 +86,10 @@ await capture(
   { properties: { delayNs: 300e6 } },
   idleThenOverloaded({ ...RATE, limitPackets: 5, delayNs: 200e6 }),
 );
+const ALL_SIZES = { largerThanBytes: 20 };
+for (const [name, delayNs] of [['class', 0], ['class with a delay', 500e6]]) {
+  await capture(name, { queueLimitPackets: 5 }, idleThenOverloaded({ ...RATE, delayNs, match: ALL_SIZES }));
+} // prettier-ignore
 await capture('class delay', SLOW_LINK, steady(400, 130, { delayNs: 330e6, match: { protocol: 'arp' } }));
 await capture('jitter', SLOW_LINK, steady(600, 250, { delayNs: 50e6, jitterNs: 20e6 }));
 await capture('dense jitter', SLOW_LINK, steady(600, 110, { delayNs: 200e6, jitterNs: 150e6 }));
