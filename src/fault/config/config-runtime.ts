@@ -95,7 +95,9 @@ async function replaceFile(node: StartedNode, context: NodeFaultContext): Promis
       ...(reload !== undefined && { reload: getReloadTarget(node, reload) }),
     },
   });
-  if (reload !== undefined || hasProcesses(node)) {
+  if (originalContent?.equals(Buffer.from(text)) === true) {
+    context.verifyEffect(() => ({ idle: `${file} on ${node.name} already had this text` }));
+  } else if (reload !== undefined || hasProcesses(node)) {
     context.verifyEffect(() => {
       if (wasRead?.() !== false) return undefined;
       const hint =

@@ -56,7 +56,7 @@ export const config: NodeFaultKind<ConfigParams> = {
   vtysh: [interface eth1, ip ospf cost 1000]
   undo: [interface eth1, no ip ospf cost]`,
   verificationMethod:
-    'with `vtysh`, the running configuration must change, and a restarted daemon must still have the change. With `file`, a process in the node must read the file; otherwise the run is inconclusive',
+    'with `vtysh`, the running configuration must change, and a restarted daemon must still have the change. With `file`, the text must be new, and a process in the node must read it; otherwise the run is inconclusive. A daemon that rejects the file is a result of the test, so check that the change has the effect you expect',
   describe: ({ file, vtysh = [] }) => (file === undefined ? vtysh.join(' / ') : `replace ${file}`),
   validate: validateParams,
   validateNode: ({ file = '' }, { name, mounts }) => {

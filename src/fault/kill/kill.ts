@@ -34,7 +34,7 @@ export const kill: NodeFaultKind<KillParams> = {
   vendorSupport: 'containers',
   targetType: 'nodes',
   about:
-    'Sends a signal (SIGKILL by default) to a daemon or another process. If the process exits, it stays down until the fault ends. If it is still shutting down then, chaos waits up to 90 s before the restart, and then sends SIGKILL.',
+    'Sends a signal (SIGKILL by default) to a daemon or another process. If the process exits, it stays down until the fault ends, unless a supervisor in the node restarts it. If it is still shutting down then, chaos waits up to 90 s before the restart, and then sends SIGKILL.',
   schema,
   example: 'kill: { node: r1, service: keepalived }',
   verificationMethod:

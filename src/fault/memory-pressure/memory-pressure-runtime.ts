@@ -1,3 +1,4 @@
+import { maxOf } from '../../collections/lists.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { isAlive, lastPid, type ProcessInfo } from '../../linux/process/processes.ts';
 import { formatSize } from '../../scenario/units.ts';
@@ -76,8 +77,15 @@ export const injectMemoryPressure: InjectNodeFault = injectInEachNode(async (nod
     });
     messages.push(`${name}: uses ${usedBytes} bytes, limit ${readSoftLimit(targetProcess)}`);
   }
+  const highestLimit = maxOf([...originalLimits.keys()].map(Number));
   verifyEffect(() => {
     sample();
+    const hasEscaped = (each: ProcessInfo): boolean => {
+      const limit = readOrDefault('0', () => readSoftLimit(each));
+      return isAlive(each) && (limit === 'unlimited' || Number(limit) > highestLimit);
+    };
+    if (processes.some(hasEscaped))
+      return { partial: `${formatProcessTarget(target)} on ${node.name} got a higher memory limit during the fault` };
     if (meter.growthBytes <= headroom + TOLERANCE_BYTES) return undefined;
     return {
       partial: `${formatProcessTarget(target)} on ${node.name} took more real memory than the headroom of ${formatSize(headroom)}. The fault cannot limit a heap that was reserved in advance, as in Java or Go`,

@@ -27,7 +27,7 @@ export const memoryPressure: NodeFaultKind<MemoryPressureParams> = {
   schema,
   example: 'memory-pressure: { node: r1, service: bgpd, headroom: 1MiB }',
   verificationMethod:
-    'chaos samples the real memory of each process twice per second. If it grew by more than `headroom` plus 2 MiB, or if the daemon was restarted, the run is inconclusive',
+    'chaos samples the real memory of each process twice per second. If it grew by more than `headroom` plus 2 MiB, or if the daemon raised its limit or was restarted, the run is inconclusive',
   describe: (params) => `${formatProcessTarget(params)}: allocations fail after ${formatSize(params.headroom)} more`,
   validate: validateProcessTarget,
   getRequiredServices: getTargetServices,

@@ -14,6 +14,8 @@ timeline:
       for: 1s,
       config: { node: r1, file: /etc/frr/frr.conf, text: x, reload: bgpd },
     }
+  - { id: new-text, at: 4200ms, for: 700ms, config: { node: client, file: /tmp/text, text: x } }
+  - { id: same-text, at: 4400ms, for: 200ms, config: { node: client, file: /tmp/text, text: x } }
   - { id: no-query, at: 5s, for: 1s, dns: { node: ns, answer: servfail } }
   - { id: no-sync, at: 7s, for: 1s, disk-slow: { node: r1, service: zebra, delay: 10ms } }
   - { id: cut-core, at: 9s, for: 12s, carrier-loss: { link: core } }

@@ -22,6 +22,7 @@ describe('a fault without effect', function () {
         'not-reloaded',
         /^no process in r1 read \/etc\/frr\/frr\.conf during the fault \(bgpd does not reread it on SIGHUP\)$/,
       ],
+      ['same-text', /^\/tmp\/text on client already had this text$/],
       ['no-query', /^no other node sent ns a UDP query for any name$/],
       ['no-sync', /^zebra on r1 made no sync call/],
       ['not-announced', /^r2 did not announce 10\.9\.0\.0\/16 to any neighbor/],

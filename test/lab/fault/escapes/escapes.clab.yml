@@ -4,6 +4,7 @@ topology:
   nodes:
     reserved: { cmd: sh /programs.sh reserve }
     parent: { cmd: sh /programs.sh fork }
+    raiser: { cmd: sh /programs.sh raise }
     ticker: { cmd: sh /programs.sh tick }
     slow: { cmd: sh /programs.sh drain }
     stubborn: { cmd: sh /programs.sh stay }

@@ -12,6 +12,7 @@ describe('programs that could escape from a node fault', () => {
     const expected = {
       heap: /took more real memory than the headroom/,
       memory: /cmd on parent was restarted/,
+      raised: /cmd on raiser got a higher memory limit/,
       sync: /cmd on parent was restarted/,
       never: /did not exit after SIGTERM/,
       queued: /started late/,

@@ -8,6 +8,12 @@ timeline:
     flap: { on: 5s, off: 5s }
     memory-pressure: { node: reserved, process: dd, headroom: 4MiB }
   - { id: limit, at: 0s, for: 5s, memory-pressure: { node: parent, service: cmd, headroom: 16MiB } }
+  - {
+      id: raised,
+      at: 0s,
+      for: 5s,
+      memory-pressure: { node: raiser, service: cmd, headroom: 16MiB },
+    }
   - { id: limits, at: 6s, act: { as: parent, argv: [sh, -c, 'cat /proc/$(pgrep sleep)/limits'] } }
   - {
       id: memory,
