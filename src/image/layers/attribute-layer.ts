@@ -2,6 +2,7 @@ import {
   chmodSync,
   copyFileSync,
   lchownSync,
+  linkSync,
   lstatSync,
   lutimesSync,
   mkdirSync,
@@ -61,13 +62,20 @@ export function createAttributeLayer(layer: string, target: string, layerMode: A
     directories.set(name, attributesByPath.get(name) ?? { mode, uid: 0, gid: 0 });
   };
   makeDirectory('');
+  /** A name of each file that has hard links. */
+  const linkTargets = new Map<bigint, string>();
   for (const [name, attributes] of attributesByPath) {
     if (getFileType(attributes) === 'directory') {
       makeDirectory(name);
       continue;
     }
     makeDirectory(parentPath(name));
-    makeFile(join(layer, name), join(target, name), attributes, layerMode);
+    const [from, to] = [join(layer, name), join(target, name)];
+    const { ino, nlink } = lstatSync(from, { bigint: true });
+    const linkTarget = linkTargets.get(ino);
+    if (linkTarget !== undefined) linkSync(linkTarget, to);
+    else makeFile(from, to, attributes, layerMode);
+    if (nlink > 1) linkTargets.set(ino, to);
   }
   libc.mknod(join(target, ATTRIBUTES_FILE), WHITEOUT, 0);
   for (const [name, attributes] of directories) {

@@ -64,7 +64,8 @@ async function listImagesInFile(path: string): Promise<readonly ImageToPull[] | 
   const archive = ['--force-local', '--file', path];
   const { stdout, exitCode } = await execa('tar', ['--list', ...archive], { reject: false });
   const members = new Map(stdout.split('\n').map((member) => [member.replace(/^\.\//, ''), member] as const));
-  if (exitCode !== 0) throw noImagesError(path);
+  if (exitCode !== 0)
+    throw stdout === '' ? noImagesError(path) : damagedError(path, 'the archive ends early or is corrupt');
   if (members.has(ARCHIVE_INDEX_FILE)) return 'exported';
   const read = async (member: string): Promise<string> => {
     const argv = ['--extract', '--to-stdout', ...archive, members.get(member) ?? member];
@@ -103,9 +104,11 @@ function parseOciLayout(source: ImageFileSource, text: string): readonly ImageTo
 function parseIndex<Index>(schema: z.ZodType<Index>, text: string, member: string, path: string): Index {
   const { data } = schema.safeParse(tryParseJson(text));
   if (data !== undefined) return data;
-  throw new ChaosError('invalid', `${path} is damaged: its ${member} is not a list of images`, {
-    hint: 'copy or export the image again',
-  });
+  throw damagedError(path, `its ${member} is not a list of images`);
+}
+
+function damagedError(path: string, reason: string): ChaosError {
+  return new ChaosError('invalid', `${path} is damaged: ${reason}`, { hint: 'copy or export the image again' });
 }
 
 /** Returns 'my-router' for `My router.tar.gz`. */

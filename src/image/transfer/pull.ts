@@ -7,7 +7,7 @@ import { parseSignal } from '../../linux/process/parse-signal.ts';
 import type { ImageConfig, ImageOrigin } from '../manifest.ts';
 import { storeLayer, storeManifest } from '../store/write-store.ts';
 import { hashFile, layerDigest } from '../layers/layer-digest.ts';
-import { toImageConfig, type OciConfig } from './oci-config.ts';
+import { ociConfigSchema, toImageConfig, type OciConfig } from './oci-config.ts';
 import { architecture } from '../locks/package-lock.ts';
 import type { StoreWorkspace, StoreProgressCallback } from '../store/store-workspace.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
@@ -112,7 +112,7 @@ async function fetchImage(
     });
   } else await copy([await toSkopeoSource(source, join(work, 'source')), `dir:${original}`]);
   await copy(['--format', 'oci', '--dest-decompress', `dir:${original}`, `dir:${converted}`]);
-  const config = readConfig(original) ?? readConfig(converted)!;
+  const config = readConfig(original, name) ?? readConfig(converted, name)!;
   const archives = (readManifest(converted).layers ?? []).map((layer) => getBlobPath(converted, layer));
   const fetchedDigest = hashFile(join(original, 'manifest.json'));
   rmSync(original, { recursive: true });
@@ -169,9 +169,15 @@ function readManifest(directory: string): OciManifest {
   return JSON.parse(readFileSync(join(directory, 'manifest.json'), 'utf8')) as OciManifest;
 }
 
-function readConfig(directory: string): OciConfig | undefined {
+function readConfig(directory: string, name: string): OciConfig | undefined {
   const { config } = readManifest(directory);
-  return config && (JSON.parse(readFileSync(getBlobPath(directory, config), 'utf8')) as OciConfig);
+  if (config === undefined) return undefined;
+  const { data, error } = ociConfigSchema.safeParse(JSON.parse(readFileSync(getBlobPath(directory, config), 'utf8')));
+  if (error === undefined) return data;
+  throw new ChaosError(
+    'invalid',
+    `${name} is damaged: '${error.issues[0]?.path.join('.')}' in its configuration has the wrong type`,
+  );
 }
 
 function getBlobPath(directory: string, { digest }: OciDescriptor): string {

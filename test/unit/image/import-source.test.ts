@@ -8,6 +8,12 @@ import { useTempDirectory } from '../../scratch.ts';
 describe('createImportCommand', () => {
   const { path } = useTempDirectory();
 
+  it('says that a truncated archive is damaged', async () => {
+    writeFileSync(join(path(), 'layer'), Buffer.alloc(50_000));
+    writeFileSync(join(path(), 'cut.tar'), execFileSync('tar', ['-c', 'layer'], { cwd: path() }).subarray(0, 20_000));
+    await assert.rejects(createImportCommand(join(path(), 'cut.tar'), undefined), /is damaged: the archive ends early/);
+  });
+
   for (const member of ['index.json', 'manifest.json']) {
     it(`rejects an archive or a layout with a damaged ${member}`, async () => {
       const damaged = [

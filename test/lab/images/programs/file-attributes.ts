@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import fc from 'fast-check';
 import { libc } from '../../../../src/linux/syscall/libc.ts';
@@ -22,6 +23,9 @@ const OVERLAY_OPTIONS: Readonly<Record<AttributeLayerMode, string>> = {
 };
 const MOUNT_POINT = '/mnt';
 
+const listLinkCounts = (cwd) =>
+  execFileSync('find', ['-type', 'f', '-printf', '%n %p\\0'], { cwd, encoding: 'utf8' }).split('\0').sort();
+
 let counter = 0;
 libc.mount('test', MOUNT_POINT, 'tmpfs', 0, null);
 for (const [layerMode, option] of Object.entries(OVERLAY_OPTIONS)) {
@@ -34,6 +38,7 @@ for (const [layerMode, option] of Object.entries(OVERLAY_OPTIONS)) {
       for (const name of ['root', 'upper', 'work']) mkdirSync(`${directory}/${name}`);
       writeFileTree(layer!, files);
       const digest = layerDigest(layer!);
+      const linkCounts = listLinkCounts(layer);
       convertToPlainLayer(layer!, true);
       assert(createAttributeLayer(layer!, attributes!, layerMode as AttributeLayerMode));
       const lower = formatLowerdirOption([attributes!, layer!]);
@@ -41,6 +46,7 @@ for (const [layerMode, option] of Object.entries(OVERLAY_OPTIONS)) {
       libc.mount('node', root!, 'overlay', 0, data);
       try {
         assert.equal(layerDigest(root!), digest);
+        assert.deepEqual(listLinkCounts(root), linkCounts);
       } finally {
         libc.umount2(root!, MNT_DETACH);
       }
