@@ -7,10 +7,12 @@ import type { Topology, TopologyNode } from '../../lab/topology.ts';
 import { findStores, type FoundStore } from './find-stores.ts';
 import { flow, formatHeader, nameScenario } from './scenario-text.ts';
 import type { ScenarioTemplate } from './template.ts';
+import { formatList } from '../../check/format.ts';
 
 /** A range of published ports can have thousands. */
 const MAX_PORT_PROBES = 20;
 const MAX_TARGETS = 9;
+const STEP_INTERVAL_S = 35;
 /** After a crash loop, Docker waits for up to 60 s before the next restart. */
 const MIN_RECOVERY_S = 90;
 /** The interval of the health checks is added, so that each of them runs again before the end. */
@@ -55,7 +57,11 @@ export function deriveScenario(topology: Topology, labFile: string): ScenarioTem
   const primaries = stores.flatMap((store) => store.primaries);
   const targets = primaries.length === 0 ? [chooseServer(services, ports)] : primaries.slice(0, MAX_TARGETS);
   const lines = [
-    ...formatHeader(topology, 'Do the services recover from a network outage and a restart?', labFile),
+    ...formatHeader(
+      topology,
+      `Do the services recover from a restart and a network outage of ${formatList(targets)}?`,
+      labFile,
+    ),
     ...['', 'observe:', ...section('observe')],
     ...(probes.length === 0 ? [] : [hasProbes ? 'probes:' : '# probes:', ...probes]),
     ...[
@@ -65,7 +71,7 @@ export function deriveScenario(topology: Topology, labFile: string): ScenarioTem
       '  that:',
       ...section('ready', '    '),
     ],
-    ...['', 'timeline:', ...targets.flatMap((node, index) => listSteps(topology, node, index))],
+    ...['', 'timeline:', ...listSteps(topology, targets)],
     `recovery: { until: ready, hold: ${Math.ceil(MIN_HOLD_S + intervalS)}s, at-most: ${limit} } # after the last fault, wait until the lab is ready again`,
     ...['', 'expect:', ...section('expect')],
     ...(restarted.length === 0
@@ -158,16 +164,16 @@ function probeStore({ store, members, primaries, client, port, hasLogin, doubts 
   };
 }
 
-function listSteps({ links }: Topology, node: string, index: number): readonly string[] {
-  const [suffix, startS] = [index === 0 ? '' : `-${index + 1}`, 70 * index];
-  const hasLink = links.some(({ a, b }) => a.node === node || b.node === node);
+/** The restarts come first, because a restart would repair a service that has not recovered from an outage. */
+function listSteps({ links }: Topology, targets: readonly string[]): readonly string[] {
+  const toId = (name: string, index: number): string => (index === 0 ? name : `${name}-${index + 1}`);
+  const linked = targets.filter((node) => links.some(({ a, b }) => a.node === node || b.node === node));
   return [
-    ...(hasLink ? [{ id: `outage${suffix}`, at: `${startS + 2}s`, for: '10s', 'black-hole': { node } }] : []),
-    {
-      id: `restart${suffix}`,
-      at: `${startS + (hasLink ? 40 : 2)}s`,
+    ...targets.map((node, index) => ({
+      id: toId('restart', index),
       for: '1s',
       restart: { node, service: COMMAND_SERVICE },
-    },
-  ].map((step) => `  - ${flow(step)}`);
+    })),
+    ...linked.map((node, index) => ({ id: toId('outage', index), for: '10s', 'black-hole': { node } })),
+  ].map(({ id, ...step }, index) => `  - ${flow({ id, at: `${2 + STEP_INTERVAL_S * index}s`, ...step })}`);
 }

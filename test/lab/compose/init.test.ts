@@ -42,6 +42,19 @@ describe('the scenario that chaos init writes for a Compose file', () => {
     assert.match(stdout, /the services are healthy again/u);
   });
 
+  it('fails for a service that only a restart would repair after the outage', () => {
+    const script =
+      'rm -f /tmp/stuck; sleep 1; while ping -c 3 -W 1 peer >/dev/null; do sleep 1; done; touch /tmp/stuck; exec sleep 1000';
+    const healthcheck = { test: 'test ! -e /tmp/stuck', interval: '5s' };
+    init(
+      { image: 'box:1', command: ['sh', '-c', script], healthcheck, depends_on: ['peer'] },
+      { peer: { image: 'box:1', command: 'sleep 9999' } },
+    );
+    const { code, stdout, stderr } = run('run', 'shop.chaos.yml');
+    assert.equal(code, 1, stdout + stderr);
+    assert.match(stdout, /the services are healthy again/u);
+  });
+
   it('fails for a service that crashes every 100 s, and does not lead with the good news of the ledger', () => {
     init({}, { worker: { image: 'box:1', command: ['sh', '-c', 'sleep 100; exit 1'], restart: 'on-failure' } });
     const { code, stdout, stderr } = run('run', 'shop.chaos.yml');
