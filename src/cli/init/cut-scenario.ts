@@ -66,7 +66,7 @@ export function formatCutScenario(
     ...labNotes,
     ...(cut.unaddressed.length === 0
       ? []
-      : [`these hosts have no address, and are not tested: ${joinFirst(cut.unaddressed, MAX_LISTED)}`]),
+      : [`these hosts have no address of their own, and are not tested: ${joinFirst(cut.unaddressed, MAX_LISTED)}`]),
     ...(cut.unanswered.length === 0
       ? []
       : [`these pings fail even without a fault, and are not tested: ${describe(cut.unanswered)}`]),

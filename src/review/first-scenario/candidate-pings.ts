@@ -30,7 +30,9 @@ export function listCandidatePings(survey: LabSurvey, traffic: TrafficEndpoints)
   const toAny = sampleEvenly(nodes, MAX_PINGS).flatMap((node) =>
     listAddresses(survey, node).flatMap(({ address }) => {
       const holders = listHolders(survey, address);
-      return nodes.flatMap(({ name }) => (holders.includes(name) ? [] : { from: name, target: node.name, address }));
+      if (holders.length > 1 && holders[0] !== node.name) return [];
+      const target = holders.length > 1 ? address : node.name;
+      return nodes.flatMap(({ name }) => (holders.includes(name) ? [] : { from: name, target, address }));
     }),
   );
   const isRouted = ({ from, address }: Ping): boolean =>
