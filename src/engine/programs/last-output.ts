@@ -3,6 +3,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { getBackgroundOutput, readStreamName } from '../../linux/process/background-output.ts';
 import { toNodePath } from '../../linux/fs/node-path.ts';
+import { cutAtWord } from '../../collections/cut-at-word.ts';
 
 const TAIL_BYTES = 4096;
 const MAX_LINES = 5;
@@ -43,7 +44,7 @@ export function readLastOutputLines(sources: readonly OutputSource[]): readonly 
     .map((line) => line.replaceAll(/[\s\p{Cc}]+/gu, ' ').trim())
     .filter((line) => line !== '')
     .slice(-MAX_LINES)
-    .map((line) => (line.length > MAX_LINE_CHARS ? `${line.slice(0, MAX_LINE_CHARS)}…` : line));
+    .map((line) => cutAtWord(line, MAX_LINE_CHARS));
 }
 
 function readTail(path: string): string | undefined {

@@ -13,6 +13,7 @@ const POLL_MS = 100;
 /** It is below the margin of the run's time limits, so that the error can name the container. */
 const START_TIMEOUT_MINUTES = 8;
 const HOOK_TIMEOUT_MINUTES = 5;
+const QUOTED_HOOK_LINES = 10;
 /** The back-off of this many restarts adds up to more than 100 s. */
 const MAX_RESTARTS = 10;
 /** Docker regards a restart as successful after this time. */
@@ -81,17 +82,18 @@ async function runPostStart(container: ApplicationContainer): Promise<void> {
   for (const [index, hook] of (node.topology.process?.postStart ?? []).entries()) {
     // The command may contain a password.
     const name = `node '${node.name}' cannot start: post_start command ${index + 1}`;
-    const result = await container.command!.exec(hook, HOOK_TIMEOUT_MINUTES * 60_000).catch((error: unknown) => {
+    const [startMs, timeoutMs] = [performance.now(), HOOK_TIMEOUT_MINUTES * 60_000];
+    const result = await container.command!.exec(hook, timeoutMs).catch((error: unknown) => {
       throw createStartError(container, `${name}: ${errorMessage(error)}`);
     });
     appendFileSync(join(dirname(logPath), 'post-start.log'), result.stdout);
     if (result.signal === 'SIGKILL') {
-      throw createStartError(
-        container,
-        `${name} took more than ${HOOK_TIMEOUT_MINUTES} minutes, or the container exited`,
-      );
+      const isLate = performance.now() - startMs >= timeoutMs;
+      const cause = isLate ? `took more than ${HOOK_TIMEOUT_MINUTES} minutes` : 'was killed, or the container exited';
+      throw createStartError(container, `${name} ${cause}`);
     }
-    if (result.code !== 0) throw createStartError(container, formatCommandFailure({ ...result, argv: [name] }));
+    const stdout = result.stdout.trimEnd().split('\n').slice(-QUOTED_HOOK_LINES).join('\n');
+    if (result.code !== 0) throw createStartError(container, formatCommandFailure({ ...result, stdout, argv: [name] }));
   }
 }
 

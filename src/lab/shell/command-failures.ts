@@ -13,6 +13,7 @@ import {
 import { isQuery } from './is-query.ts';
 import type { CommandResult } from '../lab.ts';
 import type { InnerFailure, TracedResult } from './traced-shell.ts';
+import { cutAtWord } from '../../collections/cut-at-word.ts';
 
 /** Matches the errors that show that the image or the kernel lacks something. No module has to be loaded. */
 export const MISSING_FEATURE_ERROR: RegExp =
@@ -91,7 +92,7 @@ function formatInnerFailure(failure: InnerFailure): string {
 /** Example: `ip link add x: exit code 2: RTNETLINK answers: File exists`. */
 export function formatCommandFailure({ argv, code, signal, stdout, stderr }: CommandResult): string {
   const lines = (stderr.trim() || stdout.trim()).split('\n').filter((line) => !PROGRESS_METER.test(line));
-  const output = lines.join('\n').slice(0, 2000);
+  const output = cutAtWord(lines.join('\n'), 2000);
   const program = basename(argv[0]?.split(' ', 1)[0] ?? '');
   const advice = NOT_STARTED_CODES.includes(code ?? 0) ? getMissingProgramAdvice(program) : undefined;
   const details = `${output === '' ? '' : `: ${output}`}${explainRefusedSysctl(output)}${advice === undefined ? '' : `; ${advice}`}`;
@@ -103,7 +104,7 @@ export function formatCommandFailure({ argv, code, signal, stdout, stderr }: Com
  * command substitutions, background jobs and other scripts, and in a shell that was not traced.
  */
 export function findHiddenErrors({ argv, stdout, stderr, innerFailures }: TracedResult): readonly string[] {
-  const lines = `${stdout}\n${stderr}`.split('\n').map((line) => line.slice(0, 500).trimEnd());
+  const lines = `${stdout}\n${stderr}`.split('\n').map((line) => cutAtWord(line, 500).trimEnd());
   // With `set -x`, the output shows the commands of a script file.
   const statements = [
     argv.join(' ').replace(/^\S*sh -\w*c /u, ''),

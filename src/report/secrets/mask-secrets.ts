@@ -37,6 +37,11 @@ export function isCredentialName(name: string): boolean {
   return CREDENTIAL_NAME_PATTERN.test(name);
 }
 
+/** A variable such as POSTGRES_PASSWORD_FILE names a secret file. */
+export function listSecretPaths(env: Readonly<Record<string, string>>): readonly string[] {
+  return Object.entries(env).flatMap(([name, value]) => (isCredentialName(name) ? value : []));
+}
+
 /** Returns the value of a variable such as `DB_PASSWORD`, or else the passwords inside the value. */
 export function findVariableSecrets([name, value]: readonly [string, string]): readonly string[] {
   return value !== '' && isCredentialName(name) && !PATH_NAME_PATTERN.test(name) ? [value] : findPasswords(value);
@@ -49,7 +54,11 @@ function listDeclaredSecrets({ plan }: RunFile): readonly string[] {
   return [
     ...(secrets?.values ?? []),
     ...variables.flatMap((each) => Object.entries(each)).flatMap(findVariableSecrets),
-    ...nodes.flatMap(({ mounts }) => mounts?.files ?? []).flatMap(({ text, isSecret }) => (isSecret ? text : [])),
+    ...nodes.flatMap(({ env, mounts }) =>
+      (mounts?.files ?? []).flatMap(({ path, text, isSecret }) =>
+        isSecret === true || listSecretPaths(env).includes(path) ? text : [],
+      ),
+    ),
     ...[...plan.probes, ...plan.observers].flatMap(({ params }) => findHeaderSecrets(params)),
   ];
 }

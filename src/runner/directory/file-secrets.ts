@@ -5,7 +5,7 @@ import { getOrCreate } from '../../collections/maps.ts';
 import type { RunFile } from '../../events/run-file.ts';
 import { listNodesWithSetup } from '../../lab/topology.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
-import { findPasswords, isCredentialName } from '../../report/secrets/mask-secrets.ts';
+import { findPasswords, isCredentialName, listSecretPaths } from '../../report/secrets/mask-secrets.ts';
 import { walkBoundEntries, type BoundEntry } from '../bound/bound-entries.ts';
 
 const MAX_SECRET_BYTES = 2 ** 16;
@@ -14,9 +14,7 @@ const MAX_SECRET_BYTES = 2 ** 16;
 export function readFileSecrets(directory: string, { plan: { topology } }: RunFile): readonly string[] {
   const filesBySource = new Map<string, readonly BoundEntry[]>();
   const secrets = listNodesWithSetup(topology).flatMap(({ binds, env }) => {
-    // A variable such as POSTGRES_PASSWORD_FILE names a secret file.
-    const named = Object.entries(env).flatMap(([name, value]) => (isCredentialName(name) ? value : []));
-    const declaredPaths = [...named, ...(topology.secrets?.paths ?? [])];
+    const declaredPaths = [...listSecretPaths(env), ...(topology.secrets?.paths ?? [])];
     return binds.flatMap(({ source, target }) =>
       getOrCreate(filesBySource, source, () => listSmallFiles(join(directory, source))).flatMap((file) => {
         const path = join(target, file.relativePath);
