@@ -1,45 +1,37 @@
-import { z } from 'zod';
 import type { HealthCheck } from '../../lab/topology.ts';
 import { omitInheritedTiming, parseHealthTest } from '../../service/health-check.ts';
 import type { ImageConfig } from '../manifest.ts';
 
-const words = z.array(z.string()).nullish();
-const amount = z.number().optional();
+/** The part of an OCI image configuration that defines how the image runs. */
+export interface OciConfig {
+  readonly os?: string;
+  readonly architecture?: string;
+  readonly config?: {
+    readonly Entrypoint?: readonly string[] | null;
+    readonly Cmd?: readonly string[] | null;
+    readonly Env?: readonly string[] | null;
+    readonly User?: string;
+    readonly WorkingDir?: string;
+    readonly Volumes?: Readonly<Record<string, unknown>> | null;
+    readonly StopSignal?: string;
+    /** This field is Docker's extension. */
+    readonly Healthcheck?: DockerHealthCheck | null | undefined;
+  };
+}
 
 /** The durations are in nanoseconds. */
-const healthCheckSchema = z.object({
-  Test: words,
-  Interval: amount,
-  Timeout: amount,
-  StartPeriod: amount,
-  StartInterval: amount,
-  Retries: amount,
-});
-
-/** The part of an OCI image configuration that defines how the image runs. */
-export const ociConfigSchema = z.object({
-  os: z.string().optional(),
-  architecture: z.string().optional(),
-  config: z
-    .object({
-      Entrypoint: words,
-      Cmd: words,
-      Env: words,
-      User: z.string().nullish(),
-      WorkingDir: z.string().nullish(),
-      Volumes: z.record(z.string(), z.unknown()).nullish(),
-      StopSignal: z.string().nullish(),
-      // This field is Docker's extension.
-      Healthcheck: healthCheckSchema.nullish(),
-    })
-    .nullish(),
-});
-
-export type OciConfig = z.output<typeof ociConfigSchema>;
+interface DockerHealthCheck {
+  readonly Test?: readonly string[] | null | undefined;
+  readonly Interval?: number | undefined;
+  readonly Timeout?: number | undefined;
+  readonly StartPeriod?: number | undefined;
+  readonly StartInterval?: number | undefined;
+  readonly Retries?: number | undefined;
+}
 
 /** Converts an OCI image configuration to `ImageConfig`. It omits empty values, except for `volumes`. */
-export function toImageConfig({ config }: OciConfig): ImageConfig {
-  const { Entrypoint, Cmd, Env, User, WorkingDir, Volumes, StopSignal, Healthcheck } = config ?? {};
+export function toImageConfig({ config = {} }: OciConfig): ImageConfig {
+  const { Entrypoint, Cmd, Env, User, WorkingDir, Volumes, StopSignal, Healthcheck } = config;
   const healthcheck = toHealthCheck(Healthcheck ?? {});
   const env = (Env ?? []).map((line): [string, string] => {
     const separator = line.indexOf('=');
@@ -64,7 +56,7 @@ function toHealthCheck({
   StartPeriod = 0,
   StartInterval = 0,
   Retries = 0,
-}: z.output<typeof healthCheckSchema>): Partial<HealthCheck> | undefined {
+}: DockerHealthCheck): Partial<HealthCheck> | undefined {
   const argv = parseHealthTest(Test ?? []);
   if (!isNonEmptyList(argv)) return undefined;
   const timing = { intervalS: Interval / 1e9, timeoutS: Timeout / 1e9, startPeriodS: StartPeriod / 1e9 };
@@ -98,6 +90,6 @@ function isNonEmptyList(list: readonly string[] | null | undefined): list is rea
   return list !== null && list !== undefined && list.length > 0;
 }
 
-function isNonEmptyString(text: string | null | undefined): text is string {
-  return typeof text === 'string' && text !== '';
+function isNonEmptyString(text: string | undefined): text is string {
+  return text !== undefined && text !== '';
 }

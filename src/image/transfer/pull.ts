@@ -7,7 +7,8 @@ import { parseSignal } from '../../linux/process/parse-signal.ts';
 import type { ImageConfig, ImageOrigin } from '../manifest.ts';
 import { storeLayer, storeManifest } from '../store/write-store.ts';
 import { hashFile, layerDigest } from '../layers/layer-digest.ts';
-import { ociConfigSchema, toImageConfig, type OciConfig } from './oci-config.ts';
+import { toImageConfig, type OciConfig } from './oci-config.ts';
+import { parseOciConfig } from './parse-oci-config.ts';
 import { architecture } from '../locks/package-lock.ts';
 import type { StoreWorkspace, StoreProgressCallback } from '../store/store-workspace.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
@@ -171,13 +172,7 @@ function readManifest(directory: string): OciManifest {
 
 function readConfig(directory: string, name: string): OciConfig | undefined {
   const { config } = readManifest(directory);
-  if (config === undefined) return undefined;
-  const { data, error } = ociConfigSchema.safeParse(JSON.parse(readFileSync(getBlobPath(directory, config), 'utf8')));
-  if (error === undefined) return data;
-  throw new ChaosError(
-    'invalid',
-    `${name} is damaged: '${error.issues[0]?.path.join('.')}' in its configuration has the wrong type`,
-  );
+  return config && parseOciConfig(readFileSync(getBlobPath(directory, config), 'utf8'), name);
 }
 
 function getBlobPath(directory: string, { digest }: OciDescriptor): string {
