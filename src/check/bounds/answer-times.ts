@@ -21,6 +21,8 @@ export interface Wait extends TimeSpan {
   readonly errorNs: number;
   /** The latency before the wait. The service may have worked this long before the answer came. */
   readonly usualNs: number;
+  /** The answer that ended the wait had waited too. Otherwise, only some requests may have been slow. */
+  readonly isStall?: boolean;
 }
 
 type Answer = SentRequest & { readonly delayNs: number };
@@ -68,6 +70,7 @@ function findWaits(seconds: readonly ProbeSecond[], intervalNs: number): readonl
           toNs: getArrivalNs(next),
           errorNs,
           usualNs: answer.delayNs,
+          isStall: isWait(next.delayNs, answer.delayNs, intervalNs),
         });
       }
       if (next === undefined || getArrivalNs(answer) < getArrivalNs(next)) next = answer;

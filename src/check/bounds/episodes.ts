@@ -76,16 +76,17 @@ function splitAtFaultChanges(window: TimeSpan, times: RunTimes): readonly TimeSp
   return [window.fromNs, ...inside].map((fromNs, i) => ({ fromNs, toNs: inside[i] ?? window.toNs }));
 }
 
+/** Lists the waits that are too long to be an outage between two samples, or a few slow answers. */
 function listNotableWaits(expression: Expression, window: TimeSpan, log: SignalLog): readonly TimeSpan[] {
   const waits = listFlows(expression, log).flatMap((flow) =>
     listOverlapping(listWaits(flow), window).filter(
-      (wait) => totalNs([wait]) > NOTABLE_WAIT_INTERVALS * flow.intervalNs,
+      (wait) => totalNs([wait]) > (wait.isStall === true ? 1 : NOTABLE_WAIT_INTERVALS) * flow.intervalNs,
     ),
   );
   return withWaits([], waits);
 }
 
-/** A wait counts if it prolongs an episode, if it spans several samples, or as the one unseen outage of its phase. */
+/** A wait counts if it prolongs an episode, if it is notable, or as the one unseen outage of its phase. */
 function selectWaits(
   { may }: Truth,
   delayed: Truth,

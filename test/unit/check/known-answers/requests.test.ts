@@ -98,7 +98,7 @@ describe('a server that stalls repeatedly, and answers every request in the end'
   it('passes a limit only if the stalls together keep it', () => {
     for (const seed of seeds) {
       const dice = createDice(seed, 'stalls');
-      const [count, lengthS, rate] = [2 + dice.roll(3), dice.pick([0.6, 1.2]), dice.pick([10, 50])];
+      const [count, lengthS, rate] = [2 + dice.roll(3), dice.pick([0.25, 0.6, 1.2]), dice.pick([10, 50])];
       const getRttMs = (sentS) =>
         1 + (isInCut(sentS) && sentS < 2 + 2 * count ? 1000 * Math.max(0, lengthS - (sentS % 2)) : 0);
       const { context } = makeProbeRun({ getRttMs, steps, rate, endS: 15, timeoutS: 5, phaseS: dice.roll(10) / 10 });
@@ -107,7 +107,7 @@ describe('a server that stalls repeatedly, and answers every request in the end'
       const judgeBack = (limitS) => judge(back('ping.answered', edge('cut', 'start'), limitS));
       assert.notEqual(judgeTotal(count * lengthS - 0.05), 'pass', `seed ${seed}`);
       assert.equal(judgeTotal(count * (lengthS + 3 / rate)), 'pass', `seed ${seed}`);
-      if (count > 2) assert.notEqual(judgeBack(1.5 * lengthS), 'pass', `seed ${seed}`);
+      if (count > 2 && lengthS > 0.5) assert.notEqual(judgeBack(1.5 * lengthS), 'pass', `seed ${seed}`);
       assert.equal(judgeBack(2 * count), 'pass', `seed ${seed}`);
     }
   });
