@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { unique } from '../../collections/lists.ts';
+import { getOrCreate } from '../../collections/maps.ts';
 import { errorCode } from '../../errors/chaos-error.ts';
 import { readEnvironment, readExecutableName, readProcFile } from '../../linux/process/process-details.ts';
 import { isExiting, isSuspended, readArgv, type ProcessInfo } from '../../linux/process/processes.ts';
@@ -27,8 +28,8 @@ export class HeldLines {
   /** Names a writer that may have a private buffer, for the message. */
   #unverified: string | undefined;
   #blockReader: string | undefined;
-  /** For each interpreter that has opened the log itself, its positions in the file. No variable turns its buffer off. */
-  readonly #handles = new Map<string, Set<string>>();
+  /** The handles that interpreters have opened for the log. No variable turns their buffers off. */
+  readonly #handles = new Map<string, { readonly command: string; readonly start: string; hasMoved: boolean }>();
   /** How the log has grown from poll to poll, since the lab was ready. */
   #growth = { length: 0, smallest: Infinity, busyPolls: 0, idlePolls: 0 };
   #buffers: readonly (readonly [ProcessInfo, StdoutBuffer])[] = [];
@@ -71,19 +72,13 @@ export class HeldLines {
     if (isSilent && this.#unverified !== undefined) {
       return `the log got no line after the lab was ready, and ${this.#unverified} may keep lines in a buffer; ${CONFIRM_SILENCE}`;
     }
-    const [idle] = [...this.#handles].find(([, positions]) => positions.size === 1) ?? [];
+    const idle = [...this.#handles.values()].find(({ hasMoved }) => !hasMoved)?.command;
     return idle && `'${idle}' opened the log but added no line, so it may keep lines in a buffer; ${CONFIRM_SILENCE}`;
   }
 
   setWriters({ printers, handles, blockReader, unverified }: LogWriters): void {
     this.#blockReader ??= blockReader?.command;
-    for (const [{ pid, command }, fd] of handles) {
-      const name = readExecutableName(pid);
-      const position = /^pos:.*/mu.exec(readProcFile(pid, `fdinfo/${fd}`))?.[0];
-      if (position === undefined || !INTERPRETERS.some(({ executable }) => executable.test(name))) continue;
-      // The workers of one program count together, because an idle one has nothing to write.
-      this.#handles.set(command, (this.#handles.get(command) ?? new Set<string>()).add(position));
-    }
+    this.#trackHandles(handles);
     if (unverified !== undefined) this.#unverified ??= `'${unverified.command}'`;
     this.#buffers = printers.flatMap((writer) => {
       try {
@@ -96,6 +91,22 @@ export class HeldLines {
         return [];
       }
     });
+  }
+
+  #trackHandles(handles: LogWriters['handles']): void {
+    const current = handles.flatMap(([{ pid, command }, fd]) => {
+      const name = readExecutableName(pid);
+      const position = /^pos:.*/mu.exec(readProcFile(pid, `fdinfo/${fd}`))?.[0];
+      if (position === undefined || !INTERPRETERS.some(({ executable }) => executable.test(name))) return [];
+      return {
+        position,
+        handle: getOrCreate(this.#handles, `${pid} ${fd}`, () => ({ command, start: position, hasMoved: false })),
+      };
+    });
+    const moved = current.filter(({ position, handle }) => handle.hasMoved || position !== handle.start);
+    // A new worker shares the position of its parent.
+    const positions = new Set(moved.map(({ position }) => position));
+    for (const { position, handle } of current) handle.hasMoved = positions.has(position);
   }
 
   /** @param readLog adds the log's new lines to the values */

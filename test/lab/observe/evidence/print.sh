@@ -20,7 +20,7 @@ case $1 in
     (echo ERROR && sleep 999) | awk $2 '{ print; fflush() }'
     ;;
   shared)
-    while sleep 1; do echo alive >>/run/app.log; done &
+    perl -e 'open(F, ">>/run/app.log"); syswrite(F, "alive\n") while sleep 1' &
     perl -e 'open(F, ">>/run/app.log"); select F; $| = @ARGV; print "ERROR\n" while sleep 2' $2
     ;;
 esac
