@@ -22,7 +22,7 @@ export const INTERPRETERS: readonly Interpreter[] = [
   { executable: /^ruby[\d.]*$/u, isUnbuffered: () => false },
 ];
 
-/** mawk waits for a full block of input, whatever its script flushes, and even if its output is a terminal. */
+/** mawk waits for a full block of input, even if its script flushes each line or its output is a terminal. */
 export function readsBlocks(executable: string, argv: readonly string[]): boolean {
   return executable === 'mawk' && !/ -W ?i/u.test(argv.join(' '));
 }
