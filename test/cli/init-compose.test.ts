@@ -166,7 +166,7 @@ describe('chaos init with a Compose file', () => {
       web: { image: 'acme/web', command: 'serve --db postgres --store etcd' },
     });
     assert.doesNotMatch(text, /ledger/u);
-    assert.equal(scenario.timeline[1]['black-hole'].node, 'web');
+    assert.equal(scenario.timeline[0]['black-hole'].node, 'web');
   });
 
   it('aims the faults at each server that is not a replica', async () => {

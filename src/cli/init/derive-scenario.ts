@@ -12,7 +12,7 @@ import { formatList } from '../../check/format.ts';
 /** A range of published ports can have thousands. */
 const MAX_PORT_PROBES = 20;
 const MAX_TARGETS = 9;
-const STEP_INTERVAL_S = 35;
+const PAUSE = '28s';
 /** After a crash loop, Docker waits for up to 60 s before the next restart. */
 const MIN_RECOVERY_S = 90;
 /** The interval of the health checks is added, so that each of them runs again before the end. */
@@ -23,8 +23,8 @@ const DEFAULT_HEALTH_INTERVAL_S = 30;
 const IDLE_COMMAND =
   /^(?:\S*\b(?:ba|a)?sh(?: -\w+ |$))?(?:exec )?(?:\S*sleep \S+|\S*tail -[fF] \/dev\/null|cat|while \S+ do sleep \S+ done|(?<=sh))$/u;
 
-/** The lines that one aspect of the lab adds to each section of the scenario. */
-type Part = Partial<Record<'observe' | 'probes' | 'ready' | 'expect' | 'notes', readonly string[]>>;
+/** The lines that one aspect of the lab adds to each section of the scenario, and the conditions under which it is `working`. */
+type Part = Partial<Record<'observe' | 'probes' | 'ready' | 'expect' | 'notes' | 'working', readonly string[]>>;
 
 /**
  * Writes a first scenario for a lab of application containers. It contains no values from their environment.
@@ -42,6 +42,7 @@ export function deriveScenario(topology: Topology, labFile: string): ScenarioTem
   const parts: readonly Part[] = [
     {
       observe: ['services: { health: {} } # ok: the service runs and passes its health check, if it has one'],
+      working: ['services.ok'],
       ready: ['- services.ok', '- services.stable # no service has restarted recently'],
       expect: [expectAtEnd('the services are healthy again', 'services.ok and services.stable')],
     },
@@ -56,10 +57,11 @@ export function deriveScenario(topology: Topology, labFile: string): ScenarioTem
   // Any of these may lead its cluster, or hold the ledger's shard.
   const primaries = stores.flatMap((store) => store.primaries);
   const targets = primaries.length === 0 ? [chooseServer(services, ports)] : primaries.slice(0, MAX_TARGETS);
+  const recovered = parts.flatMap((part) => part.working ?? []).join(' and ');
   const lines = [
     ...formatHeader(
       topology,
-      `Do the services recover from a restart and a network outage of ${formatList(targets)}?`,
+      `Do the services recover from a network outage and a restart of ${formatList(targets)}?`,
       labFile,
     ),
     ...['', 'observe:', ...section('observe')],
@@ -71,7 +73,7 @@ export function deriveScenario(topology: Topology, labFile: string): ScenarioTem
       '  that:',
       ...section('ready', '    '),
     ],
-    ...['', 'timeline:', ...listSteps(topology, targets)],
+    ...['', 'timeline:', ...listSteps(topology, targets, recovered, limit)],
     `recovery: { until: ready, hold: ${Math.ceil(MIN_HOLD_S + intervalS)}s, at-most: ${limit} } # after the last fault, wait until the lab is ready again`,
     ...['', 'expect:', ...section('expect')],
     ...(restarted.length === 0
@@ -121,6 +123,7 @@ function probePorts(published: readonly PublishedPort[]): Part {
       const tcp = { from: host, to: hostAddress ?? host, port: hostPort, rate: '2/s' };
       return `${id}: ${flow({ tcp })} # ${node}:${port}`;
     }),
+    working: conditions,
     ready: conditions.map((condition) => `- ${condition}`),
     expect: [expectAtEnd('the published ports accept connections again', conditions.join(' and '))],
     notes:
@@ -159,21 +162,31 @@ function probeStore({ store, members, primaries, client, port, hasLogin, doubts 
   return {
     observe: isReplicated ? [`copies: ${flow({ replication: { nodes: members } })}`] : [],
     probes: ['# Writes numbered records, and looks for them at the end.', probe],
+    working: [`${id}.ok`],
     ready: isReplicated ? [...ready, '- copies.in-sync'] : ready,
     expect,
   };
 }
 
-/** The restarts come first, because a restart would repair a service that has not recovered from an outage. */
-function listSteps({ links }: Topology, targets: readonly string[]): readonly string[] {
+/** A restart would repair a service that has not recovered from the outage, so it waits for that recovery. */
+function listSteps(
+  { links }: Topology,
+  targets: readonly string[],
+  recovered: string,
+  limit: string,
+): readonly string[] {
   const toId = (name: string, index: number): string => (index === 0 ? name : `${name}-${index + 1}`);
-  const linked = targets.filter((node) => links.some(({ a, b }) => a.node === node || b.node === node));
-  return [
-    ...targets.map((node, index) => ({
-      id: toId('restart', index),
-      for: '1s',
-      restart: { node, service: COMMAND_SERVICE },
-    })),
-    ...linked.map((node, index) => ({ id: toId('outage', index), for: '10s', 'black-hole': { node } })),
-  ].map(({ id, ...step }, index) => `  - ${flow({ id, at: `${2 + STEP_INTERVAL_S * index}s`, ...step })}`);
+  return targets
+    .flatMap((node, index): readonly object[] => {
+      const start = index === 0 ? { at: '2s' } : { after: `${toId('restart', index - 1)} + ${PAUSE}` };
+      const [id, outage] = [toId('restart', index), toId('outage', index)];
+      const restart = { for: '1s', restart: { node, service: COMMAND_SERVICE } };
+      if (!links.some(({ a, b }) => a.node === node || b.node === node)) return [{ id, ...start, ...restart }];
+      const when = { that: recovered, hold: '1s', after: `${outage}.end + ${PAUSE}`, 'at-most': limit };
+      return [
+        { id: outage, ...start, for: '10s', 'black-hole': { node } },
+        { id, when, ...restart },
+      ];
+    })
+    .map((step) => `  - ${flow(step)}`);
 }
