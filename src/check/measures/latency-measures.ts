@@ -17,7 +17,6 @@ import { countUnanswered, hasHeavyLoss } from '../bounds/slow-requests.ts';
 import { readSignal } from '../bounds/truth.ts';
 import { collectRequests, listRequests, listSeconds } from '../log/probe-log.ts';
 import { findFaultBoundaryAt } from '../log/run-times.ts';
-import { listLoggedValues } from '../log/signal-history.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import { spansWhere, totalNs } from '../time-spans.ts';
 import { formatList, formatNs } from '../format.ts';
@@ -96,9 +95,9 @@ export function measureLatency(
 
 /** The requests in a gap could have had any latency. The time before the probe's first request has none. */
 function hasAllRequests({ id, answered, intervalNs }: Flow, window: TimeSpan, context: CheckContext): boolean {
-  const [firstNs = Infinity] =
-    listLoggedValues(answered, { fromNs: -Infinity, toNs: window.toNs }).find(([, value]) => value !== null) ?? [];
-  const fromNs = firstNs - window.fromNs <= intervalNs ? Math.max(firstNs, window.fromNs) : window.fromNs;
+  const firstNs = answered?.fromNs[answered.values.findIndex((value) => value !== null)] ?? Infinity;
+  const startsSoon = firstNs < window.toNs && firstNs - window.fromNs <= intervalNs;
+  const fromNs = startsSoon ? Math.max(firstNs, window.fromNs) : window.fromNs;
   return readSignal(`${id}.answered`, { ...window, fromNs }, context).every(({ value }) => value !== null);
 }
 

@@ -12,6 +12,7 @@ import { formatList } from '../../check/format.ts';
 /** A range of published ports can have thousands. */
 const MAX_PORT_PROBES = 20;
 const MAX_TARGETS = 9;
+/** The shortest time from the end of one fault to the start of the next. */
 const PAUSE = '28s';
 /** After a crash loop, Docker waits for up to 60 s before the next restart. */
 const MIN_RECOVERY_S = 90;
