@@ -55,6 +55,10 @@ export function selectOverlapping<Span extends TimeSpan>(
   });
 }
 
+export function intersect(a: TimeSpan, b: TimeSpan): TimeSpan {
+  return { fromNs: Math.max(a.fromNs, b.fromNs), toNs: Math.min(a.toNs, b.toNs) };
+}
+
 export function totalNs(spans: readonly TimeSpan[]): number {
   return sumBy(spans, ({ fromNs, toNs }) => toNs - fromNs);
 }

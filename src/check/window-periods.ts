@@ -2,7 +2,7 @@ import type { TimeSpan } from '../collections/time-span.ts';
 import type { PlannedWindow } from '../plan/plan.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
 import type { ReadWindow } from './bounds/assumptions.ts';
-import { getSlowestNs, getStalenessNs } from './bounds/signal-log.ts';
+import { getSlowestNs } from './bounds/signal-log.ts';
 import { getCoreSpan } from './bounds/truth.ts';
 import { explainMissingData, type CheckContext } from './check-context.ts';
 import { describeRunEnd, type RunTimes } from './log/run-times.ts';
@@ -28,7 +28,6 @@ export function resolvePeriods(window: PlannedWindow, expression: Expression, co
   const { graceNs } = window;
   if (graceNs === undefined) return { found: true, span, periods: [span] };
 
-  const stalenessNs = getStalenessNs(expression, context);
   const periods = listFaultFreeSpans(context.times)
     .map(({ fromNs, toNs }): ReadWindow => {
       const afterFault = fromNs > span.fromNs && { fromNs: fromNs + graceNs, faultEndNs: fromNs };
@@ -36,7 +35,7 @@ export function resolvePeriods(window: PlannedWindow, expression: Expression, co
     })
     .filter((period) => {
       const core = getCoreSpan(expression, period, context);
-      return core.toNs > core.fromNs && period.toNs - period.fromNs >= stalenessNs;
+      return core.toNs > core.fromNs;
     });
   const last = periods.at(-1);
   if (last === undefined)

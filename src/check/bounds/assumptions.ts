@@ -42,11 +42,10 @@ const REACTION_NS = 10e6;
 
 /**
  * "One change per sample": a change that a sample shows is the only one since the previous sample. Returns the earliest time of a change
- * that a sample showed at `atNs`. Jitter never moves the previous sample across the start or end of the window.
+ * that a sample showed at `atNs`.
  */
-export function getEarliestChangeNs(atNs: number, resolutionNs: number, { fromNs, toNs }: TimeSpan): number {
-  const isInside = atNs - resolutionNs >= fromNs && atNs < toNs;
-  return atNs - Math.round(resolutionNs * (isInside ? 1 - JITTER_RATIO : 1)) + 1;
+export function getEarliestChangeNs(atNs: number, resolutionNs: number): number {
+  return atNs - Math.round(resolutionNs) + 1;
 }
 
 /** "One sample, one state": signals of one observer or probe that change in the same sample have changed together. */
@@ -67,7 +66,7 @@ export function getUsualLatencyNs(latencies: readonly number[]): number {
   return Math.min(maxOf(latencies), 2 * minOf(latencies));
 }
 
-/** "One unseen outage per change": a wait that spans at most this many samples can be a few slow answers in a row. */
+/** "Short waits": a wait that spans at most this many samples can be a few slow answers in a row. */
 export const NOTABLE_WAIT_INTERVALS = 3;
 
 /** "Light loss has no latency": the answers show the latency of a window that lost at most a tenth of its requests. */

@@ -1,11 +1,11 @@
 /** The episodes of a condition: those that the samples show, those that they can have missed, and how the last one ended. */
 import { groupBy } from '../../collections/group-by.ts';
-import { maxOf, unique } from '../../collections/lists.ts';
+import { maxOf, sumBy, unique } from '../../collections/lists.ts';
 import { partitionPoint } from '../../collections/partition-point.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import type { Expression } from '../../scenario/expression/ast.ts';
 import { listFaultPeriods, type RunTimes } from '../log/run-times.ts';
-import { coversSpan, listOverlapping, longestNs, mergeSpans, overlapsAny, totalNs } from '../time-spans.ts';
+import { coversSpan, intersect, listOverlapping, mergeSpans, overlapsAny, totalNs } from '../time-spans.ts';
 import { listWaits, withoutRequestsInFlight } from './answer-times.ts';
 import { MIN_RECURRENCES, NOTABLE_WAIT_INTERVALS, type ReadWindow } from './assumptions.ts';
 import { getSampleGapNs, getSlowestNs, listFlows, type SignalLog } from './signal-log.ts';
@@ -18,8 +18,8 @@ export interface Episodes {
   readonly delayed: Truth;
   /** The episodes that are new or longer in `delayed`, as far as they count. */
   readonly waits: readonly TimeSpan[];
-  /** For each phase, the time that an episode between two samples can add. */
-  readonly unseenNs: readonly number[];
+  /** The time that episodes between two samples can add. */
+  readonly unseenNs: number;
   /** The greatest length of such an episode. */
   readonly gapNs: number;
   /** The number of fault periods that are shorter than that. Simultaneous ones count once. */
@@ -46,10 +46,7 @@ export function readEpisodes(expression: Expression, wanted: boolean, window: Re
   const phases = splitAtFaultChanges(window, log.times);
   const waits = hasWaits ? selectWaits(truth, delayed, phases, listNotableWaits(expression, window, log)) : [];
   const gapNs = Math.min(getSampleGapNs(expression, log), totalNs([window]));
-  const possible = withWaits(truth.may, waits);
-  const unseenNs = phases.map((phase) =>
-    Math.max(0, Math.min(gapNs, totalNs([phase])) - longestNs(listOverlapping(possible, phase))),
-  );
+  const unseenNs = getUnseenNs(withWaits(truth.may, waits), phases, gapNs);
   const shortFaults = listFaultPeriods(log.times).filter(
     (period) => totalNs([period]) < gapNs && overlapsAny([window], period),
   );
@@ -66,14 +63,22 @@ export function withWaits(spans: readonly TimeSpan[], waits: readonly TimeSpan[]
   return mergeSpans([...spans, ...waits].sort((a, b) => a.fromNs - b.fromNs));
 }
 
-/** "One unseen outage per change": splits a window wherever a fault starts or ends. The baseline joins the first fault. */
+/** "Unseen outages": there can be one in each phase that shows no outage, and always one in the window. */
+function getUnseenNs(possible: readonly TimeSpan[], phases: readonly TimeSpan[], gapNs: number): number {
+  const inPhasesNs = sumBy(phases, (phase) => {
+    const shownNs = totalNs(listOverlapping(possible, phase).map((span) => intersect(span, phase)));
+    return Math.max(0, Math.min(gapNs, totalNs([phase])) - shownNs);
+  });
+  return Math.max(gapNs, inPhasesNs);
+}
+
+/** Splits a window wherever a fault starts or ends. The time before the first fault is not a phase. */
 function splitAtFaultChanges(window: TimeSpan, times: RunTimes): readonly TimeSpan[] {
   const changes = listFaultPeriods(times).flatMap(({ fromNs, toNs }) => [fromNs, toNs]);
-  const inside = unique(changes)
-    .sort((a, b) => a - b)
-    .slice(1)
-    .filter((ns) => ns > window.fromNs && ns < window.toNs);
-  return [window.fromNs, ...inside].map((fromNs, i) => ({ fromNs, toNs: inside[i] ?? window.toNs }));
+  const starts = unique(changes.map((ns) => Math.max(ns, window.fromNs)))
+    .filter((ns) => ns < window.toNs)
+    .sort((a, b) => a - b);
+  return starts.map((fromNs, i) => ({ fromNs, toNs: starts[i + 1] ?? window.toNs }));
 }
 
 /** Lists the waits that are too long to be an outage between two samples, or a few slow answers. */
@@ -86,7 +91,7 @@ function listNotableWaits(expression: Expression, window: TimeSpan, log: SignalL
   return withWaits([], waits);
 }
 
-/** A wait counts if it prolongs an episode, if it is notable, or as the one unseen outage of its phase. */
+/** A wait counts if it prolongs an episode, if it is notable, or as the longest of the "Short waits" in its phase. */
 function selectWaits(
   { may }: Truth,
   delayed: Truth,

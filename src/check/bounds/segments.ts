@@ -24,11 +24,18 @@ export interface BoundExpression {
   readonly previous?: readonly PreviousTerm[];
 }
 
+/** The state that the signals of one observer or probe share. */
+interface Owner {
+  /** Its newest group, and the resolution of that group's first change. */
+  group: SignalChange[];
+  resolutionNs: number;
+  lastSampleNs: number;
+}
+
 /** The state of one signal while its changes are grouped. */
 interface Track {
   readonly resolutionNs: number;
-  /** Shared by the signals of one observer or probe: its newest group, and the resolution of that group's first change. */
-  readonly owner: { group: SignalChange[]; resolutionNs: number };
+  readonly owner: Owner;
   /** The group with the signal's newest change. */
   group?: SignalChange[];
   certainFromNs: number;
@@ -36,10 +43,10 @@ interface Track {
 
 /** Groups the changes of all signals into samples, in order of time. */
 export function toSamples(changes: readonly SignalChange[], histories: SignalHistories): readonly Sample[] {
-  const [tracks, owners] = [new Map<string, Track>(), new Map<string, Track['owner']>()];
+  const [tracks, owners] = [new Map<string, Track>(), new Map<string, Owner>()];
   const createTrack = (path: string): Track => ({
     resolutionNs: getSignalResolutionNs(histories.get(path)),
-    owner: getOrCreate(owners, getSignalOwner(path), () => ({ group: [], resolutionNs: 0 })),
+    owner: getOrCreate(owners, getSignalOwner(path), () => ({ group: [], resolutionNs: 0, lastSampleNs: -Infinity })),
     certainFromNs: -Infinity,
   });
   const getTrack = ({ path }: SignalChange): Track => getOrCreate(tracks, path, () => createTrack(path));
@@ -66,6 +73,12 @@ export function toSamples(changes: readonly SignalChange[], histories: SignalHis
       sample.latestNs = Math.max(sample.latestNs, change.latestNs, getTrack(change).certainFromNs);
     }
     for (const change of group) getTrack(change).certainFromNs = sample.latestNs;
+    const { owner, resolutionNs } = getTrack(group[0]!);
+    // "Regular samples": jitter does not put the order of two successive samples in doubt.
+    const overlapNs = owner.lastSampleNs + 1 - sample.earliestNs;
+    if (overlapNs > 0 && owner.lastSampleNs < sample.atNs && isSameSample(overlapNs, resolutionNs))
+      sample.earliestNs += overlapNs;
+    owner.lastSampleNs = sample.atNs;
     return sample;
   });
 }

@@ -104,7 +104,7 @@ function withWaitsAsFailures(
   const replacements = listOverlapping(listWaits(probe, path), window).map(({ fromNs, toNs, errorNs, usualNs }) => ({
     start: {
       ...toExactChange(path, value, fromNs),
-      earliestNs: getEarliestChangeNs(fromNs, probe.intervalNs + errorNs, window),
+      earliestNs: getEarliestChangeNs(fromNs, probe.intervalNs + errorNs),
     },
     end: {
       atNs: toNs,
@@ -147,7 +147,7 @@ function readSampledChanges(path: string, window: TimeSpan, reachNs: number, log
     // A source that is shut down afterwards has missed nothing.
     if (atNs > endNs && value === null) continue;
     const lastPollNs = polls[partitionPoint(polls, ({ t }) => t >= loggedNs) - 1]?.since ?? -Infinity;
-    const earliestNs = Math.max(getEarliestChangeNs(loggedNs, reachNs, window), previousNs + 1, lastPollNs + 1);
+    const earliestNs = Math.max(getEarliestChangeNs(loggedNs, reachNs), previousNs + 1, lastPollNs + 1);
     previousNs = atNs;
     const change = { path, value, atNs, sampledNs: atNs, earliestNs: Math.min(earliestNs, atNs), latestNs: atNs };
     changes.push(range ? { ...change, range } : change);

@@ -5,7 +5,7 @@ import type { TimeSpan } from '../../collections/time-span.ts';
 import type { Expression, SignalValue } from '../../scenario/expression/ast.ts';
 import { findFaultBoundaryAt } from '../log/run-times.ts';
 import { getSignalResolutionNs } from '../log/signal-history.ts';
-import { mergeSpans, overlapsAny, selectOverlapping } from '../time-spans.ts';
+import { intersect, mergeSpans, overlapsAny, selectOverlapping } from '../time-spans.ts';
 import { excuseEdges, withoutFaultMargins, type ReadWindow, type Sample, type SignalChange } from './assumptions.ts';
 import { bindEarlierValues } from './earlier-values.ts';
 import { getSampledPaths } from './earlier-terms.ts';
@@ -52,7 +52,9 @@ export function readTruth(expression: Expression, wanted: boolean, window: ReadW
     mergeSpans(counted.filter(predicate).map((segment) => intersect(segment, core)));
   const must = selectInCore(mustHold);
   const [seen, unknown] = [selectInCore((each) => each.seen === wanted), selectInCore((each) => each.seen === null)];
-  if (must.length === 0 && window.toNs - window.fromNs < getStalenessNs(expression, log)) {
+  // A period before a fault is only one part of its check's window, so it may be short.
+  const isTooShort = window.precedesFault !== true && window.toNs - window.fromNs < getStalenessNs(expression, log);
+  if (must.length === 0 && isTooShort) {
     const whole = { fromNs: window.fromNs, toNs: window.toNs };
     const doubt = { ...whole, cause: 'short-window', signals: [], maxChanges: Infinity } as const;
     return { must, may: [whole], extent: { must, may: [whole] }, seen, unknown, doubts: [doubt] };
@@ -204,10 +206,6 @@ function createDoubtDescriber(
       maxChanges: changeCount + edgeCount,
     };
   };
-}
-
-function intersect(a: TimeSpan, b: TimeSpan): TimeSpan {
-  return { fromNs: Math.max(a.fromNs, b.fromNs), toNs: Math.min(a.toNs, b.toNs) };
 }
 
 /** Returns the parts of `spans` that are not in `inner`. Each span of `inner` lies within one of `spans`. */

@@ -16,6 +16,7 @@ import { formatNs } from '../format.ts';
 import { atMost, preventPass, type Widening } from '../limit.ts';
 import { findFaultBoundaryAt, findNextFaultBoundary } from '../log/run-times.ts';
 import { dateRecoveryByAnswer, toLaterWait, toUnseenOutage, type RecoveryTime } from '../measures/recovery-time.ts';
+import { overlapsAny } from '../time-spans.ts';
 import { resolveBoundary } from '../windows.ts';
 import { listMissingFailovers, listUntouchedSignals } from './failover.ts';
 import { toOpenQuestion, type Question } from './question.ts';
@@ -47,10 +48,11 @@ export function askEventually(check: EventuallyCheck, context: CheckContext): Qu
   const sent = getFirstHeld(truth, rule);
   const firstHeld = dateRecoveryByAnswer(sent, outages, expression, context);
   const recovery = { fromNs, recoveredNs: fromNs + firstHeld.high, minStableNs: 0 };
+  const showsOutage =
+    firstHeld.waits.length > 0 || overlapsAny(outages.truth.seen, { fromNs, toNs: recovery.recoveredNs });
   const widenings = [
-    ...(firstHeld.high === 0
-      ? listHiddenOutages(check, outages, rule, context)
-      : listMissingFailovers(check, recovery, context).map(preventPass)),
+    ...(firstHeld.high === 0 ? [] : listMissingFailovers(check, recovery, context).map(preventPass)),
+    ...(showsOutage ? [] : listHiddenOutages(check, outages, rule, context)),
     ...(firstHeld.waits.length > 0 ? [] : listEndedOldValue(check, truth.may[0], rule, context)),
     ...firstHeld.widenings,
   ];
@@ -77,7 +79,7 @@ export function askEventually(check: EventuallyCheck, context: CheckContext): Qu
   };
 }
 
-/** A condition that was true in every sample may have been false before the first one, or while requests waited. */
+/** A condition that no sample showed as false may have been false before the first one, or while requests waited. */
 function listHiddenOutages(
   { expression, withinNs }: EventuallyCheck,
   { waits }: Episodes,

@@ -11,6 +11,8 @@ import { longestNs, totalNs } from '../time-spans.ts';
 
 export type EpisodeForm = 'time' | 'longest' | 'count';
 
+type FiniteWidening = Widening & { readonly to: number };
+
 const GET_BOUNDS = { time: getTotal, longest: getLongest, count: getEpisodes } as const;
 
 /** @param periods The episodes in each period of the window. */
@@ -23,21 +25,19 @@ export function estimateEpisodes(
   const truth = joinTruths(periods.map((period) => period.truth));
   const bounds = GET_BOUNDS[form](truth);
   const window = { fromNs: periods[0]?.window.fromNs ?? 0, toNs: periods.at(-1)?.window.toNs ?? 0 };
-  const quantity = { ...bounds, unit: form === 'count' ? 'episodes' : 'ns' } as const;
+  const hidden = form === 'count' ? listMissedFaults(periods, bounds.high) : listHiddenTime(form, periods);
+  const high = maxOf([bounds.high, ...hidden.map(({ to }) => to)]);
+  const quantity = { ...bounds, high, unit: form === 'count' ? 'episodes' : 'ns' } as const;
   return {
     seen: bounds.seen,
     value: fromBounds(bounds.low, bounds.high, form === 'count'),
     doubt: { type: 'samples', window, truth, spans: truth.doubts, quantity },
-    widenings: [
-      ...listCutOffs(form, periods, expression, log),
-      ...(form === 'count' ? listMissedFaults(periods, bounds.high) : listHiddenTime(form, periods)),
-      ...listLateAnswers(periods),
-    ],
+    widenings: [...listCutOffs(form, periods, expression, log), ...hidden, ...listLateAnswers(periods)],
   };
 }
 
 /** Each fault that fits between two samples can have caused an episode of its own. */
-function listMissedFaults(periods: readonly Episodes[], sampledCount: number): readonly Widening[] {
+function listMissedFaults(periods: readonly Episodes[], sampledCount: number): readonly FiniteWidening[] {
   const to = sumBy(periods, ({ shortFaultCount }) => shortFaultCount);
   return to > sampledCount ? [{ to, doubt: { type: 'unseen' }, isUnsampled: sampledCount === 0 }] : [];
 }
@@ -50,17 +50,14 @@ function listLateAnswers(periods: readonly Episodes[]): readonly Widening[] {
 }
 
 /** Adds the time that no failed sample shows. */
-export function listHiddenTime(
-  form: 'time' | 'longest',
-  periods: readonly Episodes[],
-): readonly (Widening & { readonly to: number })[] {
+export function listHiddenTime(form: 'time' | 'longest', periods: readonly Episodes[]): readonly FiniteWidening[] {
   const spans = periods.flatMap(({ truth, waits }) => withWaits(truth.extent.may, waits));
   const waits = periods.flatMap((period) => period.waits);
-  const unseen = periods.flatMap(({ unseenNs }) => unseenNs);
+  const lengthNs = totalNs(periods.map(({ window }) => window));
   const withWaitsNs = form === 'time' ? totalNs(spans) : longestNs(spans);
   const withUnseenNs =
     form === 'time'
-      ? withWaitsNs + sumBy(unseen, (ns) => ns)
+      ? Math.min(lengthNs, withWaitsNs + sumBy(periods, ({ unseenNs }) => unseenNs))
       : maxOf([withWaitsNs, ...periods.map(({ gapNs }) => gapNs)]);
   return [
     ...(waits.length === 0

@@ -79,7 +79,7 @@ function listStaleEnd(expression: Expression, atNs: number, context: CheckContex
   return afterNs >= neededNs ? [] : [preventPass({ type: 'stale', afterNs, neededNs })];
 }
 
-/** "One unseen outage per change": a moment soon after a change can lie in a state that ends before the next sample. */
+/** "Unseen outages": a moment soon after a change can lie in a state that ends before the next sample. */
 function listUnseenState(
   expression: Expression,
   atNs: number,
@@ -89,7 +89,9 @@ function listUnseenState(
   const starts = [...context.times.steps.values()].map(({ startNs }) => startNs).filter((ns) => ns < atNs);
   const changeNs = maxOf([...starts, findLastFaultChangeNs(context.times, atNs - 1)]);
   if (getCurrentPaths(expression).length === 0 || atNs - changeNs >= getSampleGapNs(expression, context)) return [];
-  return readMoment(expression, changeNs - 1, context).seen === seen ? [{ to: null, doubt: { type: 'unseen' } }] : [];
+  const before = readMoment(expression, changeNs - 1, context).seen;
+  const showsReaction = before !== null && before !== seen;
+  return showsReaction ? [] : [{ to: null, doubt: { type: 'unseen' } }];
 }
 
 function findLastFaultChangeNs({ steps }: RunTimes, atNs: number): number {

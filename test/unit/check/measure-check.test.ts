@@ -26,7 +26,7 @@ describe('a check on measures', () => {
       ['pass', 'inconclusive', 'fail'],
     );
     const { observed, expected, window, violations, signals } = results[2];
-    assert.equal(observed, 'm was 3 s (2.51 s to 3.49 s; limit 2 s)');
+    assert.equal(observed, 'm was 3 s (2.5 s to 4 s; limit 2 s)');
     assert.equal(expected, "m < 2s, where m is 'time: x == 0' during cut");
     assert.deepEqual(
       [window, ...violations],

@@ -119,6 +119,35 @@ describe('the verdicts on an outage of known length', () => {
     }
   });
 
+  it('are right if the outage begins and ends next to a sample', () => {
+    for (const source of ['a polled signal', 'packets that are lost']) {
+      for (const phaseS of [0.001, 0.999]) {
+        for (const outageS of [3 + phaseS - 0.0005, 3 + phaseS + 0.0005]) {
+          const { up, context } = SOURCES[source]({ rate: 1, timeoutS: 1, phaseS, upS: CUT_S[0] + outageS });
+          const forms = { ...RECOVERIES, ...DURATIONS, 'longest in the run': limitMeasure('longest', during('run')) };
+          for (const [form, toCheck] of Object.entries(forms)) {
+            const evaluate = (limitS) => evaluateCheck(toCheck(up, Number(limitS.toFixed(4))), context).outcome;
+            assert.notEqual(evaluate(outageS - 0.001), 'pass', `${form} for ${source}, ${outageS} s`);
+            assert.notEqual(evaluate(outageS + 0.001), 'fail', `${form} for ${source}, ${outageS} s`);
+          }
+        }
+      }
+    }
+  });
+
+  it('allow for a missed outage before or after one that the samples show', () => {
+    for (const missedS of [2.1, 15.1]) {
+      const isDown = (sentS) => (sentS >= 5.1 && sentS < 7.9) || (sentS >= missedS && sentS < missedS + 0.8);
+      const { context } = makeProbeRun({ ...RUN, getRttMs: (sentS) => (isDown(sentS) ? null : 1), rate: 1 });
+      for (const form of ['total budget', 'time', 'time with of', 'uptime']) {
+        const outcomes = [3.5, 4.1].map(
+          (limitS) => evaluateCheck(DURATIONS[form]('ping.answered', limitS), context).outcome,
+        );
+        assert.deepEqual(outcomes, ['inconclusive', 'pass'], form);
+      }
+    }
+  });
+
   it('count one missed outage for each fault', () => {
     const steps = Object.fromEntries([2, 4, 6, 8].map((atS) => [`cut${atS}`, [atS + 0.2, atS + 0.7]]));
     const { context } = makeProbeRun({ getRttMs: () => 1, rate: 1, steps });

@@ -28,7 +28,8 @@ function findValueBefore({ period, samples }, start: number) {
   const value = recent.findLast(([, each]) => isNumber(each))?.[1];
   const toKnown = (each) => (isNumber(each) ? each : null);
   const next = samples.find(([tick, each]) => tick >= start && tick <= start + period && toKnown(each) !== toKnown(before.at(-1)[1]))?.[1]; // prettier-ignore
-  const isTrend = isNumber(next) && before.some(([, each]) => isNumber(each) && (value - each) * (next - value) > 0);
+  const lastTen = before.filter((_, i) => (before[i + 1]?.[0] ?? start) >= start - 10 * period);
+  const isTrend = isNumber(next) && lastTen.some(([, each]) => isNumber(each) && (value - each) * (next - value) > 0);
   return isTrend ? undefined : value;
 }
 

@@ -55,7 +55,7 @@ const pickMomentOrEnd = (world, dice) =>
   dice.roll(4) === 0 ? { planned: edge('run', 'end'), tick: END } : pickMoment(world, dice);
 
 /**
- * "One unseen outage per change": returns a function that adds an outage to a history. It lasts from the tick `from` to
+ * "Unseen outages": returns a function that adds an outage to a history. It lasts from the tick `from` to
  * the next sample of `x`. A change that a sample shows is the only one in its interval, so both samples must be equal.
  */
 function withUnseenOutage({ signals: [{ samples }] }, holds, from: number) {

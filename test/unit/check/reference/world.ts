@@ -15,6 +15,16 @@ const MAX_HISTORIES = 400;
 const firstSeed = Number(process.env['CHAOS_TEST_SEED'] ?? 1);
 export const seeds = range(firstSeed, firstSeed + Number(process.env['CHAOS_TEST_SEEDS'] ?? 40));
 
+/** Rare worlds that have shown a wrong result, by test. */
+const REGRESSION_SEEDS = {
+  'always with a total': [851],
+  'always with at and a total': [638],
+  'always while no fault is active': [394],
+  'hidden always with a total': [898],
+  'hidden that': [344],
+  'hidden eventually': [333],
+};
+
 export function createDice(seed: number, name: string) {
   const stream = createRandomStream(seed, name);
   const roll = (count: number) => Math.floor(uniform(stream) * count);
@@ -23,7 +33,7 @@ export function createDice(seed: number, name: string) {
 
 /** Calls `test` with a random world for each seed. It returns whether the evaluator gave a definite result. */
 export function forEachWorld(name: string, test, minDefiniteRatio = 0.2): void {
-  const definite = seeds.filter((seed) => {
+  const definite = [...seeds, ...(REGRESSION_SEEDS[name] ?? [])].filter((seed) => {
     const dice = createDice(seed, name);
     const world = createWorld(dice);
     const explain = (...details) =>
