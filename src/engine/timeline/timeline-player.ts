@@ -37,6 +37,8 @@ export interface TimelinePlayerContext {
   readonly nodeFaults: NodeFaultInjector;
   /** Polls every polled observer now. */
   readonly pollAll: () => void;
+  /** Called when a step has started or ended. */
+  readonly onBoundary: () => void;
 }
 
 /** Node.js timers have a maximum delay, and take whole milliseconds. */
@@ -100,13 +102,13 @@ export class TimelinePlayer {
         const isDifferent = this.#hasOtherTargets(step);
         const isStarted = this.#tracker.markStarted(step);
         if (isStarted) this.#recorder.logTargets(step, labNs);
-        if (isStarted) this.#pollAtBoundary();
+        if (isStarted) this.#announceBoundary();
         if (!isStarted || isDifferent) this.#refresh();
         return isStarted;
       },
       onStepEnd: (id, labNs) => {
         this.#tracker.markEnded(id, toPlannedNs(labNs - this.#originNs, this.#pause));
-        this.#pollAtBoundary();
+        this.#announceBoundary();
         this.#refresh();
       },
       onProgress: () => this.#onChange?.(),
@@ -229,8 +231,8 @@ export class TimelinePlayer {
     if (applied.boundary.stepChanges.some(isEdge)) {
       // A query that a node fault cuts off would make signals unknown.
       const isInjecting = nodeChanges.some(({ isInjection }) => isInjection);
-      if (isInjecting) this.#nodeChangeRunner.waitForPending().then(this.#pollAtBoundary, () => undefined);
-      else this.#pollAtBoundary();
+      if (isInjecting) this.#nodeChangeRunner.waitForPending().then(this.#announceBoundary, () => undefined);
+      else this.#announceBoundary();
     }
     this.#recorder.logBoundary(applied.boundary, report, (step) =>
       (this.#getPlacedStep(step)?.active ?? []).map(({ fromNs, toNs }) => ({
@@ -374,8 +376,9 @@ export class TimelinePlayer {
     this.#context.pollAll();
   }
 
-  /** With the real clock, a poll would compete with the fault for the CPU. */
-  readonly #pollAtBoundary = (): void => {
+  readonly #announceBoundary = (): void => {
+    this.#context.onBoundary();
+    // With the real clock, a poll would compete with the fault for the CPU.
     if (this.#context.file.clock === 'warp') this.#context.pollAll();
   };
 

@@ -32,6 +32,8 @@ export class HeldLines {
   readonly #handles = new Map<string, { readonly command: string; readonly start: string; hasMoved: boolean }>();
   /** How the log has grown from poll to poll, since the lab was ready. */
   #growth = { length: 0, smallest: Infinity, busyPolls: 0, idlePolls: 0 };
+  /** The log's length when the first step started, and whether the program has run since then. */
+  #atFirstStep: { readonly length: number; wasPolled: boolean } | undefined;
   #buffers: readonly (readonly [ProcessInfo, StdoutBuffer])[] = [];
 
   constructor(values: LogValues, isFile: boolean) {
@@ -44,7 +46,15 @@ export class HeldLines {
     this.#growth = { length: this.#values.length, smallest: Infinity, busyPolls: 0, idlePolls: 0 };
   }
 
+  /** @param readLog adds the log's new lines to the values */
+  onBoundary(readLog: () => void): void {
+    if (this.#atFirstStep !== undefined) return;
+    readLog();
+    this.#atFirstStep = { length: this.#values.length, wasPolled: false };
+  }
+
   onPoll(): void {
+    if (this.#atFirstStep !== undefined) this.#atFirstStep.wasPolled = true;
     const growth = this.#growth;
     const added = this.#values.length - growth.length;
     growth.length += added;
@@ -63,17 +73,25 @@ export class HeldLines {
     if (isVouchedFor) return undefined;
     if (this.#suspect !== undefined)
       return `'${this.#suspect}' may keep lines in its output buffer; ${CONFIRM_SILENCE}`;
-    const { length, smallest, busyPolls, idlePolls } = this.#growth;
+    const { smallest, busyPolls, idlePolls } = this.#growth;
     if (busyPolls > 0 && busyPolls < idlePolls && smallest >= MIN_BLOCK_BYTES) {
       return `the log grew only in large blocks, so its lines may wait in a buffer; ${CONFIRM_SILENCE}`;
     }
-    const isSilent = busyPolls === 0 && this.#values.length === length;
     if (this.#values.isFinal(name)) return undefined;
-    if (isSilent && this.#unverified !== undefined) {
-      return `the log got no line after the lab was ready, and ${this.#unverified} may keep lines in a buffer; ${CONFIRM_SILENCE}`;
+    const silentSince = this.#findSilence(name);
+    if (silentSince !== undefined && this.#unverified !== undefined) {
+      return `the log got no line after ${silentSince}, and ${this.#unverified} may keep lines in a buffer; ${CONFIRM_SILENCE}`;
     }
     const idle = [...this.#handles.values()].find(({ hasMoved }) => !hasMoved)?.command;
     return idle && `'${idle}' opened the log but added no line, so it may keep lines in a buffer; ${CONFIRM_SILENCE}`;
+  }
+
+  /** A program may flush only its startup messages. A line before the first step therefore counts only if it matches. */
+  #findSilence(name: string): string | undefined {
+    const { length } = this.#values;
+    if (this.#growth.busyPolls === 0 && length === this.#growth.length) return 'the lab was ready';
+    const isSilent = this.#atFirstStep?.wasPolled === true && length === this.#atFirstStep.length;
+    return isSilent && this.#values.countMatches(name) === 0 ? 'the first step started' : undefined;
   }
 
   setWriters({ printers, handles, blockReader, unverified }: LogWriters): void {

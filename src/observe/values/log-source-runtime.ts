@@ -106,6 +106,10 @@ export class LogSource implements ValueSource {
     this.#heldLines.onReady();
   }
 
+  onBoundary(): void {
+    this.#heldLines.onBoundary(() => this.#readBetweenPolls());
+  }
+
   /** A killed process takes its buffer with it. */
   beforeFault(): Promise<void> {
     return this.#checkBuffers(true);

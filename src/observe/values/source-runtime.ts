@@ -13,6 +13,7 @@ export interface ValueSource {
   /** Announces that the next result is the last. */
   onRunEnd?(): void;
   onReady?(): void;
+  onBoundary?(): void;
   beforeFault?(): Promise<void>;
   /** Returns a reason if the values of a signal prove nothing, for example because no program has written them. */
   explainAbsence?(name: string): string | undefined;

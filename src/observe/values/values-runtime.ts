@@ -57,6 +57,7 @@ export const startValues: StartWatch<ValuesParams> = (params, context) => {
       }
     },
     beforeNodeFault: (node) => sources.get(node)?.beforeFault?.(),
+    onBoundary: () => sources.forEach((source) => source.onBoundary?.()),
     explain: (path) => problems.explain(path),
     explainAbsence(path) {
       const node = path.slice(id.length + 1, path.lastIndexOf('.'));

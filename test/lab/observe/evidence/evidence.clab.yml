@@ -30,6 +30,7 @@ topology:
     shared: { cmd: sh /print.sh shared, binds: [print.sh:/print.sh] }
     active: { cmd: sh /print.sh shared flush, binds: [print.sh:/print.sh] }
     blocks: { cmd: sh /print.sh blocks, binds: [print.sh:/print.sh] }
+    startup: { cmd: sh /print.sh startup, binds: [print.sh:/print.sh] }
     killed: { cmd: sh /print.sh killed, binds: [print.sh:/print.sh] }
     own:
       {

@@ -15,6 +15,8 @@ observe:
         },
     }
   redirected: { values: { nodes: *printers, log: { file: /run/app.log }, signals: *errors } }
+  early:
+    { values: { nodes: startup, log: {}, signals: { <<: *errors, tries: { count: starting } } } }
   rare: { values: { nodes: killed, poll: 2s, log: {}, signals: *errors } }
   other: { values: { nodes: held, log: {}, signals: { <<: *errors, panics: { count: panic } } } }
   banner:
@@ -85,6 +87,12 @@ probes:
   strict: { ledger: { <<: *program, store: { run: [sh, /client.sh, strict] } } }
 ready: { that: [fast.up, core.full, gw.claimants == 1, not icmp.ok] }
 timeline:
+  - {
+      id: go,
+      at: 700ms,
+      for: 2s,
+      exec: { node: startup, argv: [touch, /run/go], undo: [rm, /run/go] },
+    }
   - { id: route, at: 5500ms, act: { as: a, argv: [ip, route, add, 10.9.0.2, via, 10.0.0.2] } }
   - { id: fill, at: 2s, act: { as: blocks, argv: [touch, /run/go] } }
   - { id: print, at: 15s, act: { as: killed, argv: [touch, /run/go] } }
@@ -124,6 +132,8 @@ expect:
   - { name: fail - awk that reads lines, always: terminal.lines.errors == 0 }
   - { name: inconclusive - second writer with a buffer, always: writers.shared.errors == 0 }
   - { name: pass - second writer that flushes, always: writers.active.panics == 0 }
+  - { name: inconclusive - only startup lines are flushed, always: early.startup.errors == 0 }
+  - { name: fail - flushed startup lines, always: early.startup.tries == 0 }
   - { name: pass - silent shell, always: pipe.silent.errors == 0 }
   - { name: inconclusive - filter, always: pipe.filtered.errors == 0 }
   - { name: inconclusive - file that the program opens, always: redirected.own.errors == 0 }

@@ -9,6 +9,7 @@ print() {
     opaque) env -i perl -e 'print "ERROR\n"; sleep 999' ;;
     blocks) perl -e 'open(F, ">&1"); until (-e "/run/go") { sleep 1 } print F "line\n" x 2000, "ERROR\n"; sleep 999' ;;
     wrapped) perl -e 'open(F, ">&1"); print F "ERROR\n"; sleep 999' ;;
+    startup) perl -e 'open(F, ">&1"); until (-e "/run/go") { syswrite(F, "starting\n"); select(undef, undef, undef, 0.4) } print F "ERROR\n"; sleep 999' ;;
     silent) sleep 999 ;;
     filtered) (echo ERROR && sleep 999) | sort ;;
     killed) while sleep 1; do echo alive; done & (until [ -e /run/go ]; do sleep 0.2; done && echo ERROR && sleep 999) | cut -c 1- ;;
