@@ -65,6 +65,7 @@ class Poller<T> {
   readonly #held: QueryResult<T>[] = [];
   readonly #waiters: { resolve(): void; reject(error: unknown): void }[] = [];
   #stopTicks: (() => void) | undefined;
+  #lastTickNs: number;
   #isStopped = false;
   #hasWarned = false;
 
@@ -92,6 +93,7 @@ class Poller<T> {
       return daemon;
     });
     this.#roundSampler = context.openSampler(pollNs);
+    this.#lastTickNs = context.linkNamespace.now();
     this.#restartTicks();
   }
 
@@ -103,7 +105,7 @@ class Poller<T> {
       if (outdated.length === 0) break;
       const isRoundOpen = this.#daemons.some(({ isInRound }) => isInRound);
       if (!isRoundOpen && outdated.some(({ isPending }) => !isPending)) {
-        this.#restartTicks();
+        if (this.#mayPostponeTicks()) this.#restartTicks();
         this.#startRound();
       }
       await new Promise<void>((resolve, reject) => this.#waiters.push({ resolve, reject }));
@@ -134,10 +136,16 @@ class Poller<T> {
     for (const daemon of this.#daemons) daemon.close();
   }
 
+  /** A quick series of steps must not replace all regular polls, or no sample would show the time between the steps. */
+  #mayPostponeTicks(): boolean {
+    return this.#context.linkNamespace.now() - this.#lastTickNs <= 2 * this.#options.pollNs;
+  }
+
   /** Schedules the regular polls from now on. */
   #restartTicks(): void {
     this.#stopTicks?.();
     this.#stopTicks = this.#context.every(this.#options.pollNs, () => {
+      this.#lastTickNs = this.#context.linkNamespace.now();
       for (const daemon of this.#daemons) daemon.countPoll();
       this.#startRound();
     });

@@ -25,6 +25,7 @@ interface UnfinishedLine {
 }
 
 const NO_LINE: UnfinishedLine = { text: '', isFinal: false };
+const INCOMPLETE: Reading = { reason: 'the last matching line has no newline, so it may be incomplete' };
 
 /** Turns the lines of one node's log into values. */
 export class LogValues {
@@ -83,13 +84,13 @@ export class LogValues {
       const { name, signal, pattern, count, last, unreported } = entry;
       entry.unreported = undefined;
       entry.isReported ||= isRunning;
-      const isMatch = matchesUnfinishedLine(pattern, unfinished);
+      const isMatch = unfinished.text !== '' && searchPattern(pattern, unfinished.text) !== null;
+      const isOpen = isMatch && dependsOnRest(pattern, unfinished);
       if (unreported !== undefined) readings.set(name, unreported);
-      else if (signal.count !== undefined) readings.set(name, { value: count + Number(isMatch) });
+      else if (signal.count !== undefined) readings.set(name, isOpen ? INCOMPLETE : { value: count + Number(isMatch) });
       else if (!isRunning) continue;
-      else if (signal.matches !== undefined) readings.set(name, last ?? { value: isMatch });
-      else if (isMatch && unfinished.isFinal)
-        readings.set(name, { reason: 'the last matching line has no newline, so it may be incomplete' });
+      else if (signal.matches !== undefined) readings.set(name, last ?? (isOpen ? INCOMPLETE : { value: isMatch }));
+      else if (isMatch) readings.set(name, INCOMPLETE);
       else readings.set(name, last ?? convertMissing(signal, `no line has matched /${pattern.source}/`));
     }
     return readings;
@@ -103,8 +104,7 @@ function convertOnlyMatch(first: RegExpExecArray, { pattern, signal }: LogSignal
   return invalid(`/${pattern.source}/ matches more than once in a line: ${quote(first[0])} and ${quote(second[0])}`);
 }
 
-/** Returns whether a line matches whatever its rest will be. */
-function matchesUnfinishedLine(pattern: RegExp, { text, isFinal }: UnfinishedLine): boolean {
-  if (searchPattern(pattern, text) === null) return false;
-  return isFinal || pattern.lastIndex < text.length || !/\$|\\[bB]/u.test(pattern.source);
+/** Returns whether the rest of a line can undo the match that the pattern has just found in it. */
+function dependsOnRest(pattern: RegExp, { text, isFinal }: UnfinishedLine): boolean {
+  return !isFinal && pattern.lastIndex >= text.length && /\$|\\[bB]/u.test(pattern.source);
 }

@@ -63,6 +63,15 @@ describe('startPolling', () => {
     assert.deepEqual(run.watch.explain('db.leader'), ['c does not respond']);
   });
 
+  it('samples the time between extra polls that come faster than the regular ones', async () => {
+    const run = pollCluster({ getLeader: (ms) => (ms % 70 === 0 ? null : 'a') });
+    for (let ms = 70; ms <= 700; ms += 70) {
+      await run.runUntil(ms);
+      void run.watch.poll(false);
+    }
+    assert.ok(run.history('db.leader').some((change) => change.startsWith('a@')));
+  });
+
   it('leaves a gap for a response that takes longer than a poll interval', async () => {
     const run = pollCluster({ getLatencyMs: (ms, node) => (node === 'c' && ms === 200 ? 140 : 0) });
     await run.runUntil(600);

@@ -218,15 +218,15 @@ describe('LogValues', () => {
 
   it('counts a line without a newline once, and captures no value from it', () => {
     values.addLine('term 1');
-    assert.equal(read(true, { text: 'ready, term 2', isFinal: false }), 'term=1 peers=0 ready=true terms=2');
+    assert.equal(read(true, { text: 'ready, term 2', isFinal: false }), 'term=undefined peers=0 ready=true terms=2');
     assert.equal(read(true, { text: 'ready, term 2', isFinal: true }), 'term=undefined peers=0 ready=true terms=2');
     values.addLine('ready, term 23');
     assert.equal(read(), 'term=23 peers=0 ready=true terms=2');
   });
 
-  it('waits for the end of a line if the match depends on it', () => {
+  it('has no value until the end of a line if the match depends on it', () => {
     values = new LogValues({ n: { count: 'code 1$' } }, compileLinearPattern);
-    assert.equal(read(true, { text: 'code 1', isFinal: false }), 'n=0');
+    assert.equal(read(true, { text: 'code 1', isFinal: false }), 'n=undefined');
     assert.equal(read(true, { text: 'code 1', isFinal: true }), 'n=1');
   });
 
