@@ -12,6 +12,8 @@ export type Doubt =
   | { readonly type: 'imprecise'; readonly range: string; readonly incompleteIn: TimeSpan | undefined }
   /** An episode can lie between two samples. */
   | { readonly type: 'unseen' }
+  /** An episode can have been interrupted between two samples. */
+  | { readonly type: 'unseen-break' }
   /** Requests succeeded, but no answer arrived for a while. */
   | { readonly type: 'wait'; readonly spans: readonly TimeSpan[] }
   | { readonly type: 'late-answers' }

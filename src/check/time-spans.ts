@@ -59,6 +59,20 @@ export function intersect(a: TimeSpan, b: TimeSpan): TimeSpan {
   return { fromNs: Math.max(a.fromNs, b.fromNs), toNs: Math.min(a.toNs, b.toNs) };
 }
 
+/** Returns the parts of `spans` that are not in `holes`. Both lists are sorted and disjoint. */
+export function subtract(spans: readonly TimeSpan[], holes: readonly TimeSpan[]): readonly TimeSpan[] {
+  const parts: TimeSpan[] = [];
+  for (const span of spans) {
+    let { fromNs } = span;
+    for (const hole of listOverlapping(holes, span)) {
+      if (hole.fromNs > fromNs) parts.push({ fromNs, toNs: hole.fromNs });
+      fromNs = hole.toNs;
+    }
+    if (span.toNs > fromNs) parts.push({ fromNs, toNs: span.toNs });
+  }
+  return parts;
+}
+
 export function totalNs(spans: readonly TimeSpan[]): number {
   return sumBy(spans, ({ fromNs, toNs }) => toNs - fromNs);
 }

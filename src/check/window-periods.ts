@@ -3,7 +3,7 @@ import type { PlannedWindow } from '../plan/plan.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
 import type { ReadWindow } from './bounds/assumptions.ts';
 import { getSlowestNs } from './bounds/signal-log.ts';
-import { getCoreSpan } from './bounds/truth.ts';
+import { getInnerSpans } from './bounds/fault-margins.ts';
 import { explainMissingData, type CheckContext } from './check-context.ts';
 import { describeRunEnd, type RunTimes } from './log/run-times.ts';
 import { resolveWindow } from './windows.ts';
@@ -34,13 +34,13 @@ export function resolvePeriods(window: PlannedWindow, expression: Expression, co
       return { fromNs, toNs, ...afterFault, precedesFault: toNs < span.toNs };
     })
     .filter((period) => {
-      const core = getCoreSpan(expression, period, context);
-      return core.toNs > core.fromNs;
+      const { checked } = getInnerSpans(expression, period, context);
+      return checked.toNs > checked.fromNs;
     });
   const last = periods.at(-1);
   if (last === undefined)
     return { found: false, reason: "no period without a fault was long enough to evaluate. Make 'recovery' longer" };
-  const incompleteReason = explainUnobservedEnd(getCoreSpan(expression, last, context), expression, context);
+  const incompleteReason = explainUnobservedEnd(getInnerSpans(expression, last, context).checked, expression, context);
   return { found: true, span, periods, incompleteReason };
 }
 

@@ -38,7 +38,7 @@ export interface ReadWindow extends TimeSpan {
 }
 
 /** The time that chaos needs to apply or clear a link fault, and that the kernel needs to report the result. */
-const REACTION_NS = 10e6;
+export const REACTION_NS = 10e6;
 
 /**
  * "One change per sample": a change that a sample shows is the only one since the previous sample. Returns the earliest time of a change
@@ -128,30 +128,15 @@ export function remember(memory: ValueMemory, value: SignalValue): ValueMemory {
 }
 
 /**
- * "Margins around faults": returns the part of a period without faults in which a signal cannot show the faults on
- * either side. A fault can drop a request that was sent up to one timeout before it started.
- */
-export function withoutFaultMargins(window: ReadWindow, timing: SignalTiming): TimeSpan {
-  const { fromNs, toNs, faultEndNs, precedesFault } = window;
-  const { resolutionNs, lagNs, average, probe } = timing;
-  const aftereffectNs = Math.round(resolutionNs * (1 + JITTER_RATIO)) + lagNs + (average?.loggedAfterNs ?? 0);
-  return {
-    fromNs: faultEndNs === undefined ? fromNs : Math.max(fromNs + resolutionNs, faultEndNs + aftereffectNs),
-    toNs: precedesFault === true ? toNs - resolutionNs - (probe?.timeoutNs ?? 0) : toNs,
-  };
-}
-
-/**
  * Returns the changes of a signal without the states that only touch an edge of the window. Such a state is excused. A
- * state that also occurs further inside counts with its full possible length.
+ * state that also occurs further inside counts with its full possible length. `inner` is the window without its fault margins.
  */
 export function excuseEdges(
   changes: readonly SignalChange[],
   timing: SignalTiming,
-  window: ReadWindow,
+  { window, inner }: Record<'window' | 'inner', TimeSpan>,
   faults: Readonly<Record<'first' | 'last', FaultBoundary | undefined>>,
 ): readonly SignalChange[] {
-  const inner = withoutFaultMargins(window, timing);
   // "Requests of a window": only the requests that were sent in a window describe it.
   const intervalNs = timing.average === undefined ? timing.probe?.intervalNs : undefined;
   // "Immediate reactions": a state that ends or begins this close to a fault boundary lies on its other side.

@@ -1,15 +1,18 @@
 /** The episodes of a condition: those that the samples show, those that they can have missed, and how the last one ended. */
 import { groupBy } from '../../collections/group-by.ts';
-import { maxOf, sumBy, unique } from '../../collections/lists.ts';
+import { maxOf } from '../../collections/lists.ts';
 import { partitionPoint } from '../../collections/partition-point.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import type { Expression } from '../../scenario/expression/ast.ts';
 import { listFaultPeriods, type RunTimes } from '../log/run-times.ts';
-import { coversSpan, intersect, listOverlapping, mergeSpans, overlapsAny, totalNs } from '../time-spans.ts';
+import { getSignalOwner } from '../log/signal-history.ts';
+import { coversSpan, listOverlapping, mergeSpans, overlapsAny, totalNs } from '../time-spans.ts';
 import { listWaits, withoutRequestsInFlight } from './answer-times.ts';
 import { MIN_RECURRENCES, NOTABLE_WAIT_INTERVALS, type ReadWindow } from './assumptions.ts';
+import { getSampledPaths } from './earlier-terms.ts';
 import { getSampleGapNs, getSlowestNs, listFlows, type SignalLog } from './signal-log.ts';
-import { readTruth, type Truth } from './truth.ts';
+import { readMoment, readTruth, type Truth } from './truth.ts';
+import { getUnseenNs, listShortPeriods, splitAtFaultChanges } from './unseen.ts';
 
 export interface Episodes {
   readonly window: TimeSpan;
@@ -22,8 +25,12 @@ export interface Episodes {
   readonly unseenNs: number;
   /** The greatest length of such an episode. */
   readonly gapNs: number;
-  /** The number of fault periods that are shorter than that. Simultaneous ones count once. */
-  readonly shortFaultCount: number;
+  /** Whether the condition reads several observers or probes, whose samples have different times. */
+  readonly hasSeveralSources: boolean;
+  /** The fault periods that are shorter than `gapNs`. Simultaneous ones are joined. */
+  readonly shortFaults: readonly TimeSpan[];
+  /** The periods in which an episode can have been interrupted without a sample showing it. */
+  readonly unseenBreaks: readonly TimeSpan[];
   /** Set if the last episode may not have ended by itself. */
   readonly cutOff: CutOff | undefined;
 }
@@ -47,11 +54,12 @@ export function readEpisodes(expression: Expression, wanted: boolean, window: Re
   const waits = hasWaits ? selectWaits(truth, delayed, phases, listNotableWaits(expression, window, log)) : [];
   const gapNs = Math.min(getSampleGapNs(expression, log), totalNs([window]));
   const unseenNs = getUnseenNs(withWaits(truth.may, waits), phases, gapNs);
-  const shortFaults = listFaultPeriods(log.times).filter(
-    (period) => totalNs([period]) < gapNs && overlapsAny([window], period),
-  );
-  const shortFaultCount = mergeSpans(shortFaults.sort((a, b) => a.fromNs - b.fromNs)).length;
-  const episodes = { window, truth, delayed, waits, unseenNs, gapNs, shortFaultCount };
+  const { shortFaults, shortPauses } = listShortPeriods(window, gapNs, log.times);
+  // A fault interrupts the state of the healthy lab, and a pause between two faults interrupts any other state.
+  const isHealthy = readMoment(expression, 0, log).seen === wanted;
+  const unseenBreaks = (isHealthy ? shortFaults : shortPauses).filter((span) => overlapsAny(truth.must, span));
+  const hasSeveralSources = new Set(getSampledPaths(expression).map(getSignalOwner)).size > 1;
+  const episodes = { window, truth, delayed, waits, unseenNs, gapNs, hasSeveralSources, shortFaults, unseenBreaks };
   const cutOff = findCutOff(episodes, log.times);
   const earlier = cutOff === undefined ? window : withoutRequestsInFlight(expression, window, log);
   const isInFlight = earlier.toNs < window.toNs && readEpisodes(expression, wanted, earlier, log).cutOff === undefined;
@@ -61,24 +69,6 @@ export function readEpisodes(expression: Expression, wanted: boolean, window: Re
 /** Adds the waits to sorted spans. */
 export function withWaits(spans: readonly TimeSpan[], waits: readonly TimeSpan[]): readonly TimeSpan[] {
   return mergeSpans([...spans, ...waits].sort((a, b) => a.fromNs - b.fromNs));
-}
-
-/** "Unseen outages": there can be one in each phase that shows no outage, and always one in the window. */
-function getUnseenNs(possible: readonly TimeSpan[], phases: readonly TimeSpan[], gapNs: number): number {
-  const inPhasesNs = sumBy(phases, (phase) => {
-    const shownNs = totalNs(listOverlapping(possible, phase).map((span) => intersect(span, phase)));
-    return Math.max(0, Math.min(gapNs, totalNs([phase])) - shownNs);
-  });
-  return Math.max(gapNs, inPhasesNs);
-}
-
-/** Splits a window wherever a fault starts or ends. The time before the first fault is not a phase. */
-function splitAtFaultChanges(window: TimeSpan, times: RunTimes): readonly TimeSpan[] {
-  const changes = listFaultPeriods(times).flatMap(({ fromNs, toNs }) => [fromNs, toNs]);
-  const starts = unique(changes.map((ns) => Math.max(ns, window.fromNs)))
-    .filter((ns) => ns < window.toNs)
-    .sort((a, b) => a - b);
-  return starts.map((fromNs, i) => ({ fromNs, toNs: starts[i + 1] ?? window.toNs }));
 }
 
 /** Lists the waits that are too long to be an outage between two samples, or a few slow answers. */

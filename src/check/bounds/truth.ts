@@ -1,17 +1,18 @@
 /** The only reader of signals for checks, measures and reviews. It tells certain values from possible ones. */
-import { concat, maxOf, minOf, unique } from '../../collections/lists.ts';
+import { concat, minOf, unique } from '../../collections/lists.ts';
 import { partitionPoint } from '../../collections/partition-point.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import type { Expression, SignalValue } from '../../scenario/expression/ast.ts';
 import { findFaultBoundaryAt } from '../log/run-times.ts';
 import { getSignalResolutionNs } from '../log/signal-history.ts';
-import { intersect, mergeSpans, overlapsAny, selectOverlapping } from '../time-spans.ts';
-import { excuseEdges, withoutFaultMargins, type ReadWindow, type Sample, type SignalChange } from './assumptions.ts';
+import { intersect, mergeSpans, overlapsAny, selectOverlapping, subtract, totalNs } from '../time-spans.ts';
+import { excuseEdges, type ReadWindow, type Sample, type SignalChange } from './assumptions.ts';
 import { bindEarlierValues } from './earlier-values.ts';
 import { getSampledPaths } from './earlier-terms.ts';
+import { getInnerSpans, withoutFaultMargins } from './fault-margins.ts';
 import { toSamples, toSegments, type Segment } from './segments.ts';
 import { readChanges, readChangesAt } from './signal-changes.ts';
-import { getSignalTiming, getStalenessNs, type SignalLog } from './signal-log.ts';
+import { getSignalTiming, getSlowestNs, getStalenessNs, type SignalLog } from './signal-log.ts';
 
 /** The times at which a condition had a given value. All lists are sorted, and their spans do not touch. */
 export interface Truth {
@@ -30,8 +31,8 @@ export interface Truth {
 }
 
 export interface DoubtfulSpan extends TimeSpan {
-  /** 'timing' means that the data is complete, but does not date a change precisely enough. */
-  readonly cause: 'no-data' | 'timing' | 'short-window';
+  /** 'timing' means that the data is complete, but does not date a change precisely enough. 'margin' is a state that a nearby fault may have caused. */
+  readonly cause: 'no-data' | 'timing' | 'margin' | 'short-window';
   /** The signals that changed in this span. */
   readonly signals: readonly string[];
   /** How often the condition can have changed in it. An edge of the window counts as one change. */
@@ -47,7 +48,7 @@ export function readTruth(expression: Expression, wanted: boolean, window: ReadW
   const unexcused = lenientSegments === segments ? possible : mergeSpans(lenientSegments.filter(mayHold));
   const may = selectOverlapping(possible, unexcused);
   const counted = selectOverlapping(segments, may);
-  const core = getCoreSpan(expression, window, log);
+  const { core } = getInnerSpans(expression, window, log);
   const selectInCore = (predicate: (segment: Segment) => boolean): readonly TimeSpan[] =>
     mergeSpans(counted.filter(predicate).map((segment) => intersect(segment, core)));
   const must = selectInCore(mustHold);
@@ -61,8 +62,16 @@ export function readTruth(expression: Expression, wanted: boolean, window: ReadW
   }
   const gaps = mergeSpans(counted.filter((segment) => segment.seen === null));
   const doubtful = subtract(may, must);
+  // A margin of one or two samples is a matter of timing.
+  const inMargins = subtract([window], mergeSpans([core]))
+    .filter((margin) => totalNs([margin]) > 2 * getSlowestNs(expression, log))
+    .flatMap((margin) =>
+      mergeSpans(counted.filter(({ seen: value }) => value === wanted).map((each) => intersect(each, margin))),
+    );
   const doubts =
-    doubtful.length === 0 ? [] : doubtful.map(createDoubtDescriber(expression, samples, gaps, window, log));
+    doubtful.length === 0
+      ? []
+      : doubtful.map(createDoubtDescriber(expression, samples, { gaps, inMargins }, window, log));
   const hasAverage = getSampledPaths(expression).some((path) => getSignalTiming(path, log).average !== undefined);
   const extent = hasAverage ? blurAverages({ must, may }, samples, window, log) : { must, may };
   return { must, may, extent, seen, unknown, doubts };
@@ -101,15 +110,6 @@ export function readMoment(expression: Expression, atNs: number, log: SignalLog)
   return segment ?? { ...moment, seen: null, possible: [null] };
 }
 
-/** Returns the part of a window that lies outside the fault margins of all signals of an expression. */
-export function getCoreSpan(expression: Expression, window: ReadWindow, log: SignalLog): TimeSpan {
-  const spans = getSampledPaths(expression).map((path) => withoutFaultMargins(window, getSignalTiming(path, log)));
-  return {
-    fromNs: maxOf([window, ...spans].map(({ fromNs }) => fromNs)),
-    toNs: minOf([window, ...spans].map(({ toNs }) => toNs)),
-  };
-}
-
 interface Reading {
   readonly samples: readonly Sample[];
   readonly segments: readonly Segment[];
@@ -134,7 +134,8 @@ function createReading(expression: Expression, window: ReadWindow, log: SignalLo
   const remembered = new Set(bound.previous?.flatMap(({ of }) => getSampledPaths(of)));
   const tracks = getSampledPaths(expression).map((path) => {
     const strict = readChanges(path, expression, window, log);
-    const lenient = excuseEdges(strict, getSignalTiming(path, log), window, { first, last });
+    const inner = withoutFaultMargins(path, window, log).checked;
+    const lenient = excuseEdges(strict, getSignalTiming(path, log), { window, inner }, { first, last });
     // An excuse moves a change to the start of the window, where `previous` would miss it.
     return { strict, lenient: remembered.has(path) ? strict.slice(0, lenient.length) : lenient };
   });
@@ -179,7 +180,7 @@ function blurAverages(
 function createDoubtDescriber(
   expression: Expression,
   samples: readonly Sample[],
-  gaps: readonly TimeSpan[],
+  { gaps, inMargins }: Record<'gaps' | 'inMargins', readonly TimeSpan[]>,
   window: TimeSpan,
   { histories }: SignalLog,
 ): (span: TimeSpan) => DoubtfulSpan {
@@ -198,27 +199,13 @@ function createDoubtDescriber(
       : begunCount - endedCount;
     const edgeCount = Number(fromNs === window.fromNs) + Number(toNs === window.toNs);
     const changes = byEarliest.slice(endedCount, begunCount).flatMap((sample) => sample.changes);
+    const causeWithData = overlapsAny(inMargins, { fromNs, toNs }) ? 'margin' : 'timing';
     return {
       fromNs,
       toNs,
-      cause: hasGap || changes.some(({ value }) => value === null) ? 'no-data' : 'timing',
+      cause: hasGap || changes.some(({ value }) => value === null) ? 'no-data' : causeWithData,
       signals: unique(changes.map(({ path }) => path)),
       maxChanges: changeCount + edgeCount,
     };
   };
-}
-
-/** Returns the parts of `spans` that are not in `inner`. Each span of `inner` lies within one of `spans`. */
-function subtract(spans: readonly TimeSpan[], inner: readonly TimeSpan[]): readonly TimeSpan[] {
-  const parts: TimeSpan[] = [];
-  let next = 0;
-  for (const { fromNs, toNs } of spans) {
-    let startNs = fromNs;
-    for (let hole = inner[next]; hole !== undefined && hole.fromNs < toNs; hole = inner[++next]) {
-      if (hole.fromNs > startNs) parts.push({ fromNs: startNs, toNs: hole.fromNs });
-      startNs = hole.toNs;
-    }
-    if (toNs > startNs) parts.push({ fromNs: startNs, toNs });
-  }
-  return parts;
 }

@@ -1,14 +1,16 @@
 import type { TimeSpan } from '../../collections/time-span.ts';
 import type { PlannedBudget, PlannedCheck } from '../../plan/plan.ts';
+import type { Expression } from '../../scenario/expression/ast.ts';
+import { printExpression } from '../../scenario/expression/print.ts';
 import { findHealingStep, readEpisodes } from '../bounds/episodes.ts';
 import { joinTruths } from '../bounds/quantities.ts';
 import { getSlowestNs } from '../bounds/signal-log.ts';
-import { getCoreSpan } from '../bounds/truth.ts';
+import { getInnerSpans } from '../bounds/fault-margins.ts';
 import { explainMissingData, type CheckContext } from '../check-context.ts';
 import { toConditionSubject, describeConstantCondition } from '../explain/condition-subject.ts';
 import { explainDoubts, explainHealing } from '../explain/explain-doubt.ts';
 import { formatCount, formatNs } from '../format.ts';
-import { atMost, preventPass } from '../limit.ts';
+import { atMost, decideLimit, preventPass } from '../limit.ts';
 import { estimateEpisodes } from '../measures/episode-estimates.ts';
 import { listEarlyEnd } from '../measures/measurement.ts';
 import type { BudgetUsage, Margin } from '../result.ts';
@@ -29,6 +31,28 @@ const BUDGET_LIMITS = [
  * with `never: EXPR`, their time is limited to zero.
  */
 export function askAlways(check: AlwaysCheck, context: CheckContext): Question {
+  const whole = askCondition(check, context);
+  const parts = splitAt(check.form === 'always' ? 'and' : 'or', check.expression);
+  if (check.during.graceNs === undefined || parts.length === 1) return whole;
+  // The margins around faults are those of the slowest signal. They must not hide the violation of another part.
+  const decided = [
+    whole,
+    ...parts.map((expression) => askCondition({ ...check, expression, text: printExpression(expression) }, context)),
+  ].map((question) => ({ question, outcome: decideLimit(question.estimates, question.limit).outcome }));
+  const worst = decided.find(({ outcome }) => outcome === 'fail') ?? decided.find(({ outcome }) => outcome !== 'pass');
+  if (worst === undefined || worst.question === whole) return whole;
+  // The other parts can join the episodes of one part.
+  return check.form === 'always' && (check.budget.episodes ?? 0) > 0
+    ? toOpenQuestion('one part of the condition may exceed the budget by itself. Write a separate check for each part')
+    : worst.question;
+}
+
+function splitAt(operator: 'and' | 'or', expression: Expression): readonly Expression[] {
+  if (expression.type !== 'binary' || expression.operator !== operator) return [expression];
+  return [expression.left, expression.right].flatMap((part) => splitAt(operator, part));
+}
+
+function askCondition(check: AlwaysCheck, context: CheckContext): Question {
   const { expression } = check;
   const { times } = context;
   const resolved = resolvePeriods(check.during, expression, context);
@@ -52,23 +76,21 @@ export function askAlways(check: AlwaysCheck, context: CheckContext): Question {
     return { usage, estimate: { ...estimate, widenings: [...unobserved, ...estimate.widenings] } };
   });
   const usages = limits.map(({ usage }) => usage);
-  const { seen, unknown } = joinTruths(violations.map(({ truth }) => truth));
+  const { seen, unknown, doubts: spans } = joinTruths(violations.map(({ truth }) => truth));
+  const hasGaps = unknown.some(({ fromNs }) => fromNs < times.endNs);
+  const caveat = spans.some(({ cause }) => cause === 'margin') ? ', not counting the margins around faults' : '';
   const listHealingNotes = (): readonly string[] =>
     violations.flatMap((each) => findHealingStep(each, expression, context) ?? []).map(explainHealing);
   return {
     estimates: new Map(limits.map(({ usage, estimate }) => [usage.of, estimate])),
     limit: atMost(Object.fromEntries(usages.map(({ of, allowed }) => [of, allowed]))),
     describe: ({ outcome, doubts }) => ({
-      observed: formatObserved(
-        check,
-        seen,
-        unknown.some(({ fromNs }) => fromNs < times.endNs),
-      ),
+      observed: formatObserved(check, seen, hasGaps) + caveat,
       margin: hasBudget ? narrowestMargin(usages) : null,
       notes: outcome === 'pass' ? listHealingNotes() : explainDoubts(doubts, expression, context),
       window,
       ...(check.during.graceNs !== undefined && {
-        periods: periods.map((period) => getCoreSpan(expression, period, context)),
+        periods: periods.map((period) => getInnerSpans(expression, period, context).checked),
       }),
       violations: seen,
       unknownNs: Number.isFinite(totalNs(unknown)) ? totalNs(unknown) : 0,

@@ -82,7 +82,7 @@ function estimateRecovery(check: BackCheck, observation: BackObservation, contex
     value: fromBounds(recovery.low, recovery.high),
     doubt: { type: 'samples', window, truth, spans, ...(isNearLimit && { quantity: { ...recovery, unit: 'ns' } }) },
     widenings: [
-      toUnseenOutage(check.expression, context),
+      toUnseenOutage(check.expression, context, (outages.shortFaults.at(-1)?.toNs ?? 0) - window.fromNs),
       ...listUnproven(check, observation, context).map(preventPass),
       ...recovery.widenings,
       ...laterWaits.map((wait) => toLaterWait(wait, window.fromNs)),
@@ -119,7 +119,10 @@ function formatObserved(
   const { text, valueWhenMet, valueWhenUnmet } = toConditionSubject(check);
   const { window, truth } = outages;
   if (lastOutage === undefined) return describeConstantCondition(text, valueWhenMet, truth.unknown.length > 0);
-  if (lastOutage.toNs < window.toNs) return `recovered after ${formatNs(recovery.seen)}`;
+  if (lastOutage.toNs < window.toNs) {
+    const isOpen = truth.may.some(({ fromNs, toNs }) => fromNs < lastOutage.toNs && toNs === window.toNs);
+    return `${isOpen ? 'may have ' : ''}recovered after ${formatNs(recovery.seen)}`;
+  }
   // The outage may have begun before the observation.
   const length = `${lastOutage.fromNs === window.fromNs ? 'at least ' : ''}${formatNs(totalNs([lastOutage]))}`;
   const state = truth.seen.length === 0 ? 'no answer had arrived' : `${text} had been ${valueWhenUnmet}`;

@@ -5,7 +5,7 @@ import type { Expression } from '../../scenario/expression/ast.ts';
 import { printExpression } from '../../scenario/expression/print.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
 import type { CutOff } from '../bounds/episodes.ts';
-import { getSampleGapNs, getStalenessNs, listFlows, type SignalLog } from '../bounds/signal-log.ts';
+import { getSampleGapNs, getSlowestNs, getStalenessNs, listFlows, type SignalLog } from '../bounds/signal-log.ts';
 import { readSegments } from '../bounds/truth.ts';
 import type { Doubt } from '../doubt.ts';
 import { formatList, formatNs } from '../format.ts';
@@ -46,6 +46,8 @@ export function explainDoubt(doubt: Doubt, expression: Expression, log: SignalLo
       );
     case 'unseen':
       return `an outage can lie between two samples of ${findCoarsestSignal(expression, log)}, which are ${formatNs(getSampleGapNs(expression, log) + 1)} apart, so they cannot prove this limit. ${adviseFinerSamples(expression, log)}`;
+    case 'unseen-break':
+      return `the faults change faster than ${findCoarsestSignal(expression, log)} is sampled, so several short episodes can look like a long one. ${adviseFinerSamples(expression, log)}`;
     case 'wait':
       return `${formatList(listFlows(expression, log).map(({ id }) => id))} got no answer for up to ${formatNs(longestNs(doubt.spans))}, while requests waited within their timeout. Lower the probe's 'timeout', so that they count as failed`;
     case 'grouped-requests':
@@ -66,8 +68,11 @@ export function explainDoubt(doubt: Doubt, expression: Expression, log: SignalLo
     }
     case 'late-outage':
       return `the condition first failed after another fault had started or ended, so the outage may be a late effect of step '${doubt.step}'. Test the two faults in separate runs`;
-    case 'short-recovery':
-      return `the recovery was observed for only ${formatNs(doubt.stableNs)} before ${doubt.ending}, which is ${formatNs(doubt.neededNs - doubt.stableNs)} less than 'hold' and the signal's resolution require. Make the step or 'recovery' longer`;
+    case 'short-recovery': {
+      const isLag = getSlowestNs(expression, log, ({ lagNs }) => lagNs) === doubt.neededNs;
+      const needed = isLag ? "the probe's 'over'" : "'hold' and the signal's resolution require";
+      return `the recovery was observed for only ${formatNs(doubt.stableNs)} before ${doubt.ending}, which is ${formatNs(doubt.neededNs - doubt.stableNs)} less than ${needed}. Make the step or 'recovery' longer`;
+    }
     case 'old-value':
       return `the condition may already have been true before the window, and did not certainly stay true for ${formatNs(doubt.neededNs)}. To test a recovery, use 'back'`;
     case 'early-end':

@@ -32,6 +32,11 @@ export function explainSamples(doubt: SamplingDoubt, expression: Expression, log
     const logged = truth.unknown.filter((span) => overlapsAny(gaps, span));
     return explainUnanswered(expression, gaps, log) ?? explainGaps(logged.length > 0 ? logged : gaps, expression, log);
   }
+  const inMargin = spans.find(({ cause }) => cause === 'margin');
+  if (inMargin !== undefined) {
+    const keys = getSlowestNs(expression, log, ({ lagNs }) => lagNs) > 0 ? "'timeout' and 'over'" : "'timeout'";
+    return `the violation at ${formatNs(inMargin.fromNs)} is so close to a fault that it may be the fault's effect. Lower the probe's ${keys}`;
+  }
   const inFlight = explainInFlight(doubt, expression, log);
   if (inFlight !== undefined) return inFlight;
   const hidden = spans.find(({ fromNs, toNs }) => !overlapsAny(truth.must, { fromNs: fromNs - 1, toNs: toNs + 1 }));
@@ -58,6 +63,8 @@ export function explainGaps(gaps: readonly TimeSpan[], expression: Expression, l
   const missing = getSampledPaths(expression).filter((path) =>
     listLoggedValues(log.histories.get(path), { fromNs, toNs: toNs + 1 }).some(([, value]) => value === null),
   );
+  if (missing.length === 0 && hasDivision(expression))
+    return `${cause}, because the expression divides by zero. Compare with a product instead, as in a < 2 * b`;
   const advice = adviseOnWaitingTests(missing, log);
   if (advice !== undefined) return `${cause}. ${advice}`;
   if (fromNs === 0) return `${cause}; to start the timeline after the first value, add a condition under 'ready'`;
@@ -66,6 +73,13 @@ export function explainGaps(gaps: readonly TimeSpan[], expression: Expression, l
   return toNs >= times.endNs
     ? `${cause}: ${subject} had no value from ${formatNs(fromNs)} until the run ended. Remove the cause, or end the window before that`
     : `${cause}: ${subject} had no value at ${formatNs(fromNs)}. Leave that time out of the window`;
+}
+
+function hasDivision(expression: Expression): boolean {
+  if (expression.type === 'not' || expression.type === 'negative') return hasDivision(expression.of);
+  if (expression.type !== 'binary') return false;
+  const { operator, left, right } = expression;
+  return (operator === '/' && getSampledPaths(right).length > 0) || hasDivision(left) || hasDivision(right);
 }
 
 /** Explains that a latency is in doubt because of the requests that had no answer in these spans, if there were any. */

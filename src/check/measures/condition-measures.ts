@@ -84,8 +84,8 @@ function measurePercent(planned: PlannedMeasure, sides: BothSides, context: Chec
   const base = { resolution: Math.min(100, (100 * getErrorNs(planned, sides, context)) / knownNs), unit: '%' };
   const share = countRequestShare(planned.expression, sides.episodes, context);
   if (share !== undefined) {
-    const { shortFaultCount, waits, gapNs } = sides.opposite ?? sides.episodes;
-    const mayHideOutages = shortFaultCount > 0 || longestNs(waits) > NOTABLE_WAIT_INTERVALS * gapNs;
+    const { shortFaults, waits, gapNs } = sides.opposite ?? sides.episodes;
+    const mayHideOutages = shortFaults.length > 0 || longestNs(waits) > NOTABLE_WAIT_INTERVALS * gapNs;
     const notes = mayHideOutages ? [SHARE_NOTE] : [];
     return {
       ...base,

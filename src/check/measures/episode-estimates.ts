@@ -1,5 +1,6 @@
 /** The time, the longest episode and the number of episodes of a condition. Measures and budgets share them. */
-import { maxOf, sumBy } from '../../collections/lists.ts';
+import { maxOf, minOf, sumBy } from '../../collections/lists.ts';
+import { partitionPoint } from '../../collections/partition-point.ts';
 import type { Expression } from '../../scenario/expression/ast.ts';
 import { fromBounds } from '../../scenario/expression/partial-value.ts';
 import { printExpression } from '../../scenario/expression/print.ts';
@@ -7,7 +8,7 @@ import { withWaits, type Episodes } from '../bounds/episodes.ts';
 import { getEpisodes, getLongest, getTotal, joinTruths } from '../bounds/quantities.ts';
 import { getSlowestNs, type SignalLog } from '../bounds/signal-log.ts';
 import type { Estimate, Widening } from '../limit.ts';
-import { longestNs, totalNs } from '../time-spans.ts';
+import { longestNs, subtract, totalNs } from '../time-spans.ts';
 
 export type EpisodeForm = 'time' | 'longest' | 'count';
 
@@ -25,9 +26,14 @@ export function estimateEpisodes(
   const truth = joinTruths(periods.map((period) => period.truth));
   const bounds = GET_BOUNDS[form](truth);
   const window = { fromNs: periods[0]?.window.fromNs ?? 0, toNs: periods.at(-1)?.window.toNs ?? 0 };
-  const hidden = form === 'count' ? listMissedFaults(periods, bounds.high) : listHiddenTime(form, periods);
-  const high = maxOf([bounds.high, ...hidden.map(({ to }) => to)]);
-  const quantity = { ...bounds, high, unit: form === 'count' ? 'episodes' : 'ns' } as const;
+  const hidden = form === 'count' ? listHiddenEpisodes(periods, bounds.high) : listHiddenTime(form, periods);
+  const ends = [bounds.low, bounds.high, ...hidden.map(({ to }) => to)];
+  const quantity = {
+    ...bounds,
+    low: minOf(ends),
+    high: maxOf(ends),
+    unit: form === 'count' ? 'episodes' : 'ns',
+  } as const;
   return {
     seen: bounds.seen,
     value: fromBounds(bounds.low, bounds.high, form === 'count'),
@@ -36,10 +42,15 @@ export function estimateEpisodes(
   };
 }
 
-/** Each fault that fits between two samples can have caused an episode of its own. */
-function listMissedFaults(periods: readonly Episodes[], sampledCount: number): readonly FiniteWidening[] {
-  const to = sumBy(periods, ({ shortFaultCount }) => shortFaultCount);
-  return to > sampledCount ? [{ to, doubt: { type: 'unseen' }, isUnsampled: sampledCount === 0 }] : [];
+/** Each fault that fits between two samples can have caused an episode of its own. Each break can split one. */
+function listHiddenEpisodes(periods: readonly Episodes[], sampledCount: number): readonly FiniteWidening[] {
+  const faultCount = sumBy(periods, ({ shortFaults }) => shortFaults.length);
+  const splitCount = sampledCount + sumBy(periods, ({ unseenBreaks }) => unseenBreaks.length);
+  const widenings: readonly FiniteWidening[] = [
+    { to: faultCount, doubt: { type: 'unseen' }, isUnsampled: sampledCount === 0 },
+    { to: splitCount, doubt: { type: 'unseen-break' } },
+  ];
+  return widenings.filter(({ to }) => to > sampledCount);
 }
 
 /** Requests that were answered only after the window do not show that the service worked in it. */
@@ -49,7 +60,7 @@ function listLateAnswers(periods: readonly Episodes[]): readonly Widening[] {
   return wasSeen && hasVanished ? [{ to: 0, doubt: { type: 'late-answers' } }] : [];
 }
 
-/** Adds the time that no failed sample shows. */
+/** Adds the time that no failed sample shows, and removes the time of unseen breaks. */
 export function listHiddenTime(form: 'time' | 'longest', periods: readonly Episodes[]): readonly FiniteWidening[] {
   const spans = periods.flatMap(({ truth, waits }) => withWaits(truth.extent.may, waits));
   const waits = periods.flatMap((period) => period.waits);
@@ -58,13 +69,32 @@ export function listHiddenTime(form: 'time' | 'longest', periods: readonly Episo
   const withUnseenNs =
     form === 'time'
       ? Math.min(lengthNs, withWaitsNs + sumBy(periods, ({ unseenNs }) => unseenNs))
-      : maxOf([withWaitsNs, ...periods.map(({ gapNs }) => gapNs)]);
+      : maxOf([withWaitsNs, ...periods.map(getLongestUnseenNs)]);
   return [
     ...(waits.length === 0
       ? []
       : [{ to: withWaitsNs, doubt: { type: 'wait', spans: waits }, isUnsampled: true } as const]),
     { to: withUnseenNs, doubt: { type: 'unseen' }, isUnsampled: true },
+    ...listUnseenBreaks(form, periods),
   ];
+}
+
+/** An unseen episode of one source can prolong an episode of another source, or join two of them. */
+function getLongestUnseenNs({ window, truth, gapNs, hasSeveralSources }: Episodes): number {
+  if (!hasSeveralSources) return gapNs;
+  const lengths = truth.extent.may.map(({ fromNs, toNs }, _i, all) => {
+    const last = all[partitionPoint(all, (next) => next.fromNs > toNs + gapNs) - 1];
+    return Math.max(toNs + gapNs, last?.toNs ?? 0) - fromNs;
+  });
+  return Math.min(totalNs([window]), maxOf([gapNs, ...lengths]));
+}
+
+function listUnseenBreaks(form: 'time' | 'longest', periods: readonly Episodes[]): readonly FiniteWidening[] {
+  if (periods.every(({ unseenBreaks }) => unseenBreaks.length === 0)) return [];
+  const certain = periods.flatMap(({ truth, unseenBreaks }) => subtract(truth.extent.must, unseenBreaks));
+  // A sample has shown the episode, so it cannot vanish.
+  const to = Math.max(1, form === 'time' ? totalNs(certain) : longestNs(certain));
+  return [{ to, doubt: { type: 'unseen-break' } }];
 }
 
 /**

@@ -56,6 +56,8 @@ export function measureLatency(
   const noValue = createUnknownValue(
     `${path} has no value: no packet or request sent in this window succeeded before its timeout. Raise 'timeout', or use a window without an outage`,
   );
+  if (n + lostCount === 0 && window.toNs - window.fromNs < flow.intervalNs)
+    return createUnknownValue(`${path} has no value: the probe sent nothing in this window. Raise its 'rate'`);
   if (n + slow === 0) return noValue;
   const isObserved = hasAllRequests(flow, plannedWindow, context);
   const findQuantile = createQuantileFinder(planned, quantile, delayCounts, window, context);

@@ -178,5 +178,5 @@ function measureSegments(
   if (quantile !== undefined) return measureStatistic(planned, quantile, segments, context);
   if (segments.every(({ seen }) => seen === null || typeof seen === 'boolean'))
     return measureCondition(planned, window, context);
-  return countChanges(readAllSegments(planned.expression, window, context));
+  return countChanges(planned, readAllSegments(planned.expression, window, context), context);
 }

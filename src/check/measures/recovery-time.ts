@@ -55,9 +55,9 @@ export function dateRecoveryByAnswer(
   return { low: certain.toNs - window.fromNs, high, seen: seenNs - window.fromNs, waits, widenings };
 }
 
-/** Returns the widening for an outage that ended before the first sample. */
-export function toUnseenOutage(expression: Expression, log: SignalLog): Widening {
-  return { to: getSampleGapNs(expression, log), doubt: { type: 'unseen' }, isPassOnly: true };
+/** Returns the widening for an outage that ended before the first sample, or by `lastEndNs` from the window's start. */
+export function toUnseenOutage(expression: Expression, log: SignalLog, lastEndNs: number = 0): Widening {
+  return { to: Math.max(getSampleGapNs(expression, log), lastEndNs), doubt: { type: 'unseen' }, isPassOnly: true };
 }
 
 /** Returns the widening for a later wait, which may be an outage or only a slow answer. */

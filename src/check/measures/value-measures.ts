@@ -10,7 +10,11 @@ import { createUnknownValue, toMeasureBounds, type Measurement } from './measure
 import { estimateMoment } from './moment-estimate.ts';
 
 /** Computes `count` for a value that is not a condition. */
-export function countChanges(segments: readonly Segment[]): Measurement {
+export function countChanges(
+  { expression }: PlannedMeasure,
+  segments: readonly Segment[],
+  { histories }: CheckContext,
+): Measurement {
   const count = (values: readonly unknown[]): number =>
     values.filter((value, i) => i > 0 && value !== values[i - 1]).length;
   const value = count(segments.flatMap(({ seen }) => seen ?? []));
@@ -18,8 +22,21 @@ export function countChanges(segments: readonly Segment[]): Measurement {
   const isTracked = segments.every(({ possible }) => possible.length <= 2 && !possible.includes(null));
   // A change at either edge may lie on the other side.
   const edgeCount = [segments[0], segments.at(-1)].filter((segment) => segment?.possible.length !== 1).length;
-  const bounds = [low, isTracked ? Math.max(value, low + edgeCount) : null] as const;
-  return { value, bounds, unit: '', resolution: 0, n: 0, notes: [], window: null };
+  const isCount = expression.type === 'signal' && histories.get(expression.path)?.declared?.valueType === 'count';
+  const sampled = Math.max(value, low + edgeCount);
+  const rise = isCount && isTracked ? getRise(segments) : 0;
+  const bounds = [low, isTracked ? Math.max(sampled, rise) : null] as const;
+  const notes =
+    rise > sampled
+      ? ["the counter rose by more than one between two samples. To count its events, measure its 'max'"]
+      : [];
+  return { value, bounds, unit: '', resolution: 0, n: 0, notes, window: null };
+}
+
+/** A count that never falls is a counter, which can have taken each value between two samples. */
+function getRise(segments: readonly Segment[]): number {
+  const isCounter = segments.every(({ seen }, i) => i === 0 || Number(seen) >= Number(segments[i - 1]?.seen));
+  return isCounter ? Math.floor(maxOf(segments.map(getHighest)) - minOf(segments.map(getLowest))) : 0;
 }
 
 /** Quantiles are time-weighted: the signal was at or below the result for that fraction of the known time. */

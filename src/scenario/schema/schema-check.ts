@@ -79,7 +79,9 @@ export const measureSchema: z.ZodType<MeasureData> = z
   .strictObject({
     time: conditionField.optional().describe('the total time for which the condition was true'),
     percent: conditionField.optional().describe('the percentage of the time for which the condition was true'),
-    count: valueField.optional().describe('how often the condition became true, or how often the value changed'),
+    count: valueField
+      .optional()
+      .describe('the number of periods in which the condition was true, or how often the value changed'),
     longest: conditionField.optional().describe('the longest period for which the condition was true'),
     value: valueField.optional().describe("the value of the expression at the time given by 'at'"),
     p50: valueField.optional().describe("the median over time; for a probe's latency, over its packets or requests"),

@@ -71,8 +71,22 @@ describe('while no fault is active', () => {
     const plan = {
       probes: [{ id: 'p', kind: 'icmp', params: { timeout: S }, ok: { lossBelow: 0.05, windowNs: 2 * S } }],
     };
-    const outcomes = ([[19.1, 32], [18, 30], [20, 33]] as const).map((span) => getOutcome(0, { plan, signals: downDuring(span) })); // prettier-ignore
-    assert.deepEqual(outcomes, ['pass', 'fail', 'fail']);
+    const outcomes = ([[19.95, 32], [19.1, 32], [18, 30], [20, 33]] as const).map((span) => getOutcome(0, { plan, signals: downDuring(span) })); // prettier-ignore
+    assert.deepEqual(outcomes, ['pass', 'inconclusive', 'fail', 'fail']);
+  });
+
+  it("does not let a long 'over' hide a violation of another part of the condition", () => {
+    const plan = {
+      probes: [{ id: 'p', kind: 'icmp', params: { timeout: S }, ok: { lossBelow: 0.05, windowNs: 25 * S } }],
+    };
+    const spec = { plan, signals: { ...downDuring([20, 84]), x: downDuring([35, 37], [40, 42])['p.ok'] } };
+    const checks = [{}, { total: 3 }, { total: 5 }, { episodes: 1 }].map((budget) =>
+      always('x and p.ok', budget, faultFree()),
+    );
+    assert.deepEqual(
+      [never('not x or not p.ok', faultFree()), ...checks].map((check) => evaluate(check, spec).outcome),
+      ['fail', 'fail', 'fail', 'pass', 'inconclusive'],
+    );
   });
 
   it('applies a budget to all periods together', () => {

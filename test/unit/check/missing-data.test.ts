@@ -41,7 +41,8 @@ describe('missing data in a condition on a fast and a slow signal', () => {
   });
 
   it('counts against a budget with the resolution of its own signal', () => {
-    const getOutcome = (signal) => evaluateCheck(always(both, { longest: 1.1 }), withGap(signal, 0.8)).outcome;
+    // An unseen outage of the slow signal can prolong either gap by 1 s.
+    const getOutcome = (signal) => evaluateCheck(always(both, { longest: 2.1 }), withGap(signal, 0.8)).outcome;
     assert.deepEqual([getOutcome('fast'), getOutcome('slow')], ['pass', 'inconclusive']);
   });
 });

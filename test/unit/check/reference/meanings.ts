@@ -131,16 +131,24 @@ export const CHECKS = {
   'always with a number of episodes': withBudget('episodes', 'count of a condition', 1),
   'always while no fault is active'(world, dice) {
     const [[text, holds], grace] = [pickCondition(world, dice), 1 + dice.roll(2)];
-    const before = getSlowest(world, text, 'period');
-    const behind = before + Math.max(grace, getSlowest(world, text, 'lag'));
     const faults = world.steps.flatMap(({ active }) => active);
-    const ticks = range(0, END).filter((tick) =>
-      faults.every(([on, off]) => tick < on - before || tick >= off + behind),
-    );
+    const listTicks = (part: string) =>
+      range(0, END).filter((tick) =>
+        world.signals
+          .filter(({ name }) => part.includes(name))
+          .every(({ period, lag }) =>
+            faults.every(([on, off]) => tick < on - period || tick >= off + period + Math.max(grace, lag)),
+          ),
+      );
+    // Each part of a conjunction has its own margins.
+    const parts =
+      text === 'x == 1 and y == 1'
+        ? ['x', 'y'].map((name) => [listTicks(name), (state) => state[name] === 1])
+        : [[listTicks(text), holds]];
     return {
       to: END,
       check: always(text, {}, { ...during('run'), graceNs: grace * TICK_S * S }),
-      judge: (history) => toVerdict(ticks.every((tick) => holds(history[tick]))),
+      judge: (history) => toVerdict(parts.every(([ticks, isMet]) => ticks.every((tick) => isMet(history[tick])))),
     };
   },
   that(world, dice) {
@@ -184,7 +192,8 @@ export const CHECKS = {
         holds(history[step.start - 1]) && first[0] >= getFaultEnd(step) && lacksFailover(history, holds, step, of, 0);
       return world.steps.some(needsRepair) ? 'inconclusive' : 'pass';
     };
-    const causeTick = of.side === 'start' || of.offset === 0 ? of.tick - of.offset : undefined;
+    const isAtChange = of.offset === 0 || world.steps.some(({ active }) => active.flat().includes(of.tick));
+    const causeTick = isAtChange ? of.tick : of.side === 'start' ? of.step.start : undefined;
     return { check: eventually(text, of.planned, within * TICK_S, hold * TICK_S), judge, causeTick, from: of.tick };
   },
 };

@@ -21,6 +21,7 @@ const REGRESSION_SEEDS = {
   'always with at and a total': [638],
   'always while no fault is active': [394],
   'hidden always with a total': [898],
+  'a limit on outages': [1675],
   'hidden that': [344],
   'hidden eventually': [333],
 };
