@@ -12,6 +12,8 @@ const gateSettingsSchema = z.object({
   requiresBaseline: z.literal(true).optional(),
   /** The FILE arguments of that command. Empty for a merge. */
   paths: texts,
+  /** Its `--tag` options. Absent in older history files. */
+  tags: texts.optional(),
 });
 
 /** The results of one command for one scenario that are in no run's report. They exist only in the history file. */

@@ -98,6 +98,15 @@ export function isConclusive({ outcome, isAsAsked }: RunEntry): boolean {
   return outcome === 'fail' || (isAsAsked && (outcome === 'pass' || outcome === 'not-clean'));
 }
 
+export function isControlRun({ variant }: Pick<RunEntry, 'variant'>): boolean {
+  return variant.includes('--no-faults');
+}
+
+/** Returns the checksums of the lab under test. They are the same on every machine. */
+export function listLabChecksums({ inputs, madeOf }: RunEntry): readonly (string | undefined)[] {
+  return [inputs?.topology, madeOf['files of the lab'], madeOf['images']];
+}
+
 /** Returns true if two warp-clock runs differ only in their seeds, as far as chaos has recorded it. */
 export function hasSameInputs(a: RunEntry, b: RunEntry): boolean {
   if (a.clock !== 'warp' || a.madeOf['lab'] === undefined || a.inputs?.topology !== b.inputs?.topology) return false;

@@ -136,6 +136,10 @@ const definition = z.strictObject({
     .record(z.string(), z.string())
     .optional()
     .describe('The same without the settings that only decide how often and how long the lab is observed.'),
+  coverage: z
+    .record(z.string(), z.record(z.string(), z.number()))
+    .optional()
+    .describe('For the entries of `settings`: sampling rates per second, and durations in ms. Higher observes more.'),
   timeouts: z.record(z.string(), z.number()).optional().describe('The timeout of each probe that it reads, in ms.'),
   threshold: z
     .strictObject({ of: z.string(), slack: z.number() })

@@ -237,7 +237,7 @@ describe('the result of a nightly batch', () => {
     for (let i = 0; i < 2; i++) await merge(sweep('10%', accept), 0, '--gate');
   });
 
-  it('accepts a new scenario, and reports a removed scenario or check once', async () => {
+  it('accepts a new scenario, and reports a removed scenario until that is accepted', async () => {
     await run('init', 0);
     await merge({}, 0, '--gate');
     await merge({ scenarios: ['wan', 'lan'] }, 0, '--gate');
@@ -245,7 +245,8 @@ describe('the result of a nightly batch', () => {
     for (const command of ['run --last-failed', 'run --last-failed .']) {
       assert.match(await run(command, 2), /INCONCLUSIVE {2}lan .*did not run/);
     }
-    await merge({}, 0, '--gate');
+    assert.match(await merge({}, 2, '--gate'), /accept: without lan$/mu);
+    await merge({ runFields: { accept: 'without lan' } }, 0, '--gate');
     assert.match(await merge({ reached: null }, 2, '--gate'), /splits: it was not evaluated/);
     await merge({ reached: null }, 0, '--gate');
   });

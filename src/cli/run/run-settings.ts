@@ -168,7 +168,7 @@ export type OutputSettings = Pick<
   Partial<
     Pick<
       RunSettings,
-      'require-baseline' | 'keep-runs' | 'queue' | 'file' | 'shard' | 'last-failed' | 'allow-inconclusive'
+      'require-baseline' | 'keep-runs' | 'queue' | 'file' | 'tag' | 'shard' | 'last-failed' | 'allow-inconclusive'
     >
   >;
 

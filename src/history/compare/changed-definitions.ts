@@ -6,6 +6,7 @@ import { BUILT_IN_CHECKS } from '../../plan/checks/built-in-checks.ts';
 import { formatMs } from '../../report/format-values.ts';
 import type { Report, ReportDefinition } from '../../report/report.ts';
 import { RECOVERY_SETTING, TIMELINE } from '../../report/sections/definitions.ts';
+import { parseExpression } from '../../scenario/expression/parse.ts';
 import type { EntryMeasure, RunEntries, RunEntry } from '../run-entry.ts';
 import type { MissingEvidence } from './comparison.ts';
 
@@ -104,6 +105,23 @@ export function listUntriedSettings(good: RunEntry, worse: RunEntry, later: RunE
     .map(([name]) => name);
 }
 
+/**
+ * Lists the settings with which a later run samples a check or measure less often, or for a shorter time. If the earlier
+ * run is too old to have recorded the amounts, every edit counts.
+ */
+export function listReducedSettings(
+  earlier: RunEntry,
+  { run, name, measure }: { readonly run: RunEntry; readonly name: string; readonly measure?: EntryMeasure },
+): readonly string[] {
+  if (hasSameScenarioFile(earlier, run)) return [];
+  const [from, to] = [earlier, run].map((each) => findDefinition(each, measure ? 'measure' : 'check', name));
+  return Object.entries(to?.coverage ?? {}).flatMap(([setting, now]) => {
+    const [checksum, then] = [from?.settings?.[setting], from?.coverage?.[setting]];
+    if (checksum === undefined || checksum === to?.settings?.[setting]) return [];
+    return then && Object.entries(then).every(([key, amount]) => (now[key] ?? -1) >= amount) ? [] : setting;
+  });
+}
+
 function describeNewDirection({ name, better: from }: EntryMeasure, { measures }: RunEntry): string | undefined {
   const to = measures.find((measure) => measure.name === name)?.better;
   if (to === undefined || to === from || from === 'neither') return undefined;
@@ -115,7 +133,22 @@ function describeRedefinition(earlier: RunEntry, measure: EntryMeasure, later: R
   const now = later.measures.find(({ name }) => name === measure.name);
   if (now === undefined || measure.better === 'neither') return undefined;
   const [from, to] = [earlier, later].map((run) => findDefinition(run, 'measure', measure.name));
-  return describeNewText(measure.definition, now.definition) ?? (from && to && describeLoosening(from, to));
+  const change = describeNewText(measure.definition, now.definition);
+  const isRedefined = change !== undefined && normalizeMeasure(measure) !== normalizeMeasure(now);
+  return isRedefined ? change : from && to && describeLoosening(from, to);
+}
+
+/** The stored definition, 'FORM: EXPRESSION, WINDOW', has the spaces and parentheses that the user wrote. */
+function normalizeMeasure({ definition = '' }: EntryMeasure): string {
+  try {
+    return definition.replace(/(?<=: ).*(?=, )/su, (text) => JSON.stringify(parseExpression(text), omitSource));
+  } catch {
+    return definition;
+  }
+}
+
+function omitSource(key: string, value: unknown): unknown {
+  return ['offset', 'length', 'text'].includes(key) ? undefined : value;
 }
 
 function findDefinition(run: RunEntry, of: ReportDefinition['of'], name: string): ReportDefinition | undefined {

@@ -2,20 +2,26 @@
 import { toChecksum } from '../../collections/checksum.ts';
 import { unique } from '../../collections/lists.ts';
 import { groupRunsByBatch } from '../batches.ts';
-import { isConclusive, type RunEntries, type RunEntry } from '../run-entry.ts';
+import { isConclusive, listLabChecksums, type RunEntries, type RunEntry } from '../run-entry.ts';
 
 /** @param batch the runs of all variants of one scenario */
 export function formatAcceptLine(batch: RunEntries): string {
   return `accept: ${formatStart(batch.at(-1)!)}-${hashInputs(batch)}`;
 }
 
+/** A removed scenario has no file for its line, so another one gets `accept: without NAME, NAME`. */
+export function listRemovedScenarios(line = ''): readonly string[] {
+  return /^without (.+)/u.exec(line)?.[1]?.split(', ') ?? [];
+}
+
 /**
  * Lists the batches that a line accepts, newest first: the batch that it names, then the one that the line of that batch
  * names, and so on. A line from another history, such as that of a merge request, names the first batch that has the
- * line, if that batch has the same inputs.
+ * line, if that batch has the same inputs. A `without` line leaves the line before it in effect.
  * @param runs the runs of one scenario, oldest first
  */
-export function listAcceptedBatches(line: string | undefined, runs: RunEntries): readonly RunEntries[] {
+export function listAcceptedBatches(text: string | undefined, runs: RunEntries): readonly RunEntries[] {
+  const line = [...runs.map(({ accept }) => accept), text].findLast((each) => listRemovedScenarios(each).length === 0);
   if (line === undefined) return [];
   const [start, checksum] = line.split('-');
   const batches = groupRunsByBatch(runs.filter(isConclusive));
@@ -31,10 +37,10 @@ function formatStart({ startedAt }: RunEntry): string {
   return startedAt.replaceAll(/[-:Z]/gu, '');
 }
 
-/** Covers the inputs that are the same on every machine, and do not change when the line is added. */
+/** Covers the inputs that are the same on every machine and version, and do not change when the line is added. */
 function hashInputs(batch: RunEntries): string {
-  const checksums = batch.map(({ scenario, madeOf, inputs, definitions }) =>
-    toChecksum([scenario, inputs?.topology, madeOf['files of the lab'], madeOf['images'], definitions]),
+  const checksums = batch.map((run) =>
+    toChecksum([run.scenario, ...listLabChecksums(run), run.definitions?.map(({ coverage: _, ...rest }) => rest)]),
   );
   return toChecksum(unique(checksums).sort()).padStart(8, '0');
 }

@@ -71,9 +71,9 @@ export function collectSamples(runs: RunEntries): ReadonlyMap<string, readonly L
   const samples = new Map<string, LevelSample[]>();
   for (const run of runs) {
     for (const [name, outcome] of getDecidedOutcomes(run))
-      appendTo(samples, `check ${name}`, { run, value: outcome !== 'pass' });
+      appendTo(samples, `check ${name}`, { run, name, value: outcome !== 'pass' });
     for (const measure of run.measures.filter(({ better }) => better !== 'neither')) {
-      appendTo(samples, `measure ${measure.name}`, { run, measure, value: getExactValue(measure) });
+      appendTo(samples, `measure ${measure.name}`, { run, name: measure.name, measure, value: getExactValue(measure) });
     }
   }
   return samples;

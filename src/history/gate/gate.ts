@@ -6,14 +6,15 @@ import { getNewestBatchRuns } from '../batches.ts';
 import type { CompareOptions } from '../compare/compare.ts';
 import { formatScenarioName, type RenamedCheck } from '../compare/comparison.ts';
 import { listChangedInputs } from '../compare/input-changes.ts';
+import { findMissingVariants, type ScenarioSelection } from '../expected-runs.ts';
 import { isSameScenario } from '../latest-results.ts';
 import { createCheckRenamer, findRenamedChecks } from '../renamed-checks.ts';
-import { isConclusive, type RunEntries, type RunEntry } from '../run-entry.ts';
+import { isConclusive, isControlRun, type RunEntries, type RunEntry } from '../run-entry.ts';
 import { excludeCandidateRuns, findAbsentRuns, type RunSet } from '../run-set.ts';
 import { formatAcceptLine } from './acceptance.ts';
 import { compareBatchChecks } from './batch-checks.ts';
 import { findObjections, type GateFinding, type GateObjection } from './gate-rules.ts';
-import { findDroppedVariants, findLostBatches, findSelfComparisons, findStartProblems } from './missing-runs.ts';
+import { findLostBatches, findSelfComparisons, findStartProblems } from './missing-runs.ts';
 import { isNewSubject, listSubjects, type GateSubject } from './subjects.ts';
 
 /**
@@ -52,13 +53,15 @@ export interface GatedScenario {
 export interface GateOptions extends CompareOptions {
   /** The earlier runs of the job, if the baseline is another set of runs. */
   readonly history?: RunSet | undefined;
-  /** Set if the baseline is a part of `history` that only says which scenarios must run. */
+  /** Set if the baseline is the job's own history. */
   readonly usesHistory?: boolean;
+  readonly selection?: ScenarioSelection;
   readonly requiresBaseline?: boolean | undefined;
 }
 
 const GATE_OUTCOMES = { pass: 'nothing-worse', fail: 'worse', inconclusive: 'unknown' } as const;
 const DROPPED = 'the scenario is in the baseline, but did not run with this name and these parameters';
+const CONTROL = 'a run with --no-faults cannot be compared with a baseline that has faults. Run it without the gate';
 const NO_COMPARISON = 'the baseline has no runs of these scenarios, other than the tested runs themselves';
 
 /** Passes only if there is evidence that every scenario, check and measure of the baseline is no worse in the candidate. */
@@ -71,7 +74,9 @@ export function evaluateGate(givenBaseline: RunSet, givenCandidate: RunSet, opti
   const isOwnBaseline = givenBaseline.runs.length > 0 && baseline.runs.length === 0;
   const history = options.history === undefined || isOwnBaseline ? baseline : toEarlier(options.history);
   const subjects = listSubjects(candidate.runs, options.usesHistory ? history : baseline, history, options.tolerance);
-  const dropped = findDroppedVariants(baseline, candidate, subjects);
+  const fixed = options.usesHistory ? [] : baseline.runs;
+  const dropped = findMissingVariants(fixed, history, candidate, options.selection);
+  const isControl = candidate.runs.some(isControlRun) && !dropped.every(isControlRun);
   const byScenario = groupBy(subjects, ({ tested }) => tested[0]?.scenario);
   const records = unique([history, baseline].flatMap((set) => set.records ?? [])).filter(({ scenario, invokedAt }) =>
     byScenario.get(scenario)?.some((subject) => subject.baseline?.commands.has(invokedAt)),
@@ -81,7 +86,11 @@ export function evaluateGate(givenBaseline: RunSet, givenCandidate: RunSet, opti
     ...findAbsentRuns(baseline, candidate),
     ...findSelfComparisons(givenBaseline, givenCandidate),
     ...findLostBatches(history, subjects),
-    ...dropped.map((run) => ({ scenario: formatScenarioName(run), what: 'scenario', why: DROPPED })),
+    ...dropped.map((run) => ({
+      scenario: formatScenarioName(run),
+      what: 'scenario',
+      why: isControl ? CONTROL : DROPPED,
+    })),
     ...(isUnrelated ? [{ scenario: '', what: 'baseline', why: NO_COMPARISON }] : []),
     ...subjects.flatMap((subject) => findStartProblems(subject, baseline.notRun, options.requiresBaseline)),
   ];
@@ -95,7 +104,7 @@ export function evaluateGate(givenBaseline: RunSet, givenCandidate: RunSet, opti
       .filter(({ kind }) => kinds.includes(kind))
       .map(({ scenario, what, why, since }) => ({ scenario, what, why, ...(since && { since }) }));
   const [worse, unknown] = [select('worse'), select('suspect', 'imprecise')];
-  const scenarios = describeScenarios(subjects, dropped, objections, candidate.runs);
+  const scenarios = describeScenarios(subjects, dropped, objections, candidate, !isControl);
   // Each scenario on either side is a claim. Only its tested runs are evidence for it.
   const toFindings = (verdict: Verdict, items: readonly { scenario: string }[]): Finding<null>[] =>
     items.map(({ scenario }) => ({ claim: scenario, verdict, cause: null }));
@@ -121,25 +130,27 @@ function describeScenarios(
   subjects: readonly GateSubject[],
   dropped: RunEntries,
   objections: readonly GateObjection[],
-  runs: RunEntries,
+  { runs, notRun }: RunSet,
+  canAccept: boolean,
 ): readonly GatedScenario[] {
   const problems = groupBy(
     objections.filter(({ kind }) => kind === 'worse' || kind === 'suspect'),
     ({ scenario }) => scenario,
   );
-  const lines = [...groupBy(runs.filter(isConclusive), ({ scenario }) => scenario).values()].map(
-    (group) => [group.at(-1)!, formatAcceptLine(getNewestBatchRuns(group))] as const,
-  );
+  const removed = dropped.filter((run) => ![...runs, ...notRun].some((each) => isSameScenario(each, run)));
+  const removal = `accept: without ${unique(removed.map(({ scenario }) => scenario)).join(', ')}`;
   const findLine = (run: RunEntry): GatedScenario['accept'] => {
-    const [last, line] = lines.find(([each]) => isSameScenario(each, run)) ?? [];
-    return last && { line: line!, file: last.file ?? 'the scenario file' };
+    if (!canAccept) return undefined;
+    if (removed.includes(run)) return { line: removal, file: 'any other scenario of this job' };
+    const own = runs.filter((each) => isConclusive(each) && isSameScenario(each, run));
+    return own[0] && { line: formatAcceptLine(getNewestBatchRuns(own)), file: own.at(-1)!.file ?? 'the scenario file' };
   };
-  const tested = subjects.map(({ tested: own, baseline, accepted, acceptedAt }): GatedScenario => {
+  const tested = subjects.map(({ tested: own, baseline, isLineValid, acceptedAt }): GatedScenario => {
     const run = own.at(-1)!;
     const scenario = formatScenarioName(own[0]!);
     const found = problems.get(scenario) ?? problems.get(run.scenario) ?? [];
     const goodRuns = unique(found.flatMap(({ lastGood }) => lastGood ?? []));
-    const isAccepted = baseline === undefined ? acceptedAt !== undefined : accepted.length > 0;
+    const isAccepted = baseline === undefined ? acceptedAt !== undefined : isLineValid;
     return {
       scenario,
       baselineSince: baseline?.startedAt,
@@ -148,8 +159,6 @@ function describeScenarios(
       accept: found.length > 0 && own.every(isConclusive) ? findLine(run) : undefined,
     };
   });
-  return [
-    ...tested,
-    ...dropped.map((run) => ({ scenario: formatScenarioName(run), changed: [], accept: findLine(run) })),
-  ];
+  const absent = dropped.map((run) => ({ scenario: formatScenarioName(run), changed: [], accept: findLine(run) }));
+  return [...tested, ...absent];
 }

@@ -3,17 +3,18 @@ import { mean, sampleVariance } from 'simple-statistics';
 import { formatList } from '../../check/format.ts';
 import { maxOf } from '../../collections/lists.ts';
 import { formatMeasure } from '../../report/format-values.ts';
-import { listObservationEdits, listUntriedSettings } from '../compare/changed-definitions.ts';
+import { listObservationEdits, listReducedSettings, listUntriedSettings } from '../compare/changed-definitions.ts';
 import { getResolution } from '../compare/compare-measures.ts';
 import type { ComparedValue } from '../compare/comparison.ts';
 import { explainMeasureGap } from '../compare/missing-evidence.ts';
-import { hasSameInputs, type EntryMeasure, type RunEntry } from '../run-entry.ts';
+import { hasSameInputs, listLabChecksums, type EntryMeasure, type RunEntry } from '../run-entry.ts';
 import { classifyDifference } from '../statistics/difference.ts';
 import { MARGIN_IN_TOLERANCES, MIN_DETERMINISTIC_RUNS, MIN_RUNS_FOR_INTERVAL } from '../statistics/significance.ts';
 
 /** The result of one run. The value of a check is true if it failed. */
 export interface LevelSample {
   readonly run: RunEntry;
+  readonly name: string;
   readonly value: ComparedValue | null;
   readonly measure?: EntryMeasure;
 }
@@ -25,8 +26,9 @@ export interface Level {
   readonly first: Samples;
   /** The newest batches that agreed with it. They narrow the confidence interval. */
   readonly evidence: readonly Samples[];
-  /** A run of the newest batch that was not worse. */
+  /** A run of the newest batch that was not worse, and of the newest such batch that did not observe less. */
   readonly lastGood: RunEntry;
+  readonly thorough: RunEntry;
   /** The first batch of a regression that is still standing, and the last run that has shown it. */
   readonly worse?: Samples;
   readonly lastWorse?: RunEntry | undefined;
@@ -43,7 +45,7 @@ const MAX_FIRST_SAMPLES = 1000;
 const STANDARD_ERRORS = 4;
 
 export function startLevel(first: Samples): Level {
-  return { first, evidence: [], lastGood: first.at(-1)!.run };
+  return { first, evidence: [], lastGood: first.at(-1)!.run, thorough: first.at(-1)!.run };
 }
 
 export function listSamples({ first, evidence }: Level): Samples {
@@ -55,9 +57,10 @@ export function advanceLevel(level: Level, batch: Samples, tolerance: number): L
   const lastWorse = batch.findLast(({ run, measure }) => measure !== undefined || run.outcome !== 'pass')?.run;
   if (type === 'worse') return { ...level, worse: level.worse ?? batch, lastWorse };
   if (type === 'doubtful' || type === 'incomparable') return level;
-  if (type === 'better') return startLevel(batch);
+  const thorough = listReducedSettings(level.thorough, batch.at(-1)!).length > 0 ? level.thorough : batch.at(-1)!.run;
+  if (type === 'better') return { ...startLevel(batch), thorough };
   const { first, evidence } = level;
-  const [all, next] = [listSamples(level), { first, evidence, lastGood: batch.at(-1)!.run }];
+  const [all, next] = [listSamples(level), { first, evidence, thorough, lastGood: batch.at(-1)!.run }];
   const known = new Map(all.map(({ run, value }) => [run.digest, value]));
   const added = batch.filter(({ run, value }) => run.clock !== 'warp' || known.get(run.digest) !== value);
   if (added.length === 0) return next;
@@ -68,9 +71,14 @@ export function advanceLevel(level: Level, batch: Samples, tolerance: number): L
 
 export function classifyBatch(level: Level, batch: Samples, tolerance: number): BatchEffect {
   const effect = classifyValues(level, batch, tolerance);
-  if (level.lastWorse === undefined || (effect.type !== 'same' && effect.type !== 'better')) return effect;
-  const edits = formatList(listUntriedSettings(level.lastGood, level.lastWorse, batch.at(-1)!.run));
-  return edits === '' ? effect : { type: 'doubtful', why: `the edit of ${edits} may only hide its regression` };
+  if (effect.type !== 'same' && effect.type !== 'better') return effect;
+  const [{ lastGood, lastWorse, thorough }, last] = [level, batch.at(-1)!];
+  const untried = lastWorse === undefined ? '' : formatList(listUntriedSettings(lastGood, lastWorse, last.run));
+  if (untried !== '') return { type: 'doubtful', why: `the edit of ${untried} may only hide its regression` };
+  const reduced = formatList(listReducedSettings(thorough, last));
+  if (reduced === '' || listLabChecksums(thorough).join() === listLabChecksums(last.run).join()) return effect;
+  const why = `the lab has changed, and the edit of ${reduced} observes less, which can hide a regression`;
+  return { type: 'doubtful', why: `${why}. Revert that edit to compare` };
 }
 
 function classifyValues(level: Level, batch: Samples, tolerance: number): BatchEffect {

@@ -7,28 +7,10 @@ import { formatScenarioName } from '../compare/comparison.ts';
 import { findInconclusiveRuns } from '../compare/missing-evidence.ts';
 import type { NotRun } from '../history-data.ts';
 import { getVariantKey, isSameScenario } from '../latest-results.ts';
-import { isConclusive, type RunEntry } from '../run-entry.ts';
+import { isConclusive } from '../run-entry.ts';
 import { createMembershipTest, excludeCandidateRuns, type RunSet } from '../run-set.ts';
 import type { GateFinding } from './gate-rules.ts';
 import { isNewSubject, type GateSubject } from './subjects.ts';
-
-/** Returns the last run of each variant that did not run, unless a later batch without it has been accepted. */
-export function findDroppedVariants(
-  baseline: RunSet,
-  candidate: RunSet,
-  subjects: readonly GateSubject[],
-): readonly RunEntry[] {
-  const requested = new Set([...candidate.runs, ...candidate.notRun].map(getVariantKey));
-  const isAccepted = (key: string, last: RunEntry): boolean =>
-    subjects.some(
-      ({ accepted: [batch] }) =>
-        batch?.every(
-          (run) => isSameScenario(run, last) && run.invokedAt > last.invokedAt && getVariantKey(run) !== key,
-        ) === true,
-    );
-  const lastRuns = new Map(baseline.runs.map((run) => [getVariantKey(run), run]));
-  return [...lastRuns].flatMap(([key, last]) => (requested.has(key) || isAccepted(key, last) ? [] : last));
-}
 
 /** A damaged history can still have the result of a gate, but not its runs. A worse batch would take their place. */
 export function findLostBatches(
@@ -49,11 +31,8 @@ export function findLostBatches(
       ({ scenario, invokedAt }) => scenario === run!.scenario && invokedAt > acceptedAt && !isMergedAgain(invokedAt),
     );
     if (record === undefined) return [];
-    return {
-      scenario: formatScenarioName(run!),
-      what: 'baseline',
-      why: `the history has lost the runs of ${formatUtcTime(record.invokedAt)}`,
-    };
+    const why = `the history has lost the runs of ${formatUtcTime(record.invokedAt)}`;
+    return { scenario: formatScenarioName(run!), what: 'baseline', why };
   });
 }
 

@@ -4,7 +4,7 @@ import { groupRunsByScenario } from '../compare/compare.ts';
 import { getVariantKey } from '../latest-results.ts';
 import type { RunEntries, RunEntry } from '../run-entry.ts';
 import { createMembershipTest, type RunSet } from '../run-set.ts';
-import { listAcceptedBatches } from './acceptance.ts';
+import { listAcceptedBatches, listRemovedScenarios } from './acceptance.ts';
 import { buildBaseline, type Baseline } from './baseline.ts';
 
 /** The tested runs of one scenario variant, and their baseline. */
@@ -12,9 +12,9 @@ export interface GateSubject {
   readonly tested: RunEntries;
   /** Undefined if the tested runs start it. */
   readonly baseline: Baseline | undefined;
-  /** The batches that the scenario's `accept` line has accepted, newest first. */
-  readonly accepted: readonly RunEntries[];
-  /** The start of the newest one that has this variant. */
+  /** Whether the scenario's `accept` line has accepted a batch or a removal. */
+  readonly isLineValid: boolean;
+  /** The start of the newest accepted batch that has this variant. */
   readonly acceptedAt: string | undefined;
 }
 
@@ -40,6 +40,7 @@ export function listSubjects(
   return [...groupBy(tested, ({ scenario }) => scenario)].flatMap(([scenario, all]) => {
     const line = all.at(-1)?.accept;
     const accepted = listAcceptedBatches(line, [...(earlier.get(scenario) ?? []), ...all]);
+    const isLineValid = accepted.length + listRemovedScenarios(line).length > 0;
     return [...groupRunsByScenario(all)].map(([key, runs]): GateSubject => {
       const acceptedAt = accepted.flat().find((run) => getVariantKey(run) === key)?.invokedAt;
       const isCurrent = ({ invokedAt }: RunEntry): boolean => invokedAt >= (acceptedAt ?? '');
@@ -49,12 +50,8 @@ export function listSubjects(
       const isFixed = selected !== history && fixed.some(knowsLine);
       const batches = groupRunsByBatch(isFixed ? fixed : (own.get(key)?.filter(isCurrent) ?? []));
       const start = batches.findIndex(([run]) => isFixed || acceptedAt !== undefined || !refused.has(run!.invokedAt));
-      return {
-        tested: runs,
-        accepted,
-        acceptedAt,
-        baseline: buildBaseline(start < 0 ? [] : batches.slice(start), tolerance),
-      };
+      const baseline = buildBaseline(start < 0 ? [] : batches.slice(start), tolerance);
+      return { tested: runs, baseline, acceptedAt, isLineValid };
     });
   });
 }

@@ -149,7 +149,7 @@ function describeSources(
   plan: Plan,
   expressions: readonly Expression[],
   endsWithRun: boolean,
-): Pick<ReportDefinition, 'settings' | 'meaning' | 'timeouts'> {
+): Pick<ReportDefinition, 'settings' | 'meaning' | 'coverage' | 'timeouts'> {
   const owners = new Set(expressions.flatMap(getSignalPaths).map((path) => path.split('.')[0]));
   const watches = [...plan.observers, ...plan.probes].filter(({ id }) => owners.has(id));
   const listGuards = (): string[] =>
@@ -164,8 +164,27 @@ function describeSources(
       ...(endsWithRun && { [RECOVERY_SETTING]: toChecksum(plan.recovery) }),
     },
     meaning: Object.fromEntries(watches.map((watch) => [toSetting(watch)[0], hashMeaning(watch, expressions)])),
+    coverage: {
+      ...Object.fromEntries(watches.map((watch) => [toSetting(watch)[0], getSamplingRate(watch)])),
+      ...(endsWithRun && { [RECOVERY_SETTING]: getRecoveryTimes(plan) }),
+    },
     ...(timeouts.length > 0 && { timeouts: Object.fromEntries(timeouts) }),
   };
+}
+
+/** If a probe has a `rate`, its `poll` only collects the results. */
+function getSamplingRate({ params }: PlannedObserver): Record<string, number> {
+  const { rate, poll, every: intervalNs = poll } = isMap(params) ? params : {};
+  if (typeof rate === 'number') return { rate };
+  return typeof intervalNs === 'number' ? { rate: 1e9 / intervalNs } : {};
+}
+
+function getRecoveryTimes({ recovery }: Plan): Record<string, number> {
+  if (recovery.type === 'time') return { for: recovery.forNs / 1e6 };
+  const holds = recovery.conditions.map(
+    ({ expression }) => [printExpression(expression), recovery.holdNs / 1e6] as const,
+  );
+  return { ...Object.fromEntries(holds), 'at-most': recovery.atMostNs / 1e6 };
 }
 
 /** Leaves out the parts that are compared by themselves, and the declared signals that the expressions do not read. */

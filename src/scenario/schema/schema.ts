@@ -42,7 +42,8 @@ const mayExitSchema: z.ZodType<readonly MayExitData[]> = z
   )
   .describe('programs that may crash or exit with an error without failing the run');
 
-const ACCEPT_ERROR = "expected the value from the gate's message, such as 20261220T021705.123-3f9a1c2e";
+const ACCEPT_ERROR =
+  "expected the value from the gate's message, such as 20261220T021705.123-3f9a1c2e or 'without old-name'";
 
 const MEGABYTE = 2 ** 20;
 const MAX_MEMORY_BYTES = 2 ** 40;
@@ -294,9 +295,9 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
   compare: compareSchema.optional(),
   accept: z
     .string({ error: ACCEPT_ERROR })
-    .regex(/^\d{8}T\d{6}\.\d{3}-[0-9a-f]{8}$/, { error: ACCEPT_ERROR })
+    .regex(/^(?:\d{8}T\d{6}\.\d{3}-[0-9a-f]{8}|without [\w.-]+(?:, [\w.-]+)*)$/, { error: ACCEPT_ERROR })
     .optional()
-    .describe('makes a batch the new baseline of the gate; copy the line from its message'),
+    .describe('accepts a new baseline or a removed scenario; copy the line from the gate'),
   tags: z.array(z.string()).optional().describe('tags for selecting scenarios with chaos run --tag'),
   needs: z
     .strictObject({

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { formatAcceptLine } from '../../../src/history/gate/acceptance.ts';
 import { evaluateGate } from '../../../src/history/gate/gate.ts';
 import { listDefinitions } from '../../../src/report/sections/definitions.ts';
 import { planScenario } from '../../../src/runner/read/read-plan.ts';
@@ -82,6 +83,34 @@ describe('the gate after an edit of the scenario', () => {
       .unknown.map(({ what }) => what)
       .sort();
   }
+
+  const inOtherLab = (runs) => runs.map((run) => ({ ...run, madeOf: { ...run.madeOf, images: 'new' } }));
+  const withoutCoverage = (runs) =>
+    runs.map((run) => ({ ...run, definitions: run.definitions.map(({ coverage: _, ...rest }) => rest) }));
+
+  for (const [text, more, less] of [
+    ['log: { program', 'poll: 1s, log: { program', 'poll: 2s, log: { program'],
+    ['20s', '20s', '15s'],
+    ['20s', '{ until: [ping.ok], hold: 9s, at-most: 60s }', '{ until: [ping.ok], hold: 8s, at-most: 60s }'],
+    ['20s', '{ until: [ping.ok, load.ok], hold: 9s, at-most: 60s }', '{ until: [ping.ok], hold: 9s, at-most: 60s }'],
+  ]) {
+    it(`doubts another lab only if it is observed less: ${less}`, async () => {
+      const make = (day, edit) => makeBatch(day, SCENARIO.replace(text, edit));
+      const [before, after] = [await make(10, more), await make(11, less)];
+      for (const baseline of [before, withoutCoverage(before)]) {
+        assert.deepEqual(listUnknown(baseline, after), []);
+        assert.ok(listUnknown(baseline, inOtherLab(after)).includes('quiet'));
+      }
+      assert.deepEqual(listUnknown(after, inOtherLab(await make(12, more))), []);
+    });
+  }
+
+  it('keeps the accept lines and the results of a version that recorded no sampling rates', async () => {
+    const edited = SCENARIO.replace('20s', '15s');
+    const runs = [...(await makeBatch(10, SCENARIO)), ...(await makeBatch(11, edited))];
+    assert.equal(formatAcceptLine(runs), formatAcceptLine(withoutCoverage(runs)));
+    assert.deepEqual(listUnknown(withoutCoverage(runs), inOtherLab(await makeBatch(12, edited))), []);
+  });
 
   const edits = [
     ['a longer deadline in a parameter', 'limit: 3s', 'limit: 5s', ['recovers']],

@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { gateBatch } from '../../../src/cli/run/output/batch-gate.ts';
+import { evaluateGate } from '../../../src/history/gate/gate.ts';
 import { listDefinitions } from '../../../src/report/sections/definitions.ts';
 import { appendHistoryLines, serializeBatchRecord, serializeRun } from '../../../src/runner/history/history-file.ts';
 import { findHistory } from '../../../src/runner/history/read-history.ts';
@@ -39,10 +40,11 @@ const CHOICES = {
   link: ['wire', 'spare'],
   within: [2, 1],
   recovery: [3, 4],
-  rate: [20, 50],
+  rate: [20, 50, 10],
 };
 const INITIAL = Object.fromEntries(Object.entries(CHOICES).map(([key, [value]]) => [key, value]));
 const SEEDS = [1, 2, 3, 4, 5];
+const getLab = ({ outage, fails }) => `${outage} ${fails}`;
 
 /** The rule of docs/guides/gate.md. Returns the outcome of a night, and the baseline after it. */
 function applyRule(baseline, night) {
@@ -55,12 +57,22 @@ function applyRule(baseline, night) {
   const hasEditSince = (...earlier) =>
     ['recovery', 'rate'].some((key) => earlier.every((each) => each !== undefined && each[key] !== night[key]));
   const { goodOutage = baseline, badOutage, goodCheck = baseline, badCheck } = baseline;
-  const isDoubtful = (isBetter && hasEditSince(goodOutage)) || hasEditSince(goodOutage, badOutage);
-  const mayHideFailure = hasEditSince(goodCheck, badCheck);
+  const { fullOutage = baseline, fullCheck = baseline } = baseline;
+  const [missesOutage, missesFailure] = [fullOutage, fullCheck].map(
+    (full) => night.recovery < full.recovery || night.rate < full.rate,
+  );
+  const isDoubtful =
+    (isBetter && hasEditSince(goodOutage)) ||
+    hasEditSince(goodOutage, badOutage) ||
+    (missesOutage && getLab(night) !== getLab(fullOutage));
+  const mayHideFailure = hasEditSince(goodCheck, badCheck) || (missesFailure && getLab(night) !== getLab(fullCheck));
   const next = {
     ...baseline,
-    fails: baseline.fails && night.fails,
-    ...(isNewFailure ? { badCheck: night } : { within: night.within }),
+    fails: baseline.fails && (night.fails || mayHideFailure),
+    fullOutage: isWorse || isDoubtful || missesOutage ? fullOutage : night,
+    fullCheck: isNewFailure || mayHideFailure || missesFailure ? fullCheck : night,
+    ...(isNewFailure && { badCheck: night }),
+    ...(!isNewFailure && !(night.fails && mayHideFailure) && { within: night.within }),
     ...(!isNewFailure && !mayHideFailure && { goodCheck: night, badCheck: undefined }),
     ...(isWorse && { badOutage: night }),
     ...(!isWorse && !isDoubtful && { goodOutage: night, badOutage: undefined, lowest: Math.min(lowest, night.outage) }),
@@ -87,6 +99,7 @@ const action = fc.oneof(
   { weight: 6, arbitrary: fc.constantFrom(...edits) },
   { weight: 4, arbitrary: fc.constantFrom('accept', 'revert', 'delete oldest') },
   fc.constantFrom('keep only history', 'lose cache', 'lose shard', 'no gate'),
+  { weight: 2, arbitrary: fc.constantFrom('delete file', 'restore file', 'accept removal') },
 );
 const jobs = fc.record({
   mode: fc.constantFrom('history', 'history', 'fixed', 'required'),
@@ -118,8 +131,8 @@ describe('the gate over several nights', () => {
       outcome,
       invokedAt: getTime(day, 59),
       checks: [{ name: 'failover', outcome }],
-      madeOf: { scenario: formatScenario(night) + night.accepted?.line, lab: `${night.outage} ${night.fails}` },
-      inputs: { files: {}, params: {}, topology: `night ${day}` },
+      madeOf: { scenario: formatScenario(night) + night.accepted?.line, lab: getLab(night), engine: `${day}` },
+      inputs: { files: {}, params: {}, topology: getLab(night) },
       accept: night.accepted?.line,
     });
     for (const run of runs)
@@ -129,7 +142,8 @@ describe('the gate over several nights', () => {
 
   const getTime = (day, minute) => new Date(Date.UTC(2026, 11, 1 + day, 2, minute)).toISOString();
 
-  function runGate(root, gate, runs, isGated) {
+  function runGate(root, settings, runs, isGated) {
+    const gate = { tolerance: 0.1, paths: [], tags: [], ...settings };
     const invokedAt = gate.since;
     const scenarios = [...new Set(runs.map(({ scenario }) => scenario))];
     const notRun = scenarios
@@ -154,43 +168,57 @@ describe('the gate over several nights', () => {
     return checks;
   }
 
-  /** The scenario 'old' runs from a first night without edits. The scenario 'new' joins on the second night. */
+  /** The scenario 'old' runs from a first night without edits. The scenario 'new' joins on the second night, and can be deleted. */
   async function checkJob({ mode, nights }) {
     const root = mkdtempSync(join(path(), 'reports-'));
     const remove = (name) => rmSync(join(root, name), { recursive: true, force: true });
     const states = { old: { versions: [INITIAL], earlier: [] }, new: { versions: [INITIAL], earlier: [] } };
     const directories = [];
+    const getFile = (name) => join(root, `${name}.yml`);
+    let [isDeleted, isExpected, removal] = [false, false, undefined];
+    writeFileSync(getFile('old'), '');
     for (const [day, { target, actions }] of [{ target: 'old', actions: [] }, ...nights].entries()) {
       const { versions, earlier } = states[target];
       for (const each of actions) {
         if (typeof each === 'object') versions.push({ ...versions.at(-1), ...each });
         if (each === 'revert' && versions.length > 1) versions.pop();
         if (each === 'accept' && earlier.at(-1)?.line) versions.push({ ...versions.at(-1), accepted: earlier.at(-1) });
+        if (each === 'delete file' || each === 'restore file') isDeleted = each === 'delete file';
         if (each === 'delete oldest') directories.splice(0, 1).forEach(remove);
         if (each === 'keep only history') directories.splice(0).forEach(remove);
         if (each === 'lose cache' && mode !== 'fixed') {
           remove('history.ndjson');
           for (const state of Object.values(states)) state.earlier.length = 0;
+          isExpected = false;
         }
       }
       const isGated = !actions.includes('no gate');
       const requiresBaseline = (mode === 'required' && day > 0 && isGated) || undefined;
       const baseline = mode === 'fixed' && day > 0 ? `${root}@2026-12-01` : undefined;
       const [tonight, runs] = [{}, []];
-      for (const name of day === 0 ? ['old'] : ['old', 'new']) {
+      // For one night, this line takes the place of the one in 'old', which must keep its baseline.
+      const accept = actions.includes('accept removal') ? removal : undefined;
+      if (isDeleted) remove('new.yml');
+      else writeFileSync(getFile('new'), '');
+      if (accept !== undefined) isExpected = false;
+      if (day > 0 && !isDeleted && isGated) isExpected = true;
+      for (const name of day === 0 || isDeleted ? ['old'] : ['old', 'new']) {
         const seeds = name === target && actions.includes('lose shard') ? 4 : 5;
         tonight[name] = { ...states[name].versions.at(-1), seeds, requiresBaseline };
-        runs.push(...(await makeRuns(name, tonight[name], day)));
+        const hasLine = name === 'old' && accept !== undefined;
+        if (hasLine) tonight.old.accepted = states.old.earlier.at(-1)?.accepted;
+        for (const run of await makeRuns(name, tonight[name], day))
+          runs.push({ ...run, file: getFile(name), ...(hasLine && { accept }) });
       }
-      const checks = runGate(
-        root,
-        { since: getTime(day, 59), tolerance: 0.1, paths: [], baseline, requiresBaseline },
-        runs,
-        isGated,
-      );
-      assert.equal(checks.length, isGated ? Object.keys(tonight).length : 0);
+      const checks = runGate(root, { since: getTime(day, 59), baseline, requiresBaseline }, runs, isGated);
+      assert.equal(checks.length, isGated ? Object.keys(tonight).length + Number(isDeleted && isExpected) : 0);
       for (const { scenario, outcome, reason } of checks) {
         const night = tonight[scenario];
+        if (night === undefined) {
+          assert.equal(outcome, 'inconclusive');
+          [, removal] = /accept: (without new)$/.exec(reason);
+          continue;
+        }
         const fixed = mode === 'fixed' && scenario === 'old' ? states.old.earlier[0] : undefined;
         const expected = predict(states[scenario].earlier, night, { fixed, requiresBaseline });
         // A first night with a failed or missing run is red in any case.
@@ -230,6 +258,28 @@ describe('the gate over several nights', () => {
     ['doubts a failure that ends with an edit', 'history', 'old', [{ fails: true }], [{ fails: false, recovery: 4 }]],
     ['passes a fix after an edit', 'history', 'old', [{ outage: 8 }], [{ recovery: 4 }], [{ outage: 4 }]],
     ['passes equal values after a longer recovery', 'history', 'old', [{ recovery: 4 }]],
+    ['doubts a lower rate that comes with another lab', 'history', 'old', [{ rate: 10, outage: 4.2 }], [], ['accept']],
+    ['doubts another lab after a lower rate', 'history', 'old', [{ rate: 10 }], [{ outage: 4.2 }], [{ rate: 20 }]],
+    [
+      'expects a deleted file until that is accepted',
+      'history',
+      'new',
+      [],
+      ['delete file'],
+      [],
+      ['accept removal'],
+      [],
+    ],
+    ['expects a deleted file that a fixed baseline lacks', 'fixed', 'new', [], ['delete file'], ['restore file']],
+    ['accepts no regression with a removal', 'history', 'old', [{ outage: 8 }], ['delete file'], ['accept removal']],
+    [
+      'keeps an acceptance after a removal',
+      'history',
+      'old',
+      [{ outage: 8 }],
+      ['accept', 'delete file'],
+      ['accept removal'],
+    ],
     ['stays inconclusive after a required history is lost', 'required', 'old', ['lose cache'], [], ['accept']],
   ]) {
     it(title, () => checkJob({ mode, nights: actions.map((each) => ({ target, actions: each })) }));
@@ -261,9 +311,9 @@ describe('the gate over several nights', () => {
           ...{ invokedAt: getTime(day, 59), accept, ...fields },
         })),
       );
-      const checks = runGate(root, { since: getTime(day, 59), tolerance: 0.1, paths: [] }, runs, true);
+      const checks = runGate(root, { since: runs[0].invokedAt }, runs, true);
       const problem = checks.find(({ outcome }) => outcome === 'fail' || outcome === 'inconclusive');
-      line = /accept: (\S+)$/.exec(problem?.reason)?.[1];
+      line = /accept: (.+)$/.exec(problem?.reason)?.[1];
       outcomes.push(problem?.outcome ?? 'pass');
     }
     return outcomes;
@@ -293,39 +343,91 @@ describe('the gate over several nights', () => {
       { seed: SEED, numRuns: 60 },
     ));
 
-  for (const file of ['cut.yml', 'moved.yml']) {
-    it(`is inconclusive for another name in ${file} until it is reverted or accepted`, async () => {
-      const renamed = { scenario: 'other', file };
-      for (const ending of [{}, { ...renamed, isAccepted: true }]) {
-        const outcomes = await runNights([{}, renamed, renamed, ending]);
-        assert.deepEqual(outcomes, ['pass', 'inconclusive', 'inconclusive', 'pass']);
-      }
-    });
-  }
+  it('is inconclusive for another name until it is reverted or accepted', async () => {
+    const [renamed, moved] = [{ scenario: 'other' }, { scenario: 'other', file: join(path(), 'moved.yml') }];
+    writeFileSync(moved.file, '');
+    for (const [edit, ending] of [
+      [renamed, {}],
+      [renamed, { ...renamed, isAccepted: true }],
+      [moved, { ...moved, isAccepted: true }],
+    ]) {
+      assert.deepEqual(await runNights([{}, edit, edit, ending]), ['pass', 'inconclusive', 'inconclusive', 'pass']);
+    }
+  });
 
-  it('names a deleted file once, even if no command had it together with the tested ones', async () => {
-    const root = mkdtempSync(join(path(), 'reports-'));
+  describe('with commands that select different scenarios', () => {
+    let root, day;
     const getFile = (name) => join(root, `${name}.yml`);
-    const runNight = async (name, day) => {
-      writeFileSync(getFile(name), '');
-      const runs = await makeRuns(name, { ...INITIAL, link: name, seeds: 5 }, day);
-      const gate = { since: getTime(day, 59), tolerance: 0.1, paths: [] };
-      const checks = runGate(
-        root,
-        gate,
-        runs.map((run) => ({ ...run, file: getFile(name) })),
-        true,
-      );
-      return checks.filter(({ outcome }) => outcome === 'inconclusive').map(({ scenario }) => scenario);
-    };
-    assert.deepEqual([await runNight('wire', 0), await runNight('spare', 1)], [[], []]);
-    rmSync(getFile('wire'));
-    assert.deepEqual([await runNight('spare', 2), await runNight('spare', 3)], [['wire'], []]);
+    beforeEach(() => void ([root, day] = [mkdtempSync(join(path(), 'reports-')), 0]));
+
+    async function listProblems(names, settings = {}, fields = {}) {
+      const runs = [];
+      for (const name of names) {
+        writeFileSync(getFile(name), '');
+        for (const run of await makeRuns(name, { ...INITIAL, seeds: 5 }, day))
+          runs.push({ ...run, file: getFile(name), ...fields });
+      }
+      return runGate(root, { since: getTime(day++, 59), ...settings }, runs, true)
+        .filter(({ outcome }) => outcome === 'inconclusive')
+        .map(({ reason }) => reason.replace(/.*accept: /, ''));
+    }
+
+    it('expects a deleted file, even if no command had it together with the tested ones', async () => {
+      for (const name of ['a', 'b', 'c']) assert.deepEqual(await listProblems([name]), []);
+      for (const name of ['a', 'b']) rmSync(getFile(name));
+      for (let i = 0; i < 2; i++) assert.deepEqual(await listProblems(['c']), ['without a, b', 'without a, b']);
+      assert.deepEqual(await listProblems(['c'], {}, { accept: 'without a, b' }), []);
+    });
+
+    it('expects an existing file only if the paths and tags have selected it before', async () => {
+      await listProblems(['a', 'b', 'c']);
+      assert.deepEqual(await listProblems(['a'], { paths: [getFile('a')] }), []);
+      assert.deepEqual(await listProblems(['a', 'b'], { tags: ['quick'] }), []);
+      for (let i = 0; i < 2; i++) assert.deepEqual(await listProblems(['a'], { tags: ['quick'] }), ['without b']);
+      assert.deepEqual(await listProblems(['a', 'b']), ['without c']);
+    });
+
+    it('does not expect a scenario whose removal an older version has reported', async () => {
+      await listProblems(['a', 'b', 'c'], { tags: undefined });
+      await listProblems(['a', 'b'], { tags: undefined });
+      assert.deepEqual(await listProblems(['a']), ['without b']);
+    });
+
+    it('explains a control run, and never expects it of a run with faults', async () => {
+      const runControl = () => listProblems(['a'], {}, { variant: ['--no-faults'] });
+      assert.deepEqual([await runControl(), await listProblems(['a'])], [[], []]);
+      rmSync(join(root, 'history.ndjson'));
+      await listProblems(['a']);
+      assert.match((await runControl()).join(), /^scenario: a run with --no-faults cannot be compared/);
+    });
+  });
+
+  it('never passes an outage that only a lower rate hides, and passes the lower rate alone', async () => {
+    const observe = async (day, outage, rate) => ({
+      runs: (await makeRuns('cut', { ...INITIAL, outage, rate, seeds: 5 }, day)).map((run) => ({
+        ...run,
+        measures: [{ ...run.measures[0], value: Math.floor(outage * rate) / rate, resolution: 1 / rate }],
+      })),
+      notRun: [],
+      unreadable: [],
+    });
+    for (const rate of [1, 2, 4, 8, 20, 50]) {
+      for (const outage of [1, 1.12, 1.2, 1.4, 1.9]) {
+        const { outcome } = evaluateGate(await observe(0, 1, 100), await observe(1, outage, rate), { tolerance: 0.1 });
+        assert.equal(outcome === 'nothing-worse', outage === 1, `${outage} s, ${rate}/s`);
+      }
+    }
   });
 
   it('expects an accepted name when the earlier one returns', async () => {
     const outcomes = await runNights([{}, { scenario: 'other' }, { scenario: 'other', isAccepted: true }, {}]);
     assert.deepEqual(outcomes, ['pass', 'inconclusive', 'pass', 'inconclusive']);
+  });
+
+  it('accepts other variants that ran in the same batch as the earlier ones', async () => {
+    const soon = { variants: ['b'], startedAt: getTime(0, 60), invokedAt: getTime(0, 60) };
+    const outcomes = await runNights([{ wallMs: 3000_000 }, soon, { variants: ['b'], isAccepted: true }]);
+    assert.deepEqual(outcomes, ['pass', 'inconclusive', 'pass']);
   });
 
   it('passes when the same shards are merged twice', async () => {

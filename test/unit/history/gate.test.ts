@@ -336,6 +336,13 @@ describe('the gate', () => {
     const [old, changed, unchanged] = [batch(10, 'a', 1), batch(11, 'b', 1), batch(12, 'b', 1)];
     assert.match(gate(old, changed).unknown[0].why, /its definition changed from 'a' to 'b'/);
     assert.equal(gate([...batch(10, 'a', 0.1), ...changed], unchanged).outcome, 'nothing-worse');
+    for (const [definition, outcome] of [
+      ['time: (not a.ok)  or (b.ok), run', 'nothing-worse'],
+      ['time: not (a.ok or b.ok), run', 'unknown'],
+      ['time: (not a.ok) or b.ok, cut', 'unknown'],
+    ]) {
+      assert.equal(gate(batch(10, 'time: not a.ok or b.ok, run', 1), batch(11, definition, 1)).outcome, outcome);
+    }
   });
 
   it('does not count the tested runs as part of the baseline', () => {

@@ -4,11 +4,12 @@ import { formatCount } from '../../../check/format.ts';
 import { ChaosError } from '../../../errors/chaos-error.ts';
 import type { GateSettings } from '../../../history/batch-records.ts';
 import { formatScenarioName, type ScenarioName } from '../../../history/compare/comparison.ts';
+import type { ScenarioSelection } from '../../../history/expected-runs.ts';
 import { formatFindings } from '../../../history/gate/format-gate.ts';
 import type { GateFinding } from '../../../history/gate/gate-rules.ts';
 import { evaluateGate } from '../../../history/gate/gate.ts';
 import { getSeedKey, getVariantKey, selectLatestResults } from '../../../history/latest-results.ts';
-import { isConclusive, type RunEntry } from '../../../history/run-entry.ts';
+import { isConclusive } from '../../../history/run-entry.ts';
 import { excludeCandidateRuns, type RunSet } from '../../../history/run-set.ts';
 import { formatUtcTime } from '../../../report/format-values.ts';
 import type { BatchCheck } from '../../../report/batch/batch-checks.ts';
@@ -24,7 +25,6 @@ import {
 } from '../../select-runs.ts';
 import type { OutputSettings } from '../run-settings.ts';
 import { checkWritable } from './check-writable.ts';
-import { followMovedFiles, listExpectedRuns } from './expected-runs.ts';
 
 export interface GateScope {
   readonly gate: GateSettings;
@@ -66,19 +66,22 @@ export function gateBatch(
   const { gate, scenarios } = scope;
   const candidate = scenarios === undefined ? own : withOriginalRuns(own, gate, history);
   const { baseline, ...sources } = loadBaseline(scope, candidate, root, history);
-  const result = evaluateGate(baseline, candidate, { ...gate, ...sources });
+  const result = evaluateGate(baseline, candidate, { ...gate, ...sources, selection: toSelection(gate, candidate) });
   const gated = new Map(result.scenarios.map((each) => [each.scenario, each]));
   const testedNames = new Set(candidate.runs.map(({ scenario }) => scenario));
   const hadGate =
     baseline.records?.some(
       (record) => record.gate && record.variants.length > 0 && testedNames.has(record.scenario),
     ) === true;
-  // In a job's first batch, the runs report their own problems.
-  const isFirstBatch = sources.usesHistory && baseline.runs.length + baseline.unreadable.length === 0 && !hadGate;
-  const problems = isFirstBatch && gate.requiresBaseline !== true ? [] : [...result.worse, ...result.unknown];
-  const subjects = new Map(
-    [...baseline.runs, ...candidate.notRun, ...candidate.runs].map((run) => [formatScenarioName(run), run]),
+  const attempts = [...candidate.notRun, ...candidate.runs];
+  const keys = new Set(attempts.map(getVariantKey));
+  const earlier = [...sources.history.runs, ...baseline.runs].filter(
+    (run) => keys.has(getVariantKey(run)) || gated.has(formatScenarioName(run)),
   );
+  // In a job's first batch, the runs report their own problems.
+  const isFirstBatch = sources.usesHistory && earlier.length + baseline.unreadable.length === 0 && !hadGate;
+  const problems = isFirstBatch && gate.requiresBaseline !== true ? [] : [...result.worse, ...result.unknown];
+  const subjects = new Map([...earlier, ...attempts].map((run) => [formatScenarioName(run), run]));
   return [...subjects].flatMap(([name, { scenario, variant, file = scenario }]): BatchCheck | [] => {
     if (scenarios?.has(scenario) === false) return [];
     // A finding about the history, or about all runs of a scenario, counts for each variant.
@@ -90,7 +93,7 @@ export function gateBatch(
       const reason = formatFindings(findings, gated.get(name));
       return { ...check, outcome: result.worse.some(isRelevant) ? 'fail' : 'inconclusive', reason };
     }
-    // The removal of this variant has been accepted.
+    // An earlier command had the same `--set` options in another order.
     if (!isFirstBatch && !gated.has(name)) return [];
     const { baselineSince, isAccepted = false } = gated.get(name) ?? {};
     if (baselineSince === undefined) {
@@ -121,6 +124,18 @@ export function isInPaths(file: string, paths: readonly string[]): boolean {
   return paths.length === 0 || paths.some((path) => !relative(path, file).startsWith('..'));
 }
 
+function toSelection({ paths, tags = [] }: GateSettings, { runs }: RunSet): ScenarioSelection {
+  // A job that only merges shards may have no scenario files.
+  const hasFiles = runs.every(({ file }) => file === undefined || existsSync(file));
+  return {
+    tags,
+    locate(file) {
+      if (hasFiles && !existsSync(file)) return 'deleted';
+      return isInPaths(file, paths) ? 'selected' : 'elsewhere';
+    },
+  };
+}
+
 function isInRoot(selector: string, root: string): boolean {
   return resolve(parseRunSelector(selector).directory) === resolve(root);
 }
@@ -148,7 +163,6 @@ function withOriginalRuns(own: RunSet, { since }: GateSettings, history: FoundHi
 }
 
 interface LoadedBaseline {
-  /** Has only the scenarios that the command has run, or was expected to run. */
   readonly baseline: RunSet;
   readonly history: RunSet;
   readonly usesHistory: boolean;
@@ -160,7 +174,7 @@ function loadBaseline(
   root: string,
   found: FoundHistory | undefined,
 ): LoadedBaseline {
-  const { since, baseline: selector, paths } = scope.gate;
+  const { since, baseline: selector } = scope.gate;
   const isVisible = (invokedAt: string): boolean => scope.scenarios === undefined || invokedAt <= since;
   const earlier = toBaselineRuns(found, (invokedAt) => invokedAt !== since && isVisible(invokedAt));
   const usesHistory = selector === undefined || (isInRoot(selector, root) && earlier.runs.length === 0);
@@ -168,18 +182,8 @@ function loadBaseline(
     ? { ...earlier, unreadable: found === undefined ? [] : describeUnreadableRecords(root, found, [since]) }
     : loadSelected(selector, (invokedAt) => !isInRoot(selector, root) || isVisible(invokedAt));
   const [joined, history] = joinRunSets(selected, earlier, candidate);
-  const baseline = followMovedFiles(excludeCandidateRuns(joined, candidate), candidate);
-  if (!usesHistory && baseline.runs.length === 0) return { baseline, history: baseline, usesHistory };
-  // The baseline may have scenarios that this command was not meant to run.
-  const isRequested = ({ file }: RunEntry): boolean =>
-    file === undefined || !existsSync(file) || isInPaths(file, paths);
-  const expected = (usesHistory ? listExpectedRuns(baseline, candidate) : baseline.runs).filter(isRequested);
-  const keys = new Set([...expected, ...candidate.runs, ...candidate.notRun].map(getVariantKey));
-  return {
-    baseline: { ...baseline, runs: baseline.runs.filter((run) => keys.has(getVariantKey(run))) },
-    history,
-    usesHistory,
-  };
+  const baseline = excludeCandidateRuns(joined, candidate);
+  return { baseline, history: !usesHistory && baseline.runs.length === 0 ? baseline : history, usesHistory };
 }
 
 /** The runs have finished, so a baseline that cannot be loaded must not prevent their reports. */

@@ -67,10 +67,10 @@ export function decideBatch(
     return rerun?.isPartial(scenario) === true ? '--last-failed repeats only some of the runs' : undefined;
   });
   const ownRecords = toRecords(results.outcomes, own, checks, rerun);
-  const { baseline, tolerance = '10%', file: paths = [] } = settings;
+  const { baseline, tolerance = '10%', file: paths = [], tag: tags = [] } = settings;
   const requiresBaseline = settings['require-baseline'] === true || undefined;
   const requested: GateScope = {
-    gate: { since: invokedAt, tolerance: parseTolerance(tolerance), baseline, requiresBaseline, paths },
+    gate: { since: invokedAt, tolerance: parseTolerance(tolerance), baseline, requiresBaseline, paths, tags },
   };
   const records = new Map(ownRecords.map((record) => [record.scenario, record]));
   const allChecks = [...checks];
