@@ -19,7 +19,19 @@ const HARMLESS_VALUE_PATTERN = /^(?:[\d.:/,-]+\s*[a-z%]{0,3}|[a-z]{1,5}\d{0,2})$
  * the type of the secret.
  */
 const SECRET_ASSIGNMENT =
-  /(?:pass(?:word|wd|phrase)?|secret|token|credentials?|masterauth|(?:api|digest|authentication)[-_]?key|key-string|private[-_]?key)["']?(?:\s*[:=]\s*|\s+)(?:(?:md5|plain|hash|scram-sha-256|\d+)\s+)*(?:"([^"\n]+)"|'([^'\n]+)'|([^\s"';,]+))/giu;
+  /(?:pass(?:word|wd|phrase)?|secret|token|credentials?|masterauth|(?:api|digest|authentication)[-_]?key|key-string|private[-_]?key)["']?(?:\s*[:=]\s*|\s+)(?:(?:md5|plain|clear|hash|scram-sha-256|\d+)\s+)*(?:"([^"\n]+)"|'([^'\n]+)'|([^\s"';,]+))/giu;
+/** The FRR commands that end with a key. They do not occur in prose, so even an ordinary word after them is a secret. */
+const ROUTING_KEY_COMMANDS = [
+  String.raw`message-digest-key \d+ md5|authentication-key|key-string|hash-algo \S+ key`,
+  String.raw`(?:neighbor|peer) \S+ password|password (?:clear|md5)|rip authentication string|nhrp authentication`,
+];
+/** A digit before the key is its encryption type. In a message, a quote or a separator may follow the key. */
+const ROUTING_KEY = new RegExp(
+  String.raw`\b((?:${ROUTING_KEY_COMMANDS.join('|')}) +(?:\d +)?)(\S+?)(?=["']?[,:;]?(?:\s|$))`,
+  'gu',
+);
+/** Matches the base64 text of a private key in the PEM or OpenSSH format. */
+const PRIVATE_KEY = /-----BEGIN [A-Z ]*PRIVATE KEY[A-Z ]*-----(.*?)-----/gsu;
 /** Matches `postgres://user:x@host`. */
 const PASSWORD_IN_URL = /:\/\/[^\s:/@]*:([^\s@/]+)@/gu;
 const NON_SECRET_WORD =
@@ -29,7 +41,13 @@ const NON_SECRET_WORD =
 export function findPasswords(text: string): readonly string[] {
   const assigned = [...text.matchAll(SECRET_ASSIGNMENT)].map(([, a, b, c]) => a ?? b ?? c ?? '');
   const inUrls = [...text.matchAll(PASSWORD_IN_URL)].map(([, password = '']) => password);
-  return [...assigned, ...inUrls].filter((word) => word !== '' && !NON_SECRET_WORD.test(word));
+  const routingKeys = [...text.matchAll(ROUTING_KEY)].map(([, , key = '']) => key);
+  return unique([...assigned, ...inUrls, ...routingKeys]).filter((word) => word !== '' && !NON_SECRET_WORD.test(word));
+}
+
+/** Returns the lines of the private keys in a text. */
+export function findPrivateKeyLines(text: string): readonly string[] {
+  return [...text.matchAll(PRIVATE_KEY)].flatMap(([, body = '']) => body.match(/(?<!\S)[\w+/=]{4,}(?!\S)/gu) ?? []);
 }
 
 /** Returns whether the name of a variable or a file says that it holds a credential. */
@@ -56,7 +74,7 @@ function listDeclaredSecrets({ plan }: RunFile): readonly string[] {
     ...variables.flatMap((each) => Object.entries(each)).flatMap(findVariableSecrets),
     ...nodes.flatMap(({ env, mounts }) =>
       (mounts?.files ?? []).flatMap(({ path, text, isSecret }) =>
-        isSecret === true || listSecretPaths(env).includes(path) ? text : [],
+        isSecret === true || listSecretPaths(env).includes(path) ? text : findPrivateKeyLines(text),
       ),
     ),
     ...[...plan.probes, ...plan.observers].flatMap(({ params }) => findHeaderSecrets(params)),
@@ -96,7 +114,12 @@ export function createMessageMasker(run: RunFile, fileSecrets: readonly string[]
   const written = findWrittenPasswords(run).filter((word) => /\d/u.test(word) && !isCommon(word));
   const declared = [...fileSecrets, ...listDeclaredSecrets(run)];
   // A value such as `123456` or `admin1` is a password here, although it looks like a number or an interface.
-  return createValueMasker([...written, ...declared.filter((value) => !isCommon(value) || /^\w{5,}\d$/u.test(value))]);
+  const maskValues = createValueMasker([
+    ...written,
+    ...declared.filter((value) => !isCommon(value) || /^\w{5,}\d$/u.test(value)),
+  ]);
+  // A quoted running configuration can have keys that are in none of the run's files.
+  return (text) => maskValues(text).replace(ROUTING_KEY, `$1${MASK}`);
 }
 
 /**

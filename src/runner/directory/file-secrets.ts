@@ -5,7 +5,12 @@ import { getOrCreate } from '../../collections/maps.ts';
 import type { RunFile } from '../../events/run-file.ts';
 import { listNodesWithSetup } from '../../lab/topology.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
-import { findPasswords, isCredentialName, listSecretPaths } from '../../report/secrets/mask-secrets.ts';
+import {
+  findPasswords,
+  findPrivateKeyLines,
+  isCredentialName,
+  listSecretPaths,
+} from '../../report/secrets/mask-secrets.ts';
 import { walkBoundEntries, type BoundEntry } from '../bound/bound-entries.ts';
 
 const MAX_SECRET_BYTES = 2 ** 16;
@@ -24,7 +29,9 @@ export function readFileSecrets(directory: string, { plan: { topology } }: RunFi
       }),
     );
   });
-  return unique(secrets);
+  // A private key can have any name, such as id_rsa or server.pem.
+  const keys = [...filesBySource.values()].flat().flatMap(({ path }) => findPrivateKeyLines(readText(path)));
+  return unique([...secrets, ...keys]);
 }
 
 /** A shared run may lack its copies. */
@@ -33,8 +40,12 @@ function listSmallFiles(source: string): readonly BoundEntry[] {
   return entries.filter(({ type, stats }) => type === 'file' && stats.size <= MAX_SECRET_BYTES);
 }
 
+function readText(path: string): string {
+  return readOrDefault('', () => readFileSync(path, 'utf8'));
+}
+
 function readSecrets(path: string, isDeclared: boolean): readonly string[] {
-  const text = readOrDefault('', () => readFileSync(path, 'utf8'));
+  const text = readText(path);
   if (text.includes('\0')) return [];
   const lines = text
     .split('\n')
