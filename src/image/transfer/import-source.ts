@@ -5,6 +5,7 @@ import { z } from 'zod';
 import { tryParseJson } from '../../collections/try-parse-json.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { isImageReference } from '../../service/image-reference.ts';
+import { damagedImageError } from './damaged-image.ts';
 import type { ImportImagesCommand } from './export-import.ts';
 import type { ImageOrigin } from '../manifest.ts';
 import type { ImageFileSource, ImageToPull, PullImagesCommand } from './pull.ts';
@@ -65,7 +66,7 @@ async function listImagesInFile(path: string): Promise<readonly ImageToPull[] | 
   const { stdout, exitCode } = await execa('tar', ['--list', ...archive], { reject: false });
   const members = new Map(stdout.split('\n').map((member) => [member.replace(/^\.\//, ''), member] as const));
   if (exitCode !== 0)
-    throw stdout === '' ? noImagesError(path) : damagedError(path, 'the archive ends early or is corrupt');
+    throw stdout === '' ? noImagesError(path) : damagedImageError(path, 'the archive ends early or is corrupt');
   if (members.has(ARCHIVE_INDEX_FILE)) return 'exported';
   const read = async (member: string): Promise<string> => {
     const argv = ['--extract', '--to-stdout', ...archive, members.get(member) ?? member];
@@ -104,11 +105,7 @@ function parseOciLayout(source: ImageFileSource, text: string): readonly ImageTo
 function parseIndex<Index>(schema: z.ZodType<Index>, text: string, member: string, path: string): Index {
   const { data } = schema.safeParse(tryParseJson(text));
   if (data !== undefined) return data;
-  throw damagedError(path, `its ${member} is not a list of images`);
-}
-
-function damagedError(path: string, reason: string): ChaosError {
-  return new ChaosError('invalid', `${path} is damaged: ${reason}`, { hint: 'copy or export the image again' });
+  throw damagedImageError(path, `its ${member} is not a list of images`);
 }
 
 /** Returns 'my-router' for `My router.tar.gz`. */

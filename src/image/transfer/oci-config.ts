@@ -2,10 +2,12 @@ import type { HealthCheck } from '../../lab/topology.ts';
 import { omitInheritedTiming, parseHealthTest } from '../../service/health-check.ts';
 import type { ImageConfig } from '../manifest.ts';
 
-/** The part of an OCI image configuration that defines how the image runs. */
+/** The part of an OCI image configuration that chaos uses. */
 export interface OciConfig {
   readonly os?: string;
   readonly architecture?: string;
+  /** The digests of the uncompressed layers. */
+  readonly rootfs?: { readonly diff_ids?: readonly string[] };
   readonly config?: {
     readonly Entrypoint?: readonly string[] | null;
     readonly Cmd?: readonly string[] | null;

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { OciConfig } from './oci-config.ts';
 
-const FIELD = /^(?:config|[A-Z]\w+)$/u;
+const FIELD = /^(?:config|rootfs|diff_ids|[A-Z]\w+)$/u;
 
 const text = z.string().exactOptional();
 const words = z.array(z.string()).exactOptional();
@@ -11,6 +11,7 @@ const amount = z.number().optional();
 const schema: z.ZodType<OciConfig> = z.object({
   os: text,
   architecture: text,
+  rootfs: z.object({ diff_ids: words }).exactOptional(),
   config: z
     .object({
       Entrypoint: words,

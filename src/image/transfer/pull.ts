@@ -11,11 +11,13 @@ import { toImageConfig, type OciConfig } from './oci-config.ts';
 import { parseOciConfig } from './parse-oci-config.ts';
 import { architecture } from '../locks/package-lock.ts';
 import type { StoreWorkspace, StoreProgressCallback } from '../store/store-workspace.ts';
+import { getFailureOutput } from '../build/explain-failure.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { dieWithParent } from '../../linux/process/die-with-parent.ts';
 import type { Environment } from '../../linux/process/environment.ts';
 import { isLoopbackRegistry, parseImageReference } from '../../service/image-reference.ts';
 import { exposeDockerLogin } from './docker-login.ts';
+import { checkLayerDigests, damagedImageError, describeDamage } from './damaged-image.ts';
 import { unpackImage } from './unpack-image.ts';
 
 export interface PullImagesCommand {
@@ -111,10 +113,18 @@ async function fetchImage(
       ...(login && { DOCKER_CONFIG: dockerConfig }),
       ...(!existsSync(`${runtimeDirectory}/.`) && { XDG_RUNTIME_DIR: work }),
     });
-  } else await copy([await toSkopeoSource(source, join(work, 'source')), `dir:${original}`]);
+  } else {
+    await copy([await toSkopeoSource(source, join(work, 'source')), `dir:${original}`]).catch((error: unknown) => {
+      const damage = describeDamage(getFailureOutput(error));
+      throw damage === undefined ? error : damagedImageError(source.path, damage);
+    });
+  }
   await copy(['--format', 'oci', '--dest-decompress', `dir:${original}`, `dir:${converted}`]);
-  const config = readConfig(original, name) ?? readConfig(converted, name)!;
-  const archives = (readManifest(converted).layers ?? []).map((layer) => getBlobPath(converted, layer));
+  const ownConfig = readConfig(original, name);
+  const config = ownConfig ?? readConfig(converted, name)!;
+  const layers = readManifest(converted).layers ?? [];
+  checkLayerDigests(name, layers, ownConfig?.rootfs?.diff_ids);
+  const archives = layers.map((layer) => getBlobPath(converted, layer));
   const fetchedDigest = hashFile(join(original, 'manifest.json'));
   rmSync(original, { recursive: true });
   if (typeof source !== 'string') return { config, archives, origin };
