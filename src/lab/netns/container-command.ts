@@ -1,13 +1,19 @@
-import { closeSync, constants, fchownSync, openSync, readSync, writeFileSync } from 'node:fs';
+import { closeSync, constants, fchownSync, fstatSync, openSync, readSync, writeFileSync } from 'node:fs';
 import { unique } from '../../collections/lists.ts';
 import { omitUndefined } from '../../collections/omit-undefined.ts';
 import type { ImageConfig } from '../../image/manifest.ts';
+import { toNodePath } from '../../linux/fs/node-path.ts';
 import { listPrivilegeCalls } from '../../linux/process/capabilities.ts';
 import { findCommand } from '../../linux/process/container-spawner.ts';
 import { killTree } from '../../linux/process/kill-tree.ts';
 import { AT_FDCWD, buildLauncher, listProgramPaths, type LauncherCall } from '../../linux/process/launcher.ts';
 import { createPipe } from '../../linux/process/pipes.ts';
-import { resolveProcessOwner, type CommandResult, type NodeUser } from '../../linux/process/spawn.ts';
+import {
+  OUTPUT_LIMIT_BYTES,
+  resolveProcessOwner,
+  type CommandResult,
+  type NodeUser,
+} from '../../linux/process/spawn.ts';
 import { openTerminal, useAsConsole } from '../../linux/process/terminal.ts';
 import { VforkProcess } from '../../linux/process/vfork.ts';
 import { libc } from '../../linux/syscall/libc.ts';
@@ -157,25 +163,37 @@ export class ContainerCommand {
 
   /** Runs a health check's test like the command. The result has both output streams in `stdout`. */
   runTest(argv: readonly string[], timeoutMs: number): Promise<CommandResult> {
-    return this.#run(argv, this.#settings, timeoutMs);
+    return this.#run(argv, this.#settings, timeoutMs, (fd) => readText(fd, 0, MAX_TEST_OUTPUT_BYTES));
   }
 
-  /** Like `runTest`, but with other settings. Rejects if the container has stopped or the user does not exist. */
+  /**
+   * Like `runTest`, but with other settings, and it keeps the end of a long output. Rejects if the container has stopped,
+   * or if the user, the directory or the program does not exist.
+   */
   async exec(command: ContainerExec, timeoutMs: number): Promise<CommandResult> {
     if (this.main.exitStatus !== null) throw new Error('the container has exited');
-    return this.#run(command.argv, this.#resolveSettings(command), timeoutMs);
+    const [settings, initPid] = [this.#resolveSettings(command), this.#node.initPid!];
+    const directory = toNodePath(initPid, settings.cwd);
+    if (!directory.exists() || directory.stat()?.isDirectory() !== true) {
+      throw new Error(`its working_dir ${settings.cwd} is not a directory in the container`);
+    }
+    checkProgram(initPid, command.argv, settings.cwd, settings.env);
+    return this.#run(command.argv, settings, timeoutMs, readOutputEnd);
   }
 
-  async #run(argv: readonly string[], { env, calls }: ProcessSettings, timeoutMs: number): Promise<CommandResult> {
+  async #run(
+    argv: readonly string[],
+    { env, calls }: ProcessSettings,
+    timeoutMs: number,
+    readOutput: (fd: number) => string,
+  ): Promise<CommandResult> {
     const [inputFd, outputFd] = [openSync('/dev/null', 'r'), libc.memfd_create('output', MFD_CLOEXEC)];
     let timer: NodeJS.Timeout | undefined;
     try {
       const child = this.#spawn(buildSessionLauncher(argv, env, calls), [inputFd, outputFd, outputFd]);
       timer = setTimeout(() => killTree(child.pid), timeoutMs);
       await new Promise((resolve) => child.onExit(resolve));
-      const output = Buffer.alloc(MAX_TEST_OUTPUT_BYTES);
-      const stdout = output.toString('utf8', 0, readSync(outputFd, output, 0, output.length, 0));
-      return { argv, code: null, signal: null, ...child.exitStatus, stdout, stderr: '' };
+      return { argv, code: null, signal: null, ...child.exitStatus, stdout: readOutput(outputFd), stderr: '' };
     } finally {
       clearTimeout(timer);
       for (const fd of [inputFd, outputFd]) closeSync(fd);
@@ -213,6 +231,18 @@ export class ContainerCommand {
       closeSync(fd);
     }
   }
+}
+
+function readText(fd: number, position: number, maxBytes: number): string {
+  const buffer = Buffer.alloc(maxBytes);
+  return buffer.toString('utf8', 0, readSync(fd, buffer, 0, maxBytes, position));
+}
+
+function readOutputEnd(fd: number): string {
+  const { size } = fstatSync(fd);
+  if (size <= OUTPUT_LIMIT_BYTES) return readText(fd, 0, size);
+  // Reports could not recognize and mask the second half of a secret.
+  return readText(fd, size - OUTPUT_LIMIT_BYTES, OUTPUT_LIMIT_BYTES).replace(/^\S*/u, '…');
 }
 
 function buildSessionLauncher(argv: readonly string[], variables: Environment, calls: readonly LauncherCall[]): Buffer {

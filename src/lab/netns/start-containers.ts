@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ChaosError, errorMessage } from '../../errors/chaos-error.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import type { LabContext } from '../lab.ts';
-import { formatCommandFailure } from '../shell/command-failures.ts';
+import { formatCommandFailure, MAX_QUOTED_CHARS } from '../shell/command-failures.ts';
 import { readLogTail } from '../supervise/log-tail.ts';
 import type { WaitFor } from '../topology.ts';
 import type { ApplicationContainer } from './application-container.ts';
@@ -92,9 +92,16 @@ async function runPostStart(container: ApplicationContainer): Promise<void> {
       const cause = isLate ? `took more than ${HOOK_TIMEOUT_MINUTES} minutes` : 'was killed, or the container exited';
       throw createStartError(container, `${name} ${cause}`);
     }
-    const stdout = result.stdout.trimEnd().split('\n').slice(-QUOTED_HOOK_LINES).join('\n');
+    const stdout = getLastLines(result.stdout);
     if (result.code !== 0) throw createStartError(container, formatCommandFailure({ ...result, stdout, argv: [name] }));
   }
+}
+
+/** Returns as many of the last lines as a message can quote. */
+function getLastLines(output: string): string {
+  const lines = output.trimEnd().split('\n').slice(-QUOTED_HOOK_LINES);
+  while (lines.length > 1 && lines.join('\n').length > MAX_QUOTED_CHARS) lines.shift();
+  return lines.join('\n');
 }
 
 function getProgress(container: ApplicationContainer, goal: WaitFor['until'] | 'up'): Progress {

@@ -15,6 +15,8 @@ import type { CommandResult } from '../lab.ts';
 import type { InnerFailure, TracedResult } from './traced-shell.ts';
 import { cutAtWord } from '../../collections/cut-at-word.ts';
 
+export const MAX_QUOTED_CHARS = 2000;
+
 /** Matches the errors that show that the image or the kernel lacks something. No module has to be loaded. */
 export const MISSING_FEATURE_ERROR: RegExp =
   /^(?!.*modprobe)[^+\s].{0,200}: (?:command )?not found$|^(?:RTNETLINK answers|Error): .*(?:not supported|Unknown device type|kind is unknown)/u;
@@ -92,7 +94,7 @@ function formatInnerFailure(failure: InnerFailure): string {
 /** Example: `ip link add x: exit code 2: RTNETLINK answers: File exists`. */
 export function formatCommandFailure({ argv, code, signal, stdout, stderr }: CommandResult): string {
   const lines = (stderr.trim() || stdout.trim()).split('\n').filter((line) => !PROGRESS_METER.test(line));
-  const output = cutAtWord(lines.join('\n'), 2000);
+  const output = cutAtWord(lines.join('\n'), MAX_QUOTED_CHARS);
   const program = basename(argv[0]?.split(' ', 1)[0] ?? '');
   const advice = NOT_STARTED_CODES.includes(code ?? 0) ? getMissingProgramAdvice(program) : undefined;
   const details = `${output === '' ? '' : `: ${output}`}${explainRefusedSysctl(output)}${advice === undefined ? '' : `; ${advice}`}`;

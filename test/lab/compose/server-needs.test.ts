@@ -77,11 +77,24 @@ describe('what servers expect of a Compose lab', function () {
     assert.deepEqual(readLog('b'), ['late']);
   });
 
-  it('does not start if post_start fails', () => {
-    const { code, output } = run({ a: box('true', { post_start: [{ command: shell('echo oops; exit 3') }] }) });
-    assert.match(output, /post_start command 1: exit code 3: oops/);
-    assert.equal(code, 2, output);
-  });
+  for (const [title, hook, message] of [
+    [
+      'fails, and quotes its last lines',
+      { command: shell('seq 200000; printf %01990d 0; echo; echo the reason; exit 3') },
+      /1: exit code 3: the reason/,
+    ],
+    ['lacks its directory', { command: 'true', working_dir: '/none' }, /1: its working_dir \/none is not a directory/],
+    ['lacks its program @extended', { command: 'none' }, /1: 'none' was not found/],
+    ['lacks its user @extended', { command: 'true', user: 'none' }, /1: user 'none' does not exist/],
+    ['hangs @extended', { command: 'sleep 900' }, /1 took more than 5 minutes/],
+    ['is killed @extended', { command: shell('kill -9 $$') }, /1 was killed, or the container exited/],
+  ]) {
+    it(`does not start if post_start ${title}`, () => {
+      const { code, output } = run({ a: box('true', { post_start: [hook] }) });
+      assert.match(output.replaceAll(/\s+/g, ' '), new RegExp(`post_start command ${message.source}`));
+      assert.equal(code, 2, output);
+    });
+  }
 
   it('lets PostgreSQL build an index with the warp clock @extended', () => {
     const sql =
