@@ -105,8 +105,8 @@ export interface StartedNode {
   /** Absent if the driver does not mount the disks itself. */
   readonly disks?: readonly NodeDisk[];
   /**
-   * For an application container: returns a writable path to a file, also if its mount is read-only or the container
-   * is stopped. Returns undefined for a file that does not survive a stop.
+   * Returns a writable path to a file in a read-only bind, or to a file that an application container keeps while it is
+   * stopped. Returns undefined for any other file.
    */
   locateFile?(path: string): ConfinedPath | undefined;
   /** The node's daemons in start order. Empty if the driver does not manage them. */

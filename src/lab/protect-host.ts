@@ -1,6 +1,6 @@
 import { accessSync, constants, existsSync } from 'node:fs';
 import { libc } from '../linux/syscall/libc.ts';
-import { MOUNT_FLAG } from '../linux/syscall/mount.ts';
+import { MOUNT_FLAG, remountReadOnly } from '../linux/syscall/mount.ts';
 
 /** Host-wide kernel settings, which software written for a dedicated machine or container may write to. */
 const HOST_WIDE_PATHS = [
@@ -24,7 +24,7 @@ export function protectHostSettings(paths: readonly string[] = HOST_WIDE_PATHS):
     for (const own of PER_NODE_PATHS.filter((each) => each.startsWith(`${path}/`) && existsSync(each))) {
       libc.mount(own, own, null, MOUNT_FLAG.BIND, null);
     }
-    libc.mount('', path, null, MOUNT_FLAG.BIND | MOUNT_FLAG.REMOUNT | MOUNT_FLAG.RDONLY, null);
+    remountReadOnly(path);
   }
 }
 

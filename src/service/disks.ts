@@ -23,14 +23,18 @@ export function listImageDiskPaths(image: ImageDefinition | undefined): readonly
 
 /**
  * Returns the volumes of a node's image that need a disk of their own. A volume does not if another disk contains it, or
- * if the lab file mounts a tmpfs at its path.
+ * if the lab file mounts a tmpfs or a read-only bind at its path.
  */
-export function listVolumePaths({ disks = [], settings }: TopologyNode, volumes: readonly string[] = []): string[] {
+export function listVolumePaths(
+  { disks = [], binds, settings }: TopologyNode,
+  volumes: readonly string[] = [],
+): string[] {
   const normalize = (path: string): string => `/${path.split('/').filter(Boolean).join('/')}`;
   const tmpfs = Object.keys(settings?.tmpfs ?? {}).map(normalize);
+  const covered = [...tmpfs, ...binds.filter(({ readOnly }) => readOnly).map(({ target }) => target)];
   // As in Docker, a volume at /run keeps stale PID files and sockets.
   const paths = unique(volumes.map(normalize)).filter(
-    (path) => (canBeDisk(path) || path === '/run') && !tmpfs.includes(path),
+    (path) => (canBeDisk(path) || path === '/run') && !covered.includes(path),
   );
   return paths
     .filter((path) => !paths.some((other) => other !== path && isAtOrBelow(path, other)))

@@ -80,7 +80,7 @@ async function replaceFile(node: StartedNode, context: NodeFaultContext): Promis
       path.parent.makeDirectory();
       path.write(text);
       newChecksum = formatFileChecksum(readFileOrNull(path));
-      if (node.topology.mounts !== undefined) opens = watchOpens(path);
+      if (node.topology.mounts !== undefined || node.locateFile?.(file) !== undefined) opens = watchOpens(path);
       wasRead = opens?.wasOpened ?? watchReads(path);
       const pid = reload === undefined ? null : getNodeService(node, reload).pid;
       if (pid !== null) process.kill(pid, 'SIGHUP');
@@ -98,7 +98,12 @@ async function replaceFile(node: StartedNode, context: NodeFaultContext): Promis
   if (originalContent?.equals(Buffer.from(text)) === true) {
     context.verifyEffect(() => ({ idle: `${file} on ${node.name} already had this text` }));
   } else if (reload !== undefined || hasProcesses(node)) {
+    const { initPid } = node;
     context.verifyEffect(() => {
+      // Only an application container keeps all its files when it stops.
+      if (node.topology.mounts === undefined && (isPoweredOff(node) || node.initPid !== initPid)) {
+        return { idle: `${node.name} was powered off during the fault, which can discard the new ${file}` };
+      }
       if (wasRead?.() !== false) return undefined;
       const hint =
         reload === undefined

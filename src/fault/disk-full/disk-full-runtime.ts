@@ -46,6 +46,7 @@ async function fillFilesystem(
   { path, free }: DiskFullParams,
   undo: UndoScope,
 ): Promise<string> {
+  if (mount.isReadOnly) throw new Error(`${node.name}: cannot fill ${path}, because it is read-only`);
   const disk = node.disks?.find((each) => each.path === mount.mountPoint);
   if (disk?.volume !== undefined) return fillBlockDisk(node, disk.volume, { path, free }, undo);
   if (node.topology.mounts !== undefined) return fillContainerTmpfs(node, mount, disk, { path, free }, undo);
@@ -100,8 +101,8 @@ async function fillContainerTmpfs(
   undo: UndoScope,
 ): Promise<string> {
   const root = disk?.storage ? new ConfinedPath(disk.storage.root, '/') : toNodePath(node.initPid, mount.mountPoint);
-  if (disk === undefined && (mount.type !== 'tmpfs' || mount.isReadOnly)) {
-    throw new Error(`${node.name}: cannot fill ${path}, because it is not on a writable volume or tmpfs`);
+  if (disk === undefined && mount.type !== 'tmpfs') {
+    throw new Error(`${node.name}: cannot fill ${path}, because it is not on a volume or tmpfs`);
   }
   const fd = root.use((pinned) => openSync(pinned, 'r'));
   const pinned = `/proc/self/fd/${fd}`;

@@ -1,6 +1,8 @@
 import { dirname, join, resolve } from 'node:path';
 import { ChaosError, type Problem } from '../../errors/chaos-error.ts';
 import { formatCount } from '../../scenario/format-count.ts';
+import { FRR_CONFIG_PATH } from '../../service/daemons/frr-required-daemons.ts';
+import { isAtOrBelow } from '../../service/disks.ts';
 import { REMOVE_MANAGEMENT_ROUTE } from '../network/management-route.ts';
 import type { Topology, TopologyBind, TopologyNode } from '../topology.ts';
 import { findDnsmasqCommand } from './dnsmasq.ts';
@@ -132,7 +134,8 @@ function configureNode(node: TopologyNode, host: NetlabHost, context: NodeContex
     if (!binds.some((bind) => bind.target === path)) binds.push({ source, target: path, readOnly: false });
     provisioning.push([...interpreter, path]);
   }
-  if (configuresFrr) provisioning.push(SAVE_FRR_CONFIG);
+  const canSave = binds.findLast(({ target }) => isAtOrBelow(FRR_CONFIG_PATH, target))?.readOnly !== true;
+  if (configuresFrr && canSave) provisioning.push(SAVE_FRR_CONFIG);
   const role = findRole(host);
   const command = findDnsmasqCommand(node, context.readFile);
   return {

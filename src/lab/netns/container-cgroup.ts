@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, unlinkSync, writeFileSync } from 'node:fs';
 import { libc } from '../../linux/syscall/libc.ts';
-import { MOUNT_FLAG } from '../../linux/syscall/mount.ts';
+import { MOUNT_FLAG, remountReadOnly } from '../../linux/syscall/mount.ts';
 import type { ContainerProcess } from '../container/container-process.ts';
 import type { NetnsNode } from './netns-node.ts';
 
@@ -39,5 +39,5 @@ function listControllers(): void {
 
 function bindReadOnly(source: string, target: string): void {
   libc.mount(source, target, null, MOUNT_FLAG.BIND, null);
-  libc.mount('', target, null, MOUNT_FLAG.BIND | MOUNT_FLAG.REMOUNT | MOUNT_FLAG.RDONLY, null);
+  remountReadOnly(target);
 }

@@ -6,7 +6,7 @@ import { ConfinedPath } from '../../linux/fs/confined-path.ts';
 import { copyTree } from '../../linux/fs/copy-tree.ts';
 import { resolveProcessOwner } from '../../linux/process/spawn.ts';
 import { libc } from '../../linux/syscall/libc.ts';
-import { MNT_DETACH, MOUNT_FLAG } from '../../linux/syscall/mount.ts';
+import { MNT_DETACH, MOUNT_FLAG, remountReadOnly } from '../../linux/syscall/mount.ts';
 import { canBeDisk, isAtOrBelow } from '../../service/disks.ts';
 import {
   findContainerMount,
@@ -157,12 +157,12 @@ export class ContainerStorage {
       const file = this.#getNetworkFile(path);
       file.write(texts[path] ?? '');
       bind(file, this.#at(path));
-      if (this.#isRootReadOnly) this.#at(path).use((pinned) => libc.mount('', pinned, null, REMOUNT_READ_ONLY, null));
+      if (this.#isRootReadOnly) this.#at(path).use(remountReadOnly);
     }
     this.#at(workingDirectory).makeDirectory(0o755);
     // New mount points are not data that a power failure should lose.
     for (const { storage } of unchanged) storage.markUnchanged();
-    if (this.#isRootReadOnly) libc.mount('', this.root, null, REMOUNT_READ_ONLY, null);
+    if (this.#isRootReadOnly) remountReadOnly(this.root);
     pivotRoot(this.root);
     for (const { storage } of this.#volumes) storage.users.add(this.name);
   }
@@ -183,7 +183,7 @@ export class ContainerStorage {
     if (mount.storage.ext4?.isShutDown === true) throw new Error('the volume has lost power');
     if (!source.exists()) throw new Error(`the volume has no ${source.path}`);
     bind(source, target);
-    if (mount.isReadOnly) target.use((pinned) => libc.mount('', pinned, null, REMOUNT_READ_ONLY, null));
+    if (mount.isReadOnly) target.use(remountReadOnly);
     return target.path;
   }
 
@@ -212,8 +212,6 @@ export class ContainerStorage {
     this.sync();
   }
 }
-
-const REMOUNT_READ_ONLY = MOUNT_FLAG.BIND | MOUNT_FLAG.REMOUNT | MOUNT_FLAG.RDONLY;
 
 function bind(source: ConfinedPath, target: ConfinedPath): void {
   const isDirectory = source.stat()?.isDirectory() === true;

@@ -47,6 +47,7 @@ import { createDnsFiles } from '../start-node.ts';
 import { toNodePath } from '../../linux/fs/node-path.ts';
 import { protectHostSettings } from '../protect-host.ts';
 import { getConfiguredTmpfsDirectories, mountNodeRoot, useBusyboxShell } from './node-root.ts';
+import { ReadOnlyBinds } from './read-only-binds.ts';
 import { ConfinedPath } from '../../linux/fs/confined-path.ts';
 
 /** The parts of a node's root file system. */
@@ -93,6 +94,7 @@ export class NetnsNode implements StartedNode, ServiceNode {
   #readyFd: number | null = null;
   #tmpfsRootFd: number | null = null;
   #disks: NodeDisks | undefined;
+  #readOnlyBinds: ReadOnlyBinds | undefined;
   #poweredOnMs = performance.now();
   /** Whether chaos is killing the init process. */
   #isKilling = false;
@@ -314,9 +316,16 @@ export class NetnsNode implements StartedNode, ServiceNode {
     return this.#rootFiles.storage;
   }
 
+  protectBinds(): void {
+    const { binds } = this.topology;
+    if (this.power?.isOn === false || !binds.some(({ readOnly }) => readOnly)) return;
+    this.#readOnlyBinds ??= this.runInNamespaces(() => new ReadOnlyBinds(binds));
+  }
+
   locateFile(path: string): ConfinedPath | undefined {
-    const isRunning = this.storage !== undefined && this.#namespaceFds.mnt !== undefined;
-    return this.storage?.locate(isRunning ? toNodePath(this.initPid, path).resolve().path : path);
+    if (this.storage === undefined) return this.#readOnlyBinds?.locate(toNodePath(this.initPid, path));
+    const isRunning = this.#namespaceFds.mnt !== undefined;
+    return this.storage.locate(isRunning ? toNodePath(this.initPid, path).resolve().path : path);
   }
 
   /** Kills all processes and discards the node's writes, except those to its disks. The network namespace stays. */
@@ -338,6 +347,8 @@ export class NetnsNode implements StartedNode, ServiceNode {
   /** Returns false if the node's processes have not exited in time. */
   #closeAndKill(namespaces: Partial<NamespaceFds>): Promise<boolean> {
     this.#closeTmpfsRootFd();
+    this.#readOnlyBinds?.close();
+    this.#readOnlyBinds = undefined;
     // Close the namespaces before init exits. The process that drops the last reference to the mounts blocks until they
     // are torn down, and that should not be the engine.
     closeNamespaces(namespaces);

@@ -36,6 +36,8 @@ const MAX_LOG_BYTES = 2 ** 20;
 /** The parts of a node that are needed to start its services. */
 export interface ServiceNode extends ExecNode, Pick<StartedNode, 'netnsFd'> {
   services: readonly NodeService[];
+  /** Makes the `:ro` binds read-only until the next boot. Absent if Docker mounts them. */
+  protectBinds?(): void;
   /** Starts a daemon that logs to a file. The callback is called once, when the daemon's main process exits. */
   startDaemon(
     argv: readonly string[],
@@ -77,6 +79,8 @@ export async function startServices(node: ServiceNode, startPlan: ImageStartPlan
     .map((spec) => new RunningService(node, spec, context));
   node.services = services;
   for (const argv of startPlan.setUp) await runSetUpCommand(node, argv);
+  // The commands above create files that a public image already contains, so a read-only bind must not stop them.
+  node.protectBinds?.();
   for (const service of services.filter(({ spec }) => spec.afterExec !== true)) await service.launch(context.signal);
   for (const argv of startPlan.configure) await runConfigureCommand(node, argv, context, startPlan.configureWarnings);
   await runExecLinesWithServices(node, services, context);

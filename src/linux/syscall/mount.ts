@@ -24,6 +24,7 @@ export const MNT_DETACH = 2;
 const SYSCALL = { openTree: 428, moveMount: 429, fsconfig: 431, fspick: 433 } as const;
 const AT_FDCWD = -100;
 const AT_SYMLINK_NOFOLLOW = 0x100;
+const AT_RECURSIVE = 0x8000;
 const OPEN_TREE_CLONE = 1;
 const MOVE_MOUNT_F_EMPTY_PATH = 4;
 const FSPICK_CLOEXEC = 1;
@@ -49,6 +50,16 @@ export function mountScratchTmpfs(mountPoint: string, bytes: number): number {
   // With the sticky bit, the fs.protected_* settings would restrict links and pipes in the directory.
   libc.mount('node', mountPoint, 'tmpfs', MOUNT_FLAG.NOSUID | MOUNT_FLAG.NODEV, `mode=777,size=${bytes}`);
   return openSync(mountPoint, constants.O_DIRECTORY);
+}
+
+/** Makes one mount read-only. The mounts below it and other mounts of its file system stay writable. */
+export function remountReadOnly(mountPoint: string): void {
+  libc.mount('', mountPoint, null, MOUNT_FLAG.BIND | MOUNT_FLAG.REMOUNT | MOUNT_FLAG.RDONLY, null);
+}
+
+/** Returns a descriptor for a detached copy of the mounts at and below `path`. Closing it unmounts the copy. */
+export function cloneMounts(path: string): number {
+  return libc.open_tree(SYSCALL.openTree, AT_FDCWD, path, OPEN_TREE_CLONE | AT_RECURSIVE | O.CLOEXEC);
 }
 
 /** Mounts the symbolic link `link` itself over the file `target`. mount(2) would follow the link. */

@@ -45,9 +45,16 @@ describe('parseSignal', () => {
 });
 
 describe('listVolumePaths', () => {
-  it('leaves out volumes that a declared disk or a tmpfs replaces', () => {
-    const node = { disks: [{ path: '/var/lib' }, { path: '/data/wal' }], settings: { tmpfs: { '/cache/': '' } } };
-    assert.deepEqual(listVolumePaths(node, ['/var/lib/db', '/cache', '/run', '/data', 'logs/']), [
+  it('leaves out volumes that a declared disk, a tmpfs or a read-only bind replaces', () => {
+    const node = {
+      binds: [
+        { target: '/conf', readOnly: true },
+        { target: '/data', readOnly: false },
+      ],
+      disks: [{ path: '/var/lib' }, { path: '/data/wal' }],
+      settings: { tmpfs: { '/cache/': '' } },
+    };
+    assert.deepEqual(listVolumePaths(node, ['/var/lib/db', '/cache', '/conf', '/run', '/data', 'logs/']), [
       '/data',
       '/logs',
       '/run',

@@ -52,6 +52,13 @@ describe('a directory that netlab has created', () => {
     assert.equal(bind.source, join(path(), 'node_files/r1/policy'));
   });
 
+  it('does not save the configuration of FRR to a read-only bind', () => {
+    writeFileSync(join(path(), 'frr.conf'), '');
+    const clab = { binds: ['frr.conf:/etc/frr/frr.conf:ro', 'node_files/r1/initial:/initial'] };
+    const [router] = read({ r1: { device: 'frr', files: [INITIAL], clab } }).nodes;
+    assert.equal(listCommands(router).at(-1), 'sh /etc/config/01-initial.sh');
+  });
+
   it('starts BIRD and dnsmasq from built-in images, and does not run their configuration files', () => {
     const files = [INITIAL, ['ospf', '/etc/bird/ospf.mod.conf', '']];
     const DNSMASQ = '/usr/sbin/dnsmasq -R -C /etc/dnsmasq.conf --no-daemon';
