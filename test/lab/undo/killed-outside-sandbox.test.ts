@@ -65,6 +65,7 @@ describe('a killed run outside a sandbox', function () {
     await waitForOutput(lab.stderr, /ready\./);
     router = findRouterPid(lab.pid ?? 0);
     await inRouter('ip', 'route', 'add', '10.99.0.0/16', 'via', '10.0.1.10');
+    await inRouter('sh', '-c', 'echo original >/etc/frr/notes');
     await waitForBgpSession();
     initialNodeState = await readRouterState();
     initialMachineState = machine.fingerprint();

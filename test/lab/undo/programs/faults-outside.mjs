@@ -16,7 +16,7 @@ const ADDRESS = ['10.7.7.7/32', 'dev', 'lo'];
 const CHANGING_FAULTS = [
   ['admin-down', 'admin-down', { endpoints: ['r1:eth1'] }],
   ['new file', 'config', { file: '/etc/frr/new/er/x.conf', text: 'x' }],
-  ['changed file', 'config', { file: '/etc/frr/daemons', text: 'x' }],
+  ['changed file', 'config', { file: '/etc/frr/notes', text: 'x' }],
   ['vtysh', 'config', { vtysh: ['interface eth1', 'bandwidth 7'], undo: ['interface eth1', 'no bandwidth'] }],
   ['black hole', 'route', { 'black-hole': '10.9.0.0/16' }],
   ['withdraw', 'route', { withdraw: '10.99.0.0/16' }],
