@@ -1,3 +1,4 @@
+import { sumBy } from '../collections/lists.ts';
 import { inferMeasureDirection } from '../plan/checks/measure-direction.ts';
 import type { HostEvent, RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
@@ -131,6 +132,10 @@ export function createCheckContext(
     probes: buildProbeLog(events),
     routing: () => (routing ??= new RoutingLog(run.plan, events, times.endNs)),
     sources: listSignalSources(run.plan, events),
+    linkDelayNs: sumBy(
+      run.plan.topology.links,
+      ({ properties: { delayNs = 0, jitterNs = 0 } = {} }) => delayNs + jitterNs,
+    ),
     getDirection: (measure) => inferMeasureDirection(measure, run.plan),
   };
 }

@@ -21,7 +21,7 @@ export interface InnerSpans {
 
 /** The time before the first fault in which a probe shows its normal latency. */
 const HEALTHY_NS = 5 * NS_PER_S;
-/** Stands for the latency of a probe that logs none, as a share of its timeout. */
+/** A probe that logs no latency is allowed this share of its timeout, in addition to the delay of the links. */
 const UNLOGGED_LATENCY_RATIO = 0.1;
 
 /** Returns the parts of a window that lie outside the margins of all signals of an expression. */
@@ -50,7 +50,7 @@ export function withoutFaultMargins(path: string, window: ReadWindow, log: Signa
 function getFlightTimes(
   { seconds, timeoutNs, sendsPackets }: Flow,
   window: TimeSpan,
-  { times }: SignalLog,
+  { times, linkDelayNs }: SignalLog,
 ): Record<'usualNs' | 'longestNs', number> {
   const firstFaultNs = minOf(listFaultPeriods(times).map(({ fromNs }) => fromNs));
   const latencies = [{ fromNs: firstFaultNs - HEALTHY_NS, toNs: firstFaultNs }, window].flatMap((span) =>
@@ -58,7 +58,10 @@ function getFlightTimes(
       .filter(({ since }) => since >= span.fromNs && since + NS_PER_S <= span.toNs)
       .flatMap(({ delayMaxNs }) => delayMaxNs ?? []),
   );
-  if (latencies.length === 0) return { usualNs: Math.round(timeoutNs * UNLOGGED_LATENCY_RATIO), longestNs: timeoutNs };
+  if (latencies.length === 0) {
+    const assumedNs = Math.round(timeoutNs * UNLOGGED_LATENCY_RATIO) + 2 * linkDelayNs;
+    return { usualNs: Math.min(timeoutNs, assumedNs), longestNs: timeoutNs };
+  }
   const usualNs = Math.min(timeoutNs, 2 * maxOf(latencies) + REACTION_NS);
   // A single request can be much slower than the others, for example after a retransmission.
   return { usualNs, longestNs: sendsPackets ? usualNs : timeoutNs };

@@ -28,6 +28,8 @@ export interface SignalLog {
   readonly probes: ProbeLog;
   /** The observers and probes, by ID. */
   readonly sources: ReadonlyMap<string, SignalSource>;
+  /** The longest time that the permanent delays of all links can add to one packet. */
+  readonly linkDelayNs: number;
   /** If set, a request counts as failed while it waits for its answer. */
   readonly countsWaits?: boolean;
 }

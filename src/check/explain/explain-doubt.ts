@@ -71,7 +71,7 @@ export function explainDoubt(doubt: Doubt, expression: Expression, log: SignalLo
     case 'short-recovery': {
       const isLag = getSlowestNs(expression, log, ({ lagNs }) => lagNs) === doubt.neededNs;
       const needed = isLag ? "the probe's 'over'" : "'hold' and the signal's resolution require";
-      return `the recovery was observed for only ${formatNs(doubt.stableNs)} before ${doubt.ending}, which is ${formatNs(doubt.neededNs - doubt.stableNs)} less than ${needed}. Make the step or 'recovery' longer`;
+      return `the recovery was observed for only ${formatNs(doubt.stableNs)} before ${doubt.ending}, which is ${formatNs(doubt.neededNs - doubt.stableNs)} less than ${needed}. Make the step or 'recovery' longer, or start the next step later`;
     }
     case 'old-value':
       return `the condition may already have been true before the window, and did not certainly stay true for ${formatNs(doubt.neededNs)}. To test a recovery, use 'back'`;

@@ -72,7 +72,7 @@ export function explainGaps(gaps: readonly TimeSpan[], expression: Expression, l
   const subject = formatList(missing.slice(0, 4)) || 'the condition';
   return toNs >= times.endNs
     ? `${cause}: ${subject} had no value from ${formatNs(fromNs)} until the run ended. Remove the cause, or end the window before that`
-    : `${cause}: ${subject} had no value at ${formatNs(fromNs)}. Leave that time out of the window`;
+    : `${cause}: ${subject} had no value at ${formatNs(fromNs)}. Remove the cause, or leave that time out of the window`;
 }
 
 function hasDivision(expression: Expression): boolean {

@@ -73,6 +73,8 @@ describe('while no fault is active', () => {
     };
     const outcomes = ([[19.95, 32], [19.1, 32], [18, 30], [20, 33]] as const).map((span) => getOutcome(0, { plan, signals: downDuring(span) })); // prettier-ignore
     assert.deepEqual(outcomes, ['pass', 'inconclusive', 'fail', 'fail']);
+    const topology = { nodes: [], links: [{ properties: { delayNs: 0.3 * S, jitterNs: 0.2 * S } }] };
+    assert.equal(getOutcome(0, { plan: { ...plan, topology }, signals: downDuring([19.1, 32]) }), 'pass');
   });
 
   it("does not let a long 'over' hide a violation of another part of the condition", () => {
