@@ -55,7 +55,7 @@ export function suggestSetupScript(topology: Topology): readonly IgnoredSetting[
       instead,
     );
   }
-  const script = formatShellCommand([best.path]);
+  const script = formatShellCommand([toCommand(best)]);
   const more = others === '' ? '' : `. The lab may also need ${others}`;
   return toNotice(
     `${best.path} seems to configure this lab, but chaos does not run it. To run it, add 'setup: ${script}' to the scenario's 'lab', or use --setup ${script} with a lab file${more}`,
@@ -69,6 +69,15 @@ export function suggestSetupScript(topology: Topology): readonly IgnoredSetting[
  */
 export function listSetupChoices(topology: Topology): readonly (readonly string[])[] {
   const scripts = findSetupScripts(topology);
+  const commands = new Map(scripts.map((script) => [script.path, toCommand(script)]));
+  return listPathChoices(scripts).map((paths) => paths.map((path) => commands.get(path) ?? path));
+}
+
+function toCommand({ path, labArgument }: SetupScript): string {
+  return labArgument === undefined ? path : formatShellCommand([path, labArgument]);
+}
+
+function listPathChoices(scripts: readonly SetupScript[]): readonly (readonly string[])[] {
   const essential = scripts.filter(({ isEssential }) => isEssential);
   const [best] = essential;
   if (best === undefined) return [[], ...scripts.slice(0, 1).map(({ path }) => [path])];

@@ -26,6 +26,10 @@ const EXPERIMENT_NAME =
   /test|verif|valid|check|demo|(?<!de)fault|fail|break|stop|clean|destroy|down|outage|inject|restore|reset|heal|diagnos|show|attack|experiment|trigger|flap|withdraw|capture/iu;
 /** Matches a shell function on one line, or up to a closing brace at the start of a line. */
 const FUNCTION = /^(?:function +([\w-]+)(?: *\(\))?|([\w-]+) *\(\))\s*\{(?:.*\}[ \t]*$|[^]{0,20000}?^\})/gmu;
+/** Captures the fixed start of a command name such as `configure_$1`. */
+const COMPUTED_CALL = /(?:^|[;&|)]|\b(?:then|else|do) )[ \t]{0,40}"?([\w-]+)"?\$/gmu;
+/** Captures the patterns of a branch of a `case` statement. */
+const CASE_PATTERNS = /(?:^|;;| in )([\w"'|. \t-]{1,200})\)/gmu;
 
 /** The likely purpose of a script, from its text and its name. */
 export interface ScriptRole {
@@ -38,6 +42,8 @@ export interface ScriptRole {
   readonly isExperiment: boolean;
   /** The interfaces that must not exist before it runs, as `container:name`. */
   readonly creates: readonly string[];
+  /** The argument that selects this lab, if the script serves several labs. */
+  readonly labArgument: string | undefined;
 }
 
 /**
@@ -64,12 +70,25 @@ export function readScriptRole(path: string, ownCode: string, sourcedCode: strin
       NODE_ACCESS.test(code) &&
       code.split('\n').some((line) => CONFIGURATION.test(line.slice(0, 500))),
     deploys,
+    labArgument: findLabArgument(ownCode, topology),
     isEssential,
     isExperiment: hasExperimentName || (showsOutage && !isEssential),
     creates: /\blink del|\bdelbr /u.test(code)
       ? []
       : [...code.matchAll(NEW_INTERFACE)].map((match) => match.slice(1).join(':')),
   };
+}
+
+/** Finds the name of the lab or of its file in a `case` statement on the script's first argument. */
+function findLabArgument(code: string, { name, file }: Topology): string | undefined {
+  const main = code.replaceAll(FUNCTION, '');
+  const variables = ['1', ...[...main.matchAll(/\b(\w+)="?\$\{?1\b/gu)].map((match) => match[1])];
+  const patterns = [...main.matchAll(/\bcase "?\$\{?(\w+)\b([^]{0,20000}?)\besac\b/gu)]
+    .flatMap(([, variable, body = '']) => (variables.includes(variable) ? [...body.matchAll(CASE_PATTERNS)] : []))
+    .flatMap(([, list = '']) => list.match(/[\w.-]+/gu) ?? []);
+  // These are subcommands, and a lab may be named like another one, such as 'test'.
+  if (patterns.some((each) => /^(?:up|start|deploy|setup)$/u.test(each))) return undefined;
+  return [basename(file).replace(/(?:\.clab)?\.ya?ml$/u, ''), name].find((each) => patterns.includes(each));
 }
 
 function listLabNames(topology: Topology): readonly string[] {
@@ -86,6 +105,9 @@ function removeUnusedFunctions(code: string): string {
   const used = new Set([code.replaceAll(FUNCTION, '')]);
   for (const part of used) {
     for (const word of part.match(/[\w-]+/gu) ?? []) used.add(functions.get(word) ?? '');
+    for (const [, prefix = ''] of part.matchAll(COMPUTED_CALL)) {
+      for (const [name, body] of functions) if (name?.startsWith(prefix) === true) used.add(body);
+    }
   }
   return [...used].join('\n');
 }

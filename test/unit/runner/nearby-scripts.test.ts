@@ -60,6 +60,20 @@ describe('suggestSetupScript', () => {
     assert.deepEqual(choose({ '../setup.sh': `clab deploy -t lab/t.clab.yml\n${ADDRESS}` }), ['../setup.sh']);
   });
 
+  it("passes the lab's name to a script whose first argument selects a lab", () => {
+    const write = (start) => writeLab({ '../up.sh': `${start}\nprepare_t() {\n  ${ADDRESS}\n}\n"prepare_$SITE"\n` });
+    for (const [start, expected] of [
+      ['SITE="${1:-}"\ncase "$SITE" in\n  s) ;;\n  t) ;;\nesac', '../up.sh t'],
+      ['case $1 in s | "t") SITE=$1 ;; esac', '../up.sh t'],
+      ['case $1 in s | tt) SITE=$1 ;; esac', '../up.sh'],
+      ['case ${1:-up} in up) ;; t) ;; esac', '../up.sh'],
+      ['SITE=$2\ncase $SITE in t) ;; esac', '../up.sh'],
+    ]) {
+      assert.deepEqual(listSetupChoices(write(start))[0], [expected], start);
+    }
+    assert.match(suggestSetupScript(write('case $1 in t) ;; esac'))[0].message, /--setup '\.\.\/up.sh t'/u);
+  });
+
   it('does not combine scripts that create the same interface in the same node', () => {
     const create = (node, id) => `docker exec -it clab-t-${node} ip link add vx type vxlan id ${id}\n`;
     const lab = writeLab({ 'setup1.sh': create('a', 1), 'setup2.sh': create('a', 2), 'setup3.sh': create('b', 1) });
