@@ -132,7 +132,12 @@ export function withVersionAdvice(node: TopologyNode, lookUpVersion: ImageVersio
     return node;
   const { name } = builtIn;
   const choices = RELEASES.map((release) => `${name}@${release} is ${lookUpVersion({ name, release }) ?? 'unknown'}`);
-  const versionAdvice = `chaos ran ${name} ${actual} instead of ${image}; choose a version with --image ${node.writtenImage ?? image}=${name}@RELEASE: ${choices.join(', ')}`;
+  const pull = `to run that image: chaos images pull ${image}`;
+  const choose = `choose a version with --image ${node.writtenImage ?? image}=${name}@RELEASE: ${choices.join(', ')}`;
+  // The label overrides a pulled image. A known version has already decided the release.
+  const remedies =
+    node.labels['chaos.image'] !== undefined ? [choose] : requested === undefined ? [pull, choose] : [pull];
+  const versionAdvice = `chaos ran ${name} ${actual} instead of ${image}; ${remedies.join(', or ')}`;
   return { ...node, versionAdvice };
 }
 

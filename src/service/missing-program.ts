@@ -77,6 +77,13 @@ function formatPackageAdvice(name: string): string {
   return `add the package to the node with config: {vars: {chaos: {packages: [${name}]}}}`;
 }
 
+/** Returns advice for the first known program that a shell reports as missing. */
+export function findMissingProgramAdvice(output: string): string | undefined {
+  return [...output.matchAll(/(?<=[ /])[\w.-]+(?=: (?:command )?not found)/gu)]
+    .map(([program]) => getMissingProgramAdvice(program))
+    .find((advice) => advice !== undefined);
+}
+
 /** Returns advice for a program that an `exec` line calls but the node's image lacks. */
 export function getMissingProgramAdvice(program: string): string | undefined {
   if (PACKAGE_MANAGERS.includes(program))

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { getOwn } from '../../collections/maps.ts';
 import { errorMessage } from '../../errors/chaos-error.ts';
 import { SYSTEM_PATH } from '../../linux/paths/system-path.ts';
+import { findMissingProgramAdvice } from '../../service/missing-program.ts';
 import { EXEC_TIMEOUT_MIN, execLogPath } from '../exec-lines.ts';
 import type { LabContext, StartedLab } from '../lab.ts';
 import { createStandaloneNode, reportMissingInterfaces } from '../netns/netns-driver.ts';
@@ -72,7 +73,8 @@ export class SetupRunner {
       const failure = await this.#runScript(script, scripted);
       this.#context.signal.throwIfAborted();
       if (failure === undefined) continue;
-      this.#report(`${script.name} ${failure}`);
+      const advice = findMissingProgramAdvice(failure);
+      this.#report(`${script.name} ${failure}${advice === undefined ? '' : `; ${advice}`}`);
       break;
     }
     await sleep(BACKGROUND_WAIT_MS);

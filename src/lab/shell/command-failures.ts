@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import { unique } from '../../collections/lists.ts';
 import { explainRefusedSysctl } from '../../linux/process/refused-sysctl.ts';
-import { getMissingProgramAdvice } from '../../service/missing-program.ts';
+import { findMissingProgramAdvice, getMissingProgramAdvice } from '../../service/missing-program.ts';
 import {
   EXISTS_ERROR,
   isAllowedToFail,
@@ -36,8 +36,9 @@ const NETWORK_COMMAND = /^\s*(?:(?:then|else|do) +)?(?:ip|tc|bridge|sysctl|ip6?t
 const HARMLESS_COMMAND = /^(?:\S*\/)?(?:modprobe|expr|id|getent|cmp|diff|mountpoint)(?: |$)|\bstatus(?: *[\d&]?>|$)/u;
 /** The exit codes after timeout(1), SIGINT, SIGKILL, SIGPIPE and SIGTERM. */
 const STOPPED_CODES = [124, 130, 137, 141, 143];
-/** Matches the progress lines of vtysh and curl. */
-const PROGRESS_METER = /^\[\d+\|\w+\] (?:done|sending)|^ *(?:% Total|Dload) .* (?:Current|Speed)$|\r.*--:--:--/u;
+/** Matches the progress lines of vtysh and curl, and the exit code that vtysh repeats for each daemon. */
+const PROGRESS_METER =
+  /^\[\d+\|\w+\] (?:done|sending|Configuration file\[.*\] processing failure)|^Waiting for children to finish|^ *(?:% Total|Dload) .* (?:Current|Speed)$|\r.*--:--:--/u;
 const MAX_ERRORS = 4;
 
 /** The fields of the notice for a failed command. */
@@ -96,7 +97,9 @@ export function formatCommandFailure({ argv, code, signal, stdout, stderr }: Com
   const lines = (stderr.trim() || stdout.trim()).split('\n').filter((line) => !PROGRESS_METER.test(line));
   const output = cutAtWord(lines.join('\n'), MAX_QUOTED_CHARS);
   const program = basename(argv[0]?.split(' ', 1)[0] ?? '');
-  const advice = NOT_STARTED_CODES.includes(code ?? 0) ? getMissingProgramAdvice(program) : undefined;
+  const advice =
+    (NOT_STARTED_CODES.includes(code ?? 0) ? getMissingProgramAdvice(program) : undefined) ??
+    findMissingProgramAdvice(output);
   const details = `${output === '' ? '' : `: ${output}`}${explainRefusedSysctl(output)}${advice === undefined ? '' : `; ${advice}`}`;
   return `${argv.join(' ')}: ${signal ?? `exit code ${code}`}${details}`;
 }

@@ -116,8 +116,9 @@ describe('withVersionAdvice', () => {
   it('marks a node whose requested version is different or unknown', () => {
     assert.equal(
       getAdvice('frrouting/frr:9.1.0'),
-      'chaos ran frr 10.3 instead of frrouting/frr:9.1.0; choose a version with --image frrouting/frr:9.1.0=frr@RELEASE: frr@bookworm is 8.4.4, frr@trixie is 10.3',
+      'chaos ran frr 10.3 instead of frrouting/frr:9.1.0; to run that image: chaos images pull frrouting/frr:9.1.0',
     );
+    assert.match(getAdvice('quay.io/frrouting/frr:master'), /images pull .*=frr@RELEASE: frr@bookworm is 8.4.4/u);
     for (const image of ['frrouting/frr:7.5', 'frrouting/frr:v8.3.1', 'quay.io/frrouting/frr:master', 'acme/router'])
       assert.ok(getAdvice(image), image);
   });

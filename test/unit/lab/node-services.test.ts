@@ -98,11 +98,15 @@ describe('node services', () => {
 
   it('makes the run inconclusive if a replaced FRR version rejects a line, and gives its reason', async () => {
     const stderr = 'line 7: Failure to communicate[13] to bgpd, line:  neighbor 10.0.0.2 local-as 64900';
+    const stdout = [
+      '[31|bgpd] Configuration file[/etc/frr/frr.conf] processing failure: 13',
+      'Waiting for children to finish applying config...',
+      '% Cannot have local-as',
+    ].join('\n');
     const load = async (versionAdvice) => {
       const events = [];
       const topology = { image: 'frr:9', exec: [], versionAdvice };
-      const exec = (argv) =>
-        Promise.resolve({ argv, code: 13, signal: null, stdout: '% Cannot have local-as', stderr });
+      const exec = (argv) => Promise.resolve({ argv, code: 13, signal: null, stdout, stderr });
       const plan = { ...planFrrStart(topology, () => ''), services: [] };
       await startServices({ name: 'r1', topology, exec }, plan, { onEvent: (event) => events.push(event) });
       return events.map(({ message, otherLab }) => [message, otherLab]);

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { formatCommandFailure } from '../../../src/lab/shell/command-failures.ts';
 import { getMissingProgramAdvice } from '../../../src/service/missing-program.ts';
 
 describe('getMissingProgramAdvice', () => {
@@ -18,6 +19,13 @@ describe('getMissingProgramAdvice', () => {
 
   it('suggests pulling an image if Debian lacks the program', () => {
     assert.match(getMissingProgramAdvice('netperf') ?? '', /chaos images pull/);
+  });
+
+  it('is added when a shell reports the missing program', () => {
+    for (const stderr of ['bash: line 2: apt-get: command not found', 'sh: 1: /sbin/apk: not found']) {
+      const result = { argv: ['sh', 'install.sh'], code: 127, signal: null, stdout: '', stderr };
+      assert.match(formatCommandFailure(result), /packages: \[NAME\]/);
+    }
   });
 
   it('returns undefined for an unknown program', () => {
