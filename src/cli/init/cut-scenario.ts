@@ -11,12 +11,14 @@ const MAX_LISTED = 4;
 /**
  * Writes the scenario for a cut in a network lab. Its notes are also comments, because they limit what a pass means.
  * @param lab the value of the key `lab`
+ * @param failedScripts the setup scripts that were left out after a failed start. Every run repeats this warning.
  */
 export function formatCutScenario(
   topology: Topology,
   lab: unknown,
   cut: TestedCut,
   labNotes: readonly string[],
+  failedScripts: readonly string[],
 ): ScenarioTemplate {
   const { link, sections, pings } = cut;
   const allWork = (list: TestedCut['pings']): string => list.map(({ signal }) => signal).join(' and ');
@@ -51,18 +53,25 @@ export function formatCutScenario(
     ? { failover: { time: anyDown(rerouted), of: 'cut.start' }, outage: { time: anyDown(others) } }
     : { outage: { time: anyDown(pings) } };
   const whenCut = `when ${link} was cut for ${cut.durationMs / 1000} s`;
+  const scripts = joinFirst(failedScripts, MAX_LISTED);
+  const warnings =
+    scripts === '' ? [] : [`the lab may be incomplete, because it did not start cleanly with ${scripts}`];
+  // A run prints only the first sentence.
+  const about = `Does traffic recover when the link ${link} fails silently${scripts && `, in the lab without ${scripts}`}?`;
+  const caveat = warnings.length === 0 ? '' : '. The lab may be incomplete, because a setup script was left out';
   const missed = {
     when: 'outage == 0s',
-    say: `No outage was visible ${whenCut}. The traffic may have taken another path, so try other seeds`,
+    say: `No outage was visible ${whenCut}. The traffic may have taken another path, so try other seeds${caveat}`,
   };
   const answers = [
     // A failover check reports by itself that the cut has missed its traffic.
     ...(rerouted.length === 0 ? [missed] : []),
     isMixed
-      ? `Traffic from ${describe(rerouted)} was down for {failover} ${whenCut}. Traffic from ${describe(others)} is not expected to fail over, and was down for {outage}`
-      : `Traffic was down for {outage} ${whenCut}`,
+      ? `Traffic from ${describe(rerouted)} was down for {failover} ${whenCut}. Traffic from ${describe(others)} is not expected to fail over, and was down for {outage}${caveat}`
+      : `Traffic was down for {outage} ${whenCut}${caveat}`,
   ];
   const notes = [
+    ...warnings,
     ...labNotes,
     ...(cut.unaddressed.length === 0
       ? []
@@ -80,7 +89,7 @@ export function formatCutScenario(
         ]),
   ];
   const lines = [
-    ...formatHeader(topology, `Does traffic recover when the link ${link} fails silently?`, lab),
+    ...formatHeader(topology, about, lab),
     ...notes.map((note) => `# Note: ${note.replaceAll(/[\s\p{C}]+/gu, ' ')}`),
     '',
     ...(observers.length === 0 ? [] : ['observe:', ...observers]),

@@ -4,7 +4,8 @@ import { ChaosError } from '../../errors/chaos-error.ts';
 import { SETUP_HINT_KEY } from '../../lab/topology.ts';
 import { formatShellCommand } from '../../report/format-values.ts';
 import { chooseCut, type TestedCut } from '../../review/first-scenario/choose-cut.ts';
-import { surveyLab } from '../../review/lab/survey.ts';
+import { listAddresses } from '../../review/lab/endpoints.ts';
+import { surveyLab, type LabSurvey } from '../../review/lab/survey.ts';
 import type { ReviewRunner } from '../../review/review-runner.ts';
 import { rejectVendorLab } from '../../runner/driver.ts';
 import { listSetupChoices } from '../../runner/read/nearby-scripts.ts';
@@ -78,6 +79,11 @@ function announceRuns(runner: ReviewRunner, batch: TrialBatch): ReviewRunner {
   };
 }
 
+/** The address may also be on a bridge, bond or tunnel above the link. */
+function hasLinkAddress(survey: LabSurvey): boolean {
+  return survey.topology.nodes.some((node) => listAddresses(survey, node).some(({ device }) => device !== 'lo'));
+}
+
 /** Takes the first choice of setup scripts with which the lab starts cleanly and carries traffic, or else only carries traffic. */
 async function trySetups(lab: ReadableLab, directory: string, batch: TrialBatch, io: Io): Promise<ScenarioTemplate> {
   const { file } = lab.topology;
@@ -85,6 +91,8 @@ async function trySetups(lab: ReadableLab, directory: string, batch: TrialBatch,
   const target = { host: undefined, installer: createInstaller(io) };
   const choices = lab.keys.setup.length > 0 ? [lab.keys.setup] : listSetupChoices(lab.topology);
   const flawed: (() => Promise<ScenarioTemplate | undefined>)[] = [];
+  const failedScripts = new Set<string>();
+  let hasAddresses = false;
   for (const [index, setup] of choices.entries()) {
     const keys = { ...lab.keys, setup };
     const topology = readIfValid(() => readLabTopology(file, keys));
@@ -95,12 +103,14 @@ async function trySetups(lab: ReadableLab, directory: string, batch: TrialBatch,
     const runner = announceRuns(new ReviewRuns({ batch, target, versions: { new: { file, images, labKeys } } }), batch);
     const outcome = await surveyLab(runner, 'new', topology, SEED, `startup-${index + 1}`);
     const survey = 'reason' in outcome ? outcome.survey : outcome;
+    hasAddresses ||= survey !== undefined && hasLinkAddress(survey);
+    const leftOut = [...failedScripts].filter((script) => !setup.includes(script));
     const derive = async (listNotes: (cut: TestedCut) => readonly string[]): Promise<ScenarioTemplate | undefined> => {
       const cut = survey && (await chooseCut(runner, survey));
       const path = toScenarioPath(directory, file);
       const hints = topology.notHonoured.flatMap(({ key, message }) => (key === SETUP_HINT_KEY ? message : []));
       const value = Object.keys(labKeys).length === 0 ? path : { file: path, ...labKeys };
-      return cut && formatCutScenario(topology, value, cut, [...lab.notes, ...listNotes(cut), ...hints]);
+      return cut && formatCutScenario(topology, value, cut, [...lab.notes, ...listNotes(cut), ...hints], leftOut);
     };
     if ('reason' in outcome) {
       const report = batch.directory.locate(outcome.reportFile);
@@ -109,6 +119,7 @@ async function trySetups(lab: ReadableLab, directory: string, batch: TrialBatch,
           ? '. chaos guessed the setup scripts. If they are wrong, name the right ones with --setup'
           : '';
       batch.print(`${subject} does not start cleanly: ${outcome.reason} (see ${report})${guess}`);
+      for (const script of setup) failedScripts.add(script);
       flawed.push(() =>
         derive(({ problem }) => [
           // A lab whose only flaw is that it never settles can pass.
@@ -119,20 +130,20 @@ async function trySetups(lab: ReadableLab, directory: string, batch: TrialBatch,
       );
       continue;
     }
-    const template = await derive(({ problem, pings }) => [
-      ...(flawed.length === 0 ? [] : [`another choice of setup scripts failed, so ${subject} may be incomplete`]),
+    const template = await derive(({ problem, pings }) =>
       // Pings that do not recover have their own note.
-      ...(problem !== undefined && pings.every(({ recovers }) => recovers)
+      problem !== undefined && pings.every(({ recovers }) => recovers)
         ? [`the trial run of this cut did not pass: ${problem}`]
-        : []),
-    ]);
+        : [],
+    );
     if (template !== undefined) return template;
   }
   for (const derive of flawed) {
     const template = await derive();
     if (template !== undefined) return template;
   }
-  const reason = flawed.length > 0 ? 'the lab does not start cleanly' : 'no ping works steadily across a link';
+  const noTraffic = hasAddresses ? 'no ping works steadily across a link' : 'no link has an IP address';
+  const reason = flawed.length > 0 ? 'the lab does not start cleanly' : noTraffic;
   throw new ChaosError('lab-failed', [`cannot write a scenario for ${file}: ${reason}`, ...lab.notes].join('. '), {
     hint: `if a script configures the nodes, name it with --setup. To look inside the lab, run: ${formatShellCommand(['chaos', 'lab', 'up', file])}`,
   });

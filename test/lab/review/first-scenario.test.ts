@@ -115,9 +115,16 @@ done
     assert.doesNotMatch(output, /did not fail over/u);
   });
 
+  it('warns in every run if a setup script was left out', () => {
+    writeLab({ a: onSubnet(1), b: onSubnet(2) }, ['a:eth1 b:eth1']);
+    write('setup.sh', 'docker exec clab-site-a sh -c "apt-get install -y openvpn; ip link set eth1 up"\n');
+    assert.match(run(0, 'init', 'lab.clab.yml'), /not found.*packages: \[NAME\]/u);
+    assert.match(run(0, 'run', 'site.chaos.yml'), /PASS .*may be incomplete[^]*in the lab without setup\.sh/u);
+  });
+
   it('is not written for a lab without addresses', () => {
     writeLab({ a: {}, b: {} }, ['a:eth1 b:eth1']);
-    assert.match(run(2, 'init', 'lab.clab.yml'), /no ping works[^]*--setup/u);
+    assert.match(run(2, 'init', 'lab.clab.yml'), /no link has an IP address[^]*--setup/u);
     assert.deepEqual(readdirSync(path()), ['lab.clab.yml']);
   });
 });
