@@ -10,7 +10,7 @@ import type { CheckContext } from '../check-context.ts';
 import { explainDoubt } from '../explain/explain-doubt.ts';
 import { getPossibleValues, type Estimate, type Widening } from '../limit.ts';
 import { longestNs, totalNs } from '../time-spans.ts';
-import { estimateEpisodes, listHiddenTime } from './episode-estimates.ts';
+import { estimateEpisodes, listHiddenTime, listUnseenBreaks } from './episode-estimates.ts';
 import { getUnitFactor } from './measure-bounds.ts';
 import { createUnknownValue, toMeasureBounds, type Measurement } from './measurement.ts';
 import { countRequestShare } from './request-share.ts';
@@ -96,7 +96,8 @@ function measurePercent(planned: PlannedMeasure, sides: BothSides, context: Chec
   }
   const { low, high, seen } = getTotal(truth);
   const lengthNs = totalNs([window]);
-  const widenings = [...listHiddenTime('time', [sides.episodes]), ...listHiddenOpposite(sides)].map((widening) => ({
+  const hidden = [listHiddenTime, listUnseenBreaks].flatMap((list) => list('time', [sides.episodes]));
+  const widenings = [...hidden, ...listHiddenOpposite(sides)].map((widening) => ({
     ...widening,
     to: Math.min(1, widening.to / lengthNs),
   }));

@@ -26,7 +26,10 @@ export function estimateEpisodes(
   const truth = joinTruths(periods.map((period) => period.truth));
   const bounds = GET_BOUNDS[form](truth);
   const window = { fromNs: periods[0]?.window.fromNs ?? 0, toNs: periods.at(-1)?.window.toNs ?? 0 };
-  const hidden = form === 'count' ? listHiddenEpisodes(periods, bounds.high) : listHiddenTime(form, periods);
+  const hidden =
+    form === 'count'
+      ? listHiddenEpisodes(periods, bounds.high)
+      : [...listHiddenTime(form, periods), ...listUnseenBreaks(form, periods)];
   const ends = [bounds.low, bounds.high, ...hidden.map(({ to }) => to)];
   const quantity = {
     ...bounds,
@@ -60,7 +63,7 @@ function listLateAnswers(periods: readonly Episodes[]): readonly Widening[] {
   return wasSeen && hasVanished ? [{ to: 0, doubt: { type: 'late-answers' } }] : [];
 }
 
-/** Adds the time that no failed sample shows, and removes the time of unseen breaks. */
+/** Adds the time that no failed sample shows. */
 export function listHiddenTime(form: 'time' | 'longest', periods: readonly Episodes[]): readonly FiniteWidening[] {
   const spans = periods.flatMap(({ truth, waits }) => withWaits(truth.extent.may, waits));
   const waits = periods.flatMap((period) => period.waits);
@@ -75,7 +78,6 @@ export function listHiddenTime(form: 'time' | 'longest', periods: readonly Episo
       ? []
       : [{ to: withWaitsNs, doubt: { type: 'wait', spans: waits }, isUnsampled: true } as const]),
     { to: withUnseenNs, doubt: { type: 'unseen' }, isUnsampled: true },
-    ...listUnseenBreaks(form, periods),
   ];
 }
 
@@ -89,12 +91,13 @@ function getLongestUnseenNs({ window, truth, gapNs, hasSeveralSources }: Episode
   return Math.min(totalNs([window]), maxOf([gapNs, ...lengths]));
 }
 
-function listUnseenBreaks(form: 'time' | 'longest', periods: readonly Episodes[]): readonly FiniteWidening[] {
+/** Removes the time in which an episode may have been interrupted. */
+export function listUnseenBreaks(form: 'time' | 'longest', periods: readonly Episodes[]): readonly FiniteWidening[] {
   if (periods.every(({ unseenBreaks }) => unseenBreaks.length === 0)) return [];
   const certain = periods.flatMap(({ truth, unseenBreaks }) => subtract(truth.extent.must, unseenBreaks));
   // A sample has shown the episode, so it cannot vanish.
   const to = Math.max(1, form === 'time' ? totalNs(certain) : longestNs(certain));
-  return [{ to, doubt: { type: 'unseen-break' } }];
+  return [{ to, doubt: { type: 'unseen-break' }, isUnsampled: true }];
 }
 
 /**

@@ -62,9 +62,7 @@ function listChangeWithStep(
   if (at.edge !== 'start' || at.offsetNs !== 0 || findEarlierValues(expression).length > 0) return [];
   const moment = `${at.of}.start`;
   const before = readValueAt(expression, { ...at, text: moment }, context).seen;
-  return before === null || possible.includes(before)
-    ? []
-    : [{ to: null, doubt: { type: 'changed-with-step', moment } }];
+  return possible.includes(before) ? [] : [{ to: null, doubt: { type: 'changed-with-step', moment } }];
 }
 
 /** The run can end before the signals show the last start or end of a fault before `atNs`. */

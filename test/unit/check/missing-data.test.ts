@@ -61,7 +61,12 @@ describe('one missed sample', () => {
     const { outcome, observed, notes } = evaluate(1);
     assert.deepEqual(
       [outcome, notes],
-      ['inconclusive', ['no data for 4 s of the window: v had no value at 30 s. Leave that time out of the window']],
+      [
+        'inconclusive',
+        [
+          'no data for 4 s of the window: v had no value at 30 s. Remove the cause, or leave that time out of the window',
+        ],
+      ],
     );
     assert.doesNotMatch(observed, /was always true$/);
     assert.equal(evaluate(5).outcome, 'pass');
@@ -72,7 +77,12 @@ describe('one missed sample', () => {
     const { outcome, observed, notes } = evaluateCheck(check, withMissedPoll(40, 45, [30, 60]));
     assert.deepEqual(
       [outcome, notes],
-      ['inconclusive', ['no data for 5 s of the window: v had no value at 40 s. Leave that time out of the window']],
+      [
+        'inconclusive',
+        [
+          'no data for 5 s of the window: v had no value at 40 s. Remove the cause, or leave that time out of the window',
+        ],
+      ],
     );
     assert.equal(observed, 'v == 1 was still true for the first 10 s, then unknown, and true again after 15 s');
   });

@@ -116,7 +116,7 @@ describe('the description of a check', () => {
   it('says how long a recovery must last', () => {
     const [{ notes }] = makeReport({ checks: [back('ping.ok', CUT_START, 20, 30)] }).checks;
     assert.deepEqual(notes, [
-      "the recovery was observed for only 25.85 s before step 'cut' ended, which is 4.15 s less than 'hold' and the signal's resolution require. Make the step or 'recovery' longer",
+      "the recovery was observed for only 25.85 s before step 'cut' ended, which is 4.15 s less than 'hold' and the signal's resolution require. Make the step or 'recovery' longer, or start the next step later",
     ]);
   });
 

@@ -176,7 +176,8 @@ export const CHECKS = {
       return isFailover && isProven ? 'pass' : 'inconclusive';
     };
     // "Outages of the next fault"
-    const causeTick = to < END && to !== of.step.end ? to : undefined;
+    const isOtherFault = to !== of.step.end || world.steps.some(({ start }) => start === to);
+    const causeTick = to < END && isOtherFault ? to : undefined;
     return { check: back(text, of.planned, within * TICK_S, hold * TICK_S), judge, causeTick, from: of.tick, to };
   },
   eventually(world, dice) {

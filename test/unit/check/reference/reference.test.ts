@@ -111,13 +111,17 @@ describe('less evidence', () => {
   for (const [name, create] of Object.entries(CHECKS)) {
     it(`never turns the result of ${name} into a pass or a wrong failure`, () => {
       forEachWorld(`hidden ${name}`, (world, dice, explain) => {
-        const { check, judge, causeTick } = create(world, dice);
+        const { check, judge, causeTick, to } = create(world, dice);
         const hidden = hideSamples(world, dice, 5, dice.roll(2) === 0);
         const [before, after] = [world, hidden].map((each) => evaluateCheck(check, toContext(each)));
-        // The log omits a sample that repeats a value. After a gap it has that sample, which can prove a real failure.
-        const isProven = () => listHistories(world, causeTick).every((history) => judge(history) === 'fail');
+        // The log omits a sample that repeats a value. After a gap it has that sample, which can prove a real failure,
+        // or the value of a lagging signal at that very moment.
+        const endsGap = ({ lag, samples }) =>
+          lag > 0 && typeof samples.find(([tick]) => tick === to - 1)[1] !== 'number';
+        const hasNewSample = after.outcome === 'fail' || (name === 'that' && hidden.signals.some(endsGap));
+        const isProven = () => listHistories(world, causeTick).every((history) => judge(history) === after.outcome);
         const isUnchanged = [before.outcome, 'inconclusive'].includes(after.outcome);
-        assert.ok(isUnchanged || (after.outcome === 'fail' && isProven()), explain(hidden, before, after));
+        assert.ok(isUnchanged || (hasNewSample && isProven()), explain(hidden, before, after));
         return before.outcome !== 'inconclusive';
       });
     });

@@ -22,7 +22,8 @@ const REGRESSION_SEEDS = {
   'always while no fault is active': [394],
   'hidden always with a total': [898],
   'a limit on outages': [1675],
-  'hidden that': [344],
+  'hidden that': [344, 1501],
+  'equivalent always with a total': [999],
   'hidden eventually': [333],
 };
 
