@@ -10,7 +10,7 @@ const gateSettingsSchema = z.object({
   tolerance: z.number(),
   baseline: z.string().optional(),
   requiresBaseline: z.literal(true).optional(),
-  /** The FILE arguments of that command. Empty for a merge. */
+  /** The FILE arguments of that command, or of the shards that it merged. */
   paths: texts,
   /** Its `--tag` options. Absent in older history files. */
   tags: texts.optional(),

@@ -1,8 +1,11 @@
 /** The rule for what a gated command must run: each variant that has run before, until its removal is accepted. */
 import { groupBy } from '../collections/group-by.ts';
 import { includesVariants, type BatchRecord, type GateSettings } from './batch-records.ts';
-import { listAcceptedBatches, listRemovedScenarios } from './gate/acceptance.ts';
+import { formatScenarioName } from './compare/comparison.ts';
+import { listAcceptedBatches } from './gate/acceptance.ts';
+import type { GateFinding } from './gate/gate-rules.ts';
 import { getVariantKey, isSameScenario } from './latest-results.ts';
+import { findRemovals, listRemovedScenarios } from './removals.ts';
 import { isControlRun, type RunEntries, type RunEntry } from './run-entry.ts';
 import type { RunSet } from './run-set.ts';
 
@@ -26,9 +29,7 @@ export function findMissingVariants(
   const attempts = [...candidate.runs, ...candidate.notRun];
   const [requested, names] = [new Set(attempts.map(getVariantKey)), new Set(attempts.map(({ scenario }) => scenario))];
   const all = [...[...fixed, ...earlier].sort(byInvocation), ...candidate.runs];
-  const removedAt = new Map(
-    all.flatMap(({ accept, invokedAt }) => listRemovedScenarios(accept).map((name) => [name, invokedAt])),
-  );
+  const removals = findRemovals(all);
   const hasControlRun = attempts.some(isControlRun);
   const gates = new Map(records.flatMap(({ invokedAt, gate }) => (gate ? [[invokedAt, gate]] : [])));
   // An earlier gate belongs to this job if it had one of the tested scenarios, and did not select more by its tags.
@@ -49,7 +50,9 @@ export function findMissingVariants(
     const acceptedKeys = new Set(accepted.map(getVariantKey));
     const current = runs
       .filter((run) => run.invokedAt >= (accepted[0]?.invokedAt ?? '') || acceptedKeys.has(getVariantKey(run)))
-      .filter(({ scenario, invokedAt }) => names.has(scenario) || invokedAt >= (removedAt.get(scenario) ?? ''))
+      .filter(
+        ({ scenario, invokedAt }) => names.has(scenario) || invokedAt >= (removals.get(scenario)?.invokedAt ?? ''),
+      )
       .filter((run) => hasControlRun || !isControlRun(run));
     const own = current.filter((run) => isOwn.has(run) && !wasRetired(run, isTested));
     const isInJob = isTested || own.some(({ invokedAt }) => (place === 'deleted' ? gates : jobGates).has(invokedAt));
@@ -57,6 +60,26 @@ export function findMissingVariants(
   });
   const lastRuns = new Map(expected.map((run) => [getVariantKey(run), run]));
   return [...lastRuns].flatMap(([key, run]) => (requested.has(key) ? [] : run));
+}
+
+const CONTROL = 'a run with --no-faults cannot be compared with a baseline that has faults. Run it without the gate';
+
+/** @param run a result of `findMissingVariants` */
+export function describeMissingVariant(run: RunEntry, candidate: RunSet, isControl: boolean): GateFinding {
+  const why = isControl ? CONTROL : explainMissingVariant(run, candidate);
+  return { scenario: formatScenarioName(run), what: 'scenario', why };
+}
+
+function explainMissingVariant(run: RunEntry, { runs, notRun }: RunSet): string {
+  const file = run.file ?? 'the scenario';
+  const attempts = [...runs, ...notRun].filter((each) => isSameScenario(each, run));
+  if (attempts.some(({ scenario }) => scenario === run.scenario))
+    return `${file} is in the baseline, but did not run with these parameters`;
+  if (attempts.length > 0) return `${file} is in the baseline, but did not run with the name '${run.scenario}'`;
+  const why = `${file} is in the baseline, but did not run. Restore the file or its tag`;
+  const stale = runs.find(({ accept }) => listRemovedScenarios(accept).includes(run.scenario));
+  if (stale === undefined) return why;
+  return `${why}. The 'accept' line in ${stale.file ?? stale.scenario} no longer counts, because ${run.scenario} has run since it was added. To use that file again, first run the job once without the line`;
 }
 
 function byInvocation(a: RunEntry, b: RunEntry): number {

@@ -2,6 +2,7 @@ import { groupBy } from '../collections/group-by.ts';
 import { selectLatestChecks, type RecordedCheck } from './batch-records.ts';
 import { groupIntoBatches } from './batches.ts';
 import type { HistoryData, NotRun } from './history-data.ts';
+import { createRemovalTest } from './removals.ts';
 import type { RunEntry } from './run-entry.ts';
 
 export interface LiveHistory extends HistoryData {
@@ -32,6 +33,8 @@ type RunAttempt = RunEntry | NotRun;
  *   count either.
  * - a "could not run" entry, unless there was a later attempt with that seed. It hides older passes, but never a failure.
  * - the checks over several runs
+ *
+ * A scenario has no latest results once its file is gone and its removal is accepted.
  */
 export function selectLatestResults(history: LiveHistory): LatestResults {
   const running = findRunningEntries(history);
@@ -77,10 +80,13 @@ export function selectLatestResults(history: LiveHistory): LatestResults {
       return run === undefined || getReportTime(run) < entry.invokedAt;
     }),
   ]);
+  const isRemoved = createRemovalTest((history.withDeleted ?? history).runs);
+  const isRetired = (result: Pick<RunAttempt, 'scenario' | 'invokedAt'>, file = ''): boolean =>
+    history.realPaths?.has(file) === false && isRemoved(result);
   return {
-    runs: runs.filter(isCurrent),
-    notRun: notRun.filter((entry) => currentNotRun.has(entry)),
-    checks: selectLatestChecks(history.records ?? []),
+    runs: runs.filter((run) => isCurrent(run) && !isRetired(run, run.file)),
+    notRun: notRun.filter((entry) => currentNotRun.has(entry) && !isRetired(entry, entry.file)),
+    checks: selectLatestChecks(history.records ?? []).filter(({ check, record }) => !isRetired(record, check.file)),
     running,
   };
 }

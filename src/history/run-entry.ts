@@ -116,6 +116,12 @@ export function hasSameInputs(a: RunEntry, b: RunEntry): boolean {
   );
 }
 
+/** Like `hasSameInputs`, but the scenario file may have been edited. */
+export function differsOnlyInScenario(a: RunEntry, b: RunEntry): boolean {
+  const withoutScenario = (run: RunEntry): RunEntry => ({ ...run, madeOf: { ...run.madeOf, scenario: '' } });
+  return hasSameInputs(withoutScenario(a), withoutScenario(b));
+}
+
 /** Creates an entry from a report of this version or an older one. */
 export function toRunEntry(report: Report, directory: string, reportFileName: string | null): RunEntry {
   const { run, verdict } = report;

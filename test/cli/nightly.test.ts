@@ -26,6 +26,7 @@ describe('the result of a nightly batch', () => {
     variant = [],
     runFields = {},
     reportFields = {},
+    selection = undefined,
   } = {}) {
     night += 1;
     const startedAt = new Date(Date.now() - hoursAgo * 3600_000).toISOString();
@@ -56,7 +57,7 @@ describe('the result of a nightly batch', () => {
       writeFileSync(join(path(), 'shard', name, 'run-summary.json'), JSON.stringify(report));
       return { name, type: 'finished', startedAt, digest, isBug: false, ...(i === 0 && first) };
     });
-    const batch = { id: `${night}`, build: 'b', options: [], runs };
+    const batch = { id: `${night}`, build: 'b', options: [], selection, runs };
     const file = { schema: 'chaos.shard/1', shard: { number: 1, count: 1 }, batch, startedAt, rejected: [], results };
     writeFileSync(join(path(), 'shard/shard-1-of-1.json'), JSON.stringify(file));
   }
@@ -243,13 +244,41 @@ describe('the result of a nightly batch', () => {
     await merge({ scenarios: ['wan', 'lan'] }, 0, '--gate');
     assert.match(await merge({}, 2, '--gate'), /INCONCLUSIVE {2}lan .*did not run/);
     for (const command of ['run --last-failed', 'run --last-failed .']) {
-      assert.match(await run(command, 2), /INCONCLUSIVE {2}lan .*did not run/);
+      assert.match(await run(command, 2), /INCONCLUSIVE {2}lan .*did not run.*run the full command/);
     }
-    assert.match(await merge({}, 2, '--gate'), /accept: without lan$/mu);
+    assert.match(
+      await merge({}, 2, '--gate'),
+      /lan\.yml .*Restore the file or its tag.*replacing .*accept: without lan$/mu,
+    );
     await merge({ runFields: { accept: 'without lan' } }, 0, '--gate');
     assert.match(await merge({ reached: null }, 2, '--gate'), /splits: it was not evaluated/);
     await merge({ reached: null }, 0, '--gate');
   });
+
+  it('has nothing to retry once a failed scenario is deleted and its removal is accepted', async () => {
+    await merge({ scenarios: ['wan', 'lan'], outcome: 'fail' }, 1, '--gate');
+    assert.match(await run('run --last-failed', 64), /run the full command/);
+    await merge({ runFields: { accept: 'without lan' } }, 0, '--gate');
+    assert.match(await run('run --last-failed', 0), /Nothing to rerun/);
+    await run(GATE, 0);
+    writeFileSync(join(path(), 'lan.yml'), '');
+    await run('run --last-failed', 64);
+  });
+
+  for (const selection of [
+    { file: ['wan.yml'], tag: [] },
+    { file: ['.'], tag: ['quick'] },
+  ]) {
+    it(`tells unselected scenarios from deleted ones in shards of ${JSON.stringify(selection)}`, async () => {
+      for (const name of ['wan.yml', 'lan.yml']) writeFileSync(join(path(), name), '');
+      await merge({ scenarios: ['wan', 'lan'] }, 0, '--gate');
+      await merge({ selection }, 0, '--gate');
+      for (const name of ['lan.yml', 'wan.yml']) {
+        rmSync(join(path(), name));
+        await merge({ selection }, 2, '--gate');
+      }
+    });
+  }
 
   it("records a 'reached' check for the dashboard, the metrics and the gate", async () => {
     await merge({}, 0);

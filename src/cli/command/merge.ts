@@ -8,7 +8,7 @@ import { prepareOutputs, reportBatch } from '../run/output/report-batch.ts';
 import { announceBatch, getReportsRoot } from '../run/output/update-dashboard.ts';
 import { runOptions } from '../run/run-settings.ts';
 import { checkShardAges } from '../run/shards/check-age.ts';
-import { checkShardCommands, findShards } from '../run/shards/find-shards.ts';
+import { checkShardCommands, findSelection, findShards } from '../run/shards/find-shards.ts';
 import { gatherRuns } from '../run/shards/gather-runs.ts';
 import { describeAbsentShards, readShardResults } from '../run/shards/read-results.ts';
 import { getNewestBatchRuns } from '../../history/batches.ts';
@@ -83,7 +83,11 @@ export const command = defineCommand({
       // A missing shard shows in its missing runs, unless there are more shards than runs.
       const isShown = absent === undefined || outcomes.some(({ type }) => type === 'lost');
       const error = isShown ? undefined : serializeError(absent);
-      const code = reportBatch({ ...results, outcomes, batchDirectory, error }, settings, io);
+      const code = reportBatch(
+        { ...results, outcomes, batchDirectory, error },
+        { ...settings, ...findSelection(shards) },
+        io,
+      );
       if (absent !== undefined) printError(absent, io);
       return code;
     } finally {

@@ -2,16 +2,12 @@
 import { toChecksum } from '../../collections/checksum.ts';
 import { unique } from '../../collections/lists.ts';
 import { groupRunsByBatch } from '../batches.ts';
+import { listRemovedScenarios } from '../removals.ts';
 import { isConclusive, listLabChecksums, type RunEntries, type RunEntry } from '../run-entry.ts';
 
 /** @param batch the runs of all variants of one scenario */
 export function formatAcceptLine(batch: RunEntries): string {
   return `accept: ${formatStart(batch.at(-1)!)}-${hashInputs(batch)}`;
-}
-
-/** A removed scenario has no file for its line, so another one gets `accept: without NAME, NAME`. */
-export function listRemovedScenarios(line = ''): readonly string[] {
-  return /^without (.+)/u.exec(line)?.[1]?.split(', ') ?? [];
 }
 
 /**

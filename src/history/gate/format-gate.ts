@@ -75,12 +75,13 @@ const MAX_LISTED_CHANGES = 8;
 const UNMATCHED_LINE =
   "The current 'accept' line matches no batch of this history; one from elsewhere needs the same lab files, images and checks";
 
-function listAdvice({ changed, accept, isAccepted }: GatedScenario): readonly string[] {
+function listAdvice({ changed, accept, isAccepted, baselineSince }: GatedScenario): readonly string[] {
   const advice = changed.length > 0 ? [`Changed: ${joinFirst(changed, MAX_LISTED_CHANGES)}`] : [];
   if (accept === undefined) return advice;
   if (isAccepted === false) advice.push(UNMATCHED_LINE);
+  const note = baselineSince === undefined ? ", replacing its 'accept' line if it has one" : '';
   const action =
-    isAccepted === undefined ? `add this line to ${accept.file}` : `replace the line in ${accept.file} with`;
+    isAccepted === undefined ? `add this line to ${accept.file}${note}` : `replace the line in ${accept.file} with`;
   return [...advice, `To accept this, ${action}: ${accept.line}`];
 }
 

@@ -113,9 +113,11 @@ function objectToMeasure(
   const { resolution = 0, unit, difference, better } = measure;
   // A measure without values is reported elsewhere, by `findMissingEvidence`.
   if (better === 'neither' || difference === null) return undefined;
-  const objection = effect?.type === 'same-system' ? undefined : findMeasureObjection(measure, difference, tolerance);
+  const isUnchanged = effect?.type === 'same-system' || effect?.type === 'repeated';
+  const objection = isUnchanged ? undefined : findMeasureObjection(measure, difference, tolerance);
   if (objection !== undefined && objection.kind !== 'imprecise') return { ...objection, measure };
-  if (effect?.type === 'doubtful') return { kind: 'suspect', why: `${formatBeforeAfter(measure)}, but ${effect.why}` };
+  if (effect?.type === 'doubtful')
+    return { kind: 'suspect', why: (effect.isAboutValue ? `${formatBeforeAfter(measure)}, but ` : '') + effect.why };
   if (effect?.type === 'worse') {
     const drifted = { ...measure, before: level!.first.flatMap(({ value }) => value ?? []) };
     return { kind: 'suspect', measure: drifted, why: `it has drifted too far: ${formatBeforeAfter(drifted)}` };

@@ -6,7 +6,7 @@ import { getNewestBatchRuns } from '../batches.ts';
 import type { CompareOptions } from '../compare/compare.ts';
 import { formatScenarioName, type RenamedCheck } from '../compare/comparison.ts';
 import { listChangedInputs } from '../compare/input-changes.ts';
-import { findMissingVariants, type ScenarioSelection } from '../expected-runs.ts';
+import { describeMissingVariant, findMissingVariants, type ScenarioSelection } from '../expected-runs.ts';
 import { isSameScenario } from '../latest-results.ts';
 import { createCheckRenamer, findRenamedChecks } from '../renamed-checks.ts';
 import { isConclusive, isControlRun, type RunEntries, type RunEntry } from '../run-entry.ts';
@@ -60,8 +60,6 @@ export interface GateOptions extends CompareOptions {
 }
 
 const GATE_OUTCOMES = { pass: 'nothing-worse', fail: 'worse', inconclusive: 'unknown' } as const;
-const DROPPED = 'the scenario is in the baseline, but did not run with this name and these parameters';
-const CONTROL = 'a run with --no-faults cannot be compared with a baseline that has faults. Run it without the gate';
 const NO_COMPARISON = 'the baseline has no runs of these scenarios, other than the tested runs themselves';
 
 /** Passes only if there is evidence that every scenario, check and measure of the baseline is no worse in the candidate. */
@@ -86,11 +84,7 @@ export function evaluateGate(givenBaseline: RunSet, givenCandidate: RunSet, opti
     ...findAbsentRuns(baseline, candidate),
     ...findSelfComparisons(givenBaseline, givenCandidate),
     ...findLostBatches(history, subjects),
-    ...dropped.map((run) => ({
-      scenario: formatScenarioName(run),
-      what: 'scenario',
-      why: isControl ? CONTROL : DROPPED,
-    })),
+    ...dropped.map((run) => describeMissingVariant(run, candidate, isControl)),
     ...(isUnrelated ? [{ scenario: '', what: 'baseline', why: NO_COMPARISON }] : []),
     ...subjects.flatMap((subject) => findStartProblems(subject, baseline.notRun, options.requiresBaseline)),
   ];

@@ -7,7 +7,13 @@ import { listObservationEdits, listReducedSettings, listUntriedSettings } from '
 import { getResolution } from '../compare/compare-measures.ts';
 import type { ComparedValue } from '../compare/comparison.ts';
 import { explainMeasureGap } from '../compare/missing-evidence.ts';
-import { hasSameInputs, listLabChecksums, type EntryMeasure, type RunEntry } from '../run-entry.ts';
+import {
+  differsOnlyInScenario,
+  hasSameInputs,
+  listLabChecksums,
+  type EntryMeasure,
+  type RunEntry,
+} from '../run-entry.ts';
 import { classifyDifference } from '../statistics/difference.ts';
 import { MARGIN_IN_TOLERANCES, MIN_DETERMINISTIC_RUNS, MIN_RUNS_FOR_INTERVAL } from '../statistics/significance.ts';
 
@@ -34,10 +40,10 @@ export interface Level {
   readonly lastWorse?: RunEntry | undefined;
 }
 
-/** 'same-system' means that only the seeds differ from the first batch, so that any difference is chance. */
+/** Compared with the first batch, 'same-system' has only other seeds, and 'repeated' has the same lab and values. */
 export type BatchEffect =
-  | { readonly type: 'same-system' | 'same' | 'better' | 'worse' | 'incomparable' }
-  | { readonly type: 'doubtful'; readonly why: string };
+  | { readonly type: 'same-system' | 'repeated' | 'same' | 'better' | 'worse' | 'incomparable' }
+  | { readonly type: 'doubtful'; readonly why: string; readonly isAboutValue?: true };
 
 const MAX_EVIDENCE_BATCHES = 14;
 const MAX_FIRST_SAMPLES = 1000;
@@ -76,7 +82,10 @@ export function classifyBatch(level: Level, batch: Samples, tolerance: number): 
   const untried = lastWorse === undefined ? '' : formatList(listUntriedSettings(lastGood, lastWorse, last.run));
   if (untried !== '') return { type: 'doubtful', why: `the edit of ${untried} may only hide its regression` };
   const reduced = formatList(listReducedSettings(thorough, last));
-  if (reduced === '' || listLabChecksums(thorough).join() === listLabChecksums(last.run).join()) return effect;
+  const isRepeated = ({ run, value }: LevelSample): boolean =>
+    level.first.some((old) => old.run.seed === run.seed && old.value === value && differsOnlyInScenario(run, old.run));
+  if (reduced === '' || listLabChecksums(thorough).join() === listLabChecksums(last.run).join())
+    return last.measure && effect.type === 'same' && batch.every(isRepeated) ? { type: 'repeated' } : effect;
   const why = `the lab has changed, and the edit of ${reduced} observes less, which can hide a regression`;
   return { type: 'doubtful', why: `${why}. Revert that edit to compare` };
 }
@@ -99,10 +108,11 @@ function classifyValues(level: Level, batch: Samples, tolerance: number): BatchE
   const isSame = classifyDifference(mean(now) - best, margins) === 'same';
   if (!isSame && (mean(now) > best || measure.better === null)) return { type: 'worse' };
   const hidden = explainHiddenRegression(level, batch, best + MARGIN_IN_TOLERANCES * allowed, isSame);
-  if (hidden !== undefined) return { type: 'doubtful', why: hidden };
+  if (hidden !== undefined) return { type: 'doubtful', why: hidden, isAboutValue: true };
   const edits = listObservationEdits(measure.name, lastGood, run);
   if (edits.length > 0 && classifyDifference(mean(now) - best, margins) === 'lower') {
-    return { type: 'doubtful', why: `the edit of ${formatList(edits)} may have caused this improvement` };
+    const why = `the edit of ${formatList(edits)} may have caused this improvement`;
+    return { type: 'doubtful', why, isAboutValue: true };
   }
   const isComplete = now.length === batch.length && now.length >= MIN_DETERMINISTIC_RUNS;
   const isLower = classifyDifference(mean(now) - mean(then), margins) === 'lower';

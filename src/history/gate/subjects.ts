@@ -2,9 +2,10 @@ import { groupBy } from '../../collections/group-by.ts';
 import { groupRunsByBatch } from '../batches.ts';
 import { groupRunsByScenario } from '../compare/compare.ts';
 import { getVariantKey } from '../latest-results.ts';
+import { listRemovedScenarios } from '../removals.ts';
 import type { RunEntries, RunEntry } from '../run-entry.ts';
 import { createMembershipTest, type RunSet } from '../run-set.ts';
-import { listAcceptedBatches, listRemovedScenarios } from './acceptance.ts';
+import { listAcceptedBatches } from './acceptance.ts';
 import { buildBaseline, type Baseline } from './baseline.ts';
 
 /** The tested runs of one scenario variant, and their baseline. */

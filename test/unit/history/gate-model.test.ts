@@ -175,7 +175,7 @@ describe('the gate over several nights', () => {
     const states = { old: { versions: [INITIAL], earlier: [] }, new: { versions: [INITIAL], earlier: [] } };
     const directories = [];
     const getFile = (name) => join(root, `${name}.yml`);
-    let [isDeleted, isExpected, removal] = [false, false, undefined];
+    let [isDeleted, isExpected, removal, lastLine] = [false, false, undefined, undefined];
     writeFileSync(getFile('old'), '');
     for (const [day, { target, actions }] of [{ target: 'old', actions: [] }, ...nights].entries()) {
       const { versions, earlier } = states[target];
@@ -200,7 +200,8 @@ describe('the gate over several nights', () => {
       const accept = actions.includes('accept removal') ? removal : undefined;
       if (isDeleted) remove('new.yml');
       else writeFileSync(getFile('new'), '');
-      if (accept !== undefined) isExpected = false;
+      if (accept !== undefined && accept !== lastLine) isExpected = false;
+      lastLine = accept;
       if (day > 0 && !isDeleted && isGated) isExpected = true;
       for (const name of day === 0 || isDeleted ? ['old'] : ['old', 'new']) {
         const seeds = name === target && actions.includes('lose shard') ? 4 : 5;
@@ -225,6 +226,7 @@ describe('the gate over several nights', () => {
         const firstOutcomes = night.fails || night.seeds < 5 ? ['skipped', 'inconclusive'] : ['skipped'];
         const message = `${scenario} on night ${day}: expected ${expected}, but got ${outcome}: ${reason}`;
         assert.ok(expected === 'first' ? firstOutcomes.includes(outcome) : outcome === expected, message);
+        assert.doesNotMatch(reason, /observes less.*observes less/);
         night.line = /accept: (\S+)$/.exec(reason)?.[1];
       }
       for (const [name, night] of Object.entries(tonight)) states[name].earlier.push(night);
@@ -269,6 +271,18 @@ describe('the gate over several nights', () => {
       [],
       ['accept removal'],
       [],
+    ],
+    [
+      'needs a new line for a second removal',
+      'history',
+      'new',
+      [],
+      ['delete file'],
+      ['accept removal'],
+      ['restore file', 'accept removal'],
+      ['delete file', 'accept removal'],
+      [],
+      ['accept removal'],
     ],
     ['expects a deleted file that a fixed baseline lacks', 'fixed', 'new', [], ['delete file'], ['restore file']],
     ['accepts no regression with a removal', 'history', 'old', [{ outage: 8 }], ['delete file'], ['accept removal']],
@@ -416,6 +430,25 @@ describe('the gate over several nights', () => {
         const { outcome } = evaluateGate(await observe(0, 1, 100), await observe(1, outage, rate), { tolerance: 0.1 });
         assert.equal(outcome === 'nothing-worse', outage === 1, `${outage} s, ${rate}/s`);
       }
+    }
+  });
+
+  it('passes an equal value with one seed if only the scenario file has changed', async () => {
+    const observe = async (day, edit, inputs = {}, shift = 0) => {
+      const [run] = await makeRuns('cut', { ...INITIAL, ...edit, seeds: 1 }, day);
+      const measures = [{ ...run.measures[0], value: 4 + shift }];
+      return {
+        runs: [{ ...run, measures, madeOf: { ...run.madeOf, engine: '', ...inputs } }],
+        notRun: [],
+        unreadable: [],
+      };
+    };
+    const gate = async (...night) =>
+      evaluateGate(await observe(0, {}), await observe(1, ...night), { tolerance: 0.1 }).outcome;
+    for (const edit of [{ rate: 10 }, { recovery: 2 }]) {
+      assert.equal(await gate(edit), 'nothing-worse');
+      assert.equal(await gate(edit, { lab: 'other' }), 'unknown');
+      assert.equal(await gate(edit, {}, 0.1), 'unknown');
     }
   });
 

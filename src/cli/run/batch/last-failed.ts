@@ -239,7 +239,7 @@ function listReruns(
     // could pass and hide the failure.
     if (hasYamlExtension(file) && !exists(resolve(io.cwd, file))) {
       const error = new ChaosError('not-found', `the scenario ${file} does not exist`, {
-        hint: 'if it has moved, give its new path: chaos run --last-failed FILE',
+        hint: 'if it has moved, give its new path: chaos run --last-failed FILE. If you removed it, run the full command with --gate',
       });
       rejected.push(rejectScenario(scenario, file, error, io));
       continue;

@@ -32,6 +32,12 @@ export interface GateScope {
   readonly scenarios?: ReadonlySet<string>;
 }
 
+const NOT_RETRIED: GateFinding = {
+  scenario: '',
+  what: '--last-failed',
+  why: "there is no run to repeat. After you restore the scenario or add the 'accept' line, run the full command again",
+};
+
 /** Checks the options of the gate before the first run starts. */
 export function checkGateOptions(settings: OutputSettings, root: string, reports: string): void {
   const { gate, baseline, tolerance } = settings;
@@ -90,7 +96,8 @@ export function gateBatch(
     const findings = problems.filter(isRelevant);
     const check = { kind: 'gate', scenario, file, variant, name: 'no regression' } as const;
     if (findings.length > 0) {
-      const reason = formatFindings(findings, gated.get(name));
+      const needsFullCommand = scenarios !== undefined && !keys.has(getVariantKey(check));
+      const reason = formatFindings([...findings, ...(needsFullCommand ? [NOT_RETRIED] : [])], gated.get(name));
       return { ...check, outcome: result.worse.some(isRelevant) ? 'fail' : 'inconclusive', reason };
     }
     // An earlier command had the same `--set` options in another order.

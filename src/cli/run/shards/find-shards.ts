@@ -1,7 +1,8 @@
-import { realpathSync, statSync } from 'node:fs';
+import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { formatCount } from '../../../check/format.ts';
+import { unique } from '../../../collections/lists.ts';
 import { ChaosError } from '../../../errors/chaos-error.ts';
 import { describeUnfinishedCommand } from '../../../runner/unfinished-command.ts';
 import { readShardFile, type ShardFile } from './shard-file.ts';
@@ -53,7 +54,7 @@ export function findShards(
       });
     }
     // The list of all runs is large, and is the same in every file.
-    shards.set(found.shard.number, { ...found, batch: first.batch });
+    shards.set(found.shard.number, { ...found, batch: { ...found.batch, runs: first.batch.runs } });
   }
   if (first !== undefined) return [...shards.values()] as [FoundShard, ...FoundShard[]];
   throw new ChaosError('not-found', `there are no shards in ${paths.join(', ')}`, {
@@ -70,6 +71,20 @@ export function checkShardCommands(shards: readonly FoundShard[], root: string):
     const problem = results === null || resolve(directory) === root ? undefined : describeUnfinishedCommand(directory);
     if (problem !== undefined) throw new ChaosError('usage', `${path} is outdated: ${problem}`);
   }
+}
+
+/**
+ * Returns the widest paths and tags of the shards, or undefined if the gate must expect all scenarios. Without the
+ * scenario files, it could not tell an unselected scenario from a deleted one that `*.yml` no longer matches.
+ */
+export function findSelection(shards: readonly [FoundShard, ...FoundShard[]]): ShardFile['batch']['selection'] {
+  const selections = shards.flatMap(({ batch }) => batch.selection ?? []);
+  const files = unique(shards[0].batch.runs.map(({ file }) => file));
+  if (selections.length < shards.length || !files.every((file) => existsSync(file))) return undefined;
+  return {
+    file: unique(selections.flatMap(({ file }) => file)),
+    tag: selections[0]!.tag.filter((name) => selections.every(({ tag }) => tag.includes(name))),
+  };
 }
 
 function listShardFiles(path: string): readonly string[] {

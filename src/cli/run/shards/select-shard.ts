@@ -44,8 +44,9 @@ export function selectShard(
     ...(settings['no-faults'] ? ['--no-faults'] : []),
   ];
   const id = findBatchId(settings['batch-id'], environment) ?? null;
+  const selection = { file: settings.file, tag: settings.tag };
   return {
     listed: { groups: [...groupBy(own, ({ file }) => file).values()], rejected },
-    batch: { id, build: buildId(), options, runs: all.map(({ plan: _plan, ...identity }) => identity) },
+    batch: { id, build: buildId(), options, selection, runs: all.map(({ plan: _plan, ...identity }) => identity) },
   };
 }

@@ -29,6 +29,8 @@ const fileSchema = z.object({
     build: text,
     /** The options that change the runs, and are not part of their names. */
     options: z.array(text),
+    /** The FILE arguments and `--tag` options, for the gate. Shards can spell them differently. Absent in older files. */
+    selection: z.object({ file: z.array(text), tag: z.array(text) }).optional(),
     /** The runs of all shards, so that the runs of a missing shard can be named. */
     runs: z.array(
       z.object({
