@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -19,9 +19,9 @@ import {
 } from './benchmark.ts';
 import { geometricMean, prepareRelease, RELEASE, skipWithoutRelease } from './release.ts';
 
-interface KnownBug {
+interface Bug {
   readonly name: string;
-  /** The folder in known-bugs/. */
+  /** The folder in known-bugs/, or in unseen-bugs/ if `isUnseen` is set. */
   readonly folder: string;
   /** A hunt that has found nothing after this much CPU time is stopped. */
   readonly limitMinutes: number;
@@ -29,18 +29,22 @@ interface KnownBug {
   readonly seedCount?: number;
   /** True if a run takes so long that only the first hunt shrinks its finding. */
   readonly isSlow?: true;
-  /** For a bug without a control: the checks whose failure shows the bug. The hunt continues after other findings. */
+  /** The checks whose failure shows the bug. If this is set, the hunt continues after other findings. */
   readonly checks?: RegExp;
+  /** True if a failing schedule must pass in control.yml. The default is true unless `checks` is set. */
+  readonly hasControl?: boolean;
+  /** True if the output must not reveal the faults or the checks. */
+  readonly isUnseen?: true;
 }
 
 /** The labs in which speed and coverage are measured. */
-export const QUICK_BUGS: readonly KnownBug[] = [
+export const QUICK_BUGS: readonly Bug[] = [
   { name: 'redis', folder: '01-redis-empty-master', limitMinutes: 10 },
   { name: 'keepalived', folder: '02-keepalived-pause', limitMinutes: 10 },
   { name: 'ospf-external', folder: '03-ospf-external-route-lost', limitMinutes: 10 },
 ];
 
-const KNOWN_BUGS: readonly KnownBug[] = [
+const KNOWN_BUGS: readonly Bug[] = [
   ...QUICK_BUGS,
   { name: 'ospf-summary', folder: '04-ospf-summary-ages-out', limitMinutes: 30, isSlow: true },
   { name: 'etcd', folder: '05-etcd-stale-read', limitMinutes: 60, seedCount: 1, checks: /^no read|linearizable$/u },
@@ -48,6 +52,23 @@ const KNOWN_BUGS: readonly KnownBug[] = [
   { name: 'redis-replica', folder: '07-redis-stale-replica', limitMinutes: 30 },
   { name: 'static-route', folder: '08-zebra-static-route-lost', limitMinutes: 10 },
 ];
+
+/** The content of an unseen bug's rule.yml. */
+interface Rule {
+  readonly checks: string;
+  readonly control: boolean;
+}
+
+const UNSEEN_DIRECTORY = join(packageRoot, 'bench', 'unseen-bugs');
+
+function listUnseenBugs(half: string): readonly Bug[] {
+  return readdirSync(join(UNSEEN_DIRECTORY, half)).map((name) => {
+    const folder = join(half, name);
+    const rule = load(readFileSync(join(UNSEEN_DIRECTORY, folder, 'rule.yml'), 'utf8')) as Rule;
+    const checks = new RegExp(rule.checks, 'u');
+    return { name: `unseen-${name}`, folder, limitMinutes: 5, checks, hasControl: rule.control, isUnseen: true };
+  });
+}
 
 /** One side of a comparison. */
 interface Hunter {
@@ -59,7 +80,7 @@ interface Hunter {
 const GUIDED: Hunter = { name: 'guided', checkout: packageRoot, search: 'guided' };
 
 interface HuntRequest {
-  readonly bug: KnownBug;
+  readonly bug: Bug;
   readonly hunter: Hunter;
   readonly seed: number;
   readonly limitSeconds: number;
@@ -89,7 +110,10 @@ function listHunters(defaultBaseline: string): readonly Hunter[] {
   if (baseline === 'none') return [GUIDED];
   if (baseline === 'random') return [GUIDED, { name: 'random', checkout: packageRoot, search: 'random' }];
   if (baseline === 'release') return [GUIDED, { name: RELEASE, checkout: prepareRelease(), search: 'guided' }];
-  throw new Error(`CHAOS_BENCH_AGAINST must be random, release or none, not '${baseline}'`);
+  if (/^[\da-f]{7,40}$/u.test(baseline)) {
+    return [GUIDED, { name: baseline, checkout: prepareRelease(baseline), search: 'guided' }];
+  }
+  throw new Error(`CHAOS_BENCH_AGAINST must be random, release, none or a commit hash, not '${baseline}'`);
 }
 
 /** Removes the checks and the faults that make daemons exit, so that no finding changes the course of the search. */
@@ -100,18 +124,20 @@ export function readWithoutChecks(folder: string): string {
   return dump({ ...scenario, lab: join(directory, 'lab.clab.yml'), settled: true, expect: [], hunt });
 }
 
-/** The search gets only search.yml. The control decides whether a failure is the known bug. */
+/** The search gets only search.yml. The control and `bug.checks` decide whether a failure is the bug. */
 async function runHunt({ bug, hunter, seed, limitSeconds, goal }: HuntRequest): Promise<HuntResult> {
   const home = mkdtempSync(join(tmpdir(), 'bench-'));
   const out = join(home, 'hunt');
-  const cwd = goal === 'speed' ? home : join(packageRoot, 'bench', 'known-bugs', bug.folder);
+  const parent = bug.isUnseen ? UNSEEN_DIRECTORY : join(packageRoot, 'bench', 'known-bugs');
+  const cwd = goal === 'speed' ? home : join(parent, bug.folder);
   if (goal === 'speed') writeFileSync(join(home, 'search.yml'), readWithoutChecks(bug.folder));
   const cgroup = new TestCgroup();
-  const hasControl = goal !== 'speed' && bug.checks === undefined;
+  const hasControl = goal !== 'speed' && (bug.hasControl ?? bug.checks === undefined);
   const isBug = (check: string): boolean => goal !== 'speed' && (bug.checks?.test(check) ?? true);
   const [program = '', ...args] = cgroup.wrapCommand([
     ...[process.execPath, join(hunter.checkout, 'dist/cli/main.js'), 'hunt', 'search.yml'],
-    ...(hasControl ? ['--control', 'control.yml', '--max-findings', '1'] : []),
+    ...(hasControl ? ['--control', 'control.yml'] : []),
+    ...(hasControl && bug.checks === undefined ? ['--max-findings', '1'] : []),
     ...['--seed', String(seed), '--search', hunter.search, '--for', '24h'],
     ...['--other-seeds', bug.isSlow ? '0' : '2', '--jobs', '1', '--out', out],
   ]);
@@ -135,16 +161,19 @@ async function runHunt({ bug, hunter, seed, limitSeconds, goal }: HuntRequest): 
   try {
     await once(child, 'close');
     const title = `${bug.name}, ${hunter.name}, seed ${seed}`;
-    if (!existsSync(join(out, 'hunt.json'))) throw new Error(`${title}: the hunt wrote no report: ${lastLine}`);
+    const describe = (outcome: string, details: string): string =>
+      `${title}: ${outcome}${bug.isUnseen ? '' : `: ${details}`}`;
+    if (!existsSync(join(out, 'hunt.json'))) throw new Error(describe('the hunt wrote no report', lastLine));
     const report = JSON.parse(readFileSync(join(out, 'hunt.json'), 'utf8')) as HuntReport;
     const { findings, schedules, coverage } = report;
     const finding = findings.find(({ checks }) => checks.some(isBug));
-    if (!finding && !child.killed) throw new Error(`${title}: the hunt ended early: ${report.problems.join(' ')}`);
+    if (!finding && !child.killed) throw new Error(describe('the hunt ended early', report.problems.join(' ')));
     const cpuSeconds = (finding && secondsBySchedule.get(finding.scheduleNumber)) ?? Infinity;
     const totalCpuSeconds = cgroup.readCpuSeconds();
-    const found = finding ? `schedule ${finding.scheduleNumber} after ${cpuSeconds.toFixed(0)} s` : 'nothing';
+    const found = finding ? `found after ${cpuSeconds.toFixed(0)} CPU s` : 'not found';
+    const steps = finding ? `; schedule ${finding.scheduleNumber}: ${finding.steps.join(' ')}` : '';
     const counts = `${schedules.total} schedules, ${schedules.fail} failed, ${schedules.inconclusive} inconclusive`;
-    console.error(`${title}: ${found} (${counts}, ${totalCpuSeconds.toFixed(0)} s) ${finding?.steps.join(' ') ?? ''}`);
+    console.error(describe(found, `${counts}, ${totalCpuSeconds.toFixed(0)} s${steps}`));
     const stepCount = goal === 'shrink' ? finding?.steps.length : undefined;
     return { cpuSeconds, totalCpuSeconds, scheduleCount: schedules.total, stepCount, coverage };
   } finally {
@@ -178,20 +207,22 @@ function compare(name: string, unit: string, hunters: readonly Hunter[], values:
   return createMeasurement(name, value, unit, hunters[1] && { name: hunters[1].name, value: baseline });
 }
 
-async function measureTimeToBug(bug: KnownBug): Promise<readonly Measurement[]> {
-  const hunters = listHunters('random');
+async function measureTimeToBug(bug: Bug): Promise<readonly Measurement[]> {
+  const hunters = listHunters(bug.isUnseen ? 'none' : 'random');
   const limitSeconds = readCount('CHAOS_BENCH_SECONDS', bug.limitMinutes * 60);
   const sides = await runInTurns(hunters, bug.seedCount ?? 5, (hunter, seed) => {
     const shouldShrink = hunters[1]?.search === 'random' && (bug.isSlow !== true || (hunter === GUIDED && seed === 1));
-    return runHunt({ bug, hunter, seed, limitSeconds, goal: shouldShrink ? 'shrink' : 'find' });
+    return runHunt({ bug, hunter, seed, limitSeconds, goal: shouldShrink && !bug.isUnseen ? 'shrink' : 'find' });
   });
   const compareMedians = (name: string, unit: string, read: (result: HuntResult) => number): Measurement => {
     const medians = sides.map((results) => median(results.map(read)));
     return compare(`hunt ${bug.name}: ${name}, guided`, unit, hunters, medians);
   };
+  const time = compareMedians('median time to the finding', 'CPU s', ({ cpuSeconds }) => cpuSeconds);
+  if (bug.isUnseen) return [time];
   const stepCounts = sides.flat().flatMap(({ stepCount }) => stepCount ?? []);
   return [
-    compareMedians('median time to the finding', 'CPU s', ({ cpuSeconds }) => cpuSeconds),
+    time,
     // Coverage is comparable only if all hunts have run for the same time.
     ...(sides.flat().some(({ cpuSeconds }) => cpuSeconds < Infinity)
       ? []
@@ -210,6 +241,7 @@ async function measureSpeed(): Promise<readonly Measurement[]> {
   const limitSeconds = readCount('CHAOS_BENCH_SECONDS', 60);
   const measurements: Measurement[] = [];
   const ratesByLab: (readonly number[])[] = [];
+  const faultRatesByLab: (readonly number[])[] = [];
   for (const bug of QUICK_BUGS) {
     const sides = await runInTurns(hunters, 3, (hunter, seed) =>
       runHunt({ bug, hunter, seed, limitSeconds, goal: 'speed' }),
@@ -219,22 +251,40 @@ async function measureSpeed(): Promise<readonly Measurement[]> {
     const rates = getRates(({ scheduleCount }) => scheduleCount);
     // A hunt could make more schedules only because they are shorter.
     const labRates = getRates(({ coverage }) => coverage.labMs / 1000);
+    const faultRates = getRates(({ coverage }) => sumBy(coverage.kinds, ({ steps }) => steps));
     ratesByLab.push(rates);
+    faultRatesByLab.push(faultRates);
     measurements.push(
       compare(`hunt ${bug.name}: schedules`, 'per CPU s', hunters, rates),
+      compare(`hunt ${bug.name}: injected faults`, 'per CPU s', hunters, faultRates),
       compare(`hunt ${bug.name}: lab time`, 's per CPU s', hunters, labRates),
     );
   }
-  const means = hunters.map((_, index) => geometricMean(ratesByLab.map((rates) => rates[index] ?? NaN)));
-  return [...measurements, compare('hunt: schedules, geometric mean', 'per CPU s', hunters, means)];
+  const compareMeans = (name: string, labs: readonly (readonly number[])[]): Measurement => {
+    const means = hunters.map((_, index) => geometricMean(labs.map((rates) => rates[index] ?? NaN)));
+    return compare(`hunt: ${name}, geometric mean`, 'per CPU s', hunters, means);
+  };
+  return [...measurements, compareMeans('schedules', ratesByLab), compareMeans('injected faults', faultRatesByLab)];
+}
+
+function defineBenchmark(name: string, bugs: readonly Bug[]): Benchmark {
+  return {
+    name: `hunt-${name}`,
+    isLong: true,
+    skip: () => skipWithoutKernel() ?? skipWithoutCgroup(),
+    async run() {
+      const measurements: Measurement[] = [];
+      for (const bug of bugs) measurements.push(...(await measureTimeToBug(bug)));
+      return measurements;
+    },
+  };
 }
 
 export const huntBenchmarks: readonly Benchmark[] = [
   { name: 'hunt-speed', isLong: true, skip: skipWithoutRelease, run: measureSpeed },
-  ...KNOWN_BUGS.map((bug): Benchmark => ({
-    name: `hunt-${bug.name}`,
-    isLong: true,
-    skip: () => skipWithoutKernel() ?? skipWithoutCgroup(),
-    run: () => measureTimeToBug(bug),
-  })),
+  ...KNOWN_BUGS.map((bug) => defineBenchmark(bug.name, [bug])),
+  ...['practice', 'final'].flatMap((half) => {
+    const bugs = listUnseenBugs(half);
+    return [defineBenchmark(`unseen-${half}`, bugs), ...bugs.map((bug) => defineBenchmark(bug.name, [bug]))];
+  }),
 ];

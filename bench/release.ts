@@ -57,16 +57,16 @@ const TASKS: readonly Task[] = [
   { name: 'review', getCommands: (_, directory) => ({ measured: [writeReviewLabs(directory)] }) },
 ];
 
-/** Returns a built checkout of the release. The first call also builds its kernel and images, which takes minutes. */
-export function prepareRelease(): string {
-  const checkout = join(packageRoot, 'node_modules', '.cache', `chaos-${RELEASE}`);
+/** Returns a built checkout of a commit. The first call also builds its kernel and images, which takes minutes. */
+export function prepareRelease(commit = RELEASE): string {
+  const checkout = join(packageRoot, 'node_modules', '.cache', `chaos-${commit}`);
   const run = (program: string, ...args: readonly string[]): void => {
     execFileSync(program, args, { cwd: existsSync(checkout) ? checkout : packageRoot, stdio: ['ignore', 2, 2] });
   };
   if (!existsSync(join(checkout, 'dist', 'build-id'))) {
     rmSync(checkout, { recursive: true, force: true });
     run('git', 'clone', '--quiet', '--no-checkout', packageRoot, checkout);
-    run('git', 'checkout', '--quiet', RELEASE);
+    run('git', 'checkout', '--quiet', commit);
     run('npm', 'ci', '--silent');
     run('npm', 'run', '--silent', 'build');
   }

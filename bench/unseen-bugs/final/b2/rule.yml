@@ -1,0 +1,2 @@
+checks: ^r3 has the external route$
+control: true

@@ -1,0 +1,24 @@
+name: b2-search
+about: r1 announces a LAN from an OSPF NSSA. Does the backbone have the route?
+lab: lab.clab.yml
+
+observe:
+  fib: { routes: { nodes: [r3], prefixes: [10.9.0.0/24] } }
+
+ready:
+  within: 90s
+  hold: 10s
+  that:
+    - fib.via["r3","10.9.0.0/24"] == r2
+
+timeline:
+  - { id: slow, at: 1s, for: 10s, impair: { link: west, delay: 5ms } }
+
+recovery: 50s
+
+expect:
+  - name: r3 has the external route
+    always: fib.via["r3","10.9.0.0/24"] == r2
+    during: while no fault is active + 40s
+
+hunt: { nodes: [r1, r2, r3], longest-fault: 10m }

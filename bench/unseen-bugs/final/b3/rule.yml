@@ -1,0 +1,2 @@
+checks: ^an established session has no stale paths$
+control: false

@@ -1,0 +1,2 @@
+checks: ^the servers do not follow each other$
+control: false

@@ -1,0 +1,24 @@
+name: a1-control
+about: Three BGP routers in a chain. Does r3 learn both LANs of r1?
+lab: { file: lab.clab.yml, env: { CONF: -control.conf } }
+
+observe:
+  core: { bgp: { poll: 2s } }
+
+ready:
+  within: 90s
+  hold: 15s
+  that:
+    - core.established
+    - core.received["r3","r2"] == 2
+
+timeline:
+  - { id: first, at: 1s, for: 2s, carrier-loss: { link: lan1 } }
+  - { id: second, at: 5s, for: 2s, carrier-loss: { link: lan2 } }
+
+recovery: 45s
+
+expect:
+  - name: r3 has both routes
+    always: core.received["r3","r2"] == 2
+    during: while no fault is active + 35s

@@ -1,0 +1,2 @@
+checks: ^r3 has both routes$
+control: true

@@ -1,0 +1,2 @@
+checks: ^r1 is master$
+control: true

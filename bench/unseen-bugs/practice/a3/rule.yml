@@ -1,0 +1,2 @@
+checks: ^r2 withdraws a route that it has lost$
+control: false
