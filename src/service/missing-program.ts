@@ -87,7 +87,7 @@ export function findMissingProgramAdvice(output: string): string | undefined {
 /** Returns advice for a program that an `exec` line calls but the node's image lacks. */
 export function getMissingProgramAdvice(program: string): string | undefined {
   if (PACKAGE_MANAGERS.includes(program))
-    return `nodes cannot install packages at run time; ${formatPackageAdvice('NAME')}`;
+    return `nodes cannot install packages at run time; remove the install command, and ${formatPackageAdvice('NAME')}, where NAME is a Debian package`;
   const packageName = getOwn(PACKAGE_BY_PROGRAM, program);
   if (packageName === undefined) return undefined;
   const image = Object.values(images).find(({ packages }) => packages.includes(packageName));

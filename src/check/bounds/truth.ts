@@ -31,7 +31,10 @@ export interface Truth {
 }
 
 export interface DoubtfulSpan extends TimeSpan {
-  /** 'timing' means that the data is complete, but does not date a change precisely enough. 'margin' is a state that a nearby fault may have caused. */
+  /**
+   * 'timing' means that the data is complete, but does not date a change precisely enough. 'margin' is a state that a
+   * nearby fault may have caused.
+   */
   readonly cause: 'no-data' | 'timing' | 'margin' | 'short-window';
   /** The signals that changed in this span. */
   readonly signals: readonly string[];

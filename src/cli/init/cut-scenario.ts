@@ -58,7 +58,10 @@ export function formatCutScenario(
     scripts === '' ? [] : [`the lab may be incomplete, because it did not start cleanly with ${scripts}`];
   // A run prints only the first sentence.
   const about = `Does traffic recover when the link ${link} fails silently${scripts && `, in the lab without ${scripts}`}?`;
-  const caveat = warnings.length === 0 ? '' : '. The lab may be incomplete, because a setup script was left out';
+  const caveat = [
+    warnings.length === 0 ? '' : '. The lab may be incomplete, because a setup script was left out',
+    cut.unanswered.length === 0 ? '' : '. Other pings are not tested, because they failed even without a fault',
+  ].join('');
   const missed = {
     when: 'outage == 0s',
     say: `No outage was visible ${whenCut}. The traffic may have taken another path, so try other seeds${caveat}`,

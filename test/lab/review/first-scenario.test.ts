@@ -115,11 +115,14 @@ done
     assert.doesNotMatch(output, /did not fail over/u);
   });
 
-  it('warns in every run if a setup script was left out', () => {
-    writeLab({ a: onSubnet(1), b: onSubnet(2) }, ['a:eth1 b:eth1']);
+  it('warns in every run if a setup script or a ping was left out', () => {
+    writeLab({ a: onSubnet(1), b: onSubnet(2), c: onSubnet(3) }, ['a:eth1 b:eth1', 'b:eth2 c:eth1']);
     write('setup.sh', 'docker exec clab-site-a sh -c "apt-get install -y openvpn; ip link set eth1 up"\n');
     assert.match(run(0, 'init', 'lab.clab.yml'), /not found.*packages: \[NAME\]/u);
-    assert.match(run(0, 'run', 'site.chaos.yml'), /PASS .*may be incomplete[^]*in the lab without setup\.sh/u);
+    assert.match(
+      run(0, 'run', 'site.chaos.yml'),
+      /PASS .*may be incomplete.*pings are not tested[^]*in the lab without setup\.sh/u,
+    );
   });
 
   it('is not written for a lab without addresses', () => {

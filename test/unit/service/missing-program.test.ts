@@ -13,7 +13,7 @@ describe('getMissingProgramAdvice', () => {
     assert.match(getMissingProgramAdvice('ovs-vsctl') ?? '', /packages: \[openvswitch-switch\]/);
     assert.match(
       getMissingProgramAdvice('apk') ?? '',
-      /nodes cannot install packages at run time; .*packages: \[NAME\]/,
+      /nodes cannot install packages at run time; remove the install command.*packages: \[NAME\]/,
     );
   });
 
