@@ -192,7 +192,7 @@ describe('foreign images', function () {
     writeFileSync(largest, bytes);
     const { env, store } = newCache();
     const { code, stderr } = chaos(['images', 'import', copy], work, { env });
-    assert.equal(code, 69, stderr);
+    assert.equal(code, 64, stderr);
     assert.match(stderr, /digest/i);
     assertEmpty(store, env);
   });
