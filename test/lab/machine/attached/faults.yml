@@ -31,7 +31,8 @@ timeline:
           undo: [interface eth1, no ip ospf cost 500],
         },
     }
-  - { id: shut, at: 78s, for: 1s, admin-down: { end: 'r1:eth1' } }
+  # Changes to one node run in turn, and those of high-cost can take seconds on a busy machine.
+  - { id: shut, at: 88s, for: 1s, admin-down: { end: 'r1:eth1' } }
 
 recovery: { until: [core.neighbors == 3, ping-r3.ok, ping-r2.ok], hold: 2s, at-most: 30s }
 
