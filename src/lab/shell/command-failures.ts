@@ -23,8 +23,9 @@ export const MISSING_FEATURE_ERROR: RegExp =
 /** Matches the other errors of a shell, and of the programs that configure a node's network. */
 const ERROR =
   /^(?!.*modprobe)\S*sh: (?:line )?\d+: |^sh: can't |^(?:RTNETLINK answers: |Error: |Cannot find device |What is "|Illegal "|Unknown (?:qdisc|filter|action) |Command line is not complete|(?:Object|Command) ".*" is unknown|sysctl: |(?:ip6?tables|ebtables)\b.*: |ip: |SIOC\w+: )/u;
+/** Captures the file. */
 const REDIRECTION_ERROR =
-  /^\S+: (?:eval: )?(?:line )?\d+: (?:eval: )?(?:(?:can't|cannot) (?:open|create) |\S+: No such file)/u;
+  /^\S+: (?:eval: )?(?:line )?\d+: (?:eval: )?(?:(?:can't|cannot) (?:open|create) |(?=\S+: No such file))([^:]*)/u;
 /** Matches the errors for something that exists already, or that was removed already. */
 const HARMLESS_ERROR =
   /File exists|already (?:assigned|exists)|No such process|Cannot assign requested address|[Aa]ddress not found|Cannot delete qdisc|Bad rule|Terminated|Killed/u;
@@ -118,10 +119,8 @@ export function findHiddenErrors({ argv, stdout, stderr, innerFailures }: Traced
   const removals = statements.filter((text) => text.split(/[&|(`]/u).some(isRemoval));
   const isUnguarded = (text: string): boolean =>
     NETWORK_COMMAND.test(text) && !text.includes('||') && !removals.includes(text) && !isQuery(['sh', '-c', text]);
-  const handled = (innerFailures ?? [])
-    .filter(isExpectedFailure)
-    .map((failure) => failure.stderr)
-    .join('\n');
+  const expectedFailures = (innerFailures ?? []).filter(isExpectedFailure);
+  const handled = expectedFailures.map((failure) => failure.stderr).join('\n');
   const handlesErrors =
     statements.some((text) => ERROR_HANDLING.test(text)) &&
     (innerFailures !== undefined || !statements.some(isUnguarded));
@@ -134,11 +133,19 @@ export function findHiddenErrors({ argv, stdout, stderr, innerFailures }: Traced
     statements.some((text) => FRAGILE_CHAIN.test(text.slice(0, 500)) && !ERROR_HANDLING.test(text));
   const isExpected = (line: string): boolean =>
     handlesErrors || handled.includes(line) || (!mayHaveSkipped && (HARMLESS_ERROR.test(line) || isRemoved(line)));
-  // The redirection of a loop or a group belongs to no command.
-  const isFailedRedirection = (line: string): boolean =>
-    innerFailures !== undefined && REDIRECTION_ERROR.test(line) && !handled.includes(line);
-  const errors = lines.filter(
-    (line) => MISSING_FEATURE_ERROR.test(line) || isFailedRedirection(line) || (ERROR.test(line) && !isExpected(line)),
-  );
+  const isFailure = (line: string): boolean => {
+    const [, file] = REDIRECTION_ERROR.exec(line) ?? [];
+    if (innerFailures === undefined || file === undefined) return ERROR.test(line) && !isExpected(line);
+    // The redirection of a loop or a group belongs to no command. After `2>&1`, no report marks the error of a command.
+    if (stderr.includes(line)) return !handled.includes(line);
+    return !expectedFailures.some((failure) => mayRedirect(failure, file));
+  };
+  const errors = lines.filter((line) => MISSING_FEATURE_ERROR.test(line) || isFailure(line));
   return unique(errors).slice(0, MAX_ERRORS);
+}
+
+/** Returns whether the command has a redirection that can stand for the file. A variable stands for any text. */
+function mayRedirect({ argv: [command = ''] }: InnerFailure, file: string): boolean {
+  const targets = command.replaceAll(/["'\\]/gu, '').matchAll(/[<>] *([^\s<>&;|$]*)(\$?)/gu);
+  return [...targets].some(([, start = '', variable]) => (variable === '' ? file === start : file.startsWith(start)));
 }

@@ -128,6 +128,21 @@ describe('execTraced', () => {
     });
   }
 
+  for (const shell of ['dash', 'bash']) {
+    const countFailures = async (script) => listFailures(await execTraced(node, [shell, '-c', script], {})).length;
+
+    for (const test of [
+      'if sh -c "echo x >/no/such" 2>&1; then :; fi',
+      'f=such; echo x 2>&1 >> "/no/$f" || true',
+      'exec 2>&1; ! cat </no/such',
+    ]) {
+      it(`tells a handled redirection from one that is not, in ${shell}: ${test}`, async () => {
+        assert.equal(await countFailures(`${test}; true`), 0);
+        assert.equal(await countFailures(`${test}; exec 2>&1; while read l; do sync; done </other/file; true`), 1);
+      });
+    }
+  }
+
   for (const input of [
     'cat\ninterface eth1\nend\n',
     'read a\nip x\necho "$a"\n',
