@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { getPidNamespacePrefix } from '../linux/process/die-with-parent.ts';
 import { tryUnshare } from '../linux/process/try-unshare.ts';
 
 const UNSHARE_ARGUMENTS = [
@@ -12,7 +13,6 @@ const UNSHARE_ARGUMENTS = [
   '--propagation',
   'private',
   '--mount-proc',
-  '--kill-child=KILL',
 ];
 
 /**
@@ -61,7 +61,7 @@ echo '0 0 65536' >/proc/$holder/uid_map && echo '0 0 65536' >/proc/$holder/gid_m
 exec 9</proc/$holder/ns/user
 kill $holder
 exec nsenter --user=/proc/self/fd/9 --setuid 0 --setgid 0 -- setpriv --pdeathsig KILL -- \\
-  sh -c 'exec "$@" 9<&-' sh "$@"
+  sh -c '[ "$PPID" = "$0" ] && exec "$@" 9<&-' "$PPID" "$@"
 `;
 
 let cachedIsolation: { readonly isolation: HostIsolation | undefined } | undefined;
@@ -88,8 +88,8 @@ export function hasAllCapabilities(): boolean {
 
 function tryIsolationMethods(): HostIsolation | undefined {
   for (const { method, arguments: userArguments } of ISOLATION_METHODS) {
-    const args = [...userArguments, ...UNSHARE_ARGUMENTS, '--'];
-    if (tryUnshare(args) === undefined) return { method, prefix: ['unshare', ...args] };
+    const args = [...userArguments, ...UNSHARE_ARGUMENTS];
+    if (tryUnshare(args) === undefined) return { method, prefix: getPidNamespacePrefix(args) };
   }
   return undefined;
 }
@@ -101,7 +101,7 @@ function tryDockerIsolationMethods(): HostIsolation | undefined {
   if (hasAllCapabilities()) return standard;
   const isolation: HostIsolation = {
     method: 'root in a user namespace',
-    prefix: ['sh', '-c', IDENTITY_USERNS_SCRIPT, 'sh', 'unshare', ...UNSHARE_ARGUMENTS, '--'],
+    prefix: ['sh', '-c', IDENTITY_USERNS_SCRIPT, 'sh', ...getPidNamespacePrefix(UNSHARE_ARGUMENTS)],
   };
   return isIsolationUsable(isolation) ? isolation : undefined;
 }

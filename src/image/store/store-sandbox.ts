@@ -1,4 +1,5 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
+import { getPidNamespacePrefix } from '../../linux/process/die-with-parent.ts';
 import { tryUnshare } from '../../linux/process/try-unshare.ts';
 import type { StoreCommand } from './store-command.ts';
 import type { ImageKernel } from './store.ts';
@@ -8,7 +9,6 @@ import type { ImageKernel } from './store.ts';
  */
 const NAMESPACE_ARGS = ['--mount', '--pid', '--fork', '--mount-proc', '--propagation', 'private'];
 const USER_NAMESPACE_ARGS = ['--user', '--map-root-user', '--map-auto'];
-const KILL_CHILD_ARGS = ['--kill-child=KILL', '--'];
 
 /** Advice for unprivileged containers such as CI runners, which can run images but not build them. */
 export const BUILD_ELSEWHERE_HINT =
@@ -22,7 +22,7 @@ const MULTI_USER_COMMANDS: readonly StoreCommand['action'][] = ['build', 'packag
 
 function unshareArgs(): readonly string[] {
   const users = process.getuid?.() === 0 ? [] : USER_NAMESPACE_ARGS;
-  return [...users, ...NAMESPACE_ARGS, ...KILL_CHILD_ARGS];
+  return [...users, ...NAMESPACE_ARGS];
 }
 
 /** Returns the unshare(1) error if this user cannot create the sandbox, and otherwise undefined. */
@@ -39,7 +39,7 @@ export function storeSandboxArgv(commandName: StoreCommand['action'], kernel?: I
   // A pull needs no privileges. In a user namespace, skopeo and credential helpers would look for root's logins.
   if (commandName === 'pull') return [];
   const problem = findStoreSandboxProblem();
-  if (problem === undefined) return ['unshare', ...unshareArgs()];
+  if (problem === undefined) return getPidNamespacePrefix(unshareArgs());
   if (process.getuid?.() === 0) {
     // Root already has all user IDs, but installing packages also needs mounts.
     if (commandName !== 'build' && commandName !== 'trial') return [];

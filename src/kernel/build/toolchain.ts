@@ -1,7 +1,8 @@
-import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { unique } from '../../collections/lists.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
+import { dieWithParent, getPidNamespacePrefix } from '../../linux/process/die-with-parent.ts';
+import { tryUnshare } from '../../linux/process/try-unshare.ts';
 import { findProgram } from '../find-program.ts';
 
 /** Maps each tool of a kernel build to its Debian package. */
@@ -45,13 +46,11 @@ export function requireToolchain(): void {
  * wait forever for adopted orphans.
  */
 export function getDieWithParentPrefix(): readonly string[] {
-  const setpriv = ['setpriv', '--pdeathsig', 'KILL', '--'];
-  const pidNamespaceFlags = ['--pid', '--fork', '--kill-child=KILL', '--'];
   for (const userNamespaceFlags of [[], ['--user', '--map-root-user']]) {
-    const flags = [...userNamespaceFlags, ...pidNamespaceFlags];
-    if (spawnSync('unshare', [...flags, 'true'], { stdio: 'ignore' }).status === 0) {
-      return [...setpriv, 'unshare', ...flags, 'sh', '-c', '"$@"; exit $?', 'sh'];
+    const flags = [...userNamespaceFlags, '--pid', '--fork'];
+    if (tryUnshare(flags) === undefined) {
+      return dieWithParent([...getPidNamespacePrefix(flags), 'sh', '-c', '"$@"; exit $?', 'sh']);
     }
   }
-  return setpriv;
+  return dieWithParent([]);
 }

@@ -2,6 +2,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { ChaosError } from '../../errors/chaos-error.ts';
+import { dieWithParent, getPidNamespacePrefix } from '../../linux/process/die-with-parent.ts';
 import { withSystemPath } from '../../linux/paths/system-path.ts';
 import { readLogTail } from '../supervise/log-tail.ts';
 import type { ContainerImagesRequest } from './containers/container-images.ts';
@@ -12,11 +13,8 @@ const PACKAGE_BY_PROGRAM = {
   unshare: 'util-linux',
 };
 
-/** Arguments for setpriv(1). The private mounts and processes disappear when the sandbox exits. */
-const SANDBOX_ARGS = [
-  ...['--pdeathsig', 'KILL', 'unshare', '--mount', '--pid', '--fork', '--mount-proc'],
-  ...['--ipc', '--uts', '--propagation', 'private', '--kill-child=KILL'],
-];
+/** The private mounts and processes disappear when the sandbox exits. */
+const UNSHARE_ARGS = ['--mount', '--pid', '--fork', '--mount-proc', '--ipc', '--uts', '--propagation', 'private'];
 
 /**
  * Builds the container images in a child process that has private mount and PID namespaces.
@@ -28,8 +26,9 @@ export async function buildImagesInSandbox(
 ): Promise<void> {
   const program = join(dirname(fileURLToPath(import.meta.url)), 'build-images-main.js');
   const log = join(request.work, 'build.log');
-  const argv = [...SANDBOX_ARGS, process.execPath, program, JSON.stringify(request)];
-  const child = execa('setpriv', argv, {
+  const command = [process.execPath, program, JSON.stringify(request)];
+  const [launcher, ...argv] = dieWithParent([...getPidNamespacePrefix(UNSHARE_ARGS), ...command]);
+  const child = execa(launcher, argv, {
     stdin: 'ignore',
     reject: false,
     env: withSystemPath(),

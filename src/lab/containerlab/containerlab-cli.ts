@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { ChaosError } from '../../errors/chaos-error.ts';
+import { dieWithParent } from '../../linux/process/die-with-parent.ts';
 import { inNamespaces, type NamespaceFds } from '../../linux/syscall/namespaces.ts';
 
 /** The containerlab binary and the environment in which it runs. */
@@ -65,9 +66,9 @@ async function runContainerlab(
   // execa is loaded on first use.
   const { execa } = await import('execa');
   // containerlab must not outlive the process that would remove its containers.
-  const dieWithParent = ['--pdeathsig', 'KILL', '--', binaryPath];
+  const [launcher, ...args] = dieWithParent([binaryPath, ...argv]);
   const child = inNamespaces(hostNamespaces, () =>
-    execa('setpriv', [...dieWithParent, ...argv], {
+    execa(launcher, args, {
       cwd: directory,
       env: { CLAB_VERSION_CHECK: 'disable', CLAB_LABDIR_BASE: directory, DOCKER_HOST: dockerAddress },
       reject: false,

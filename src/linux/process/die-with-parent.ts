@@ -15,3 +15,19 @@ export function dieWithParent(
   const shell = ['sh', '-c', EXEC_UNLESS_ORPHANED_SCRIPT, process.pid.toString()];
   return ['setpriv', '--pdeathsig', signal, '--', ...shell, ...argv];
 }
+
+/**
+ * unshare(1) 2.38 has the same race with `--kill-child`, but PID 1 of a namespace cannot see its parent. It therefore
+ * inherits a file with the parent's memory size, which is 0 or unreadable once the parent has begun to exit.
+ */
+const UNSHARE_SCRIPT = 'exec unshare "$@" 8</proc/self/statm';
+const INIT_UNLESS_ORPHANED_SCRIPT = 'read -r pages _ <&8 && [ "$pages" != 0 ] && exec "$@" 8<&-';
+
+/**
+ * Returns a command prefix that runs a command as PID 1 of a new namespace. Killing the started process kills them all.
+ * @param unshareArgs the options of unshare(1), including `--pid`
+ */
+export function getPidNamespacePrefix(unshareArgs: readonly string[]): readonly [string, ...string[]] {
+  const init = ['sh', '-c', INIT_UNLESS_ORPHANED_SCRIPT, 'sh'];
+  return ['sh', '-c', UNSHARE_SCRIPT, 'sh', ...unshareArgs, '--kill-child=KILL', '--', ...init];
+}
