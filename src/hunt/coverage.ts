@@ -26,7 +26,6 @@ export class Coverage {
   labMs = 0;
   longestRunMs = 0;
   overlappingCount = 0;
-  triggeredCount = 0;
 
   get scheduleCount(): number {
     return this.outcomes.pass + this.outcomes.fail + this.outcomes.inconclusive;
@@ -54,7 +53,6 @@ export class Coverage {
       injected.some((b) => a !== b && a.atMs <= b.atMs && b.atMs < a.atMs + a.forMs),
     );
     if (overlaps) this.overlappingCount += 1;
-    if (injected.some(({ when, until }) => (when ?? until) !== undefined)) this.triggeredCount += 1;
   }
 
   /** Lists an inconclusive run, without counting it as a schedule. */

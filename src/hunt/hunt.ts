@@ -5,9 +5,10 @@ import { isOutOfResources } from './findings/finding.ts';
 import type { Trial } from './findings/shrink.ts';
 import { Triage, type TriageInputs } from './findings/triage.ts';
 import type { HuntedLab } from './hunted-lab.ts';
-import { isUndecided, type RunSummary } from './run-summary.ts';
+import { isSuspect, isUndecided, type RunSummary } from './run-summary.ts';
 import { BASELINE_SEED, getScheduleKey, type NumberedSchedule, type Schedule } from './schedule.ts';
 import type { FaultCatalog } from './search/catalog.ts';
+import { RecoveryRecord } from './search/recovery-record.ts';
 import { ScheduleSource, type GeneratedSchedule, type SearchMode } from './search/schedule-source.ts';
 
 /** The record of earlier hunts that this one resumes. A suspect is a schedule that failed or was undecided. */
@@ -47,7 +48,7 @@ export const NO_FAULTS: Schedule = { seed: BASELINE_SEED, steps: [] };
  * which lets a long hunt use many machines.
  */
 function countKnownResults(index: number): number {
-  return Math.max(0, Math.floor(index * 0.75) - 8);
+  return Math.max(0, Math.floor(index * 0.75) - 5);
 }
 
 interface NumberedTrial extends Trial {
@@ -64,6 +65,7 @@ export class Hunt {
   readonly #started: { readonly generated: GeneratedSchedule; readonly result: Promise<RunSummary | undefined> }[] = [];
   /** The failures that wait until the search has had its share of the runs. */
   readonly #postponed: NumberedTrial[] = [];
+  readonly #recoveries = new RecoveryRecord();
   readonly #examinedSuspects = new Set<string>();
   /** The number of the last schedule that has a result. */
   lastScheduleNumber = 0;
@@ -100,6 +102,7 @@ export class Hunt {
     const source = new ScheduleSource({
       ...this.#inputs,
       baseline,
+      recoveries: this.#recoveries,
       isValid: this.#inputs.runner.isValid,
       hasKnownCause: (steps) => this.triage.hasKnownCause(steps),
     });
@@ -116,7 +119,7 @@ export class Hunt {
         if (summary === undefined) continue;
         this.lastScheduleNumber = number;
         source.learn(next.generated, summary);
-        await this.#examine({ schedule: next.generated.schedule, summary, number });
+        await this.#examine(await this.#checkPauses({ schedule: next.generated.schedule, summary, number }));
       }
       await this.#examinePostponed(() => true);
       await this.#examineEarlierSuspects();
@@ -162,8 +165,7 @@ export class Hunt {
         .run(generated.schedule, deadline)
         .then((summary) => {
           this.#activeCount -= 1;
-          if (summary.failures.length > 0) this.#unexaminedFailureCount += 1;
-          if (summary.failures.length > 0 || isUndecided(summary)) history.addSuspect(suspect);
+          this.#recordSuspect({ ...suspect, summary });
           this.#startRuns();
           return summary;
         })
@@ -176,6 +178,28 @@ export class Hunt {
       result.catch(() => undefined);
       this.#started.push({ generated, result });
     }
+  }
+
+  #recordSuspect({ number, schedule, summary }: NumberedTrial): void {
+    if (summary.failures.length > 0) this.#unexaminedFailureCount += 1;
+    if (isSuspect(summary)) this.#inputs.history.addSuspect({ number, schedule });
+  }
+
+  /**
+   * Returns the trial, or its first bursts if the checks object to the recovery from those. This decides whether the
+   * schedule has passed, so it runs even after the time limit.
+   */
+  async #checkPauses(trial: NumberedTrial): Promise<NumberedTrial> {
+    const { runner } = this.#inputs;
+    this.#recoveries.learn(trial);
+    const schedule = isSuspect(trial.summary) ? undefined : this.#recoveries.cutAtSlowRecovery(trial);
+    if (schedule === undefined || !runner.isValid(schedule)) return trial;
+    this.#activeCount += 1;
+    const shorter = { ...trial, schedule, summary: await runner.run(schedule) };
+    this.#activeCount -= 1;
+    this.#recoveries.learn(shorter);
+    this.#recordSuspect(shorter);
+    return isSuspect(shorter.summary) ? shorter : trial;
   }
 
   async #examine(trial: NumberedTrial): Promise<void> {

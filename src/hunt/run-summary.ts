@@ -1,17 +1,5 @@
 import { z } from 'zod';
 
-const momentSchema = z.strictObject({
-  atMs: z.number(),
-  /** The nodes at which it happened, as far as they are known. */
-  nodes: z.array(z.string()),
-  /** Hashes of the new signal values and log messages. */
-  events: z.array(z.number()),
-  /** A hash of the values of all signals. Absent if no signal has changed. */
-  state: z.number().optional(),
-});
-
-export type Moment = z.output<typeof momentSchema>;
-
 /** The facts about one run that a hunt needs. The run's directory is removed once they are known. */
 export const runSummarySchema = z.object({
   outcome: z.enum(['pass', 'fail', 'inconclusive']),
@@ -36,11 +24,11 @@ export const runSummarySchema = z.object({
     }),
   ),
   passedChecks: z.array(z.string()),
-  /** The actual times of each step, or null if it was not injected, for example because its trigger never fired. */
+  /** The actual times of each step, or null if it was not injected, for example because its target did not exist. */
   steps: z.array(z.strictObject({ atMs: z.number(), forMs: z.number() }).nullable()),
   /** The indexes of the steps that did not work as planned, for example because they had no effect. */
   blamedSteps: z.array(z.int()),
-  /** The first time at which a `ready` condition was false, if there was one. */
+  /** The first time at which a `ready` condition was not true, if there was one. */
   unhealthyAtMs: z.number().optional(),
   /** The `reached` checks and the assertions that must be reached, with whether this run did. */
   goals: z.array(z.strictObject({ name: z.string(), type: z.enum(['reached', 'assertion']), isMet: z.boolean() })),
@@ -54,8 +42,12 @@ export const runSummarySchema = z.object({
   services: z.array(z.string()).default([]),
   /** The other programs that ran, in the same form. A program can have the name of a service that did not start. */
   programs: z.array(z.string()).default([]),
-  /** The times after t = 0 at which something happened for the first time in this run, in order. */
-  moments: z.array(momentSchema).default([]),
+  /** The timers that the routing daemons report. Empty for a schedule with steps. */
+  timersMs: z.array(z.number()).default([]),
+  /** The times after t = 0 at which a signal first had a value, in order. */
+  changesMs: z.array(z.number()).default([]),
+  /** For each period without a fault, how long the lab stayed disturbed after the first `stepCount` steps. */
+  recoveries: z.array(z.strictObject({ stepCount: z.int(), ms: z.number(), isOver: z.boolean() })).default([]),
 });
 
 export type RunSummary = Readonly<z.output<typeof runSummarySchema>>;
@@ -78,4 +70,9 @@ export function showsFailure({ outcome, failures }: RunSummary, check: string): 
 export function isUndecided({ outcome, failures, steps, blamedSteps, isComplete }: RunSummary): boolean {
   const hasAllSteps = !isComplete || !steps.includes(null);
   return outcome === 'inconclusive' && failures.length === 0 && blamedSteps.length === 0 && hasAllSteps;
+}
+
+/** Returns whether the run has a failure, or may hide one. */
+export function isSuspect(summary: RunSummary): boolean {
+  return summary.failures.length > 0 || isUndecided(summary);
 }

@@ -8,12 +8,8 @@ import { NS_PER_MS } from '../scenario/units.ts';
 /** One generated step. Its times do not refer to other steps, so any step can be removed or moved by itself. */
 const stepSchema = z.strictObject({
   fault: z.strictObject({ kind: z.string(), settings: z.record(z.string(), z.unknown()) }),
-  /** The start, or with `when` the time from which the trigger waits. */
   atMs: z.number(),
-  /** The duration, or with `until` the longest duration. */
   forMs: z.number(),
-  when: z.strictObject({ that: z.string(), atMostMs: z.number() }).optional(),
-  until: z.string().optional(),
   flap: z.strictObject({ onMs: z.number(), offMs: z.number() }).optional(),
 });
 export type ScheduleStep = Stored<typeof stepSchema>;
@@ -46,12 +42,11 @@ export function withoutFaults({ seed }: Schedule, labMs: number): Schedule {
   return { seed, steps: [], idleMs: Math.max(1, Math.ceil(labMs / 1000)) * 1000 };
 }
 
-/** Returns the latest time at which the step can end. */
-export function getStepEndMs({ atMs, forMs, when }: ScheduleStep): number {
-  return atMs + (when?.atMostMs ?? 0) + forMs;
+export function getStepEndMs({ atMs, forMs }: ScheduleStep): number {
+  return atMs + forMs;
 }
 
-export function getScheduleEndMs({ steps }: Schedule): number {
+export function getScheduleEndMs({ steps }: Pick<Schedule, 'steps'>): number {
   return Math.max(0, maxOf(steps.map(getStepEndMs)));
 }
 
@@ -75,14 +70,10 @@ export function formatScenarioMs(ms: number): string {
 
 /** Returns the `timeline` section of a scenario. */
 export function toTimeline({ steps }: Pick<Schedule, 'steps'>): readonly Readonly<Record<string, unknown>>[] {
-  return steps.map(({ fault, atMs, forMs, when, until, flap }, index) => ({
+  return steps.map(({ fault, atMs, forMs, flap }, index) => ({
     id: getStepId(index),
-    ...(when === undefined
-      ? { at: formatScenarioMs(atMs) }
-      : { when: { that: when.that, after: formatScenarioMs(atMs), 'at-most': formatScenarioMs(when.atMostMs) } }),
-    ...(until === undefined
-      ? { for: formatScenarioMs(forMs) }
-      : { until: { that: until, 'at-most': formatScenarioMs(forMs) } }),
+    at: formatScenarioMs(atMs),
+    for: formatScenarioMs(forMs),
     ...(flap && { flap: { on: formatScenarioMs(flap.onMs), off: formatScenarioMs(flap.offMs) } }),
     [fault.kind]: fault.settings,
   }));

@@ -1,5 +1,6 @@
 import { formatFailureSentence } from '../check/explain/failure-sentence.ts';
 import { isUsable } from '../check/is-usable.ts';
+import { listRoutingTimers } from '../check/log/routing-timers.ts';
 import {
   buildSignalHistories,
   getSignalValueAt,
@@ -16,12 +17,12 @@ import { isRunEnd } from '../plan/time/earlier-moments.ts';
 import type { Plan } from '../plan/plan.ts';
 import { getClaims } from '../report/report-claims.ts';
 import type { Report, ReportCheck, ReportSpan } from '../report/report.ts';
-import { evaluate, getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { NS_PER_MS } from '../scenario/units.ts';
 import { identifyCrash } from './identify-crash.ts';
+import { listDisturbances, measureRecoveries, type Disturbance } from './measure-recoveries.ts';
 import type { RunSummary } from './run-summary.ts';
 import { getStepId, withoutStepSuffix, type Schedule } from './schedule.ts';
-import { traceRun, type RunLogs } from './trace-run.ts';
+import { traceLogs, traceSignals, type RunLogs } from './trace-run.ts';
 
 export interface RunRecords extends RunLogs {
   readonly report: Report;
@@ -41,7 +42,9 @@ export function summarizeRun(records: RunRecords, schedule: Schedule, plan: Plan
   const passed = isUsable(claims, 'pass') ? checks.filter(({ outcome }) => outcome === 'pass') : [];
   const histories = buildSignalHistories(events, new Set(plan.observers.map(({ id }) => id)));
   const blamed = verdict.outcome === 'pass' ? [] : findBlamedSteps(report, histories);
-  const unhealthyAtMs = findOutageMs(plan, histories);
+  const outagesMs = plan.ready.that.flatMap(
+    ({ expression }) => listDisturbances(expression, histories)[0]?.fromMs ?? [],
+  );
   const discrete = [...histories.values()].filter(({ declared }) =>
     ['boolean', 'state', 'count'].includes(declared?.valueType ?? ''),
   );
@@ -65,7 +68,7 @@ export function summarizeRun(records: RunRecords, schedule: Schedule, plan: Plan
     passedChecks: unique(passed.map(({ name }) => withoutStepSuffix(name))),
     steps,
     blamedSteps: [...schedule.steps.keys()].filter((index) => blamed.includes(getStepId(index))),
-    ...(unhealthyAtMs !== undefined && { unhealthyAtMs }),
+    ...(outagesMs.length > 0 && { unhealthyAtMs: minOf(outagesMs) }),
     goals: [
       ...(report.reached ?? []).map(({ name, outcome }) => ({
         name,
@@ -74,8 +77,10 @@ export function summarizeRun(records: RunRecords, schedule: Schedule, plan: Plan
       })),
       ...listAssertionGoals(events, plan),
     ],
-    ...traceRun(discrete, records, plan.topology),
-    ...listProcesses(schedule.steps.length === 0 ? events : []),
+    recoveries: measureRecoveries({ steps, labMs: run.durationMs }, listCheckedDisturbances(report, plan, histories)),
+    ...traceSignals(discrete),
+    logMessages: traceLogs(records),
+    ...describeLab(schedule.steps.length === 0 ? events : []),
   };
 }
 
@@ -108,14 +113,17 @@ function findDecision({ name, form, violations: [first] }: ReportCheck, { checks
   return isFinal && first !== undefined ? { decidedAtMs: first.fromMs } : {};
 }
 
-function findOutageMs({ ready }: Plan, histories: SignalHistories): number | undefined {
-  const timesNs = ready.that.flatMap(({ expression }) => {
-    const changesNs = getSignalPaths(expression).flatMap((path) => histories.get(path)?.fromNs ?? []);
-    const isFalseAt = (atNs: number): boolean =>
-      atNs > 0 && evaluate(expression, (path) => getSignalValueAt(histories.get(path), atNs)) === false;
-    return changesNs.sort((a, b) => a - b).find(isFalseAt) ?? [];
+/** Lists the disturbances of the conditions in the run's checks. A lasting change is harmless if its check passes. */
+function listCheckedDisturbances(report: Report, plan: Plan, histories: SignalHistories): readonly Disturbance[] {
+  const conditions = [
+    ...plan.settled.map(({ expression }) => ({ name: BUILT_IN_CHECKS.settled.name, expression })),
+    ...plan.checks.filter((check) => !('measures' in check)),
+  ];
+  return conditions.flatMap(({ name, expression }) => {
+    const result = report.checks.find((check) => check.name === name);
+    const disturbances = result === undefined ? [] : listDisturbances(expression, histories);
+    return disturbances.filter(({ toMs }) => toMs < Infinity || result?.outcome !== 'pass');
   });
-  return timesNs.length === 0 ? undefined : minOf(timesNs) / NS_PER_MS;
 }
 
 function isKnown(history: SignalHistory | undefined, { fromMs, toMs }: ReportSpan): boolean {
@@ -129,12 +137,13 @@ function findStepTimes({ faults }: Report, id: string): RunSummary['steps'][numb
   return { atMs: Math.round(startMs), forMs: Math.max(1, Math.round(endMs - startMs)) };
 }
 
-function listProcesses(events: readonly RunEvent[]): Pick<RunSummary, 'services' | 'programs'> {
+function describeLab(events: readonly RunEvent[]): Pick<RunSummary, 'services' | 'programs' | 'timersMs'> {
   const jobs = selectEvents(events, 'service-exited').filter(({ outcome }) => outcome === 'completed');
   const started = selectEvents(events, 'service-started').filter(({ node }) => !jobs.some((job) => job.node === node));
   return {
     services: unique(started.map(({ node, service }) => `${node}/${service}`)),
     programs: unique(selectEvents(events, 'program-running').map(({ node, program }) => `${node}/${program}`)),
+    timersMs: unique(listRoutingTimers(events).map(({ valueMs }) => valueMs)),
   };
 }
 

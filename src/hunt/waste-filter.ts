@@ -1,5 +1,5 @@
-import { maxOf } from '../collections/lists.ts';
-import { increment } from '../collections/maps.ts';
+import { maxOf, unique } from '../collections/lists.ts';
+import { memoizeByIdentity } from '../collections/maps.ts';
 import type { WrittenFault } from '../plan/plan-hunt.ts';
 import { isMap } from '../scenario/is-map.ts';
 import { getSimilarityKey, withoutStrength } from './findings/fault-patterns.ts';
@@ -15,8 +15,6 @@ const REACTIVE_KINDS: ReadonlySet<string> = new Set([
 
 /** The first estimate of how long a lab is disturbed after a fault. */
 const SETTLING_MS = 10_000;
-/** A trigger can see a change this much later than it happened, because a probe must first time out. */
-const TRIGGER_LAG_MS = 2000;
 /** A fault that may have been too short is tried again only if it is this many times as long. */
 const RETRY_FACTOR = 4;
 
@@ -31,15 +29,18 @@ export class WasteFilter {
   readonly #minDurationsMs = new Map<string, number>();
   /** For each reactive fault, by role, the shortest duration with which it has had an effect. */
   readonly #effectiveDurationsMs = new Map<string, number>();
-  /** The time that a fault needs to make a `ready` condition false. */
-  readonly #outageDelaysMs = new Map<string, number>();
+  readonly #getRoleKey = memoizeByIdentity((fault: WrittenFault) =>
+    getSimilarityKey(fault.kind === 'dns' ? fault : withoutStrength(fault), this.#lab),
+  );
   readonly #wastedCombinations = new Set<string>();
-  /** How often each trigger has fired, and how often it has not. */
-  readonly #firedCounts = new Map<string, number>();
-  readonly #missedCounts = new Map<string, number>();
+  /** The signals that name no node even in the healthy lab, such as the holder of an anycast address. */
+  readonly #signalsWithoutNode: ReadonlySet<string>;
 
-  constructor(lab: HuntedLab) {
+  /** @param baseline the run without faults */
+  constructor(lab: HuntedLab, baseline: Pick<RunSummary, 'values'>) {
     this.#lab = lab;
+    const unnamed = baseline.values.filter(([, values]) => values.every((value) => lab.findNode(value) === undefined));
+    this.#signalsWithoutNode = new Set(unnamed.map(([path]) => path));
   }
 
   learn({ steps }: Schedule, summary: RunSummary): void {
@@ -54,22 +55,18 @@ export class WasteFilter {
     }
     const [first, second] = steps;
     const outageMs = summary.unhealthyAtMs;
-    if (first === undefined || outageMs === undefined || first.when !== undefined) return;
+    if (first === undefined || outageMs === undefined) return;
     if (outageMs < first.atMs || outageMs >= (second?.atMs ?? Infinity)) return;
-    this.#outageDelaysMs.set(JSON.stringify(first.fault), outageMs - first.atMs);
     // The fault has certainly acted when the outage begins.
     if (!summary.blamedSteps.includes(0)) this.#learnEffect(first, outageMs - first.atMs);
   }
 
-  allows({ steps }: Schedule): boolean {
-    return steps.every((step, index) => {
+  allows({ steps }: Pick<Schedule, 'steps'>): boolean {
+    return steps.every((step) => {
       const neighbors = this.#listNeighbors(step, steps);
-      // After another step, an end condition could be true from the start.
-      if (step.until !== undefined && index > 0) return false;
       return (
         step.forMs >= this.#getMinDurationMs(step.fault) &&
         !this.#wastedCombinations.has(this.#getCombinationKey(step, neighbors)) &&
-        this.#willStart(step, neighbors) &&
         this.#willHaveTarget(step, neighbors) &&
         this.#willGetReaction(step, steps, neighbors) &&
         this.#willExit(step, steps)
@@ -77,18 +74,16 @@ export class WasteFilter {
     });
   }
 
-  #learnEffect({ fault, when }: ScheduleStep, forMs: number): void {
-    if (when !== undefined) increment(this.#firedCounts, when.that);
+  #learnEffect({ fault }: ScheduleStep, forMs: number): void {
     if (!isReactive(fault)) return;
     const key = this.#getRoleKey(fault);
     this.#effectiveDurationsMs.set(key, Math.min(forMs, this.#effectiveDurationsMs.get(key) ?? Infinity));
   }
 
   #learnWaste(step: ScheduleStep, steps: readonly ScheduleStep[], wasSkipped: boolean, summary: RunSummary): void {
-    const { fault, forMs, when, until, flap } = step;
+    const { fault, forMs, flap } = step;
     const neighbors = this.#listNeighbors(step, steps);
-    if (wasSkipped && when !== undefined) increment(this.#missedCounts, when.that);
-    if (neighbors.length > 0 || (when ?? until ?? flap) !== undefined) {
+    if (neighbors.length > 0 || flap !== undefined) {
       this.#wastedCombinations.add(this.#getCombinationKey(step, neighbors));
       return;
     }
@@ -111,35 +106,19 @@ export class WasteFilter {
     return maxOf(keys.map((key) => this.#minDurationsMs.get(key) ?? 0));
   }
 
-  #willStart({ when, atMs }: ScheduleStep, neighbors: readonly ScheduleStep[]): boolean {
-    if (when === undefined) return true;
-    const { ready, settled } = this.#lab.plan;
-    const timeoutMs = atMs + when.atMostMs;
-    const missedCount = this.#missedCounts.get(when.that) ?? 0;
-    if (missedCount > 1 + (this.#firedCounts.get(when.that) ?? 0) / 20) return false;
-    if (ready.that.some(({ text }) => when.that.includes(`not (${text})`))) {
-      return neighbors.some(({ fault, ...other }) => {
-        const delayMs = this.#outageDelaysMs.get(JSON.stringify(fault)) ?? Infinity;
-        const isPlain = (other.when ?? other.until ?? other.flap) === undefined && other.atMs === atMs;
-        return isPlain && delayMs + TRIGGER_LAG_MS <= Math.min(other.forMs, when.atMostMs);
-      });
-    }
-    if (!this.#isRecoveryTrigger(when)) return true;
-    // The lab need not return to a `ready` condition that is not also in `settled`.
-    return (
-      settled.some(({ text }) => text === when.that) &&
-      neighbors.every((other) => other.atMs > atMs || getStepEndMs(other) + this.#settlingMs <= timeoutMs)
-    );
-  }
-
-  /** A signal such as `db.leader` may name no node while the lab is disturbed. */
-  #willHaveTarget({ fault, when, atMs }: ScheduleStep, neighbors: readonly ScheduleStep[]): boolean {
+  /**
+   * A signal such as `db.leader` may name no node while the lab is disturbed. The planner cannot tell whether an
+   * impairment of the chosen node conflicts with another fault on its links, so they must not overlap.
+   */
+  #willHaveTarget({ fault, atMs }: ScheduleStep, neighbors: readonly ScheduleStep[]): boolean {
     const signals = listRoleSignals(fault.settings);
-    if (when === undefined) return signals.length === 0 || neighbors.every((other) => other.atMs >= atMs);
-    const namesNode = (signal: string): boolean =>
-      this.#lab.listNamedNodes(signal).some(({ name }) => when.that.replaceAll('"', '') === `${signal} == ${name}`);
-    const isRecovered = this.#isRecoveryTrigger(when) && neighbors.every((other) => !overlaps(other, atMs, when));
-    return isRecovered || signals.every(namesNode);
+    if (signals.length === 0) return true;
+    const mayConflict = ({ kind }: WrittenFault): boolean =>
+      kind === 'move' || (kind === 'impair' && fault.kind === kind);
+    return (
+      !signals.some((signal) => this.#signalsWithoutNode.has(signal)) &&
+      neighbors.every((other) => other.atMs >= atMs && !mayConflict(other.fault))
+    );
   }
 
   /**
@@ -148,7 +127,6 @@ export class WasteFilter {
    */
   #willGetReaction(step: ScheduleStep, steps: readonly ScheduleStep[], neighbors: readonly ScheduleStep[]): boolean {
     if (!isReactive(step.fault)) return true;
-    if ((step.when ?? step.until) !== undefined) return false;
     const neededMs = this.#effectiveDurationsMs.get(this.#getRoleKey(step.fault));
     if (neededMs === undefined) return steps.length === 1;
     return neighbors.every(({ atMs }) => atMs >= step.atMs + neededMs);
@@ -161,11 +139,6 @@ export class WasteFilter {
     return this.#listNeighbors(shutdown, steps).every((other) => other === step);
   }
 
-  #isRecoveryTrigger({ that }: NonNullable<ScheduleStep['when']>): boolean {
-    const { ready, settled } = this.#lab.plan;
-    return [...ready.that, ...settled].some(({ text }) => text === that);
-  }
-
   /** Returns the other steps that may be active during a step, or shortly before it. */
   #listNeighbors(step: ScheduleStep, steps: readonly ScheduleStep[]): readonly ScheduleStep[] {
     return steps.filter(
@@ -174,13 +147,9 @@ export class WasteFilter {
     );
   }
 
-  #getCombinationKey({ fault, when, until, flap }: ScheduleStep, neighbors: readonly ScheduleStep[]): string {
-    const others = neighbors.map((other) => this.#getRoleKey(other.fault)).sort();
-    return JSON.stringify([getSimilarityKey(fault, this.#lab), when?.that, until, flap !== undefined, others]);
-  }
-
-  #getRoleKey(fault: WrittenFault): string {
-    return getSimilarityKey(fault.kind === 'dns' ? fault : withoutStrength(fault), this.#lab);
+  #getCombinationKey({ fault, flap }: ScheduleStep, neighbors: readonly ScheduleStep[]): string {
+    const others = unique(neighbors.map((other) => this.#getRoleKey(other.fault))).sort();
+    return JSON.stringify([getSimilarityKey(fault, this.#lab), flap !== undefined, others]);
   }
 }
 
@@ -196,11 +165,6 @@ function hasFilter({ kind, settings }: WrittenFault): boolean {
 function getPlaceKey(fault: WrittenFault): string {
   const isAmount = (value: unknown): boolean => typeof value === 'string' && /^[\d.]+[a-z%/\d]*$/u.test(value);
   return JSON.stringify(fault, (_, value: unknown) => (isAmount(value) ? 0 : value));
-}
-
-/** Returns whether a step may be active while a trigger waits. */
-function overlaps(step: ScheduleStep, fromMs: number, { atMostMs }: NonNullable<ScheduleStep['when']>): boolean {
-  return step.atMs <= fromMs + atMostMs && getStepEndMs(step) > fromMs;
 }
 
 /** Returns the `now` selectors in the settings of a fault. */

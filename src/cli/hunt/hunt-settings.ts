@@ -43,7 +43,7 @@ export const huntOptions = {
   search: {
     type: 'string',
     value: 'MODE',
-    about: 'try single faults systematically and branch from rare states, or draw all schedules at random',
+    about: 'alternate between systematic single faults and random bursts, or run only the bursts',
     choices: ['guided', 'random'],
     default: 'guided',
   },

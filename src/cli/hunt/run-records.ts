@@ -4,7 +4,6 @@ import type { RunRecords } from '../../hunt/summarize-run.ts';
 import { readFileStart } from '../../linux/fs/read-file-start.ts';
 import { exists } from '../../linux/fs/read-or-default.ts';
 import type { Report } from '../../report/report.ts';
-import { readLogChunks } from '../../runner/directory/daemon-logs.ts';
 import { findEventsFile, readEventsFile } from '../../runner/directory/read-log-file.ts';
 
 const MAX_LOG_BYTES = 2 ** 20;
@@ -18,7 +17,6 @@ export function readRunRecords(report: Report, directory: string): RunRecords {
   return {
     report,
     events,
-    logChunks: readLogChunks(directory, events),
     logFiles: nodes.flatMap((node) => listSorted(join(logs, node), 'isFile').map((name) => `${node}/${name}`)),
     readLog: (file) => {
       const path = join(logs, file);

@@ -31,9 +31,18 @@ export function toSimilarPattern(faults: readonly WrittenFault[], lab: HuntedLab
 
 /** Returns whether each part of the pattern matches a different step. */
 export function containsPattern(steps: readonly ScheduleStep[], pattern: FaultPattern): boolean {
-  const [matches, ...rest] = pattern;
-  if (matches === undefined) return true;
-  return steps.some(({ fault }, index) => matches(fault) && containsPattern(steps.toSpliced(index, 1), rest));
+  // Trying all assignments would take exponential time, so this finds a bipartite matching with augmenting paths.
+  const owners = new Map<number, FaultPattern[number]>();
+  const assign = (matches: FaultPattern[number], visited: Set<number>): boolean =>
+    steps.some(({ fault }, index) => {
+      if (visited.has(index) || !matches(fault)) return false;
+      visited.add(index);
+      const owner = owners.get(index);
+      if (owner !== undefined && !assign(owner, visited)) return false;
+      owners.set(index, matches);
+      return true;
+    });
+  return pattern.length <= steps.length && pattern.every((matches) => assign(matches, new Set()));
 }
 
 /** Returns the fault without its strength, as an entry for `hunt.accept`. */

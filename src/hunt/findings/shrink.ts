@@ -67,32 +67,23 @@ export class Shrinker {
 
   /** Removes the steps that the failure does not need. */
   async removeSteps(): Promise<void> {
-    // A trigger may depend on a step that the failure does not need.
-    await this.#try([this.#steps.map((_, index) => this.#withActualTimes(index))]);
     await this.#removeTail();
-    while (this.#steps.length >= 4) {
-      const middle = Math.floor(this.#steps.length / 2);
-      if (!(await this.#try([this.#steps.slice(0, middle), this.#steps.slice(middle)]))) break;
-    }
-    for (let untested = this.#steps.toReversed(); this.#steps.length > 1;) {
-      const steps = this.#steps;
-      if (!(await this.#try(untested.map((step) => steps.filter((other) => other !== step))))) break;
-      untested = untested.slice(untested.findIndex((step) => !this.#steps.includes(step)) + 1);
-    }
+    while (this.#steps.length >= 4 && (await this.#try(listParts(this.#steps))));
+    for (let size = Math.floor(this.#steps.length / 4); size > 1; size = Math.floor(size / 2))
+      await this.#removeGroups(size);
+    await this.#removeGroups(1);
     const { schedule, summary } = this.best;
     if (schedule.steps.length === 0) return;
     this.best = (await this.#findFailing([withoutFaults(schedule, summary.labMs)])) ?? this.best;
   }
 
-  /** Replaces flaps, triggers and faults with simpler ones. */
+  /** Replaces flaps and faults with simpler ones. */
   async simplifySteps(): Promise<void> {
     const simplify = (step: ScheduleStep): Steps => [
       ...(step.flap ? [step.forMs, step.flap.onMs].map((forMs) => ({ ...step, flap: undefined, forMs })) : []),
       ...listSimplerFaults(step.fault, this.#lab).map((fault) => ({ ...step, fault })),
     ];
-    const listIndexes = (): readonly number[] => [...this.#steps.keys()].reverse();
-    while (await this.#try(listIndexes().map((index) => this.#steps.with(index, this.#withActualTimes(index)))));
-    for (const index of listIndexes()) {
+    for (const index of [...this.#steps.keys()].reverse()) {
       while (await this.#try(simplify(this.#steps[index]!).map((simpler) => this.#steps.with(index, simpler))));
     }
   }
@@ -126,6 +117,23 @@ export class Shrinker {
     // A probe dates a loss to the time at which it sent the packet, which can be before the step.
     const earlier = this.#steps.filter(({ atMs }) => atMs <= failedAtMs + SIMPLEST_MS);
     if (earlier.length > 0) await this.#try([earlier.map(cut), earlier]);
+    // A check at the end of the run does not say since when the lab has been broken.
+    const { recoveries } = this.best.summary;
+    const lasting = recoveries.slice(recoveries.findLastIndex(({ isOver }) => isOver) + 1, -1);
+    const longestMs = maxOf(lasting.map(({ ms }) => ms));
+    const pause = lasting.find(({ ms }) => 2 * ms > longestMs);
+    if (pause !== undefined) await this.#try([this.#steps.slice(0, pause.stepCount)]);
+  }
+
+  /** Tries once to do without each group of consecutive steps. */
+  async #removeGroups(size: number): Promise<void> {
+    const all = this.#steps.toReversed();
+    let untested = Array.from({ length: Math.ceil(all.length / size) }, (_, i) => all.slice(i * size, (i + 1) * size));
+    while (this.#steps.length > size) {
+      const steps = this.#steps;
+      if (!(await this.#try(untested.map((group) => steps.filter((step) => !group.includes(step)))))) return;
+      untested = untested.slice(untested.findIndex(([step]) => !this.#steps.includes(step!)) + 1);
+    }
   }
 
   /** Searches the round times below `currentMs`. The simplest one often works, so it comes first. */
@@ -143,13 +151,6 @@ export class Shrinker {
     await this.#try([Math.ceil, Math.floor].map((round) => build(round(currentMs / unitMs) * unitMs)));
   }
 
-  #withActualTimes(index: number): ScheduleStep {
-    const step = this.#steps[index]!;
-    const actual = this.best.summary.steps[index];
-    if (actual == null || (step.when === undefined && step.until === undefined)) return step;
-    return { fault: step.fault, flap: step.flap, ...actual };
-  }
-
   async #try(candidates: readonly Steps[]): Promise<boolean> {
     const current = JSON.stringify(this.#steps);
     const schedules = candidates
@@ -159,4 +160,15 @@ export class Shrinker {
     if (found !== undefined) this.best = found;
     return found !== undefined;
   }
+}
+
+/** Lists the last 2, 4, 8, ... steps, and then both halves. The later parts move to the start, so that their runs are short. */
+function listParts(steps: Steps): readonly Steps[] {
+  const half = Math.ceil(steps.length / 2);
+  const counts = Array.from({ length: Math.ceil(Math.log2(half)) - 1 }, (_, index) => 2 ** (index + 1));
+  const endings = [...counts, half].map((count) => {
+    const offsetMs = Math.max(0, steps.at(-count)!.atMs - SIMPLEST_MS);
+    return steps.slice(-count).map((step) => ({ ...step, atMs: step.atMs - offsetMs }));
+  });
+  return [...endings, steps.slice(0, half)];
 }

@@ -42,6 +42,9 @@ interface KnownCause {
   readonly signature?: string | undefined;
 }
 
+/** To confirm a failure, each step is left out once, or each of this many groups of steps. */
+const MAX_REMOVED_GROUPS = 5;
+
 /** Finds the cause of each failure: a known one if possible, and otherwise a new finding. */
 export class Triage {
   readonly findings: Finding[] = [];
@@ -116,14 +119,7 @@ export class Triage {
   async #confirm(failure: Failure): Promise<KnownCause | undefined> {
     const { check, schedule, summary } = failure;
     const { experiments } = this.#inputs;
-    const without = (indexes: readonly number[]): Schedule =>
-      withSteps(
-        schedule,
-        schedule.steps.filter((_, index) => !indexes.includes(index)),
-      );
-    const candidates = [summary.blamedSteps, ...[...schedule.steps.keys()].map((index) => [index])]
-      .map(without)
-      .filter(({ steps }) => steps.length > 0);
+    const candidates = listRepairs(schedule.steps, summary.blamedSteps).map((steps) => withSteps(schedule, steps));
     const confirmed = await experiments.findFailing(check, candidates, { ignoresControl: true });
     if (confirmed !== undefined) return await this.#explain({ ...failure, ...confirmed });
     const accepted = this.#acceptedCauses.find((cause) => isCause(cause, check, schedule));
@@ -337,6 +333,19 @@ export class Triage {
       shorten: (schedule) => this.#shorten(schedule, finding),
     });
   }
+}
+
+/** Lists parts of an inconclusive schedule that may give a valid run. */
+function listRepairs(steps: readonly ScheduleStep[], blamed: readonly number[]): readonly (readonly ScheduleStep[])[] {
+  const blamedKinds = blamed.map((index) => steps[index]?.fault.kind);
+  const groupSize = Math.ceil(steps.length / MAX_REMOVED_GROUPS);
+  return [
+    // After a crash, the later steps may miss their target.
+    steps.slice(0, blamed[0]),
+    steps.filter((_, index) => !blamed.includes(index)),
+    steps.filter(({ fault }) => !blamedKinds.includes(fault.kind)),
+    ...Array.from({ length: MAX_REMOVED_GROUPS }, (_, group) => steps.toSpliced(group * groupSize, groupSize)),
+  ].filter(({ length }) => length > 0 && length < steps.length);
 }
 
 /** An accepted cause hides failures, so each of its checks must be shown to fail for this cause. */

@@ -247,7 +247,7 @@ function toReportCoverage(record: HuntRecord): ReportCoverage {
     labMs: Math.round(coverage.labMs),
     longestRunMs: Math.round(coverage.longestRunMs),
     overlappingSchedules: coverage.overlappingCount,
-    triggeredSchedules: coverage.triggeredCount,
+    triggeredSchedules: 0,
     kinds: [...catalog.optionsByKind.keys()]
       .sort()
       .map((kind) => ({ kind, steps: coverage.stepsByKind.get(kind) ?? 0 })),

@@ -31,11 +31,11 @@ export function describeSchedule({ steps }: Schedule, plan: Plan): readonly stri
   });
 }
 
-function describeTiming({ atMs, forMs, when, until, flap }: ScheduleStep): string {
+function describeTiming({ atMs, forMs, flap }: ScheduleStep): string {
   const format = (ms: number): string => formatNs(ms * NS_PER_MS);
   return [
     ...(flap === undefined ? [] : [`${format(flap.onMs)} on and ${format(flap.offMs)} off in turn`]),
-    until === undefined ? `for ${format(forMs)}` : `until ${until} (at most ${format(forMs)})`,
-    when === undefined ? `from ${format(atMs)} on` : `as soon as ${when.that} after ${format(atMs)}`,
+    `for ${format(forMs)}`,
+    `from ${format(atMs)} on`,
   ].join(', ');
 }

@@ -95,6 +95,7 @@ export interface ReportCoverage {
   readonly labMs: number;
   readonly longestRunMs: number;
   readonly overlappingSchedules: number;
+  /** Only reports of older versions have schedules with `when` or `until`. */
   readonly triggeredSchedules: number;
   readonly kinds: readonly { readonly kind: string; readonly steps: number }[];
   readonly unusedKinds: FaultCatalog['unusedKinds'];

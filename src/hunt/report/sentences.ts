@@ -32,9 +32,11 @@ export function describeCoverage({ coverage, checks }: HuntReport): readonly str
   const used = coverage.kinds.filter(({ steps }) => steps > 0);
   const untried = coverage.kinds.filter(({ steps }) => steps === 0).map(({ kind }) => kind);
   const stepCount = sumBy(used, ({ steps }) => steps);
+  const triggered =
+    coverage.triggeredSchedules > 0 ? `, and followed a state change in ${coverage.triggeredSchedules}` : '';
   return [
     `${formatLabTime(coverage.labMs)} of lab time, at most ${formatLabTime(coverage.longestRunMs)} in one run`,
-    `${formatCount(stepCount, 'fault')} of ${formatCount(used.length, 'kind')}; faults overlapped in ${formatCount(coverage.overlappingSchedules, 'schedule')}, and followed a state change in ${coverage.triggeredSchedules}`,
+    `${formatCount(stepCount, 'fault')} of ${formatCount(used.length, 'kind')}; faults overlapped in ${formatCount(coverage.overlappingSchedules, 'schedule')}${triggered}`,
     ...(coverage.systematic === undefined ? [] : [describePass(coverage.systematic)]),
     ...(untried.length > 0 ? [`not tested yet: ${untried.join(', ')}`] : []),
     `${formatCount(coverage.combinations, 'combination')} of signal values, ${formatCount(coverage.logMessages, 'different log message')}`,

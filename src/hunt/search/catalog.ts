@@ -54,6 +54,7 @@ export function buildCatalog(inputs: CatalogInputs): FaultCatalog {
   const explain = (kind: string): string => {
     if (!limits.kinds.has(kind)) return "excluded by the 'hunt' block";
     if (kind === 'drop') return 'no observer of a protocol, such as ospf or vrrp, says which frames matter';
+    if (kind === 'bgp-reset') return 'no allowed node has a BGP daemon that a bgp observer watches';
     if (kind === 'admin-down') return 'no allowed node has a daemon that would restore its routes';
     if (!KINDS_FROM_TIMELINE.includes(kind)) return 'no suitable target';
     return examples.some((example) => example.kind === kind)

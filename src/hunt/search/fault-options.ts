@@ -32,35 +32,35 @@ export function isLiveTarget({ settings }: WrittenFault): boolean {
 
 /** How the generator uses one kind of fault. */
 export interface KindUsage {
-  /** How often the kind is drawn, relative to the other kinds. */
-  readonly weight: number;
   /** Shorter faults of this kind usually have no effect that chaos can verify. */
   readonly minMs?: number;
   readonly maxMs?: number;
   readonly canFlap?: true;
 }
 
-/** Crashes, stalls and network failures are the most common failures in production, so they have the most weight. */
 const USAGE_BY_KIND: Readonly<Record<string, KindUsage>> = {
-  kill: { weight: 5 },
-  'black-hole': { weight: 5, canFlap: true },
-  impair: { weight: 5, canFlap: true, minMs: 1000 },
-  pause: { weight: 4, canFlap: true },
-  'node-stop': { weight: 4 },
-  'carrier-loss': { weight: 3, canFlap: true },
-  'admin-down': { weight: 3, canFlap: true },
-  partition: { weight: 3, canFlap: true },
-  'node-pause': { weight: 2 },
-  restart: { weight: 2, minMs: 1000, maxMs: 1000 },
-  drop: { weight: 2, minMs: 5000 },
-  'bgp-reset': { weight: 1, minMs: 1000, maxMs: 1000 },
+  kill: {},
+  'black-hole': { canFlap: true },
+  impair: { canFlap: true, minMs: 1000 },
+  pause: { canFlap: true },
+  'node-stop': {},
+  'carrier-loss': { canFlap: true },
+  'admin-down': { canFlap: true },
+  partition: { canFlap: true },
+  'node-pause': {},
+  restart: { minMs: 1000, maxMs: 1000 },
+  drop: { minMs: 5000 },
+  'bgp-reset': { minMs: 1000, maxMs: 1000 },
+  config: { minMs: 200 },
+  exec: { minMs: 200 },
+  route: { minMs: 200 },
   // The lab handles each frame or each period of these faults, which takes real time.
-  storm: { weight: 1, minMs: 1000, maxMs: 5000 },
-  loop: { weight: 1, minMs: 5000, maxMs: 30_000 },
-  'cpu-pressure': { weight: 1, minMs: 3000, maxMs: 60_000 },
-  'mac-flapping': { weight: 1, minMs: 3000, maxMs: 60_000 },
+  storm: { minMs: 1000, maxMs: 5000 },
+  loop: { minMs: 5000, maxMs: 30_000 },
+  'cpu-pressure': { minMs: 3000, maxMs: 60_000 },
+  'mac-flapping': { minMs: 3000, maxMs: 60_000 },
 };
 
 export function getKindUsage(kind: string): KindUsage {
-  return USAGE_BY_KIND[kind] ?? { weight: 1, minMs: 5000 };
+  return USAGE_BY_KIND[kind] ?? { minMs: 5000 };
 }

@@ -27,18 +27,24 @@ const TYPICAL_RECOVERY_MS = 30_000;
 const START_COST_MS = 20_000;
 /** A single run may have hit a node without importance. */
 const MIN_MEASURED_RUNS = 3;
+/** A faster reaction comes from the fault itself, and not from a timer. */
+const MIN_TIMER_MS = 200;
+/** Times that differ by less than this factor count as one timer. */
+const SAME_TIMER_RATIO = 1.3;
 
-/** Estimates the timers of a lab: first from the defaults of its daemons, then from its reactions to faults. */
+/** Estimates the timers of a lab: first from the reports and the defaults of its daemons, then from its reactions to faults. */
 export class LabTimers {
   /** The cost of a run without faults, in lab time. Unlike CPU time, it is the same on every machine. */
   readonly baseCostMs: number;
   /** A little more than the slowest periodic timer, such as the refresh of an OSPF LSA. */
   readonly refreshMs: number;
+  /** The reported timers and the measured reaction times. */
+  readonly knownMs: number[] = [];
   readonly #defaultMs: number;
   #slowestReactionMs = 0;
   #measuredCount = 0;
 
-  constructor({ plan, nodes }: HuntedLab) {
+  constructor({ plan, nodes }: HuntedLab, baseline: RunSummary) {
     const recoveryMs = getRecoveryMs(plan);
     const known = nodes.flatMap(({ services }) => services.flatMap((name) => DEFAULT_TIMERS[name] ?? []));
     this.baseCostMs = START_COST_MS + recoveryMs;
@@ -46,6 +52,7 @@ export class LabTimers {
     // The author of a scenario chooses a recovery that is longer than the timers of the lab.
     const guessMs = Math.min(Math.max(recoveryMs, 15_000), 45_000);
     this.#defaultMs = maxOf([guessMs, ...known.map(({ detectS }) => (detectS + 10) * 1000)]);
+    this.#addTimers(baseline.timersMs);
   }
 
   /** A time in which the lab detects a silent failure and finishes its reaction. */
@@ -56,11 +63,19 @@ export class LabTimers {
   }
 
   /** Learns from a run whose only fault was silent, and lasted for `failoverMs`. */
-  learn({ atMs, forMs }: ScheduleStep, { moments }: RunSummary): void {
-    const last = moments.findLast((each) => each.state !== undefined && each.atMs >= atMs && each.atMs < atMs + forMs);
-    if (last === undefined) return;
-    this.#slowestReactionMs = Math.max(this.#slowestReactionMs, last.atMs - atMs);
+  learn({ atMs, forMs }: ScheduleStep, { changesMs }: RunSummary): void {
+    const reactionsMs = changesMs.map((ms) => ms - atMs).filter((ms) => ms >= 0 && ms < forMs);
+    if (reactionsMs.length === 0) return;
+    this.#slowestReactionMs = maxOf([this.#slowestReactionMs, ...reactionsMs]);
     this.#measuredCount += 1;
+    this.#addTimers(reactionsMs);
+  }
+
+  #addTimers(timesMs: readonly number[]): void {
+    for (const ms of timesMs) {
+      const isKnown = this.knownMs.some((other) => Math.max(ms / other, other / ms) < SAME_TIMER_RATIO);
+      if (ms >= MIN_TIMER_MS && !isKnown) this.knownMs.push(ms);
+    }
   }
 }
 

@@ -38,7 +38,9 @@ export function listNodeOptions(lab: HuntedLab, limits: HuntLimits): readonly Fa
   );
   const fitsAtOnce = ({ parts = [] }: FaultOption): boolean =>
     limits.failureDomains.length > 0 || parts.length <= limits.atOnce;
-  return [...fixed.filter(fitsAtOnce), ...live, ...groups];
+  // A daemon that can speak BGP need not have a neighbor.
+  const usesBgp = lab.plan.observers.some(({ kind }) => kind === 'bgp');
+  return [...fixed.filter(fitsAtOnce), ...live, ...groups].filter(({ kind }) => kind !== 'bgp-reset' || usesBgp);
 }
 
 /** @param nodes the nodes that `target` can stand for */

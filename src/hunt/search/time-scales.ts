@@ -3,13 +3,13 @@ import type { LabTimers } from './lab-timers.ts';
 
 /** The horizons as multiples of the lab's failover time, and their shares of the lab time. */
 const SCALES = [
-  { factor: 2, share: 0.7 },
-  { factor: 8, share: 0.15 },
-  { factor: 50, share: 0.08 },
-  { factor: 400, share: 0.07 },
+  { factor: 1, share: 0.85 },
+  { factor: 4, share: 0.07 },
+  { factor: 25, share: 0.04 },
+  { factor: 200, share: 0.04 },
 ] as const;
 
-/** Divides the lab time of the random schedules between short and long ones. */
+/** Divides the lab time of the bursts between short and long faults. */
 export class TimeScales {
   readonly #timers: LabTimers;
   readonly #longestMs: number;
@@ -22,7 +22,7 @@ export class TimeScales {
 
   /**
    * Chooses the longest scale whose share has room for another run, so that one long run never holds up a short hunt.
-   * Returns the time by which the faults should be over, and a function that books the actual length.
+   * Returns the longest duration of a fault, and a function that books the actual length of the schedule.
    */
   choose(): { readonly horizonMs: number; readonly charge: (lengthMs: number) => void } {
     const { baseCostMs, failoverMs } = this.#timers;
@@ -30,7 +30,7 @@ export class TimeScales {
     const totalMs = sumBy(this.#scales, ({ spentMs }) => spentMs);
     const scale =
       this.#scales.findLast(({ factor, share, spentMs }) => {
-        const costMs = baseCostMs + getHorizonMs(factor) / 2;
+        const costMs = baseCostMs + getHorizonMs(factor);
         return spentMs + costMs <= share * (totalMs + costMs);
       }) ?? this.#scales[0]!;
     return {

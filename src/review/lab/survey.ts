@@ -1,3 +1,4 @@
+import { listRoutingTimers, type RoutingTimer } from '../../check/log/routing-timers.ts';
 import { buildSignalHistories, withoutAbsences, type SignalHistory } from '../../check/log/signal-history.ts';
 import { maxOf } from '../../collections/lists.ts';
 import { getOrCreate } from '../../collections/maps.ts';
@@ -27,7 +28,7 @@ export interface LabSurvey {
   readonly vrrpGroups: readonly SurveyedVrrpGroup[];
   /** The last value of each signal of `SURVEY_OBSERVERS`. */
   readonly signals: ReadonlyMap<string, SignalValue>;
-  readonly timers: readonly { readonly protocol: string; readonly name: string; readonly valueMs: number }[];
+  readonly timers: readonly RoutingTimer[];
   readonly runsSpanningTree: boolean;
   /** The time until all nodes had started and run their commands. */
   readonly setupMs: number;
@@ -137,7 +138,7 @@ function readSurvey({ report, events }: ReviewRun, topology: Topology): LabSurve
     lowerLayers: new Map(inventory.flatMap(({ node, lowerLayers }) => (lowerLayers ? [[node, lowerLayers]] : []))),
     vrrpGroups: listVrrpGroups(inventory),
     signals: new Map(histories.map(({ name, values }) => [name, values.at(-1) ?? null])),
-    timers: listTimers(events),
+    timers: listRoutingTimers(events),
     runsSpanningTree: events.some((event) => event.type === 'frame' && event.protocol === 'bpdu'),
     setupMs: Math.max(0, -(events[0]?.t ?? 0) / NS_PER_MS),
     settledMs: lastNs / NS_PER_MS,
@@ -178,14 +179,5 @@ function readMtus(events: readonly InventoryEvent[], { nodes }: Topology): LabSu
       const entries = Object.entries(latest.get(name) ?? {});
       return [name, new Map(entries.filter(([device]) => management === undefined || device !== 'eth0'))];
     }),
-  );
-}
-
-/** A daemon reports its timers again when they change, for example after it has negotiated them. */
-function listTimers(events: readonly RunEvent[]): LabSurvey['timers'] {
-  const reports = events.filter((event) => event.type === 'routing-timers');
-  const latest = new Map(reports.map((event) => [`${event.node} ${event.protocol}`, event]));
-  return [...latest.values()].flatMap(({ protocol, timers }) =>
-    timers.map(({ name, valueNs }) => ({ protocol, name, valueMs: valueNs / NS_PER_MS })),
   );
 }

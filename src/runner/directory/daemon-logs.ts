@@ -51,7 +51,7 @@ export function readDaemonLines(
 }
 
 /** Reads when each part of a run's daemon logs was written. */
-export function readLogChunks(directory: string, events: readonly RunEvent[]): readonly DaemonLogChunk[] {
+function readLogChunks(directory: string, events: readonly RunEvent[]): readonly DaemonLogChunk[] {
   const timesPath = join(directory, LOG_TIMES_FILE);
   const startEvent = events.find(({ type }) => type === 'run-started');
   return startEvent === undefined || !exists(timesPath) ? [] : toLogChunks(readLogTimes(timesPath), startEvent.t);

@@ -60,7 +60,9 @@ function toSummary(schedule, { failed = [], outcome = failed.length > 0 ? 'fail'
     logMessages: [],
     services: [],
     programs: [],
-    moments: steps.map(({ fault, atMs, forMs }) => ({ atMs: atMs + forMs, nodes: [], events: [fault.kind.length] })),
+    timersMs: [],
+    changesMs: [],
+    recoveries: [],
     ...fields,
   };
 }

@@ -18,14 +18,13 @@ describe('the systematic pass of a hunt', () => {
   /** Runs one schedule to learn the size of the pass, and then the whole pass. */
   const runPass = async (limits, model, options = {}) => {
     const { total } = (await hunt(limits, model, 1, options)).report.coverage.systematic;
-    const { schedules, report } = await hunt(limits, model, total, options);
+    const { schedules, report } = await hunt(limits, model, 2 * total, options);
     assert.deepEqual(report.coverage.systematic, { total, tested: total, untested: [] });
-    return schedules;
+    return schedules.filter(({ steps }) => steps.every(({ atMs }) => atMs === 1000));
   };
 
   it('is followed only by new schedules, even if there are few faults to choose from', async () => {
-    const model = ({ steps }) => ({ moments: steps.map(({ atMs }) => ({ atMs, nodes: ['a1'], events: [atMs] })) });
-    const { schedules } = await hunt('kinds: restart, nodes: a1, longest-schedule: 3s', model, 90);
+    const { schedules } = await hunt('kinds: restart, nodes: a1, longest-schedule: 3s', () => ({}), 90);
     assert.equal(new Set(schedules.map((schedule) => JSON.stringify(schedule))).size, 90);
   });
 
@@ -68,9 +67,9 @@ describe('the systematic pass of a hunt', () => {
 
   it('starts with many kinds, and shortens the long faults once it has seen how fast the lab reacts', async () => {
     const model = ({ steps }) => ({
-      moments: steps.slice(0, 1).map(({ atMs }) => ({ atMs: atMs + 8000, nodes: [], events: [1], state: 1 })),
+      changesMs: steps.slice(0, 1).map(({ atMs }) => atMs + 8000),
     });
-    const steps = (await hunt('', model, 90)).schedules.flatMap((each) => (each.steps.length === 1 ? each.steps : []));
+    const steps = (await hunt('', model, 50)).schedules.flatMap((each) => (each.steps.length === 1 ? each.steps : []));
     const early = new Set(steps.slice(0, 24).map(({ fault }) => fault.kind));
     for (const kind of ['kill', 'restart', 'pause', 'carrier-loss', 'black-hole', 'partition'])
       assert.ok(early.has(kind), kind);

@@ -1,26 +1,24 @@
 import assert from 'node:assert/strict';
 import { WasteFilter } from '../../../src/hunt/waste-filter.ts';
 import { useTempDirectory } from '../../scratch.ts';
-import { prepare, SCENARIO } from './modeled-hunt.ts';
+import { prepare } from './modeled-hunt.ts';
 
-const step = (kind, settings, atS, forS, more = {}) => ({
+const step = (kind, settings, atS, forS) => ({
   fault: { kind, settings },
   atMs: atS * 1000,
   forMs: forS * 1000,
-  ...more,
 });
-const cut = (atS = 1, forS = 10, more = {}) => step('black-hole', { link: 'a1~sw' }, atS, forS, more);
-const kill = (node, atS, more = {}) => step('kill', { node, service: 'redis' }, atS, 1, more);
+const cut = (atS = 1, forS = 10) => step('black-hole', { link: 'a1~sw' }, atS, forS);
+const kill = (node, atS) => step('kill', { node, service: 'redis' }, atS, 1);
 const skew = (node, atS, forS = 5) => step('clock-skew', { node, ahead: `${atS}s` }, atS, forS);
-const when = (that, atMostS) => ({ when: { that, atMostMs: atMostS * 1000 } });
 const PRIMARY = { now: 'copies.primary' };
 
 describe('the waste filter of a hunt', () => {
   const { path } = useTempDirectory();
 
-  async function create(extraText = '') {
-    const { lab, isValid } = await prepare(path(), extraText, { scenario: SCENARIO });
-    const filter = new WasteFilter(lab);
+  async function create() {
+    const { lab, isValid } = await prepare(path());
+    const filter = new WasteFilter(lab, { values: [] });
     return {
       isValid: (...steps) => isValid({ seed: 1, steps }),
       allows: (...steps) => filter.allows({ seed: 1, steps }),
@@ -76,38 +74,10 @@ describe('the waste filter of a hunt', () => {
   it('aims at a role only when it has a holder, and learns how long that takes', async () => {
     const { allows, learn } = await create();
     assert.ok(allows(kill(PRIMARY, 1), cut(1)) && !allows(cut(), kill(PRIMARY, 5)));
-    assert.ok(allows(cut(), kill(PRIMARY, 5, when('copies.primary == "a2"', 5))));
-    assert.ok(allows(cut(), kill(PRIMARY, 12, when('copies.in-sync', 60))));
     const steps = [cut(), kill(PRIMARY, 25)];
     assert.ok(allows(...steps));
     learn(steps, { blamedSteps: [1], steps: [steps[0], null] });
     assert.deepEqual([allows(...steps), allows(cut(), kill(PRIMARY, 40))], [false, true]);
-  });
-
-  it('waits for an outage only after a fault that is known to cause one in time', async () => {
-    const { allows, learn } = await create();
-    const waiting = (forS) => [cut(1, forS), kill('b1', 1, when('not (copies.in-sync)', forS))];
-    assert.ok(!allows(...waiting(10)));
-    learn([cut()], { unhealthyAtMs: 5000 });
-    assert.deepEqual([allows(...waiting(10)), allows(...waiting(4))], [true, false]);
-  });
-
-  it('does not wait for a state to which the lab need not return', async () => {
-    const { allows } = await create('settled: [copies.primaries == 1]\n');
-    assert.ok(!allows(cut(), kill('b1', 12, when('copies.in-sync', 60))));
-    assert.ok(allows(cut(), kill('b1', 12, when('copies.primaries == 1', 60))));
-  });
-
-  it('does not repeat a trigger that never fired, and gives up its condition the second time', async () => {
-    const { allows, learn } = await create();
-    const [first, second, third] = ['black-hole', 'carrier-loss', 'node-pause'].map((kind) => [
-      step(kind, { node: 'a1' }, 1, 10),
-      kill('b1', 2, when('copies.primaries == 2', 5)),
-    ]);
-    learn(first, { steps: [first[0], null] });
-    assert.deepEqual([allows(...first), allows(...second)], [false, true]);
-    learn(second, { steps: [second[0], null] });
-    assert.ok(!allows(...third));
   });
 
   it('rejects two faults that need the same interface or process', async () => {
