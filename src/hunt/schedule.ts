@@ -10,7 +10,6 @@ const stepSchema = z.strictObject({
   fault: z.strictObject({ kind: z.string(), settings: z.record(z.string(), z.unknown()) }),
   atMs: z.number(),
   forMs: z.number(),
-  flap: z.strictObject({ onMs: z.number(), offMs: z.number() }).optional(),
 });
 export type ScheduleStep = Stored<typeof stepSchema>;
 
@@ -70,11 +69,10 @@ export function formatScenarioMs(ms: number): string {
 
 /** Returns the `timeline` section of a scenario. */
 export function toTimeline({ steps }: Pick<Schedule, 'steps'>): readonly Readonly<Record<string, unknown>>[] {
-  return steps.map(({ fault, atMs, forMs, flap }, index) => ({
+  return steps.map(({ fault, atMs, forMs }, index) => ({
     id: getStepId(index),
     at: formatScenarioMs(atMs),
     for: formatScenarioMs(forMs),
-    ...(flap && { flap: { on: formatScenarioMs(flap.onMs), off: formatScenarioMs(flap.offMs) } }),
     [fault.kind]: fault.settings,
   }));
 }

@@ -81,9 +81,9 @@ export class WasteFilter {
   }
 
   #learnWaste(step: ScheduleStep, steps: readonly ScheduleStep[], wasSkipped: boolean, summary: RunSummary): void {
-    const { fault, forMs, flap } = step;
+    const { fault, forMs } = step;
     const neighbors = this.#listNeighbors(step, steps);
-    if (neighbors.length > 0 || flap !== undefined) {
+    if (neighbors.length > 0) {
       this.#wastedCombinations.add(this.#getCombinationKey(step, neighbors));
       return;
     }
@@ -147,9 +147,9 @@ export class WasteFilter {
     );
   }
 
-  #getCombinationKey({ fault, flap }: ScheduleStep, neighbors: readonly ScheduleStep[]): string {
+  #getCombinationKey({ fault }: ScheduleStep, neighbors: readonly ScheduleStep[]): string {
     const others = unique(neighbors.map((other) => this.#getRoleKey(other.fault))).sort();
-    return JSON.stringify([getSimilarityKey(fault, this.#lab), flap !== undefined, others]);
+    return JSON.stringify([this.#getRoleKey(fault), others]);
   }
 }
 
@@ -162,10 +162,10 @@ function hasFilter({ kind, settings }: WrittenFault): boolean {
 }
 
 /** Returns a text that is equal for faults that differ only in their amounts, such as the size of a delay. */
-function getPlaceKey(fault: WrittenFault): string {
+const getPlaceKey = memoizeByIdentity((fault: WrittenFault): string => {
   const isAmount = (value: unknown): boolean => typeof value === 'string' && /^[\d.]+[a-z%/\d]*$/u.test(value);
   return JSON.stringify(fault, (_, value: unknown) => (isAmount(value) ? 0 : value));
-}
+});
 
 /** Returns the `now` selectors in the settings of a fault. */
 function listRoleSignals(value: unknown): readonly string[] {

@@ -77,12 +77,10 @@ export class Shrinker {
     this.best = (await this.#findFailing([withoutFaults(schedule, summary.labMs)])) ?? this.best;
   }
 
-  /** Replaces flaps and faults with simpler ones. */
+  /** Replaces faults with simpler ones. */
   async simplifySteps(): Promise<void> {
-    const simplify = (step: ScheduleStep): Steps => [
-      ...(step.flap ? [step.forMs, step.flap.onMs].map((forMs) => ({ ...step, flap: undefined, forMs })) : []),
-      ...listSimplerFaults(step.fault, this.#lab).map((fault) => ({ ...step, fault })),
-    ];
+    const simplify = (step: ScheduleStep): Steps =>
+      listSimplerFaults(step.fault, this.#lab).map((fault) => ({ ...step, fault }));
     for (const index of [...this.#steps.keys()].reverse()) {
       while (await this.#try(simplify(this.#steps[index]!).map((simpler) => this.#steps.with(index, simpler))));
     }

@@ -31,11 +31,6 @@ export function describeSchedule({ steps }: Schedule, plan: Plan): readonly stri
   });
 }
 
-function describeTiming({ atMs, forMs, flap }: ScheduleStep): string {
-  const format = (ms: number): string => formatNs(ms * NS_PER_MS);
-  return [
-    ...(flap === undefined ? [] : [`${format(flap.onMs)} on and ${format(flap.offMs)} off in turn`]),
-    `for ${format(forMs)}`,
-    `from ${format(atMs)} on`,
-  ].join(', ');
+function describeTiming({ atMs, forMs }: ScheduleStep): string {
+  return `for ${formatNs(forMs * NS_PER_MS)}, from ${formatNs(atMs * NS_PER_MS)} on`;
 }

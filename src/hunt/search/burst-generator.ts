@@ -26,16 +26,13 @@ export interface BurstOptions {
   readonly allows: (burst: Steps, previous: Steps) => boolean;
 }
 
-/** In these lists, each entry is equally likely. */
-const STEPS_PER_BURST = [2, 3, 4, 6, 8, 12, 16] as const;
-/** Lab time is the main cost of a run, so most bursts use only a part of the horizon. */
-const HORIZON_SHARES = [0.04, 0.1, 0.1, 0.3, 0.3, 1] as const;
-/** Some kinds of fault need this long to have an effect. */
-const MIN_BURST_MS = 5000;
+/** Some bursts use only a part of the horizon, because lab time is the main cost of a run. */
+const HORIZON_SHARES = [0.3, 1] as const;
 const MAX_BURSTS = 12;
+/** No burst starts after this many steps, so that a failure is quick to shrink. */
+const ENOUGH_STEPS = 100;
 /** No burst starts after this many times the cost of a run without faults. A longer run would save little. */
 const MAX_COST_RATIO = 5;
-const ATTEMPTS_PER_STEP = 3;
 const MAX_CACHED_OVERLAPS = 10_000;
 
 /** Generates long runs: bursts of a few faults in many orders, with a pause in which the lab can recover after each. */
@@ -65,6 +62,7 @@ export class BurstGenerator {
       const steps = this.#drawBurst(this.#swarm.drawFaults(kinds), atMs, bursts.at(-1) ?? [], options);
       if (steps.length === 0) continue;
       bursts.push(steps);
+      if (bursts.flat().length >= ENOUGH_STEPS) break;
       atMs = getScheduleEndMs({ steps }) + options.pauseMs;
     }
     return bursts.flat();
@@ -72,27 +70,21 @@ export class BurstGenerator {
 
   #drawBurst(faults: readonly FaultSet[], startMs: number, previous: Steps, options: BurstOptions): Steps {
     const { dice, limits } = this.#inputs;
-    const horizonMs = options.horizonMs * dice.pick(HORIZON_SHARES);
-    const count = dice.pick(STEPS_PER_BURST);
-    const latestEndMs = Math.min(startMs + 2 * horizonMs + MIN_BURST_MS, limits.longestScheduleMs);
+    const burstMs = options.horizonMs * dice.pick(HORIZON_SHARES);
+    const candidates = faults
+      .flatMap((set) => this.#times.drawRepetitions(set[0]!.kind, burstMs).map((times) => ({ set, ...times })))
+      .sort((a, b) => a.atMs - b.atMs);
+    // The planner is slow, so it is first asked about all faults of the burst.
+    const areCompatible = this.#areValidAtOnce(faults.flat());
     let burst: Steps = [];
-    for (let attempt = 0; burst.length < count && attempt < count * ATTEMPTS_PER_STEP; attempt++) {
-      const set = faults[attempt] ?? dice.pick(faults);
-      const atMs = burst.length === 0 ? startMs : this.#times.drawStartMs(burst, horizonMs);
-      const length = this.#times.drawLength(set[0]!.kind, horizonMs);
-      const longer = [...burst, ...set.map((fault) => ({ fault, atMs, ...length }))];
+    for (const { set, atMs: offsetMs, forMs } of candidates) {
+      const atMs = startMs + offsetMs - candidates[0]!.atMs;
+      const longer = [...burst, ...set.map((fault) => ({ fault, atMs, forMs }))];
+      if (atMs + forMs > limits.longestScheduleMs || !options.allows(longer, previous)) continue;
       const active = longer.filter((step) => getStepEndMs(step) >= atMs).map(({ fault }) => fault);
-      const fits = atMs + length.forMs <= latestEndMs && this.#mayOverlap(active, faults.flat());
-      if (fits && options.allows(longer, previous)) burst = longer;
+      if (areCompatible || this.#areValidAtOnce(active)) burst = longer;
     }
     return burst;
-  }
-
-  /** The planner is slow, so it is first asked about all faults of the burst. Only impairments add up. */
-  #mayOverlap(active: FaultSet, all: FaultSet): boolean {
-    const repeated = active.filter((fault, index) => active.indexOf(fault) < index);
-    if (repeated.some(({ kind }) => kind !== 'impair')) return false;
-    return (repeated.length === 0 && this.#areValidAtOnce(all)) || this.#areValidAtOnce(active);
   }
 
   #areValidAtOnce(faults: FaultSet): boolean {

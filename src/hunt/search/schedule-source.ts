@@ -38,7 +38,7 @@ export interface GeneratedSchedule {
 /** A guided search begins with this many cases of the systematic pass. */
 const OPENING_COUNT = 10;
 /** The pass then gets this share of the lab time, until it is over. */
-const PASS_SHARE = 0.3;
+const PASS_SHARE = 0.25;
 /** Runs with the same seed share their start-up, but a lab can start in several ways, so the seed must also change. */
 const SCHEDULES_PER_SEED = 8;
 const MAX_ATTEMPTS = 500;

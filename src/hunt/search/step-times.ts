@@ -1,12 +1,17 @@
 import type { HuntLimits } from '../../plan/plan-hunt.ts';
-import { getStepEndMs, type ScheduleStep } from '../schedule.ts';
+import type { ScheduleStep } from '../schedule.ts';
 import type { Dice } from './dice.ts';
 import { clampDuration, isSilent } from './fault-lengths.ts';
 import { getKindUsage } from './fault-options.ts';
 import type { LabTimers } from './lab-timers.ts';
 
-const FLAP_CHANCE = 0.06;
-const MAX_FLAP_CYCLES = 12;
+type Times = Pick<ScheduleStep, 'atMs' | 'forMs'>;
+
+/** In these lists, each entry is equally likely. */
+const MAX_REPETITIONS = [2, 4, 8, 16, 16] as const;
+const MAX_COSTLY_REPETITIONS = [1, 1, 2, 2, 4] as const;
+/** The longest duration of a fault, as a share of its burst. Faults with different paces lie inside each other. */
+const PACES = [0.1, 0.3, 1] as const;
 /** A time is just around a timer, safely beyond it, or beyond a multiple of it. */
 const TIMER_FACTORS = [
   [0.8, 1.1],
@@ -14,8 +19,10 @@ const TIMER_FACTORS = [
   [1.1, 1.6],
   [2, 3.3],
 ] as const;
+const BRIEF_CHANCE = 0.25;
+const MAX_BRIEF_MS = 2000;
 
-/** Draws the times of the steps in a burst. */
+/** Draws the times at which one fault comes and goes in a burst, independently of the other faults. */
 export class StepTimes {
   readonly #dice: Dice;
   readonly #timers: LabTimers;
@@ -27,31 +34,33 @@ export class StepTimes {
     this.#limits = limits;
   }
 
-  /** Returns a time during the latest step, or soon after the end of a step. The burst must not be empty. */
-  drawStartMs(burst: readonly ScheduleStep[], horizonMs: number): number {
+  /** Returns at least one repetition. Each one starts between 0 and `burstMs`. */
+  drawRepetitions(kind: string, burstMs: number): readonly Times[] {
     const dice = this.#dice;
-    const latest = burst.at(-1)!;
-    const endMs = dice.pick(burst.map(getStepEndMs).filter((ms) => ms > latest.atMs));
-    return dice.chance(0.5) ? dice.between(latest.atMs, endMs) : endMs + this.#drawMs(1, horizonMs / 2);
+    const maxCount = dice.pick(getKindUsage(kind).isCostly === true ? MAX_COSTLY_REPETITIONS : MAX_REPETITIONS);
+    const longestMs = burstMs * dice.pick(PACES);
+    const repetitions: Times[] = [];
+    for (let atMs = dice.between(0, burstMs / 3); atMs <= burstMs && repetitions.length < maxCount;) {
+      const wantedMs = isSilent(kind) ? this.#drawLastingMs(burstMs) : this.#drawMs(longestMs);
+      const forMs = clampDuration(kind, wantedMs, this.#limits);
+      repetitions.push({ atMs, forMs });
+      atMs += forMs + this.#drawMs(longestMs / 3);
+    }
+    return repetitions;
   }
 
-  drawLength(kind: string, horizonMs: number): Pick<ScheduleStep, 'forMs' | 'flap'> {
-    const dice = this.#dice;
-    const forMs = clampDuration(kind, this.#drawMs(isSilent(kind) ? 500 : 1, horizonMs), this.#limits);
-    if (forMs < 1000 || getKindUsage(kind).canFlap !== true || !dice.chance(FLAP_CHANCE)) return { forMs };
-    const periodMs = Math.round(forMs / dice.between(2, MAX_FLAP_CYCLES));
-    const onMs = Math.min(dice.logBetween(periodMs / 20, periodMs), periodMs - 1);
-    return { forMs, flap: { onMs, offMs: periodMs - onMs } };
+  #drawMs(longestMs: number): number {
+    const isBrief = this.#dice.chance(BRIEF_CHANCE);
+    return isBrief ? this.#dice.logBetween(1, Math.min(MAX_BRIEF_MS, longestMs)) : this.#drawLastingMs(longestMs);
   }
 
-  /** Returns a time that is brief, that lies near one of the lab's timers, or that can reach a timer which is not known. */
-  #drawMs(minMs: number, horizonMs: number): number {
+  /** Half of these times ignore the known timers, because a lab has others too. */
+  #drawLastingMs(longestMs: number): number {
     const dice = this.#dice;
-    if (dice.chance(0.25)) return dice.logBetween(minMs, Math.min(2000, horizonMs));
-    const timersMs = this.#timers.knownMs.filter((ms) => ms >= minMs && ms <= horizonMs);
-    if (timersMs.length === 0 || dice.chance(0.5)) return dice.logBetween(horizonMs / 20, horizonMs);
+    const timersMs = this.#timers.knownMs.filter((ms) => ms <= longestMs);
+    if (timersMs.length === 0 || dice.chance(0.5)) return dice.logBetween(longestMs / 5, longestMs);
     const timerMs = dice.pick(timersMs);
     const [from, to] = dice.pick(TIMER_FACTORS);
-    return Math.min(dice.logBetween(from * timerMs, to * timerMs), Math.ceil(horizonMs));
+    return Math.min(dice.logBetween(from * timerMs, to * timerMs), Math.ceil(longestMs));
   }
 }

@@ -9,10 +9,10 @@ import { toFaults, type FaultOption } from './fault-options.ts';
 export type FaultSet = readonly WrittenFault[];
 
 /** In these lists, each entry is equally likely. */
-const KINDS_PER_RUN = [1, 2, 2, 3, 3, 3, 4] as const;
-const FAULTS_PER_BURST = [1, 2, 2, 2, 3, 3] as const;
+const KINDS_PER_RUN = [1, 2, 3, 3, 4, 4] as const;
+const FAULTS_PER_BURST = [1, 2, 2, 3, 3, 3, 4, 4, 5] as const;
 /** Faults interact most often if they meet in one node. */
-const SAME_NODE_CHANCE = 0.6;
+const SAME_NODE_CHANCE = 0.7;
 
 /**
  * Chooses a few kinds for each run, and a few targets for each burst. A particular sequence of faults is then far more

@@ -4,7 +4,7 @@ import { useTempDirectory } from '../../scratch.ts';
 import { failsIf, isFault, overlap, prepare, runModeledHunt, SCENARIO } from './modeled-hunt.ts';
 
 const KINDS = 'hunt:\n  kinds: [kill, pause, node-stop, black-hole]\n';
-const isLongPause = (step) => isFault(step, 'pause', { service: 'redis' }) && step.forMs >= 3600 && !step.flap;
+const isLongPause = (step) => isFault(step, 'pause', { service: 'redis' }) && step.forMs >= 3600;
 const stopsRedis = (step) => isFault(step, 'kill', { service: 'redis' }) || isFault(step, 'node-stop');
 const accept = (fault) => `${KINDS}  accept: [{ check: safe, faults: [${fault}], reason: known }]\n`;
 

@@ -31,7 +31,7 @@ describe('the schedules of a hunt', () => {
     assert.deepEqual((await generate('', 24)).slice(0, 16), await generate('', 16));
   });
 
-  it('uses every kind that fits, short and long faults, overlaps, flaps and the current primary', async () => {
+  it('uses every kind that fits, short and long faults, overlaps and the current primary', async () => {
     const prepared = withoutPlanner(await prepare(path()));
     const { schedules, report } = await runModeledHunt(prepared, passes, { runs: 400, mode: 'random' });
     const steps = schedules.flatMap((schedule) => schedule.steps);
@@ -42,7 +42,6 @@ describe('the schedules of a hunt', () => {
     assert.ok(schedules.some((schedule) => getScheduleEndMs(schedule) > 2 * 3_600_000));
     assert.ok(schedules.slice(0, 20).every((schedule) => getScheduleEndMs(schedule) < 1_200_000));
     assert.ok(schedules.some((schedule) => listOverlaps(schedule).length > 0));
-    assert.ok(steps.some(({ flap }) => flap !== undefined));
     assert.ok(steps.some(({ fault }) => fault.settings.node?.now === 'copies.primary'));
     assert.equal(new Set(schedules.slice(0, 80).map(({ seed }) => seed)).size, 11);
   });
