@@ -91,7 +91,7 @@ export class LogReader<T> {
     }
     for (const key in record) {
       const value = record[key];
-      if (typeof value === 'string') record[key] = this.#intern(value);
+      if (typeof value === 'string' && value.length > MAX_V8_INTERNED_LENGTH) record[key] = this.#intern(value);
     }
     this.#records.push(record as T);
     return true;
@@ -113,6 +113,9 @@ const MAX_LINE_LENGTH = 2 ** 26;
 
 /** Limits the intern table, because some logs have different strings in every line. */
 const MAX_INTERNED_STRINGS = 100_000;
+
+/** `JSON.parse` already interns strings up to this length. */
+const MAX_V8_INTERNED_LENGTH = 10;
 
 function parseRecord(raw: string, timeKey: string): Record<string, unknown> | undefined {
   try {

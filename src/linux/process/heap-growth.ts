@@ -11,3 +11,11 @@ export function limitHeapGrowth(percent: number): void {
   currentPercent = percent;
   setFlagsFromString(`--heap-growing-percent=${percent}`);
 }
+
+/**
+ * Stops V8 from allocating objects directly in the old generation. It does so wherever most earlier objects survived a
+ * minor collection. The items of long temporary lists then fill the heap until the next major collection.
+ */
+export function disablePretenuring(): void {
+  setFlagsFromString('--no-allocation-site-pretenuring');
+}

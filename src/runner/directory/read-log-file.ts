@@ -8,11 +8,13 @@ import { exists } from '../../linux/fs/read-or-default.ts';
 import { toFileError } from '../../linux/fs/file-error.ts';
 import { CorruptGzipError, gunzipChunks } from '../../linux/gunzip/gunzip-chunks.ts';
 import type { RunEvent } from '../../events/events.ts';
-import { limitHeapGrowth } from '../../linux/process/heap-growth.ts';
+import { disablePretenuring, limitHeapGrowth } from '../../linux/process/heap-growth.ts';
 
 /** Larger buffers make V8 collect garbage more often, even if the file is short. */
 const CHUNK_BYTES = 64 * 1024;
 const LARGE_LOG_EVENTS = 100_000;
+/** Reading leaves little garbage, so the heap may grow freely until this many events are read. */
+const HUGE_LOG_EVENTS = 500_000;
 const LARGE_LOG_HEAP_GROWTH_PERCENT = 75;
 
 export interface EventsFile extends ParsedLog<RunEvent> {
@@ -89,7 +91,7 @@ class HashingLogReader {
   }
 
   add(chunk: Uint8Array): void {
-    if (this.#reader.records.length > LARGE_LOG_EVENTS) limitHeapGrowth(LARGE_LOG_HEAP_GROWTH_PERCENT);
+    if (this.#reader.records.length > HUGE_LOG_EVENTS) limitHeapGrowth(LARGE_LOG_HEAP_GROWTH_PERCENT);
     this.#hash.update(chunk);
     this.#reader.add(this.#decoder.write(chunk));
   }
@@ -100,6 +102,11 @@ class HashingLogReader {
 
   end(): EventsFile {
     this.#reader.add(this.#decoder.end());
+    // The evaluation builds and drops long lists for each check and measure.
+    if (this.#reader.records.length > LARGE_LOG_EVENTS) {
+      limitHeapGrowth(LARGE_LOG_HEAP_GROWTH_PERCENT);
+      disablePretenuring();
+    }
     return { ...this.#reader.end(), digest: this.#hash.digest('hex') };
   }
 }
