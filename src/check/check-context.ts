@@ -9,7 +9,7 @@ import type { SignalLog } from './bounds/signal-log.ts';
 import { countUnanswered, findLatencyFlow } from './bounds/slow-requests.ts';
 import { readSegments } from './bounds/truth.ts';
 import type { RoutingLog } from './convergence/routing-log.ts';
-import { getSignalValueAt, listReportedValues, formatUnknownSignals } from './log/signal-history.ts';
+import { getSignalValueAt, sliceReportedHistory, formatUnknownSignals } from './log/signal-history.ts';
 import type { CheckResult } from './result.ts';
 import { explainUnanswered } from './explain/explain-samples.ts';
 import { adviseOnMissingData } from './explain/advice.ts';
@@ -52,8 +52,8 @@ export function explainMissingData(expression: Expression, context: CheckContext
 
 /** A request that timed out gives a latency its lower bound. */
 function hasData(path: string, expression: Expression, span: TimeSpan, context: CheckContext): boolean {
-  const values = listReportedValues(context.histories.get(path), { ...span, toNs: span.toNs + 1 });
-  if (values.some(([, value]) => toPartialValue(value) !== null)) return true;
+  const { values } = sliceReportedHistory(context.histories.get(path), { ...span, toNs: span.toNs + 1 });
+  if (values.some((value) => toPartialValue(value) !== null)) return true;
   const flow = findLatencyFlow(path, expression, context);
   return flow !== undefined && countUnanswered(flow, span).slow > 0;
 }

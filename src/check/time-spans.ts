@@ -5,11 +5,13 @@ import type { TimeSpan } from '../collections/time-span.ts';
 /** Joins sorted spans that touch or overlap, and drops empty ones. */
 export function mergeSpans(spans: readonly TimeSpan[]): readonly TimeSpan[] {
   const merged: TimeSpan[] = [];
+  let last: { readonly fromNs: number; toNs: number } | undefined;
   for (const { fromNs, toNs } of spans) {
     if (toNs <= fromNs) continue;
-    const last = merged.at(-1);
-    if (last === undefined || last.toNs < fromNs) merged.push({ fromNs, toNs });
-    else merged[merged.length - 1] = { fromNs: last.fromNs, toNs: Math.max(last.toNs, toNs) };
+    if (last === undefined || last.toNs < fromNs) {
+      last = { fromNs, toNs };
+      merged.push(last);
+    } else last.toNs = Math.max(last.toNs, toNs);
   }
   return merged;
 }
@@ -62,9 +64,12 @@ export function intersect(a: TimeSpan, b: TimeSpan): TimeSpan {
 /** Returns the parts of `spans` that are not in `holes`. Both lists are sorted and disjoint. */
 export function subtract(spans: readonly TimeSpan[], holes: readonly TimeSpan[]): readonly TimeSpan[] {
   const parts: TimeSpan[] = [];
+  let first = 0;
   for (const span of spans) {
     let { fromNs } = span;
-    for (const hole of listOverlapping(holes, span)) {
+    while (first < holes.length && holes[first]!.toNs <= fromNs) first += 1;
+    for (let i = first; i < holes.length && holes[i]!.fromNs < span.toNs; i++) {
+      const hole = holes[i]!;
       if (hole.fromNs > fromNs) parts.push({ fromNs, toNs: hole.fromNs });
       fromNs = hole.toNs;
     }

@@ -44,14 +44,18 @@ interface Track {
 /** Groups the changes of all signals into samples, in order of time. */
 export function toSamples(changes: readonly SignalChange[], histories: SignalHistories): readonly Sample[] {
   const [tracks, owners] = [new Map<string, Track>(), new Map<string, Owner>()];
-  const createTrack = (path: string): Track => ({
-    resolutionNs: getSignalResolutionNs(histories.get(path)),
-    owner: getOrCreate(owners, getSignalOwner(path), () => ({ group: [], resolutionNs: 0, lastSampleNs: -Infinity })),
-    certainFromNs: -Infinity,
-  });
-  const getTrack = ({ path }: SignalChange): Track => getOrCreate(tracks, path, () => createTrack(path));
+  const addTrack = (path: string): Track => {
+    const track: Track = {
+      resolutionNs: getSignalResolutionNs(histories.get(path)),
+      owner: getOrCreate(owners, getSignalOwner(path), () => ({ group: [], resolutionNs: 0, lastSampleNs: -Infinity })),
+      certainFromNs: -Infinity,
+    };
+    tracks.set(path, track);
+    return track;
+  };
+  const getTrack = ({ path }: SignalChange): Track => tracks.get(path) ?? addTrack(path);
   const groups: SignalChange[][] = [];
-  for (const change of changes.toSorted((a, b) => compareTimes(a.atNs, b.atNs))) {
+  for (const change of sortByTime(changes, 'atNs')) {
     const track = getTrack(change);
     const { owner, resolutionNs } = track;
     const first = track.group === owner.group ? undefined : owner.group[0];
@@ -83,6 +87,21 @@ export function toSamples(changes: readonly SignalChange[], histories: SignalHis
   });
 }
 
+type SampleTime = 'atNs' | 'earliestNs' | 'latestNs';
+type Timed = Pick<Sample, SampleTime>;
+
+const COMPARE_BY: Readonly<Record<SampleTime, (a: Timed, b: Timed) => number>> = {
+  atNs: (a, b) => compareTimes(a.atNs, b.atNs),
+  earliestNs: (a, b) => compareTimes(a.earliestNs, b.earliestNs),
+  latestNs: (a, b) => compareTimes(a.latestNs, b.latestNs),
+};
+
+/** Returns the list itself if it is already in order, as the changes of a single signal usually are. */
+export function sortByTime<Item extends Timed>(items: readonly Item[], time: SampleTime): readonly Item[] {
+  const compare = COMPARE_BY[time];
+  return items.every((item, i) => i === 0 || compare(items[i - 1]!, item) <= 0) ? items : items.toSorted(compare);
+}
+
 /** A subtraction alone would give NaN for two infinite times. */
 function compareTimes(a: number, b: number): number {
   return a < b ? -1 : a > b ? 1 : 0;
@@ -96,9 +115,9 @@ export function toSegments(
   endNs: number,
 ): readonly Segment[] {
   const observedToNs = Math.max(fromNs, Math.min(toNs, endNs));
-  const opening = new SampleCursor(samples, ({ earliestNs }) => earliestNs);
-  const showing = new SampleCursor(samples, ({ atNs }) => atNs);
-  const settling = new SampleCursor(samples, ({ latestNs }) => latestNs);
+  const opening = new SampleCursor(sortByTime(samples, 'earliestNs'), ({ earliestNs }) => earliestNs);
+  const showing = new SampleCursor(sortByTime(samples, 'atNs'), ({ atNs }) => atNs);
+  const settling = new SampleCursor(sortByTime(samples, 'latestNs'), ({ latestNs }) => latestNs);
   const [seen, candidate] = [new IncrementalEvaluator(expression), new IncrementalEvaluator(expression)];
   for (const [path, value] of constants ?? []) {
     seen.set(path, value.seen);
@@ -114,10 +133,11 @@ export function toSegments(
     const certain = settling.takeUntil(ns);
     seenPast.advance(shown, shown);
     past.advance(opened, certain);
-    for (const sample of opened) undated.add(sample);
+    // A sample with an exact time is never undated.
+    for (const sample of opened) if (sample.latestNs !== ns) undated.add(sample);
     for (const { changes } of shown) for (const { path, value, range } of changes) seen.set(path, range ?? value);
     for (const sample of certain) {
-      undated.delete(sample);
+      if (undated.size > 0) undated.delete(sample);
       for (const { path, value, range } of sample.changes) {
         certainValues.set(path, range ?? value);
         candidate.set(path, range ?? value);
@@ -125,13 +145,21 @@ export function toSegments(
     }
     const value = seen.evaluate();
     const isCertain = undated.size === 0 && constants === undefined;
-    const possible = isCertain ? [value] : listPossibleValues(candidate, [...undated], certainValues, past);
+    const possible = isCertain ? toOnlyValue(value) : listPossibleValues(candidate, [...undated], certainValues, past);
     const nextNs = Math.min(opening.nextNs, showing.nextNs, settling.nextNs, observedToNs);
     segments.push({ fromNs: ns, toNs: nextNs, seen: value, possible });
     ns = nextNs;
   }
   if (toNs > observedToNs) segments.push({ fromNs: observedToNs, toNs, seen: null, possible: [null] });
   return segments;
+}
+
+const ONLY_TRUE: readonly SignalValue[] = [true];
+const ONLY_FALSE: readonly SignalValue[] = [false];
+
+/** The segments of a condition share these lists, which makes each segment a third smaller. */
+function toOnlyValue(value: SignalValue): readonly SignalValue[] {
+  return value === true ? ONLY_TRUE : value === false ? ONLY_FALSE : [value];
 }
 
 /** Evaluates the expression for each subset of the undated samples that may already have happened. */
@@ -168,20 +196,31 @@ class SampleCursor {
   readonly #sorted: readonly Sample[];
   readonly #getTimeNs: (sample: Sample) => number;
   #index = 0;
+  #nextNs: number;
 
-  constructor(samples: readonly Sample[], getTimeNs: (sample: Sample) => number) {
-    this.#sorted = samples.toSorted((a, b) => compareTimes(getTimeNs(a), getTimeNs(b)));
+  /** @param sorted In the order of `getTimeNs`. */
+  constructor(sorted: readonly Sample[], getTimeNs: (sample: Sample) => number) {
+    this.#sorted = sorted;
     this.#getTimeNs = getTimeNs;
+    this.#nextNs = this.#readNextNs();
   }
 
   get nextNs(): number {
+    return this.#nextNs;
+  }
+
+  #readNextNs(): number {
     const next = this.#sorted[this.#index];
     return next === undefined ? Infinity : this.#getTimeNs(next);
   }
 
   takeUntil(ns: number): readonly Sample[] {
     const first = this.#index;
-    while (this.nextNs <= ns) this.#index += 1;
-    return this.#sorted.slice(first, this.#index);
+    while (this.#nextNs <= ns) {
+      this.#index += 1;
+      this.#nextNs = this.#readNextNs();
+    }
+    // One sample is the usual case, and a literal is faster than `slice`.
+    return this.#index === first + 1 ? [this.#sorted[first]!] : this.#sorted.slice(first, this.#index);
   }
 }

@@ -5,7 +5,7 @@ import type { Expression } from '../../scenario/expression/ast.ts';
 import { isIncomplete, toPartialValue } from '../../scenario/expression/incomplete-value.ts';
 import { getStringLiterals } from '../../scenario/expression/operands.ts';
 import { findFaultBoundaryAt } from '../log/run-times.ts';
-import { findLastChangeIndex, listReportedValues } from '../log/signal-history.ts';
+import { findLastChangeIndex, sliceReportedHistory } from '../log/signal-history.ts';
 import { listOverlapping } from '../time-spans.ts';
 import { findFirstAnswerNs, listWaits } from './answer-times.ts';
 import { getEarliestChangeNs, toExactChange, type SignalChange } from './assumptions.ts';
@@ -138,7 +138,10 @@ function readSampledChanges(path: string, window: TimeSpan, reachNs: number, log
   const toNs = window.toNs + reachNs;
   let previousNs = -Infinity;
   const changes: SignalChange[] = [];
-  for (const [loggedNs, reported] of listReportedValues(history, { fromNs: window.fromNs, toNs })) {
+  const logged = sliceReportedHistory(history, { fromNs: window.fromNs, toNs });
+  for (let i = 0; i < logged.fromNs.length; i++) {
+    const loggedNs = logged.fromNs[i]!;
+    const reported = logged.values[i] ?? null;
     const value = isIncomplete(reported) ? null : reported;
     const range = isIncomplete(reported) ? toPartialValue(reported) : undefined;
     // The poll after the end of the observation stands for the end itself.
@@ -146,7 +149,8 @@ function readSampledChanges(path: string, window: TimeSpan, reachNs: number, log
     const atNs = isFinal ? Math.min(loggedNs, endNs) : loggedNs;
     // A source that is shut down afterwards has missed nothing.
     if (atNs > endNs && value === null) continue;
-    const lastPollNs = polls[partitionPoint(polls, ({ t }) => t >= loggedNs) - 1]?.since ?? -Infinity;
+    const pollCount = partitionPoint(polls, ({ t }) => t >= loggedNs);
+    const lastPollNs = pollCount === 0 ? -Infinity : (polls[pollCount - 1]?.since ?? -Infinity);
     const earliestNs = Math.max(getEarliestChangeNs(loggedNs, reachNs), previousNs + 1, lastPollNs + 1);
     previousNs = atNs;
     const change = { path, value, atNs, sampledNs: atNs, earliestNs: Math.min(earliestNs, atNs), latestNs: atNs };

@@ -10,7 +10,7 @@ import { excuseEdges, type ReadWindow, type Sample, type SignalChange } from './
 import { bindEarlierValues } from './earlier-values.ts';
 import { getSampledPaths } from './earlier-terms.ts';
 import { getInnerSpans, withoutFaultMargins } from './fault-margins.ts';
-import { toSamples, toSegments, type Segment } from './segments.ts';
+import { sortByTime, toSamples, toSegments, type Segment } from './segments.ts';
 import { readChanges, readChangesAt } from './signal-changes.ts';
 import { getSignalTiming, getSlowestNs, getStalenessNs, type SignalLog } from './signal-log.ts';
 
@@ -45,15 +45,19 @@ export interface DoubtfulSpan extends TimeSpan {
 /** Returns when a condition had the value `wanted` in a window. */
 export function readTruth(expression: Expression, wanted: boolean, window: ReadWindow, log: SignalLog): Truth {
   const { samples, segments, lenientSegments } = read(expression, window, log);
-  const mayHold = ({ possible }: Segment): boolean => possible.some((value) => value === wanted || value === null);
-  const mustHold = ({ possible }: Segment): boolean => possible.every((value) => value === wanted);
+  const isWanted = (value: SignalValue): boolean => value === wanted;
+  const mayHold = ({ possible }: Segment): boolean => possible.includes(wanted) || possible.includes(null);
+  const mustHold = ({ possible }: Segment): boolean => possible.every(isWanted);
   const possible = mergeSpans(segments.filter(mayHold));
-  const unexcused = lenientSegments === segments ? possible : mergeSpans(lenientSegments.filter(mayHold));
-  const may = selectOverlapping(possible, unexcused);
+  const may =
+    lenientSegments === segments ? possible : selectOverlapping(possible, mergeSpans(lenientSegments.filter(mayHold)));
   const counted = selectOverlapping(segments, may);
   const { core } = getInnerSpans(expression, window, log);
+  const inCore = counted.map((segment) =>
+    segment.fromNs >= core.fromNs && segment.toNs <= core.toNs ? segment : { ...segment, ...intersect(segment, core) },
+  );
   const selectInCore = (predicate: (segment: Segment) => boolean): readonly TimeSpan[] =>
-    mergeSpans(counted.filter(predicate).map((segment) => intersect(segment, core)));
+    mergeSpans(inCore.filter(predicate));
   const must = selectInCore(mustHold);
   const [seen, unknown] = [selectInCore((each) => each.seen === wanted), selectInCore((each) => each.seen === null)];
   // A period before a fault is only one part of its check's window, so it may be short.
@@ -124,11 +128,16 @@ interface Reading {
 const lastReadings = new WeakMap<SignalLog, { expression: Expression; window: ReadWindow; reading: Reading }>();
 
 function read(expression: Expression, window: ReadWindow, log: SignalLog): Reading {
-  const last = lastReadings.get(log);
-  if (last?.expression === expression && last.window === window) return last.reading;
-  const reading = createReading(expression, window, log);
+  const reading = takeLastReading(expression, window, log) ?? createReading(expression, window, log);
   lastReadings.set(log, { expression, window, reading });
   return reading;
+}
+
+/** Empties the cache, so that the garbage collector does not copy an outdated reading while the next one is built. */
+function takeLastReading(expression: Expression, window: ReadWindow, log: SignalLog): Reading | undefined {
+  const last = lastReadings.get(log);
+  lastReadings.delete(log);
+  return last?.expression === expression && last.window === window ? last.reading : undefined;
 }
 
 function createReading(expression: Expression, window: ReadWindow, log: SignalLog): Reading {
@@ -190,11 +199,11 @@ function createDoubtDescriber(
   const resolutions = getSampledPaths(expression).map((path) => getSignalResolutionNs(histories.get(path)));
   const finestNs = minOf(resolutions);
   const inWindow = samples.filter(({ earliestNs, latestNs }) => latestNs > window.fromNs && earliestNs < window.toNs);
-  const byEarliest = inWindow.toSorted((a, b) => a.earliestNs - b.earliestNs);
-  const latestTimes = inWindow.map(({ latestNs }) => latestNs).sort((a, b) => a - b);
+  const byEarliest = sortByTime(inWindow, 'earliestNs');
+  const byLatest = sortByTime(inWindow, 'latestNs');
   return ({ fromNs, toNs }) => {
     const begunCount = partitionPoint(byEarliest, ({ earliestNs }) => earliestNs > toNs);
-    const endedCount = partitionPoint(latestTimes, (ns) => ns >= fromNs);
+    const endedCount = partitionPoint(byLatest, ({ latestNs }) => latestNs >= fromNs);
     const hasGap = overlapsAny(gaps, { fromNs, toNs });
     // Without data, each signal can have changed once per sample, and once more at each end.
     const changeCount = hasGap

@@ -3,13 +3,16 @@ import { sumBy, unique } from '../../collections/lists.ts';
 import { partitionPoint } from '../../collections/partition-point.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import { listFaultPeriods, type RunTimes } from '../log/run-times.ts';
-import { intersect, listOverlapping, mergeSpans, overlapsAny, totalNs } from '../time-spans.ts';
+import { listOverlapping, mergeSpans, overlapsAny, totalNs } from '../time-spans.ts';
 import { REACTION_NS } from './assumptions.ts';
 
 /** "Unseen outages": there can be one in each phase that shows no outage, and always one in the window. */
 export function getUnseenNs(possible: readonly TimeSpan[], phases: readonly TimeSpan[], gapNs: number): number {
   const inPhasesNs = sumBy(phases, (phase) => {
-    const shownNs = totalNs(listOverlapping(possible, phase).map((span) => intersect(span, phase)));
+    const shownNs = sumBy(
+      listOverlapping(possible, phase),
+      ({ fromNs, toNs }) => Math.min(toNs, phase.toNs) - Math.max(fromNs, phase.fromNs),
+    );
     return Math.max(0, Math.min(gapNs, totalNs([phase])) - shownNs);
   });
   return Math.max(gapNs, inPhasesNs);

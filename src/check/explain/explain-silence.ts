@@ -12,7 +12,8 @@ import { listReportedValues } from '../log/signal-history.ts';
  * values. Returns the end of a sentence, or '' if there are no such nodes.
  */
 export function explainSilence(expression: Expression, spans: readonly TimeSpan[], { histories }: SignalLog): string {
-  const found = getSignalPaths(expression).flatMap((path) =>
+  const incompletePaths = getSignalPaths(expression).filter((path) => histories.get(path)?.reported !== undefined);
+  const found = incompletePaths.flatMap((path) =>
     spans
       .flatMap((span) => listReportedValues(histories.get(path), span))
       .flatMap(([, value]) => (isIncomplete(value) ? { path, ...value } : [])),

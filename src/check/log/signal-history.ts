@@ -88,6 +88,11 @@ export function listReportedValues(
   return listLoggedValues(history?.reported ?? history, span);
 }
 
+/** Like `sliceHistory`, but includes incomplete values. */
+export function sliceReportedHistory(history: SignalHistory | undefined, span: TimeSpan): ValueHistory<ReportedValue> {
+  return sliceHistory<ReportedValue>(history?.reported ?? history, span);
+}
+
 /**
  * Keeps the values of signals whose subject never existed. A comparison of two labs needs them, because a session that
  * is missing from one lab is a difference.
@@ -111,17 +116,23 @@ export function getSignalResolutionNs(history: SignalHistory | undefined): numbe
 /** Returns the value at the start of a span and each later change in it, with the times from which they were logged. */
 export function listLoggedValues<T>(
   history: ValueHistory<T> | undefined,
-  { fromNs, toNs }: TimeSpan,
+  span: TimeSpan,
 ): readonly (readonly [atNs: number, value: T | null])[] {
+  const { fromNs, values } = sliceHistory(history, span);
+  return fromNs.map((atNs, i) => [atNs, values[i] ?? null]);
+}
+
+/** Like `listLoggedValues`, but returns two lists, which is much faster for a long history. */
+function sliceHistory<T>(history: ValueHistory<T> | undefined, { fromNs, toNs }: TimeSpan): ValueHistory<T | null> {
   const { fromNs: times = [], values = [] } = history ?? {};
   const first = findLastChangeIndex(times, fromNs);
   const end = Math.max(
     first + 1,
     partitionPoint(times, (ns) => ns >= toNs),
   );
-  const logged: [number, T | null][] = [];
-  for (let i = first; i < end; i++) logged.push([times[i] ?? -Infinity, values[i] ?? null]);
-  return logged;
+  if (first >= 0) return { fromNs: times.slice(first, end), values: values.slice(first, end) };
+  const unknown: (T | null)[] = [null];
+  return { fromNs: [-Infinity].concat(times.slice(0, end)), values: unknown.concat(values.slice(0, end)) };
 }
 
 /** Returns the logged values of a signal in a span, for display. Verdicts use `readTruth` instead. */

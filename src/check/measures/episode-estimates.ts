@@ -1,5 +1,5 @@
 /** The time, the longest episode and the number of episodes of a condition. Measures and budgets share them. */
-import { maxOf, minOf, sumBy } from '../../collections/lists.ts';
+import { concat, maxOf, minOf, sumBy } from '../../collections/lists.ts';
 import { partitionPoint } from '../../collections/partition-point.ts';
 import type { Expression } from '../../scenario/expression/ast.ts';
 import { fromBounds } from '../../scenario/expression/partial-value.ts';
@@ -65,7 +65,7 @@ function listLateAnswers(periods: readonly Episodes[]): readonly Widening[] {
 
 /** Adds the time that no failed sample shows. */
 export function listHiddenTime(form: 'time' | 'longest', periods: readonly Episodes[]): readonly FiniteWidening[] {
-  const spans = periods.flatMap(({ truth, waits }) => withWaits(truth.extent.may, waits));
+  const spans = concat(periods.map(({ truth, waits }) => withWaits(truth.extent.may, waits)));
   const waits = periods.flatMap((period) => period.waits);
   const lengthNs = totalNs(periods.map(({ window }) => window));
   const withWaitsNs = form === 'time' ? totalNs(spans) : longestNs(spans);
