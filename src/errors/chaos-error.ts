@@ -99,6 +99,10 @@ export function replaceControlCharacters(text: string): string {
   return text.replaceAll(CONTROL_CHARACTERS, '\ufffd');
 }
 
+export function hasControlCharacters(text: string): boolean {
+  return text.search(CONTROL_CHARACTERS) !== -1;
+}
+
 /**
  * Returns indented JSON with a final line feed. Control characters are escaped, so the text is safe to print and the
  * data is unchanged.

@@ -1,4 +1,4 @@
-import { replaceControlCharacters } from '../errors/chaos-error.ts';
+import { hasControlCharacters, replaceControlCharacters } from '../errors/chaos-error.ts';
 
 /**
  * Returns the value with the control characters in all its strings replaced, at any depth, so that it is safe to print.
@@ -12,10 +12,10 @@ export function sanitizeStrings<T>(value: T): T {
  * signal values.
  */
 function isSanitized(value: unknown): boolean {
-  if (typeof value === 'string') return replaceControlCharacters(value) === value;
+  if (typeof value === 'string') return !hasControlCharacters(value);
   if (typeof value !== 'object' || value === null) return true;
-  if (Array.isArray(value)) return value.every(isSanitized);
-  return Object.entries(value).every(([key, item]) => isSanitized(key) && isSanitized(item));
+  if (Array.isArray(value)) return value.every((item) => typeof item === 'number' || isSanitized(item));
+  return !Object.keys(value).some(hasControlCharacters) && Object.values(value).every(isSanitized);
 }
 
 function sanitize(value: unknown): unknown {

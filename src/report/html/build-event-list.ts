@@ -59,12 +59,18 @@ export function buildEventList(source: ReportSource, report: Report, lanes: read
   };
   const lines = new LineSelection(getKeyTimesMs(report));
   for (const event of source.events) {
+    if (event.type === 'signal') {
+      addSignalLine(lines, event, context);
+      continue;
+    }
     const line = toEventLine(event, context);
     if (line !== undefined) lines.add(line);
   }
   for (const frame of source.frames) {
+    const t = toRoundedMs(frame.t);
+    if (lines.tryOmit(t, 'frame')) continue;
     const text = `${formatFrame(frame, topology)}, ${formatFrameOutcome(frame)}`;
-    lines.add({ t: toRoundedMs(frame.t), kind: 'frame', text });
+    lines.add({ t, kind: 'frame', text });
   }
   for (const line of source.daemonLines?.(report) ?? []) lines.add(line);
   return lines.finish();
@@ -101,17 +107,25 @@ function toStepLine(event: StepBoundaryEvent, context: EventLineContext): Omit<P
   return { kind: isImplied || edge === 'row' ? 'detail' : 'fault', text };
 }
 
+function addSignalLine(
+  lines: LineSelection,
+  event: RunEvent & { readonly type: 'signal' },
+  { visibleSignals, histories, lastingChangeTimes }: EventLineContext,
+): void {
+  const { signal } = event;
+  if (!visibleSignals.has(signal)) return;
+  const changedNs = event.since ?? event.t;
+  const t = toRoundedMs(changedNs);
+  const isNoise = lastingChangeTimes.get(signal)?.has(changedNs) === false;
+  const kind = isNoise ? 'probe' : 'signal';
+  if (lines.tryOmit(t, kind)) return;
+  lines.add({ t, kind, text: `${signal} = ${formatHistoryValue(event.value, histories.get(signal))}` });
+}
+
 function toEventLine(event: RunEvent, context: EventLineContext): PageLine | undefined {
-  const { visibleSignals, histories, topology } = context;
+  const { topology } = context;
   const t = toRoundedMs(event.t);
   switch (event.type) {
-    case 'signal': {
-      if (!visibleSignals.has(event.signal)) return undefined;
-      const changedNs = event.since ?? event.t;
-      const value = formatHistoryValue(event.value, histories.get(event.signal));
-      const isNoise = context.lastingChangeTimes.get(event.signal)?.has(changedNs) === false;
-      return { t: toRoundedMs(changedNs), kind: isNoise ? 'probe' : 'signal', text: `${event.signal} = ${value}` };
-    }
     case 'edge':
       return { t, ...toStepLine(event, context) };
     case 'triggered':

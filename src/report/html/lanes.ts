@@ -61,7 +61,7 @@ export function buildLanes({ histories, plan, report, span }: LaneSource): PageL
     MIN_STEPS_PER_LANE,
     Math.min(MAX_STEPS_PER_LANE, Math.floor(MAX_TOTAL_STEPS / lanes.length)),
   );
-  return lanes.map((lane) => ({ ...lane, steps: limitSteps([...lane.steps], span, maxSteps) }));
+  return lanes.map((lane) => ({ ...lane, steps: limitSteps(lane.steps, span, maxSteps) }));
 }
 
 /** Returns the signals that checks, measures, `ready` and `settled` read. */
@@ -93,7 +93,11 @@ export function getLaneSteps({ fromNs, values }: SignalHistory, span: TimeSpan):
 }
 
 /** Returns the steps unchanged, or reduced to buckets if there are too many. */
-export function limitSteps(steps: SignalValue[], span: TimeSpan, maxSteps: number = MAX_STEPS_PER_LANE): SignalValue[] {
+export function limitSteps(
+  steps: readonly SignalValue[],
+  span: TimeSpan,
+  maxSteps: number = MAX_STEPS_PER_LANE,
+): readonly SignalValue[] {
   return steps.length / 2 - 1 > maxSteps ? bucketSteps(steps, span, maxSteps / 2) : steps;
 }
 

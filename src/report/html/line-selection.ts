@@ -27,9 +27,16 @@ export class LineSelection {
 
   add(line: PageLine): void {
     this.#addedCount += 1;
-    const rank = this.#getRank(line);
+    const rank = this.#getRank(line.t, line.kind);
     if (rank < this.#limit) this.#kept.push({ line, rank });
     if (this.#kept.length > 2 * MAX_LINES) this.#prune();
+  }
+
+  /** If a line is certain to be omitted, counts it and returns true. The caller then need not format or add it. */
+  tryOmit(t: number, kind: PageLine['kind']): boolean {
+    if (this.#getRank(t, kind) < this.#limit) return false;
+    this.#addedCount += 1;
+    return true;
   }
 
   /** Returns the lines in order of time. */
@@ -44,10 +51,12 @@ export class LineSelection {
     this.#kept = this.#kept.filter(({ rank }) => rank < this.#limit);
   }
 
-  #getRank({ t, kind }: PageLine): number {
+  #getRank(t: number, kind: PageLine['kind']): number {
     const times = this.#keyTimesMs;
     const next = partitionPoint(times, (ms) => ms >= t);
-    const distanceMs = Math.min((times[next] ?? RANK_OFFSET_MS) - t, t - (times[next - 1] ?? -RANK_OFFSET_MS));
+    const previousMs = next > 0 ? times[next - 1]! : -RANK_OFFSET_MS;
+    const nextMs = next < times.length ? times[next]! : RANK_OFFSET_MS;
+    const distanceMs = Math.min(nextMs - t, t - previousMs);
     if (kind === 'fault' || kind === 'run') return distanceMs;
     const isLowPriority = kind === 'frame' || kind === 'probe';
     return distanceMs + (distanceMs <= PRIORITY_DISTANCE_MS ? 1 : isLowPriority ? 3 : 2) * RANK_OFFSET_MS;

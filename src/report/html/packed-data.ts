@@ -43,8 +43,12 @@ export function packPageData(data: PageData): PackedPageData {
     log: packLog(data.log),
     lanes: data.lanes.map(({ steps, ...lane }) => {
       const values = new InternTable<PageLane['steps'][number]>();
-      const indexes = steps.filter((_, i) => i % 2 === 1).map((value) => values.add(value));
-      const times = steps.filter((_, i) => i % 2 === 0).map(Number);
+      const times: number[] = [];
+      const indexes: number[] = [];
+      for (let i = 0; i < steps.length; i += 2) {
+        times.push(Number(steps[i]));
+        indexes.push(values.add(steps[i + 1] ?? null));
+      }
       return { ...lane, values: values.items, times: encodeDeltas(times), indexes };
     }),
     plots: data.plots.map((plot) => ({
