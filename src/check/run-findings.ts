@@ -3,6 +3,7 @@ import { listPublishedPorts } from '../lab/container/container-networks.ts';
 import { SETUP_HINT_KEY } from '../lab/topology.ts';
 import type { RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
+import { selectEvents } from '../events/select-events.ts';
 import { BUILT_IN_CHECKS } from '../plan/checks/built-in-checks.ts';
 import type { PlannedStep } from '../plan/plan.ts';
 import { getClaimId } from './claims.ts';
@@ -68,8 +69,8 @@ function toFinding(claim: string, verdict: Verdict, problem: Cause | undefined):
 }
 
 function findInputProblem({ events, manualChange }: RunEvidence): Cause | undefined {
-  const invalid = events.find((event) => event.type === 'notice' && event.inconclusive === true);
-  if (invalid?.type === 'notice') return { type: 'invalid-output', text: invalid.message };
+  const invalid = selectEvents(events, 'notice').find((event) => event.inconclusive === true);
+  if (invalid !== undefined) return { type: 'invalid-output', text: invalid.message };
   return manualChange === undefined ? undefined : { type: 'manual-change', text: manualChange };
 }
 
@@ -96,10 +97,7 @@ function listCheckFindings({ checks, times }: RunEvidence): readonly RunFinding[
 
 /** A step passes if it ran, if a guard stopped the timeline before it, or if this is a control run. */
 function listStepFindings({ run, events, times }: RunEvidence): readonly RunFinding[] {
-  const byStep = groupBy(
-    events.filter((event) => event.type === 'skipped' || event.type === 'triggered'),
-    ({ step }) => step,
-  );
+  const byStep = groupBy(selectEvents(events, 'skipped', 'triggered'), ({ step }) => step);
   const planned = new Set(run.plan.steps.map(({ id }) => id));
   const unplanned = [...times.skipped].flatMap(([id, reason]) =>
     planned.has(id)
@@ -151,8 +149,8 @@ function listFaultFindings({ run, times, stepProblems }: RunEvidence): readonly 
 
 function findLabProblem({ run, events, times }: RunEvidence): Cause | undefined {
   // A broken ledger client explains both a lab that never became ready and a failed check.
-  const clientFailure = events.find((event) => event.type === 'store-problem' && event.scope === 'run');
-  if (clientFailure?.type === 'store-problem') return { type: 'client-failed', text: clientFailure.message };
+  const clientFailure = selectEvents(events, 'store-problem').find((event) => event.scope === 'run');
+  if (clientFailure !== undefined) return { type: 'client-failed', text: clientFailure.message };
   const setupProblems = findSetupFailures(events)
     .slice(0, 1)
     .map((failure) => `the lab setup was incomplete: ${failure}`);

@@ -1,6 +1,7 @@
 import { getOrCreate } from '../collections/maps.ts';
 import type { RunEvent } from '../events/events.ts';
 import type { DatabaseProblemEvent } from '../events/ledger-events.ts';
+import { selectEvents } from '../events/select-events.ts';
 
 export type LedgerRequestEvent = Extract<RunEvent, { type: 'store-request' }>;
 export type LedgerContentEvent = Extract<RunEvent, { type: 'store-content' }>;
@@ -34,10 +35,7 @@ export function extractLedgerLogs(events: readonly RunEvent[]): readonly LedgerL
       problem?: DatabaseProblemEvent;
     }
   >();
-  for (const event of events) {
-    const { type } = event;
-    if (type !== 'store-request' && type !== 'store-content' && type !== 'store-closed' && type !== 'store-problem')
-      continue;
+  for (const event of selectEvents(events, 'store-request', 'store-content', 'store-closed', 'store-problem')) {
     const log = getOrCreate(logs, event.ledger, () => ({ requests: [], contents: [], closedNs: null }));
     if (event.type === 'store-request') log.requests.push(event);
     else if (event.type === 'store-content') log.contents.push(event);

@@ -13,6 +13,7 @@ import { describeAttachedLab } from '../plan/describe/describe-attached.ts';
 import type { LedgerStats } from '../ledger/ledger-stats.ts';
 import type { HostEvent, RunEvent } from '../events/events.ts';
 import type { RunFile, RunSources } from '../events/run-file.ts';
+import { selectEvents } from '../events/select-events.ts';
 import { selectAnswer } from './sections/answer.ts';
 import { buildChain, findRelevantSpan } from './chain/build-chain.ts';
 import { VARIANT_PARAM } from '../scenario/variants.ts';
@@ -289,15 +290,13 @@ function collectNotes({ run, events, context }: ReportSource): string[] {
   notes.push(...describeSelectedTargets(run.plan, events));
   for (const [step, reason] of context.times.skipped) notes.push(`Step ${step} was not injected: ${reason}.`);
   if (run.noFaults) notes.push('This is a control run (--no-faults): no faults were injected.');
-  for (const event of events) {
-    if (event.type === 'notice') {
-      const location = [event.node, event.key].filter((part) => part !== undefined).join(' ');
-      // A note must be a single line.
-      const message = event.message.trim().split(/\r?\n/u).join('; ');
-      notes.push(location === '' ? message : `${location}: ${message}`);
-    }
+  for (const event of selectEvents(events, 'notice')) {
+    const location = [event.node, event.key].filter((part) => part !== undefined).join(' ');
+    // A note must be a single line.
+    const message = event.message.trim().split(/\r?\n/u).join('; ');
+    notes.push(location === '' ? message : `${location}: ${message}`);
   }
-  const gaps = events.filter((event) => event.type === 'gap');
+  const gaps = selectEvents(events, 'gap');
   for (const gap of gaps) {
     const period = `${toMs(gap.since)} to ${toMs(gap.t)} ms`;
     notes.push(`Lost ${formatCount(gap.lost, 'record')} from ${gap.source} in the period from ${period}.`);

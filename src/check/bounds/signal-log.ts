@@ -3,6 +3,7 @@ import { maxOf } from '../../collections/lists.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import type { ProbeSecond, RunEvent } from '../../events/events.ts';
 import type { ProbeWait } from '../../events/wire-events.ts';
+import { selectEvents } from '../../events/select-events.ts';
 import { isAverageKind, summarizesRequests, type TimingKind } from '../../scenario/signal-timing.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { Expression } from '../../scenario/expression/ast.ts';
@@ -79,10 +80,7 @@ export function listSignalSources(
   { observers, probes }: Pick<Plan, 'observers' | 'probes'>,
   events: readonly RunEvent[],
 ): ReadonlyMap<string, SignalSource> {
-  const polls = groupBy(
-    events.filter((event) => event.type === 'polled'),
-    ({ source }) => source,
-  );
+  const polls = groupBy(selectEvents(events, 'polled'), ({ source }) => source);
   const sources = new Map<string, SignalSource>();
   for (const { id, kind, params } of observers) {
     const intervalKey = ['poll', 'every'].find((key) => isMap(params) && key in params);

@@ -1,6 +1,7 @@
 import { minOf } from '../../collections/lists.ts';
 import { groupBy } from '../../collections/group-by.ts';
 import type { RunEvent } from '../../events/events.ts';
+import { selectEvents } from '../../events/select-events.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 
 /**
@@ -39,8 +40,7 @@ export function findConvergenceEvents(
   actionStepIds: ReadonlySet<string>,
   endNs: number,
 ): readonly ConvergenceEvent[] {
-  const boundaries = events
-    .filter((event) => event.type === 'edge')
+  const boundaries = selectEvents(events, 'edge')
     .filter(({ step, edge }) => (actionStepIds.has(step) ? edge === 'start' : edge === 'on' || edge === 'off'))
     .filter(({ from }) => from < endNs);
   const moments = [...groupBy(boundaries, ({ scheduled }) => scheduled).values()]

@@ -2,6 +2,7 @@ import { groupBy } from '../../collections/group-by.ts';
 import { compareText, unique } from '../../collections/lists.ts';
 import type { AssertionEvent, AssertionKind, AssertionOutputEvent } from '../../events/assertion-events.ts';
 import type { RunEvent } from '../../events/events.ts';
+import { selectEvents } from '../../events/select-events.ts';
 import { listAssertionObservers, type AssertionObserver } from '../../plan/assertion-observers.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
@@ -45,8 +46,8 @@ export function evaluateAssertions(
 ): readonly CheckResult[] {
   return listAssertionObservers(plan).flatMap((observer) => {
     const nodes = new Set(observer.nodes);
-    const assertions = events.filter((event) => event.type === 'assertion').filter(({ node }) => nodes.has(node));
-    const outputs = events.filter((event) => event.type === 'assertion-output').filter(({ node }) => nodes.has(node));
+    const assertions = selectEvents(events, 'assertion').filter(({ node }) => nodes.has(node));
+    const outputs = selectEvents(events, 'assertion-output').filter(({ node }) => nodes.has(node));
     const problems = findOutputProblems(observer, outputs, assertions.length > 0);
     const doubt = problems[0] ?? (times.reason === 'completed' ? undefined : 'the run ended early');
     const messages = new Set(assertions.map(({ message }) => message));

@@ -4,6 +4,7 @@ import { findStopSignal } from '../../errors/exit-status.ts';
 import type { AllowedExit, Plan } from '../../plan/plan.ts';
 import type { RunEvent } from '../../events/events.ts';
 import { formatProgramExit } from '../../events/format-events.ts';
+import { selectEvents } from '../../events/select-events.ts';
 import { findExitCause, type ProgramExit } from './exit-causes.ts';
 import type { CheckResult } from '../result.ts';
 import type { RunTimes } from '../log/run-times.ts';
@@ -27,8 +28,8 @@ export function evaluateCrashes(plan: CrashPlan, events: readonly RunEvent[], ti
   const exits: ProgramExit[] = [];
   const restartedInSetup: ProgramExit[] = [];
   const probableCauseNotes: string[] = [];
-  for (const exit of events) {
-    if (exit.type !== 'program-exited' || (exit.t <= 0 && isStoppedBySetup(exit))) continue;
+  for (const exit of selectEvents(events, 'program-exited')) {
+    if (exit.t <= 0 && isStoppedBySetup(exit)) continue;
     // Containers commonly crash until the services that they need are up.
     if (exit.t <= 0 && exit.willRestart === true) {
       restartedInSetup.push(exit);

@@ -1,6 +1,7 @@
 import { unique } from '../../collections/lists.ts';
 import type { RunEvent } from '../../events/events.ts';
 import type { RunFile } from '../../events/run-file.ts';
+import { selectEvents } from '../../events/select-events.ts';
 import { getSignalPaths } from '../../scenario/expression/evaluate.ts';
 import { type CheckContext } from '../check-context.ts';
 import { evaluateCheck } from '../evaluate-check.ts';
@@ -31,7 +32,7 @@ export function evaluateSettled(run: RunFile, events: readonly RunEvent[], conte
     budget: [],
     signals: unique(settled.flatMap((condition) => getSignalPaths(condition.expression))),
   } as const;
-  const settledEvent = events.findLast((event) => event.type === 'settled');
+  const settledEvent = selectEvents(events, 'settled').at(-1);
   if (settledEvent === undefined) {
     return {
       ...base,

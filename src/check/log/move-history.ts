@@ -2,6 +2,7 @@ import { appendTo } from '../../collections/maps.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 import { isSameDirection, reverseDirection, type NodeMove } from '../../desired-state/node-move.ts';
 import type { RunEvent } from '../../events/events.ts';
+import { selectEvents } from '../../events/select-events.ts';
 import { getMovePorts } from '../../fault/move/move.ts';
 import type { PlannedStep } from '../../plan/plan.ts';
 
@@ -14,8 +15,7 @@ export class MoveHistory {
     this.#moves = steps.flatMap(({ id, faults }) =>
       faults.flatMap((fault) => getMovePorts(fault) ?? []).map((move) => ({ ...move, step: id })),
     );
-    for (const event of events) {
-      if (event.type !== 'edge') continue;
+    for (const event of selectEvents(events, 'edge')) {
       if (event.edge === 'on') appendTo(this.#spansByStep, event.step, { fromNs: event.from, toNs: Infinity });
       const last = this.#spansByStep.get(event.step)?.at(-1);
       if (event.edge === 'off' && last !== undefined) last.toNs = event.from;

@@ -7,6 +7,7 @@ import { NS_PER_S } from '../../scenario/units.ts';
 import type { DatabaseProblemEvent } from '../../events/ledger-events.ts';
 import type { ProbeSecond, RequestFailed, RunEvent } from '../../events/events.ts';
 import type { ProbeWait } from '../../events/wire-events.ts';
+import { selectEvents } from '../../events/select-events.ts';
 
 /** The one-second result buckets and the request failures of all probes, keyed by probe name and in log order. */
 export interface ProbeLog {
@@ -21,15 +22,14 @@ export interface ProbeLog {
 }
 
 export function buildProbeLog(events: readonly RunEvent[]): ProbeLog {
-  const buckets = events.filter((event) => event.type === 'probe');
-  const failures = events.filter((event) => event.type === 'request-failed');
+  const buckets = selectEvents(events, 'probe');
+  const failures = selectEvents(events, 'request-failed');
   const timeouts = groupBy(
     failures.filter(({ problem }) => problem === 'timeout'),
     ({ probe }) => probe,
   );
-  const waits = events.filter((event) => event.type === 'probe-wait');
-  const ledgerTimeouts = events
-    .filter((event) => event.type === 'store-request')
+  const waits = selectEvents(events, 'probe-wait');
+  const ledgerTimeouts = selectEvents(events, 'store-request')
     .filter(({ problem }) => problem === 'timeout')
     .map(({ ledger, since, t }) => ({ ledger, fromNs: since, toNs: t }))
     .sort((a, b) => a.fromNs - b.fromNs);
@@ -39,7 +39,7 @@ export function buildProbeLog(events: readonly RunEvent[]): ProbeLog {
     lateSeconds: new Map([...timeouts].map(([probe, all]) => [probe, new Set(all.map(({ since }) => since))])),
     waits: groupBy(waits, ({ probe }) => probe),
     ledgerTimeouts: groupBy(ledgerTimeouts, ({ ledger }) => ledger),
-    ledgerProblems: events.filter((event) => event.type === 'store-problem'),
+    ledgerProblems: selectEvents(events, 'store-problem'),
   };
 }
 

@@ -5,6 +5,7 @@ import { describeAction, describeFault } from '../../plan/describe/describe-faul
 import type { PlannedStep } from '../../plan/plan.ts';
 import type { RunEvent, TargetResolvedEvent } from '../../events/events.ts';
 import type { RunFile } from '../../events/run-file.ts';
+import { selectEvents } from '../../events/select-events.ts';
 
 /**
  * Returns the run with the actual fault targets in its plan. Some faults select their target at run time from a signal,
@@ -12,8 +13,8 @@ import type { RunFile } from '../../events/run-file.ts';
  */
 export function withResolvedTargets(run: RunFile, events: readonly RunEvent[]): RunFile {
   const targets = new Map<string, TargetResolvedEvent>();
-  for (const event of events) {
-    if (event.type === 'target') targets.set(`${event.step} ${event.fault}`, event);
+  for (const event of selectEvents(events, 'target')) {
+    targets.set(`${event.step} ${event.fault}`, event);
   }
   if (targets.size === 0) return run;
   const steps = run.plan.steps.map((step) => resolveStepTargets(step, targets, run.plan.topology));

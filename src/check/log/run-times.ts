@@ -64,16 +64,14 @@ export function computeRunTimes(
   let recoveredSinceNs: number | null = null;
   let settledNs: number | null = null;
   let ended: (RunEvent & { type: 'run-ended' }) | null = null;
-  let lastNs = 0;
-  for (const event of events) {
-    lastNs = Math.max(lastNs, event.t);
+  for (const event of selectEvents(events, 'ready', 'recovered', 'run-ended', 'phase')) {
     if (event.type === 'ready') ready = true;
     else if (event.type === 'recovered') recoveredSinceNs = event.since;
     else if (event.type === 'run-ended') ended = event;
-    else if (event.type === 'phase' && event.phase === 'recovery') recoveryFromNs = event.t;
-    else if (event.type === 'phase' && event.phase === 'settled') settledNs = event.t;
+    else if (event.phase === 'recovery') recoveryFromNs = event.t;
+    else if (event.phase === 'settled') settledNs = event.t;
   }
-  const endNs = settledNs ?? ended?.t ?? lastNs;
+  const endNs = settledNs ?? ended?.t ?? events.reduce((lastNs, { t }) => Math.max(lastNs, t), 0);
   // The engine logs every request to stop as an interrupt. Only the runner knows why it asked.
   const loggedEnd = ended?.reason === 'interrupted' && unloggedEnd.reason === 'wall-limit' ? null : ended;
   return {
@@ -143,8 +141,8 @@ interface MutableStepTimes {
 function getActualStepTimes(run: TimedRun, events: readonly RunEvent[], endNs: number): ReadonlyMap<string, StepTimes> {
   const keptSteps = new Set(run.plan.steps.filter(({ keep }) => keep).map(({ id }) => id));
   const inProgress = new Map<string, MutableStepTimes>();
-  for (const event of events) {
-    if (event.type !== 'edge' || event.edge === 'row') continue;
+  for (const event of selectEvents(events, 'edge')) {
+    if (event.edge === 'row') continue;
     const step = getOrCreate(inProgress, event.step, (): MutableStepTimes => ({
       startNs: event.from,
       endNs: null,

@@ -3,6 +3,7 @@ import type { PlannedStep } from '../../plan/plan.ts';
 import type { RunEvent } from '../../events/events.ts';
 import type { StepBoundaryEvent } from '../../events/step-events.ts';
 import type { RunFile } from '../../events/run-file.ts';
+import { selectEvents } from '../../events/select-events.ts';
 import { formatNs } from '../format.ts';
 import type { StepProblem } from '../result.ts';
 
@@ -25,8 +26,8 @@ export interface ScheduleDelay {
 export function findMostDelayedBoundary(run: RunFile, events: readonly RunEvent[]): ScheduleDelay | undefined {
   const steps = new Map(run.plan.steps.map((step) => [step.id, step]));
   let worst: StepBoundaryEvent | undefined;
-  for (const event of events) {
-    if (event.type !== 'edge' || !hasFixedTime(steps.get(event.step), event.edge)) continue;
+  for (const event of selectEvents(events, 'edge')) {
+    if (!hasFixedTime(steps.get(event.step), event.edge)) continue;
     if (worst === undefined || getDelayNs(event) > getDelayNs(worst)) worst = event;
   }
   if (worst === undefined || getDelayNs(worst) <= 0) return undefined;
@@ -60,8 +61,7 @@ interface StepActiveTime {
 /** Reports the steps whose faults were active for longer or shorter than the timeline specifies. */
 export function findWrongDurations(events: readonly RunEvent[]): readonly StepProblem[] {
   const steps = new Map<string, StepActiveTime>();
-  for (const event of events) {
-    if (event.type !== 'edge') continue;
+  for (const event of selectEvents(events, 'edge')) {
     const step = getOrCreate(steps, event.step, () => ({ activation: null, plannedNs: 0, actualNs: 0 }));
     if (event.edge === 'on') step.activation ??= event;
     if (event.edge !== 'off' || step.activation === null) continue;

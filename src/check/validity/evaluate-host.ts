@@ -1,5 +1,6 @@
 import type { HostEvent, RunEvent } from '../../events/events.ts';
 import type { RunFile } from '../../events/run-file.ts';
+import { selectEvents } from '../../events/select-events.ts';
 import { findMostDelayedBoundary, type ScheduleDelay } from '../log/step-timing.ts';
 import { labOutlivesRun } from './restart-failures.ts';
 import type { Cause, CheckResult, CleanupAxis, HostAxis } from '../result.ts';
@@ -175,9 +176,7 @@ export function evaluateCleanup(
   isUnknown: boolean,
 ): CleanupAxis {
   const leftovers = [
-    ...(labOutlivesRun(run)
-      ? events.flatMap((event) => (event.type === 'not-undone' || event.type === 'not-back' ? event.what : []))
-      : []),
+    ...(labOutlivesRun(run) ? selectEvents(events, 'not-undone', 'not-back').flatMap(({ what }) => what) : []),
     ...hostEvents.flatMap((event) => (event.type === 'left-behind' ? event.what : [])),
     ...(hostEvents.findLast((event) => event.type === 'undone')?.failures ?? []),
   ];

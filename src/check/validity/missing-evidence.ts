@@ -1,6 +1,7 @@
 import { appendTo } from '../../collections/maps.ts';
 import type { HostEvent, RunEvent } from '../../events/events.ts';
 import type { RunFile } from '../../events/run-file.ts';
+import { selectEvents } from '../../events/select-events.ts';
 import { runDeclaresRecord, type LogState } from '../log/log-state.ts';
 
 interface EvidenceInput {
@@ -41,7 +42,7 @@ const REQUIREMENTS: readonly EvidenceRequirement[] = [
     axis: 'log',
     question: 'whether the event log is complete',
     findMissingReason({ run, events, host, state }) {
-      const count = (type: RunEvent['type']): number => events.filter((event) => event.type === type).length;
+      const count = (type: RunEvent['type']): number => selectEvents(events, type).length;
       // A log without an end is already reported as truncated.
       if (count('run-ended') === 0) return undefined;
       if (state.damage !== undefined) return state.damage;

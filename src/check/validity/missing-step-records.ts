@@ -3,6 +3,7 @@ import { getOrCreate } from '../../collections/maps.ts';
 import type { PlannedStep } from '../../plan/plan.ts';
 import type { RunEvent } from '../../events/events.ts';
 import type { RunFile } from '../../events/run-file.ts';
+import { selectEvents } from '../../events/select-events.ts';
 import type { StepProblem } from '../result.ts';
 import type { RunTimes } from '../log/run-times.ts';
 
@@ -62,14 +63,13 @@ function listMissingRecords(step: PlannedStep, records: StepRecords): readonly s
 
 function groupRecordsByStep(events: readonly RunEvent[]): ReadonlyMap<string, StepRecords> {
   const steps = new Map<string, StepRecords>();
-  for (const event of events) {
-    if (!('step' in event)) continue;
+  for (const event of selectEvents(events, 'edge', 'dose', 'node-fault', 'target', 'act')) {
     const records = getOrCreate(steps, event.step, emptyRecords);
     if (event.type === 'edge') records.boundaries.add(event.edge);
     else if (event.type === 'dose') records.verifications.add(event.fault);
     else if (event.type === 'node-fault') records.nodeFaults.add(event.fault);
     else if (event.type === 'target') records.targets.add(event.fault);
-    else if (event.type === 'act') records.hasActionResult = true;
+    else records.hasActionResult = true;
   }
   return steps;
 }

@@ -1,5 +1,6 @@
 import type { RunFile } from '../../events/run-file.ts';
 import type { RunEvent } from '../../events/events.ts';
+import { selectEvents } from '../../events/select-events.ts';
 import type { CheckResult } from '../result.ts';
 import type { RunTimes } from '../log/run-times.ts';
 import { BUILT_IN_CHECKS } from '../../plan/checks/built-in-checks.ts';
@@ -26,9 +27,7 @@ export function evaluateRestarts(
   events: readonly RunEvent[],
   times: RunTimes,
 ): CheckResult | null {
-  const failures = events
-    .filter((event) => event.type === 'not-back')
-    .filter((event) => !isLaterCrash(event, steps, events, times));
+  const failures = selectEvents(events, 'not-back').filter((event) => !isLaterCrash(event, steps, events, times));
   const [first] = failures;
   if (first === undefined) return null;
   const span = { fromNs: first.t, toNs: Math.max(first.t, times.endNs) };

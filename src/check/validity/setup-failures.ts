@@ -8,7 +8,7 @@ import { isHarmlessFailure, splitLoggedCommand, type FailedCommand } from '../..
  */
 export function findSetupFailures(events: readonly RunEvent[]): readonly string[] {
   // Nodes also boot during the cleanup, when nothing is observed any more.
-  const endNs = events.find(({ type }) => type === 'settled')?.t ?? Infinity;
+  const endNs = selectEvents(events, 'settled')[0]?.t ?? Infinity;
   return selectEvents(events, 'notice').flatMap((event) => {
     if (event.t > endNs) return [];
     const { t, node, key = '', message, otherLab, harmless } = event;

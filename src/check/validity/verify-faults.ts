@@ -54,7 +54,7 @@ function findUnevaluatedEndConditions(run: RunFile, context: CheckContext): read
 
 /** Reports the kept faults that a guard cleared. The checks would take the lab's recovery as a result despite them. */
 function findClearedKeptFaults(run: RunFile, events: readonly RunEvent[], times: RunTimes): readonly StepProblem[] {
-  const stop = events.filter((event) => event.type === 'guard').find(({ then }) => then === 'stop');
+  const stop = selectEvents(events, 'guard').find(({ then }) => then === 'stop');
   if (stop === undefined) return [];
   return run.plan.steps
     .filter(({ id, keep }) => keep && times.steps.has(id))
@@ -162,12 +162,10 @@ function findIncompleteFaults(
   events: readonly RunEvent[],
   faults: readonly FaultResult[],
 ): readonly StepProblem[] {
-  const measurements = events
-    .filter((event) => event.type === 'dose')
-    .filter(
-      ({ undecided = 0, routed = 0, misdirected = 0, bypassed = 0, relay }) =>
-        undecided + routed + misdirected + bypassed > 0 || relay !== undefined,
-    );
+  const measurements = selectEvents(events, 'dose').filter(
+    ({ undecided = 0, routed = 0, misdirected = 0, bypassed = 0, relay }) =>
+      undecided + routed + misdirected + bypassed > 0 || relay !== undefined,
+  );
   return faults.flatMap(({ step, index, kind }) => {
     const own = measurements.filter((event) => event.step === step && event.fault === index);
     return findEscapedFrames(kind, own, run.plan.topology).map((reason): StepProblem => ({
@@ -221,8 +219,8 @@ function getFaultResults(
   times: RunTimes,
   reasonTypes: ReasonTypes,
 ): readonly FaultResult[] {
-  const allMeasurements = events.filter((event) => event.type === 'dose');
-  const allNodeEvents = events.filter((event) => event.type === 'node-fault');
+  const allMeasurements = selectEvents(events, 'dose');
+  const allNodeEvents = selectEvents(events, 'node-fault');
   return run.plan.steps.flatMap((step) => {
     const stepTimes = run.noFaults ? undefined : times.steps.get(step.id);
     const activeNs = totalNs(stepTimes?.active ?? []);

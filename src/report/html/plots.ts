@@ -10,6 +10,7 @@ import { groupBy } from '../../collections/group-by.ts';
 import { maxOf, minOf, sum, unique } from '../../collections/lists.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { ProbeSecond, RunEvent } from '../../events/events.ts';
+import { selectEvents } from '../../events/select-events.ts';
 import { getSignalDisplayUnit } from '../sections/signal-summary.ts';
 import { getReferencedSignals } from './lanes.ts';
 import type { PagePlot, PageSeries } from './page-data.ts';
@@ -34,7 +35,7 @@ interface PlotSource {
 /** Builds the plots: per-second loss and delay of the probes, then other quantities that a check or measure reads. */
 export function buildPlots(source: PlotSource): PagePlot[] {
   const probes = source.plan.probes.map(({ id }) => id);
-  const buckets = source.events.filter((event) => event.type === 'probe');
+  const buckets = selectEvents(source.events, 'probe');
   // A probe with several receivers has a flow for each of them.
   const logged = groupBy(unique(buckets.map(({ probe }) => probe)), getSignalOwner);
   const flows = probes.flatMap((id) => logged.get(id) ?? [id]);

@@ -23,9 +23,10 @@ export function createEventMasker(run: RunFile, fileSecrets: readonly string[] =
   const mask = createMessageMasker(run, fileSecrets);
   const maskField = (value: unknown): unknown =>
     typeof value === 'string' ? mask(value) : Array.isArray(value) ? value.map(maskField) : value;
+  const fieldsByType = new Map(Object.entries(MESSAGE_FIELDS));
   return (original) => {
     const event = maskClientOutput?.(original) ?? original;
-    const fields = MESSAGE_FIELDS[event.type];
+    const fields = fieldsByType.get(event.type);
     if (fields === undefined) return event;
     const messages = Object.entries(event).filter(([key]) => fields.includes(key));
     return { ...event, ...Object.fromEntries(messages.map(([key, value]) => [key, maskField(value)])) };

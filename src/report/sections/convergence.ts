@@ -9,6 +9,7 @@ import { groupBy } from '../../collections/group-by.ts';
 import { unique } from '../../collections/lists.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { RunEvent } from '../../events/events.ts';
+import { selectEvents } from '../../events/select-events.ts';
 import { toMs } from '../format-values.ts';
 import type { ReportConvergence, ReportFlow, ReportPhase, ReportTables } from '../report.ts';
 
@@ -94,7 +95,7 @@ function toReportTables(name: string, event: ConvergenceEvent, context: CheckCon
  * became ready are ignored.
  */
 function collectTimers(events: readonly RunEvent[]): ReportConvergence['timers'] {
-  const timerEvents = events.filter((event) => event.type === 'routing-timers');
+  const timerEvents = selectEvents(events, 'routing-timers');
   const activeTimers = [...groupBy(timerEvents, ({ node, protocol }) => `${node} ${protocol}`).values()]
     .flatMap((nodeEvents) => nodeEvents.filter((_, i) => (nodeEvents[i + 1]?.t ?? Infinity) > 0))
     .flatMap(({ node, protocol, timers }) => timers.map((timer) => ({ node, protocol, ...timer })));

@@ -1,11 +1,12 @@
 import { formatFramePath } from '../../check/explain/format-verification.ts';
 import { formatNs } from '../../check/format.ts';
 import { MoveHistory } from '../../check/log/move-history.ts';
-import { maxOf, minOf } from '../../collections/lists.ts';
+import { concat, maxOf, minOf } from '../../collections/lists.ts';
 import { appendTo, getOrCreate } from '../../collections/maps.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 import type { LinkProperties, Topology, TopologyLink } from '../../lab/topology.ts';
 import type { FrameEvent, RunEvent } from '../../events/events.ts';
+import { selectEvents } from '../../events/select-events.ts';
 import type { Plan, PlannedStep } from '../../plan/plan.ts';
 
 /**
@@ -51,15 +52,13 @@ export function matchFrameTransits(
   const transits: PendingFrameTransit[] = [];
   const inTransit = new Map<string, PendingFrameTransit[]>();
   const captureGaps: CaptureGapSpan[] = [];
-  const faults = new LinkFaultHistory();
+  const faults = new LinkFaultHistory(events);
   const moves = new MoveHistory(steps, events);
   const propertiesByLink = new Map(links.map(({ id, properties }) => [id, properties]));
   const getDelayRange = (...ids: readonly string[]): DelayRange =>
-    toDelayRange(ids.flatMap((id) => propertiesByLink.get(id) ?? []));
-  let endNs = -Infinity;
-  for (const event of events) {
-    endNs = Math.max(endNs, event.t);
-    faults.add(event);
+    toDelayRange(ids.map((id) => propertiesByLink.get(id)).filter((properties) => properties !== undefined));
+  const endNs = events.reduce((lastNs, { t }) => Math.max(lastNs, t), -Infinity);
+  for (const event of selectEvents(events, 'gap', 'frames-left-out')) {
     if (event.type === 'gap' && event.source === 'capture') {
       captureGaps.push({ fromNs: event.since - MAX_TRANSIT_NS, toNs: event.t });
     }
@@ -67,7 +66,8 @@ export function matchFrameTransits(
       const directionKey = `${event.link} ${event.direction}`;
       captureGaps.push({ directionKey, fromNs: event.since - MAX_TRANSIT_NS, toNs: event.t });
     }
-    if (event.type !== 'frame') continue;
+  }
+  for (const event of selectEvents(events, 'frame')) {
     const { t, protocol, summary } = event;
     const entry = event.stage === 'out' ? moves.findEntry(event, t) : event;
     const { link, direction } = entry;
@@ -79,8 +79,9 @@ export function matchFrameTransits(
       continue;
     }
     const exit = moves.findExit(entry, t);
-    const path = { link, direction, ...(exit.link !== link && { exit }) };
-    const transit = { t, protocol, ...path, summary, deliveredNs: event.stage === 'out' ? t : null };
+    const deliveredNs = event.stage === 'out' ? t : 'never';
+    const transit: PendingFrameTransit = { t, protocol, link, direction, summary, deliveredNs };
+    if (exit.link !== link) transit.exit = exit;
     transits.push(transit);
     if (event.stage === 'in') pendingTransits.push(transit);
   }
@@ -93,10 +94,10 @@ export function matchFrameTransits(
       t > gap.fromNs && t <= gap.toNs && (gap.directionKey ?? directionKey) === directionKey;
     return mayStillBeInTransit || captureGaps.some(coversFrame);
   };
-  return transits.map((transit) => ({
-    ...transit,
-    deliveredNs: transit.deliveredNs ?? (mayHaveBeenDelivered(transit) ? 'not-known' : 'never'),
-  }));
+  for (const transit of transits) {
+    if (transit.deliveredNs === 'never' && mayHaveBeenDelivered(transit)) transit.deliveredNs = 'not-known';
+  }
+  return transits;
 }
 
 /** The shortest and the longest transit time without faults. */
@@ -107,7 +108,7 @@ interface DelayRange {
 
 /** The frames of a moved node have the properties of one of two links. */
 function toDelayRange(candidates: readonly LinkProperties[]): DelayRange {
-  const bounds = candidates.flatMap(({ delayNs = 0, jitterNs = 0 }) => [delayNs - jitterNs, delayNs + jitterNs]);
+  const bounds = concat(candidates.map(({ delayNs = 0, jitterNs = 0 }) => [delayNs - jitterNs, delayNs + jitterNs]));
   return bounds.length === 0 ? { minNs: 0, maxNs: 0 } : { minNs: minOf(bounds), maxNs: maxOf(bounds) };
 }
 
@@ -137,7 +138,11 @@ class LinkFaultHistory {
   /** False if the run ended early. The faults that were still active then were never measured. */
   #isRunComplete = false;
 
-  add(event: RunEvent): void {
+  constructor(events: readonly RunEvent[]) {
+    for (const event of selectEvents(events, 'run-ended', 'edge', 'dose')) this.#add(event);
+  }
+
+  #add(event: RunEvent): void {
     if (event.type === 'run-ended') this.#isRunComplete = event.reason === 'completed';
     if (event.type === 'edge') {
       const spans = getOrCreate(this.#activeSpans, event.step, () => []);
@@ -175,8 +180,9 @@ interface CaptureGapSpan {
   readonly toNs: number;
 }
 
-interface PendingFrameTransit extends Omit<FrameTransit, 'deliveredNs'> {
-  deliveredNs: number | null;
+interface PendingFrameTransit extends Omit<FrameTransit, 'exit' | 'deliveredNs'> {
+  exit?: WireDirection;
+  deliveredNs: FrameTransit['deliveredNs'];
 }
 
 /** Returns 'lost', 'delivery unknown' or 'delivered'. Includes the delay if it is at least 1 ms. */

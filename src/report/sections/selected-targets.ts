@@ -1,6 +1,7 @@
 import { groupBy } from '../../collections/group-by.ts';
 import { joinFirst } from '../../collections/lists.ts';
 import type { RunEvent } from '../../events/events.ts';
+import { selectEvents } from '../../events/select-events.ts';
 import { faultKinds } from '../../fault/registry.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { getStepName } from '../../plan/steps/step-hints.ts';
@@ -10,12 +11,10 @@ const MAX_REPETITIONS = 10;
 /** Returns a note for each target by role, and for each pick that the links of its fault do not show, as in a partition. */
 export function describeSelectedTargets({ steps }: Plan, events: readonly RunEvent[]): readonly string[] {
   const stepById = new Map(steps.map((step) => [step.id, step]));
-  const selections = events
-    .filter((event) => event.type === 'target')
-    .filter(({ step, fault: index }) => {
-      const fault = stepById.get(step)?.faults[index];
-      return fault === undefined || fault.roles !== undefined || faultKinds[fault.kind]?.selectsOwnTarget === true;
-    });
+  const selections = selectEvents(events, 'target').filter(({ step, fault: index }) => {
+    const fault = stepById.get(step)?.faults[index];
+    return fault === undefined || fault.roles !== undefined || faultKinds[fault.kind]?.selectsOwnTarget === true;
+  });
   return [...groupBy(selections, ({ step, fault, by }) => `${getStepName(step)} ${fault} ${by}`).values()].map(
     (all) => {
       const { step, by } = all[0]!;

@@ -1,5 +1,6 @@
 import type { TimeSpan } from '../../../collections/time-span.ts';
 import type { RunEvent } from '../../../events/events.ts';
+import { selectEvents } from '../../../events/select-events.ts';
 import type { OverlayState, OverlayStateTable, PageOverlay } from './network-data.ts';
 
 const FENCED = 'fenced';
@@ -26,7 +27,7 @@ export function buildLifecycleOverlays(
   };
   // An application container goes down with its command, whose exit is shown instead.
   const containers = new Set<string>();
-  for (const event of events) {
+  for (const event of selectEvents(events, 'node-down', 'node-up', 'service-exited', 'service-started')) {
     // Ignore the exits during teardown.
     if (event.t > span.toNs) break;
     if (event.type === 'service-exited' && event.outcome !== undefined) containers.add(event.node);
@@ -38,7 +39,7 @@ export function buildLifecycleOverlays(
     } else if (event.type === 'node-up') recordChange(event.node, '', event.t, null);
     else if (event.type === 'service-exited') {
       recordChange(event.node, event.service, event.t, `${event.service} exited`);
-    } else if (event.type === 'service-started') recordChange(event.node, event.service, event.t, null);
+    } else recordChange(event.node, event.service, event.t, null);
   }
   return [...histories.values()].map(({ node, steps }) => {
     const labels = [...new Set(steps.filter((value) => typeof value === 'string'))];
