@@ -2,19 +2,26 @@ import { concat } from '../collections/lists.ts';
 import { memoizeByIdentity } from '../collections/maps.ts';
 import type { RunEvent } from './events.ts';
 
-const getIndexesByType = memoizeByIdentity((events: readonly RunEvent[]): ReadonlyMap<string, readonly number[]> => {
-  const indexesByType = new Map<string, number[]>();
-  events.forEach(({ type }, index) => {
-    const indexes = indexesByType.get(type);
-    if (indexes === undefined) indexesByType.set(type, [index]);
-    else indexes.push(index);
-  });
-  return indexesByType;
-});
+const getCache = memoizeByIdentity((_events: readonly RunEvent[]) => ({
+  count: 0,
+  byType: new Map<string, number[]>(),
+}));
+
+/** The log of a run in progress grows, so each call adds the new events. */
+function getIndexesByType(events: readonly RunEvent[]): ReadonlyMap<string, readonly number[]> {
+  const cache = getCache(events);
+  for (; cache.count < events.length; cache.count++) {
+    const { type } = events[cache.count]!;
+    const indexes = cache.byType.get(type);
+    if (indexes === undefined) cache.byType.set(type, [cache.count]);
+    else indexes.push(cache.count);
+  }
+  return cache.byType;
+}
 
 /**
  * Returns the events of some types, in the order of the log. Only the first call for a log reads all of its events.
- * @param events Must not change after that call.
+ * @param events May grow after that call, but must not change otherwise.
  */
 export function selectEvents<Type extends RunEvent['type']>(
   events: readonly RunEvent[],

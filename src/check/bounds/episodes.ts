@@ -66,9 +66,9 @@ export function readEpisodes(expression: Expression, wanted: boolean, window: Re
   return { ...episodes, cutOff: isInFlight ? undefined : cutOff };
 }
 
-/** Adds the waits to sorted spans that do not touch, and drops empty spans. */
+/** Adds the waits to sorted spans. */
 export function withWaits(spans: readonly TimeSpan[], waits: readonly TimeSpan[]): readonly TimeSpan[] {
-  if (waits.length === 0) return spans.filter(({ fromNs, toNs }) => toNs > fromNs);
+  if (waits.length === 0) return mergeSpans(spans);
   return mergeSpans([...spans, ...waits].sort((a, b) => a.fromNs - b.fromNs));
 }
 

@@ -16,6 +16,13 @@ describe('selectEvents', () => {
     );
   });
 
+  it('finds the events that were added after an earlier call', () => {
+    const growing = events.slice(0, 3);
+    assert.equal(selectEvents(growing, 'ready').length, 1);
+    growing.push(...events);
+    assert.equal(selectEvents(growing, 'ready').length, 5);
+  });
+
   it('returns no events for a type that the log does not have', () => {
     assert.deepEqual(selectEvents(events, 'gap'), []);
   });
