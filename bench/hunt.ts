@@ -37,8 +37,8 @@ interface Bug {
   readonly isUnseen?: true;
 }
 
-/** The labs in which speed and coverage are measured. */
-export const QUICK_BUGS: readonly Bug[] = [
+/** The labs in which speed is measured. */
+const QUICK_BUGS: readonly Bug[] = [
   { name: 'redis', folder: '01-redis-empty-master', limitMinutes: 10 },
   { name: 'keepalived', folder: '02-keepalived-pause', limitMinutes: 10 },
   { name: 'ospf-external', folder: '03-ospf-external-route-lost', limitMinutes: 10 },
@@ -117,7 +117,7 @@ function listHunters(defaultBaseline: string): readonly Hunter[] {
 }
 
 /** Removes the checks and the faults that make daemons exit, so that no finding changes the course of the search. */
-export function readWithoutChecks(folder: string): string {
+function readWithoutChecks(folder: string): string {
   const directory = join(packageRoot, 'bench', 'known-bugs', folder);
   const scenario = load(readFileSync(join(directory, 'search.yml'), 'utf8'), { schema: CORE_SCHEMA }) as object;
   const hunt = { 'except-kinds': ['disk-full', 'memory-pressure'] };

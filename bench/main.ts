@@ -5,7 +5,6 @@ import { composeBenchmark } from './compose.ts';
 import { driversBenchmark } from './drivers.ts';
 import { faultTimingBenchmark } from './fault-timing.ts';
 import { updateFindings } from './findings/update-findings.ts';
-import { huntCoverageBenchmark } from './hunt-coverage.ts';
 import { huntBenchmarks } from './hunt.ts';
 import { labHostBenchmark } from './lab-host.ts';
 import { mininetBenchmark } from './mininet.ts';
@@ -45,7 +44,6 @@ const benchmarks: readonly Benchmark[] = [
   workersBenchmark,
   largeSweepBenchmark,
   ...huntBenchmarks,
-  huntCoverageBenchmark,
   reviewBenchmark,
 ];
 

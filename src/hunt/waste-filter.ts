@@ -61,8 +61,12 @@ export class WasteFilter {
     if (!summary.blamedSteps.includes(0)) this.#learnEffect(first, outageMs - first.atMs);
   }
 
-  allows({ steps }: Pick<Schedule, 'steps'>): boolean {
-    return steps.every((step) => {
+  /** @param fromMs skips the earlier steps that a new step at this time cannot spoil */
+  allows({ steps }: Pick<Schedule, 'steps'>, fromMs = 0): boolean {
+    const affected = steps.filter(
+      (step) => getStepEndMs(step) >= fromMs || isCleanShutdown(step) || isReactive(step.fault),
+    );
+    return affected.every((step) => {
       const neighbors = this.#listNeighbors(step, steps);
       return (
         step.forMs >= this.#getMinDurationMs(step.fault) &&
@@ -134,7 +138,7 @@ export class WasteFilter {
 
   /** A clean shutdown may wait for the other nodes, which makes `kill` inconclusive. `restart` can be combined. */
   #willExit(step: ScheduleStep, steps: readonly ScheduleStep[]): boolean {
-    if (step.fault.settings['signal'] !== 'TERM') return true;
+    if (!isCleanShutdown(step)) return true;
     const shutdown = { ...step, forMs: this.#settlingMs };
     return this.#listNeighbors(shutdown, steps).every((other) => other === step);
   }
@@ -151,6 +155,10 @@ export class WasteFilter {
     const others = unique(neighbors.map((other) => this.#getRoleKey(other.fault))).sort();
     return JSON.stringify([this.#getRoleKey(fault), others]);
   }
+}
+
+function isCleanShutdown({ fault }: ScheduleStep): boolean {
+  return fault.settings['signal'] === 'TERM';
 }
 
 function isReactive(fault: WrittenFault): boolean {

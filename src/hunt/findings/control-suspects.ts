@@ -40,7 +40,7 @@ export class ControlSuspects {
   /** A fault in a daemon also counts for that daemon on all other nodes. */
   #listKeys(steps: readonly ScheduleStep[]): readonly string[] {
     return unique(
-      steps.flatMap(({ fault }) => {
+      unique(steps.map(({ fault }) => fault)).flatMap((fault) => {
         const { service } = fault.settings;
         return [
           getSimilarityKey(fault, this.#lab),

@@ -1,3 +1,4 @@
+import { memoizeByIdentity } from '../../collections/maps.ts';
 import type { WrittenFault } from '../../plan/plan-hunt.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import type { HuntedLab } from '../hunted-lab.ts';
@@ -25,7 +26,7 @@ export function toExactPattern(faults: readonly WrittenFault[], lab: HuntedLab):
 export function toSimilarPattern(faults: readonly WrittenFault[], lab: HuntedLab): FaultPattern {
   return faults.map((wanted) => {
     const key = getSimilarityKey(wanted, lab);
-    return (fault) => getSimilarityKey(fault, lab) === key;
+    return memoizeByIdentity((fault: WrittenFault) => getSimilarityKey(fault, lab) === key);
   });
 }
 

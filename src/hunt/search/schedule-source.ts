@@ -127,7 +127,8 @@ export class ScheduleSource {
     const { horizonMs, charge } = this.#scales.choose();
     const retriesCauses = dice.chance(RETRY_CHANCE);
     const isWanted = (burst: readonly ScheduleStep[], previous: readonly ScheduleStep[]): boolean =>
-      this.#waste.allows({ steps: [...previous, ...burst] }) && (retriesCauses || !hasKnownCause(burst));
+      this.#waste.allows({ steps: [...previous, ...burst] }, burst.at(-1)?.atMs) &&
+      (retriesCauses || !hasKnownCause(burst));
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       // If all faults are ineffective or known causes, the hunt must go on, so that it ends with that result.
       const allows = attempt < MAX_FILTERED_ATTEMPTS ? isWanted : () => true;

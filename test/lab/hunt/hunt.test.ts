@@ -101,6 +101,19 @@ describe('chaos hunt', function () {
     assert.match(run('hunt short.yml --control control.yml', 2), /the control does not pass without faults/);
   });
 
+  it('finds damage that a later burst of the same run repairs', () => {
+    const setIgnore = (value: number): string =>
+      `  - { id: set-${value}, at: ${value + 1}s, for: 1s, exec: { node: right, argv: [sysctl, net.ipv4.icmp_echo_ignore_all=${value}], undo: [] } }`;
+    const start = SHORT.slice(0, SHORT.indexOf('expect:'));
+    write(
+      'short.yml',
+      `${start}hunt: { kinds: exec, longest-schedule: 1m }\ntimeline:\n${setIgnore(0)}\n${setIgnore(1)}\n`,
+    );
+    run('hunt short.yml --search random --seed 1 --runs 1 --other-seeds 0 --out out', 1);
+    assert.match(read('out/hunt.ndjson'), /^\s*.*"outcome":"pass"/, 'the whole schedule must end with a repair');
+    assert.match(JSON.parse(read('out/hunt.json')).findings[0].steps.join('\n'), /^.*ignore_all=1.*$/);
+  });
+
   it('stops a run that is still active at the time limit, and does not count it', () => {
     const busy = "exec: { node: left, argv: [sh, -c, 'while true; do /bin/true; done >/dev/null 2>&1 &'], undo: [] }";
     const text = SHORT.replace('black-hole', 'exec').replace('recovery: 3s', 'recovery: 20m');

@@ -17,7 +17,6 @@ describe('the findings of a hunt', () => {
     const { findings, outcome, schedules } = await hunt(
       KINDS,
       failsIf((steps) => steps.some(isLongPause)),
-      { runs: 25 },
     );
     assert.equal(outcome, 'fail');
     assert.equal(findings.length, 1);
@@ -38,7 +37,7 @@ describe('the findings of a hunt', () => {
 
   it('gives one finding for faults that stop the same daemon', async () => {
     const model = failsIf((steps) => steps.some((step) => stopsRedis(step) && step.fault.settings.node === 'a1'));
-    const { findings } = await hunt(KINDS, model, { runs: 25 });
+    const { findings } = await hunt(KINDS, model);
     assert.deepEqual(
       findings.map(({ steps }) => steps),
       [['{at: 1s, for: 1s, kill: {node: a1, service: redis}}']],
@@ -47,13 +46,13 @@ describe('the findings of a hunt', () => {
 
   it('counts the other seeds with which a finding fails', async () => {
     const model = failsIf((steps, { seed }) => steps.some(isLongPause) && (seed > 11 || seed % 5 === 0));
-    const { findings } = await hunt(KINDS, model);
+    const { findings } = await hunt(KINDS, model, { runs: 100, maxFindings: 1 });
     assert.deepEqual(findings[0].otherSeeds, { failed: 2, inconclusive: 0, total: 10 });
   });
 
   it('passes if every failure is accepted', async () => {
     const model = failsIf((steps) => steps.some(isLongPause));
-    const { outcome, accepted } = await hunt(accept('{ pause: { service: redis } }'), model, { runs: 25 });
+    const { outcome, accepted } = await hunt(accept('{ pause: { service: redis } }'), model);
     assert.equal(outcome, 'pass');
     assert.ok(accepted[0].count > 0);
   });
@@ -82,7 +81,7 @@ describe('the findings of a hunt', () => {
 
   it('does not accept the same fault on another node', async () => {
     const model = failsIf((steps) => steps.some(isLongPause));
-    const { findings } = await hunt(accept('{ pause: { node: a1 } }'), model, { runs: 25 });
+    const { findings } = await hunt(accept('{ pause: { node: a1 } }'), model);
     assert.equal(findings.length, 1);
     assert.doesNotMatch(findings[0].steps[0], /a1/);
   });
@@ -95,7 +94,7 @@ describe('the findings of a hunt', () => {
 
   it('finds a failure that needs an accepted fault and a second one', async () => {
     const model = failsIf((steps) => steps.some((s) => isFault(s, 'pause')) && steps.some((s) => isFault(s, 'kill')));
-    const { findings } = await hunt(accept('{ pause: {} }'), model, { maxFindings: 1 });
+    const { findings } = await hunt(accept('{ pause: {} }'), model, { runs: 200, maxFindings: 1 });
     assert.equal(findings[0].steps.length, 2);
   });
 
@@ -106,7 +105,7 @@ describe('the findings of a hunt', () => {
       if (steps.some((step) => isFault(step, 'pause'))) return seedsWithPause.add(seed);
       return seedsWithPause.has(seed) && steps.some((step) => isFault(step, 'kill'));
     });
-    const { findings } = await hunt(accept('{ pause: {} }'), model, { runs: 25, mode: 'random' });
+    const { findings } = await hunt(accept('{ pause: {} }'), model, { mode: 'random', maxFindings: 1 });
     assert.match(findings[0].steps.join(), /^\{at: 1s, for: 1s, kill/);
   });
 
@@ -120,7 +119,7 @@ describe('the findings of a hunt', () => {
         failed: [...(failsFirst(steps) ? ['safe'] : []), ...(needsBoth(steps) ? ['settled'] : [])],
       });
       const text = accept(faults).replace('safe', '[safe, settled]').replace(', node-stop, black-hole', '');
-      const { findings } = await hunt(text, model, { runs: 25, maxFindings: 1 });
+      const { findings } = await hunt(text, model, { runs: 100, maxFindings: 1 });
       assert.deepEqual([findings[0]?.checks[0], findings[0]?.steps.length], ['settled', 2]);
     });
   }
@@ -128,7 +127,7 @@ describe('the findings of a hunt', () => {
   it('drops only the failures that the control shows too', async () => {
     const model = failsIf((steps) => steps.some((step) => isLongPause(step) || stopsRedis(step)));
     const control = failsIf((steps) => steps.some(stopsRedis));
-    const { findings, alsoInControl } = await hunt(KINDS, model, { control, runs: 25 });
+    const { findings, alsoInControl } = await hunt(KINDS, model, { control });
     assert.equal(findings.length, 1);
     assert.match(findings[0].steps[0], /pause/);
     assert.ok(alsoInControl[0].count > 0);

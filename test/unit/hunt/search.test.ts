@@ -33,7 +33,7 @@ describe('the schedules of a hunt', () => {
 
   it('uses every kind that fits, short and long faults, overlaps and the current primary', async () => {
     const prepared = withoutPlanner(await prepare(path()));
-    const { schedules, report } = await runModeledHunt(prepared, passes, { runs: 400, mode: 'random' });
+    const { schedules, report } = await runModeledHunt(prepared, passes, { runs: 1200, mode: 'random' });
     const steps = schedules.flatMap((schedule) => schedule.steps);
     const { kinds, unusedKinds } = report.coverage;
     assert.deepEqual([...kinds, ...unusedKinds].map(({ kind }) => kind).sort(), Object.keys(faultKinds).sort());
