@@ -66,7 +66,7 @@ export const command = defineCommand({
     }
     for (const text of template.notes ?? (note === undefined ? [] : [note])) io.err(`note: ${text}\n`);
     const scenario = formatShellCommand([join(directory, template.scenario.path)]);
-    io.err(`next: chaos run ${scenario}\n`);
+    io.err(`next: ${template.repair ?? `chaos run ${scenario}`}\n`);
     if (request.compose !== undefined) io.err(`then: chaos hunt ${scenario}\n`);
     return EXIT.pass;
   },

@@ -105,12 +105,17 @@ async function trySetups(lab: ReadableLab, directory: string, batch: TrialBatch,
     const survey = 'reason' in outcome ? outcome.survey : outcome;
     hasAddresses ||= survey !== undefined && hasLinkAddress(survey);
     const leftOut = [...failedScripts].filter((script) => !setup.includes(script));
-    const derive = async (listNotes: (cut: TestedCut) => readonly string[]): Promise<ScenarioTemplate | undefined> => {
+    const derive = async (
+      listNotes: (cut: TestedCut) => readonly string[],
+      repair?: string,
+    ): Promise<ScenarioTemplate | undefined> => {
       const cut = survey && (await chooseCut(runner, survey));
       const path = toScenarioPath(directory, file);
       const hints = topology.notHonoured.flatMap(({ key, message }) => (key === SETUP_HINT_KEY ? message : []));
       const value = Object.keys(labKeys).length === 0 ? path : { file: path, ...labKeys };
-      return cut && formatCutScenario(topology, value, cut, [...lab.notes, ...listNotes(cut), ...hints], leftOut);
+      if (cut === undefined) return undefined;
+      const template = formatCutScenario(topology, value, cut, [...lab.notes, ...listNotes(cut), ...hints], leftOut);
+      return cut.problem === undefined ? template : { ...template, repair };
     };
     if ('reason' in outcome) {
       const report = batch.directory.locate(outcome.reportFile);
@@ -120,13 +125,17 @@ async function trySetups(lab: ReadableLab, directory: string, batch: TrialBatch,
           : '';
       batch.print(`${subject} does not start cleanly: ${outcome.reason} (see ${report})${guess}`);
       for (const script of setup) failedScripts.add(script);
+      const repair = `fix the errors listed in ${report}, delete the scenario, and run chaos init again`;
       flawed.push(() =>
-        derive(({ problem }) => [
-          // A lab whose only flaw is that it never settles can pass.
-          problem === undefined
-            ? `${subject} does not start cleanly, so results may vary (see ${report})`
-            : `the scenario cannot pass, because ${subject} does not start cleanly. Fix the errors listed in ${report}, delete the scenario, and run chaos init again${guess}`,
-        ]),
+        derive(
+          ({ problem }) => [
+            // A lab whose only flaw is that it never settles can pass.
+            problem === undefined
+              ? `${subject} does not start cleanly, so results may vary (see ${report})`
+              : `the scenario cannot pass, because ${subject} does not start cleanly (see ${report})${guess}`,
+          ],
+          repair,
+        ),
       );
       continue;
     }

@@ -34,6 +34,8 @@ export interface ScenarioTemplate {
   readonly files: readonly TemplateFile[];
   /** Messages for the user about the limits of the scenario. */
   readonly notes?: readonly string[];
+  /** The user's next step if the scenario cannot pass yet. */
+  readonly repair?: string | undefined;
 }
 
 export interface WrittenTemplate {

@@ -75,7 +75,7 @@ export async function chooseCut(runner: ReviewRunner, survey: LabSurvey): Promis
     unanswered ??= traced.filter(({ isAnswered }) => !isAnswered);
     const isLossy = traced.some((ping) => ping.isLossy);
     for (const link of rankLinks(survey, traced).slice(0, MAX_TRIED_CUTS)) {
-      const chosen = choosePings(traced, link).map((ping, i, { length }) => {
+      const chosen = choosePings(survey, traced, link).map((ping, i, { length }) => {
         const id = length === 1 ? 'ping' : `ping${i + 1}`;
         return { ...ping, id, signal: `${id}.${isLossy ? 'ok' : 'answered'}` };
       });
@@ -161,9 +161,12 @@ function endsOnLink({ addresses }: LabSurvey, { source, address, target }: Ping,
   );
 }
 
-/** Takes the longest paths over a link, with one direction for each pair of nodes. */
-function choosePings(pings: readonly TracedPing[], link: TopologyLink): readonly TracedPing[] {
+/** Takes the longest paths over a link, with one direction for each pair of nodes. Prefers pings that can fail over. */
+function choosePings(survey: LabSurvey, pings: readonly TracedPing[], link: TopologyLink): readonly TracedPing[] {
   const crossing = pings.filter(({ links }) => links.includes(link)).sort((a, b) => b.links.length - a.links.length);
-  const pairs = groupBy(crossing, ({ from, target, address }) => [from, target, getIpFamily(address)].sort().join());
+  const passing = crossing.filter((ping) => !endsOnLink(survey, ping, link));
+  const pairs = groupBy(passing.length > 0 ? passing : crossing, ({ from, target, address }) =>
+    [from, target, getIpFamily(address)].sort().join(),
+  );
   return [...pairs.values()].slice(0, MAX_PINGS).map(([first]) => first!);
 }

@@ -83,6 +83,30 @@ done
     assert.match(run(1, 'run', 'site.chaos.yml'), /traffic fails over/u);
   });
 
+  it('prefers pings whose addresses are not on the link that it cuts', () => {
+    const node = (gateway, ...addresses) => ({
+      exec: [
+        'sysctl -w net.ipv4.ip_forward=1',
+        ...addresses.map((address, i) => `ip address add 10.0.${address}/24 dev eth${i + 1}`),
+        `ip route add 10.0.0.0/8 via 10.0.${gateway}`,
+      ],
+    });
+    writeLab(
+      {
+        a: node('1.2', '1.1'),
+        b: node('2.2', '1.2', '2.1'),
+        c: node('2.1', '2.2', '3.1'),
+        d: node('3.1', '3.2', '4.1'),
+        e: {},
+      },
+      ['a:eth1 b:eth1', 'b:eth2 c:eth1', 'c:eth2 d:eth1', 'd:eth2 e:eth1'],
+    );
+    run(0, 'init', 'lab.clab.yml');
+    const { probes, timeline } = load(readFileSync(join(path(), 'site.chaos.yml'), 'utf8'));
+    assert.equal(timeline[0]['black-hole'].link, 'b~c');
+    assert.doesNotMatch(JSON.stringify(probes), /10\.0\.2\./u);
+  });
+
   it('runs for a netlab directory with a lossy link', () => {
     const host = (id) => ({
       device: 'linux',
@@ -111,8 +135,8 @@ done
     const a = { ...onSubnet(1, "sh -c 'sh /quit.sh >/dev/null 2>&1 &'"), binds: ['quit.sh:/quit.sh'] };
     writeLab({ a, b: onSubnet(2, 'no-such-program') }, ['a:eth1 b:eth1']);
     const output = run(0, 'init', 'lab.clab.yml');
-    assert.match(output, /cannot pass.*run chaos init again[^]*had not recovered/u);
-    assert.doesNotMatch(output, /did not fail over/u);
+    assert.match(output, /cannot pass[^]*had not recovered[^]*next: fix the errors.*run chaos init again/u);
+    assert.doesNotMatch(output, /did not fail over|next: chaos run/u);
   });
 
   it('warns in every run if a setup script or a ping was left out', () => {

@@ -10,7 +10,12 @@ describe('package installations in a node', () => {
   const skip = (argv, status = STATUS) => skipInstalledPackages(argv, { runInNamespaces: () => status });
 
   it('skips an installation if the node has every package', () => {
-    for (const line of ['apk add --no-cache iproute2 iputils', 'apt-get -qq update', 'apt install -y curl']) {
+    for (const line of [
+      'apk add --no-cache iproute2 iputils',
+      'apk --update add curl',
+      'apt-get -qq update',
+      'apt install -y curl',
+    ]) {
       assert.deepEqual(skip(splitCommand(line)), ['true'], line);
     }
   });
