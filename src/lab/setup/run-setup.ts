@@ -8,6 +8,8 @@ import { EXEC_TIMEOUT_MIN, execLogPath } from '../exec-lines.ts';
 import type { LabContext, StartedLab } from '../lab.ts';
 import { createStandaloneNode, reportMissingInterfaces } from '../netns/netns-driver.ts';
 import { toNodeFiles, writeNodeFiles } from '../node-files.ts';
+import { listUnhandledLines } from '../shell/command-failures.ts';
+import { removeOwnTrace, traceCommand, type InnerFailure } from '../shell/traced-shell.ts';
 import type { LabSetup, SetupScript } from '../topology.ts';
 import { findChangedFiles, readLabFiles } from './deployed-files.ts';
 import { NodeCommands } from './node-commands.ts';
@@ -29,10 +31,17 @@ const CALL_MS = 50;
 const MAX_LOG_BYTES = 2 ** 20;
 const MAX_QUOTED_LINES = 3;
 const MAX_REPORTED_CALLS = 10;
+const CONTINUED = 'continued after an error';
 
 /** Matches the errors of a shell, of Python and of ip(8) after which a part of a script has not run. */
 const SCRIPT_ERROR =
   /^\S+: (?:line )?\d+: .*(?:not found|No such file|Permission denied|cannot open|[Ss]yntax error).*|^(?!rm:)[\w.-]+: .*(?:No such file|Permission denied|cannot open).*|^(?:\w+Error: |m?awk: line |Cannot open network namespace).*/mu;
+
+/**
+ * Matches the commands whose failed redirection a script may handle. Other commands may configure a node, or read a file
+ * that is missing only from the copy of the lab's directory.
+ */
+const WRITES_TEXT = /^(?:sudo )?(?:(?:ba)?sh -c ["'])?(?:echo|printf) [^<;]*$/u;
 
 /** A script may send its output to a log file. */
 const READ_NEW_FILES =
@@ -69,16 +78,21 @@ export class SetupRunner {
 
   async run(lab: StartedLab, setup: LabSetup): Promise<void> {
     const scripted = this.#start(lab, setup);
+    let ignoredError: string | undefined;
     for (const script of setup.scripts) {
       const failure = await this.#runScript(script, scripted);
       this.#context.signal.throwIfAborted();
       if (failure === undefined) continue;
       const advice = findMissingProgramAdvice(failure);
-      this.#report(`${script.name} ${failure}${advice === undefined ? '' : `; ${advice}`}`);
+      const message = `${script.name} ${failure}${advice === undefined ? '' : `; ${advice}`}`;
+      if (failure.startsWith(CONTINUED)) ignoredError = message;
+      else this.#report(message);
       break;
     }
     await sleep(BACKGROUND_WAIT_MS);
     this.#commands.reportFailures();
+    // If a node printed this error, the report that names the node comes first.
+    if (ignoredError !== undefined) this.#report(ignoredError);
     for (const { argv } of this.#callsReadingInput) {
       this.#report(
         `the setup script ran ${argv.join(' ')}, whose input has not ended; chaos starts a command only after that`,
@@ -141,20 +155,24 @@ export class SetupRunner {
     const timeoutMs = EXEC_TIMEOUT_MIN * 60_000;
     const startMs = performance.now();
     let loggedBytes = 0;
-    const onOutput = (chunk: Buffer): void => {
+    const onOutput = (chunk: Buffer, stream: string): void => {
+      if (stream !== 'stdout') return;
       loggedBytes += chunk.length;
-      if (loggedBytes <= MAX_LOG_BYTES) appendFileSync(logPath, chunk);
+      if (loggedBytes <= MAX_LOG_BYTES) appendFileSync(logPath, removeOwnTrace(chunk.toString('latin1')), 'latin1');
     };
-    // One stream keeps the order of the output and the errors.
-    const command = ['bash', '-c', 'cd "$0" && exec "$@" </dev/null 2>&1', directory, ...argv];
     const variables = Object.entries(setup.variables ?? {}).filter(([, value]) => value !== '');
     const env = { ...Object.fromEntries(variables), ...ENVIRONMENT };
-    const { code, stdout } = await scriptNode.exec(command, { env, timeoutMs, signal, onOutput });
+    // One stream keeps the order of the output and the errors.
+    const traced = traceCommand(scriptNode, argv, { env, timeoutMs, signal, onOutput }, true);
+    const start = `cd "$0" && exec "$@" </dev/null${traced.argv === argv ? ' 2>&1' : ''}`;
+    const result = await scriptNode.exec(['bash', '-c', start, directory, ...traced.argv], traced.options);
+    const { code, innerFailures = [] } = traced.takeReports(result);
+    const stdout = removeOwnTrace(result.stdout);
     if (stdout !== '') this.#context.onExecOutput?.(scriptNode.name, stdout);
     if (code === 0) {
       const logs = await scriptNode.exec(READ_NEW_FILES, { timeoutMs, signal });
-      const [error] = SCRIPT_ERROR.exec(`${stdout}\n${logs.stdout}`) ?? [];
-      return error && `continued after an error: ${error.trim().slice(0, 500)}`;
+      const error = findIgnoredError(`${stdout}\n${logs.stdout}`, innerFailures);
+      return error && `${CONTINUED}: ${error.trim().slice(0, 500)}`;
     }
     const isLate = performance.now() >= startMs + timeoutMs - 1000;
     const running = this.#commands.listRunning().at(-1);
@@ -192,4 +210,14 @@ export class SetupRunner {
     this.#reported.add(message);
     this.#context.onEvent({ type: 'notice', key: 'setup', message, otherLab: true });
   }
+}
+
+/** Returns an error after which a part of a script has not run, although the script exited with 0. */
+function findIgnoredError(output: string, failures: readonly InnerFailure[]): string | undefined {
+  const isAccepted = ({ argv, isHandled }: InnerFailure): boolean => isHandled && WRITES_TEXT.test(argv.join(' '));
+  const lines = listUnhandledLines({ stdout: output, stderr: '' }, failures.filter(isAccepted));
+  const silent = failures.flatMap(({ argv, isHandled, unopenedFile }) =>
+    isHandled || unopenedFile === undefined ? [] : `cannot open ${unopenedFile} for ${argv.join(' ')}`,
+  );
+  return SCRIPT_ERROR.exec(lines.join('\n'))?.[0] ?? silent[0];
 }

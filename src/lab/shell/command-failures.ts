@@ -23,9 +23,11 @@ export const MISSING_FEATURE_ERROR: RegExp =
 /** Matches the other errors of a shell, and of the programs that configure a node's network. */
 const ERROR =
   /^(?!.*modprobe)\S*sh: (?:line )?\d+: |^sh: can't |^(?:RTNETLINK answers: |Error: |Cannot find device |What is "|Illegal "|Unknown (?:qdisc|filter|action) |Command line is not complete|(?:Object|Command) ".*" is unknown|sysctl: |(?:ip6?tables|ebtables)\b.*: |ip: |SIOC\w+: )/u;
-/** Captures the file. */
+/** Captures the name of the shell or script, and the file. BusyBox prints no line number for `sh -c`. */
 const REDIRECTION_ERROR =
-  /^\S+: (?:eval: )?(?:line )?\d+: (?:eval: )?(?:(?:can't|cannot) (?:open|create) |(?=\S+: No such file))([^:]*)/u;
+  /^(\S+): (?:(?:eval: )?(?:line )?\d+: |(?<=sh: ))(?:eval: )?(?:(?:can't|cannot) (?:open|create) |(?=\S+: No such file))([^:]*)/u;
+/** Matches a command whose redirection error goes to a file: `x 2>log >file`, or `sh -c 'x >file' 2>log`. */
+const DIVERTED_ERRORS = /(?:[2&]>>?(?![&>])|> ?[^\s"']+ 2>&1).*[<>]|sh -\w*c .*["'] .*(?:[2&]>(?!&)|>.* 2>&1)/u;
 /** Matches the errors for something that exists already, or that was removed already. */
 const HARMLESS_ERROR =
   /File exists|already (?:assigned|exists)|No such process|Cannot assign requested address|[Aa]ddress not found|Cannot delete qdisc|Bad rule|Terminated|Killed/u;
@@ -56,11 +58,15 @@ export interface CommandFailure {
 export function listFailures(result: TracedResult, otherErrors: readonly string[] = []): readonly CommandFailure[] {
   const own = result.code === 0 ? [] : [{ message: formatCommandFailure(result), harmless: isHarmless(result) }];
   if (own.some(({ harmless }) => !harmless)) return own;
+  const hidden = findHiddenErrors(result);
   const inner = (result.innerFailures ?? [])
     .filter((failure) => !isExpectedFailure(isAllowedToFail(result.argv) ? { ...failure, isHandled: true } : failure))
-    .map((failure) => ({ message: formatInnerFailure(failure), harmless: isHarmless(failure) }));
-  const printed = [...findHiddenErrors(result), ...otherErrors].filter(
-    (line) => !inner.some(({ message }) => message.includes(line)),
+    .map((failure) => ({
+      message: formatInnerFailure(failure, hidden),
+      harmless: failure.unopenedFile === undefined && isHarmless(failure),
+    }));
+  const printed = [...hidden, ...otherErrors].filter(
+    (line) => !inner.some(({ message, harmless }) => !harmless && message.includes(line)),
   );
   const failures = [...own, ...inner];
   if (printed.length > 0) {
@@ -73,7 +79,15 @@ function isHarmless({ argv, code, stdout, stderr, innerFailures }: TracedResult)
   return isHarmlessFailure({ argv, code, output: stderr.trim() || stdout, isTraced: innerFailures !== undefined });
 }
 
-function isExpectedFailure({ argv: [command = ''], code, stderr, isHandled, isMuted }: InnerFailure): boolean {
+function isExpectedFailure({
+  argv: [command = ''],
+  code,
+  stderr,
+  isHandled,
+  isMuted,
+  unopenedFile,
+}: InnerFailure): boolean {
+  if (unopenedFile !== undefined) return isHandled;
   if (HARMLESS_COMMAND.test(command) || STOPPED_CODES.includes(code ?? 0)) return true;
   if (isHandled && / --?(?:version|help)\b/u.test(command)) return true;
   if (code === 127 || stderr.split('\n').some((line) => MISSING_FEATURE_ERROR.test(line))) return false;
@@ -87,9 +101,13 @@ function isExpectedFailure({ argv: [command = ''], code, stderr, isHandled, isMu
   return isHarmlessFailure({ argv: [command], code, output: stderr });
 }
 
-function formatInnerFailure(failure: InnerFailure): string {
-  const { code, stderr, isMuted } = failure;
-  const reason = code === 127 ? 'not found' : isMuted ? 'its errors are discarded; add || true if it may fail' : '';
+/** @param errors the errors in the shell's output. After `2>&1`, only they can show the reason. */
+function formatInnerFailure(failure: InnerFailure, errors: readonly string[]): string {
+  const { code, stderr, isMuted, unopenedFile } = failure;
+  const hint = code === 127 ? 'not found' : isMuted ? 'its errors are discarded; add || true if it may fail' : '';
+  const reason =
+    errors.find((line) => isRedirectionErrorOf(failure, line)) ??
+    (unopenedFile === undefined ? hint : `cannot open ${unopenedFile}`);
   return formatCommandFailure({ ...failure, stderr: stderr || reason });
 }
 
@@ -110,7 +128,7 @@ export function formatCommandFailure({ argv, code, signal, stdout, stderr }: Com
  * command substitutions, background jobs and other scripts, and in a shell that was not traced.
  */
 export function findHiddenErrors({ argv, stdout, stderr, innerFailures }: TracedResult): readonly string[] {
-  const lines = `${stdout}\n${stderr}`.split('\n').map((line) => cutAtWord(line, 500).trimEnd());
+  const lines = splitLines(`${stdout}\n${stderr}`);
   // With `set -x`, the output shows the commands of a script file.
   const statements = [
     argv.join(' ').replace(/^\S*sh -\w*c /u, ''),
@@ -119,8 +137,6 @@ export function findHiddenErrors({ argv, stdout, stderr, innerFailures }: Traced
   const removals = statements.filter((text) => text.split(/[&|(`]/u).some(isRemoval));
   const isUnguarded = (text: string): boolean =>
     NETWORK_COMMAND.test(text) && !text.includes('||') && !removals.includes(text) && !isQuery(['sh', '-c', text]);
-  const expectedFailures = (innerFailures ?? []).filter(isExpectedFailure);
-  const handled = expectedFailures.map((failure) => failure.stderr).join('\n');
   const handlesErrors =
     statements.some((text) => ERROR_HANDLING.test(text)) &&
     (innerFailures !== undefined || !statements.some(isUnguarded));
@@ -132,20 +148,53 @@ export function findHiddenErrors({ argv, stdout, stderr, innerFailures }: Traced
     innerFailures === undefined &&
     statements.some((text) => FRAGILE_CHAIN.test(text.slice(0, 500)) && !ERROR_HANDLING.test(text));
   const isExpected = (line: string): boolean =>
-    handlesErrors || handled.includes(line) || (!mayHaveSkipped && (HARMLESS_ERROR.test(line) || isRemoved(line)));
-  const isFailure = (line: string): boolean => {
-    const [, file] = REDIRECTION_ERROR.exec(line) ?? [];
-    if (innerFailures === undefined || file === undefined) return ERROR.test(line) && !isExpected(line);
-    // The redirection of a loop or a group belongs to no command. After `2>&1`, no report marks the error of a command.
-    if (stderr.includes(line)) return !handled.includes(line);
-    return !expectedFailures.some((failure) => mayRedirect(failure, file));
-  };
-  const errors = lines.filter((line) => MISSING_FEATURE_ERROR.test(line) || isFailure(line));
+    handlesErrors || (!mayHaveSkipped && (HARMLESS_ERROR.test(line) || isRemoved(line)));
+  const unhandled = new Set(listUnhandledLines({ stdout, stderr }, (innerFailures ?? []).filter(isExpectedFailure)));
+  const isFailure = (line: string): boolean =>
+    (innerFailures !== undefined && REDIRECTION_ERROR.test(line)) || (ERROR.test(line) && !isExpected(line));
+  const errors = lines.filter((line) => MISSING_FEATURE_ERROR.test(line) || (unhandled.has(line) && isFailure(line)));
   return unique(errors).slice(0, MAX_ERRORS);
 }
 
-/** Returns whether the command has a redirection that can stand for the file. A variable stands for any text. */
-function mayRedirect({ argv: [command = ''] }: InnerFailure, file: string): boolean {
-  const targets = command.replaceAll(/["'\\]/gu, '').matchAll(/[<>] *([^\s<>&;|$]*)(\$?)/gu);
-  return [...targets].some(([, start = '', variable]) => (variable === '' ? file === start : file.startsWith(start)));
+/** Returns the distinct output lines that the handled failures do not explain. Each failure explains its error only once. */
+export function listUnhandledLines(
+  { stdout, stderr }: Pick<CommandResult, 'stdout' | 'stderr'>,
+  handled: readonly InnerFailure[],
+): readonly string[] {
+  const counts = new Map<string, number>();
+  const count = (line: string, change: number): void => {
+    counts.set(line, (counts.get(line) ?? 0) + change);
+  };
+  const isLeft = (line: string): boolean => (counts.get(line) ?? 0) > 0;
+  for (const line of splitLines(`${stdout}\n${stderr}`)) count(line, 1);
+  // After `2>&1`, no report marks the position of a command's error.
+  const merged = unique(splitLines(stdout)).filter((line) => REDIRECTION_ERROR.test(line));
+  for (const failure of handled) {
+    const lines = splitLines(failure.stderr);
+    // The errors of a muted command are not in the output.
+    if (!failure.isMuted) for (const line of unique(lines)) if (!REDIRECTION_ERROR.test(line)) count(line, -1);
+    if (DIVERTED_ERRORS.test(failure.argv.join(' '))) continue;
+    const own = [...lines.slice(-1), ...merged].find((line) => isLeft(line) && isRedirectionErrorOf(failure, line));
+    if (own !== undefined) count(own, -1);
+  }
+  return [...counts.keys()].filter(isLeft);
+}
+
+function splitLines(text: string): readonly string[] {
+  return text.split('\n').map((line) => cutAtWord(line, 500).trimEnd());
+}
+
+/** Returns whether the line can be the error of a redirection in the command, or in the script that it runs. */
+function isRedirectionErrorOf({ argv: [command = ''], stderr, unopenedFile }: InnerFailure, line: string): boolean {
+  const [, script = '', file] = REDIRECTION_ERROR.exec(line) ?? [];
+  if (file === undefined) return false;
+  if (unopenedFile !== undefined) return file === unopenedFile;
+  const text = command.replaceAll(/["'\\]/gu, '');
+  const precedesReport = stderr.endsWith(line);
+  const name = basename(script);
+  if (precedesReport && !/^(?:ba|da|a)?sh$/u.test(name) && text.split(/[ /]/u).includes(name)) return true;
+  // A variable stands for any text, so it proves nothing by itself.
+  return [...text.matchAll(/[<>] *([^\s<>&;|$]*)(\$?)/gu)].some(([, start = '', variable]) =>
+    variable === '' ? file === start : file.startsWith(start) && (start !== '' || precedesReport),
+  );
 }

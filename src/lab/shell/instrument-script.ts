@@ -1,4 +1,4 @@
-import { forEachChild, parse, type Command, type Statement, type SyntaxNode } from 'unbash';
+import { forEachChild, parse, type Command, type Redirected, type Statement, type SyntaxNode } from 'unbash';
 
 /** A command whose failure the instrumented script reports. */
 export interface WatchedCommand {
@@ -8,6 +8,8 @@ export interface WatchedCommand {
   readonly isHandled: boolean;
   /** Whether the script discards the command's error messages. */
   readonly isMuted: boolean;
+  /** Set if only a failed redirection counts, because the exit code means something else, as for a loop. */
+  readonly isRedirectionOnly?: boolean;
 }
 
 export interface InstrumentedScript {
@@ -54,22 +56,39 @@ export function instrumentScript(source: string, fd: number, exitsOnError: boole
   let edits: (readonly [from: number, to: number, text: string])[] = [];
   let commands: WatchedCommand[] = [];
 
+  // The shell reports the last command itself, and may replace itself with it.
+  const isLast = ({ end }: Command | Redirected): boolean =>
+    end === script.commands.at(-1)?.end && script.commands.at(-1)?.command.type !== 'Pipeline';
+
+  const watchRedirections = (node: Command | Redirected, isHandled: boolean, visitBody?: () => void): void => {
+    const files = isLast(node) ? '' : formatRedirectedFiles(node);
+    if (files !== '') edits.push([node.pos, node.pos, '{ ']);
+    visitBody?.();
+    if (files === '') return;
+    const text = source.slice(node.pos, node.end).replace(/\n(?:.*\n)?\s*/su, ' ... ');
+    const index = commands.push({ text, isHandled, isMuted: false, isRedirectionOnly: true }) - 1;
+    // With `&&`, the repeated exit code does not trigger `set -e`.
+    edits.push([node.end, node.end, `; chaos_status ${index} $?${files} && chaos_status 0 0; }`]);
+  };
+
   const watchCommand = (command: Command, { isHandled, isChained = false }: Context): void => {
     const name = command.name?.text ?? ':';
     const text = source.slice(command.pos, command.end);
     if (isHandled) handledFunctions.add(name);
-    // The shell reports the last command itself, and may replace itself with it.
-    const isLast = command.end === script.commands.at(-1)?.end && script.commands.at(-1)?.command.type !== 'Pipeline';
-    if (SHELL_COMMAND.test(name) || functions.has(name) || isLast || (isStrict && !isHandled && !isChained)) return;
+    if (SHELL_COMMAND.test(name) || functions.has(name) || isLast(command) || (isStrict && !isHandled && !isChained)) {
+      watchRedirections(command, isHandled);
+      return;
+    }
     const muting = findMuting(command);
     const index =
       commands.push({ text: isChained ? `${text} && ...` : text, isHandled, isMuted: muting !== undefined }) - 1;
+    const report = `chaos_status ${index} $?${formatRedirectedFiles(command)}`;
     if (muting === undefined || !SHORT_COMMAND.test(text) || text.includes('$?')) {
-      edits.push([command.pos, command.pos, '{ '], [command.end, command.end, `; chaos_status ${index} $?; }`]);
+      edits.push([command.pos, command.pos, '{ '], [command.end, command.end, `; ${report}; }`]);
       return;
     }
     edits.push([command.pos, command.pos, '{ chaos_report mute 0; '], [muting.pos, muting.end, `2>&${fd}`]);
-    edits.push([command.end, command.end, ` && chaos_report ${index} 0 || chaos_report ${index} $?; }`]);
+    edits.push([command.end, command.end, ` && chaos_report ${index} 0 || ${report}; }`]);
   };
 
   const watchStatements = (statements: readonly Statement[], context: Context): void => {
@@ -97,6 +116,10 @@ export function instrumentScript(source: string, fd: number, exitsOnError: boole
         const isHandled = context.isHandled || branches || node.operators.includes('||', i);
         visit(member, next === undefined ? context : { isHandled, isChained: !isHandled });
       }
+    } else if (node.type === 'Redirected') {
+      watchRedirections(node, context.isHandled, () => {
+        visit(node.command, context);
+      });
     } else if (node.type === 'Function') {
       functions.add(node.name.text);
       visit(node.body, { isHandled: handledFunctions.has(node.name.text) });
@@ -115,6 +138,15 @@ export function instrumentScript(source: string, fd: number, exitsOnError: boole
   if (commands.length === 0) return undefined;
   const parts = edits.map(([from, , text], i) => source.slice(edits[i - 1]?.[1] ?? 0, from) + text);
   return { text: parts.join('') + source.slice(edits.at(-1)?.[1]), commands };
+}
+
+/** Returns the words that name redirected files, each after a space. Omits devices, and words that cannot be expanded twice. */
+function formatRedirectedFiles({ redirects }: Command | Redirected): string {
+  return redirects
+    .flatMap((each) => (each.type === 'Redirect' && !each.operator.endsWith('&') ? (each.target?.text ?? []) : []))
+    .filter((word) => !/^["']?\/dev\/|[(`?\n]|RANDOM/u.test(word))
+    .map((word) => ` ${word}`)
+    .join('');
 }
 
 /** Returns the redirection that sends stderr to /dev/null: `2>/dev/null`, or `2>&1` after `>/dev/null`. */

@@ -6,7 +6,10 @@ import { instrumentScript, mayReadScript, type WatchedCommand } from './instrume
 import type { CommandResult, NodeExecOptions, StartedNode } from '../lab.ts';
 import { formatShellCommand } from './shlex.ts';
 
-export interface InnerFailure extends CommandResult, Omit<WatchedCommand, 'text'> {}
+export interface InnerFailure extends CommandResult, Omit<WatchedCommand, 'text'> {
+  /** The file of a redirection that failed. The command has not run. */
+  readonly unopenedFile?: string | undefined;
+}
 
 export interface TracedResult extends CommandResult {
   /** The commands that failed inside the shell. Absent if the command was not traced. */
@@ -30,15 +33,23 @@ const USER_PATH = /^\/(?!(?:usr\/)?(?:s?bin|lib\w*|share)\/|etc\/init\.d\/)/u;
 /** Linux limits an argument or a variable to 128 KiB. */
 const MAX_SCRIPT_BYTES = 120_000;
 const RUN_PRELUDE = 'eval "$CHAOS_PRELUDE"; ';
-const REPORT = /\x1e(\w+) (\d+)\x1e\n/u;
+const REPORT = /\x1e(\w+) (\d+)(?: ([^\x1e]*))?\x1e\n/u;
 const OWN_TRACE_LINE = /^\++ .*\bchaos_(?:report|status|job|check).*\n/gmu;
 const MAX_ERROR_LINES = 2;
 
-/** Defines the functions that an instrumented script calls. They write to a copy of stderr, which no redirection hides. */
+/**
+ * Defines the functions that an instrumented script calls. They write to a copy of stderr, which no redirection hides.
+ * `chaos_status` takes a command's index, its exit code and its redirected files, which exist if the shell could open them.
+ */
 function buildPrelude(fd: number): string {
   return String.raw`chaos_script=${'${CHAOS_SCRIPT-}'} chaos_jobs=; unset CHAOS_PRELUDE CHAOS_SCRIPT; exec ${fd}>&2
-chaos_report() { printf '\036%s %s\036\n' $1 $2 >&${fd}; return $2; } 2>/dev/null
-chaos_status() { [ $2 = 0 ] || chaos_report $1 $2; } 2>/dev/null
+chaos_report() { printf '\036%s %s%s\036\n' $1 $2 "${'${3+ $3}'}" >&${fd}; return $2; } 2>/dev/null
+chaos_status() {
+  [ $2 != 0 ] || return 0
+  chaos_index=$1 chaos_code=$2; shift 2
+  while [ $# != 0 ] && [ -e "$1" ] && [ ! -d "$1" ]; do shift; done
+  chaos_report $chaos_index $chaos_code "$@"
+} 2>/dev/null
 chaos_job() { chaos_jobs="$chaos_jobs $1 $2"; } 2>/dev/null
 chaos_check() {
   set +e; IFS=' '; set -- $chaos_jobs; [ $# = 0 ] || sleep 0.1
@@ -59,8 +70,14 @@ export async function execTraced(
 /**
  * A shell returns only the exit code of its last command. If the command is a shell script, this makes the node's own shell
  * report the other failures too.
+ * @param mergesOutput whether a traced script's errors go to stdout, so that stderr has only the reports
  */
-export function traceCommand(node: ShellNode, argv: readonly string[], options: NodeExecOptions): TracedCommand {
+export function traceCommand(
+  node: ShellNode,
+  argv: readonly string[],
+  options: NodeExecOptions,
+  mergesOutput = false,
+): TracedCommand {
   const untraced: TracedCommand = { argv, options, takeReports: (result) => ({ ...result, argv }) };
   const start = argv[0] === 'env' ? argv.findIndex((word, i) => i > 0 && !/^\w+=/u.test(word)) : 0;
   const [, interpreter, flag] = SHEBANG.exec(readScript(node, argv[start] ?? '', 0o111) ?? '') ?? [];
@@ -87,6 +104,7 @@ export function traceCommand(node: ShellNode, argv: readonly string[], options: 
   const text = `${flags.includes('x') ? 'set -x; ' : ''}${script.text}`;
   const prelude = [
     buildPrelude(fd),
+    ...(mergesOutput ? ['exec 2>&1'] : []),
     ...(script.commands.some((command) => command.text.endsWith('&')) ? ['trap chaos_check EXIT'] : []),
     // Faults select processes by name, and the kernel names an executable script's process after the file.
     ...(interpreter === undefined
@@ -126,25 +144,38 @@ function decode(data: string | Buffer | undefined): string | undefined {
   return text === undefined || text.length > MAX_SCRIPT_BYTES || /[\0\uFFFD]/u.test(text) ? undefined : text;
 }
 
+/** Removes the lines that `set -x` prints for the added calls. */
+export function removeOwnTrace(output: string): string {
+  return output.replaceAll(OWN_TRACE_LINE, '');
+}
+
 function parseReports(
   output: string,
   commands: readonly WatchedCommand[],
 ): Required<Pick<TracedResult, 'stderr' | 'innerFailures'>> {
   const innerFailures: InnerFailure[] = [];
-  const add = ({ text, ...command }: WatchedCommand, code: number, stderr: string): void => {
-    innerFailures.push({ ...command, argv: [text], code, signal: null, stdout: '', stderr });
+  const add = ({ text, ...command }: WatchedCommand, code: number, stderr: string, unopenedFile?: string): void => {
+    innerFailures.push({ ...command, argv: [text], code, signal: null, stdout: '', stderr, unopenedFile });
   };
   // Each report follows the text that was printed before it.
-  const parts = output.replaceAll(OWN_TRACE_LINE, '').split(REPORT);
+  const parts = removeOwnTrace(output).split(REPORT);
   let stderr = '';
-  for (let i = 0; i < parts.length; i += 3) {
-    const [text = '', id, code = '0'] = parts.slice(i, i + 3);
-    const isCaptured = parts[i - 2] === 'mute';
-    if (!isCaptured) stderr += text;
+  for (let i = 0; i < parts.length; i += 4) {
+    const [text = '', id, code = '0', unopenedFile] = parts.slice(i, i + 4);
+    const isCaptured = parts[i - 3] === 'mute';
+    // The shell prints the error of a redirection before it mutes the command.
+    const hasRun = unopenedFile === undefined;
+    if (!isCaptured || !hasRun) stderr += text;
     const command = commands[Number(id)];
     if (command === undefined || code === '0') continue;
+    if (command.isRedirectionOnly === true && hasRun) continue;
     const lines = text.split('\n').filter((line) => /^[^+]/u.test(line));
-    add(command, Number(code), command.isMuted && !isCaptured ? '' : lines.slice(-MAX_ERROR_LINES).join('\n'));
+    add(
+      command,
+      Number(code),
+      command.isMuted && hasRun && !isCaptured ? '' : lines.slice(-MAX_ERROR_LINES).join('\n'),
+      unopenedFile,
+    );
   }
   if (Buffer.byteLength(output) >= OUTPUT_LIMIT_BYTES) {
     add({ text: 'a shell', isHandled: false, isMuted: false }, 0, 'it printed too many errors to be checked');

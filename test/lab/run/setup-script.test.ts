@@ -191,7 +191,27 @@ topology:
     assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
   });
 
+  const HANDLED = 'if sh -c "echo x >/no/f" 2>&1; then :; fi; echo x >/no/f || echo x >/tmp/f';
+
+  it('may handle a file that it cannot write, and save the output of a failed query', async () => {
+    const query = 'docker exec clab-lab-a ping -c1 -W1 10.0.0.9 2>/dev/null >ping.txt';
+    const run = await runScript(`${HANDLED}\n${query}\n${CONFIGURE}\n`);
+    assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
+  });
+
   for (const [problem, script, expected] of [
+    [
+      'discards the error of a redirection',
+      `docker exec clab-lab-a sync 2>/dev/null >/no/f\n${CONFIGURE}`,
+      /cannot open \/no\/f for docker exec/,
+    ],
+    ['handles only one of two equal errors', `${HANDLED}; sh -c "echo x >/no/f; :"\n${CONFIGURE}`, /continued after/],
+    ['lacks the input for a node', `docker exec -i clab-lab-a sh </no/f || true\n${CONFIGURE}`, /continued after/],
+    [
+      'prints the error of a node',
+      `docker exec clab-lab-a bash -c 'echo x 2>&1 >/no/f; :'\n${CONFIGURE}`,
+      /INCONCLUSIVE.* a: echo x .*No such file/,
+    ],
     ['configures no node', 'echo "usage: setup.sh up"', /configured no node/],
     [
       'continues after an error of its shell',

@@ -20,6 +20,21 @@ describe('findHiddenErrors', () => {
     ['until ip link set eth9 up; do sleep 1; done', 'Cannot find device "eth9"', false],
     ['modprobe 8021q; true', 'sh: 1: modprobe: not found', false],
   ];
+
+  for (const [command, error, stream] of [
+    ['sh -c "echo x >/no/f" 2>&1', "sh: can't create /no/f: nonexistent directory", 'stdout'],
+    ['/helper.sh', "/helper.sh: line 2: can't open /no/f: no such file", 'stderr'],
+    ['ip link set eth9 up', 'Cannot find device "eth9"', 'stderr'],
+  ]) {
+    it(`accepts '${error}' once for each handled failure`, () => {
+      const empty = { code: 0, signal: null, stdout: '', stderr: '' };
+      const innerFailures = [{ ...empty, argv: [command], code: 1, [stream]: error, isHandled: true, isMuted: false }];
+      const find = (count) =>
+        findHiddenErrors({ ...empty, argv: ['/s.sh'], [stream]: `${error}\n`.repeat(count), innerFailures });
+      assert.deepEqual([find(1), find(2)], [[], [error]]);
+    });
+  }
+
   for (const [script, error, isReported] of cases) {
     it(`${isReported ? 'reports' : 'accepts'} '${error}' of: ${script}`, () => {
       const result = { argv: ['sh', '-c', script], code: 0, signal: null, stdout: '', stderr: `${error}\n` };

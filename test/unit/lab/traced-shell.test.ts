@@ -33,6 +33,8 @@ const CONTEXTS = [
   'for i in 1 2; do %; done',
   'case x in x) % ;; esac',
   '(%; :)',
+  'f() { %; :; } </etc/passwd; f </etc/passwd',
+  '{ %; cat; } 3</etc/passwd <<END\ntext\nEND',
   'f() { %; :; }; f',
   'true && %',
   'echo | %',
@@ -115,7 +117,11 @@ describe('execTraced', () => {
     ['cat /no/such | tee; true', ['cat /no/such: exit code 1: cat: /no/such: No such file or directory']],
     [
       'while read l; do sync; done </no/such; true',
-      ['dash -c while read l; do sync; done </no/such; true: exit code 0: dash: 1: cannot open /no/such: No such file'],
+      ['while read l; do sync; done </no/such: exit code 2: dash: 1: cannot open /no/such: No such file'],
+    ],
+    [
+      'dash -c "tee </no/such" 2>&1; true',
+      ['dash -c "tee </no/such" 2>&1: exit code 2: dash: 1: cannot open /no/such: No such file'],
     ],
     ['if no-such-tool --version >/dev/null 2>&1; then :; fi; unalias x 2>/dev/null; true', []],
     ['sync; exit 3', ['dash -c sync; exit 3: exit code 3']],
@@ -135,10 +141,28 @@ describe('execTraced', () => {
       'if sh -c "echo x >/no/such" 2>&1; then :; fi',
       'f=such; echo x 2>&1 >> "/no/$f" || true',
       'exec 2>&1; ! cat </no/such',
+      'sh -c "echo x >/no/such" || true',
+      'sh -c "echo x >/no/such" 2>/dev/null || true',
+      'echo x 2>/dev/null >/no/such || true',
+      'echo x >/no/such 2>/dev/null || true',
+      'for f in /no/such /no/such; do echo x >$f || true; done',
+      'while read l; do sync; done </no/such || true',
+      'mkdir /tmp >/no/such 2>/dev/null || true',
+      'grep -q x /dev/null || true',
+      'set -e; for i in 1; do false && :; done </etc/passwd; set +e',
     ]) {
       it(`tells a handled redirection from one that is not, in ${shell}: ${test}`, async () => {
         assert.equal(await countFailures(`${test}; true`), 0);
         assert.equal(await countFailures(`${test}; exec 2>&1; while read l; do sync; done </other/file; true`), 1);
+        for (const unhandled of [
+          'sh -c "echo x >/no/such; :"',
+          'sh -c "echo x >/no/such; :" 2>&1',
+          'while read l; do sync; done 2>/dev/null </no/such',
+          'g() { sync; }; g 2>/dev/null >/no/such',
+        ]) {
+          assert.equal(await countFailures(`${test}; ${unhandled}; true`), 1, unhandled);
+          assert.equal(await countFailures(`${unhandled}; ${test}; true`), 1, unhandled);
+        }
       });
     }
   }
