@@ -2,7 +2,6 @@ import { listRoutingTimers, type RoutingTimer } from '../../check/log/routing-ti
 import { buildSignalHistories, withoutAbsences, type SignalHistory } from '../../check/log/signal-history.ts';
 import { maxOf } from '../../collections/lists.ts';
 import { getOrCreate } from '../../collections/maps.ts';
-import type { RunEvent } from '../../events/events.ts';
 import type { InventoryEvent } from '../../events/routing-events.ts';
 import type { Topology } from '../../lab/topology.ts';
 import { toHostAddress } from '../../net/ip-prefix.ts';
