@@ -32,6 +32,8 @@ const DIVERTED_ERRORS = /(?:[2&]>>?(?![&>])|> ?[^\s"']+ 2>&1).*[<>]|sh -\w*c .*[
 const HARMLESS_ERROR =
   /File exists|already (?:assigned|exists)|No such process|Cannot assign requested address|[Aa]ddress not found|Cannot delete qdisc|Bad rule|Terminated|Killed/u;
 const ERROR_HANDLING = /\|\||^\W*(?:(?:then|else|do) +)?(?:if|elif|until|while) /u;
+/** Matches a statement whose errors tracing cannot attribute: in a substitution, a nested shell or a job, or after `2>&1`. */
+const UNREPORTED_ERRORS = /`|\$[(@*]|sh -\w*c |\beval |(?<!&|null 2>)&(?![&>])/u;
 /** Matches a command after `&&` that would be skipped by an error that is otherwise harmless. */
 const FRAGILE_CHAIN = /\b(?:ip|tc) [^&]*\b(?:add|del|delete)\b[^&]*&&/u;
 const NETWORK_COMMAND = /^\s*(?:(?:then|else|do) +)?(?:ip|tc|bridge|sysctl|ip6?tables|ebtables|ifconfig|route) /u;
@@ -137,9 +139,11 @@ export function findHiddenErrors({ argv, stdout, stderr, innerFailures }: Traced
   const removals = statements.filter((text) => text.split(/[&|(`]/u).some(isRemoval));
   const isUnguarded = (text: string): boolean =>
     NETWORK_COMMAND.test(text) && !text.includes('||') && !removals.includes(text) && !isQuery(['sh', '-c', text]);
+  const guarded = statements.filter((text) => ERROR_HANDLING.test(text));
   const handlesErrors =
-    statements.some((text) => ERROR_HANDLING.test(text)) &&
-    (innerFailures !== undefined || !statements.some(isUnguarded));
+    innerFailures === undefined
+      ? guarded.length > 0 && !statements.some(isUnguarded)
+      : guarded.some((text) => UNREPORTED_ERRORS.test(text));
   const isRemoved = (line: string): boolean => {
     const [, name = ''] = /"(.+?)"/u.exec(line) ?? [];
     return MISSING_OBJECT_ERROR.test(line) && removals.some((text) => text.includes(name) || text.includes('$'));

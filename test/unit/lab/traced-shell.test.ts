@@ -167,6 +167,19 @@ describe('execTraced', () => {
     }
   }
 
+  it('accepts an error that tracing cannot see only if the script handles such a command', async () => {
+    const failing = 'cd /no/such';
+    for (const [script, count] of [
+      [`x=$(${failing}); sync || true`, 1],
+      [`x=$(${failing}); if sync >/dev/null 2>&1 && sync; then :; fi`, 1],
+      [`x=$(${failing}) || true; sync; true`, 0],
+      [`${failing} 2>&1 || true`, 0],
+      [`${failing} || true`, 0],
+    ]) {
+      assert.equal(listFailures(await execTraced(node, ['dash', '-c', script], {})).length, count, script);
+    }
+  });
+
   for (const input of [
     'cat\ninterface eth1\nend\n',
     'read a\nip x\necho "$a"\n',
