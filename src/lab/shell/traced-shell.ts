@@ -30,6 +30,7 @@ const SHELL = /^(?:\S*\/)?(?:ba|da|a)?sh$/u;
 const SHEBANG = /^#! ?(?:\/usr\/bin\/env +)?(\S+)(?: +(-\w+))? *\n/u;
 /** Matches an absolute path outside the directories of a distribution's own scripts, which expect some failures. */
 const USER_PATH = /^\/(?!(?:usr\/)?(?:s?bin|lib\w*|share)\/|etc\/init\.d\/)/u;
+const SOURCE_COMMAND = /(?:^|[;&|{(]|\b(?:then|do|else))[ \t]*(?:source|\.) /mu;
 /** Linux limits an argument or a variable to 128 KiB. */
 const MAX_SCRIPT_BYTES = 120_000;
 const RUN_PRELUDE = 'eval "$CHAOS_PRELUDE"; ';
@@ -70,13 +71,13 @@ export async function execTraced(
 /**
  * A shell returns only the exit code of its last command. If the command is a shell script, this makes the node's own shell
  * report the other failures too.
- * @param mergesOutput whether a traced script's errors go to stdout, so that stderr has only the reports
+ * @param isSetupScript sends the errors of a traced script to stdout, so that stderr has only the reports
  */
 export function traceCommand(
   node: ShellNode,
   argv: readonly string[],
   options: NodeExecOptions,
-  mergesOutput = false,
+  isSetupScript = false,
 ): TracedCommand {
   const untraced: TracedCommand = { argv, options, takeReports: (result) => ({ ...result, argv }) };
   const start = argv[0] === 'env' ? argv.findIndex((word, i) => i > 0 && !/^\w+=/u.test(word)) : 0;
@@ -96,6 +97,8 @@ export function traceCommand(
     from === 'argument' ? first : from === 'input' ? decode(options.input) : readScript(node, first ?? '', 0o444);
   // A file's script runs through `eval`, which changes these variables.
   if (source === undefined || (from === 'file' && /BASH_SOURCE|LINENO/u.test(source))) return untraced;
+  // A library may read them too. The commands that a setup script runs in nodes are checked in any case.
+  if (isSetupScript && SOURCE_COMMAND.test(source)) return untraced;
   if (from === 'input' && mayReadScript(source)) return untraced;
   const fd = [9, 8, 7, 6, 5].find((n) => !new RegExp(`${n}[<>]|(?:&|fd/)${n}`, 'u').test(source));
   const script = fd === undefined ? undefined : instrumentScript(source, fd, flags.includes('e'));
@@ -104,7 +107,7 @@ export function traceCommand(
   const text = `${flags.includes('x') ? 'set -x; ' : ''}${script.text}`;
   const prelude = [
     buildPrelude(fd),
-    ...(mergesOutput ? ['exec 2>&1'] : []),
+    ...(isSetupScript ? ['exec 2>&1'] : []),
     ...(script.commands.some((command) => command.text.endsWith('&')) ? ['trap chaos_check EXIT'] : []),
     // Faults select processes by name, and the kernel names an executable script's process after the file.
     ...(interpreter === undefined

@@ -191,6 +191,12 @@ topology:
     assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
   });
 
+  it('may use a library that reads the call stack', async () => {
+    const library = `printf 'log() { echo "\${BASH_%s[1]}"; }' SOURCE >/tmp/lib.sh`;
+    const run = await runScript(`#!/bin/bash\nset -u\n${library}\nsource /tmp/lib.sh\nlog\n${CONFIGURE}\n`);
+    assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
+  });
+
   const HANDLED = 'if sh -c "echo x >/no/f" 2>&1; then :; fi; echo x >/no/f || echo x >/tmp/f';
 
   it('may handle a file that it cannot write, and save the output of a failed query', async () => {
