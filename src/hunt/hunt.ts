@@ -191,15 +191,18 @@ export class Hunt {
    */
   async #checkPauses(trial: NumberedTrial): Promise<NumberedTrial> {
     const { runner } = this.#inputs;
+    if (isSuspect(trial.summary)) return trial;
     this.#recoveries.learn(trial);
-    const schedule = isSuspect(trial.summary) ? undefined : this.#recoveries.cutAtSlowRecovery(trial);
-    if (schedule === undefined || !runner.isValid(schedule)) return trial;
-    this.#activeCount += 1;
-    const shorter = { ...trial, schedule, summary: await runner.run(schedule) };
-    this.#activeCount -= 1;
-    this.#recoveries.learn(shorter);
-    this.#recordSuspect(shorter);
-    return isSuspect(shorter.summary) ? shorter : trial;
+    for (const schedule of this.#recoveries.cutAtSlowRecoveries(trial)) {
+      if (!runner.isValid(schedule)) continue;
+      this.#activeCount += 1;
+      const shorter = { ...trial, schedule, summary: await runner.run(schedule) };
+      this.#activeCount -= 1;
+      this.#recordSuspect(shorter);
+      if (isSuspect(shorter.summary)) return shorter;
+      this.#recoveries.learn(shorter);
+    }
+    return trial;
   }
 
   async #examine(trial: NumberedTrial): Promise<void> {

@@ -3,7 +3,7 @@ import { maxOf } from '../collections/lists.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
 import { evaluate, getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { NS_PER_MS } from '../scenario/units.ts';
-import type { RunSummary } from './run-summary.ts';
+import type { Recovery, RunSummary } from './run-summary.ts';
 
 /** A period in which a condition does not have the value that it had at t = 0. */
 export interface Disturbance {
@@ -30,13 +30,13 @@ export function listDisturbances(condition: Expression, histories: SignalHistori
   return disturbances;
 }
 
-/** Measures how long the lab stayed disturbed in each period without a fault, including the one after the last step. */
+/** Measures how long a condition stayed disturbed in each period without a fault, including the one after the last step. */
 export function measureRecoveries(
   { steps, labMs }: Pick<RunSummary, 'steps' | 'labMs'>,
   disturbances: readonly Disturbance[],
-): RunSummary['recoveries'] {
+): Recovery[] {
   const injected = steps.flatMap((times, index) => (times === null ? [] : { ...times, stepCount: index + 1 }));
-  const recoveries: RunSummary['recoveries'] = [];
+  const recoveries: Recovery[] = [];
   let endMs = 0;
   for (const [index, { atMs, forMs, stepCount }] of injected.entries()) {
     endMs = Math.max(endMs, atMs + forMs);

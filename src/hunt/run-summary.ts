@@ -1,5 +1,10 @@
 import { z } from 'zod';
 
+/** How long a condition stayed disturbed after the first `stepCount` steps of a run. */
+const recoverySchema = z.strictObject({ stepCount: z.int(), ms: z.number(), isOver: z.boolean() });
+
+export type Recovery = z.output<typeof recoverySchema>;
+
 /** The facts about one run that a hunt needs. The run's directory is removed once they are known. */
 export const runSummarySchema = z.object({
   outcome: z.enum(['pass', 'fail', 'inconclusive']),
@@ -46,8 +51,8 @@ export const runSummarySchema = z.object({
   timersMs: z.array(z.number()).default([]),
   /** The times after t = 0 at which a signal first had a value, in order. */
   changesMs: z.array(z.number()).default([]),
-  /** For each period without a fault, how long the lab stayed disturbed after the first `stepCount` steps. */
-  recoveries: z.array(z.strictObject({ stepCount: z.int(), ms: z.number(), isOver: z.boolean() })).default([]),
+  /** For each condition of the checks, its recovery in each period without a fault. */
+  recoveries: z.array(z.array(recoverySchema)).default([]),
 });
 
 export type RunSummary = Readonly<z.output<typeof runSummarySchema>>;

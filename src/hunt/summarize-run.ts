@@ -77,7 +77,9 @@ export function summarizeRun(records: RunRecords, schedule: Schedule, plan: Plan
       })),
       ...listAssertionGoals(events, plan),
     ],
-    recoveries: measureRecoveries({ steps, labMs: run.durationMs }, listCheckedDisturbances(report, plan, histories)),
+    recoveries: listCheckedDisturbances(report, plan, histories).map((each) =>
+      measureRecoveries({ steps, labMs: run.durationMs }, each),
+    ),
     ...traceSignals(discrete),
     logMessages: traceLogs(records),
     ...describeLab(schedule.steps.length === 0 ? events : []),
@@ -113,13 +115,13 @@ function findDecision({ name, form, violations: [first] }: ReportCheck, { checks
   return isFinal && first !== undefined ? { decidedAtMs: first.fromMs } : {};
 }
 
-/** Lists the disturbances of the conditions in the run's checks. A lasting change is harmless if its check passes. */
-function listCheckedDisturbances(report: Report, plan: Plan, histories: SignalHistories): readonly Disturbance[] {
+/** Lists the disturbances of each condition in the run's checks. A lasting change is harmless if its check passes. */
+function listCheckedDisturbances(report: Report, plan: Plan, histories: SignalHistories): readonly Disturbance[][] {
   const conditions = [
     ...plan.settled.map(({ expression }) => ({ name: BUILT_IN_CHECKS.settled.name, expression })),
     ...plan.checks.filter((check) => !('measures' in check)),
   ];
-  return conditions.flatMap(({ name, expression }) => {
+  return conditions.map(({ name, expression }) => {
     const result = report.checks.find((check) => check.name === name);
     const disturbances = result === undefined ? [] : listDisturbances(expression, histories);
     return disturbances.filter(({ toMs }) => toMs < Infinity || result?.outcome !== 'pass');

@@ -126,13 +126,13 @@ export class WasteFilter {
   }
 
   /**
-   * A reactive fault must first work by itself. Other faults can hide the reaction, so they may start only when it has
-   * had as much time as in that run.
+   * A reactive fault must first work by itself, with at most this duration. Other faults can hide the reaction, so they
+   * may start only when it has had as much time as in that run.
    */
   #willGetReaction(step: ScheduleStep, steps: readonly ScheduleStep[], neighbors: readonly ScheduleStep[]): boolean {
     if (!isReactive(step.fault)) return true;
     const neededMs = this.#effectiveDurationsMs.get(this.#getRoleKey(step.fault));
-    if (neededMs === undefined) return steps.length === 1;
+    if (neededMs === undefined || step.forMs < neededMs) return steps.length === 1;
     return neighbors.every(({ atMs }) => atMs >= step.atMs + neededMs);
   }
 

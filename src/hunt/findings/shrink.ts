@@ -1,8 +1,8 @@
-import { maxOf } from '../../collections/lists.ts';
+import { maxOf, unique } from '../../collections/lists.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { NS_PER_MS } from '../../scenario/units.ts';
 import type { HuntedLab } from '../hunted-lab.ts';
-import { findFailure, type RunSummary } from '../run-summary.ts';
+import { findFailure, type Recovery, type RunSummary } from '../run-summary.ts';
 import { getScheduleEndMs, withoutFaults, withSteps, type Schedule, type ScheduleStep } from '../schedule.ts';
 import { listSimplerFaults } from './simpler-faults.ts';
 
@@ -116,11 +116,8 @@ export class Shrinker {
     const earlier = this.#steps.filter(({ atMs }) => atMs <= failedAtMs + SIMPLEST_MS);
     if (earlier.length > 0) await this.#try([earlier.map(cut), earlier]);
     // A check at the end of the run does not say since when the lab has been broken.
-    const { recoveries } = this.best.summary;
-    const lasting = recoveries.slice(recoveries.findLastIndex(({ isOver }) => isOver) + 1, -1);
-    const longestMs = maxOf(lasting.map(({ ms }) => ms));
-    const pause = lasting.find(({ ms }) => 2 * ms > longestMs);
-    if (pause !== undefined) await this.#try([this.#steps.slice(0, pause.stepCount)]);
+    const stepCounts = this.best.summary.recoveries.flatMap((each) => findLastingDamage(each)?.stepCount ?? []);
+    await this.#try(unique(stepCounts).map((count) => this.#steps.slice(0, count)));
   }
 
   /** Tries once to do without each group of consecutive steps. */
@@ -169,4 +166,11 @@ function listParts(steps: Steps): readonly Steps[] {
     return steps.slice(-count).map((step) => ({ ...step, atMs: step.atMs - offsetMs }));
   });
   return [...endings, steps.slice(0, half)];
+}
+
+/** Returns the first long pause from which a condition never recovered. */
+function findLastingDamage(recoveries: readonly Recovery[]): Recovery | undefined {
+  const lasting = recoveries.slice(recoveries.findLastIndex(({ isOver }) => isOver) + 1, -1);
+  const longestMs = maxOf(lasting.map(({ ms }) => ms));
+  return lasting.find(({ ms }) => 2 * ms > longestMs);
 }

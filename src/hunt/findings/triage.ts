@@ -225,8 +225,9 @@ export class Triage {
       await this.#tryOtherSeeds(finding);
     } catch (error) {
       if (!(error instanceof OutOfTime)) throw error;
-      // Each finding costs a run from boot, so a check gets only one that is not shrunk.
-      if (!finding.isShrunk && this.findings.filter((other) => other.check === check && !other.isShrunk).length > 1) {
+      // Each finding costs a run from boot, so a check or a schedule gets only one that is not shrunk.
+      const related = this.findings.filter((other) => other.check === check || other.scheduleNumber === scheduleNumber);
+      if (!finding.isShrunk && related.filter(({ isShrunk }) => !isShrunk).length > 1) {
         this.findings.pop();
         throw error;
       }

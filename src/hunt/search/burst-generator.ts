@@ -26,8 +26,8 @@ export interface BurstOptions {
   readonly allows: (burst: Steps, previous: Steps) => boolean;
 }
 
-/** Some bursts use only a part of the horizon, because lab time is the main cost of a run. */
-const HORIZON_SHARES = [0.3, 1] as const;
+/** Most bursts use only a part of the horizon, because lab time is the main cost of a run. */
+const HORIZON_SHARES = [0.15, 0.3, 1] as const;
 const MAX_BURSTS = 12;
 /** No burst starts after this many steps, so that a failure is quick to shrink. */
 const ENOUGH_STEPS = 100;

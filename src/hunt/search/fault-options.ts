@@ -52,7 +52,6 @@ const USAGE_BY_KIND: Readonly<Record<string, KindUsage>> = {
   restart: { minMs: 1000, maxMs: 1000, isCostly: true },
   drop: { minMs: 5000 },
   'bgp-reset': { minMs: 1000, maxMs: 1000 },
-  config: { minMs: 200 },
   exec: { minMs: 200 },
   route: { minMs: 200 },
   // The lab handles each frame or each period of these faults, which takes real time.

@@ -40,6 +40,7 @@ export class LabTimers {
   readonly refreshMs: number;
   /** The reported timers and the measured reaction times. */
   readonly knownMs: number[] = [];
+  readonly #guessMs: number;
   readonly #defaultMs: number;
   #slowestReactionMs = 0;
   #measuredCount = 0;
@@ -50,16 +51,25 @@ export class LabTimers {
     this.baseCostMs = START_COST_MS + recoveryMs;
     this.refreshMs = (maxOf([MIN_REFRESH_S, ...known.map(({ refreshS = 0 }) => refreshS)]) * 7000) / 6;
     // The author of a scenario chooses a recovery that is longer than the timers of the lab.
-    const guessMs = Math.min(Math.max(recoveryMs, 15_000), 45_000);
-    this.#defaultMs = maxOf([guessMs, ...known.map(({ detectS }) => (detectS + 10) * 1000)]);
+    this.#guessMs = Math.min(Math.max(recoveryMs, 15_000), 45_000);
+    this.#defaultMs = maxOf([this.#guessMs, ...known.map(({ detectS }) => (detectS + 10) * 1000)]);
     this.#addTimers(baseline.timersMs);
   }
 
   /** A time in which the lab detects a silent failure and finishes its reaction. */
   get failoverMs(): number {
     if (this.#measuredCount < MIN_MEASURED_RUNS) return this.#defaultMs;
-    const measuredMs = Math.max(this.#slowestReactionMs * 1.5 + 2000, this.#defaultMs / 4);
+    const measuredMs = Math.max(this.#reactionMs, this.#defaultMs / 4);
     return Math.min(Math.ceil(measuredMs / 1000) * 1000, this.#defaultMs);
+  }
+
+  /** The usual length of a burst. Many labs shorten the default timers, so it relies on those only once a run has shown them. */
+  get burstMs(): number {
+    return Math.min(this.failoverMs, Math.max(this.#guessMs, this.#reactionMs));
+  }
+
+  get #reactionMs(): number {
+    return this.#slowestReactionMs * 1.5 + 2000;
   }
 
   /** Learns from a run whose only fault was silent, and lasted for `failoverMs`. */

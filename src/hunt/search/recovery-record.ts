@@ -1,6 +1,5 @@
 import { maxOf } from '../../collections/lists.ts';
 import type { Trial } from '../findings/shrink.ts';
-import { isSuspect } from '../run-summary.ts';
 import { withSteps, type Schedule } from '../schedule.ts';
 
 const MIN_PAUSE_MS = 10_000;
@@ -8,29 +7,36 @@ const MIN_PAUSE_MS = 10_000;
 const RESOLUTION_MS = 250;
 
 /**
- * Remembers the slowest recovery that has passed the checks. These often judge only the recovery from the last fault,
- * and a later burst can repair the damage of an earlier one. So a slower recovery in a pause needs a run that ends there.
+ * Remembers the slowest recovery of each condition that has passed the checks. These often judge only the recovery from
+ * the last fault, and a later burst can repair the damage of an earlier one. So a slower recovery in a pause needs a run
+ * that ends there.
  */
 export class RecoveryRecord {
-  #slowestMs = 0;
+  /** By the index of the condition. */
+  readonly #slowestMs = new Map<number, number>();
 
-  /** The time between two bursts. It is long enough to show that a recovery is slower than the record. */
+  /** The time between two bursts. It is long enough to show that a recovery is slower than its record. */
   get pauseMs(): number {
-    return Math.max(MIN_PAUSE_MS, Math.ceil(1.1 * this.#slowestMs) + 3000);
+    return Math.max(MIN_PAUSE_MS, Math.ceil(1.1 * maxOf(this.#slowestMs.values())) + 3000);
   }
 
+  /** The run must have no failure. */
   learn({ schedule, summary }: Trial): void {
-    const last = summary.recoveries.find(({ stepCount }) => stepCount === schedule.steps.length);
-    if (last === undefined || isSuspect(summary)) return;
-    this.#slowestMs = Math.max(this.#slowestMs, roundUp(last.ms));
+    for (const [condition, recoveries] of summary.recoveries.entries()) {
+      const lastMs = recoveries.find(({ stepCount }) => stepCount === schedule.steps.length)?.ms ?? 0;
+      this.#slowestMs.set(condition, Math.max(this.#slowestMs.get(condition) ?? 0, roundUp(lastMs)));
+    }
   }
 
-  /** Returns the schedule up to the pause with the slowest recovery, if that is slower than the record. */
-  cutAtSlowRecovery({ schedule, summary }: Trial): Schedule | undefined {
-    const pauses = summary.recoveries.filter(({ stepCount }) => stepCount < schedule.steps.length);
-    const slowestMs = maxOf(pauses.map(({ ms }) => ms));
-    const slowest = pauses.find(({ ms }) => ms > this.#slowestMs && ms > slowestMs - RESOLUTION_MS);
-    return slowest && withSteps(schedule, schedule.steps.slice(0, slowest.stepCount));
+  /** For each condition, yields the schedule up to its slowest recovery, if that is slower than the record by then. */
+  *cutAtSlowRecoveries({ schedule, summary }: Trial): Generator<Schedule> {
+    for (const [condition, recoveries] of summary.recoveries.entries()) {
+      const pauses = recoveries.filter(({ stepCount }) => stepCount < schedule.steps.length);
+      const slowestMs = maxOf(pauses.map(({ ms }) => ms));
+      const limitMs = Math.max(this.#slowestMs.get(condition) ?? 0, slowestMs - RESOLUTION_MS);
+      const slow = pauses.find(({ ms }) => ms > limitMs);
+      if (slow !== undefined) yield withSteps(schedule, schedule.steps.slice(0, slow.stepCount));
+    }
   }
 }
 

@@ -3,7 +3,7 @@ import type { WrittenFault } from '../../plan/plan-hunt.ts';
 import type { FaultCatalog } from './catalog.ts';
 import { Deck, type Dice } from './dice.ts';
 import { isSlow, listLengths } from './fault-lengths.ts';
-import { toFaults, type FaultOption } from './fault-options.ts';
+import { getKindUsage, toFaults, type FaultOption } from './fault-options.ts';
 
 /** Faults that start and end together. There are several if they hit all processes of a node. */
 export type FaultSet = readonly WrittenFault[];
@@ -51,8 +51,8 @@ export class Swarm {
   }
 }
 
-/** A hunt can try few of the possible sequences, so it strongly prefers the promising kinds. */
+/** A hunt can try few of the possible sequences, so it prefers the kinds that are promising and cheap. */
 function getKindWeight(kind: string): number {
   const priority = maxOf(listLengths(kind).map(([length, each]) => (isSlow(length) ? 0 : each)));
-  return Math.ceil(priority ** 2 / 4);
+  return Math.ceil(priority ** 2 / (getKindUsage(kind).isCostly === true ? 8 : 4));
 }

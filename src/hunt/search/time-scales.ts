@@ -1,7 +1,7 @@
 import { sumBy } from '../../collections/lists.ts';
 import type { LabTimers } from './lab-timers.ts';
 
-/** The horizons as multiples of the lab's failover time, and their shares of the lab time. */
+/** The horizons as multiples of the usual length of a burst, and their shares of the lab time. */
 const SCALES = [
   { factor: 1, share: 0.85 },
   { factor: 4, share: 0.07 },
@@ -25,8 +25,8 @@ export class TimeScales {
    * Returns the longest duration of a fault, and a function that books the actual length of the schedule.
    */
   choose(): { readonly horizonMs: number; readonly charge: (lengthMs: number) => void } {
-    const { baseCostMs, failoverMs } = this.#timers;
-    const getHorizonMs = (factor: number): number => Math.min(factor * failoverMs, this.#longestMs);
+    const { baseCostMs, burstMs } = this.#timers;
+    const getHorizonMs = (factor: number): number => Math.min(factor * burstMs, this.#longestMs);
     const totalMs = sumBy(this.#scales, ({ spentMs }) => spentMs);
     const scale =
       this.#scales.findLast(({ factor, share, spentMs }) => {

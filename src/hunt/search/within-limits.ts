@@ -64,12 +64,18 @@ function competeForNode(faults: readonly PlannedFault[]): boolean {
         a.fault !== b.fault &&
         a.node === b.node &&
         (isWholeNode(a.fault) ||
+          isSameNodeFault(a.fault, b.fault) ||
           (a.service !== undefined && a.service === b.service) ||
           // A process may belong to any service.
           (a.process !== undefined && (a.process === b.process || b.service !== undefined)) ||
           a.fault.target.endpoints.some((end) => b.fault.target.endpoints.includes(end))),
     ),
   );
+}
+
+/** A second copy of a command or a configuration would save the changed state, and restore that at its end. */
+function isSameNodeFault(a: PlannedFault, b: PlannedFault): boolean {
+  return a.kind === b.kind && a.target.endpoints.length === 0 && JSON.stringify(a.params) === JSON.stringify(b.params);
 }
 
 /**

@@ -21,7 +21,9 @@ function recoversAfter(getDelayMs, limitMs) {
       toMs: Math.min(getStepEndMs(step) + getDelayMs(step, steps[index - 1]), steps[index + 1]?.atMs ?? Infinity),
     }));
     const failed = disturbances.at(-1)?.toMs > endMs + limitMs ? ['safe'] : [];
-    return { failed, labMs, recoveries: measureRecoveries({ steps, labMs }, disturbances) };
+    // Another condition always takes longer than the shortest pause.
+    const slow = steps.map((step) => ({ fromMs: step.atMs, toMs: getStepEndMs(step) + 12_000 }));
+    return { failed, labMs, recoveries: [slow, disturbances].map((each) => measureRecoveries({ steps, labMs }, each)) };
   };
 }
 
@@ -36,6 +38,14 @@ describe('the bursts of a hunt', () => {
     const { schedules } = await hunt('', () => ({}), { runs: 20 });
     assert.ok(sumBy(schedules, ({ steps }) => steps.length) > 24 * schedules.length);
     for (const { steps } of schedules) assert.ok(new Set(steps.map(({ fault }) => fault.kind)).size <= 4);
+  });
+
+  it('never overlaps a command of the timeline with itself', async () => {
+    const example = "timeline: [{ id: own, at: 1s, for: 1s, exec: { node: a1, argv: ['true'], undo: [] } }]\n";
+    const { schedules } = await hunt(`${example}hunt: { kinds: exec }\n`, () => ({}), { runs: 3 });
+    for (const { steps } of schedules) {
+      assert.ok(steps.length > 10 && steps.slice(1).every(({ atMs }, i) => atMs > getStepEndMs(steps[i])));
+    }
   });
 
   it('prefers durations near a timer that a daemon reports, from the first schedules on', async () => {

@@ -44,6 +44,15 @@ describe('the cost of shrinking', () => {
     assert.deepEqual(report.problems, ['the time was up before the cause of 3 failed schedules was found']);
   });
 
+  it('reports one unshrunk finding for a schedule that fails two checks', async () => {
+    const model = ({ steps }) => ({
+      failed: steps.length > 4 ? ['safe', 'settled'] : steps.length > 0 ? ['safe'] : [],
+    });
+    const options = { mode: 'random', isTimeUp: ({ length }) => length >= 2 };
+    const { report } = await runModeledHunt(await prepare(path(), KINDS), model, options);
+    assert.deepEqual([report.findings.length, report.problems.length], [1, 1]);
+  });
+
   it('still recognizes accepted failures and those of the control after the time limit', async () => {
     const isTimeUp = ({ length }) => length >= 1;
     const accepting = await prepare(

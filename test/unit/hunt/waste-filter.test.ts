@@ -48,6 +48,7 @@ describe('the waste filter of a hunt', () => {
     learn([skew('a2', 1, 5)]);
     assert.ok(allows(skew('a1', 1, 20), cut(10)) && allows(cut(1), skew('a1', 30)));
     assert.ok(!allows(skew('a1', 1, 20), cut(2)) && !allows(cut(1), skew('a1', 12)));
+    assert.ok(allows(skew('a1', 1, 2)) && !allows(cut(1), skew('a1', 30, 2)));
     learn([skew('a2', 1, 5)], { unhealthyAtMs: 1500 });
     assert.ok(allows(skew('a1', 1, 20), cut(2)));
   });
