@@ -109,8 +109,9 @@ describe('chaos hunt', function () {
       'short.yml',
       `${start}hunt: { kinds: exec, longest-schedule: 1m }\ntimeline:\n${setIgnore(0)}\n${setIgnore(1)}\n`,
     );
-    run('hunt short.yml --search random --seed 1 --runs 1 --other-seeds 0 --out out', 1);
-    assert.match(read('out/hunt.ndjson'), /^\s*.*"outcome":"pass"/, 'the whole schedule must end with a repair');
+    // The first schedule of this seed ends with a repair. Another generator may need another seed.
+    run('hunt short.yml --search random --seed 3 --runs 1 --other-seeds 0 --out out', 1);
+    assert.match(read('out/hunt.ndjson'), /^\s*.*"outcome":"pass"/);
     assert.match(JSON.parse(read('out/hunt.json')).findings[0].steps.join('\n'), /^.*ignore_all=1.*$/);
   });
 
