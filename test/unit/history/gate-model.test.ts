@@ -82,11 +82,21 @@ function applyRule(baseline, night) {
   return [isWorse || isNewFailure ? 'fail' : doubt, isOther ? baseline : next];
 }
 
+/** A line from another history accepts the night on which it is added, if that night has the same inputs. */
+function findAcceptedNight(nights) {
+  const { accepted } = nights.at(-1);
+  if (accepted === undefined || nights.includes(accepted)) return accepted;
+  const first = nights.find((each) => each.accepted === accepted);
+  return first !== nights[0] && Object.keys(CHOICES).every((key) => first[key] === accepted[key]) ? first : undefined;
+}
+
 /** The baseline starts with the accepted night, or else with the first one. Only an acceptance replaces a fixed baseline. */
 function predict(earlier, night, { fixed, requiresBaseline }) {
-  const isAccepted = earlier.includes(night.accepted);
-  const start = earlier.findIndex((each) => (isAccepted ? each === night.accepted : !each.requiresBaseline));
-  if (fixed !== undefined && (!isAccepted || night.accepted === fixed)) return applyRule(fixed, night)[0];
+  const accepted = findAcceptedNight([...earlier, night]);
+  if (accepted === night) return 'first';
+  const isAccepted = accepted !== undefined;
+  const start = earlier.findIndex((each) => (isAccepted ? each === accepted : !each.requiresBaseline));
+  if (fixed !== undefined && (!isAccepted || accepted === fixed)) return applyRule(fixed, night)[0];
   if (start < 0) return requiresBaseline ? 'inconclusive' : 'first';
   return applyRule(
     earlier.slice(start).reduce((baseline, each) => applyRule(baseline, each)[1]),
@@ -294,6 +304,12 @@ describe('the gate over several nights', () => {
       ['accept', 'delete file'],
       ['accept removal'],
     ],
+    ...[4, 8].map((outage) => [
+      `${outage === 4 ? 'follows' : 'ignores'} a line from a lost history that is added again with an outage of ${outage} s`,
+      'required',
+      'old',
+      ...[['lose cache'], ['delete file'], ['accept'], ['accept removal', 'lose cache'], [{ outage }], []],
+    ]),
     ['stays inconclusive after a required history is lost', 'required', 'old', ['lose cache'], [], ['accept']],
   ]) {
     it(title, () => checkJob({ mode, nights: actions.map((each) => ({ target, actions: each })) }));
