@@ -42,7 +42,7 @@ export function describeCoverage({ coverage, checks }: HuntReport): readonly str
     `${formatCount(coverage.combinations, 'combination')} of signal values, ${formatCount(coverage.logMessages, 'different log message')}`,
     checks.length === 0
       ? 'no checks, so only a crash can be found'
-      : `checks: ${checks.map(({ name, evaluated }) => `"${name}" in ${evaluated}`).join(', ')} of these schedules`,
+      : `checks evaluated: ${checks.map(({ name, evaluated }) => `"${name}" in ${evaluated}`).join(', ')} of these schedules`,
   ];
 }
 
