@@ -157,7 +157,10 @@ export class Shrinker {
   }
 }
 
-/** Lists the last 2, 4, 8, ... steps, up to half of them, and then the first half. The later parts move to the start, so that their runs are short. */
+/**
+ * Lists the last 2, 4, 8, ... steps, up to half of them, and then the first half. The later parts move to the start, so
+ * that their runs are short.
+ */
 function listParts(steps: Steps): readonly Steps[] {
   const half = Math.ceil(steps.length / 2);
   const counts = Array.from({ length: Math.ceil(Math.log2(half)) - 1 }, (_, index) => 2 ** (index + 1));

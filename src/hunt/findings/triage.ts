@@ -149,9 +149,16 @@ export class Triage {
     const stages: Schedule[] = [];
     const cause = await this.#shrink(failure, stages);
     if (cause !== undefined && stages[0] !== undefined) {
-      await this.#explainRest(failure, cause, toSimilarPattern(listFaults(stages[0]), lab));
+      await this.#explainRest(failure, cause, this.#getExplainedFaults(cause, stages[0]));
     }
     return cause;
+  }
+
+  /** An accepted cause does not explain similar faults on other targets. */
+  #getExplainedFaults({ finding, patterns }: KnownCause, shrunk: Schedule): FaultPattern {
+    const { lab } = this.#inputs;
+    if (finding !== undefined) return toSimilarPattern(listFaults(shrunk), lab);
+    return patterns.find((each) => containsPattern(shrunk.steps, each)) ?? toExactPattern(listFaults(shrunk), lab);
   }
 
   /** An accepted cause hides failures, so its experiments are made even after the time limit. */

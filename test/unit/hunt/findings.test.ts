@@ -86,6 +86,17 @@ describe('the findings of a hunt', () => {
     assert.doesNotMatch(findings[0].steps[0], /a1/);
   });
 
+  it('does not accept a long run in which the same fault also fails on another node', async () => {
+    const model = failsIf((steps) => steps.length > 0);
+    for (const node of ['a1', 'a2']) {
+      const text = accept(`{ pause: { node: ${node} } }`).replace(
+        KINDS,
+        'hunt:\n  kinds: pause\n  nodes: [a1, a2]\n  at-once: 1\n',
+      );
+      assert.equal((await hunt(text, model, { runs: 1, mode: 'random' })).outcome, 'fail', node);
+    }
+  });
+
   it('does not accept a failure because another kind of fault would be accepted', async () => {
     const model = failsIf((steps) => steps.some((step) => isFault(step, 'kill') || isFault(step, 'node-stop')));
     const { findings } = await hunt(accept('{ kill: {} }'), model);
