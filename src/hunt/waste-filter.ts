@@ -61,7 +61,7 @@ export class WasteFilter {
     if (!summary.blamedSteps.includes(0)) this.#learnEffect(first, outageMs - first.atMs);
   }
 
-  /** @param fromMs skips the earlier steps that a new step at this time cannot spoil */
+  /** @param fromMs skips the earlier steps that a new step at this time cannot affect */
   allows({ steps }: Pick<Schedule, 'steps'>, fromMs = 0): boolean {
     const affected = steps.filter(
       (step) => getStepEndMs(step) >= fromMs || isCleanShutdown(step) || isReactive(step.fault),

@@ -130,7 +130,7 @@ export class ScheduleSource {
       this.#waste.allows({ steps: [...previous, ...burst] }, burst.at(-1)?.atMs) &&
       (retriesCauses || !hasKnownCause(burst));
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      // If all faults are ineffective or known causes, the hunt must go on, so that it ends with that result.
+      // The filters can reject every fault. The hunt then continues without them, so that it still gets a result.
       const allows = attempt < MAX_FILTERED_ATTEMPTS ? isWanted : () => true;
       const steps = this.#bursts.drawBursts({ horizonMs, pauseMs: recoveries.pauseMs, allows });
       const schedule = { seed: this.#runSeed, steps };
