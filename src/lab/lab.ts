@@ -92,6 +92,8 @@ export interface StartedNode {
   readonly name: string;
   readonly topology: TopologyNode;
   readonly level: NodeLevel;
+  /** The directory in which commands start. The default is `/`. */
+  readonly workingDirectory?: string;
   readonly netnsFd: number;
   /**
    * The PID of the node's init process, in the engine's PID namespace. /proc/<pid>/root is the node's file system. Null

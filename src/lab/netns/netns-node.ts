@@ -108,6 +108,10 @@ export class NetnsNode implements StartedNode, ServiceNode {
     this.#namespaceFds = { net: createNodeNetns() };
   }
 
+  get workingDirectory(): string {
+    return this.#rootFiles.cwd;
+  }
+
   get level(): NodeLevel {
     return this.#init === null ? 'net' : 'pid';
   }

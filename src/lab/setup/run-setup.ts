@@ -8,7 +8,7 @@ import { EXEC_TIMEOUT_MIN, execLogPath } from '../exec-lines.ts';
 import type { LabContext, StartedLab } from '../lab.ts';
 import { createStandaloneNode, reportMissingInterfaces } from '../netns/netns-driver.ts';
 import { toNodeFiles, writeNodeFiles } from '../node-files.ts';
-import { listUnhandledLines } from '../shell/command-failures.ts';
+import { explainMutedCommand, listUnhandledLines } from '../shell/command-failures.ts';
 import { removeOwnTrace, traceCommand, type InnerFailure } from '../shell/traced-shell.ts';
 import type { LabSetup, SetupScript } from '../topology.ts';
 import { findChangedFiles, readLabFiles } from './deployed-files.ts';
@@ -163,16 +163,23 @@ export class SetupRunner {
     const variables = Object.entries(setup.variables ?? {}).filter(([, value]) => value !== '');
     const env = { ...Object.fromEntries(variables), ...ENVIRONMENT };
     // One stream keeps the order of the output and the errors.
-    const traced = traceCommand(scriptNode, argv, { env, timeoutMs, signal, onOutput }, true);
+    const traced = traceCommand(
+      scriptNode,
+      argv,
+      { env, timeoutMs, signal, onOutput },
+      { directory, isSetupScript: true },
+    );
     const start = `cd "$0" && exec "$@" </dev/null${traced.argv === argv ? ' 2>&1' : ''}`;
     const result = await scriptNode.exec(['bash', '-c', start, directory, ...traced.argv], traced.options);
-    const { code, innerFailures = [] } = traced.takeReports(result);
+    const { code, innerFailures = [], untraced } = traced.takeReports(result);
     const stdout = removeOwnTrace(result.stdout);
     if (stdout !== '') this.#context.onExecOutput?.(scriptNode.name, stdout);
     if (code === 0) {
       const logs = await scriptNode.exec(READ_NEW_FILES, { timeoutMs, signal });
       const error = findIgnoredError(`${stdout}\n${logs.stdout}`, innerFailures);
-      return error && `${CONTINUED}: ${error.trim().slice(0, 500)}`;
+      if (error !== undefined) return `${CONTINUED}: ${error.trim().slice(0, 500)}`;
+      const muted = untraced?.commands.find(({ isRedirectionMuted }) => isRedirectionMuted);
+      return muted && `may have failed: ${explainMutedCommand(muted)}`;
     }
     const isLate = performance.now() >= startMs + timeoutMs - 1000;
     const running = this.#commands.listRunning().at(-1);

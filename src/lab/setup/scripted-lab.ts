@@ -94,7 +94,12 @@ export function createExecCommand(
   const user = node.topology.settings?.user ?? node.topology.foreign?.user;
   const prefix = directory === undefined ? [] : ['sh', '-c', 'cd "$0" && exec "$@"', directory];
   const getBackgroundLog = (): string => execLogPath(context.runDirectory, node.name);
-  const traced = traceCommand(node, argv, { ...(user !== undefined && { user }), ...options, getBackgroundLog });
+  const traced = traceCommand(
+    node,
+    argv,
+    { ...(user !== undefined && { user }), ...options, getBackgroundLog },
+    { directory },
+  );
   const run: NodeCommand['run'] = (hooks) => node.exec([...prefix, ...traced.argv], { ...traced.options, ...hooks });
   return { node, argv, run, takeReports: traced.takeReports };
 }

@@ -13,6 +13,7 @@ import {
 import { isQuery } from './is-query.ts';
 import type { CommandResult } from '../lab.ts';
 import type { InnerFailure, TracedResult } from './traced-shell.ts';
+import type { UntracedCommand } from './untraced-commands.ts';
 import { cutAtWord } from '../../collections/cut-at-word.ts';
 
 export const MAX_QUOTED_CHARS = 2000;
@@ -31,12 +32,13 @@ const DIVERTED_ERRORS = /(?:[2&]>>?(?![&>])|> ?[^\s"']+ 2>&1).*[<>]|sh -\w*c .*[
 /** Matches the errors for something that exists already, or that was removed already. */
 const HARMLESS_ERROR =
   /File exists|already (?:assigned|exists)|No such process|Cannot assign requested address|[Aa]ddress not found|Cannot delete qdisc|Bad rule|Terminated|Killed/u;
-const ERROR_HANDLING = /\|\||^\W*(?:(?:then|else|do) +)?(?:if|elif|until|while) /u;
-/** Matches a statement whose errors tracing cannot attribute: in a substitution, a nested shell or a job, or after `2>&1`. */
-const UNREPORTED_ERRORS = /`|\$[(@*]|sh -\w*c |\beval |(?<!&|null 2>)&(?![&>])/u;
-/** Matches a command after `&&` that would be skipped by an error that is otherwise harmless. */
-const FRAGILE_CHAIN = /\b(?:ip|tc) [^&]*\b(?:add|del|delete)\b[^&]*&&/u;
-const NETWORK_COMMAND = /^\s*(?:(?:then|else|do) +)?(?:ip|tc|bridge|sysctl|ip6?tables|ebtables|ifconfig|route) /u;
+/** Matches the words with which any program reports an error. */
+const ERROR_WORD =
+  /^(?!\+|.*warn).*\b(?:error|fatal|emerg|fail(?:ed|ure)|can(?:not|'t)|could not|unable|invalid|unknown|unrecognized|denied|refused|no such|usage)\b/iu;
+const SHELL_ERROR = /^\S*sh: /u;
+const NETWORK_PROGRAM = /^(?:ip|tc|bridge|brctl|sysctl|ip6?tables\S*|ebtables|nft|ifconfig|route|vtysh)$/u;
+/** Matches the programs that configure nothing, besides those of `isQuery`. */
+const TEXT_PROGRAM = /^(?:printf|date|seq|awk|cut|tr|sort|sync|logger|pwd|uname)$/u;
 /** Matches the commands in a shell whose exit code is an answer, or whose failure changes nothing. */
 const HARMLESS_COMMAND = /^(?:\S*\/)?(?:modprobe|expr|id|getent|cmp|diff|mountpoint)(?: |$)|\bstatus(?: *[\d&]?>|$)/u;
 /** The exit codes after timeout(1), SIGINT, SIGKILL, SIGPIPE and SIGTERM. */
@@ -74,6 +76,10 @@ export function listFailures(result: TracedResult, otherErrors: readonly string[
   if (printed.length > 0) {
     failures.push({ message: formatCommandFailure({ ...result, stderr: printed.join('; ') }), harmless: false });
   }
+  const muted = listUnchecked(result).find(
+    (each) => each.isRedirectionMuted || (each.isMuted && runsSetupProgram(each)),
+  );
+  if (muted !== undefined) failures.push({ message: explainMutedCommand(muted), harmless: false });
   return [...new Map(failures.map((failure) => [failure.message, failure])).values()];
 }
 
@@ -125,39 +131,65 @@ export function formatCommandFailure({ argv, code, signal, stdout, stderr }: Com
   return `${argv.join(' ')}: ${signal ?? `exit code ${code}`}${details}`;
 }
 
-/**
- * Returns the known error messages of a command that exited with 0. They show the failures that tracing cannot see: in
- * command substitutions, background jobs and other scripts, and in a shell that was not traced.
- */
-export function findHiddenErrors({ argv, stdout, stderr, innerFailures }: TracedResult): readonly string[] {
-  const lines = splitLines(`${stdout}\n${stderr}`);
-  // With `set -x`, the output shows the commands of a script file.
-  const statements = [
-    argv.join(' ').replace(/^\S*sh -\w*c /u, ''),
-    ...lines.filter((line) => line.startsWith('+')),
-  ].flatMap((text) => text.split(/[;\n]/u));
-  const removals = statements.filter((text) => text.split(/[&|(`]/u).some(isRemoval));
-  const isUnguarded = (text: string): boolean =>
-    NETWORK_COMMAND.test(text) && !text.includes('||') && !removals.includes(text) && !isQuery(['sh', '-c', text]);
-  const guarded = statements.filter((text) => ERROR_HANDLING.test(text));
-  const handlesErrors =
-    innerFailures === undefined
-      ? guarded.length > 0 && !statements.some(isUnguarded)
-      : guarded.some((text) => UNREPORTED_ERRORS.test(text));
-  const isRemoved = (line: string): boolean => {
-    const [, name = ''] = /"(.+?)"/u.exec(line) ?? [];
-    return MISSING_OBJECT_ERROR.test(line) && removals.some((text) => text.includes(name) || text.includes('$'));
+export function explainMutedCommand({ text, path }: UntracedCommand): string {
+  const command = `${cutAtWord(text, 200)}${path === undefined ? '' : ` (in ${path})`}`;
+  return `chaos cannot tell whether ${command} worked, because its errors and its exit code are discarded; add || true if it may fail, or keep its errors`;
+}
+
+function runsSetupProgram({ words, isSubstituted }: UntracedCommand): boolean {
+  const [program] = words;
+  if (program === undefined || TEXT_PROGRAM.test(program)) return false;
+  if (isQuery(words) || isRemoval(words.join(' ')) || HARMLESS_COMMAND.test(words.join(' '))) return false;
+  return !isSubstituted || /^(?:ip|tc|bridge) .*\b(?:add|set|replace|change)\b|^sysctl .*=/u.test(words.join(' '));
+}
+
+/** Lists the commands that must work, although nothing checks their exit code. */
+function listUnchecked({ argv, untraced }: TracedResult): readonly UntracedCommand[] {
+  if (untraced === undefined || isAllowedToFail(argv)) return [];
+  return untraced.commands.filter((each) => !each.isHandled && (each.files.length > 0 || runsSetupProgram(each)));
+}
+
+/** Returns whether the line can be an error of the command. */
+function mayPrint({ words, files }: UntracedCommand, line: string): boolean {
+  if (REDIRECTION_ERROR.test(line)) {
+    return files.some(({ word }) => line.includes(word.replaceAll(/["']|[$`].*/gsu, '')));
+  }
+  const [program] = words;
+  if (program === undefined) return false;
+  if (line.includes(`${program}: `)) return true;
+  return ERROR.test(line) && !SHELL_ERROR.test(line) && words.some((word) => NETWORK_PROGRAM.test(word));
+}
+
+/** Returns the error messages of a command that exited with 0. They show the failures that tracing cannot see. */
+export function findHiddenErrors(result: TracedResult): readonly string[] {
+  const { stdout, innerFailures = [], untraced: { commands, logs } = { commands: [], logs: '' } } = result;
+  const stderr = `${result.stderr}\n${logs}`;
+  const errorLines = new Set(splitLines(stderr));
+  const unchecked = listUnchecked(result);
+  const hasUncheckedProgram = unchecked.some(runsSetupProgram);
+  const excused = commands.filter((each) => each.isHandled || (isQuery(each.words) && !unchecked.includes(each)));
+  const removals = commands.map(({ words }) => words.join(' ')).filter(isRemoval);
+  const unexplained = new Set(listUnhandledLines({ stdout, stderr }, innerFailures.filter(isExpectedFailure)));
+
+  const isHarmlessError = (line: string): boolean => {
+    // Even such an error skips the commands after `&&`.
+    if (commands.some((each) => each.isChained && !isQuery(each.words) && mayPrint(each, line))) return false;
+    const [, name = ''] = /["'](.+?)["']/u.exec(line) ?? [];
+    const isRemoved = removals.some((text) => text.includes(name) || text.includes('$'));
+    return HARMLESS_ERROR.test(line) || (MISSING_OBJECT_ERROR.test(line) && isRemoved && !REDIRECTION_ERROR.test(line));
   };
-  const mayHaveSkipped =
-    innerFailures === undefined &&
-    statements.some((text) => FRAGILE_CHAIN.test(text.slice(0, 500)) && !ERROR_HANDLING.test(text));
-  const isExpected = (line: string): boolean =>
-    handlesErrors || (!mayHaveSkipped && (HARMLESS_ERROR.test(line) || isRemoved(line)));
-  const unhandled = new Set(listUnhandledLines({ stdout, stderr }, (innerFailures ?? []).filter(isExpectedFailure)));
-  const isFailure = (line: string): boolean =>
-    (innerFailures !== undefined && REDIRECTION_ERROR.test(line)) || (ERROR.test(line) && !isExpected(line));
-  const errors = lines.filter((line) => MISSING_FEATURE_ERROR.test(line) || (unhandled.has(line) && isFailure(line)));
-  return unique(errors).slice(0, MAX_ERRORS);
+  const isFailure = (line: string): boolean => {
+    if (MISSING_FEATURE_ERROR.test(line)) return true;
+    const isKnownError = ERROR.test(line) || REDIRECTION_ERROR.test(line);
+    if ((!isKnownError && !ERROR_WORD.test(line)) || line.includes('modprobe') || isHarmlessError(line)) return false;
+    // A handled command does not explain an error that an unchecked one may have printed.
+    if (unchecked.some((each) => mayPrint(each, line))) return true;
+    if (!unexplained.has(line) || excused.some((each) => mayPrint(each, line))) return false;
+    return isKnownError || (hasUncheckedProgram && errorLines.has(line));
+  };
+  return unique(splitLines(`${stdout}\n${stderr}`))
+    .filter(isFailure)
+    .slice(0, MAX_ERRORS);
 }
 
 /** Returns the distinct output lines that the handled failures do not explain. Each failure explains its error only once. */

@@ -1,4 +1,13 @@
-import { forEachChild, parse, type Command, type Redirected, type Statement, type SyntaxNode } from 'unbash';
+import { forEachChild, parse, type Command, type Redirected, type SyntaxNode } from 'unbash';
+import {
+  EXIT_ON_ERROR,
+  getName,
+  listRedirectedFiles,
+  listScriptParts,
+  SHELL_COMMAND,
+  type ScriptPart,
+} from './script-parts.ts';
+import { formatShellCommand } from './shlex.ts';
 
 /** A command whose failure the instrumented script reports. */
 export interface WatchedCommand {
@@ -18,28 +27,17 @@ export interface InstrumentedScript {
   readonly commands: readonly WatchedCommand[];
 }
 
-/** Matches the built-in commands that only test something or control the shell. */
-const SHELL_COMMAND =
-  /^(?:[.:[]|"?\$[@*]"?|source|exec|jobs|unalias|exit|return|break|continue|shift|set|shopt|trap|export|local|declare|typeset|readonly|unset|read|wait|let|test|true|false|command|type|hash|getopts)$/u;
 /** Matches the programs that read standard input even if they have arguments. */
 const READER =
   /(?:^|\/)(?:read|mapfile|exec|su|sudo|chroot|tee|xargs|dd|head|\w*sh|birdc|python\d?|mysql|psql|redis-cli|sqlite3)$/u;
-const FLOW_COMMAND = /^(?:break|continue|exit|return|)$/u;
 /** Matches the commands that leave no daemon behind, which could keep writing to its stderr. */
 const SHORT_COMMAND =
   /^(?:\S*\/)?(?:ip(?! .*\bexec\b)|tc|bridge|brctl|ifconfig|route|vconfig|ethtool|sysctl|ip6?tables|nft|ovs-vsctl|mkdir|ln|mknod|cp|mv|(?:user|group)add|add(?:user|group)) /su;
 /** Matches the features with which a script would notice the added calls. */
 const INTROSPECTION =
   /\$\{?_\b|\b(?:export|declare|typeset) +-\w*f|\btrap .*\b(?:ERR|DEBUG|RETURN)\b|\bset +-\w*v|FUNCNAME/u;
-/** Matches a statement whose first command uses the previous exit code for more than a message. */
-const STATUS_TEST = /^(?!echo |printf |\w+ ?\(\))[^;\n]*(?:\$\?|PIPESTATUS)/u;
-const EXIT_ON_ERROR = /\bset +(?:-\w+ +)*(?:-\w*e|-o +errexit)/u;
-
-interface Context {
-  readonly isHandled: boolean;
-  /** Whether `&&` follows. */
-  readonly isChained?: boolean;
-}
+/** Matches a word that cannot be expanded twice. */
+const UNREPEATABLE_WORD = /[(`?\n]|RANDOM/u;
 
 /**
  * Adds calls of the shell functions in traced-shell.ts to a script. The script keeps its output, exit codes and
@@ -51,38 +49,35 @@ export function instrumentScript(source: string, fd: number, exitsOnError: boole
   if ((script.errors ?? []).length > 0 || INTROSPECTION.test(source)) return undefined;
   const isStrict = exitsOnError || EXIT_ON_ERROR.test(source);
   const managesJobs = /(?:^|[;&|{(]|\b(?:then|do|else))\s*(?:wait|p?kill|killall)\b/mu.test(source);
-  const functions = new Set<string>();
-  const handledFunctions = new Set<string>();
-  let edits: (readonly [from: number, to: number, text: string])[] = [];
-  let commands: WatchedCommand[] = [];
+  const edits: (readonly [from: number, to: number, text: string])[] = [];
+  const commands: WatchedCommand[] = [];
 
   // The shell reports the last command itself, and may replace itself with it.
   const isLast = ({ end }: Command | Redirected): boolean =>
     end === script.commands.at(-1)?.end && script.commands.at(-1)?.command.type !== 'Pipeline';
 
-  const watchRedirections = (node: Command | Redirected, isHandled: boolean, visitBody?: () => void): void => {
-    const files = isLast(node) ? '' : formatRedirectedFiles(node);
-    if (files !== '') edits.push([node.pos, node.pos, '{ ']);
-    visitBody?.();
+  const watchRedirections = (node: Command | Redirected, part: ScriptPart): void => {
+    const files = isLast(node) ? '' : formatRedirectedFiles(node, part);
     if (files === '') return;
-    const text = source.slice(node.pos, node.end).replace(/\n(?:.*\n)?\s*/su, ' ... ');
+    edits.push([node.pos, node.pos, '{ ']);
+    const { isHandled } = part;
+    const text = part.text.replace(/\n(?:.*\n)?\s*/su, ' ... ');
     const index = commands.push({ text, isHandled, isMuted: false, isRedirectionOnly: true }) - 1;
     // With `&&`, the repeated exit code does not trigger `set -e`.
     edits.push([node.end, node.end, `; chaos_status ${index} $?${files} && chaos_status 0 0; }`]);
   };
 
-  const watchCommand = (command: Command, { isHandled, isChained = false }: Context): void => {
-    const name = command.name?.text ?? ':';
-    const text = source.slice(command.pos, command.end);
-    if (isHandled) handledFunctions.add(name);
-    if (SHELL_COMMAND.test(name) || functions.has(name) || isLast(command) || (isStrict && !isHandled && !isChained)) {
-      watchRedirections(command, isHandled);
+  const watchCommand = (command: Command, part: ScriptPart): void => {
+    const { text, isHandled, isChained, isFunctionCall } = part;
+    const endsScript = isLast(command) || (isStrict && !isHandled && !isChained);
+    if (SHELL_COMMAND.test(getName(command) ?? ':') || isFunctionCall || endsScript) {
+      watchRedirections(command, part);
       return;
     }
     const muting = findMuting(command);
     const index =
       commands.push({ text: isChained ? `${text} && ...` : text, isHandled, isMuted: muting !== undefined }) - 1;
-    const report = `chaos_status ${index} $?${formatRedirectedFiles(command)}`;
+    const report = `chaos_status ${index} $?${formatRedirectedFiles(command, part)}`;
     if (muting === undefined || !SHORT_COMMAND.test(text) || text.includes('$?')) {
       edits.push([command.pos, command.pos, '{ '], [command.end, command.end, `; ${report}; }`]);
       return;
@@ -91,62 +86,32 @@ export function instrumentScript(source: string, fd: number, exitsOnError: boole
     edits.push([command.end, command.end, ` && chaos_report ${index} 0 || ${report}; }`]);
   };
 
-  const watchStatements = (statements: readonly Statement[], context: Context): void => {
-    for (const [i, { command, background, end }] of statements.entries()) {
-      const next = statements[i + 1];
-      const nextText = next === undefined ? '' : source.slice(next.pos, Math.min(next.end, next.pos + 200));
-      const testsStatus = STATUS_TEST.test(nextText);
-      // The code around a list can handle only the failure of its last command.
-      if (background !== true) visit(command, next === undefined ? context : { isHandled: testsStatus });
-      // A script that waits for its jobs or stops them expects their exit codes.
-      else if (!managesJobs) {
-        const index = commands.push({ text: source.slice(command.pos, end), isHandled: false, isMuted: false }) - 1;
-        edits.push([end, end, ` chaos_job ${index} $!;`]);
-      }
+  for (const part of listScriptParts(source).filter(({ scope }) => scope === 'script')) {
+    const { node, text } = part;
+    if (node.type === 'Command') watchCommand(node, part);
+    else if (node.type === 'Redirected') watchRedirections(node, part);
+    // A script that waits for its jobs or stops them expects their exit codes.
+    else if (!managesJobs) {
+      const index = commands.push({ text, isHandled: false, isMuted: false }) - 1;
+      edits.push([node.end, node.end, ` chaos_job ${index} $!;`]);
     }
-  };
-
-  const visit = (node: SyntaxNode, context: Context): void => {
-    if (node.type === 'Command') watchCommand(node, context);
-    else if (node.type === 'Script' || node.type === 'CompoundList') watchStatements(node.commands, context);
-    else if (node.type === 'AndOr') {
-      for (const [i, member] of node.commands.entries()) {
-        const next = node.commands[i + 1];
-        const branches = next?.type === 'Command' && FLOW_COMMAND.test(next.name?.text ?? '');
-        const isHandled = context.isHandled || branches || node.operators.includes('||', i);
-        visit(member, next === undefined ? context : { isHandled, isChained: !isHandled });
-      }
-    } else if (node.type === 'Redirected') {
-      watchRedirections(node, context.isHandled, () => {
-        visit(node.command, context);
-      });
-    } else if (node.type === 'Function') {
-      functions.add(node.name.text);
-      visit(node.body, { isHandled: handledFunctions.has(node.name.text) });
-    } else if (!['Word', 'HereDoc', 'Coproc'].includes(node.type)) {
-      const isNegated = node.type === 'Pipeline' && node.prefixes.some(({ type }) => type === 'Negation');
-      forEachChild(node, (child) => {
-        visit(child, isNegated || ('clause' in node && child === node.clause) ? { isHandled: true } : context);
-      });
-    }
-  };
-
-  // The first pass finds the functions, and the calls whose failure is handled.
-  visit(script, { isHandled: false });
-  [edits, commands] = [[], []];
-  visit(script, { isHandled: false });
+  }
   if (commands.length === 0) return undefined;
+  edits.sort(([a], [b]) => a - b);
   const parts = edits.map(([from, , text], i) => source.slice(edits[i - 1]?.[1] ?? 0, from) + text);
   return { text: parts.join('') + source.slice(edits.at(-1)?.[1]), commands };
 }
 
-/** Returns the words that name redirected files, each after a space. Omits devices, and words that cannot be expanded twice. */
-function formatRedirectedFiles({ redirects }: Command | Redirected): string {
-  return redirects
-    .flatMap((each) => (each.type === 'Redirect' && !each.operator.endsWith('&') ? (each.target?.text ?? []) : []))
-    .filter((word) => !/^["']?\/dev\/|[(`?\n]|RANDOM/u.test(word))
-    .map((word) => ` ${word}`)
-    .join('');
+/**
+ * Returns the arguments with which `chaos_status` tests each redirected file. If the script discards the error for a file
+ * that cannot be tested, any failure counts as that error.
+ */
+function formatRedirectedFiles(node: Command | Redirected, { openErrorFile }: ScriptPart): string {
+  const tests = listRedirectedFiles(node).map(({ word, isInput }) => {
+    if (!UNREPEATABLE_WORD.test(word)) return ` ${isInput ? '-r' : '-w'} ${word}`;
+    return openErrorFile === undefined ? '' : ` -z ${formatShellCommand([word.replaceAll('\n', ' ')])}`;
+  });
+  return tests.join('');
 }
 
 /** Returns the redirection that sends stderr to /dev/null: `2>/dev/null`, or `2>&1` after `>/dev/null`. */

@@ -1,10 +1,10 @@
-import { readFileSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
-import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { OUTPUT_LIMIT_BYTES } from '../../linux/process/spawn.ts';
 import { instrumentScript, mayReadScript, type WatchedCommand } from './instrument-script.ts';
 import type { CommandResult, NodeExecOptions, StartedNode } from '../lab.ts';
+import { decodeScript, MAX_SCRIPT_BYTES, readScript, SHEBANG, SHELL, type ShellNode } from './script-files.ts';
 import { formatShellCommand } from './shlex.ts';
+import { readUntracedCode, type UntracedCode } from './untraced-commands.ts';
 
 export interface InnerFailure extends CommandResult, Omit<WatchedCommand, 'text'> {
   /** The file of a redirection that failed. The command has not run. */
@@ -14,6 +14,7 @@ export interface InnerFailure extends CommandResult, Omit<WatchedCommand, 'text'
 export interface TracedResult extends CommandResult {
   /** The commands that failed inside the shell. Absent if the command was not traced. */
   readonly innerFailures?: readonly InnerFailure[];
+  readonly untraced?: UntracedCode;
 }
 
 /** A command that configures a node. */
@@ -24,15 +25,14 @@ export interface TracedCommand {
   readonly takeReports: (result: Omit<CommandResult, 'argv'>) => TracedResult;
 }
 
-type ShellNode = Pick<StartedNode, 'runInNamespaces'>;
+interface TraceSettings {
+  /** The command's working directory, if it is not that of the node. */
+  readonly directory?: string | undefined;
+  /** Sends the errors of a traced script to stdout, so that stderr has only the reports. */
+  readonly isSetupScript?: boolean;
+}
 
-const SHELL = /^(?:\S*\/)?(?:ba|da|a)?sh$/u;
-const SHEBANG = /^#! ?(?:\/usr\/bin\/env +)?(\S+)(?: +(-\w+))? *\n/u;
-/** Matches an absolute path outside the directories of a distribution's own scripts, which expect some failures. */
-const USER_PATH = /^\/(?!(?:usr\/)?(?:s?bin|lib\w*|share)\/|etc\/init\.d\/)/u;
 const SOURCE_COMMAND = /(?:^|[;&|{(]|\b(?:then|do|else))[ \t]*(?:source|\.) /mu;
-/** Linux limits an argument or a variable to 128 KiB. */
-const MAX_SCRIPT_BYTES = 120_000;
 const RUN_PRELUDE = 'eval "$CHAOS_PRELUDE"; ';
 const REPORT = /\x1e(\w+) (\d+)(?: ([^\x1e]*))?\x1e\n/u;
 const OWN_TRACE_LINE = /^\++ .*\bchaos_(?:report|status|job|check).*\n/gmu;
@@ -40,7 +40,7 @@ const MAX_ERROR_LINES = 2;
 
 /**
  * Defines the functions that an instrumented script calls. They write to a copy of stderr, which no redirection hides.
- * `chaos_status` takes a command's index, its exit code and its redirected files, which exist if the shell could open them.
+ * `chaos_status` takes a command's index, its exit code and a `test` operator with each redirected file.
  */
 function buildPrelude(fd: number): string {
   return String.raw`chaos_script=${'${CHAOS_SCRIPT-}'} chaos_jobs=; unset CHAOS_PRELUDE CHAOS_SCRIPT; exec ${fd}>&2
@@ -48,7 +48,8 @@ chaos_report() { printf '\036%s %s%s\036\n' $1 $2 "${'${3+ $3}'}" >&${fd}; retur
 chaos_status() {
   [ $2 != 0 ] || return 0
   chaos_index=$1 chaos_code=$2; shift 2
-  while [ $# != 0 ] && [ -e "$1" ] && [ ! -d "$1" ]; do shift; done
+  while [ $# -gt 1 ] && [ "$1" "$2" ] && [ ! -d "$2" ]; do shift 2; done
+  [ $# = 0 ] || set -- "${'${2-}'}"
   chaos_report $chaos_index $chaos_code "$@"
 } 2>/dev/null
 chaos_job() { chaos_jobs="$chaos_jobs $1 $2"; } 2>/dev/null
@@ -71,15 +72,24 @@ export async function execTraced(
 /**
  * A shell returns only the exit code of its last command. If the command is a shell script, this makes the node's own shell
  * report the other failures too.
- * @param isSetupScript sends the errors of a traced script to stdout, so that stderr has only the reports
  */
 export function traceCommand(
   node: ShellNode,
   argv: readonly string[],
   options: NodeExecOptions,
-  isSetupScript = false,
+  { directory, isSetupScript = false }: TraceSettings = {},
 ): TracedCommand {
-  const untraced: TracedCommand = { argv, options, takeReports: (result) => ({ ...result, argv }) };
+  const input = decodeScript(options.input);
+  const toResult = (result: Omit<TracedResult, 'argv'>): TracedResult => {
+    const call = {
+      argv,
+      input,
+      directory: directory ?? node.workingDirectory,
+      isTraced: result.innerFailures !== undefined,
+    };
+    return { ...result, argv, untraced: readUntracedCode(node, call) };
+  };
+  const untraced: TracedCommand = { argv, options, takeReports: toResult };
   const start = argv[0] === 'env' ? argv.findIndex((word, i) => i > 0 && !/^\w+=/u.test(word)) : 0;
   const [, interpreter, flag] = SHEBANG.exec(readScript(node, argv[start] ?? '', 0o111) ?? '') ?? [];
   const [program = '', ...words] = [interpreter ?? [], flag ?? [], argv.slice(start)].flat();
@@ -93,8 +103,7 @@ export function traceCommand(
   const [first, ...rest] = words.slice(flagCount);
   if (!SHELL.test(program) || /^[-+]/u.test(first ?? '')) return untraced;
   const from = flags.includes('c') ? 'argument' : first === undefined || flags.includes('s') ? 'input' : 'file';
-  const source =
-    from === 'argument' ? first : from === 'input' ? decode(options.input) : readScript(node, first ?? '', 0o444);
+  const source = from === 'argument' ? first : from === 'input' ? input : readScript(node, first ?? '');
   // A file's script runs through `eval`, which changes these variables.
   if (source === undefined || (from === 'file' && /BASH_SOURCE|LINENO/u.test(source))) return untraced;
   // A library may read them too. The commands that a setup script runs in nodes are checked in any case.
@@ -127,24 +136,8 @@ export function traceCommand(
       env: { ...options.env, CHAOS_PRELUDE: prelude.join('\n'), ...(from === 'file' && { CHAOS_SCRIPT: text }) },
       isStderrInherited: true,
     },
-    takeReports: (result) => ({ ...result, argv, ...parseReports(result.stderr, script.commands) }),
+    takeReports: (result) => toResult({ ...result, ...parseReports(result.stderr, script.commands) }),
   };
-}
-
-/** Returns a small text file of the user that has one of the permission bits. */
-function readScript(node: ShellNode, path: string, permissions: number): string | undefined {
-  const read = (): string | undefined => {
-    const stats = statSync(path);
-    return stats.isFile() && (stats.mode & permissions) !== 0 && stats.size < MAX_SCRIPT_BYTES
-      ? decode(readFileSync(path))
-      : undefined;
-  };
-  return USER_PATH.test(path) ? readOrDefault(undefined, () => node.runInNamespaces(read)) : undefined;
-}
-
-function decode(data: string | Buffer | undefined): string | undefined {
-  const text = data?.toString();
-  return text === undefined || text.length > MAX_SCRIPT_BYTES || /[\0\uFFFD]/u.test(text) ? undefined : text;
 }
 
 /** Removes the lines that `set -x` prints for the added calls. */

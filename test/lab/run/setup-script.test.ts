@@ -211,6 +211,11 @@ topology:
       `docker exec clab-lab-a sync 2>/dev/null >/no/f\n${CONFIGURE}`,
       /cannot open \/no\/f for docker exec/,
     ],
+    [
+      'discards such an error where it cannot be traced',
+      `trap : ERR\ndocker exec -i clab-lab-a sh 2>/dev/null </no/f\n${CONFIGURE}`,
+      /cannot tell whether docker exec/,
+    ],
     ['handles only one of two equal errors', `${HANDLED}; sh -c "echo x >/no/f; :"\n${CONFIGURE}`, /continued after/],
     ['lacks the input for a node', `docker exec -i clab-lab-a sh </no/f || true\n${CONFIGURE}`, /continued after/],
     [

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { findHiddenErrors } from '../../../src/lab/shell/command-failures.ts';
+import { readUntracedCode } from '../../../src/lab/shell/untraced-commands.ts';
 
 describe('findHiddenErrors', () => {
   const cases = [
@@ -37,7 +38,9 @@ describe('findHiddenErrors', () => {
 
   for (const [script, error, isReported] of cases) {
     it(`${isReported ? 'reports' : 'accepts'} '${error}' of: ${script}`, () => {
-      const result = { argv: ['sh', '-c', script], code: 0, signal: null, stdout: '', stderr: `${error}\n` };
+      const argv = ['sh', '-c', script];
+      const untraced = readUntracedCode({ runInNamespaces: (body) => body() }, { argv, isTraced: false });
+      const result = { argv, untraced, code: 0, signal: null, stdout: '', stderr: `${error}\n` };
       assert.deepEqual(findHiddenErrors(result), isReported ? [error] : []);
     });
   }

@@ -82,6 +82,53 @@ describe('execTraced', () => {
     });
   }
 
+  // In these callers, @ is the directory of inner.sh, and % is its text.
+  for (const caller of [
+    '@/inner.sh',
+    'sync; @/inner.sh >/dev/null 2>&1; true',
+    'sync; @/inner.sh >@/log 2>&1; true',
+    'cd @ && sh inner.sh',
+    'sync; . @/inner.sh; true',
+    'D=@; sync; timeout 60 bash "$D/inner.sh"',
+    'for f in @/in*.sh; do sh $f; done',
+    'cd @; sh "$(pwd)/inner.sh" || exit 1',
+    'sh <@/inner.sh; true',
+    'sh @/inner.sh & wait',
+    "sh <<'SCRIPT'\n%\nSCRIPT\ntrue",
+    '# FUNCNAME\n%',
+    '@/inner.sh; cp --version >/no/such 2>&1 || true; x=$(sync) || true',
+    '@/inner.sh; grep -q x /dev/null || true',
+  ]) {
+    it(`reports the failures at which sh -e stops in a script that it cannot trace: ${JSON.stringify(caller)}`, async () => {
+      for (const context of CONTEXTS) {
+        const inner = `${context.replaceAll('%', FAILING)}\n:`;
+        writeFileSync(join(path(), 'inner.sh'), `#!/bin/sh\n${inner}\n`, { mode: 0o755 });
+        const script = caller.replaceAll('@', path()).replace('%', () => inner);
+        const failures = listFailures(await execTraced(node, ['dash', '-c', script], {}));
+        assert.equal(failures.length > 0, spawnSync('dash', ['-ec', inner]).status !== 0, context);
+      }
+    });
+  }
+
+  for (const [script, isReported] of [
+    ['sh -c "echo x >/no/f; :"; f=/dev/null; grep -q x <$f || true', true],
+    ['g() { sync; }; g 2>/dev/null >/proc/sys/kernel/ostype; true', true],
+    ['while read l; do sync; done 2>/dev/null <"$(echo /no/such)"; true', true],
+    ['while read l; do :; done 2>/dev/null <"$(echo /dev/null)"; true', false],
+    [`f() { ${FAILING}; }; f || true; f; true`, true],
+    ['sh -c "{ echo 1 >/no/f; } 2>/dev/null; :"', true],
+    [`sh -c "${FAILING} 2>/dev/null; :" || true`, false],
+    ['sh -ec "mkdir -p /tmp; :" 2>/dev/null; sh -c "mkdir -p /tmp && mkdir -p /" 2>/dev/null; true', false],
+    ['sh -c "rm /no/such 2>/dev/null; rm /no/such; ls /no/such; mkdir -p /tmp; :"', false],
+    ['x=$(hostname 2>/dev/null); sh -c "mkdir -p /tmp; :" >/dev/null 2>&1 &', false],
+  ]) {
+    it(`${isReported ? 'reports' : 'accepts'}: ${script}`, async () => {
+      for (const shell of ['dash', 'bash']) {
+        assert.equal(listFailures(await execTraced(node, [shell, '-c', script], {})).length > 0, isReported, shell);
+      }
+    });
+  }
+
   for (const [script, expected] of [
     ['no-such-tool -x 2>/dev/null || true', ['no-such-tool -x 2>/dev/null: exit code 127: not found']],
     ['no-such-tool; true', ['no-such-tool: exit code 127: dash: 1: no-such-tool: not found']],

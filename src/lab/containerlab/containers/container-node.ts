@@ -1,5 +1,6 @@
 import type { ChildProcess } from 'node:child_process';
-import { openSync } from 'node:fs';
+import { openSync, readlinkSync } from 'node:fs';
+import { readOrDefault } from '../../../linux/fs/read-or-default.ts';
 import type Docker from 'dockerode';
 import { ChaosError } from '../../../errors/chaos-error.ts';
 import type { ImageConfig } from '../../../image/manifest.ts';
@@ -153,6 +154,10 @@ export class ContainerNode implements StartedNode, ServiceNode {
     // Without the container's mount namespace, `body` would change the machine's files.
     if (this.#namespaceFds.mnt === undefined) throw new Error(`the container of node '${this.name}' is not running`);
     return inNamespaces(this.#namespaceFds, body);
+  }
+
+  get workingDirectory(): string {
+    return readOrDefault('/', () => readlinkSync(`/proc/${this.initPid}/cwd`));
   }
 
   spawn(argv: readonly string[], options?: NodeSpawnOptions): ChildProcess {

@@ -1,0 +1,157 @@
+import { forEachChild, parse, type Command, type Redirected, type Statement, type SyntaxNode } from 'unbash';
+
+/** What the code around a command does with its failure. */
+interface Context {
+  /** Whether the script tests for the failure, as with `||`, `if` or `$?`. */
+  readonly isHandled: boolean;
+  /** Whether `|| true` follows. */
+  readonly isOptional: boolean;
+  /** Whether `&&` follows. */
+  readonly isChained: boolean;
+  /** Whether the script exits with the command's exit code. */
+  readonly isFinal: boolean;
+  readonly scope: 'script' | 'job' | 'substitution';
+  readonly outputs: Outputs;
+  /** The text to which positions refer. It differs from the script inside backticks with escapes. */
+  readonly source: string;
+}
+
+/** The file to which each descriptor is redirected. */
+export type Outputs = Readonly<Partial<Record<string, string>>>;
+
+export interface ScriptPart extends Context {
+  /** A statement stands for a background job. */
+  readonly node: Command | Redirected | Statement;
+  readonly text: string;
+  readonly isFunctionCall: boolean;
+  /** The file that gets the shell's error if it cannot open the part's last redirected file. */
+  readonly openErrorFile: string | undefined;
+}
+
+/** Matches the built-in commands that only test something or control the shell. */
+export const SHELL_COMMAND: RegExp =
+  /^(?:[.:[]|"?\$[@*]"?|source|exec|jobs|unalias|exit|return|break|continue|shift|set|shopt|trap|export|local|declare|typeset|readonly|unset|read|wait|let|test|true|false|command|type|hash|getopts)$/u;
+export const EXIT_ON_ERROR: RegExp = /\bset +(?:-\w+ +)*(?:-\w*e|-o +errexit)/u;
+const FLOW_COMMAND = /^(?:break|continue|exit|return|)$/u;
+/** Matches a statement whose first command uses the previous exit code for more than a message. */
+const STATUS_TEST = /^(?!echo |printf |\w+ ?\(\))[^;\n]*(?:\$\?|PIPESTATUS)/u;
+const UNHANDLED = { isHandled: false, isOptional: false, isChained: false, isFinal: false };
+/** Each pass carries the context of a call one function deeper. */
+const PASSES = 4;
+
+/** Lists the commands, redirected blocks and background jobs of a script, in order. */
+export function listScriptParts(source: string, outputs: Outputs = {}): readonly ScriptPart[] {
+  const script = parse(source);
+  const functions = new Set<string>();
+  let earlierParts: readonly ScriptPart[] = [];
+  let parts: ScriptPart[] = [];
+
+  const add = (node: ScriptPart['node'], context: Context): ScriptPart => {
+    const text = context.source.slice(node.pos, node.end);
+    const part = { ...context, ...redirect(node, context.outputs), node, text };
+    parts.push({ ...part, isFunctionCall: functions.has(getName(node) ?? '') });
+    return parts.at(-1)!;
+  };
+
+  const visitStatements = (statements: readonly Statement[], listContext: Context): void => {
+    let context = listContext;
+    for (const [i, statement] of statements.entries()) {
+      const { command, background } = statement;
+      const next = statements[i + 1];
+      if (background === true) {
+        add(statement, { ...context, ...UNHANDLED });
+        visit(command, { ...context, ...UNHANDLED, scope: 'job' });
+      } else if (next === undefined) visit(command, context);
+      else {
+        // The code around a list can handle only the failure of its last command.
+        const isHandled = STATUS_TEST.test(context.source.slice(next.pos, Math.min(next.end, next.pos + 200)));
+        visit(command, { ...context, ...UNHANDLED, isHandled });
+      }
+      if (command.type === 'Command' && getName(command) === 'exec') {
+        context = { ...context, outputs: redirect(command, context.outputs).outputs };
+      }
+    }
+  };
+
+  const visit = (node: SyntaxNode, context: Context): void => {
+    if (node.type === 'Command') {
+      add(node, context);
+      forEachChild(node, (child) => {
+        visit(child, context);
+      });
+    } else if (node.type === 'Redirected') visit(node.command, { ...context, outputs: add(node, context).outputs });
+    else if (node.type === 'CompoundList') visitStatements(node.commands, context);
+    else if (node.type === 'Script') {
+      visitStatements(node.commands, {
+        ...context,
+        isFinal: false,
+        scope: context.scope === 'job' ? 'job' : 'substitution',
+        outputs: { ...context.outputs, 1: '/dev/null' },
+        source: node.source ?? context.source,
+      });
+    } else if (node.type === 'AndOr') {
+      const isOptional = node.operators.at(-1) === '||' && /^(?:true|:)$/u.test(getName(node.commands.at(-1)) ?? '');
+      for (const [i, member] of node.commands.entries()) {
+        const next = node.commands[i + 1];
+        const branches = next?.type === 'Command' && FLOW_COMMAND.test(getName(next) ?? '');
+        const isHandled = context.isHandled || branches || node.operators.includes('||', i);
+        visit(member, next === undefined ? context : { ...context, isHandled, isOptional, isChained: !isHandled });
+      }
+    } else if (node.type === 'Function') {
+      functions.add(node.name.text);
+      const calls = earlierParts.filter((part) => getName(part.node) === node.name.text);
+      const isHandled = calls.length > 0 && calls.every((call) => call.isHandled);
+      const { outputs } = calls.find((call) => call.outputs[2] !== undefined) ?? context;
+      visit(node.body, { ...context, ...UNHANDLED, isHandled, outputs });
+    } else if (node.type !== 'Coproc') {
+      const isNegated = node.type === 'Pipeline' && node.prefixes.some(({ type }) => type === 'Negation');
+      const isLoop = ['For', 'ArithmeticFor', 'While'].includes(node.type);
+      forEachChild(node, (child) => {
+        const isTest = isNegated || ('clause' in node && child === node.clause);
+        const isPiped = node.type === 'Pipeline' && child !== node.commands.at(-1);
+        const isFinal = context.isFinal && !isLoop && !isPiped;
+        visit(child, isTest ? { ...context, ...UNHANDLED, isHandled: true } : { ...context, isFinal });
+      });
+    }
+  };
+
+  for (let pass = 0; pass < (functions.size === 0 ? 1 : PASSES); pass++) {
+    [earlierParts, parts] = [parts, []];
+    visitStatements(script.commands, { ...UNHANDLED, isFinal: true, scope: 'script', outputs, source });
+  }
+  return parts;
+}
+
+export function getName(node: SyntaxNode | undefined): string | undefined {
+  return node?.type === 'Command' ? node.name?.text : undefined;
+}
+
+export interface RedirectedFile {
+  /** The word as the script has it, with quotes and variables. */
+  readonly word: string;
+  readonly isInput: boolean;
+}
+
+/** Omits devices, descriptors and process substitutions. */
+export function listRedirectedFiles({ redirects }: Pick<Command, 'redirects'>): readonly RedirectedFile[] {
+  return redirects.flatMap((each) => {
+    const word = each.type === 'Redirect' && !each.operator.endsWith('&') ? each.target?.text : undefined;
+    return word === undefined || /^(?:["']?\/dev\/|[<>]\()/u.test(word) ? [] : { word, isInput: each.operator === '<' };
+  });
+}
+
+function redirect(node: ScriptPart['node'], inherited: Outputs): Pick<ScriptPart, 'outputs' | 'openErrorFile'> {
+  const outputs = { ...inherited };
+  let openErrorFile: string | undefined;
+  for (const each of node.type === 'Statement' ? [] : node.redirects) {
+    if (listRedirectedFiles({ redirects: [each] }).length > 0) openErrorFile = outputs[2];
+    if (each.type !== 'Redirect' || each.operator.startsWith('<')) continue;
+    const target = each.target?.value ?? '';
+    const isCopy = each.operator === '>&' && /^\d+$/u.test(target);
+    const isPassedOn = /^(?:>\(|\/dev\/std)/u.test(target);
+    const file = isCopy ? outputs[target] : isPassedOn ? undefined : target;
+    if (each.descriptor?.type === 'FileDescriptor') outputs[each.descriptor.value] = file;
+    else for (const fd of each.operator.includes('&') && !isCopy ? [1, 2] : [1]) outputs[fd] = file;
+  }
+  return { outputs, openErrorFile };
+}

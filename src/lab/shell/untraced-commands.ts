@@ -1,0 +1,218 @@
+import { basename, dirname, resolve } from 'node:path';
+import type { Command } from 'unbash';
+import { unique } from '../../collections/lists.ts';
+import { listPossiblePaths, readScript, SHEBANG, SHELL, type ShellNode } from './script-files.ts';
+import { EXIT_ON_ERROR, listRedirectedFiles, listScriptParts, SHELL_COMMAND } from './script-parts.ts';
+import type { Outputs, RedirectedFile, ScriptPart } from './script-parts.ts';
+
+/** A command whose exit code chaos does not get, so that only its error message can show a failure. */
+export interface UntracedCommand {
+  readonly text: string;
+  /** Empty for a block, a function or a built-in command, of which only the redirections matter. */
+  readonly words: readonly string[];
+  readonly files: readonly RedirectedFile[];
+  /** The script file, if there is one. */
+  readonly path: string | undefined;
+  readonly isHandled: boolean;
+  /** Whether a failure skips other commands. */
+  readonly isChained: boolean;
+  /** Whether the script uses the command's output as a value. */
+  readonly isSubstituted: boolean;
+  /** Whether chaos cannot read the command's errors. */
+  readonly isMuted: boolean;
+  /** Whether chaos cannot read the error of a failed redirection. */
+  readonly isRedirectionMuted: boolean;
+}
+
+export interface UntracedCode {
+  readonly commands: readonly UntracedCommand[];
+  /** The content of the files to which these commands write their errors. */
+  readonly logs: string;
+}
+
+export interface ShellCall {
+  readonly argv: readonly string[];
+  readonly input?: string | undefined;
+  readonly directory?: string | undefined;
+  /** Whether the outermost script reports its failures. */
+  readonly isTraced: boolean;
+}
+
+interface Caller {
+  /** What becomes of the exit code. After `|| true`, all failures inside the command are `optional`. */
+  readonly exitCode: 'reported' | 'handled' | 'optional' | 'lost';
+  readonly outputs: Outputs;
+  readonly directories: readonly string[];
+  readonly isTraced?: boolean;
+  readonly isStrict?: boolean;
+  readonly isSubstituted?: boolean;
+  readonly path?: string | undefined;
+}
+
+const WRAPPER = /^(?:\S*\/)?(?:env|exec|sudo|nohup|setsid|nice|timeout|flock|stdbuf|xargs|find|busybox|chroot|ip)$/u;
+const WAITS_FOR_JOBS = /(?:^|[;&|{(]|\b(?:then|do|else))\s*wait\b/mu;
+const CONTINUE_ON_ERROR = /\bset +\+\w*e/u;
+const ASSIGNMENT = /\b(\w+)=("[^"\n]*"|'[^'\n]*'|[^\s;&|]+)/gu;
+const LOOP = /\bfor +(\w+) +in +([^;\n]+)/gu;
+const MAX_VALUES = 100;
+const USER_PROGRAM_DIRECTORIES = ['/usr/local/sbin', '/usr/local/bin'];
+
+/**
+ * Reads the shell code that a command runs without tracing: nested shells, other scripts and substitutions. Call it after
+ * the command, which may write those scripts. A job for which no script waits counts as a daemon, and is left out.
+ */
+export function readUntracedCode(node: ShellNode, { argv, input, directory, isTraced }: ShellCall): UntracedCode {
+  const reader = new CodeReader(node);
+  reader.readCall(argv, input, { exitCode: 'reported', outputs: {}, directories: [directory ?? '/'], isTraced });
+  return { commands: reader.commands, logs: [...reader.logs.values()].join('\n') };
+}
+
+class CodeReader {
+  readonly commands: UntracedCommand[] = [];
+  readonly logs = new Map<string, string>();
+  readonly #node: ShellNode;
+  readonly #visits = new Set<string>();
+  readonly #variables = new Map<string, readonly string[]>();
+
+  constructor(node: ShellNode) {
+    this.#node = node;
+  }
+
+  /** Returns whether the words run shell code that could be read. */
+  readCall(words: readonly string[], input: string | undefined, caller: Caller): boolean {
+    const [program = '', ...args] = words;
+    if (WRAPPER.test(program)) {
+      const isShell = (word: string): boolean => SHELL.test(word) || word === 'su';
+      const shellIndex = args.findIndex(isShell);
+      const start = shellIndex >= 0 ? shellIndex : args.findIndex((word) => /^[./]|\.sh$/u.test(word));
+      return start >= 0 && this.readCall(args.slice(start), input, caller);
+    }
+    if (program === 'eval') return this.#readTexts(args.join(' '), caller);
+    if (program === '.' || program === 'source') return this.#readFiles(args[0] ?? '', caller, false);
+    if (!SHELL.test(program) && program !== 'su') return this.#readFiles(program, { ...caller, isStrict: false }, true);
+
+    const shell = { ...caller, isStrict: args.some((word) => /^-[a-z]*e[a-z]*$/u.test(word)) };
+    const flagIndex = args.findIndex((word) => /^-[a-z]*c[a-z]*$/u.test(word));
+    const operand = args.slice(flagIndex + 1).find((word) => !/^[-+]|^pipefail$/u.test(word));
+    if (flagIndex >= 0) return this.#readTexts(operand ?? '', shell);
+    if (operand !== undefined && !args.includes('-s')) return this.#readFiles(operand, shell, false);
+    return input !== undefined && this.#readSource(input, shell);
+  }
+
+  #readTexts(word: string, caller: Caller): true {
+    for (const source of this.#expand(word)) this.#readSource(source, caller);
+    return true;
+  }
+
+  #readFiles(word: string, caller: Caller, isProgram: boolean): boolean {
+    const paths = this.#expand(word).flatMap((name) => {
+      if (!isProgram || name.includes('/')) return listPossiblePaths(this.#node, name, caller.directories);
+      return USER_PROGRAM_DIRECTORIES.map((directory) => `${directory}/${name}`);
+    });
+    const results = paths.map((path) => {
+      const source = readScript(this.#node, path, isProgram ? 0o111 : 0o444);
+      const [, interpreter = 'sh', flags = ''] = SHEBANG.exec(source ?? '') ?? [];
+      if (source === undefined || !SHELL.test(interpreter)) return false;
+      const isStrict = caller.isStrict === true || (isProgram && flags.includes('e'));
+      return this.#readSource(source, {
+        ...caller,
+        path,
+        isStrict,
+        directories: [...caller.directories, dirname(path)],
+      });
+    });
+    return results.includes(true);
+  }
+
+  #readSource(source: string, caller: Caller): true {
+    // Scripts may call each other.
+    const visit = [caller.exitCode, caller.outputs[2], caller.isTraced, source].join('\0');
+    if (this.#visits.has(visit)) return true;
+    this.#visits.add(visit);
+    this.#readVariables(source);
+    const waitsForJobs = WAITS_FOR_JOBS.test(source);
+    const isStrict = (caller.isStrict === true || EXIT_ON_ERROR.test(source)) && !CONTINUE_ON_ERROR.test(source);
+    let script = { ...caller, isStrict };
+    for (const part of listScriptParts(source, caller.outputs)) {
+      if (part.scope !== 'job' || waitsForJobs) this.#readPart(part, script);
+      const [program, target = ''] = part.node.type === 'Command' ? listWords(part.node) : [];
+      if (program !== 'cd') continue;
+      const added = this.#expand(target).map((path) => resolve(script.directories.at(-1) ?? '/', path));
+      script = { ...script, directories: unique([...script.directories, ...added]) };
+    }
+    return true;
+  }
+
+  #readPart(part: ScriptPart, script: Caller): void {
+    const { node, text, outputs } = part;
+    if (node.type === 'Statement') return;
+    const isTraced = script.isTraced === true && part.scope === 'script';
+    const exitCode = findExitCodeUse(part, script, isTraced);
+    const isSubstituted = script.isSubstituted === true || part.scope === 'substitution';
+    const files = listRedirectedFiles(node);
+    const words = node.type === 'Command' && !part.isFunctionCall ? listWords(node) : [];
+    const [program = ':'] = words;
+    const inputFile = SHELL.test(program)
+      ? files.find(({ isInput }) => isInput)?.word.replaceAll(/["']/gu, '')
+      : undefined;
+    const input = node.redirects.find((each) => each.type === 'HereDoc')?.body.text;
+    const caller = { ...script, exitCode, outputs, isSubstituted, isTraced: false };
+    const isShellCode = this.readCall([...words, inputFile ?? []].flat(), input, caller);
+    const isHandled = exitCode === 'handled' || exitCode === 'optional';
+    // A traced command reports its own errors, unless it mixes them with its output.
+    if (exitCode === 'reported' || (isTraced && !(isHandled && text.includes('2>&1')))) return;
+    this.commands.push({
+      text: text.replace(/\n(?:.*\n)?\s*/su, ' ... '),
+      words: isShellCode || SHELL_COMMAND.test(program) ? [] : [basename(program), ...words.slice(1)],
+      files,
+      path: script.path,
+      isHandled,
+      isChained: part.isChained && !isHandled,
+      isSubstituted,
+      isMuted: !isHandled && !this.#readLog(outputs[2], script),
+      isRedirectionMuted: !isHandled && !this.#readLog(part.openErrorFile, script),
+    });
+  }
+
+  /** Returns whether chaos can read the errors that go to the file. */
+  #readLog(word: string | undefined, { directories }: Caller): boolean {
+    if (word === undefined) return true;
+    const paths = this.#expand(word).flatMap((name) => listPossiblePaths(this.#node, name, directories));
+    for (const path of paths.filter((each) => !this.logs.has(each))) {
+      const text = readScript(this.#node, path);
+      if (text !== undefined) this.logs.set(path, text);
+    }
+    return paths.some((path) => this.logs.has(path));
+  }
+
+  #readVariables(source: string): void {
+    const add = (name: string, word: string): void => {
+      const values = /[(`]/u.test(word) ? [] : this.#expand(word.replaceAll(/["']/gu, ''));
+      if (values.length === 0) return;
+      this.#variables.set(name, unique([...(this.#variables.get(name) ?? []), ...values]).slice(0, MAX_VALUES));
+    };
+    for (const [, name = '', word = ''] of source.matchAll(ASSIGNMENT)) add(name, word);
+    for (const [, name = '', list = ''] of source.matchAll(LOOP)) for (const word of list.split(' ')) add(name, word);
+  }
+
+  /** Replaces a variable at the start of a word with each of the values that the scripts assign to it. */
+  #expand(word: string): readonly string[] {
+    const [variable = ''] = /^\$(?:\w+|\{\w+\})/u.exec(word) ?? [];
+    const values = this.#variables.get(variable.replaceAll(/\W/gu, '')) ?? [variable];
+    return values
+      .filter((value) => value === variable || !value.includes(variable))
+      .map((value) => value + word.slice(variable.length));
+  }
+}
+
+function findExitCodeUse(part: ScriptPart, script: Caller, isTraced: boolean): Caller['exitCode'] {
+  if (part.isOptional || script.exitCode === 'optional') return 'optional';
+  if (part.isHandled) return 'handled';
+  if (isTraced) return 'reported';
+  const endsScript = part.isFinal || (script.isStrict === true && part.scope === 'script' && !part.isChained);
+  return endsScript ? script.exitCode : 'lost';
+}
+
+function listWords({ name, args }: Command): readonly string[] {
+  return [name ?? [], args].flat().map((word) => (word.type === 'Word' ? word.value : word.text));
+}
