@@ -2,7 +2,7 @@ import { SYSTEM_PATH } from '../linux/paths/system-path.ts';
 import type { WarningPatterns } from '../service/log-warnings.ts';
 import { missingCommandNotice } from '../service/replacement.ts';
 import type { ImageStartPlan } from '../service/service.ts';
-import { MISSING_FEATURE_ERROR } from './shell/command-failures.ts';
+import { MISSING_FEATURE_ERROR } from './shell/expected-failures.ts';
 import type { TopologyNode } from './topology.ts';
 import type { LabContext, StartedNode } from './lab.ts';
 import { toNodePath } from '../linux/fs/node-path.ts';

@@ -16,6 +16,8 @@ import { trackConfiguration } from '../supervise/unfinished-boots.ts';
 export interface NodeCommand {
   readonly node: StartedNode;
   readonly argv: readonly string[];
+  /** What else the command acts on, such as its input. A command with other inputs is not a repetition. */
+  readonly inputs?: unknown;
   /** Rejects if the command cannot be started. */
   run(hooks: Pick<NodeExecOptions, 'onSpawn' | 'onOutput'>): Promise<CommandResult>;
   readonly takeReports?: TracedCommand['takeReports'];
@@ -115,7 +117,9 @@ export class NodeCommands {
         command.hasOutlivedScript = true;
         command.failures = listEarlyFailures(command);
       }
-      const lastAttempts = new Map(commands.map(({ argv, failures }) => [JSON.stringify(argv), failures]));
+      const lastAttempts = new Map(
+        commands.map(({ argv, inputs, failures }) => [JSON.stringify([argv, inputs]), failures]),
+      );
       for (const failures of lastAttempts.values()) this.#report(node, failures);
     }
   }

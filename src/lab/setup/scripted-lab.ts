@@ -5,6 +5,7 @@ import type { LabContext, NodeExecOptions, StartedLab, StartedNode } from '../la
 import type { NetnsNode } from '../netns/netns-node.ts';
 import { adaptRouteRemoval } from '../network/management-route.ts';
 import { skipInstalledPackages } from '../shell/package-installs.ts';
+import { readScript } from '../shell/script-files.ts';
 import { traceCommand } from '../shell/traced-shell.ts';
 import { getContainerPrefix, type LabSetup, type TopologyNode } from '../topology.ts';
 import type { NodeCommand, NodeCommands } from './node-commands.ts';
@@ -101,7 +102,8 @@ export function createExecCommand(
     { directory },
   );
   const run: NodeCommand['run'] = (hooks) => node.exec([...prefix, ...traced.argv], { ...traced.options, ...hooks });
-  return { node, argv, run, takeReports: traced.takeReports };
+  const inputs = [directory, options.env, options.input?.toString(), argv.map((word) => readScript(node, word))];
+  return { node, argv, inputs, run, takeReports: traced.takeReports };
 }
 
 /** @param call given if the caller waits for the output */

@@ -7,6 +7,7 @@ const QUERY = new RegExp(
     String.raw`(?:test|\[|true|false|sleep|echo|cat|ls|grep|head|tail|wc|jq|which|command -v|pgrep|pidof|ps|ss|netstat)(?: |$)`,
     String.raw`(?:ip|bridge|tc)(?: -\w+)* \w+(?: (?:show|list|get|sh|ls)\b.*)?$`,
     String.raw`(?:birdc|brctl|wg) show\b|nft list |ip6?tables(?: -t \w+)? -[CLS]\b|nc -\w*z|iperf3? (?:.* )?-c |wget .*(?:--spider|O ?-(?: |$))`,
+    String.raw`sysctl(?: -[aneNq]+)*(?: \w[\w./-]*)*$`,
     String.raw`curl (?!(?:.* )?(?:-[a-zA-Z]*[XdFTO]|-[a-zA-Z]*o(?! /dev/null)|--(?:request|data|form|upload|json|output|remote)))`,
   ].join('|')})`,
   'u',

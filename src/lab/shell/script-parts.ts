@@ -1,4 +1,13 @@
-import { forEachChild, parse, type Command, type Redirected, type Statement, type SyntaxNode } from 'unbash';
+import {
+  forEachChild,
+  parse,
+  type Command,
+  type Pipeline,
+  type Redirect,
+  type Redirected,
+  type Statement,
+  type SyntaxNode,
+} from 'unbash';
 
 /** What the code around a command does with its failure. */
 interface Context {
@@ -12,6 +21,9 @@ interface Context {
   readonly isFinal: boolean;
   readonly scope: 'script' | 'job' | 'substitution';
   readonly outputs: Outputs;
+  /** The calls of the enclosing function. */
+  readonly calls?: readonly ScriptPart[];
+  readonly isInLoop?: boolean;
   /** The text to which positions refer. It differs from the script inside backticks with escapes. */
   readonly source: string;
 }
@@ -35,6 +47,7 @@ export const EXIT_ON_ERROR: RegExp = /\bset +(?:-\w+ +)*(?:-\w*e|-o +errexit)/u;
 const FLOW_COMMAND = /^(?:break|continue|exit|return|)$/u;
 /** Matches a statement whose first command uses the previous exit code for more than a message. */
 const STATUS_TEST = /^(?!echo |printf |\w+ ?\(\))[^;\n]*(?:\$\?|PIPESTATUS)/u;
+const DISCARDED = '/dev/null';
 const UNHANDLED = { isHandled: false, isOptional: false, isChained: false, isFinal: false };
 /** Each pass carries the context of a call one function deeper. */
 const PASSES = 4;
@@ -48,7 +61,7 @@ export function listScriptParts(source: string, outputs: Outputs = {}): readonly
 
   const add = (node: ScriptPart['node'], context: Context): ScriptPart => {
     const text = context.source.slice(node.pos, node.end);
-    const part = { ...context, ...redirect(node, context.outputs), node, text };
+    const part = { ...context, ...redirect(node, context), node, text };
     parts.push({ ...part, isFunctionCall: functions.has(getName(node) ?? '') });
     return parts.at(-1)!;
   };
@@ -68,7 +81,7 @@ export function listScriptParts(source: string, outputs: Outputs = {}): readonly
         visit(command, { ...context, ...UNHANDLED, isHandled });
       }
       if (command.type === 'Command' && getName(command) === 'exec') {
-        context = { ...context, outputs: redirect(command, context.outputs).outputs };
+        context = { ...context, outputs: redirect(command, context).outputs };
       }
     }
   };
@@ -86,7 +99,7 @@ export function listScriptParts(source: string, outputs: Outputs = {}): readonly
         ...context,
         isFinal: false,
         scope: context.scope === 'job' ? 'job' : 'substitution',
-        outputs: { ...context.outputs, 1: '/dev/null' },
+        outputs: { ...context.outputs, 1: DISCARDED },
         source: node.source ?? context.source,
       });
     } else if (node.type === 'AndOr') {
@@ -102,15 +115,19 @@ export function listScriptParts(source: string, outputs: Outputs = {}): readonly
       const calls = earlierParts.filter((part) => getName(part.node) === node.name.text);
       const isHandled = calls.length > 0 && calls.every((call) => call.isHandled);
       const { outputs } = calls.find((call) => call.outputs[2] !== undefined) ?? context;
-      visit(node.body, { ...context, ...UNHANDLED, isHandled, outputs });
+      visit(node.body, { ...context, ...UNHANDLED, isHandled, outputs, calls });
     } else if (node.type !== 'Coproc') {
       const isNegated = node.type === 'Pipeline' && node.prefixes.some(({ type }) => type === 'Negation');
       const isLoop = ['For', 'ArithmeticFor', 'While'].includes(node.type);
       forEachChild(node, (child) => {
         const isTest = isNegated || ('clause' in node && child === node.clause);
         const isPiped = node.type === 'Pipeline' && child !== node.commands.at(-1);
-        const isFinal = context.isFinal && !isLoop && !isPiped;
-        visit(child, isTest ? { ...context, ...UNHANDLED, isHandled: true } : { ...context, isFinal });
+        visit(child, {
+          ...context,
+          ...(isLoop && { isFinal: false, isInLoop: true }),
+          ...(isPiped && { isFinal: false, outputs: { ...context.outputs, 1: findPipeOutput(node, context) } }),
+          ...(isTest && { ...UNHANDLED, isHandled: true }),
+        });
       });
     }
   };
@@ -140,16 +157,34 @@ export function listRedirectedFiles({ redirects }: Pick<Command, 'redirects'>): 
   });
 }
 
-function redirect(node: ScriptPart['node'], inherited: Outputs): Pick<ScriptPart, 'outputs' | 'openErrorFile'> {
-  const outputs = { ...inherited };
+/** Only a few programs pass on all of their input. */
+function findPipeOutput({ commands }: Pipeline, context: Context): string | undefined {
+  const last = commands.at(-1);
+  const passesOn = commands.slice(1).every((each) => /^(?:cat|sed|tee)$/u.test(getName(each) ?? ''));
+  return passesOn && last?.type === 'Command' ? redirect(last, context).outputs[1] : DISCARDED;
+}
+
+/** Returns undefined for a stream. A file that the script may overwrite counts as discarded. */
+function findOutputFile(
+  { operator, target, end }: Redirect,
+  { source, calls = [], isInLoop }: Context,
+): string | undefined {
+  if (target === undefined || /^(?:>\(|\/dev\/std)/u.test(target.value)) return undefined;
+  const isRepeated = isInLoop === true || calls.length > 1;
+  if (target.value === DISCARDED || (isRepeated && !operator.endsWith('>>'))) return DISCARDED;
+  const textsBeforeLaterUses = source.slice(end).split(target.text).slice(0, -1);
+  return textsBeforeLaterUses.some((text) => /(?<!>)> *$/u.test(text)) ? DISCARDED : target.value;
+}
+
+function redirect(node: ScriptPart['node'], context: Context): Pick<ScriptPart, 'outputs' | 'openErrorFile'> {
+  const outputs = { ...context.outputs };
   let openErrorFile: string | undefined;
   for (const each of node.type === 'Statement' ? [] : node.redirects) {
     if (listRedirectedFiles({ redirects: [each] }).length > 0) openErrorFile = outputs[2];
     if (each.type !== 'Redirect' || each.operator.startsWith('<')) continue;
     const target = each.target?.value ?? '';
     const isCopy = each.operator === '>&' && /^\d+$/u.test(target);
-    const isPassedOn = /^(?:>\(|\/dev\/std)/u.test(target);
-    const file = isCopy ? outputs[target] : isPassedOn ? undefined : target;
+    const file = isCopy ? outputs[target] : findOutputFile(each, context);
     if (each.descriptor?.type === 'FileDescriptor') outputs[each.descriptor.value] = file;
     else for (const fd of each.operator.includes('&') && !isCopy ? [1, 2] : [1]) outputs[fd] = file;
   }

@@ -1,4 +1,4 @@
-import { basename } from 'node:path';
+import { basename, resolve } from 'node:path';
 import { OUTPUT_LIMIT_BYTES } from '../../linux/process/spawn.ts';
 import { instrumentScript, mayReadScript, type WatchedCommand } from './instrument-script.ts';
 import type { CommandResult, NodeExecOptions, StartedNode } from '../lab.ts';
@@ -77,21 +77,23 @@ export function traceCommand(
   node: ShellNode,
   argv: readonly string[],
   options: NodeExecOptions,
-  { directory, isSetupScript = false }: TraceSettings = {},
+  { directory = node.workingDirectory ?? '/', isSetupScript = false }: TraceSettings = {},
 ): TracedCommand {
   const input = decodeScript(options.input);
   const toResult = (result: Omit<TracedResult, 'argv'>): TracedResult => {
     const call = {
       argv,
       input,
-      directory: directory ?? node.workingDirectory,
+      directory,
       isTraced: result.innerFailures !== undefined,
     };
     return { ...result, argv, untraced: readUntracedCode(node, call) };
   };
   const untraced: TracedCommand = { argv, options, takeReports: toResult };
   const start = argv[0] === 'env' ? argv.findIndex((word, i) => i > 0 && !/^\w+=/u.test(word)) : 0;
-  const [, interpreter, flag] = SHEBANG.exec(readScript(node, argv[start] ?? '', 0o111) ?? '') ?? [];
+  const name = argv[start] ?? '';
+  const executable = name.includes('/') ? readScript(node, resolve(directory, name), 0o111) : undefined;
+  const [, interpreter, flag] = SHEBANG.exec(executable ?? '') ?? [];
   const [program = '', ...words] = [interpreter ?? [], flag ?? [], argv.slice(start)].flat();
   const flagCount = [...words, ''].findIndex((word) => !/^(?:-[celosux]+|pipefail)$/u.test(word));
   const flags = words.slice(0, flagCount).join(' ').replace('pipefail', '');
@@ -103,7 +105,8 @@ export function traceCommand(
   const [first, ...rest] = words.slice(flagCount);
   if (!SHELL.test(program) || /^[-+]/u.test(first ?? '')) return untraced;
   const from = flags.includes('c') ? 'argument' : first === undefined || flags.includes('s') ? 'input' : 'file';
-  const source = from === 'argument' ? first : from === 'input' ? input : readScript(node, first ?? '');
+  const source =
+    from === 'argument' ? first : from === 'input' ? input : readScript(node, resolve(directory, first ?? ''));
   // A file's script runs through `eval`, which changes these variables.
   if (source === undefined || (from === 'file' && /BASH_SOURCE|LINENO/u.test(source))) return untraced;
   // A library may read them too. The commands that a setup script runs in nodes are checked in any case.

@@ -1,6 +1,6 @@
 import { basename, dirname, resolve } from 'node:path';
-import type { Command } from 'unbash';
 import { unique } from '../../collections/lists.ts';
+import { isRemoval } from './harmless-failure.ts';
 import { listPossiblePaths, readScript, SHEBANG, SHELL, type ShellNode } from './script-files.ts';
 import { EXIT_ON_ERROR, listRedirectedFiles, listScriptParts, SHELL_COMMAND } from './script-parts.ts';
 import type { Outputs, RedirectedFile, ScriptPart } from './script-parts.ts';
@@ -51,6 +51,7 @@ interface Caller {
 
 const WRAPPER = /^(?:\S*\/)?(?:env|exec|sudo|nohup|setsid|nice|timeout|flock|stdbuf|xargs|find|busybox|chroot|ip)$/u;
 const WAITS_FOR_JOBS = /(?:^|[;&|{(]|\b(?:then|do|else))\s*wait\b/mu;
+const EXITING_TRAP = /\btrap .*\bexit [1-9$].*\bERR\b/u;
 const CONTINUE_ON_ERROR = /\bset +\+\w*e/u;
 const ASSIGNMENT = /\b(\w+)=("[^"\n]*"|'[^'\n]*'|[^\s;&|]+)/gu;
 const LOOP = /\bfor +(\w+) +in +([^;\n]+)/gu;
@@ -131,11 +132,12 @@ class CodeReader {
     this.#visits.add(visit);
     this.#readVariables(source);
     const waitsForJobs = WAITS_FOR_JOBS.test(source);
-    const isStrict = (caller.isStrict === true || EXIT_ON_ERROR.test(source)) && !CONTINUE_ON_ERROR.test(source);
+    const exitsOnError = caller.isStrict === true || EXIT_ON_ERROR.test(source) || EXITING_TRAP.test(source);
+    const isStrict = exitsOnError && !CONTINUE_ON_ERROR.test(source);
     let script = { ...caller, isStrict };
     for (const part of listScriptParts(source, caller.outputs)) {
       if (part.scope !== 'job' || waitsForJobs) this.#readPart(part, script);
-      const [program, target = ''] = part.node.type === 'Command' ? listWords(part.node) : [];
+      const [program, target = ''] = listWords(part);
       if (program !== 'cd') continue;
       const added = this.#expand(target).map((path) => resolve(script.directories.at(-1) ?? '/', path));
       script = { ...script, directories: unique([...script.directories, ...added]) };
@@ -144,13 +146,25 @@ class CodeReader {
   }
 
   #readPart(part: ScriptPart, script: Caller): void {
+    const words = part.isFunctionCall ? [] : listWords(part);
+    if (!/^\$[@*]$/u.test(words[0] ?? '')) {
+      this.#readCommand(part, words, script);
+      return;
+    }
+    // The function runs its arguments.
+    for (const call of part.calls ?? []) {
+      const inlined = { ...part, text: call.text, isHandled: part.isHandled || call.isHandled };
+      this.#readCommand(inlined, listWords(call).slice(1), { ...script, isTraced: false });
+    }
+  }
+
+  #readCommand(part: ScriptPart, words: readonly string[], script: Caller): void {
     const { node, text, outputs } = part;
     if (node.type === 'Statement') return;
     const isTraced = script.isTraced === true && part.scope === 'script';
     const exitCode = findExitCodeUse(part, script, isTraced);
     const isSubstituted = script.isSubstituted === true || part.scope === 'substitution';
     const files = listRedirectedFiles(node);
-    const words = node.type === 'Command' && !part.isFunctionCall ? listWords(node) : [];
     const [program = ':'] = words;
     const inputFile = SHELL.test(program)
       ? files.find(({ isInput }) => isInput)?.word.replaceAll(/["']/gu, '')
@@ -159,8 +173,10 @@ class CodeReader {
     const caller = { ...script, exitCode, outputs, isSubstituted, isTraced: false };
     const isShellCode = this.readCall([...words, inputFile ?? []].flat(), input, caller);
     const isHandled = exitCode === 'handled' || exitCode === 'optional';
-    // A traced command reports its own errors, unless it mixes them with its output.
-    if (exitCode === 'reported' || (isTraced && !(isHandled && text.includes('2>&1')))) return;
+    // A traced command reports its own errors, unless they are mixed with its output.
+    const mayExplainErrors = (isHandled || isRemoval(text)) && (!isTraced || part.source.includes('2>&1'));
+    if (exitCode !== 'lost' && !mayExplainErrors) return;
+    const errorFile = outputs[basename(program) === 'vtysh' ? 1 : 2];
     this.commands.push({
       text: text.replace(/\n(?:.*\n)?\s*/su, ' ... '),
       words: isShellCode || SHELL_COMMAND.test(program) ? [] : [basename(program), ...words.slice(1)],
@@ -169,15 +185,15 @@ class CodeReader {
       isHandled,
       isChained: part.isChained && !isHandled,
       isSubstituted,
-      isMuted: !isHandled && !this.#readLog(outputs[2], script),
-      isRedirectionMuted: !isHandled && !this.#readLog(part.openErrorFile, script),
+      isMuted: exitCode === 'lost' && !this.#readLog(errorFile, script),
+      isRedirectionMuted: exitCode === 'lost' && !this.#readLog(part.openErrorFile, script),
     });
   }
 
   /** Returns whether chaos can read the errors that go to the file. */
   #readLog(word: string | undefined, { directories }: Caller): boolean {
     if (word === undefined) return true;
-    const paths = this.#expand(word).flatMap((name) => listPossiblePaths(this.#node, name, directories));
+    const paths = this.#expand(word).flatMap((name) => directories.map((directory) => resolve(directory, name)));
     for (const path of paths.filter((each) => !this.logs.has(each))) {
       const text = readScript(this.#node, path);
       if (text !== undefined) this.logs.set(path, text);
@@ -187,7 +203,8 @@ class CodeReader {
 
   #readVariables(source: string): void {
     const add = (name: string, word: string): void => {
-      const values = /[(`]/u.test(word) ? [] : this.#expand(word.replaceAll(/["']/gu, ''));
+      const text = word.replaceAll(/["']/gu, '').replace(/^\$\{\w+:?-(.*)\}/u, '$1');
+      const values = /[(`]/u.test(text) ? [] : this.#expand(text);
       if (values.length === 0) return;
       this.#variables.set(name, unique([...(this.#variables.get(name) ?? []), ...values]).slice(0, MAX_VALUES));
     };
@@ -213,6 +230,7 @@ function findExitCodeUse(part: ScriptPart, script: Caller, isTraced: boolean): C
   return endsScript ? script.exitCode : 'lost';
 }
 
-function listWords({ name, args }: Command): readonly string[] {
-  return [name ?? [], args].flat().map((word) => (word.type === 'Word' ? word.value : word.text));
+function listWords({ node }: ScriptPart): readonly string[] {
+  if (node.type !== 'Command') return [];
+  return [node.name ?? [], node.args].flat().map((word) => (word.type === 'Word' ? word.value : word.text));
 }

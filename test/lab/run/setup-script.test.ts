@@ -216,6 +216,11 @@ topology:
       `trap : ERR\ndocker exec -i clab-lab-a sh 2>/dev/null </no/f\n${CONFIGURE}`,
       /cannot tell whether docker exec/,
     ],
+    [
+      'repeats a failed command with another input',
+      `for i in eth9 lo; do echo ip link set $i up | docker exec -i clab-lab-a sh; done\n${CONFIGURE}`,
+      /Cannot find device "eth9"/,
+    ],
     ['handles only one of two equal errors', `${HANDLED}; sh -c "echo x >/no/f; :"\n${CONFIGURE}`, /continued after/],
     ['lacks the input for a node', `docker exec -i clab-lab-a sh </no/f || true\n${CONFIGURE}`, /continued after/],
     [

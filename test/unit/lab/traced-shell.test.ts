@@ -116,6 +116,11 @@ describe('execTraced', () => {
     ['while read l; do sync; done 2>/dev/null <"$(echo /no/such)"; true', true],
     ['while read l; do :; done 2>/dev/null <"$(echo /dev/null)"; true', false],
     [`f() { ${FAILING}; }; f || true; f; true`, true],
+    [`run() { "$@" >/dev/null 2>&1; }; run ${FAILING}; true`, true],
+    [`sh -c "${FAILING} 2>&1 | wc -l; :"`, true],
+    [`sh -c "${FAILING} 2>&1 | sed s/^/copy:/; :"`, true],
+    [`sh -c "${FAILING} 2>@/log; mkdir -p / 2>@/log; :"`, true],
+    [`sh -c 'L=\${L:-@/new}; mkdir -p / >>"$L" 2>&1; :'`, false],
     ['sh -c "{ echo 1 >/no/f; } 2>/dev/null; :"', true],
     [`sh -c "${FAILING} 2>/dev/null; :" || true`, false],
     ['sh -ec "mkdir -p /tmp; :" 2>/dev/null; sh -c "mkdir -p /tmp && mkdir -p /" 2>/dev/null; true', false],
@@ -124,7 +129,8 @@ describe('execTraced', () => {
   ]) {
     it(`${isReported ? 'reports' : 'accepts'}: ${script}`, async () => {
       for (const shell of ['dash', 'bash']) {
-        assert.equal(listFailures(await execTraced(node, [shell, '-c', script], {})).length > 0, isReported, shell);
+        const argv = [shell, '-c', script.replaceAll(/@(?=\/)/gu, path())];
+        assert.equal(listFailures(await execTraced(node, argv, {})).length > 0, isReported, shell);
       }
     });
   }
@@ -145,7 +151,7 @@ describe('execTraced', () => {
     ['command -v no-such-tool >/dev/null || echo missing', []],
     ['grep -q x /dev/null; n=$(false); mkdir /tmp 2>/dev/null; rm /no/such; timeout 0.01 tail -f /dev/null; true', []],
     [`${FAILING}; [ $? = 0 ] || echo no`, []],
-    [`try() { "$@"; true; }; try ${FAILING}`, []],
+    [`try() { "$@" || true; }; try ${FAILING}`, []],
     [
       `set -e; f() { ${FAILING} 2>/dev/null; exit 7; }; f; true`,
       [`dash -c set -e; f() { ${FAILING} 2>/dev/null; exit 7; }; f; true: exit code 1`],
@@ -248,6 +254,15 @@ describe('execTraced', () => {
     assert.equal(await isHarmless(`${FAILING}; rm /no/such`), false);
     assert.equal(await isHarmless(`set -e; ${FAILING}; rm /no/such`), false);
     assert.equal(await isHarmless('cp /no/such/flush /tmp; true'), false);
+  });
+
+  it('traces a script with a relative path', async () => {
+    writeFileSync(join(path(), 'near.sh'), 'sed x/ 2>/dev/null\ntrue\n');
+    const { innerFailures } = await execTraced({ ...node, workingDirectory: path() }, ['sh', 'near.sh'], {});
+    assert.deepEqual(
+      innerFailures.map(({ code }) => code),
+      [1],
+    );
   });
 
   it('traces a script that runs with -x or -o pipefail', async () => {

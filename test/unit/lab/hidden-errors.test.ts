@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { findHiddenErrors } from '../../../src/lab/shell/command-failures.ts';
+import { findHiddenErrors } from '../../../src/lab/shell/hidden-errors.ts';
 import { readUntracedCode } from '../../../src/lab/shell/untraced-commands.ts';
 
 describe('findHiddenErrors', () => {
@@ -16,6 +16,10 @@ describe('findHiddenErrors', () => {
       true,
     ],
     ['ip link set eth9 up; echo try again if needed', 'Cannot find device "eth9"', true],
+    ['ip route add default via 10.0.0.1; true', 'RTNETLINK answers: File exists', true],
+    ['ip address add 10.0.0.1/24; true', 'Not enough information: "dev" argument is required.', true],
+    ['vtysh -c "conf t" -c "routr bgp 1"; true', '% Unknown command: routr bgp 1', true],
+    ['until ip link show eth1; do :; done; ip link set eth1 up; true', 'Device "eth1" does not exist.', false],
     ['ip link del eth9; true', 'Cannot find device "eth9"', false],
     ['ip address add 10.0.0.1/24 dev eth1; true', 'RTNETLINK answers: File exists', false],
     ['until ip link set eth9 up; do sleep 1; done', 'Cannot find device "eth9"', false],
@@ -35,6 +39,11 @@ describe('findHiddenErrors', () => {
       assert.deepEqual([find(1), find(2)], [[], [error]]);
     });
   }
+
+  it('does not report the error of a harmless failure again', () => {
+    const result = { argv: ['ip', 'link', 'del', 'x'], code: 1, stdout: '', stderr: 'Cannot find device "x"\n' };
+    assert.deepEqual(findHiddenErrors(result), []);
+  });
 
   for (const [script, error, isReported] of cases) {
     it(`${isReported ? 'reports' : 'accepts'} '${error}' of: ${script}`, () => {
