@@ -7,6 +7,7 @@ import {
   type SignalHistories,
   type SignalHistory,
 } from '../check/log/signal-history.ts';
+import { IDLE_ADVICE } from '../check/validity/verify-faults.ts';
 import { groupBy } from '../collections/group-by.ts';
 import { minOf, unique } from '../collections/lists.ts';
 import type { RunEvent } from '../events/events.ts';
@@ -51,7 +52,8 @@ export function summarizeRun(records: RunRecords, schedule: Schedule, plan: Plan
   const steps = schedule.steps.map((_, index) => findStepTimes(report, getStepId(index)));
   return {
     outcome: verdict.outcome === 'not-clean' ? 'inconclusive' : verdict.outcome,
-    reason: verdict.judgement,
+    // The user cannot edit a generated step.
+    reason: verdict.judgement.replaceAll(`; ${IDLE_ADVICE}`, ''),
     ...(decisive !== undefined && {
       cause: `${decisive.cause} ${decisive.about === 'check' ? withoutStepSuffix(decisive.name ?? '') : decisive.about}`,
     }),

@@ -22,7 +22,7 @@ import type { RunTimes, StepTimes } from '../log/run-times.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import { totalNs } from '../time-spans.ts';
 
-const IDLE_ADVICE = "if that is expected, add 'may-be-idle: true' to the step";
+export const IDLE_ADVICE = "if that is expected, add 'may-be-idle: true' to the step";
 
 /** The reasons of a run's node faults, by their type. See `MissingEffect`. */
 type ReasonTypes = Readonly<Record<'idle' | 'partial', ReadonlySet<string>>>;
