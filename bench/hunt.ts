@@ -173,7 +173,9 @@ async function runHunt({ bug, hunter, seed, limitSeconds, goal }: HuntRequest): 
     const found = finding ? `found after ${cpuSeconds.toFixed(0)} CPU s` : 'not found';
     const steps = finding ? `; schedule ${finding.scheduleNumber}: ${finding.steps.join(' ')}` : '';
     const counts = `${schedules.total} schedules, ${schedules.fail} failed, ${schedules.inconclusive} inconclusive`;
-    console.error(describe(found, `${counts}, ${totalCpuSeconds.toFixed(0)} s${steps}`));
+    console.error(
+      describe(found, `${counts}, ${countFaults(coverage)} faults, ${totalCpuSeconds.toFixed(0)} s${steps}`),
+    );
     const stepCount = goal === 'shrink' ? finding?.steps.length : undefined;
     return { cpuSeconds, totalCpuSeconds, scheduleCount: schedules.total, stepCount, coverage };
   } finally {
@@ -236,35 +238,26 @@ async function measureTimeToBug(bug: Bug): Promise<readonly Measurement[]> {
   ];
 }
 
+/** Each seed uses the next lab. A hunt begins with single faults, so a shorter limit gives fewer faults per second. */
 async function measureSpeed(): Promise<readonly Measurement[]> {
   const hunters = listHunters('release');
-  const limitSeconds = readCount('CHAOS_BENCH_SECONDS', 60);
-  const measurements: Measurement[] = [];
-  const ratesByLab: (readonly number[])[] = [];
-  const faultRatesByLab: (readonly number[])[] = [];
-  for (const bug of QUICK_BUGS) {
-    const sides = await runInTurns(hunters, 3, (hunter, seed) =>
-      runHunt({ bug, hunter, seed, limitSeconds, goal: 'speed' }),
-    );
-    const getRates = (read: (result: HuntResult) => number): readonly number[] =>
-      sides.map((results) => sumBy(results, read) / sumBy(results, ({ totalCpuSeconds }) => totalCpuSeconds));
-    const rates = getRates(({ scheduleCount }) => scheduleCount);
-    // A hunt could make more schedules only because they are shorter.
-    const labRates = getRates(({ coverage }) => coverage.labMs / 1000);
-    const faultRates = getRates(({ coverage }) => sumBy(coverage.kinds, ({ steps }) => steps));
-    ratesByLab.push(rates);
-    faultRatesByLab.push(faultRates);
-    measurements.push(
-      compare(`hunt ${bug.name}: schedules`, 'per CPU s', hunters, rates),
-      compare(`hunt ${bug.name}: injected faults`, 'per CPU s', hunters, faultRates),
-      compare(`hunt ${bug.name}: lab time`, 's per CPU s', hunters, labRates),
-    );
-  }
-  const compareMeans = (name: string, labs: readonly (readonly number[])[]): Measurement => {
-    const means = hunters.map((_, index) => geometricMean(labs.map((rates) => rates[index] ?? NaN)));
-    return compare(`hunt: ${name}, geometric mean`, 'per CPU s', hunters, means);
+  const limitSeconds = readCount('CHAOS_BENCH_SECONDS', 300);
+  const sides = await runInTurns(hunters, 5, (hunter, seed) =>
+    runHunt({ bug: QUICK_BUGS[(seed - 1) % QUICK_BUGS.length]!, hunter, seed, limitSeconds, goal: 'speed' }),
+  );
+  const compareRates = (name: string, unit: string, read: (result: HuntResult) => number): Measurement => {
+    const means = sides.map((results) => geometricMean(results.map((each) => read(each) / each.totalCpuSeconds)));
+    return compare(`hunt: ${name}, geometric mean`, unit, hunters, means);
   };
-  return [...measurements, compareMeans('schedules', ratesByLab), compareMeans('injected faults', faultRatesByLab)];
+  return [
+    compareRates('injected faults', 'per CPU s', ({ coverage }) => countFaults(coverage)),
+    compareRates('schedules', 'per CPU s', ({ scheduleCount }) => scheduleCount),
+    compareRates('lab time', 's per CPU s', ({ coverage }) => coverage.labMs / 1000),
+  ];
+}
+
+function countFaults({ kinds }: HuntReport['coverage']): number {
+  return sumBy(kinds, ({ steps }) => steps);
 }
 
 function defineBenchmark(name: string, bugs: readonly Bug[]): Benchmark {
