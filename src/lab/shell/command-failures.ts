@@ -79,5 +79,5 @@ export function formatCommandFailure({ argv, code, signal, stdout, stderr }: Com
 
 export function explainMutedCommand({ text, path }: UntracedCommand): string {
   const command = `${cutAtWord(text, 200)}${path === undefined ? '' : ` (in ${path})`}`;
-  return `chaos cannot tell whether ${command} worked, because its errors and its exit code are discarded; add set -e to the script, or || true if the command may fail`;
+  return `chaos cannot tell whether ${command} worked, because its errors and its exit code are discarded; add || exit 1 to the command, or || true if it may fail`;
 }

@@ -42,7 +42,9 @@ export function runsSetupProgram({ words, isSubstituted, isMuted }: UntracedComm
   if (program === undefined || TEXT_PROGRAM.test(program)) return false;
   if (program === 'cat') return !isMuted && !isSubstituted;
   if (isQuery(words) || isRemoval(words.join(' ')) || HARMLESS_COMMAND.test(words.join(' '))) return false;
-  return !isSubstituted || /^(?:ip|tc|bridge) .*\b(?:add|set|replace|change)\b|^sysctl .*=/u.test(words.join(' '));
+  return (
+    !isSubstituted || /^(?:ip|tc|bridge) .*\b(?:add|set|replace|change)\b|^sysctl .*=|^vtysh /u.test(words.join(' '))
+  );
 }
 
 /** Lists the commands that must work, although nothing checks their exit code. */

@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import { cutAtWord } from '../../collections/cut-at-word.ts';
+import { groupBy } from '../../collections/group-by.ts';
 import { unique } from '../../collections/lists.ts';
 import type { CommandResult } from '../lab.ts';
 import { isExpectedFailure, listUnchecked, MISSING_FEATURE_ERROR, runsSetupProgram } from './expected-failures.ts';
@@ -24,9 +25,9 @@ const ERROR_WORD =
   /^(?!\+|.*warn).*\b(?:error|fatal|emerg|fail(?:ed|ure)|can(?:not|'t)|could not|unable|invalid|unknown|unrecognized|denied|refused|no such|not exist|not running|required|missing|usage)\b/iu;
 /** Matches the errors of iproute2, even if a script prints something before them. */
 const NETWORK_ERROR = /^(?!\+).*(?:RTNETLINK answers: |Error: [A-Za-z].*\.$|Cannot find device ")/u;
-const VTYSH_ERROR = /^(?:line \d+: )?% |^\w+d is not running$/u;
+const VTYSH_ERROR = /^(?:line \d+: )?% (?!Network not in table)|^\w+d is not running$/u;
 /** Matches the commands for which an existing object may differ from the intended one. */
-const ADDS_OBJECT = /^(?:ip|tc|bridge)(?: -\S+)* (?!a)\w+ add /u;
+const ADDS_OBJECT = /^(?:ip|tc|bridge)(?: -\S+)* (?!a)\w+ ad* /u;
 const SHELL_ERROR = /^\S*sh: /u;
 const NETWORK_PROGRAM = /^(?:ip|tc|bridge|brctl|sysctl|ip6?tables\S*|ebtables|nft|ifconfig|route)$/u;
 const MAX_ERRORS = 4;
@@ -35,11 +36,12 @@ const MAX_ERRORS = 4;
 export function findHiddenErrors(result: TracedResult): readonly string[] {
   const { stdout, innerFailures = [], untraced: { commands, logs } = { commands: [], logs: '' } } = result;
   const stderr = `${result.stderr}\n${logs}`;
+  const copies = groupBy(splitLines(`${stdout}\n${stderr}`), (line) => line);
   const errorLines = new Set(splitLines(stderr));
   const unchecked = listUnchecked(result);
   const hasUncheckedProgram = unchecked.some(runsSetupProgram);
   const excused = commands.filter((each) => each.isHandled || (isQuery(each.words) && !unchecked.includes(each)));
-  const removals = commands.map(({ words }) => words.join(' ')).filter(isRemoval);
+  const removals = commands.flatMap(({ words, isMuted }) => (isMuted ? [] : words.join(' '))).filter(isRemoval);
   const expected = innerFailures.filter(isExpectedFailure);
   if (result.code !== 0) expected.push({ ...result, isHandled: true, isMuted: false });
   const unexplained = new Set(listUnhandledLines({ stdout, stderr }, expected));
@@ -51,7 +53,9 @@ export function findHiddenErrors(result: TracedResult): readonly string[] {
       return false;
     }
     const [, name = ''] = /["'](.+?)["']/u.exec(line) ?? [];
-    const isRemoved = removals.some((text) => text.includes(name) || text.includes('$'));
+    const isRemoved =
+      removals.some((text) => text.includes('$')) ||
+      removals.filter((text) => text.includes(name)).length >= (copies.get(line)?.length ?? 1);
     return HARMLESS_ERROR.test(line) || (MISSING_OBJECT_ERROR.test(line) && isRemoved && !REDIRECTION_ERROR.test(line));
   };
   const isFailure = (line: string): boolean => {
@@ -64,9 +68,7 @@ export function findHiddenErrors(result: TracedResult): readonly string[] {
     if (!unexplained.has(line) || excused.some((each) => mayPrint(each, line))) return false;
     return isKnownError || (hasUncheckedProgram && errorLines.has(line));
   };
-  return unique(splitLines(`${stdout}\n${stderr}`))
-    .filter(isFailure)
-    .slice(0, MAX_ERRORS);
+  return [...copies.keys()].filter(isFailure).slice(0, MAX_ERRORS);
 }
 
 /** Returns the distinct output lines that the handled failures do not explain. Each failure explains its error only once. */

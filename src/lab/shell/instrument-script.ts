@@ -1,12 +1,5 @@
 import { forEachChild, parse, type Command, type Redirected, type SyntaxNode } from 'unbash';
-import {
-  EXIT_ON_ERROR,
-  getName,
-  listRedirectedFiles,
-  listScriptParts,
-  SHELL_COMMAND,
-  type ScriptPart,
-} from './script-parts.ts';
+import { getName, listRedirectedFiles, listScriptParts, SHELL_COMMAND, type ScriptPart } from './script-parts.ts';
 import { formatShellCommand } from './shlex.ts';
 
 /** A command whose failure the instrumented script reports. */
@@ -44,10 +37,9 @@ const UNREPEATABLE_WORD = /[(`?\n]|RANDOM/u;
  * line numbers. Returns undefined if it has a syntax error, inspects itself or has no command to watch.
  * @param fd a copy of the original stderr
  */
-export function instrumentScript(source: string, fd: number, exitsOnError: boolean): InstrumentedScript | undefined {
+export function instrumentScript(source: string, fd: number): InstrumentedScript | undefined {
   const script = parse(source);
   if ((script.errors ?? []).length > 0 || INTROSPECTION.test(source)) return undefined;
-  const isStrict = exitsOnError || EXIT_ON_ERROR.test(source);
   const managesJobs = /(?:^|[;&|{(]|\b(?:then|do|else))\s*(?:wait|p?kill|killall)\b/mu.test(source);
   const edits: (readonly [from: number, to: number, text: string])[] = [];
   const commands: WatchedCommand[] = [];
@@ -69,8 +61,7 @@ export function instrumentScript(source: string, fd: number, exitsOnError: boole
 
   const watchCommand = (command: Command, part: ScriptPart): void => {
     const { text, isHandled, isChained, isFunctionCall } = part;
-    const endsScript = isLast(command) || (isStrict && !isHandled && !isChained);
-    if (SHELL_COMMAND.test(getName(command) ?? ':') || isFunctionCall || endsScript) {
+    if (SHELL_COMMAND.test(getName(command) ?? ':') || isFunctionCall || isLast(command)) {
       watchRedirections(command, part);
       return;
     }

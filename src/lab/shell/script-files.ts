@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { unique } from '../../collections/lists.ts';
-import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { isResourceExhausted } from '../../linux/fs/read-or-default.ts';
 import type { StartedNode } from '../lab.ts';
 
-export type ShellNode = Pick<StartedNode, 'runInNamespaces' | 'workingDirectory'>;
+export type ShellNode = Pick<StartedNode, 'runInNamespaces' | 'workingDirectory' | 'power'>;
 
 export const SHELL: RegExp = /^(?:\S*\/)?(?:ba|da|a)?sh$/u;
 export const SHEBANG: RegExp = /^#! ?(?:\/usr\/bin\/env +)?(\S+)(?: +(-\w+))? *\n/u;
@@ -23,7 +23,7 @@ export function readScript(node: ShellNode, path: string, permissions = 0o444): 
       ? decodeScript(readFileSync(path))
       : undefined;
   };
-  return USER_PATH.test(path) ? readOrDefault(undefined, () => node.runInNamespaces(read)) : undefined;
+  return USER_PATH.test(path) ? readInNode(node, read) : undefined;
 }
 
 export function decodeScript(data: string | Buffer | undefined): string | undefined {
@@ -41,8 +41,18 @@ export function listPossiblePaths(node: ShellNode, word: string, directories: re
   const [start = '', end] = basename(pattern).split('*');
   if (end === undefined) return paths;
   return paths.flatMap((path) =>
-    readOrDefault([], () => node.runInNamespaces(() => readdirSync(dirname(path))))
+    (readInNode(node, () => readdirSync(dirname(path))) ?? [])
       .filter((name) => name.startsWith(start) && name.endsWith(end))
       .map((name) => resolve(dirname(path), name)),
   );
+}
+
+/** Any word of a script is tried as a path, and the node may have stopped since it ran the script. */
+function readInNode<T>(node: ShellNode, read: () => T): T | undefined {
+  try {
+    return node.power?.isOn === false ? undefined : node.runInNamespaces(read);
+  } catch (error) {
+    if (isResourceExhausted(error)) throw error;
+    return undefined;
+  }
 }

@@ -24,6 +24,8 @@ interface Context {
   /** The calls of the enclosing function. */
   readonly calls?: readonly ScriptPart[];
   readonly isInLoop?: boolean;
+  /** Whether `|` follows. */
+  readonly isPiped?: boolean;
   /** The text to which positions refer. It differs from the script inside backticks with escapes. */
   readonly source: string;
 }
@@ -43,11 +45,10 @@ export interface ScriptPart extends Context {
 /** Matches the built-in commands that only test something or control the shell. */
 export const SHELL_COMMAND: RegExp =
   /^(?:[.:[]|"?\$[@*]"?|source|exec|jobs|unalias|exit|return|break|continue|shift|set|shopt|trap|export|local|declare|typeset|readonly|unset|read|wait|let|test|true|false|command|type|hash|getopts)$/u;
-export const EXIT_ON_ERROR: RegExp = /\bset +(?:-\w+ +)*(?:-\w*e|-o +errexit)/u;
 const FLOW_COMMAND = /^(?:break|continue|exit|return|)$/u;
 /** Matches a statement whose first command uses the previous exit code for more than a message. */
 const STATUS_TEST = /^(?!echo |printf |\w+ ?\(\))[^;\n]*(?:\$\?|PIPESTATUS)/u;
-const DISCARDED = '/dev/null';
+export const DISCARDED = '/dev/null';
 const UNHANDLED = { isHandled: false, isOptional: false, isChained: false, isFinal: false };
 /** Each pass carries the context of a call one function deeper. */
 const PASSES = 4;
@@ -125,7 +126,11 @@ export function listScriptParts(source: string, outputs: Outputs = {}): readonly
         visit(child, {
           ...context,
           ...(isLoop && { isFinal: false, isInLoop: true }),
-          ...(isPiped && { isFinal: false, outputs: { ...context.outputs, 1: findPipeOutput(node, context) } }),
+          ...(isPiped && {
+            isPiped,
+            isFinal: false,
+            outputs: { ...context.outputs, 1: findPipeOutput(node, context) },
+          }),
           ...(isTest && { ...UNHANDLED, isHandled: true }),
         });
       });

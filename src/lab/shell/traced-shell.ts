@@ -113,7 +113,7 @@ export function traceCommand(
   if (isSetupScript && SOURCE_COMMAND.test(source)) return untraced;
   if (from === 'input' && mayReadScript(source)) return untraced;
   const fd = [9, 8, 7, 6, 5].find((n) => !new RegExp(`${n}[<>]|(?:&|fd/)${n}`, 'u').test(source));
-  const script = fd === undefined ? undefined : instrumentScript(source, fd, flags.includes('e'));
+  const script = fd === undefined ? undefined : instrumentScript(source, fd);
   if (fd === undefined || script === undefined || Buffer.byteLength(script.text) > MAX_SCRIPT_BYTES) return untraced;
 
   const text = `${flags.includes('x') ? 'set -x; ' : ''}${script.text}`;

@@ -2,7 +2,7 @@ import { basename, dirname, resolve } from 'node:path';
 import { unique } from '../../collections/lists.ts';
 import { isRemoval } from './harmless-failure.ts';
 import { listPossiblePaths, readScript, SHEBANG, SHELL, type ShellNode } from './script-files.ts';
-import { EXIT_ON_ERROR, listRedirectedFiles, listScriptParts, SHELL_COMMAND } from './script-parts.ts';
+import { DISCARDED, listRedirectedFiles, listScriptParts, SHELL_COMMAND } from './script-parts.ts';
 import type { Outputs, RedirectedFile, ScriptPart } from './script-parts.ts';
 
 /** A command whose exit code chaos does not get, so that only its error message can show a failure. */
@@ -49,13 +49,17 @@ interface Caller {
   readonly path?: string | undefined;
 }
 
-const WRAPPER = /^(?:\S*\/)?(?:env|exec|sudo|nohup|setsid|nice|timeout|flock|stdbuf|xargs|find|busybox|chroot|ip)$/u;
+const WRAPPER =
+  /^(?:\S*\/)?(?:env|exec|sudo|nohup|setsid|nice|timeout|flock|stdbuf|xargs|find|busybox|chroot|ip (?:netns|vrf) exec) /u;
 const WAITS_FOR_JOBS = /(?:^|[;&|{(]|\b(?:then|do|else))\s*wait\b/mu;
-const EXITING_TRAP = /\btrap .*\bexit [1-9$].*\bERR\b/u;
-const CONTINUE_ON_ERROR = /\bset +\+\w*e/u;
+/** Captures `-` if the command turns on `set -e`, and `+` if it turns it off. */
+const SET_ERREXIT = /^set +(?:\S+ +)*?([-+])(?:\w*e|o +errexit)/u;
+const ALL_ARGUMENTS = /^\$[@*]$/u;
 const ASSIGNMENT = /\b(\w+)=("[^"\n]*"|'[^'\n]*'|[^\s;&|]+)/gu;
 const LOOP = /\bfor +(\w+) +in +([^;\n]+)/gu;
 const MAX_VALUES = 100;
+/** Any further script counts as an ordinary program. */
+const MAX_SCRIPTS = 500;
 const USER_PROGRAM_DIRECTORIES = ['/usr/local/sbin', '/usr/local/bin'];
 
 /**
@@ -82,7 +86,7 @@ class CodeReader {
   /** Returns whether the words run shell code that could be read. */
   readCall(words: readonly string[], input: string | undefined, caller: Caller): boolean {
     const [program = '', ...args] = words;
-    if (WRAPPER.test(program)) {
+    if (WRAPPER.test(words.join(' '))) {
       const isShell = (word: string): boolean => SHELL.test(word) || word === 'su';
       const shellIndex = args.findIndex(isShell);
       const start = shellIndex >= 0 ? shellIndex : args.findIndex((word) => /^[./]|\.sh$/u.test(word));
@@ -90,19 +94,24 @@ class CodeReader {
     }
     if (program === 'eval') return this.#readTexts(args.join(' '), caller);
     if (program === '.' || program === 'source') return this.#readFiles(args[0] ?? '', caller, false);
-    if (!SHELL.test(program) && program !== 'su') return this.#readFiles(program, { ...caller, isStrict: false }, true);
+    if (program === 'su')
+      return args.includes('-c') && this.readCall(['sh', ...args.slice(args.indexOf('-c'))], input, caller);
+    if (!SHELL.test(program)) return this.#readFiles(program, { ...caller, isStrict: false }, true);
 
-    const shell = { ...caller, isStrict: args.some((word) => /^-[a-z]*e[a-z]*$/u.test(word)) };
-    const flagIndex = args.findIndex((word) => /^-[a-z]*c[a-z]*$/u.test(word));
-    const operand = args.slice(flagIndex + 1).find((word) => !/^[-+]|^pipefail$/u.test(word));
-    if (flagIndex >= 0) return this.#readTexts(operand ?? '', shell);
-    if (operand !== undefined && !args.includes('-s')) return this.#readFiles(operand, shell, false);
+    const flagCount = [...args, ''].findIndex((word) => !/^[-+]|^pipefail$/u.test(word));
+    const flags = args
+      .slice(0, flagCount)
+      .filter((word) => /^-\w/u.test(word))
+      .join('');
+    const operand = args[flagCount];
+    const shell = { ...caller, isStrict: flags.includes('e') };
+    if (flags.includes('c')) return this.#readTexts(operand ?? '', shell);
+    if (operand !== undefined && !flags.includes('s')) return this.#readFiles(operand, shell, false);
     return input !== undefined && this.#readSource(input, shell);
   }
 
-  #readTexts(word: string, caller: Caller): true {
-    for (const source of this.#expand(word)) this.#readSource(source, caller);
-    return true;
+  #readTexts(word: string, caller: Caller): boolean {
+    return this.#expand(word).every((source) => this.#readSource(source, caller));
   }
 
   #readFiles(word: string, caller: Caller, isProgram: boolean): boolean {
@@ -125,18 +134,19 @@ class CodeReader {
     return results.includes(true);
   }
 
-  #readSource(source: string, caller: Caller): true {
+  #readSource(source: string, caller: Caller): boolean {
     // Scripts may call each other.
-    const visit = [caller.exitCode, caller.outputs[2], caller.isTraced, source].join('\0');
+    const visit = [caller.exitCode, caller.outputs[2], caller.isTraced, caller.isStrict, source].join('\0');
     if (this.#visits.has(visit)) return true;
+    if (this.#visits.size >= MAX_SCRIPTS) return false;
     this.#visits.add(visit);
     this.#readVariables(source);
     const waitsForJobs = WAITS_FOR_JOBS.test(source);
-    const exitsOnError = caller.isStrict === true || EXIT_ON_ERROR.test(source) || EXITING_TRAP.test(source);
-    const isStrict = exitsOnError && !CONTINUE_ON_ERROR.test(source);
-    let script = { ...caller, isStrict };
+    let script = caller;
     for (const part of listScriptParts(source, caller.outputs)) {
       if (part.scope !== 'job' || waitsForJobs) this.#readPart(part, script);
+      const [, sign] = SET_ERREXIT.exec(part.text) ?? [];
+      if (sign !== undefined) script = { ...script, isStrict: sign === '-' };
       const [program, target = ''] = listWords(part);
       if (program !== 'cd') continue;
       const added = this.#expand(target).map((path) => resolve(script.directories.at(-1) ?? '/', path));
@@ -147,12 +157,12 @@ class CodeReader {
 
   #readPart(part: ScriptPart, script: Caller): void {
     const words = part.isFunctionCall ? [] : listWords(part);
-    if (!/^\$[@*]$/u.test(words[0] ?? '')) {
+    if (part.calls === undefined || !ALL_ARGUMENTS.test(words[0] ?? '')) {
       this.#readCommand(part, words, script);
       return;
     }
     // The function runs its arguments.
-    for (const call of part.calls ?? []) {
+    for (const call of part.calls) {
       const inlined = { ...part, text: call.text, isHandled: part.isHandled || call.isHandled };
       this.#readCommand(inlined, listWords(call).slice(1), { ...script, isTraced: false });
     }
@@ -162,7 +172,7 @@ class CodeReader {
     const { node, text, outputs } = part;
     if (node.type === 'Statement') return;
     const isTraced = script.isTraced === true && part.scope === 'script';
-    const exitCode = findExitCodeUse(part, script, isTraced);
+    const exitCode = findExitCodeUse(part, script);
     const isSubstituted = script.isSubstituted === true || part.scope === 'substitution';
     const files = listRedirectedFiles(node);
     const [program = ':'] = words;
@@ -173,13 +183,14 @@ class CodeReader {
     const caller = { ...script, exitCode, outputs, isSubstituted, isTraced: false };
     const isShellCode = this.readCall([...words, inputFile ?? []].flat(), input, caller);
     const isHandled = exitCode === 'handled' || exitCode === 'optional';
-    // A traced command reports its own errors, unless they are mixed with its output.
-    const mayExplainErrors = (isHandled || isRemoval(text)) && (!isTraced || part.source.includes('2>&1'));
-    if (exitCode !== 'lost' && !mayExplainErrors) return;
     const errorFile = outputs[basename(program) === 'vtysh' ? 1 : 2];
+    // A traced command reports its own errors, unless they are mixed with its output.
+    const printsErrors = errorFile !== DISCARDED && (!isTraced || part.source.includes('2>&1'));
+    if (exitCode !== 'lost' && !(printsErrors && (isHandled || isRemoval(text)))) return;
+    const isBuiltIn = SHELL_COMMAND.test(program) && !ALL_ARGUMENTS.test(program);
     this.commands.push({
       text: text.replace(/\n(?:.*\n)?\s*/su, ' ... '),
-      words: isShellCode || SHELL_COMMAND.test(program) ? [] : [basename(program), ...words.slice(1)],
+      words: isShellCode || isBuiltIn ? [] : [basename(program), ...words.slice(1)],
       files,
       path: script.path,
       isHandled,
@@ -222,12 +233,18 @@ class CodeReader {
   }
 }
 
-function findExitCodeUse(part: ScriptPart, script: Caller, isTraced: boolean): Caller['exitCode'] {
+function findExitCodeUse(part: ScriptPart, script: Caller): Caller['exitCode'] {
   if (part.isOptional || script.exitCode === 'optional') return 'optional';
   if (part.isHandled) return 'handled';
-  if (isTraced) return 'reported';
-  const endsScript = part.isFinal || (script.isStrict === true && part.scope === 'script' && !part.isChained);
-  return endsScript ? script.exitCode : 'lost';
+  // vtysh ignores errors in its input.
+  if (basename(listWords(part).join(' ')) === 'vtysh') return 'lost';
+  const isStrict = script.isStrict === true;
+  // With `set -e`, a command before `|` ends its subshell before it can report anything.
+  if (part.scope !== 'script' || (isStrict && part.isPiped === true && !part.source.includes('pipefail')))
+    return 'lost';
+  if (script.isTraced === true) return 'reported';
+  const ignoresErrexit = part.isChained || part.calls?.some((call) => call.isHandled || call.isChained) === true;
+  return part.isFinal || (isStrict && !ignoresErrexit) ? script.exitCode : 'lost';
 }
 
 function listWords({ node }: ScriptPart): readonly string[] {
