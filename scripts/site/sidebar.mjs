@@ -12,7 +12,7 @@ const SECTIONS = {
   ],
   'Write tests': [...guides('checks', 'faults', 'sweeps', 'existing-labs'), 'docs/gallery.md', 'labs/README.md'],
   Investigate: [...guides('reports', 'debugging'), 'docs/troubleshooting.md'],
-  Automate: guides('ci', 'gate', 'review', 'hunt', 'many-machines', 'library'),
+  Automate: guides('ci', 'gate', 'review', 'hunt', 'many-machines', 'queue', 'library'),
   Concepts: [
     'docs/concepts/model.md',
     'docs/concepts/simulated-time.md',
@@ -22,6 +22,7 @@ const SECTIONS = {
   Reference: [
     ...reference('commands', 'scenario', 'scenario-keys', 'faults', 'observers', 'probes', 'lab-files', 'lab-keys'),
     'docs/reference/',
+    'docs/upgrade.md',
     'CHANGELOG.md',
   ],
   Findings: ['docs/findings/README.md', 'docs/findings/'],

@@ -4,7 +4,7 @@ import { parseArgv } from '../../../src/cli/parse-argv.ts';
 import { commands } from '../../../src/cli/commands.ts';
 import { root } from './examples.ts';
 
-const GUIDES = ['ci', 'gate', 'reports', 'debugging', 'review', 'hunt', 'many-machines'];
+const GUIDES = ['ci', 'gate', 'reports', 'debugging', 'review', 'hunt', 'many-machines', 'queue'];
 const readGuide = (name) => readFileSync(`${root}docs/guides/${name}.md`, 'utf8');
 
 /** Loads the command that the first words name. Returns it with the remaining arguments. */
