@@ -1,6 +1,6 @@
 /**
  * Every leniency in reading signals. Without these assumptions, samples would prove nothing about the time between
- * them. docs/concepts/model.md explains each one under the same name. No other code may tolerate missing data.
+ * them. docs/reference/evaluation.md lists them under the same names. No other code may tolerate missing data.
  */
 import { maxOf, minOf } from '../../collections/lists.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';

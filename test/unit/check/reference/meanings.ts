@@ -229,7 +229,7 @@ const ofEpisodes =
     const compute = (history) => summarize(listOutages(history), to - from);
     const addUnseen = withUnseenOutage(world, holds, Math.max(world.steps[0].start, from + dice.roll(to - from)));
 
-    /** "Outages that do not end by themselves" in docs/reference/scenario.md. */
+    /** "Outages that do not end by themselves" in docs/reference/evaluation.md. */
     const isUnfinished = (history, accepts) => {
       if (form === 'percent' || holds(history[to - 1]) || isRecurring(listOutages(history))) return false;
       // A check that demands episodes, such as `takeovers == 1`, is not an upper limit.
