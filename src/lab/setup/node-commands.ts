@@ -16,7 +16,7 @@ import { trackConfiguration } from '../supervise/unfinished-boots.ts';
 export interface NodeCommand {
   readonly node: StartedNode;
   readonly argv: readonly string[];
-  /** What else the command acts on, such as its input. A command with other inputs is not a repetition. */
+  /** The directory, variables, standard input and files. A command with other inputs is not a repetition. */
   readonly inputs?: unknown;
   /** Rejects if the command cannot be started. */
   run(hooks: Pick<NodeExecOptions, 'onSpawn' | 'onOutput'>): Promise<CommandResult>;

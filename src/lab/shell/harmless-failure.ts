@@ -16,7 +16,7 @@ const REMOVAL = new RegExp(
   'u',
 );
 const ADD_ADDRESS = new RegExp(`^ip${IP_OPTIONS} (?:a|ad|add|addr\\w*) (?:a|add) `, 'u');
-const SHELL = /^(?:\S*\/)?(?:ba|da|a)?sh$/u;
+export const SHELL: RegExp = /^(?:\S*\/)?(?:ba|da|a)?sh$/u;
 /** Matches the ways in which a script can end before its last command. */
 const EARLY_END = /\b(?:exit|return|errexit)\b|(?<!netns )\bexec\b|\bset\b[^;\n]* -\w*e/u;
 

@@ -4,7 +4,7 @@ import { groupBy } from '../../collections/group-by.ts';
 import { unique } from '../../collections/lists.ts';
 import type { CommandResult } from '../lab.ts';
 import { isExpectedFailure, listUnchecked, MISSING_FEATURE_ERROR, runsSetupProgram } from './expected-failures.ts';
-import { isRemoval, MISSING_OBJECT_ERROR } from './harmless-failure.ts';
+import { isRemoval, MISSING_OBJECT_ERROR, SHELL } from './harmless-failure.ts';
 import { isQuery } from './is-query.ts';
 import type { InnerFailure, TracedResult } from './traced-shell.ts';
 import type { UntracedCommand } from './untraced-commands.ts';
@@ -110,7 +110,7 @@ export function isRedirectionErrorOf(
   const text = command.replaceAll(/["'\\]/gu, '');
   const precedesReport = stderr.endsWith(line);
   const name = basename(script);
-  if (precedesReport && !/^(?:ba|da|a)?sh$/u.test(name) && text.split(/[ /]/u).includes(name)) return true;
+  if (precedesReport && !SHELL.test(name) && text.split(/[ /]/u).includes(name)) return true;
   // A variable stands for any text, so it proves nothing by itself.
   return [...text.matchAll(/[<>] *([^\s<>&;|$]*)(\$?)/gu)].some(([, start = '', variable]) =>
     variable === '' ? file === start : file.startsWith(start) && (start !== '' || precedesReport),

@@ -1,5 +1,12 @@
 import { forEachChild, parse, type Command, type Redirected, type SyntaxNode } from 'unbash';
-import { getName, listRedirectedFiles, listScriptParts, SHELL_COMMAND, type ScriptPart } from './script-parts.ts';
+import {
+  formatPart,
+  getName,
+  listRedirectedFiles,
+  listScriptParts,
+  SHELL_COMMAND,
+  type ScriptPart,
+} from './script-parts.ts';
 import { formatShellCommand } from './shlex.ts';
 
 /** A command whose failure the instrumented script reports. */
@@ -53,7 +60,7 @@ export function instrumentScript(source: string, fd: number): InstrumentedScript
     if (files === '') return;
     edits.push([node.pos, node.pos, '{ ']);
     const { isHandled } = part;
-    const text = part.text.replace(/\n(?:.*\n)?\s*/su, ' ... ');
+    const text = formatPart(part);
     const index = commands.push({ text, isHandled, isMuted: false, isRedirectionOnly: true }) - 1;
     // With `&&`, the repeated exit code does not trigger `set -e`.
     edits.push([node.end, node.end, `; chaos_status ${index} $?${files} && chaos_status 0 0; }`]);

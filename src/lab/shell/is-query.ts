@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import { SHELL } from './harmless-failure.ts';
 
 /** Matches the commands that only read state or send test traffic. */
 const QUERY = new RegExp(
@@ -12,7 +13,6 @@ const QUERY = new RegExp(
   ].join('|')})`,
   'u',
 );
-const SHELL = /^(?:ba|a|da)?sh$/u;
 const HARMLESS_REDIRECTION = /[\d&]?>>? ?(?:\/dev\/null|&\d)/gu;
 
 /**

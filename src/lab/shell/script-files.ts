@@ -6,7 +6,6 @@ import type { StartedNode } from '../lab.ts';
 
 export type ShellNode = Pick<StartedNode, 'runInNamespaces' | 'workingDirectory' | 'power'>;
 
-export const SHELL: RegExp = /^(?:\S*\/)?(?:ba|da|a)?sh$/u;
 export const SHEBANG: RegExp = /^#! ?(?:\/usr\/bin\/env +)?(\S+)(?: +(-\w+))? *\n/u;
 /** Linux limits an argument or a variable to 128 KiB. */
 export const MAX_SCRIPT_BYTES = 120_000;

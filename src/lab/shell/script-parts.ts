@@ -9,7 +9,7 @@ import {
   type SyntaxNode,
 } from 'unbash';
 
-/** What the code around a command does with its failure. */
+/** The error handling and the redirections around a command. */
 interface Context {
   /** Whether the script tests for the failure, as with `||`, `if` or `$?`. */
   readonly isHandled: boolean;
@@ -142,6 +142,11 @@ export function listScriptParts(source: string, outputs: Outputs = {}): readonly
     visitStatements(script.commands, { ...UNHANDLED, isFinal: true, scope: 'script', outputs, source });
   }
   return parts;
+}
+
+/** Returns the first and the last line, for a message. */
+export function formatPart({ text }: ScriptPart): string {
+  return text.replace(/\n(?:.*\n)?\s*/su, ' ... ');
 }
 
 export function getName(node: SyntaxNode | undefined): string | undefined {

@@ -1,8 +1,9 @@
 import { basename, resolve } from 'node:path';
 import { OUTPUT_LIMIT_BYTES } from '../../linux/process/spawn.ts';
+import { SHELL } from './harmless-failure.ts';
 import { instrumentScript, mayReadScript, type WatchedCommand } from './instrument-script.ts';
 import type { CommandResult, NodeExecOptions, StartedNode } from '../lab.ts';
-import { decodeScript, MAX_SCRIPT_BYTES, readScript, SHEBANG, SHELL, type ShellNode } from './script-files.ts';
+import { decodeScript, MAX_SCRIPT_BYTES, readScript, SHEBANG, type ShellNode } from './script-files.ts';
 import { formatShellCommand } from './shlex.ts';
 import { readUntracedCode, type UntracedCode } from './untraced-commands.ts';
 

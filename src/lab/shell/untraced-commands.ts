@@ -1,8 +1,8 @@
 import { basename, dirname, resolve } from 'node:path';
 import { unique } from '../../collections/lists.ts';
-import { isRemoval } from './harmless-failure.ts';
-import { listPossiblePaths, readScript, SHEBANG, SHELL, type ShellNode } from './script-files.ts';
-import { DISCARDED, listRedirectedFiles, listScriptParts, SHELL_COMMAND } from './script-parts.ts';
+import { isRemoval, SHELL } from './harmless-failure.ts';
+import { listPossiblePaths, readScript, SHEBANG, type ShellNode } from './script-files.ts';
+import { DISCARDED, formatPart, listRedirectedFiles, listScriptParts, SHELL_COMMAND } from './script-parts.ts';
 import type { Outputs, RedirectedFile, ScriptPart } from './script-parts.ts';
 
 /** A command whose exit code chaos does not get, so that only its error message can show a failure. */
@@ -39,7 +39,7 @@ export interface ShellCall {
 }
 
 interface Caller {
-  /** What becomes of the exit code. After `|| true`, all failures inside the command are `optional`. */
+  /** The caller's use of the exit code. After `|| true`, all failures inside the command are `optional`. */
   readonly exitCode: 'reported' | 'handled' | 'optional' | 'lost';
   readonly outputs: Outputs;
   readonly directories: readonly string[];
@@ -189,7 +189,7 @@ class CodeReader {
     if (exitCode !== 'lost' && !(printsErrors && (isHandled || isRemoval(text)))) return;
     const isBuiltIn = SHELL_COMMAND.test(program) && !ALL_ARGUMENTS.test(program);
     this.commands.push({
-      text: text.replace(/\n(?:.*\n)?\s*/su, ' ... '),
+      text: formatPart(part),
       words: isShellCode || isBuiltIn ? [] : [basename(program), ...words.slice(1)],
       files,
       path: script.path,
