@@ -28,8 +28,9 @@ const TCP_WATCHES: readonly string[] = ['bgp', 'quorum', 'replication', 'ledger'
 export function listLinkOptions(lab: HuntedLab, limits: HuntLimits): readonly FaultOption[] {
   const links = lab.topology.links.filter(({ id }) => limits.links.has(id));
   const watches = unique([...lab.plan.observers, ...lab.plan.probes].map(({ kind }) => kind));
+  const hasCoreLink = links.some((link) => !isAccessLink(link, lab));
   return [
-    ...links.flatMap((link) => listOptionsFor(link, lab, limits, watches)),
+    ...links.flatMap((link) => listOptionsFor(link, lab, limits, { watches, hasCoreLink })),
     ...listSpoofingOptions(
       links.filter((link) => !isContainerLink(link, lab)),
       lab,
@@ -42,25 +43,30 @@ function isContainerLink({ a, b }: TopologyLink, lab: HuntedLab): boolean {
   return [a, b].some(({ node }) => lab.findNode(node)?.node.process !== undefined);
 }
 
+function isAccessLink({ a, b }: TopologyLink, lab: HuntedLab): boolean {
+  return [a, b].some(({ node }) => lab.findNode(node)?.isPlainHost === true);
+}
+
 function listOptionsFor(
   link: TopologyLink,
   lab: HuntedLab,
   limits: HuntLimits,
-  watches: readonly string[],
+  { watches, hasCoreLink }: { readonly watches: readonly string[]; readonly hasCoreLink: boolean },
 ): FaultOption[] {
   const near = [link.a.node, link.b.node];
-  const isAccessLink = near.some((name) => lab.findNode(name)?.isPlainHost === true);
+  // A link to a host matters less only if the daemons have other links.
+  const isMinor = hasCoreLink && isAccessLink(link, lab);
   const option = (kind: string, settings: FaultOption['settings'], more: Partial<FaultOption> = {}): FaultOption => ({
     kind,
     settings,
     near,
-    weight: isAccessLink ? 1 : 3,
+    weight: isMinor ? 1 : 3,
     ...more,
   });
   const whole = { link: link.id };
   const directions = [link.a, link.b].map((end) => ({ end: endpointName(end), direction: 'in' }));
-  const oneWay = { shape: 'one-way', weight: isAccessLink ? 1 : 2 } as const;
-  const protocols = isAccessLink ? [] : watches.flatMap((kind) => PROTOCOLS_BY_OBSERVER[kind] ?? []);
+  const oneWay = { shape: 'one-way', weight: isMinor ? 1 : 2 } as const;
+  const protocols = isAccessLink(link, lab) ? [] : watches.flatMap((kind) => PROTOCOLS_BY_OBSERVER[kind] ?? []);
   // An application container does not manage its interface, and its network is a bridge without other hosts.
   const ends = isContainerLink(link, lab) ? [] : [link.a, link.b];
   const switchPorts = ends.filter(({ node }) => lab.findNode(node)?.isSwitch === true);

@@ -28,6 +28,14 @@ describe('the systematic pass of a hunt', () => {
     assert.equal(new Set(schedules.map((schedule) => JSON.stringify(schedule))).size, 90);
   });
 
+  it('tries a link to a host early only if there is no other link', async () => {
+    const isEarly = async (links) => {
+      const { schedules } = await hunt(`links: [${links}]`, () => ({}), 10);
+      return schedules.some(({ steps }) => steps.some(({ fault }) => fault.settings.link?.includes('client')));
+    };
+    assert.deepEqual([await isEarly('client:eth1'), await isEarly('client:eth1, a1:eth1')], [true, false]);
+  });
+
   it('takes interfaces down only in the allowed nodes', async () => {
     const { schedules } = await hunt('kinds: admin-down, links: [a1:eth1, a2:eth1], nodes: a1', () => ({}), 6);
     const ends = schedules.flatMap(({ steps }) => steps.map(({ fault }) => fault.settings.end));
