@@ -8,7 +8,8 @@ import type { CommandResult, LabContext, NodeExecOptions, StartedNode } from './
 import { trackConfiguration } from './supervise/unfinished-boots.ts';
 import { formatCommandFailure, listFailures, type CommandFailure } from './shell/command-failures.ts';
 import { isHarmlessFailure } from './shell/harmless-failure.ts';
-import { execTraced, type TracedResult } from './shell/traced-shell.ts';
+import type { TracedResult } from './shell/traced-result.ts';
+import { execTraced } from './shell/traced-shell.ts';
 import { adaptRouteRemoval } from './network/management-route.ts';
 import { skipInstalledPackages } from './shell/package-installs.ts';
 import { diagnoseStartFailure } from './diagnose-start-failure.ts';

@@ -5,7 +5,8 @@ import { diagnoseStartFailure } from './diagnose-start-failure.ts';
 import { EXEC_TIMEOUT_MIN, execLogPath, logOutput, type ExecNode } from './exec-lines.ts';
 import { formatCommandFailure, listFailures } from './shell/command-failures.ts';
 import type { LabContext } from './lab.ts';
-import { execTraced, type TracedResult } from './shell/traced-shell.ts';
+import type { TracedResult } from './shell/traced-result.ts';
+import { execTraced } from './shell/traced-shell.ts';
 
 const MAX_QUOTED_LINES = 4;
 

@@ -24,11 +24,13 @@ export function findChangedFiles(scripted: ScriptedLab): readonly string[] {
   const empty = Buffer.alloc(0);
   return unique([...before.keys(), ...after.keys()])
     .filter((path) => !(before.get(path) ?? empty).equals(after.get(path) ?? empty))
-    .map((path) => relative(resolve(scripted.setup.labFile, '..'), path))
-    .map(
-      (path) =>
-        `changed ${path}, but the lab had already started with the old file; make that change before you run chaos`,
-    );
+    .map((path) => {
+      const name = relative(resolve(scripted.setup.labFile, '..'), path);
+      const change = before.has(path)
+        ? `changed ${name}, but the lab had already started with the old file`
+        : `created ${name}, but the lab had already started without it`;
+      return `${change}; make that change before you run chaos`;
+    });
 }
 
 /**

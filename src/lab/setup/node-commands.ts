@@ -2,14 +2,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { appendTo } from '../../collections/maps.ts';
 import { errorMessage } from '../../errors/chaos-error.ts';
 import { BoundedOutput } from '../../linux/process/spawn.ts';
-import { vtyshWarningPatterns } from '../../service/daemons/frr-start.ts';
-import { findLogWarnings, type WarningPatterns } from '../../service/log-warnings.ts';
 import { adoptProgram } from '../supervise/adopted-programs.ts';
 import { diagnoseStartFailure } from '../diagnose-start-failure.ts';
 import { listFailures, type CommandFailure } from '../shell/command-failures.ts';
 import { isQuery } from '../shell/is-query.ts';
 import type { CommandResult, LabContext, NodeExecOptions, StartedNode } from '../lab.ts';
-import type { TracedCommand, TracedResult } from '../shell/traced-shell.ts';
+import type { TracedResult } from '../shell/traced-result.ts';
+import type { TracedCommand } from '../shell/traced-shell.ts';
+import { listVtyshRejections } from '../shell/vtysh-errors.ts';
 import { trackConfiguration } from '../supervise/unfinished-boots.ts';
 
 /** Something that a setup script does in a node. */
@@ -46,12 +46,6 @@ const MAY_FAIL = /\btimeout |ping6? (?:[^;&|]* )?-[cw]/u;
 const KILL_COMMAND = /\b(?:p?kill|killall)\b/u;
 const ENDLESS_LOOP = /\bwhile (?:true|:|sleep|\[ (?:1|true) \])/u;
 const BACKGROUND_JOB = /(?<![&>])&(?![&>])/u;
-
-/** vtysh ignores errors in its input. */
-const VTYSH_ERRORS: WarningPatterns = {
-  stamp: /^(?!\+)/u,
-  messages: [[/^\w+d is not running$/u, 'other-lab'], ...vtyshWarningPatterns.messages],
-};
 
 /**
  * Runs the commands of setup scripts in the nodes, and reports those that fail, like failed `exec` lines. A node loses
@@ -208,11 +202,7 @@ function takeReports(command: NodeCommand, result: Omit<CommandResult, 'argv'>):
 }
 
 function listCommandFailures(result: TracedResult): readonly CommandFailure[] {
-  const rejected = findLogWarnings(`${result.stdout}\n${result.stderr}`, VTYSH_ERRORS, true);
-  return listFailures(
-    result,
-    rejected.flatMap((each) => (each.makesRunInconclusive ? each.message : [])),
-  );
+  return listFailures(result, listVtyshRejections(`${result.stdout}\n${result.stderr}`));
 }
 
 /** For a command that is still running. A loop that generates traffic fails until the network has converged. */
@@ -225,11 +215,15 @@ function listEarlyFailures(command: RecordedCommand): readonly CommandFailure[] 
     stderr: command.stderr?.text() ?? '',
   });
   const isLoop = ENDLESS_LOOP.test(command.argv.join(' '));
-  const innerFailures = (result.innerFailures ?? []).filter(({ code }) => !isLoop || code === 127);
-  return listCommandFailures({ ...result, innerFailures });
+  const innerFailures = (result.innerFailures ?? [])
+    .filter(({ code }) => !isLoop || code === 127)
+    .map((failure) => ({ ...failure, isHandled: failure.isHandled || failure.isRetried === true }));
+  return listCommandFailures({ ...result, innerFailures, unverified: isLoop ? undefined : result.unverified });
 }
 
 /** For a command that was stopped on purpose or by a fault, whose exit codes show nothing. */
 function listPrintedErrors(result: TracedResult): readonly CommandFailure[] {
-  return listCommandFailures(result.code === 0 ? result : { ...result, code: 0, signal: null, innerFailures: [] });
+  return listCommandFailures(
+    result.code === 0 ? result : { ...result, code: 0, signal: null, innerFailures: [], unverified: undefined },
+  );
 }

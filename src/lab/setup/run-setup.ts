@@ -8,9 +8,10 @@ import { EXEC_TIMEOUT_MIN, execLogPath } from '../exec-lines.ts';
 import type { LabContext, StartedLab } from '../lab.ts';
 import { createStandaloneNode, reportMissingInterfaces } from '../netns/netns-driver.ts';
 import { toNodeFiles, writeNodeFiles } from '../node-files.ts';
-import { explainMutedCommand } from '../shell/command-failures.ts';
+import { explainUnverified } from '../shell/command-failures.ts';
 import { listUnhandledLines } from '../shell/hidden-errors.ts';
-import { removeOwnTrace, traceCommand, type InnerFailure } from '../shell/traced-shell.ts';
+import type { InnerFailure } from '../shell/traced-result.ts';
+import { removeOwnTrace, traceCommand } from '../shell/traced-shell.ts';
 import type { LabSetup, SetupScript } from '../topology.ts';
 import { findChangedFiles, readLabFiles } from './deployed-files.ts';
 import { NodeCommands } from './node-commands.ts';
@@ -180,7 +181,7 @@ export class SetupRunner {
       const error = findIgnoredError(`${stdout}\n${logs.stdout}`, innerFailures);
       if (error !== undefined) return `${CONTINUED}: ${error.trim().slice(0, 500)}`;
       const muted = untraced?.commands.find(({ isRedirectionMuted }) => isRedirectionMuted);
-      return muted && `may have failed: ${explainMutedCommand(muted)}`;
+      return muted && `may have failed: ${explainUnverified(muted)}`;
     }
     const isLate = performance.now() >= startMs + timeoutMs - 1000;
     const running = this.#commands.listRunning().at(-1);

@@ -1,15 +1,15 @@
 import { basename } from 'node:path';
 import { explainRefusedSysctl } from '../../linux/process/refused-sysctl.ts';
 import { findMissingProgramAdvice, getMissingProgramAdvice } from '../../service/missing-program.ts';
-import { isExpectedFailure, listUnchecked, runsSetupProgram } from './expected-failures.ts';
+import { isExpectedFailure } from './expected-failures.ts';
 import { isAllowedToFail, isHarmlessFailure, NOT_STARTED_CODES } from './harmless-failure.ts';
 import { findHiddenErrors, isRedirectionErrorOf } from './hidden-errors.ts';
 import type { CommandResult } from '../lab.ts';
-import type { InnerFailure, TracedResult } from './traced-shell.ts';
-import type { UntracedCommand } from './untraced-commands.ts';
+import type { InnerFailure, TracedResult, UntracedCommand } from './traced-result.ts';
 import { cutAtWord } from '../../collections/cut-at-word.ts';
 
 export const MAX_QUOTED_CHARS = 2000;
+const MAX_SEARCHED_LINES = 200;
 
 /** Matches the progress lines of vtysh and curl, and the exit code that vtysh repeats for each daemon. */
 const PROGRESS_METER =
@@ -33,7 +33,7 @@ export function listFailures(result: TracedResult, otherErrors: readonly string[
   const inner = (result.innerFailures ?? [])
     .filter((failure) => !isExpectedFailure(isAllowedToFail(result.argv) ? { ...failure, isHandled: true } : failure))
     .map((failure) => ({
-      message: formatInnerFailure(failure, hidden),
+      message: formatInnerFailure(failure, hidden, result.stderr),
       harmless: failure.unopenedFile === undefined && isHarmless(failure),
     }));
   const printed = [...hidden, ...otherErrors].filter(
@@ -43,10 +43,8 @@ export function listFailures(result: TracedResult, otherErrors: readonly string[
   if (printed.length > 0) {
     failures.push({ message: formatCommandFailure({ ...result, stderr: printed.join('; ') }), harmless: false });
   }
-  const muted = listUnchecked(result).find(
-    (each) => each.isRedirectionMuted || (each.isMuted && runsSetupProgram(each)),
-  );
-  if (muted !== undefined) failures.push({ message: explainMutedCommand(muted), harmless: false });
+  if (result.unverified !== undefined)
+    failures.push({ message: explainUnverified(result.unverified), harmless: false });
   return [...new Map(failures.map((failure) => [failure.message, failure])).values()];
 }
 
@@ -55,13 +53,18 @@ function isHarmless({ argv, code, stdout, stderr, innerFailures }: TracedResult)
 }
 
 /** @param errors the errors in the shell's output. After `2>&1`, only they can show the reason. */
-function formatInnerFailure(failure: InnerFailure, errors: readonly string[]): string {
-  const { code, stderr, isMuted, unopenedFile } = failure;
-  const hint = code === 127 ? 'not found' : isMuted ? 'its errors are discarded; add || true if it may fail' : '';
+function formatInnerFailure(failure: InnerFailure, errors: readonly string[], output: string): string {
+  const { argv, code, stderr, isMuted, isRetried, unopenedFile, path } = failure;
+  const prefix = `${argv[0]?.split(' ', 1)[0]}: `;
+  const ownError = isMuted
+    ? 'its errors are discarded; add || true if it may fail'
+    : output.split('\n', MAX_SEARCHED_LINES).find((line) => line.startsWith(prefix));
+  const hint = code === 127 ? 'not found' : (ownError ?? '');
   const reason =
     errors.find((line) => isRedirectionErrorOf(failure, line)) ??
     (unopenedFile === undefined ? hint : `cannot open ${unopenedFile}`);
-  return formatCommandFailure({ ...failure, stderr: stderr || reason });
+  const notes = [path === undefined ? [] : `(in ${path})`, isRetried === true ? '(last attempt)' : []].flat();
+  return formatCommandFailure({ ...failure, argv: [...argv, ...notes], stderr: stderr || reason });
 }
 
 /** Example: `ip link add x: exit code 2: RTNETLINK answers: File exists`. */
@@ -77,7 +80,13 @@ export function formatCommandFailure({ argv, code, signal, stdout, stderr }: Com
   return `${argv.join(' ')}: ${signal ?? end}${details}`;
 }
 
-export function explainMutedCommand({ text, path }: UntracedCommand): string {
+export function explainUnverified({ text, path, isRetried }: UntracedCommand): string {
   const command = `${cutAtWord(text, 200)}${path === undefined ? '' : ` (in ${path})`}`;
-  return `chaos cannot tell whether ${command} worked, because its errors and its exit code are discarded; add || exit 1 to the command, or || true if it may fail`;
+  if (text.startsWith('exit ')) {
+    return `chaos cannot tell whether ${command} ran, because the caller ignores the exit code; add || exit 1 to the call, or || true if it may fail`;
+  }
+  if (isRetried) {
+    return `chaos cannot tell whether any attempt of ${command} worked; move the loop to the outermost script, or add || true after its done`;
+  }
+  return `chaos cannot tell whether ${command} worked, because nothing checks its exit code; add || exit 1 to the command, or || true if it may fail`;
 }

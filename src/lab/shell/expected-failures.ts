@@ -1,15 +1,21 @@
+import type { RecordedCalls } from './call-recorder.ts';
 import { EXISTS_ERROR, isAllowedToFail, isHarmlessFailure, isRemoval } from './harmless-failure.ts';
 import { isQuery } from './is-query.ts';
-import type { InnerFailure, TracedResult } from './traced-shell.ts';
-import type { UntracedCommand } from './untraced-commands.ts';
+import type { InnerFailure, TracedResult, UntracedCommand } from './traced-result.ts';
 
 /** Matches the errors that show that the image or the kernel lacks something. No module has to be loaded. */
 export const MISSING_FEATURE_ERROR: RegExp =
   /^(?!.*modprobe)[^+\s].{0,200}: (?:command )?not found$|^(?:RTNETLINK answers|Error): .*(?:not supported|Unknown device type|kind is unknown)/u;
 /** Matches the programs that configure nothing, besides those of `isQuery`. */
 const TEXT_PROGRAM = /^(?:printf|date|seq|awk|cut|tr|sort|sync|logger|pwd|uname)$/u;
+/** Matches the built-in commands that can fail. The shell then prints an error. */
+const BUILT_IN = /^(?:cd|pushd|popd|umask|ulimit|alias|disown|mapfile|readarray|builtin|eval)$/u;
+/** Matches the commands that configure something even if the script uses their output. */
+const CHANGES_NETWORK =
+  /^(?:ip|tc|bridge|nft) .*\b(?:add|set|replace|change)\b|^ip6?tables .*-[AINP]\b|^sysctl .*=|^vtysh /u;
 /** Matches the commands in a shell whose exit code is an answer, or whose failure changes nothing. */
-const HARMLESS_COMMAND = /^(?:\S*\/)?(?:modprobe|expr|id|getent|cmp|diff|mountpoint)(?: |$)|\bstatus(?: *[\d&]?>|$)/u;
+const HARMLESS_COMMAND =
+  /^(?:\S*\/)?(?:modprobe|expr|id|getent|cmp|diff|mountpoint|fuser|lsof)(?: |$)|\bstatus(?: *[\d&]?>|$)/u;
 /** The exit codes after timeout(1), SIGINT, SIGKILL, SIGPIPE and SIGTERM. */
 const STOPPED_CODES = [124, 130, 137, 141, 143];
 
@@ -37,18 +43,43 @@ export function isExpectedFailure({
 }
 
 /** Returns whether an untraced command may configure something. */
-export function runsSetupProgram({ words, isSubstituted, isMuted }: UntracedCommand): boolean {
+function runsSetupProgram({ text, words, files, isSubstituted, isMuted }: UntracedCommand): boolean {
   const [program] = words;
+  const command = words.join(' ');
   if (program === undefined || TEXT_PROGRAM.test(program)) return false;
-  if (program === 'cat') return !isMuted && !isSubstituted;
-  if (isQuery(words) || isRemoval(words.join(' ')) || HARMLESS_COMMAND.test(words.join(' '))) return false;
+  if (program === 'cat') return files.some(({ isInput }) => !isInput) || (!isMuted && !isSubstituted);
+  if (isQuery(words) || isRemoval(command) || HARMLESS_COMMAND.test(command)) return false;
+  // A script that keeps a command's errors wants a log, and not a value.
+  return !isSubstituted || CHANGES_NETWORK.test(command) || (text.endsWith(' 2>&1') && !text.includes('/dev/null'));
+}
+
+/** Returns whether an unchecked command can fail without a known error message. */
+export function needsExitCode(command: UntracedCommand): boolean {
+  const [program = ''] = command.words;
   return (
-    !isSubstituted || /^(?:ip|tc|bridge) .*\b(?:add|set|replace|change)\b|^sysctl .*=|^vtysh /u.test(words.join(' '))
+    runsSetupProgram(command) &&
+    !BUILT_IN.test(program) &&
+    (program !== 'cat' || command.isMuted) &&
+    !readsConfiguration(command)
   );
 }
 
+/** Returns whether an unchecked command may have failed without a trace. */
+export function isUnverified(command: UntracedCommand, calls: RecordedCalls): boolean {
+  const { isMuted, isRedirectionMuted, files } = command;
+  if (isRedirectionMuted) return true;
+  if (needsExitCode(command)) return !calls.covers(command) && (isMuted || !calls.isMissing(command));
+  // The kernel can reject a value after the file was opened.
+  return isMuted && (runsSetupProgram(command) || files.some(({ word }) => /^"?\/(?:proc|sys)\//u.test(word)));
+}
+
+/** vtysh exits with 0 after an error in its input. */
+function readsConfiguration({ words }: UntracedCommand): boolean {
+  return words.join(' ') === 'vtysh';
+}
+
 /** Lists the commands that must work, although nothing checks their exit code. */
-export function listUnchecked({ argv, untraced }: TracedResult): readonly UntracedCommand[] {
+export function listUnchecked({ argv, untraced }: Pick<TracedResult, 'argv' | 'untraced'>): readonly UntracedCommand[] {
   if (untraced === undefined || isAllowedToFail(argv)) return [];
   return untraced.commands.filter((each) => !each.isHandled && (each.files.length > 0 || runsSetupProgram(each)));
 }

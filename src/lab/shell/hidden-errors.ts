@@ -3,11 +3,11 @@ import { cutAtWord } from '../../collections/cut-at-word.ts';
 import { groupBy } from '../../collections/group-by.ts';
 import { unique } from '../../collections/lists.ts';
 import type { CommandResult } from '../lab.ts';
-import { isExpectedFailure, listUnchecked, MISSING_FEATURE_ERROR, runsSetupProgram } from './expected-failures.ts';
+import { isExpectedFailure, listUnchecked, MISSING_FEATURE_ERROR, needsExitCode } from './expected-failures.ts';
 import { isRemoval, MISSING_OBJECT_ERROR, SHELL } from './harmless-failure.ts';
 import { isQuery } from './is-query.ts';
-import type { InnerFailure, TracedResult } from './traced-shell.ts';
-import type { UntracedCommand } from './untraced-commands.ts';
+import type { InnerFailure, TracedResult, UntracedCommand } from './traced-result.ts';
+import { isVtyshError } from './vtysh-errors.ts';
 
 /** Matches the other errors of a shell, and of the programs that configure a node's network. */
 const ERROR =
@@ -23,11 +23,6 @@ const HARMLESS_ERROR =
 /** Matches the words with which any program reports an error. */
 const ERROR_WORD =
   /^(?!\+|.*warn).*\b(?:error|fatal|emerg|fail(?:ed|ure)|can(?:not|'t)|could not|unable|invalid|unknown|unrecognized|denied|refused|no such|not exist|not running|required|missing|usage)\b/iu;
-/** Matches the errors of iproute2, even if a script prints something before them. */
-const NETWORK_ERROR = /^(?!\+).*(?:RTNETLINK answers: |Error: [A-Za-z].*\.$|Cannot find device ")/u;
-const VTYSH_ERROR = /^(?:line \d+: )?% (?!Network not in table)|^\w+d is not running$/u;
-/** Matches the commands for which an existing object may differ from the intended one. */
-const ADDS_OBJECT = /^(?:ip|tc|bridge)(?: -\S+)* (?!a)\w+ ad* /u;
 const SHELL_ERROR = /^\S*sh: /u;
 const NETWORK_PROGRAM = /^(?:ip|tc|bridge|brctl|sysctl|ip6?tables\S*|ebtables|nft|ifconfig|route)$/u;
 const MAX_ERRORS = 4;
@@ -37,9 +32,10 @@ export function findHiddenErrors(result: TracedResult): readonly string[] {
   const { stdout, innerFailures = [], untraced: { commands, logs } = { commands: [], logs: '' } } = result;
   const stderr = `${result.stderr}\n${logs}`;
   const copies = groupBy(splitLines(`${stdout}\n${stderr}`), (line) => line);
-  const errorLines = new Set(splitLines(stderr));
   const unchecked = listUnchecked(result);
-  const hasUncheckedProgram = unchecked.some(runsSetupProgram);
+  // vtysh exits with 0 after some errors.
+  const unrecorded = unchecked.filter((each) => !needsExitCode(each) || (each.words[0] === 'vtysh' && !each.isRetried));
+  const hasVtysh = unrecorded.some(({ words }) => words[0] === 'vtysh');
   const excused = commands.filter((each) => each.isHandled || (isQuery(each.words) && !unchecked.includes(each)));
   const removals = commands.flatMap(({ words, isMuted }) => (isMuted ? [] : words.join(' '))).filter(isRemoval);
   const expected = innerFailures.filter(isExpectedFailure);
@@ -47,11 +43,6 @@ export function findHiddenErrors(result: TracedResult): readonly string[] {
   const unexplained = new Set(listUnhandledLines({ stdout, stderr }, expected));
 
   const isHarmlessError = (line: string): boolean => {
-    // Even such an error skips the commands after `&&`.
-    if (commands.some((each) => each.isChained && !isQuery(each.words) && mayPrint(each, line))) return false;
-    if (line.includes('answers: File exists') && unchecked.some(({ words }) => ADDS_OBJECT.test(words.join(' ')))) {
-      return false;
-    }
     const [, name = ''] = /["'](.+?)["']/u.exec(line) ?? [];
     const isRemoved =
       removals.some((text) => text.includes('$')) ||
@@ -61,12 +52,12 @@ export function findHiddenErrors(result: TracedResult): readonly string[] {
   const isFailure = (line: string): boolean => {
     if (MISSING_FEATURE_ERROR.test(line)) return true;
     const isKnownError = ERROR.test(line) || REDIRECTION_ERROR.test(line);
-    const mayBeError = isKnownError || [ERROR_WORD, NETWORK_ERROR, VTYSH_ERROR].some((pattern) => pattern.test(line));
+    const mayBeError = isKnownError || ERROR_WORD.test(line) || (hasVtysh && isVtyshError(line));
     if (!mayBeError || line.includes('modprobe') || isHarmlessError(line)) return false;
-    // A handled command does not explain an error that an unchecked one may have printed.
-    if (unchecked.some((each) => mayPrint(each, line))) return true;
-    if (!unexplained.has(line) || excused.some((each) => mayPrint(each, line))) return false;
-    return isKnownError || (hasUncheckedProgram && errorLines.has(line));
+    // A handled command does not explain an error that a command without a known exit code may have printed.
+    const suspects = REDIRECTION_ERROR.test(line) ? unchecked : unrecorded;
+    if (suspects.some((each) => mayPrint(each, line))) return true;
+    return isKnownError && unexplained.has(line) && !excused.some((each) => mayPrint(each, line));
   };
   return [...copies.keys()].filter(isFailure).slice(0, MAX_ERRORS);
 }
@@ -125,7 +116,7 @@ function mayPrint({ words, files }: UntracedCommand, line: string): boolean {
   const [program] = words;
   if (program === undefined) return false;
   if (line.includes(`${program}: `)) return ERROR.test(line) || ERROR_WORD.test(line);
-  if (program === 'vtysh') return VTYSH_ERROR.test(line);
-  const isNetworkError = NETWORK_ERROR.test(line) || (ERROR.test(line) && !SHELL_ERROR.test(line));
+  if (program === 'vtysh') return isVtyshError(line);
+  const isNetworkError = ERROR.test(line) && !SHELL_ERROR.test(line);
   return isNetworkError && words.some((word) => NETWORK_PROGRAM.test(word));
 }

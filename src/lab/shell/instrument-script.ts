@@ -1,9 +1,10 @@
-import { forEachChild, parse, type Command, type Redirected, type SyntaxNode } from 'unbash';
+import { forEachChild, type Command, type Redirected, type SyntaxNode } from 'unbash';
 import {
   formatPart,
   getName,
   listRedirectedFiles,
   listScriptParts,
+  parseScript,
   SHELL_COMMAND,
   type ScriptPart,
 } from './script-parts.ts';
@@ -17,6 +18,8 @@ export interface WatchedCommand {
   readonly isHandled: boolean;
   /** Whether the script discards the command's error messages. */
   readonly isMuted: boolean;
+  /** Set if a loop repeats the command until it works. It then reports its successes too. */
+  readonly isRetried?: boolean;
   /** Set if only a failed redirection counts, because the exit code means something else, as for a loop. */
   readonly isRedirectionOnly?: boolean;
 }
@@ -30,9 +33,12 @@ export interface InstrumentedScript {
 /** Matches the programs that read standard input even if they have arguments. */
 const READER =
   /(?:^|\/)(?:read|mapfile|exec|su|sudo|chroot|tee|xargs|dd|head|\w*sh|birdc|python\d?|mysql|psql|redis-cli|sqlite3)$/u;
-/** Matches the commands that leave no daemon behind, which could keep writing to its stderr. */
-const SHORT_COMMAND =
-  /^(?:\S*\/)?(?:ip(?! .*\bexec\b)|tc|bridge|brctl|ifconfig|route|vconfig|ethtool|sysctl|ip6?tables|nft|ovs-vsctl|mkdir|ln|mknod|cp|mv|(?:user|group)add|add(?:user|group)) /su;
+/** These programs leave no daemon behind, which could keep writing to their stderr. The exception is `ip netns exec`. */
+export const SHORT_PROGRAMS: readonly string[] = [
+  ...['ip', 'tc', 'bridge', 'brctl', 'ifconfig', 'route', 'vconfig', 'ethtool', 'sysctl', 'iptables', 'ip6tables'],
+  ...['nft', 'ovs-vsctl', 'mkdir', 'ln', 'mknod', 'cp', 'mv', 'useradd', 'groupadd', 'adduser', 'addgroup'],
+];
+const SHORT_COMMAND = new RegExp(String.raw`^(?:\S*/)?(?!ip .*\bexec\b)(?:${SHORT_PROGRAMS.join('|')}) `, 'su');
 /** Matches the features with which a script would notice the added calls. */
 const INTROSPECTION =
   /\$\{?_\b|\b(?:export|declare|typeset) +-\w*f|\btrap .*\b(?:ERR|DEBUG|RETURN)\b|\bset +-\w*v|FUNCNAME/u;
@@ -45,7 +51,7 @@ const UNREPEATABLE_WORD = /[(`?\n]|RANDOM/u;
  * @param fd a copy of the original stderr
  */
 export function instrumentScript(source: string, fd: number): InstrumentedScript | undefined {
-  const script = parse(source);
+  const { script } = parseScript(source);
   if ((script.errors ?? []).length > 0 || INTROSPECTION.test(source)) return undefined;
   const managesJobs = /(?:^|[;&|{(]|\b(?:then|do|else))\s*(?:wait|p?kill|killall)\b/mu.test(source);
   const edits: (readonly [from: number, to: number, text: string])[] = [];
@@ -67,24 +73,31 @@ export function instrumentScript(source: string, fd: number): InstrumentedScript
   };
 
   const watchCommand = (command: Command, part: ScriptPart): void => {
-    const { text, isHandled, isChained, isFunctionCall } = part;
+    const { text, isHandled, isChained, isFunctionCall, isRetried } = part;
     if (SHELL_COMMAND.test(getName(command) ?? ':') || isFunctionCall || isLast(command)) {
       watchRedirections(command, part);
       return;
     }
     const muting = findMuting(command);
     const index =
-      commands.push({ text: isChained ? `${text} && ...` : text, isHandled, isMuted: muting !== undefined }) - 1;
+      commands.push({
+        text: isChained ? `${text} && ...` : text,
+        isHandled,
+        isRetried,
+        isMuted: muting !== undefined,
+      }) - 1;
     const report = `chaos_status ${index} $?${formatRedirectedFiles(command, part)}`;
     if (muting === undefined || !SHORT_COMMAND.test(text) || text.includes('$?')) {
-      edits.push([command.pos, command.pos, '{ '], [command.end, command.end, `; ${report}; }`]);
+      const success = isRetried ? ` && chaos_report ${index} 0` : '';
+      edits.push([command.pos, command.pos, '{ '], [command.end, command.end, `${success}; ${report}; }`]);
       return;
     }
     edits.push([command.pos, command.pos, '{ chaos_report mute 0; '], [muting.pos, muting.end, `2>&${fd}`]);
     edits.push([command.end, command.end, ` && chaos_report ${index} 0 || ${report}; }`]);
   };
 
-  for (const part of listScriptParts(source).filter(({ scope }) => scope === 'script')) {
+  const parts = listScriptParts(source).filter(({ scope }) => scope === 'script');
+  for (const part of parts) {
     const { node, text } = part;
     if (node.type === 'Command') watchCommand(node, part);
     else if (node.type === 'Redirected') watchRedirections(node, part);
@@ -95,9 +108,17 @@ export function instrumentScript(source: string, fd: number): InstrumentedScript
     }
   }
   if (commands.length === 0) return undefined;
+  const ownParts = parts.filter(({ isRetried, node, retryLoop }) => isRetried && contains(retryLoop, node));
+  for (const { pos, end } of new Set(ownParts.flatMap(({ retryLoop }) => retryLoop ?? []))) {
+    edits.push([pos, pos, '{ chaos_report loop 0; '], [end, end, '; }']);
+  }
   edits.sort(([a], [b]) => a - b);
-  const parts = edits.map(([from, , text], i) => source.slice(edits[i - 1]?.[1] ?? 0, from) + text);
-  return { text: parts.join('') + source.slice(edits.at(-1)?.[1]), commands };
+  const texts = edits.map(([from, , text], i) => source.slice(edits[i - 1]?.[1] ?? 0, from) + text);
+  return { text: texts.join('') + source.slice(edits.at(-1)?.[1]), commands };
+}
+
+function contains(outer: SyntaxNode | undefined, inner: SyntaxNode): boolean {
+  return outer !== undefined && outer.pos <= inner.pos && inner.end <= outer.end;
 }
 
 /**
@@ -140,5 +161,5 @@ export function mayReadScript(source: string): boolean {
     forEachChild(node, (child) => void (found ||= reads(child)));
     return found;
   };
-  return reads(parse(source));
+  return reads(parseScript(source).script);
 }

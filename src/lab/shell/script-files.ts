@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { unique } from '../../collections/lists.ts';
 import { isResourceExhausted } from '../../linux/fs/read-or-default.ts';
@@ -23,6 +23,11 @@ export function readScript(node: ShellNode, path: string, permissions = 0o444): 
       : undefined;
   };
   return USER_PATH.test(path) ? readInNode(node, read) : undefined;
+}
+
+/** Returns true if the node cannot be read. */
+export function existsInNode(node: ShellNode, path: string): boolean {
+  return readInNode(node, () => existsSync(path)) ?? true;
 }
 
 export function decodeScript(data: string | Buffer | undefined): string | undefined {

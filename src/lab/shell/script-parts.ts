@@ -8,6 +8,7 @@ import {
   type Statement,
   type SyntaxNode,
 } from 'unbash';
+import { getOrCreate } from '../../collections/maps.ts';
 
 /** The error handling and the redirections around a command. */
 interface Context {
@@ -24,6 +25,10 @@ interface Context {
   /** The calls of the enclosing function. */
   readonly calls?: readonly ScriptPart[];
   readonly isInLoop?: boolean;
+  /** The enclosing loop, if it looks like one that repeats a command until it works. */
+  readonly retryLoop?: SyntaxNode | undefined;
+  /** Whether the script has an answer to the failure other than a new attempt. */
+  readonly hasAlternative: boolean;
   /** Whether `|` follows. */
   readonly isPiped?: boolean;
   /** The text to which positions refer. It differs from the script inside backticks with escapes. */
@@ -38,6 +43,8 @@ export interface ScriptPart extends Context {
   readonly node: Command | Redirected | Statement;
   readonly text: string;
   readonly isFunctionCall: boolean;
+  /** Whether a loop handles the failure by trying again. The last attempt must then succeed. */
+  readonly isRetried: boolean;
   /** The file that gets the shell's error if it cannot open the part's last redirected file. */
   readonly openErrorFile: string | undefined;
 }
@@ -49,13 +56,37 @@ const FLOW_COMMAND = /^(?:break|continue|exit|return|)$/u;
 /** Matches a statement whose first command uses the previous exit code for more than a message. */
 const STATUS_TEST = /^(?!echo |printf |\w+ ?\(\))[^;\n]*(?:\$\?|PIPESTATUS)/u;
 export const DISCARDED = '/dev/null';
-const UNHANDLED = { isHandled: false, isOptional: false, isChained: false, isFinal: false };
+const UNHANDLED = { isHandled: false, isOptional: false, isChained: false, isFinal: false, hasAlternative: false };
+const RETRY_LOOP = /^(?:until|while +!) |\b(?:sleep|break|return|exit 0)\b|&& *\w+=/u;
+/** Matches the code after `||` that waits for the next attempt, or counts the attempts. */
+const NEXT_ATTEMPT = /\b(?:sleep|continue)\b|^(?:\[|test |\(\(|\w+=)/u;
+const TRUNCATION = /(?<!>)> *((?:"[^"\n]*"|'[^'\n]*'|[^\s;&|<>()"'])+)/gu;
+const MAX_CACHED_SCRIPTS = 16;
 /** Each pass carries the context of a call one function deeper. */
 const PASSES = 4;
 
+interface ParsedScript {
+  readonly script: ReturnType<typeof parse>;
+  /** The position of the last redirection that overwrites each file. */
+  readonly truncations: ReadonlyMap<string | undefined, number>;
+}
+
+const parsedScripts = new Map<string, ParsedScript>();
+
+/** The result is cached, because a script is read before and after it runs, and often in several nodes. */
+export function parseScript(source: string): ParsedScript {
+  if (parsedScripts.size > MAX_CACHED_SCRIPTS) parsedScripts.clear();
+  return getOrCreate(parsedScripts, source, () => ({
+    script: parse(source),
+    truncations: new Map(
+      [...source.matchAll(TRUNCATION)].map((match) => [match[1]?.replaceAll(/["']/gu, ''), match.index]),
+    ),
+  }));
+}
+
 /** Lists the commands, redirected blocks and background jobs of a script, in order. */
 export function listScriptParts(source: string, outputs: Outputs = {}): readonly ScriptPart[] {
-  const script = parse(source);
+  const { script } = parseScript(source);
   const functions = new Set<string>();
   let earlierParts: readonly ScriptPart[] = [];
   let parts: ScriptPart[] = [];
@@ -63,7 +94,8 @@ export function listScriptParts(source: string, outputs: Outputs = {}): readonly
   const add = (node: ScriptPart['node'], context: Context): ScriptPart => {
     const text = context.source.slice(node.pos, node.end);
     const part = { ...context, ...redirect(node, context), node, text };
-    parts.push({ ...part, isFunctionCall: functions.has(getName(node) ?? '') });
+    const isRetried = context.retryLoop !== undefined && context.isHandled && !context.hasAlternative;
+    parts.push({ ...part, isRetried, isFunctionCall: functions.has(getName(node) ?? '') });
     return parts.at(-1)!;
   };
 
@@ -109,29 +141,38 @@ export function listScriptParts(source: string, outputs: Outputs = {}): readonly
         const next = node.commands[i + 1];
         const branches = next?.type === 'Command' && FLOW_COMMAND.test(getName(next) ?? '');
         const isHandled = context.isHandled || branches || node.operators.includes('||', i);
-        visit(member, next === undefined ? context : { ...context, isHandled, isOptional, isChained: !isHandled });
+        const isFallback = node.operators[i] === '||' && !NEXT_ATTEMPT.test(context.source.slice(next?.pos, next?.end));
+        const hasAlternative = context.hasAlternative || isOptional || isFallback;
+        const inner = { ...context, isHandled, isOptional, hasAlternative, isChained: !isHandled };
+        visit(member, next === undefined ? context : inner);
       }
     } else if (node.type === 'Function') {
       functions.add(node.name.text);
       const calls = earlierParts.filter((part) => getName(part.node) === node.name.text);
       const isHandled = calls.length > 0 && calls.every((call) => call.isHandled);
       const { outputs } = calls.find((call) => call.outputs[2] !== undefined) ?? context;
-      visit(node.body, { ...context, ...UNHANDLED, isHandled, outputs, calls });
+      const retryLoop = calls.find((call) => call.isRetried)?.retryLoop;
+      visit(node.body, { ...context, ...UNHANDLED, isHandled, outputs, calls, retryLoop });
     } else if (node.type !== 'Coproc') {
       const isNegated = node.type === 'Pipeline' && node.prefixes.some(({ type }) => type === 'Negation');
       const isLoop = ['For', 'ArithmeticFor', 'While'].includes(node.type);
+      const loopText = isLoop ? context.source.slice(node.pos, node.end) : '';
+      const mayGiveUp =
+        context.isOptional || (context.calls?.every((call) => call.isHandled && !call.isRetried) ?? false);
+      const retryLoop = RETRY_LOOP.test(loopText) && !mayGiveUp ? node : undefined;
       forEachChild(node, (child) => {
         const isTest = isNegated || ('clause' in node && child === node.clause);
         const isPiped = node.type === 'Pipeline' && child !== node.commands.at(-1);
         visit(child, {
           ...context,
-          ...(isLoop && { isFinal: false, isInLoop: true }),
+          ...(isLoop && { isFinal: false, isInLoop: true, retryLoop }),
           ...(isPiped && {
             isPiped,
             isFinal: false,
             outputs: { ...context.outputs, 1: findPipeOutput(node, context) },
           }),
-          ...(isTest && { ...UNHANDLED, isHandled: true }),
+          // A failure is the normal end of `while COMMAND`.
+          ...(isTest && { ...UNHANDLED, isHandled: true, hasAlternative: loopText.startsWith('while') }),
         });
       });
     }
@@ -149,8 +190,11 @@ export function formatPart({ text }: ScriptPart): string {
   return text.replace(/\n(?:.*\n)?\s*/su, ' ... ');
 }
 
+/** Tells `command PROGRAM` from the test `command -v`. */
 export function getName(node: SyntaxNode | undefined): string | undefined {
-  return node?.type === 'Command' ? node.name?.text : undefined;
+  if (node?.type !== 'Command') return undefined;
+  const operand = node.args[0]?.text ?? '-';
+  return node.name?.text === 'command' && !operand.startsWith('-') ? `command ${operand}` : node.name?.text;
 }
 
 export interface RedirectedFile {
@@ -182,8 +226,8 @@ function findOutputFile(
   if (target === undefined || /^(?:>\(|\/dev\/std)/u.test(target.value)) return undefined;
   const isRepeated = isInLoop === true || calls.length > 1;
   if (target.value === DISCARDED || (isRepeated && !operator.endsWith('>>'))) return DISCARDED;
-  const textsBeforeLaterUses = source.slice(end).split(target.text).slice(0, -1);
-  return textsBeforeLaterUses.some((text) => /(?<!>)> *$/u.test(text)) ? DISCARDED : target.value;
+  const isOverwritten = (parseScript(source).truncations.get(target.value) ?? 0) >= end;
+  return isOverwritten ? DISCARDED : target.value;
 }
 
 function redirect(node: ScriptPart['node'], context: Context): Pick<ScriptPart, 'outputs' | 'openErrorFile'> {

@@ -1,22 +1,14 @@
 import { basename, resolve } from 'node:path';
 import { OUTPUT_LIMIT_BYTES } from '../../linux/process/spawn.ts';
+import { CallRecorder } from './call-recorder.ts';
+import { isUnverified, listUnchecked, needsExitCode } from './expected-failures.ts';
 import { SHELL } from './harmless-failure.ts';
 import { instrumentScript, mayReadScript, type WatchedCommand } from './instrument-script.ts';
 import type { CommandResult, NodeExecOptions, StartedNode } from '../lab.ts';
 import { decodeScript, MAX_SCRIPT_BYTES, readScript, SHEBANG, type ShellNode } from './script-files.ts';
 import { formatShellCommand } from './shlex.ts';
-import { readUntracedCode, type UntracedCode } from './untraced-commands.ts';
-
-export interface InnerFailure extends CommandResult, Omit<WatchedCommand, 'text'> {
-  /** The file of a redirection that failed. The command has not run. */
-  readonly unopenedFile?: string | undefined;
-}
-
-export interface TracedResult extends CommandResult {
-  /** The commands that failed inside the shell. Absent if the command was not traced. */
-  readonly innerFailures?: readonly InnerFailure[];
-  readonly untraced?: UntracedCode;
-}
+import type { InnerFailure, TracedResult } from './traced-result.ts';
+import { readUntracedCode } from './untraced-commands.ts';
 
 /** A command that configures a node. */
 export interface TracedCommand {
@@ -71,8 +63,8 @@ export async function execTraced(
 }
 
 /**
- * A shell returns only the exit code of its last command. If the command is a shell script, this makes the node's own shell
- * report the other failures too.
+ * A shell returns only the exit code of its last command. This gets the other exit codes too: the outermost script reports
+ * them, and wrappers record those of nested code.
  */
 export function traceCommand(
   node: ShellNode,
@@ -80,17 +72,38 @@ export function traceCommand(
   options: NodeExecOptions,
   { directory = node.workingDirectory ?? '/', isSetupScript = false }: TraceSettings = {},
 ): TracedCommand {
-  const input = decodeScript(options.input);
-  const toResult = (result: Omit<TracedResult, 'argv'>): TracedResult => {
-    const call = {
+  const shell = instrumentShell(node, argv, options, { directory, isSetupScript });
+  const call = { argv, input: decodeScript(options.input), directory, isTraced: shell !== undefined };
+  // The commands that a setup script runs in nodes are checked by themselves.
+  const known = isSetupScript ? undefined : readUntracedCode(node, call);
+  const watched = known === undefined ? [] : listUnchecked({ argv, untraced: known }).filter(needsExitCode);
+  const recorder = new CallRecorder(node, watched, shell !== undefined && known?.hasMissingScript === true);
+  const takeReports: TracedCommand['takeReports'] = (result) => {
+    const reports = shell && parseReports(result.stderr, shell.commands);
+    // The command may have written scripts and logs.
+    const untraced = readUntracedCode(node, call);
+    const unchecked = listUnchecked({ argv, untraced });
+    const calls = recorder.read(unchecked.filter(needsExitCode));
+    return {
+      ...result,
+      ...reports,
+      ...(calls.failures.length > 0 && { innerFailures: [...calls.failures, ...(reports?.innerFailures ?? [])] }),
       argv,
-      input,
-      directory,
-      isTraced: result.innerFailures !== undefined,
+      untraced,
+      unverified: unchecked.find((command) => isUnverified(command, calls)),
     };
-    return { ...result, argv, untraced: readUntracedCode(node, call) };
   };
-  const untraced: TracedCommand = { argv, options, takeReports: toResult };
+  return { argv: recorder.wrap(shell?.argv ?? argv), options: shell?.options ?? options, takeReports };
+}
+
+/** Returns undefined unless the command is a shell script that can be changed safely. */
+function instrumentShell(
+  node: ShellNode,
+  argv: readonly string[],
+  options: NodeExecOptions,
+  { directory, isSetupScript }: { readonly directory: string; readonly isSetupScript: boolean },
+): (Pick<TracedCommand, 'argv' | 'options'> & { readonly commands: readonly WatchedCommand[] }) | undefined {
+  const input = decodeScript(options.input);
   const start = argv[0] === 'env' ? argv.findIndex((word, i) => i > 0 && !/^\w+=/u.test(word)) : 0;
   const name = argv[start] ?? '';
   const executable = name.includes('/') ? readScript(node, resolve(directory, name), 0o111) : undefined;
@@ -104,18 +117,18 @@ export function traceCommand(
     .map((word) => word.replace('x', ''))
     .filter((word) => word !== '-');
   const [first, ...rest] = words.slice(flagCount);
-  if (!SHELL.test(program) || /^[-+]/u.test(first ?? '')) return untraced;
+  if (!SHELL.test(program) || /^[-+]/u.test(first ?? '')) return undefined;
   const from = flags.includes('c') ? 'argument' : first === undefined || flags.includes('s') ? 'input' : 'file';
   const source =
     from === 'argument' ? first : from === 'input' ? input : readScript(node, resolve(directory, first ?? ''));
   // A file's script runs through `eval`, which changes these variables.
-  if (source === undefined || (from === 'file' && /BASH_SOURCE|LINENO/u.test(source))) return untraced;
+  if (source === undefined || (from === 'file' && /BASH_SOURCE|LINENO/u.test(source))) return undefined;
   // A library may read them too. The commands that a setup script runs in nodes are checked in any case.
-  if (isSetupScript && SOURCE_COMMAND.test(source)) return untraced;
-  if (from === 'input' && mayReadScript(source)) return untraced;
+  if (isSetupScript && SOURCE_COMMAND.test(source)) return undefined;
+  if (from === 'input' && mayReadScript(source)) return undefined;
   const fd = [9, 8, 7, 6, 5].find((n) => !new RegExp(`${n}[<>]|(?:&|fd/)${n}`, 'u').test(source));
   const script = fd === undefined ? undefined : instrumentScript(source, fd);
-  if (fd === undefined || script === undefined || Buffer.byteLength(script.text) > MAX_SCRIPT_BYTES) return untraced;
+  if (fd === undefined || script === undefined || Buffer.byteLength(script.text) > MAX_SCRIPT_BYTES) return undefined;
 
   const text = `${flags.includes('x') ? 'set -x; ' : ''}${script.text}`;
   const prelude = [
@@ -140,7 +153,7 @@ export function traceCommand(
       env: { ...options.env, CHAOS_PRELUDE: prelude.join('\n'), ...(from === 'file' && { CHAOS_SCRIPT: text }) },
       isStderrInherited: true,
     },
-    takeReports: (result) => toResult({ ...result, ...parseReports(result.stderr, script.commands) }),
+    commands: script.commands,
   };
 }
 
@@ -159,6 +172,9 @@ function parseReports(
   };
   // Each report follows the text that was printed before it.
   const parts = removeOwnTrace(output).split(REPORT);
+  // These map a retried command to the position of its latest failure.
+  let attempts = new Map<WatchedCommand, number>();
+  const loops = [attempts];
   let stderr = '';
   for (let i = 0; i < parts.length; i += 4) {
     const [text = '', id, code = '0', unopenedFile] = parts.slice(i, i + 4);
@@ -167,7 +183,14 @@ function parseReports(
     const hasRun = unopenedFile === undefined;
     if (!isCaptured || !hasRun) stderr += text;
     const command = commands[Number(id)];
-    if (command === undefined || code === '0') continue;
+    if (id === 'loop') {
+      attempts = new Map();
+      loops.push(attempts);
+    }
+    if (command === undefined) continue;
+    attempts.delete(command);
+    if (code === '0') continue;
+    if (command.isRetried === true) attempts.set(command, innerFailures.length);
     if (command.isRedirectionOnly === true && hasRun) continue;
     const lines = text.split('\n').filter((line) => /^[^+]/u.test(line));
     add(
@@ -176,6 +199,9 @@ function parseReports(
       command.isMuted && hasRun && !isCaptured ? '' : lines.slice(-MAX_ERROR_LINES).join('\n'),
       unopenedFile,
     );
+  }
+  for (const position of loops.flatMap((each) => [...each.values()])) {
+    innerFailures[position] = { ...innerFailures[position]!, isHandled: false };
   }
   if (Buffer.byteLength(output) >= OUTPUT_LIMIT_BYTES) {
     add({ text: 'a shell', isHandled: false, isMuted: false }, 0, 'it printed too many errors to be checked');

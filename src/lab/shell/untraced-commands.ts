@@ -1,34 +1,10 @@
 import { basename, dirname, resolve } from 'node:path';
 import { unique } from '../../collections/lists.ts';
 import { isRemoval, SHELL } from './harmless-failure.ts';
-import { listPossiblePaths, readScript, SHEBANG, type ShellNode } from './script-files.ts';
-import { DISCARDED, formatPart, listRedirectedFiles, listScriptParts, SHELL_COMMAND } from './script-parts.ts';
-import type { Outputs, RedirectedFile, ScriptPart } from './script-parts.ts';
-
-/** A command whose exit code chaos does not get, so that only its error message can show a failure. */
-export interface UntracedCommand {
-  readonly text: string;
-  /** Empty for a block, a function or a built-in command, of which only the redirections matter. */
-  readonly words: readonly string[];
-  readonly files: readonly RedirectedFile[];
-  /** The script file, if there is one. */
-  readonly path: string | undefined;
-  readonly isHandled: boolean;
-  /** Whether a failure skips other commands. */
-  readonly isChained: boolean;
-  /** Whether the script uses the command's output as a value. */
-  readonly isSubstituted: boolean;
-  /** Whether chaos cannot read the command's errors. */
-  readonly isMuted: boolean;
-  /** Whether chaos cannot read the error of a failed redirection. */
-  readonly isRedirectionMuted: boolean;
-}
-
-export interface UntracedCode {
-  readonly commands: readonly UntracedCommand[];
-  /** The content of the files to which these commands write their errors. */
-  readonly logs: string;
-}
+import { existsInNode, listPossiblePaths, readScript, SHEBANG, type ShellNode } from './script-files.ts';
+import { DISCARDED, formatPart, getName, listRedirectedFiles, listScriptParts, SHELL_COMMAND } from './script-parts.ts';
+import type { Outputs, ScriptPart } from './script-parts.ts';
+import type { UntracedCode, UntracedCommand } from './traced-result.ts';
 
 export interface ShellCall {
   readonly argv: readonly string[];
@@ -46,11 +22,20 @@ interface Caller {
   readonly isTraced?: boolean;
   readonly isStrict?: boolean;
   readonly isSubstituted?: boolean;
+  readonly isRetried?: boolean;
+  readonly isSourced?: boolean;
+  readonly hasOtherPath?: boolean;
   readonly path?: string | undefined;
 }
 
 const WRAPPER =
   /^(?:\S*\/)?(?:env|exec|sudo|nohup|setsid|nice|timeout|flock|stdbuf|xargs|find|busybox|chroot|ip (?:netns|vrf) exec) /u;
+/** Matches the wrappers that give a command another PATH, other files or other arguments. */
+const ISOLATING_WRAPPER = /(?:^|[ /])(?:sudo|su|xargs|busybox|chroot) |\benv -|\bPATH=/u;
+/** Matches the code that changes which program a name stands for. */
+const CHANGES_LOOKUP = /^[^#\n]*?(?:\bPATH\+?=|(?:^|;)[ \t]*alias \w+=)/mu;
+const FUNCTION = /^[ \t]*(?:function +([\w.:-]+)|([\w.:-]+) *\(\))/gmu;
+const FAILING_EXIT = /^exit +[^0 ]/u;
 const WAITS_FOR_JOBS = /(?:^|[;&|{(]|\b(?:then|do|else))\s*wait\b/mu;
 /** Captures `-` if the command turns on `set -e`, and `+` if it turns it off. */
 const SET_ERREXIT = /^set +(?:\S+ +)*?([-+])(?:\w*e|o +errexit)/u;
@@ -63,19 +48,25 @@ const MAX_SCRIPTS = 500;
 const USER_PROGRAM_DIRECTORIES = ['/usr/local/sbin', '/usr/local/bin'];
 
 /**
- * Reads the shell code that a command runs without tracing: nested shells, other scripts and substitutions. Call it after
- * the command, which may write those scripts. A job for which no script waits counts as a daemon, and is left out.
+ * Reads the shell code that a command runs without tracing: nested shells, other scripts and substitutions. A job for which
+ * no script waits counts as a daemon, and is left out.
  */
 export function readUntracedCode(node: ShellNode, { argv, input, directory, isTraced }: ShellCall): UntracedCode {
   const reader = new CodeReader(node);
   reader.readCall(argv, input, { exitCode: 'reported', outputs: {}, directories: [directory ?? '/'], isTraced });
-  return { commands: reader.commands, logs: [...reader.logs.values()].join('\n') };
+  const { changesLookup, hasMissingScript, logs } = reader;
+  const commands = reader.commands.map((each) => ({ ...each, usesPath: each.usesPath && !changesLookup }));
+  return { commands, hasMissingScript, logs: [...logs.values()].join('\n') };
 }
 
 class CodeReader {
   readonly commands: UntracedCommand[] = [];
   readonly logs = new Map<string, string>();
+  changesLookup = false;
+  hasMissingScript = false;
   readonly #node: ShellNode;
+  readonly #functions = new Set<string>();
+  #userPrograms: readonly string[] | undefined;
   readonly #visits = new Set<string>();
   readonly #variables = new Map<string, readonly string[]>();
 
@@ -90,12 +81,17 @@ class CodeReader {
       const isShell = (word: string): boolean => SHELL.test(word) || word === 'su';
       const shellIndex = args.findIndex(isShell);
       const start = shellIndex >= 0 ? shellIndex : args.findIndex((word) => /^[./]|\.sh$/u.test(word));
-      return start >= 0 && this.readCall(args.slice(start), input, caller);
+      const hasOtherPath =
+        caller.hasOtherPath === true || ISOLATING_WRAPPER.test(`${words.slice(0, start + 1).join(' ')} `);
+      return start >= 0 && this.readCall(args.slice(start), input, { ...caller, hasOtherPath });
     }
     if (program === 'eval') return this.#readTexts(args.join(' '), caller);
-    if (program === '.' || program === 'source') return this.#readFiles(args[0] ?? '', caller, false);
-    if (program === 'su')
-      return args.includes('-c') && this.readCall(['sh', ...args.slice(args.indexOf('-c'))], input, caller);
+    if (program === '.' || program === 'source')
+      return this.#readFiles(args[0] ?? '', { ...caller, isSourced: true }, false);
+    if (program === 'su') {
+      const shellWords = ['sh', ...args.slice(args.indexOf('-c'))];
+      return args.includes('-c') && this.readCall(shellWords, input, { ...caller, hasOtherPath: true });
+    }
     if (!SHELL.test(program)) return this.#readFiles(program, { ...caller, isStrict: false }, true);
 
     const flagCount = [...args, ''].findIndex((word) => !/^[-+]|^pipefail$/u.test(word));
@@ -104,7 +100,8 @@ class CodeReader {
       .filter((word) => /^-\w/u.test(word))
       .join('');
     const operand = args[flagCount];
-    const shell = { ...caller, isStrict: flags.includes('e') };
+    const hasOtherPath = caller.hasOtherPath === true || /[il]/u.test(flags) || args.includes('--login');
+    const shell = { ...caller, hasOtherPath, isStrict: flags.includes('e') };
     if (flags.includes('c')) return this.#readTexts(operand ?? '', shell);
     if (operand !== undefined && !flags.includes('s')) return this.#readFiles(operand, shell, false);
     return input !== undefined && this.#readSource(input, shell);
@@ -117,7 +114,8 @@ class CodeReader {
   #readFiles(word: string, caller: Caller, isProgram: boolean): boolean {
     const paths = this.#expand(word).flatMap((name) => {
       if (!isProgram || name.includes('/')) return listPossiblePaths(this.#node, name, caller.directories);
-      return USER_PROGRAM_DIRECTORIES.map((directory) => `${directory}/${name}`);
+      this.#userPrograms ??= listPossiblePaths(this.#node, '*', USER_PROGRAM_DIRECTORIES);
+      return this.#userPrograms.filter((path) => basename(path) === name);
     });
     const results = paths.map((path) => {
       const source = readScript(this.#node, path, isProgram ? 0o111 : 0o444);
@@ -128,19 +126,25 @@ class CodeReader {
         ...caller,
         path,
         isStrict,
+        hasOtherPath: caller.hasOtherPath === true || flags.includes('l'),
         directories: [...caller.directories, dirname(path)],
       });
     });
+    const isScript = !isProgram || /\/.*\.sh$/u.test(word);
+    this.hasMissingScript ||= isScript && !paths.some((path) => existsInNode(this.#node, path));
     return results.includes(true);
   }
 
   #readSource(source: string, caller: Caller): boolean {
     // Scripts may call each other.
-    const visit = [caller.exitCode, caller.outputs[2], caller.isTraced, caller.isStrict, source].join('\0');
+    const { exitCode, outputs, isTraced, isStrict, isRetried, isSubstituted, hasOtherPath } = caller;
+    const visit = [exitCode, outputs[2], isTraced, isStrict, isRetried, isSubstituted, hasOtherPath, source].join('\0');
     if (this.#visits.has(visit)) return true;
     if (this.#visits.size >= MAX_SCRIPTS) return false;
     this.#visits.add(visit);
     this.#readVariables(source);
+    this.changesLookup ||= CHANGES_LOOKUP.test(source);
+    for (const [, first, second = ''] of source.matchAll(FUNCTION)) this.#functions.add(first ?? second);
     const waitsForJobs = WAITS_FOR_JOBS.test(source);
     let script = caller;
     for (const part of listScriptParts(source, caller.outputs)) {
@@ -156,14 +160,15 @@ class CodeReader {
   }
 
   #readPart(part: ScriptPart, script: Caller): void {
-    const words = part.isFunctionCall ? [] : listWords(part);
+    const words = part.isFunctionCall || this.#functions.has(getName(part.node) ?? '') ? [] : listWords(part);
     if (part.calls === undefined || !ALL_ARGUMENTS.test(words[0] ?? '')) {
       this.#readCommand(part, words, script);
       return;
     }
     // The function runs its arguments.
     for (const call of part.calls) {
-      const inlined = { ...part, text: call.text, isHandled: part.isHandled || call.isHandled };
+      const isRetried = call.isRetried || (part.isRetried && !call.isHandled);
+      const inlined = { ...part, text: call.text, isRetried, isHandled: part.isHandled || call.isHandled };
       this.#readCommand(inlined, listWords(call).slice(1), { ...script, isTraced: false });
     }
   }
@@ -175,25 +180,28 @@ class CodeReader {
     const exitCode = findExitCodeUse(part, script);
     const isSubstituted = script.isSubstituted === true || part.scope === 'substitution';
     const files = listRedirectedFiles(node);
+    const isRetried = script.isRetried === true || part.isRetried;
     const [program = ':'] = words;
     const inputFile = SHELL.test(program)
       ? files.find(({ isInput }) => isInput)?.word.replaceAll(/["']/gu, '')
       : undefined;
     const input = node.redirects.find((each) => each.type === 'HereDoc')?.body.text;
-    const caller = { ...script, exitCode, outputs, isSubstituted, isTraced: false };
+    const caller = { ...script, exitCode, outputs, isSubstituted, isRetried, isTraced: false, isSourced: false };
     const isShellCode = this.readCall([...words, inputFile ?? []].flat(), input, caller);
     const isHandled = exitCode === 'handled' || exitCode === 'optional';
     const errorFile = outputs[basename(program) === 'vtysh' ? 1 : 2];
     // A traced command reports its own errors, unless they are mixed with its output.
     const printsErrors = errorFile !== DISCARDED && (!isTraced || part.source.includes('2>&1'));
     if (exitCode !== 'lost' && !(printsErrors && (isHandled || isRemoval(text)))) return;
-    const isBuiltIn = SHELL_COMMAND.test(program) && !ALL_ARGUMENTS.test(program);
+    const isBuiltIn = SHELL_COMMAND.test(program) && !ALL_ARGUMENTS.test(program) && !isLostExit(part, script);
     this.commands.push({
       text: formatPart(part),
       words: isShellCode || isBuiltIn ? [] : [basename(program), ...words.slice(1)],
       files,
       path: script.path,
+      usesPath: script.hasOtherPath !== true && !program.includes('/') && !SHELL_COMMAND.test(program),
       isHandled,
+      isRetried,
       isChained: part.isChained && !isHandled,
       isSubstituted,
       isMuted: exitCode === 'lost' && !this.#readLog(errorFile, script),
@@ -235,6 +243,7 @@ class CodeReader {
 
 function findExitCodeUse(part: ScriptPart, script: Caller): Caller['exitCode'] {
   if (part.isOptional || script.exitCode === 'optional') return 'optional';
+  if (part.isRetried && (script.isTraced !== true || part.scope !== 'script')) return 'lost';
   if (part.isHandled) return 'handled';
   // vtysh ignores errors in its input.
   if (basename(listWords(part).join(' ')) === 'vtysh') return 'lost';
@@ -242,12 +251,19 @@ function findExitCodeUse(part: ScriptPart, script: Caller): Caller['exitCode'] {
   // With `set -e`, a command before `|` ends its subshell before it can report anything.
   if (part.scope !== 'script' || (isStrict && part.isPiped === true && !part.source.includes('pipefail')))
     return 'lost';
+  if (getName(part.node) === 'exec' && listWords(part)[0] !== 'exec') return script.exitCode;
   if (script.isTraced === true) return 'reported';
   const ignoresErrexit = part.isChained || part.calls?.some((call) => call.isHandled || call.isChained) === true;
   return part.isFinal || (isStrict && !ignoresErrexit) ? script.exitCode : 'lost';
 }
 
+/** Returns whether the command ends a script with a failure of which the caller takes no notice. */
+function isLostExit({ text }: ScriptPart, { exitCode, isSourced }: Caller): boolean {
+  return exitCode === 'lost' && isSourced !== true && FAILING_EXIT.test(text);
+}
+
 function listWords({ node }: ScriptPart): readonly string[] {
   if (node.type !== 'Command') return [];
-  return [node.name ?? [], node.args].flat().map((word) => (word.type === 'Word' ? word.value : word.text));
+  const words = [node.name ?? [], node.args].flat().map((word) => (word.type === 'Word' ? word.value : word.text));
+  return /^(?:command|exec) [^-]/u.test(words.join(' ')) ? words.slice(1) : words;
 }

@@ -101,6 +101,33 @@ expect: [{ name: the node answers, always: ping.ok }]
     assert.ok(!existsSync(join(path(), 'written')));
   });
 
+  it('reports the commands that fail in a nested script of a node, and only those', async () => {
+    const inner = `
+      (sleep 2; ip link add late type dummy) &
+      until ip link set late up; do sleep 1; done
+      sysctl -w net.ipv4.ip_forward=1 >/dev/null 2>&1
+      ip link del d0 || true
+      ip route add 10.9.0.0/24 via 10.7.7.7 2>/dev/null
+      ip r a default dev eth1
+      ip address add 10.5.0.1/24
+      for i in 1 2; do ip link set eth9 up && break; sleep 1; done
+      cp /no/such /tmp
+      true`;
+    const script = `${CONFIGURE}
+      docker cp inner.sh clab-lab-a:/tmp/
+      docker exec clab-lab-a sh -c 'cd /tmp && sh inner.sh'
+      echo secret >keys/new`;
+    const lab = '{ file: lab.clab.yml, setup: setup.sh }';
+    assertNotices(await runScript(script, lab, undefined, { ...LAB_WITH_INPUTS, 'inner.sh': inner }), [
+      /^ip route add 10\.9.* \(in \/tmp\/inner\.sh\).*invalid gateway/,
+      /^ip r a default .*File exists/,
+      /^ip address add 10\.5.*"dev" argument/,
+      /^ip link set eth9 up .*last attempt/,
+      /^cp .*exit code 1: cp: /,
+      /created keys\/new/,
+    ]);
+  });
+
   const LAB_WITH_INPUTS = {
     'lab.clab.yml': `name: lab
 topology:

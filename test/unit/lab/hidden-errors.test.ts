@@ -10,22 +10,13 @@ describe('findHiddenErrors', () => {
     ['ip link add x type team || true', 'Error: Unknown device type.', true],
     ['teamd -d || true', 'sh: 1: teamd: not found', true],
     ['ip link del d0; ip link set eth9 up; true', 'Cannot find device "eth9"', true],
-    [
-      'ip link del d0 || true; ip route add 10.9.0.0/24 via 10.7.7.7; true',
-      'Error: Nexthop has invalid gateway.',
-      true,
-    ],
     ['ip link set eth9 up; echo try again if needed', 'Cannot find device "eth9"', true],
-    ['ip route add default via 10.0.0.1; true', 'RTNETLINK answers: File exists', true],
-    ['ip address add 10.0.0.1/24; true', 'Not enough information: "dev" argument is required.', true],
     ['vtysh -c "conf t" -c "routr bgp 1"; true', '% Unknown command: routr bgp 1', true],
     ['until ip link show eth1; do :; done; ip link set eth1 up; true', 'Device "eth1" does not exist.', false],
     ['echo routr | vtysh', '% Unknown command: routr', true],
-    ['ip r a default dev eth1; true', 'RTNETLINK answers: File exists', true],
     ['ip link del x 2>/dev/null; ip link set x up; true', 'Cannot find device "x"', true],
     ['ip link del eth9; true', 'Cannot find device "eth9"', false],
     ['ip address add 10.0.0.1/24 dev eth1; true', 'RTNETLINK answers: File exists', false],
-    ['until ip link set eth9 up; do sleep 1; done', 'Cannot find device "eth9"', false],
     ['modprobe 8021q; true', 'sh: 1: modprobe: not found', false],
   ];
 

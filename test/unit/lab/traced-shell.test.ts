@@ -1,23 +1,11 @@
 import assert from 'node:assert/strict';
-import { spawn, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { listFailures } from '../../../src/lab/shell/command-failures.ts';
 import { execTraced } from '../../../src/lab/shell/traced-shell.ts';
-import { collectCommandResult } from '../../../src/linux/process/spawn.ts';
 import { useTempDirectory } from '../../scratch.ts';
-
-/** At level 1, Bash reads ~/.bashrc if its input is a socket. */
-const ENVIRONMENT = { PATH: process.env.PATH, SHLVL: '2' };
-
-/** The machine's own shells stand in for those of a node. */
-const node = {
-  runInNamespaces: (body) => body(),
-  exec(argv, options) {
-    const child = spawn(argv[0], argv.slice(1), { env: { ...ENVIRONMENT, ...options.env } });
-    return collectCommandResult(child, argv, options);
-  },
-};
+import { ENVIRONMENT, node, removeWrappers } from './shell-node.ts';
 
 const FAILING = 'cp /no/such/file /no/such/copy';
 
@@ -45,8 +33,7 @@ const CONTEXTS = [
   '% && echo yes || echo no',
   'if %; then :; elif %; then :; fi',
   '! %',
-  'until % 2>/dev/null; do break; done',
-  'for i in 1; do % && break; done',
+  'while % 2>/dev/null; do break; done',
   'f() { %; }; f || :',
 ];
 
@@ -55,6 +42,7 @@ const SHELL_SPECIFIC = String.raw`echo "$? $#$1" 'é\tb' {1,2}; GROUPS=eth1 2>/d
 
 describe('execTraced', () => {
   const { path } = useTempDirectory();
+  after(removeWrappers);
 
   for (const context of CONTEXTS) {
     it(`reports the failures at which sh -e stops, and keeps the output: ${JSON.stringify(context)}`, async () => {
