@@ -8,7 +8,7 @@ import { EXEC_TIMEOUT_MIN, execLogPath } from '../exec-lines.ts';
 import type { LabContext, StartedLab } from '../lab.ts';
 import { createStandaloneNode, reportMissingInterfaces } from '../netns/netns-driver.ts';
 import { toNodeFiles, writeNodeFiles } from '../node-files.ts';
-import { explainUnverified } from '../shell/command-failures.ts';
+import { explainMutedCommand } from '../shell/unverified-commands.ts';
 import { listUnhandledLines } from '../shell/hidden-errors.ts';
 import type { InnerFailure } from '../shell/traced-result.ts';
 import { removeOwnTrace, traceCommand } from '../shell/traced-shell.ts';
@@ -181,7 +181,7 @@ export class SetupRunner {
       const error = findIgnoredError(`${stdout}\n${logs.stdout}`, innerFailures);
       if (error !== undefined) return `${CONTINUED}: ${error.trim().slice(0, 500)}`;
       const muted = untraced?.commands.find(({ isRedirectionMuted }) => isRedirectionMuted);
-      return muted && `may have failed: ${explainUnverified(muted)}`;
+      return muted && `may have failed: ${explainMutedCommand(muted)}`;
     }
     const isLate = performance.now() >= startMs + timeoutMs - 1000;
     const running = this.#commands.listRunning().at(-1);

@@ -1,9 +1,10 @@
 import { groupBy } from '../../collections/group-by.ts';
 import { unique } from '../../collections/lists.ts';
+import { isShortCall, LASTING_ARGUMENTS, mayExpandTo, toPattern } from './call-patterns.ts';
 import { SHORT_PROGRAMS } from './instrument-script.ts';
-import { existsInNode, MAX_SCRIPT_BYTES, readScript, type ShellNode } from './script-files.ts';
+import { existsInNode, MAX_SCRIPT_BYTES, mayBeRunning, readScript, type ShellNode } from './script-files.ts';
 import { formatShellCommand } from './shlex.ts';
-import type { InnerFailure, UntracedCommand } from './traced-result.ts';
+import type { InnerFailure, UntracedCode, UntracedCommand } from './traced-result.ts';
 
 export interface RecordedCalls {
   readonly failures: readonly InnerFailure[];
@@ -11,12 +12,20 @@ export interface RecordedCalls {
   readonly covers: (command: UntracedCommand) => boolean;
   /** Returns whether the node lacks the command's program, so that the shell would print an error. */
   readonly isMissing: (command: UntracedCommand) => boolean;
+  /** Returns whether a background job has ended with an unknown exit code. */
+  readonly hasJobEnded: (command: UntracedCommand) => boolean;
 }
 
-const PROGRAM_NAME = /^\w[\w.+-]*$/u;
-const COMPUTED_WORD = /[$`*?[{(~\\]/u;
-/** With these arguments, a short program can run for a long time. */
-const LASTING_ARGUMENTS = ['exec', 'monitor'];
+interface Call {
+  /** Undefined for a background job, which has only been started. */
+  readonly code: number | undefined;
+  readonly pid: string;
+  readonly isMuted: boolean;
+  readonly stderr: string;
+  readonly words: readonly string[];
+}
+
+const RUN = '"$chaos_program" "$@"';
 
 let recorderCount = 0;
 
@@ -25,24 +34,26 @@ let recorderCount = 0;
  * The wrappers stay in the node, because a background job may remember their paths.
  */
 export class CallRecorder {
-  readonly #directory = `/tmp/.chaos-calls-${process.pid}-${++recorderCount}`;
+  readonly #directory = `/var/tmp/.chaos-calls-${process.pid}-${++recorderCount}`;
   readonly #node: ShellNode;
-  readonly #patternsByProgram = new Map<string, readonly string[]>();
+  readonly #branchesByProgram = new Map<string, readonly string[]>();
 
   /** @param hasMissingScript whether the code may write a script and run it */
   constructor(node: ShellNode, commands: readonly UntracedCommand[], hasMissingScript: boolean) {
     this.#node = node;
-    if (hasMissingScript) for (const program of SHORT_PROGRAMS) this.#patternsByProgram.set(program, []);
+    if (hasMissingScript) for (const program of SHORT_PROGRAMS) this.#branchesByProgram.set(program, []);
     for (const [program, calls] of groupBy(commands.filter(isFoundInPath), ({ words }) => words[0]!)) {
-      this.#patternsByProgram.set(program, unique(calls.filter((call) => !isAlwaysRecorded(call)).map(toPattern)));
+      // If a call may belong to a job or not, the wrapper waits for it.
+      const sorted = calls.filter((call) => !isShortCall(call)).sort((a, b) => Number(a.endsJob) - Number(b.endsJob));
+      this.#branchesByProgram.set(program, unique(sorted.map(toBranch)));
     }
   }
 
   /** Returns a command that installs the wrappers, and then replaces itself with the given one. */
   wrap(argv: readonly string[]): readonly string[] {
-    if (this.#patternsByProgram.size === 0) return argv;
-    const calls = [...this.#patternsByProgram].map(([program, patterns]) =>
-      formatShellCommand(['wrap', program, this.#buildWrapper(program, patterns)]),
+    if (this.#branchesByProgram.size === 0) return argv;
+    const calls = [...this.#branchesByProgram].map(([program, branches]) =>
+      formatShellCommand(['wrap', program, this.#buildWrapper(program, branches)]),
     );
     const script = String.raw`(
 d=${this.#directory}; mkdir -p -m 755 $d && : >$d/.calls && echo "$PATH" >$d/.programs || exit
@@ -53,107 +64,89 @@ cd $d && chmod 755 * && for p in *; do if [ -x $p ]; then echo $p >>.programs; e
     return Buffer.byteLength(script) > MAX_SCRIPT_BYTES ? argv : ['/bin/sh', '-c', script, 'sh', ...argv];
   }
 
-  /** @param commands the commands as they were read after the run */
-  read(commands: readonly UntracedCommand[]): RecordedCalls {
+  /** Takes the code as it was read after the run. */
+  read({ commands, silenced, extendsPath }: UntracedCode): RecordedCalls {
+    const node = this.#node;
     const readFile = (name: string): string | undefined =>
-      this.#patternsByProgram.size === 0 ? undefined : readScript(this.#node, `${this.#directory}/${name}`);
+      this.#branchesByProgram.size === 0 ? undefined : readScript(node, `${this.#directory}/${name}`);
     const log = readFile('.calls');
+    const calls = parseCalls(log ?? '');
     const [searchPath, ...programs] = log === undefined ? [] : (readFile('.programs')?.split('\n') ?? []);
     const covers = (command: UntracedCommand): boolean => {
       const [program = ''] = command.words;
       if (!isFoundInPath(command) || !programs.includes(program)) return false;
-      return isAlwaysRecorded(command) || this.#patternsByProgram.get(program)?.includes(toPattern(command)) === true;
+      return isShortCall(command) || this.#branchesByProgram.get(program)?.includes(toBranch(command)) === true;
     };
-    const isMissing = (command: UntracedCommand): boolean =>
-      isFoundInPath(command) &&
-      searchPath?.split(':').every((directory) => !existsInNode(this.#node, `${directory}/${command.words[0]}`)) ===
-        true;
-    return { failures: parseCalls(log ?? '', commands.filter(covers)), covers, isMissing };
+    const isMissing = (command: UntracedCommand): boolean => {
+      if (searchPath === undefined || extendsPath || !isFoundInPath(command) || covers(command)) return false;
+      return !searchPath.split(':').some((directory) => existsInNode(node, `${directory}/${command.words[0]}`));
+    };
+    const hasJobEnded = (command: UntracedCommand): boolean => {
+      if (!covers(command)) return !mayBeRunning(node, command.words);
+      const starts = calls.filter(({ code, words }) => code === undefined && mayExpandTo(command, words));
+      return starts.some(({ pid }) => !existsInNode(node, `/proc/${pid}`));
+    };
+    return { failures: listFailedCalls(calls, commands.filter(covers), silenced), covers, isMissing, hasJobEnded };
   }
 
-  /** A call that needs no record, such as that of a daemon, leaves no extra process. */
-  #buildWrapper(program: string, patterns: readonly string[]): string {
+  /**
+   * A call whose exit code is not needed leaves no extra process. Otherwise, the wrapper gives up the program's process name.
+   * A success matters only as the last attempt after a failure. If the log misses a call, no program counts as recorded.
+   */
+  #buildWrapper(program: string, branches: readonly string[]): string {
     const log = `${this.#directory}/.calls`;
-    const run = '"$chaos_program" "$@"';
-    // Programs print their name as it was given.
-    const runByName = `PATH=\${chaos_program%/*}:$PATH ${program} "$@"`;
-    const branches = patterns.map((pattern) => `${pattern}) ${run};;`);
-    const other = `case "$*" in ${branches.join(' ')} *) exec ${run};; esac`;
+    const other = `case "$*" in ${branches.join(' ')} *) exec ${RUN};; esac`;
     const lasting = LASTING_ARGUMENTS.map((word) => `*${word}*`).join('|');
-    const short = `case "$1 $2 $3" in ${lasting}) ${other};; *) { chaos_error=$(${runByName} 2>&1 >&7); } 7>&1;; esac`;
-    // A success matters only as the last attempt after a failure.
-    return String.raw`${SHORT_PROGRAMS.includes(program) ? short : other}
-chaos_code=$?; IFS='${'\x1f'}'
-[ $chaos_code = 0 ] && [ ! -s ${log} ] || printf '%s\037%s\037%s\037%s\036' $chaos_code "$chaos_error" ${program} "$*" 2>/dev/null >>${log} ||
-  /bin/rm -f ${log} 2>/dev/null
+    // Programs print their name as it was given.
+    const captured = `{ chaos_error=$(PATH=\${chaos_program%/*}:$PATH ${program} "$@" 2>&1 >&7); } 7>&1`;
+    return String.raw`printf sh 2>/dev/null >/proc/self/comm
+[ /proc/self/fd/2 -ef /dev/null ] && chaos_muted=1
+chaos_log() {
+  IFS='${'\x1f'}'; set -- "$chaos_code" $$ "$chaos_muted" "$chaos_error" ${program} "$@"
+  printf '%s\036' "$*" >>${log} || /bin/rm -f ${this.#directory}/.programs
+} 2>/dev/null
+${SHORT_PROGRAMS.includes(program) ? `case "$1 $2 $3" in ${lasting}) ${other};; *) ${captured};; esac` : other}
+chaos_code=$?
+[ $chaos_code = 0 ] && [ ! -s ${log} ] || chaos_log "$@"
 [ -z "$chaos_error" ] || printf '%s\n' "$chaos_error" >&2
 exit $chaos_code`;
   }
 }
 
-function isFoundInPath({ words: [program = ''], usesPath }: UntracedCommand): boolean {
-  return usesPath && PROGRAM_NAME.test(program);
+function isFoundInPath({ obstacle }: UntracedCommand): boolean {
+  return obstacle === undefined;
 }
 
-function isAlwaysRecorded({ words: [program = '', ...args] }: UntracedCommand): boolean {
-  const mayLast = (word: string): boolean =>
-    COMPUTED_WORD.test(word) || LASTING_ARGUMENTS.some((each) => word.includes(each));
-  return SHORT_PROGRAMS.includes(program) && !args.slice(0, 3).some(mayLast);
+function toBranch(command: UntracedCommand): string {
+  return `${toPattern(command)}) ${command.endsJob ? 'chaos_log "$@"; exec ' : ''}${RUN};;`;
 }
 
-/** Returns the texts before, between and after the computed arguments. */
-function listFixedTexts({ words }: UntracedCommand): readonly string[] {
-  const args = words.slice(1).map((word) => (COMPUTED_WORD.test(word) ? '\0' : word));
-  return args.join(' ').split(/ ?\0[\0 ]*/u);
-}
-
-/** Returns a shell pattern for the command's arguments. */
-function toPattern(command: UntracedCommand): string {
-  return listFixedTexts(command)
-    .map((text) => `'${text.replaceAll("'", String.raw`'\''`)}'`)
-    .join('*');
-}
-
-function containsInOrder(text: string, fixedTexts: readonly string[]): boolean {
-  if (fixedTexts.length === 1) return text === fixedTexts[0];
-  let position = 0;
-  for (const fixed of fixedTexts) {
-    const start = text.indexOf(fixed, position);
-    if (start < 0) return false;
-    position = start + fixed.length;
-  }
-  return text.startsWith(fixedTexts[0]!) && text.endsWith(fixedTexts.at(-1)!);
+function parseCalls(log: string): readonly Call[] {
+  const records = log.split('\x1e').slice(0, -1);
+  return records.map((record) => {
+    const [code, pid = '', muted, stderr = '', ...words] = record.split('\x1f');
+    return { code: code === '' ? undefined : Number(code), pid, isMuted: muted === '1', stderr, words };
+  });
 }
 
 /** A failed call counts for each command that may have made it. */
-function parseCalls(log: string, commands: readonly UntracedCommand[]): readonly InnerFailure[] {
-  const candidates = commands.map((command) => ({ command, fixedTexts: listFixedTexts(command) }));
-  const records = log.split('\x1e').slice(0, -1);
-  const calls = records.map((record) => {
-    const [code, stderr = '', program = '', ...args] = record.split('\x1f');
-    return { code: Number(code), stderr, program, args: args.join('') === '' ? [] : args, text: args.join(' ') };
-  });
-  const lastCodes = new Map(calls.map(({ program, text, code }) => [`${program} ${text}`, code]));
-  return calls.flatMap(({ code, stderr, program, args, text }) => {
-    if (code === 0) return [];
-    const callers = candidates.filter(
-      ({ command, fixedTexts }) => command.words[0] === program && containsInOrder(text, fixedTexts),
-    );
-    const hasWorkedLater = callers.length === 1 && lastCodes.get(`${program} ${text}`) === 0;
-    return callers.map(({ command: { files, isChained, isMuted, isRetried, path } }) => {
+function listFailedCalls(
+  calls: readonly Call[],
+  commands: readonly UntracedCommand[],
+  silenced: readonly UntracedCommand[],
+): readonly InnerFailure[] {
+  const lastCodes = new Map(calls.map(({ words, code }) => [words.join(' '), code]));
+  return calls.flatMap((call) => {
+    const { code, stderr, words } = call;
+    if (code === 0 || code === undefined) return [];
+    const isSilenced = call.isMuted && silenced.some((command) => mayExpandTo(command, words));
+    const callers = commands.filter((command) => mayExpandTo(command, words) && (command.isMuted || !isSilenced));
+    const hasWorkedLater = callers.length === 1 && lastCodes.get(words.join(' ')) === 0;
+    return callers.map(({ files, isChained, isMuted, isRetried, path }) => {
       const redirections = files.map(({ word, isInput }) => ` ${isInput ? '<' : '>'}${word}`).join('');
-      const argv = [`${formatShellCommand([program, ...args])}${redirections}${isChained ? ' && ...' : ''}`];
-      return {
-        argv,
-        code,
-        signal: null,
-        stdout: '',
-        stderr,
-        path,
-        isMuted,
-        isRetried,
-        isHandled: isRetried && hasWorkedLater,
-      };
+      const argv = [`${formatShellCommand(words)}${redirections}${isChained ? ' && ...' : ''}`];
+      const isHandled = isRetried && hasWorkedLater;
+      return { argv, code, signal: null, stdout: '', stderr, path, isMuted, isRetried, isHandled };
     });
   });
 }

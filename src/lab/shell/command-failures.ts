@@ -5,7 +5,7 @@ import { isExpectedFailure } from './expected-failures.ts';
 import { isAllowedToFail, isHarmlessFailure, NOT_STARTED_CODES } from './harmless-failure.ts';
 import { findHiddenErrors, isRedirectionErrorOf } from './hidden-errors.ts';
 import type { CommandResult } from '../lab.ts';
-import type { InnerFailure, TracedResult, UntracedCommand } from './traced-result.ts';
+import type { InnerFailure, TracedResult } from './traced-result.ts';
 import { cutAtWord } from '../../collections/cut-at-word.ts';
 
 export const MAX_QUOTED_CHARS = 2000;
@@ -43,8 +43,7 @@ export function listFailures(result: TracedResult, otherErrors: readonly string[
   if (printed.length > 0) {
     failures.push({ message: formatCommandFailure({ ...result, stderr: printed.join('; ') }), harmless: false });
   }
-  if (result.unverified !== undefined)
-    failures.push({ message: explainUnverified(result.unverified), harmless: false });
+  if (result.unverified !== undefined) failures.push({ message: result.unverified, harmless: false });
   return [...new Map(failures.map((failure) => [failure.message, failure])).values()];
 }
 
@@ -63,7 +62,7 @@ function formatInnerFailure(failure: InnerFailure, errors: readonly string[], ou
   const reason =
     errors.find((line) => isRedirectionErrorOf(failure, line)) ??
     (unopenedFile === undefined ? hint : `cannot open ${unopenedFile}`);
-  const notes = [path === undefined ? [] : `(in ${path})`, isRetried === true ? '(last attempt)' : []].flat();
+  const notes = [path === undefined ? [] : `(in ${path})`, isRetried === true ? '(retried)' : []].flat();
   return formatCommandFailure({ ...failure, argv: [...argv, ...notes], stderr: stderr || reason });
 }
 
@@ -78,15 +77,4 @@ export function formatCommandFailure({ argv, code, signal, stdout, stderr }: Com
   const details = `${output === '' ? '' : `: ${output}`}${explainRefusedSysctl(output)}${advice === undefined ? '' : `; ${advice}`}`;
   const end = code === 0 ? 'continued after an error' : `exit code ${code}`;
   return `${argv.join(' ')}: ${signal ?? end}${details}`;
-}
-
-export function explainUnverified({ text, path, isRetried }: UntracedCommand): string {
-  const command = `${cutAtWord(text, 200)}${path === undefined ? '' : ` (in ${path})`}`;
-  if (text.startsWith('exit ')) {
-    return `chaos cannot tell whether ${command} ran, because the caller ignores the exit code; add || exit 1 to the call, or || true if it may fail`;
-  }
-  if (isRetried) {
-    return `chaos cannot tell whether any attempt of ${command} worked; move the loop to the outermost script, or add || true after its done`;
-  }
-  return `chaos cannot tell whether ${command} worked, because nothing checks its exit code; add || exit 1 to the command, or || true if it may fail`;
 }

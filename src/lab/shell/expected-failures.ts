@@ -1,5 +1,5 @@
-import type { RecordedCalls } from './call-recorder.ts';
 import { EXISTS_ERROR, isAllowedToFail, isHarmlessFailure, isRemoval } from './harmless-failure.ts';
+import { SHORT_PROGRAMS } from './instrument-script.ts';
 import { isQuery } from './is-query.ts';
 import type { InnerFailure, TracedResult, UntracedCommand } from './traced-result.ts';
 
@@ -9,7 +9,7 @@ export const MISSING_FEATURE_ERROR: RegExp =
 /** Matches the programs that configure nothing, besides those of `isQuery`. */
 const TEXT_PROGRAM = /^(?:printf|date|seq|awk|cut|tr|sort|sync|logger|pwd|uname)$/u;
 /** Matches the built-in commands that can fail. The shell then prints an error. */
-const BUILT_IN = /^(?:cd|pushd|popd|umask|ulimit|alias|disown|mapfile|readarray|builtin|eval)$/u;
+const BUILT_IN = /^(?:\.|source|cd|pushd|popd|umask|ulimit|alias|disown|mapfile|readarray|builtin|eval)$/u;
 /** Matches the commands that configure something even if the script uses their output. */
 const CHANGES_NETWORK =
   /^(?:ip|tc|bridge|nft) .*\b(?:add|set|replace|change)\b|^ip6?tables .*-[AINP]\b|^sysctl .*=|^vtysh /u;
@@ -43,7 +43,7 @@ export function isExpectedFailure({
 }
 
 /** Returns whether an untraced command may configure something. */
-function runsSetupProgram({ text, words, files, isSubstituted, isMuted }: UntracedCommand): boolean {
+export function runsSetupProgram({ text, words, files, isSubstituted, isMuted }: UntracedCommand): boolean {
   const [program] = words;
   const command = words.join(' ');
   if (program === undefined || TEXT_PROGRAM.test(program)) return false;
@@ -64,15 +64,6 @@ export function needsExitCode(command: UntracedCommand): boolean {
   );
 }
 
-/** Returns whether an unchecked command may have failed without a trace. */
-export function isUnverified(command: UntracedCommand, calls: RecordedCalls): boolean {
-  const { isMuted, isRedirectionMuted, files } = command;
-  if (isRedirectionMuted) return true;
-  if (needsExitCode(command)) return !calls.covers(command) && (isMuted || !calls.isMissing(command));
-  // The kernel can reject a value after the file was opened.
-  return isMuted && (runsSetupProgram(command) || files.some(({ word }) => /^"?\/(?:proc|sys)\//u.test(word)));
-}
-
 /** vtysh exits with 0 after an error in its input. */
 function readsConfiguration({ words }: UntracedCommand): boolean {
   return words.join(' ') === 'vtysh';
@@ -82,4 +73,11 @@ function readsConfiguration({ words }: UntracedCommand): boolean {
 export function listUnchecked({ argv, untraced }: Pick<TracedResult, 'argv' | 'untraced'>): readonly UntracedCommand[] {
   if (untraced === undefined || isAllowedToFail(argv)) return [];
   return untraced.commands.filter((each) => !each.isHandled && (each.files.length > 0 || runsSetupProgram(each)));
+}
+
+/** Lists the commands whose calls chaos should record. For a removal, the error decides whether a failure counts. */
+export function listRecorded(result: Pick<TracedResult, 'argv' | 'untraced'>): readonly UntracedCommand[] {
+  const muted = result.untraced?.commands.filter(({ isMuted }) => isMuted) ?? [];
+  const removals = muted.filter(({ words }) => SHORT_PROGRAMS.includes(words[0] ?? '') && isRemoval(words.join(' ')));
+  return [...listUnchecked(result).filter(needsExitCode), ...removals];
 }

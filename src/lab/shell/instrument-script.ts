@@ -4,6 +4,7 @@ import {
   getName,
   listRedirectedFiles,
   listScriptParts,
+  MANAGES_JOBS,
   parseScript,
   SHELL_COMMAND,
   type ScriptPart,
@@ -53,7 +54,7 @@ const UNREPEATABLE_WORD = /[(`?\n]|RANDOM/u;
 export function instrumentScript(source: string, fd: number): InstrumentedScript | undefined {
   const { script } = parseScript(source);
   if ((script.errors ?? []).length > 0 || INTROSPECTION.test(source)) return undefined;
-  const managesJobs = /(?:^|[;&|{(]|\b(?:then|do|else))\s*(?:wait|p?kill|killall)\b/mu.test(source);
+  const managesJobs = MANAGES_JOBS.test(source);
   const edits: (readonly [from: number, to: number, text: string])[] = [];
   const commands: WatchedCommand[] = [];
 
@@ -82,7 +83,7 @@ export function instrumentScript(source: string, fd: number): InstrumentedScript
     const index =
       commands.push({
         text: isChained ? `${text} && ...` : text,
-        isHandled,
+        isHandled: isHandled || isRetried,
         isRetried,
         isMuted: muting !== undefined,
       }) - 1;

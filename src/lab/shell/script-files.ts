@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { unique } from '../../collections/lists.ts';
-import { isResourceExhausted } from '../../linux/fs/read-or-default.ts';
+import { isResourceExhausted, readOrDefault } from '../../linux/fs/read-or-default.ts';
 import type { StartedNode } from '../lab.ts';
 
 export type ShellNode = Pick<StartedNode, 'runInNamespaces' | 'workingDirectory' | 'power'>;
@@ -28,6 +28,20 @@ export function readScript(node: ShellNode, path: string, permissions = 0o444): 
 /** Returns true if the node cannot be read. */
 export function existsInNode(node: ShellNode, path: string): boolean {
   return readInNode(node, () => existsSync(path)) ?? true;
+}
+
+/** Returns whether the node runs the command's program, or has a busy shell, which may be about to start it. */
+export function mayBeRunning(node: ShellNode, words: readonly string[]): boolean {
+  const program = basename(
+    words.find((word) => !/^(?:nohup|setsid|nice|env|(?:ba)?sh|-.*|\w+=.*)$/u.test(word)) ?? '\0',
+  );
+  const read = (path: string): string => readOrDefault('', () => readFileSync(path, 'utf8'));
+  const isCandidate = (pid: string): boolean =>
+    /sh\) [RD]/u.test(read(`/proc/${pid}/stat`)) ||
+    read(`/proc/${pid}/cmdline`)
+      .split(/[\0/: ]/u)
+      .includes(program);
+  return readInNode(node, () => readdirSync('/proc').some((name) => /^\d+$/u.test(name) && isCandidate(name))) ?? true;
 }
 
 export function decodeScript(data: string | Buffer | undefined): string | undefined {

@@ -20,6 +20,8 @@ interface Context {
   readonly isChained: boolean;
   /** Whether the script exits with the command's exit code. */
   readonly isFinal: boolean;
+  /** Whether a background job exits with the command's exit code. */
+  readonly endsJob: boolean;
   readonly scope: 'script' | 'job' | 'substitution';
   readonly outputs: Outputs;
   /** The calls of the enclosing function. */
@@ -52,14 +54,23 @@ export interface ScriptPart extends Context {
 /** Matches the built-in commands that only test something or control the shell. */
 export const SHELL_COMMAND: RegExp =
   /^(?:[.:[]|"?\$[@*]"?|source|exec|jobs|unalias|exit|return|break|continue|shift|set|shopt|trap|export|local|declare|typeset|readonly|unset|read|wait|let|test|true|false|command|type|hash|getopts)$/u;
+export const MANAGES_JOBS: RegExp = /(?:^|[;&|{(]|\b(?:then|do|else))\s*(?:wait|p?kill|killall)\b/mu;
 const FLOW_COMMAND = /^(?:break|continue|exit|return|)$/u;
 /** Matches a statement whose first command uses the previous exit code for more than a message. */
 const STATUS_TEST = /^(?!echo |printf |\w+ ?\(\))[^;\n]*(?:\$\?|PIPESTATUS)/u;
 export const DISCARDED = '/dev/null';
-const UNHANDLED = { isHandled: false, isOptional: false, isChained: false, isFinal: false, hasAlternative: false };
+const UNHANDLED = {
+  isHandled: false,
+  isOptional: false,
+  isChained: false,
+  isFinal: false,
+  endsJob: false,
+  hasAlternative: false,
+};
 const RETRY_LOOP = /^(?:until|while +!) |\b(?:sleep|break|return|exit 0)\b|&& *\w+=/u;
 /** Matches the code after `||` that waits for the next attempt, or counts the attempts. */
 const NEXT_ATTEMPT = /\b(?:sleep|continue)\b|^(?:\[|test |\(\(|\w+=)/u;
+const LEAVES_LOOP = /\b(?:break|return|exit 0)\b/u;
 const TRUNCATION = /(?<!>)> *((?:"[^"\n]*"|'[^'\n]*'|[^\s;&|<>()"'])+)/gu;
 const MAX_CACHED_SCRIPTS = 16;
 /** Each pass carries the context of a call one function deeper. */
@@ -94,8 +105,7 @@ export function listScriptParts(source: string, outputs: Outputs = {}): readonly
   const add = (node: ScriptPart['node'], context: Context): ScriptPart => {
     const text = context.source.slice(node.pos, node.end);
     const part = { ...context, ...redirect(node, context), node, text };
-    const isRetried = context.retryLoop !== undefined && context.isHandled && !context.hasAlternative;
-    parts.push({ ...part, isRetried, isFunctionCall: functions.has(getName(node) ?? '') });
+    parts.push({ ...part, isRetried: isRetried(context), isFunctionCall: functions.has(getName(node) ?? '') });
     return parts.at(-1)!;
   };
 
@@ -106,7 +116,7 @@ export function listScriptParts(source: string, outputs: Outputs = {}): readonly
       const next = statements[i + 1];
       if (background === true) {
         add(statement, { ...context, ...UNHANDLED });
-        visit(command, { ...context, ...UNHANDLED, scope: 'job' });
+        visit(command, { ...context, ...UNHANDLED, scope: 'job', endsJob: true });
       } else if (next === undefined) visit(command, context);
       else {
         // The code around a list can handle only the failure of its last command.
@@ -131,6 +141,7 @@ export function listScriptParts(source: string, outputs: Outputs = {}): readonly
       visitStatements(node.commands, {
         ...context,
         isFinal: false,
+        endsJob: false,
         scope: context.scope === 'job' ? 'job' : 'substitution',
         outputs: { ...context.outputs, 1: DISCARDED },
         source: node.source ?? context.source,
@@ -139,11 +150,13 @@ export function listScriptParts(source: string, outputs: Outputs = {}): readonly
       const isOptional = node.operators.at(-1) === '||' && /^(?:true|:)$/u.test(getName(node.commands.at(-1)) ?? '');
       for (const [i, member] of node.commands.entries()) {
         const next = node.commands[i + 1];
-        const branches = next?.type === 'Command' && FLOW_COMMAND.test(getName(next) ?? '');
+        const endsRetries =
+          context.retryLoop !== undefined && LEAVES_LOOP.test(context.source.slice(member.end, node.end));
+        const branches = endsRetries || (next?.type === 'Command' && FLOW_COMMAND.test(getName(next) ?? ''));
         const isHandled = context.isHandled || branches || node.operators.includes('||', i);
         const isFallback = node.operators[i] === '||' && !NEXT_ATTEMPT.test(context.source.slice(next?.pos, next?.end));
         const hasAlternative = context.hasAlternative || isOptional || isFallback;
-        const inner = { ...context, isHandled, isOptional, hasAlternative, isChained: !isHandled };
+        const inner = { ...context, isHandled, isOptional, hasAlternative, endsJob: false, isChained: !isHandled };
         visit(member, next === undefined ? context : inner);
       }
     } else if (node.type === 'Function') {
@@ -151,8 +164,9 @@ export function listScriptParts(source: string, outputs: Outputs = {}): readonly
       const calls = earlierParts.filter((part) => getName(part.node) === node.name.text);
       const isHandled = calls.length > 0 && calls.every((call) => call.isHandled);
       const { outputs } = calls.find((call) => call.outputs[2] !== undefined) ?? context;
+      const endsJob = calls.length > 0 && calls.every((call) => call.endsJob);
       const retryLoop = calls.find((call) => call.isRetried)?.retryLoop;
-      visit(node.body, { ...context, ...UNHANDLED, isHandled, outputs, calls, retryLoop });
+      visit(node.body, { ...context, ...UNHANDLED, isHandled, outputs, calls, retryLoop, endsJob });
     } else if (node.type !== 'Coproc') {
       const isNegated = node.type === 'Pipeline' && node.prefixes.some(({ type }) => type === 'Negation');
       const isLoop = ['For', 'ArithmeticFor', 'While'].includes(node.type);
@@ -165,7 +179,7 @@ export function listScriptParts(source: string, outputs: Outputs = {}): readonly
         const isPiped = node.type === 'Pipeline' && child !== node.commands.at(-1);
         visit(child, {
           ...context,
-          ...(isLoop && { isFinal: false, isInLoop: true, retryLoop }),
+          ...(isLoop && { isFinal: false, endsJob: false, isInLoop: true, retryLoop }),
           ...(isPiped && {
             isPiped,
             isFinal: false,
@@ -185,6 +199,17 @@ export function listScriptParts(source: string, outputs: Outputs = {}): readonly
   return parts;
 }
 
+function isRetried({ retryLoop, isHandled, hasAlternative, calls, isInLoop }: Context): boolean {
+  const isInRetriedFunction = calls?.length === 1 && isInLoop !== true;
+  return retryLoop !== undefined && !hasAlternative && (isHandled || isInRetriedFunction);
+}
+
+/** Returns whether the command is the only condition of a loop that nothing but its success ends. */
+export function repeatsUntilSuccess({ retryLoop, source, text }: ScriptPart): boolean {
+  const loop = retryLoop === undefined ? '' : source.slice(retryLoop.pos, retryLoop.end);
+  return /^(?:until|while +!) +(.*?)[;\n]\s*do\b/u.exec(loop)?.[1] === text && !LEAVES_LOOP.test(loop);
+}
+
 /** Returns the first and the last line, for a message. */
 export function formatPart({ text }: ScriptPart): string {
   return text.replace(/\n(?:.*\n)?\s*/su, ' ... ');
@@ -195,6 +220,12 @@ export function getName(node: SyntaxNode | undefined): string | undefined {
   if (node?.type !== 'Command') return undefined;
   const operand = node.args[0]?.text ?? '-';
   return node.name?.text === 'command' && !operand.startsWith('-') ? `command ${operand}` : node.name?.text;
+}
+
+export function listWords({ node }: ScriptPart): readonly string[] {
+  if (node.type !== 'Command') return [];
+  const words = [node.name ?? [], node.args].flat().map((word) => (word.type === 'Word' ? word.value : word.text));
+  return /^(?:command|exec) [^-]/u.test(words.join(' ')) ? words.slice(1) : words;
 }
 
 export interface RedirectedFile {

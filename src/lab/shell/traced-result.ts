@@ -12,10 +12,13 @@ export interface InnerFailure extends CommandResult, Omit<WatchedCommand, 'text'
 export interface TracedResult extends CommandResult {
   /** The commands that failed inside the shell. Absent if the command was not traced. */
   readonly innerFailures?: readonly InnerFailure[];
-  readonly untraced?: UntracedCode;
-  /** A command that may have failed without a trace. */
-  readonly unverified?: UntracedCommand | undefined;
+  readonly untraced?: UntracedCode | undefined;
+  /** Describes a command that may have failed without a trace. */
+  readonly unverified?: string | undefined;
 }
+
+/** The reason why no wrapper can record a command. unverified-commands.ts describes each one. */
+export type Obstacle = 'program-path' | 'search-path' | 'looked-up' | 'lost-exit' | 'unknown-script';
 
 /** A command whose exit code no shell reports. */
 export interface UntracedCommand {
@@ -25,8 +28,9 @@ export interface UntracedCommand {
   readonly files: readonly RedirectedFile[];
   /** The script file, if there is one. */
   readonly path: string | undefined;
-  /** Whether the shell looks for the program in the PATH that chaos has set. */
-  readonly usesPath: boolean;
+  readonly obstacle: Obstacle | undefined;
+  /** Whether the command is the last one of a background job. It may be a daemon. */
+  readonly endsJob: boolean;
   readonly isHandled: boolean;
   readonly isRetried: boolean;
   /** Whether a failure skips other commands. */
@@ -43,5 +47,8 @@ export interface UntracedCode {
   readonly commands: readonly UntracedCommand[];
   /** The content of the files to which these commands write their errors. */
   readonly logs: string;
+  /** The commands that may fail, and whose errors are discarded. */
+  readonly silenced: readonly UntracedCommand[];
   readonly hasMissingScript: boolean;
+  readonly extendsPath: boolean;
 }

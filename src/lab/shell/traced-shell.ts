@@ -1,7 +1,7 @@
 import { basename, resolve } from 'node:path';
 import { OUTPUT_LIMIT_BYTES } from '../../linux/process/spawn.ts';
 import { CallRecorder } from './call-recorder.ts';
-import { isUnverified, listUnchecked, needsExitCode } from './expected-failures.ts';
+import { listRecorded, listUnchecked } from './expected-failures.ts';
 import { SHELL } from './harmless-failure.ts';
 import { instrumentScript, mayReadScript, type WatchedCommand } from './instrument-script.ts';
 import type { CommandResult, NodeExecOptions, StartedNode } from '../lab.ts';
@@ -9,6 +9,7 @@ import { decodeScript, MAX_SCRIPT_BYTES, readScript, SHEBANG, type ShellNode } f
 import { formatShellCommand } from './shlex.ts';
 import type { InnerFailure, TracedResult } from './traced-result.ts';
 import { readUntracedCode } from './untraced-commands.ts';
+import { explainIfUnverified } from './unverified-commands.ts';
 
 /** A command that configures a node. */
 export interface TracedCommand {
@@ -76,21 +77,25 @@ export function traceCommand(
   const call = { argv, input: decodeScript(options.input), directory, isTraced: shell !== undefined };
   // The commands that a setup script runs in nodes are checked by themselves.
   const known = isSetupScript ? undefined : readUntracedCode(node, call);
-  const watched = known === undefined ? [] : listUnchecked({ argv, untraced: known }).filter(needsExitCode);
-  const recorder = new CallRecorder(node, watched, shell !== undefined && known?.hasMissingScript === true);
+  const recorder = new CallRecorder(
+    node,
+    listRecorded({ argv, untraced: known }),
+    shell !== undefined && known?.hasMissingScript === true,
+  );
   const takeReports: TracedCommand['takeReports'] = (result) => {
     const reports = shell && parseReports(result.stderr, shell.commands);
     // The command may have written scripts and logs.
     const untraced = readUntracedCode(node, call);
-    const unchecked = listUnchecked({ argv, untraced });
-    const calls = recorder.read(unchecked.filter(needsExitCode));
+    const calls = recorder.read({ ...untraced, commands: listRecorded({ argv, untraced }) });
     return {
       ...result,
       ...reports,
       ...(calls.failures.length > 0 && { innerFailures: [...calls.failures, ...(reports?.innerFailures ?? [])] }),
       argv,
       untraced,
-      unverified: unchecked.find((command) => isUnverified(command, calls)),
+      unverified: listUnchecked({ argv, untraced })
+        .map((command) => explainIfUnverified(command, calls))
+        .find(Boolean),
     };
   };
   return { argv: recorder.wrap(shell?.argv ?? argv), options: shell?.options ?? options, takeReports };

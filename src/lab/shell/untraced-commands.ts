@@ -1,9 +1,21 @@
 import { basename, dirname, resolve } from 'node:path';
 import { unique } from '../../collections/lists.ts';
+import { findExitCodeUse, findObstacle, UNKNOWN_SCRIPT, type Caller } from './exit-code-use.ts';
 import { isRemoval, SHELL } from './harmless-failure.ts';
 import { existsInNode, listPossiblePaths, readScript, SHEBANG, type ShellNode } from './script-files.ts';
-import { DISCARDED, formatPart, getName, listRedirectedFiles, listScriptParts, SHELL_COMMAND } from './script-parts.ts';
-import type { Outputs, ScriptPart } from './script-parts.ts';
+import {
+  DISCARDED,
+  formatPart,
+  getName,
+  listRedirectedFiles,
+  listScriptParts,
+  listWords,
+  MANAGES_JOBS,
+  SHELL_COMMAND,
+} from './script-parts.ts';
+import type { ScriptPart } from './script-parts.ts';
+import { ScriptVariables } from './script-variables.ts';
+import { formatShellCommand } from './shlex.ts';
 import type { UntracedCode, UntracedCommand } from './traced-result.ts';
 
 export interface ShellCall {
@@ -14,61 +26,58 @@ export interface ShellCall {
   readonly isTraced: boolean;
 }
 
-interface Caller {
-  /** The caller's use of the exit code. After `|| true`, all failures inside the command are `optional`. */
-  readonly exitCode: 'reported' | 'handled' | 'optional' | 'lost';
-  readonly outputs: Outputs;
-  readonly directories: readonly string[];
-  readonly isTraced?: boolean;
-  readonly isStrict?: boolean;
-  readonly isSubstituted?: boolean;
-  readonly isRetried?: boolean;
-  readonly isSourced?: boolean;
-  readonly hasOtherPath?: boolean;
-  readonly path?: string | undefined;
-}
-
 const WRAPPER =
   /^(?:\S*\/)?(?:env|exec|sudo|nohup|setsid|nice|timeout|flock|stdbuf|xargs|find|busybox|chroot|ip (?:netns|vrf) exec) /u;
 /** Matches the wrappers that give a command another PATH, other files or other arguments. */
 const ISOLATING_WRAPPER = /(?:^|[ /])(?:sudo|su|xargs|busybox|chroot) |\benv -|\bPATH=/u;
 /** Matches the code that changes which program a name stands for. */
-const CHANGES_LOOKUP = /^[^#\n]*?(?:\bPATH\+?=|(?:^|;)[ \t]*alias \w+=)/mu;
+const CHANGES_LOOKUP = /^[^#\n]*?(?:\bPATH=(?!"?\$\{?PATH\b)|(?:^|;)[ \t]*alias \w+=)/mu;
+const PROGRAM_LOOKUP = /(?:\$\(|`) *(?:which|command -v|type -[pP]) +([\w.+-]+)/gu;
 const FUNCTION = /^[ \t]*(?:function +([\w.:-]+)|([\w.:-]+) *\(\))/gmu;
-const FAILING_EXIT = /^exit +[^0 ]/u;
 const WAITS_FOR_JOBS = /(?:^|[;&|{(]|\b(?:then|do|else))\s*wait\b/mu;
 /** Captures `-` if the command turns on `set -e`, and `+` if it turns it off. */
 const SET_ERREXIT = /^set +(?:\S+ +)*?([-+])(?:\w*e|o +errexit)/u;
 const ALL_ARGUMENTS = /^\$[@*]$/u;
-const ASSIGNMENT = /\b(\w+)=("[^"\n]*"|'[^'\n]*'|[^\s;&|]+)/gu;
-const LOOP = /\bfor +(\w+) +in +([^;\n]+)/gu;
-const MAX_VALUES = 100;
 /** Any further script counts as an ordinary program. */
 const MAX_SCRIPTS = 500;
 const USER_PROGRAM_DIRECTORIES = ['/usr/local/sbin', '/usr/local/bin'];
 
 /**
  * Reads the shell code that a command runs without tracing: nested shells, other scripts and substitutions. A job for which
- * no script waits counts as a daemon, and is left out.
+ * no script waits counts as a daemon, so only its last command is listed.
  */
 export function readUntracedCode(node: ShellNode, { argv, input, directory, isTraced }: ShellCall): UntracedCode {
   const reader = new CodeReader(node);
-  reader.readCall(argv, input, { exitCode: 'reported', outputs: {}, directories: [directory ?? '/'], isTraced });
-  const { changesLookup, hasMissingScript, logs } = reader;
-  const commands = reader.commands.map((each) => ({ ...each, usesPath: each.usesPath && !changesLookup }));
-  return { commands, hasMissingScript, logs: [...logs.values()].join('\n') };
+  const words = UNKNOWN_SCRIPT.test(argv.join(' ')) ? ['sh', '-c', formatShellCommand(argv)] : argv;
+  reader.readCall(words, input, { exitCode: 'reported', outputs: {}, directories: [directory ?? '/'], isTraced });
+  const { hasMissingScript, silenced, logs, sources } = reader;
+  const code = [...sources].join('\n');
+  const pathObstacle = CHANGES_LOOKUP.test(code) ? 'search-path' : undefined;
+  const lookedUp = new Set([...code.matchAll(PROGRAM_LOOKUP)].map(([, program]) => program));
+  const commands = reader.commands.map((each): UntracedCommand => ({
+    ...each,
+    obstacle: each.obstacle ?? (lookedUp.has(each.words[0]) ? 'looked-up' : pathObstacle),
+  }));
+  return {
+    commands,
+    silenced,
+    hasMissingScript,
+    extendsPath: /\bPATH\+?=/u.test(code),
+    logs: [...logs.values()].join('\n'),
+  };
 }
 
 class CodeReader {
   readonly commands: UntracedCommand[] = [];
   readonly logs = new Map<string, string>();
-  changesLookup = false;
+  readonly silenced: UntracedCommand[] = [];
+  readonly sources = new Set<string>();
   hasMissingScript = false;
   readonly #node: ShellNode;
   readonly #functions = new Set<string>();
   #userPrograms: readonly string[] | undefined;
   readonly #visits = new Set<string>();
-  readonly #variables = new Map<string, readonly string[]>();
+  readonly #variables = new ScriptVariables();
 
   constructor(node: ShellNode) {
     this.#node = node;
@@ -88,6 +97,10 @@ class CodeReader {
     if (program === 'eval') return this.#readTexts(args.join(' '), caller);
     if (program === '.' || program === 'source')
       return this.#readFiles(args[0] ?? '', { ...caller, isSourced: true }, false);
+    if (program === 'run-parts') {
+      this.hasMissingScript = true;
+      return this.#readFiles(`${args.at(-1)}/*`, { ...caller, isStrict: false }, true);
+    }
     if (program === 'su') {
       const shellWords = ['sh', ...args.slice(args.indexOf('-c'))];
       return args.includes('-c') && this.readCall(shellWords, input, { ...caller, hasOtherPath: true });
@@ -108,11 +121,11 @@ class CodeReader {
   }
 
   #readTexts(word: string, caller: Caller): boolean {
-    return this.#expand(word).every((source) => this.#readSource(source, caller));
+    return this.#variables.expand(word).every((source) => this.#readSource(source, caller));
   }
 
   #readFiles(word: string, caller: Caller, isProgram: boolean): boolean {
-    const paths = this.#expand(word).flatMap((name) => {
+    const paths = this.#variables.expand(word).flatMap((name) => {
       if (!isProgram || name.includes('/')) return listPossiblePaths(this.#node, name, caller.directories);
       this.#userPrograms ??= listPossiblePaths(this.#node, '*', USER_PROGRAM_DIRECTORIES);
       return this.#userPrograms.filter((path) => basename(path) === name);
@@ -142,18 +155,21 @@ class CodeReader {
     if (this.#visits.has(visit)) return true;
     if (this.#visits.size >= MAX_SCRIPTS) return false;
     this.#visits.add(visit);
-    this.#readVariables(source);
-    this.changesLookup ||= CHANGES_LOOKUP.test(source);
+    this.#variables.read(source);
+    this.sources.add(source);
     for (const [, first, second = ''] of source.matchAll(FUNCTION)) this.#functions.add(first ?? second);
     const waitsForJobs = WAITS_FOR_JOBS.test(source);
+    // A traced script watches its jobs itself.
+    const watchesJobs = isTraced !== true && !MANAGES_JOBS.test(source);
     let script = caller;
     for (const part of listScriptParts(source, caller.outputs)) {
-      if (part.scope !== 'job' || waitsForJobs) this.#readPart(part, script);
+      if (waitsForJobs) this.#readPart({ ...part, endsJob: false }, script);
+      else if (part.endsJob ? watchesJobs : part.scope !== 'job') this.#readPart(part, script);
       const [, sign] = SET_ERREXIT.exec(part.text) ?? [];
       if (sign !== undefined) script = { ...script, isStrict: sign === '-' };
       const [program, target = ''] = listWords(part);
       if (program !== 'cd') continue;
-      const added = this.#expand(target).map((path) => resolve(script.directories.at(-1) ?? '/', path));
+      const added = this.#variables.expand(target).map((path) => resolve(script.directories.at(-1) ?? '/', path));
       script = { ...script, directories: unique([...script.directories, ...added]) };
     }
     return true;
@@ -174,7 +190,7 @@ class CodeReader {
   }
 
   #readCommand(part: ScriptPart, words: readonly string[], script: Caller): void {
-    const { node, text, outputs } = part;
+    const { node, text, outputs, endsJob } = part;
     if (node.type === 'Statement') return;
     const isTraced = script.isTraced === true && part.scope === 'script';
     const exitCode = findExitCodeUse(part, script);
@@ -187,83 +203,51 @@ class CodeReader {
       : undefined;
     const input = node.redirects.find((each) => each.type === 'HereDoc')?.body.text;
     const caller = { ...script, exitCode, outputs, isSubstituted, isRetried, isTraced: false, isSourced: false };
-    const isShellCode = this.readCall([...words, inputFile ?? []].flat(), input, caller);
+    const isShellCode = !endsJob && this.readCall([...words, inputFile ?? []].flat(), input, caller);
     const isHandled = exitCode === 'handled' || exitCode === 'optional';
     const errorFile = outputs[basename(program) === 'vtysh' ? 1 : 2];
     // A traced command reports its own errors, unless they are mixed with its output.
     const printsErrors = errorFile !== DISCARDED && (!isTraced || part.source.includes('2>&1'));
-    if (exitCode !== 'lost' && !(printsErrors && (isHandled || isRemoval(text)))) return;
-    const isBuiltIn = SHELL_COMMAND.test(program) && !ALL_ARGUMENTS.test(program) && !isLostExit(part, script);
-    this.commands.push({
+    const obstacle = findObstacle(part, words, script);
+    const isUnknown = obstacle === 'unknown-script' && exitCode !== 'optional';
+    const isSilenced = isHandled && !isUnknown && errorFile === DISCARDED;
+    if (exitCode !== 'lost' && !isUnknown && !isSilenced && !(printsErrors && (isHandled || isRemoval(text)))) return;
+    const mayFail = ALL_ARGUMENTS.test(program) || obstacle === 'lost-exit' || this.#sourcesMissingFile(part, script);
+    const isBuiltIn = SHELL_COMMAND.test(program) && !mayFail;
+    (isSilenced ? this.silenced : this.commands).push({
       text: formatPart(part),
       words: isShellCode || isBuiltIn ? [] : [basename(program), ...words.slice(1)],
       files,
       path: script.path,
-      usesPath: script.hasOtherPath !== true && !program.includes('/') && !SHELL_COMMAND.test(program),
-      isHandled,
+      obstacle,
+      endsJob,
+      isHandled: isHandled && !isUnknown,
       isRetried,
       isChained: part.isChained && !isHandled,
       isSubstituted,
-      isMuted: exitCode === 'lost' && !this.#readLog(errorFile, script),
-      isRedirectionMuted: exitCode === 'lost' && !this.#readLog(part.openErrorFile, script),
+      isMuted: exitCode === 'lost' && (endsJob ? errorFile !== undefined : !this.#readLog(errorFile, script)),
+      isRedirectionMuted: exitCode === 'lost' && !endsJob && !this.#readLog(part.openErrorFile, script),
     });
+  }
+
+  /** A file for which the script tests may be missing. */
+  #sourcesMissingFile(part: ScriptPart, { directories }: Caller): boolean {
+    const [program, word = ''] = listWords(part);
+    if ((program !== '.' && program !== 'source') || part.source.includes(`-f ${word}`)) return false;
+    const paths = this.#variables.expand(word).flatMap((name) => listPossiblePaths(this.#node, name, directories));
+    return !paths.some((path) => existsInNode(this.#node, path));
   }
 
   /** Returns whether chaos can read the errors that go to the file. */
   #readLog(word: string | undefined, { directories }: Caller): boolean {
     if (word === undefined) return true;
-    const paths = this.#expand(word).flatMap((name) => directories.map((directory) => resolve(directory, name)));
+    const paths = this.#variables
+      .expand(word)
+      .flatMap((name) => directories.map((directory) => resolve(directory, name)));
     for (const path of paths.filter((each) => !this.logs.has(each))) {
       const text = readScript(this.#node, path);
       if (text !== undefined) this.logs.set(path, text);
     }
     return paths.some((path) => this.logs.has(path));
   }
-
-  #readVariables(source: string): void {
-    const add = (name: string, word: string): void => {
-      const text = word.replaceAll(/["']/gu, '').replace(/^\$\{\w+:?-(.*)\}/u, '$1');
-      const values = /[(`]/u.test(text) ? [] : this.#expand(text);
-      if (values.length === 0) return;
-      this.#variables.set(name, unique([...(this.#variables.get(name) ?? []), ...values]).slice(0, MAX_VALUES));
-    };
-    for (const [, name = '', word = ''] of source.matchAll(ASSIGNMENT)) add(name, word);
-    for (const [, name = '', list = ''] of source.matchAll(LOOP)) for (const word of list.split(' ')) add(name, word);
-  }
-
-  /** Replaces a variable at the start of a word with each of the values that the scripts assign to it. */
-  #expand(word: string): readonly string[] {
-    const [variable = ''] = /^\$(?:\w+|\{\w+\})/u.exec(word) ?? [];
-    const values = this.#variables.get(variable.replaceAll(/\W/gu, '')) ?? [variable];
-    return values
-      .filter((value) => value === variable || !value.includes(variable))
-      .map((value) => value + word.slice(variable.length));
-  }
-}
-
-function findExitCodeUse(part: ScriptPart, script: Caller): Caller['exitCode'] {
-  if (part.isOptional || script.exitCode === 'optional') return 'optional';
-  if (part.isRetried && (script.isTraced !== true || part.scope !== 'script')) return 'lost';
-  if (part.isHandled) return 'handled';
-  // vtysh ignores errors in its input.
-  if (basename(listWords(part).join(' ')) === 'vtysh') return 'lost';
-  const isStrict = script.isStrict === true;
-  // With `set -e`, a command before `|` ends its subshell before it can report anything.
-  if (part.scope !== 'script' || (isStrict && part.isPiped === true && !part.source.includes('pipefail')))
-    return 'lost';
-  if (getName(part.node) === 'exec' && listWords(part)[0] !== 'exec') return script.exitCode;
-  if (script.isTraced === true) return 'reported';
-  const ignoresErrexit = part.isChained || part.calls?.some((call) => call.isHandled || call.isChained) === true;
-  return part.isFinal || (isStrict && !ignoresErrexit) ? script.exitCode : 'lost';
-}
-
-/** Returns whether the command ends a script with a failure of which the caller takes no notice. */
-function isLostExit({ text }: ScriptPart, { exitCode, isSourced }: Caller): boolean {
-  return exitCode === 'lost' && isSourced !== true && FAILING_EXIT.test(text);
-}
-
-function listWords({ node }: ScriptPart): readonly string[] {
-  if (node.type !== 'Command') return [];
-  const words = [node.name ?? [], node.args].flat().map((word) => (word.type === 'Word' ? word.value : word.text));
-  return /^(?:command|exec) [^-]/u.test(words.join(' ')) ? words.slice(1) : words;
 }

@@ -42,7 +42,7 @@ expect: [{ name: the node answers, always: ping.ok }]
       .map((line) => JSON.parse(line));
     const messages = events.filter(({ type }) => type === 'notice').map(({ message }) => message);
     assert.equal(messages.length, expected.length, messages.join('\n'));
-    for (const [index, pattern] of expected.entries()) assert.match(messages[index], pattern);
+    for (const [index, pattern] of expected.entries()) assert.match(messages[index], pattern, messages.join('\n'));
   }
 
   const CONFIGURE = 'sudo docker exec -it clab-lab-a ip address add 10.0.0.1/24 dev eth1';
@@ -108,10 +108,12 @@ expect: [{ name: the node answers, always: ping.ok }]
       sysctl -w net.ipv4.ip_forward=1 >/dev/null 2>&1
       ip link del d0 || true
       ip route add 10.9.0.0/24 via 10.7.7.7 2>/dev/null
-      ip r a default dev eth1
+      ip r a 10.0.0.0/24 dev lo
       ip address add 10.5.0.1/24
       for i in 1 2; do ip link set eth9 up && break; sleep 1; done
-      cp /no/such /tmp
+      mv /no/such /tmp 2>/dev/null
+      ip route del 10.1.1.300/24 2>/dev/null; ip route del 10.1.1.0/24 2>/dev/null
+      /bin/dd if=/no/such 2>/dev/null & sleep 1
       true`;
     const script = `${CONFIGURE}
       docker cp inner.sh clab-lab-a:/tmp/
@@ -120,10 +122,12 @@ expect: [{ name: the node answers, always: ping.ok }]
     const lab = '{ file: lab.clab.yml, setup: setup.sh }';
     assertNotices(await runScript(script, lab, undefined, { ...LAB_WITH_INPUTS, 'inner.sh': inner }), [
       /^ip route add 10\.9.* \(in \/tmp\/inner\.sh\).*invalid gateway/,
-      /^ip r a default .*File exists/,
+      /^ip r a .*File exists/,
       /^ip address add 10\.5.*"dev" argument/,
-      /^ip link set eth9 up .*last attempt/,
-      /^cp .*exit code 1: cp: /,
+      /^ip link set eth9 up .*retried/,
+      /^mv .*exit code 1: mv: /,
+      /^ip route del 10\.1\.1\.300/,
+      /whether \/bin\/dd .*job is not running/,
       /created keys\/new/,
     ]);
   });

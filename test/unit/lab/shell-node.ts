@@ -15,7 +15,7 @@ export const node = {
 };
 
 export function removeWrappers() {
-  for (const name of readdirSync('/tmp').filter((each) => each.startsWith(`.chaos-calls-${process.pid}-`))) {
-    rmSync(`/tmp/${name}`, { recursive: true });
+  for (const name of readdirSync('/var/tmp').filter((each) => each.startsWith(`.chaos-calls-${process.pid}-`))) {
+    rmSync(`/var/tmp/${name}`, { recursive: true });
   }
 }

@@ -30,6 +30,11 @@ const SCRIPTS = [
   'i=; until configure a || [ "$i" = xx ]; do i=x$i; done',
   'i=; while ! configure a; do i=x$i; [ $i != xxx ] || break; done',
   'for n in a b; do for i in 1 2 3; do configure $n && break; done; done',
+  'for i in 1 2 3; do configure a && echo ok && break; done',
+  'for i in 1 2 3; do configure a && { echo ok; break; }; done',
+  'f() { configure a; grep -q 0 @/calls; }; for i in 1 2 3; do f && break; done',
+  'PATH=$PATH:/opt; configure a',
+  'n=a; configure $n; false && configure $n 2>/dev/null || true',
   'f() { configure a; }; for i in 1 2 3; do f && break; done',
   'retry() { for i in 1 2 3; do "$@" && return; done; return 1; }; retry configure a; retry configure b',
 ];
@@ -75,6 +80,12 @@ describe('a command that fails without a message', () => {
     'echo a | xargs -I% sh -c "configure %; :"',
     'sh -c "configure a || exit 1; :"',
     'sh -c "exec configure a"',
+    'configure a & sleep 0.5',
+    'f() { configure a; }; f & sleep 0.5',
+    'echo "configure a; :" | sh || echo no',
+    'echo "configure a; :" >@/x.sh; find @/ -name x.sh -exec sh {} + || echo no',
+    'mkdir @/d; printf "#!/bin/sh\\nconfigure a; :" >@/d/x; chmod +x @/d/x; run-parts @/d',
+    'configure a || true; bash -c ". /no/such; :" 2>/dev/null',
     'x=configure; $x a',
     'cp @/configure @/later; later a; rm -f @/absent',
     'echo "configure a; :" >@/new.sh; sh @/new.sh',
@@ -90,6 +101,7 @@ describe('a command that fails without a message', () => {
     'for i in 1 2; do configure a && break; done || true',
     'for i in 1 2; do configure a || true; sleep 0; done',
     'for n in a b; do configure $n || continue; done',
+    'n=a; false && configure $n; configure $n 2>/dev/null || true',
     'while configure a; do sleep 0; done',
     'configure a || true; if command -v no-such-tool; then no-such-tool; fi',
     'configure a || true; echo "mkdir -p /tmp; :" >@/made.sh; sh @/made.sh',
@@ -102,9 +114,18 @@ describe('a command that fails without a message', () => {
     });
   }
 
+  it('needs no wrapper in a loop that only its success ends', async () => {
+    assert.deepEqual((await run(['sh', '-c', '@/inner.sh'], 'until @/configure a; do :; done', 2)).messages, []);
+  });
+
+  it('gets no wrapper if the script asks for its path', async () => {
+    const { stdout } = await run(['sh', '-c', '@/inner.sh'], 'configure a; echo $(command -v configure)', 0);
+    assert.equal(stdout, `${path()}/configure\n`);
+  });
+
   it('is named with its arguments and its script', async () => {
     const { messages } = await run(['sh', '-c', '@/inner.sh'], 'n=a; for i in 1 2; do configure $n && break; done', 9);
-    assert.deepEqual(messages, [`configure a (in ${path()}/inner.sh) (last attempt): exit code 1`]);
+    assert.deepEqual(messages, [`configure a (in ${path()}/inner.sh) (retried): exit code 1`]);
   });
 
   it('keeps the input, the output and the process ID of a wrapped program', async () => {
