@@ -101,7 +101,8 @@ export function createExecCommand(
     { ...(user !== undefined && { user }), ...options, getBackgroundLog },
     { directory },
   );
-  const run: NodeCommand['run'] = (hooks) => node.exec([...prefix, ...traced.argv], { ...traced.options, ...hooks });
+  const run: NodeCommand['run'] = (hooks) =>
+    node.exec([...prefix, ...traced.argv], { ...traced.options, ...hooks }).finally(traced.waitForJobs);
   const inputs = [directory, options.env, options.input?.toString(), argv.map((word) => readScript(node, word))];
   return { node, argv, inputs, run, takeReports: traced.takeReports };
 }

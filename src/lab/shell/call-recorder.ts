@@ -2,7 +2,8 @@ import { groupBy } from '../../collections/group-by.ts';
 import { unique } from '../../collections/lists.ts';
 import { isShortCall, LASTING_ARGUMENTS, mayExpandTo, toPattern } from './call-patterns.ts';
 import { SHORT_PROGRAMS } from './instrument-script.ts';
-import { existsInNode, MAX_SCRIPT_BYTES, mayBeRunning, readScript, type ShellNode } from './script-files.ts';
+import { isRunning, mayBeRunning } from './running-jobs.ts';
+import { existsInNode, MAX_SCRIPT_BYTES, readScript, type ShellNode } from './script-files.ts';
 import { formatShellCommand } from './shlex.ts';
 import type { InnerFailure, UntracedCode, UntracedCommand } from './traced-result.ts';
 
@@ -19,7 +20,7 @@ export interface RecordedCalls {
 interface Call {
   /** Undefined for a background job, which has only been started. */
   readonly code: number | undefined;
-  readonly pid: string;
+  readonly pid: number;
   readonly isMuted: boolean;
   readonly stderr: string;
   readonly words: readonly string[];
@@ -84,7 +85,7 @@ cd $d && chmod 755 * && for p in *; do if [ -x $p ]; then echo $p >>.programs; e
     const hasJobEnded = (command: UntracedCommand): boolean => {
       if (!covers(command)) return !mayBeRunning(node, command.words);
       const starts = calls.filter(({ code, words }) => code === undefined && mayExpandTo(command, words));
-      return starts.some(({ pid }) => !existsInNode(node, `/proc/${pid}`));
+      return starts.some(({ pid }) => !isRunning(node, pid));
     };
     return { failures: listFailedCalls(calls, commands.filter(covers), silenced), covers, isMissing, hasJobEnded };
   }
@@ -124,8 +125,8 @@ function toBranch(command: UntracedCommand): string {
 function parseCalls(log: string): readonly Call[] {
   const records = log.split('\x1e').slice(0, -1);
   return records.map((record) => {
-    const [code, pid = '', muted, stderr = '', ...words] = record.split('\x1f');
-    return { code: code === '' ? undefined : Number(code), pid, isMuted: muted === '1', stderr, words };
+    const [code, pid, muted, stderr = '', ...words] = record.split('\x1f');
+    return { code: code === '' ? undefined : Number(code), pid: Number(pid), isMuted: muted === '1', stderr, words };
   });
 }
 

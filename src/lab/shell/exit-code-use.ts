@@ -13,6 +13,7 @@ export interface Caller {
   readonly isStrict?: boolean;
   readonly isSubstituted?: boolean;
   readonly isRetried?: boolean;
+  readonly hasTimeLimit?: boolean;
   readonly isSourced?: boolean;
   readonly hasOtherPath?: boolean;
   readonly path?: string | undefined;
@@ -26,7 +27,7 @@ const FAILING_EXIT = /^exit +[^0 ]/u;
 export function findExitCodeUse(part: ScriptPart, script: Caller): Caller['exitCode'] {
   if (part.isOptional || script.exitCode === 'optional') return 'optional';
   const isTraced = script.isTraced === true && part.scope === 'script';
-  if (part.isRetried && !isTraced && !repeatsUntilSuccess(part)) return 'lost';
+  if (part.isRetried && !isTraced && (script.hasTimeLimit === true || !repeatsUntilSuccess(part))) return 'lost';
   if (part.isHandled) return 'handled';
   // vtysh ignores errors in its input.
   if (basename(listWords(part).join(' ')) === 'vtysh') return 'lost';

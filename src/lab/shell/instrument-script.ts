@@ -4,7 +4,7 @@ import {
   getName,
   listRedirectedFiles,
   listScriptParts,
-  MANAGES_JOBS,
+  isManagedJob,
   parseScript,
   SHELL_COMMAND,
   type ScriptPart,
@@ -54,7 +54,6 @@ const UNREPEATABLE_WORD = /[(`?\n]|RANDOM/u;
 export function instrumentScript(source: string, fd: number): InstrumentedScript | undefined {
   const { script } = parseScript(source);
   if ((script.errors ?? []).length > 0 || INTROSPECTION.test(source)) return undefined;
-  const managesJobs = MANAGES_JOBS.test(source);
   const edits: (readonly [from: number, to: number, text: string])[] = [];
   const commands: WatchedCommand[] = [];
 
@@ -102,8 +101,7 @@ export function instrumentScript(source: string, fd: number): InstrumentedScript
     const { node, text } = part;
     if (node.type === 'Command') watchCommand(node, part);
     else if (node.type === 'Redirected') watchRedirections(node, part);
-    // A script that waits for its jobs or stops them expects their exit codes.
-    else if (!managesJobs) {
+    else if (!isManagedJob(part)) {
       const index = commands.push({ text, isHandled: false, isMuted: false }) - 1;
       edits.push([node.end, node.end, ` chaos_job ${index} $!;`]);
     }

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { unique } from '../../collections/lists.ts';
-import { isResourceExhausted, readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { isResourceExhausted } from '../../linux/fs/read-or-default.ts';
 import type { StartedNode } from '../lab.ts';
 
 export type ShellNode = Pick<StartedNode, 'runInNamespaces' | 'workingDirectory' | 'power'>;
@@ -30,20 +30,6 @@ export function existsInNode(node: ShellNode, path: string): boolean {
   return readInNode(node, () => existsSync(path)) ?? true;
 }
 
-/** Returns whether the node runs the command's program, or has a busy shell, which may be about to start it. */
-export function mayBeRunning(node: ShellNode, words: readonly string[]): boolean {
-  const program = basename(
-    words.find((word) => !/^(?:nohup|setsid|nice|env|(?:ba)?sh|-.*|\w+=.*)$/u.test(word)) ?? '\0',
-  );
-  const read = (path: string): string => readOrDefault('', () => readFileSync(path, 'utf8'));
-  const isCandidate = (pid: string): boolean =>
-    /sh\) [RD]/u.test(read(`/proc/${pid}/stat`)) ||
-    read(`/proc/${pid}/cmdline`)
-      .split(/[\0/: ]/u)
-      .includes(program);
-  return readInNode(node, () => readdirSync('/proc').some((name) => /^\d+$/u.test(name) && isCandidate(name))) ?? true;
-}
-
 export function decodeScript(data: string | Buffer | undefined): string | undefined {
   const text = data?.toString();
   return text === undefined || text.length > MAX_SCRIPT_BYTES || /[\0\uFFFD]/u.test(text) ? undefined : text;
@@ -66,7 +52,7 @@ export function listPossiblePaths(node: ShellNode, word: string, directories: re
 }
 
 /** Any word of a script is tried as a path, and the node may have stopped since it ran the script. */
-function readInNode<T>(node: ShellNode, read: () => T): T | undefined {
+export function readInNode<T>(node: ShellNode, read: () => T): T | undefined {
   try {
     return node.power?.isOn === false ? undefined : node.runInNamespaces(read);
   } catch (error) {

@@ -54,7 +54,8 @@ export interface ScriptPart extends Context {
 /** Matches the built-in commands that only test something or control the shell. */
 export const SHELL_COMMAND: RegExp =
   /^(?:[.:[]|"?\$[@*]"?|source|exec|jobs|unalias|exit|return|break|continue|shift|set|shopt|trap|export|local|declare|typeset|readonly|unset|read|wait|let|test|true|false|command|type|hash|getopts)$/u;
-export const MANAGES_JOBS: RegExp = /(?:^|[;&|{(]|\b(?:then|do|else))\s*(?:wait|p?kill|killall)\b/mu;
+/** Captures the arguments of `pkill` and `killall`. */
+const JOB_CONTROL = /(?:^|[;&|{(]|\b(?:then|do|else))\s*(?:wait\b|kill\b|(?:pkill|killall) ([^;&|>\n]*))/gmu;
 const FLOW_COMMAND = /^(?:break|continue|exit|return|)$/u;
 /** Matches a statement whose first command uses the previous exit code for more than a message. */
 const STATUS_TEST = /^(?!echo |printf |\w+ ?\(\))[^;\n]*(?:\$\?|PIPESTATUS)/u;
@@ -80,6 +81,7 @@ interface ParsedScript {
   readonly script: ReturnType<typeof parse>;
   /** The position of the last redirection that overwrites each file. */
   readonly truncations: ReadonlyMap<string | undefined, number>;
+  readonly jobControls: readonly RegExpExecArray[];
 }
 
 const parsedScripts = new Map<string, ParsedScript>();
@@ -89,6 +91,7 @@ export function parseScript(source: string): ParsedScript {
   if (parsedScripts.size > MAX_CACHED_SCRIPTS) parsedScripts.clear();
   return getOrCreate(parsedScripts, source, () => ({
     script: parse(source),
+    jobControls: [...source.matchAll(JOB_CONTROL)],
     truncations: new Map(
       [...source.matchAll(TRUNCATION)].map((match) => [match[1]?.replaceAll(/["']/gu, ''), match.index]),
     ),
@@ -208,6 +211,14 @@ function isRetried({ retryLoop, isHandled, hasAlternative, calls, isInLoop }: Co
 export function repeatsUntilSuccess({ retryLoop, source, text }: ScriptPart): boolean {
   const loop = retryLoop === undefined ? '' : source.slice(retryLoop.pos, retryLoop.end);
   return /^(?:until|while +!) +(.*?)[;\n]\s*do\b/u.exec(loop)?.[1] === text && !LEAVES_LOOP.test(loop);
+}
+
+/** Returns whether a later command may wait for the job or stop it. The script then expects its exit code. */
+export function isManagedJob({ source, node, text }: ScriptPart): boolean {
+  const namesJob = (word: string): boolean => word.includes('$') || (/^[a-z]/iu.test(word) && text.includes(word));
+  return parseScript(source).jobControls.some(
+    ({ index, 1: names }) => index >= node.pos && (names?.split(/[ '"]/u).some(namesJob) ?? true),
+  );
 }
 
 /** Returns the first and the last line, for a message. */

@@ -1,4 +1,5 @@
 import { basename, resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { OUTPUT_LIMIT_BYTES } from '../../linux/process/spawn.ts';
 import { CallRecorder } from './call-recorder.ts';
 import { listRecorded, listUnchecked } from './expected-failures.ts';
@@ -15,6 +16,8 @@ import { explainIfUnverified } from './unverified-commands.ts';
 export interface TracedCommand {
   readonly argv: readonly string[];
   readonly options: NodeExecOptions;
+  /** Call it when the command has exited. It gives a background job of a nested script the time to fail. */
+  readonly waitForJobs: () => Promise<void>;
   /** Moves the shell's reports from stderr to `innerFailures`. */
   readonly takeReports: (result: Omit<CommandResult, 'argv'>) => TracedResult;
 }
@@ -31,6 +34,7 @@ const RUN_PRELUDE = 'eval "$CHAOS_PRELUDE"; ';
 const REPORT = /\x1e(\w+) (\d+)(?: ([^\x1e]*))?\x1e\n/u;
 const OWN_TRACE_LINE = /^\++ .*\bchaos_(?:report|status|job|check).*\n/gmu;
 const MAX_ERROR_LINES = 2;
+const JOB_START_MS = 100;
 
 /**
  * Defines the functions that an instrumented script calls. They write to a copy of stderr, which no redirection hides.
@@ -48,7 +52,7 @@ chaos_status() {
 } 2>/dev/null
 chaos_job() { chaos_jobs="$chaos_jobs $1 $2"; } 2>/dev/null
 chaos_check() {
-  set +e; IFS=' '; set -- $chaos_jobs; [ $# = 0 ] || sleep 0.1
+  set +e; IFS=' '; set -- $chaos_jobs; [ $# = 0 ] || sleep ${JOB_START_MS / 1000}
   while [ $# != 0 ]; do kill -0 $2 || wait $2 || chaos_report $1 $?; shift 2; done
 } 2>/dev/null`;
 }
@@ -60,7 +64,7 @@ export async function execTraced(
   options: NodeExecOptions,
 ): Promise<TracedResult> {
   const traced = traceCommand(node, argv, options);
-  return traced.takeReports(await node.exec(traced.argv, traced.options));
+  return traced.takeReports(await node.exec(traced.argv, traced.options).finally(traced.waitForJobs));
 }
 
 /**
@@ -77,11 +81,11 @@ export function traceCommand(
   const call = { argv, input: decodeScript(options.input), directory, isTraced: shell !== undefined };
   // The commands that a setup script runs in nodes are checked by themselves.
   const known = isSetupScript ? undefined : readUntracedCode(node, call);
-  const recorder = new CallRecorder(
-    node,
-    listRecorded({ argv, untraced: known }),
-    shell !== undefined && known?.hasMissingScript === true,
-  );
+  const recorded = listRecorded({ argv, untraced: known });
+  const recorder = new CallRecorder(node, recorded, shell !== undefined && known?.hasMissingScript === true);
+  const waitForJobs = async (): Promise<void> => {
+    if (recorded.some(({ endsJob }) => endsJob)) await sleep(JOB_START_MS);
+  };
   const takeReports: TracedCommand['takeReports'] = (result) => {
     const reports = shell && parseReports(result.stderr, shell.commands);
     // The command may have written scripts and logs.
@@ -98,7 +102,7 @@ export function traceCommand(
         .find(Boolean),
     };
   };
-  return { argv: recorder.wrap(shell?.argv ?? argv), options: shell?.options ?? options, takeReports };
+  return { argv: recorder.wrap(shell?.argv ?? argv), options: shell?.options ?? options, waitForJobs, takeReports };
 }
 
 /** Returns undefined unless the command is a shell script that can be changed safely. */

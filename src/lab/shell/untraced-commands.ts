@@ -10,7 +10,7 @@ import {
   listRedirectedFiles,
   listScriptParts,
   listWords,
-  MANAGES_JOBS,
+  isManagedJob,
   SHELL_COMMAND,
 } from './script-parts.ts';
 import type { ScriptPart } from './script-parts.ts';
@@ -92,7 +92,8 @@ class CodeReader {
       const start = shellIndex >= 0 ? shellIndex : args.findIndex((word) => /^[./]|\.sh$/u.test(word));
       const hasOtherPath =
         caller.hasOtherPath === true || ISOLATING_WRAPPER.test(`${words.slice(0, start + 1).join(' ')} `);
-      return start >= 0 && this.readCall(args.slice(start), input, { ...caller, hasOtherPath });
+      const hasTimeLimit = caller.hasTimeLimit === true || words.some((word) => basename(word) === 'timeout');
+      return start >= 0 && this.readCall(args.slice(start), input, { ...caller, hasOtherPath, hasTimeLimit });
     }
     if (program === 'eval') return this.#readTexts(args.join(' '), caller);
     if (program === '.' || program === 'source')
@@ -150,8 +151,7 @@ class CodeReader {
 
   #readSource(source: string, caller: Caller): boolean {
     // Scripts may call each other.
-    const { exitCode, outputs, isTraced, isStrict, isRetried, isSubstituted, hasOtherPath } = caller;
-    const visit = [exitCode, outputs[2], isTraced, isStrict, isRetried, isSubstituted, hasOtherPath, source].join('\0');
+    const visit = JSON.stringify({ ...caller, directories: undefined, source });
     if (this.#visits.has(visit)) return true;
     if (this.#visits.size >= MAX_SCRIPTS) return false;
     this.#visits.add(visit);
@@ -159,12 +159,12 @@ class CodeReader {
     this.sources.add(source);
     for (const [, first, second = ''] of source.matchAll(FUNCTION)) this.#functions.add(first ?? second);
     const waitsForJobs = WAITS_FOR_JOBS.test(source);
-    // A traced script watches its jobs itself.
-    const watchesJobs = isTraced !== true && !MANAGES_JOBS.test(source);
     let script = caller;
     for (const part of listScriptParts(source, caller.outputs)) {
       if (waitsForJobs) this.#readPart({ ...part, endsJob: false }, script);
-      else if (part.endsJob ? watchesJobs : part.scope !== 'job') this.#readPart(part, script);
+      // A traced script watches its jobs itself.
+      else if (part.endsJob ? caller.isTraced !== true && !isManagedJob(part) : part.scope !== 'job')
+        this.#readPart(part, script);
       const [, sign] = SET_ERREXIT.exec(part.text) ?? [];
       if (sign !== undefined) script = { ...script, isStrict: sign === '-' };
       const [program, target = ''] = listWords(part);

@@ -7,7 +7,7 @@ const ADD_CHECK = 'add || exit 1 to the command, or || true if it may fail';
 const REASONS: Readonly<Record<Obstacle, string>> = {
   'program-path': 'it names its program with a path or a variable, and nothing checks its exit code',
   'search-path': 'it runs with another PATH, and nothing checks its exit code',
-  'looked-up': "the script uses the program's path, and nothing checks its exit code",
+  'looked-up': 'the script looks up its program with which or command -v, and nothing checks its exit code',
   'lost-exit': "the script's caller ignores the exit code",
   'unknown-script': 'it cannot read the scripts that this command runs',
 };
@@ -29,7 +29,7 @@ export function explainIfUnverified(command: UntracedCommand, calls: RecordedCal
     return isMuted ? explain(command, 'its program is missing', 'install it, or remove the command') : undefined;
   }
   if (endsJob) {
-    const advice = 'see its output, and remove the & unless it should keep running';
+    const advice = 'remove the & if the program detaches itself, or write || true & if it may end';
     return calls.hasJobEnded(command) ? explain(command, 'this background job is not running', advice) : undefined;
   }
   if (calls.covers(command)) return undefined;

@@ -113,8 +113,7 @@ expect: [{ name: the node answers, always: ping.ok }]
       for i in 1 2; do ip link set eth9 up && break; sleep 1; done
       mv /no/such /tmp 2>/dev/null
       ip route del 10.1.1.300/24 2>/dev/null; ip route del 10.1.1.0/24 2>/dev/null
-      /bin/dd if=/no/such 2>/dev/null & sleep 1
-      true`;
+      /bin/dd if=/no/such 2>/dev/null &`;
     const script = `${CONFIGURE}
       docker cp inner.sh clab-lab-a:/tmp/
       docker exec clab-lab-a sh -c 'cd /tmp && sh inner.sh'

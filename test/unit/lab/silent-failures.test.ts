@@ -81,6 +81,8 @@ describe('a command that fails without a message', () => {
     'sh -c "configure a || exit 1; :"',
     'sh -c "exec configure a"',
     'configure a & sleep 0.5',
+    'false && pkill configure; configure a & sleep 0.5; false && pkill other',
+    'timeout 1 sh -c "until configure a; do sleep 5; done"',
     'f() { configure a; }; f & sleep 0.5',
     'echo "configure a; :" | sh || echo no',
     'echo "configure a; :" >@/x.sh; find @/ -name x.sh -exec sh {} + || echo no',

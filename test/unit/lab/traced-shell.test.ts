@@ -145,6 +145,7 @@ describe('execTraced', () => {
       'sed x/ 2>/dev/null | cat',
       ['sed x/ 2>/dev/null: exit code 1: its errors are discarded; add || true if it may fail'],
     ],
+    ['false && pkill x; no-such 2>/dev/null & sleep 1', ['no-such 2>/dev/null &: exit code 127: not found']],
     ['sleep 9 >/dev/null & kill $!', []],
     ['command -v no-such-tool >/dev/null || echo missing', []],
     ['grep -q x /dev/null; n=$(false); mkdir /tmp 2>/dev/null; rm /no/such; timeout 0.01 tail -f /dev/null; true', []],
