@@ -1,10 +1,14 @@
 import { createHash, type Hash } from 'node:crypto';
-import { statfsSync } from 'node:fs';
+import { createReadStream, statfsSync } from 'node:fs';
 import type { Headers } from 'tar-stream';
 import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
 import { toFileError } from '../linux/fs/file-error.ts';
+import { InvalidMemberError } from '../linux/fs/member-tree.ts';
+import { SafeExtractor } from '../linux/fs/safe-extractor.ts';
+import { readTar, TAR_CHUNK_BYTES, type MemberSink } from '../remote/read-tar.ts';
 import { ARCHIVE_ROOT, detectArchiveEncoding, MANIFEST_MEMBER } from '../runner/directory/archive-signature.ts';
 import {
+  allowedModeBits,
   formatChecksumLine,
   describeExceededLimit,
   MAX_MANIFEST_BYTES,
@@ -14,8 +18,6 @@ import {
   currentPlatform,
   type ArchiveManifest,
 } from './format.ts';
-import { readTar, type MemberSink } from './read-tar.ts';
-import { SafeExtractor } from './safe-extractor.ts';
 
 /**
  * Returns the encoding of an exported run.
@@ -42,28 +44,46 @@ export function requireArchive(file: string): 'gzip' | 'tar' {
 export async function unpackArchive(file: string, parent: string, signal: AbortSignal): Promise<ArchiveManifest> {
   const encoding = requireArchive(file);
   using extractor = new SafeExtractor(parent);
+  extractor.add({ name: ARCHIVE_ROOT, type: 'directory', mode: 0o700 });
   const verifier = new ArchiveVerifier(file, parent);
+  const onMember = (header: Headers): MemberSink => {
+    const verifierSink = verifier.add(header);
+    checkMember(header);
+    extractor.add(isLayerWhiteout(header) ? { ...header, type: 'whiteout' } : header);
+    return {
+      write: (chunk) => {
+        verifierSink.write(chunk);
+        extractor.write(chunk);
+      },
+      end: () => {
+        extractor.endFile();
+        verifierSink.end();
+      },
+    };
+  };
   try {
-    await readTar(file, encoding, signal, (header) => {
-      const verifierSink = verifier.add(header);
-      extractor.add(header);
-      return {
-        write: (chunk) => {
-          verifierSink.write(chunk);
-          extractor.write(chunk);
-        },
-        end: () => {
-          extractor.endFile();
-          verifierSink.end();
-        },
-      };
-    });
+    await readTar(createReadStream(file, { highWaterMark: TAR_CHUNK_BYTES }), encoding, onMember, signal);
     const manifest = verifier.finish();
     extractor.finish();
     return manifest;
   } catch (cause) {
     throw toUnpackError(cause, file, parent);
   }
+}
+
+/** Rejects the names and modes that `chaos export` does not write. */
+function checkMember({ name, type, mode = 0 }: Headers): void {
+  if (!name.startsWith(`${ARCHIVE_ROOT}/`)) throw new InvalidMemberError(name, 'is not in a directory of the archive');
+  if ((mode & ~allowedModeBits(type ?? '')) !== 0) throw new InvalidMemberError(name, 'is setuid or setgid');
+}
+
+/**
+ * Returns whether the entry is an overlayfs whiteout, the marker for a deleted file. It is the character device 0:0,
+ * which any user may create and which cannot be opened.
+ */
+function isLayerWhiteout({ name, type, devmajor, devminor }: Headers): boolean {
+  const isInLayer = name.startsWith(`${ARCHIVE_ROOT}/${ARCHIVE_PATHS.layers}/`);
+  return isInLayer && type === 'character-device' && devmajor === 0 && devminor === 0;
 }
 
 function toUnpackError(cause: unknown, file: string, parent: string): ChaosError {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { mkdirSync, readFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { z } from 'zod';
 import type { RequestFile } from '../batch/request.ts';
@@ -9,7 +9,8 @@ import { digestEntries, listCopiedEntries, toSourceEntry, type SourceEntry } fro
 import { sumBy } from '../collections/lists.ts';
 import { tryParseJson } from '../collections/try-parse-json.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
-import { isPlainRelativePath } from '../remote/tar-stream.ts';
+import { InvalidMemberError, MemberTree } from '../linux/fs/member-tree.ts';
+import { SafeExtractor } from '../linux/fs/safe-extractor.ts';
 import type { ClientContext } from '../runner/caller.ts';
 import { formatMegabytes, QUEUE_LIMITS } from './protocol.ts';
 
@@ -76,31 +77,38 @@ export function unpackSource(
   );
   if (digestPackedEntries(entries) !== digest)
     throw new ChaosError('invalid', `the file ${name} does not match its digest`);
-  checkTree(entries, name);
-  const getPath = (entry: SourceEntry): string => join(root, name, entry.name);
-  mkdirSync(dirname(join(root, name)), { recursive: true });
-  for (const entry of entries) {
-    if (entry.type === 'directory') mkdirSync(getPath(entry));
-    if (entry.type === 'file') writeFileSync(getPath(entry), entry.content, { encoding: 'base64', flag: 'wx' });
+  const path = join(root, name);
+  try {
+    writeEntries(entries, path);
+  } catch (cause) {
+    if (!(cause instanceof InvalidMemberError)) throw cause;
+    const entry = cause.member.slice(`${basename(path)}/`.length);
+    throw new ChaosError('invalid', `the file ${name} has an invalid entry ${JSON.stringify(entry)}`, { cause });
   }
-  // Set the modes from the inside out, because some directories are read-only.
-  for (const entry of entries.toReversed()) if (entry.type !== 'link') chmodSync(getPath(entry), entry.mode);
   return entries
     .filter(({ type }) => type === 'link')
     .map((link) => ({ name: join(name, link.name), target: link.content }));
 }
 
-/** Checks that each entry occurs once, and directly inside a directory that comes before it. */
-function checkTree(entries: readonly SourceEntry[], source: string): void {
-  const types = new Map<string, SourceEntry['type']>();
-  for (const { name, type } of entries) {
-    const parent = dirname(name) === '.' ? '' : dirname(name);
-    const isInside = name === '' || (isPlainRelativePath(name) && types.get(parent) === 'directory');
-    if (!isInside || types.has(name) || name.includes('\0')) {
-      throw new ChaosError('invalid', `the file ${source} has an invalid entry ${JSON.stringify(name)}`);
-    }
-    types.set(name, type);
+/** Checks the paths of all entries, including the links, and then writes the directories and files. */
+function writeEntries(entries: readonly SourceEntry[], path: string): void {
+  const members = entries.map((entry) => ({
+    ...entry,
+    // `join` would hide a `..` from the check.
+    name: entry.name === '' ? basename(path) : `${basename(path)}/${entry.name}`,
+    type: entry.type === 'link' ? 'symlink' : entry.type,
+  }));
+  const tree = new MemberTree();
+  for (const member of members) tree.add(member);
+
+  mkdirSync(dirname(path), { recursive: true });
+  using extractor = new SafeExtractor(dirname(path));
+  for (const member of members.filter(({ type }) => type !== 'symlink')) {
+    extractor.add(member);
+    extractor.write(Buffer.from(member.content, 'base64'));
+    extractor.endFile();
   }
+  extractor.finish();
 }
 
 function decompress(pack: SourcePack): unknown {

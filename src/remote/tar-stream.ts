@@ -1,22 +1,14 @@
-import {
-  chmodSync,
-  createReadStream,
-  createWriteStream,
-  lstatSync,
-  mkdirSync,
-  readdirSync,
-  readlinkSync,
-  symlinkSync,
-  type Stats,
-} from 'node:fs';
-import { dirname, join } from 'node:path';
+import { createReadStream, lstatSync, readdirSync, readlinkSync, type Stats } from 'node:fs';
+import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { createGunzip, createGzip } from 'node:zlib';
-import { extract, pack, type Headers, type Pack } from 'tar-stream';
+import { createGzip } from 'node:zlib';
+import { pack, type Pack } from 'tar-stream';
 import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
 import { toFileError } from '../linux/fs/file-error.ts';
+import { SafeExtractor } from '../linux/fs/safe-extractor.ts';
 import type { Channel } from './channel.ts';
+import { readTar } from './read-tar.ts';
 
 /** One entry of a tar archive: a file, a directory (without its contents) or a symbolic link. */
 export interface ArchiveMember {
@@ -115,65 +107,37 @@ export function receiveArchive(
   return unpackArchive(decodeChunks(channel), directory, options);
 }
 
-/**
- * Unpacks an archive from `packArchiveMembers`. It never replaces a file, and only writes into directories that the
- * archive itself created. A malicious archive therefore cannot write elsewhere or through a link.
- */
+/** Unpacks an untrusted archive from `packArchiveMembers`. It does not restore modification times. */
 export async function unpackArchive(
   chunks: Iterable<Buffer> | AsyncIterable<Buffer>,
   directory: string,
   { isExpected = () => true, modeMask = 0o7777, maxBytes = Infinity }: UnpackOptions = {},
 ): Promise<void> {
+  using extractor = new SafeExtractor(directory);
   let bytes = 0;
-  const directories = new Map<string, number>();
-  const unpack = async (header: Headers, content: Readable): Promise<void> => {
-    const { name, type, linkname } = header;
-    const isInside = isPlainRelativePath(name) && (dirname(name) === '.' || directories.has(dirname(name)));
-    if (!isInside || !isExpected(name, type === 'symlink')) throw new Error(`unexpected entry ${name}`);
-    bytes += Math.max(header.size ?? 0, BLOCK_BYTES);
-    if (bytes > maxBytes) throw new Error('they are too large');
-    const path = join(directory, name);
-    const mode = (header.mode ?? 0) & modeMask;
-    if (type === 'directory') {
-      mkdirSync(path, { mode: 0o700 });
-      directories.set(name, mode);
-    } else if (type === 'symlink') symlinkSync(linkname ?? '', path);
-    else {
-      await pipeline(content, createWriteStream(path, { flags: 'wx', mode: 0o600 }));
-      chmodSync(path, mode);
-    }
-  };
-  const archive = extract();
-  let unpacking = Promise.resolve();
-  let failure: ChaosError | undefined;
-  archive.on('entry', (header, content, next) => {
-    unpacking = unpack(header, content).then(next, (error: unknown) => {
-      failure ??= toFileError(error, { operation: 'write', path: join(directory, header.name) });
-      archive.destroy(error as Error);
-    });
-  });
+  let path = directory;
   try {
-    await pipeline(Readable.from(chunks), createGunzip(), archive);
+    await readTar(Readable.from(chunks), 'gzip', ({ name, type, linkname, mode = 0, size = 0 }) => {
+      // The sender writes no hard links, and they would not count towards the size limit.
+      if (type === 'link' || !isExpected(name, type === 'symlink')) throw new Error(`unexpected entry ${name}`);
+      bytes += Math.max(size, BLOCK_BYTES);
+      if (bytes > maxBytes) throw new Error('they are too large');
+      path = join(directory, name);
+      extractor.add({ name, type, linkname, mode: mode & modeMask });
+      return { write: (chunk) => extractor.write(chunk), end: () => extractor.endFile() };
+    });
   } catch (cause) {
-    // Finish writing before the caller cleans up.
-    await unpacking;
     if (cause instanceof ChaosError) throw cause;
     throw (
-      failure ??
+      toFileError(cause, { operation: 'write', path }) ??
       new ChaosError('cannot-run-here', `the transferred files are damaged: ${errorMessage(cause)}`, { cause })
     );
   }
-  // Start with the innermost directories, because some modes deny access.
-  for (const [name, mode] of [...directories].reverse()) chmodSync(join(directory, name), mode);
+  extractor.finish();
 }
 
 export async function* decodeChunks(channel: Pick<Channel<never, ArchiveChunk>, 'next'>): AsyncGenerator<Buffer, void> {
   for (let chunk = await channel.next(); chunk !== null; chunk = await channel.next()) {
     yield Buffer.from(chunk, 'base64');
   }
-}
-
-/** Returns false if an entry name is absolute, or has an empty, `.` or `..` component. */
-export function isPlainRelativePath(name: string): boolean {
-  return name.split('/').every((part) => !['', '.', '..'].includes(part));
 }

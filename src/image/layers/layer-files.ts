@@ -1,5 +1,6 @@
 import { existsSync, lstatSync, readdirSync, readFileSync, type Stats } from 'node:fs';
 import { join, relative } from 'node:path';
+import { isPlainRelativePath } from '../../collections/relative-path.ts';
 import { getXattr } from '../../linux/fs/extended-attributes.ts';
 
 /**
@@ -127,7 +128,7 @@ export function parseAttributes(text: string): ReadonlyMap<string, FileAttribute
 }
 
 function isPathInside(name: string): boolean {
-  return name === '' || !name.split('/').some((part) => ['', '.', '..'].includes(part));
+  return name === '' || isPlainRelativePath(name);
 }
 
 function isMode(value: unknown): value is string {

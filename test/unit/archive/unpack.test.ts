@@ -39,10 +39,7 @@ describe('the archive of an exported run', () => {
     const tar = pack();
     const text = JSON.stringify({ ...METADATA, members: 9, bytes: 999, ...manifest });
     tar.entry({ name: 'chaos-archive/manifest.json' }, text);
-    for (const header of members) {
-      if (header.type === undefined) tar.entry(header, 'content');
-      else tar.entry(header);
-    }
+    for (const header of members) tar.entry(header, 'content');
     tar.finalize();
     return buffer(tar);
   };
@@ -123,30 +120,13 @@ describe('the archive of an exported run', () => {
     });
   }
 
-  const name = 'chaos-archive/x';
-  const outside = /is not in a directory of the archive/;
-  const link = () => ({ name, type: 'symlink', linkname: tempPath('victim') });
-  const unsafe = {
-    'an absolute path': [() => [{ name: tempPath('victim/new') }], outside],
-    'a path with ..': [() => [{ name: 'chaos-archive/../../victim/new' }], outside],
-    'a file below a symbolic link': [() => [link(), { name: `${name}/new` }], outside],
-    'a file over a symbolic link': [() => [{ ...link(), linkname: tempPath('victim/file') }, { name }], /occurs twice/],
-    'a directory over a symbolic link': [() => [link(), { name, type: 'directory' }], /twice/],
-    'a hard link to the outside': [
-      () => [link(), { name: `${name}2`, type: 'link', linkname: `${name}/file` }],
-      /hard link to a file that is not in the archive/,
-    ],
-    'a device': [() => [{ name, type: 'character-device', devmajor: 1, devminor: 3 }], /device/],
-    'a named pipe': [() => [{ name, type: 'fifo' }], /special file/],
-    'a setuid file': [() => [{ name, mode: 0o4755 }], /setuid/],
-  } as const;
-  for (const [title, [members, message]] of Object.entries(unsafe)) {
-    it(`is rejected with ${title}, and changes nothing outside`, async () => {
-      fs.mkdirSync(tempPath('victim'));
-      fs.writeFileSync(tempPath('victim/file'), 'untouched');
-      const before = layerDigest(tempPath('victim'));
-      await assert.rejects(unpack(await craftArchive(members())), { code: 'invalid', message });
-      assert.equal(layerDigest(tempPath('victim')), before);
+  for (const [title, member, message] of [
+    ['a setuid file', { name: 'chaos-archive/x', mode: 0o4755 }, /setuid/],
+    ['a file beside its top-level directory', { name: 'x' }, /is not in a directory of the archive/],
+  ] as const) {
+    it(`is rejected with ${title}`, async () => {
+      await assert.rejects(unpack(await craftArchive([member])), { code: 'invalid', message });
+      assert.equal(fs.existsSync(tempPath('out', member.name)), false);
     });
   }
 });

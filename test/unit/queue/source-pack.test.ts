@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
 import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -31,25 +30,17 @@ describe('the mounted files of a job', () => {
     assert.throws(() => packSource(file), /was changed or removed after the run was planned/);
   });
 
-  const root = ['', 'directory'];
-  const invalidTrees = [
-    ['leave their directory', [root, ['../../../../escaped', 'file']]],
-    ['have an absolute name', [root, ['/escaped', 'file']]],
-    ['lie behind a link', [root, ['a', 'link'], ['a/escaped', 'link']]],
-    ['lie behind a source that is a link', [['', 'link'], ['escaped', 'file']]],
-    ['replace a directory with a link', [root, ['a', 'directory'], ['a', 'link']]],
-  ]; // prettier-ignore
-  for (const [problem, tree] of invalidTrees) {
-    it(`are rejected before anything is written if they ${problem}`, () => {
-      const entries = tree.map(([name, type]) => ({ name, type, mode: 0o700, content: type === 'link' ? path() : '' }));
-      const emptyHash = createHash('sha256').digest('hex');
-      const digest = digestEntries(
-        entries.map((each) => (each.type === 'file' ? { ...each, content: emptyHash } : each)),
-      );
-      assert.throws(() => unpack(gzipSync(JSON.stringify(entries)), digest), /has an invalid entry/);
-      assert.deepEqual(readdirSync(path()), []);
-    });
-  }
+  it('are rejected before anything is written if they lie behind a source that is a link', () => {
+    const entries = [
+      { name: '', type: 'link', mode: 0o700, content: path() },
+      { name: 'escaped', type: 'directory', mode: 0o700, content: '' },
+    ];
+    assert.throws(
+      () => unpack(gzipSync(JSON.stringify(entries)), digestEntries(entries)),
+      /has an invalid entry "escaped"/,
+    );
+    assert.deepEqual(readdirSync(path()), []);
+  });
 
   it('are rejected if they unpack to more than the limit', () =>
     assert.throws(() => unpack(gzipSync(Buffer.alloc(100 * 2 ** 20), { level: 1 }), ''), /damaged or too large/));

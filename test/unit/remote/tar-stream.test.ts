@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { pack } from 'tar-stream';
+import { ChaosError } from '../../../src/errors/chaos-error.ts';
 import { listArchiveMembers, packArchiveMembers, receiveArchive, sendArchive } from '../../../src/remote/tar-stream.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { createChannelPair } from './channel-pair.ts';
@@ -46,6 +47,15 @@ describe('file transfer to and from a lab host', () => {
     await assert.rejects(receive(changed), /damaged/);
   });
 
+  it('reports a lost connection as such, also in the middle of a file', async () => {
+    writeFileSync(tempPath('from', 'a'), randomBytes(100_000));
+    const archive = await buffer(packArchiveMembers(listArchiveMembers(tempPath('from'), 'x')));
+    const chunks = [archive.toString('base64', 0, 50_000)];
+    const lost = new ChaosError('cannot-run-here', 'the connection was lost');
+    const next = () => (chunks.length > 0 ? Promise.resolve(chunks.shift()) : Promise.reject(lost));
+    await assert.rejects(receiveArchive({ next }, tempPath('to')), lost);
+  });
+
   it('fails when a file shrinks during the transfer', async () => {
     writeFileSync(tempPath('from', 'a'), 'long');
     const members = [...listArchiveMembers(tempPath('from'), 'x')];
@@ -55,9 +65,7 @@ describe('file transfer to and from a lab host', () => {
 
   for (const [description, headers] of Object.entries({
     'outside the target directory': () => [{ name: '../from/a' }],
-    'at an absolute path': () => [{ name: tempPath('from', 'a') }],
-    'below a link': () => [{ name: 'l', type: 'symlink', linkname: '../from' }, { name: 'l/a' }],
-    'that replaces a link': () => [{ name: 'l', type: 'symlink', linkname: '../from/a' }, { name: 'l' }],
+    'that is a hard link': () => [{ name: 'a' }, { name: 'b', type: 'link', linkname: 'a' }],
     'with an unexpected name': () => [{ name: 'report.html' }],
   })) {
     it(`rejects an entry ${description}`, async () => {

@@ -1,5 +1,4 @@
-import { createReadStream } from 'node:fs';
-import { pipeline } from 'node:stream';
+import { pipeline, type Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { extract, type Headers } from 'tar-stream';
 
@@ -9,20 +8,20 @@ export interface MemberSink {
   end(): void;
 }
 
-const CHUNK_BYTES = 256 * 1024;
+export const TAR_CHUNK_BYTES = 256 * 1024;
 
 /**
  * The maximum number of bytes between two entries. Without a limit, the tar-stream library would buffer an extended
  * header of any size.
  */
-const MAX_HEADER_BYTES = 4 * CHUNK_BYTES;
+const MAX_HEADER_BYTES = 4 * TAR_CHUNK_BYTES;
 
-/** Streams the members of a tar file to `onMember`. No callback is called after the promise settles. */
+/** Streams the members of an untrusted tar archive to `onMember`. No callback is called after the promise settles. */
 export async function readTar(
-  file: string,
+  bytes: Readable,
   encoding: 'gzip' | 'tar',
-  signal: AbortSignal,
   onMember: (header: Headers) => MemberSink,
+  signal?: AbortSignal,
 ): Promise<void> {
   const tar = extract();
   let position = 0;
@@ -67,8 +66,8 @@ export async function readTar(
     });
   });
   try {
-    for await (const chunk of readChunks(file, encoding)) {
-      signal.throwIfAborted();
+    for await (const chunk of decode(bytes, encoding)) {
+      signal?.throwIfAborted();
       position += chunk.length;
       if (position > maxPosition) throw new Error('it contains data outside its members');
       await awaitStep(() => tar.write(chunk, settleCurrentStep));
@@ -79,9 +78,8 @@ export async function readTar(
   }
 }
 
-function readChunks(file: string, encoding: 'gzip' | 'tar'): AsyncIterable<Buffer> {
-  const bytes = createReadStream(file, { highWaterMark: CHUNK_BYTES });
+function decode(bytes: Readable, encoding: 'gzip' | 'tar'): AsyncIterable<Buffer> {
   if (encoding === 'tar') return bytes;
   // The reader of the last stream receives the errors of both streams.
-  return pipeline(bytes, createGunzip({ chunkSize: CHUNK_BYTES }), () => undefined);
+  return pipeline(bytes, createGunzip({ chunkSize: TAR_CHUNK_BYTES }), () => undefined);
 }
