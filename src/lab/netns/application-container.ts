@@ -1,6 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { SerialQueue } from '../../collections/serial-queue.ts';
 import { ChaosError, errorMessage } from '../../errors/chaos-error.ts';
 import type { ExitStatus } from '../../errors/exit-status.ts';
 import type { ImageConfig } from '../../image/manifest.ts';
@@ -67,7 +68,7 @@ export class ApplicationContainer implements NodeService, NodePower, ContainerSt
   readonly #listeners: (() => void)[] = [];
   /** Set while the command runs, and aborted when it exits. */
   #run: AbortController | undefined;
-  #queue: Promise<unknown> = Promise.resolve();
+  readonly #queue = new SerialQueue();
   #isSwitchedOff = false;
   #isClosed = false;
   #hasBooted = false;
@@ -87,7 +88,7 @@ export class ApplicationContainer implements NodeService, NodePower, ContainerSt
     this.#scheduler =
       restartPolicy &&
       new RestartScheduler(restartPolicy, {
-        onDue: () => this.#inBackground(this.#enqueue(() => this.#restart())),
+        onDue: () => this.#inBackground(this.#queue.run(() => this.#restart())),
         onCrashLoop: (message) => this.#notify('restart-policy', `${this.name} ${message}`),
       });
   }
@@ -130,7 +131,7 @@ export class ApplicationContainer implements NodeService, NodePower, ContainerSt
 
   /** @throws ChaosError 'lab-failed' if the command cannot be started */
   async start(): Promise<void> {
-    await this.#enqueue(async () => {
+    await this.#queue.run(async () => {
       if (this.#run !== undefined || this.#isSwitchedOff) return;
       this.restartCount = 0;
       await this.#boot();
@@ -145,7 +146,7 @@ export class ApplicationContainer implements NodeService, NodePower, ContainerSt
 
   turnOff(): Promise<void> {
     this.#isSwitchedOff = true;
-    return this.#enqueue(async () => {
+    return this.#queue.run(async () => {
       this.#scheduler?.cancel();
       const run = this.#run;
       if (this.process !== undefined) markKilled([this.process], 'SIGKILL');
@@ -158,14 +159,8 @@ export class ApplicationContainer implements NodeService, NodePower, ContainerSt
   async close(): Promise<void> {
     this.#isSwitchedOff = this.#isClosed = true;
     this.#scheduler?.cancel();
-    await this.#queue;
+    await this.#queue.settled();
     this.#run?.abort();
-  }
-
-  #enqueue(body: () => Promise<void>): Promise<void> {
-    const result = this.#queue.then(body);
-    this.#queue = result.catch(() => undefined);
-    return result;
   }
 
   async #restart(): Promise<void> {
@@ -265,7 +260,7 @@ export class ApplicationContainer implements NodeService, NodePower, ContainerSt
     if (!this.#isSwitchedOff && this.restartCount < maxRestarts) {
       this.#scheduler?.onExit({ hasFailed: status.code !== 0, uptimeMs });
     }
-    this.#inBackground(this.#enqueue(() => sleep(LINGER_MS).then(() => this.#disconnect())));
+    this.#inBackground(this.#queue.run(() => sleep(LINGER_MS).then(() => this.#disconnect())));
     const event = { type: 'service-exited', node: this.node.name, service: this.name, ...this.exit } as const;
     if (!this.#context.signal.aborted)
       this.#context.onEvent({

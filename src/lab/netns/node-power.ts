@@ -1,3 +1,4 @@
+import { SerialQueue } from '../../collections/serial-queue.ts';
 import { errorCode } from '../../errors/chaos-error.ts';
 import type { LinkSettings } from '../../linux/rtnetlink/link-settings.ts';
 import { processesInNetns } from '../../linux/process/processes.ts';
@@ -30,7 +31,7 @@ export class NetnsNodePower implements NodePower {
   readonly #initialLinkSettings: readonly LinkSettings[];
   #parkingNetnsFd: number | null = null;
   /** Serializes the switching, because a fault and a fence agent may both use the switch. */
-  #switching: Promise<unknown> = Promise.resolve();
+  readonly #switching = new SerialQueue();
 
   constructor(node: NetnsNode, hooks: NetnsPowerHooks) {
     this.#node = node;
@@ -48,18 +49,12 @@ export class NetnsNodePower implements NodePower {
   }
 
   turnOff(): Promise<void> {
-    return this.#enqueue(() => this.#cutPower());
+    return this.#switching.run(() => this.#cutPower());
   }
 
   async turnOn(): Promise<void> {
     // The services start outside the queue, because a node can lose power while it boots.
-    if (await this.#enqueue(() => this.#restorePower())) await this.#hooks.startServices();
-  }
-
-  #enqueue<T>(body: () => Promise<T>): Promise<T> {
-    const result = this.#switching.then(body);
-    this.#switching = result.catch(() => undefined);
-    return result;
+    if (await this.#switching.run(() => this.#restorePower())) await this.#hooks.startServices();
   }
 
   async #cutPower(): Promise<void> {

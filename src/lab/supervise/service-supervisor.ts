@@ -1,3 +1,4 @@
+import { SerialQueue } from '../../collections/serial-queue.ts';
 import { errorMessage } from '../../errors/chaos-error.ts';
 import type { LabContext, StartedNode } from '../lab.ts';
 import { RestartScheduler } from './restart-scheduler.ts';
@@ -24,7 +25,7 @@ export class ServiceSupervisor {
   readonly #node: SupervisedNode;
   readonly #service: SupervisedService;
   readonly #context: Pick<LabContext, 'onEvent' | 'signal'>;
-  #starts: Promise<unknown> = Promise.resolve();
+  readonly #starts = new SerialQueue();
   #startMs = 0;
   #exitCount = 0;
 
@@ -45,9 +46,7 @@ export class ServiceSupervisor {
 
   /** Runs `start` when all earlier starts have ended. */
   runExclusive(start: () => Promise<void>): Promise<void> {
-    const result = this.#starts.then(start);
-    this.#starts = result.catch(() => undefined);
-    return result;
+    return this.#starts.run(start);
   }
 
   /** Starts the service for a fault, regardless of the back-off. */

@@ -1,5 +1,6 @@
 import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { SerialQueue } from '../../collections/serial-queue.ts';
 import { listStoredImages, exportImages } from '../../image/manage-images.ts';
 import { formatImageName } from '../../image/store/store.ts';
 import type { ImageManifest } from '../../image/manifest.ts';
@@ -22,7 +23,7 @@ export class LabHostInstaller {
   readonly #connection: LabHostConnection;
   readonly #hostInfo: LabHostInfo;
   readonly #uploadedImages: ImageManifest[] = [];
-  #queue: Promise<void> = Promise.resolve();
+  readonly #queue = new SerialQueue();
 
   constructor(connection: LabHostConnection, hostInfo: LabHostInfo) {
     this.#connection = connection;
@@ -48,10 +49,7 @@ export class LabHostInstaller {
    * images.
    */
   installImages(topology: Topology, kernel: KernelName, caller: Caller): Promise<void> {
-    const installation = this.#queue.then(() => this.#installImages(topology, kernel, caller));
-    // A failure only affects its own lab. The next lab tries again.
-    this.#queue = installation.catch(() => undefined);
-    return installation;
+    return this.#queue.run(() => this.#installImages(topology, kernel, caller));
   }
 
   async #installImages(

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { SerialQueue } from '../../../collections/serial-queue.ts';
 import { errorMessage } from '../../../errors/chaos-error.ts';
 import type { LinkSettings } from '../../../linux/rtnetlink/link-settings.ts';
 import { closeNamespaces } from '../../../linux/syscall/namespaces.ts';
@@ -51,7 +52,7 @@ export class ContainerPower implements NodePower {
   #parkingNetnsFd: number | null = null;
   #waiters: readonly PowerWaiter[] = [];
   /** Serializes parking and restoring, because a container can start again before parking is complete. */
-  #queue: Promise<void> = Promise.resolve();
+  readonly #queue = new SerialQueue();
 
   constructor(node: ContainerNode, events: ContainerEvents, hooks: ContainerPowerHooks) {
     this.#node = node;
@@ -142,8 +143,8 @@ export class ContainerPower implements NodePower {
   }
 
   #enqueue(targetIsOn: boolean, body: () => Promise<void>): void {
-    this.#queue = this.#queue
-      .then(() => (this.#isReleased ? undefined : body()))
+    this.#queue
+      .run(() => (this.#isReleased ? undefined : body()))
       .then(
         () => {
           for (const waiting of this.#takeWaiters(targetIsOn)) waiting.resolve();
