@@ -4,6 +4,7 @@ import { createInterface } from 'node:readline';
 import { Duplex } from 'node:stream';
 import { execFile, type ChildProcess } from 'node:child_process';
 import { promisify } from 'node:util';
+import { shellQuote } from '../collections/shell-quote.ts';
 import { listenOnSocketPath } from '../linux/socket/socket-path.ts';
 import { errorCode, errorMessage } from '../errors/chaos-error.ts';
 import { waitForOutput } from '../linux/process/pipes.ts';
@@ -168,10 +169,6 @@ function handleExecRequest(
     });
   });
   return child;
-}
-
-function shellQuote(word: string): string {
-  return `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
 async function listNodes(lab: StartedLab): Promise<readonly LabNodeState[]> {

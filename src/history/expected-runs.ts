@@ -6,7 +6,7 @@ import { listAcceptedBatches } from './gate/acceptance.ts';
 import type { GateFinding } from './gate/gate-rules.ts';
 import { getVariantKey, isSameScenario } from './latest-results.ts';
 import { findRemovals, listRemovedScenarios } from './removals.ts';
-import { isControlRun, type RunEntries, type RunEntry } from './run-entry.ts';
+import { isControlRun, byInvocation, type RunEntries, type RunEntry } from './run-entry.ts';
 import type { RunSet } from './run-set.ts';
 
 /** The scenarios that a command has asked for. Commands with different selections can share a history. */
@@ -80,10 +80,6 @@ function explainMissingVariant(run: RunEntry, { runs, notRun }: RunSet): string 
   const stale = runs.find(({ accept }) => listRemovedScenarios(accept).includes(run.scenario));
   if (stale === undefined) return why;
   return `${why}. The 'accept' line in ${stale.file ?? stale.scenario} no longer counts, because ${run.scenario} has run since it was added. To use that file again, first run the job once without the line`;
-}
-
-function byInvocation(a: RunEntry, b: RunEntry): number {
-  return Date.parse(a.invokedAt) - Date.parse(b.invokedAt);
 }
 
 /** A scenario stays the same if either its name or its file changes. */

@@ -5,7 +5,7 @@ import type { BatchRecord } from './batch-records.ts';
 import { BUNDLED_DEFAULTS } from './bundled-renames.ts';
 import type { HistoryData } from './history-data.ts';
 import { getVariantKey } from './latest-results.ts';
-import type { RunEntries, RunEntry } from './run-entry.ts';
+import { byInvocation, type RunEntries, type RunEntry } from './run-entry.ts';
 
 type Assignments = RunEntry['variant'];
 
@@ -88,8 +88,4 @@ function withBundledDefaults(run: RunEntry): RunEntry {
   if (defaults === undefined || !`/${file}`.endsWith(`/scenarios/${scenario}.yml`)) return run;
   const added = Object.entries(defaults).filter(([name]) => !variant.some((each) => each.startsWith(`${name}=`)));
   return { ...run, variant: [...added.map(([name, value]) => `${name}=${value}`), ...variant] };
-}
-
-function byInvocation(a: RunEntry, b: RunEntry): number {
-  return Date.parse(a.invokedAt) - Date.parse(b.invokedAt);
 }

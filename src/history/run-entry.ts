@@ -98,6 +98,10 @@ export function isConclusive({ outcome, isAsAsked }: RunEntry): boolean {
   return outcome === 'fail' || (isAsAsked && (outcome === 'pass' || outcome === 'not-clean'));
 }
 
+export function byInvocation(a: RunEntry, b: RunEntry): number {
+  return Date.parse(a.invokedAt) - Date.parse(b.invokedAt);
+}
+
 export function isControlRun({ variant }: Pick<RunEntry, 'variant'>): boolean {
   return variant.includes('--no-faults');
 }

@@ -1,5 +1,4 @@
-import { readFileSync } from 'node:fs';
-import { readOrDefault } from '../linux/fs/read-or-default.ts';
+import { readTextOrEmpty } from '../linux/fs/read-or-default.ts';
 import type { BootedNode, LabEvent } from './lab.ts';
 
 /** Has a line for each refused write: the PID of the node's init process, and the setting (kernel patch 0026). */
@@ -14,7 +13,7 @@ export class RefusedSettings {
   }
 
   listNotices(): readonly LabEvent[] {
-    const text = readOrDefault('', () => readFileSync(REFUSED_WRITES, 'utf8'));
+    const text = readTextOrEmpty(REFUSED_WRITES);
     return [...text.matchAll(/^(\d+) (.+)$/gmu)].map(([, initPid, path = '']) => {
       const node = this.#nodesByInitPid.get(Number(initPid));
       const setting = path.startsWith('/proc/sys/') ? path.slice('/proc/sys/'.length).replaceAll('/', '.') : path;

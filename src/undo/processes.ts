@@ -4,7 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { unique } from '../collections/lists.ts';
 import { errorCode } from '../errors/chaos-error.ts';
-import { readOrDefault } from '../linux/fs/read-or-default.ts';
+import { readTextOrEmpty } from '../linux/fs/read-or-default.ts';
 import { readArgv, isAlive, readProcess, sendSignal } from '../linux/process/processes.ts';
 import type { FrozenCgroup, ProcessRef, UndoActionOf } from './undo-action.ts';
 
@@ -90,7 +90,7 @@ function isChaosTracer(pid: number): boolean {
 
 /** Returns the PID of a process's tracer, or 0 if it has none (proc(5)). */
 export function readTracerPid({ pid }: Pick<ProcessRef, 'pid'>): number {
-  const status = readOrDefault('', () => readFileSync(`/proc/${pid}/status`, 'utf8'));
+  const status = readTextOrEmpty(`/proc/${pid}/status`);
   return Number(/^TracerPid:\s*(\d+)$/mu.exec(status)?.[1] ?? 0);
 }
 

@@ -1,3 +1,4 @@
+import { isSameDirection } from '../../desired-state/node-move.ts';
 import type { FaultVerificationEvent } from '../../events/events.ts';
 import type { RunFile } from '../../events/run-file.ts';
 import { effectiveSampleSize } from '../../desired-state/measured-effect.ts';
@@ -80,10 +81,6 @@ function verifyTimedQuantity(
 /** Returns whether frames that should have been rejected were dropped without notifying the sender. */
 function wasDroppedSilently(rejectMeasurement: FaultVerificationEvent, other: FaultVerificationEvent): boolean {
   return isSameDirection(rejectMeasurement, other) && other.quantity === 'loss' && other.hit > 0;
-}
-
-function isSameDirection(a: FaultVerificationEvent, b: FaultVerificationEvent): boolean {
-  return a.link === b.link && a.direction === b.direction;
 }
 
 /**

@@ -1,11 +1,11 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
+import { listDirectory } from '../../linux/fs/list-directory.ts';
 import { exists, readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { formatShellCommand } from '../../report/format-values.ts';
 import { listBundledScenarios, hasYamlExtension, parseScenarioName } from '../../runner/read/named-scenarios.ts';
 import { readUserFile } from '../../runner/read/read-lab.ts';
-import { listNames } from '../../runner/read/script-files.ts';
 import { isComposeFile } from '../../scenario/other-tool-file.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import { defineCommand } from '../command.ts';
@@ -122,7 +122,7 @@ function parseInitRequest(argument: string | undefined, directory: string | unde
       hint: suggestion === undefined ? 'run: chaos list scenarios' : `did you mean ${suggestion}?`,
     });
   }
-  const ownLab = listNames(argument).find((file) => /(?<!^two-nodes)\.clab\.ya?ml$/u.test(file));
+  const ownLab = listDirectory(argument).find((file) => /(?<!^two-nodes)\.clab\.ya?ml$/u.test(file));
   if (ownLab !== undefined) {
     const command = formatShellCommand(['chaos', 'init', join(argument, ownLab)]);
     return { directory: argument, note: `this is the starter scenario. To write one for your lab, run: ${command}` };

@@ -1,7 +1,6 @@
 import { realpathSync } from 'node:fs';
 import { ChaosError } from '../../errors/chaos-error.ts';
-import { exists } from '../../linux/fs/read-or-default.ts';
-import { isFile } from '../../runner/directory/archive-signature.ts';
+import { exists, isFile } from '../../linux/fs/read-or-default.ts';
 import type { ProgressFactory } from '../../runner/caller.ts';
 import { describeReplayDifferences } from '../../runner/replay/compare-logs.ts';
 import { formatEarlyEnd, readEarlyEnd } from '../../runner/early-end.ts';

@@ -1,9 +1,8 @@
 import { join } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { defineCommand } from '../command.ts';
-import { exists } from '../../linux/fs/read-or-default.ts';
+import { exists, isFile } from '../../linux/fs/read-or-default.ts';
 import { makeDirectory } from '../../linux/fs/make-directory.ts';
-import { isFile } from '../../runner/directory/archive-signature.ts';
 import { evaluateRunDirectory, writeReports } from '../../runner/evaluate-run-directory.ts';
 import { readHistory } from '../../runner/history/read-history.ts';
 import { writeDashboard } from '../../runner/history/write-dashboard.ts';

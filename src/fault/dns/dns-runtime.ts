@@ -1,8 +1,7 @@
-import { readFileSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
 import { increment } from '../../collections/maps.ts';
 import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
-import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { readTextOrEmpty } from '../../linux/fs/read-or-default.ts';
 import { toNodeRef } from '../../undo/refs.ts';
 import { runNft } from '../../undo/network.ts';
 import {
@@ -78,8 +77,7 @@ export const injectDns: InjectNodeFault = injectInEachNode(async (node, { fault,
 /** In a node that has both kinds of server, the fault is meant for the daemon. */
 function chooseServer(node: StartedNode): TappedServer {
   if (node.topology.networking?.resolver === undefined) return 'daemon';
-  const readSockets = (file: string): string =>
-    readOrDefault('', () => readFileSync(`/proc/thread-self/net/${file}`, 'utf8'));
+  const readSockets = (file: string): string => readTextOrEmpty(`/proc/thread-self/net/${file}`);
   const listensOnPort53 = node.inNet(() =>
     ['udp', 'udp6'].some((file) => /^ *\d+: \w+:0035 /mu.test(readSockets(file))),
   );

@@ -1,5 +1,4 @@
-import { readFileSync } from 'node:fs';
-import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { readTextOrEmpty } from '../../linux/fs/read-or-default.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import { parseListeningPaths } from '../../observe/clients/listening-sockets-runtime.ts';
 
@@ -8,7 +7,7 @@ import { parseListeningPaths } from '../../observe/clients/listening-sockets-run
  * detects a daemon regardless of how it was started.
  */
 export function findSocketInNode({ initPid }: StartedNode, pattern: RegExp): string | undefined {
-  const sockets = readOrDefault('', () => readFileSync(`/proc/${String(initPid)}/net/unix`, 'utf8'));
+  const sockets = readTextOrEmpty(`/proc/${String(initPid)}/net/unix`);
   return parseListeningPaths(sockets)
     .filter((path) => pattern.test(path))
     .sort()[0];

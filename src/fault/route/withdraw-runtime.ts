@@ -1,5 +1,4 @@
-import { readFileSync } from 'node:fs';
-import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { readTextOrEmpty } from '../../linux/fs/read-or-default.ts';
 import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
 import { isStaticProtocol } from '../../undo/network-state/messages.ts';
 import type { RouteMessage } from '../../undo/network-state/route-message.ts';
@@ -134,8 +133,6 @@ async function explainFailedWithdrawal(
 
 function hasBgpConnection(node: StartedNode): boolean {
   return node.inNet(() =>
-    ['tcp', 'tcp6'].some((table) =>
-      BGP_CONNECTION.test(readOrDefault('', () => readFileSync(`/proc/thread-self/net/${table}`, 'utf8'))),
-    ),
+    ['tcp', 'tcp6'].some((table) => BGP_CONNECTION.test(readTextOrEmpty(`/proc/thread-self/net/${table}`))),
   );
 }

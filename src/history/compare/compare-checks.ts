@@ -1,4 +1,4 @@
-import { memoize } from '../../collections/memoize.ts';
+import { memoizeByIdentity } from '../../collections/maps.ts';
 import type { CheckCount, ComparedCheck, EarlierRuns } from './comparison.ts';
 import { compareMeans } from '../statistics/compare-means.ts';
 import { isConclusive, type RunEntry } from '../run-entry.ts';
@@ -20,7 +20,7 @@ export function compareChecks(
   { runs: before, select }: Pick<EarlierRuns, 'runs' | 'select'>,
   after: readonly RunEntry[],
 ): readonly ComparedCheck[] {
-  const getOutcomes = memoize(getDecidedOutcomes);
+  const getOutcomes = memoizeByIdentity(getDecidedOutcomes);
   const [earlier = [], later = []] = [before, after].map((runs) => runs.filter(isConclusive).map(getOutcomes));
   const names = new Set([...after, ...before].flatMap(({ checks }) => checks.map((c) => c.name)));
   for (const outcomes of [...later, ...earlier]) {

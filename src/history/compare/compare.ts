@@ -1,5 +1,5 @@
 import { groupBy } from '../../collections/group-by.ts';
-import { memoize } from '../../collections/memoize.ts';
+import { memoizeByIdentity } from '../../collections/maps.ts';
 import { excludeRedefinedMeasures } from './changed-definitions.ts';
 import { compareChecks } from './compare-checks.ts';
 import { compareMeasures } from './compare-measures.ts';
@@ -89,7 +89,7 @@ export function compareScenario(side: EarlierRuns, after: RunEntries, tolerance:
  * Returns a key that is equal for identical runs. It includes the results as well as the checksum, because the same
  * events give different results after the scenario's checks or measures change.
  */
-const getResultKey = memoize(({ digest, outcome, checks, measures }: RunEntry): string => {
+const getResultKey = memoizeByIdentity(({ digest, outcome, checks, measures }: RunEntry): string => {
   const values = measures.map(({ name, value }) => [name, value]);
   const outcomes = checks.map((check) => [check.name, check.outcome]);
   return JSON.stringify([digest, outcome, outcomes, values]);

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { sum } from '../../collections/lists.ts';
-import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { readTextOrEmpty } from '../../linux/fs/read-or-default.ts';
 import { remainingCgroupCapacity } from '../../linux/process/cgroup-limits.ts';
 import { listDirectory } from '../../linux/fs/list-directory.ts';
 import type { KernelName } from '../../events/run-file.ts';
@@ -164,7 +164,7 @@ function countAvailableProcesses(limit: number): number {
   if (user === 0 || limit === Infinity) return Infinity;
   const pids = listDirectory('/proc').filter((name) => /^\d+$/.test(name));
   const threads = pids.map((pid) => {
-    const status = readOrDefault('', () => readFileSync(`/proc/${pid}/status`, 'utf8'));
+    const status = readTextOrEmpty(`/proc/${pid}/status`);
     if (Number(/^Uid:\s+(\d+)/m.exec(status)?.[1] ?? -1) !== user) return 0;
     return Number(/^Threads:\s+(\d+)/m.exec(status)?.[1] ?? 1);
   });

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type Docker from 'dockerode';
+import { shellQuote } from '../../collections/shell-quote.ts';
 import { ConfinedPath } from '../../linux/fs/confined-path.ts';
 import { toNodePath } from '../../linux/fs/node-path.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
@@ -101,10 +102,7 @@ export function findSearchPath(env: readonly string[] | null | undefined): strin
 }
 
 function quote(words: string | readonly string[] | null | undefined): string {
-  return [words ?? []]
-    .flat()
-    .map((word) => `'${word.replaceAll("'", `'\\''`)}'`)
-    .join(' ');
+  return [words ?? []].flat().map(shellQuote).join(' ');
 }
 
 /** The launcher sends the filter's listener to the socket next to it. Only root can install the filter. */

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { errorCode } from '../../errors/chaos-error.ts';
 import { Ext4Volume } from '../../linux/block/ext4-volume.ts';
 import { ConfinedPath } from '../../linux/fs/confined-path.ts';
-import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { listDirectory } from '../../linux/fs/list-directory.ts';
 import { libc } from '../../linux/syscall/libc.ts';
 import type { HostEntry } from '../container/container-mounts.ts';
 
@@ -91,7 +91,7 @@ export class ContainerVolume {
 
 function describeTree(path: string): string {
   const stats = lstatSync(path, { throwIfNoEntry: false });
-  const names = stats?.isDirectory() === true ? readOrDefault([], () => readdirSync(path)).sort() : [];
+  const names = stats?.isDirectory() === true ? listDirectory(path) : [];
   return [path, stats?.size, stats?.ctimeMs, ...names.map((name) => describeTree(join(path, name)))].join('\0');
 }
 

@@ -1,3 +1,5 @@
+import { shellQuote } from '../../collections/shell-quote.ts';
+
 /**
  * Splits a command into arguments as containerlab does (github.com/google/shlex). Whitespace separates words, and `\`
  * escapes the next character except inside single quotes. A `#` at the start of a word starts a comment. There is no
@@ -34,7 +36,7 @@ export function splitCommand(command: string): readonly string[] {
 
 /** Joins the arguments of a command, quoted for a shell. */
 export function formatShellCommand(command: readonly string[]): string {
-  return command.map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`)).join(' ');
+  return command.map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : shellQuote(word))).join(' ');
 }
 
 export class UnclosedQuoteError extends SyntaxError {

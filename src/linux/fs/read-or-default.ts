@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { errorCode } from '../../errors/chaos-error.ts';
 
 /** Error codes which mean that a file or process is missing or not accessible. */
@@ -15,6 +15,16 @@ export function readOrDefault<T, O>(fallback: O, read: () => T): T | O {
     if (UNAVAILABLE_CODES.includes(errorCode(error) ?? '')) return fallback;
     throw error;
   }
+}
+
+/** Returns '' if the file is missing or not accessible. */
+export function readTextOrEmpty(path: string): string {
+  return readOrDefault('', () => readFileSync(path, 'utf8'));
+}
+
+/** Returns true for an accessible regular file, or a symbolic link to such a file. */
+export function isFile(path: string): boolean {
+  return readOrDefault(false, () => statSync(path).isFile());
 }
 
 /** Returns the result of `read`, or undefined if the file does not exist (ENOENT). All other errors are thrown. */

@@ -1,6 +1,5 @@
-import { readFileSync } from 'node:fs';
 import { errorCode } from '../../errors/chaos-error.ts';
-import { readOrDefault } from '../fs/read-or-default.ts';
+import { readTextOrEmpty } from '../fs/read-or-default.ts';
 import { formatIpBytes } from '../rtnetlink/address.ts';
 import { decodeLink, decodeLinkKind, dumpLinks } from '../rtnetlink/link.ts';
 import { ROUTE_HEADER_BYTES, RTA, RTM_ROUTE } from '../rtnetlink/route.ts';
@@ -57,11 +56,11 @@ export function hasEncapsulatingRoute(): boolean {
 /** Returns the real endpoints of the connections that NAT or IPVS redirects. */
 export function listRedirectedConnections(): readonly Pick<ConnectionMessage, 'client' | 'server'>[] {
   // The columns are the protocol, and the address and port of the client, the service and the server.
-  const balanced = [...readText('/proc/thread-self/net/ip_vs_conn').matchAll(IPVS_CONNECTION)].map(
+  const balanced = [...readTextOrEmpty('/proc/thread-self/net/ip_vs_conn').matchAll(IPVS_CONNECTION)].map(
     ([, client = '', server = '']) => ({ client: parseHexAddress(client), server: parseHexAddress(server) }),
   );
   // A dump would load the conntrack modules.
-  const isTracking = Number(readText('/proc/sys/net/netfilter/nf_conntrack_count')) > 0;
+  const isTracking = Number(readTextOrEmpty('/proc/sys/net/netfilter/nf_conntrack_count')) > 0;
   return [...balanced, ...(isTracking ? listTranslatedConnections() : [])];
 }
 
@@ -73,12 +72,9 @@ function parseHexAddress(text: string): string {
 
 /** Returns the number of IPv4 and IPv6 packets that the namespace has routed. */
 export function countRoutedPackets(): number {
-  const [, names = '', values = ''] = /^Ip: (.*)\nIp: (.*)$/mu.exec(readText('/proc/thread-self/net/snmp')) ?? [];
+  const [, names = '', values = ''] =
+    /^Ip: (.*)\nIp: (.*)$/mu.exec(readTextOrEmpty('/proc/thread-self/net/snmp')) ?? [];
   const ipv4 = values.split(' ')[names.split(' ').indexOf('ForwDatagrams')];
-  const ipv6 = /^Ip6OutForwDatagrams\s+(\d+)$/mu.exec(readText('/proc/thread-self/net/snmp6'))?.[1];
+  const ipv6 = /^Ip6OutForwDatagrams\s+(\d+)$/mu.exec(readTextOrEmpty('/proc/thread-self/net/snmp6'))?.[1];
   return Number(ipv4 ?? 0) + Number(ipv6 ?? 0);
-}
-
-function readText(path: string): string {
-  return readOrDefault('', () => readFileSync(path, 'utf8'));
 }

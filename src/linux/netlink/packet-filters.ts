@@ -1,6 +1,5 @@
-import { readFileSync } from 'node:fs';
 import type { NodeNetworkSettings } from '../../net/node-network.ts';
-import { readOrDefault } from '../fs/read-or-default.ts';
+import { readTextOrEmpty } from '../fs/read-or-default.ts';
 import { SystemCallError } from '../syscall/libc.ts';
 import { NetlinkAttributes, repeatedAttribute } from './attributes.ts';
 import { NETLINK_FAMILY, NetlinkError, withNetlink, type NetlinkSocket } from './socket.ts';
@@ -147,7 +146,7 @@ function readBigEndian(attributes: NetlinkAttributes, type: number): number | un
 
 /** Finds iptables-legacy tables. The kernel creates such a table in a namespace only when a program first uses it. */
 function findLegacyFilters(layer: FilterLayer, prefix: string): readonly DetectedFilter[] {
-  const names = readOrDefault('', () => readFileSync(`/proc/thread-self/net/${prefix}_tables_names`, 'utf8'));
+  const names = readTextOrEmpty(`/proc/thread-self/net/${prefix}_tables_names`);
   const [table = ''] = names.split('\n');
   return table === '' ? [] : [[[layer], `${prefix}tables-legacy table ${table}`]];
 }

@@ -1,7 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { minOf } from '../../collections/lists.ts';
-import { readOrDefault } from '../fs/read-or-default.ts';
+import { readTextOrEmpty } from '../fs/read-or-default.ts';
 
 /** The cgroup controllers whose limits are checked. */
 export type CgroupController = 'memory' | 'pids';
@@ -63,5 +62,5 @@ export function cgroupAncestry(controller: string, groups: string, mounts: strin
 }
 
 function readTrimmed(path: string): string {
-  return readOrDefault('', () => readFileSync(path, 'utf8').trim());
+  return readTextOrEmpty(path).trim();
 }

@@ -1,9 +1,9 @@
 import type { ChildProcess } from 'node:child_process';
-import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { toNodePath } from '../fs/node-path.ts';
 import { readFileStart } from '../fs/read-file-start.ts';
-import { readOrDefault } from '../fs/read-or-default.ts';
+import { readTextOrEmpty } from '../fs/read-or-default.ts';
 import { SYSTEM_PATH } from '../paths/system-path.ts';
 import { libc } from '../syscall/libc.ts';
 import { inNamespaces } from '../syscall/namespaces.ts';
@@ -103,7 +103,7 @@ function listCgroups(pid: number): readonly string[] {
 }
 
 function isFrozen(cgroup: string): boolean {
-  const read = (name: string): string => readOrDefault('', () => readFileSync(`${cgroup}/${name}`, 'utf8'));
+  const read = (name: string): string => readTextOrEmpty(`${cgroup}/${name}`);
   return /^frozen 1$/mu.test(read('cgroup.events')) || read('freezer.state').startsWith('FR');
 }
 

@@ -1,12 +1,12 @@
 import { readFileSync, readlinkSync } from 'node:fs';
 import { basename } from 'node:path';
-import { readOrDefault } from '../fs/read-or-default.ts';
+import { readOrDefault, readTextOrEmpty } from '../fs/read-or-default.ts';
 
 const SHELLS: readonly string[] = ['sh', 'dash', 'bash', 'ash', 'zsh', 'ksh', 'busybox'];
 
 /** Reads a file of /proc/<pid>. Returns '' if the process is gone. */
 export function readProcFile(pid: number, name: string): string {
-  return readOrDefault('', () => readFileSync(`/proc/${pid}/${name}`, 'utf8'));
+  return readTextOrEmpty(`/proc/${pid}/${name}`);
 }
 
 /** Reads a link of /proc/<pid>, such as 'exe' or 'fd/1'. Returns '' if it is gone. */

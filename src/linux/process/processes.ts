@@ -1,10 +1,10 @@
-import { fstatSync, openSync, readdirSync, readFileSync, readlinkSync, readSync, statSync } from 'node:fs';
+import { fstatSync, openSync, readdirSync, readlinkSync, readSync, statSync } from 'node:fs';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { groupBy } from '../../collections/group-by.ts';
 import { sumBy } from '../../collections/lists.ts';
 import { errorCode } from '../../errors/chaos-error.ts';
-import { readOrDefault } from '../fs/read-or-default.ts';
+import { readOrDefault, readTextOrEmpty } from '../fs/read-or-default.ts';
 import { readProcFile, readProcLink, splitStatFields } from './process-details.ts';
 
 /** A process from /proc. `startTicks` distinguishes it from a later process with the same pid. */
@@ -125,7 +125,7 @@ export function isSuspended(pid: number): boolean {
   const group = /^0::(.*)$/mu.exec(readProcFile(pid, 'cgroup'))?.[1];
   if (group === undefined) return false;
   const path = join('/sys/fs/cgroup', group, 'cgroup.events');
-  return /^frozen 1$/mu.test(readOrDefault('', () => readFileSync(path, 'utf8')));
+  return /^frozen 1$/mu.test(readTextOrEmpty(path));
 }
 
 /** Sends a signal, unless the process has exited or its pid has been reused. */
@@ -212,7 +212,7 @@ export function isListening(pid: number | null, port: number): boolean {
  * port below the ephemeral range. The name server at 127.0.0.11 does not count.
  */
 export function isServing(pid: number): boolean {
-  const read = (name: string): string => readOrDefault('', () => readFileSync(`/proc/${pid}/net/${name}`, 'utf8'));
+  const read = (name: string): string => readTextOrEmpty(`/proc/${pid}/net/${name}`);
   return (
     ['tcp', 'tcp6'].some((name) => /^ *\d+: (?!0B00007F:)\S+ \S+ 0A /mu.test(read(name))) ||
     ['udp', 'udp6'].some((name) => /^ *\d+: (?!0B00007F:)\w+:[0-7]\w+ \S+ 07 /mu.test(read(name)))
@@ -229,7 +229,7 @@ export function ownsListeningSocket(pid: number, port: number): boolean {
 function listListeningInodes(pid: number | null, port: number): readonly string[] {
   const portSuffix = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
   return ['tcp', 'tcp6'].flatMap((name) => {
-    const table = readOrDefault('', () => readFileSync(`/proc/${String(pid)}/net/${name}`, 'utf8'));
+    const table = readTextOrEmpty(`/proc/${String(pid)}/net/${name}`);
     const rows = table.split('\n').map((line) => line.trim().split(/\s+/));
     return rows.flatMap((row) =>
       row[1]?.endsWith(portSuffix) === true && row[3] === TCP_LISTEN_STATE ? (row[9] ?? []) : [],

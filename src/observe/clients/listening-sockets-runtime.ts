@@ -1,6 +1,5 @@
-import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
-import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { readTextOrEmpty } from '../../linux/fs/read-or-default.ts';
 import { readArgv, processesInNetns } from '../../linux/process/processes.ts';
 import { toSocketAddress, type SocketAddress, type SocketEndpoints } from '../../linux/socket/socket-address.ts';
 import type { StartedNode } from '../../lab/lab.ts';
@@ -22,7 +21,7 @@ export function findListeningSocket(node: StartedNode, name: RegExp): ConfinedPa
 /** Returns the sorted paths of all listening Unix sockets in a node, as the node sees them. */
 export function listListeningSockets({ initPid }: StartedNode): readonly string[] {
   if (initPid === null) return [];
-  const table = readOrDefault('', () => readFileSync(`/proc/${initPid}/net/unix`, 'utf8'));
+  const table = readTextOrEmpty(`/proc/${initPid}/net/unix`);
   return parseListeningPaths(table).sort();
 }
 

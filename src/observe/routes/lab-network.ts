@@ -1,3 +1,4 @@
+import { isJsonEqual } from '../../collections/is-json-equal.ts';
 import { endpointName, isBridge, type Topology, type TopologyNode, type TopologyEndpoint } from '../../lab/topology.ts';
 import type { NetworkDevice, NodeNetwork } from '../../net/node-network.ts';
 import { ROUTE_TABLE } from '../../net/route.ts';
@@ -90,7 +91,7 @@ export class LabNetwork {
     const [before, after] = [this.#obstacles, new Map(obstacles.map((each) => [directionKey(each), each]))];
     this.#obstacles = after;
     return [...new Set([...before.keys(), ...after.keys()])]
-      .filter((key) => JSON.stringify(before.get(key)) !== JSON.stringify(after.get(key)))
+      .filter((key) => !isJsonEqual(before.get(key), after.get(key)))
       .flatMap((key) => this.#linksByDirection.get(key)?.from.node ?? []);
   }
 

@@ -1,3 +1,4 @@
+import { isJsonEqual } from '../../collections/is-json-equal.ts';
 import { unique } from '../../collections/lists.ts';
 import { getOrCreate } from '../../collections/maps.ts';
 import { getIpFamily } from '../../net/ip-address.ts';
@@ -213,8 +214,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     if (this.#hasExplicitPrefixList && matched.length === 0) return [];
     const oldRoute = isLoggedRoute(table, before) ? before : null;
     const newRoute = isLoggedRoute(table, route) ? route : null;
-    const isSame =
-      oldRoute?.action === newRoute?.action && JSON.stringify(oldRoute?.hops) === JSON.stringify(newRoute?.hops);
+    const isSame = oldRoute?.action === newRoute?.action && isJsonEqual(oldRoute?.hops, newRoute?.hops);
     return isSame ? [] : [[table, prefix, newRoute]];
   }
 

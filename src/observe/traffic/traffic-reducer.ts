@@ -1,4 +1,5 @@
 import { maxOf, sumBy } from '../../collections/lists.ts';
+import { roundToThousandths } from '../../collections/rounding.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
 import { instancePath, splitSignalPath } from '../signal-path.ts';
 import type { SetSignal } from '../observations.ts';
@@ -84,8 +85,4 @@ export class TrafficReducer {
 
 function sumCounter({ segments }: TrafficSample, link: string, counter: (typeof RATE_COUNTERS)[number][1]): number {
   return sumBy(segments, (segment) => (segment.link === link ? segment[counter] : 0));
-}
-
-function roundToThousandths(value: number): number {
-  return Math.round(value * 1000) / 1000;
 }

@@ -1,6 +1,6 @@
 import { getOwn } from '../../collections/maps.ts';
 import { sumBy } from '../../collections/lists.ts';
-import { roundSum } from '../../collections/round-sum.ts';
+import { roundSum } from '../../collections/rounding.ts';
 import { tryParseJson } from '../../collections/try-parse-json.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import { convertMissing, convertValue } from './convert-value.ts';

@@ -1,3 +1,4 @@
+import { isJsonEqual } from '../../collections/is-json-equal.ts';
 import { getOrCreate } from '../../collections/maps.ts';
 import type { Obstacle } from '../../desired-state/obstacle.ts';
 import { endpointName, findLinksByName, type Topology } from '../../lab/topology.ts';
@@ -83,7 +84,7 @@ export class PathTracker {
     const moves = obstacles.flatMap(({ link, direction, redirectedTo, isMovedNode }) =>
       isMovedNode && redirectedTo ? [{ node: { link, direction }, placeholder: redirectedTo }] : [],
     );
-    if (JSON.stringify(moves) === JSON.stringify(this.#getCabling(tNs).moves)) return;
+    if (isJsonEqual(moves, this.#getCabling(tNs).moves)) return;
     this.#cablingChanges.push({ tNs, cabling: new Cabling(this.#topology, this.#journeyContext.sender, moves) });
   }
 

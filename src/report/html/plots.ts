@@ -4,6 +4,7 @@ import {
   type SignalHistories,
   type SignalHistory,
 } from '../../check/log/signal-history.ts';
+import { roundToThousandths } from '../../collections/rounding.ts';
 import type { TimeSpan } from '../../collections/time-span.ts';
 import { formatDecimal } from '../../check/format.ts';
 import { groupBy } from '../../collections/group-by.ts';
@@ -161,8 +162,4 @@ function describeSeries({ name, fromMs, toMs, value, high = value }: PageSeries,
   });
   const mean = weightedSum / Math.max(1, totalMs);
   return `${name}: mean ${formatDecimal(mean, 1)} ${unit}, maximum ${formatDecimal(maximum, 1)} ${unit}`;
-}
-
-function roundToThousandths(value: number): number {
-  return Math.round(value * 1e3) / 1e3;
 }

@@ -1,7 +1,6 @@
-import { statSync } from 'node:fs';
 import { constants, gunzipSync } from 'node:zlib';
 import { readFileStart } from '../../linux/fs/read-file-start.ts';
-import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { isFile } from '../../linux/fs/read-or-default.ts';
 
 /** The only top-level directory of an archive that `chaos export` writes. */
 export const ARCHIVE_ROOT = 'chaos-archive';
@@ -10,11 +9,6 @@ export const ARCHIVE_ROOT = 'chaos-archive';
 export const MANIFEST_MEMBER = `${ARCHIVE_ROOT}/manifest.json`;
 
 const SIGNATURE_BYTES = 2048;
-
-/** Returns true for a regular file, as opposed to a run directory. */
-export function isFile(path: string): boolean {
-  return readOrDefault(false, () => statSync(path).isFile());
-}
 
 /**
  * Detects whether a file is an exported run, from the name of its first tar entry. A plain tar file is accepted too,

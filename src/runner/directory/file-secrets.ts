@@ -1,10 +1,9 @@
-import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { unique } from '../../collections/lists.ts';
 import { getOrCreate } from '../../collections/maps.ts';
 import type { RunFile } from '../../events/run-file.ts';
 import { listNodesWithSetup } from '../../lab/topology.ts';
-import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { readOrDefault, readTextOrEmpty } from '../../linux/fs/read-or-default.ts';
 import {
   findPasswords,
   findPrivateKeyLines,
@@ -30,7 +29,7 @@ export function readFileSecrets(directory: string, { plan: { topology } }: RunFi
     );
   });
   // A private key can have any name, such as id_rsa or server.pem.
-  const keys = [...filesBySource.values()].flat().flatMap(({ path }) => findPrivateKeyLines(readText(path)));
+  const keys = [...filesBySource.values()].flat().flatMap(({ path }) => findPrivateKeyLines(readTextOrEmpty(path)));
   return unique([...secrets, ...keys]);
 }
 
@@ -40,12 +39,8 @@ function listSmallFiles(source: string): readonly BoundEntry[] {
   return entries.filter(({ type, stats }) => type === 'file' && stats.size <= MAX_SECRET_BYTES);
 }
 
-function readText(path: string): string {
-  return readOrDefault('', () => readFileSync(path, 'utf8'));
-}
-
 function readSecrets(path: string, isDeclared: boolean): readonly string[] {
-  const text = readText(path);
+  const text = readTextOrEmpty(path);
   if (text.includes('\0')) return [];
   const lines = text
     .split('\n')

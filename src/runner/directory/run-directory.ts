@@ -1,7 +1,7 @@
 import { closeSync, constants, mkdirSync, openSync, readdirSync, rmdirSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { errorCode, ChaosError } from '../../errors/chaos-error.ts';
-import { exists, readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { exists, readOrDefault, isFile } from '../../linux/fs/read-or-default.ts';
 import { tryLock } from '../../linux/fs/file-lock.ts';
 import { FRAMES_FILE } from '../../linux/packet/frame-file.ts';
 import { writeFileWithPathInError } from '../../linux/fs/full-disk.ts';
@@ -21,7 +21,7 @@ import type { Environment } from '../../linux/process/environment.ts';
 import { formatShellCommand } from '../../report/format-values.ts';
 import { ActiveRunRegistry } from '../../undo/active-runs.ts';
 import { DEFAULT_REPORTS_DIRECTORY } from './output-names.ts';
-import { ARCHIVE_ROOT, detectArchiveEncoding, isFile } from './archive-signature.ts';
+import { ARCHIVE_ROOT, detectArchiveEncoding } from './archive-signature.ts';
 import { isSummaryDirectory, RUN_SUMMARY_FILE } from '../bound/bound-entries.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { appendFileSync, closeSync, fstatSync, openSync, readFileSync, readSync, renameSync, rmSync } from 'node:fs';
+import { appendFileSync, closeSync, fstatSync, openSync, readSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { shortChecksum } from '../../linux/hash/short-checksum.ts';
 import { tryParseJson } from '../../collections/try-parse-json.ts';
@@ -6,7 +6,7 @@ import { batchRecordSchema } from '../../history/batch-record.schema.ts';
 import type { BatchRecord } from '../../history/batch-records.ts';
 import type { NotRun } from '../../history/history-data.ts';
 import type { EntryMeasure, RunEntry } from '../../history/run-entry.ts';
-import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { readOrDefault, readTextOrEmpty } from '../../linux/fs/read-or-default.ts';
 import { tryLock } from '../../linux/fs/file-lock.ts';
 import { writeFileWithPathInError } from '../../linux/fs/full-disk.ts';
 
@@ -99,7 +99,7 @@ export function historyKey({ directory, startedAt }: RunEntry): string {
 
 /** Reads the history file. A missing file counts as empty, and a truncated line is listed as unreadable. */
 export function readHistoryLines(directory: string): HistoryLines {
-  const stored = readOrDefault('', () => readFileSync(join(directory, HISTORY_FILE), 'utf8'));
+  const stored = readTextOrEmpty(join(directory, HISTORY_FILE));
   const text = stored.replace(/^\ufeff/u, '');
   const runs = new Map<string, HistoryRunLine>();
   const notRun: NotRun[] = [];

@@ -1,6 +1,7 @@
 import { createHash, type Hash } from 'node:crypto';
-import { lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { lstatSync, readFileSync, readlinkSync } from 'node:fs';
 import { isAbsolute, join, posix, resolve } from 'node:path';
+import { listDirectory } from '../../linux/fs/list-directory.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import type { ImageBuild } from '../../lab/container/container-image.ts';
 import { holdsRun } from '../bound/bound-entries.ts';
@@ -42,7 +43,7 @@ function hashDirectory(
   rules: readonly IgnoreRule[],
   skipped: readonly unknown[],
 ): void {
-  for (const entry of readOrDefault([], () => readdirSync(join(context, directory))).sort()) {
+  for (const entry of listDirectory(join(context, directory))) {
     const [name, path] = [join(directory, entry), join(context, directory, entry)];
     const stats = readOrDefault(undefined, () => lstatSync(path));
     if (stats === undefined || skipped.includes(path) || (stats.isDirectory() && holdsRun(path))) continue;

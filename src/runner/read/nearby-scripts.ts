@@ -5,9 +5,9 @@ import { joinFirst, unique } from '../../collections/lists.ts';
 import { getOrCreate } from '../../collections/maps.ts';
 import { formatShellCommand } from '../../lab/shell/shlex.ts';
 import { SETUP_HINT_KEY, type IgnoredSetting, type Topology } from '../../lab/topology.ts';
-import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { listDirectory } from '../../linux/fs/list-directory.ts';
+import { readOrDefault, isFile } from '../../linux/fs/read-or-default.ts';
 import { readNormalizedText } from '../bound/bound-files.ts';
-import { listNames } from './script-files.ts';
 import { readScriptRole, type ScriptRole } from './script-role.ts';
 
 const MAX_SCRIPT_BYTES = 2 ** 20;
@@ -159,7 +159,7 @@ function findSetupScripts(topology: Topology): readonly SetupScript[] {
 
 /** Returns true if the directory has a lab with the same name or file name. Its scripts seem to name this lab too. */
 function hasSimilarLab(directory: string, { name, file }: Topology): boolean {
-  return listNames(directory)
+  return listDirectory(directory)
     .filter((each) => /^[^.].*\.ya?ml$/u.test(each))
     .some((each) => {
       const text = readShellScript(join(directory, each));
@@ -184,16 +184,16 @@ function listSourcedFiles(script: string, readCode: (path: string) => string): r
 
 /** Lists the scripts near a lab file, as paths from its directory. */
 export function listScripts(labDirectory: string): readonly string[] {
-  const below = listNames(labDirectory).filter((name) => !/^(?:\.|clab-|node_modules$)/u.test(name));
+  const below = listDirectory(labDirectory).filter((name) => !/^(?:\.|clab-|node_modules$)/u.test(name));
   const paths = [
     '.',
     ...below.slice(0, 50),
-    ...listNames(join(labDirectory, 'scripts'))
+    ...listDirectory(join(labDirectory, 'scripts'))
       .slice(0, 50)
       .map((name) => join('scripts', name)),
     '..',
     ...(below.includes('scripts') || basename(labDirectory) === 'scripts' ? [] : ['../scripts']),
-  ].flatMap((directory) => listNames(join(labDirectory, directory)).map((name) => join(directory, name)));
+  ].flatMap((directory) => listDirectory(join(labDirectory, directory)).map((name) => join(directory, name)));
   const isScript = (name: string): boolean =>
     /\.(?:ba)?sh$/u.test(name) || /^(?:setup|deploy|configure)[\w-]*(?:\.py)?$/u.test(name);
   return paths.filter((path) => isScript(basename(path)));
@@ -203,8 +203,4 @@ export function readShellScript(path: string): string {
   return readOrDefault('', () =>
     isFile(path) && statSync(path).size <= MAX_SCRIPT_BYTES ? readNormalizedText(path) : '',
   );
-}
-
-export function isFile(path: string): boolean {
-  return readOrDefault(false, () => statSync(path).isFile());
 }

@@ -1,8 +1,9 @@
-import { readdirSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { unique } from '../../collections/lists.ts';
 import { matchesWildcards } from '../../collections/wildcards.ts';
 import { ChaosError } from '../../errors/chaos-error.ts';
+import { listDirectory } from '../../linux/fs/list-directory.ts';
 import { exists, readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { holdsRun } from '../bound/bound-entries.ts';
 import { formatHostPath, readNormalizedText } from '../bound/bound-files.ts';
@@ -45,7 +46,7 @@ export function listScriptFiles(directories: readonly string[], text: string): S
   const neighbors = directories
     .map((directory) => dirname(directory))
     .filter((parent) => dirname(parent) !== parent && (text.includes('..') || directories.length > 1))
-    .flatMap((parent) => listNames(parent).flatMap((name) => (pathParts.has(name) ? join(parent, name) : [])));
+    .flatMap((parent) => listDirectory(parent).flatMap((name) => (pathParts.has(name) ? join(parent, name) : [])));
   // A variable in a path may stand for anything.
   const globs = unique(
     text
@@ -73,7 +74,7 @@ export function listScriptFiles(directories: readonly string[], text: string): S
     if (!stats.isDirectory()) return stats.isFile() ? [path] : [];
     if (!isRoot && (holdsRun(path) || OUTPUT_FILES.some((file) => exists(join(path, file))))) return [];
     const copiesAll = isCopied || (!isRoot && copiedNames.has(name));
-    const files = listNames(path).flatMap((child) => walk(join(path, child), [...ancestors, stats.ino], copiesAll));
+    const files = listDirectory(path).flatMap((child) => walk(join(path, child), [...ancestors, stats.ino], copiesAll));
     if (files.length === 0 && isNamed) emptyDirectories.push(path);
     return files;
   };
@@ -96,8 +97,4 @@ function isInput(path: string, bytes: number): boolean {
   if (bytes > MAX_FILE_BYTES) return false;
   // An unreadable file is not an input either.
   return readOrDefault(false, () => !(/^lab *:/mu.test(readNormalizedText(path)) && /\.ya?ml$/iu.test(path)));
-}
-
-export function listNames(directory: string): readonly string[] {
-  return readOrDefault([], () => readdirSync(directory).sort());
 }

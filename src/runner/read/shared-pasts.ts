@@ -1,4 +1,5 @@
 import { groupBy } from '../../collections/group-by.ts';
+import { isJsonEqual } from '../../collections/is-json-equal.ts';
 import type { RunRequest } from '../run.ts';
 
 /** Returns the requests. The first of several runs with the same start says for how long the second one equals it. */
@@ -10,7 +11,7 @@ export function markSharedPasts(requests: readonly RunRequest[]): readonly RunRe
   return requests.map((request) => {
     const steps = followers.get(request)?.plan.steps;
     if (steps === undefined) return request;
-    const changed = request.plan.steps.find((step, index) => JSON.stringify(step) !== JSON.stringify(steps[index]));
+    const changed = request.plan.steps.find((step, index) => !isJsonEqual(step, steps[index]));
     return { ...request, sharedUntilNs: changed === undefined ? [0] : [0, changed.startNs] };
   });
 }

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
-import { createReadStream, readFileSync } from 'node:fs';
+import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { errorCode } from '../../errors/chaos-error.ts';
 import { readHostEvents } from '../../check/log/read-log.ts';
-import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { readTextOrEmpty } from '../../linux/fs/read-or-default.ts';
 import type { HostEvent } from '../../events/events.ts';
 import type { RunFile } from '../../events/run-file.ts';
 import { findEventsFile, isCompressed } from '../directory/read-log-file.ts';
@@ -29,7 +29,7 @@ export async function findStoredRunChange(directory: string, run: RunFile): Prom
 
 /** Reads host.ndjson. A missing file has no events. */
 export function readStoredHostEvents(directory: string): readonly HostEvent[] {
-  const text = readOrDefault('', () => readFileSync(join(directory, 'host.ndjson'), 'utf8'));
+  const text = readTextOrEmpty(join(directory, 'host.ndjson'));
   return readHostEvents(text).records;
 }
 

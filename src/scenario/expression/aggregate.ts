@@ -1,4 +1,4 @@
-import { roundSum } from '../../collections/round-sum.ts';
+import { roundSum } from '../../collections/rounding.ts';
 import type { AggregateExpression } from './ast.ts';
 import { fromBounds, toBounds, type PartialValue } from './partial-value.ts';
 

@@ -1,3 +1,4 @@
+import { isJsonEqual } from '../../collections/is-json-equal.ts';
 import type { SignalValue } from './ast.ts';
 import { fromBounds, type PartialValue } from './partial-value.ts';
 
@@ -18,7 +19,7 @@ export function isIncomplete(value: ReportedValue | undefined): value is Incompl
 }
 
 export function isSameValue(a: ReportedValue | undefined, b: ReportedValue): boolean {
-  return a === b || (isIncomplete(a) && isIncomplete(b) && JSON.stringify(a) === JSON.stringify(b));
+  return a === b || (isIncomplete(a) && isIncomplete(b) && isJsonEqual(a, b));
 }
 
 /** Returns a count from `min` to `max`, which may be infinite. */

@@ -1,4 +1,5 @@
 import { groupBy } from '../../collections/group-by.ts';
+import { isJsonEqual } from '../../collections/is-json-equal.ts';
 import { NLM_F, type NetlinkMessage } from '../../linux/netlink/message.ts';
 import { RTM_ROUTE, type KernelRoute } from '../../linux/rtnetlink/route.ts';
 import { getIpFamily } from '../../net/ip-address.ts';
@@ -65,8 +66,4 @@ function bestRoute(routes: readonly KernelRoute[]): Route | null {
     second.metric === best.metric && (isIpv6 || prefix.endsWith('/0')) && hops.some(({ gateway }) => gateway !== null);
   if (isTie) return { action: 'other', hops, unsupported: 'separate routes with the same metric' };
   return isIpv6 ? { action, hops, hasBackup: true } : { action, hops };
-}
-
-function isJsonEqual(a: unknown, b: unknown): boolean {
-  return JSON.stringify(a) === JSON.stringify(b);
 }

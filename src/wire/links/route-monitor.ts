@@ -1,3 +1,4 @@
+import { isJsonEqual } from '../../collections/is-json-equal.ts';
 import { minOf } from '../../collections/lists.ts';
 import { getOrCreate } from '../../collections/maps.ts';
 import { SystemCallError } from '../../linux/syscall/libc.ts';
@@ -110,7 +111,7 @@ export class RouteMonitor {
       const before = routing.network;
       const state = routing.staleParts.size > 0 ? this.#rereadStaleParts(node, routing) : 'read';
       const changes = routing.mirror.takeChanges();
-      const isSame = routing.network === before || JSON.stringify(routing.network) === JSON.stringify(before);
+      const isSame = routing.network === before || isJsonEqual(routing.network, before);
       const network = isSame ? undefined : routing.network;
       if (changes.length > 0 || network !== undefined || state !== routing.state) {
         yield { tNs, node: node.name, state, changes, ...(network && { network }) };

@@ -1,5 +1,4 @@
-import { readFileSync } from 'node:fs';
-import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { readTextOrEmpty } from '../../linux/fs/read-or-default.ts';
 import { redirectEgress } from '../../linux/rtnetlink/ingress-filter.ts';
 import { NetlinkError, type NetlinkSocket } from '../../linux/netlink/socket.ts';
 import {
@@ -38,7 +37,7 @@ export function detectQdiscSupport(socket: NetlinkSocket, netnsFd: number): Qdis
 
 function acceptsIfb(socket: NetlinkSocket): boolean {
   // Loading the module would leave the devices ifb0 and ifb1 on the host.
-  const modules = readOrDefault('', () => readFileSync('/proc/modules', 'utf8'));
+  const modules = readTextOrEmpty('/proc/modules');
   if (modules !== '' && !/^ifb /mu.test(modules)) return false;
   const { index, name } = TEST_IFB;
   try {

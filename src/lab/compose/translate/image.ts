@@ -1,3 +1,4 @@
+import { isJsonEqual } from '../../../collections/is-json-equal.ts';
 import { getOrCreate } from '../../../collections/maps.ts';
 import { isImageReference, normalizeImageReference } from '../../../service/image-reference.ts';
 import type { ImageBuild } from '../../container/container-image.ts';
@@ -32,7 +33,7 @@ export function translateImage(
   // A service can run the image that another service builds.
   const build = image === writtenImage ? builds.get(normalizeImageReference(image))?.build : undefined;
   const buildAliases = [...builds.values()].flatMap((each) =>
-    isSameBuild(each.build, build) && each.name !== image ? each.name : [],
+    isJsonEqual(each.build, build) && each.name !== image ? each.name : [],
   );
   const { platform = 'linux', pull_policy: policy = 'missing' } = service;
   if (!NATIVE_PLATFORM.test(platform)) {
@@ -77,7 +78,7 @@ function collectBuilds(translation: Translation): ReadonlyMap<string, NamedBuild
     const addName = (image: string, ...path: readonly (string | number)[]): void => {
       const key = normalizeImageReference(image);
       const first = getOrCreate(builds, key, () => ({ name: image, build }));
-      if (isSameBuild(first.build, build) || !usedImages.has(key)) return;
+      if (isJsonEqual(first.build, build) || !usedImages.has(key)) return;
       translation.refuse(['services', name, ...path], {
         message: `another service builds ${image} differently, and Docker would run only one of the two builds`,
         hint: 'give each build its own image name',
@@ -87,8 +88,4 @@ function collectBuilds(translation: Translation): ReadonlyMap<string, NamedBuild
     for (const [index, tag] of (service.build.tags ?? []).entries()) addName(tag, 'build', 'tags', index);
   }
   return builds;
-}
-
-function isSameBuild(a: ImageBuild, b: ImageBuild | undefined): boolean {
-  return JSON.stringify(a) === JSON.stringify(b);
 }

@@ -2,3 +2,7 @@
 export function roundSum(sum: number): number {
   return Number.isInteger(sum) ? sum : Number(sum.toPrecision(15));
 }
+
+export function roundToThousandths(value: number): number {
+  return Math.round(value * 1000) / 1000;
+}

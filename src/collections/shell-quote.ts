@@ -1,0 +1,4 @@
+/** Quotes a text as one word of a POSIX shell. */
+export function shellQuote(word: string): string {
+  return `'${word.replaceAll("'", `'\\''`)}'`;
+}
