@@ -3,7 +3,7 @@ export function macToBytes(mac: string): Buffer {
   return Buffer.from(mac.replaceAll(':', ''), 'hex');
 }
 
-/** Formats six bytes as 'aa:c1:ab:00:00:01'. */
+/** Formats bytes as 'aa:c1:ab:00:00:01'. */
 export function formatMac(bytes: Buffer): string {
   return bytes.toString('hex').replaceAll(/(..)(?=.)/g, '$1:');
 }

@@ -148,12 +148,9 @@ export function excuseEdges(
     change.latestNs < Math.min(inner.fromNs + (intervalNs ?? reactionNs), window.toNs);
   // "Cause before effect": a change that was first seen after a fault started did not happen before it.
   const ignoresLaterSamples = faults.last?.edge === 'start' || intervalNs !== undefined;
-  const laterFromNs =
-    faults.last !== undefined && isEventTimed
-      ? Math.max(faults.last.beganNs, window.toNs - REACTION_NS)
-      : ignoresLaterSamples
-        ? window.toNs
-        : Infinity;
+  let laterFromNs = Infinity;
+  if (faults.last !== undefined && isEventTimed) laterFromNs = Math.max(faults.last.beganNs, window.toNs - REACTION_NS);
+  else if (ignoresLaterSamples) laterFromNs = window.toNs;
   const inWindow = changes.filter(({ earliestNs, sampledNs }) => earliestNs < inner.toNs && sampledNs < laterFromNs);
   return inWindow.map((change) => {
     const isInitial = change.latestNs <= inner.fromNs || endsEarlierState(change);

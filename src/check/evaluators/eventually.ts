@@ -146,7 +146,7 @@ function getFirstHeld({ may, extent, seen, doubts }: Truth, rule: HoldRule): Bou
     (doubt) => doubt.toNs <= oldEndNs && countPossibleStarts(doubt, true, doubt.toNs < oldEndNs) > 0,
   );
   return {
-    low: findFirst(wasTrue === true ? may : extent.may, wasTrue === true ? (restart?.fromNs ?? oldEndNs) : fromNs),
+    low: wasTrue === true ? findFirst(may, restart?.fromNs ?? oldEndNs) : findFirst(extent.may, fromNs),
     high: findFirst(extent.must, wasTrue === false ? fromNs : oldEndNs),
     seen: findFirst(seen, wasTrue === true ? getOldValueEndNs(seen) : fromNs),
   };

@@ -44,7 +44,8 @@ export function withEarlierValues(check: PlannedCheck, finding: CheckFinding, co
   });
   const isListed = values.length > 0 && finding.observed !== 'not known';
   const listed = joinFirst(unique(values), MAX_LISTED_VALUES);
-  const observed = !isListed ? finding.observed : finding.observed === '' ? listed : `${finding.observed} (${listed})`;
+  const withValues = finding.observed === '' ? listed : `${finding.observed} (${listed})`;
+  const observed = isListed ? withValues : finding.observed;
   if (outcome === 'pass') return { ...finding, observed };
   const span = outcome === 'fail' ? (violations[0] ?? window) : window;
   const anonymous = explainAnonymousValues(check.expression, span, context);

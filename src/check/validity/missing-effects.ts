@@ -1,4 +1,4 @@
-import { sumBy, unique } from '../../collections/lists.ts';
+import { sumBy } from '../../collections/lists.ts';
 import type { FaultVerificationEvent } from '../../events/events.ts';
 import type { PlannedFault } from '../../fault/planned-fault.ts';
 import { faultKinds } from '../../fault/registry.ts';
@@ -68,32 +68,31 @@ export function findEscapedFrames(
       ? 'may have crossed the partition, because chaos could not tell which node sent them; put the switches on the sides too'
       : 'may have crossed the partition, because their source MAC address is not that of the interface; put the switches on the sides too';
   };
-  return unique(
-    measurements.flatMap(
-      ({ link, direction, quantity, undecided = 0, routed = 0, misdirected = 0, bypassed = 0, relay }) => {
-        const path = formatLinkDirection(link, direction, topology);
-        return [
-          ...(undecided > 0 ? [`frames on ${path} (n = ${undecided}) ${explain(quantity)}`] : []),
-          ...(routed > 0
-            ? [`packets on ${path} (n = ${routed}) were routed across the partition; add the router to one side`]
-            : []),
-          ...(misdirected > 0
-            ? [
-                `frames on ${path} (n = ${misdirected}) were sent to a shared MAC address that the switch had learned from the other side; put the switch on one side, or use black holes`,
-              ]
-            : []),
-          ...(bypassed > 0
-            ? [
-                `frames on ${path} (n = ${bypassed}) may have bypassed the fault; the node can send frames around nftables or qdiscs, as XDP, tc redirects and some raw sockets do; use a black hole, or the other direction`,
-              ]
-            : []),
-          ...(relay === undefined
-            ? []
-            : [`${relay}, so packets may have crossed the partition; add the node to one side`]),
-        ];
-      },
-    ),
-  );
+  const reasons = new Set<string>();
+  for (const measurement of measurements) {
+    const { link, direction, quantity, undecided = 0, routed = 0, misdirected = 0, bypassed = 0, relay } = measurement;
+    const path = formatLinkDirection(link, direction, topology);
+    if (undecided > 0) {
+      reasons.add(`frames on ${path} (n = ${undecided}) ${explain(quantity)}`);
+    }
+    if (routed > 0) {
+      reasons.add(`packets on ${path} (n = ${routed}) were routed across the partition; add the router to one side`);
+    }
+    if (misdirected > 0) {
+      reasons.add(
+        `frames on ${path} (n = ${misdirected}) were sent to a shared MAC address that the switch had learned from the other side; put the switch on one side, or use black holes`,
+      );
+    }
+    if (bypassed > 0) {
+      reasons.add(
+        `frames on ${path} (n = ${bypassed}) may have bypassed the fault; the node can send frames around nftables or qdiscs, as XDP, tc redirects and some raw sockets do; use a black hole, or the other direction`,
+      );
+    }
+    if (relay !== undefined) {
+      reasons.add(`${relay}, so packets may have crossed the partition; add the node to one side`);
+    }
+  }
+  return [...reasons];
 }
 
 function hasPackets(counts: readonly Pick<FaultVerificationEvent, 'seen' | 'near'>[]): boolean {

@@ -12,7 +12,8 @@ export function findSetupFailures(events: readonly RunEvent[]): readonly string[
   return selectEvents(events, 'notice').flatMap((event) => {
     if (event.t > endNs) return [];
     const { t, node, key = '', message, otherLab, harmless } = event;
-    const prefix = node === undefined ? '' : `${node}${t > 0 && key !== '' ? ' (after a restart)' : ''}: `;
+    const when = t > 0 && key !== '' ? ' (after a restart)' : '';
+    const prefix = node === undefined ? '' : `${node}${when}: `;
     const toLine = (text: string): string => `${prefix}${text.replaceAll('\n', '; ')}`;
     // 'sysctl' is a sysctl of the lab file. Notices about an image's sysctls have the key 'sysctls'.
     if (otherLab === true || harmless === false || key === 'sysctl') return [toLine(message.trim())];

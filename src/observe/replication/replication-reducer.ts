@@ -114,7 +114,8 @@ export class ReplicationReducer {
     const isLatest = otherPrimaries.every(({ historyId }) => primary?.branchPositions.has(historyId) === true);
     const latest = primary?.node ?? 'none';
     // A silent server may have been promoted in the meantime.
-    this.#totals.publish('primary', isLatest ? (isKnown ? latest : { silent, candidates: [latest, ...silent] }) : null);
+    const possiblePrimary = isKnown ? latest : { silent, candidates: [latest, ...silent] };
+    this.#totals.publish('primary', isLatest ? possiblePrimary : null);
     const before = isSameWriter(this.#previousPrimary, primary) ? this.#previousPrimary : undefined;
     this.#previousPrimary = primary;
     this.#recordPositions(primary, tNs);

@@ -55,7 +55,8 @@ export function selectNames(
         // A pick adds nothing if it chooses a fixed name of its list, and must not empty a side that names one node.
         const fixed = lists.flatMap((each) => {
           const texts = each.flatMap(({ type, text }) => (type === 'fixed' ? text : []));
-          return each === list ? texts.flatMap((text) => groups.expand(text)) : each.length === 1 ? texts : [];
+          if (each === list) return texts.flatMap((text) => groups.expand(text));
+          return each.length === 1 ? texts : [];
         });
         const result = pickNames(selector, inputs, (name) => isFree(name) && !fixed.includes(name));
         if (typeof result === 'string') return result;

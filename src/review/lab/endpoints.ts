@@ -72,7 +72,8 @@ export function chooseEndpoints(
     const all = match.nodes.flatMap((node) => toEndpoint(node, family, labs) ?? []);
     const natural = all.filter(({ isRouter, isStable }) => !isRouter || isStable);
     const named = all.filter(({ node }) => listSides(node.names).some(([, name]) => chosen.includes(name)));
-    const wanted = chosen.length > 0 ? named : natural.filter(isOnAllSides).length < 2 ? all : natural;
+    const derived = natural.filter(isOnAllSides).length < 2 ? all : natural;
+    const wanted = chosen.length > 0 ? named : derived;
     const usable = wanted.filter(isOnAllSides);
     const kept = chosen.length > 0 ? usable : limitEndpoints(usable);
     const hadTraffic = wanted.filter(({ addresses }) => addresses.old !== undefined).length > 1;

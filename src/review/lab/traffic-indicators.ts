@@ -70,7 +70,8 @@ function listFlows(side: Side, { endpoints }: TrafficEndpoints, rate: number, by
     const probes = {
       [id]: { matrix: { from: names, addresses, sources: addresses, rate: `${rate}/s`, ...size, poll: '5s' } },
     };
-    const traffic = `${isDualStack ? `${family.replace('ip', 'IP')} ` : ''}traffic${bytes === undefined ? '' : ' with large packets'}`;
+    const subject = isDualStack ? `${family.replace('ip', 'IP')} traffic` : 'traffic';
+    const traffic = bytes === undefined ? subject : `${subject} with large packets`;
     return members.flatMap((from, i) =>
       members.flatMap((to, j) =>
         i === j

@@ -244,7 +244,7 @@ export function planRounds(
   // More rounds can show that an unresolved difference is due to chance, but they cannot resolve it.
   const isOpen = suspects.some(({ isUnresolved, pValue }) => isUnresolved !== true || pValue > maxPValue);
   const limit = Math.max(gaps.length > 0 ? 2 * minSamples : 0, isOpen ? MAX_ROUNDS : 0);
-  const next = rounds < FIRST_FOLLOW_UP ? FIRST_FOLLOW_UP : rounds < needed ? needed : rounds + EXTRA_ROUNDS;
+  const next = [FIRST_FOLLOW_UP, needed].find((target) => rounds < target) ?? rounds + EXTRA_ROUNDS;
   return Math.max(rounds, Math.min(next, limit));
 }
 

@@ -39,16 +39,13 @@ export class InterfaceTable {
     if (message.removed && !message.isFromBridge) return this.#remove(nsid, message.index);
     // A bridge uses the same message format for itself and for its ports.
     if (message.isFromBridge && before === undefined) return undefined;
-    const leftBridge = message.isFromBridge && message.removed;
-    const isAboutBridge = message.isFromBridge && message.portState === null;
     const after: InterfaceState = {
       index: message.index,
       name: message.name,
       adminUp: message.adminUp,
       carrier: message.carrier,
       mac: message.mac ?? before?.mac ?? '',
-      masterIndex: leftBridge ? 0 : isAboutBridge ? (before?.masterIndex ?? 0) : message.master,
-      portState: leftBridge ? null : isAboutBridge ? (before?.portState ?? null) : message.portState,
+      ...getMembership(message, before),
       stack: message.stack ?? before?.stack ?? NOT_STACKED,
     };
     if (before !== undefined && isSameState(before, after)) return undefined;
@@ -102,6 +99,17 @@ export class InterfaceTable {
 export interface InterfaceChange {
   readonly before: InterfaceState | undefined;
   readonly after: InterfaceState | undefined;
+}
+
+function getMembership(
+  message: LinkMessage,
+  before: InterfaceState | undefined,
+): Pick<InterfaceState, 'masterIndex' | 'portState'> {
+  const leftBridge = message.isFromBridge && message.removed;
+  if (leftBridge) return { masterIndex: 0, portState: null };
+  const isAboutBridge = message.isFromBridge && message.portState === null;
+  if (isAboutBridge) return { masterIndex: before?.masterIndex ?? 0, portState: before?.portState ?? null };
+  return { masterIndex: message.master, portState: message.portState };
 }
 
 function isSameState(a: InterfaceState, b: InterfaceState): boolean {

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { formatMac } from '../../../net/mac-address.ts';
 
 /**
  * Returns the MAC address of a link endpoint: containerlab's OUI aa:c1:ab and three bytes of the SHA-256 of
@@ -6,9 +7,5 @@ import { createHash } from 'node:crypto';
  */
 export function deriveMac(node: string, interfaceName: string): string {
   const digest = createHash('sha256').update(`${node}:${interfaceName}`).digest();
-  return ['aa', 'c1', 'ab', ...[...digest.subarray(0, 3)].map(toHex)].join(':');
-}
-
-function toHex(byte: number): string {
-  return byte.toString(16).padStart(2, '0');
+  return `aa:c1:ab:${formatMac(digest.subarray(0, 3))}`;
 }

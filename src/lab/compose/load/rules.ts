@@ -223,9 +223,10 @@ export function listOr(toEntry: (item: Value, scope: FileScope) => [string, Valu
 
 /** A map of scalars, or a list of `NAME=value`. With `inherits`, a name alone stands for the variable of that name. */
 export function dictionary(inherits: boolean): Rule {
-  const entry = scalar('a string, a number or a boolean', (data) =>
-    data === null ? (inherits ? null : '') : typeof data === 'object' ? undefined : formatScalar(data),
-  );
+  const entry = scalar('a string, a number or a boolean', (data) => {
+    if (data === null) return inherits ? null : '';
+    return typeof data === 'object' ? undefined : formatScalar(data);
+  });
   const rule = listOr(
     (item, { variables }) => {
       const [, name = '', text] = /^([^=]*)(?:=(.*))?$/su.exec(getText(item)) ?? [];

@@ -28,28 +28,33 @@ export function selectFiles(
     skipsDotEnv ? scope : { ...scope, variables: addEnvFiles(scope, envFiles) };
   const scope = addVariables({ sources, directory, variables: new Map([...inherited, ['PWD', directory]]) });
 
-  const list = scope.variables.get('COMPOSE_FILE') ?? '';
-  const separator = scope.variables.get('COMPOSE_PATH_SEPARATOR') ?? '';
-  const listed = list.split(separator || delimiter).map((path) => resolve(directory, path));
-  const overrides = OVERRIDE_NAMES.map((name) => join(directory, name)).filter(
-    (path) => sources.readFile(path) !== undefined,
-  );
-  const isListed = listed.includes(named);
-  const paths = isListed ? listed : [named, ...overrides.slice(0, DEFAULT_NAME.test(basename(named)) ? 1 : 0)];
-  if (!isListed && OVERRIDE_NAMES.includes(basename(named))) {
-    const hint = `name the main file, such as ${basename(named).replace('.override', '')}; its override file is merged automatically`;
-    sources.fail({ position, message: 'this is an override file, not a whole Compose project', hint });
-  }
-  if (!isListed && list !== '') {
-    sources.warn({ position, message: `COMPOSE_FILE is ignored, because it does not list ${basename(named)}` });
+  const paths = selectPaths(named, scope);
+  const projectDirectory = dirname(paths[0] ?? named);
+  if (projectDirectory === directory) return { ...scope, paths };
+  return { ...addVariables({ ...scope, directory: projectDirectory }), paths };
+}
+
+/** Returns the files of COMPOSE_FILE if it lists the named file, and otherwise the named file with its override file. */
+function selectPaths(named: string, { sources, directory, variables }: FileScope): readonly string[] {
+  const position = sources.start;
+  const name = basename(named);
+  const list = variables.get('COMPOSE_FILE') ?? '';
+  const separator = (variables.get('COMPOSE_PATH_SEPARATOR') ?? '') || delimiter;
+  const candidates = OVERRIDE_NAMES.map((override) => join(directory, override));
+  const overrides = candidates.filter((path) => sources.readFile(path) !== undefined);
+
+  let paths = list.split(separator).map((path) => resolve(directory, path));
+  if (!paths.includes(named)) {
+    if (OVERRIDE_NAMES.includes(name)) {
+      const hint = `name the main file, such as ${name.replace('.override', '')}; its override file is merged automatically`;
+      sources.fail({ position, message: 'this is an override file, not a whole Compose project', hint });
+    }
+    if (list !== '') sources.warn({ position, message: `COMPOSE_FILE is ignored, because it does not list ${name}` });
+    paths = DEFAULT_NAME.test(name) ? [named, ...overrides.slice(0, 1)] : [named];
   }
   for (const path of overrides.filter((override) => !paths.includes(override))) {
-    const hint = `to merge it, set COMPOSE_FILE=${basename(named)}${separator || delimiter}${basename(path)}`;
+    const hint = `to merge it, set COMPOSE_FILE=${name}${separator}${basename(path)}`;
     sources.warn({ position, message: `the override file ${sources.formatPath(path)} is not used`, hint });
   }
-  const projectDirectory = dirname(paths[0] ?? named);
-  return {
-    ...(projectDirectory === directory ? scope : addVariables({ ...scope, directory: projectDirectory })),
-    paths,
-  };
+  return paths;
 }

@@ -4,6 +4,8 @@ export interface ShellWords {
   readonly operator?: string;
 }
 
+const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t' };
+
 /**
  * Splits a command as Compose does (github.com/mattn/go-shellwords). Unlike containerlab's splitter, it has no comments,
  * and it keeps `$(...)` and backquotes in one word.
@@ -18,7 +20,8 @@ export function splitShellWords(command: string): ShellWords | undefined {
     if (text === '\\' && closer !== "'") {
       if (++i === command.length) return undefined;
       const next = command.charAt(i);
-      text = closer === '`' || closer === ')' ? text + next : next === 'n' ? '\n' : next === 't' ? '\t' : next;
+      const isInSubstitution = closer === '`' || closer === ')';
+      text = isInSubstitution ? text + next : (ESCAPES[next] ?? next);
     } else if (closer !== '') {
       if (closer === ')' && text === '(') return undefined;
       if (text === closer) [closer, text] = ['', text.replace(/["']/u, '')];
