@@ -1,6 +1,8 @@
 import { appendFileSync, closeSync, fstatSync, openSync, readSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { shortChecksum } from '../../linux/hash/short-checksum.ts';
+import { matchesSchema } from '../../collections/matches-schema.ts';
+import type { Stored } from '../../collections/stored.ts';
 import { tryParseJson } from '../../collections/try-parse-json.ts';
 import { batchRecordSchema } from '../../history/batch-record.schema.ts';
 import type { BatchRecord } from '../../history/batch-records.ts';
@@ -9,6 +11,7 @@ import type { EntryMeasure, RunEntry } from '../../history/run-entry.ts';
 import { readOrDefault, readTextOrEmpty } from '../../linux/fs/read-or-default.ts';
 import { tryLock } from '../../linux/fs/file-lock.ts';
 import { writeFileWithPathInError } from '../../linux/fs/full-disk.ts';
+import { notRunSchema, runLineSchema, sharedRunFieldsSchema } from './history.schema.ts';
 
 /** The index of a directory of runs. It has one line per run, which avoids opening thousands of reports. */
 export const HISTORY_FILE = 'history.ndjson';
@@ -53,51 +56,23 @@ export interface UnreadableLine {
   readonly nextInvokedAt?: string;
 }
 
-/**
- * The fields that many runs share, called a `kind` in the file. Storing them once makes the file five times smaller.
- */
-type SharedRunFields = Pick<
-  RunEntry,
-  'scenario' | 'file' | 'about' | 'variant' | 'clock' | 'madeOf' | 'definitions' | 'inputs'
-> & {
-  readonly checks: readonly string[];
-  /** The former names of each check, by index. Absent if no check was renamed. */
-  readonly formerly?: readonly (readonly string[])[];
-  /** Entries from older versions lack `better` (whether lower or higher values are better) and `definition`. */
-  readonly measures: readonly (readonly [
-    name: string,
-    unit: string,
-    better?: EntryMeasure['better'],
-    definition?: string | null,
-  ])[];
-};
+type SharedRunFields = Stored<typeof sharedRunFieldsSchema>;
+type StoredRunLine = Stored<typeof runLineSchema>;
+type PerRunFields = StoredRunLine['run'];
 
-/** The remaining fields of a run. Outcomes and values are in the order of the shared checks and measures. */
-type PerRunFields = Omit<RunEntry, keyof SharedRunFields> & {
-  readonly outcomes: readonly RunEntry['checks'][number]['outcome'][];
-  readonly values: readonly EntryMeasure['value'][];
-  /** The other fields of the measures, by index. Absent if no measure has any. */
-  readonly details?: readonly Pick<EntryMeasure, 'status' | 'answered' | 'bounds' | 'resolution'>[];
-};
+type StoredHistoryLine =
+  | StoredRunLine
+  | { readonly id: string; readonly kind: SharedRunFields }
+  | { readonly notRun: NotRun }
+  | { readonly batch: BatchRecord };
 
-interface StoredHistoryLine {
-  readonly version?: unknown;
-  readonly notRun?: NotRun;
-  readonly batch?: BatchRecord;
-  /** On a line with `id`, the shared fields. On a run line, the ID of its shared fields. */
-  readonly kind?: SharedRunFields | string;
-  readonly id?: string;
-  readonly run?: PerRunFields;
-  readonly stamp?: string;
-  readonly isDeleted?: boolean;
-  readonly isKept?: boolean;
-}
+type UncheckedLine = Partial<Record<'version' | 'id' | 'kind' | 'notRun' | 'batch', unknown>>;
 
 export function historyKey({ directory, startedAt }: RunEntry): string {
   return `${directory}\0${startedAt}`;
 }
 
-/** Reads the history file. A missing file counts as empty, and a truncated line is listed as unreadable. */
+/** Reads the history file. A missing file counts as empty, and a damaged line is listed as unreadable. */
 export function readHistoryLines(directory: string): HistoryLines {
   const stored = readTextOrEmpty(join(directory, HISTORY_FILE));
   const text = stored.replace(/^\ufeff/u, '');
@@ -120,25 +95,23 @@ export function readHistoryLines(directory: string): HistoryLines {
   for (const [i, line] of text.split('\n').entries()) {
     if (line.trim() === '') continue;
     lineCount += 1;
-    const record = tryParseJson(line) as StoredHistoryLine | undefined;
+    const record = tryParseJson(line) as UncheckedLine | undefined;
     if (record?.version !== FORMAT_VERSION) {
       if (typeof record?.version === 'number') otherVersionLines.push(line);
       pendingLineNumbers.push(i + 1);
-    } else if (isNotRun(record.notRun)) {
+    } else if (record.notRun !== undefined && matchesSchema(notRunSchema, record.notRun)) {
       notRun.push(record.notRun);
       assignPendingLines(record.notRun.invokedAt);
-    } else if (record.batch !== undefined && batchRecordSchema.safeParse(record.batch).success) {
+    } else if (record.batch !== undefined && matchesSchema(batchRecordSchema, record.batch)) {
       records.push(record.batch);
-    } else if (typeof record.kind === 'object') sharedRecords.set(record.id ?? '', record.kind);
-    else {
-      const run = toRunEntry(record.run, sharedRecords.get(record.kind ?? ''));
+    } else if (typeof record.id === 'string' && matchesSchema(sharedRunFieldsSchema, record.kind)) {
+      sharedRecords.set(record.id, record.kind);
+    } else if (matchesSchema(runLineSchema, record) && sharedRecords.has(record.kind)) {
+      const run = toRunEntry(record.run, sharedRecords.get(record.kind)!);
       const { stamp = '', isKept = false, isDeleted = false } = record;
-      if (run === undefined) pendingLineNumbers.push(i + 1);
-      else {
-        runs.set(historyKey(run), { run, stamp, ...(isKept && { isKept }), ...(isDeleted && { isDeleted }) });
-        assignPendingLines(run.invokedAt);
-      }
-    }
+      runs.set(historyKey(run), { run, stamp, ...(isKept && { isKept }), ...(isDeleted && { isDeleted }) });
+      assignPendingLines(run.invokedAt);
+    } else pendingLineNumbers.push(i + 1);
   }
   for (const line of pendingLineNumbers) unreadable.push({ lineNumber: line });
   return {
@@ -152,19 +125,10 @@ export function readHistoryLines(directory: string): HistoryLines {
   };
 }
 
-function toRunEntry(perRun: PerRunFields | undefined, kind: SharedRunFields | undefined): RunEntry | undefined {
-  const lists = [
-    perRun?.outcomes,
-    perRun?.values,
-    kind?.checks,
-    kind?.measures,
-    kind?.variant,
-    kind?.definitions ?? [],
-  ];
-  if (perRun === undefined || kind === undefined || !lists.every(Array.isArray)) return undefined;
+function toRunEntry(perRun: PerRunFields, kind: SharedRunFields): RunEntry {
   const { outcomes, values, details, ...rest } = perRun;
   const { formerly: formerNames, ...common } = kind;
-  const run: RunEntry = {
+  return {
     ...rest,
     ...common,
     checks: kind.checks.map((name, i) => {
@@ -173,7 +137,7 @@ function toRunEntry(perRun: PerRunFields | undefined, kind: SharedRunFields | un
       return {
         name,
         outcome: CHECK_OUTCOMES.find((item) => item === outcome) ?? 'inconclusive',
-        ...(isNameList(formerly) && { formerly }),
+        ...(formerly !== undefined && formerly.length > 0 && { formerly }),
       };
     }),
     measures: kind.measures.map(([name, unit, better = null, definition], i): EntryMeasure => {
@@ -190,27 +154,9 @@ function toRunEntry(perRun: PerRunFields | undefined, kind: SharedRunFields | un
       };
     }),
   };
-  return hasRequiredFields(run) ? run : undefined;
 }
 
 const CHECK_OUTCOMES = ['pass', 'fail', 'known'] as const;
-
-function isNameList(names: unknown): names is readonly string[] {
-  return Array.isArray(names) && names.length > 0 && areStrings(names);
-}
-
-function isNotRun(entry: Partial<NotRun> | null | undefined): entry is NotRun {
-  return areStrings([entry?.scenario, entry?.invokedAt, entry?.reason]) && Array.isArray(entry?.variant);
-}
-
-function areStrings(values: readonly unknown[]): boolean {
-  return values.every((value) => typeof value === 'string');
-}
-
-/** Checks the fields that the dashboard requires, because the file may have been edited. */
-function hasRequiredFields({ id, directory, scenario, startedAt, invokedAt }: Partial<RunEntry>): boolean {
-  return areStrings([id, directory, scenario, startedAt, invokedAt]);
-}
 
 /**
  * Returns the history lines for a run: its shared record, if that is new, and the run line.

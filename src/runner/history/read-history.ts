@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, realpathSync, statSync, type Dirent } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { unique } from '../../collections/lists.ts';
+import { matchesSchema } from '../../collections/matches-schema.ts';
 import type { RunFile } from '../../events/run-file.ts';
 import { hasSettings } from '../../history/compare/changed-definitions.ts';
 import { createDistrustFilter, type BatchRecord } from '../../history/batch-records.ts';
@@ -23,6 +24,7 @@ import { readHistoryLines, type HistoryLines, type HistoryRunLine } from './hist
 import { GENERATED_RESULTS_MARKERS, GENERATED_RESULTS_PAGES } from '../directory/output-names.ts';
 import { findReportJson, findReportPath, isRunDirectoryLocked, readRunFile } from '../directory/run-directory.ts';
 import { MAX_REPORT_BYTES } from '../directory/run-summary.ts';
+import { entrySourceSchema } from './history.schema.ts';
 import { readListedPages } from './listed-pages.ts';
 import { createEntrySharer } from '../../history/share-fields.ts';
 
@@ -199,10 +201,16 @@ function readReport(path: string, relativePath: string): RunEntry {
   if (schema !== REPORT_SCHEMA) {
     throw new Error(`it was written by another version of chaos (schema ${report.schema})`);
   }
-  const problem = describeMissingPart(report);
+  const problem = describeMissingPart(report) ?? describeInvalidField(report);
   if (problem !== undefined) throw new Error(problem);
   const page = basename(findReportPath(dirname(path)));
   return toRunEntry(completeOldReport(report, dirname(path)), relativePath, page);
+}
+
+function describeInvalidField(report: unknown): string | undefined {
+  if (matchesSchema(entrySourceSchema, report)) return undefined;
+  const path = entrySourceSchema.safeParse(report).error?.issues[0]?.path ?? [];
+  return `it has no valid '${path.join('.')}', so it is damaged or was written by a newer version`;
 }
 
 /**

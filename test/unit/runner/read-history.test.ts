@@ -142,6 +142,67 @@ describe('the history of a directory', () => {
     assert.match(runs[1].reason, /another version/);
   });
 
+  /** Sets a field, such as 'run.seed', in one line of a file of JSON lines. */
+  function setField(file, lineIndex, field, value) {
+    const lines = readFileSync(file, 'utf8').split('\n');
+    const data = JSON.parse(lines[lineIndex]);
+    const keys = field.split('.');
+    keys.slice(0, -1).reduce((parent, key) => parent[key], data)[keys.at(-1)] = value;
+    writeFileSync(file, lines.with(lineIndex, JSON.stringify(data)).join('\n'));
+  }
+
+  for (const [field, value] of [
+    ['verdict.outcome', 'passed'],
+    ['run.startedAt', undefined],
+    ['run.variant', 'a=1'],
+    ['checks.0.name', 7],
+    ['measures.0.value', {}],
+    ['definitions.0', null],
+  ]) {
+    it(`does not treat a report with an invalid ${field} as a result`, () => {
+      addRun('a', 1);
+      setField(tempPath('a/report.json'), 0, field, value);
+      const [{ outcome, reason }] = readHistory(root);
+      assert.equal(outcome, 'unfinished');
+      assert.ok(reason.includes(`no valid '${field}'`), reason);
+    });
+  }
+
+  for (const [lineIndex, field, value, unreadable] of [
+    [0, 'kind.measures.0', null, [1, 2]],
+    [0, 'kind.madeOf', undefined, [1, 2]],
+    [1, 'run.outcome', 'passed', [2]],
+    [1, 'run.isAsAsked', 'false', [2]],
+    [1, 'run.values.0', [], [2]],
+    [1, 'run.details', [{ bounds: 1 }], [2]],
+    [1, 'kind', null, [2]],
+  ]) {
+    it(`lists a history line with an invalid ${field} as unreadable, and reads the report again`, () => {
+      addRun('a', 1);
+      writeDashboard(root);
+      const before = readHistory(root);
+      setField(historyFile(), lineIndex, field, value);
+      const { data, storedLines } = findHistory(root);
+      assert.deepEqual(data.runs, before);
+      assert.deepEqual(
+        storedLines.unreadable.map(({ lineNumber }) => lineNumber),
+        unreadable,
+      );
+    });
+  }
+
+  it('accepts the fields that a later version adds', () => {
+    addRun('a', 1);
+    for (const parent of ['', 'run.', 'verdict.', 'claims.0.', 'checks.0.', 'measures.0.', 'definitions.0.']) {
+      setField(tempPath('a/report.json'), 0, `${parent}later`, 1);
+    }
+    writeDashboard(root);
+    for (const field of ['kind.later', 'kind.measures.0.4']) setField(historyFile(), 0, field, 1);
+    setField(historyFile(), 1, 'run.later', 1);
+    rmSync(tempPath('a'), { recursive: true });
+    assert.deepEqual(reasons(), ['all checks passed']);
+  });
+
   it('reads a report only once, until it is rewritten', () => {
     addRun('a', 1, { reason: 'before' });
     writeDashboard(root);
