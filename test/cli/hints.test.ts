@@ -51,7 +51,7 @@ describe('hints for new users', () => {
     [FAULT, 'latency: { link: wire }', 'impair: {link: NAME, delay: 100ms}'],
     [FAULT, 'loss: 5%', 'impair: {link: NAME, loss: 10%}'],
     [FAULT, 'reset_peer: { link: wire }', 'refuse'],
-    ['for: 2s', 'duration: 2s', 'for'],
+    ['for: 3s', 'duration: 3s', 'for'],
     ['timeline:', 'steps:', 'timeline'],
     ['{ icmp:', '{ ping:', 'icmp'],
   ]) {

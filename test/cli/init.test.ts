@@ -68,6 +68,12 @@ describe('chaos init', () => {
     assert.equal(readFileSync(tempPath('chaos.schema.json'), 'utf8'), (await runInProcess(['schema'])).stdout);
   });
 
+  it('writes the scenario that the README shows', async () => {
+    await init();
+    const shown = /^```yaml\nname: .*\n([^]*?)^```/m.exec(readFileSync(join(packageRoot, 'README.md'), 'utf8'))[1];
+    assert.equal(readFileSync(tempPath('two-nodes.yml'), 'utf8').split('name: two-nodes\n')[1], shown);
+  });
+
   it('keeps an existing schema and explains how to update it', async () => {
     writeFileSync(tempPath('chaos.schema.json'), '{}');
     const { code, stderr } = await init();

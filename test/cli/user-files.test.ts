@@ -41,7 +41,7 @@ topology:
     await runInProcess(['init'], directory.path());
     const text = readFileSync(join(directory.path(), 'two-nodes.yml'), 'utf8');
     const invalidSweep = text
-      .replace('for: 2s', 'for: $t')
+      .replace('for: 3s', 'for: $t')
       .replace('recovery:', 'params: { t: 2s }\nsweep: { t: [1s, 0s] }\nrecovery:');
     write('swept.yml', invalidSweep);
     write('seeds.yml', text.replace('recovery:', 'sweep: { seeds: 1..100000000 }\nrecovery:'));
@@ -55,7 +55,7 @@ topology:
     await runInProcess(['init'], directory.path());
     const text = readFileSync(join(directory.path(), 'two-nodes.yml'), 'utf8');
     const hostileText = String.raw`"\e[31mred\e]0;title\a \u202Eturned \x9b1m"`;
-    write('esc.yml', text.replace(/about: .*/, `about: ${hostileText}`).replace('the ping notices', hostileText));
+    write('esc.yml', `${text.replace('the ping recovers', hostileText)}about: ${hostileText}\n`);
     write('bad.yml', text.replace('name: two-nodes', `name: ${hostileText}`));
     for (const argv of [
       ['plan', 'esc.yml'],

@@ -1,9 +1,5 @@
 import { SCHEMA_COMMENT, type ScenarioTemplate } from './template.ts';
 
-/**
- * The starter lab has two nodes and one link. Its scenario interrupts a ping with a black hole and expects it to
- * recover.
- */
 const STARTER_LAB_YAML = `# A lab is a containerlab topology file. This lab has two Linux nodes and one link.
 name: two-nodes
 topology:
@@ -21,35 +17,22 @@ topology:
       vars: { chaos: { name: wire } }
 `;
 
+/** The README shows this scenario, and the guides build on it. */
 const STARTER_SCENARIO_YAML = `${SCHEMA_COMMENT}
 # To run this scenario: chaos run two-nodes.yml
 name: two-nodes
-about: Does ping detect a two-second black hole, and does it recover soon afterwards?
 lab: two-nodes.clab.yml
 probes:
-  ping: { icmp: { from: left, to: right, rate: 20/s, ok: { loss: "< 5%", over: 500ms } } }
-ready: { within: 20s, hold: 1s, that: [ping.ok] } # the timeline starts once ping has worked for 1s
+  ping: { icmp: { from: left, to: right } }
+ready: { that: [ping.ok] } # start when the ping works
 timeline:
-  - id: hole
-    at: 2s
-    for: 2s
-    black-hole: { link: wire }
-recovery: { until: ready, at-most: 4s }
+  - { id: cut, at: 2s, for: 3s, black-hole: { link: wire } }
+recovery: 5s
 measure:
-  # ping.answered follows each packet. ping.ok averages over 500ms, so it stays false for a while after an outage.
-  outage: { time: not ping.answered, during: run }
-answer:
-  - { when: outage > 0s, say: "Ping was down for {outage}" }
-  - Ping did not detect the outage
+  outage: { time: not ping.answered }
+answer: The ping was down for {outage}
 expect:
-  - name: the ping notices
-    eventually: not ping.ok
-    of: hole.start
-    within: 1s
-  - name: the ping is back
-    back: ping.ok
-    of: hole.end
-    within: 2s
+  - { name: the ping recovers, back: ping.answered, of: cut.end, within: 1s }
 `;
 
 /** The files that `chaos init` writes when no bundled scenario is named. */

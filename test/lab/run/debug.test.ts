@@ -99,7 +99,7 @@ describe('chaos debug', function () {
       'two',
       'left',
       '--at',
-      'hole',
+      'cut',
       '--',
       'sh',
       '-c',

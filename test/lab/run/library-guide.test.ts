@@ -48,7 +48,7 @@ describe('the tests of docs/guides/library.md', function () {
 
   it('fail in node:test with the documented output', () => {
     const file = join(project.path(), 'scenarios/two-nodes.yml');
-    const strict = readFileSync(file, 'utf8').replace(/within: 2s$/m, 'within: 200ms');
+    const strict = readFileSync(file, 'utf8').replace('of: cut.end', 'of: cut.start');
     writeFileSync(file, strict);
     const { status, stdout } = runExample('node:test');
     assert.equal(status, 1, stdout);
