@@ -75,6 +75,13 @@ export const expandCommand: Rule = (value, { sources }, key) => {
       hint,
     });
   }
+  if (/[\u00A0\u2007\u202F]/u.test(value.data)) {
+    sources.warn({
+      position: value.position,
+      message: `${key} contains a no-break space, which does not separate words`,
+      hint: 'replace it with an ordinary space, unless it is part of an argument',
+    });
+  }
   return { ...value, data: words.map((word) => derive(value, word)) };
 };
 

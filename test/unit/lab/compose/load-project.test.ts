@@ -159,6 +159,14 @@ networks: { front: }`,
     ]);
   });
 
+  it('warns about a no-break space in a command, and keeps it as Compose does', () => {
+    const { model, warnings } = load(`${APP}    command: sleep\u00A0100`);
+    assert.deepEqual(model.services['app'].command, ['sleep\u00A0100']);
+    assert.deepEqual(warnings.map(format), [
+      'shop/compose.yaml:4:14 command contains a no-break space, which does not separate words',
+    ]);
+  });
+
   it('warns about an override file or a COMPOSE_FILE that is not used', () => {
     const project = load({ 'test.yml': APP, 'compose.override.yml': `${APP}    tty: true` }, { COMPOSE_FILE: 'a.yml' });
     assert.equal(project.model.services['app'].tty, undefined);
