@@ -1,5 +1,6 @@
 import { getOrCreate } from '../collections/maps.ts';
 import { replaceControlCharacters } from '../errors/chaos-error.ts';
+import { splitGateReason } from '../report/batch/gate-advice.ts';
 import { InternTable } from '../report/intern-table.ts';
 import { getExactUnit, getExactValue } from '../report/measure-status.ts';
 import { getCheckedVariants, listRecordedProblems } from './batch-records.ts';
@@ -79,6 +80,8 @@ export interface PackedCheck {
   readonly batch: number;
   readonly state: 'fail' | 'inconclusive';
   readonly text: string;
+  /** The inputs that have changed, and the line that accepts a result of the gate. */
+  readonly advice?: readonly string[];
   /** A short text for a result of the gate. */
   readonly brief?: string;
   /** True if it is the latest result of the check. */
@@ -168,8 +171,10 @@ export function packHistory(
     const batch = batchIndexes.get(record.invokedAt) ?? (isLatest ? 0 : undefined);
     if (batch === undefined) return [];
     const [state, label] = check.outcome === 'fail' ? (['fail', 'Failed: '] as const) : (['inconclusive', ''] as const);
-    const text = replaceControlCharacters(`${label}"${check.name}": ${check.reason}`);
-    const brief = state === 'fail' ? 'worse than the baseline' : 'the gate cannot rule out a regression';
+    // The reason for a failed gate already names the results that got worse.
+    const subject = check.kind === 'gate' && state === 'fail' ? '' : `${label}"${check.name}": `;
+    const [text = '', ...advice] = splitGateReason(replaceControlCharacters(subject + check.reason));
+    const brief = state === 'fail' ? 'Worse than the baseline' : 'the gate cannot rule out a regression';
     return getCheckedVariants({ check, record }).map((variant): PackedCheck => {
       return {
         row: internRow(check.scenario, variant),
@@ -177,7 +182,7 @@ export function packHistory(
         state,
         text,
         isLatest,
-        ...(check.kind === 'gate' && { brief }),
+        ...(check.kind === 'gate' && { brief, advice }),
       };
     });
   });

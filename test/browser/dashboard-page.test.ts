@@ -81,6 +81,17 @@ describe('index.html in a browser', function () {
         }),
       ),
     });
+    const gated = [3, 4, 8].map((value, i) =>
+      makeRunEntry({ scenario: 'cut', seed: i + 1, report: null, measures: [{ name: 'outage', unit: 's', value }] }),
+    );
+    const { scenario, variant, invokedAt } = gated[0];
+    const reason =
+      '"outage" got worse: 3 s → 5 s. Changed: r1.conf. To accept this, add this line to cut.yml: accept: x';
+    const checks = [{ kind: 'gate', scenario, variant, name: 'no regression', outcome: 'fail', reason }];
+    write('gated.html', {
+      runs: gated,
+      records: [{ scenario, invokedAt, variants: [variant], checks, distrusted: [] }],
+    });
     write('large.html', makeSampleHistory({ batches: 200, seeds: 5 }));
   });
 
@@ -260,6 +271,18 @@ describe('index.html in a browser', function () {
       .getByRole('link', { name: /seed 20$/ })
       .waitFor();
     assert.equal(await rows.last().getByRole('link').count(), 18);
+    await page.context().close();
+  });
+
+  it('separates a regression from its advice, labels median and mean, and lists removed runs once', async () => {
+    const { page } = await open('gated.html', { hash: '#scenario=cut' });
+    assert.deepEqual(await page.locator('header :is(.answer, .judgement)').allTextContents(), [
+      '"outage" got worse: 3 s → 5 s.',
+      'Changed: r1.conf.',
+      'To accept this, add this line to cut.yml: accept: x',
+    ]);
+    assert.match(await page.locator('.latest-values').innerText(), /median 4\ss[^]*mean 5\ss/);
+    assert.equal(await page.locator('.seeds').innerText(), 'seeds 1, 2, 3 (removed)');
     await page.context().close();
   });
 

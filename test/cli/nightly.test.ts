@@ -89,7 +89,10 @@ describe('the result of a nightly batch', () => {
   it('skips the gate on the first night, passes on the second, and fails on a regression until it is fixed', async () => {
     assert.match(await merge({}, 0, '--gate'), /SKIPPED {2}wan {2}"no regression": there are no earlier runs/);
     assert.match(await merge({}, 0, '--gate'), /PASS {2}wan {2}"no regression"/);
-    assert.match(await merge({ outage: 2 }, 1, '--gate'), /FAIL {2}wan {2}"no regression": outage: 1 s → 2 s/);
+    assert.match(
+      await merge({ outage: 2 }, 1, '--gate'),
+      /FAIL {2}wan {2}"no regression": "outage" got worse: 1 s → 2 s/,
+    );
     assert.match(read('junit.xml'), /name="no regression"[^>]*>\s*<failure /);
     await merge({ outage: 2 }, 1, '--gate');
     await merge({}, 0, '--gate');
@@ -99,7 +102,7 @@ describe('the result of a nightly batch', () => {
     const runFields = { sources: { scenario: 'edited', lab: 'lab', plan: 'plan' } };
     await merge({ reached: 'not-reached' }, 1, '--gate');
     const output = await merge({ variant: ['loss=30%'], runFields, outage: 2 }, 1, '--gate');
-    assert.match(output, /FAIL {2}wan, loss=30% {2}"no regression": outage: 1 s → 2 s/);
+    assert.match(output, /FAIL {2}wan, loss=30% {2}"no regression": "outage" got worse: 1 s → 2 s/);
     assert.doesNotMatch(output + read('reports/metrics.prom'), /did not run|variant=""/);
     assert.match(await run(GATE, 1), /wan, loss=30%: outage/);
     assert.match(await run('compare reports', 0), /✗ outage +1 s +2 s/);
@@ -114,6 +117,11 @@ describe('the result of a nightly batch', () => {
       assert.match(results.at(-2), /^PASS {2}wan {2}"splits"/u);
       assert.match(results.at(-1), /^FAIL {2}(?:The run did not pass|No run passed)\.$/u);
     }
+  });
+
+  it('prints the path of the page that compares the seeds', async () => {
+    const [, page] = /^table +(.+\/table-wan\.html)$/mu.exec(await merge({}, 0));
+    assert.match(read(page), /aria-current="page">Seeds</u);
   });
 
   it('shows the hint about equal seeds once in each output of a merge', async () => {
@@ -151,7 +159,7 @@ describe('the result of a nightly batch', () => {
     }
     assert.match(await mergeInto({}, 0, ' --baseline reports@previous'), /SKIPPED {2}wan/);
     assert.match(await mergeInto({}, 0), /PASS {2}wan {2}"no regression"/);
-    assert.match(await mergeInto({ outage: 2 }, 1), /outage: 1 s → 2 s/);
+    assert.match(await mergeInto({ outage: 2 }, 1), /"outage" got worse: 1 s → 2 s/);
     await run(GATE, 1);
     await merge({ outage: 2 }, 1, '--gate');
     await mergeInto({}, 0);
@@ -197,7 +205,7 @@ describe('the result of a nightly batch', () => {
     await merge({}, 0, '--gate');
     const accept = findLine(await merge({ outage: 2, runFields: withLab('b') }, 1, '--gate'));
     for (const [topology, code, message] of [
-      ['c', 1, /Changed: lab\.yml\. The current 'accept' line matches no batch/],
+      ['c', 1, /Changed: lab\.yml\.\n +The current 'accept' line matches no batch/],
       ['b', 0, /SKIPPED .* makes this batch the baseline/],
     ]) {
       rmSync(join(path(), 'reports'), { recursive: true });
@@ -248,7 +256,7 @@ describe('the result of a nightly batch', () => {
     }
     assert.match(
       await merge({}, 2, '--gate'),
-      /lan\.yml .*Restore the file or its tag.*replacing .*accept: without lan$/mu,
+      /lan\.yml .*Restore the file or its tag.*\n.*replacing .*accept: without lan$/mu,
     );
     await merge({ runFields: { accept: 'without lan' } }, 0, '--gate');
     assert.match(await merge({ reached: null }, 2, '--gate'), /splits: it was not evaluated/);

@@ -15,6 +15,7 @@ import {
   type Document,
   type Status,
 } from '../../report/document/document.ts';
+import { ADVICE_OPENINGS } from '../../report/batch/gate-advice.ts';
 import { formatUtcTime } from '../../report/format-values.ts';
 
 const HEADLINES = {
@@ -59,11 +60,21 @@ export function describeGate(
   };
 }
 
-/** Describes the findings of one scenario in one line. Results with the same reason share it. */
-export function formatFindings(findings: readonly GateFinding[], gated: GatedScenario | undefined): string {
-  const reasons = [...groupBy(findings, formatWhy)].map(
-    ([why, same]) => `${formatList(same.map(({ what }) => what))}: ${why.replace(/\.$/u, '')}`,
-  );
+/**
+ * Describes the findings of one scenario in one line. Results with the same reason share it.
+ * @param worse the findings that are confirmed regressions
+ */
+export function formatFindings(
+  findings: readonly GateFinding[],
+  gated: GatedScenario | undefined,
+  worse: readonly GateFinding[] = [],
+): string {
+  const reasons = [...groupBy(findings, formatWhy)].map(([why, same]) => {
+    const subject = same.every((finding) => worse.includes(finding))
+      ? `${formatList(same.map(({ what }) => `"${what}"`))} got worse`
+      : formatList(same.map(({ what }) => what));
+    return `${subject}: ${why.replace(/\.$/u, '')}`;
+  });
   return [reasons.join('; '), ...(gated === undefined ? [] : listAdvice(gated))].join('. ');
 }
 
@@ -72,17 +83,16 @@ function formatWhy({ why, since }: GateFinding): string {
 }
 
 const MAX_LISTED_CHANGES = 8;
-const UNMATCHED_LINE =
-  "The current 'accept' line matches no batch of this history; one from elsewhere needs the same lab files, images and checks";
+const UNMATCHED_LINE = `${ADVICE_OPENINGS.unmatched}matches no batch of this history; one from elsewhere needs the same lab files, images and checks`;
 
 function listAdvice({ changed, accept, isAccepted, baselineSince }: GatedScenario): readonly string[] {
-  const advice = changed.length > 0 ? [`Changed: ${joinFirst(changed, MAX_LISTED_CHANGES)}`] : [];
+  const advice = changed.length > 0 ? [`${ADVICE_OPENINGS.changed}${joinFirst(changed, MAX_LISTED_CHANGES)}`] : [];
   if (accept === undefined) return advice;
   if (isAccepted === false) advice.push(UNMATCHED_LINE);
   const note = baselineSince === undefined ? ", replacing its 'accept' line if it has one" : '';
   const action =
     isAccepted === undefined ? `add this line to ${accept.file}${note}` : `replace the line in ${accept.file} with`;
-  return [...advice, `To accept this, ${action}: ${accept.line}`];
+  return [...advice, `${ADVICE_OPENINGS.accept}${action}: ${accept.line}`];
 }
 
 /** The dates let the reader notice that the result is about old runs. */

@@ -35,7 +35,7 @@ export function ListedPages({ kind, title }: { readonly kind: ListedPage['kind']
           );
         })}
       </ul>
-      <ShowMoreButton hiddenCount={pages.length - limit.value} noun={kind} onClick={() => (limit.value = Infinity)} />
+      <ShowMoreButton hiddenCount={pages.length - limit.value} noun="page" onClick={() => (limit.value = Infinity)} />
     </section>
   );
 }

@@ -17,7 +17,7 @@ function DashboardPage() {
         <FilterBar />
         <ScenarioGrid />
         <TrendsSection />
-        <ListedPages kind="sweep" title="Sweeps" />
+        <ListedPages kind="sweep" title="Seeds and sweeps" />
         <ListedPages kind="hunt" title="Hunts" />
         <ListedPages kind="review" title="Reviews" />
         <RunList />

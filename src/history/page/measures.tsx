@@ -1,5 +1,6 @@
 import { signal, type Signal } from '@preact/signals';
 import { formatCount, formatList } from '../../check/format.ts';
+import { sum } from '../../collections/lists.ts';
 import type { TrendChange } from '../trends.ts';
 import { formatInputChange, getInputLabel } from '../compare/input-changes.ts';
 import { LazyDetails, ShowMoreButton } from './controls.tsx';
@@ -177,12 +178,12 @@ function TrendCard({ trend, showScenarioName = false }: TrendCardProps) {
       </h3>
       <p class="latest-values">
         <strong>
-          <span class="dim">latest </span>
+          <span class="dim">{newest.min === newest.max ? 'latest' : 'latest median'} </span>
           {format(newest.median)}
         </strong>
         {newest.min !== newest.max && (
           <span class="dim">
-            {format(newest.min)} to {format(newest.max)}
+            {format(newest.min)} to {format(newest.max)}, mean {format(sum(newest.values) / newest.values.length)}
           </span>
         )}
         {previous !== undefined && <span class="dim previous">previous {format(previous.median)}</span>}

@@ -1,7 +1,7 @@
 import { signal, useSignal, type Signal } from '@preact/signals';
 import { formatCount } from '../../check/format.ts';
 import { groupBy } from '../../collections/group-by.ts';
-import { maxOf, minOf, sumBy } from '../../collections/lists.ts';
+import { joinFirst, maxOf, minOf, sumBy } from '../../collections/lists.ts';
 import { formatMs } from '../../report/format-values.ts';
 import { numberColumn, ScrollingTable } from '../../report/html/page/scrolling-table.tsx';
 import { getRunState } from '../board.ts';
@@ -81,7 +81,9 @@ function formatLabTime(group: RunGroup): string {
 
 function SeedLinks({ group, name }: RunGroupProps & { readonly name: string }) {
   const isExpanded = useSignal(false);
-  const listed = isExpanded.value ? group : group.slice(0, INITIAL_SEEDS);
+  const removed = group.filter(isRemoved);
+  const kept = group.filter((run) => !isRemoved(run));
+  const listed = isExpanded.value ? kept : kept.slice(0, INITIAL_SEEDS);
   return (
     <>
       {name}{' '}
@@ -89,21 +91,32 @@ function SeedLinks({ group, name }: RunGroupProps & { readonly name: string }) {
         {listed.map((run) => (
           <SeedLink key={run.index} run={run} name={name} />
         ))}
-        {listed.length < group.length && (
+        {listed.length < kept.length && (
           <button type="button" onClick={() => (isExpanded.value = true)}>
-            Show {group.length - listed.length} more
+            Show {kept.length - listed.length} more
           </button>
         )}
+        {removed.length > 0 && <span class="dim removed">{describeRemovedRuns(removed)}</span>}
       </span>
     </>
   );
 }
 
+function isRemoved({ href, outcome }: DashboardRun): boolean {
+  return href === null && outcome !== 'unfinished';
+}
+
+function describeRemovedRuns(runs: readonly DashboardRun[]): string {
+  return `${runs.length === 1 ? 'seed' : 'seeds'} ${joinFirst(runs.map(formatSeed), INITIAL_SEEDS)} (removed)`;
+}
+
+function formatSeed({ seed, index }: DashboardRun): string {
+  return `${seed}${dashboard.value.replays.includes(index) ? ' (replay)' : ''}`;
+}
+
 function SeedLink({ run, name }: { readonly run: DashboardRun; readonly name: string }) {
-  const seed = `seed ${run.seed}${dashboard.value.replays.includes(run.index) ? ' (replay)' : ''}`;
-  if (run.href === null) {
-    return <span class="dim">{run.outcome === 'unfinished' ? seed : `${seed} (removed)`}</span>;
-  }
+  const seed = `seed ${formatSeed(run)}`;
+  if (run.href === null) return <span class="dim">{seed}</span>;
   return (
     <a href={run.href} aria-label={`${name}, ${seed}`}>
       {seed}

@@ -119,6 +119,11 @@ function StatusItem({ status: { kind, cell, sinceBatch } }: { readonly status: R
       </span>{' '}
       {kind === 'still-failing' && <span class="dim">Failing since {formatBatchName(sinceBatch)}. </span>}
       <CellLinks cell={cell} />
+      {listGateAdvice(cell).map((line) => (
+        <p key={line} class="dim">
+          {line}
+        </p>
+      ))}
     </li>
   );
 }
@@ -128,16 +133,23 @@ function StatusItem({ status: { kind, cell, sinceBatch } }: { readonly status: R
  * @param isBrief leaves out the gate's reasons, which the top of the page gives
  */
 export function describeDashboardCell(cell: DashboardCell, isBrief = false): string {
-  const { state, runs, notRun, checks } = cell;
+  const { state, runs, notRun } = cell;
   const [first] = runs;
-  const checkTexts = checks
-    .filter((check) => check.state === state)
-    .map(({ text, brief = text }) => toSentence(isBrief ? brief : text));
-  if (checkTexts.length > 0 && (first === undefined || getRunState(first) !== state)) return checkTexts.join(' ');
+  const checkTexts = listDecisiveChecks(cell).map(({ text, brief = text }) => toSentence(isBrief ? brief : text));
+  if (checkTexts.length > 0) return checkTexts.join(' ');
   if (state === 'not-run' || first === undefined) return toSentence(notRun[0] ?? '');
   const sameStateCount = runs.filter((run) => getRunState(run) === state).length;
   const seedCount = state !== 'pass' && runs.length > 1 ? `(${sameStateCount} of ${runs.length} seeds) ` : '';
   return seedCount + describeDashboardRun(first) + describeCarriedOverRuns(getCarriedOverRuns(cell));
+}
+
+/** Returns the checks over all runs that explain the state of a cell, unless a run explains it. */
+function listDecisiveChecks({ state, runs: [first], checks }: DashboardCell): DashboardCell['checks'] {
+  return first !== undefined && getRunState(first) === state ? [] : checks.filter((check) => check.state === state);
+}
+
+function listGateAdvice(cell: DashboardCell): readonly string[] {
+  return unique(listDecisiveChecks(cell).flatMap(({ advice = [] }) => advice));
 }
 
 function describeCarriedOverRuns(runs: readonly DashboardRun[]): string {
@@ -215,6 +227,7 @@ function ScenarioSummary({ name }: { readonly name: string }) {
       label={isWorse ? `Passes, but ${isConfirmed ? 'worse' : 'may be worse'}` : newest && STATE_LABELS[newest.state]}
       about={description}
       answer={newest && describeDashboardCell(newest)}
+      notes={newest && listGateAdvice(newest)}
       facts={[newest ? formatBatchDateTime(newest.batch) : 'No run of this scenario matches the filters.']}
     >
       {newest !== undefined && <CellLinks cell={newest} />}

@@ -1,8 +1,9 @@
 import { formatCount, formatList } from '../../check/format.ts';
 import type { Stored } from '../../collections/stored.ts';
-import { badge, list, table, type Block } from '../document/document.ts';
+import { badge, list, paragraph, table, type Block } from '../document/document.ts';
 import { STATUSES } from '../document/statuses.ts';
 import type { batchCheckSchema } from './batch-check.schema.ts';
+import { splitGateReason } from './gate-advice.ts';
 
 export type BatchCheck = Stored<typeof batchCheckSchema>;
 
@@ -33,11 +34,14 @@ function formatSubject({ scenario, variant = [] }: BatchCheck): string {
   return [scenario, ...variant].join(', ');
 }
 
-/** Describes each check in one line. */
+/** Describes each check in one line. The gate's advice follows on separate lines. */
 export function listBatchChecks(checks: readonly BatchCheck[]): Block {
-  const formatLine = (check: BatchCheck): string =>
-    `${STATUSES[check.outcome].label.toUpperCase()}  ${formatSubject(check)}  "${check.name}": ${check.reason}`;
-  return list(checks.map(formatLine));
+  const items = checks.map((check) => {
+    const [reason, ...advice] = splitGateReason(check.reason);
+    const text = `${STATUSES[check.outcome].label.toUpperCase()}  ${formatSubject(check)}  "${check.name}": ${reason}`;
+    return { text, blocks: advice.map((line) => paragraph(line)) };
+  });
+  return list(items);
 }
 
 /** A long table is cut from its end, so the checks that did not pass come first. */

@@ -1,10 +1,10 @@
-import { median } from 'simple-statistics';
+import { mean } from 'simple-statistics';
 import { formatCount, formatDecimal, formatNs, toSentence } from '../../check/format.ts';
 import { groupBy } from '../../collections/group-by.ts';
 import { joinFirst, unique } from '../../collections/lists.ts';
 import { isProblem, summarizeBatchChecks, tabulateBatchChecks, type BatchCheck } from './batch-checks.ts';
 import { describeCurves } from '../curves/curve-blocks.ts';
-import { describeRange } from '../curves/format-estimates.ts';
+import { describeRange, withDisplayUnits } from '../curves/format-estimates.ts';
 import { badge, FILES, group, HTML, link, numeric, paragraph, section, table, TERMINAL } from '../document/document.ts';
 import type { Block, Headline, Inline } from '../document/document.ts';
 import type { PageDocument } from '../document/html.ts';
@@ -12,7 +12,6 @@ import { OUTCOME_COUNT_LABELS } from '../format-values.ts';
 import type { ReportMeasure } from '../report.ts';
 import type { RunTable, RunTableRow } from './run-table.ts';
 import { describeSeedHint } from './seed-hint.ts';
-import { tableFileNames } from './table-files.ts';
 
 /** The results of a scenario that are not in its table. They can keep the table from passing. */
 interface OtherResults {
@@ -28,16 +27,16 @@ export function describeRunTable(
   runTable: RunTable,
   batch: OtherResults = { checks: [], missingCount: 0 },
 ): PageDocument {
-  const { scenario, measures, curves, seedHint } = runTable;
+  const { measures, curves, seedHint } = runTable;
   const rows = OUTCOMES_WORST_FIRST.flatMap((outcome) => runTable.rows.filter((row) => row.outcome === outcome));
   const linkRun = ({ label, report }: RunTableRow): Inline => (report === null ? label : link(report, { text: label }));
   const runs = rows.map((row) => [linkRun(row), badge(row.outcome), row.reason]);
   const values = rows.map((row) => [linkRun(row), ...measures.map(({ unit }, i) => formatCell(row.values[i], unit))]);
   return {
-    kind: 'Sweep',
+    kind: hasVariants(runTable) ? 'Sweep' : 'Seeds',
     headline: describeHeadline({ ...runTable, rows }, batch),
     blocks: [
-      ...(curves === undefined ? describeStatistics(runTable) : describeCurves(curves, tableFileNames(scenario)[2])),
+      ...(curves === undefined ? describeStatistics(runTable) : describeCurves(withDisplayUnits(curves))),
       section('Checks over all runs', [tabulateBatchChecks(batch.checks)], FILES),
       describeVariants(runTable),
       seedHint !== undefined && describeSeedHint(seedHint),
@@ -52,6 +51,10 @@ export function describeRunTable(
         ),
     ],
   };
+}
+
+function hasVariants({ rows }: RunTable): boolean {
+  return unique(rows.map(({ variant }) => variant.join())).length > 1;
 }
 
 /** @param runTable a table with the worst run first */
@@ -108,7 +111,7 @@ function listOutcomeCounts(rows: readonly RunTableRow[]): readonly string[] {
 }
 
 /**
- * Compares the parameter combinations by their outcomes, the program versions that differ, and the median of each
+ * Compares the parameter combinations by their outcomes, the program versions that differ, and the mean of each
  * measure. A terminal shows only the results that the curves lack.
  */
 function describeVariants({ rows, measures, curves }: RunTable): Block | false {
@@ -116,10 +119,10 @@ function describeVariants({ rows, measures, curves }: RunTable): Block | false {
   const programs = unique(rows.flatMap(({ versions }) => Object.keys(versions))).filter(
     (name) => unique(groups.map(([, [run]]) => run?.versions[name])).length > 1,
   );
-  const formatMedian = (runs: readonly RunTableRow[], index: number, unit: string): string => {
+  const formatMean = (runs: readonly RunTableRow[], index: number, unit: string): string => {
     const values = runs.map((run) => run.values[index] ?? null).filter((value) => value !== null);
     const numbers = values.filter((value) => typeof value === 'number');
-    return numbers.length > 0 ? formatCell(median(numbers), unit) : unique(values).join(', ') || '-';
+    return numbers.length > 0 ? formatCell(mean(numbers), unit) : unique(values).join(', ') || '-';
   };
   const hasCurve = (name: string): boolean => curves?.measures.some((each) => each.name === name) ?? false;
   const columns = [
@@ -132,7 +135,7 @@ function describeVariants({ rows, measures, curves }: RunTable): Block | false {
     label,
     listOutcomeCounts(runs).join(', '),
     ...programs.map((name) => runs[0]?.versions[name] ?? '-'),
-    ...measures.map(({ unit }, i) => formatMedian(runs, i, unit)),
+    ...measures.map(({ unit }, i) => formatMean(runs, i, unit)),
   ]);
   const addsNothing =
     programs.length === 0 &&
@@ -142,7 +145,7 @@ function describeVariants({ rows, measures, curves }: RunTable): Block | false {
     limit: MAX_TERMINAL_VARIANTS,
     overflow: 'split',
   });
-  const note = measures.length > 0 && paragraph('Each measure is the median of the runs.', { tone: 'dim', ...FILES });
+  const note = measures.length > 0 && paragraph('Each measure is the mean of the runs.', { tone: 'dim', ...FILES });
   return groups.length > 1 && section('Results by parameter values', [variants, note], addsNothing ? FILES : {});
 }
 
@@ -159,10 +162,9 @@ function describeStatistics(runTable: RunTable): readonly Block[] {
   const listed = indexes.filter((i) => collapsed.length < 2 || identical[i] === '');
   const isNumeric = (i: number): boolean => spread.some(({ measure }) => measure === measures[i]?.name);
   const others = listed.filter((i) => !isNumeric(i)).map((i) => buildStatisticsCells(runTable, i).slice(0, 2));
-  const hasVariants = unique(rows.map(({ variant }) => variant.join())).length > 1;
   return [
     group(
-      hasVariants
+      hasVariants(runTable)
         ? []
         : [tabulateStatistics(runTable, listed.filter(isNumeric)), table('', ['', ''], others, { isBare: true })],
       TERMINAL,

@@ -30,6 +30,7 @@ import {
 /** A curve is one measure against one parameter. The limits for HTML keep the page at a few megabytes. */
 const LIMITS = { terminalCells: 240, terminalRows: 80, markdownMeasures: 40, htmlCurves: 60, htmlPoints: 10_000 };
 const MEASURES_PER_TABLE = 4;
+const MAX_ROWS_BESIDE_CHART = 12;
 
 /** The first chart of a measure is enlarged, but its text keeps the usual size. */
 const FIGURE_STYLE = `${CHART_STYLE}
@@ -37,11 +38,8 @@ figure .curve-chart{max-width:100%;height:auto;border:1px solid var(--line);bord
 @media (min-width:900px){figure.large .curve-chart{width:720px;font-size:9px}}
 `;
 
-/**
- * Describes the curves: charts for HTML, and tables for the other formats.
- * @param pageName the file that has the charts
- */
-export function describeCurves(curves: Curves, pageName: string): readonly Block[] {
+/** Describes the curves: charts for HTML, and tables for the other formats. */
+export function describeCurves(curves: Curves): readonly Block[] {
   const measures = curves.measures.filter((measure) => describeFlatMeasure(measure) === undefined);
   // The rows are the values of the parameter with the most values.
   const valueCounts = curves.parameters.map(({ values }) => values.length);
@@ -68,7 +66,6 @@ export function describeCurves(curves: Curves, pageName: string): readonly Block
   );
   return [
     ...tabulate(terminalTableCount * perTable, TERMINAL),
-    paragraph(measures.length === 0 ? '' : `Charts: ${pageName}`, TERMINAL),
     section('Curves', [...tabulate(LIMITS.markdownMeasures, MARKDOWN)], FILES),
     ...drawCurves(curves, measures),
   ];
@@ -82,6 +79,8 @@ function drawCurves(curves: Curves, measures: readonly CurveMeasure[]): readonly
     const blocks = layouts.flatMap((layout, i): readonly Block[] => {
       const charts = renderCharts({ layout, yTitle, series: listSeries(layout, measure) }).join('\n');
       const name = `Table of ${measure.name} against ${layout.parameter}`;
+      const values = tabulateCurve(curves, layout, [measure], name);
+      const fitsBesideChart = curves.parameters.length === 1 && layout.values.length <= MAX_ROWS_BESIDE_CHART;
       return [
         {
           type: 'figure',
@@ -89,7 +88,7 @@ function drawCurves(curves: Curves, measures: readonly CurveMeasure[]): readonly
           style: FIGURE_STYLE,
         },
         toNotes(layout.omissions, HTML),
-        section(name, [tabulateCurve(curves, layout, [measure], name)], { layout: 'folded' }),
+        fitsBesideChart ? values : section(name, [values], { layout: 'folded' }),
       ];
     });
     return section(yTitle, blocks, HTML);

@@ -1,4 +1,4 @@
-import { formatCount, formatList } from '../../check/format.ts';
+import { formatCount, formatList, formatNs } from '../../check/format.ts';
 import { maxOf, minOf, sumBy } from '../../collections/lists.ts';
 import type { CurveMeasure, Curves } from './build-curves.ts';
 import type { CurveLayout, CurveSeries } from './curve-layout.ts';
@@ -15,6 +15,23 @@ const EXCLUSION_LABELS: Readonly<Record<ExclusionReason, string>> = {
   'not-measured': 'without this measure',
   'other-type': 'with another type or unit',
 };
+
+/** Converts the times whose means are all below one second to milliseconds, as the tables of the runs show them. */
+export function withDisplayUnits(curves: Curves): Curves {
+  const toMs = (seconds: number | null): number | null => (seconds === null ? null : seconds * 1e3);
+  const measures = curves.measures.map((measure) => {
+    const largest = maxOf(measure.estimates.map(({ mean }) => Math.abs(mean ?? 0)));
+    if (measure.unit !== 's' || largest === 0 || largest >= 1) return measure;
+    const estimates = measure.estimates.map((each) => ({
+      ...each,
+      mean: toMs(each.mean),
+      low: toMs(each.low),
+      high: toMs(each.high),
+    }));
+    return { ...measure, unit: 'ms', estimates };
+  });
+  return { ...curves, measures };
+}
 
 /** Says what the numbers in the tables are. */
 export function describeMethod({ cells }: Curves): string {
@@ -75,7 +92,9 @@ export function describeRange({ parameters, cells, measures }: Curves): string |
     .sort((a, b) => a.mean - b.mean);
   const [low, high] = [points[0], points.at(-1)].map((point) => {
     const assignments = parameters.map((parameter, i) => `${parameter.name}=${point?.values[i]}`);
-    return `${`${formatNumber(point?.mean ?? NaN)} ${unit}`.trimEnd()} (${assignments.join(', ')})`;
+    const mean = point?.mean ?? NaN;
+    const value = unit === 's' ? formatNs(mean * 1e9) : `${formatNumber(mean)} ${unit}`.trimEnd();
+    return `${value} (${assignments.join(', ')})`;
   });
   const subject = type === 'boolean' ? `The share of runs in which "${name}" is true` : `The mean of "${name}"`;
   const excluded = sumBy(estimates, countExcluded);

@@ -44,7 +44,7 @@ expect:
 const REGRESSION = {
   delay: '20ms',
   code: 1,
-  log: /FAIL {2}cut {2}"no regression": rtt: 20 ms → 40 ms .*Changed: pair\.clab\.yml\./u,
+  log: /FAIL {2}cut {2}"no regression": "rtt" got worse: 20 ms → 40 ms .*\n +Changed: pair\.clab\.yml\./u,
   junit: ['failure'],
 };
 const NIGHTS = [

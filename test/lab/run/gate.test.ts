@@ -62,7 +62,7 @@ describe('chaos run --gate and --last-failed', () => {
     edit('2s');
     const output = run(command, 2);
     assert.ok(existsSync(join(path(), /^report +(\S+\.html)$/mu.exec(output)[1])));
-    appendFileSync(join(path(), 'cut.yml'), /Changed: cut\.yml\. .*(accept: \S+)$/mu.exec(output)[1]);
+    appendFileSync(join(path(), 'cut.yml'), /Changed: cut\.yml\.\n.*(accept: \S+)$/mu.exec(output)[1]);
     assert.match(run(command, 0), /PASS {2}cut {2}"no regression"/);
     const files = readdirSync(join(path(), 'reports'), { recursive: true });
     assert.equal(files.filter((name) => name.endsWith('report.html')).length, 1);

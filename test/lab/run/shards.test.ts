@@ -95,7 +95,7 @@ describe('chaos run --shard and chaos merge', () => {
 
   it('draws the curves of a sweep, and counts the runs of a missing shard', () => {
     appendFileSync(at('pair.yml'), 'recovery: 2s\nmeasure: { down: { time: not ping.answered } }\n');
-    appendFileSync(at('pair.yml'), 'sweep: { outage: [1s, 500ms], seeds: 1..2 }\n');
+    appendFileSync(at('pair.yml'), 'sweep: { outage: [1.5s, 500ms], seeds: 1..2 }\n');
     for (const number of [1, 2]) run(`run pair.yml --shard ${number}/2 --keep-runs failed --out swept/${number}`);
     // The last seed of each variant keeps its report, in case the merge fails the gate.
     const reports = [1, 2].flatMap((number) => globSync('*/report.html', { cwd: at(`swept/${number}`) }));
@@ -104,11 +104,11 @@ describe('chaos run --shard and chaos merge', () => {
 
     assert.match(run('merge swept --out complete'), /^outage +down \(s\)\n500ms +0\.\d+ \(/m);
     const { parameters, measures } = readCurves('complete');
-    assert.deepEqual(parameters, [{ name: 'outage', values: ['500ms', '1s'] }]);
+    assert.deepEqual(parameters, [{ name: 'outage', values: ['500ms', '1.5s'] }]);
     assert.deepEqual(
       measures[0].estimates.map(({ n, mean }) => [n, Math.round(mean * 2) / 2]),
       [
-        [2, 1],
+        [2, 1.5],
         [2, 0.5],
       ],
     );

@@ -97,7 +97,11 @@ export function gateBatch(
     const check = { kind: 'gate', scenario, file, variant, name: 'no regression' } as const;
     if (findings.length > 0) {
       const needsFullCommand = scenarios !== undefined && !keys.has(getVariantKey(check));
-      const reason = formatFindings([...findings, ...(needsFullCommand ? [NOT_RETRIED] : [])], gated.get(name));
+      const reason = formatFindings(
+        [...findings, ...(needsFullCommand ? [NOT_RETRIED] : [])],
+        gated.get(name),
+        result.worse,
+      );
       return { ...check, outcome: result.worse.some(isRelevant) ? 'fail' : 'inconclusive', reason };
     }
     // An earlier command had the same `--set` options in another order.

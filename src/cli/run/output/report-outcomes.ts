@@ -80,7 +80,10 @@ export function reportOutcomes(results: DecidedBatch, settings: OutputSettings, 
   const hasFiles = batchDirectory !== undefined && readOrDefault([], () => readdirSync(batchDirectory)).length > 0;
   const blocks = [
     formatProblemRuns(results, io),
-    ...tables.map(({ document }) => renderTerminal(document, { width: columns }).trimEnd()),
+    ...tables.flatMap(({ table, document, pagePath }) => [
+      renderTerminal(document, { width: columns }).trimEnd(),
+      formatLabeledLine(table.curves === undefined ? 'table' : 'charts', pagePath),
+    ]),
     checkLines,
     formatPassedSummary(results),
     hasFiles ? formatLabeledLine('runs', batchDirectory) : '',
@@ -138,6 +141,7 @@ function printOpenHint(run: FinishedOutcome | undefined, io: Io): void {
 interface DescribedTable {
   readonly table: RunTable;
   readonly document: PageDocument;
+  readonly pagePath: string;
 }
 
 /** Builds a table for each scenario that ran more than once. */
@@ -149,7 +153,9 @@ function buildTables({ outcomes, seedHints, checks }: DecidedBatch, batchDirecto
       const table = { ...buildTable(group, batchDirectory), seedHint };
       const ownChecks = checks.filter((check) => check.scenario === scenario || check.kind === 'command');
       const missingCount = group.length - table.rows.length;
-      return { table, document: describeRunTable(table, { checks: ownChecks, missingCount }) };
+      const [, , pageName] = tableFileNames(table.scenario);
+      const document = describeRunTable(table, { checks: ownChecks, missingCount });
+      return { table, document, pagePath: join(batchDirectory, pageName) };
     });
 }
 

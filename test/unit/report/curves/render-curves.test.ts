@@ -63,6 +63,16 @@ describe('the tables of the curves', () => {
     }
   });
 
+  it('give a short time as a mean in milliseconds everywhere, but store seconds', () => {
+    const table = makeTable({ 'a=1': [0.03, 0.03, 0.048], 'a=2': [0.2, 0.3] });
+    const html = renderRunTableHtml(table);
+    assert.match(html, /ranges from 36 ms \(a=1\) to 250 ms/);
+    assert.match(html, /aria-label="outage \(ms\) against a"/);
+    assert.match(html, /<\/figure>\s*<div class="scroll"[^]*>36 \(10 to 62\)</);
+    assert.match(renderRunTableMarkdown(table), /^\| a=1 \|.*\| 36 ms \|$/m);
+    assert.equal(table.curves.measures[0].unit, 's');
+  });
+
   it('show enough digits for a narrow interval', () => {
     const table = makeTable({ 'a=1': [42.00001, 42.00002], 'a=2': [1, 2] });
     assert.match(renderRunTableText(table), /42\.000015 \(41\.999951 to 42\.000079\)/);
