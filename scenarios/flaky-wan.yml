@@ -100,10 +100,7 @@ measure:
   one-way-blackout-b: { time: not users-b.answered, during: each step }
   not-served-a: { time: not ping-a.answered }
   not-served-b: { time: not ping-b.answered }
-answer: >
-  Both firewalls were master for {dual-master[deaf]} during one-way loss toward site B, for {dual-master[flapping]} during
-  flapping, and for {dual-master[bursts]} during burst loss. The total outage was {not-served-a} for site A users and
-  {not-served-b} for site B users
+answer: Both firewalls were master for {dual-master[bursts]} under burst loss and {dual-master[deaf]} under one-way loss
 
 # 6. The parameters. To change one: chaos run flaky-wan.yml --set loss=50%
 params:

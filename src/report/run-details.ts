@@ -37,6 +37,7 @@ import { listGanttLines } from './gantt.ts';
 import { createPaint } from './paint.ts';
 import { describeProblems } from './problem-lines.ts';
 import type { Report, ReportCheck } from './report.ts';
+import { passesWithExpectedFailure } from './run-headline.ts';
 import { formatMeasuredEffect, getRelevantMeasurements, getSampleFrameCount } from './sections/fault-measurements.ts';
 import type { TerminalOptions } from './terminal-summary.ts';
 import { formatEffectName, formatVerificationResult } from './verification-labels.ts';
@@ -69,7 +70,9 @@ export function renderFailureSummary(report: Report, reportPath: string): string
 export function renderSummaryMarkdown(report: Report): string {
   const { run, verdict, checks } = report;
   const { outcome, answer, judgement, reason } = verdict;
-  const notes = [answer === undefined ? '' : toSentence(judgement), getLedgerSentences(report).join(' ')];
+  const sentences = answer === undefined ? [reason] : [answer, judgement];
+  if (passesWithExpectedFailure(report)) sentences.reverse();
+  const [first = '', ...notes] = [...sentences.map(toSentence), getLedgerSentences(report).join(' ')];
   const blocks = [
     code(verdict.details),
     paragraph(`${formatRunSpeed(run)} · ${formatKernelAndClock(run)} · seed ${run.seed}`),
@@ -84,7 +87,7 @@ export function renderSummaryMarkdown(report: Report): string {
     code([formatShellCommand(run.command)], { language: 'sh' }),
     paragraph(`Run checksum (SHA-256 of events.ndjson): ${report.digest}`),
   ];
-  const headline = { title: run.scenario, outcome, answer: toSentence(answer ?? reason), notes };
+  const headline = { title: run.scenario, outcome, answer: first, notes };
   return renderMarkdown({ headline, blocks }, { maxBytes: MAX_SUMMARY_BYTES, rest: 'see report.html' });
 }
 

@@ -1,4 +1,4 @@
-import { joinFirst } from '../collections/lists.ts';
+import { joinFirst, unique } from '../collections/lists.ts';
 import { isUsable } from '../check/is-usable.ts';
 import { getClaims } from './report-claims.ts';
 import { formatCount, toSentence } from '../check/format.ts';
@@ -11,7 +11,7 @@ import {
   formatViolationTimes,
 } from './format-values.ts';
 import { formatRunReached } from './format-reached.ts';
-import { formatPassReason, formatRunHeadline, hasSeveralLedgers } from './run-headline.ts';
+import { formatPassReason, formatRunHeadline, hasSeveralLedgers, passesWithExpectedFailure } from './run-headline.ts';
 import { getLedgerSentences } from './format-ledger.ts';
 import { describeProblems } from './problem-lines.ts';
 import { extractQuestion } from './sections/question.ts';
@@ -65,7 +65,6 @@ export function renderTerminalSummary(report: Report, options: TerminalOptions):
     ['report', options.reportPath],
     ['reproduce', formatShellCommand(reproduceCommand)],
     ...(canDebug(report) ? [['debug', formatShellCommand(['chaos', 'debug', directory])] as const] : []),
-    ['checksum', report.digest],
   ];
   return renderTerminal({ headline: describeHeadline(report), blocks, footer }, { paint: createPaint(options.color) });
 }
@@ -97,8 +96,9 @@ function describeHeadline(report: Report): Headline {
   const isDecided = outcome === 'pass' || outcome === 'fail';
   const isInHeadline = isDecided && (answer !== undefined || !hasSeveralLedgers(report));
   const ledgerSentences = isInHeadline ? [] : getLedgerSentences(report);
-  const notes = [...details, ...ledgerSentences];
-  return { title: report.run.scenario, outcome, answer: toSentence(formatRunHeadline(report)), notes };
+  const passReason = passesWithExpectedFailure(report) ? [formatPassReason(report)] : [];
+  const [first = '', ...rest] = unique([...passReason, formatRunHeadline(report)]).map(toSentence);
+  return { title: report.run.scenario, outcome, answer: first, notes: [...rest, ...details, ...ledgerSentences] };
 }
 
 /**
@@ -110,14 +110,15 @@ function formatPassedCheckLines(report: Report): string[] {
   const passed = checks.filter(({ outcome }) => outcome === 'pass').length;
   if (verdict.outcome === 'pass') {
     const text = formatPassReason(report);
-    return formatRunHeadline(report) === text || passed === 0 ? [] : [toSentence(text)];
+    const isInHeadline = passesWithExpectedFailure(report) || formatRunHeadline(report) === text;
+    return isInHeadline || passed === 0 ? [] : [toSentence(text)];
   }
   if (passed === 0 || verdict.checks === 'pass' || !isUsable(getClaims(report), 'failure')) return [];
   return [`${formatCount(passed, passed < checks.length ? 'other check' : 'check')} passed.`];
 }
 
 function describeExpectedFailures({ run, checks }: Report): Blocks {
-  return checks.flatMap(({ name, outcome, known, budget, notes, chain }) => {
+  return checks.flatMap(({ name, outcome, known, budget, notes }) => {
     if (known === null) return [];
     if (outcome === 'pass' && !run.noFaults) {
       return paragraph(`!  ${name}: ${notes.at(-1) ?? 'this check now passes'}`, { tone: 'unsure' });
@@ -125,8 +126,7 @@ function describeExpectedFailures({ run, checks }: Report): Blocks {
     if (outcome !== 'known') return [];
     const exceeded = budget.find(({ observed, allowed }) => observed === null || observed > allowed);
     const limitText = exceeded === undefined ? '' : `, ${formatExceededLimit(exceeded)}`;
-    const title = `expected failure: "${name}"${limitText}. Reason: ${known}`;
-    return section(title, [code(formatChainLines(chain))], { marker: outcome });
+    return section(`expected failure: "${name}"${limitText}`, [paragraph(`Reason: ${known}`)], { marker: outcome });
   });
 }
 

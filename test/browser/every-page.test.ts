@@ -11,7 +11,7 @@ import { writeSampleSite } from './sample-site.ts';
 
 /** A path that starts with '/' comes from `chaos serve`. `answer` is the text that the first screen must show. */
 const PAGES: readonly [path: string, navigation: string, outcome: string, answer: RegExp][] = [
-  ['reports/fail/report.html', 'Dashboard/Run', 'fail', /^Failed: "dual master stays within budget"/],
+  ['reports/fail/report.html', 'Dashboard/Run', 'fail', /^2 of 7 checks failed: "dual master stays within budget"/],
   ['reports/pass/report.html', 'Dashboard/Run', 'pass', /passed/],
   ['reports/inconclusive/report.html', 'Dashboard/Run', 'inconclusive', /./],
   ['failing/index.html', 'Dashboard', 'fail', /^2 of 8 scenarios failing/],
@@ -149,7 +149,7 @@ describe('every page in a browser', function () {
       await openTab();
       await open(path);
       for (const [section, target] of [
-        ['Sweeps', 'table-fail.html'],
+        ['Seeds and sweeps', 'table-fail.html'],
         ['Hunts', 'hunt-fail/hunt.html'],
         ['Reviews', 'review-fail/review.html'],
         ['Runs', 'fail/report.html'],

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -43,8 +44,19 @@ describe('the layout of report.html', function () {
       return renderReports({ run, events: lines, host: '', page: assets }).files['report.html'] ?? '';
     };
     const failing = renderReports({ ...flakyWanRun(1), page: assets }).files['report.html'] ?? '';
+    const renderRecorded = (name: string): string => {
+      const [run, events, host] = ['run.json', 'events.ndjson', 'host.ndjson'].map((file) =>
+        execFileSync('tar', ['-xOf', `test/golden/recorded/${name}.tar.xz`, file], {
+          encoding: 'utf8',
+          maxBuffer: Infinity,
+        }),
+      );
+      return renderReports({ run: JSON.parse(run), events, host, page: assets }).files['report.html'] ?? '';
+    };
     for (const [name, html] of Object.entries({
       'failing.html': failing,
+      'four-probes.html': renderRecorded('two-site-firewall/flaky-wan'),
+      'one-probe.html': renderRecorded('two-nodes/two-nodes'),
       'convergence.html': renderHtml(makeConvergingRun({})),
       'ledger.html': renderHtml(makeRun({ more: splitBrainEvents() })),
     })) {
@@ -79,6 +91,34 @@ describe('the layout of report.html', function () {
     assert.match(await page.locator('.check h3').first().innerText(), /^Failed “dual master/);
   });
 
+  it('shows the cause of a failure without a click, and leads the timeline with the failed signal', async () => {
+    await open('failing.html');
+    assert.equal(await page.locator('.check.fail .chain li').first().isVisible(), true);
+    assert.equal(await page.locator('.lane .lane-name').first().innerText(), 'gw.masters');
+    const getFill = (name) =>
+      page.locator(`[data-row="lane ${name}"] .outage`).evaluate((path) => getComputedStyle(path).fill);
+    assert.notEqual(await getFill('gw.masters'), await getFill('users-b.ok'));
+  });
+
+  it('says why the main example passes, and has one signal and one loss plot for each probe', async () => {
+    await open('four-probes.html');
+    assert.equal(await page.locator('.answer').innerText(), '7 of 8 checks passed, 1 expected failure.');
+    assert.equal(await page.locator('[data-row="plot loss"]').count(), 4);
+    assert.equal(await page.locator('.timeline .key li:visible').count(), 4);
+    const rows = page.locator('[data-row^="lane ping-b."]');
+    assert.equal(await rows.count(), 1);
+    await page.getByRole('button', { name: 'Show 3 more rows' }).click();
+    assert.equal(await rows.count(), 2);
+  });
+
+  it('folds ARP rows without a dropped packet', async () => {
+    await open('one-probe.html');
+    const rows = page.locator('[data-row^="track arp"] [aria-label$=" 0 dropped"]');
+    assert.equal(await rows.count(), 0);
+    await page.getByRole('button', { name: /control packet row/ }).click();
+    assert.ok((await rows.count()) > 0);
+  });
+
   it('opens a section from the navigation, and keeps the selected time', async () => {
     await open('failing.html', { hash: '#t=213s' });
     await link('Passed checks').click();
@@ -104,7 +144,7 @@ describe('the layout of report.html', function () {
     assert.deepEqual(await openSections(), ['Measures']);
   });
 
-  for (const name of ['failing.html', 'convergence.html', 'ledger.html']) {
+  for (const name of ['failing.html', 'convergence.html', 'ledger.html', 'four-probes.html']) {
     it(`cuts nothing off at 400 px (${name})`, async () => {
       await open(name, { width: 400 });
       await page.evaluate(`document.querySelectorAll('details').forEach((details) => { details.open = true; })`);

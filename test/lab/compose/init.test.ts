@@ -59,7 +59,7 @@ describe('the scenario that chaos init writes for a Compose file', () => {
     init({}, { worker: { image: 'box:1', command: ['sh', '-c', 'sleep 100; exit 1'], restart: 'on-failure' } });
     const { code, stdout, stderr } = run('run', 'shop.chaos.yml');
     assert.equal(code, 1, stdout + stderr);
-    assert.match(stdout, /FAIL {2}2 of \d checks failed\. None of/u);
+    assert.match(stdout, /FAIL {2}2 of \d checks failed: ".+" and ".+"\. None of/u);
   });
 
   it('says what to do if nothing listens on a published port', () => {

@@ -38,9 +38,9 @@ describe('the ledger report', () => {
 
   it('starts the headline of a failed run with the failure', () => {
     const { report } = reports;
-    const checks = [{ outcome: 'fail', signals: ['orders.duplicated'] }];
+    const checks = [{ name: 'no copies', outcome: 'fail', signals: ['orders.duplicated'] }];
     const headline = formatRunHeadline({ ...report, checks, verdict: { ...report.verdict, outcome: 'fail' } });
-    assert.match(headline, /^1 of 1 check failed\. 500 of/);
+    assert.match(headline, /^1 of 1 check failed: "no copies"\. 500 of/);
   });
 
   it('gives each of several ledgers a line that starts with its name', () => {

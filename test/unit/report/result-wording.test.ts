@@ -236,7 +236,10 @@ describe('a failed check', () => {
       const report = makeReport({ checks: [{ ...check, name: 'ping works' }] });
       const text = `Failed: "ping works". ${expected}.`;
       assert.equal(toSentence(report.verdict.reason), text);
-      assert.match(renderTerminalSummary(report, OPTIONS), /^FAIL {2}1 of 1 check failed\.\n\n✗ {2}ping works/u);
+      assert.match(
+        renderTerminalSummary(report, OPTIONS),
+        /^FAIL {2}1 of 1 check failed: "ping works"\.\n\n✗ {2}ping works/u,
+      );
       assert.ok(renderTerminalDetails(report, OPTIONS).includes(text));
       assert.ok(renderFailureSummary(report, OPTIONS.reportPath).includes(text));
       assert.ok(renderSummaryMarkdown(report).includes(text));

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { renderReports } from '../../../src/report/render-reports.ts';
 import { renderSummaryMarkdown } from '../../../src/report/run-details.ts';
 import { renderTerminalDetails } from '../../../src/report/run-details.ts';
+import { listResultSentences } from '../../../src/report/run-headline.ts';
 import { renderTerminalHeader, renderTerminalSummary } from '../../../src/report/terminal-summary.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
@@ -29,7 +30,7 @@ describe('the terminal summary', () => {
   it('starts with the answer, and prints it only once', () => {
     for (const [outcome, input] of [
       ['FAIL', answered],
-      ['PASS', passed],
+      ['PASS', { ...passed, checks: passed.checks.filter(({ outcome }) => outcome === 'pass') }],
     ] as const) {
       const text = renderTerminalSummary(input, plain);
       assert.equal(text.split('\n')[0], `${outcome}  Both were master for 42 s.`);
@@ -51,15 +52,26 @@ describe('the terminal summary', () => {
     assert.match(text, /^4 other checks passed\.$/m);
     assert.match(
       text,
-      /^~ {2}expected failure: "site b is up through the flaps", violated for 29\.3 s\. Reason: probes/m,
+      /^~ {2}expected failure: "site b is up through the flaps", violated for 29\.3 s\n {3}Reason: probes/m,
     );
     assert.doesNotMatch(text, /one master again|Measures|Fault verification|margin/);
   });
 
   it('is short for a pass, and mentions a fault that no traffic hit', () => {
     const text = renderTerminalSummary(passed, plain);
-    assert.ok(text.split('\n').length < 17, text);
-    assert.match(text, /^4 of 5 checks passed, 1 expected failure; no traffic hit the fault in 'deaf'\.$/m);
+    assert.ok(text.split('\n').length < 13, text);
+    assert.match(text, /^PASS {2}4 of 5 checks passed, 1 expected failure; no traffic hit the fault in 'deaf'\.$/m);
+  });
+
+  it('says first why a run with an expected failure passes', () => {
+    assert.match(renderTerminalSummary(passed, plain), /^PASS {2}4 of 5 .*\n {2}Both were master for 42 s\.\n\n~/);
+  });
+
+  it('leaves the checksum and the chain of an expected failure to --verbose', () => {
+    for (const pattern of [/checksum/, /s {2}step flapping/]) {
+      assert.doesNotMatch(renderTerminalSummary(passed, plain), pattern);
+      assert.match(renderTerminalDetails(passed, plain), pattern);
+    }
   });
 
   it('warns when an expected failure passes', () => {
@@ -140,7 +152,33 @@ describe('the terminal summary', () => {
   });
 });
 
+describe('the sentences at the top of report.html', () => {
+  it('say first why a run with an expected failure passes', () => {
+    assert.match(
+      listResultSentences(passed).join('\n'),
+      /^4 of 5 .*\nBoth were .*\nExpected failure: "site b .*Reason: probes/,
+    );
+  });
+
+  it('name the failed checks, and leave the values to the answer', () => {
+    assert.deepEqual(listResultSentences(answered), [
+      '2 of 7 checks failed: "dual master stays within budget" and "the tree never loops"',
+      'Both were master for 42 s',
+    ]);
+  });
+
+  it('give the whole reason for a failure without an answer, or with a problem of the lab', () => {
+    for (const input of [report, { ...answered, claims: [{ about: 'lab', outcome: 'inconclusive' }] }]) {
+      assert.equal(listResultSentences(input)[0], report.verdict.judgement);
+    }
+  });
+});
+
 describe('summary.md', () => {
+  it('says first why a run with an expected failure passes', () => {
+    assert.match(renderSummaryMarkdown(passed), /^## .*\n\n\*\*4 of 5 checks passed.*\n\nBoth were master/);
+  });
+
   it('escapes markup in names', () => {
     const checks = report.checks.map((check) => ({ ...check, name: 'a|b <img src=x> `c` *d*' }));
     const text = renderSummaryMarkdown({ ...report, checks });

@@ -94,7 +94,8 @@ function createStepProgress(run: RunFile, screen: Screen, nowMs: () => number): 
     handleMessage(message) {
       const wasReady = tracker.isReady;
       tracker.update(message);
-      if (tracker.isReady && !wasReady) print(`•  ready after ${formatClockDuration(getWallTimes().elapsedMs)}`);
+      if (tracker.isReady && !wasReady)
+        print(`•  ready after ${formatClockDuration(getWallTimes().elapsedMs)} of real time`);
       const urgentMessage = formatUrgentMessage(message);
       if (message.type === 'lab-open') printFinishedSteps(message.cause === 'end');
       if (urgentMessage !== undefined) print(`!  ${urgentMessage}`);

@@ -4,9 +4,9 @@ import { focusSpan } from './state.ts';
 import { withNonBreakingUnits } from './labels.ts';
 
 /** Shows the chain of events under a failed check. Each time links to the timeline. */
-export function EventChain({ chain, isOpen }: { readonly chain: ReportChain; readonly isOpen: boolean }) {
+export function EventChain({ chain }: { readonly chain: ReportChain }) {
   return (
-    <details class="chain print-open" open={isOpen}>
+    <details class="chain print-open" open>
       <summary>Chain of events</summary>
       <ol>
         {chain.events.map((event, i) => (

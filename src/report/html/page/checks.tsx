@@ -127,7 +127,7 @@ function CheckCard({ check }: { readonly check: ReportCheck }) {
         <WindowStrip check={check} />
         <ViolationButtons check={check} />
       </div>
-      {check.chain !== undefined && <EventChain chain={check.chain} isOpen={check.outcome === 'known'} />}
+      {check.chain !== undefined && <EventChain chain={check.chain} />}
       {check.excerpt.length > 0 && (
         <details class="excerpt">
           <summary>Packets and signals around the first violation</summary>

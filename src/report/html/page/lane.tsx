@@ -45,7 +45,9 @@ interface SignalLaneProps {
   readonly lane: PageLane;
   readonly width: number;
   /** True for the first lane of an observer or probe. */
-  readonly isFirstOfOwner: boolean;
+  readonly isFirstOfOwner?: boolean;
+  /** True if the signal made a check fail. */
+  readonly hasFailed?: boolean;
 }
 
 /** If a page has more lanes than this, each lane is drawn only when it comes near the viewport. */
@@ -64,12 +66,15 @@ const MIN_OUTAGE_PX = 2;
  * Shows one signal over time, as a row (lane) of the timeline. An episode is a period in which the signal has one
  * value.
  */
-export function SignalLane({ lane, width, isFirstOfOwner }: SignalLaneProps) {
+export function SignalLane({ lane, width, isFirstOfOwner = false, hasFailed = false }: SignalLaneProps) {
   const height = { boolean: BOOLEAN_PX, state: STATE_PX, count: COUNT_PX }[lane.type];
   const chart = useRef<SVGSVGElement>(null);
   const isNear = useNearViewport(chart, data.lanes.length <= MAX_EAGER_LANES);
   return (
-    <div class={`tl-row lane ${isFirstOfOwner ? 'owner' : ''}`} data-row={`lane ${lane.name}`}>
+    <div
+      class={`tl-row lane ${isFirstOfOwner ? 'owner' : ''} ${hasFailed ? 'failed' : ''}`}
+      data-row={`lane ${lane.name}`}
+    >
       <div class="tl-label" title={`${lane.name}: ${lane.description}`}>
         <LaneName lane={lane} />
         <ValueAtCursor lane={lane} />

@@ -27,30 +27,42 @@ export function TimelineLegend() {
   const underlinedChecks = report.checks.filter(
     ({ violations }, i) => violations.length > 0 && lanes.some(({ name }) => violatingSignals[i]?.includes(name)),
   );
+  const hasFailedLane = underlinedChecks.some(({ outcome }) => outcome === 'fail');
   return (
-    <LegendList
-      label="Timeline legend"
-      entries={[
-        ['fault', 'fault active', steps.some(({ active }) => active.length > 0)],
-        ['outage', 'outage or bad state', lanes.some(hasBadValues)],
-        ['healthy', 'healthy', booleans.some(hasBadValues)],
-        ['true', 'true (neutral signal)', hasNeutral],
-        ['false', 'false (neutral signal)', hasNeutral],
-        ['many', 'rapid changes (zoom in)', lanes.length > 0],
-        ['unknown', 'no data', lanes.length > 0],
-        ['failed', 'check failed', underlinedChecks.some(({ outcome }) => outcome === 'fail')],
-        [
-          'tolerated',
-          'violation that did not fail the run',
-          underlinedChecks.some(({ outcome }) => outcome !== 'fail'),
-        ],
-        ['delivered', 'control packet delivered', tracks.length > 0],
-        ['dropped', 'control packet dropped', tracks.some(({ lostMs }) => lostMs.length > 0)],
-        ['unsure', 'delivery unknown', tracks.some(({ unknownMs }) => unknownMs.length > 0)],
-        ['range', 'minimum to maximum', plots.some(({ series }) => series.some(({ low }) => low))],
-        ['recovery', 'recovery starts', recoveryFromMs !== null],
-      ]}
-    />
+    <>
+      <LegendList
+        label="Timeline legend"
+        entries={[
+          ['fault', 'fault active', steps.some(({ active }) => active.length > 0)],
+          ['outage', 'outage or bad state', lanes.some(hasBadValues)],
+          ['healthy', 'healthy', booleans.some(hasBadValues)],
+          ['failed', 'check failed', hasFailedLane],
+          ['other-outage', 'outage of another signal', hasFailedLane],
+          ['dropped', 'control packet dropped', tracks.some(({ lostMs }) => lostMs.length > 0)],
+        ]}
+      />
+      <details class="more-symbols print-open">
+        <summary>More symbols</summary>
+        <LegendList
+          label="More timeline symbols"
+          entries={[
+            ['true', 'true (neutral signal)', hasNeutral],
+            ['false', 'false (neutral signal)', hasNeutral],
+            ['many', 'rapid changes (zoom in)', lanes.length > 0],
+            ['unknown', 'no data', lanes.length > 0],
+            [
+              'tolerated',
+              'violation that did not fail the run',
+              underlinedChecks.some(({ outcome }) => outcome !== 'fail'),
+            ],
+            ['delivered', 'control packet delivered', tracks.length > 0],
+            ['unsure', 'delivery unknown', tracks.some(({ unknownMs }) => unknownMs.length > 0)],
+            ['range', 'minimum to maximum', plots.some(({ series }) => series.some(({ low }) => low))],
+            ['recovery', 'recovery starts', recoveryFromMs !== null],
+          ]}
+        />
+      </details>
+    </>
   );
 }
 

@@ -1,12 +1,15 @@
 import { formatDecimal } from '../../../check/format.ts';
+import { maxOf } from '../../../collections/lists.ts';
 import type { PagePlot, PageSeries } from '../page-data.ts';
 import { createTimeScale, type TimeScale } from './scale.ts';
 import { visibleSpan, readoutMs } from './state.ts';
 import { formatTickLabel, YAxis } from './y-axis.tsx';
 
 const PLOT_HEIGHT_PX = 108;
-const PLOT_TOP_PX = 8;
-const PLOT_BOTTOM_PX = PLOT_HEIGHT_PX - 8;
+const SPLIT_PLOT_HEIGHT_PX = 44;
+const PLOT_MARGIN_PX = 8;
+/** Loss curves jump across the whole axis and hide each other, so this many probes get a row each. */
+const SPLIT_SERIES = { min: 3, max: 8 };
 
 interface SignalPlotProps {
   readonly plot: PagePlot;
@@ -15,12 +18,31 @@ interface SignalPlotProps {
 
 /** Plots a quantity over time, with one line per signal. The band shows the minimum and maximum of each second. */
 export function SignalPlot({ plot, width }: SignalPlotProps) {
-  const span = visibleSpan.value;
-  const x = createTimeScale(span, width);
-  const { axisTop, clippedPeak } = computeAxisTop(plot);
+  const { name, series } = plot;
+  const isSplit = name === 'loss' && series.length >= SPLIT_SERIES.min && series.length <= SPLIT_SERIES.max;
+  const rows = isSplit ? series.map((each) => [each]) : [series];
+  const axisTop = computeAxisTop(plot);
+  return (
+    <>
+      {rows.map((shown, i) => (
+        <PlotRow key={i} plot={{ ...plot, series: shown }} width={width} isSplit={isSplit} axisTop={axisTop} />
+      ))}
+    </>
+  );
+}
+
+interface PlotRowProps extends SignalPlotProps {
+  readonly isSplit: boolean;
+  readonly axisTop: number;
+}
+
+function PlotRow({ plot, width, isSplit, axisTop }: PlotRowProps) {
+  const x = createTimeScale(visibleSpan.value, width);
+  const height = isSplit ? SPLIT_PLOT_HEIGHT_PX : PLOT_HEIGHT_PX;
+  const peak = maxOf(listValues(plot));
   const y = (value: number): number =>
-    PLOT_BOTTOM_PX - (Math.min(value, axisTop) / axisTop) * (PLOT_BOTTOM_PX - PLOT_TOP_PX);
-  const tickValues = [0, axisTop / 2, axisTop];
+    height - PLOT_MARGIN_PX - (Math.min(value, axisTop) / axisTop) * (height - 2 * PLOT_MARGIN_PX);
+  const tickValues = isSplit ? [0, axisTop] : [0, axisTop / 2, axisTop];
   return (
     <div class="tl-row plot" data-row={`plot ${plot.name}`}>
       <div class="tl-label">
@@ -30,17 +52,14 @@ export function SignalPlot({ plot, width }: SignalPlotProps) {
         {plot.series.map((series, i) => (
           <SeriesLegend key={series.name} series={series} index={i} showName={series.name !== plot.name} />
         ))}
-        {clippedPeak !== null && (
+        {peak > axisTop && (
           <span class="unit">
-            peak {formatDecimal(clippedPeak, clippedPeak < 10 ? 1 : 0)} {plot.unit}, off scale
+            peak {formatDecimal(peak, peak < 10 ? 1 : 0)} {plot.unit}, off scale
           </span>
         )}
       </div>
-      <YAxis
-        height={PLOT_HEIGHT_PX}
-        ticks={tickValues.map((value) => ({ y: y(value), label: formatTickLabel(value) }))}
-      />
-      <svg width={width} height={PLOT_HEIGHT_PX} role="img" aria-label={`${plot.name}, ${plot.summary}`}>
+      <YAxis height={height} ticks={tickValues.map((value) => ({ y: y(value), label: formatTickLabel(value) }))} />
+      <svg width={width} height={height} role="img" aria-label={`${plot.name}, ${plot.summary}`}>
         <g class="grid">
           {tickValues.map((value) => (
             <line key={value} x1="0" x2={width} y1={y(value)} y2={y(value)} />
@@ -85,22 +104,20 @@ function valueAt({ fromMs, value, toMs }: PageSeries, ms: number): number | null
   return found;
 }
 
-/**
- * Computes the upper limit of the y axis. A few outliers would flatten all other values, so they are clipped. In that
- * case the result also has the peak value, which is shown next to the plot.
- */
-function computeAxisTop(plot: PagePlot): { readonly axisTop: number; readonly clippedPeak: number | null } {
-  const lineValues = plot.series.flatMap(({ value }) => value.filter((v) => v !== null));
-  const maxValues = plot.series.flatMap(({ high = [] }) => high.filter((v) => v !== null));
-  const sorted = [...lineValues, ...maxValues].sort((a, b) => a - b);
+function listValues({ series }: PagePlot): number[] {
+  return series.flatMap(({ value, high = [] }) => [...value, ...high].filter((v) => v !== null));
+}
+
+/** Computes the upper limit of the y axis. A few outliers would flatten all other values, so they are clipped. */
+function computeAxisTop(plot: PagePlot): number {
+  const sorted = listValues(plot).sort((a, b) => a - b);
   const highest = sorted.at(-1) ?? 0;
   const percentile99 = sorted[Math.floor(sorted.length * 0.99)] ?? 0;
   const hasOutliers = percentile99 > 0 && highest > percentile99 * 4;
   // If all values are zero, use an axis from 0 to 1.
   const minTop = highest === 0 ? 1 : hasOutliers ? percentile99 * 1.3 : highest;
   const power = 10 ** Math.floor(Math.log10(minTop));
-  const axisTop = ([1, 1.5, 2, 3, 4, 5, 6, 8, 10].find((n) => n * power >= minTop) ?? 10) * power;
-  return { axisTop, clippedPeak: hasOutliers ? highest : null };
+  return ([1, 1.5, 2, 3, 4, 5, 6, 8, 10].find((n) => n * power >= minTop) ?? 10) * power;
 }
 
 /** Returns a step line with one value per second. Unknown values leave a gap. */

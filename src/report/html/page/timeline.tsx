@@ -1,10 +1,11 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { formatCount } from '../../../check/format.ts';
 import { groupBy } from '../../../collections/group-by.ts';
 import type { PageLane } from '../page-data.ts';
+import { classifyTimelineRows } from '../timeline-rows.ts';
 import { TimeAxis, TimelineCursor, FaultShading, StepRows } from './timeline-frame.tsx';
 import { SignalLane } from './lane.tsx';
 import { TimelineLegend } from './legend.tsx';
+import { MoreRows } from './more-rows.tsx';
 import { SignalPlot } from './plot.tsx';
 import { FrameTracks } from './tracks.tsx';
 import { useTimelinePointer } from './use-drag.ts';
@@ -35,11 +36,7 @@ export function TimelineSection() {
             <FaultShading width={width} />
             <TimeAxis width={width} />
             <StepRows width={width} />
-            <FrameTracks width={width} />
-            <Lanes width={width} />
-            {data.plots.map((plot) => (
-              <SignalPlot key={plot.name} plot={plot} width={width} />
-            ))}
+            <SignalRows width={width} />
             <TimelineCursor width={width} selection={selection} />
           </>
         )}
@@ -89,16 +86,25 @@ function getStatusText(): string {
   return readoutMs.value === null ? '' : formatAxisTime(readoutMs.value, visibleSpan.value);
 }
 
-/**
- * Shows the signal rows (lanes), grouped by observer or probe. Lanes that the scenario does not reference are
- * collapsed.
- */
-function Lanes({ width }: { readonly width: number }) {
+/** Shows the signals that failed, the control packets, the other signals by observer or probe, and the plots. */
+function SignalRows({ width }: { readonly width: number }) {
+  const { failedLanes, minorRows } = classifyTimelineRows(data);
+  const [isExpanded, setExpanded] = useState(false);
+  const otherLanes = data.lanes.filter((lane) => !failedLanes.includes(lane) && (isExpanded || !minorRows.has(lane)));
+  const plots = data.plots.filter((plot) => isExpanded || !minorRows.has(plot));
   return (
     <>
-      {[...groupBy(data.lanes, ({ owner }) => owner)].map(([owner, lanes]) => (
+      {failedLanes.map((lane) => (
+        <SignalLane key={lane.name} lane={lane} width={width} hasFailed />
+      ))}
+      <FrameTracks width={width} />
+      {[...groupBy(otherLanes, ({ owner }) => owner)].map(([owner, lanes]) => (
         <LaneGroup key={owner} name={owner} lanes={lanes} width={width} />
       ))}
+      {plots.map((plot) => (
+        <SignalPlot key={plot.name} plot={plot} width={width} />
+      ))}
+      <MoreRows count={minorRows.size} noun="row" hasOthers isExpanded={isExpanded} setExpanded={setExpanded} />
     </>
   );
 }
@@ -109,10 +115,12 @@ interface LaneGroupProps {
   readonly width: number;
 }
 
+/** Lanes that the scenario does not reference are collapsed. */
 function LaneGroup({ name, lanes, width }: LaneGroupProps) {
   const referenced = lanes.filter((lane) => lane.isReferenced);
   const unreferenced = lanes.filter((lane) => !lane.isReferenced);
-  const maxUncollapsed = referenced.length === 0 ? 1 : 2;
+  const hasOthers = data.lanes.some((lane) => lane.owner === name && lane.isReferenced);
+  const maxUncollapsed = hasOthers ? 2 : 1;
   const [isExpanded, setExpanded] = useState(unreferenced.length <= maxUncollapsed);
   const shown = isExpanded ? [...referenced, ...unreferenced] : referenced;
   return (
@@ -121,13 +129,13 @@ function LaneGroup({ name, lanes, width }: LaneGroupProps) {
         <SignalLane key={lane.name} lane={lane} width={width} isFirstOfOwner={i === 0} />
       ))}
       {unreferenced.length > maxUncollapsed && (
-        <div class="tl-row more">
-          <button type="button" class="link" aria-expanded={isExpanded} onClick={() => setExpanded(!isExpanded)}>
-            {isExpanded
-              ? `Show fewer ${name} signals`
-              : `Show ${formatCount(unreferenced.length, `${referenced.length === 0 ? '' : 'more '}${name} signal`)}`}
-          </button>
-        </div>
+        <MoreRows
+          count={unreferenced.length}
+          noun={`${name} signal`}
+          hasOthers={hasOthers}
+          isExpanded={isExpanded}
+          setExpanded={setExpanded}
+        />
       )}
     </>
   );

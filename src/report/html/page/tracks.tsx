@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { PageTrack } from '../page-data.ts';
+import { MoreRows } from './more-rows.tsx';
 import { createTimeScale, type TimeScale } from './scale.ts';
 import { data, visibleSpan } from './state.ts';
 
@@ -13,22 +14,22 @@ const INITIAL_TRACKS = 3;
  */
 export function FrameTracks({ width }: { readonly width: number }) {
   const { tracks } = data;
-  const [isExpanded, setExpanded] = useState(tracks.length <= INITIAL_TRACKS + 1);
-  const shown = isExpanded ? tracks : tracks.slice(0, INITIAL_TRACKS);
+  const [isExpanded, setExpanded] = useState(false);
+  const relevant = tracks.filter(({ name, lostMs }) => !name.startsWith('arp') || lostMs.length > 0);
+  const initial = tracks.length <= INITIAL_TRACKS + 1 ? relevant : relevant.slice(0, INITIAL_TRACKS);
+  const shown = isExpanded ? tracks : initial;
   return (
     <>
       {shown.map((track) => (
         <FrameTrackRow key={track.name} track={track} width={width} />
       ))}
-      {tracks.length > INITIAL_TRACKS + 1 && (
-        <div class="tl-row more">
-          <button type="button" class="link" aria-expanded={isExpanded} onClick={() => setExpanded(!isExpanded)}>
-            {isExpanded
-              ? 'Show fewer control packet rows'
-              : `Show ${tracks.length - INITIAL_TRACKS} more control packet rows`}
-          </button>
-        </div>
-      )}
+      <MoreRows
+        count={tracks.length - initial.length}
+        noun="control packet row"
+        hasOthers={initial.length > 0}
+        isExpanded={isExpanded}
+        setExpanded={setExpanded}
+      />
     </>
   );
 }

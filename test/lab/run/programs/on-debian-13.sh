@@ -13,4 +13,5 @@ mount --bind /var/cache/chaos /mnt/var/cache/chaos
 cp "$2" /mnt/usr/local/bin/node
 exec chroot /mnt env -i PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root sh -c '
   cat /etc/debian_version
-  cd /srv/elsewhere && node dist/cli/main.js run scenarios/flaky-wan.yml --seed 1 --quiet --out /tmp/run'
+  cd /srv/elsewhere && node dist/cli/main.js run scenarios/flaky-wan.yml --seed 1 --quiet --out /tmp/run &&
+    node dist/cli/main.js check /tmp/run --verbose'

@@ -39,6 +39,7 @@ describe('the progress of a run', () => {
     await new Promise((resolve) => setTimeout(resolve, 600));
     const text = screenLines().join('\n');
     assert.match(text, /^▸ {2}deaf {6} 0m\d\ds of 0m4\ds {2}gw\.masters = 2; users-a\.ok = false; 1 more signal$/m);
+    assert.match(text, /ready after \dm\d\ds of real time$/m);
     assert.match(text, /^ {3}7m20s of about 8m\d\ds; .* elapsed, about .* left$/m);
     assert.ok(
       screenLines()
