@@ -6,8 +6,8 @@ import { useTempDirectory } from '../../scratch.ts';
 import { createSourceRepository, Machine, root, runGitHubSteps, runGitLabJob, version } from './simulated-ci.ts';
 
 const read = (file) => readFileSync(join(root, file), 'utf8');
-const [github, gitlab, usage] = [...read('docs/guides/ci.md').matchAll(/^```yaml\n([^]*?)^```/gmu)].map(([, block]) =>
-  load(block),
+const [github, gitlab, usage, sharded] = [...read('docs/guides/ci.md').matchAll(/^```yaml\n([^]*?)^```/gmu)].map(
+  ([, block]) => load(block),
 );
 const action = load(read('action.yml'));
 const defaults = Object.fromEntries(Object.entries(action.inputs).map(([name, input]) => [name, input.default ?? '']));
@@ -95,6 +95,31 @@ describe('a nightly job', function () {
       }
     });
   }
+
+  it('has a run report for a regression in the shard workflow of docs/guides/ci.md @extended', () => {
+    const cache = new Map();
+    const env = createSourceRepository(join(path(), 'source'));
+    const { shard: shardJob, merge } = sharded.jobs;
+    const steps = shardJob.steps.map((step) => ({ ...step, run: step.run?.replace('1..100', '1..4') }));
+    for (const [i, { code, log, delay }] of NIGHTS.slice(0, 2).entries()) {
+      const createMachine = (name) => new Machine(join(path(), `${name}-night-${i}`), makeCheckout({ delay }));
+      const uploads = {};
+      for (const shard of shardJob.strategy.matrix.shard) {
+        const job = runGitHubSteps(steps, createMachine(shard), cache, 100 + i, { env, matrix: { shard } });
+        assert.equal(job.code, 0, job.log);
+        // GitHub replaces the common directory of the files with the name of the artifact.
+        for (const [file, text] of Object.entries(job.artifacts))
+          uploads[file.replace('shard/', `shard-${shard}/`)] = text;
+      }
+      const job = runGitHubSteps(merge.steps, createMachine('merge'), cache, 100 + i, { env, uploads });
+      assert.equal(job.code, code, job.log);
+      assert.match(job.log, log);
+      assert.ok(
+        Object.keys(job.artifacts).some((file) => file.endsWith('/report.html')),
+        job.log,
+      );
+    }
+  });
 
   it('fails in action.yml without a version', () => {
     const job = runAction({}, new Machine(path(), makeCheckout()), new Map(), 1);

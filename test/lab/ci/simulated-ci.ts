@@ -106,11 +106,12 @@ export function runGitHubSteps(
   machine: Machine,
   cache: Cache,
   runId: number,
-  { inputs = {}, env = {} },
+  { inputs = {}, env = {}, matrix = {}, uploads = {} },
 ): JobResult {
   const context = { 'github.run_id': runId, 'github.run_attempt': 1 };
   for (const [name, value] of Object.entries(inputs)) context[`inputs.${name}`] = value;
   for (const [name, value] of Object.entries(env)) context[`env.${name}`] = value;
+  for (const [name, value] of Object.entries(matrix)) context[`matrix.${name}`] = value;
   const lookUp = (name) => context[name] ?? assert.fail(`unknown expression: ${name}`);
   const expand = (values = {}) =>
     Object.fromEntries(
@@ -136,7 +137,9 @@ export function runGitHubSteps(
     const action = step.uses?.split('@')[0];
     if (action === undefined) machine.run(step.run, { ...variables, ...env, ...expand(step.env) });
     else if (action === 'actions/upload-artifact') artifacts = machine.read(paths);
-    else if (action === 'actions/cache/restore') {
+    else if (action === 'actions/download-artifact') {
+      for (const [file, text] of Object.entries(uploads)) machine.write({ [join(path, file)]: text });
+    } else if (action === 'actions/cache/restore') {
       machine.write(cache.get(key) ?? [...cache].findLast(([stored]) => stored.startsWith(prefix ?? key))?.[1]);
       context[`steps.${step.id}.outputs.cache-hit`] = `${cache.has(key)}`;
       context[`steps.${step.id}.outputs.cache-primary-key`] = key;
@@ -144,7 +147,7 @@ export function runGitHubSteps(
     } else if (action === 'actions/cache/save') {
       // GitHub never replaces a cache entry.
       if (!cache.has(key)) cache.set(key, machine.read(paths));
-    } else assert.match(action, /^actions\/(?:checkout|setup-node)$/u);
+    } else assert.match(action, /^actions\/(?:cache|checkout|setup-node)$/u);
   }
   return { code: machine.code, log: machine.log, artifacts, summary: readFileSync(summaryFile, 'utf8') };
 }
