@@ -4,7 +4,10 @@ import { commandSections } from '../../src/cli/commands.ts';
 import { describeOptionDefault, formatUsage, listOptions, optionUsage, splitDefault } from '../../src/cli/help.ts';
 import { code, createRowFilter, markUp, table, toSentence } from './markdown.mjs';
 
-const link = (path) => `[${code(`chaos ${path}`)}](#chaos-${path.replaceAll(' ', '-')})`;
+const toAnchor = (path) => `chaos-${path.replaceAll(' ', '-')}`;
+
+/** The usage line and the top of the page already explain arguments with these descriptions. */
+const OBVIOUS_ARGUMENTS = new Set(['a scenario', 'a run directory', 'a node of the lab']);
 
 const listLeaves = (entries) =>
   entries.flatMap((entry) =>
@@ -19,7 +22,7 @@ export async function renderCommands() {
     commandSections.map(({ title, commands }) => [
       title,
       listLeaves(commands)
-        .map(({ path }) => link(path).replace('chaos ', ''))
+        .map(({ path }) => `[${code(path)}](#${toAnchor(path)})`)
         .join(', '),
     ]),
   );
@@ -39,9 +42,11 @@ function formatRow(name, spec, fallback, isRepeatable) {
 }
 
 function renderCommand(path, command, filterRows) {
-  const positionals = command.positionals.map((spec) =>
-    formatRow(spec.name.toUpperCase(), spec, spec.required ? 'required' : splitDefault(spec.about).fallback),
-  );
+  const positionals = command.positionals
+    .filter((spec) => !OBVIOUS_ARGUMENTS.has(spec.about))
+    .map((spec) =>
+      formatRow(spec.name.toUpperCase(), spec, spec.required ? 'required' : splitDefault(spec.about).fallback),
+    );
   const groups = [undefined, ...Object.keys(OPTION_GROUPS)];
   const options = listOptions(command.options)
     .sort(([, a], [, b]) => groups.indexOf(a.group) - groups.indexOf(b.group))
@@ -49,7 +54,8 @@ function renderCommand(path, command, filterRows) {
       ...formatRow(optionUsage(name, spec), spec, describeOptionDefault(spec), spec.type === 'list'),
       spec.group,
     ]);
-  const { fresh, repeated } = filterRows(link(path), options);
+  const { fresh, repeated } = filterRows(toAnchor(path), options, (row) => row.slice(0, 3).join());
+  const sharedNames = repeated.replaceAll(/ [A-Z][^`]*`/g, '`');
   const head = ['argument', 'default', 'description'];
   const rowsOf = (group) => fresh.filter((row) => row[3] === group).map((row) => row.slice(0, 3));
   // Only a long list of options needs its groups.
@@ -68,10 +74,10 @@ function renderCommand(path, command, filterRows) {
     '',
     '```sh',
     formatUsage(path, command),
-    ...command.examples.map(([example, about]) => `${example}  # ${about}`),
+    ...command.examples.slice(0, 1).map(([example]) => example),
     '```',
     '',
     ...tables,
-    ...(repeated === '' ? [] : [`Shared options: ${repeated}.`, '']),
+    ...(repeated === '' ? [] : [`Shared options: ${sharedNames}.`, '']),
   ];
 }

@@ -2,7 +2,7 @@
 import { faultKinds } from '../../src/fault/registry.ts';
 import { FRAME_CLASSES } from '../../src/fault/wire/frame-class.ts';
 import { toJsonSchema } from '../../src/scenario/schema/json-schema.ts';
-import { code, table } from './markdown.mjs';
+import { code, createRowFilter, table } from './markdown.mjs';
 import { listKeys } from './schema-rows.mjs';
 
 const kinds = Object.values(faultKinds);
@@ -23,15 +23,20 @@ export function renderFaultIndex() {
 }
 
 export function renderFaults() {
-  return kinds.flatMap((kind) => [
-    `## ${code(kind.name)}`,
-    '',
-    kind.about,
-    `**Verification:** ${kind.verificationMethod}.`,
-    '',
-    ...['```yaml', kind.example, '```', ''],
-    ...table(['parameter', 'value', 'description'], listParameters(kind)),
-  ]);
+  const filterRows = createRowFilter();
+  return kinds.flatMap((kind) => {
+    const { fresh, repeated } = filterRows(kind.name, listParameters(kind));
+    return [
+      `## ${code(kind.name)}`,
+      '',
+      kind.about,
+      `**Verification:** ${kind.verificationMethod}.`,
+      '',
+      ...['```yaml', kind.example, '```', ''],
+      ...table(['parameter', 'value', 'description'], fresh),
+      ...(repeated === '' ? [] : [`Shared parameters: ${repeated}.`, '']),
+    ];
+  });
 }
 
 /** The filter in `match` of `impair` has the keys of `drop`, so they are listed only there. */

@@ -16,8 +16,8 @@ export function renderNodeKeys() {
   );
 }
 
-function formatSupport({ behavior, exception, ignoredNote, supportedValue }) {
+function formatSupport({ behavior, exception, supportedValue }) {
   if (behavior !== undefined) return behavior;
   if (exception !== undefined) return `${exception}. Its other settings apply only to vendor kinds`;
-  return `**ignored**: ${ignoredNote}${supportedValue === undefined ? '' : ` (${code(supportedValue)} works as expected)`}`;
+  return supportedValue === undefined ? '**ignored**' : `**ignored** (${code(supportedValue)} works as expected)`;
 }

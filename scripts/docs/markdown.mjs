@@ -27,18 +27,18 @@ export function markUp(text) {
 
 /**
  * Returns a function that prints each table row only once on a page. It takes the rows of a section, and returns the new
- * rows and the names of the others, each with a link to the section that has it.
+ * rows and the names of the others, each as a link to the section that has it.
  */
 export function createRowFilter() {
   const sections = new Map();
-  return (link, rows, identify = (row) => row.join()) => {
-    const repeated = new Map();
+  return (anchor, rows, identify = (row) => row.join()) => {
+    const repeated = [];
     const fresh = rows.filter((row) => {
       const first = sections.get(identify(row));
-      if (first === undefined) sections.set(identify(row), link);
-      else repeated.set(first, [...(repeated.get(first) ?? []), row[0]]);
+      if (first === undefined) sections.set(identify(row), anchor);
+      else repeated.push(`[${row[0]}](#${first})`);
       return first === undefined;
     });
-    return { fresh, repeated: [...repeated].map(([first, names]) => `${names.join(', ')} as in ${first}`).join('; ') };
+    return { fresh, repeated: repeated.join(', ') };
   };
 }

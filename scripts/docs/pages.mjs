@@ -19,10 +19,7 @@ export const GENERATED_PAGES = {
   'docs/reference/scenario-keys.md': { keys: renderScenarioKeys },
   'docs/reference/faults.md': { index: renderFaultIndex, faults: renderFaults, classes: renderTrafficClasses },
   'docs/reference/observers.md': { index: () => renderKindIndex(observers), observers: () => renderKinds(observers) },
-  'docs/reference/probes.md': {
-    index: () => renderKindIndex(probes),
-    probes: () => renderKinds(probes, { isShared: true }),
-  },
+  'docs/reference/probes.md': { index: () => renderKindIndex(probes), probes: () => renderKinds(probes) },
   'docs/reference/lab-keys.md': { keys: renderNodeKeys },
 };
 

@@ -3,7 +3,7 @@ import { splitDefault } from '../../src/cli/help.ts';
 import { scenarioJsonSchema } from '../../src/plan/scenario-json-schema.ts';
 import { toJsonSchema } from '../../src/scenario/schema/json-schema.ts';
 import { scenarioSchema } from '../../src/scenario/schema/schema.ts';
-import { code, markUp, table, toSentence } from './markdown.mjs';
+import { code, createRowFilter, markUp, table, toSentence } from './markdown.mjs';
 import { listKeys } from './schema-rows.mjs';
 
 /** Returns every key with its path, such as `ready.hold`. `each` is expanded before validation, so it is added here. */
@@ -20,18 +20,24 @@ export function renderScenarioKeys() {
   const keysUnder = (parent) => keys.filter(({ name }) => name.startsWith(`${parent}.`));
   const topLevel = keys.filter(({ name }) => !name.includes('.'));
   const label = (name) => (keysUnder(name).length > 0 ? `[${code(name)}](#${name})` : code(name));
+  const filterRows = createRowFilter();
   return [
     '## Top-level keys',
     '',
-    ...renderKeys(topLevel, label),
+    ...table(HEAD, toRows(topLevel, label)),
     ...topLevel
       .filter(({ name }) => keysUnder(name).length > 0)
-      .flatMap(({ name }) => [
-        `## ${code(name)}`,
-        '',
-        ...(INTRODUCTIONS[name] === undefined ? [] : [toSentence(INTRODUCTIONS[name]), '']),
-        ...renderKeys(keysUnder(name), (path) => code(path.slice(name.length + 1))),
-      ]),
+      .flatMap(({ name }) => {
+        const rows = toRows(keysUnder(name), (path) => code(path.slice(name.length + 1)));
+        const { fresh, repeated } = filterRows(name, rows);
+        return [
+          `## ${code(name)}`,
+          '',
+          ...(INTRODUCTIONS[name] === undefined ? [] : [toSentence(INTRODUCTIONS[name]), '']),
+          ...table(HEAD, fresh),
+          ...(repeated === '' ? [] : [`Shared keys: ${repeated}.`, '']),
+        ];
+      }),
   ];
 }
 
@@ -47,12 +53,11 @@ const INTRODUCTIONS = {
   variants: 'each variant has a name and these keys',
 };
 
-function renderKeys(keys, label) {
-  return table(
-    ['key', 'type', 'default', 'description'],
-    keys.map(({ name, type, about, isRequired }) => {
-      const { text, fallback = isRequired ? 'required' : '' } = splitDefault(about);
-      return [label(name), type, markUp(fallback), markUp(text)];
-    }),
-  );
+const HEAD = ['key', 'type', 'default', 'description'];
+
+function toRows(keys, label) {
+  return keys.map(({ name, type, about, isRequired }) => {
+    const { text, fallback = isRequired ? 'required' : '' } = splitDefault(about);
+    return [label(name), type, markUp(fallback), markUp(text)];
+  });
 }

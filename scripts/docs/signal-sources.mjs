@@ -20,19 +20,15 @@ const nodeNames = topology.nodes.map(({ name }) => name);
 const link = (name) => `[${code(name)}](#${name})`;
 
 export function renderKindIndex(kinds) {
-  return table(
-    ['kind', 'description'],
-    kinds.map(({ name, about }) => [link(name), toSentence(about)]),
-  );
+  return [`Kinds: ${kinds.map(({ name }) => link(name)).join(', ')}.`, ''];
 }
 
-/** With `isShared`, a parameter or signal that an earlier kind has too is only named. */
-export function renderKinds(kinds, { isShared = false } = {}) {
+/** A parameter or signal that an earlier kind has too is only named. */
+export function renderKinds(kinds) {
   const [filterParameters, filterSignals] = [createRowFilter(), createRowFilter()];
-  const keepAll = (_, rows) => ({ fresh: rows, repeated: '' });
   return kinds.flatMap((kind) => {
-    const parameters = (isShared ? filterParameters : keepAll)(link(kind.name), listParameters(kind));
-    const signals = (isShared ? filterSignals : keepAll)(link(kind.name), listSignals(kind), identifySignal);
+    const parameters = filterParameters(kind.name, listParameters(kind));
+    const signals = filterSignals(kind.name, listSignals(kind), identifySignal);
     const shared = [
       ...(parameters.repeated === '' ? [] : [`Shared parameters: ${parameters.repeated}.`]),
       ...(signals.repeated === '' ? [] : [`Shared signals: ${signals.repeated}.`]),
@@ -82,6 +78,7 @@ function listSignals(kind) {
     ...ends.map(endpointName),
     ...topology.links.map((each) => each.id),
     ...nodeNames,
+    ...[entry[kind.name].nodes ?? []].flat(),
     ...ends.map((end) => end.interface),
   ].sort((a, b) => b.length - a.length);
   const signals = new Map();
@@ -105,7 +102,7 @@ function formatStates(states) {
 }
 
 function formatPreference(preference, { valueType }) {
-  if (preference === undefined || preference === 'depends') return 'depends';
+  if (preference === undefined || preference === 'depends') return '';
   if (preference === 'one') return 'exactly 1';
   if (typeof preference === 'string') return valueType === 'boolean' ? code(preference === 'higher') : preference;
   return 'good' in preference ? formatStates(preference.good) : `not ${formatStates(preference.bad)}`;
