@@ -2,7 +2,7 @@
 import { OPTION_GROUPS } from '../../src/cli/arguments.ts';
 import { commandSections } from '../../src/cli/commands.ts';
 import { describeOptionDefault, formatUsage, listOptions, optionUsage, splitDefault } from '../../src/cli/help.ts';
-import { code, createRowFilter, markUp, table, toSentence } from './markdown.mjs';
+import { code, createRowFilter, markUp, table, toCapitalizedSentence } from './markdown.mjs';
 
 const toAnchor = (path) => `chaos-${path.replaceAll(' ', '-')}`;
 
@@ -70,7 +70,7 @@ function renderCommand(path, command, filterRows) {
   return [
     `### ${code(`chaos ${path}`)}`,
     '',
-    markUp(toSentence(command.about)),
+    markUp(toCapitalizedSentence(command.about)),
     '',
     '```sh',
     formatUsage(path, command),

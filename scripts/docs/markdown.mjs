@@ -2,7 +2,8 @@
 
 export const code = (text) => `\`${text}\``;
 
-export const toSentence = (text) => `${text[0].toUpperCase()}${text.slice(1)}${text.endsWith('.') ? '' : '.'}`;
+export const toCapitalizedSentence = (text) =>
+  `${text[0].toUpperCase()}${text.slice(1)}${text.endsWith('.') ? '' : '.'}`;
 
 /** Returns the lines of a table and a blank line, or nothing if there are no rows. Columns without content are left out. */
 export function table(head, rows) {

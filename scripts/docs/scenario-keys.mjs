@@ -3,7 +3,7 @@ import { splitDefault } from '../../src/cli/help.ts';
 import { scenarioJsonSchema } from '../../src/plan/scenario-json-schema.ts';
 import { toJsonSchema } from '../../src/scenario/schema/json-schema.ts';
 import { scenarioSchema } from '../../src/scenario/schema/schema.ts';
-import { code, createRowFilter, markUp, table, toSentence } from './markdown.mjs';
+import { code, createRowFilter, markUp, table, toCapitalizedSentence } from './markdown.mjs';
 import { listKeys } from './schema-rows.mjs';
 
 /** Returns every key with its path, such as `ready.hold`. `each` is expanded before validation, so it is added here. */
@@ -33,7 +33,7 @@ export function renderScenarioKeys() {
         return [
           `## ${code(name)}`,
           '',
-          ...(INTRODUCTIONS[name] === undefined ? [] : [toSentence(INTRODUCTIONS[name]), '']),
+          ...(INTRODUCTIONS[name] === undefined ? [] : [toCapitalizedSentence(INTRODUCTIONS[name]), '']),
           ...table(HEAD, fresh),
           ...(repeated === '' ? [] : [`Shared keys: ${repeated}.`, '']),
         ];

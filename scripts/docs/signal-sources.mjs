@@ -6,7 +6,7 @@ import { endpointName, listEndpoints } from '../../src/lab/topology.ts';
 import { findPreference } from '../../src/observe/signal-preference.ts';
 import { toJsonSchema } from '../../src/scenario/schema/json-schema.ts';
 import { formatDuration } from '../../src/scenario/units.ts';
-import { code, createRowFilter, table, toSentence } from './markdown.mjs';
+import { code, createRowFilter, table, toCapitalizedSentence } from './markdown.mjs';
 import { listKeys } from './schema-rows.mjs';
 
 /** The lab that the examples of all kinds refer to. Some observers need a node that runs a program of its own. */
@@ -36,7 +36,7 @@ export function renderKinds(kinds) {
     return [
       `## ${code(kind.name)}`,
       '',
-      toSentence(kind.about),
+      toCapitalizedSentence(kind.about),
       ...shared,
       '',
       ...['```yaml', kind.example, '```', ''],

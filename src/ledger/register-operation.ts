@@ -26,10 +26,10 @@ export function formatRegisterOperation(operation: RegisterOperation): string {
   const { client, register, action, invokedNs, completedNs, revision } = operation;
   const verb = action.type === 'read' ? 'read' : 'wrote';
   const version = revision === undefined ? '' : `, revision ${revision}`;
-  const end = completedNs === Infinity ? 'no answer' : formatSeconds(completedNs);
-  return `${client} ${verb} ${register} = ${action.value ?? 'nothing'}${version} (${formatSeconds(invokedNs)} .. ${end})`;
+  const end = completedNs === Infinity ? 'no answer' : formatOperationTime(completedNs);
+  return `${client} ${verb} ${register} = ${action.value ?? 'nothing'}${version} (${formatOperationTime(invokedNs)} .. ${end})`;
 }
 
-function formatSeconds(ns: number): string {
+function formatOperationTime(ns: number): string {
   return `${(ns / 1e9).toFixed(3)} s`;
 }

@@ -87,7 +87,7 @@ function formatAcceptingMembers({ count: total, acknowledgedBy, splitBrain }: Lo
   const splitBrainClause =
     splitBrain === null
       ? ''
-      : `, while ${splitBrain.other} accepted other writes starting at ${formatSeconds(splitBrain.fromNs)}`;
+      : `, while ${splitBrain.other} accepted other writes starting at ${formatRoundedSeconds(splitBrain.fromNs)}`;
   return `: ${clauses.join(', ')}${splitBrainClause}`;
 }
 
@@ -106,12 +106,12 @@ function sumByMember(acknowledgedBy: readonly AcknowledgedRecords[]): readonly A
 }
 
 function formatPeriods({ fromNs, toNs, periodCount = 1 }: AcceptedWritesSummary): string {
-  const [from, to] = [formatSeconds(fromNs), formatSeconds(toNs)];
+  const [from, to] = [formatRoundedSeconds(fromNs), formatRoundedSeconds(toNs)];
   if (periodCount > 1) return `in ${periodCount} periods between ${from} and ${to}`;
   return from === to ? `at ${from}` : `${from} to ${to}`;
 }
 
-function formatSeconds(ns: number): string {
+function formatRoundedSeconds(ns: number): string {
   return `${formatDecimal(ns / 1e9, 1)} s`;
 }
 
@@ -140,7 +140,7 @@ function describeOutages({ clients, readers }: LedgerStats): string[] {
   return [...clients.map((each) => ({ ...each, verb: 'write' })), ...readers.map((each) => ({ ...each, verb: 'read' }))]
     .filter(({ outage }) => outage.toNs > outage.fromNs)
     .map(({ client, outage, verb }) => {
-      const span = formatSeconds(outage.toNs - outage.fromNs);
+      const span = formatRoundedSeconds(outage.toNs - outage.fromNs);
       const ending = outage.isOngoing ? ' and lasted until the end' : '';
       return `The longest ${verb} outage of ${client} was ${span}${ending}.`;
     });

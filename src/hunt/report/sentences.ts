@@ -14,7 +14,7 @@ export function describeFinding(finding: ReportFinding): readonly string[] {
   const undecided =
     otherSeeds !== null && otherSeeds.inconclusive > 0 ? ` (${otherSeeds.inconclusive} inconclusive)` : '';
   return [
-    ...(checks.length > 1 ? [`Also failed: ${formatNames(checks.slice(1))}.`] : []),
+    ...(checks.length > 1 ? [`Also failed: ${formatQuotedNames(checks.slice(1))}.`] : []),
     ...(otherSeeds === null || otherSeeds.total === 0
       ? []
       : [`Fails with ${otherSeeds.failed} of ${formatCount(otherSeeds.total, 'other seed')}${undecided}.`]),
@@ -70,10 +70,10 @@ export function describeGoal({ name, type, count }: ReportGoal): string {
 
 export function describeAccepted({ checks, faults, reason, count }: ReportAccepted): string {
   const seen = count === 0 ? 'not seen in this hunt' : `seen in ${formatCount(count, 'run')}`;
-  return `${formatNames(checks)} with ${faults}: ${seen} (${reason})`;
+  return `${formatQuotedNames(checks)} with ${faults}: ${seen} (${reason})`;
 }
 
-function formatNames(names: readonly string[]): string {
+function formatQuotedNames(names: readonly string[]): string {
   return names.map((name) => `"${name}"`).join(', ');
 }
 

@@ -38,9 +38,9 @@ export function validateSingleCluster(
   if (duplicateMessage !== undefined) return { message: duplicateMessage };
   const [first, ...others] = clusters;
   if (first === undefined || others.length === 0) return undefined;
-  const clusterNames = clusters.map(({ daemon, members }) => `${formatNames(members)} (${daemon})`);
+  const clusterNames = clusters.map(({ daemon, members }) => `${formatMemberNodes(members)} (${daemon})`);
   return {
-    message: `the nodes form several clusters: ${clusterNames.join('; ')}; list the members of one cluster: nodes: [${formatNames(first.members)}]`,
+    message: `the nodes form several clusters: ${clusterNames.join('; ')}; list the members of one cluster: nodes: [${formatMemberNodes(first.members)}]`,
   };
 }
 
@@ -52,8 +52,8 @@ export function describeClusterMismatch(members: readonly ClusterMembership[]): 
   const clusters = groupByCluster(members);
   const [first = [], ...others] = clusters;
   if (others.length === 0) return describeDuplicateMember(first);
-  const clusterNames = clusters.map(formatNames).join(' and ');
-  return `${clusterNames} are different clusters; list the members of one cluster: nodes: [${formatNames(first)}]`;
+  const clusterNames = clusters.map(formatMemberNodes).join(' and ');
+  return `${clusterNames} are different clusters; list the members of one cluster: nodes: [${formatMemberNodes(first)}]`;
 }
 
 /** Finds two nodes with the same member ID. This happens with identically configured clusters in separate networks. */
@@ -71,6 +71,6 @@ function groupByCluster(members: readonly ClusterMembership[]): readonly (readon
   return groupBySharedKeys(members, ({ clusterKeys }) => clusterKeys);
 }
 
-function formatNames(members: readonly ClusterMembership[]): string {
+function formatMemberNodes(members: readonly ClusterMembership[]): string {
   return members.map(({ node }) => node).join(', ');
 }

@@ -53,20 +53,20 @@ function readAdjacencyParams(
     return { adjacencyParams: { MTU: String(readUint16Be(bytes, version === 2 ? offset : offset + 4)) } };
   }
   if (packetType !== 'hello') return {};
-  const formatSeconds = (seconds: number): string => `${seconds} s`;
+  const formatOspfInterval = (seconds: number): string => `${seconds} s`;
   if (version === 3) {
     return {
       adjacencyParams: {
-        'hello interval': formatSeconds(readUint16Be(bytes, offset + 8)),
-        'dead interval': formatSeconds(readUint16Be(bytes, offset + 10)),
+        'hello interval': formatOspfInterval(readUint16Be(bytes, offset + 8)),
+        'dead interval': formatOspfInterval(readUint16Be(bytes, offset + 10)),
       },
     };
   }
   return {
     adjacencyParams: {
       'network mask': readIpv4Address(bytes, offset),
-      'hello interval': formatSeconds(readUint16Be(bytes, offset + 4)),
-      'dead interval': formatSeconds(readUint32Be(bytes, offset + 8)),
+      'hello interval': formatOspfInterval(readUint16Be(bytes, offset + 4)),
+      'dead interval': formatOspfInterval(readUint32Be(bytes, offset + 8)),
       'authentication type': String(readUint16Be(bytes, 14)),
     },
   };

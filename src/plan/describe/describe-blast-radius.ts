@@ -32,13 +32,13 @@ export function describeBlastRadius(radius: BlastRadius, topology: Topology): re
     affected.push(`${linkCount} (${formatFraction(directions.length, 2 * topology.links.length, 'direction')})`);
   }
   if (nodes.length > 0) {
-    affected.push(`${formatFraction(nodes.length, topology.nodes.length, 'node')}: ${formatNames(nodes)}`);
+    affected.push(`${formatFraction(nodes.length, topology.nodes.length, 'node')}: ${formatTruncatedList(nodes)}`);
   }
   return [
     `faults affect ${affected.join(' and ')}`,
     ...describeLinks([...links], directions, topology),
     ...(concurrentSteps.length > 1
-      ? [`at most ${concurrentSteps.length} steps are active at the same time: ${formatNames(concurrentSteps)}`]
+      ? [`at most ${concurrentSteps.length} steps are active at the same time: ${formatTruncatedList(concurrentSteps)}`]
       : []),
     ...(worst === null
       ? ['link faults never disconnect two nodes completely']
@@ -97,17 +97,17 @@ function formatFraction(count: number, total: number, noun: string): string {
 }
 
 function formatSteps(steps: readonly string[]): string {
-  return `${steps.length === 1 ? 'step' : 'steps'} ${formatNames(steps.map((id) => `'${id}'`))}`;
+  return `${steps.length === 1 ? 'step' : 'steps'} ${formatTruncatedList(steps.map((id) => `'${id}'`))}`;
 }
 
 function formatGroup(nodes: readonly string[]): string {
-  return nodes.length === 1 ? formatNames(nodes) : `[${formatNames(nodes)}]`;
+  return nodes.length === 1 ? formatTruncatedList(nodes) : `[${formatTruncatedList(nodes)}]`;
 }
 
 function formatMore(count: number, noun: string): string {
   return `and ${formatCount(count, `more ${noun}`)}`;
 }
 
-function formatNames(names: readonly string[]): string {
+function formatTruncatedList(names: readonly string[]): string {
   return joinFirst(names, MAX_NAMES);
 }

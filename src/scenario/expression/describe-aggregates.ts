@@ -76,7 +76,7 @@ function describeAggregate(call: AggregateExpression, lookup: SignalLookup): str
   const listed = notable.length > 0 ? notable : known;
   const groups = call.function === 'sum' ? known.slice(0, MAX_LISTED_MEMBERS).map((member) => [member]) : [listed];
   const details = [...groups, unknown].flatMap((group) =>
-    group[0] === undefined ? [] : [`${label(group[0].value)} for ${formatNames(group)}`],
+    group[0] === undefined ? [] : [`${label(group[0].value)} for ${formatFirstMembers(group)}`],
   );
   if (call.function === 'sum' && known.length > groups.length) details.push(`${known.length - groups.length} more`);
   return `${call.text} = ${formatResult(result, format)} (${details.join('; ')})`;
@@ -90,7 +90,7 @@ function formatResult(result: PartialValue, format: (value: SignalValue) => stri
   return bounds.max === Infinity ? `at least ${format(bounds.min)}` : `${format(bounds.min)} to ${format(bounds.max)}`;
 }
 
-function formatNames(members: readonly AggregateMember[]): string {
+function formatFirstMembers(members: readonly AggregateMember[]): string {
   const names = members.map(({ name }) => name);
   return joinFirst(names, MAX_LISTED_MEMBERS);
 }

@@ -13,7 +13,7 @@ export function ReportHeader() {
   const { report } = data;
   const { run, verdict } = report;
   const [answer, ...notes] = listResultSentences(report).map((text) =>
-    withNonBreakingUnits(text === verdict.judgement ? toSentence(text) : `${stripPeriod(text)}.`),
+    withNonBreakingUnits(text === verdict.judgement ? toSentenceKeepingNames(text) : `${stripPeriod(text)}.`),
   );
   return (
     <Header
@@ -126,7 +126,7 @@ function RunProblemList() {
 }
 
 /** Capitalizes the text and adds a period. A name from the lab or the scenario keeps its case. */
-function toSentence(text: string): string {
+function toSentenceKeepingNames(text: string): string {
   const [word = ''] = text.split(/[ :,]/u, 1);
   const isName =
     !/^[a-z]+$/u.test(word) ||

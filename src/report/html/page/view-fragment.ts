@@ -14,8 +14,8 @@ const TIME_PATTERN = /^(-?\d+(?:\.\d+)?)(ms|s|min|m|h)?$/u;
 /** Returns a fragment such as '#t=41.2s&from=30s&to=50s', or '' for the default view. */
 export function formatViewFragment({ atMs, span }: TimelineView): string {
   const parts = [
-    ...(atMs === null ? [] : [`t=${formatSeconds(atMs, 6)}`]),
-    ...(span === null ? [] : [`from=${formatSeconds(span.fromMs, 3)}`, `to=${formatSeconds(span.toMs, 3)}`]),
+    ...(atMs === null ? [] : [`t=${formatFragmentTime(atMs, 6)}`]),
+    ...(span === null ? [] : [`from=${formatFragmentTime(span.fromMs, 3)}`, `to=${formatFragmentTime(span.toMs, 3)}`]),
   ];
   return parts.length === 0 ? '' : `#${parts.join('&')}`;
 }
@@ -47,6 +47,6 @@ function parseTimeMs(text: string, { fromMs, toMs }: ReportSpan): number | undef
   return clamp(ms, fromMs, toMs);
 }
 
-function formatSeconds(ms: number, decimals: number): string {
+function formatFragmentTime(ms: number, decimals: number): string {
   return `${formatDecimal(ms / 1e3, decimals)}s`;
 }
