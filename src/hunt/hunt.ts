@@ -231,7 +231,10 @@ export class Hunt {
     const { findings } = this.triage;
     const ownCount = findings.length;
     const suspects = history.listSuspects();
-    const allowed = suspects.filter(({ schedule }) => runner.isValid(schedule));
+    // Validation plans a schedule, which is slow. The schedules that this hunt has examined are known to be valid.
+    const allowed = suspects.filter(
+      ({ schedule }) => this.#examinedSuspects.has(getScheduleKey(schedule)) || runner.isValid(schedule),
+    );
     const excluded = new Set(suspects.map(({ number }) => number));
     for (const { number } of allowed) excluded.delete(number);
     for (const number of excluded) onExcludedSuspect(number);
