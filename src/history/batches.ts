@@ -88,7 +88,7 @@ export function groupIntoBatches(runs: readonly RunEntry[], notRun: readonly Not
   return batches;
 }
 
-/** Returns the checksums of what a user edits, or '' for a run that has no result to compare. */
+/** Returns the checksums of the scenario, the lab, its files and its images, or '' for a run without a result. */
 function getFilesVersion(run: RunEntry): string {
   if (run.digest === '') return '';
   return [

@@ -131,7 +131,7 @@ const definition = z.strictObject({
   settings: z
     .record(z.string(), z.string())
     .optional()
-    .describe('A checksum for each part of the scenario that decides what it reads, such as an observer.'),
+    .describe('A checksum for each part of the scenario that affects the signals, such as an observer.'),
   meaning: z
     .record(z.string(), z.string())
     .optional()

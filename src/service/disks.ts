@@ -4,7 +4,7 @@ import type { ImageDefinition } from './service.ts';
 import { listDataVolumes } from '../lab/container/container-mounts.ts';
 import type { TopologyNode } from '../lab/topology.ts';
 
-/** The size of a disk that the lab file gives no size. A disk uses memory only for the data on it. */
+/** The disk size if the lab file sets none. A disk uses memory only for the data on it. */
 export const DEFAULT_DISK_BYTES = 2 ** 30;
 
 /** Returns the directories of a node that survive when it is powered off. */
@@ -22,8 +22,8 @@ export function listImageDiskPaths(image: ImageDefinition | undefined): readonly
 }
 
 /**
- * Returns the volumes of a node's image that need a disk of their own. A volume does not if another disk contains it, or
- * if the lab file mounts a tmpfs or a read-only bind at its path.
+ * Returns the volumes of a node's image that need a disk of their own. A volume needs no disk if another disk contains it,
+ * or if the lab file mounts a tmpfs or a read-only bind at its path.
  */
 export function listVolumePaths(
   { disks = [], binds, settings }: TopologyNode,

@@ -1,7 +1,7 @@
 /**
  * An nftables chain that finds the network and transport headers of a frame, and describes them in the packet mark.
  *
- * The kernel parses frames with at most one VLAN tag. It does not look behind MPLS labels, and what it finds behind a
+ * The kernel parses frames with at most one VLAN tag. It does not look behind MPLS labels, and its handling of a
  * second tag or PPPoE differs between versions. nftables has no variable offsets, so such frames go through a state
  * machine with one rule for each state and position. All of their headers are multiples of four bytes long, so a
  * position is a number of words after the Ethernet header.
@@ -24,7 +24,7 @@ const FIELDS = {
 
 export type ParsedFrame = Partial<Record<keyof typeof FIELDS, number>>;
 
-/** What follows the encapsulation. `opaque` may hide an IP packet, and `other` does not. */
+/** The payload type behind the encapsulation. `opaque` may hide an IP packet, and `other` does not. */
 export const CONTENT = { other: 0, ipv4: 1, ipv6: 2, opaque: 3 } as const;
 /** The values of the `content` field while parsing. A frame that ends in such a state is opaque. */
 const STATE = { etherType: 4, label: 5, afterLabels: 6, ppp: 7, ipv4: 8, ipv6: 9 } as const;

@@ -187,7 +187,7 @@ const GARP_RULES: readonly string[] = [BY_KERNEL, ...POSITIONS.other].flatMap((n
   ];
 });
 
-/** For each IP version: what identifies a datagram, and its first fragment. */
+/** The expressions that identify a datagram and its first fragment, for each IP version. */
 const FRAGMENTS = [
   { family: 'ipv4', key: 'ip saddr . ip daddr . ip id', isFirst: 'ip frag-off & 0x3fff == 0x2000' },
   { family: 'ipv6', key: 'ip6 saddr . ip6 daddr . frag id', isFirst: 'frag frag-off 0 frag more-fragments 1' },

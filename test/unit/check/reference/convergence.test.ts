@@ -40,7 +40,7 @@ function toSignals({ signals: [{ samples }] }) {
 }
 
 describe('a convergence time, compared with every history that fits the samples', () => {
-  it('of a flow has bounds that contain the value of every history', () => {
+  it('has bounds that contain a flow’s convergence time in every history', () => {
     const measured = seeds.flatMap((seed) => {
       const world = createFlow(createDice(seed, 'flow'));
       const resolutionMs = world.signals[0].period * TICK_S * 1000;
@@ -59,7 +59,7 @@ describe('a convergence time, compared with every history that fits the samples'
     assert.ok(seeds.length < 20 || measured.length >= seeds.length / 4, `only ${measured.length} values`);
   });
 
-  it('of forwarding tables is the time of the last change, and is unknown if a change can be hidden', () => {
+  it('is the time of the last forwarding table change, or unknown if a change can be hidden', () => {
     for (const seed of seeds) {
       const { roll, pick } = createDice(seed, 'tables');
       const changesS = range(0, 1 + roll(3)).map(() => 10 + (1 + roll(79)) * TICK_S).sort((a, b) => a - b); // prettier-ignore
