@@ -35,6 +35,12 @@ export function findStopSignal(status: ExitStatus): string | undefined {
   return findSignal(STOP_SIGNALS, status);
 }
 
+/** Returns true if a stop signal other than SIGKILL ended a program. SIGKILL can also come from the OOM killer. */
+export function wasAskedToStop(status: ExitStatus): boolean {
+  const signal = findStopSignal(status);
+  return signal !== undefined && signal !== 'SIGKILL';
+}
+
 /** A shell reports a signal as 128 plus its number. */
 function findSignal(signals: Readonly<Record<string, number>>, { code, signal }: ExitStatus): string | undefined {
   return Object.entries(signals).find(([name, n]) => name === signal || 128 + n === code)?.[0];

@@ -82,6 +82,11 @@ export function getLastTimeBeforeNs({ beganNs }: FaultBoundary): number {
   return beganNs - 1;
 }
 
+/** "Outages of the next fault": an outage that the first sample after the start of a fault shows belongs to that fault. */
+export function belongsToNextFault(outage: TimeSpan, faultStartNs: number, resolutionNs: number): boolean {
+  return outage.fromNs <= faultStartNs + resolutionNs;
+}
+
 /** How many samples show whether a number was already rising or falling. */
 const TREND_SAMPLES = 10;
 

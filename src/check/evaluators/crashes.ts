@@ -1,6 +1,6 @@
 import { groupBy } from '../../collections/group-by.ts';
 import { sumBy } from '../../collections/lists.ts';
-import { findStopSignal } from '../../errors/exit-status.ts';
+import { wasAskedToStop } from '../../errors/exit-status.ts';
 import type { AllowedExit, Plan } from '../../plan/plan.ts';
 import type { RunEvent } from '../../events/events.ts';
 import { formatProgramExit } from '../../events/format-events.ts';
@@ -84,9 +84,8 @@ function hasStatus({ code, signal }: ProgramExit): boolean {
  * comes from the OOM killer.
  */
 function isStoppedBySetup(exit: ProgramExit): boolean {
-  const signal = findStopSignal(exit);
   const isJob = exit.mayBeJob === true && exit.isNeeded !== true;
-  return !hasStatus(exit) || isJob || (signal !== undefined && signal !== 'SIGKILL');
+  return !hasStatus(exit) || isJob || wasAskedToStop(exit);
 }
 
 function isExitAllowed(rule: AllowedExit, exit: ProgramExit, times: RunTimes): boolean {

@@ -5,6 +5,7 @@ import { LAST_FAULT } from '../../plan/time/last-fault.ts';
 import type { PlannedCheck, WindowBoundary } from '../../plan/plan.ts';
 import type { Expression } from '../../scenario/expression/ast.ts';
 import { withoutRequestsInFlight } from '../bounds/answer-times.ts';
+import { belongsToNextFault } from '../bounds/assumptions.ts';
 import { getSampledPaths } from '../bounds/earlier-terms.ts';
 import { readEpisodes, type Episodes } from '../bounds/episodes.ts';
 import { getEpisodes } from '../bounds/quantities.ts';
@@ -70,8 +71,7 @@ export function listLateOutages(
     const period = active.find((each) => each.fromNs < toNs && each.toNs > toNs);
     const rest = period && { fromNs: toNs, toNs: Math.min(period.toNs, log.times.endNs) };
     const outage = rest && readTruth(expression, false, rest, log).seen[0];
-    // "Outages of the next fault": an outage that the very next sample shows belongs to the other fault.
-    const isLate = outage !== undefined && outage.fromNs > toNs + getSlowestNs(expression, log);
+    const isLate = outage !== undefined && !belongsToNextFault(outage, toNs, getSlowestNs(expression, log));
     return isLate ? [{ type: 'late-outage', step: id }] : [];
   });
 }

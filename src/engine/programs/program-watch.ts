@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { findCrashSignal, findStopSignal, type ExitStatus } from '../../errors/exit-status.ts';
+import { findCrashSignal, wasAskedToStop, type ExitStatus } from '../../errors/exit-status.ts';
 import { ExitMonitor, type MonitoredExit } from '../../linux/process/exit-monitor.ts';
 import { endedWithNode, wasKilled } from '../../linux/process/kill-tree.ts';
 import { isAlive, type ProcessInfo } from '../../linux/process/processes.ts';
@@ -27,9 +27,9 @@ export class ProgramWatch {
   readonly #exitMonitor = new ExitMonitor<FoundProgram>();
   readonly #initByNode = new Map<string, ProcessInfo>();
   readonly #pendingReports = new Set<() => void>();
-  /** The programs that have exited with code 0. Each gets one notice, even if a restart policy repeats it. */
   /** The containers that have completed at least once. */
   readonly #jobs = new Set<string>();
+  /** The programs that have exited with code 0. Each gets one notice, even if a restart policy repeats it. */
   readonly #cleanExits = new Set<string>();
   #nodes: readonly StartedNode[] = [];
   #finder: ProgramFinder | undefined;
@@ -139,8 +139,7 @@ export class ProgramWatch {
     const status = end ?? { code: null, signal: null };
     if (status.code === 0 || wasKilled(process, status) || endedWithNode(init, status)) return;
     // The commands that configure a node may stop programs after each boot. The exit is noticed at the next poll.
-    const isStopped = (findStopSignal(status) ?? 'SIGKILL') !== 'SIGKILL';
-    if (isStopped && wasConfiguredWithin(node, 2 * POLL_MS)) return;
+    if (wasAskedToStop(status) && wasConfiguredWithin(node, 2 * POLL_MS)) return;
     // The exit of `cmd` is reported instead.
     if (status.signal === 'SIGHUP' && terminalOwner !== undefined && !isAlive(terminalOwner)) return;
     // Report a child process only if it crashed with a signal. Its parent handles any other exit status; for example, a

@@ -1,3 +1,4 @@
+import { sumBy } from '../../collections/lists.ts';
 import { getOrCreate } from '../../collections/maps.ts';
 import { monotonicNs } from '../../linux/syscall/clock.ts';
 import type { StartedNode } from '../../lab/lab.ts';
@@ -31,7 +32,7 @@ class ClockSkews {
     if (initPid === this.#initPid) return;
     this.#initPid = initPid;
     this.#originalOffsetNs = 0n;
-    if (this.#active.size > 0) this.#apply(this.#addUp(monotonicNs()).errorNs, 'start');
+    if (this.#active.size > 0) this.#apply(this.#getErrorNs(monotonicNs()), 'start');
   }
 
   add(skew: ClockSkew): void {
@@ -61,27 +62,32 @@ class ClockSkews {
 
   #measureChange(change: (nowNs: number) => void): bigint {
     const nowNs = monotonicNs();
-    const beforeNs = this.#addUp(nowNs).errorNs;
+    const beforeNs = this.#getErrorNs(nowNs);
     change(nowNs);
-    return this.#addUp(nowNs).errorNs - beforeNs;
+    return this.#getErrorNs(nowNs) - beforeNs;
   }
 
   /** Skews add up, except that the same skew for several daemons is one error of their common clock. */
-  #addUp(nowNs: number): { readonly errorNs: bigint; readonly driftRatio: number } {
-    const counted: ClockSkew[] = [];
-    let [errorNs, driftRatio] = [0n, 0];
+  #listDistinct(): readonly (readonly [skew: ClockSkew, sinceNs: number])[] {
+    const distinct: [ClockSkew, number][] = [];
     for (const [skew, sinceNs] of this.#active) {
-      if (counted.some((other) => isSameForOtherDaemon(skew, other))) continue;
-      counted.push(skew);
-      errorNs += BigInt(skew.offsetNs) + BigInt(Math.round((nowNs - sinceNs) * skew.driftRatio));
-      driftRatio += skew.driftRatio;
+      if (!distinct.some(([other]) => isSameForOtherDaemon(skew, other))) distinct.push([skew, sinceNs]);
     }
-    return { errorNs, driftRatio };
+    return distinct;
+  }
+
+  #getErrorNs(nowNs: number): bigint {
+    let errorNs = 0n;
+    for (const [{ offsetNs, driftRatio }, sinceNs] of this.#listDistinct()) {
+      errorNs += BigInt(offsetNs) + BigInt(Math.round((nowNs - sinceNs) * driftRatio));
+    }
+    return errorNs;
   }
 
   #apply(stepNs: bigint, recording: ClockChange['recording']): void {
     if (this.#initPid === null || readNodeClock(this.#initPid) === undefined) return;
-    changeNodeClock(this.#initPid, { stepNs, driftRatio: this.#addUp(0).driftRatio, recording });
+    const driftRatio = sumBy(this.#listDistinct(), ([skew]) => skew.driftRatio);
+    changeNodeClock(this.#initPid, { stepNs, driftRatio, recording });
   }
 }
 

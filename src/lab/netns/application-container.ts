@@ -238,15 +238,18 @@ export class ApplicationContainer implements NodeService, NodePower, ContainerSt
   }
 
   #onExit(status: ExitStatus): void {
-    const { isOneShot, isNeeded = false, hasPorts = false, maxRestarts = Infinity } = this.#parts.process;
+    const { isOneShot, isNeeded = false, maxRestarts = Infinity } = this.#parts.process;
     const { restartPolicy = 'on-failure', healthcheck } = this.node.topology.settings ?? {};
-    // A server that detaches ends its container before it listens. A job may inherit the health check of its image.
-    const isServer = this.#hasServed || hasPorts || (healthcheck !== undefined && this.health?.status === 'starting');
-    // A job that its policy repeats has completed once while the lab started.
-    const mustRun = isServer || (restartPolicy !== 'on-failure' && (isNeeded || (this.isLabUp && !this.#hasCompleted)));
+    const isJob = countsAsJob(this.#parts.process, {
+      hasServed: this.#hasServed,
+      awaitsHealthCheck: healthcheck !== undefined && this.health?.status === 'starting',
+      restartsAfterSuccess: restartPolicy !== 'on-failure',
+      hasCompleted: this.#hasCompleted,
+      isLabUp: this.isLabUp,
+    });
     const isStopped = this.process !== undefined && wasKilled(this.process, status);
-    const isCompleted = status.code === 0 && (isOneShot === true || !mustRun);
-    const outcome = isStopped ? 'stopped' : isCompleted ? 'completed' : 'crashed';
+    const ownOutcome = status.code === 0 && isJob ? 'completed' : 'crashed';
+    const outcome = isStopped ? 'stopped' : ownOutcome;
     this.#run = undefined;
     this.exit = { ...status, outcome };
     this.isStable = outcome === 'completed';
@@ -286,4 +289,23 @@ export class ApplicationContainer implements NodeService, NodePower, ContainerSt
   #notify(key: string, message: string, flags: { readonly otherLab?: true } = {}): void {
     this.#context.onEvent({ type: 'notice', node: this.node.name, key, message, ...flags });
   }
+}
+
+interface StateAtExit {
+  readonly hasServed: boolean;
+  /** Only a health check of the lab file counts, because a job may inherit the health check of its image. */
+  readonly awaitsHealthCheck: boolean;
+  readonly restartsAfterSuccess: boolean;
+  readonly hasCompleted: boolean;
+  readonly isLabUp: boolean;
+}
+
+/** A job may exit with code 0. For a server, that is a crash. */
+function countsAsJob({ isOneShot, isNeeded, hasPorts }: ContainerProcess, state: StateAtExit): boolean {
+  if (isOneShot === true) return true;
+  // A server that detaches ends its container before it listens.
+  if (state.hasServed || hasPorts === true || state.awaitsHealthCheck) return false;
+  if (!state.restartsAfterSuccess) return true;
+  // A job that its policy repeats has completed once while the lab started.
+  return isNeeded !== true && (state.hasCompleted || !state.isLabUp);
 }

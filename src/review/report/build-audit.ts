@@ -3,6 +3,7 @@ import { listStoppedNodes } from '../lab/failures.ts';
 import type { Review, ReviewSetup } from '../review.ts';
 import {
   assessFailures,
+  explainUntestedTraffic,
   FAILING_SEVERITIES,
   findGap,
   SEVERITIES,
@@ -51,22 +52,8 @@ export function buildAudit(
       .flatMap(({ scheduled, gap }) =>
         gap === undefined ? [] : `${describeCase(scheduled)}, ${gap.replace(/\.$/u, '')}.`,
       )
-      .concat(explainUntestedTraffic(assessments, setup)),
+      .concat(explainUntestedTraffic(assessments, setup.traffic)),
   };
-}
-
-/** An audit excuses the traffic of a stopped or cut-off node. If no other traffic remains in any failure, it has tested nothing. */
-function explainUntestedTraffic(assessments: readonly Assessment[], { traffic }: ReviewSetup): readonly string[] {
-  const isUntested = ({ excusedNodes, severity }: Assessment): boolean => {
-    const others = traffic.endpoints.filter(({ node }) => !excusedNodes.includes(node.name));
-    return (severity === 'none' || severity === 'access') && excusedNodes.length > 0 && others.length < 2;
-  };
-  const singles = assessments.filter(({ failure }) => failure.parts.length === 1);
-  return singles.length > 0 && singles.every(isUntested)
-    ? [
-        'Every failure stops or cuts off one end of the tested traffic, so no traffic was judged. Audit a node or link between the ends.',
-      ]
-    : [];
 }
 
 function requireBootCheck(assessment: Assessment): Assessment {

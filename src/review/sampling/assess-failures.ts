@@ -119,6 +119,23 @@ function assess(
   return { scheduled, failure, severity, evidence, failover, gap, excusedNodes: [...stopped, ...leaves] };
 }
 
+/** An audit excuses the traffic of a stopped or cut-off node. If no other traffic remains in any failure, it has tested nothing. */
+export function explainUntestedTraffic(
+  assessments: readonly Assessment[],
+  traffic: TrafficEndpoints,
+): readonly string[] {
+  const isUntested = ({ excusedNodes, severity }: Assessment): boolean => {
+    const others = traffic.endpoints.filter(({ node }) => !excusedNodes.includes(node.name));
+    return (severity === 'none' || severity === 'access') && excusedNodes.length > 0 && others.length < 2;
+  };
+  const singles = assessments.filter(({ failure }) => failure.parts.length === 1);
+  return singles.length > 0 && singles.every(isUntested)
+    ? [
+        'Every failure stops or cuts off one end of the tested traffic, so no traffic was judged. Audit a node or link between the ends.',
+      ]
+    : [];
+}
+
 /** Leaves out the loss of large packets, unless it lasts clearly longer than that of small ones on the same path. */
 function listDistinctReadings({ readings }: CaseSample): readonly ValueReading[] {
   const getPath = ({ phase, indicator }: ValueReading['of']): string => JSON.stringify([phase, indicator?.flow]);

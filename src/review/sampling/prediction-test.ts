@@ -43,7 +43,7 @@ export async function testPredictions(subject: PredictedCase): Promise<Predictio
   const { listDifferences, takeRound, checkRoutes, tolerance, earlierMissCount } = subject;
   const listSeparated = (): readonly SeparatedDifference[] =>
     listDifferences().filter((each): each is SeparatedDifference => each.gap !== undefined);
-  let [missCount, roundCount] = [0, 0];
+  let missCount = 0;
   /** Returns the p-value, or undefined if the prediction is wrong. */
   const predict = async (isRightIn: (count: number) => Promise<boolean>): Promise<number | undefined> => {
     for (let count = 1; await isRightIn(count); count += 1) {
@@ -59,15 +59,17 @@ export async function testPredictions(subject: PredictedCase): Promise<Predictio
   });
   const routesPValue = checkRoutes && (await predict(checkRoutes));
   if (routesPValue !== undefined) return confirm(listSeparated(), routesPValue);
-  while (roundCount < MAX_ROUNDS / 2) {
+  const rounds = { count: 0, canContinue: true };
+  while (rounds.canContinue && rounds.count < MAX_ROUNDS / 2) {
     const [lead] = listSeparated().toSorted((a, b) => compareLeads(a, b, tolerance));
     if (lead === undefined) break;
     const threshold = Math.min((lead.gap[0] + lead.gap[1]) / 2, Number.MAX_VALUE);
     const isRight = ({ of, hasRisen, gap: [low, high] }: SeparatedDifference): boolean =>
       of.key === lead.of.key && hasRisen === lead.hasRisen && low <= threshold && threshold < high;
     const pValue = await predict(async () => {
-      roundCount = (await takeRound()) ? roundCount + 1 : Infinity;
-      return roundCount < Infinity && listSeparated().some(isRight);
+      rounds.canContinue = await takeRound();
+      rounds.count += 1;
+      return rounds.canContinue && listSeparated().some(isRight);
     });
     if (pValue === undefined) continue;
     // The sides differ in this case. Its other differences are reported too if every round has shown them.
