@@ -1,6 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { SerialQueue } from '../../collections/serial-queue.ts';
 import { ChaosError, errorMessage } from '../../errors/chaos-error.ts';
 import type { ExitStatus } from '../../errors/exit-status.ts';
 import type { ImageConfig } from '../../image/manifest.ts';
@@ -67,7 +68,7 @@ export class ApplicationContainer implements NodeService, NodePower, ContainerSt
   readonly #listeners: (() => void)[] = [];
   /** Set while the command runs, and aborted when it exits. */
   #run: AbortController | undefined;
-  #queue: Promise<unknown> = Promise.resolve();
+  readonly #queue = new SerialQueue();
   #isSwitchedOff = false;
   #isClosed = false;
   #hasBooted = false;
@@ -87,7 +88,7 @@ export class ApplicationContainer implements NodeService, NodePower, ContainerSt
     this.#scheduler =
       restartPolicy &&
       new RestartScheduler(restartPolicy, {
-        onDue: () => this.#inBackground(this.#enqueue(() => this.#restart())),
+        onDue: () => this.#inBackground(this.#queue.run(() => this.#restart())),
         onCrashLoop: (message) => this.#notify('restart-policy', `${this.name} ${message}`),
       });
   }
@@ -130,7 +131,7 @@ export class ApplicationContainer implements NodeService, NodePower, ContainerSt
 
   /** @throws ChaosError 'lab-failed' if the command cannot be started */
   async start(): Promise<void> {
-    await this.#enqueue(async () => {
+    await this.#queue.run(async () => {
       if (this.#run !== undefined || this.#isSwitchedOff) return;
       this.restartCount = 0;
       await this.#boot();
@@ -145,7 +146,7 @@ export class ApplicationContainer implements NodeService, NodePower, ContainerSt
 
   turnOff(): Promise<void> {
     this.#isSwitchedOff = true;
-    return this.#enqueue(async () => {
+    return this.#queue.run(async () => {
       this.#scheduler?.cancel();
       const run = this.#run;
       if (this.process !== undefined) markKilled([this.process], 'SIGKILL');
@@ -158,14 +159,8 @@ export class ApplicationContainer implements NodeService, NodePower, ContainerSt
   async close(): Promise<void> {
     this.#isSwitchedOff = this.#isClosed = true;
     this.#scheduler?.cancel();
-    await this.#queue;
+    await this.#queue.settled();
     this.#run?.abort();
-  }
-
-  #enqueue(body: () => Promise<void>): Promise<void> {
-    const result = this.#queue.then(body);
-    this.#queue = result.catch(() => undefined);
-    return result;
   }
 
   async #restart(): Promise<void> {
@@ -243,15 +238,18 @@ export class ApplicationContainer implements NodeService, NodePower, ContainerSt
   }
 
   #onExit(status: ExitStatus): void {
-    const { isOneShot, isNeeded = false, hasPorts = false, maxRestarts = Infinity } = this.#parts.process;
+    const { isOneShot, isNeeded = false, maxRestarts = Infinity } = this.#parts.process;
     const { restartPolicy = 'on-failure', healthcheck } = this.node.topology.settings ?? {};
-    // A server that detaches ends its container before it listens. A job may inherit the health check of its image.
-    const isServer = this.#hasServed || hasPorts || (healthcheck !== undefined && this.health?.status === 'starting');
-    // A job that its policy repeats has completed once while the lab started.
-    const mustRun = isServer || (restartPolicy !== 'on-failure' && (isNeeded || (this.isLabUp && !this.#hasCompleted)));
+    const isJob = countsAsJob(this.#parts.process, {
+      hasServed: this.#hasServed,
+      awaitsHealthCheck: healthcheck !== undefined && this.health?.status === 'starting',
+      restartsAfterSuccess: restartPolicy !== 'on-failure',
+      hasCompleted: this.#hasCompleted,
+      isLabUp: this.isLabUp,
+    });
     const isStopped = this.process !== undefined && wasKilled(this.process, status);
-    const isCompleted = status.code === 0 && (isOneShot === true || !mustRun);
-    const outcome = isStopped ? 'stopped' : isCompleted ? 'completed' : 'crashed';
+    const ownOutcome = status.code === 0 && isJob ? 'completed' : 'crashed';
+    const outcome = isStopped ? 'stopped' : ownOutcome;
     this.#run = undefined;
     this.exit = { ...status, outcome };
     this.isStable = outcome === 'completed';
@@ -265,7 +263,7 @@ export class ApplicationContainer implements NodeService, NodePower, ContainerSt
     if (!this.#isSwitchedOff && this.restartCount < maxRestarts) {
       this.#scheduler?.onExit({ hasFailed: status.code !== 0, uptimeMs });
     }
-    this.#inBackground(this.#enqueue(() => sleep(LINGER_MS).then(() => this.#disconnect())));
+    this.#inBackground(this.#queue.run(() => sleep(LINGER_MS).then(() => this.#disconnect())));
     const event = { type: 'service-exited', node: this.node.name, service: this.name, ...this.exit } as const;
     if (!this.#context.signal.aborted)
       this.#context.onEvent({
@@ -291,4 +289,23 @@ export class ApplicationContainer implements NodeService, NodePower, ContainerSt
   #notify(key: string, message: string, flags: { readonly otherLab?: true } = {}): void {
     this.#context.onEvent({ type: 'notice', node: this.node.name, key, message, ...flags });
   }
+}
+
+interface StateAtExit {
+  readonly hasServed: boolean;
+  /** Only a health check of the lab file counts, because a job may inherit the health check of its image. */
+  readonly awaitsHealthCheck: boolean;
+  readonly restartsAfterSuccess: boolean;
+  readonly hasCompleted: boolean;
+  readonly isLabUp: boolean;
+}
+
+/** A job may exit with code 0. For a server, that is a crash. */
+function countsAsJob({ isOneShot, isNeeded, hasPorts }: ContainerProcess, state: StateAtExit): boolean {
+  if (isOneShot === true) return true;
+  // A server that detaches ends its container before it listens.
+  if (state.hasServed || hasPorts === true || state.awaitsHealthCheck) return false;
+  if (!state.restartsAfterSuccess) return true;
+  // A job that its policy repeats has completed once while the lab started.
+  return isNeeded !== true && (state.hasCompleted || !state.isLabUp);
 }
