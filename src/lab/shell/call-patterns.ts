@@ -1,3 +1,4 @@
+import { shellQuote } from '../../collections/shell-quote.ts';
 import { SHORT_PROGRAMS } from './instrument-script.ts';
 import type { UntracedCommand } from './traced-result.ts';
 
@@ -14,9 +15,7 @@ export function isShortCall({ words: [program = '', ...args] }: UntracedCommand)
 
 /** Returns a shell pattern for the command's arguments. */
 export function toPattern(command: UntracedCommand): string {
-  return listFixedTexts(command)
-    .map((text) => `'${text.replaceAll("'", String.raw`'\''`)}'`)
-    .join('*');
+  return listFixedTexts(command).map(shellQuote).join('*');
 }
 
 /** Returns whether the shell may expand the command to these words. */

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import { SHELL } from './harmless-failure.ts';
-import { getName, listWords, repeatsUntilSuccess, type Outputs, type ScriptPart } from './script-parts.ts';
+import { getName, listWords, parseScript, repeatsUntilSuccess, type Outputs, type ScriptPart } from './script-parts.ts';
 import type { Obstacle } from './traced-result.ts';
 
 /** How a piece of shell code is called. */
@@ -53,4 +53,11 @@ export function findObstacle(
   if (script.exitCode === 'lost' && script.isSourced !== true && FAILING_EXIT.test(text)) return 'lost-exit';
   if (!/^\w[\w.+-]*$/u.test(words[0] ?? '')) return 'program-path';
   return script.hasOtherPath === true ? 'search-path' : undefined;
+}
+
+/** Returns whether the command runs a shell script that the same code writes, and may remove again. */
+export function runsOwnScript({ source, endsJob }: ScriptPart, [program = '', operand]: readonly string[]): boolean {
+  const { truncations } = parseScript(source);
+  if (endsJob) return false;
+  return SHELL.test(program) ? truncations.has(operand) : program.endsWith('.sh') && truncations.has(program);
 }

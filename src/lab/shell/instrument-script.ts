@@ -47,7 +47,7 @@ const INTROSPECTION =
 const UNREPEATABLE_WORD = /[(`?\n]|RANDOM/u;
 
 /**
- * Adds calls of the shell functions in traced-shell.ts to a script. The script keeps its output, exit codes and
+ * Adds calls of the shell functions in instrument-shell.ts to a script. The script keeps its output, exit codes and
  * line numbers. Returns undefined if it has a syntax error, inspects itself or has no command to watch.
  * @param fd a copy of the original stderr
  */

@@ -1,6 +1,6 @@
 import { basename, dirname, resolve } from 'node:path';
 import { unique } from '../../collections/lists.ts';
-import { findExitCodeUse, findObstacle, UNKNOWN_SCRIPT, type Caller } from './exit-code-use.ts';
+import { findExitCodeUse, findObstacle, runsOwnScript, UNKNOWN_SCRIPT, type Caller } from './exit-code-use.ts';
 import { isRemoval, SHELL } from './harmless-failure.ts';
 import { existsInNode, listPossiblePaths, readScript, SHEBANG, type ShellNode } from './script-files.ts';
 import {
@@ -208,7 +208,7 @@ class CodeReader {
     const errorFile = outputs[basename(program) === 'vtysh' ? 1 : 2];
     // A traced command reports its own errors, unless they are mixed with its output.
     const printsErrors = errorFile !== DISCARDED && (!isTraced || part.source.includes('2>&1'));
-    const obstacle = findObstacle(part, words, script);
+    const obstacle = !isShellCode && runsOwnScript(part, words) ? 'unknown-script' : findObstacle(part, words, script);
     const isUnknown = obstacle === 'unknown-script' && exitCode !== 'optional';
     const isSilenced = isHandled && !isUnknown && errorFile === DISCARDED;
     if (exitCode !== 'lost' && !isUnknown && !isSilenced && !(printsErrors && (isHandled || isRemoval(text)))) return;

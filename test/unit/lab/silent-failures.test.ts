@@ -88,8 +88,10 @@ describe('a command that fails without a message', () => {
     'echo "configure a; :" >@/x.sh; find @/ -name x.sh -exec sh {} + || echo no',
     'mkdir @/d; printf "#!/bin/sh\\nconfigure a; :" >@/d/x; chmod +x @/d/x; run-parts @/d',
     'configure a || true; bash -c ". /no/such; :" 2>/dev/null',
+    'configure a; rm @/inner.sh',
+    'echo "configure a; :" >@/gone.sh; sh @/gone.sh; rm @/gone.sh',
     'x=configure; $x a',
-    'cp @/configure @/later; later a; rm -f @/absent',
+    'cp @/configure @/later; later a',
     'echo "configure a; :" >@/new.sh; sh @/new.sh',
     'configure a; rm ${PATH%%:*}/.calls',
   ]) {
