@@ -40,7 +40,7 @@ const LAYERS = [
   {
     name: 'lab-api',
     files: /^lab\/(lab|diagnose-start-failure)\.ts$/,
-    may: 'event-types topology link-namespace linux undo',
+    may: 'event-types topology service link-namespace linux undo',
     node: 'child_process fs',
   },
   // The interfaces that the engine provides to runtime parts.
@@ -119,7 +119,7 @@ const LAYERS = [
   },
   // Converts the frames of a run to a file for Wireshark.
   { name: 'capture', files: /^capture\//, may: 'desired-state event-types' },
-  { name: 'service', files: /^service\//, may: 'topology lab-api' },
+  { name: 'service', files: /^service\//, may: 'topology event-types' },
   // Reads lab files, and writes nothing.
   {
     name: 'clab',

@@ -2,8 +2,6 @@
  * Number and text formatting shared by all reports. It ignores the locale, so that golden files match on every machine.
  */
 
-import type { MeasureResult } from './result.ts';
-
 export { formatCount } from '../scenario/format-count.ts';
 
 /** Formats a duration: '0 s', '850 µs', '12 ms', '4.25 s', '312 s'. */
@@ -23,7 +21,7 @@ export function formatPercent(ratio: number): string {
 }
 
 /** Formats a measure, for example '31.25 s', '6', 'true' or '-'. */
-export function formatMeasure({ value, unit }: Pick<MeasureResult, 'value' | 'unit'>): string {
+export function formatMeasure({ value, unit }: { value: number | boolean | string | null; unit: string }): string {
   if (value === null) return '-';
   if (typeof value !== 'number') return String(value);
   if (unit === 's') return formatNs(value * 1e9);

@@ -7,6 +7,7 @@ import type { LinkNamespace } from '../wire/link-namespace.ts';
 import type { ContainerRef, UndoAction } from '../undo/undo-action.ts';
 import type { Ext4Volume } from '../linux/block/ext4-volume.ts';
 import type { LabImages } from '../image/manifest.ts';
+import type { ServiceWarning } from '../service/log-warnings.ts';
 import type { ContainerState } from './container/container-process.ts';
 import type { Topology, TopologyNode } from './topology.ts';
 import type { ConfinedPath } from '../linux/fs/confined-path.ts';
@@ -174,16 +175,6 @@ export interface NodeDisk {
  */
 export function isPoweredOff({ power }: Pick<StartedNode, 'power'>): boolean {
   return power?.isOn === false;
-}
-
-/** A daemon's warning about configuration that it ignores. */
-export interface ServiceWarning {
-  readonly message: string;
-  /**
-   * Whether the warning is caused by this image, version or kernel. The running lab then differs from the lab file, so
-   * the run is inconclusive.
-   */
-  readonly makesRunInconclusive: boolean;
 }
 
 /** A daemon that a node's image starts. */

@@ -1,5 +1,3 @@
-import { NS_PER_S } from './units.ts';
-
 /**
  * The time that a signal's value describes. A signal that declares none shows the state at its last sample.
  * - answered, problem: the result of the request that was sent at that time.
@@ -31,5 +29,5 @@ export function summarizesRequests(kind: TimingKind | undefined): boolean {
 
 /** A summary of requests is not an average if its probe sends at most one request a second. */
 export function isAverageKind(kind: TimingKind | undefined, requestIntervalNs: number): boolean {
-  return summarizesRequests(kind) ? requestIntervalNs < NS_PER_S : kind === 'per-second' || kind === 'rate';
+  return summarizesRequests(kind) ? requestIntervalNs < 1e9 : kind === 'per-second' || kind === 'rate';
 }

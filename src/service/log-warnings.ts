@@ -1,4 +1,12 @@
-import type { ServiceWarning } from '../lab/lab.ts';
+/** A daemon's warning about configuration that it ignores. */
+export interface ServiceWarning {
+  readonly message: string;
+  /**
+   * Whether the warning is caused by this image, version or kernel. The running lab then differs from the lab file, so
+   * the run is inconclusive.
+   */
+  readonly makesRunInconclusive: boolean;
+}
 
 /**
  * How a log message is treated:

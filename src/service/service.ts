@@ -1,5 +1,5 @@
 import type { HealthCheck, TopologyLink, TopologyNode } from '../lab/topology.ts';
-import type { NodeLevel } from '../lab/lab.ts';
+import type { NodeLevel } from '../events/lab-events.ts';
 import type { WarningPatterns } from './log-warnings.ts';
 
 /**

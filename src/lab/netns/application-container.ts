@@ -15,7 +15,8 @@ import {
   type ContainerState,
 } from '../container/container-process.ts';
 import { HealthMonitor } from '../supervise/health-monitor.ts';
-import type { ContainerStatus, LabContext, NodePower, NodeService, ServiceWarning } from '../lab.ts';
+import type { ContainerStatus, LabContext, NodePower, NodeService } from '../lab.ts';
+import type { ServiceWarning } from '../../service/log-warnings.ts';
 import { COMMAND_SERVICE } from '../node-command.ts';
 import { RestartScheduler } from '../supervise/restart-scheduler.ts';
 import { setAddresses } from '../network/set-addresses.ts';
