@@ -6,7 +6,7 @@ const processAccess = ['exit', 'env', 'stdout', 'stderr', 'stdin', 'argv'].map((
   object: 'process',
   property,
   message:
-    'Only programs (src/cli, src/kernel, *-main.ts) touch the process; take it as a parameter.',
+    'Only programs (src/cli, src/experiment/kernel, *-main.ts) touch the process; take it as a parameter.',
 }));
 
 const spreadIntoMinMax = {
@@ -53,15 +53,15 @@ export default tseslint.config(
     files: [
       'src/api/**',
       'src/cli/**',
-      'src/remote/**',
-      'src/queue/worker/job-main.ts',
-      'src/runner/**',
-      'src/kernel/**',
-      'src/engine/{engine-main,lab-main,trial-main,engine,runner-channel}.ts',
-      'src/image/store-main.ts',
-      'src/lab/containerlab/build-images-main.ts',
-      'src/undo/watchdog-main.ts',
-      'src/linux/syscall/namespaces.ts',
+      'src/orchestration/remote/**',
+      'src/orchestration/queue/worker/job-main.ts',
+      'src/orchestration/runner/**',
+      'src/experiment/kernel/**',
+      'src/experiment/engine/{engine-main,lab-main,trial-main,engine,runner-channel}.ts',
+      'src/lab/image/store-main.ts',
+      'src/lab/drivers/containerlab/build-images-main.ts',
+      'src/lab/undo/watchdog-main.ts',
+      'src/base/linux/syscall/namespaces.ts',
     ],
     rules: { 'no-restricted-properties': 'off' },
   },
@@ -69,7 +69,8 @@ export default tseslint.config(
   {
     // Time must come from the lab clock and randomness from the seed, never from the machine.
     files: [
-      'src/{scenario,plan,check,report,history,fault,observe,probe,wire,desired-state,events,engine}/**',
+      'src/{base/text,model,input/scenario,lab/wire,plugins,results}/**',
+      'src/experiment/{plan,run-file,engine}/**',
     ],
     rules: {
       'no-restricted-syntax': [

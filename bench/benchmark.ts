@@ -1,4 +1,4 @@
-import { listCachedKernels } from '../src/kernel/find-kernel.ts';
+import { listCachedKernels } from '../src/experiment/kernel/find-kernel.ts';
 import { cgroupRoot } from '../test/lab/cli/cgroup.ts';
 
 /** A measured value with an optional baseline. `ratio` is the value divided by the baseline. */

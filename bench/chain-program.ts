@@ -1,11 +1,11 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { locateImageLayers } from '../src/engine/lab-lifecycle.ts';
-import type { LabImages } from '../src/image/manifest.ts';
-import { netnsDriver } from '../src/lab/netns/netns-driver.ts';
-import { images } from '../src/service/registry.ts';
-import type { ImageDefinition } from '../src/service/service.ts';
-import { startLinkNamespace } from '../src/wire/namespace/client.ts';
+import { locateImageLayers } from '../src/experiment/engine/lab-lifecycle.ts';
+import type { LabImages } from '../src/model/topology/image-manifest.ts';
+import { netnsDriver } from '../src/lab/drivers/netns/netns-driver.ts';
+import { images } from '../src/model/service/registry.ts';
+import type { ImageDefinition } from '../src/model/service/service.ts';
+import { startLinkNamespace } from '../src/lab/wire/namespace/client.ts';
 import { chainTopology } from './chain-topology.ts';
 
 /**

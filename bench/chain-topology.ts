@@ -1,4 +1,4 @@
-import type { Topology, TopologyLink, TopologyNode } from '../src/lab/topology.ts';
+import type { Topology, TopologyLink, TopologyNode } from '../src/model/topology/topology.ts';
 
 const position = { file: 'bench', line: 1, column: 1 };
 

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { detectHostFeatures } from '../src/kernel/host/host-features.ts';
-import { findMissingHostFeatures } from '../src/kernel/choose-kernel.ts';
-import { startSandbox } from '../src/kernel/start-sandbox.ts';
+import { detectHostFeatures } from '../src/experiment/kernel/host/host-features.ts';
+import { findMissingHostFeatures } from '../src/experiment/kernel/choose-kernel.ts';
+import { startSandbox } from '../src/experiment/kernel/start-sandbox.ts';
 import { prepareLabImages } from '../test/lab-images.ts';
 import { chainTopology } from './chain-topology.ts';
 import { createMeasurement, median, type Benchmark, type Measurement } from './benchmark.ts';
@@ -27,7 +27,7 @@ export async function compileChainProgram(): Promise<string> {
   await build({
     entryPoints: {
       'chain-program': join(benchDirectory, 'chain-program.ts'),
-      worker: join(benchDirectory, '..', 'src', 'wire', 'namespace', 'worker.ts'),
+      worker: join(benchDirectory, '..', 'src', 'lab', 'wire', 'namespace', 'worker.ts'),
     },
     outdir: bundleDirectory,
     outExtension: { '.js': '.js' },

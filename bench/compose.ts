@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { readLab } from '../src/runner/read/read-lab.ts';
+import { readLab } from '../src/orchestration/runner/read/read-lab.ts';
 import { createMeasurement, median, type Benchmark } from './benchmark.ts';
 
 const VARIABLES = Array.from({ length: 20 }, (_, i) => `V${i}=\${V:-${i}}`);

@@ -1,9 +1,9 @@
 // Runs in the embedded kernel. Starts and stops the lab in topology.json, and prints {upMs, downMs}. The arguments are
 // the run directory and the driver.
 import { readFileSync } from 'node:fs';
-import { locateImageLayers } from '/chaos/dist/engine/lab-lifecycle.js';
-import { drivers } from '/chaos/dist/lab/registry.js';
-import { startLinkNamespace } from '/chaos/dist/wire/namespace/client.js';
+import { locateImageLayers } from '/chaos/dist/experiment/engine/lab-lifecycle.js';
+import { drivers } from '/chaos/dist/lab/drivers/registry.js';
+import { startLinkNamespace } from '/chaos/dist/lab/wire/namespace/client.js';
 
 const [, , runDirectory, driver] = process.argv;
 const topology = JSON.parse(readFileSync(`${runDirectory}/topology.json`, 'utf8'));

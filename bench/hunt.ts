@@ -5,9 +5,9 @@ import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { CORE_SCHEMA, dump, load } from 'js-yaml';
-import { sumBy } from '../src/collections/lists.ts';
-import type { HuntReport } from '../src/hunt/report/hunt-report.ts';
-import { packageRoot } from '../src/kernel/package-paths.ts';
+import { sumBy } from '../src/base/collections/lists.ts';
+import type { HuntReport } from '../src/search/hunt/report/hunt-report.ts';
+import { packageRoot } from '../src/experiment/kernel/package-paths.ts';
 import { TestCgroup } from '../test/lab/cli/cgroup.ts';
 import {
   createMeasurement,

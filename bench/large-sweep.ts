@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { Worker } from 'bullmq';
-import { batchKeys, createId, KEY_PREFIX, queueName } from '../src/queue/protocol.ts';
-import { workerRegistry } from '../src/queue/registry.ts';
-import { buildId } from '../src/runner/provenance.ts';
+import { batchKeys, createId, KEY_PREFIX, queueName } from '../src/orchestration/queue/protocol.ts';
+import { workerRegistry } from '../src/orchestration/queue/registry.ts';
+import { buildId } from '../src/orchestration/runner/provenance.ts';
 import { findTestbedProblem, QueueTestbed } from '../test/lab/queue/queue-testbed.ts';
 import { createMeasurement, skipWithoutKernel, type Benchmark } from './benchmark.ts';
 

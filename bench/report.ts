@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { RunEvent } from '../src/events/events.ts';
+import type { RunEvent } from '../src/model/events/events.ts';
 import { startChromium } from '../test/browser/chromium.ts';
-import { always, makeRun, makeMeasure } from '../test/unit/check/make-run.ts';
+import { always, makeRun, makeMeasure } from '../test/unit/results/check/make-run.ts';
 import { createMeasurement, type Benchmark } from './benchmark.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { ReviewReport } from '../src/review/report/review-report.ts';
+import type { ReviewReport } from '../src/search/review/report/review-report.ts';
 import { createMeasurement, skipWithoutKernel, type Benchmark, type Measurement } from './benchmark.ts';
 
 const main = fileURLToPath(new URL('../dist/cli/main.js', import.meta.url));

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import type { Report } from '../src/report/report.ts';
+import type { Report } from '../src/results/report/report.ts';
 import { createMeasurement, skipWithoutKernel, type Benchmark, type Measurement } from './benchmark.ts';
 import { writeRing } from './ring-of-routers.ts';
 

@@ -106,17 +106,17 @@ async function bundlePages() {
  * namespace worker in its own folder.
  */
 const PROGRAMS = {
-  'engine/engine-main': 'engine/engine-main',
-  'engine/lab-main': 'engine/lab-main',
-  'engine/trial-main': 'engine/trial-main',
-  'wire/namespace/worker': 'engine/worker',
-  'undo/watchdog-main': 'undo/watchdog-main',
-  'observe/quorum/quorum-runtime': 'engine/quorum-run',
-  'observe/replication/replication-runtime': 'engine/replication-run',
+  'experiment/engine/engine-main': 'experiment/engine/engine-main',
+  'experiment/engine/lab-main': 'experiment/engine/lab-main',
+  'experiment/engine/trial-main': 'experiment/engine/trial-main',
+  'lab/wire/namespace/worker': 'experiment/engine/worker',
+  'lab/undo/watchdog-main': 'lab/undo/watchdog-main',
+  'plugins/observe/quorum/quorum-runtime': 'experiment/engine/quorum-run',
+  'plugins/observe/replication/replication-runtime': 'experiment/engine/replication-run',
   ...Object.fromEntries(
-    globSync('*-runtime.ts', { cwd: join(src, 'database') })
+    globSync('*-runtime.ts', { cwd: join(src, 'lab', 'database') })
       .map((file) => file.replace('-runtime.ts', ''))
-      .map((database) => [`database/${database}-runtime`, `engine/store-${database}`]),
+      .map((database) => [`lab/database/${database}-runtime`, `experiment/engine/store-${database}`]),
   ),
 };
 
@@ -180,10 +180,10 @@ const COMMANDS = [
   'cli/dispatch',
   'cli/lab/background-main',
   'cli/remote-command-main',
-  'remote/server/agent-main',
-  'remote/server/job-main',
-  'queue/worker/job-main',
-  'serve/reader-main',
+  'orchestration/remote/server/agent-main',
+  'orchestration/remote/server/job-main',
+  'orchestration/queue/worker/job-main',
+  'orchestration/serve/reader-main',
 ];
 const COMMANDS_BUNDLE = 'commands.js';
 const BUNDLE_LOADER = findModule('load-bundle');
@@ -241,7 +241,7 @@ async function bundleCommands() {
     outfile: path,
     write: false,
     format: 'cjs',
-    // See src/linux/process/load-bundle.ts.
+    // See src/base/linux/process/load-bundle.ts.
     banner: { js: '(function (module, require, bundleUrl, IMPORT) { "use strict";' },
     footer: { js: '})' },
     define: { 'import.meta.url': 'bundleUrl' },
@@ -364,7 +364,7 @@ async function buildProgram(id) {
   const files = [...copyAssets(), ...(await Promise.all(bundles)).flat(), 'THIRD-PARTY-LICENSES', 'build-id'];
   writeFileSync(join(dist, 'THIRD-PARTY-LICENSES'), formatLicenses(bundledFiles));
   writeFileSync(join(dist, 'build-id'), id);
-  // npm packs only these files. src/remote/client/local-build.ts selects the same ones for lab hosts and exported runs.
+  // npm packs only these files. src/orchestration/remote/client/local-build.ts selects the same ones for lab hosts and exported runs.
   const rules = ['*', '!*/', '!*.d.ts', ...files.sort().map((file) => `!/${file}`)];
   writeFileSync(join(dist, '.npmignore'), `${rules.join('\n')}\n`);
   return [...files, '.npmignore'];

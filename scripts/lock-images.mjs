@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-// Writes src/image/locks/<release>-<architecture>.lock.json with the current Debian version of every package in the built-in
-// images. Run it to update the packages, or after a change to src/image/recipes.ts.
+// Writes src/lab/image/locks/<release>-<architecture>.lock.json with the current Debian version of every package in the built-in
+// images. Run it to update the packages, or after a change to src/lab/image/recipes.ts.
 // An image with a separate lock has its extra packages in <release>-<architecture>.<image>.lock.json. Pass its name to
 // write only that file. Pass 'keys' to write only debian-archive.gpg, which has the signing keys of these releases.
 // Usage: npm run build && node scripts/lock-images.mjs [keys | [bookworm] [trixie] [etcd ...]]
@@ -9,15 +9,15 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
-import { runApt } from '../dist/image/debian/apt.js';
-import { formatSnapshotTime } from '../dist/image/locks/lock-times.js';
-import { lockFileName, formatAptPreferences } from '../dist/image/locks/package-lock.js';
-import { loadPackageLists } from '../dist/image/debian/load-package-lists.js';
-import { BASE_IMAGE, RECIPES } from '../dist/image/recipes.js';
-import { RELEASES } from '../dist/service/release.js';
+import { runApt } from '../dist/lab/image/debian/apt.js';
+import { formatSnapshotTime } from '../dist/lab/image/locks/lock-times.js';
+import { lockFileName, formatAptPreferences } from '../dist/lab/image/locks/package-lock.js';
+import { loadPackageLists } from '../dist/lab/image/debian/load-package-lists.js';
+import { BASE_IMAGE, RECIPES } from '../dist/lab/image/recipes.js';
+import { RELEASES } from '../dist/model/service/release.js';
 
 const src = join(dirname(fileURLToPath(import.meta.url)), '..', 'src');
-const images = join(src, 'image', 'locks');
+const images = join(src, 'lab', 'image', 'locks');
 
 const { stdout: architecture } = await execa('dpkg', ['--print-architecture']);
 const hasSeparateLock = (name) => RECIPES[name].hasOwnLockFile === true;
@@ -90,7 +90,7 @@ async function writeKeys(directory) {
   const files = RELEASES.flatMap((release) =>
     ['automatic', 'security-automatic', 'stable'].map((key) => `${release}-${key}`),
   ).map((name) => readFileSync(join(keyrings, `debian-archive-${name}.gpg`)));
-  const path = join(src, 'linux', 'debian', 'debian-archive.gpg');
+  const path = join(src, 'base', 'linux', 'debian', 'debian-archive.gpg');
   writeFileSync(path, Buffer.concat(files));
   console.log(`${path}: ${files.length} keys from ${deb}`);
 }

@@ -1,12 +1,12 @@
 // Renders the results of commands as the command line does.
-import { describeComparison } from '../src/history/compare/comparison-document.ts';
-import { describeGate } from '../src/history/gate/format-gate.ts';
-import { describeHunt } from '../src/hunt/report/hunt-document.ts';
-import { describeRunTable } from '../src/report/batch/run-table-document.ts';
-import { renderHtml } from '../src/report/document/html.ts';
-import { renderMarkdown } from '../src/report/document/markdown.ts';
-import { renderTerminal } from '../src/report/document/terminal.ts';
-import { describeReview, renderReviewComment } from '../src/review/report/review-document.ts';
+import { describeComparison } from '../src/results/history/compare/comparison-document.ts';
+import { describeGate } from '../src/results/history/gate/format-gate.ts';
+import { describeHunt } from '../src/search/hunt/report/hunt-document.ts';
+import { describeRunTable } from '../src/results/report/batch/run-table-document.ts';
+import { renderHtml } from '../src/results/report/document/html.ts';
+import { renderMarkdown } from '../src/results/report/document/markdown.ts';
+import { renderTerminal } from '../src/results/report/document/terminal.ts';
+import { describeReview, renderReviewComment } from '../src/search/review/report/review-document.ts';
 
 const NO_ASSETS = { script: '', style: '' };
 

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Topology } from '../src/lab/topology.ts';
-import { ensureLabImages, layerDirectories } from '../src/runner/images/lab-images.ts';
+import type { Topology } from '../src/model/topology/topology.ts';
+import { ensureLabImages, layerDirectories } from '../src/orchestration/runner/images/lab-images.ts';
 
 /**
  * Prepares the images for a program that starts a lab in a sandbox. It writes images.json to the run directory for

@@ -1,8 +1,8 @@
 import { chmodSync, lchownSync, linkSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { setXattr } from '../src/linux/fs/extended-attributes.ts';
-import { libc } from '../src/linux/syscall/libc.ts';
+import { setXattr } from '../src/base/linux/fs/extended-attributes.ts';
+import { libc } from '../src/base/linux/syscall/libc.ts';
 
 /** The capability cap_net_raw=ep, as setcap(8) writes it. */
 const CAP_NET_RAW_XATTR = '0100000200200000000000000000000000000000';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { mean } from 'simple-statistics';
-import { computeMeanInterval } from '../../src/report/curves/confidence-intervals.ts';
-import { isLowerBound } from '../../src/report/format-values.ts';
-import type { Report, ReportMeasure } from '../../src/report/report.ts';
+import { computeMeanInterval } from '../../src/results/report/curves/confidence-intervals.ts';
+import { isLowerBound } from '../../src/results/report/format-values.ts';
+import type { Report, ReportMeasure } from '../../src/results/report/report.ts';
 import { median } from '../benchmark.ts';
 import type { Cell } from './page.ts';
 

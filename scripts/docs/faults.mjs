@@ -1,7 +1,7 @@
 // Generates the tables of docs/reference/faults.md from the fault kinds.
-import { faultKinds } from '../../src/fault/registry.ts';
-import { FRAME_CLASSES } from '../../src/fault/wire/frame-class.ts';
-import { toJsonSchema } from '../../src/scenario/schema/json-schema.ts';
+import { faultKinds } from '../../src/plugins/fault/registry.ts';
+import { FRAME_CLASSES } from '../../src/plugins/fault/wire/frame-class.ts';
+import { toJsonSchema } from '../../src/input/scenario/schema/json-schema.ts';
 import { code, createRowFilter, table } from './markdown.mjs';
 import { listKeys } from './schema-rows.mjs';
 

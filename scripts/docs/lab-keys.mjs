@@ -1,5 +1,5 @@
 // Generates the table of docs/reference/lab-keys.md from the node keys that the lab file reader knows.
-import { LAB_FILE_DRIVERS, nodeKeys } from '../../src/lab/clab/node-keys.ts';
+import { LAB_FILE_DRIVERS, nodeKeys } from '../../src/input/clab/node-keys.ts';
 import { code, table } from './markdown.mjs';
 
 /** Keys with the same behavior share a row. */

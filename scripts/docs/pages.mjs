@@ -1,8 +1,8 @@
 // Fills in the generated parts of the reference. Each part stands between `<!-- generated: NAME -->` and `<!-- end -->`
 // in a page that is otherwise written by hand. test/unit/docs/generated-pages.test.ts checks and updates the pages.
 import { format, resolveConfig } from 'prettier';
-import { observerKinds } from '../../src/observe/registry.ts';
-import { probeKinds } from '../../src/probe/registry.ts';
+import { observerKinds } from '../../src/plugins/observe/registry.ts';
+import { probeKinds } from '../../src/plugins/probe/registry.ts';
 import { renderCommands } from './commands.mjs';
 import { renderFaultIndex, renderFaults, renderTrafficClasses } from './faults.mjs';
 import { renderNodeKeys } from './lab-keys.mjs';

@@ -1,8 +1,8 @@
 // Generates the reference of scenario keys from the schema that validates scenarios.
 import { splitDefault } from '../../src/cli/help.ts';
-import { scenarioJsonSchema } from '../../src/plan/scenario-json-schema.ts';
-import { toJsonSchema } from '../../src/scenario/schema/json-schema.ts';
-import { scenarioSchema } from '../../src/scenario/schema/schema.ts';
+import { scenarioJsonSchema } from '../../src/experiment/plan/scenario-json-schema.ts';
+import { toJsonSchema } from '../../src/input/scenario/schema/json-schema.ts';
+import { scenarioSchema } from '../../src/input/scenario/schema/schema.ts';
 import { code, createRowFilter, markUp, table, toCapitalizedSentence } from './markdown.mjs';
 import { listKeys } from './schema-rows.mjs';
 

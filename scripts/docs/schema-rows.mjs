@@ -1,6 +1,6 @@
 // Turns a JSON Schema into table rows.
-import { unique } from '../../src/collections/lists.ts';
-import { FRAME_CLASSES } from '../../src/fault/wire/frame-class.ts';
+import { unique } from '../../src/base/collections/lists.ts';
+import { FRAME_CLASSES } from '../../src/plugins/fault/wire/frame-class.ts';
 import { code } from './markdown.mjs';
 
 const alternatives = (schema) => [schema, ...(schema.anyOf ?? []).flatMap(alternatives)];

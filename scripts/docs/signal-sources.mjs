@@ -1,11 +1,11 @@
 // Generates the sections of docs/reference/observers.md and probes.md from the observer and probe kinds.
 import { readFileSync } from 'node:fs';
 import { load } from 'js-yaml';
-import { readTopology } from '../../src/lab/clab/read-topology.ts';
-import { endpointName, listEndpoints } from '../../src/lab/topology.ts';
-import { findPreference } from '../../src/observe/signal-preference.ts';
-import { toJsonSchema } from '../../src/scenario/schema/json-schema.ts';
-import { formatDuration } from '../../src/scenario/units.ts';
+import { readTopology } from '../../src/input/clab/read-topology.ts';
+import { endpointName, listEndpoints } from '../../src/model/topology/topology.ts';
+import { findPreference } from '../../src/plugins/observe/signal-preference.ts';
+import { toJsonSchema } from '../../src/input/scenario/schema/json-schema.ts';
+import { formatDuration } from '../../src/input/scenario/units.ts';
 import { code, createRowFilter, table, toCapitalizedSentence } from './markdown.mjs';
 import { listKeys } from './schema-rows.mjs';
 

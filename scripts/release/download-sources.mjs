@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { execa, ExecaError } from 'execa';
-import { createApt, formatReleaseSources, runApt, writeSources } from '../../dist/image/debian/apt.js';
-import { readLockTimes } from '../../dist/image/locks/lock-times.js';
+import { createApt, formatReleaseSources, runApt, writeSources } from '../../dist/lab/image/debian/apt.js';
+import { readLockTimes } from '../../dist/lab/image/locks/lock-times.js';
 
 const RELEASE = 'bookworm';
 

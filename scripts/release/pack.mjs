@@ -113,7 +113,7 @@ is in the package [${sourceName}](https://www.npmjs.com/package/${sourceName}) $
 `,
     },
   );
-  const recipe = join(root, 'src', 'kernel', 'recipe');
+  const recipe = join(root, 'src', 'experiment', 'kernel', 'recipe');
   const recipeFiles = readdirSync(recipe).filter((name) => name !== 'README.md');
   pack(
     out,

@@ -70,8 +70,8 @@ function chaos(command, expectedCode = 0) {
  * run, and with empty files in place of the programs that a replay starts.
  */
 async function removePrograms(archive) {
-  const { packArchive } = await import(join(checkout, 'dist/archive/pack.js'));
-  const { listArchiveMembers } = await import(join(checkout, 'dist/remote/tar-stream.js'));
+  const { packArchive } = await import(join(checkout, 'dist/orchestration/archive/pack.js'));
+  const { listArchiveMembers } = await import(join(checkout, 'dist/orchestration/remote/tar-stream.js'));
   execFileSync('tar', ['-xf', archive, 'chaos-archive/manifest.json', 'chaos-archive/run']);
   const manifest = JSON.parse(readFileSync('chaos-archive/manifest.json', 'utf8'));
   const names = execFileSync('tar', ['-tf', archive], { encoding: 'utf8', maxBuffer: 2 ** 28 }).split('\n');

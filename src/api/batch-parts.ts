@@ -1,11 +1,11 @@
 // The modules that execute runs. They load native code, which callers that only plan or evaluate do not need, so the
 // library imports this file on demand.
-import { ChaosError } from '../errors/chaos-error.ts';
-import { openExecutors, type OpenExecutors } from '../queue/client/open-executors.ts';
-import { parseQueueUrl } from '../queue/queue-url.ts';
-import { DEFAULT_HEARTBEAT_NS } from '../remote/client/host-options.ts';
+import { ChaosError } from '../base/errors/chaos-error.ts';
+import { openExecutors, type OpenExecutors } from '../orchestration/queue/client/open-executors.ts';
+import { parseQueueUrl } from '../orchestration/queue/queue-url.ts';
+import { DEFAULT_HEARTBEAT_NS } from '../orchestration/remote/client/host-options.ts';
 
-export { Batch } from '../batch/batch.ts';
+export { Batch } from '../orchestration/batch/batch.ts';
 
 interface ExecutorOptions {
   readonly jobs?: number | undefined;
@@ -21,7 +21,7 @@ export async function connectExecutors(options: ExecutorOptions): Promise<OpenEx
     return await openExecutors(queue === undefined ? undefined : parseQueueUrl(queue, process.env), [], { jobs });
   }
   if (queue !== undefined) throw new ChaosError('usage', 'the options hosts and queue cannot be used together');
-  const { LabHosts } = await import('../remote/client/lab-hosts.ts');
+  const { LabHosts } = await import('../orchestration/remote/client/lab-hosts.ts');
   const connection = { install: false, configFile: undefined, timeoutMs: DEFAULT_HEARTBEAT_NS / 1e6, reports: null };
   const labHosts = await LabHosts.connect(
     hosts.map((name) => ({ name, ...connection })),

@@ -1,12 +1,12 @@
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
-import { ChaosError, withFullMessage } from '../errors/chaos-error.ts';
-import { Interrupts } from '../runner/interrupts.ts';
-import { findScenarioFile } from '../runner/read/named-scenarios.ts';
-import { readScenarioFile } from '../runner/read/read-plan.ts';
-import { USER_ERROR_MESSAGES } from '../scenario/schema/issue-messages.ts';
-import { readScenario, type Scenario } from '../scenario/read-scenario.ts';
-import { didYouMean } from '../scenario/suggest-name.ts';
+import { ChaosError, withFullMessage } from '../base/errors/chaos-error.ts';
+import { Interrupts } from '../orchestration/runner/interrupts.ts';
+import { findScenarioFile } from '../orchestration/runner/read/named-scenarios.ts';
+import { readScenarioFile } from '../orchestration/runner/read/read-plan.ts';
+import { USER_ERROR_MESSAGES } from '../input/scenario/schema/issue-messages.ts';
+import { readScenario, type Scenario } from '../input/scenario/read-scenario.ts';
+import { didYouMean } from '../base/text/suggest-name.ts';
 
 /** The options that describe a run, in addition to its seed. */
 export const scenarioOptionsShape = {

@@ -1,6 +1,6 @@
-import { mapValues } from '../collections/map-values.ts';
-import { images as definitions } from '../service/registry.ts';
-import type { ImageDefinition, ImageStartPlan, ServiceSpec, TmpfsDirectory } from '../service/service.ts';
+import { mapValues } from '../base/collections/map-values.ts';
+import { images as definitions } from '../model/service/registry.ts';
+import type { ImageDefinition, ImageStartPlan, ServiceSpec, TmpfsDirectory } from '../model/service/service.ts';
 import { toPublicNames, type WithPublicNames } from './public-names.ts';
 
 /** The public names of the members of an image, and of its directories, start plan and services. */

@@ -1,8 +1,8 @@
-import { mapValues } from '../collections/map-values.ts';
-import type { NodeFaultKind, WireFaultKind } from '../fault/fault.ts';
-import type { ObserverKind } from '../observe/observer.ts';
-import { allKinds, type PluginKinds } from '../plan/kinds.ts';
-import type { ProbeKind } from '../probe/probe.ts';
+import { mapValues } from '../base/collections/map-values.ts';
+import type { NodeFaultKind, WireFaultKind } from '../plugins/fault/fault.ts';
+import type { ObserverKind } from '../plugins/observe/observer.ts';
+import { allKinds, type PluginKinds } from '../experiment/plan/kinds.ts';
+import type { ProbeKind } from '../plugins/probe/probe.ts';
 import { fromPublicNames, toPublicNames, type WithPublicNames } from './public-names.ts';
 
 const FAULT_NAMES = {

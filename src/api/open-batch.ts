@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
 import { z } from 'zod';
-import type { BatchEvent, BatchResult } from '../batch/events.ts';
-import type { BatchRequest } from '../batch/request.ts';
-import { parseBatchRequest } from '../batch/request-schema.ts';
-import { ChaosError } from '../errors/chaos-error.ts';
-import { createBatchDirectory, removeIfEmpty } from '../runner/directory/run-directory.ts';
+import type { BatchEvent, BatchResult } from '../orchestration/batch/events.ts';
+import type { BatchRequest } from '../orchestration/batch/request.ts';
+import { parseBatchRequest } from '../orchestration/batch/request-schema.ts';
+import { ChaosError } from '../base/errors/chaos-error.ts';
+import { createBatchDirectory, removeIfEmpty } from '../orchestration/runner/directory/run-directory.ts';
 import {
   callbackSchema,
   callerOptionsShape,
@@ -12,7 +12,7 @@ import {
   SignalInterrupts,
   toLibraryError,
 } from './call-arguments.ts';
-import { hostNameSchema } from '../remote/client/host-options.ts';
+import { hostNameSchema } from '../orchestration/remote/client/host-options.ts';
 
 /** Options for {@link openBatch}. */
 export interface OpenBatchOptions {

@@ -1,11 +1,11 @@
 import { z } from 'zod';
-import { createBatchRequest, type BatchRequest, type KeepPolicy } from '../batch/request.ts';
-import { mapValues } from '../collections/map-values.ts';
-import { checkDriver } from '../runner/driver.ts';
-import { listRuns } from '../runner/read/planned-runs.ts';
+import { createBatchRequest, type BatchRequest, type KeepPolicy } from '../orchestration/batch/request.ts';
+import { mapValues } from '../base/collections/map-values.ts';
+import { checkDriver } from '../orchestration/runner/driver.ts';
+import { listRuns } from '../orchestration/runner/read/planned-runs.ts';
 import { loadScenario, parseOptions, scenarioOptionsShape, toLibraryError } from './call-arguments.ts';
 import type { RunOptions } from './run-scenario.ts';
-import { createImageInstaller } from '../runner/images/install-images.ts';
+import { createImageInstaller } from '../orchestration/runner/images/install-images.ts';
 
 /** Options for {@link planRequests}. */
 export interface PlanRequestsOptions extends Pick<RunOptions, 'noFaults' | 'kernel' | 'clock' | 'driver' | 'docker'> {

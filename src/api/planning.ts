@@ -1,9 +1,9 @@
-import type { Topology } from '../lab/topology.ts';
-import { describePlan as describeInternalPlan } from '../plan/describe/describe-plan.ts';
-import { makePlan as makeInternalPlan, type MakePlanOptions } from '../plan/make-plan.ts';
-import type { Plan } from '../plan/plan.ts';
-import { scenarioJsonSchema as buildScenarioJsonSchema } from '../plan/scenario-json-schema.ts';
-import type { Scenario } from '../scenario/read-scenario.ts';
+import type { Topology } from '../model/topology/topology.ts';
+import { describePlan as describeInternalPlan } from '../experiment/plan/describe/describe-plan.ts';
+import { makePlan as makeInternalPlan, type MakePlanOptions } from '../experiment/plan/make-plan.ts';
+import type { Plan } from '../experiment/plan/plan.ts';
+import { scenarioJsonSchema as buildScenarioJsonSchema } from '../experiment/plan/scenario-json-schema.ts';
+import type { Scenario } from '../input/scenario/read-scenario.ts';
 import { fromPublicKinds, type PublicKinds } from './kinds.ts';
 
 export interface PlanOptions extends Omit<MakePlanOptions, 'kinds'> {

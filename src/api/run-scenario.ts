@@ -1,18 +1,18 @@
 import { z } from 'zod';
-import type { Batch } from '../batch/batch.ts';
-import { runOne } from '../batch/run-one.ts';
-import { mapValues } from '../collections/map-values.ts';
-import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
-import { formatKernelChoice } from '../kernel/format-choice.ts';
-import { silentProgress } from '../runner/caller.ts';
-import { checkDriver } from '../runner/driver.ts';
-import { Interrupts } from '../runner/interrupts.ts';
-import { planRun } from '../runner/read/planned-runs.ts';
-import { DEFAULT_SEED } from '../runner/read/read-plan.ts';
-import { toScenarioRun, type ScenarioRun } from '../runner/scenario-run.ts';
-import { resolveParams } from '../scenario/params.ts';
-import type { Scenario } from '../scenario/read-scenario.ts';
-import { selectOneVariant } from '../scenario/variants.ts';
+import type { Batch } from '../orchestration/batch/batch.ts';
+import { runOne } from '../orchestration/batch/run-one.ts';
+import { mapValues } from '../base/collections/map-values.ts';
+import { ChaosError, errorMessage } from '../base/errors/chaos-error.ts';
+import { formatKernelChoice } from '../experiment/kernel/format-choice.ts';
+import { silentProgress } from '../orchestration/runner/caller.ts';
+import { checkDriver } from '../orchestration/runner/driver.ts';
+import { Interrupts } from '../orchestration/runner/interrupts.ts';
+import { planRun } from '../orchestration/runner/read/planned-runs.ts';
+import { DEFAULT_SEED } from '../orchestration/runner/read/read-plan.ts';
+import { toScenarioRun, type ScenarioRun } from '../orchestration/runner/scenario-run.ts';
+import { resolveParams } from '../input/scenario/params.ts';
+import type { Scenario } from '../input/scenario/read-scenario.ts';
+import { selectOneVariant } from '../input/scenario/variants.ts';
 import {
   callerOptionsShape,
   loadScenario,
@@ -21,7 +21,7 @@ import {
   SignalInterrupts,
   toLibraryError,
 } from './call-arguments.ts';
-import { createImageInstaller } from '../runner/images/install-images.ts';
+import { createImageInstaller } from '../orchestration/runner/images/install-images.ts';
 
 /** Options for {@link run}. The defaults are the same as for `chaos run`. */
 export interface RunOptions {

@@ -1,5 +1,5 @@
-import { formatBuildProgress } from '../kernel/build/build-estimator.ts';
-import type { BuildListener } from '../kernel/build/build-progress.ts';
+import { formatBuildProgress } from '../experiment/kernel/build/build-estimator.ts';
+import type { BuildListener } from '../experiment/kernel/build/build-progress.ts';
 import { isLiveTerminal, type Io } from './io.ts';
 
 const BAR_WIDTH = 30;

@@ -1,8 +1,8 @@
-import type { LabHost } from '../remote/client/lab-host.ts';
+import type { LabHost } from '../orchestration/remote/client/lab-host.ts';
 import type { CommandSyntax, OptionSpecs, OptionValues, PositionalSpec, PositionalValues } from './arguments.ts';
 import type { Io } from './io.ts';
 import { labHostOptionSpecs, type LabHostSupport } from './lab-host-options.ts';
-import type { LabHosts } from '../remote/client/lab-hosts.ts';
+import type { LabHosts } from '../orchestration/remote/client/lab-hosts.ts';
 
 /** A `chaos` command. Each command has its own file, which is loaded only when the command is called. */
 export interface Command<A = unknown> extends CommandSyntax, LabHostSupport {

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { ChaosError } from '../errors/chaos-error.ts';
+import { ChaosError } from '../base/errors/chaos-error.ts';
 import type { OptionSpec, PositionalSpec } from './arguments.ts';
 
 export const wholeNumber = z

@@ -1,5 +1,5 @@
-import { formatShellCommand } from '../report/format-values.ts';
-import { getOptionValues } from '../report/build-report.ts';
+import { formatShellCommand } from '../results/report/format-values.ts';
+import { getOptionValues } from '../results/report/build-report.ts';
 import type { CommandSyntax } from './arguments.ts';
 
 const TOPOLOGY_OPTIONS = ['-t', '--topo', '--topology'];

@@ -1,11 +1,11 @@
-import { formatCount, formatNs } from '../check/format.ts';
-import { maxOf } from '../collections/lists.ts';
-import type { RunEvent } from '../events/events.ts';
-import { getMoveDowntimeNs } from '../fault/move/move.ts';
-import type { PlannedStep } from '../plan/plan.ts';
-import { describeBuildDifferences } from '../runner/replay/compare-logs.ts';
-import type { DebugTarget, PausedReplay } from '../runner/debug/debug-run.ts';
-import { formatEarlyEnd, MAX_EVENT_DELAY_NS } from '../runner/early-end.ts';
+import { formatCount, formatNs } from '../base/text/format.ts';
+import { maxOf } from '../base/collections/lists.ts';
+import type { RunEvent } from '../model/events/events.ts';
+import { getMoveDowntimeNs } from '../plugins/fault/move/move.ts';
+import type { PlannedStep } from '../experiment/plan/plan.ts';
+import { describeBuildDifferences } from '../orchestration/runner/replay/compare-logs.ts';
+import type { DebugTarget, PausedReplay } from '../orchestration/runner/debug/debug-run.ts';
+import { formatEarlyEnd, MAX_EVENT_DELAY_NS } from '../orchestration/runner/early-end.ts';
 
 const MAX_EVENT_LENGTH = 300;
 

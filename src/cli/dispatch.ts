@@ -1,6 +1,6 @@
 import { splitRest } from './option-words.ts';
-import { ChaosError } from '../errors/chaos-error.ts';
-import { didYouMean } from '../scenario/suggest-name.ts';
+import { ChaosError } from '../base/errors/chaos-error.ts';
+import { didYouMean } from '../base/text/suggest-name.ts';
 import type { Command, CommandEntry } from './command.ts';
 import { commands } from './commands.ts';
 import { containerlabHint } from './containerlab-hints.ts';
@@ -76,7 +76,7 @@ async function runCommand(path: string, command: Command, argv: readonly string[
   const { args, labHosts } = splitLabHostOptions(command, parseArgv(command, argv));
   await command.prepare?.(args, io);
   if (labHosts.length === 0) return command.run(args, io);
-  const { LabHosts } = await import('../remote/client/lab-hosts.ts');
+  const { LabHosts } = await import('../orchestration/remote/client/lab-hosts.ts');
   await using hosts = await LabHosts.connect(labHosts, (line) => io.err(`${line}\n`));
   const host = hosts.all[0]!;
   if (host.connectionLost.aborted) command.onUnreachable?.(args);

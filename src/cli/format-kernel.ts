@@ -1,4 +1,4 @@
-import type { EmbeddedKernel } from '../kernel/find-kernel.ts';
+import type { EmbeddedKernel } from '../experiment/kernel/find-kernel.ts';
 
 /** Describes an embedded kernel in one line. */
 export function formatEmbeddedKernel(kernel: EmbeddedKernel): string {

@@ -1,4 +1,4 @@
-import { maxOf } from '../collections/lists.ts';
+import { maxOf } from '../base/collections/lists.ts';
 import {
   listFlagSpellings,
   OPTION_GROUPS,

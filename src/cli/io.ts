@@ -1,5 +1,5 @@
-import { ChaosError, replaceControlCharacters } from '../errors/chaos-error.ts';
-import type { Environment } from '../linux/process/environment.ts';
+import { ChaosError, replaceControlCharacters } from '../base/errors/chaos-error.ts';
+import type { Environment } from '../base/linux/process/environment.ts';
 import { wrapLines } from './wrap-lines.ts';
 
 /** The output streams and environment of a command. Only entry points take them from the process. */

@@ -1,8 +1,8 @@
-import { ChaosError } from '../errors/chaos-error.ts';
-import type { LabHostOptions } from '../remote/client/lab-host.ts';
-import { duration, NS_PER_S } from '../scenario/units.ts';
+import { ChaosError } from '../base/errors/chaos-error.ts';
+import type { LabHostOptions } from '../orchestration/remote/client/lab-host.ts';
+import { duration, NS_PER_S } from '../input/scenario/units.ts';
 import { inGroup, type OptionSpecs, type OptionValues } from './arguments.ts';
-import { DEFAULT_HEARTBEAT_NS, hostNameSchema } from '../remote/client/host-options.ts';
+import { DEFAULT_HEARTBEAT_NS, hostNameSchema } from '../orchestration/remote/client/host-options.ts';
 
 /** Describes how a command works with a lab host, a remote machine that runs labs and is reached over SSH (`--on`). */
 export interface LabHostSupport {

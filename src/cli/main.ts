@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { errorCode } from '../errors/chaos-error.ts';
+import { errorCode } from '../base/errors/chaos-error.ts';
 import { formatMainHelp } from './help.ts';
 import { createProcessIo } from './io.ts';
 

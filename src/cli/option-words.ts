@@ -1,5 +1,5 @@
-import { ChaosError } from '../errors/chaos-error.ts';
-import { didYouMean } from '../scenario/suggest-name.ts';
+import { ChaosError } from '../base/errors/chaos-error.ts';
+import { didYouMean } from '../base/text/suggest-name.ts';
 import { formatFlag, type CommandSyntax, type OptionSpec } from './arguments.ts';
 import { topologyOptionHint } from './containerlab-hints.ts';
 

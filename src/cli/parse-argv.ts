@@ -1,9 +1,9 @@
 import { Parser } from 'yargs/helpers';
 import { splitRest, checkOptionWords } from './option-words.ts';
-import { ChaosError } from '../errors/chaos-error.ts';
-import { didYouMean } from '../scenario/suggest-name.ts';
+import { ChaosError } from '../base/errors/chaos-error.ts';
+import { didYouMean } from '../base/text/suggest-name.ts';
 import { formatFlag, type CommandSyntax, type OptionSpec, type OptionSpecs, type OptionValues } from './arguments.ts';
-import { USER_ERROR_MESSAGES } from '../scenario/schema/issue-messages.ts';
+import { USER_ERROR_MESSAGES } from '../input/scenario/schema/issue-messages.ts';
 
 /** Parses and validates the arguments of a command. yargs alone would accept `--seed` without a value, or twice. */
 export function parseArgv(command: CommandSyntax, argv: readonly string[]): Record<string, unknown> {

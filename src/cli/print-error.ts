@@ -1,13 +1,13 @@
 import { writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { ChaosError, formatProblem, errorMessage } from '../errors/chaos-error.ts';
+import { ChaosError, formatProblem, errorMessage } from '../base/errors/chaos-error.ts';
 import { EXIT, exitCodeForError } from './exit-code.ts';
 import type { Io } from './io.ts';
-import { belongsToOtherUser } from '../linux/paths/cache-directory.ts';
-import { toFileError } from '../linux/fs/file-error.ts';
-import { makeDirectory } from '../linux/fs/make-directory.ts';
-import type { SerializedError } from '../runner/serialized-error.ts';
+import { belongsToOtherUser } from '../base/linux/paths/cache-directory.ts';
+import { toFileError } from '../base/linux/fs/file-error.ts';
+import { makeDirectory } from '../base/linux/fs/make-directory.ts';
+import type { SerializedError } from '../orchestration/runner/serialized-error.ts';
 
 const MAX_PROBLEMS = 30;
 const DEBUG_HINT = 'run again with CHAOS_DEBUG=1';

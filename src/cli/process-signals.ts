@@ -1,5 +1,5 @@
-import type { Caller } from '../runner/caller.ts';
-import { Interrupts } from '../runner/interrupts.ts';
+import type { Caller } from '../orchestration/runner/caller.ts';
+import { Interrupts } from '../orchestration/runner/interrupts.ts';
 import { EXIT } from './exit-code.ts';
 import type { Io } from './io.ts';
 

@@ -1,4 +1,4 @@
-import { isQueueUrl, parseQueueUrl, type QueueServer } from '../queue/queue-url.ts';
+import { isQueueUrl, parseQueueUrl, type QueueServer } from '../orchestration/queue/queue-url.ts';
 import type { PositionalSpec } from './arguments.ts';
 import type { Io } from './io.ts';
 import { maskQueuePasswords } from './print-error.ts';

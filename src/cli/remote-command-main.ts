@@ -1,8 +1,8 @@
 // Runs a remote command on a lab host. Reads the command from stdin, and writes its output as JSON lines.
 import assert from 'node:assert/strict';
 import { json } from 'node:stream/consumers';
-import type { RemoteCommandUpdate } from '../remote/calls.ts';
-import { serializeError } from '../runner/serialized-error.ts';
+import type { RemoteCommandUpdate } from '../orchestration/remote/calls.ts';
+import { serializeError } from '../orchestration/runner/serialized-error.ts';
 import { commands } from './commands.ts';
 import type { RemoteCommandRequest } from './remote-command.ts';
 import type { Io } from './io.ts';

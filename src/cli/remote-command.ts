@@ -1,4 +1,4 @@
-import type { LabHost } from '../remote/client/lab-host.ts';
+import type { LabHost } from '../orchestration/remote/client/lab-host.ts';
 import type { DoctorRequest } from './run-doctor.ts';
 import type { Io } from './io.ts';
 import type { LabUpRequest } from './lab/run-lab-up.ts';

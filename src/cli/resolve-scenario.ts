@@ -1,4 +1,4 @@
-import { findScenarioFile } from '../runner/read/named-scenarios.ts';
+import { findScenarioFile } from '../orchestration/runner/read/named-scenarios.ts';
 import type { Io } from './io.ts';
 
 /**

@@ -1,30 +1,39 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { errorMessage, toSafeJson } from '../errors/chaos-error.ts';
-import { checkMachine, collectFixCommands, type DoctorCheck, type DoctorReport } from '../kernel/host/doctor.ts';
-import { unpackPrebuiltImages } from '../image/ensure-images.ts';
-import { listUsableImages } from '../image/store/store.ts';
-import { findContainerlab } from '../lab/containerlab/binary.ts';
-import type { DockerLocationName } from '../lab/containerlab/docker/docker-location.ts';
-import { imageSetBuildCommand, listContainerImages, getImageBuildArguments } from '../lab/containerlab/image-sets.ts';
-import { alignColumns } from '../report/columns.ts';
-import { formatShellCommand } from '../report/format-values.ts';
-import { findContainerImages } from '../runner/docker/container-images.ts';
-import { checkCache, checkPrograms, checkChaosOnPath } from '../kernel/host/doctor-checks.ts';
-import { findProgram } from '../kernel/find-program.ts';
-import type { Plan } from '../plan/plan.ts';
+import { errorMessage, toSafeJson } from '../base/errors/chaos-error.ts';
+import {
+  checkMachine,
+  collectFixCommands,
+  type DoctorCheck,
+  type DoctorReport,
+} from '../experiment/kernel/host/doctor.ts';
+import { unpackPrebuiltImages } from '../lab/image/ensure-images.ts';
+import { listUsableImages } from '../lab/image/store/store.ts';
+import { findContainerlab } from '../lab/drivers/containerlab/binary.ts';
+import type { DockerLocationName } from '../lab/drivers/containerlab/docker/docker-location.ts';
+import {
+  imageSetBuildCommand,
+  listContainerImages,
+  getImageBuildArguments,
+} from '../lab/drivers/containerlab/image-sets.ts';
+import { alignColumns } from '../results/report/columns.ts';
+import { formatShellCommand } from '../results/report/format-values.ts';
+import { findContainerImages } from '../orchestration/runner/docker/container-images.ts';
+import { checkCache, checkPrograms, checkChaosOnPath } from '../experiment/kernel/host/doctor-checks.ts';
+import { findProgram } from '../experiment/kernel/find-program.ts';
+import type { Plan } from '../experiment/plan/plan.ts';
 import { EXIT } from './exit-code.ts';
 import type { Io } from './io.ts';
-import { listFaultRequirements } from '../runner/check-faults.ts';
+import { listFaultRequirements } from '../orchestration/runner/check-faults.ts';
 import {
   checkArchiveAccess,
   checkImageBuildTools,
   checkBuiltInImages,
   checkImagePullTools,
-} from '../runner/images/image-checks.ts';
-import { testNodeStartup } from '../runner/images/node-trial.ts';
-import { checkDockerAvailability } from '../runner/docker/docker-availability.ts';
-import { estimateLabSize, maxLabSize } from '../runner/lab-size.ts';
+} from '../orchestration/runner/images/image-checks.ts';
+import { testNodeStartup } from '../orchestration/runner/images/node-trial.ts';
+import { checkDockerAvailability } from '../orchestration/runner/docker/docker-availability.ts';
+import { estimateLabSize, maxLabSize } from '../orchestration/runner/lab-size.ts';
 
 const CONTAINERLAB_DRIVER_FLAG = '--driver containerlab';
 

@@ -1,15 +1,15 @@
 import { join } from 'node:path';
-import { unique } from '../collections/lists.ts';
-import { ChaosError } from '../errors/chaos-error.ts';
-import type { RunSet } from '../history/run-set.ts';
-import { createSweepJoiner } from '../history/join-swept-runs.ts';
-import { selectLatestResults, withoutReplays } from '../history/latest-results.ts';
-import { BATCH_RULE, groupIntoBatches, type RunBatch } from '../history/batches.ts';
-import { exists } from '../linux/fs/read-or-default.ts';
-import { HISTORY_FILE, readHistoryLines, type HistoryLines } from '../runner/history/history-file.ts';
-import { findHistory, type FoundHistory } from '../runner/history/read-history.ts';
-import { holdsRun } from '../runner/bound/bound-entries.ts';
-import { findDashboardAbove } from '../runner/history/link-dashboard.ts';
+import { unique } from '../base/collections/lists.ts';
+import { ChaosError } from '../base/errors/chaos-error.ts';
+import type { RunSet } from '../results/history/run-set.ts';
+import { createSweepJoiner } from '../results/history/join-swept-runs.ts';
+import { selectLatestResults, withoutReplays } from '../results/history/latest-results.ts';
+import { BATCH_RULE, groupIntoBatches, type RunBatch } from '../results/history/batches.ts';
+import { exists } from '../base/linux/fs/read-or-default.ts';
+import { HISTORY_FILE, readHistoryLines, type HistoryLines } from '../orchestration/runner/history/history-file.ts';
+import { findHistory, type FoundHistory } from '../orchestration/runner/history/read-history.ts';
+import { holdsRun } from '../orchestration/runner/bound/bound-entries.ts';
+import { findDashboardAbove } from '../orchestration/runner/history/link-dashboard.ts';
 
 interface SelectOptions {
   /** Limits the commands, by their `invokedAt` time. */

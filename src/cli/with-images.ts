@@ -1,7 +1,7 @@
-import type { StoreOptions } from '../image/store/update-store.ts';
+import type { StoreOptions } from '../lab/image/store/update-store.ts';
 import type { Io } from './io.ts';
 import { ProcessSignals } from './process-signals.ts';
-import { createImageInstaller, type ImageInstaller } from '../runner/images/install-images.ts';
+import { createImageInstaller, type ImageInstaller } from '../orchestration/runner/images/install-images.ts';
 
 /** Runs an image store operation and prints its progress. Ctrl-C aborts it without leaving partial results. */
 export async function runImageOperation<T>(io: Io, action: (options: StoreOptions) => Promise<T>): Promise<T> {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { bundlePage } from '../../scripts/bundle-page.mjs';
-import { renderReports } from '../../src/report/render-reports.ts';
-import { reportSchema } from '../../src/report/report.schema.ts';
-import { makeConvergingRun, routeChange, routingStep } from '../unit/check/converging-run.ts';
+import { renderReports } from '../../src/results/report/render-reports.ts';
+import { reportSchema } from '../../src/results/report/report.schema.ts';
+import { makeConvergingRun, routeChange, routingStep } from '../unit/results/check/converging-run.ts';
 import { findAxeViolations, startChromium } from './chromium.ts';
 
 const MARKUP = '<img src=x> is down';
@@ -20,7 +20,7 @@ describe('convergence in report.html', () => {
     const { files } = renderReports({
       run,
       host: '',
-      page: await bundlePage('src/report/html/page'),
+      page: await bundlePage('src/results/report/html/page'),
       events: events.map((event) => `${JSON.stringify(event)}\n`).join(''),
     });
     reportSchema.parse(JSON.parse(files['report.json']));

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import type { Browser } from 'playwright-core';
 import { bundlePage } from '../../scripts/bundle-page.mjs';
-import { buildRunTable } from '../../src/report/batch/run-table.ts';
-import { makeSweep } from '../unit/report/curves/sample-sweep.ts';
+import { buildRunTable } from '../../src/results/report/batch/run-table.ts';
+import { makeSweep } from '../unit/results/report/curves/sample-sweep.ts';
 import { startChromium } from './chromium.ts';
 import { renderRunTableHtml } from '../documents.ts';
 
@@ -25,7 +25,7 @@ describe('the curves of a sweep in a browser', function () {
       outage: delay === 3 && seed === 0 ? null : 40 ** delay * (1 + variant + seed / 50),
       recovered: variant + seed > delay,
     }));
-    html = renderRunTableHtml(buildRunTable(reports), await bundlePage('src/report/html/static/page'));
+    html = renderRunTableHtml(buildRunTable(reports), await bundlePage('src/results/report/html/static/page'));
   });
 
   after(async () => {

@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Locator } from 'playwright-core';
-import { renderDashboardHtml } from '../../src/history/dashboard-html.ts';
+import { renderDashboardHtml } from '../../src/results/history/dashboard-html.ts';
 import { bundlePage } from '../../scripts/bundle-page.mjs';
-import { makeSampleHistory } from '../unit/history/sample-history.ts';
-import { makeRunEntry } from '../unit/history/make-run-entries.ts';
+import { makeSampleHistory } from '../unit/results/history/sample-history.ts';
+import { makeRunEntry } from '../unit/results/history/make-run-entries.ts';
 import { findAxeViolations, startChromium, waitUntil } from './chromium.ts';
 import { findOverflowingElements } from './overflowing-elements.ts';
 
@@ -22,7 +22,7 @@ describe('index.html in a browser', function () {
       this.skip();
     }
     directory = mkdtempSync(join(tmpdir(), 'chaos-index-'));
-    const assets = await bundlePage('src/history/page');
+    const assets = await bundlePage('src/results/history/page');
     const write = (name, data) => {
       writeFileSync(join(directory, name), renderDashboardHtml(data, assets));
     };

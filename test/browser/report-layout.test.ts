@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { bundlePage } from '../../scripts/bundle-page.mjs';
-import { renderReports } from '../../src/report/render-reports.ts';
+import { renderReports } from '../../src/results/report/render-reports.ts';
 import { flakyWanRun } from '../golden/flaky-wan-run.ts';
-import { makeConvergingRun } from '../unit/check/converging-run.ts';
-import { makeRun } from '../unit/check/make-run.ts';
-import { splitBrainEvents } from '../unit/ledger/split-brain.ts';
+import { makeConvergingRun } from '../unit/results/check/converging-run.ts';
+import { makeRun } from '../unit/results/check/make-run.ts';
+import { splitBrainEvents } from '../unit/plugins/ledger/split-brain.ts';
 import { startChromium, waitUntil } from './chromium.ts';
 
 const COLLAPSED_SECTIONS = ['Expected failures', 'Passed checks', 'Measures', 'Fault verification'];
@@ -38,7 +38,7 @@ describe('the layout of report.html', function () {
     browser = await startChromium();
     if (browser === undefined) this.skip();
     const root = (directory = mkdtempSync(join(tmpdir(), 'chaos-layout-')));
-    const assets = await bundlePage('src/report/html/page');
+    const assets = await bundlePage('src/results/report/html/page');
     const renderHtml = ({ run, events }: ReturnType<typeof makeRun>): string => {
       const lines = events.map((event) => `${JSON.stringify(event)}\n`).join('');
       return renderReports({ run, events: lines, host: '', page: assets }).files['report.html'] ?? '';

@@ -3,14 +3,14 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
-import { computeLogChecksum } from '../../src/check/log/log-state.ts';
-import { readEvents } from '../../src/check/log/read-log.ts';
-import type { PageAssets } from '../../src/report/html/html-page.ts';
-import type { PageLine } from '../../src/report/html/page-data.ts';
-import { createReportRenderers, evaluateLogs, renderReports } from '../../src/report/render-reports.ts';
+import { computeLogChecksum } from '../../src/results/check/log/log-state.ts';
+import { readEvents } from '../../src/results/check/log/read-log.ts';
+import type { PageAssets } from '../../src/results/report/html/html-page.ts';
+import type { PageLine } from '../../src/results/report/html/page-data.ts';
+import { createReportRenderers, evaluateLogs, renderReports } from '../../src/results/report/render-reports.ts';
 import { flakyWanRun } from '../golden/flaky-wan-run.ts';
-import { always, makeRun } from '../unit/check/make-run.ts';
-import { splitBrainEvents } from '../unit/ledger/split-brain.ts';
+import { always, makeRun } from '../unit/results/check/make-run.ts';
+import { splitBrainEvents } from '../unit/plugins/ledger/split-brain.ts';
 import { bundlePage } from '../../scripts/bundle-page.mjs';
 import { findAxeViolations, OPEN_SECTIONS_SCRIPT, startChromium, waitUntil } from './chromium.ts';
 import { largeLabRun } from './large-lab-run.ts';
@@ -39,7 +39,7 @@ describe('report.html in a browser', function () {
     }
     browser = started;
     directory = mkdtempSync(join(tmpdir(), 'chaos-page-'));
-    const page = await bundlePage('src/report/html/page');
+    const page = await bundlePage('src/results/report/html/page');
     const write = (name: string, html: string | undefined): void => {
       writeFileSync(join(directory, name), html ?? '');
     };

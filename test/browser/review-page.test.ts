@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Browser } from 'playwright-core';
 import { bundlePage } from '../../scripts/bundle-page.mjs';
-import { runModeledReview } from '../unit/review/modeled-review.ts';
+import { runModeledReview } from '../unit/search/review/modeled-review.ts';
 import { startChromium } from './chromium.ts';
 import { renderReviewHtml } from '../documents.ts';
 
@@ -18,7 +18,7 @@ describe('the page of a review in a browser', () => {
   /** Calls `inspect` in two widths and both color schemes. */
   async function checkPage(models, inspect): Promise<void> {
     const { report, topology } = await runModeledReview(models);
-    const html = renderReviewHtml(report, topology, await bundlePage('src/report/html/static/page'));
+    const html = renderReviewHtml(report, topology, await bundlePage('src/results/report/html/static/page'));
     for (const [width, colorScheme] of [
       [400, 'dark'],
       [1280, 'light'],

@@ -1,23 +1,23 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { bundlePage } from '../../scripts/bundle-page.mjs';
-import { compareRuns } from '../../src/history/compare/compare.ts';
-import { renderDashboardHtml } from '../../src/history/dashboard-html.ts';
-import { buildRunTable } from '../../src/report/batch/run-table.ts';
-import { renderReports } from '../../src/report/render-reports.ts';
-import { HUNT_JOURNAL_FILE, REVIEW_RESULT_FILE } from '../../src/runner/directory/output-names.ts';
-import { HISTORY_FILE } from '../../src/runner/history/history-file.ts';
-import { addDashboardLink, linkListedPages } from '../../src/runner/history/link-dashboard.ts';
-import { findHistory, toLiveHistory } from '../../src/runner/history/read-history.ts';
+import { compareRuns } from '../../src/results/history/compare/compare.ts';
+import { renderDashboardHtml } from '../../src/results/history/dashboard-html.ts';
+import { buildRunTable } from '../../src/results/report/batch/run-table.ts';
+import { renderReports } from '../../src/results/report/render-reports.ts';
+import { HUNT_JOURNAL_FILE, REVIEW_RESULT_FILE } from '../../src/orchestration/runner/directory/output-names.ts';
+import { HISTORY_FILE } from '../../src/orchestration/runner/history/history-file.ts';
+import { addDashboardLink, linkListedPages } from '../../src/orchestration/runner/history/link-dashboard.ts';
+import { findHistory, toLiveHistory } from '../../src/orchestration/runner/history/read-history.ts';
 import { writeLogs } from '../cli/serve-process.ts';
 import { renderComparisonHtml, renderHuntHtml, renderReviewHtml, renderRunTableHtml } from '../documents.ts';
 import { flakyWanRun } from '../golden/flaky-wan-run.ts';
-import { always, makeRun } from '../unit/check/make-run.ts';
-import { makeNightlyEntries } from '../unit/history/make-run-entries.ts';
-import { makeSampleHistory } from '../unit/history/sample-history.ts';
-import { isFault, prepare, runModeledHunt } from '../unit/hunt/modeled-hunt.ts';
-import { makeSweep } from '../unit/report/curves/sample-sweep.ts';
-import { runModeledReview } from '../unit/review/modeled-review.ts';
+import { always, makeRun } from '../unit/results/check/make-run.ts';
+import { makeNightlyEntries } from '../unit/results/history/make-run-entries.ts';
+import { makeSampleHistory } from '../unit/results/history/sample-history.ts';
+import { isFault, prepare, runModeledHunt } from '../unit/search/hunt/modeled-hunt.ts';
+import { makeSweep } from '../unit/results/report/curves/sample-sweep.ts';
+import { runModeledReview } from '../unit/search/review/modeled-review.ts';
 
 /**
  * Writes every kind of page from fixtures. reports/ has a dashboard of its own content. The other directories hold
@@ -25,7 +25,7 @@ import { runModeledReview } from '../unit/review/modeled-review.ts';
  */
 export async function writeSampleSite(root: string): Promise<void> {
   const [reportAssets, dashboardAssets, assets] = await Promise.all(
-    ['report/html', 'history', 'report/html/static'].map((folder) => bundlePage(`src/${folder}/page`)),
+    ['report/html', 'history', 'report/html/static'].map((folder) => bundlePage(`src/results/${folder}/page`)),
   );
   const write = (path: string, text = ''): void => {
     mkdirSync(dirname(join(root, path)), { recursive: true });

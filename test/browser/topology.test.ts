@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { bundlePage } from '../../scripts/bundle-page.mjs';
-import { renderReports } from '../../src/report/render-reports.ts';
-import { makeRun } from '../unit/check/make-run.ts';
-import { lab } from '../unit/observe/two-site-lab.ts';
+import { renderReports } from '../../src/results/report/render-reports.ts';
+import { makeRun } from '../unit/results/check/make-run.ts';
+import { lab } from '../unit/plugins/observe/two-site-lab.ts';
 import { findAxeViolations, startChromium } from './chromium.ts';
 import { largeLabRun } from './large-lab-run.ts';
 
@@ -25,7 +25,7 @@ describe('the topology in report.html', function () {
     }
     browser = started;
     directory = mkdtempSync(join(tmpdir(), 'chaos-network-'));
-    const page = await bundlePage('src/report/html/page');
+    const page = await bundlePage('src/results/report/html/page');
     for (const [name, run] of Object.entries({
       'small.html': makeTakeoverRun(),
       'large.html': largeLabRun(),

@@ -31,7 +31,7 @@ describe('the Debian archive check of chaos doctor', () => {
   });
 
   it('fails if the signing keys are not available', () => {
-    const { ok, detail } = checkArchiveWithout(hostKeyrings, `${dist}/linux/debian/debian-archive.gpg`);
+    const { ok, detail } = checkArchiveWithout(hostKeyrings, `${dist}/base/linux/debian/debian-archive.gpg`);
     assert(!ok);
     assert.match(detail, /(?:NO_PUBKEY|no keyring is specified).*upgrade chaos/);
   });

@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { dirname, join } from 'node:path';
-import { distDirectory, packageRoot } from '../../src/kernel/package-paths.ts';
-import { compileBundle } from '../../src/linux/process/load-bundle.ts';
+import { distDirectory, packageRoot } from '../../src/experiment/kernel/package-paths.ts';
+import { compileBundle } from '../../src/base/linux/process/load-bundle.ts';
 
 const read = (file) => readFileSync(join(distDirectory(), file), 'utf8');
 const listPackedFiles = () => [...read('.npmignore').matchAll(/^!\/(.+)$/gm)].map(([, file]) => file);
@@ -28,7 +28,8 @@ describe('the built programs', () => {
         if (!isBuiltin(name)) imported.add(name.startsWith('.') ? join(dirname(file), name) : name);
       }
     }
-    for (const name of ['koffi', 'cli/dispatch.js', 'engine/store-etcd.js']) assert.ok(imported.has(name), name);
+    for (const name of ['koffi', 'cli/dispatch.js', 'experiment/engine/store-etcd.js'])
+      assert.ok(imported.has(name), name);
     assert.deepEqual(
       [...imported].filter((name) => !available.has(name)),
       [],

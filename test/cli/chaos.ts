@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import type { Io } from '../../src/cli/io.ts';
-import { replaceControlCharacters } from '../../src/errors/chaos-error.ts';
+import { replaceControlCharacters } from '../../src/base/errors/chaos-error.ts';
 
 const main = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));
 if (!existsSync(main)) throw new Error('test/cli runs the built program: npm run build');

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { commands } from '../../src/cli/commands.ts';
-import { faultKinds } from '../../src/fault/registry.ts';
+import { faultKinds } from '../../src/plugins/fault/registry.ts';
 import { useTempDirectory } from '../scratch.ts';
 import { chaos, runInProcess } from './chaos.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { packArchive } from '../../src/archive/pack.ts';
+import { packArchive } from '../../src/orchestration/archive/pack.ts';
 import { useTempDirectory } from '../scratch.ts';
 import { chaos, runInProcess } from './chaos.ts';
 

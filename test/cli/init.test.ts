@@ -12,9 +12,9 @@ import {
 } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { writeTemplate } from '../../src/cli/init/template.ts';
-import { packageRoot } from '../../src/kernel/package-paths.ts';
-import { listBundledScenarios } from '../../src/runner/read/named-scenarios.ts';
-import { readScenarioFile } from '../../src/runner/read/read-plan.ts';
+import { packageRoot } from '../../src/experiment/kernel/package-paths.ts';
+import { listBundledScenarios } from '../../src/orchestration/runner/read/named-scenarios.ts';
+import { readScenarioFile } from '../../src/orchestration/runner/read/read-plan.ts';
 import { useTempDirectory } from '../scratch.ts';
 import { runInProcess } from './chaos.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { lockRunDirectory } from '../../src/runner/directory/run-directory.ts';
+import { lockRunDirectory } from '../../src/orchestration/runner/directory/run-directory.ts';
 import { flakyWanRun } from '../golden/flaky-wan-run.ts';
 import { useTempDirectory } from '../scratch.ts';
 import { runInProcess } from './chaos.ts';

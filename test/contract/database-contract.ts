@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { connect, type Socket } from 'node:net';
-import type { DatabaseAdapter, DatabaseSession } from '../../src/database/database.ts';
+import type { DatabaseAdapter, DatabaseSession } from '../../src/lab/database/database.ts';
 
 /** Defines the contract tests for a database adapter. The optional `makeReadOnly` makes the database reject writes. */
 export function defineDatabaseTests(

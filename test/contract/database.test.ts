@@ -1,5 +1,5 @@
 import type { AddressInfo } from 'node:net';
-import type { DatabaseAdapter } from '../../src/database/database.ts';
+import type { DatabaseAdapter } from '../../src/lab/database/database.ts';
 import { readDocExamples, importWithExamples } from '../unit/docs/examples.ts';
 import { defineDatabaseTests } from './database-contract.ts';
 import { createToyDatabase } from './toy-database.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { findPreference } from '../../src/observe/signal-preference.ts';
+import { findPreference } from '../../src/plugins/observe/signal-preference.ts';
 
 /**
  * Asserts that a probe or observer kind declares, in `preferences`, which values of each signal are better. State signals

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { load } from 'js-yaml';
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
-import { computeBoundaries } from '../../src/engine/timeline/boundaries.ts';
-import type { PlacedStep } from '../../src/engine/timeline/place-steps.ts';
-import type { FaultKind, ResolvedFaultParams } from '../../src/fault/fault.ts';
-import { composeStates } from '../../src/desired-state/compose.ts';
-import type { WireDirection } from '../../src/desired-state/desired-effect.ts';
-import { createFaultTopology } from '../unit/fault/fault-lab.ts';
+import { computeBoundaries } from '../../src/experiment/engine/timeline/boundaries.ts';
+import type { PlacedStep } from '../../src/experiment/engine/timeline/place-steps.ts';
+import type { FaultKind, ResolvedFaultParams } from '../../src/plugins/fault/fault.ts';
+import { composeStates } from '../../src/model/desired-state/compose.ts';
+import type { WireDirection } from '../../src/model/desired-state/desired-effect.ts';
+import { createFaultTopology } from '../unit/plugins/fault/fault-lab.ts';
 
 const TARGET_KEYS = ['link', 'end', 'node', 'toward', 'direction'];
 const defaultDirection: WireDirection = { link: 'dci', direction: 'a>b' };

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { load } from 'js-yaml';
-import { faultKinds } from '../../src/fault/registry.ts';
-import { getStepEffects } from '../../src/plan/steps/fault-conflicts.ts';
-import { toJsonSchema } from '../../src/scenario/schema/json-schema.ts';
-import { createFaultTopology } from '../unit/fault/fault-lab.ts';
-import { plan } from '../unit/plan/fixture.ts';
-import { startSteps, withSignals } from '../unit/plan/target/role-lab.ts';
+import { faultKinds } from '../../src/plugins/fault/registry.ts';
+import { getStepEffects } from '../../src/experiment/plan/steps/fault-conflicts.ts';
+import { toJsonSchema } from '../../src/input/scenario/schema/json-schema.ts';
+import { createFaultTopology } from '../unit/plugins/fault/fault-lab.ts';
+import { plan } from '../unit/experiment/plan/fixture.ts';
+import { startSteps, withSignals } from '../unit/experiment/plan/target/role-lab.ts';
 
 const HOSTS = ['h1', 'r1', 'leaf1', 'db1', 'ns1'];
 const lab = createFaultTopology(

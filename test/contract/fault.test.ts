@@ -1,4 +1,4 @@
-import { faultKinds } from '../../src/fault/registry.ts';
+import { faultKinds } from '../../src/plugins/fault/registry.ts';
 import { defineFaultTests } from './fault-contract.ts';
 
 for (const kind of Object.values(faultKinds)) defineFaultTests(kind);

@@ -1,33 +1,33 @@
-import { AddressReducer } from '../../src/observe/address/address-reducer.ts';
-import { MacTablesReducer } from '../../src/observe/arp/mac-tables-reducer.ts';
-import { NeighborCacheReducer } from '../../src/observe/arp/neighbor-cache-reducer.ts';
-import { startAssertions } from '../../src/observe/assertions/assertions-runtime.ts';
-import { BfdReducer } from '../../src/observe/bfd/bfd-reducer.ts';
-import { birdBfdDialect } from '../../src/observe/bfd/bird-bfd.ts';
-import { frrBfdDialect } from '../../src/observe/bfd/frr-bfd.ts';
-import { BgpReducer } from '../../src/observe/bgp/bgp-reducer.ts';
-import { birdBgpDialect } from '../../src/observe/bgp/bird-bgp.ts';
-import { frrBgpDialect } from '../../src/observe/bgp/frr-bgp.ts';
-import { BondReducer } from '../../src/observe/bond/bond-reducer.ts';
-import { ConntrackReducer } from '../../src/observe/conntrack/conntrack-reducer.ts';
-import { startHealth } from '../../src/observe/health/health-runtime.ts';
-import { InventoryReducer } from '../../src/observe/inventory/inventory-reducer.ts';
-import { frrIsisDialect } from '../../src/observe/isis/frr-isis.ts';
-import { IsisReducer } from '../../src/observe/isis/isis-reducer.ts';
-import { LinkReducer } from '../../src/observe/link/link-reducer.ts';
-import { createBirdOspfDialect } from '../../src/observe/ospf/bird-ospf.ts';
-import { frrOspfDialect } from '../../src/observe/ospf/frr-ospf.ts';
-import { OspfReducer } from '../../src/observe/ospf/ospf-reducer.ts';
-import { parseGaleraStatus } from '../../src/observe/quorum/galera-status.ts';
-import { QuorumReducer } from '../../src/observe/quorum/quorum-reducer.ts';
-import { toSentinelStatus } from '../../src/observe/quorum/sentinel-status.ts';
-import { ReplicationReducer } from '../../src/observe/replication/replication-reducer.ts';
-import { StpReducer } from '../../src/observe/stp/stp-reducer.ts';
-import { TrafficReducer } from '../../src/observe/traffic/traffic-reducer.ts';
-import { ValuesReducer } from '../../src/observe/values/values-reducer.ts';
-import { VrrpReducer } from '../../src/observe/vrrp/vrrp-reducer.ts';
-import { BOND_LINK_STATES, BOND_MODES } from '../../src/net/bond.ts';
-import { createRoutedLab, DESTINATION, routeVia } from '../unit/observe/routes/routed-lab.ts';
+import { AddressReducer } from '../../src/plugins/observe/address/address-reducer.ts';
+import { MacTablesReducer } from '../../src/plugins/observe/arp/mac-tables-reducer.ts';
+import { NeighborCacheReducer } from '../../src/plugins/observe/arp/neighbor-cache-reducer.ts';
+import { startAssertions } from '../../src/plugins/observe/assertions/assertions-runtime.ts';
+import { BfdReducer } from '../../src/plugins/observe/bfd/bfd-reducer.ts';
+import { birdBfdDialect } from '../../src/plugins/observe/bfd/bird-bfd.ts';
+import { frrBfdDialect } from '../../src/plugins/observe/bfd/frr-bfd.ts';
+import { BgpReducer } from '../../src/plugins/observe/bgp/bgp-reducer.ts';
+import { birdBgpDialect } from '../../src/plugins/observe/bgp/bird-bgp.ts';
+import { frrBgpDialect } from '../../src/plugins/observe/bgp/frr-bgp.ts';
+import { BondReducer } from '../../src/plugins/observe/bond/bond-reducer.ts';
+import { ConntrackReducer } from '../../src/plugins/observe/conntrack/conntrack-reducer.ts';
+import { startHealth } from '../../src/plugins/observe/health/health-runtime.ts';
+import { InventoryReducer } from '../../src/plugins/observe/inventory/inventory-reducer.ts';
+import { frrIsisDialect } from '../../src/plugins/observe/isis/frr-isis.ts';
+import { IsisReducer } from '../../src/plugins/observe/isis/isis-reducer.ts';
+import { LinkReducer } from '../../src/plugins/observe/link/link-reducer.ts';
+import { createBirdOspfDialect } from '../../src/plugins/observe/ospf/bird-ospf.ts';
+import { frrOspfDialect } from '../../src/plugins/observe/ospf/frr-ospf.ts';
+import { OspfReducer } from '../../src/plugins/observe/ospf/ospf-reducer.ts';
+import { parseGaleraStatus } from '../../src/plugins/observe/quorum/galera-status.ts';
+import { QuorumReducer } from '../../src/plugins/observe/quorum/quorum-reducer.ts';
+import { toSentinelStatus } from '../../src/plugins/observe/quorum/sentinel-status.ts';
+import { ReplicationReducer } from '../../src/plugins/observe/replication/replication-reducer.ts';
+import { StpReducer } from '../../src/plugins/observe/stp/stp-reducer.ts';
+import { TrafficReducer } from '../../src/plugins/observe/traffic/traffic-reducer.ts';
+import { ValuesReducer } from '../../src/plugins/observe/values/values-reducer.ts';
+import { VrrpReducer } from '../../src/plugins/observe/vrrp/vrrp-reducer.ts';
+import { BOND_LINK_STATES, BOND_MODES } from '../../src/base/net/bond.ts';
+import { createRoutedLab, DESTINATION, routeVia } from '../unit/plugins/observe/routes/routed-lab.ts';
 import {
   createAddressObservation,
   createFrame,
@@ -35,7 +35,7 @@ import {
   createNode,
   lab as twoSites,
   S,
-} from '../unit/observe/two-site-lab.ts';
+} from '../unit/plugins/observe/two-site-lab.ts';
 
 export const lab = {
   ...twoSites,

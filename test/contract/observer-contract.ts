@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { load } from 'js-yaml';
-import type { ObserverKind, SignalSpec } from '../../src/observe/observer.ts';
-import { lab as twoSites, createNode } from '../unit/observe/two-site-lab.ts';
+import type { ObserverKind, SignalSpec } from '../../src/plugins/observe/observer.ts';
+import { lab as twoSites, createNode } from '../unit/plugins/observe/two-site-lab.ts';
 import { assertSignalPreferences } from './directions.ts';
 import { assertValidDiagramSignals, assertValidSignals, withExtraKey } from './signals.ts';
 import { assertDeclaresKernelNodes } from './vendor-nodes.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { listEndpoints } from '../../src/lab/topology.ts';
-import * as observerKinds from '../../src/observe/kinds.ts';
-import { getSignalName } from '../../src/observe/signal-preference.ts';
+import { listEndpoints } from '../../src/model/topology/topology.ts';
+import * as observerKinds from '../../src/plugins/observe/kinds.ts';
+import { getSignalName } from '../../src/plugins/observe/signal-preference.ts';
 import { lab, OBSERVER_CASES } from './observer-cases.ts';
 
 /** One node or interface stands for all, because the inputs decide which of them appears. */

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { findObserverKind, observerKinds } from '../../src/observe/registry.ts';
+import { findObserverKind, observerKinds } from '../../src/plugins/observe/registry.ts';
 import { defineObserverTests } from './observer-contract.ts';
 
 describe('observers', () => {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { load } from 'js-yaml';
-import { findOldTiming } from '../../src/check/log/old-timings.ts';
-import type { Topology } from '../../src/lab/topology.ts';
-import type { ProbeKind } from '../../src/probe/probe.ts';
-import { lab as twoSites } from '../unit/observe/two-site-lab.ts';
+import { findOldTiming } from '../../src/results/check/log/old-timings.ts';
+import type { Topology } from '../../src/model/topology/topology.ts';
+import type { ProbeKind } from '../../src/plugins/probe/probe.ts';
+import { lab as twoSites } from '../unit/plugins/observe/two-site-lab.ts';
 import { assertSignalPreferences } from './directions.ts';
 import { assertValidDiagramSignals, assertValidSignals, withExtraKey } from './signals.ts';
 import { assertDeclaresKernelNodes } from './vendor-nodes.ts';

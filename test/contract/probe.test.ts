@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { findProbeKind, probeKinds } from '../../src/probe/registry.ts';
+import { findProbeKind, probeKinds } from '../../src/plugins/probe/registry.ts';
 import { defineProbeTests } from './probe-contract.ts';
 
 describe('probes', () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { createCutFormat, formatCut } from '../../src/probe/matrix/cut-format.ts';
+import { createCutFormat, formatCut } from '../../src/plugins/probe/matrix/cut-format.ts';
 import { assertDeclaredValues } from './signals.ts';
 
 describe('state signal values', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import type { SignalSpec } from '../../src/observe/observer.ts';
-import { DIAGRAM_STYLES, type DiagramSignal } from '../../src/observe/diagram-signals.ts';
-import type { Topology } from '../../src/lab/topology.ts';
+import type { SignalSpec } from '../../src/plugins/observe/observer.ts';
+import { DIAGRAM_STYLES, type DiagramSignal } from '../../src/plugins/observe/diagram-signals.ts';
+import type { Topology } from '../../src/model/topology/topology.ts';
 
 const UNITS_BY_VALUE_TYPE: Readonly<Record<string, readonly string[] | RegExp>> = {
   boolean: [''],

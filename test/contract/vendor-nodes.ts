@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { Topology } from '../../src/lab/topology.ts';
-import type { WatchKind } from '../../src/observe/observer.ts';
+import type { Topology } from '../../src/model/topology/topology.ts';
+import type { WatchKind } from '../../src/plugins/observe/observer.ts';
 
 /** Asserts that an observer or probe says whose kernel it uses, under the names of its own parameters. */
 export function assertDeclaresKernelNodes(kind: WatchKind<unknown>, params: unknown, lab: Topology): void {

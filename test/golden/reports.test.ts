@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { renderReports } from '../../src/report/render-reports.ts';
-import { buildRunTable } from '../../src/report/batch/run-table.ts';
-import { renderTerminalDetails } from '../../src/report/run-details.ts';
-import { renderTerminalHeader, renderTerminalSummary } from '../../src/report/terminal-summary.ts';
+import { renderReports } from '../../src/results/report/render-reports.ts';
+import { buildRunTable } from '../../src/results/report/batch/run-table.ts';
+import { renderTerminalDetails } from '../../src/results/report/run-details.ts';
+import { renderTerminalHeader, renderTerminalSummary } from '../../src/results/report/terminal-summary.ts';
 import { flakyWanRun } from './flaky-wan-run.ts';
 import { assertGolden } from './golden.ts';
 import { renderRunTableMarkdown, renderRunTableText } from '../documents.ts';

@@ -36,7 +36,7 @@ describe('a lab with twice as many nodes', () => {
   }
 
   it('is evaluated without rendering any document', () => {
-    const renderers = /^report\/(html\/|junit|summary-md)/;
+    const renderers = /^results\/report\/(html\/|junit|summary-md)/;
     const usedRenderers = (phase: string): readonly string[] =>
       (largeLab[phase]?.files ?? []).filter((file) => renderers.test(file));
     assert.deepEqual(usedRenderers('evaluating'), []);

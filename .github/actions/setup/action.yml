@@ -21,7 +21,7 @@ runs:
       id: cache
       with:
         path: ${{ runner.temp }}/chaos-cache.tar
-        key: chaos-full-${{ inputs.full }}-${{ hashFiles('setup', 'src/kernel/**', 'src/image/**', 'src/service/**', 'src/lab/containerlab/**', 'labs/containerlab/**') }}
+        key: chaos-full-${{ inputs.full }}-${{ hashFiles('setup', 'src/experiment/kernel/**', 'src/lab/image/**', 'src/model/service/**', 'src/model/topology/image-manifest.ts', 'src/lab/drivers/containerlab/**', 'labs/containerlab/**') }}
         restore-keys: chaos-full-${{ inputs.full }}-
     - if: steps.cache.outputs.cache-matched-key != ''
       shell: bash

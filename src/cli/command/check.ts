@@ -1,9 +1,9 @@
-import { toSafeJson } from '../../errors/chaos-error.ts';
-import { renderTerminalHeader } from '../../report/terminal-summary.ts';
+import { toSafeJson } from '../../base/errors/chaos-error.ts';
+import { renderTerminalHeader } from '../../results/report/terminal-summary.ts';
 import { allowInconclusiveOption } from '../common-arguments.ts';
 import { combineExitCodes, exitCodeForOutcome } from '../exit-code.ts';
 import { defineCommand } from '../command.ts';
-import { evaluateRunDirectory } from '../../runner/evaluate-run-directory.ts';
+import { evaluateRunDirectory } from '../../orchestration/runner/evaluate-run-directory.ts';
 import { join } from 'node:path';
 import { printReport } from '../run/output/print-report.ts';
 

@@ -1,8 +1,12 @@
 import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
-import { isLocked } from '../../linux/fs/file-lock.ts';
-import { scratchLockPath, listScratchDirectories, removeUnusedScratchDirectories } from '../../remote/scratch.ts';
-import { listBackgroundLabs, removeStaleLab } from '../../runner/held-lab/lab-directory.ts';
+import { isLocked } from '../../base/linux/fs/file-lock.ts';
+import {
+  scratchLockPath,
+  listScratchDirectories,
+  removeUnusedScratchDirectories,
+} from '../../orchestration/remote/scratch.ts';
+import { listBackgroundLabs, removeStaleLab } from '../../orchestration/runner/held-lab/lab-directory.ts';
 import { findDeadRuns, undoDeadRun, describePendingUndo } from '../lab/undo-dead-runs.ts';
 
 export const command = defineCommand({

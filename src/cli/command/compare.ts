@@ -1,20 +1,20 @@
 import { writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { ChaosError, toSafeJson } from '../../errors/chaos-error.ts';
-import { compareRuns } from '../../history/compare/compare.ts';
-import type { ComparedScenario, RunComparison } from '../../history/compare/comparison.ts';
-import { diffStoredInputs } from '../../history/compare/input-changes.ts';
-import { findAbsentRuns, type RunSet } from '../../history/run-set.ts';
-import { getVariantKey } from '../../history/latest-results.ts';
-import { findChangedInputs } from '../../runner/replay/changed-inputs.ts';
-import { makeDirectory } from '../../linux/fs/make-directory.ts';
-import { readPageAssets } from '../../runner/evaluate-run-directory.ts';
-import { findDashboardAbove, withDashboardLink } from '../../runner/history/link-dashboard.ts';
+import { ChaosError, toSafeJson } from '../../base/errors/chaos-error.ts';
+import { compareRuns } from '../../results/history/compare/compare.ts';
+import type { ComparedScenario, RunComparison } from '../../results/history/compare/comparison.ts';
+import { diffStoredInputs } from '../../results/history/compare/input-changes.ts';
+import { findAbsentRuns, type RunSet } from '../../results/history/run-set.ts';
+import { getVariantKey } from '../../results/history/latest-results.ts';
+import { findChangedInputs } from '../../orchestration/runner/replay/changed-inputs.ts';
+import { makeDirectory } from '../../base/linux/fs/make-directory.ts';
+import { readPageAssets } from '../../orchestration/runner/evaluate-run-directory.ts';
+import { findDashboardAbove, withDashboardLink } from '../../orchestration/runner/history/link-dashboard.ts';
 import { defineCommand } from '../command.ts';
 import { parseRunSelector, joinRunSets, selectRuns, parseTolerance } from '../select-runs.ts';
-import { renderHtml } from '../../report/document/html.ts';
-import { renderTerminal } from '../../report/document/terminal.ts';
-import { describeComparison, type ComparedLocation } from '../../history/compare/comparison-document.ts';
+import { renderHtml } from '../../results/report/document/html.ts';
+import { renderTerminal } from '../../results/report/document/terminal.ts';
+import { describeComparison, type ComparedLocation } from '../../results/history/compare/comparison-document.ts';
 
 export const command = defineCommand({
   name: 'compare',
@@ -107,7 +107,7 @@ function withChangedInputs(
 
 /** `before` and `after` are the run selectors, as the user gave them. */
 function writeComparisonPage(file: string, comparison: RunComparison, before: string, after: string): void {
-  const assets = readPageAssets('report/html/static');
+  const assets = readPageAssets('results/report/html/static');
   if (assets === undefined) {
     throw new ChaosError('cannot-run-here', 'cannot write the HTML page: chaos has not been built', {
       hint: 'run: npm run build',

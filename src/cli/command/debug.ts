@@ -1,7 +1,7 @@
-import { formatShellCommand } from '../../report/format-values.ts';
-import { toPrintableLine } from '../../report/paint.ts';
-import { checkNodeExists, chooseDefaultNode } from '../../runner/debug/choose-node.ts';
-import { readDebugTarget, withPausedReplay } from '../../runner/debug/debug-run.ts';
+import { formatShellCommand } from '../../results/report/format-values.ts';
+import { toPrintableLine } from '../../results/report/paint.ts';
+import { checkNodeExists, chooseDefaultNode } from '../../orchestration/runner/debug/choose-node.ts';
+import { readDebugTarget, withPausedReplay } from '../../orchestration/runner/debug/debug-run.ts';
 import { defineCommand } from '../command.ts';
 import { formatDebugSummary, formatDebugMoment } from '../debug-output.ts';
 import { execInNode } from '../lab/exec-in-node.ts';

@@ -1,13 +1,13 @@
-import { ChaosError } from '../../errors/chaos-error.ts';
-import type { Plan } from '../../plan/plan.ts';
-import { planScenario, type LabInputs } from '../../runner/read/read-plan.ts';
+import { ChaosError } from '../../base/errors/chaos-error.ts';
+import type { Plan } from '../../experiment/plan/plan.ts';
+import { planScenario, type LabInputs } from '../../orchestration/runner/read/read-plan.ts';
 import { defineCommand } from '../command.ts';
 import { runRemoteCommand } from '../remote-command.ts';
 import { runDoctor } from '../run-doctor.ts';
 import type { Io } from '../io.ts';
 import { withCaller } from '../process-signals.ts';
 import { findScenarios } from '../run/batch/find-scenarios.ts';
-import { selectVariants } from '../../scenario/variants.ts';
+import { selectVariants } from '../../input/scenario/variants.ts';
 
 export const command = defineCommand({
   name: 'doctor',

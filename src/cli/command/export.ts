@@ -1,7 +1,7 @@
 import { basename, resolve } from 'node:path';
-import { exportRun } from '../../archive/export-run.ts';
-import { formatArchiveSize } from '../../archive/format.ts';
-import { formatShellCommand } from '../../report/format-values.ts';
+import { exportRun } from '../../orchestration/archive/export-run.ts';
+import { formatArchiveSize } from '../../orchestration/archive/format.ts';
+import { formatShellCommand } from '../../results/report/format-values.ts';
 import { defineCommand } from '../command.ts';
 import { runArgument } from '../common-arguments.ts';
 import { EXIT } from '../exit-code.ts';

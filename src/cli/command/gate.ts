@@ -1,17 +1,17 @@
-import { findBatchId } from '../../batch/batch-id.ts';
-import { ChaosError, toSafeJson } from '../../errors/chaos-error.ts';
-import { evaluateGate } from '../../history/gate/gate.ts';
-import { excludeCandidateRuns, type RunSet } from '../../history/run-set.ts';
-import { describeGate } from '../../history/gate/format-gate.ts';
-import { describeOldRuns, getNewestBatchRuns, groupIntoBatches } from '../../history/batches.ts';
-import { findDashboardAbove } from '../../runner/history/link-dashboard.ts';
-import { findHistory, readHistory } from '../../runner/history/read-history.ts';
-import { describeUnfinishedCommand } from '../../runner/unfinished-command.ts';
+import { findBatchId } from '../../orchestration/batch/batch-id.ts';
+import { ChaosError, toSafeJson } from '../../base/errors/chaos-error.ts';
+import { evaluateGate } from '../../results/history/gate/gate.ts';
+import { excludeCandidateRuns, type RunSet } from '../../results/history/run-set.ts';
+import { describeGate } from '../../results/history/gate/format-gate.ts';
+import { describeOldRuns, getNewestBatchRuns, groupIntoBatches } from '../../results/history/batches.ts';
+import { findDashboardAbove } from '../../orchestration/runner/history/link-dashboard.ts';
+import { findHistory, readHistory } from '../../orchestration/runner/history/read-history.ts';
+import { describeUnfinishedCommand } from '../../orchestration/runner/unfinished-command.ts';
 import { defineCommand } from '../command.ts';
 import { allowInconclusiveOption } from '../common-arguments.ts';
 import { EXIT } from '../exit-code.ts';
 import { parseRunSelector, joinRunSets, selectRuns, toBaselineRuns, parseTolerance } from '../select-runs.ts';
-import { renderTerminal } from '../../report/document/terminal.ts';
+import { renderTerminal } from '../../results/report/document/terminal.ts';
 
 export const command = defineCommand({
   name: 'gate',

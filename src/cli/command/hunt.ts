@@ -1,6 +1,6 @@
-import { ChaosError, errorMessage, toSafeJson } from '../../errors/chaos-error.ts';
-import { createPaint } from '../../report/paint.ts';
-import { HUNT_JOURNAL_FILE } from '../../runner/directory/output-names.ts';
+import { ChaosError, errorMessage, toSafeJson } from '../../base/errors/chaos-error.ts';
+import { createPaint } from '../../results/report/paint.ts';
+import { HUNT_JOURNAL_FILE } from '../../orchestration/runner/directory/output-names.ts';
 import { defineCommand } from '../command.ts';
 import { parseAssignments } from '../common-arguments.ts';
 import { exitCodeForOutcome } from '../exit-code.ts';
@@ -18,8 +18,8 @@ import { ResultsDirectory, type ResultsLayout } from '../trials/results-director
 import { runTrialCommand, type TrialSession } from '../trials/trial-command.ts';
 import type { TrialBatch } from '../trials/trial-batch.ts';
 import { createInstaller } from '../with-images.ts';
-import { renderTerminal } from '../../report/document/terminal.ts';
-import { describeHunt } from '../../hunt/report/hunt-document.ts';
+import { renderTerminal } from '../../results/report/document/terminal.ts';
+import { describeHunt } from '../../search/hunt/report/hunt-document.ts';
 
 const LAYOUT: ResultsLayout = {
   command: 'hunt',

@@ -1,5 +1,5 @@
-import { RECIPES } from '../../image/recipes.ts';
-import { DEFAULT_RELEASE, RELEASES } from '../../service/release.ts';
+import { RECIPES } from '../../lab/image/recipes.ts';
+import { DEFAULT_RELEASE, RELEASES } from '../../model/service/release.ts';
 import { defineCommand } from '../command.ts';
 import { runImageOperation } from '../with-images.ts';
 
@@ -32,7 +32,7 @@ export const command = defineCommand({
   ],
   labHostMode: 'forward-command',
   async run({ names, release }, io) {
-    const { ensureBuiltInImages } = await import('../../image/ensure-images.ts');
+    const { ensureBuiltInImages } = await import('../../lab/image/ensure-images.ts');
     const imageNames = (names.length === 0 ? BUILT_IN_IMAGE_NAMES : names).map((name) => `${name}@${release}`);
     const images = await runImageOperation(io, (options) => ensureBuiltInImages(imageNames, options));
     for (const { name, layers } of images) io.out(`${name}@${release}  ${layers.at(-1) ?? ''}\n`);

@@ -16,8 +16,8 @@ export const command = defineCommand({
   options: {},
   examples: [['chaos images export images.tar.gz frr frr@trixie', 'export two images; shared layers are stored once']],
   async run({ file, names }, io) {
-    const { exportImages } = await import('../../image/manage-images.ts');
-    const { unpackPrebuiltImages } = await import('../../image/ensure-images.ts');
+    const { exportImages } = await import('../../lab/image/manage-images.ts');
+    const { unpackPrebuiltImages } = await import('../../lab/image/ensure-images.ts');
     await runImageOperation(io, async (options) => {
       await unpackPrebuiltImages(options);
       await exportImages(file, names, options);

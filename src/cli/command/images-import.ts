@@ -24,7 +24,7 @@ export const command = defineCommand({
     ['chaos images import router.tar --as acme/router:7', 'import and rename the output of docker save'],
   ],
   async run({ file, as }, io) {
-    const { importImages } = await import('../../image/manage-images.ts');
+    const { importImages } = await import('../../lab/image/manage-images.ts');
     await runImageOperation(io, (options) => importImages(file, as, options));
     return 0;
   },

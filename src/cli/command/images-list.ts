@@ -1,6 +1,6 @@
-import { alignColumns } from '../../report/columns.ts';
+import { alignColumns } from '../../results/report/columns.ts';
 import { defineCommand } from '../command.ts';
-import { formatImageName } from '../../image/store/store.ts';
+import { formatImageName } from '../../lab/image/store/store.ts';
 
 export const command = defineCommand({
   name: 'list',
@@ -10,7 +10,7 @@ export const command = defineCommand({
   examples: [],
   labHostMode: 'forward-command',
   async run({ json }, io) {
-    const { listStoredImages } = await import('../../image/manage-images.ts');
+    const { listStoredImages } = await import('../../lab/image/manage-images.ts');
     const images = listStoredImages(io.env);
     if (json) {
       const list = images.map(({ manifest, store }) => ({ ...manifest, store }));

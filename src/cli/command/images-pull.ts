@@ -1,4 +1,4 @@
-import { ChaosError } from '../../errors/chaos-error.ts';
+import { ChaosError } from '../../base/errors/chaos-error.ts';
 import { defineCommand } from '../command.ts';
 import { imageOption, labFileOptions, parseAssignments, setOption } from '../common-arguments.ts';
 import { runImageOperation } from '../with-images.ts';

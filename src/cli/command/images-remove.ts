@@ -9,7 +9,7 @@ export const command = defineCommand({
   examples: [['chaos images remove frr@trixie', 'remove the trixie build of frr']],
   labHostMode: 'forward-command',
   async run({ names }, io) {
-    const { removeImages } = await import('../../image/manage-images.ts');
+    const { removeImages } = await import('../../lab/image/manage-images.ts');
     await runImageOperation(io, (options) => removeImages(names, options));
     return 0;
   },

@@ -1,13 +1,17 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { ChaosError } from '../../errors/chaos-error.ts';
-import { listDirectory } from '../../linux/fs/list-directory.ts';
-import { exists, readOrDefault } from '../../linux/fs/read-or-default.ts';
-import { formatShellCommand } from '../../report/format-values.ts';
-import { listBundledScenarios, hasYamlExtension, parseScenarioName } from '../../runner/read/named-scenarios.ts';
-import { readUserFile } from '../../runner/read/read-lab.ts';
-import { isComposeFile } from '../../scenario/other-tool-file.ts';
-import { suggestName } from '../../scenario/suggest-name.ts';
+import { ChaosError } from '../../base/errors/chaos-error.ts';
+import { listDirectory } from '../../base/linux/fs/list-directory.ts';
+import { exists, readOrDefault } from '../../base/linux/fs/read-or-default.ts';
+import { formatShellCommand } from '../../results/report/format-values.ts';
+import {
+  listBundledScenarios,
+  hasYamlExtension,
+  parseScenarioName,
+} from '../../orchestration/runner/read/named-scenarios.ts';
+import { readUserFile } from '../../orchestration/runner/read/read-lab.ts';
+import { isComposeFile } from '../../input/scenario/other-tool-file.ts';
+import { suggestName } from '../../base/text/suggest-name.ts';
 import { defineCommand } from '../command.ts';
 import { imageOption, labFileOptions, parseAssignments } from '../common-arguments.ts';
 import { EXIT } from '../exit-code.ts';

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { z } from 'zod';
-import { ChaosError } from '../../errors/chaos-error.ts';
-import { KERNEL_SERIES, requireSeries } from '../../kernel/series.ts';
+import { ChaosError } from '../../base/errors/chaos-error.ts';
+import { KERNEL_SERIES, requireSeries } from '../../experiment/kernel/series.ts';
 import { defineCommand } from '../command.ts';
 import { createBuildProgress } from '../build-progress.ts';
 import { formatFallbackNotice, formatEmbeddedKernel } from '../format-kernel.ts';
@@ -36,7 +36,7 @@ export const command = defineCommand({
   labHostMode: 'forward-command',
   async run({ jobs, into, full, series: name }, io) {
     const series = name === undefined ? undefined : requireSeries(name, '--series');
-    const { buildKernel } = await import('../../kernel/build/build.ts');
+    const { buildKernel } = await import('../../experiment/kernel/build/build.ts');
     if (process.arch !== 'x64') {
       throw new ChaosError('cannot-run-here', `the embedded kernel needs x86-64, not ${process.arch}`);
     }

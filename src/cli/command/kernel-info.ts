@@ -1,4 +1,4 @@
-import { ChaosError, toSafeJson } from '../../errors/chaos-error.ts';
+import { ChaosError, toSafeJson } from '../../base/errors/chaos-error.ts';
 import { defineCommand } from '../command.ts';
 import { formatFallbackNotice, formatEmbeddedKernel } from '../format-kernel.ts';
 
@@ -14,7 +14,7 @@ export const command = defineCommand({
   labHostMode: 'forward-command',
   async run({ json, full }, io) {
     const config = full ? 'full' : 'lab';
-    const { kernelBuildHint, findKernel } = await import('../../kernel/find-kernel.ts');
+    const { kernelBuildHint, findKernel } = await import('../../experiment/kernel/find-kernel.ts');
     const kernel = await findKernel(config);
     if (kernel === undefined) {
       throw new ChaosError('cannot-run-here', 'no embedded kernel is installed', {

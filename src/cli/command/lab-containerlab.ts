@@ -8,7 +8,7 @@ export const command = defineCommand({
   examples: [['$(chaos lab containerlab) validate -t LAB.clab.yml', 'validate a lab with containerlab itself']],
   labHostMode: 'forward-command',
   async run(_args, io) {
-    const { buildContainerlab } = await import('../../lab/containerlab/binary.ts');
+    const { buildContainerlab } = await import('../../lab/drivers/containerlab/binary.ts');
     const path = await buildContainerlab(process.env, (line) => io.err(`containerlab: ${line}\n`));
     io.out(`${path}\n`);
     return 0;

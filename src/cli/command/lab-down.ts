@@ -1,16 +1,16 @@
 import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ChaosError } from '../../errors/chaos-error.ts';
+import { ChaosError } from '../../base/errors/chaos-error.ts';
 import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
-import { connectToLab } from '../../runner/held-lab/lab-client.ts';
+import { connectToLab } from '../../orchestration/runner/held-lab/lab-client.ts';
 import type { Io } from '../io.ts';
 import {
   findBackgroundLab,
   listBackgroundLabs,
   removeStaleLab,
   type BackgroundLab,
-} from '../../runner/held-lab/lab-directory.ts';
+} from '../../orchestration/runner/held-lab/lab-directory.ts';
 import { findDeadRuns } from '../lab/undo-dead-runs.ts';
 
 const STOP_TIMEOUT_MS = 90_000;

@@ -1,4 +1,4 @@
-import { ChaosError } from '../../errors/chaos-error.ts';
+import { ChaosError } from '../../base/errors/chaos-error.ts';
 import { defineCommand } from '../command.ts';
 import { labNameOption, nodeArgument } from '../common-arguments.ts';
 import { execInNode } from '../lab/exec-in-node.ts';

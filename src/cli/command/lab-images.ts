@@ -1,4 +1,4 @@
-import { images } from '../../service/registry.ts';
+import { images } from '../../model/service/registry.ts';
 import { defineCommand } from '../command.ts';
 
 export const command = defineCommand({
@@ -34,14 +34,15 @@ export const command = defineCommand({
   ],
   labHostMode: 'forward-command',
   async run({ what: action, names, docker }, io) {
-    const { buildContainerImages, requireContainerImages } = await import('../../runner/docker/container-images.ts');
+    const { buildContainerImages, requireContainerImages } =
+      await import('../../orchestration/runner/docker/container-images.ts');
     if (action === 'path') {
       io.out(`${requireContainerImages(process.env, names).disk}\n`);
       return 0;
     }
     const imageSet = await buildContainerImages(process.env, names, (line) => io.err(`images: ${line}\n`));
     if (docker === 'host') {
-      const { loadIntoHostDocker } = await import('../../lab/containerlab/load-images.ts');
+      const { loadIntoHostDocker } = await import('../../lab/drivers/containerlab/load-images.ts');
       for (const name of await loadIntoHostDocker(process.env, imageSet)) io.err(`loaded into Docker: ${name}\n`);
     }
     io.out(`${imageSet.disk}\n`);

@@ -1,13 +1,13 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { ChaosError } from '../../errors/chaos-error.ts';
-import { readDocument } from '../../lab/clab/read-topology.ts';
-import { serializeLabDocument } from '../../lab/clab/write-document.ts';
-import { formatShellCommand } from '../../lab/shell/shlex.ts';
-import { isComposeFile } from '../../scenario/other-tool-file.ts';
+import { ChaosError } from '../../base/errors/chaos-error.ts';
+import { readDocument } from '../../input/clab/read-topology.ts';
+import { serializeLabDocument } from '../../input/clab/write-document.ts';
+import { formatShellCommand } from '../../base/text/shlex.ts';
+import { isComposeFile } from '../../input/scenario/other-tool-file.ts';
 import { defineCommand } from '../command.ts';
-import { getLabVariables, readLab, readUserFile } from '../../runner/read/read-lab.ts';
-import { readTemplateVariables } from '../../runner/read/template-variables.ts';
+import { getLabVariables, readLab, readUserFile } from '../../orchestration/runner/read/read-lab.ts';
+import { readTemplateVariables } from '../../orchestration/runner/read/template-variables.ts';
 
 export const command = defineCommand({
   name: 'import',

@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { toSafeJson } from '../../errors/chaos-error.ts';
-import { alignColumns } from '../../report/columns.ts';
+import { toSafeJson } from '../../base/errors/chaos-error.ts';
+import { alignColumns } from '../../results/report/columns.ts';
 import { defineCommand } from '../command.ts';
-import type { LabNodeState } from '../../events/lab-control.ts';
+import type { LabNodeState } from '../../model/events/lab-control.ts';
 import type { Io } from '../io.ts';
-import { connectToLab } from '../../runner/held-lab/lab-client.ts';
-import { listBackgroundLabs, type BackgroundLab } from '../../runner/held-lab/lab-directory.ts';
+import { connectToLab } from '../../orchestration/runner/held-lab/lab-client.ts';
+import { listBackgroundLabs, type BackgroundLab } from '../../orchestration/runner/held-lab/lab-directory.ts';
 
 export const command = defineCommand({
   name: 'list',

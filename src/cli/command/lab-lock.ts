@@ -1,9 +1,9 @@
-import { ChaosError } from '../../errors/chaos-error.ts';
+import { ChaosError } from '../../base/errors/chaos-error.ts';
 import { defineCommand } from '../command.ts';
 import { labFileArgument, variantOption } from '../common-arguments.ts';
 import { readLabOrScenario } from '../lab/lab-or-scenario.ts';
 import { runImageOperation } from '../with-images.ts';
-import { updateLabImages } from '../../runner/images/install-images.ts';
+import { updateLabImages } from '../../orchestration/runner/images/install-images.ts';
 
 export const command = defineCommand({
   name: 'lock',
@@ -26,9 +26,9 @@ export const command = defineCommand({
       });
     }
     const [{ packageLockPathFor }, { withAddedPackages }, { ensureNodeImages }] = await Promise.all([
-      import('../../image/locks/lab-lock.ts'),
-      import('../../runner/images/added-packages.ts'),
-      import('../../runner/images/lab-images.ts'),
+      import('../../lab/image/locks/lab-lock.ts'),
+      import('../../orchestration/runner/images/added-packages.ts'),
+      import('../../orchestration/runner/images/lab-images.ts'),
     ]);
     const lock = { file: packageLockPathFor(topology.file), packages: {} };
     const nodes = await runImageOperation(io, async (options) =>

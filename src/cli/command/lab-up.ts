@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { ChaosError } from '../../errors/chaos-error.ts';
-import { toLabId } from '../../lab/lab-id.ts';
+import { ChaosError } from '../../base/errors/chaos-error.ts';
+import { toLabId } from '../../lab/drivers/lab-id.ts';
 import { defineCommand } from '../command.ts';
 import {
   dockerOption,
@@ -13,8 +13,8 @@ import {
   variantOption,
 } from '../common-arguments.ts';
 import { runRemoteCommand } from '../remote-command.ts';
-import { checkDriver } from '../../runner/driver.ts';
-import { createLabRunRequest } from '../../runner/held-lab/prepare-lab.ts';
+import { checkDriver } from '../../orchestration/runner/driver.ts';
+import { createLabRunRequest } from '../../orchestration/runner/held-lab/prepare-lab.ts';
 import { runLabUp } from '../lab/run-lab-up.ts';
 import { readLabOrScenario } from '../lab/lab-or-scenario.ts';
 import { withCaller } from '../process-signals.ts';

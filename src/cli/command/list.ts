@@ -1,5 +1,5 @@
-import { ChaosError, toSafeJson } from '../../errors/chaos-error.ts';
-import { alignColumns } from '../../report/columns.ts';
+import { ChaosError, toSafeJson } from '../../base/errors/chaos-error.ts';
+import { alignColumns } from '../../results/report/columns.ts';
 import { defineCommand } from '../command.ts';
 import { variantOption } from '../common-arguments.ts';
 import type { Io } from '../io.ts';
@@ -53,7 +53,7 @@ async function listItems(
   io: Io,
 ): Promise<ListItem[]> {
   if (category === 'scenarios') {
-    const { listScenarios } = await import('../../runner/read/named-scenarios.ts');
+    const { listScenarios } = await import('../../orchestration/runner/read/named-scenarios.ts');
     return listScenarios(io.cwd).map((scenario) => ({ ...scenario }));
   }
   if (category !== 'signals') return (await import('../list/kinds.ts')).BUILT_IN_LISTS[category]();

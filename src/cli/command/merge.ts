@@ -1,7 +1,7 @@
-import { findBatchId } from '../../batch/batch-id.ts';
-import { formatCount } from '../../check/format.ts';
-import { makeDirectory } from '../../linux/fs/make-directory.ts';
-import { createBatchDirectory, removeIfEmpty } from '../../runner/directory/run-directory.ts';
+import { findBatchId } from '../../orchestration/batch/batch-id.ts';
+import { formatCount } from '../../base/text/format.ts';
+import { makeDirectory } from '../../base/linux/fs/make-directory.ts';
+import { createBatchDirectory, removeIfEmpty } from '../../orchestration/runner/directory/run-directory.ts';
 import { defineCommand } from '../command.ts';
 import { printError } from '../print-error.ts';
 import { prepareOutputs, reportBatch } from '../run/output/report-batch.ts';
@@ -11,10 +11,10 @@ import { checkShardAges } from '../run/shards/check-age.ts';
 import { checkShardCommands, findSelection, findShards } from '../run/shards/find-shards.ts';
 import { gatherRuns } from '../run/shards/gather-runs.ts';
 import { describeAbsentShards, readShardResults } from '../run/shards/read-results.ts';
-import { getNewestBatchRuns } from '../../history/batches.ts';
-import { exists } from '../../linux/fs/read-or-default.ts';
-import { readHistory } from '../../runner/history/read-history.ts';
-import { serializeError } from '../../runner/serialized-error.ts';
+import { getNewestBatchRuns } from '../../results/history/batches.ts';
+import { exists } from '../../base/linux/fs/read-or-default.ts';
+import { readHistory } from '../../orchestration/runner/history/read-history.ts';
+import { serializeError } from '../../orchestration/runner/serialized-error.ts';
 import type { RejectedScenario } from '../run/batch/rejected-scenario.ts';
 import type { BatchResults } from '../run/output/outcomes.ts';
 

@@ -1,8 +1,8 @@
-import type { LiveHistory } from '../../history/latest-results.ts';
-import { renderOpenMetrics } from '../../history/open-metrics.ts';
-import { replaceFile } from '../../runner/history/history-file.ts';
-import { findHistory, toLiveHistory } from '../../runner/history/read-history.ts';
-import { describeUnfinishedCommand } from '../../runner/unfinished-command.ts';
+import type { LiveHistory } from '../../results/history/latest-results.ts';
+import { renderOpenMetrics } from '../../results/history/open-metrics.ts';
+import { replaceFile } from '../../orchestration/runner/history/history-file.ts';
+import { findHistory, toLiveHistory } from '../../orchestration/runner/history/read-history.ts';
+import { describeUnfinishedCommand } from '../../orchestration/runner/unfinished-command.ts';
 import { defineCommand } from '../command.ts';
 import { noRunsError, parseRunSelector, selectRuns } from '../select-runs.ts';
 

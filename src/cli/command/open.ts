@@ -1,8 +1,8 @@
 import { accessSync, constants } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { ChaosError } from '../../errors/chaos-error.ts';
-import { formatShellCommand } from '../../report/format-values.ts';
+import { ChaosError } from '../../base/errors/chaos-error.ts';
+import { formatShellCommand } from '../../results/report/format-values.ts';
 import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import { openInBrowser } from '../open/browser.ts';

@@ -1,5 +1,5 @@
-import { toSafeJson } from '../../errors/chaos-error.ts';
-import { describePlan } from '../../plan/describe/describe-plan.ts';
+import { toSafeJson } from '../../base/errors/chaos-error.ts';
+import { describePlan } from '../../experiment/plan/describe/describe-plan.ts';
 import {
   driverOption,
   imageOption,
@@ -10,11 +10,11 @@ import {
 } from '../common-arguments.ts';
 import { resolveScenario } from '../resolve-scenario.ts';
 import { defineCommand } from '../command.ts';
-import { planScenario, readScenarioFile } from '../../runner/read/read-plan.ts';
-import { checkDriver, resolveDriver } from '../../runner/driver.ts';
-import { toPrintableLine } from '../../report/paint.ts';
-import { resolveParams } from '../../scenario/params.ts';
-import { findVariant, selectOneVariant, selectVariants, type Variant } from '../../scenario/variants.ts';
+import { planScenario, readScenarioFile } from '../../orchestration/runner/read/read-plan.ts';
+import { checkDriver, resolveDriver } from '../../orchestration/runner/driver.ts';
+import { toPrintableLine } from '../../results/report/paint.ts';
+import { resolveParams } from '../../input/scenario/params.ts';
+import { findVariant, selectOneVariant, selectVariants, type Variant } from '../../input/scenario/variants.ts';
 
 function formatSweepLine(sweptParams: readonly string[]): string {
   if (sweptParams.length === 0) return '';

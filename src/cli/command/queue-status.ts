@@ -1,10 +1,10 @@
-import { formatCount } from '../../check/format.ts';
-import { joinFirst, sumBy } from '../../collections/lists.ts';
-import { toSafeJson } from '../../errors/chaos-error.ts';
-import { formatBuild, type BatchRecord, type WorkerRecord } from '../../queue/registry.ts';
-import { readQueueStatus, type QueueStatus } from '../../queue/status.ts';
-import { alignColumns } from '../../report/columns.ts';
-import { toPrintableLine } from '../../report/paint.ts';
+import { formatCount } from '../../base/text/format.ts';
+import { joinFirst, sumBy } from '../../base/collections/lists.ts';
+import { toSafeJson } from '../../base/errors/chaos-error.ts';
+import { formatBuild, type BatchRecord, type WorkerRecord } from '../../orchestration/queue/registry.ts';
+import { readQueueStatus, type QueueStatus } from '../../orchestration/queue/status.ts';
+import { alignColumns } from '../../results/report/columns.ts';
+import { toPrintableLine } from '../../results/report/paint.ts';
 import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import { formatElapsedMs } from '../format-time.ts';

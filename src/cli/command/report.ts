@@ -1,12 +1,12 @@
 import { join } from 'node:path';
-import { ChaosError } from '../../errors/chaos-error.ts';
+import { ChaosError } from '../../base/errors/chaos-error.ts';
 import { defineCommand } from '../command.ts';
-import { exists, isFile } from '../../linux/fs/read-or-default.ts';
-import { makeDirectory } from '../../linux/fs/make-directory.ts';
-import { evaluateRunDirectory, writeReports } from '../../runner/evaluate-run-directory.ts';
-import { readHistory } from '../../runner/history/read-history.ts';
-import { writeDashboard } from '../../runner/history/write-dashboard.ts';
-import { isSummaryDirectory } from '../../runner/bound/bound-entries.ts';
+import { exists, isFile } from '../../base/linux/fs/read-or-default.ts';
+import { makeDirectory } from '../../base/linux/fs/make-directory.ts';
+import { evaluateRunDirectory, writeReports } from '../../orchestration/runner/evaluate-run-directory.ts';
+import { readHistory } from '../../orchestration/runner/history/read-history.ts';
+import { writeDashboard } from '../../orchestration/runner/history/write-dashboard.ts';
+import { isSummaryDirectory } from '../../orchestration/runner/bound/bound-entries.ts';
 
 function isDirectoryOfRuns(directory: string): boolean {
   const isOneRun = exists(join(directory, 'run.json')) || isSummaryDirectory(directory);

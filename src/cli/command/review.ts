@@ -1,17 +1,17 @@
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { formatCount } from '../../check/format.ts';
-import { errorMessage, toSafeJson } from '../../errors/chaos-error.ts';
-import { removeTree } from '../../linux/fs/remove-tree.ts';
-import { createPaint } from '../../report/paint.ts';
-import { announceDifference } from '../../review/report/build-differences.ts';
-import { buildReviewReport } from '../../review/report/build-review-report.ts';
-import { REVIEW_MARKDOWN_FILE, REVIEW_PAGE_FILE } from '../../review/report/review-report.ts';
-import { Review } from '../../review/review.ts';
-import { listSides, mapSides, type PerSide } from '../../review/sides.ts';
-import { readStaticPageAssets } from '../../runner/evaluate-run-directory.ts';
-import { REVIEW_RESULT_FILE } from '../../runner/directory/output-names.ts';
+import { formatCount } from '../../base/text/format.ts';
+import { errorMessage, toSafeJson } from '../../base/errors/chaos-error.ts';
+import { removeTree } from '../../base/linux/fs/remove-tree.ts';
+import { createPaint } from '../../results/report/paint.ts';
+import { announceDifference } from '../../search/review/report/build-differences.ts';
+import { buildReviewReport } from '../../search/review/report/build-review-report.ts';
+import { REVIEW_MARKDOWN_FILE, REVIEW_PAGE_FILE } from '../../search/review/report/review-report.ts';
+import { Review } from '../../search/review/review.ts';
+import { listSides, mapSides, type PerSide } from '../../search/review/sides.ts';
+import { readStaticPageAssets } from '../../orchestration/runner/evaluate-run-directory.ts';
+import { REVIEW_RESULT_FILE } from '../../orchestration/runner/directory/output-names.ts';
 import { defineCommand } from '../command.ts';
 import { exitCodeForOutcome } from '../exit-code.ts';
 import { formatElapsedMs } from '../format-time.ts';
@@ -26,9 +26,9 @@ import { ResultsDirectory, type ResultsLayout } from '../trials/results-director
 import type { TrialBatch } from '../trials/trial-batch.ts';
 import { runTrialCommand, type TrialSession } from '../trials/trial-command.ts';
 import { createInstaller } from '../with-images.ts';
-import { renderHtml } from '../../report/document/html.ts';
-import { renderTerminal } from '../../report/document/terminal.ts';
-import { describeReview, renderReviewComment } from '../../review/report/review-document.ts';
+import { renderHtml } from '../../results/report/document/html.ts';
+import { renderTerminal } from '../../results/report/document/terminal.ts';
+import { describeReview, renderReviewComment } from '../../search/review/report/review-document.ts';
 
 const LAYOUT: ResultsLayout = {
   command: 'review',

@@ -1,8 +1,8 @@
-import { ChaosError } from '../../errors/chaos-error.ts';
-import type { LabHost } from '../../remote/client/lab-host.ts';
-import type { LabHosts } from '../../remote/client/lab-hosts.ts';
-import { sumBy } from '../../collections/lists.ts';
-import { checkDriver } from '../../runner/driver.ts';
+import { ChaosError } from '../../base/errors/chaos-error.ts';
+import type { LabHost } from '../../orchestration/remote/client/lab-host.ts';
+import type { LabHosts } from '../../orchestration/remote/client/lab-hosts.ts';
+import { sumBy } from '../../base/collections/lists.ts';
+import { checkDriver } from '../../orchestration/runner/driver.ts';
 import { defineCommand } from '../command.ts';
 import type { Io } from '../io.ts';
 import { planBatch } from '../run/batch/plan-batch.ts';
@@ -16,8 +16,8 @@ import { prepareOutputs } from '../run/output/report-batch.ts';
 import { printError } from '../print-error.ts';
 import { checkQueueOptions, openTargets } from '../run/batch/run-targets.ts';
 import { chooseStartOrder } from '../run/batch/concurrency.ts';
-import { formatCount } from '../../check/format.ts';
-import { getQueueTarget } from '../../queue/client/queue-target.ts';
+import { formatCount } from '../../base/text/format.ts';
+import { getQueueTarget } from '../../orchestration/queue/client/queue-target.ts';
 import { prepareShard } from '../run/shards/select-shard.ts';
 import { formatShard } from '../run/shards/shard.ts';
 

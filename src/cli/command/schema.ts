@@ -1,4 +1,4 @@
-import { toSafeJson } from '../../errors/chaos-error.ts';
+import { toSafeJson } from '../../base/errors/chaos-error.ts';
 import { defineCommand } from '../command.ts';
 
 export const command = defineCommand({
@@ -18,8 +18,8 @@ export const command = defineCommand({
   async run({ of: fileType }, io) {
     const schema =
       fileType === 'scenario'
-        ? (await import('../../plan/scenario-json-schema.ts')).scenarioJsonSchema()
-        : (await import('../../report/report.schema.ts')).reportJsonSchema();
+        ? (await import('../../experiment/plan/scenario-json-schema.ts')).scenarioJsonSchema()
+        : (await import('../../results/report/report.schema.ts')).reportJsonSchema();
     io.out(toSafeJson(schema));
     return 0;
   },

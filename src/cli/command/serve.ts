@@ -1,11 +1,11 @@
 import { accessSync, constants, statSync } from 'node:fs';
-import { ChaosError } from '../../errors/chaos-error.ts';
-import { exists } from '../../linux/fs/read-or-default.ts';
-import { toFileError } from '../../linux/fs/file-error.ts';
-import { parseServeListenAddress } from '../../serve/listen-address.ts';
-import { isWorldReadableDirectory } from '../../serve/world-readable.ts';
-import { serveRuns } from '../../serve/serve-runs.ts';
-import { generateServeToken } from '../../serve/auth.ts';
+import { ChaosError } from '../../base/errors/chaos-error.ts';
+import { exists } from '../../base/linux/fs/read-or-default.ts';
+import { toFileError } from '../../base/linux/fs/file-error.ts';
+import { parseServeListenAddress } from '../../orchestration/serve/listen-address.ts';
+import { isWorldReadableDirectory } from '../../orchestration/serve/world-readable.ts';
+import { serveRuns } from '../../orchestration/serve/serve-runs.ts';
+import { generateServeToken } from '../../orchestration/serve/auth.ts';
 import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import { ProcessSignals } from '../process-signals.ts';

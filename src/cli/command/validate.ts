@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs';
-import { unique } from '../../collections/lists.ts';
+import { unique } from '../../base/collections/lists.ts';
 import { defineCommand } from '../command.ts';
 import {
   driverOption,
@@ -12,23 +12,23 @@ import {
 import { combineExitCodes, EXIT, exitCodeForError } from '../exit-code.ts';
 import type { Io } from '../io.ts';
 import { isLabFile, rejectLabFileOptions } from '../lab/lab-or-scenario.ts';
-import { readLab } from '../../runner/read/read-lab.ts';
-import { mergeEqualNotices, type Topology } from '../../lab/topology.ts';
-import type { Plan } from '../../plan/plan.ts';
-import { describeDeployment } from '../../plan/describe/describe-attached.ts';
-import { findLinkPitfalls } from '../../plan/link-pitfalls.ts';
-import { findLedgerPitfalls } from '../../plan/ledger-pitfalls.ts';
-import { findPitfalls, type ScenarioPitfall } from '../../plan/pitfalls.ts';
-import { findMisspelledParams } from '../../scenario/template/replace-params.ts';
-import { hasRandomTimes } from '../../plan/steps/step-hints.ts';
-import type { Scenario } from '../../scenario/read-scenario.ts';
-import { expandSweep, type SweepCell, type SweepOptions } from '../../scenario/sweep.ts';
-import { checkFaultRequirements } from '../../runner/check-faults.ts';
+import { readLab } from '../../orchestration/runner/read/read-lab.ts';
+import { mergeEqualNotices, type Topology } from '../../model/topology/topology.ts';
+import type { Plan } from '../../experiment/plan/plan.ts';
+import { describeDeployment } from '../../experiment/plan/describe/describe-attached.ts';
+import { findLinkPitfalls } from '../../experiment/plan/link-pitfalls.ts';
+import { findLedgerPitfalls } from '../../experiment/plan/ledger-pitfalls.ts';
+import { findPitfalls, type ScenarioPitfall } from '../../experiment/plan/pitfalls.ts';
+import { findMisspelledParams } from '../../input/scenario/template/replace-params.ts';
+import { hasRandomTimes } from '../../experiment/plan/steps/step-hints.ts';
+import type { Scenario } from '../../input/scenario/read-scenario.ts';
+import { expandSweep, type SweepCell, type SweepOptions } from '../../input/scenario/sweep.ts';
+import { checkFaultRequirements } from '../../orchestration/runner/check-faults.ts';
 import { describeNameClash, findScenarios } from '../run/batch/find-scenarios.ts';
-import { planScenario } from '../../runner/read/read-plan.ts';
-import { checkDriver, resolveDriver } from '../../runner/driver.ts';
+import { planScenario } from '../../orchestration/runner/read/read-plan.ts';
+import { checkDriver, resolveDriver } from '../../orchestration/runner/driver.ts';
 import { printError } from '../print-error.ts';
-import { selectVariants } from '../../scenario/variants.ts';
+import { selectVariants } from '../../input/scenario/variants.ts';
 
 export const command = defineCommand({
   name: 'validate',

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { unique } from '../../collections/lists.ts';
-import type { HuntHistory } from '../../hunt/hunt.ts';
-import { scheduleSchema } from '../../hunt/schedule.ts';
+import { unique } from '../../base/collections/lists.ts';
+import type { HuntHistory } from '../../search/hunt/hunt.ts';
+import { scheduleSchema } from '../../search/hunt/schedule.ts';
 import type { TrialJournal } from '../trials/trial-journal.ts';
 
 const noteSchema = z.object({

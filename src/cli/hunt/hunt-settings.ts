@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { duration, NS_PER_S } from '../../scenario/units.ts';
+import { duration, NS_PER_S } from '../../input/scenario/units.ts';
 import type { OptionSpecs, OptionValues } from '../arguments.ts';
 import {
   allowInconclusiveOption,

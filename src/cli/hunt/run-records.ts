@@ -1,10 +1,10 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RunRecords } from '../../hunt/summarize-run.ts';
-import { readFileStart } from '../../linux/fs/read-file-start.ts';
-import { exists } from '../../linux/fs/read-or-default.ts';
-import type { Report } from '../../report/report.ts';
-import { findEventsFile, readEventsFile } from '../../runner/directory/read-log-file.ts';
+import type { RunRecords } from '../../search/hunt/summarize-run.ts';
+import { readFileStart } from '../../base/linux/fs/read-file-start.ts';
+import { exists } from '../../base/linux/fs/read-or-default.ts';
+import type { Report } from '../../results/report/report.ts';
+import { findEventsFile, readEventsFile } from '../../orchestration/runner/directory/read-log-file.ts';
 
 const MAX_LOG_BYTES = 2 ** 20;
 

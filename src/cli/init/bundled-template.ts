@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { globSync } from 'tinyglobby';
-import { readTextFile } from '../../linux/fs/text-file.ts';
-import { packageRoot } from '../../kernel/package-paths.ts';
-import { makePlan } from '../../plan/make-plan.ts';
-import type { ScenarioFileReader } from '../../plan/plan-context.ts';
-import { selectVariants } from '../../scenario/variants.ts';
-import { DEFAULT_SEED, readScenarioLab, readScenarioFile } from '../../runner/read/read-plan.ts';
+import { readTextFile } from '../../base/linux/fs/text-file.ts';
+import { packageRoot } from '../../experiment/kernel/package-paths.ts';
+import { makePlan } from '../../experiment/plan/make-plan.ts';
+import type { ScenarioFileReader } from '../../experiment/plan/plan-context.ts';
+import { selectVariants } from '../../input/scenario/variants.ts';
+import { DEFAULT_SEED, readScenarioLab, readScenarioFile } from '../../orchestration/runner/read/read-plan.ts';
 import { SCHEMA_COMMENT, type ScenarioTemplate, type TemplateFile } from './template.ts';
 
 /**

@@ -1,8 +1,8 @@
-import { joinFirst, unique } from '../../collections/lists.ts';
-import type { Topology } from '../../lab/topology.ts';
-import type { TestedCut } from '../../review/first-scenario/choose-cut.ts';
-import type { YamlSection } from '../../review/review-runner.ts';
-import { toDuration } from '../../review/sampling/lab-experiment.ts';
+import { joinFirst, unique } from '../../base/collections/lists.ts';
+import type { Topology } from '../../model/topology/topology.ts';
+import type { TestedCut } from '../../search/review/first-scenario/choose-cut.ts';
+import type { YamlSection } from '../../search/review/review-runner.ts';
+import { toDuration } from '../../search/review/sampling/lab-experiment.ts';
 import { flow, formatHeader, nameScenario } from './scenario-text.ts';
 import type { ScenarioTemplate } from './template.ts';
 

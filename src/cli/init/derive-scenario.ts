@@ -1,13 +1,13 @@
-import { maxOf } from '../../collections/lists.ts';
-import { listPublishedPorts, type PublishedPort } from '../../lab/container/container-networks.ts';
-import { MAX_STABLE_AFTER_S } from '../../lab/container/container-process.ts';
-import { listCommandWords } from '../../lab/container/container-software.ts';
-import { COMMAND_SERVICE } from '../../lab/node-command.ts';
-import type { Topology, TopologyNode } from '../../lab/topology.ts';
+import { maxOf } from '../../base/collections/lists.ts';
+import { listPublishedPorts, type PublishedPort } from '../../model/topology/container/container-networks.ts';
+import { MAX_STABLE_AFTER_S } from '../../model/topology/container/container-process.ts';
+import { listCommandWords } from '../../model/topology/container/container-software.ts';
+import { COMMAND_SERVICE } from '../../lab/drivers/node-command.ts';
+import type { Topology, TopologyNode } from '../../model/topology/topology.ts';
 import { findStores, type FoundStore } from './find-stores.ts';
 import { flow, formatHeader, nameScenario } from './scenario-text.ts';
 import type { ScenarioTemplate } from './template.ts';
-import { formatList } from '../../check/format.ts';
+import { formatList } from '../../base/text/format.ts';
 
 /** A range of published ports can have thousands. */
 const MAX_PORT_PROBES = 20;

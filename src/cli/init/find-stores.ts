@@ -1,14 +1,14 @@
-import { groupBy } from '../../collections/group-by.ts';
-import { unique } from '../../collections/lists.ts';
-import { databaseKinds, type DatabaseName } from '../../database/registry.ts';
+import { groupBy } from '../../base/collections/group-by.ts';
+import { unique } from '../../base/collections/lists.ts';
+import { databaseKinds, type DatabaseName } from '../../lab/database/registry.ts';
 import {
   findStoreLogin,
   listCommandWords,
   recognizeStore,
   type StoreSoftware,
-} from '../../lab/container/container-software.ts';
-import type { Topology, TopologyNode } from '../../lab/topology.ts';
-import { createBoundFileReader } from '../../runner/bound/bound-files.ts';
+} from '../../model/topology/container/container-software.ts';
+import type { Topology, TopologyNode } from '../../model/topology/topology.ts';
+import { createBoundFileReader } from '../../orchestration/runner/bound/bound-files.ts';
 
 /** The servers of one kind of database in a lab, with the settings of a ledger for them. */
 export interface FoundStore {

@@ -1,12 +1,12 @@
-import { joinFirst } from '../../collections/lists.ts';
-import { ChaosError } from '../../errors/chaos-error.ts';
-import { createPulledImageCheck } from '../../image/known-images.ts';
-import { listUsableImages } from '../../image/store/store.ts';
-import { suggestImage } from '../../lab/clab/nodes/unknown-image.ts';
-import { groupLinksByNode, type Topology } from '../../lab/topology.ts';
-import { formatShellCommand } from '../../report/format-values.ts';
-import { readLab, readLabImages } from '../../runner/read/read-lab.ts';
-import { findBuiltInImage } from '../../service/registry.ts';
+import { joinFirst } from '../../base/collections/lists.ts';
+import { ChaosError } from '../../base/errors/chaos-error.ts';
+import { createPulledImageCheck } from '../../lab/image/known-images.ts';
+import { listUsableImages } from '../../lab/image/store/store.ts';
+import { suggestImage } from '../../input/clab/nodes/unknown-image.ts';
+import { groupLinksByNode, type Topology } from '../../model/topology/topology.ts';
+import { formatShellCommand } from '../../results/report/format-values.ts';
+import { readLab, readLabImages } from '../../orchestration/runner/read/read-lab.ts';
+import { findBuiltInImage } from '../../model/service/registry.ts';
 import { TRIAL_PLACE } from '../trials/trial-batch.ts';
 
 /** The keys of a scenario's `lab`, besides `file`. */

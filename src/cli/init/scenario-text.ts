@@ -1,8 +1,8 @@
-import { toFlowYaml } from '../../hunt/scenario-template.ts';
-import { toLabId } from '../../lab/lab-id.ts';
-import type { Topology } from '../../lab/topology.ts';
-import { formatShellCommand } from '../../report/format-values.ts';
-import { isMap } from '../../scenario/is-map.ts';
+import { toFlowYaml } from '../../search/hunt/scenario-template.ts';
+import { toLabId } from '../../lab/drivers/lab-id.ts';
+import type { Topology } from '../../model/topology/topology.ts';
+import { formatShellCommand } from '../../results/report/format-values.ts';
+import { isMap } from '../../base/collections/is-map.ts';
 import { SCHEMA_COMMENT } from './template.ts';
 
 /** Returns the name of a lab's scenario and of its file. A lab's name allows more characters. */

@@ -10,10 +10,10 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ChaosError, toSafeJson } from '../../errors/chaos-error.ts';
-import { readOrDefault } from '../../linux/fs/read-or-default.ts';
-import { makeDirectory } from '../../linux/fs/make-directory.ts';
-import { scenarioJsonSchema } from '../../plan/scenario-json-schema.ts';
+import { ChaosError, toSafeJson } from '../../base/errors/chaos-error.ts';
+import { readOrDefault } from '../../base/linux/fs/read-or-default.ts';
+import { makeDirectory } from '../../base/linux/fs/make-directory.ts';
+import { scenarioJsonSchema } from '../../experiment/plan/scenario-json-schema.ts';
 
 const SCHEMA_FILE = 'chaos.schema.json';
 

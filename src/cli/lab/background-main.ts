@@ -1,4 +1,4 @@
-import { ChaosError } from '../../errors/chaos-error.ts';
+import { ChaosError } from '../../base/errors/chaos-error.ts';
 import { createProcessIo } from '../io.ts';
 import { printError } from '../print-error.ts';
 import { runLabInForeground } from './hold-in-foreground.ts';

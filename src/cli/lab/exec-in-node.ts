@@ -1,8 +1,8 @@
 import { constants } from 'node:os';
-import { ChaosError } from '../../errors/chaos-error.ts';
-import { findBackgroundLab } from '../../runner/held-lab/lab-directory.ts';
-import { connectToLab, type LabConnection } from '../../runner/held-lab/lab-client.ts';
-import type { LabHost } from '../../remote/client/lab-host.ts';
+import { ChaosError } from '../../base/errors/chaos-error.ts';
+import { findBackgroundLab } from '../../orchestration/runner/held-lab/lab-directory.ts';
+import { connectToLab, type LabConnection } from '../../orchestration/runner/held-lab/lab-client.ts';
+import type { LabHost } from '../../orchestration/remote/client/lab-host.ts';
 import type { Io } from '../io.ts';
 
 export interface ExecInNodeOptions {

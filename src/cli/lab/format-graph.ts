@@ -1,7 +1,7 @@
-import { endpointName, type Topology, type TopologyLink } from '../../lab/topology.ts';
-import { toSafeJson } from '../../errors/chaos-error.ts';
-import { formatLinkProperties } from '../../plan/describe/describe-links.ts';
-import { alignColumns } from '../../report/columns.ts';
+import { endpointName, type Topology, type TopologyLink } from '../../model/topology/topology.ts';
+import { toSafeJson } from '../../base/errors/chaos-error.ts';
+import { formatLinkProperties } from '../../experiment/plan/describe/describe-links.ts';
+import { alignColumns } from '../../results/report/columns.ts';
 
 export const GRAPH_FORMATS = ['text', 'mermaid', 'dot', 'json'] as const;
 type GraphFormat = (typeof GRAPH_FORMATS)[number];

@@ -1,4 +1,4 @@
-import { runLabUntilStopped } from '../../runner/held-lab/hold-lab.ts';
+import { runLabUntilStopped } from '../../orchestration/runner/held-lab/hold-lab.ts';
 import { EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';

@@ -1,13 +1,19 @@
 import { statSync } from 'node:fs';
-import { readFileStart } from '../../linux/fs/read-file-start.ts';
-import { parseNeededBuiltIn } from '../../runner/images/needed-images.ts';
-import { readLab, readLabImages, readUserFile, type LabChanges, type LoadedLab } from '../../runner/read/read-lab.ts';
-import { locateScenarioLab, readScenarioFile } from '../../runner/read/read-plan.ts';
-import type { LabImages } from '../../lab/clab/lab-images.ts';
-import { expandSweep } from '../../scenario/sweep.ts';
-import { selectVariants } from '../../scenario/variants.ts';
+import { readFileStart } from '../../base/linux/fs/read-file-start.ts';
+import { parseNeededBuiltIn } from '../../orchestration/runner/images/needed-images.ts';
+import {
+  readLab,
+  readLabImages,
+  readUserFile,
+  type LabChanges,
+  type LoadedLab,
+} from '../../orchestration/runner/read/read-lab.ts';
+import { locateScenarioLab, readScenarioFile } from '../../orchestration/runner/read/read-plan.ts';
+import type { LabImages } from '../../input/clab/lab-images.ts';
+import { expandSweep } from '../../input/scenario/sweep.ts';
+import { selectVariants } from '../../input/scenario/variants.ts';
 import { isLabFile, rejectLabFileOptions } from './lab-or-scenario.ts';
-import { isComposeFile } from '../../scenario/other-tool-file.ts';
+import { isComposeFile } from '../../input/scenario/other-tool-file.ts';
 
 /** The images of a lab file, with one set of variables. */
 export interface ImagesOfLab extends LabImages {

@@ -1,14 +1,14 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { readLab, readUserFile, type LabChanges, type LoadedLab } from '../../runner/read/read-lab.ts';
+import { readLab, readUserFile, type LabChanges, type LoadedLab } from '../../orchestration/runner/read/read-lab.ts';
 import type { Io } from '../io.ts';
 import { resolveScenario } from '../resolve-scenario.ts';
-import { isMap } from '../../scenario/is-map.ts';
-import { isComposeFile } from '../../scenario/other-tool-file.ts';
-import { readYaml } from '../../scenario/yaml/yaml.ts';
-import { readScenarioLab, readScenarioFile, type LabInputs } from '../../runner/read/read-plan.ts';
-import { ChaosError } from '../../errors/chaos-error.ts';
-import { selectOneVariant } from '../../scenario/variants.ts';
+import { isMap } from '../../base/collections/is-map.ts';
+import { isComposeFile } from '../../input/scenario/other-tool-file.ts';
+import { readYaml } from '../../input/scenario/yaml/yaml.ts';
+import { readScenarioLab, readScenarioFile, type LabInputs } from '../../orchestration/runner/read/read-plan.ts';
+import { ChaosError } from '../../base/errors/chaos-error.ts';
+import { selectOneVariant } from '../../input/scenario/variants.ts';
 
 /** Reads a lab file, or the lab of a scenario. */
 export async function readLabOrScenario(

@@ -1,19 +1,19 @@
-import { joinFirst, unique } from '../../collections/lists.ts';
-import { ChaosError } from '../../errors/chaos-error.ts';
-import { findContainerTools, importToolImage } from '../../image/transfer/container-tool.ts';
-import { installLabImage, needsOwnImage } from '../../image/build/install-lab-image.ts';
-import { findPulledImage } from '../../image/known-images.ts';
-import { LabRepository } from '../../image/debian/lab-repository.ts';
-import { parsePullReference, pullImages } from '../../image/manage-images.ts';
-import { parseBuiltInName } from '../../image/recipes.ts';
-import type { StoreOptions } from '../../image/store/update-store.ts';
-import { suggestImage } from '../../lab/clab/nodes/unknown-image.ts';
-import { formatShellCommand } from '../../lab/shell/shlex.ts';
-import { normalizeImageReference } from '../../service/image-reference.ts';
+import { joinFirst, unique } from '../../base/collections/lists.ts';
+import { ChaosError } from '../../base/errors/chaos-error.ts';
+import { findContainerTools, importToolImage } from '../../lab/image/transfer/container-tool.ts';
+import { installLabImage, needsOwnImage } from '../../lab/image/build/install-lab-image.ts';
+import { findPulledImage } from '../../lab/image/known-images.ts';
+import { LabRepository } from '../../lab/image/debian/lab-repository.ts';
+import { parsePullReference, pullImages } from '../../lab/image/manage-images.ts';
+import { parseBuiltInName } from '../../lab/image/recipes.ts';
+import type { StoreOptions } from '../../lab/image/store/update-store.ts';
+import { suggestImage } from '../../input/clab/nodes/unknown-image.ts';
+import { formatShellCommand } from '../../base/text/shlex.ts';
+import { normalizeImageReference } from '../../model/service/image-reference.ts';
 import type { Io } from '../io.ts';
 import { formatError } from '../print-error.ts';
 import type { ImagesOfLab } from './images-to-pull.ts';
-import { createImageInstaller } from '../../runner/images/install-images.ts';
+import { createImageInstaller } from '../../orchestration/runner/images/install-images.ts';
 
 const DOCKER_TRANSPORT = 'docker-daemon:';
 

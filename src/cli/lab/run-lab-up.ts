@@ -1,5 +1,5 @@
-import { prepareLab } from '../../runner/held-lab/prepare-lab.ts';
-import type { RunRequest } from '../../runner/run.ts';
+import { prepareLab } from '../../orchestration/runner/held-lab/prepare-lab.ts';
+import type { RunRequest } from '../../orchestration/runner/run.ts';
 import type { Io } from '../io.ts';
 import { withCaller } from '../process-signals.ts';
 import { runLabInForeground } from './hold-in-foreground.ts';

@@ -2,10 +2,10 @@ import { spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ChaosError } from '../../errors/chaos-error.ts';
+import { ChaosError } from '../../base/errors/chaos-error.ts';
 import { EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
-import type { PreparedLab } from '../../runner/held-lab/prepare-lab.ts';
+import type { PreparedLab } from '../../orchestration/runner/held-lab/prepare-lab.ts';
 
 /**
  * Starts a detached background process that keeps the lab running after this process exits. The lab directory on its

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
-import { isRunActive, type ActiveRun } from '../../undo/active-runs.ts';
-import { readRemainingSteps } from '../../undo/replay-journal.ts';
-import { UNDO_JOURNAL_FILE, cleanUpAbandonedRun } from '../../undo/clean-up-abandoned.ts';
+import { isRunActive, type ActiveRun } from '../../lab/undo/active-runs.ts';
+import { readRemainingSteps } from '../../lab/undo/replay-journal.ts';
+import { UNDO_JOURNAL_FILE, cleanUpAbandonedRun } from '../../lab/undo/clean-up-abandoned.ts';
 import type { Io } from '../io.ts';
-import { openUndoRegistry } from '../../runner/directory/run-directory.ts';
+import { openUndoRegistry } from '../../orchestration/runner/directory/run-directory.ts';
 
 /** A run whose process has died, with the path of its entry in the undo registry. */
 interface DeadRun {

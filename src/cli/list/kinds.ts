@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import { impairProfiles } from '../../fault/impair/profiles.ts';
-import { faultKinds } from '../../fault/registry.ts';
-import { observerKinds } from '../../observe/registry.ts';
-import { probeKinds } from '../../probe/registry.ts';
-import { images } from '../../service/registry.ts';
+import { impairProfiles } from '../../plugins/fault/impair/profiles.ts';
+import { faultKinds } from '../../plugins/fault/registry.ts';
+import { observerKinds } from '../../plugins/observe/registry.ts';
+import { probeKinds } from '../../plugins/probe/registry.ts';
+import { images } from '../../model/service/registry.ts';
 
 /** An item in the output of `chaos list`. Each category adds its own fields. */
 export interface ListItem {
@@ -65,7 +65,7 @@ function listServices(): ListItem[] {
 }
 
 async function listDrivers(): Promise<ListItem[]> {
-  const { drivers } = await import('../../lab/registry.ts'); // Imported lazily because it loads native bindings (FFI).
+  const { drivers } = await import('../../lab/drivers/registry.ts'); // Imported lazily because it loads native bindings (FFI).
   return Object.values(drivers).map(({ name, about }) => ({ name, description: about }));
 }
 

@@ -1,7 +1,7 @@
-import { listSignals } from '../../observe/signals.ts';
+import { listSignals } from '../../plugins/observe/signals.ts';
 import { formatElapsedMs } from '../format-time.ts';
-import { planScenario, readScenarioFile } from '../../runner/read/read-plan.ts';
-import { selectOneVariant } from '../../scenario/variants.ts';
+import { planScenario, readScenarioFile } from '../../orchestration/runner/read/read-plan.ts';
+import { selectOneVariant } from '../../input/scenario/variants.ts';
 import type { Io } from '../io.ts';
 import { resolveScenario } from '../resolve-scenario.ts';
 import type { ListItem } from './kinds.ts';

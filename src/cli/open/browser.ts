@@ -2,8 +2,8 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { findProgram } from '../../kernel/find-program.ts';
-import type { Environment } from '../../linux/process/environment.ts';
+import { findProgram } from '../../experiment/kernel/find-program.ts';
+import type { Environment } from '../../base/linux/process/environment.ts';
 
 /** A browser may run until its window is closed. If it has not failed after this time, it counts as started. */
 const STARTUP_WAIT_MS = 3000;

@@ -1,16 +1,20 @@
 import { readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { ChaosError } from '../../errors/chaos-error.ts';
-import type { RunEntry } from '../../history/run-entry.ts';
-import { HUNT_PAGE_FILE } from '../../hunt/report/hunt-report.ts';
-import { exists, readOrDefault } from '../../linux/fs/read-or-default.ts';
-import { formatShellCommand } from '../../report/format-values.ts';
-import { REVIEW_PAGE_FILE } from '../../review/report/review-report.ts';
-import { holdsRun, isRunDirectory, isSummaryDirectory } from '../../runner/bound/bound-entries.ts';
-import { findHistory } from '../../runner/history/read-history.ts';
-import { DEFAULT_REPORTS_DIRECTORY } from '../../runner/directory/output-names.ts';
-import { isRunDirectoryLocked, shortenPath, summaryOnlyError } from '../../runner/directory/run-directory.ts';
-import { findDashboardAbove } from '../../runner/history/link-dashboard.ts';
+import { ChaosError } from '../../base/errors/chaos-error.ts';
+import type { RunEntry } from '../../results/history/run-entry.ts';
+import { HUNT_PAGE_FILE } from '../../search/hunt/report/hunt-report.ts';
+import { exists, readOrDefault } from '../../base/linux/fs/read-or-default.ts';
+import { formatShellCommand } from '../../results/report/format-values.ts';
+import { REVIEW_PAGE_FILE } from '../../search/review/report/review-report.ts';
+import { holdsRun, isRunDirectory, isSummaryDirectory } from '../../orchestration/runner/bound/bound-entries.ts';
+import { findHistory } from '../../orchestration/runner/history/read-history.ts';
+import { DEFAULT_REPORTS_DIRECTORY } from '../../orchestration/runner/directory/output-names.ts';
+import {
+  isRunDirectoryLocked,
+  shortenPath,
+  summaryOnlyError,
+} from '../../orchestration/runner/directory/run-directory.ts';
+import { findDashboardAbove } from '../../orchestration/runner/history/link-dashboard.ts';
 
 const REPORT_FILE = 'report.html';
 

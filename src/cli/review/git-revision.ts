@@ -1,9 +1,9 @@
 import { rmSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { execa } from 'execa';
-import { ChaosError, errorMessage } from '../../errors/chaos-error.ts';
-import { makeDirectory } from '../../linux/fs/make-directory.ts';
-import { exists } from '../../linux/fs/read-or-default.ts';
+import { ChaosError, errorMessage } from '../../base/errors/chaos-error.ts';
+import { makeDirectory } from '../../base/linux/fs/make-directory.ts';
+import { exists } from '../../base/linux/fs/read-or-default.ts';
 import { resolveLinks } from '../trials/results-directory.ts';
 
 const SUBMODULE_MODE = '160000 ';

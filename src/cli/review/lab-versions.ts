@@ -1,12 +1,12 @@
 import { statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { globSync } from 'tinyglobby';
-import { formatList } from '../../check/format.ts';
-import { ChaosError } from '../../errors/chaos-error.ts';
-import { exists } from '../../linux/fs/read-or-default.ts';
-import { mapSidesAsync, type PerSide, type Side } from '../../review/sides.ts';
-import type { LabChanges } from '../../runner/read/read-lab.ts';
-import { isAtOrBelow } from '../../service/disks.ts';
+import { formatList } from '../../base/text/format.ts';
+import { ChaosError } from '../../base/errors/chaos-error.ts';
+import { exists } from '../../base/linux/fs/read-or-default.ts';
+import { mapSidesAsync, type PerSide, type Side } from '../../search/review/sides.ts';
+import type { LabChanges } from '../../orchestration/runner/read/read-lab.ts';
+import { isAtOrBelow } from '../../model/service/disks.ts';
 import { parseAssignments } from '../common-arguments.ts';
 import { resolveLinks } from '../trials/results-directory.ts';
 import { checkOutCommit, findGitLocation, findGitRefusal, type GitLocation } from './git-revision.ts';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { formatDecimal } from '../../check/format.ts';
-import { FAILURE_KINDS } from '../../review/lab/failures.ts';
-import { duration, NS_PER_S, rate, ratio } from '../../scenario/units.ts';
+import { formatDecimal } from '../../base/text/format.ts';
+import { FAILURE_KINDS } from '../../search/review/lab/failures.ts';
+import { duration, NS_PER_S, rate, ratio } from '../../input/scenario/units.ts';
 import type { OptionSpecs, OptionValues } from '../arguments.ts';
 import { allowInconclusiveOption, imageOption, labFileOptions, quietOption, wholeNumber } from '../common-arguments.ts';
 import { runOptions } from '../run/run-settings.ts';

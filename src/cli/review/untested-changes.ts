@@ -1,15 +1,15 @@
-import { digestEntries, hashFile, listCopiedEntries, toSourceEntry } from '../../batch/source-digest.ts';
-import { groupBy } from '../../collections/group-by.ts';
-import { compareText, unique } from '../../collections/lists.ts';
-import { getOrCreate } from '../../collections/maps.ts';
-import { builtInImageVersion } from '../../image/known-images.ts';
-import { resolveBuiltInImage } from '../../image/resolve.ts';
-import type { Topology, TopologyNode } from '../../lab/topology.ts';
-import { exists } from '../../linux/fs/read-or-default.ts';
-import type { LabElement } from '../../review/lab/match-labs.ts';
-import { abbreviate } from '../../review/report/list-changes.ts';
-import { listSides, mapSides, type PerSide } from '../../review/sides.ts';
-import { isAtOrBelow } from '../../service/disks.ts';
+import { digestEntries, hashFile, listCopiedEntries, toSourceEntry } from '../../orchestration/batch/source-digest.ts';
+import { groupBy } from '../../base/collections/group-by.ts';
+import { compareText, unique } from '../../base/collections/lists.ts';
+import { getOrCreate } from '../../base/collections/maps.ts';
+import { builtInImageVersion } from '../../lab/image/known-images.ts';
+import { resolveBuiltInImage } from '../../lab/image/resolve.ts';
+import type { Topology, TopologyNode } from '../../model/topology/topology.ts';
+import { exists } from '../../base/linux/fs/read-or-default.ts';
+import type { LabElement } from '../../search/review/lab/match-labs.ts';
+import { abbreviate } from '../../search/review/report/list-changes.ts';
+import { listSides, mapSides, type PerSide } from '../../search/review/sides.ts';
+import { isAtOrBelow } from '../../model/service/disks.ts';
 
 interface DigestedNode extends TopologyNode {
   readonly files: readonly { readonly target: string; readonly digest: string }[];

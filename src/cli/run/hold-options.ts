@@ -1,8 +1,8 @@
-import { maxOf } from '../../collections/lists.ts';
-import { ChaosError } from '../../errors/chaos-error.ts';
-import { findPauseTimeNs } from '../../plan/time/pause-time.ts';
-import type { Plan } from '../../plan/plan.ts';
-import { getTimeReferenceHint } from '../../plan/time/time-reference.ts';
+import { maxOf } from '../../base/collections/lists.ts';
+import { ChaosError } from '../../base/errors/chaos-error.ts';
+import { findPauseTimeNs } from '../../experiment/plan/time/pause-time.ts';
+import type { Plan } from '../../experiment/plan/plan.ts';
+import { getTimeReferenceHint } from '../../experiment/plan/time/time-reference.ts';
 import type { RunSettings } from './run-settings.ts';
 
 /**

@@ -1,16 +1,16 @@
 import { resolve } from 'node:path';
-import { replayArchive } from '../../archive/replay-archive.ts';
-import { requireArchive } from '../../archive/unpack.ts';
-import { UnpackedArchive } from '../../archive/unpacked-archive.ts';
-import { ChaosError } from '../../errors/chaos-error.ts';
-import { formatShellCommand } from '../../report/format-values.ts';
-import { DEFAULT_REPORTS_DIRECTORY } from '../../runner/directory/output-names.ts';
+import { replayArchive } from '../../orchestration/archive/replay-archive.ts';
+import { requireArchive } from '../../orchestration/archive/unpack.ts';
+import { UnpackedArchive } from '../../orchestration/archive/unpacked-archive.ts';
+import { ChaosError } from '../../base/errors/chaos-error.ts';
+import { formatShellCommand } from '../../results/report/format-values.ts';
+import { DEFAULT_REPORTS_DIRECTORY } from '../../orchestration/runner/directory/output-names.ts';
 import {
   createUniqueDirectory,
   readRunFile,
   removeIfEmpty,
   formatDirectoryTimestamp,
-} from '../../runner/directory/run-directory.ts';
+} from '../../orchestration/runner/directory/run-directory.ts';
 import { EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';

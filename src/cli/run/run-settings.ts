@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { duration, NS_PER_S, ratio } from '../../scenario/units.ts';
+import { duration, NS_PER_S, ratio } from '../../input/scenario/units.ts';
 import { inGroup, type OptionSpecs, type OptionValues } from '../arguments.ts';
 import {
   allowInconclusiveOption,

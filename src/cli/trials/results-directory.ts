@@ -1,10 +1,10 @@
 import { appendFileSync, existsSync, readdirSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
-import { ChaosError } from '../../errors/chaos-error.ts';
-import { makeDirectory } from '../../linux/fs/make-directory.ts';
-import { removeTree } from '../../linux/fs/remove-tree.ts';
-import type { Environment } from '../../linux/process/environment.ts';
-import { DEFAULT_REPORTS_DIRECTORY } from '../../runner/directory/output-names.ts';
+import { ChaosError } from '../../base/errors/chaos-error.ts';
+import { makeDirectory } from '../../base/linux/fs/make-directory.ts';
+import { removeTree } from '../../base/linux/fs/remove-tree.ts';
+import type { Environment } from '../../base/linux/process/environment.ts';
+import { DEFAULT_REPORTS_DIRECTORY } from '../../orchestration/runner/directory/output-names.ts';
 import {
   createUniqueDirectory,
   formatDirectoryTimestamp,
@@ -12,7 +12,7 @@ import {
   listPendingUndoDirectories,
   lockRunDirectory,
   OWNER_ONLY_MODE,
-} from '../../runner/directory/run-directory.ts';
+} from '../../orchestration/runner/directory/run-directory.ts';
 
 /** The runs in progress. */
 const RUNS_DIRECTORY = '.runs';

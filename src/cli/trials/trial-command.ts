@@ -1,7 +1,7 @@
-import { getQueueTarget } from '../../queue/client/queue-target.ts';
-import type { LabHosts } from '../../remote/client/lab-hosts.ts';
-import { toPrintableLine } from '../../report/paint.ts';
-import type { TargetMachine } from '../../runner/read/read-lab.ts';
+import { getQueueTarget } from '../../orchestration/queue/client/queue-target.ts';
+import type { LabHosts } from '../../orchestration/remote/client/lab-hosts.ts';
+import { toPrintableLine } from '../../results/report/paint.ts';
+import type { TargetMachine } from '../../orchestration/runner/read/read-lab.ts';
 import { combineExitCodes } from '../exit-code.ts';
 import type { Io } from '../io.ts';
 import { printError } from '../print-error.ts';

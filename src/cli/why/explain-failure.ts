@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseFaultName } from '../../fault/fault-name.ts';
-import type { Plan } from '../../plan/plan.ts';
-import { describeBuildDifferences } from '../../runner/replay/compare-logs.ts';
-import type { StoredFailure } from '../../runner/read/stored-failure.ts';
-import { readRunFile } from '../../runner/directory/run-directory.ts';
-import { findCauses, type CauseFinding } from '../../why/find-causes.ts';
-import { describeFinding, formatTrialName, TRIAL_OUTCOME_LABELS } from '../../why/format-finding.ts';
-import { removeFaults } from '../../why/remove-faults.ts';
-import { toTrialSample, type TrialSample } from '../../why/trial.ts';
+import { parseFaultName } from '../../plugins/fault/fault-name.ts';
+import type { Plan } from '../../experiment/plan/plan.ts';
+import { describeBuildDifferences } from '../../orchestration/runner/replay/compare-logs.ts';
+import type { StoredFailure } from '../../orchestration/runner/read/stored-failure.ts';
+import { readRunFile } from '../../orchestration/runner/directory/run-directory.ts';
+import { findCauses, type CauseFinding } from '../../search/why/find-causes.ts';
+import { describeFinding, formatTrialName, TRIAL_OUTCOME_LABELS } from '../../search/why/format-finding.ts';
+import { removeFaults } from '../../search/why/remove-faults.ts';
+import { toTrialSample, type TrialSample } from '../../search/why/trial.ts';
 import type { TrialBatch } from '../trials/trial-batch.ts';
 
 /** The cache holds only a few checkpoints, so further ones would displace these before a run uses them. */

@@ -6,11 +6,11 @@ import { openSync } from 'node:fs';
  */
 export async function wrapExistingRouter(dist, pid, services = []) {
   const load = (path) => import(`${dist}/${path}.js`);
-  const { readProcess } = await load('linux/process/processes');
-  const { EngineUndoContext } = await load('engine/engine-undo-context');
-  const { ExternalUndoContext } = await load('undo/external-undo-context');
-  const { createJournalFile } = await load('undo/journal-file');
-  const { UndoJournal } = await load('undo/journal');
+  const { readProcess } = await load('base/linux/process/processes');
+  const { EngineUndoContext } = await load('experiment/engine/engine-undo-context');
+  const { ExternalUndoContext } = await load('lab/undo/external-undo-context');
+  const { createJournalFile } = await load('lab/undo/journal-file');
+  const { UndoJournal } = await load('lab/undo/journal');
   const externalNode = await new ExternalUndoContext().node({ name: 'r1', init: readProcess(pid) });
   if (externalNode.absent) throw new Error('the router is gone');
   const node = {

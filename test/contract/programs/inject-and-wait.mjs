@@ -6,7 +6,7 @@ import { wrapExistingRouter } from './existing-router.mjs';
 
 const [, , dist, path, pid, json] = process.argv;
 const { fault, services } = JSON.parse(json);
-const { startNodeFault } = await import(`${dist}/fault/start-node-fault-runtime.js`);
+const { startNodeFault } = await import(`${dist}/plugins/fault/start-node-fault-runtime.js`);
 const { lab, openJournal } = await wrapExistingRouter(dist, Number(pid), services);
 const { signal } = new AbortController();
 const undo = openJournal(path).scope('x', signal);

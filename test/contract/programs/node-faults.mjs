@@ -15,17 +15,17 @@ import { difference, readNodeState } from './node-state.mjs';
 const [, , runDirectory, driver, dist] = process.argv;
 // Resolve the package relative to dist, whose location varies.
 const { load } = createRequire(join(dist, 'index.js'))('js-yaml');
-const { clockSkew } = await import(`${dist}/fault/clock-skew/clock-skew.js`);
-const { faultKinds } = await import(`${dist}/fault/registry.js`);
-const { startNodeFault } = await import(`${dist}/fault/start-node-fault-runtime.js`);
-const { processesInNetns, readProcess } = await import(`${dist}/linux/process/processes.js`);
-const { drivers } = await import(`${dist}/lab/registry.js`);
-const { locateImageLayers } = await import(`${dist}/engine/lab-lifecycle.js`);
-const { EngineUndoContext } = await import(`${dist}/engine/engine-undo-context.js`);
-const { UndoJournal } = await import(`${dist}/undo/journal.js`);
-const { endEngineSession } = await import(`${dist}/undo/end-session.js`);
-const { replayJournal, readRemainingSteps } = await import(`${dist}/undo/replay-journal.js`);
-const { startLinkNamespace } = await import(`${dist}/wire/namespace/client.js`);
+const { clockSkew } = await import(`${dist}/plugins/fault/clock-skew/clock-skew.js`);
+const { faultKinds } = await import(`${dist}/plugins/fault/registry.js`);
+const { startNodeFault } = await import(`${dist}/plugins/fault/start-node-fault-runtime.js`);
+const { processesInNetns, readProcess } = await import(`${dist}/base/linux/process/processes.js`);
+const { drivers } = await import(`${dist}/lab/drivers/registry.js`);
+const { locateImageLayers } = await import(`${dist}/experiment/engine/lab-lifecycle.js`);
+const { EngineUndoContext } = await import(`${dist}/experiment/engine/engine-undo-context.js`);
+const { UndoJournal } = await import(`${dist}/lab/undo/journal.js`);
+const { endEngineSession } = await import(`${dist}/lab/undo/end-session.js`);
+const { replayJournal, readRemainingSteps } = await import(`${dist}/lab/undo/replay-journal.js`);
+const { startLinkNamespace } = await import(`${dist}/lab/wire/namespace/client.js`);
 
 /** Parameters for the kinds whose example uses daemons that these routers do not run. */
 const PARAMS_BY_KIND = {

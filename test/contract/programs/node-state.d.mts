@@ -1,4 +1,4 @@
-import type { ProcessInfo } from '../../../src/linux/process/processes.ts';
+import type { ProcessInfo } from '../../../src/base/linux/process/processes.ts';
 
 export type NodeState = Readonly<Record<string, unknown>>;
 

@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { detectHostFeatures } from '../../../src/kernel/host/host-features.ts';
-import { findMissingHostFeatures } from '../../../src/kernel/choose-kernel.ts';
+import { detectHostFeatures } from '../../../src/experiment/kernel/host/host-features.ts';
+import { findMissingHostFeatures } from '../../../src/experiment/kernel/choose-kernel.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const main = join(root, 'dist/cli/main.js');

@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import fc from 'fast-check';
 import { globSync } from 'tinyglobby';
-import { readDocument } from '../../../src/lab/clab/read-topology.ts';
-import { serializeLabDocument } from '../../../src/lab/clab/write-document.ts';
-import { findContainerlab } from '../../../src/lab/containerlab/binary.ts';
+import { readDocument } from '../../../src/input/clab/read-topology.ts';
+import { serializeLabDocument } from '../../../src/input/clab/write-document.ts';
+import { findContainerlab } from '../../../src/lab/drivers/containerlab/binary.ts';
 import { validLab } from './valid-labs.ts';
 
 const GENERATED_LAB_COUNT = Number(process.env['CHAOS_TEST_SEEDS'] ?? 25);

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
-import type { DocumentValue, LabDocument } from '../../../src/lab/clab/document.ts';
-import { anyString } from '../../unit/lab/clab/lab-arbitraries.ts';
+import type { DocumentValue, LabDocument } from '../../../src/input/clab/document.ts';
+import { anyString } from '../../unit/input/clab/lab-arbitraries.ts';
 
 type LabMap = Record<string, DocumentValue>;
 

@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import type { RunEvent } from '../../../src/events/events.ts';
-import type { Report } from '../../../src/report/report.ts';
+import type { RunEvent } from '../../../src/model/events/events.ts';
+import type { Report } from '../../../src/results/report/report.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const main = join(root, 'dist/cli/main.js');

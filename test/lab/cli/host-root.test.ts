@@ -4,8 +4,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { detectHostIsolation } from '../../../src/kernel/host-isolation.ts';
-import { buildStaticProgram } from '../../../src/linux/process/static-program.ts';
+import { detectHostIsolation } from '../../../src/experiment/kernel/host-isolation.ts';
+import { buildStaticProgram } from '../../../src/base/linux/process/static-program.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 

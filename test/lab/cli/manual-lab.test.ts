@@ -4,10 +4,10 @@ import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { detectHostFeatures } from '../../../src/kernel/host/host-features.ts';
-import { layerDirectory, listUsableImages } from '../../../src/image/store/store.ts';
-import { findMissingHostFeatures } from '../../../src/kernel/choose-kernel.ts';
-import { findKernel } from '../../../src/kernel/find-kernel.ts';
+import { detectHostFeatures } from '../../../src/experiment/kernel/host/host-features.ts';
+import { layerDirectory, listUsableImages } from '../../../src/lab/image/store/store.ts';
+import { findMissingHostFeatures } from '../../../src/experiment/kernel/choose-kernel.ts';
+import { findKernel } from '../../../src/experiment/kernel/find-kernel.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const main = join(root, 'dist/cli/main.js');

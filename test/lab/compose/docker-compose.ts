@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { createApt, runApt, writeSources } from '../../../src/image/debian/apt.ts';
-import { formatAptSource } from '../../../src/linux/debian/debian-mirror.ts';
-import { userCacheDirectory } from '../../../src/linux/paths/cache-directory.ts';
+import { createApt, runApt, writeSources } from '../../../src/lab/image/debian/apt.ts';
+import { formatAptSource } from '../../../src/base/linux/debian/debian-mirror.ts';
+import { userCacheDirectory } from '../../../src/base/linux/paths/cache-directory.ts';
 
 const RELEASE = 'trixie';
 

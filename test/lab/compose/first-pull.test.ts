@@ -5,9 +5,9 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync,
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { layerDigest } from '../../../src/image/layers/layer-digest.ts';
-import { findProgram } from '../../../src/kernel/find-program.ts';
-import { setXattr } from '../../../src/linux/fs/extended-attributes.ts';
+import { layerDigest } from '../../../src/lab/image/layers/layer-digest.ts';
+import { findProgram } from '../../../src/experiment/kernel/find-program.ts';
+import { setXattr } from '../../../src/base/linux/fs/extended-attributes.ts';
 import { LOGIN, startRegistry } from '../images/registry.ts';
 import { createTestImages } from './test-images.ts';
 

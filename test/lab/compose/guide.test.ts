@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { packageRoot } from '../../../src/kernel/package-paths.ts';
+import { packageRoot } from '../../../src/experiment/kernel/package-paths.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { assertOutputMatches, codeBlocks } from '../run/documented-output.ts';
 import { REDIS_IMAGES } from './redis-image.ts';

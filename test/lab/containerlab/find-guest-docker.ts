@@ -1,8 +1,8 @@
 import { dirname } from 'node:path';
-import { listBuiltKernels } from '../../../src/kernel/find-kernel.ts';
-import type { GuestDocker } from '../../../src/kernel/sandbox.ts';
-import { findContainerlab } from '../../../src/lab/containerlab/binary.ts';
-import { findContainerImages } from '../../../src/runner/docker/container-images.ts';
+import { listBuiltKernels } from '../../../src/experiment/kernel/find-kernel.ts';
+import type { GuestDocker } from '../../../src/experiment/kernel/sandbox.ts';
+import { findContainerlab } from '../../../src/lab/drivers/containerlab/binary.ts';
+import { findContainerImages } from '../../../src/orchestration/runner/docker/container-images.ts';
 
 /**
  * Returns the files that container labs need, if `chaos lab containerlab` and `chaos lab images build` have been run.

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { nodeKeys, LAB_FILE_DRIVERS } from '../../../src/lab/clab/node-keys.ts';
-import { readTopology } from '../../../src/lab/clab/read-topology.ts';
-import { getSettingsIgnoredBy } from '../../../src/lab/topology.ts';
+import { nodeKeys, LAB_FILE_DRIVERS } from '../../../src/input/clab/node-keys.ts';
+import { readTopology } from '../../../src/input/clab/read-topology.ts';
+import { getSettingsIgnoredBy } from '../../../src/model/topology/topology.ts';
 import { findTestGuestDocker } from './find-guest-docker.ts';
 import { runLabInGuest } from './run-lab-in-guest.ts';
 

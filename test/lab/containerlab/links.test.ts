@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { readTopology } from '../../../src/lab/clab/read-topology.ts';
+import { readTopology } from '../../../src/input/clab/read-topology.ts';
 import { findTestGuestDocker } from './find-guest-docker.ts';
 import { runLabInGuest } from './run-lab-in-guest.ts';
 

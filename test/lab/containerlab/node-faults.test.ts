@@ -3,8 +3,8 @@ import { copyFileSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { faultKinds } from '../../../src/fault/registry.ts';
-import { startSandbox } from '../../../src/kernel/start-sandbox.ts';
+import { faultKinds } from '../../../src/plugins/fault/registry.ts';
+import { startSandbox } from '../../../src/experiment/kernel/start-sandbox.ts';
 import {
   NODE_FAULT_CHECKS,
   type NodeFaultCheckName,

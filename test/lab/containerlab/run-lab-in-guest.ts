@@ -3,9 +3,9 @@ import { copyFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, wri
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { startSandbox } from '../../../src/kernel/start-sandbox.ts';
-import { readTopology } from '../../../src/lab/clab/read-topology.ts';
-import { planCopies } from '../../../src/lab/plan-copies.ts';
+import { startSandbox } from '../../../src/experiment/kernel/start-sandbox.ts';
+import { readTopology } from '../../../src/input/clab/read-topology.ts';
+import { planCopies } from '../../../src/model/topology/plan-copies.ts';
 import { prepareLabImages } from '../../lab-images.ts';
 import { findTestGuestDocker } from './find-guest-docker.ts';
 

@@ -3,12 +3,12 @@ import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { findCgroups, removeCgroup } from '../../../src/linux/process/cgroups.ts';
-import { findProgram } from '../../../src/kernel/find-program.ts';
-import { detectDockerIsolation } from '../../../src/kernel/host-isolation.ts';
-import { startSandbox } from '../../../src/kernel/start-sandbox.ts';
-import { writeDockerLocation } from '../../../src/lab/containerlab/docker/docker-location.ts';
-import { findContainerImages } from '../../../src/runner/docker/container-images.ts';
+import { findCgroups, removeCgroup } from '../../../src/base/linux/process/cgroups.ts';
+import { findProgram } from '../../../src/experiment/kernel/find-program.ts';
+import { detectDockerIsolation } from '../../../src/experiment/kernel/host-isolation.ts';
+import { startSandbox } from '../../../src/experiment/kernel/start-sandbox.ts';
+import { writeDockerLocation } from '../../../src/lab/drivers/containerlab/docker/docker-location.ts';
+import { findContainerImages } from '../../../src/orchestration/runner/docker/container-images.ts';
 
 const program = fileURLToPath(new URL('programs/sandbox-docker.mjs', import.meta.url));
 const dist = fileURLToPath(new URL('../../../dist', import.meta.url));

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { startNodeFault } from '../../../src/fault/start-node-fault-runtime.ts';
-import type { EffectCheck } from '../../../src/fault/inject.ts';
-import type { PlannedFault } from '../../../src/fault/planned-fault.ts';
-import { closeNamespaces, inNetns, createNamespaces } from '../../../src/linux/syscall/namespaces.ts';
-import type { NamespaceFds } from '../../../src/linux/syscall/namespaces.ts';
-import type { StartedLab, StartedNode } from '../../../src/lab/lab.ts';
-import { EngineUndoContext } from '../../../src/engine/engine-undo-context.ts';
-import { NetworkRepair, REPAIR_JOURNAL_OWNER } from '../../../src/engine/network-repair.ts';
-import { NodeFaultInjector } from '../../../src/engine/node-fault-injector.ts';
-import { UndoJournal } from '../../../src/undo/journal.ts';
+import { startNodeFault } from '../../../src/plugins/fault/start-node-fault-runtime.ts';
+import type { EffectCheck } from '../../../src/plugins/fault/inject.ts';
+import type { PlannedFault } from '../../../src/plugins/fault/planned-fault.ts';
+import { closeNamespaces, inNetns, createNamespaces } from '../../../src/base/linux/syscall/namespaces.ts';
+import type { NamespaceFds } from '../../../src/base/linux/syscall/namespaces.ts';
+import type { StartedLab, StartedNode } from '../../../src/lab/drivers/lab.ts';
+import { EngineUndoContext } from '../../../src/experiment/engine/engine-undo-context.ts';
+import { NetworkRepair, REPAIR_JOURNAL_OWNER } from '../../../src/experiment/engine/network-repair.ts';
+import { NodeFaultInjector } from '../../../src/experiment/engine/node-fault-injector.ts';
+import { UndoJournal } from '../../../src/lab/undo/journal.ts';
 
 /** A network namespace that acts as a node. The tests add the veth pair e0 and p0 to it. */
 class TestNode {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { faultKinds } from '../../../src/fault/registry.ts';
-import type { CraftedFrame } from '../../../src/desired-state/desired-effect.ts';
+import { faultKinds } from '../../../src/plugins/fault/registry.ts';
+import type { CraftedFrame } from '../../../src/model/desired-state/desired-effect.ts';
 
 /** Returns a capture file with one frame, in libpcap format (pcap-savefile(5)). */
 function toPcap({ hex, bytes }: CraftedFrame): Buffer {

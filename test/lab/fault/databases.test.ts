@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { LedgerRequestEvent } from '../../../src/ledger/ledger-log.ts';
+import type { LedgerRequestEvent } from '../../../src/plugins/ledger/ledger-log.ts';
 import { RunEvents } from './run-events.ts';
 
 const NS_PER_S = 1e9;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
-import type { ProtocolClass } from '../../../src/desired-state/desired-effect.ts';
+import type { ProtocolClass } from '../../../src/model/desired-state/desired-effect.ts';
 import type { MeasuredScenario } from './measured-scenario.ts';
 import type { PROTOCOL_WORDS } from './protocols/protocols.ts';
 import type { RunEvents } from './run-events.ts';

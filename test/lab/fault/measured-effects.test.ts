@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { faultKinds } from '../../../src/fault/registry.ts';
-import { PROTOCOL_CLASSES } from '../../../src/desired-state/desired-effect.ts';
+import { faultKinds } from '../../../src/plugins/fault/registry.ts';
+import { PROTOCOL_CLASSES } from '../../../src/model/desired-state/desired-effect.ts';
 import { CLASS_CASES, frameClasses } from './frame-classes.ts';
 import { moves } from './move/move.ts';
 import { processFaults } from './processes.ts';

@@ -3,11 +3,11 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { faultKinds } from '../../../src/fault/registry.ts';
-import { detectHostIsolation } from '../../../src/kernel/host-isolation.ts';
-import { distDirectory } from '../../../src/kernel/package-paths.ts';
-import { startSandbox } from '../../../src/kernel/start-sandbox.ts';
-import type { TopologyNode } from '../../../src/lab/topology.ts';
+import { faultKinds } from '../../../src/plugins/fault/registry.ts';
+import { detectHostIsolation } from '../../../src/experiment/kernel/host-isolation.ts';
+import { distDirectory } from '../../../src/experiment/kernel/package-paths.ts';
+import { startSandbox } from '../../../src/experiment/kernel/start-sandbox.ts';
+import type { TopologyNode } from '../../../src/model/topology/topology.ts';
 import { prepareLabImages } from '../../lab-images.ts';
 import { writeDistWithExampleFaults, readDocExamples } from '../../unit/docs/examples.ts';
 import {
@@ -20,7 +20,7 @@ const testDirectory = fileURLToPath(new URL('.', import.meta.url));
 const kinds = [
   ...Object.values(faultKinds).filter(({ scope }) => scope === 'node'),
   ...[...readDocExamples().keys()].flatMap((path) => {
-    const [, name] = /\/src\/fault\/(.+)\/\1-runtime\.ts$/.exec(path) ?? [];
+    const [, name] = /\/src\/plugins\/fault\/(.+)\/\1-runtime\.ts$/.exec(path) ?? [];
     return name === undefined ? [] : [{ name }];
   }),
 ];

@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { globSync } from 'tinyglobby';
-import type { NodeFaultEvent, RunEvent } from '../../../src/events/events.ts';
-import type { RunFile } from '../../../src/events/run-file.ts';
-import type { JournalEntry } from '../../../src/undo/journal.ts';
+import type { NodeFaultEvent, RunEvent } from '../../../src/model/events/events.ts';
+import type { RunFile } from '../../../src/experiment/run-file/run-file.ts';
+import type { JournalEntry } from '../../../src/lab/undo/journal.ts';
 import { SEED } from '../run/chaos-run.ts';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '../../..');

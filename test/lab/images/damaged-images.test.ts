@@ -4,8 +4,8 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { createImportCommand } from '../../../src/image/transfer/import-source.ts';
-import { fetchThirdPartyImages } from '../../../src/image/transfer/pull.ts';
+import { createImportCommand } from '../../../src/lab/image/transfer/import-source.ts';
+import { fetchThirdPartyImages } from '../../../src/lab/image/transfer/pull.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
 const EMPTY_TAR = Buffer.alloc(1024);

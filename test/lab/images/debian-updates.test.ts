@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { downloadPackages } from '../../../src/image/debian/download.ts';
-import { readInstalledVersions, DPKG_STATUS_PATH } from '../../../src/image/debian/dpkg-status.ts';
-import { ensureImageWithPackages } from '../../../src/image/debian/ensure-packages.ts';
-import { ensureBuiltInImages } from '../../../src/image/ensure-images.ts';
-import { loadPackageLists } from '../../../src/image/debian/load-package-lists.ts';
-import { layerDirectory } from '../../../src/image/store/store.ts';
-import { tryImageBuild } from '../../../src/image/build/try-build.ts';
+import { downloadPackages } from '../../../src/lab/image/debian/download.ts';
+import { readInstalledVersions, DPKG_STATUS_PATH } from '../../../src/lab/image/debian/dpkg-status.ts';
+import { ensureImageWithPackages } from '../../../src/lab/image/debian/ensure-packages.ts';
+import { ensureBuiltInImages } from '../../../src/lab/image/ensure-images.ts';
+import { loadPackageLists } from '../../../src/lab/image/debian/load-package-lists.ts';
+import { layerDirectory } from '../../../src/lab/image/store/store.ts';
+import { tryImageBuild } from '../../../src/lab/image/build/try-build.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { startDebianServer, type TestDebPackage, type DebianServer } from './debian-server.ts';
 

@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { detectHostIsolation } from '../../../src/kernel/host-isolation.ts';
-import { findKernel } from '../../../src/kernel/find-kernel.ts';
+import { detectHostIsolation } from '../../../src/experiment/kernel/host-isolation.ts';
+import { findKernel } from '../../../src/experiment/kernel/find-kernel.ts';
 import { chaos } from '../../cli/chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
 

@@ -4,8 +4,8 @@ import { createHash } from 'node:crypto';
 import { chownSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ensureBuiltInImages } from '../../../src/image/ensure-images.ts';
-import { layerDirectory } from '../../../src/image/store/store.ts';
+import { ensureBuiltInImages } from '../../../src/lab/image/ensure-images.ts';
+import { layerDirectory } from '../../../src/lab/image/store/store.ts';
 import { chaos } from '../../cli/chaos.ts';
 import { makeSmallImage } from './small-image.ts';
 

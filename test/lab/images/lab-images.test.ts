@@ -8,9 +8,9 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
-import { findPulledImage } from '../../../src/image/known-images.ts';
-import { layerDirectory } from '../../../src/image/store/store.ts';
-import { findProgram } from '../../../src/kernel/find-program.ts';
+import { findPulledImage } from '../../../src/lab/image/known-images.ts';
+import { layerDirectory } from '../../../src/lab/image/store/store.ts';
+import { findProgram } from '../../../src/experiment/kernel/find-program.ts';
 import { startRegistry } from './registry.ts';
 
 const main = fileURLToPath(new URL('../../../dist/cli/main.js', import.meta.url));

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
-import { layerDirectory, listUsableImages } from '../../../src/image/store/store.ts';
-import { images } from '../../../src/service/registry.ts';
+import { layerDirectory, listUsableImages } from '../../../src/lab/image/store/store.ts';
+import { images } from '../../../src/model/service/registry.ts';
 
 /** Debian's default FRR configuration. A node must start with only the lab's configuration. */
 const REPLACED = /^\/etc\/frr\/(?:daemons|frr\.conf|vtysh\.conf|support_bundle_commands\.conf)$/;

@@ -12,13 +12,13 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ensureBuiltInImages } from '../../../src/image/ensure-images.ts';
-import { lockLayersForUse } from '../../../src/image/locks/layer-locks.ts';
-import { layerDigest } from '../../../src/image/layers/layer-digest.ts';
-import { ATTRIBUTES_FILE, isWhiteout, walkDirectory } from '../../../src/image/layers/layer-files.ts';
-import { imageRecipeDigest } from '../../../src/image/recipe-digest.ts';
-import { ARCHIVE_INDEX_FILE, manifestFileName } from '../../../src/image/store/store.ts';
-import type { ImageManifest } from '../../../src/image/manifest.ts';
+import { ensureBuiltInImages } from '../../../src/lab/image/ensure-images.ts';
+import { lockLayersForUse } from '../../../src/lab/image/locks/layer-locks.ts';
+import { layerDigest } from '../../../src/lab/image/layers/layer-digest.ts';
+import { ATTRIBUTES_FILE, isWhiteout, walkDirectory } from '../../../src/lab/image/layers/layer-files.ts';
+import { imageRecipeDigest } from '../../../src/lab/image/recipe-digest.ts';
+import { ARCHIVE_INDEX_FILE, manifestFileName } from '../../../src/lab/image/store/store.ts';
+import type { ImageManifest } from '../../../src/model/topology/image-manifest.ts';
 import { chaos } from '../../cli/chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
 

@@ -4,7 +4,7 @@ import { lstatSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, write
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { findKernel } from '../../../src/kernel/find-kernel.ts';
+import { findKernel } from '../../../src/experiment/kernel/find-kernel.ts';
 
 /**
  * The kernel's process must only access the paths that it was given. Here the guest may mount anything, like code that

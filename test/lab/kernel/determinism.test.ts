@@ -6,8 +6,8 @@ import { rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { findKernel } from '../../../src/kernel/find-kernel.ts';
-import { modulesDirectory, packageRoot } from '../../../src/kernel/package-paths.ts';
+import { findKernel } from '../../../src/experiment/kernel/find-kernel.ts';
+import { modulesDirectory, packageRoot } from '../../../src/experiment/kernel/package-paths.ts';
 
 /**
  * The same seed must give the same bytes. The test runs Node, keepalived, FRR and netem for a minute, and compares the

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { listBuiltKernels } from '../../../src/kernel/find-kernel.ts';
+import { listBuiltKernels } from '../../../src/experiment/kernel/find-kernel.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
 const main = fileURLToPath(new URL('../../../dist/cli/main.js', import.meta.url));

@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { findKernel } from '../../../src/kernel/find-kernel.ts';
-import type { KernelName } from '../../../src/events/run-file.ts';
+import { findKernel } from '../../../src/experiment/kernel/find-kernel.ts';
+import type { KernelName } from '../../../src/experiment/run-file/run-file.ts';
 import { cgroupRoot, TestCgroup } from '../cli/cgroup.ts';
 import { IsolatedMachine } from '../cli/isolated-machine.ts';
 

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { findKernel } from '../../../src/kernel/find-kernel.ts';
+import { findKernel } from '../../../src/experiment/kernel/find-kernel.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));

@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { startSandbox } from '../../../src/kernel/start-sandbox.ts';
+import { startSandbox } from '../../../src/experiment/kernel/start-sandbox.ts';
 
 /** The reference is the kernel's own clock, which the same program sets in the same ways. */
 describe("a node's clock in the embedded kernel", function () {

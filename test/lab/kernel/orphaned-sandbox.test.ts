@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
-import { detectHostIsolation } from '../../../src/kernel/host-isolation.ts';
-import { readOrDefault } from '../../../src/linux/fs/read-or-default.ts';
+import { detectHostIsolation } from '../../../src/experiment/kernel/host-isolation.ts';
+import { readOrDefault } from '../../../src/base/linux/fs/read-or-default.ts';
 
 const findChild = (pid) => readOrDefault('', () => readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8')).trim();
 

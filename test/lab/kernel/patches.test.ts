@@ -3,17 +3,17 @@ import { createHash } from 'node:crypto';
 import { closeSync, cpSync, existsSync, mkdtempSync, openSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { cacheDirectory, makeCacheDirectory } from '../../../src/linux/paths/cache-directory.ts';
-import { resolveDebianMirror } from '../../../src/linux/debian/debian-mirror.ts';
-import { applyPatches, splitFileDiffs } from '../../../src/kernel/build/apply-patches.ts';
-import type { BuildCommandOptions } from '../../../src/kernel/build/build-command.ts';
+import { cacheDirectory, makeCacheDirectory } from '../../../src/base/linux/paths/cache-directory.ts';
+import { resolveDebianMirror } from '../../../src/base/linux/debian/debian-mirror.ts';
+import { applyPatches, splitFileDiffs } from '../../../src/experiment/kernel/build/apply-patches.ts';
+import type { BuildCommandOptions } from '../../../src/experiment/kernel/build/build-command.ts';
 import {
   findKernelSource,
   SeriesUnavailableError,
   unpackKernelSource,
-} from '../../../src/kernel/build/kernel-source.ts';
-import { listRecipePatches } from '../../../src/kernel/recipe.ts';
-import { KERNEL_SERIES, type KernelSeries } from '../../../src/kernel/series.ts';
+} from '../../../src/experiment/kernel/build/kernel-source.ts';
+import { listRecipePatches } from '../../../src/experiment/kernel/recipe.ts';
+import { KERNEL_SERIES, type KernelSeries } from '../../../src/experiment/kernel/series.ts';
 
 /** Returns the files of the original source that the patches change. */
 function patchedFiles(series: string): readonly string[] {
@@ -75,7 +75,7 @@ describe("the kernel patches on Debian's current sources", () => {
         // warning.
         if (error instanceof SeriesUnavailableError && series !== KERNEL_SERIES.at(-1))
           console.warn(
-            `Warning: Linux ${series.name} was not tested: ${error.message}. Replace it in src/kernel/series.ts.`,
+            `Warning: Linux ${series.name} was not tested: ${error.message}. Replace it in src/experiment/kernel/series.ts.`,
           );
         else problems.push(`Linux ${series.name}: ${String(error)}`);
       } finally {

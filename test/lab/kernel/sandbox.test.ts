@@ -3,12 +3,12 @@ import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { findKernel } from '../../../src/kernel/find-kernel.ts';
-import { detectHostIsolation } from '../../../src/kernel/host-isolation.ts';
-import { distDirectory } from '../../../src/kernel/package-paths.ts';
-import type { Sandbox } from '../../../src/kernel/sandbox.ts';
-import { startSandbox } from '../../../src/kernel/start-sandbox.ts';
-import type { ClockName, KernelName } from '../../../src/events/run-file.ts';
+import { findKernel } from '../../../src/experiment/kernel/find-kernel.ts';
+import { detectHostIsolation } from '../../../src/experiment/kernel/host-isolation.ts';
+import { distDirectory } from '../../../src/experiment/kernel/package-paths.ts';
+import type { Sandbox } from '../../../src/experiment/kernel/sandbox.ts';
+import { startSandbox } from '../../../src/experiment/kernel/start-sandbox.ts';
+import type { ClockName, KernelName } from '../../../src/experiment/run-file/run-file.ts';
 
 const PROGRAMS = fileURLToPath(new URL('./programs/', import.meta.url));
 

@@ -3,9 +3,9 @@ import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { findKernel } from '../../../src/kernel/find-kernel.ts';
-import type { SandboxExit } from '../../../src/kernel/sandbox.ts';
-import { startSandbox } from '../../../src/kernel/start-sandbox.ts';
+import { findKernel } from '../../../src/experiment/kernel/find-kernel.ts';
+import type { SandboxExit } from '../../../src/experiment/kernel/sandbox.ts';
+import { startSandbox } from '../../../src/experiment/kernel/start-sandbox.ts';
 
 const PROGRAMS = fileURLToPath(new URL('./programs/', import.meta.url));
 

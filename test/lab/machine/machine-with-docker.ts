@@ -3,9 +3,9 @@ import { copyFileSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { userStorePath } from '../../../src/image/store/store.ts';
-import type { Sandbox } from '../../../src/kernel/sandbox.ts';
-import { startSandbox } from '../../../src/kernel/start-sandbox.ts';
+import { userStorePath } from '../../../src/lab/image/store/store.ts';
+import type { Sandbox } from '../../../src/experiment/kernel/sandbox.ts';
+import { startSandbox } from '../../../src/experiment/kernel/start-sandbox.ts';
 import { findTestGuestDocker } from '../containerlab/find-guest-docker.ts';
 
 const checkout = fileURLToPath(new URL('../../../', import.meta.url));

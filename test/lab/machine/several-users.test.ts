@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { detectHostFeatures } from '../../../src/kernel/host/host-features.ts';
-import { findMissingHostFeatures } from '../../../src/kernel/choose-kernel.ts';
-import { findKernel } from '../../../src/kernel/find-kernel.ts';
+import { detectHostFeatures } from '../../../src/experiment/kernel/host/host-features.ts';
+import { findMissingHostFeatures } from '../../../src/experiment/kernel/choose-kernel.ts';
+import { findKernel } from '../../../src/experiment/kernel/find-kernel.ts';
 import { SHARED_DIRECTORY, SharedHost, type HostCommandResult, type HostUser } from './shared-host.ts';
 
 const ann: HostUser = { name: 'ann', id: 64321, hasRuntimeDirectory: true };

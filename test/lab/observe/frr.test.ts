@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { zebraDialect } from '../../../src/observe/clients/frr/frr-zebra.ts';
-import { frrBfdDialect } from '../../../src/observe/bfd/frr-bfd.ts';
-import { frrBgpDialect } from '../../../src/observe/bgp/frr-bgp.ts';
-import { frrIsisDialect } from '../../../src/observe/isis/frr-isis.ts';
-import { frrOspf6Dialect, frrOspfDialect } from '../../../src/observe/ospf/frr-ospf.ts';
+import { zebraDialect } from '../../../src/plugins/observe/clients/frr/frr-zebra.ts';
+import { frrBfdDialect } from '../../../src/plugins/observe/bfd/frr-bfd.ts';
+import { frrBgpDialect } from '../../../src/plugins/observe/bgp/frr-bgp.ts';
+import { frrIsisDialect } from '../../../src/plugins/observe/isis/frr-isis.ts';
+import { frrOspf6Dialect, frrOspfDialect } from '../../../src/plugins/observe/ospf/frr-ospf.ts';
 import { SEED } from '../run/chaos-run.ts';
 import { assertNear, FrrScenarioRun, RESOLUTION_S } from './frr/frr-scenario.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
-import { toNetworkPrefix } from '../../../src/net/ip-prefix.ts';
+import { toNetworkPrefix } from '../../../src/base/net/ip-prefix.ts';
 import { RunEvents } from '../fault/run-events.ts';
 import { crossCheckSeeds } from './cross-check-seeds.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
-import type { LedgerRequestEvent } from '../../../src/ledger/ledger-log.ts';
+import type { LedgerRequestEvent } from '../../../src/plugins/ledger/ledger-log.ts';
 import { chaosRun, getMeasure, onlyReport, type ChaosRunResult } from '../run/chaos-run.ts';
 
 const scenario = fileURLToPath(new URL('stores/stores.yml', import.meta.url));

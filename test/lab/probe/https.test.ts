@@ -4,7 +4,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { createCertificates } from '../../unit/probe/http/certificates.ts';
+import { createCertificates } from '../../unit/plugins/probe/http/certificates.ts';
 import { SEED } from '../run/chaos-run.ts';
 
 const main = fileURLToPath(new URL('../../../dist/cli/main.js', import.meta.url));

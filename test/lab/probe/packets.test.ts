@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { decodeDelays } from '../../../src/probe/packets/delay-samples.ts';
+import { decodeDelays } from '../../../src/plugins/probe/packets/delay-samples.ts';
 import { assertBetween, chaosRun, getMeasure, onlyReport, scenarioRunner } from '../run/chaos-run.ts';
 
 const TOO_BIG = {

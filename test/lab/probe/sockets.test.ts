@@ -1,24 +1,24 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { DatagramReceiver } from '../../../src/linux/socket/datagram-receiver.ts';
-import { libc } from '../../../src/linux/syscall/libc.ts';
+import { DatagramReceiver } from '../../../src/base/linux/socket/datagram-receiver.ts';
+import { libc } from '../../../src/base/linux/syscall/libc.ts';
 import {
   closeNamespaces,
   inNetns,
   createNamespaces,
   type NamespaceFds,
-} from '../../../src/linux/syscall/namespaces.ts';
-import type { StartedLab, StartedNode } from '../../../src/lab/lab.ts';
-import { resolveSocketPath, resolveTargetAddress } from '../../../src/probe/endpoints-runtime.ts';
-import { toSocketAddress } from '../../../src/linux/socket/socket-address.ts';
+} from '../../../src/base/linux/syscall/namespaces.ts';
+import type { StartedLab, StartedNode } from '../../../src/lab/drivers/lab.ts';
+import { resolveSocketPath, resolveTargetAddress } from '../../../src/plugins/probe/endpoints-runtime.ts';
+import { toSocketAddress } from '../../../src/base/linux/socket/socket-address.ts';
 import {
   connectDatagramSocket,
   openPingSocket,
   openUdpReceiver,
   openUdpSender,
-} from '../../../src/linux/socket/datagram-socket.ts';
-import type { ProbeEndpoints } from '../../../src/probe/endpoints.ts';
-import { lab as topology } from '../../unit/observe/two-site-lab.ts';
+} from '../../../src/base/linux/socket/datagram-socket.ts';
+import type { ProbeEndpoints } from '../../../src/plugins/probe/endpoints.ts';
+import { lab as topology } from '../../unit/plugins/observe/two-site-lab.ts';
 
 const IP = '/sbin/ip';
 const ICMP_ECHO_REQUEST = 8;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { resolveHops } from '../../../src/remote/ssh/hops.ts';
+import { resolveHops } from '../../../src/orchestration/remote/ssh/hops.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
 // These tests need the OpenSSH client, which only `./setup --tests` installs. `ssh -G` only evaluates the

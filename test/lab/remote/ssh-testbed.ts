@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { chownSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { readArgv, listProcesses } from '../../../src/linux/process/processes.ts';
-import { listBuiltKernels } from '../../../src/kernel/find-kernel.ts';
+import { readArgv, listProcesses } from '../../../src/base/linux/process/processes.ts';
+import { listBuiltKernels } from '../../../src/experiment/kernel/find-kernel.ts';
 import { SharedHost, type HostProcess, type HostCommandResult, type HostUser } from '../machine/shared-host.ts';
 
 const ROOT: HostUser = { name: 'root', id: 0, hasRuntimeDirectory: false };

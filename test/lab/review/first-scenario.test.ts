@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { load } from 'js-yaml';
 import { chaos } from '../../cli/chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
-import { writeNetlabDirectory } from '../../unit/lab/netlab/netlab-directory.ts';
+import { writeNetlabDirectory } from '../../unit/input/netlab/netlab-directory.ts';
 
 describe('the scenario that chaos init writes for a network lab', () => {
   const { path } = useTempDirectory();

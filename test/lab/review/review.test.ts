@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { listBuiltKernels } from '../../../src/kernel/find-kernel.ts';
+import { listBuiltKernels } from '../../../src/experiment/kernel/find-kernel.ts';
 import { chaos } from '../../cli/chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { waitFor } from '../queue/queue-testbed.ts';

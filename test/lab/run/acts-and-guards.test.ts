@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { RunEvent } from '../../../src/events/events.ts';
+import type { RunEvent } from '../../../src/model/events/events.ts';
 import { chaosRun, getMeasure, onlyReport } from './chaos-run.ts';
 
 const SCENARIO = 'test/lab/run/scenarios/acts-and-guards.yml';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { MAX_SEND_DELAY_NS } from '../../../src/wire/link-namespace.ts';
+import { MAX_SEND_DELAY_NS } from '../../../src/lab/wire/link-namespace.ts';
 import { countRun } from '../../slow-host.ts';
 
 /**

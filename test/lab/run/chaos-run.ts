@@ -8,7 +8,7 @@ import { globSync } from 'tinyglobby';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '../../..');
 
-/** The part of report.json that these tests read (see src/report/report.schema.ts). */
+/** The part of report.json that these tests read (see src/results/report/report.schema.ts). */
 export interface TestReport {
   readonly run: { readonly id: string; readonly seed: number; readonly durationMs: number };
   readonly verdict: { readonly outcome: string; readonly reason: string };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { packageRoot } from '../../../src/kernel/package-paths.ts';
+import { packageRoot } from '../../../src/experiment/kernel/package-paths.ts';
 
 /** Returns the fenced code blocks of a page, in order. */
 export function codeBlocks(page: string) {

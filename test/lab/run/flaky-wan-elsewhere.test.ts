@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { ensureBuiltInImages } from '../../../src/image/ensure-images.ts';
-import { findEngineNodeDirectory } from '../../../src/runner/images/lab-images.ts';
+import { ensureBuiltInImages } from '../../../src/lab/image/ensure-images.ts';
+import { findEngineNodeDirectory } from '../../../src/orchestration/runner/images/lab-images.ts';
 import { chaosRun, onlyReport } from './chaos-run.ts';
 
 const resolvePath = (path: string): string => fileURLToPath(new URL(path, import.meta.url));

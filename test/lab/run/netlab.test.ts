@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { useTempDirectory } from '../../scratch.ts';
-import { writeNetlabDirectory } from '../../unit/lab/netlab/netlab-directory.ts';
+import { writeNetlabDirectory } from '../../unit/input/netlab/netlab-directory.ts';
 import { chaosRun, onlyReport } from './chaos-run.ts';
 
 describe('a netlab lab', () => {

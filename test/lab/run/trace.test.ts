@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { readTraceCsv } from '../../../src/fault/impair/trace-csv.ts';
-import type { RunEvent } from '../../../src/events/events.ts';
+import { readTraceCsv } from '../../../src/plugins/fault/impair/trace-csv.ts';
+import type { RunEvent } from '../../../src/model/events/events.ts';
 import { chaosRun, onlyReport } from './chaos-run.ts';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '../../..');

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readStoredReport } from '../../../src/runner/directory/run-summary.ts';
+import { readStoredReport } from '../../../src/orchestration/runner/directory/run-summary.ts';
 import { chaos } from '../../cli/chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
 

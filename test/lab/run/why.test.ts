@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { globSync } from 'tinyglobby';
-import { readHistory } from '../../../src/runner/history/read-history.ts';
+import { readHistory } from '../../../src/orchestration/runner/history/read-history.ts';
 import { runInProcess } from '../../cli/chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { SEED } from './chaos-run.ts';

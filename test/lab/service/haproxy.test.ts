@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { layerDigest } from '../../../src/image/layers/layer-digest.ts';
-import { layerDirectory, listUsableImages } from '../../../src/image/store/store.ts';
+import { layerDigest } from '../../../src/lab/image/layers/layer-digest.ts';
+import { layerDirectory, listUsableImages } from '../../../src/lab/image/store/store.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { chaosRun, getMeasure, onlyReport, type TestReport } from '../run/chaos-run.ts';
 

@@ -6,11 +6,16 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
-import { descendants, listProcesses, processesInNetns, readProcess } from '../../../src/linux/process/processes.ts';
-import { detectHostFeatures } from '../../../src/kernel/host/host-features.ts';
-import { findMissingHostFeatures } from '../../../src/kernel/choose-kernel.ts';
-import { distDirectory } from '../../../src/kernel/package-paths.ts';
-import { ExternalUndoContext } from '../../../src/undo/external-undo-context.ts';
+import {
+  descendants,
+  listProcesses,
+  processesInNetns,
+  readProcess,
+} from '../../../src/base/linux/process/processes.ts';
+import { detectHostFeatures } from '../../../src/experiment/kernel/host/host-features.ts';
+import { findMissingHostFeatures } from '../../../src/experiment/kernel/choose-kernel.ts';
+import { distDirectory } from '../../../src/experiment/kernel/package-paths.ts';
+import { ExternalUndoContext } from '../../../src/lab/undo/external-undo-context.ts';
 import { difference, readNodeState, type NodeState } from '../../contract/programs/node-state.mjs';
 import { cgroupRoot, TestCgroup } from '../cli/cgroup.ts';
 import { IsolatedMachine } from '../cli/isolated-machine.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import type { WireEndSpec, WireSpec } from '../../../src/wire/link-namespace.ts';
+import type { WireEndSpec, WireSpec } from '../../../src/lab/wire/link-namespace.ts';
 import { LinkLab } from './link-lab.ts';
 
 /** Tests the adoption of veth pairs that another tool created, as containerlab does. Requires root. */

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import type { DesiredEffect } from '../../../src/desired-state/desired-effect.ts';
-import { forwardTaps } from '../../../src/lab/attached/forward-taps.ts';
-import { restoreTaps } from '../../../src/undo/network.ts';
+import type { DesiredEffect } from '../../../src/model/desired-state/desired-effect.ts';
+import { forwardTaps } from '../../../src/lab/drivers/attached/forward-taps.ts';
+import { restoreTaps } from '../../../src/lab/undo/network.ts';
 import { arp, bpdu, ipv4, udp } from './frames.ts';
 import { LinkLab, type VerificationReport } from './link-lab.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { LinkLab } from './link-lab.ts';
-import { STORM_MAC_PREFIX, type DesiredEffect } from '../../../src/desired-state/desired-effect.ts';
+import { STORM_MAC_PREFIX, type DesiredEffect } from '../../../src/model/desired-state/desired-effect.ts';
 
 const A_TO_B = { link: 'l1', direction: 'a>b', fault: 'f' } as const;
 const DESTINATION = '02:00:00:00:00:0b';

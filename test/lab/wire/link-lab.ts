@@ -1,20 +1,20 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
-import { libc } from '../../../src/linux/syscall/libc.ts';
+import { libc } from '../../../src/base/linux/syscall/libc.ts';
 import {
   closeNamespaces,
   inNetns,
   createNamespaces,
   type NamespaceFds,
-} from '../../../src/linux/syscall/namespaces.ts';
-import { openPacketSender } from '../../../src/linux/packet/packet-sender.ts';
-import { startLinkNamespace } from '../../../src/wire/namespace/client.ts';
+} from '../../../src/base/linux/syscall/namespaces.ts';
+import { openPacketSender } from '../../../src/base/linux/packet/packet-sender.ts';
+import { startLinkNamespace } from '../../../src/lab/wire/namespace/client.ts';
 import type {
   LinkNamespace,
   LinkNamespaceOptions,
   LinkNamespaceReport,
   WireSpec,
-} from '../../../src/wire/link-namespace.ts';
+} from '../../../src/lab/wire/link-namespace.ts';
 
 type StreamReport = Extract<LinkNamespaceReport, { type: 'stream' }>;
 export type LinkReport = Extract<LinkNamespaceReport, { type: 'link' }>;

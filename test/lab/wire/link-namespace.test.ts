@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import type { DesiredEffect } from '../../../src/desired-state/desired-effect.ts';
+import type { DesiredEffect } from '../../../src/model/desired-state/desired-effect.ts';
 import { LinkLab, type BoundaryReport } from './link-lab.ts';
 
 /** Tests the link namespace on the host kernel, with everything that needs no netem. Requires root. */

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { NetlinkSocket } from '../../../src/linux/netlink/socket.ts';
+import { NetlinkSocket } from '../../../src/base/linux/netlink/socket.ts';
 import {
   closeNamespaces,
   inNetns,
   createNamespaces,
   type NamespaceFds,
-} from '../../../src/linux/syscall/namespaces.ts';
-import { NetworkMonitor } from '../../../src/wire/links/network-monitor.ts';
-import type { LinkNamespaceReport } from '../../../src/wire/link-namespace.ts';
+} from '../../../src/base/linux/syscall/namespaces.ts';
+import { NetworkMonitor } from '../../../src/lab/wire/links/network-monitor.ts';
+import type { LinkNamespaceReport } from '../../../src/lab/wire/link-namespace.ts';
 
 /** Tests recovery from an overflow of the rtnetlink socket. Requires root. */
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { TimestampConverter } from '../../../src/linux/syscall/clock.ts';
-import { CONTROL_TRAFFIC_FILTER, PacketCapture } from '../../../src/linux/packet/packet-capture.ts';
+import { TimestampConverter } from '../../../src/base/linux/syscall/clock.ts';
+import { CONTROL_TRAFFIC_FILTER, PacketCapture } from '../../../src/base/linux/packet/packet-capture.ts';
 import { arp, ipv4, ipv6 } from './frames.ts';
 import { SingleWireNamespace } from './single-wire-namespace.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { RelayMonitor } from '../../../src/engine/timeline/relay-monitor.ts';
-import { formatFaultName } from '../../../src/fault/fault-name.ts';
+import { RelayMonitor } from '../../../src/experiment/engine/timeline/relay-monitor.ts';
+import { formatFaultName } from '../../../src/plugins/fault/fault-name.ts';
 import { ipv4, udp } from './frames.ts';
 import { SingleWireNamespace } from './single-wire-namespace.ts';
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { startSandbox } from '../../../src/kernel/start-sandbox.ts';
+import { startSandbox } from '../../../src/experiment/kernel/start-sandbox.ts';
 import { SEED } from '../run/chaos-run.ts';
 
 const resolvePath = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
@@ -20,7 +20,7 @@ export async function runInEmbeddedKernel(program: string): Promise<ReadonlyMap<
     await build({
       entryPoints: {
         program: resolvePath(`programs/${program}`),
-        worker: resolvePath('../../../src/wire/namespace/worker.ts'),
+        worker: resolvePath('../../../src/lab/wire/namespace/worker.ts'),
       },
       outdir: runDirectory,
       bundle: true,

@@ -1,4 +1,4 @@
-import type { ProtocolClass } from '../../../src/desired-state/desired-effect.ts';
+import type { ProtocolClass } from '../../../src/model/desired-state/desired-effect.ts';
 import { arp, bpdu, ethernetFrame, ipv4, ipv6, mld, ospf, tcp, udp } from './frames.ts';
 
 const ipv4Frame = (payload: Buffer, protocol: number): Buffer => ipv4(protocol, payload);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { DesiredEffect } from '../../../src/desired-state/desired-effect.ts';
+import type { DesiredEffect } from '../../../src/model/desired-state/desired-effect.ts';
 import { LinkLab } from './link-lab.ts';
 
 /** Tests probe packets that are submitted ahead of time on the host kernel. Requires root and Linux 6.5. */

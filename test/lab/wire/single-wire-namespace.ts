@@ -4,9 +4,9 @@ import {
   inNetns,
   createNamespaces,
   type NamespaceFds,
-} from '../../../src/linux/syscall/namespaces.ts';
-import { libc } from '../../../src/linux/syscall/libc.ts';
-import { baseRuleset } from '../../../src/wire/rules/nft-commands.ts';
+} from '../../../src/base/linux/syscall/namespaces.ts';
+import { libc } from '../../../src/base/linux/syscall/libc.ts';
+import { baseRuleset } from '../../../src/lab/wire/rules/nft-commands.ts';
 
 const AF_PACKET = 17;
 const SOCK_RAW = 3;

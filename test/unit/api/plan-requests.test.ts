@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { appendFileSync, chmodSync, cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseBatchRequest } from '../../../src/batch/request-schema.ts';
+import { parseBatchRequest } from '../../../src/orchestration/batch/request-schema.ts';
 import { planRequests } from '../../../src/index.ts';
 import { useTempDirectory } from '../../scratch.ts';
 

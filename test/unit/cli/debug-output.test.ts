@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert';
 import { formatDebugSummary, formatDebugMoment } from '../../../src/cli/debug-output.ts';
-import { findUnfinishedSteps } from '../../../src/runner/debug/moment.ts';
+import { findUnfinishedSteps } from '../../../src/orchestration/runner/debug/moment.ts';
 
 const buildInfo = { build: { kernel: 'k1', engine: 'e1', root: 'r1' }, versions: {} };
 const makeTarget = (moment, stored = {}) => ({

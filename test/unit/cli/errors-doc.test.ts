@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { exitCodeForError } from '../../../src/cli/exit-code.ts';
-import type { ErrorCode } from '../../../src/errors/chaos-error.ts';
+import type { ErrorCode } from '../../../src/base/errors/chaos-error.ts';
 
 /**
  * The type requires every code, so a new code does not compile until it is listed here. The test then requires its

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { ChaosError } from '../../../src/errors/chaos-error.ts';
+import { ChaosError } from '../../../src/base/errors/chaos-error.ts';
 import { parseArgv } from '../../../src/cli/parse-argv.ts';
 import { runOptions } from '../../../src/cli/run/run-settings.ts';
 import { command as labUp } from '../../../src/cli/command/lab-up.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { faultKinds } from '../../../src/fault/registry.ts';
-import { observerKinds } from '../../../src/observe/registry.ts';
-import { probeKinds } from '../../../src/probe/registry.ts';
-import { listKnownImageNames } from '../../../src/service/registry.ts';
-import type { ImageDefinition } from '../../../src/service/service.ts';
+import { faultKinds } from '../../../src/plugins/fault/registry.ts';
+import { observerKinds } from '../../../src/plugins/observe/registry.ts';
+import { probeKinds } from '../../../src/plugins/probe/registry.ts';
+import { listKnownImageNames } from '../../../src/model/service/registry.ts';
+import type { ImageDefinition } from '../../../src/model/service/service.ts';
 import { readDocExamples, importWithExamples } from './examples.ts';
 
 type KindRegistry = Readonly<Record<string, { readonly name: string }>>;
@@ -13,9 +13,9 @@ const tests = [...readDocExamples().keys()].filter((path) => path.endsWith('.tes
 
 /** The registries, extended with the plug-ins from the guides, and their contract tests. */
 const families = await importWithExamples<Record<string, readonly [KindRegistry, DescribeContract]>>(`
-  import { faultKinds } from './src/fault/registry.ts';
-  import { observerKinds } from './src/observe/registry.ts';
-  import { probeKinds } from './src/probe/registry.ts';
+  import { faultKinds } from './src/plugins/fault/registry.ts';
+  import { observerKinds } from './src/plugins/observe/registry.ts';
+  import { probeKinds } from './src/plugins/probe/registry.ts';
   import { defineFaultTests } from './test/contract/fault-contract.ts';
   import { defineObserverTests } from './test/contract/observer-contract.ts';
   import { defineProbeTests } from './test/contract/probe-contract.ts';
@@ -43,7 +43,9 @@ describe("the guides' examples, registered as documented", () => {
   }
 
   it('include an image whose names do not conflict with other images', async () => {
-    const { iperf3 } = await importWithExamples<{ iperf3: ImageDefinition }>(`export * from './src/service/iperf3.ts'`);
+    const { iperf3 } = await importWithExamples<{ iperf3: ImageDefinition }>(
+      `export * from './src/model/service/iperf3.ts'`,
+    );
     const names = [iperf3.name, ...iperf3.replaces];
     assert.deepEqual(
       names.filter((name) => listKnownImageNames().includes(name)),

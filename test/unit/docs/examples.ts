@@ -91,18 +91,18 @@ export async function importWithExamples<T>(contents: string): Promise<T> {
 /** Writes the compiled sources to `directory`, with the example faults from the guides added. */
 export function writeDistWithExampleFaults(dist: string, directory: string): void {
   for (const name of readdirSync(dist)) {
-    if (name !== 'fault') symlinkSync(join(dist, name), join(directory, name));
+    if (name !== 'plugins') symlinkSync(join(dist, name), join(directory, name));
   }
   symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'));
-  cpSync(join(dist, 'fault'), join(directory, 'fault'), { recursive: true });
+  cpSync(join(dist, 'plugins'), join(directory, 'plugins'), { recursive: true });
   const compiled = (text: string): string => transformSync(text.replaceAll(".ts'", ".js'"), { loader: 'ts' }).code;
   const examples = readDocExamples();
   for (const [path, { text }] of examples) {
     const file = join(directory, relative(join(root, 'src'), path).replace(/ts$/, 'js'));
-    if (!file.startsWith(join(directory, 'fault'))) continue;
+    if (!file.startsWith(join(directory, 'plugins', 'fault'))) continue;
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, compiled(text));
   }
-  const lines = findRegistrationLines(join(root, 'src/fault/kinds.ts'), examples);
-  appendFileSync(join(directory, 'fault/kinds.js'), `\n${compiled(lines.join('\n'))}`);
+  const lines = findRegistrationLines(join(root, 'src/plugins/fault/kinds.ts'), examples);
+  appendFileSync(join(directory, 'plugins/fault/kinds.js'), `\n${compiled(lines.join('\n'))}`);
 }

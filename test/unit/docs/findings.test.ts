@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { formatCell } from '../../../bench/findings/format-cell.ts';
 import { fillTables, listCommands, listPages, readPage, type Cell } from '../../../bench/findings/page.ts';
-import { getOrCreate } from '../../../src/collections/maps.ts';
-import type { Report } from '../../../src/report/report.ts';
-import { planBundledScenario } from '../plan/plan-bundled-scenario.ts';
+import { getOrCreate } from '../../../src/base/collections/maps.ts';
+import type { Report } from '../../../src/results/report/report.ts';
+import { planBundledScenario } from '../experiment/plan/plan-bundled-scenario.ts';
 
 describe('docs/findings', () => {
   for (const name of listPages()) {

@@ -5,11 +5,11 @@ import { GENERATED_PAGES, updatePage } from '../../../scripts/docs/pages.mjs';
 import { listScenarioKeys } from '../../../scripts/docs/scenario-keys.mjs';
 import { listKeys } from '../../../scripts/docs/schema-rows.mjs';
 import { commands } from '../../../src/cli/commands.ts';
-import { faultKinds } from '../../../src/fault/registry.ts';
-import { observerKinds } from '../../../src/observe/registry.ts';
-import { probeKinds } from '../../../src/probe/registry.ts';
-import { toJsonSchema } from '../../../src/scenario/schema/json-schema.ts';
-import * as fields from '../../../src/scenario/schema/schema-fields.ts';
+import { faultKinds } from '../../../src/plugins/fault/registry.ts';
+import { observerKinds } from '../../../src/plugins/observe/registry.ts';
+import { probeKinds } from '../../../src/plugins/probe/registry.ts';
+import { toJsonSchema } from '../../../src/input/scenario/schema/json-schema.ts';
+import * as fields from '../../../src/input/scenario/schema/schema-fields.ts';
 
 const root = new URL('../../../', import.meta.url).pathname;
 const readPage = (name) => readFileSync(`${root}docs/reference/${name}.md`, 'utf8');

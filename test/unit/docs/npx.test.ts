@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
-import { packageRoot } from '../../../src/kernel/package-paths.ts';
+import { packageRoot } from '../../../src/experiment/kernel/package-paths.ts';
 
 /** After `./setup` has succeeded in a clone, npx finds the clone's own program. */
 const AFTER_SETUP = './setup && npx chaos run flaky-wan.yml';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { withFullMessage } from '../../../src/errors/chaos-error.ts';
-import { readTopology } from '../../../src/lab/clab/read-topology.ts';
-import { makePlan } from '../../../src/plan/make-plan.ts';
-import { readScenario } from '../../../src/scenario/read-scenario.ts';
-import { expandSweep } from '../../../src/scenario/sweep.ts';
+import { withFullMessage } from '../../../src/base/errors/chaos-error.ts';
+import { readTopology } from '../../../src/input/clab/read-topology.ts';
+import { makePlan } from '../../../src/experiment/plan/make-plan.ts';
+import { readScenario } from '../../../src/input/scenario/read-scenario.ts';
+import { expandSweep } from '../../../src/input/scenario/sweep.ts';
 import { root } from './examples.ts';
 
 const read = (path: string) => readFileSync(root + path, 'utf8');

@@ -1,6 +1,6 @@
 import { Session, type Profiler } from 'node:inspector';
-import type { Plan } from '../../../src/plan/plan.ts';
-import type { RunEvent } from '../../../src/events/events.ts';
+import type { Plan } from '../../../src/experiment/plan/plan.ts';
+import type { RunEvent } from '../../../src/model/events/events.ts';
 
 /**
  * Counts the work of each phase of a run, for a chain of N nodes and for one twice as long. It uses V8's block coverage
@@ -14,13 +14,13 @@ session.connect();
 session.post('Profiler.enable');
 session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
 
-const { readTopology } = await import('../../../src/lab/clab/read-topology.ts');
-const { describePlan } = await import('../../../src/plan/describe/describe-plan.ts');
-const { makePlan } = await import('../../../src/plan/make-plan.ts');
-const { readScenario } = await import('../../../src/scenario/read-scenario.ts');
-const { LinkReducer } = await import('../../../src/observe/link/link-reducer.ts');
-const { createReportRenderers, evaluateLogs } = await import('../../../src/report/render-reports.ts');
-const { layoutLab } = await import('../../../src/report/html/layout/layout-lab.ts');
+const { readTopology } = await import('../../../src/input/clab/read-topology.ts');
+const { describePlan } = await import('../../../src/experiment/plan/describe/describe-plan.ts');
+const { makePlan } = await import('../../../src/experiment/plan/make-plan.ts');
+const { readScenario } = await import('../../../src/input/scenario/read-scenario.ts');
+const { LinkReducer } = await import('../../../src/plugins/observe/link/link-reducer.ts');
+const { createReportRenderers, evaluateLogs } = await import('../../../src/results/report/render-reports.ts');
+const { layoutLab } = await import('../../../src/results/report/html/layout/layout-lab.ts');
 const { flakyWanRun } = await import('../../golden/flaky-wan-run.ts');
 
 const scenario = `

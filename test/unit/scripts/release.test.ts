@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { packageRoot } from '../../../src/kernel/package-paths.ts';
+import { packageRoot } from '../../../src/experiment/kernel/package-paths.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
 describe('scripts/release', () => {

@@ -1,9 +1,9 @@
-import { sumBy } from '../../../collections/lists.ts';
-import { waitForBuild, findRunningBuild, type RunningBuild } from '../../../kernel/build/build-progress.ts';
-import { listBuiltKernels } from '../../../kernel/find-kernel.ts';
-import { shouldWaitForKernelBuild } from '../../../kernel/build/worth-waiting.ts';
-import { resolveDriver } from '../../../runner/driver.ts';
-import { findKernelRequirements } from '../../../runner/kernel-needs.ts';
+import { sumBy } from '../../../base/collections/lists.ts';
+import { waitForBuild, findRunningBuild, type RunningBuild } from '../../../experiment/kernel/build/build-progress.ts';
+import { listBuiltKernels } from '../../../experiment/kernel/find-kernel.ts';
+import { shouldWaitForKernelBuild } from '../../../experiment/kernel/build/worth-waiting.ts';
+import { resolveDriver } from '../../../orchestration/runner/driver.ts';
+import { findKernelRequirements } from '../../../orchestration/runner/kernel-needs.ts';
 import { createBuildProgress } from '../../build-progress.ts';
 import type { Io } from '../../io.ts';
 import type { PlannedBatch } from './check-runs.ts';

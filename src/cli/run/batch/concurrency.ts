@@ -1,5 +1,5 @@
-import { countSlots, type Executor } from '../../../batch/executor.ts';
-import { sumBy, unique } from '../../../collections/lists.ts';
+import { countSlots, type Executor } from '../../../orchestration/batch/executor.ts';
+import { sumBy, unique } from '../../../base/collections/lists.ts';
 import { mayPauseOrKeepLab, type HoldSettings } from '../hold-options.ts';
 import type { RunSettings } from '../run-settings.ts';
 import { estimateLargestDemand, type EstimatedRun, type PlannedBatch } from './check-runs.ts';

@@ -1,11 +1,11 @@
-import { formatCount } from '../../../check/format.ts';
-import { ChaosError } from '../../../errors/chaos-error.ts';
-import { findBatchId } from '../../../batch/batch-id.ts';
-import { createRunnerExecutor } from '../../../batch/runner-executor.ts';
-import type { LabHost } from '../../../remote/client/lab-host.ts';
-import type { Caller } from '../../../runner/caller.ts';
-import { formatAssignments, type RunIdentity } from '../../../runner/read/planned-runs.ts';
-import { formatDirectoryTimestamp } from '../../../runner/directory/run-directory.ts';
+import { formatCount } from '../../../base/text/format.ts';
+import { ChaosError } from '../../../base/errors/chaos-error.ts';
+import { findBatchId } from '../../../orchestration/batch/batch-id.ts';
+import { createRunnerExecutor } from '../../../orchestration/batch/runner-executor.ts';
+import type { LabHost } from '../../../orchestration/remote/client/lab-host.ts';
+import type { Caller } from '../../../orchestration/runner/caller.ts';
+import { formatAssignments, type RunIdentity } from '../../../orchestration/runner/read/planned-runs.ts';
+import { formatDirectoryTimestamp } from '../../../orchestration/runner/directory/run-directory.ts';
 import { combineExitCodes, EXIT, exitCodeForError } from '../../exit-code.ts';
 import type { Io } from '../../io.ts';
 import { createCaller, ProcessSignals } from '../../process-signals.ts';
@@ -13,8 +13,8 @@ import type { PlannedBatch } from './check-runs.ts';
 import { rejectScenario, type RejectedScenario } from './rejected-scenario.ts';
 import type { RunSettings } from '../run-settings.ts';
 import { chooseJobs, chooseStartOrder, countParallelRuns } from './concurrency.ts';
-import { serializeError } from '../../../runner/serialized-error.ts';
-import { groupBy } from '../../../collections/group-by.ts';
+import { serializeError } from '../../../orchestration/runner/serialized-error.ts';
+import { groupBy } from '../../../base/collections/group-by.ts';
 
 /**
  * Options that control how results are printed and stored. For a detached job they are passed to `chaos attach`,

@@ -1,15 +1,15 @@
-import { getVariantKey } from '../../../history/latest-results.ts';
+import { getVariantKey } from '../../../results/history/latest-results.ts';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { Batch } from '../../../batch/batch.ts';
-import type { BatchEvent, MissingResult } from '../../../batch/events.ts';
-import { createBatchRequest, type BatchRequest } from '../../../batch/request.ts';
-import type { ListedRun } from '../../../runner/read/planned-runs.ts';
+import { Batch } from '../../../orchestration/batch/batch.ts';
+import type { BatchEvent, MissingResult } from '../../../orchestration/batch/events.ts';
+import { createBatchRequest, type BatchRequest } from '../../../orchestration/batch/request.ts';
+import type { ListedRun } from '../../../orchestration/runner/read/planned-runs.ts';
 import { createCaller, type ProcessSignals } from '../../process-signals.ts';
 import { OutcomeCollector, type RunOutcome } from '../output/outcomes.ts';
 import { BatchPrinter, type PrinterContext } from '../progress/batch-printer.ts';
 import { getKeepPolicy } from '../run-settings.ts';
 import type { ShardedBatch } from '../shards/shard-file.ts';
-import type { Executor } from '../../../batch/executor.ts';
+import type { Executor } from '../../../orchestration/batch/executor.ts';
 
 /** The runs of a command, with the executors for them. */
 export interface OrderedRuns {

@@ -1,15 +1,15 @@
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { joinFirst } from '../../../collections/lists.ts';
-import { toFileError } from '../../../linux/fs/file-error.ts';
-import { readOrDefault } from '../../../linux/fs/read-or-default.ts';
-import { stripYamlExtension } from '../../../runner/read/named-scenarios.ts';
-import { ChaosError } from '../../../errors/chaos-error.ts';
-import type { Scenario } from '../../../scenario/read-scenario.ts';
+import { joinFirst } from '../../../base/collections/lists.ts';
+import { toFileError } from '../../../base/linux/fs/file-error.ts';
+import { readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
+import { stripYamlExtension } from '../../../orchestration/runner/read/named-scenarios.ts';
+import { ChaosError } from '../../../base/errors/chaos-error.ts';
+import type { Scenario } from '../../../input/scenario/read-scenario.ts';
 import type { Io } from '../../io.ts';
 import { resolveScenario } from '../../resolve-scenario.ts';
-import { findScenariosUnder } from '../../../runner/read/scenarios-under.ts';
-import { readScenarioFile } from '../../../runner/read/read-plan.ts';
+import { findScenariosUnder } from '../../../orchestration/runner/read/scenarios-under.ts';
+import { readScenarioFile } from '../../../orchestration/runner/read/read-plan.ts';
 import { rejectScenario, type RejectedScenario } from './rejected-scenario.ts';
 
 export interface FoundScenarios {

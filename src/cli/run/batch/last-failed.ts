@@ -1,22 +1,27 @@
 import { join, resolve } from 'node:path';
-import { findBatchId } from '../../../batch/batch-id.ts';
-import { formatCount } from '../../../check/format.ts';
-import { ChaosError } from '../../../errors/chaos-error.ts';
-import { listCheckedRuns } from '../../../history/batch-records.ts';
-import { describeOldRuns } from '../../../history/batches.ts';
-import { selectLatestResults, getSeedKey, getVariantKey, type LiveHistory } from '../../../history/latest-results.ts';
-import type { RunEntry } from '../../../history/run-entry.ts';
-import { exists } from '../../../linux/fs/read-or-default.ts';
-import type { RunFile } from '../../../events/run-file.ts';
-import { isProblem } from '../../../report/batch/batch-checks.ts';
-import { getOptionValues } from '../../../report/build-report.ts';
-import { holdsRun, isRunDirectory, isSummaryDirectory } from '../../../runner/bound/bound-entries.ts';
-import type { ListedRun } from '../../../runner/read/planned-runs.ts';
-import type { TargetMachine } from '../../../runner/read/read-lab.ts';
-import { findHistory, toLiveHistory } from '../../../runner/history/read-history.ts';
-import { readRunFile } from '../../../runner/directory/run-directory.ts';
-import { findOtherOutput } from '../../../runner/unfinished-command.ts';
-import { hasYamlExtension } from '../../../runner/read/named-scenarios.ts';
+import { findBatchId } from '../../../orchestration/batch/batch-id.ts';
+import { formatCount } from '../../../base/text/format.ts';
+import { ChaosError } from '../../../base/errors/chaos-error.ts';
+import { listCheckedRuns } from '../../../results/history/batch-records.ts';
+import { describeOldRuns } from '../../../results/history/batches.ts';
+import {
+  selectLatestResults,
+  getSeedKey,
+  getVariantKey,
+  type LiveHistory,
+} from '../../../results/history/latest-results.ts';
+import type { RunEntry } from '../../../results/history/run-entry.ts';
+import { exists } from '../../../base/linux/fs/read-or-default.ts';
+import type { RunFile } from '../../../experiment/run-file/run-file.ts';
+import { isProblem } from '../../../results/report/batch/batch-checks.ts';
+import { getOptionValues } from '../../../results/report/build-report.ts';
+import { holdsRun, isRunDirectory, isSummaryDirectory } from '../../../orchestration/runner/bound/bound-entries.ts';
+import type { ListedRun } from '../../../orchestration/runner/read/planned-runs.ts';
+import type { TargetMachine } from '../../../orchestration/runner/read/read-lab.ts';
+import { findHistory, toLiveHistory } from '../../../orchestration/runner/history/read-history.ts';
+import { readRunFile } from '../../../orchestration/runner/directory/run-directory.ts';
+import { findOtherOutput } from '../../../orchestration/runner/unfinished-command.ts';
+import { hasYamlExtension } from '../../../orchestration/runner/read/named-scenarios.ts';
 import type { Io } from '../../io.ts';
 import { parseTolerance } from '../../select-runs.ts';
 import { checkRuns, type ListedBatch, type PlannedBatch } from './check-runs.ts';
@@ -26,8 +31,8 @@ import { listOriginalAttempts } from '../output/rerun-scope.ts';
 import { getReportsRoot } from '../output/update-dashboard.ts';
 import { rejectScenario, type RejectedScenario } from './rejected-scenario.ts';
 import type { RunSettings } from '../run-settings.ts';
-import { readStoredReport } from '../../../runner/directory/run-summary.ts';
-import { appendTo } from '../../../collections/maps.ts';
+import { readStoredReport } from '../../../orchestration/runner/directory/run-summary.ts';
+import { appendTo } from '../../../base/collections/maps.ts';
 
 /** The inputs that are needed to repeat a run that did not pass. */
 interface Rerun {

@@ -1,4 +1,4 @@
-import { serializeError, type SerializedError } from '../../../runner/serialized-error.ts';
+import { serializeError, type SerializedError } from '../../../orchestration/runner/serialized-error.ts';
 import type { Io } from '../../io.ts';
 import { printError } from '../../print-error.ts';
 

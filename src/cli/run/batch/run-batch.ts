@@ -1,4 +1,4 @@
-import { createBatchDirectory, removeIfEmpty } from '../../../runner/directory/run-directory.ts';
+import { createBatchDirectory, removeIfEmpty } from '../../../orchestration/runner/directory/run-directory.ts';
 import type { Io } from '../../io.ts';
 import { ProcessSignals } from '../../process-signals.ts';
 import { reportBatch } from '../output/report-batch.ts';
@@ -9,7 +9,7 @@ import { executeRuns, type OrderedRuns } from './execute-runs.ts';
 import type { RejectedScenario } from './rejected-scenario.ts';
 import { writeShardFile } from '../shards/shard-file.ts';
 import type { BatchResults } from '../output/outcomes.ts';
-import { limitHeapGrowth } from '../../../linux/process/heap-growth.ts';
+import { limitHeapGrowth } from '../../../base/linux/process/heap-growth.ts';
 
 export interface CommandBatch extends OrderedRuns {
   readonly rejected: readonly RejectedScenario[];

@@ -1,9 +1,9 @@
-import { formatCount } from '../../../check/format.ts';
-import { ChaosError } from '../../../errors/chaos-error.ts';
-import { openExecutors, type OpenExecutors } from '../../../queue/client/open-executors.ts';
-import { isQueueUrl } from '../../../queue/queue-url.ts';
-import type { LabHost } from '../../../remote/client/lab-host.ts';
-import { NS_PER_MS } from '../../../scenario/units.ts';
+import { formatCount } from '../../../base/text/format.ts';
+import { ChaosError } from '../../../base/errors/chaos-error.ts';
+import { openExecutors, type OpenExecutors } from '../../../orchestration/queue/client/open-executors.ts';
+import { isQueueUrl } from '../../../orchestration/queue/queue-url.ts';
+import type { LabHost } from '../../../orchestration/remote/client/lab-host.ts';
+import { NS_PER_MS } from '../../../input/scenario/units.ts';
 import type { Io } from '../../io.ts';
 import { readQueueUrl } from '../../queue-options.ts';
 import { mayPauseOrKeepLab, type HoldSettings } from '../hold-options.ts';

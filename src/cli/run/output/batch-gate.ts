@@ -1,20 +1,20 @@
 import { existsSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import { formatCount } from '../../../check/format.ts';
-import { ChaosError } from '../../../errors/chaos-error.ts';
-import type { GateSettings } from '../../../history/batch-records.ts';
-import { formatScenarioName, type ScenarioName } from '../../../history/compare/comparison.ts';
-import type { ScenarioSelection } from '../../../history/expected-runs.ts';
-import { formatFindings } from '../../../history/gate/format-gate.ts';
-import type { GateFinding } from '../../../history/gate/gate-rules.ts';
-import { evaluateGate } from '../../../history/gate/gate.ts';
-import { getSeedKey, getVariantKey, selectLatestResults } from '../../../history/latest-results.ts';
-import { isConclusive } from '../../../history/run-entry.ts';
-import { excludeCandidateRuns, type RunSet } from '../../../history/run-set.ts';
-import { formatUtcTime } from '../../../report/format-values.ts';
-import type { BatchCheck } from '../../../report/batch/batch-checks.ts';
-import { HISTORY_FILE } from '../../../runner/history/history-file.ts';
-import type { FoundHistory } from '../../../runner/history/read-history.ts';
+import { formatCount } from '../../../base/text/format.ts';
+import { ChaosError } from '../../../base/errors/chaos-error.ts';
+import type { GateSettings } from '../../../results/history/batch-records.ts';
+import { formatScenarioName, type ScenarioName } from '../../../results/history/compare/comparison.ts';
+import type { ScenarioSelection } from '../../../results/history/expected-runs.ts';
+import { formatFindings } from '../../../results/history/gate/format-gate.ts';
+import type { GateFinding } from '../../../results/history/gate/gate-rules.ts';
+import { evaluateGate } from '../../../results/history/gate/gate.ts';
+import { getSeedKey, getVariantKey, selectLatestResults } from '../../../results/history/latest-results.ts';
+import { isConclusive } from '../../../results/history/run-entry.ts';
+import { excludeCandidateRuns, type RunSet } from '../../../results/history/run-set.ts';
+import { formatUtcTime } from '../../../results/report/format-values.ts';
+import type { BatchCheck } from '../../../results/report/batch/batch-checks.ts';
+import { HISTORY_FILE } from '../../../orchestration/runner/history/history-file.ts';
+import type { FoundHistory } from '../../../orchestration/runner/history/read-history.ts';
 import {
   describeUnreadableRecords,
   parseRunSelector,

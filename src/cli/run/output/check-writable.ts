@@ -1,7 +1,7 @@
 import { accessSync, constants, statSync, type Stats } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ChaosError } from '../../../errors/chaos-error.ts';
-import { makeDirectory } from '../../../linux/fs/make-directory.ts';
+import { ChaosError } from '../../../base/errors/chaos-error.ts';
+import { makeDirectory } from '../../../base/linux/fs/make-directory.ts';
 
 /**
  * Checks that the file named by an option is writable, so that the command fails before the first run and not after the

@@ -1,18 +1,18 @@
-import { groupBy } from '../../../collections/group-by.ts';
-import { formatCount } from '../../../check/format.ts';
-import { describeBaselineComparison } from '../../../report/baseline/format-baseline-comparison.ts';
-import { listBatchChecks, summarizeBatchChecks } from '../../../report/batch/batch-checks.ts';
-import { OUTCOME_LABELS } from '../../../report/format-values.ts';
-import { formatHeadlineWithChecks, formatRunHeadline } from '../../../report/run-headline.ts';
-import { sanitizeStrings } from '../../../report/sanitize-strings.ts';
-import { findReportPath, shortenPath } from '../../../runner/directory/run-directory.ts';
+import { groupBy } from '../../../base/collections/group-by.ts';
+import { formatCount } from '../../../base/text/format.ts';
+import { describeBaselineComparison } from '../../../results/report/baseline/format-baseline-comparison.ts';
+import { listBatchChecks, summarizeBatchChecks } from '../../../results/report/batch/batch-checks.ts';
+import { OUTCOME_LABELS } from '../../../results/report/format-values.ts';
+import { formatHeadlineWithChecks, formatRunHeadline } from '../../../results/report/run-headline.ts';
+import { sanitizeStrings } from '../../../results/report/sanitize-strings.ts';
+import { findReportPath, shortenPath } from '../../../orchestration/runner/directory/run-directory.ts';
 import type { Io } from '../../io.ts';
 import { summarizeError } from '../../print-error.ts';
 import type { DecidedBatch } from './decide-batch.ts';
 import { MISSING_RESULT_NOTES } from './not-run.ts';
 import { listFinished, listMissing, type BatchResults, type FinishedOutcome, type MissingOutcome } from './outcomes.ts';
 import { formatOutcomeWord } from './print-report.ts';
-import { renderTerminal } from '../../../report/document/terminal.ts';
+import { renderTerminal } from '../../../results/report/document/terminal.ts';
 
 /**
  * If more runs than this did not pass, their failed checks are only named. Each run gets only a headline and its report

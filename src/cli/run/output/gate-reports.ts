@@ -1,9 +1,9 @@
 import { join } from 'node:path';
-import { groupBy } from '../../../collections/group-by.ts';
-import { getVariantKey } from '../../../history/latest-results.ts';
-import { exists } from '../../../linux/fs/read-or-default.ts';
-import { isProblem } from '../../../report/batch/batch-checks.ts';
-import { writeRunSummary } from '../../../runner/directory/run-summary.ts';
+import { groupBy } from '../../../base/collections/group-by.ts';
+import { getVariantKey } from '../../../results/history/latest-results.ts';
+import { exists } from '../../../base/linux/fs/read-or-default.ts';
+import { isProblem } from '../../../results/report/batch/batch-checks.ts';
+import { writeRunSummary } from '../../../orchestration/runner/directory/run-summary.ts';
 import { EXIT } from '../../exit-code.ts';
 import type { DecidedBatch } from './decide-batch.ts';
 import { listFinished, type FinishedOutcome } from './outcomes.ts';

@@ -1,16 +1,16 @@
 import { appendFileSync, statSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { ChaosError } from '../../../errors/chaos-error.ts';
-import { renderBatchMarkdown, type BatchSummaryEntry } from '../../../report/batch/batch-markdown.ts';
-import { MAX_SUMMARY_BYTES } from '../../../report/document/markdown.ts';
-import { findReportPath, shortenPath } from '../../../runner/directory/run-directory.ts';
+import { ChaosError } from '../../../base/errors/chaos-error.ts';
+import { renderBatchMarkdown, type BatchSummaryEntry } from '../../../results/report/batch/batch-markdown.ts';
+import { MAX_SUMMARY_BYTES } from '../../../results/report/document/markdown.ts';
+import { findReportPath, shortenPath } from '../../../orchestration/runner/directory/run-directory.ts';
 import type { Io } from '../../io.ts';
 import { formatError } from '../../print-error.ts';
 import type { DecidedBatch } from './decide-batch.ts';
 import { MISSING_RESULT_NOTES } from './not-run.ts';
 import type { BatchResults } from './outcomes.ts';
 import type { OutputSettings } from '../run-settings.ts';
-import type { SerializedError } from '../../../runner/serialized-error.ts';
+import type { SerializedError } from '../../../orchestration/runner/serialized-error.ts';
 import { checkWritable } from './check-writable.ts';
 
 /** Checks that `--summary FILE` is writable before the first run starts. */

@@ -1,4 +1,4 @@
-import type { NotRun } from '../../../history/history-data.ts';
+import type { NotRun } from '../../../results/history/history-data.ts';
 import { summarizeError } from '../../print-error.ts';
 import type { RejectedScenario } from '../batch/rejected-scenario.ts';
 import type { MissingOutcome } from './outcomes.ts';

@@ -1,7 +1,7 @@
-import { OUTCOME_LABELS } from '../../../report/format-values.ts';
-import type { Report } from '../../../report/report.ts';
-import { renderTerminalDetails } from '../../../report/run-details.ts';
-import { renderTerminalSummary } from '../../../report/terminal-summary.ts';
+import { OUTCOME_LABELS } from '../../../results/report/format-values.ts';
+import type { Report } from '../../../results/report/report.ts';
+import { renderTerminalDetails } from '../../../results/report/run-details.ts';
+import { renderTerminalSummary } from '../../../results/report/terminal-summary.ts';
 import type { Io } from '../../io.ts';
 
 /** Prints a run's result to standard output: a one-screen summary, or all details with `verbose`. */

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
-import { formatCount } from '../../../check/format.ts';
-import { errorMessage } from '../../../errors/chaos-error.ts';
-import { exists } from '../../../linux/fs/read-or-default.ts';
-import { formatLabeledLine } from '../../../report/paint.ts';
-import { listBatchFileNames } from '../../../report/batch/batch-files.ts';
-import { pruneBatches } from '../../../runner/history/prune-batches.ts';
-import { findReportPath, shortenPath } from '../../../runner/directory/run-directory.ts';
+import { formatCount } from '../../../base/text/format.ts';
+import { errorMessage } from '../../../base/errors/chaos-error.ts';
+import { exists } from '../../../base/linux/fs/read-or-default.ts';
+import { formatLabeledLine } from '../../../results/report/paint.ts';
+import { listBatchFileNames } from '../../../results/report/batch/batch-files.ts';
+import { pruneBatches } from '../../../orchestration/runner/history/prune-batches.ts';
+import { findReportPath, shortenPath } from '../../../orchestration/runner/directory/run-directory.ts';
 import { EXIT } from '../../exit-code.ts';
 import type { Io } from '../../io.ts';
 import { getKeepPolicy, type OutputSettings } from '../run-settings.ts';

@@ -1,17 +1,17 @@
 import { closeSync, openSync, readdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { toSafeJson } from '../../../errors/chaos-error.ts';
-import { groupBy } from '../../../collections/group-by.ts';
-import { formatShellCommand } from '../../../report/format-values.ts';
-import { formatLabeledLine } from '../../../report/paint.ts';
-import { buildRunTable, type RunTable } from '../../../report/batch/run-table.ts';
+import { toSafeJson } from '../../../base/errors/chaos-error.ts';
+import { groupBy } from '../../../base/collections/group-by.ts';
+import { formatShellCommand } from '../../../results/report/format-values.ts';
+import { formatLabeledLine } from '../../../results/report/paint.ts';
+import { buildRunTable, type RunTable } from '../../../results/report/batch/run-table.ts';
 import type { Io } from '../../io.ts';
-import { readStaticPageAssets } from '../../../runner/evaluate-run-directory.ts';
-import { findReportPath, shortenPath } from '../../../runner/directory/run-directory.ts';
-import { readOrDefault } from '../../../linux/fs/read-or-default.ts';
-import type { Report } from '../../../report/report.ts';
-import { tableFileNames } from '../../../report/batch/table-files.ts';
-import { isRunDirectory } from '../../../runner/bound/bound-entries.ts';
+import { readStaticPageAssets } from '../../../orchestration/runner/evaluate-run-directory.ts';
+import { findReportPath, shortenPath } from '../../../orchestration/runner/directory/run-directory.ts';
+import { readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
+import type { Report } from '../../../results/report/report.ts';
+import { tableFileNames } from '../../../results/report/batch/table-files.ts';
+import { isRunDirectory } from '../../../orchestration/runner/bound/bound-entries.ts';
 import { formatBatchJunit } from './batch-junit.ts';
 import type { DecidedBatch } from './decide-batch.ts';
 import { formatBatchChecks, formatProblemRuns, formatPassedSummary } from './format-outcomes.ts';
@@ -25,10 +25,10 @@ import {
 } from './outcomes.ts';
 import type { OutputSettings } from '../run-settings.ts';
 import { checkWritable } from './check-writable.ts';
-import { renderHtml, type PageDocument } from '../../../report/document/html.ts';
-import { renderMarkdown } from '../../../report/document/markdown.ts';
-import { renderTerminal } from '../../../report/document/terminal.ts';
-import { describeRunTable } from '../../../report/batch/run-table-document.ts';
+import { renderHtml, type PageDocument } from '../../../results/report/document/html.ts';
+import { renderMarkdown } from '../../../results/report/document/markdown.ts';
+import { renderTerminal } from '../../../results/report/document/terminal.ts';
+import { describeRunTable } from '../../../results/report/batch/run-table-document.ts';
 
 /** The limit of GitLab for one file. */
 const MAX_JUNIT_BYTES = 30e6;

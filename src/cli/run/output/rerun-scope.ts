@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
-import { groupBy } from '../../../collections/group-by.ts';
-import { unique } from '../../../collections/lists.ts';
-import { listCheckedRuns, type RecordedCheck } from '../../../history/batch-records.ts';
-import type { RunSet } from '../../../history/run-set.ts';
-import type { HistoryData, NotRun } from '../../../history/history-data.ts';
-import { getSeedKey, selectLatestResults, withoutReplays } from '../../../history/latest-results.ts';
-import type { RunEntry } from '../../../history/run-entry.ts';
-import { isProblem, type BatchCheck } from '../../../report/batch/batch-checks.ts';
-import { toLiveHistory, type FoundHistory } from '../../../runner/history/read-history.ts';
+import { groupBy } from '../../../base/collections/group-by.ts';
+import { unique } from '../../../base/collections/lists.ts';
+import { listCheckedRuns, type RecordedCheck } from '../../../results/history/batch-records.ts';
+import type { RunSet } from '../../../results/history/run-set.ts';
+import type { HistoryData, NotRun } from '../../../results/history/history-data.ts';
+import { getSeedKey, selectLatestResults, withoutReplays } from '../../../results/history/latest-results.ts';
+import type { RunEntry } from '../../../results/history/run-entry.ts';
+import { isProblem, type BatchCheck } from '../../../results/report/batch/batch-checks.ts';
+import { toLiveHistory, type FoundHistory } from '../../../orchestration/runner/history/read-history.ts';
 import type { OutputSettings } from '../run-settings.ts';
 import { isInPaths, type GateScope } from './batch-gate.ts';
 

@@ -1,16 +1,19 @@
 // Evaluates the checks that a scenario declares over all its runs: `reached` and `compare`.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { formatCount } from '../../../check/format.ts';
-import { groupBy } from '../../../collections/group-by.ts';
-import { toSafeJson } from '../../../errors/chaos-error.ts';
-import { compareWithBaseline, readMeasuredValues } from '../../../history/baseline/compare-with-baseline.ts';
-import { comparisonFileNames, type BaselineComparison } from '../../../report/baseline/baseline-comparison.ts';
-import { describeBaselineComparison, toBatchChecks } from '../../../report/baseline/format-baseline-comparison.ts';
-import { tabulateBatchChecks, type BatchCheck } from '../../../report/batch/batch-checks.ts';
-import type { ReportReached } from '../../../report/report.ts';
+import { formatCount } from '../../../base/text/format.ts';
+import { groupBy } from '../../../base/collections/group-by.ts';
+import { toSafeJson } from '../../../base/errors/chaos-error.ts';
+import { compareWithBaseline, readMeasuredValues } from '../../../results/history/baseline/compare-with-baseline.ts';
+import { comparisonFileNames, type BaselineComparison } from '../../../results/report/baseline/baseline-comparison.ts';
+import {
+  describeBaselineComparison,
+  toBatchChecks,
+} from '../../../results/report/baseline/format-baseline-comparison.ts';
+import { tabulateBatchChecks, type BatchCheck } from '../../../results/report/batch/batch-checks.ts';
+import type { ReportReached } from '../../../results/report/report.ts';
 import { listFinished, type RunOutcome } from './outcomes.ts';
-import { renderMarkdown } from '../../../report/document/markdown.ts';
+import { renderMarkdown } from '../../../results/report/document/markdown.ts';
 
 /** @param explainPartial returns the reason if the command has only some of a scenario's runs */
 export function evaluateScenarioChecks(

@@ -1,19 +1,27 @@
 import { existsSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import { errorMessage } from '../../../errors/chaos-error.ts';
-import { selectLatestChecks } from '../../../history/batch-records.ts';
-import type { NotRun } from '../../../history/history-data.ts';
-import { toFileError } from '../../../linux/fs/file-error.ts';
-import { makeDirectory } from '../../../linux/fs/make-directory.ts';
-import { getOptionValues } from '../../../report/build-report.ts';
-import { holdsRun } from '../../../runner/bound/bound-entries.ts';
-import { HISTORY_FILE, readHistoryLines, type HistoryLines } from '../../../runner/history/history-file.ts';
-import { addDashboardLink, findDashboardAbove } from '../../../runner/history/link-dashboard.ts';
-import { DEFAULT_REPORTS_DIRECTORY } from '../../../runner/directory/output-names.ts';
-import { shortenPath } from '../../../runner/directory/run-directory.ts';
-import { readHistory } from '../../../runner/history/read-history.ts';
-import { markCommandFinished, markCommandUnfinished, markOtherOutput } from '../../../runner/unfinished-command.ts';
-import { copyHistory, writeDashboard } from '../../../runner/history/write-dashboard.ts';
+import { errorMessage } from '../../../base/errors/chaos-error.ts';
+import { selectLatestChecks } from '../../../results/history/batch-records.ts';
+import type { NotRun } from '../../../results/history/history-data.ts';
+import { toFileError } from '../../../base/linux/fs/file-error.ts';
+import { makeDirectory } from '../../../base/linux/fs/make-directory.ts';
+import { getOptionValues } from '../../../results/report/build-report.ts';
+import { holdsRun } from '../../../orchestration/runner/bound/bound-entries.ts';
+import {
+  HISTORY_FILE,
+  readHistoryLines,
+  type HistoryLines,
+} from '../../../orchestration/runner/history/history-file.ts';
+import { addDashboardLink, findDashboardAbove } from '../../../orchestration/runner/history/link-dashboard.ts';
+import { DEFAULT_REPORTS_DIRECTORY } from '../../../orchestration/runner/directory/output-names.ts';
+import { shortenPath } from '../../../orchestration/runner/directory/run-directory.ts';
+import { readHistory } from '../../../orchestration/runner/history/read-history.ts';
+import {
+  markCommandFinished,
+  markCommandUnfinished,
+  markOtherOutput,
+} from '../../../orchestration/runner/unfinished-command.ts';
+import { copyHistory, writeDashboard } from '../../../orchestration/runner/history/write-dashboard.ts';
 import type { Io } from '../../io.ts';
 import type { OutputSettings } from '../run-settings.ts';
 import { findGateRoot } from './batch-gate.ts';

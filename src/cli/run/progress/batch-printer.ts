@@ -1,10 +1,10 @@
-import type { BatchEvent, FinishedResult, MissingResult } from '../../../batch/events.ts';
-import { errorMessage } from '../../../errors/chaos-error.ts';
-import type { RunFile } from '../../../events/run-file.ts';
-import { sanitizeStrings } from '../../../report/sanitize-strings.ts';
-import { formatHeadlineWithChecks } from '../../../report/run-headline.ts';
-import type { RunProgress } from '../../../runner/caller.ts';
-import { findReportPath, shortenPath } from '../../../runner/directory/run-directory.ts';
+import type { BatchEvent, FinishedResult, MissingResult } from '../../../orchestration/batch/events.ts';
+import { errorMessage } from '../../../base/errors/chaos-error.ts';
+import type { RunFile } from '../../../experiment/run-file/run-file.ts';
+import { sanitizeStrings } from '../../../results/report/sanitize-strings.ts';
+import { formatHeadlineWithChecks } from '../../../results/report/run-headline.ts';
+import type { RunProgress } from '../../../orchestration/runner/caller.ts';
+import { findReportPath, shortenPath } from '../../../orchestration/runner/directory/run-directory.ts';
 import type { Io } from '../../io.ts';
 import { printError } from '../../print-error.ts';
 import type { RunSettings } from '../run-settings.ts';

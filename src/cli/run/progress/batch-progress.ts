@@ -1,6 +1,6 @@
-import { formatKernelChoice } from '../../../kernel/format-choice.ts';
-import type { RunFile } from '../../../events/run-file.ts';
-import { silentProgress, type RunProgress } from '../../../runner/caller.ts';
+import { formatKernelChoice } from '../../../experiment/kernel/format-choice.ts';
+import type { RunFile } from '../../../experiment/run-file/run-file.ts';
+import { silentProgress, type RunProgress } from '../../../orchestration/runner/caller.ts';
 import type { Io } from '../../io.ts';
 import { formatUrgentMessage } from './progress.ts';
 import { RunTracker } from './run-tracker.ts';

@@ -1,8 +1,8 @@
-import { withoutRepeatedProgram } from '../../../check/explain/format-fault-failure.ts';
-import { formatAssertion, formatProgramExit } from '../../../events/format-events.ts';
-import { isLogOnlyEvent } from '../../../events/log-only-event.ts';
-import type { NodeInitExit } from '../../../events/lab-events.ts';
-import type { ConditionState, RunEvent } from '../../../events/events.ts';
+import { withoutRepeatedProgram } from '../../../results/check/explain/format-fault-failure.ts';
+import { formatAssertion, formatProgramExit } from '../../../model/events/format-events.ts';
+import { isLogOnlyEvent } from '../../../model/events/log-only-event.ts';
+import type { NodeInitExit } from '../../../model/events/lab-events.ts';
+import type { ConditionState, RunEvent } from '../../../model/events/events.ts';
 import { formatLabTimestamp, formatElapsedMs } from '../../format-time.ts';
 import type { SignalEvent } from './unusual-signals.ts';
 

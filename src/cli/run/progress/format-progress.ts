@@ -1,9 +1,9 @@
-import { maxOf } from '../../../collections/lists.ts';
-import { formatCount } from '../../../check/format.ts';
-import { formatClockName, formatKernelChoice } from '../../../kernel/format-choice.ts';
-import { describePlan } from '../../../plan/describe/describe-plan.ts';
-import { extractQuestion } from '../../../report/sections/question.ts';
-import type { RunFile } from '../../../events/run-file.ts';
+import { maxOf } from '../../../base/collections/lists.ts';
+import { formatCount } from '../../../base/text/format.ts';
+import { formatClockName, formatKernelChoice } from '../../../experiment/kernel/format-choice.ts';
+import { describePlan } from '../../../experiment/plan/describe/describe-plan.ts';
+import { extractQuestion } from '../../../results/report/sections/question.ts';
+import type { RunFile } from '../../../experiment/run-file/run-file.ts';
 import { formatElapsedMs } from '../../format-time.ts';
 import type { TrackedStep, RunTracker } from './run-tracker.ts';
 import { truncateLine } from './screen.ts';

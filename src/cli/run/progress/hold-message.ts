@@ -1,4 +1,4 @@
-import type { EngineMessage } from '../../../events/engine-message.ts';
+import type { EngineMessage } from '../../../model/events/engine-message.ts';
 
 /**
  * Formats the message for a lab that is paused or kept after a failure. It gives the reason, and explains how to open a

@@ -1,6 +1,6 @@
-import type { EngineMessage } from '../../../events/engine-message.ts';
-import type { RunFile } from '../../../events/run-file.ts';
-import { silentProgress, type RunProgress } from '../../../runner/caller.ts';
+import type { EngineMessage } from '../../../model/events/engine-message.ts';
+import type { RunFile } from '../../../experiment/run-file/run-file.ts';
+import { silentProgress, type RunProgress } from '../../../orchestration/runner/caller.ts';
 import type { Io } from '../../io.ts';
 import { describeEvent, describeStall } from './describe-event.ts';
 import { formatHoldMessage } from './hold-message.ts';

@@ -1,9 +1,9 @@
-import { maxOf, minOf, unique } from '../../../collections/lists.ts';
-import type { Plan } from '../../../plan/plan.ts';
-import type { EngineMessage } from '../../../events/engine-message.ts';
-import type { RunEvent } from '../../../events/events.ts';
-import { getCheckedSignals } from '../../../plan/checks/measure-checks.ts';
-import { evaluate } from '../../../scenario/expression/evaluate.ts';
+import { maxOf, minOf, unique } from '../../../base/collections/lists.ts';
+import type { Plan } from '../../../experiment/plan/plan.ts';
+import type { EngineMessage } from '../../../model/events/engine-message.ts';
+import type { RunEvent } from '../../../model/events/events.ts';
+import { getCheckedSignals } from '../../../experiment/plan/checks/measure-checks.ts';
+import { evaluate } from '../../../input/scenario/expression/evaluate.ts';
 import { SignalDeviationTracker } from './unusual-signals.ts';
 
 /**

@@ -1,5 +1,5 @@
-import { sumBy } from '../../../collections/lists.ts';
-import { replaceControlCharacters } from '../../../errors/chaos-error.ts';
+import { sumBy } from '../../../base/collections/lists.ts';
+import { replaceControlCharacters } from '../../../base/errors/chaos-error.ts';
 import { isLiveTerminal, type Io } from '../../io.ts';
 
 /** The output area for progress. It has permanent lines and, in a terminal, a block below them that is redrawn. */

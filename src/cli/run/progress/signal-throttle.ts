@@ -1,4 +1,4 @@
-import { formatNs } from '../../../check/format.ts';
+import { formatNs } from '../../../base/text/format.ts';
 import type { SignalEvent } from './unusual-signals.ts';
 
 /**

@@ -1,8 +1,8 @@
-import { appendTo } from '../../../collections/maps.ts';
-import { sumBy } from '../../../collections/lists.ts';
-import type { RunEvent } from '../../../events/events.ts';
-import type { SignalValue } from '../../../scenario/expression/ast.ts';
-import { formatNs } from '../../../check/format.ts';
+import { appendTo } from '../../../base/collections/maps.ts';
+import { sumBy } from '../../../base/collections/lists.ts';
+import type { RunEvent } from '../../../model/events/events.ts';
+import type { SignalValue } from '../../../model/signal/expression.ts';
+import { formatNs } from '../../../base/text/format.ts';
 
 export type SignalEvent = Extract<RunEvent, { type: 'signal' }>;
 

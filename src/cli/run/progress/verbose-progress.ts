@@ -1,8 +1,8 @@
-import type { EngineMessage } from '../../../events/engine-message.ts';
+import type { EngineMessage } from '../../../model/events/engine-message.ts';
 import { formatElapsedMs, formatLabTimestamp } from '../../format-time.ts';
 import { describeEvent, describeStall } from './describe-event.ts';
 import { formatHoldMessage } from './hold-message.ts';
-import type { RunProgress } from '../../../runner/caller.ts';
+import type { RunProgress } from '../../../orchestration/runner/caller.ts';
 import { SignalThrottle } from './signal-throttle.ts';
 import { startScreenUpdates, type Screen } from './screen.ts';
 

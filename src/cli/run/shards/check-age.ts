@@ -1,5 +1,5 @@
-import { ChaosError } from '../../../errors/chaos-error.ts';
-import { describeOldRuns } from '../../../history/batches.ts';
+import { ChaosError } from '../../../base/errors/chaos-error.ts';
+import { describeOldRuns } from '../../../results/history/batches.ts';
 import { listFinished, type BatchResults } from '../output/outcomes.ts';
 import { NO_BATCH_ID, type FoundShard } from './find-shards.ts';
 

@@ -1,10 +1,10 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { globSync } from 'tinyglobby';
-import { formatCount } from '../../../check/format.ts';
-import { unique } from '../../../collections/lists.ts';
-import { ChaosError } from '../../../errors/chaos-error.ts';
-import { describeUnfinishedCommand } from '../../../runner/unfinished-command.ts';
+import { formatCount } from '../../../base/text/format.ts';
+import { unique } from '../../../base/collections/lists.ts';
+import { ChaosError } from '../../../base/errors/chaos-error.ts';
+import { describeUnfinishedCommand } from '../../../orchestration/runner/unfinished-command.ts';
 import { readShardFile, type ShardFile } from './shard-file.ts';
 import { formatShard } from './shard.ts';
 import { summarizeError } from '../../print-error.ts';

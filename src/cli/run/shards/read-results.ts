@@ -1,11 +1,11 @@
 import { join } from 'node:path';
-import { formatList } from '../../../check/format.ts';
-import { getOrCreate } from '../../../collections/maps.ts';
-import { ChaosError } from '../../../errors/chaos-error.ts';
-import type { Report } from '../../../report/report.ts';
-import type { RunIdentity } from '../../../runner/read/planned-runs.ts';
-import { readStoredReport } from '../../../runner/directory/run-summary.ts';
-import { serializeError, type SerializedError } from '../../../runner/serialized-error.ts';
+import { formatList } from '../../../base/text/format.ts';
+import { getOrCreate } from '../../../base/collections/maps.ts';
+import { ChaosError } from '../../../base/errors/chaos-error.ts';
+import type { Report } from '../../../results/report/report.ts';
+import type { RunIdentity } from '../../../orchestration/runner/read/planned-runs.ts';
+import { readStoredReport } from '../../../orchestration/runner/directory/run-summary.ts';
+import { serializeError, type SerializedError } from '../../../orchestration/runner/serialized-error.ts';
 import { EXIT, exitCodeForError, exitCodeForOutcome } from '../../exit-code.ts';
 import type { BatchResults, MissingOutcome, RunOutcome } from '../output/outcomes.ts';
 import { ReportStore } from '../output/report-store.ts';

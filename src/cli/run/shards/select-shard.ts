@@ -1,16 +1,16 @@
 import { rmSync } from 'node:fs';
-import { findBatchId } from '../../../batch/batch-id.ts';
-import { groupBy } from '../../../collections/group-by.ts';
-import { compareText } from '../../../collections/lists.ts';
-import { ChaosError } from '../../../errors/chaos-error.ts';
-import { readOrDefault } from '../../../linux/fs/read-or-default.ts';
-import { buildId } from '../../../runner/provenance.ts';
-import { withUniqueNames } from '../../../runner/read/planned-runs.ts';
+import { findBatchId } from '../../../orchestration/batch/batch-id.ts';
+import { groupBy } from '../../../base/collections/group-by.ts';
+import { compareText } from '../../../base/collections/lists.ts';
+import { ChaosError } from '../../../base/errors/chaos-error.ts';
+import { readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
+import { buildId } from '../../../orchestration/runner/provenance.ts';
+import { withUniqueNames } from '../../../orchestration/runner/read/planned-runs.ts';
 import type { ListedBatch } from '../batch/check-runs.ts';
 import type { RunSettings } from '../run-settings.ts';
 import { getShardFilePath, type ShardedBatch } from './shard-file.ts';
 import { getShardNumber, type Shard } from './shard.ts';
-import type { Environment } from '../../../linux/process/environment.ts';
+import type { Environment } from '../../../base/linux/process/environment.ts';
 
 /** Rejects conflicting options, and removes the shard's old record, which could be mistaken for the new one. */
 export function prepareShard(settings: RunSettings): void {

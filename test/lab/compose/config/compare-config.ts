@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { basename, dirname } from 'node:path';
-import { ChaosError, withFullMessage } from '../../../../src/errors/chaos-error.ts';
-import { loadProject } from '../../../../src/lab/compose/load/load-project.ts';
-import { readTextFile, readTextFileIfExists } from '../../../../src/linux/fs/text-file.ts';
+import { ChaosError, withFullMessage } from '../../../../src/base/errors/chaos-error.ts';
+import { loadProject } from '../../../../src/input/compose/load/load-project.ts';
+import { readTextFile, readTextFileIfExists } from '../../../../src/base/linux/fs/text-file.ts';
 
 /** The paths that the loader passes through as they were written. Only their presence is compared. */
 const UNNORMALIZED = new RegExp(

@@ -1,4 +1,4 @@
-import { createRandomStream, uniform } from '../../../../src/fault/random.ts';
+import { createRandomStream, uniform } from '../../../../src/plugins/fault/random.ts';
 
 /**
  * Generates a project whose services are spread over an override file, extended files and anchors. The values come

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { load } from 'js-yaml';
-import { layerDigest } from '../../../../src/image/layers/layer-digest.ts';
+import { layerDigest } from '../../../../src/lab/image/layers/layer-digest.ts';
 import { chaos } from '../../../cli/chaos.ts';
 import { MachineWithDocker } from '../../machine/machine-with-docker.ts';
 import { SEED } from '../../run/chaos-run.ts';

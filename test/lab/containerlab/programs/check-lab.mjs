@@ -3,9 +3,9 @@
 // Arguments: the run directory and the driver.
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { locateImageLayers } from '/chaos/dist/engine/lab-lifecycle.js';
-import { drivers } from '/chaos/dist/lab/registry.js';
-import { startLinkNamespace } from '/chaos/dist/wire/namespace/client.js';
+import { locateImageLayers } from '/chaos/dist/experiment/engine/lab-lifecycle.js';
+import { drivers } from '/chaos/dist/lab/drivers/registry.js';
+import { startLinkNamespace } from '/chaos/dist/lab/wire/namespace/client.js';
 
 const MAX_TRIES = 60;
 

@@ -1,11 +1,11 @@
 // Runs in the embedded kernel. It starts the lab in topology.json, and prints each node's processes and configuration
 // as one JSON line. Arguments: the run directory and the driver.
 import { readFileSync } from 'node:fs';
-import { locateImageLayers } from '/chaos/dist/engine/lab-lifecycle.js';
-import { processesInNetns } from '/chaos/dist/linux/process/processes.js';
-import { drivers } from '/chaos/dist/lab/registry.js';
-import { sysctlBaseline } from '/chaos/dist/service/sysctl.js';
-import { startLinkNamespace } from '/chaos/dist/wire/namespace/client.js';
+import { locateImageLayers } from '/chaos/dist/experiment/engine/lab-lifecycle.js';
+import { processesInNetns } from '/chaos/dist/base/linux/process/processes.js';
+import { drivers } from '/chaos/dist/lab/drivers/registry.js';
+import { sysctlBaseline } from '/chaos/dist/model/service/sysctl.js';
+import { startLinkNamespace } from '/chaos/dist/lab/wire/namespace/client.js';
 
 const [, , runDirectory, driver] = process.argv;
 const topology = JSON.parse(readFileSync(`${runDirectory}/topology.json`, 'utf8'));

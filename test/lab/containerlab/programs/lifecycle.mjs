@@ -4,12 +4,12 @@
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { locateImageLayers } from '/chaos/dist/engine/lab-lifecycle.js';
-import { drivers } from '/chaos/dist/lab/registry.js';
-import { startIcmp } from '/chaos/dist/probe/icmp/icmp-runtime.js';
-import { icmp } from '/chaos/dist/probe/icmp/icmp.js';
-import { createDockerClient } from '/chaos/dist/undo/docker.js';
-import { startLinkNamespace } from '/chaos/dist/wire/namespace/client.js';
+import { locateImageLayers } from '/chaos/dist/experiment/engine/lab-lifecycle.js';
+import { drivers } from '/chaos/dist/lab/drivers/registry.js';
+import { startIcmp } from '/chaos/dist/plugins/probe/icmp/icmp-runtime.js';
+import { icmp } from '/chaos/dist/plugins/probe/icmp/icmp.js';
+import { createDockerClient } from '/chaos/dist/lab/undo/docker.js';
+import { startLinkNamespace } from '/chaos/dist/lab/wire/namespace/client.js';
 
 const [, , runDirectory, driver] = process.argv;
 const topology = JSON.parse(readFileSync(`${runDirectory}/topology.json`, 'utf8'));

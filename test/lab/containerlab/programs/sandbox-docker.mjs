@@ -4,14 +4,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const [, , runDirectory, dist] = process.argv;
-const load = (path) => import(`${dist}/lab/containerlab/${path}.js`);
+const load = (path) => import(`${dist}/lab/drivers/containerlab/${path}.js`);
 const { readDockerLocation } = await load('docker/docker-location');
 const { openDocker } = await load('docker/open-docker');
 const { ContainerEvents } = await load('containers/container-events');
 const { execInContainer } = await load('containers/container-exec');
 const { ContainerNode } = await load('containers/container-node');
-const { ClockGuard } = await import(`${dist}/lab/clock-guard.js`);
-const { collectCommandResult } = await import(`${dist}/linux/process/spawn.js`);
+const { ClockGuard } = await import(`${dist}/lab/drivers/clock-guard.js`);
+const { collectCommandResult } = await import(`${dist}/base/linux/process/spawn.js`);
 
 const context = { runDirectory, signal: new AbortController().signal };
 const { docker, stop } = await openDocker(readDockerLocation(runDirectory), context);

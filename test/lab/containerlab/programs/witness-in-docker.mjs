@@ -2,8 +2,8 @@
 // with Docker's own commands. It prints the output of each container. Of chaos, it uses only the start of the daemon.
 import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync } from 'node:fs';
-import { containerlabDeploy } from '/chaos/dist/lab/containerlab/containerlab-cli.js';
-import { openGuestDocker } from '/chaos/dist/lab/containerlab/docker/guest-docker.js';
+import { containerlabDeploy } from '/chaos/dist/lab/drivers/containerlab/containerlab-cli.js';
+import { openGuestDocker } from '/chaos/dist/lab/drivers/containerlab/docker/guest-docker.js';
 
 const [, , runDirectory] = process.argv;
 const { signal } = new AbortController();

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
-import { faultKinds } from '../../../../src/fault/registry.ts';
+import { faultKinds } from '../../../../src/plugins/fault/registry.ts';
 import { RunEvents } from '../run-events.ts';
 
 const router = { node: 'router' };

@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import fc from 'fast-check';
-import { libc } from '../../../../src/linux/syscall/libc.ts';
-import { MNT_DETACH } from '../../../../src/linux/syscall/mount.ts';
+import { libc } from '../../../../src/base/linux/syscall/libc.ts';
+import { MNT_DETACH } from '../../../../src/base/linux/syscall/mount.ts';
 import {
   formatLowerdirOption,
   createAttributeLayer,
   type AttributeLayerMode,
-} from '../../../../src/image/layers/attribute-layer.ts';
-import { layerDigest } from '../../../../src/image/layers/layer-digest.ts';
-import { convertToPlainLayer } from '../../../../src/image/layers/make-plain.ts';
+} from '../../../../src/lab/image/layers/attribute-layer.ts';
+import { layerDigest } from '../../../../src/lab/image/layers/layer-digest.ts';
+import { convertToPlainLayer } from '../../../../src/lab/image/layers/make-plain.ts';
 import { arbitraryFileTree, writeFileTree } from '../../../layer-tree.ts';
 
 /**

@@ -1,6 +1,6 @@
 // Stands in for the CLI: starts a sandbox, forwards its messages, and exits with it. Tests kill this process or a
 // descendant.
-import { startSandbox } from '../../../../dist/kernel/start-sandbox.js';
+import { startSandbox } from '../../../../dist/experiment/kernel/start-sandbox.js';
 
 const [kernel, clock, runDirectory, program, seed, stallAfterMs] = process.argv.slice(2);
 console.log(JSON.stringify({ starting: kernel }));

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { userCacheDirectory } from '../../../../src/linux/paths/cache-directory.ts';
+import { userCacheDirectory } from '../../../../src/base/linux/paths/cache-directory.ts';
 
 const sources = fileURLToPath(new URL('vm-lab/image/', import.meta.url));
 

@@ -50,7 +50,7 @@ async function startDocker() {
   if (docker === 'with built-in images') {
     mkdirSync('/mnt/images', { recursive: true });
     runOrThrow('mount', '-r', '-t', 'ext4', '-o', 'noload', '/dev/ubda', '/mnt/images');
-    const from = '/chaos/dist/lab/containerlab/docker/data-root.js';
+    const from = '/chaos/dist/lab/drivers/containerlab/docker/data-root.js';
     const { mountDataRoot } = await import(pathToFileURL(from).href);
     mountDataRoot('/mnt/images', '/var/lib/docker');
   } else runOrThrow('mount', '-t', 'tmpfs', '-o', 'mode=711', 'docker', '/var/lib');

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Report, ReportCheck } from '../../../../src/report/report.ts';
+import type { Report, ReportCheck } from '../../../../src/results/report/report.ts';
 import { SEED } from '../../run/chaos-run.ts';
 import { prepareSdks } from './sdks.ts';
 

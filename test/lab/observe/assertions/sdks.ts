@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { userCacheDirectory } from '../../../../src/linux/paths/cache-directory.ts';
+import { userCacheDirectory } from '../../../../src/base/linux/paths/cache-directory.ts';
 
 const here = dirname(fileURLToPath(import.meta.url));
 const SOURCES = ['requirements.txt', 'go/main.go', 'go/go.sum', 'go/appending.sum'];

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
-import { buildSignalHistories, getSignalValueAt } from '../../../../src/check/log/signal-history.ts';
-import { observerKinds } from '../../../../src/observe/registry.ts';
-import { probeKinds } from '../../../../src/probe/registry.ts';
+import { buildSignalHistories, getSignalValueAt } from '../../../../src/results/check/log/signal-history.ts';
+import { observerKinds } from '../../../../src/plugins/observe/registry.ts';
+import { probeKinds } from '../../../../src/plugins/probe/registry.ts';
 import { RunEvents } from '../../fault/run-events.ts';
 import { runInEmbeddedKernel } from '../../wire/run-in-embedded-kernel.ts';
 import { ENGINE_SOURCES } from './engine-sources.ts';

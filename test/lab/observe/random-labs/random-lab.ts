@@ -1,4 +1,4 @@
-import { createRandomStream, uniform } from '../../../../src/fault/random.ts';
+import { createRandomStream, uniform } from '../../../../src/plugins/fault/random.ts';
 
 /**
  * The IPv4 and IPv6 address of the left host and of the right host. The random labs are not connected to each other, so

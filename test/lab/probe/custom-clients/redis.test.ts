@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { extractLedgerLogs } from '../../../../src/ledger/ledger-log.ts';
-import { computeLedgerStats } from '../../../../src/ledger/ledger-stats.ts';
+import { extractLedgerLogs } from '../../../../src/plugins/ledger/ledger-log.ts';
+import { computeLedgerStats } from '../../../../src/plugins/ledger/ledger-stats.ts';
 import { chaosRun, getMeasure, onlyReport, SEED } from '../../run/chaos-run.ts';
 
 const path = (name: string) => fileURLToPath(new URL(name, import.meta.url));

@@ -1,17 +1,20 @@
 import { cpSync, lstatSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { INPUT_DIRECTORY } from '../../../../src/events/engine-input.ts';
-import { packageRoot } from '../../../../src/kernel/package-paths.ts';
-import type { CheckpointOptions, Sandbox } from '../../../../src/kernel/sandbox.ts';
-import { writeEngineInput } from '../../../../src/runner/engine/engine-input.ts';
-import { startEngine } from '../../../../src/runner/engine/start-engine.ts';
-import { fillRunDirectory, type PreparedRun } from '../../../../src/runner/directory/fill-run-directory.ts';
-import { Interrupts } from '../../../../src/runner/interrupts.ts';
-import { planRun } from '../../../../src/runner/read/planned-runs.ts';
-import { resolveRunSetup } from '../../../../src/runner/run.ts';
-import { readScenario } from '../../../../src/scenario/read-scenario.ts';
-import { expandSweep } from '../../../../src/scenario/sweep.ts';
+import { INPUT_DIRECTORY } from '../../../../src/experiment/run-file/engine-input.ts';
+import { packageRoot } from '../../../../src/experiment/kernel/package-paths.ts';
+import type { CheckpointOptions, Sandbox } from '../../../../src/experiment/kernel/sandbox.ts';
+import { writeEngineInput } from '../../../../src/orchestration/runner/engine/engine-input.ts';
+import { startEngine } from '../../../../src/orchestration/runner/engine/start-engine.ts';
+import {
+  fillRunDirectory,
+  type PreparedRun,
+} from '../../../../src/orchestration/runner/directory/fill-run-directory.ts';
+import { Interrupts } from '../../../../src/orchestration/runner/interrupts.ts';
+import { planRun } from '../../../../src/orchestration/runner/read/planned-runs.ts';
+import { resolveRunSetup } from '../../../../src/orchestration/runner/run.ts';
+import { readScenario } from '../../../../src/input/scenario/read-scenario.ts';
+import { expandSweep } from '../../../../src/input/scenario/sweep.ts';
 
 export interface Experiment {
   readonly scenario: Record<string, unknown> & { readonly timeline: readonly object[] };
@@ -62,7 +65,7 @@ export class BranchLab {
       points: mode === 'boot' ? [] : points,
       mayRestore: true,
     };
-    const program = { module: 'engine/engine-main.js', stallAfterMs: 60_000, checkpoints };
+    const program = { module: 'experiment/engine/engine-main.js', stallAfterMs: 60_000, checkpoints };
     await using engine = await startEngine(prepared, program, environment);
     const output = { messages: '' };
     onStart?.(engine.sandbox);

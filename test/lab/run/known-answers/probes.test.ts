@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { probeKinds } from '../../../../src/probe/registry.ts';
+import { probeKinds } from '../../../../src/plugins/probe/registry.ts';
 import { assertRightVerdicts, widen } from './grade.ts';
 import { askOutage, placeOutages, startTimer, TIMER_ERROR_MS } from './timed-outages.ts';
 

@@ -1,5 +1,5 @@
 /** Outages that a timer in the lab ends, and the ways to ask for their length. */
-import { createRandomStream, uniform } from '../../../../src/fault/random.ts';
+import { createRandomStream, uniform } from '../../../../src/plugins/fault/random.ts';
 import { SEED } from '../chaos-run.ts';
 import { widen, type Question } from './grade.ts';
 

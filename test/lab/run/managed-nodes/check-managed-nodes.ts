@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { RunEvent } from '../../../../src/events/events.ts';
+import type { RunEvent } from '../../../../src/model/events/events.ts';
 import { assertRunPassed } from '../assert-run-passed.ts';
 import { chaosRun, onlyReport, type ChaosRunResult } from '../chaos-run.ts';
 

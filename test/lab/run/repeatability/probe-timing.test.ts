@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { packageRoot } from '../../../../src/kernel/package-paths.ts';
+import { packageRoot } from '../../../../src/experiment/kernel/package-paths.ts';
 import { RunEvents } from '../../fault/run-events.ts';
 
 const cut = { id: 'cut', for: '3s', 'black-hole': { link: 'wire' } };

@@ -3,9 +3,9 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { LOG_TIMES_FILE, type LogTime } from '../../../../src/events/log-times.ts';
-import { packageRoot } from '../../../../src/kernel/package-paths.ts';
-import { FRAMES_FILE, readFrameFile } from '../../../../src/linux/packet/frame-file.ts';
+import { LOG_TIMES_FILE, type LogTime } from '../../../../src/model/events/log-times.ts';
+import { packageRoot } from '../../../../src/experiment/kernel/package-paths.ts';
+import { FRAMES_FILE, readFrameFile } from '../../../../src/base/linux/packet/frame-file.ts';
 
 /** A frame or a piece of a daemon log. The time is in ns since the lab was ready. */
 export interface Happening {

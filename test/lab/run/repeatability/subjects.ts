@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { packageRoot } from '../../../../src/kernel/package-paths.ts';
+import { packageRoot } from '../../../../src/experiment/kernel/package-paths.ts';
 
 /** A lab, and the parts from which the tests build its scenarios. */
 export interface Subject {

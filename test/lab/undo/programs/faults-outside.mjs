@@ -38,9 +38,9 @@ const load = (path) => import(`${dist}/${path}.js`);
 await (role === 'runner' ? runRunner() : runEngine());
 
 async function runRunner() {
-  const { startWatchdog } = await load('runner/engine/start-watchdog');
-  const { ActiveRunRegistry } = await load('undo/active-runs');
-  const { dieWithParent } = await load('linux/process/die-with-parent');
+  const { startWatchdog } = await load('orchestration/runner/engine/start-watchdog');
+  const { ActiveRunRegistry } = await load('lab/undo/active-runs');
+  const { dieWithParent } = await load('base/linux/process/die-with-parent');
   const watchdog = await startWatchdog({ runDirectory, registry: new ActiveRunRegistry(registry) });
   const rest = process.argv.slice(3);
   const [program, ...argv] = dieWithParent([process.execPath, fileURLToPath(import.meta.url), 'engine', ...rest]);
@@ -55,8 +55,8 @@ async function runRunner() {
 
 async function runEngine() {
   process.stdin.on('close', () => process.exit(143)).resume();
-  const { faultKinds } = await load('fault/registry');
-  const { startNodeFault } = await load('fault/start-node-fault-runtime');
+  const { faultKinds } = await load('plugins/fault/registry');
+  const { startNodeFault } = await load('plugins/fault/start-node-fault-runtime');
   const { lab, openJournal } = await wrapExistingRouter(dist, Number(pid));
   const journal = openJournal(`${runDirectory}/undo.ndjson`);
   const random = xoroshiro128plus(Number(seed));

@@ -1,10 +1,10 @@
 // Runs in the embedded kernel with the warp clock. Each case sends frames over its own link, and prints the times at
 // which captures in the two nodes saw them.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { FrameTap } from '../../../../src/linux/packet/frame-tap.ts';
-import { openPacketSender } from '../../../../src/linux/packet/packet-sender.ts';
-import { TimestampConverter } from '../../../../src/linux/syscall/clock.ts';
-import { libc } from '../../../../src/linux/syscall/libc.ts';
+import { FrameTap } from '../../../../src/base/linux/packet/frame-tap.ts';
+import { openPacketSender } from '../../../../src/base/linux/packet/packet-sender.ts';
+import { TimestampConverter } from '../../../../src/base/linux/syscall/clock.ts';
+import { libc } from '../../../../src/base/linux/syscall/libc.ts';
 import { LinkLab } from '../link-lab.ts';
 
 const lab = await LinkLab.start({ sendAhead: true });

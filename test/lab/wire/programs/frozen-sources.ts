@@ -2,12 +2,12 @@
 // freezes their sources: no report of the link namespace arrives, and no timer fires. It prints what the engine knew.
 import { execFileSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { SignalBoard } from '../../../../src/engine/signal-board.ts';
-import { WatchManager } from '../../../../src/engine/watch-manager.ts';
-import { observerKinds } from '../../../../src/observe/registry.ts';
-import { listSignals } from '../../../../src/observe/signals.ts';
-import { probeKinds } from '../../../../src/probe/registry.ts';
-import { createNode } from '../../../unit/observe/two-site-lab.ts';
+import { SignalBoard } from '../../../../src/experiment/engine/signal-board.ts';
+import { WatchManager } from '../../../../src/experiment/engine/watch-manager.ts';
+import { observerKinds } from '../../../../src/plugins/observe/registry.ts';
+import { listSignals } from '../../../../src/plugins/observe/signals.ts';
+import { probeKinds } from '../../../../src/plugins/probe/registry.ts';
+import { createNode } from '../../../unit/plugins/observe/two-site-lab.ts';
 import { ENGINE_SOURCES } from '../../observe/frozen/engine-sources.ts';
 import { LinkLab } from '../link-lab.ts';
 

@@ -3,14 +3,14 @@
 // line.
 import { execFileSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CLOCK_ID, monotonicNs, readTimespecSeconds } from '../../../../src/linux/syscall/clock.ts';
-import { DatagramReceiver } from '../../../../src/linux/socket/datagram-receiver.ts';
-import { libc } from '../../../../src/linux/syscall/libc.ts';
-import { NetlinkSocket } from '../../../../src/linux/netlink/socket.ts';
-import { TC_ROOT, addQdisc, changeQdisc, classId } from '../../../../src/linux/rtnetlink/qdisc.ts';
-import { composeNetem } from '../../../../src/desired-state/compose.ts';
-import { encodeNetemOptions } from '../../../../src/wire/queue/netem-options.ts';
-import type { Impairment } from '../../../../src/desired-state/desired-effect.ts';
+import { CLOCK_ID, monotonicNs, readTimespecSeconds } from '../../../../src/base/linux/syscall/clock.ts';
+import { DatagramReceiver } from '../../../../src/base/linux/socket/datagram-receiver.ts';
+import { libc } from '../../../../src/base/linux/syscall/libc.ts';
+import { NetlinkSocket } from '../../../../src/base/linux/netlink/socket.ts';
+import { TC_ROOT, addQdisc, changeQdisc, classId } from '../../../../src/base/linux/rtnetlink/qdisc.ts';
+import { composeNetem } from '../../../../src/model/desired-state/compose.ts';
+import { encodeNetemOptions } from '../../../../src/lab/wire/queue/netem-options.ts';
+import type { Impairment } from '../../../../src/model/desired-state/desired-effect.ts';
 
 const run = (...argv: string[]): string => execFileSync(argv[0] ?? '', argv.slice(1), { encoding: 'utf8' });
 const print = (name: string, value: unknown): void => console.log(JSON.stringify({ name, value }));

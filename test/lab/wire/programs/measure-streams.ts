@@ -1,8 +1,8 @@
 // Runs in the embedded kernel with the warp clock. It tests the link namespace with netem, under a stream of 1000
 // packets per second.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Impairment, DesiredEffect } from '../../../../src/desired-state/desired-effect.ts';
-import type { ScheduledBoundary } from '../../../../src/wire/link-namespace.ts';
+import type { Impairment, DesiredEffect } from '../../../../src/model/desired-state/desired-effect.ts';
+import type { ScheduledBoundary } from '../../../../src/lab/wire/link-namespace.ts';
 import { LinkLab, type BoundaryReport } from '../link-lab.ts';
 import { JITTERS_NS } from '../statistics.ts';
 

@@ -1,7 +1,7 @@
 // Runs in the embedded kernel with the warp clock. It prints the measured delay, jitter and rate together with the
 // receiving node's own timestamps. Some cases first change the wire externally with tc.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { FrameClass, Impairment, DesiredEffect } from '../../../../src/desired-state/desired-effect.ts';
+import type { FrameClass, Impairment, DesiredEffect } from '../../../../src/model/desired-state/desired-effect.ts';
 import { LinkLab, type VerificationReport } from '../link-lab.ts';
 
 const A_TO_B = { link: 'l1', direction: 'a>b' } as const;

@@ -1,5 +1,5 @@
-import { PROTOCOL_CLASSES } from '../../../../src/desired-state/desired-effect.ts';
-import { createRandomStream, uniform } from '../../../../src/fault/random.ts';
+import { PROTOCOL_CLASSES } from '../../../../src/model/desired-state/desired-effect.ts';
+import { createRandomStream, uniform } from '../../../../src/plugins/fault/random.ts';
 import { arp, ethernetFrame, ipv6, udp, withSourceMac } from '../frames.ts';
 import { FRAMES } from '../sample-frames.ts';
 import { createFilter, createFrames, isSelected, stamp } from './random-frames.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { command } from '../../../../src/cli/command/lab-import.ts';
 import type { Io } from '../../../../src/cli/io.ts';
-import { ChaosError } from '../../../../src/errors/chaos-error.ts';
+import { ChaosError } from '../../../../src/base/errors/chaos-error.ts';
 
 describe('chaos lab import', () => {
   let directory = '';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { createRunnerExecutor } from '../../../../../src/batch/runner-executor.ts';
+import { createRunnerExecutor } from '../../../../../src/orchestration/batch/runner-executor.ts';
 import { chooseJobs, chooseStartOrder, countParallelRuns } from '../../../../../src/cli/run/batch/concurrency.ts';
 
 const plannedRun = (attached?: object, routers = 2) => {

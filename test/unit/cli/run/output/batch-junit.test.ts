@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { XMLParser } from 'fast-xml-parser';
 import { formatBatchJunit } from '../../../../../src/cli/run/output/batch-junit.ts';
 import { writeJunit } from '../../../../../src/cli/run/output/report-outcomes.ts';
-import { ChaosError } from '../../../../../src/errors/chaos-error.ts';
-import { renderReports } from '../../../../../src/report/render-reports.ts';
+import { ChaosError } from '../../../../../src/base/errors/chaos-error.ts';
+import { renderReports } from '../../../../../src/results/report/render-reports.ts';
 import { flakyWanRun } from '../../../../golden/flaky-wan-run.ts';
 
 const makeOutcome = (seed: number, fields) => ({

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { formatProblemRuns, formatPassedSummary } from '../../../../../src/cli/run/output/format-outcomes.ts';
 import { applyDistrust } from '../../../../../src/cli/run/output/outcomes.ts';
-import { ChaosError } from '../../../../../src/errors/chaos-error.ts';
-import { renderReports } from '../../../../../src/report/render-reports.ts';
-import { formatHeadlineWithChecks } from '../../../../../src/report/run-headline.ts';
+import { ChaosError } from '../../../../../src/base/errors/chaos-error.ts';
+import { renderReports } from '../../../../../src/results/report/render-reports.ts';
+import { formatHeadlineWithChecks } from '../../../../../src/results/report/run-headline.ts';
 import { flakyWanRun } from '../../../../golden/flaky-wan-run.ts';
 import { createFakeIo } from '../fake-io.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { evaluateReachedOverRuns } from '../../../../../src/cli/run/output/scenario-checks.ts';
-import type { ReportReached } from '../../../../../src/report/report.ts';
+import type { ReportReached } from '../../../../../src/results/report/report.ts';
 
 const run = (outcome: ReportReached['outcome'], name = 'split') => [{ name, condition: 'a > 1', outcome, atMs: null }];
 const getOutcomes = (...runs: Parameters<typeof evaluateReachedOverRuns>[0]) =>

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describeEvent } from '../../../../../src/cli/run/progress/describe-event.ts';
-import type { RunEventBody } from '../../../../../src/events/events.ts';
+import type { RunEventBody } from '../../../../../src/model/events/events.ts';
 
 const cases: readonly (readonly [RunEventBody, string | undefined])[] = [
   [{ type: 'signal', signal: 'gw.masters', value: 2 }, 'gw.masters = 2'],

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { startProgress } from '../../../../../src/cli/run/progress/progress.ts';
 import { openBatchProgress } from '../../../../../src/cli/run/progress/batch-progress.ts';
-import type { EngineMessage } from '../../../../../src/events/engine-message.ts';
-import type { RunEvent } from '../../../../../src/events/events.ts';
+import type { EngineMessage } from '../../../../../src/model/events/engine-message.ts';
+import type { RunEvent } from '../../../../../src/model/events/events.ts';
 import { flakyWanRun } from '../../../../golden/flaky-wan-run.ts';
 import { createFakeIo } from '../fake-io.ts';
 

@@ -1,0 +1,108 @@
+import { unique } from '../../base/collections/lists.ts';
+import type { PlannedCondition } from '../plan/plan.ts';
+import { describeAggregates } from '../../input/scenario/expression/describe-aggregates.ts';
+import { evaluate, getSignalPaths } from '../../input/scenario/expression/evaluate.ts';
+import { getWrittenSignalPaths } from '../../input/scenario/expression/operands.ts';
+import type { ConditionState } from '../../model/events/events.ts';
+import type { SignalBoard } from './signal-board.ts';
+
+/** Returns whether all conditions are true now. Unknown counts as false. */
+export function areAllConditionsTrue(conditions: readonly PlannedCondition[], board: SignalBoard): boolean {
+  return conditions.every((condition) => evaluate(condition.expression, board.getPossible) === true);
+}
+
+/** Returns each condition with its value and the latest values of its signals, to show the user why it is not met. */
+export function getConditionStates(
+  conditions: readonly PlannedCondition[],
+  board: SignalBoard,
+  explain: (path: string) => readonly string[] = () => [],
+): readonly ConditionState[] {
+  return conditions.map((condition) => {
+    const value = evaluate(condition.expression, board.getPossible);
+    const paths = getWrittenSignalPaths(condition.expression);
+    const reasons =
+      value === true
+        ? []
+        : unique([
+            ...describeAggregates(condition.expression, (path) => board.get(path)),
+            ...getSignalPaths(condition.expression).flatMap(explain),
+          ]);
+    return {
+      text: condition.text,
+      value,
+      signals: Object.fromEntries(paths.map((path) => [path, board.get(path)])),
+      shown: Object.fromEntries(paths.map((path) => [path, board.formatValue(path, board.get(path))])),
+      ...(reasons.length > 0 && { because: reasons }),
+    };
+  });
+}
+
+export interface ConditionWaitOptions {
+  readonly conditions: readonly PlannedCondition[];
+  readonly board: SignalBoard;
+  readonly holdNs: number;
+  readonly timeoutNs: number;
+  readonly now: () => number;
+  readonly signal: AbortSignal;
+  /**
+   * Waits for signal values that are still outstanding, such as probe results. It is called once, when the conditions
+   * have first been true for `holdNs`. The conditions must stay true until it resolves.
+   */
+  readonly waitForPendingValues?: () => Promise<void>;
+}
+
+/**
+ * Waits until the conditions have been true for `holdNs` without interruption. Returns the lab time at which that
+ * period began, or null on timeout.
+ */
+export async function waitForConditions(options: ConditionWaitOptions): Promise<number | null> {
+  const { conditions, board, holdNs, timeoutNs, now, signal } = options;
+  signal.throwIfAborted();
+  return new Promise((resolve, reject) => {
+    const deadlineNs = now() + timeoutNs;
+    let trueSinceNs: number | null = null;
+    let timer: NodeJS.Timeout | undefined;
+    let isDone = false;
+    let { waitForPendingValues } = options;
+    let isConfirming = false;
+    const finish = (settle: () => void): void => {
+      isDone = true;
+      clearTimeout(timer);
+      settle();
+    };
+    const scheduleCheck = (atNs: number): void => {
+      clearTimeout(timer);
+      timer = setTimeout(check, Math.max(0, Math.ceil((atNs - now()) / 1e6)));
+    };
+    const check = (): void => {
+      if (isDone) return;
+      const nowNs = now();
+      if (areAllConditionsTrue(conditions, board)) trueSinceNs ??= nowNs;
+      else trueSinceNs = null;
+      if (trueSinceNs !== null && nowNs - trueSinceNs >= holdNs) {
+        if (waitForPendingValues !== undefined) {
+          isConfirming = true;
+          waitForPendingValues().then(
+            () => {
+              isConfirming = false;
+              check();
+            },
+            (error: unknown) => finish(() => reject(error instanceof Error ? error : new Error(String(error)))),
+          );
+          waitForPendingValues = undefined;
+        }
+        if (isConfirming) return;
+        const sinceNs = trueSinceNs;
+        finish(() => resolve(sinceNs));
+      } else if (nowNs >= deadlineNs) {
+        finish(() => resolve(null));
+      } else {
+        scheduleCheck(Math.min(deadlineNs, trueSinceNs === null ? deadlineNs : trueSinceNs + holdNs));
+      }
+    };
+    const onAbort = (): void => finish(() => reject(signal.reason as Error));
+    signal.addEventListener('abort', onAbort, { once: true });
+    board.onChange(check);
+    check();
+  });
+}

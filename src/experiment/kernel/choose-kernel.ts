@@ -1,0 +1,246 @@
+import { ChaosError } from '../../base/errors/chaos-error.ts';
+import type { ClockName, KernelName } from '../run-file/run-file.ts';
+import { detectHostFeatures, type HostFeatures, type KernelFeature } from './host/host-features.ts';
+import { formatBuildProgress } from './build/build-estimator.ts';
+import { findRunningBuild, type BuildProgress } from './build/build-progress.ts';
+import { kernelBuildHint, findKernel, type EmbeddedKernel } from './find-kernel.ts';
+import type { KernelConfig } from './recipe.ts';
+import {
+  readResourceLimits,
+  findResourceShortages,
+  DEFAULT_LAB_SIZE,
+  type LabSize,
+  type ResourceShortage,
+} from './host/limits.ts';
+import { findGuestMemoryShortage } from './host/memory-directory.ts';
+
+/** The kernel features that a scenario and its lab require. */
+export interface KernelRequirements {
+  readonly netem: boolean;
+  /** The required configuration of the embedded kernel. */
+  readonly config?: KernelConfig;
+  /** Set if only a kernel that chaos has built will do. The text says why. */
+  readonly embeddedOnlyReason?: string;
+  /** Defaults to the size of a typical lab. */
+  readonly size?: LabSize;
+  /** The devices and qdiscs that the lab's commands create. */
+  readonly features?: readonly KernelFeature[];
+  /** Returns the reason why the scenario cannot run with this kernel and clock, or undefined if it can. */
+  readonly findProblem?: (choice: Pick<KernelChoice, 'kernel' | 'clock'>) => string | undefined;
+}
+
+export interface KernelRequest {
+  readonly kernel: KernelName | 'auto';
+  readonly clock: ClockName | 'auto';
+}
+
+/**
+ * The kernel and clock of a run. The warp clock is virtual time that skips idle periods. Only the embedded (User-Mode
+ * Linux) kernel has it.
+ */
+export interface KernelChoice {
+  readonly kernel: KernelName;
+  readonly clock: ClockName;
+  /** A one-line explanation for users: the benefit of this choice, or how to get the warp clock. */
+  readonly why: string;
+}
+
+/** The machine state on which the choice depends. Tests pass their own. */
+export interface KernelAvailability {
+  readonly host: HostFeatures;
+  readonly embedded: EmbeddedKernel | undefined;
+  /** Set while a kernel is being built. */
+  readonly buildProgress?: BuildProgress | undefined;
+  /** Set if no directory has enough space for the guest's memory. */
+  readonly guestMemoryShortage?: ResourceShortage | undefined;
+  /** The resource limits that are too low for this lab, for each kernel. */
+  readonly shortages?: Readonly<Record<KernelName, readonly ResourceShortage[]>>;
+}
+
+/** A feature that the host lacks, and how to get it. */
+export interface MissingHostFeature {
+  readonly name: string;
+  readonly fix: string;
+}
+
+/** The host features that labs need, with the command that loads each one. Only some scenarios need netem. */
+const BASIC_FEATURES = [
+  { key: 'veth', name: 'veth', fix: 'modprobe veth' },
+  { key: 'bridge', name: 'bridge', fix: 'modprobe bridge' },
+  { key: 'nftNetdev', name: 'nftables netdev forwarding', fix: 'modprobe nft_fwd_netdev' },
+  { key: 'netem', name: 'netem', fix: 'modprobe sch_netem (Ubuntu: apt-get install linux-modules-extra-$(uname -r))' },
+] as const;
+
+const WARP_REASON = 'idle time is skipped';
+
+/** The part of `KernelChoice.why` that explains a request for the real clock. */
+export const REAL_CLOCK_REASON = 'requested with --clock real; the warp clock would skip idle time';
+
+/**
+ * Chooses the kernel and clock of a run. The first choice is the embedded kernel with the warp clock, if it is
+ * installed and supports the scenario. The second is the host kernel, if it has the required features. The last is the
+ * embedded kernel in real time.
+ * An explicit request is either honored or rejected, never replaced. If a resource limit such as a ulimit is too low,
+ * this throws with the command that raises it, instead of falling back.
+ */
+export async function chooseKernel(
+  requirements: KernelRequirements,
+  requested: KernelRequest,
+  availability?: KernelAvailability,
+): Promise<KernelChoice> {
+  const available = availability ?? (await detectKernelAvailability(requirements));
+  const { embeddedOnlyReason } = requirements;
+  if (embeddedOnlyReason !== undefined && requested.kernel === 'host') {
+    throw new ChaosError('cannot-run-here', embeddedOnlyReason, { hint: 'use --kernel embedded' });
+  }
+  if (embeddedOnlyReason !== undefined && available.embedded?.source !== 'built') {
+    const hint = kernelBuildHint(requirements.config);
+    throw new ChaosError('cannot-run-here', `${embeddedOnlyReason}, which is not installed`, { hint });
+  }
+  if (requested.kernel === 'host') return chooseHost(requirements, requested, available);
+  if (requested.clock === 'warp') return chooseEmbedded('warp', requirements, available, WARP_REASON);
+  const realTimeReason = explainNoWarp(requirements, requested, available);
+  if (realTimeReason === undefined) return chooseEmbedded('warp', requirements, available, WARP_REASON);
+  if (requested.kernel === 'embedded' || embeddedOnlyReason !== undefined) {
+    return chooseEmbedded('real', requirements, available, realTimeReason);
+  }
+  const missing = findMissingHostFeatures(requirements, available.host);
+  if (missing.length === 0) {
+    rejectShortages(available.shortages?.host ?? []);
+    return { kernel: 'host', clock: 'real', why: realTimeReason };
+  }
+  const why = describeMissingFeatures(missing);
+  const { embedded: kernel, guestMemoryShortage } = available;
+  if (kernel === undefined || guestMemoryShortage !== undefined) {
+    const problem = guestMemoryShortage?.message ?? 'no embedded kernel is installed';
+    const fixes = [guestMemoryShortage?.fix ?? kernelBuildHint(requirements.config), ...missing.map(getFixHint)];
+    throw new ChaosError('cannot-run-here', `${why}, and ${problem}`, { hint: fixes.join('\n  or: ') });
+  }
+  return chooseEmbedded('real', requirements, available, `${why}; ${realTimeReason}`);
+}
+
+function getFixHint({ fix }: MissingHostFeature | ResourceShortage): string {
+  return fix;
+}
+
+/**
+ * Detects which kernels this machine offers. The host kernel's features are tested only on first use, because that test
+ * is slow.
+ */
+export async function detectKernelAvailability(requirements: KernelRequirements): Promise<KernelAvailability> {
+  const kernel = await findKernel(requirements.config);
+  const size = requirements.size ?? DEFAULT_LAB_SIZE;
+  const limits = readResourceLimits();
+  let host: HostFeatures | undefined;
+  return {
+    get host() {
+      return (host ??= detectHostFeatures(requirements.features));
+    },
+    embedded: kernel,
+    buildProgress: findRunningBuild(requirements.config)?.progress,
+    shortages: {
+      host: findResourceShortages(size, 'host', limits),
+      embedded: findResourceShortages(size, 'embedded', limits),
+    },
+    guestMemoryShortage: findGuestMemoryShortage(size.guestMemoryMb),
+  };
+}
+
+/** Returns the reason why the warp clock is unavailable, and how to get it. Returns undefined if it is available. */
+function explainNoWarp(
+  requirements: KernelRequirements,
+  requested: KernelRequest,
+  { embedded: kernel, guestMemoryShortage, buildProgress }: KernelAvailability,
+): string | undefined {
+  if (requested.clock === 'real') return REAL_CLOCK_REASON;
+  const build = `to skip idle time, run ${kernelBuildHint(requirements.config)} once`;
+  if (kernel?.warp !== true && buildProgress !== undefined)
+    return `the embedded kernel is still being built (${formatBuildProgress(buildProgress.share ?? 0, buildProgress.leftMs)})`;
+  if (kernel === undefined) return `no embedded kernel is installed (${build})`;
+  if (!kernel.warp || !kernel.wires) return `${kernel.path} has no warp clock (${build})`;
+  if (guestMemoryShortage !== undefined) return guestMemoryShortage.message;
+  return requirements.findProblem?.({ kernel: 'embedded', clock: 'warp' });
+}
+
+function describeMissingFeatures(missing: readonly MissingHostFeature[]): string {
+  return `the host kernel has no ${missing.map((feature) => feature.name).join(', no ')}`;
+}
+
+/** Returns the features that every lab or this scenario needs, and that the host lacks. */
+export function findMissingHostFeatures(
+  requirements: KernelRequirements,
+  host: HostFeatures,
+): readonly MissingHostFeature[] {
+  if (host.namespaces === null)
+    return [
+      {
+        name: 'namespaces for this user',
+        fix: 'use sudo, or run sysctl -w kernel.unprivileged_userns_clone=1 kernel.apparmor_restrict_unprivileged_userns=0',
+      },
+    ];
+  const required = BASIC_FEATURES.filter(({ key }) => key !== 'netem' || requirements.netem);
+  const missing = required
+    .filter(({ key }) => !host[key])
+    .map(({ key, name, fix }) => ({ name, fix: missingToolFix(host, key) ?? fix }));
+  return [...missing, ...(host.missing ?? []).map(toMissingFeature)];
+}
+
+/**
+ * Returns the feature's name and a modprobe command. The command uses the module alias that the kernel itself requests.
+ */
+function toMissingFeature({ type, name }: KernelFeature): MissingHostFeature {
+  return type === 'link'
+    ? { name: `devices of type ${name}`, fix: `modprobe rtnl-link-${name}` }
+    : { name: `queueing discipline ${name}`, fix: `modprobe sch_${name}` };
+}
+
+/** A "not found" from the shell means that the tool is missing, not the kernel feature. */
+function missingToolFix(host: HostFeatures, name: string): string | undefined {
+  const tool = /\b(ip|tc|nft): not found/.exec(host.errors[name] ?? '')?.[1];
+  if (tool === undefined) return undefined;
+  return `apt-get install ${tool === 'nft' ? 'nftables' : 'iproute2'}`;
+}
+
+function chooseHost(
+  requirements: KernelRequirements,
+  requested: KernelRequest,
+  available: KernelAvailability,
+): KernelChoice {
+  if (requested.clock === 'warp')
+    throw new ChaosError('usage', 'the host kernel only supports real time', {
+      hint: 'use --kernel embedded --clock warp',
+    });
+  const missing = findMissingHostFeatures(requirements, available.host);
+  if (missing.length > 0)
+    throw new ChaosError('cannot-run-here', describeMissingFeatures(missing), {
+      hint: [...missing.map(getFixHint), '--kernel embedded'].join('\n  or: '),
+    });
+  rejectShortages(available.shortages?.host ?? []);
+  const isWarpAvailable = explainNoWarp(requirements, { ...requested, clock: 'auto' }, available) === undefined;
+  const why = isWarpAvailable ? 'as requested; the embedded kernel would skip idle time' : 'as requested';
+  return { kernel: 'host', clock: 'real', why };
+}
+
+function rejectShortages([first, ...others]: readonly ResourceShortage[]): void {
+  if (first === undefined) return;
+  const hint = [first, ...others].map(getFixHint).join('\n  and: ');
+  throw new ChaosError('cannot-run-here', first.message, { hint });
+}
+
+function chooseEmbedded(
+  clock: ClockName,
+  { config }: KernelRequirements,
+  { embedded: kernel, guestMemoryShortage, shortages }: KernelAvailability,
+  why: string,
+): KernelChoice {
+  const hint = kernelBuildHint(config);
+  const cannotRun = (message: string): ChaosError => new ChaosError('cannot-run-here', message, { hint });
+  if (kernel === undefined) throw cannotRun('no embedded kernel is installed');
+  if (!kernel.wires) throw cannotRun(`${kernel.path} has no nftables netdev forwarding, which lab links need`);
+  if (clock === 'warp' && !kernel.warp) throw cannotRun(`${kernel.path} only supports real time`);
+  rejectShortages([
+    ...(guestMemoryShortage === undefined ? [] : [guestMemoryShortage]),
+    ...(shortages?.embedded ?? []),
+  ]);
+  return { kernel: 'embedded', clock, why };
+}

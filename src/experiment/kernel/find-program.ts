@@ -1,0 +1,23 @@
+import { accessSync, constants, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { SYSTEM_PATH } from '../../base/linux/paths/system-path.ts';
+
+/**
+ * Searches `path` for a program, by default the user's and the system's PATH. Returns undefined if it is not installed.
+ */
+export function findProgram(
+  name: string,
+  path: string = `${process.env['PATH'] ?? ''}:${SYSTEM_PATH}`,
+): string | undefined {
+  const candidates = name.includes('/') ? [name] : path.split(':').map((directory) => join(directory, name));
+  return candidates.find((candidate) => isExecutable(candidate));
+}
+
+function isExecutable(path: string): boolean {
+  try {
+    accessSync(path, constants.X_OK);
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
+}

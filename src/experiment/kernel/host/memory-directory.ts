@@ -1,0 +1,55 @@
+import { readFileSync, statfsSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { ChaosError } from '../../../base/errors/chaos-error.ts';
+import { runtimeDirectory } from '../../../base/linux/paths/runtime-directory.ts';
+import type { ResourceShortage } from './limits.ts';
+
+const MEGABYTE = 2 ** 20;
+
+/**
+ * Returns the directory for the file that backs the embedded kernel's memory. The file is unlinked, is mapped
+ * executable, and grows as the guest uses memory. A tmpfs is best. If none is large enough (a container's /dev/shm has
+ * 64 MB), a disk works too.
+ */
+export function requireMemoryDirectory(memoryMb: number): string {
+  const found = findDirectoryWithSpace(memoryMb);
+  if (found !== undefined) return found;
+  const shortage = findGuestMemoryShortage(memoryMb);
+  throw new ChaosError('cannot-run-here', shortage?.message ?? '', { hint: shortage?.fix });
+}
+
+/** Returns the problem if no directory can hold the guest's memory. */
+export function findGuestMemoryShortage(memoryMb: number): ResourceShortage | undefined {
+  if (findDirectoryWithSpace(memoryMb) !== undefined) return undefined;
+  const details = candidateDirectories().map((path) => `${path} has ${Math.floor(freeMb(path))} MB`);
+  return {
+    message: `no directory has room for ${memoryMb} MB of guest memory (${details.join(', ')})`,
+    fix: `one of these directories needs that much free space and must not be mounted noexec, for example: mount -o remount,size=${memoryMb + 64}M,exec /dev/shm`,
+  };
+}
+
+function candidateDirectories(): readonly string[] {
+  const runtime = runtimeDirectory(process.env);
+  return ['/dev/shm', ...(runtime === undefined ? [] : [runtime]), tmpdir(), '/var/tmp'];
+}
+
+function findDirectoryWithSpace(memoryMb: number): string | undefined {
+  const mounts = readFileSync('/proc/self/mounts', 'utf8');
+  return candidateDirectories().find((directory) => !isNoExec(mounts, directory) && freeMb(directory) >= memoryMb);
+}
+
+function freeMb(directory: string): number {
+  try {
+    const { bavail, bsize } = statfsSync(directory);
+    return (bavail * bsize) / MEGABYTE;
+  } catch {
+    return 0;
+  }
+}
+
+function isNoExec(mounts: string, directory: string): boolean {
+  return mounts
+    .split('\n')
+    .map((line) => line.split(' '))
+    .some(([, path, , flags]) => path === directory && (flags ?? '').split(',').includes('noexec'));
+}

@@ -1,0 +1,46 @@
+import { toChecksum } from '../../../base/collections/checksum.ts';
+import { formatQuantity, parseQuantity } from '../../../input/scenario/quantity-format.ts';
+import type { PlanContext } from '../plan-context.ts';
+import { getIncludedSteps } from './plan-steps.ts';
+
+/**
+ * Returns a checksum of each step as it is written, with the parameters, groups and files that it names. The planned
+ * steps cannot serve this purpose, because they also change with the seed and the lab.
+ * @param files the text of each file that the steps have read, by its name in the scenario
+ */
+export function hashSteps(context: PlanContext, files: ReadonlyMap<string, string>): Readonly<Record<string, string>> {
+  const groups = new Map<string, string>();
+  // A group can contain the groups above it.
+  for (const [name, members] of Object.entries(context.scenario.data.groups ?? {})) {
+    groups.set(name, toChecksum(members.map((member) => groups.get(member) ?? member)));
+  }
+  const resolve = (_: string, value: unknown): unknown => {
+    if (typeof value !== 'string' && typeof value !== 'number') return value;
+    const text = insertParams(String(value), context.params);
+    return files.get(text) ?? groups.get(text) ?? normalizeQuantity(text);
+  };
+  return Object.fromEntries(
+    [...getIncludedSteps(context).values()].map(({ id, about: _about, only: _only, ...step }) => [
+      id,
+      toChecksum(JSON.parse(JSON.stringify(step, resolve))),
+    ]),
+  );
+}
+
+function insertParams(text: string, params: PlanContext['params']): string {
+  if (!text.includes('$')) return text;
+  const longestFirst = [...params].sort(([a], [b]) => b.length - a.length);
+  return longestFirst.reduce((result, [name, value]) => {
+    const format = (): string => (typeof value === 'object' ? formatQuantity(value) : String(value));
+    return result.replaceAll(new RegExp(`\\$\\{?\\s*${name}\\}?`, 'gu'), format);
+  }, text);
+}
+
+/** `1s` and `1000ms` are the same step. */
+function normalizeQuantity(text: string): string {
+  try {
+    return /^\d.*\D$/u.test(text) ? formatQuantity(parseQuantity(text)) : text;
+  } catch {
+    return text;
+  }
+}

@@ -1,0 +1,44 @@
+import { ExpressionError } from '../../../input/scenario/expression/expression-error.ts';
+import type { StepData } from '../../../input/scenario/schema/schema-step.ts';
+import type { PlannedStep, WindowBoundary } from '../plan.ts';
+
+/** The time window of a step or of one of its repetitions, such as `cut` or `cut[2]`. */
+export type StepWindow = Pick<PlannedStep, 'id' | 'starts' | 'ends' | 'latest' | 'startNs' | 'endNs'>;
+
+/** A scenario step with its windows. An invalid step has no windows. */
+export interface TimedStep {
+  readonly index: number;
+  readonly data: StepData;
+  readonly windows: readonly StepWindow[];
+}
+
+/** A time in ns since the lab became ready, or the start or end of a step if that is known only at run time. */
+export type PlannedTimePoint = number | WindowBoundary;
+
+/** A window that may cover several repetitions, with the IDs of the first and the last one. */
+export type StepSpan = StepWindow & {
+  readonly boundaries: { readonly start: string; readonly end: string };
+};
+
+/** Returns the window for a name: a step, one repetition, or all repetitions from first to last. */
+export function findStepSpan(name: string, windows: readonly StepWindow[]): StepSpan | undefined {
+  const exact = windows.find((window) => window.id === name);
+  if (exact !== undefined) return { ...exact, boundaries: { start: name, end: name } };
+  const repetitions = windows.filter((window) => window.id.startsWith(`${name}[`));
+  const [first, last] = [repetitions[0], repetitions.at(-1)];
+  if (first === undefined || last === undefined) return undefined;
+  return {
+    ...first,
+    id: name,
+    ...(first.latest && last.latest && { latest: { startNs: first.latest.startNs, endNs: last.latest.endNs } }),
+    endNs: last.endNs,
+    boundaries: { start: first.id, end: last.id },
+  };
+}
+
+/** Returns the error for a text that names a step or phase where a point in time is needed. */
+export function ambiguousBoundaryError(text: string, name: string): ExpressionError {
+  return new ExpressionError(text.indexOf(name), `specify the start or the end of '${name}'`, {
+    expected: `${name}.start or ${name}.end`,
+  });
+}

@@ -1,0 +1,87 @@
+import { formatFaultName } from '../../../plugins/fault/fault-name.ts';
+import type { FaultKind } from '../../../plugins/fault/fault.ts';
+import type { PlannedFault } from '../../../plugins/fault/planned-fault.ts';
+import { endpointName, type AttachedLab, type Topology } from '../../../model/topology/topology.ts';
+import { hasQdiscImpairment } from '../../../model/desired-state/compose.ts';
+import type { DesiredEffect } from '../../../model/desired-state/desired-effect.ts';
+import type { PlannedStep } from '../plan.ts';
+import type { PlanContext } from '../plan-context.ts';
+import { listPossibleFaults } from '../target/resolve-roles.ts';
+import { findVendorProblems } from './vendor-faults.ts';
+
+/**
+ * The kinds of link effect that are impossible in an existing lab, whose links connect the nodes directly, with the
+ * reasons.
+ */
+const UNSUPPORTED_REASONS: Readonly<Partial<Record<DesiredEffect['kind'], string>>> = {
+  carrier:
+    'is not supported: chaos cannot remove the carrier from outside a node, because this link connects two nodes directly (use admin-down instead)',
+  send: 'is not supported: chaos cannot inject packets into the links of an existing lab',
+  join: 'is not supported: chaos cannot join the links of an existing lab',
+};
+
+/** The driver, kernel and clock of every run on an existing lab. */
+const ATTACHED_ENVIRONMENT = { driver: 'attach', kernel: 'host', clock: 'real' } as const;
+
+/** Reports each step with a fault that existing labs in general, or this lab in particular, cannot support. */
+export function validateAttachedSteps(context: PlanContext, steps: readonly PlannedStep[]): void {
+  for (const step of steps) {
+    for (const message of findAttachedStepProblems(context, step)) context.problems.addAt(step.position, message);
+  }
+}
+
+export function findAttachedStepProblems(
+  context: Pick<PlanContext, 'topology' | 'kinds' | 'groups'>,
+  step: PlannedStep,
+): readonly string[] {
+  const { topology, kinds } = context;
+  const { attached } = topology;
+  if (attached === undefined) return [];
+  const reasons = step.faults.flatMap((fault, index) => {
+    const kind = kinds.faults[fault.kind];
+    if (kind === undefined) return [];
+    const faultReasons = listPossibleFaults(fault, kind, context).flatMap((possible) =>
+      findUnsupportedReasons(kind, possible, formatFaultName(step, index), topology, attached),
+    );
+    return faultReasons.map((item) => `${fault.kind} ${item}`);
+  });
+  return [...new Set(reasons)].map((reason) => `step '${step.id}': in lab '${attached.lab}', ${reason}`);
+}
+
+function findUnsupportedReasons(
+  kind: FaultKind<unknown>,
+  fault: PlannedFault,
+  name: string,
+  topology: Topology,
+  attached: AttachedLab,
+): readonly string[] {
+  const vendorProblems = findVendorProblems(kind, fault.target, topology);
+  if (vendorProblems.length > 0) return vendorProblems;
+  const { nodes = [], endpoints, directions } = fault.target;
+  const kindReason = kind.scope === 'node' ? (kind.checkSupport?.(fault.params, ATTACHED_ENVIRONMENT) ?? null) : null;
+  const missingNodes = [...nodes, ...endpoints.map((end) => end.split(':')[0])]
+    .filter((node) => !attached.nodes.some((item) => item.name === node))
+    .map((node) => `cannot be applied to '${String(node)}', which is not a container`);
+  const desiredEffects = directions.flatMap(
+    (direction) => kind.getDesiredEffects?.(fault.params, direction, name) ?? [],
+  );
+  return [
+    ...(kindReason === null ? [] : [kindReason]),
+    ...missingNodes,
+    ...desiredEffects.flatMap(
+      (desired) => UNSUPPORTED_REASONS[desired.kind] ?? findLinkLimitation(desired, topology, attached) ?? [],
+    ),
+  ];
+}
+
+function findLinkLimitation(desired: DesiredEffect, topology: Topology, attached: AttachedLab): string | undefined {
+  const link = topology.links.find(({ id }) => id === desired.link);
+  if (link === undefined) return undefined;
+  const end = endpointName(desired.direction === 'a>b' ? link.a : link.b);
+  const needsQueue = desired.kind === 'impair' && hasQdiscImpairment(desired.impairment);
+  const limit = attached.limits.find((item) => item.end === end && (item.bars === 'all' || needsQueue));
+  if (limit === undefined) return undefined;
+  return limit.bars === 'queue'
+    ? `needs a qdisc on ${end} (link ${link.id}): ${limit.why}`
+    : `cannot be applied to link ${link.id}: ${limit.why}`;
+}

@@ -1,0 +1,226 @@
+import { YAMLException } from 'js-yaml';
+import { ChaosError, type SourcePosition } from '../../../base/errors/chaos-error.ts';
+import { formatSize } from '../quantity-format.ts';
+import { parseYamlTree, YamlParseError } from './yaml-tree.ts';
+import type { YamlEntry, YamlNode, YamlNodeRef } from './yaml-node.ts';
+import { explainKey, explainSyntaxError, explainValue } from './yaml-hints.ts';
+import { partitionPoint } from '../../../base/collections/partition-point.ts';
+
+/** The keys and indexes from the root, such as `['timeline', 0, 'impair']`. */
+export type YamlPath = readonly PropertyKey[];
+
+export interface YamlOptions {
+  /** Defaults to 16 MiB. */
+  readonly maxBytes?: number;
+  /** The maximum number of nodes that aliases and merges may add. Defaults to 500,000. */
+  readonly maxExpansion?: number;
+  /** Also reads `yes`, `no`, `on` and `off` as booleans, like containerlab's YAML library. Defaults to false. */
+  readonly yaml11Booleans?: boolean;
+  /** Resolves `<<` (`YamlMapping.merges`) with rules other than those of YAML 1.1. It may throw `YamlParseError`. */
+  readonly merge?: (root: YamlNodeRef) => YamlNodeRef;
+  /** Reads any number of documents as a list, and leaves tags to the caller. Defaults to false. */
+  readonly isStream?: boolean;
+}
+
+/** A YAML file as plain data with source positions, which are tracked through anchors, aliases and merges. */
+export interface YamlDocument {
+  readonly file: string;
+  readonly text: string;
+  /** Maps are plain objects, and lists are arrays. Aliased values are shared. */
+  readonly value: unknown;
+  /** The same data as a tree, which also records quoting. */
+  readonly root: YamlNodeRef;
+  /**
+   * Returns the position of the key or value at `path`. For an alias, this is where the alias is used. Values inside an
+   * alias are located at its anchor. For a missing path, returns the position of its nearest parent. If a single value
+   * stands for a list (`from: a` for `from: [a]`), every index has the position of that value.
+   */
+  positionOf(path: YamlPath, part?: 'key' | 'value'): SourcePosition;
+  /** Returns whether `path` exists, even with an empty value. */
+  has(path: YamlPath): boolean;
+  /** Returns the source position of character `index` of the decoded scalar at `path`. */
+  positionInside(path: YamlPath, index: number): SourcePosition;
+  /**
+   * Returns the decoded text of the scalar at `path`, before conversion to a number or a boolean. Returns undefined if
+   * it is not a scalar.
+   */
+  textOf(path: YamlPath): string | undefined;
+  /** Returns whether the value at `path` is an unquoted scalar. */
+  isPlain(path: YamlPath): boolean;
+  /** Returns a hint if YAML may have read the text at `path` differently than its author intended. */
+  hintFor(path: YamlPath, part?: 'key' | 'value'): string | undefined;
+  /** Returns the text of the scalar at `path` before a `${name}` in it was replaced, or undefined if none was. */
+  originalTextOf(path: YamlPath): string | undefined;
+  /** Names the item of `each` for which the entry that contains `path` was made. */
+  itemOf(path: YamlPath): string | undefined;
+  /** Returns a document with other content, whose nodes have their positions in this file. */
+  withRoot(root: YamlNodeRef): YamlDocument;
+}
+
+/**
+ * Parses one YAML 1.2 document.
+ * @throws ChaosError 'invalid' with a position
+ */
+export function readYaml(text: string, file: string, options: YamlOptions = {}): YamlDocument {
+  const { maxBytes = 16 * 2 ** 20, maxExpansion = 500_000, yaml11Booleans = false, merge, isStream = false } = options;
+  const source = text.startsWith('\uFEFF') ? text.slice(1) : text;
+  const lines = new LineIndex(source, file);
+  if (source.length > maxBytes) {
+    throw yamlError(lines.getPosition(0), `the file is larger than ${formatSize(maxBytes)}`);
+  }
+  try {
+    const keepMerges = merge !== undefined;
+    const root = parseYamlTree(source, { maxExpansion, yaml11Booleans, keepMerges, isStream });
+    return new TreeDocument(lines, merge === undefined ? root : merge(root));
+  } catch (error) {
+    if (error instanceof YamlParseError) throw yamlError(lines.getPosition(error.offset), error.message, error.hint);
+    if (!(error instanceof YAMLException)) throw error;
+    const { offset, message, hint } = explainSyntaxError(source, error.mark?.position ?? 0, error.reason);
+    throw yamlError(lines.getPosition(offset), message, hint);
+  }
+}
+
+function yamlError(position: SourcePosition, message: string, hint?: string): ChaosError {
+  const problem = { position, message, ...(hint === undefined ? {} : { hint }) };
+  return new ChaosError('invalid', `cannot parse ${position.file} as YAML`, {
+    problems: [problem],
+  });
+}
+
+class LineIndex {
+  readonly source: string;
+  readonly file: string;
+  readonly #lineStarts: number[] = [0];
+
+  constructor(source: string, file: string) {
+    this.source = source;
+    this.file = file;
+    for (const match of source.matchAll(/\r\n|\n|\r/g)) {
+      this.#lineStarts.push(match.index + match[0].length);
+    }
+  }
+
+  getPosition(offset: number): SourcePosition {
+    const index = Math.max(0, partitionPoint(this.#lineStarts, (start) => start > offset) - 1);
+    return {
+      file: this.file,
+      line: index + 1,
+      column: offset - (this.#lineStarts[index] ?? 0) + 1,
+    };
+  }
+}
+
+class TreeDocument implements YamlDocument {
+  readonly file: string;
+  readonly text: string;
+  readonly value: unknown;
+  readonly root: YamlNodeRef;
+  readonly #lines: LineIndex;
+
+  constructor(lines: LineIndex, root: YamlNodeRef) {
+    this.#lines = lines;
+    this.file = lines.file;
+    this.text = lines.source;
+    this.root = root;
+    this.value = toValue(root.node, new Map());
+  }
+
+  positionOf(path: YamlPath, part: 'key' | 'value' = 'value'): SourcePosition {
+    const { ref, entry, found } = this.#find(path);
+    const atKey = entry !== undefined && (part === 'key' || !found);
+    return this.#lines.getPosition(atKey ? entry.keyOffset : ref.offset);
+  }
+
+  has(path: YamlPath): boolean {
+    return this.#find(path).found;
+  }
+
+  positionInside(path: YamlPath, index: number): SourcePosition {
+    const { ref, found } = this.#find(path);
+    if (!found || ref.node.type !== 'scalar') return this.positionOf(path);
+    let { node } = ref;
+    let writtenIndex = index;
+    for (; node.origin !== undefined; node = node.origin.node) writtenIndex = node.origin.toWrittenIndex(writtenIndex);
+    const { start, end, text } = node;
+    return this.#lines.getPosition(start + toSourceIndex(this.text.slice(start, end), text, writtenIndex));
+  }
+
+  originalTextOf(path: YamlPath): string | undefined {
+    const { ref, found } = this.#find(path);
+    return found && ref.node.type === 'scalar' ? ref.node.origin?.node.text : undefined;
+  }
+
+  itemOf(path: YamlPath): string | undefined {
+    return this.#find(path.slice(0, 2)).ref.item;
+  }
+
+  withRoot(root: YamlNodeRef): YamlDocument {
+    return new TreeDocument(this.#lines, root);
+  }
+
+  textOf(path: YamlPath): string | undefined {
+    const { ref, found } = this.#find(path);
+    return found && ref.node.type === 'scalar' ? ref.node.text : undefined;
+  }
+
+  isPlain(path: YamlPath): boolean {
+    const { ref, found } = this.#find(path);
+    return found && ref.node.type === 'scalar' && ref.node.plain;
+  }
+
+  hintFor(path: YamlPath, part: 'key' | 'value' = 'value'): string | undefined {
+    const { ref, entry, found } = this.#find(path);
+    if (!found) return undefined;
+    if (part === 'value') return explainValue(this.text, ref.node);
+    return entry && explainKey(this.text, String(path.at(-1)), entry.keyOffset);
+  }
+
+  /** Follows the path as far as it exists. `entry` is the map entry whose value is `ref`. */
+  #find(path: YamlPath): { ref: YamlNodeRef; entry: YamlEntry | undefined; found: boolean } {
+    let ref = this.root;
+    let entry: YamlEntry | undefined;
+    for (const segment of path) {
+      const { node } = ref;
+      if (node.type !== 'sequence' && typeof segment === 'number') continue;
+      if (node.type === 'mapping') {
+        const next = node.entries.get(String(segment));
+        if (next === undefined) return { ref, entry, found: false };
+        ref = entry = next;
+      } else if (node.type === 'sequence') {
+        const next = node.items[Number(segment)];
+        if (next === undefined) return { ref, entry, found: false };
+        ref = next;
+        entry = undefined;
+      } else return { ref, entry, found: false };
+    }
+    return { ref, entry, found: true };
+  }
+}
+
+function toValue(node: YamlNode, cache: Map<YamlNode, unknown>): unknown {
+  if (node.type === 'scalar') return node.value;
+  if (cache.has(node)) return cache.get(node);
+  const value =
+    node.type === 'sequence'
+      ? node.items.map((item) => toValue(item.node, cache))
+      : Object.fromEntries([...node.entries].map(([key, entry]) => [key, toValue(entry.node, cache)]));
+  cache.set(node, value);
+  return value;
+}
+
+/** Maps an index in the decoded text to an index in the source, skipping escapes, doubled quotes and folded lines. */
+function toSourceIndex(source: string, decoded: string, index: number): number {
+  let i = 0;
+  for (let j = 0; j < index && i < source.length;) {
+    const folded = (decoded[j] === ' ' || decoded[j] === '\n') && /[\r\n]/.test(source[i] ?? '');
+    if (folded) {
+      while (/\s/.test(source[i] ?? '')) i += 1;
+      j += 1;
+    } else if (source[i] === decoded[j]) {
+      i += 1;
+      j += 1;
+    } else i += 1;
+  }
+  while (i < source.length && source[i] !== decoded[index] && decoded[index] !== undefined) i += 1;
+  return i;
+}

@@ -1,0 +1,201 @@
+import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { SerialQueue } from '../../../../base/collections/serial-queue.ts';
+import { errorMessage } from '../../../../base/errors/chaos-error.ts';
+import type { LinkSettings } from '../../../../base/linux/rtnetlink/link-settings.ts';
+import { closeNamespaces } from '../../../../base/linux/syscall/namespaces.ts';
+import { dockerStatusCode } from '../../../undo/docker.ts';
+import type { NodeInitExit, NodePower } from '../../lab.ts';
+import {
+  clearNetworkNamespace,
+  createParkingNamespace,
+  detachNestedNamespaces,
+  readInitialLinks,
+  setInterfacesUp,
+  unparkInterfaces,
+  type PowerHooks,
+} from '../../network/park-wires.ts';
+import type { ContainerEvents } from './container-events.ts';
+import type { ContainerNode } from './container-node.ts';
+
+/** The callbacks that the driver provides for powering a container off and on. */
+interface ContainerPowerHooks extends PowerHooks {
+  /** The directories whose files survive a power loss. */
+  readonly persistentDirectories: readonly string[];
+  /** Restores the bound files before chaos restarts the container. */
+  restoreBinds(): void;
+  /** Registers the node's new network namespace with the link namespace. Resolves when its links have carrier. */
+  reconnectLinks(): Promise<void>;
+  /** Reports that a restart from outside chaos did not fully restore the node. */
+  onRestartFailure(message: string): void;
+}
+
+interface PowerWaiter {
+  readonly targetIsOn: boolean;
+  readonly resolve: () => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/**
+ * The power switch of a container. It reacts to Docker events, so a fault, a manual `docker restart` and a crash are
+ * all handled the same way.
+ * While the container is off, its interfaces are kept in a temporary "parking" network namespace, and their veth peers
+ * have no carrier. When it starts again, the interfaces move to its new network namespace.
+ */
+export class ContainerPower implements NodePower {
+  readonly #node: ContainerNode;
+  readonly #hooks: ContainerPowerHooks;
+  #initialLinkSettings: readonly LinkSettings[];
+  #isOn = true;
+  #isTurningOff = false;
+  #isReleased = false;
+  #parkingNetnsFd: number | null = null;
+  #waiters: readonly PowerWaiter[] = [];
+  /** Serializes parking and restoring, because a container can start again before parking is complete. */
+  readonly #queue = new SerialQueue();
+
+  constructor(node: ContainerNode, events: ContainerEvents, hooks: ContainerPowerHooks) {
+    this.#node = node;
+    this.#hooks = hooks;
+    this.#initialLinkSettings = node.inNet(() => readInitialLinks(hooks.linkInterfaces));
+    events.onLifecycle(node.dockerContainer.id, {
+      died: (exit) => {
+        this.#handleExit(exit);
+      },
+      onStart: () => {
+        this.#enqueue(true, () => this.#restoreAfterStart());
+      },
+    });
+  }
+
+  get isOn(): boolean {
+    return this.#isOn;
+  }
+
+  async turnOff(): Promise<void> {
+    if (!this.#isOn) return;
+    await this.#hooks.disconnect();
+    // The container may have stopped in the meantime.
+    if (!this.isOn) return;
+    this.#hooks.beforePowerOff?.();
+    detachNestedNamespaces(this.#node, this.#initialLinkSettings);
+    this.#isTurningOff = true;
+    await Promise.all([this.#waitForState(false), ignoreNotRunning(this.#node.dockerContainer.kill())]);
+  }
+
+  async turnOn(): Promise<void> {
+    if (this.#isOn) return;
+    const { GraphDriver } = (await this.#node.dockerContainer.inspect()) as {
+      readonly GraphDriver?: { readonly Data?: Readonly<Record<string, string>> | null };
+    };
+    clearWritableLayer(GraphDriver?.Data?.['UpperDir'], this.#hooks.persistentDirectories);
+    this.#hooks.restoreBinds();
+    await Promise.all([this.#waitForState(true), this.#node.dockerContainer.start()]);
+  }
+
+  /** Stops reacting to container events and frees the parking namespace. Call it when the lab ends. */
+  release(): void {
+    this.#isReleased = true;
+    if (this.#parkingNetnsFd !== null) closeNamespaces({ net: this.#parkingNetnsFd });
+    this.#parkingNetnsFd = null;
+  }
+
+  #handleExit(exit: NodeInitExit): void {
+    if (this.#isReleased) return;
+    this.#isOn = false;
+    // Open descriptors keep the namespace's interfaces up, so remove the neighbors' carrier explicitly.
+    this.#hooks.setPeerCarrier(false);
+    this.#hooks.onPowerChange(false, this.#isTurningOff ? undefined : exit);
+    this.#isTurningOff = false;
+    this.#enqueue(false, () => this.#parkInterfaces());
+  }
+
+  async #parkInterfaces(): Promise<void> {
+    this.#hooks.setPeerCarrier(false);
+    this.#node.detachFromContainer();
+    if (this.#parkingNetnsFd !== null) return;
+    const parkingNetnsFd = createParkingNamespace();
+    this.#parkingNetnsFd = parkingNetnsFd;
+    await clearNetworkNamespace(this.#node.netnsFd, parkingNetnsFd, this.#initialLinkSettings);
+  }
+
+  async #restoreAfterStart(): Promise<void> {
+    const { State } = await this.#node.dockerContainer.inspect();
+    const parkingNetnsFd = this.#parkingNetnsFd;
+    // The container may have stopped again. That event is also queued.
+    if (!State.Running || parkingNetnsFd === null) return;
+    this.#node.attachToContainer(State.Pid);
+    this.#node.inNet(() => {
+      this.#hooks.prepareNetns();
+    });
+    unparkInterfaces(parkingNetnsFd, this.#node.netnsFd, this.#initialLinkSettings, this.#hooks.linkInterfaces);
+    closeNamespaces({ net: parkingNetnsFd });
+    this.#parkingNetnsFd = null;
+    this.#node.inNet(() => {
+      setInterfacesUp(this.#hooks.linkInterfaces);
+    });
+    this.#isOn = true;
+    await this.#hooks.reconnectLinks();
+    // The interfaces can have different indexes in the new namespace.
+    this.#initialLinkSettings = this.#node.inNet(() => readInitialLinks(this.#hooks.linkInterfaces));
+    this.#hooks.onPowerChange(true);
+    await this.#hooks.startServices();
+  }
+
+  #enqueue(targetIsOn: boolean, body: () => Promise<void>): void {
+    this.#queue
+      .run(() => (this.#isReleased ? undefined : body()))
+      .then(
+        () => {
+          for (const waiting of this.#takeWaiters(targetIsOn)) waiting.resolve();
+        },
+        (error: unknown) => {
+          const waiting = this.#takeWaiters(targetIsOn);
+          if (waiting.length === 0) this.#hooks.onRestartFailure(errorMessage(error));
+          for (const each of waiting) each.reject(error);
+        },
+      );
+  }
+
+  #waitForState(targetIsOn: boolean): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.#waiters = [...this.#waiters, { targetIsOn, resolve, reject }];
+    });
+  }
+
+  #takeWaiters(targetIsOn: boolean): readonly PowerWaiter[] {
+    const waiters = this.#waiters.filter((waiting) => waiting.targetIsOn === targetIsOn);
+    this.#waiters = this.#waiters.filter((waiting) => waiting.targetIsOn !== targetIsOn);
+    return waiters;
+  }
+}
+
+/** Ignores HTTP 409, which Docker returns for killing a container that is not running. */
+async function ignoreNotRunning(kill: Promise<unknown>): Promise<void> {
+  try {
+    await kill;
+  } catch (error) {
+    if (dockerStatusCode(error) !== 409) throw error;
+  }
+}
+
+/**
+ * Clears a stopped container's writable layer, except for the persistent directories. The node then boots with the
+ * files of its image. The layer is not mounted while the container is stopped. With storage drivers other than
+ * overlay2, nothing is cleared.
+ */
+function clearWritableLayer(
+  upperDirectory: string | undefined,
+  persistentPaths: readonly string[],
+  directory = '/',
+): void {
+  if (upperDirectory === undefined || !existsSync(upperDirectory)) return;
+  for (const entry of readdirSync(join(upperDirectory, directory), { withFileTypes: true })) {
+    const path = join(directory, entry.name);
+    if (persistentPaths.includes(path)) continue;
+    // A symbolic link would lead to the machine's files.
+    if (entry.isDirectory() && persistentPaths.some((disk) => disk.startsWith(`${path}/`)))
+      clearWritableLayer(upperDirectory, persistentPaths, path);
+    else rmSync(join(upperDirectory, path), { recursive: true });
+  }
+}

@@ -1,0 +1,66 @@
+import { SYSTEM_PATH } from '../../base/linux/paths/system-path.ts';
+import type { WarningPatterns } from '../../model/service/log-warnings.ts';
+import { missingCommandNotice } from '../../model/service/replacement.ts';
+import type { ImageStartPlan } from '../../model/service/service.ts';
+import { MISSING_FEATURE_ERROR } from './shell/expected-failures.ts';
+import type { TopologyNode } from '../../model/topology/topology.ts';
+import type { LabContext, StartedNode } from './lab.ts';
+import { toNodePath } from '../../base/linux/fs/node-path.ts';
+
+/** The name of the service that runs a node's `cmd`. */
+export const COMMAND_SERVICE = 'cmd';
+
+/**
+ * Matches a shell's errors about a missing program. The script continues after such an error, but no longer works as
+ * intended, so the run is inconclusive.
+ */
+const shellWarningPatterns: WarningPatterns = {
+  stamp: /^(?=\S+: (?:line )?\d+: |\S*sh: |RTNETLINK answers: |Error: |Cannot find device )/,
+  messages: [
+    [MISSING_FEATURE_ERROR, 'other-lab'],
+    [/^\S+: (?:line )?\d+: .*(?:not found|No such file or directory|Permission denied)$/, 'other-lab'],
+    [/^(?:RTNETLINK answers: |Error: |Cannot find device )/, 'notice'],
+  ],
+};
+
+/**
+ * Replaces the image's services with the node's `cmd` or `entrypoint`, if it has one. The command may be missing from
+ * the built-in image, because the lab was written for a public image. In that case chaos assumes that the command would
+ * have started the daemons, and starts the built-in services instead.
+ */
+export function applyNodeCommand(
+  node: Pick<StartedNode, 'name' | 'topology' | 'initPid'>,
+  startPlan: ImageStartPlan,
+  context: Pick<LabContext, 'onEvent'>,
+): ImageStartPlan {
+  const { command, user } = node.topology.settings ?? {};
+  const [program] = command ?? [];
+  if (command === undefined || program === undefined) return startPlan;
+  const withoutServices = { ...startPlan, services: [], configure: [] };
+  if (isInteractiveShell(command)) return withoutServices;
+  if (!hasProgram(node.initPid, program)) {
+    context.onEvent({ type: 'notice', node: node.name, ...missingCommandNotice(node.topology) });
+    return startPlan;
+  }
+  const service = { name: COMMAND_SERVICE, argv: command, readyPath: null, warningPatterns: shellWarningPatterns };
+  return { ...withoutServices, services: [{ ...service, ...(user !== undefined && { user }) }] };
+}
+
+/** Checks for a shell without arguments, which only keeps a container alive. A node does not need that. */
+export function isInteractiveShell([program = '', ...rest]: readonly string[]): boolean {
+  return rest.length === 0 && /(?:^|\/)(?:ba|a|da|z)?sh$/.test(program);
+}
+
+/** Checks whether a node runs its `cmd`, or the command of its foreign image, as a service. */
+export function runsCommand({ settings, foreign }: TopologyNode): boolean {
+  const { command = [] } = settings ?? {};
+  return foreign !== undefined || (command.length > 0 && !isInteractiveShell(command));
+}
+
+/** Checks whether a program exists in a node's root file system. */
+export function hasProgram(initPid: number | null, program: string): boolean {
+  const paths = program.includes('/')
+    ? [program]
+    : SYSTEM_PATH.split(':').map((directory) => `${directory}/${program}`);
+  return paths.some((path) => path.startsWith('/') && toNodePath(initPid, path).exists());
+}

@@ -1,0 +1,242 @@
+import { accessSync, constants, existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { ChaosError, errorMessage } from '../../../base/errors/chaos-error.ts';
+import { makeCacheDirectory } from '../../../base/linux/paths/cache-directory.ts';
+import type { ImageManifest } from '../../../model/topology/image-manifest.ts';
+import type { ExportImagesCommand, ImportImagesCommand } from '../transfer/export-import.ts';
+import type { PullImagesCommand } from '../transfer/pull.ts';
+import { planRemoval } from './remove.ts';
+import { lockStore, tryLockStore } from './store-locks.ts';
+import { lockUnusedLayers, type LockedLayers } from '../locks/layer-locks.ts';
+import type { StoreCommand } from './store-command.ts';
+import type { StoreWorkspace } from './store-workspace.ts';
+import { findLegacyLayers } from '../layers/convert-layers.ts';
+import { runStoreCommand, type StoreOptions } from '../run-store-command.ts';
+import { storeSandboxArgv } from './store-sandbox.ts';
+import { formatImageName, userStorePath } from './store.ts';
+
+export type { StoreOptions };
+
+/** A process holds the build lock while it has a `work-` directory, and another lock for a `transfer-` directory. */
+const WORK_PREFIX = 'work-';
+const TRANSFER_PREFIX = 'transfer-';
+
+/**
+ * Changes this user's store under the build lock, after converting layers from earlier versions.
+ * @param chooseCommand Called with the lock held. Returns undefined if there is nothing left to do.
+ * @param isDone Polled while another process holds the lock, so that a caller that needs one image does not wait for
+ * all builds.
+ * @throws ChaosError 'cannot-run-here' if the command fails, which leaves the store unchanged; 'invalid' for a bad
+ * input file
+ */
+export async function updateStore(
+  options: StoreOptions,
+  chooseCommand: () => StoreCommand | undefined,
+  isDone = (): boolean => false,
+): Promise<void> {
+  if (options.isReadOnly === true) return rejectChange(chooseCommand());
+  const store = createStore(options);
+  using lock = await lockStore(store, 'build', options, isDone);
+  if (lock === undefined) return;
+  await removeStaleDirectories(store, WORK_PREFIX);
+  await convertLegacyLayers(store, options);
+  const command = chooseCommand();
+  if (command !== undefined) await runInStore(store, command, options);
+}
+
+/** Pulls or imports images into this user's store. It does not wait for builds or for other transfers. */
+export async function transferToStore(
+  command: PullImagesCommand | ImportImagesCommand,
+  options: StoreOptions,
+): Promise<void> {
+  if (options.isReadOnly === true) return rejectChange(command);
+  const store = createStore(options);
+  await cleanStoreIfIdle(store, options);
+  {
+    using _lock = await lockStore(store, 'transfer', options);
+    await runInStore(store, command, options, store, TRANSFER_PREFIX);
+  }
+  // The new images are already stored, so the abort signal no longer applies.
+  await cleanStoreIfIdle(store, { ...options, signal: undefined });
+}
+
+/** Removes images from this user's store. It waits for a build only to remove a built-in image, which a build may use. */
+export async function removeStoredImages(manifests: readonly ImageManifest[], options: StoreOptions): Promise<void> {
+  const store = createStore(options);
+  {
+    const hasBuiltIn = manifests.some(({ release }) => release !== '');
+    using _buildLock = hasBuiltIn ? await lockStore(store, 'build', options) : undefined;
+    using _removalLock = await lockStore(store, 'removal', options);
+    const { manifestFiles, layers } = planRemoval(store, manifests);
+    await runRemoval(store, manifestFiles, lockUnusedLayers(layers, []), options);
+  }
+  await cleanStoreIfIdle(store, { ...options, signal: undefined });
+}
+
+function createStore({ environment }: StoreOptions): string {
+  const store = userStorePath(environment);
+  for (const name of ['layers', 'images']) makeCacheDirectory(join(store, name));
+  return store;
+}
+
+/** Removes leftovers and unused layers, and converts legacy layers, unless another process is changing the store. */
+async function cleanStoreIfIdle(store: string, options: StoreOptions): Promise<void> {
+  using buildLock = tryLockStore(store, 'build');
+  using removalLock = buildLock && tryLockStore(store, 'removal');
+  if (removalLock === undefined) return;
+  await removeStaleDirectories(store, WORK_PREFIX, TRANSFER_PREFIX);
+  await runRemoval(store, [], lockUnusedLayers([], planRemoval(store, []).orphanedLayers), options);
+  await convertLegacyLayers(store, options);
+}
+
+async function runRemoval(
+  store: string,
+  files: readonly string[],
+  { directories, release }: LockedLayers,
+  options: StoreOptions,
+): Promise<void> {
+  try {
+    if (files.length + directories.length === 0) return;
+    const layers = directories.map((path) => basename(path));
+    await runInStore(store, { action: 'remove', files, layers }, options, store, TRANSFER_PREFIX);
+  } finally {
+    release();
+  }
+}
+
+/** Removes the work directories of killed processes. The caller must hold the locks that exclude live processes. */
+async function removeStaleDirectories(store: string, ...prefixes: readonly string[]): Promise<void> {
+  const names = readdirSync(store).filter((name) => prefixes.some((prefix) => name.startsWith(prefix)));
+  if (names.length > 0) await removeAll(storeSandboxArgv('remove'), store, names);
+}
+
+function rejectChange(command: StoreCommand | undefined): void {
+  if (command === undefined) return;
+  const images =
+    command.action === 'build'
+      ? `the images ${command.names.map((name) => formatImageName({ name, release: command.release })).join(', ')} are`
+      : `an image${command.action === 'packages' ? ` with the packages ${command.packages.join(', ')}` : ''} is`;
+  throw new ChaosError('cannot-run-here', `${images} not installed`, {
+    hint: 'on the worker, run chaos doctor --fix SCENARIO, or start the worker with --allow-image-builds',
+  });
+}
+
+/** Returns the error for an image that another process removed between its build and its use. */
+export function imageVanishedError(name: string): ChaosError {
+  return new ChaosError('cannot-run-here', `the image ${name} was removed right after it was built`, {
+    hint: 'run: chaos images list',
+  });
+}
+
+/**
+ * Checks whether this user's store has layers in the format of an earlier chaos version. The next `updateStore`
+ * converts them.
+ */
+export function hasLegacyLayers({ environment }: Pick<StoreOptions, 'environment'>): boolean {
+  const layers = join(userStorePath(environment), 'layers');
+  return isWritable(layers) && findLegacyLayers(layers).length > 0;
+}
+
+/** The directory may be missing, or on a read-only file system. */
+function isWritable(directory: string): boolean {
+  try {
+    accessSync(directory, constants.W_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * Converts layers from earlier chaos versions to the current format, skipping those in use. A failure is not fatal,
+ * because the old layers still work.
+ */
+async function convertLegacyLayers(store: string, options: StoreOptions): Promise<void> {
+  const layers = join(store, 'layers');
+  const legacyLayers = findLegacyLayers(layers);
+  if (legacyLayers.length === 0) return;
+  const { directories, release } = lockUnusedLayers(
+    [],
+    legacyLayers.map((digest) => join(layers, digest)),
+  );
+  try {
+    if (directories.length === 0) return;
+    options.progress('converting layers from an earlier version so that all users can use them safely');
+    const digests = directories.map((path) => basename(path));
+    await runInStore(store, { action: 'convert', layers: digests }, options);
+  } catch (error) {
+    if (error instanceof ChaosError && error.code === 'interrupted') throw error;
+    options.progress(errorMessage(error));
+  } finally {
+    release();
+  }
+}
+
+/** Runs a command in a temporary work directory, whose path is `parent`/`prefix` plus a random suffix. */
+async function runInStore(
+  store: string,
+  command: StoreCommand,
+  options: StoreOptions,
+  parent = store,
+  prefix = WORK_PREFIX,
+): Promise<void> {
+  const sandboxArgv = storeSandboxArgv(command.action, options.kernel);
+  const work = mkdtempSync(join(parent, prefix));
+  try {
+    await runStoreCommand(sandboxArgv, createWorkspace(store, work, sandboxArgv), command, options);
+  } finally {
+    await removeAll(sandboxArgv, parent, [work]);
+  }
+}
+
+/** Runs a command on the file system of this user's store. The store is not created, locked or changed. */
+export async function runOnStoreFileSystem(command: StoreCommand, options: StoreOptions): Promise<void> {
+  const store = userStorePath(options.environment);
+  let parent = store;
+  while (!existsSync(parent)) parent = dirname(parent);
+  if (!isWritable(parent)) {
+    throw new ChaosError('cannot-run-here', `images cannot be built: ${parent} is not writable`, {
+      hint: 'choose another cache directory: XDG_CACHE_HOME=/DIRECTORY chaos …',
+    });
+  }
+  await runInStore(store, command, options, parent, '.chaos-trial-');
+}
+
+function createWorkspace(store: string, work: string, sandboxArgv: readonly string[]): StoreWorkspace {
+  const isRoot = process.getuid?.() === 0;
+  return {
+    work,
+    layers: join(store, 'layers'),
+    images: join(store, 'images'),
+    isRoot,
+    canChown: isRoot || sandboxArgv.length > 0,
+  };
+}
+
+/**
+ * Exports images from a store. For this user's store it runs in a sandbox, so that the archive gets the image's real
+ * file owners.
+ * @param workParent The directory in which to create a work directory.
+ */
+export async function exportFromStore(
+  store: string,
+  workParent: string,
+  command: ExportImagesCommand,
+  options: StoreOptions,
+): Promise<void> {
+  const isUserStore = store === userStorePath(options.environment);
+  const sandboxArgv = isUserStore ? storeSandboxArgv(command.action) : [];
+  const work = mkdtempSync(join(workParent, '.chaos-export-'));
+  try {
+    await runStoreCommand(sandboxArgv, createWorkspace(store, work, sandboxArgv), command, options);
+  } finally {
+    rmSync(work, { recursive: true, force: true });
+  }
+}
+
+/** Runs in the sandbox, because the files may belong to users that exist only there. */
+async function removeAll(sandboxArgv: readonly string[], store: string, names: readonly string[]): Promise<void> {
+  const { execa } = await import('execa');
+  const [program, ...argv] = [...sandboxArgv, 'rm', '-rf', '--', ...names];
+  await execa(program ?? '', argv, { cwd: store });
+}

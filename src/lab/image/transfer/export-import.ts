@@ -1,0 +1,166 @@
+import { existsSync, lstatSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { execa } from 'execa';
+import { z } from 'zod';
+import { unique } from '../../../base/collections/lists.ts';
+import { ChaosError, errorMessage } from '../../../base/errors/chaos-error.ts';
+import { dieWithParent } from '../../../base/linux/process/die-with-parent.ts';
+import { storeLayer, storeManifest } from '../store/write-store.ts';
+import { layerDigest } from '../layers/layer-digest.ts';
+import { ATTRIBUTES_FILE } from '../layers/layer-files.ts';
+import type { StoreWorkspace, StoreProgressCallback } from '../store/store-workspace.ts';
+import { createPlainCopy } from '../layers/convert-layers.ts';
+import { ARCHIVE_INDEX_FILE } from '../store/store.ts';
+import type { ImageManifest } from '../../../model/topology/image-manifest.ts';
+
+const stringList = z.array(z.string());
+const stringMap = z.record(z.string(), z.string());
+
+/** Validates manifests from an archive, because their values become paths. */
+const imageManifestSchema: z.ZodType<ImageManifest> = z.strictObject({
+  name: z.string().min(1).max(200),
+  layers: z.array(z.string().regex(/^[0-9a-f]{16}$/)).min(1),
+  release: z.string().regex(/^[a-z]*$/),
+  packages: stringMap,
+  recipe: z.string().exactOptional(),
+  digest: z.string().exactOptional(),
+  buildInputs: z.string().exactOptional(),
+  added: z.record(z.string(), z.strictObject({ version: z.string(), sha256: z.string() })).exactOptional(),
+  config: z.strictObject({
+    entrypoint: stringList.exactOptional(),
+    cmd: stringList.exactOptional(),
+    env: stringMap.exactOptional(),
+    user: z.string().exactOptional(),
+    workingDirectory: z.string().exactOptional(),
+    volumes: stringList.exactOptional(),
+    stopSignal: z.string().exactOptional(),
+    healthcheck: z
+      .strictObject({
+        argv: stringList,
+        intervalS: z.number().positive().exactOptional(),
+        timeoutS: z.number().positive().exactOptional(),
+        retries: z.number().positive().exactOptional(),
+        startPeriodS: z.number().positive().exactOptional(),
+        startIntervalS: z.number().positive().exactOptional(),
+      })
+      .exactOptional(),
+  }),
+});
+
+export interface ExportImagesCommand {
+  readonly action: 'export';
+  readonly file: string;
+  readonly manifests: readonly ImageManifest[];
+}
+
+export interface ImportImagesCommand {
+  readonly action: 'import';
+  readonly file: string;
+}
+
+/**
+ * Keeps numeric owners and file capabilities, which layers from earlier versions of chaos have on disk. Without
+ * --force-local, tar would treat an archive name with a colon as a remote file.
+ */
+const TAR_OPTIONS = ['--force-local', '--numeric-owner', '--xattrs', '--xattrs-include=security.capability'];
+
+/**
+ * In the current "plain" layer format, all files on disk belong to the store's owner. They are archived as owned by
+ * root.
+ */
+const ROOT_OWNER_OPTIONS = ['--owner=0', '--group=0'];
+
+/** Writes images to a tar archive, compressed according to its file name. The file appears only when it is complete. */
+export async function writeExportArchive(
+  workspace: StoreWorkspace,
+  { file, manifests }: ExportImagesCommand,
+): Promise<void> {
+  writeFileSync(join(workspace.work, ARCHIVE_INDEX_FILE), `${JSON.stringify(manifests, null, 2)}\n`);
+  const layers = listLayers(manifests);
+  const legacyLayers = layers.filter((digest) => !isPlain(join(workspace.layers, digest)));
+  // An export does not change the store, so old-format layers are converted in temporary copies. That needs root
+  // privileges. Without them, the archive keeps the original owners.
+  const copied = workspace.canChown ? legacyLayers : [];
+  for (const digest of copied) await copyForArchive(workspace, digest);
+  // Keep the suffix, which selects the compression.
+  const temporaryFile = join(workspace.work, `whole-${basename(file)}`);
+  await runTar([
+    ...['--create', '--auto-compress', '--file', temporaryFile, '--sort=name', ...TAR_OPTIONS],
+    ...(copied.length === legacyLayers.length ? ROOT_OWNER_OPTIONS : []),
+    ...['-C', workspace.work, ARCHIVE_INDEX_FILE],
+    ...layers.flatMap((digest) => ['-C', copied.includes(digest) ? workspace.work : workspace.layers, digest]),
+  ]);
+  renameSync(temporaryFile, file);
+}
+
+async function copyForArchive(workspace: StoreWorkspace, digest: string): Promise<void> {
+  if ((await createPlainCopy(workspace, digest)) !== undefined) return;
+  throw new ChaosError('cannot-run-here', `layer ${digest} was modified after it was built`, {
+    hint: 'run: chaos images build',
+  });
+}
+
+/**
+ * Imports the images of an exported archive.
+ * @throws ChaosError 'invalid' if the archive has the wrong format, or a layer does not match its digest
+ */
+export async function importExportArchive(
+  workspace: StoreWorkspace,
+  { file }: ImportImagesCommand,
+  report: StoreProgressCallback,
+): Promise<void> {
+  await runTar(['--extract', '--file', file, '-C', workspace.work, '--same-permissions', ...TAR_OPTIONS]);
+  let manifests: readonly ImageManifest[];
+  try {
+    manifests = readArchiveIndex(join(workspace.work, ARCHIVE_INDEX_FILE));
+    for (const digest of listLayers(manifests)) checkLayer(workspace, join(workspace.work, digest));
+  } catch (error) {
+    if (error instanceof ChaosError) throw error;
+    throw new ChaosError('invalid', `${file}: ${errorMessage(error)}`);
+  }
+  for (const digest of listLayers(manifests)) await storeLayer(workspace, join(workspace.work, digest), digest);
+  for (const manifest of manifests) storeManifest(workspace, manifest, report);
+}
+
+function listLayers(manifests: readonly ImageManifest[]): readonly string[] {
+  return unique(manifests.flatMap((manifest) => manifest.layers)).sort();
+}
+
+/** Runs tar so that it dies with this process, even without a sandbox. */
+async function runTar(argv: readonly string[]): Promise<void> {
+  const [program, ...rest] = dieWithParent(['tar', ...argv]);
+  await execa(program, rest);
+}
+
+function isPlain(layer: string): boolean {
+  return existsSync(join(layer, ATTRIBUTES_FILE));
+}
+
+function readArchiveIndex(path: string): readonly ImageManifest[] {
+  // Reject symbolic links. Otherwise an archive could make chaos read any host file and quote it in an error message.
+  if (!lstatSync(path).isFile()) throw new Error(`${ARCHIVE_INDEX_FILE} is not a regular file`);
+  try {
+    return z.array(imageManifestSchema).parse(JSON.parse(readFileSync(path, 'utf8')));
+  } catch {
+    throw new Error(`${ARCHIVE_INDEX_FILE} is not in the format of chaos images export`);
+  }
+}
+
+/** @throws Error if the layer does not match its digest */
+function checkLayer({ canChown }: StoreWorkspace, directory: string): void {
+  const digest = basename(directory);
+  const stats = lstatSync(directory, { throwIfNoEntry: false });
+  if (stats === undefined) throw new Error(`layer ${digest} is missing from the archive`);
+  if (!stats.isDirectory()) throw new Error(`layer ${digest} is not a directory`);
+  if (!canChown && !isPlain(directory)) {
+    throw new ChaosError(
+      'cannot-run-here',
+      `cannot import layer ${digest}: its files have several owners, and this user cannot change file owners`,
+      {
+        hint: 'give this user subordinate UIDs and GIDs, or export the image again with this version of chaos',
+      },
+    );
+  }
+  const actual = layerDigest(directory);
+  if (actual !== digest) throw new Error(`layer ${digest} was modified: its digest is now ${actual}`);
+}

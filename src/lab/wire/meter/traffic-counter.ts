@@ -1,0 +1,207 @@
+import { groupBy } from '../../../base/collections/group-by.ts';
+import { readNftCounters } from '../../../base/linux/nftables/counters.ts';
+import { decodeQdisc, dumpQdiscs, getQdisc, type QdiscState } from '../../../base/linux/rtnetlink/qdisc.ts';
+import type { NetnsHandle } from '../links/netns-handle.ts';
+import { queueLocation } from '../queue/qdisc-tree.ts';
+import { bothEnds, getIngressEnd, isDirectWire, getQdiscEnd, listQueueDevices, type WireEnd } from '../links/wire.ts';
+import type { WireSet } from '../links/wire-set.ts';
+import type { QdiscSupport, ReportSink, SegmentTraffic } from '../link-namespace.ts';
+import { DIRECTIONS, STORM_MAC_PREFIX, type WireDirection } from '../../../model/desired-state/desired-effect.ts';
+
+const TABLE = 'netdev traffic';
+const STORM_FRAME_MATCH = `ether saddr & ff:ff:ff:00:00:00 == ${STORM_MAC_PREFIX}:00:00:00`;
+
+type AmplifiedSegment = WireDirection & { readonly amplification: number };
+type QueueStats = Pick<SegmentTraffic, 'queueDrops' | 'queuedFrames'>;
+
+export interface TrafficContext {
+  readonly linkNamespace: NetnsHandle;
+  readonly wires: WireSet;
+  readonly qdiscSupport: QdiscSupport;
+}
+
+/**
+ * Counts all frames and broadcast storm frames in every link direction (segment). It also measures storm amplification,
+ * which is the number of storm frames counted on a segment per frame sent.
+ */
+export class TrafficCounter {
+  readonly #context: TrafficContext;
+  readonly #countedDevices = new Set<string>();
+  #areStormsBlocked = false;
+  #everyNs = 0;
+  /** The storm frame counters at the time when the active storms started. */
+  #sentAtStormStart = 0;
+  #countsAtStormStart: ReadonlyMap<string, number> = new Map();
+  /** The number of storm frames sent so far. */
+  sent = 0;
+  /** When to report next, or Infinity if no reports were requested. */
+  dueNs: number = Infinity;
+
+  constructor(context: TrafficContext) {
+    this.#context = context;
+  }
+
+  /** Starts a report every `everyNs`. The shortest requested interval applies to all subscribers. */
+  watch(everyNs: number, nowNs: number): void {
+    this.installStormCounters();
+    if (this.#everyNs > 0 && this.#everyNs <= everyNs) return;
+    this.#everyNs = everyNs;
+    this.dueNs = (Math.floor(nowNs / everyNs) + 1) * everyNs;
+  }
+
+  /** Starts counting storm frames on all current wires. */
+  installStormCounters(): void {
+    const devices = this.#devices().filter((device) => !this.#countedDevices.has(device));
+    if (devices.length === 0) return;
+    const lines = devices.flatMap((device) => [
+      `add counter ${TABLE} ${stormCounterName(device)}`,
+      `add chain ${TABLE} ${device} { type filter hook ingress device "${device}" priority -10 ; }`,
+      stormRule(device, this.#areStormsBlocked),
+    ]);
+    this.#context.linkNamespace.nft.run(`add table ${TABLE}\n${lines.join('\n')}\n`);
+    for (const device of devices) this.#countedDevices.add(device);
+  }
+
+  /** Drops storm frames on every wire, or lets them pass again. */
+  setStormsBlocked(blocked: boolean): void {
+    if (blocked === this.#areStormsBlocked) return;
+    this.#areStormsBlocked = blocked;
+    const lines = [...this.#countedDevices].flatMap((device) => [
+      `flush chain ${TABLE} ${device}`,
+      stormRule(device, blocked),
+    ]);
+    this.#context.linkNamespace.nft.run(`${lines.join('\n')}\n`);
+  }
+
+  /** Returns the link namespace's devices. Storms are never sent on direct wires. */
+  #devices(): readonly string[] {
+    const indirect = [...this.#context.wires].filter((wire) => !isDirectWire(wire));
+    return indirect.flatMap((wire) => bothEnds(wire).map(({ device }) => device));
+  }
+
+  /** Restores the hooks of recreated devices. */
+  onWireBuilt(devices: readonly string[]): void {
+    const counted = devices.filter((device) => this.#countedDevices.delete(device));
+    if (counted.length > 0) this.installStormCounters();
+  }
+
+  /** Marks the start of the storms. Amplification is measured from here. */
+  markStormStart(): void {
+    this.#sentAtStormStart = this.sent;
+    this.#countsAtStormStart = this.#readStormCounts();
+  }
+
+  /** Returns the storm frame counts, by device. */
+  #readStormCounts(): ReadonlyMap<string, number> {
+    const devices = this.#devices();
+    const found = readNftCounters(this.#context.linkNamespace.netfilter, 'traffic', devices.map(stormCounterName));
+    return new Map(devices.map((device) => [device, found.get(stormCounterName(device)) ?? 0]));
+  }
+
+  /** Returns the counts of all entering frames, by device. */
+  #readFrameCounts(): ReadonlyMap<string, number> {
+    const ends = [...this.#segments()].map(({ end }) => end);
+    const found = [...groupBy(ends, ({ netns }) => netns)].flatMap(([netns, group]) => {
+      const names = group.map(({ device }) => `seen_${device}`);
+      return [...readNftCounters(netns.netfilter, netns.ruleLocation.table, names)];
+    });
+    return new Map(found.map(([name, count]) => [name.slice('seen_'.length), count]));
+  }
+
+  /**
+   * Returns the segment with the highest amplification since the storms started. In a loop-free network the
+   * amplification is at most 1.
+   */
+  findMostAmplifiedSegment(): AmplifiedSegment | null {
+    if (this.sent <= this.#sentAtStormStart) return null;
+    const counts = this.#readStormCounts();
+    let worst: AmplifiedSegment | null = null;
+    for (const { wireDirection, end } of this.#segments()) {
+      const amplification = this.#amplification(end.device, counts);
+      if (worst === null || amplification > worst.amplification) worst = { ...wireDirection, amplification };
+    }
+    return worst;
+  }
+
+  #amplification(device: string, counts: ReadonlyMap<string, number>): number {
+    const sent = this.sent - this.#sentAtStormStart;
+    const passed = (counts.get(device) ?? 0) - (this.#countsAtStormStart.get(device) ?? 0);
+    return sent <= 0 ? 0 : passed / sent;
+  }
+
+  *#segments(): Generator<{ readonly wireDirection: WireDirection; readonly end: WireEnd }> {
+    for (const wire of this.#context.wires) {
+      for (const direction of DIRECTIONS) {
+        yield { wireDirection: { link: wire.link, direction }, end: getIngressEnd(wire, direction) };
+      }
+    }
+  }
+
+  tick(nowNs: number, report: ReportSink): void {
+    const tickNs = Math.max(this.dueNs, nowNs);
+    this.dueNs = tickNs + this.#everyNs - (tickNs % this.#everyNs);
+    const frameCounts = this.#readFrameCounts();
+    const stormCounts = this.#readStormCounts();
+    const queues = this.#readQueueStats();
+    const segments = [...this.#segments()].map(({ wireDirection, end: { device } }): SegmentTraffic => ({
+      ...wireDirection,
+      frames: frameCounts.get(device) ?? 0,
+      stormFrames: stormCounts.get(device) ?? 0,
+      amplification: this.#amplification(device, stormCounts),
+      ...(queues.get(device) ?? NO_QUEUE),
+    }));
+    report({ type: 'traffic', tNs: nowNs, segments });
+  }
+
+  /**
+   * Returns queue statistics, keyed by the device where the direction enters. A direct wire has a queue only while a
+   * fault needs it.
+   */
+  #readQueueStats(): ReadonlyMap<string, QueueStats> {
+    const { qdiscSupport, wires } = this.#context;
+    const found = new Map<string, QueueStats>();
+    const all = [...this.#segments()].flatMap(({ wireDirection, end }) => {
+      const qdiscEnd = getQdiscEnd(wires.get(wireDirection.link), wireDirection.direction);
+      const { netns } = qdiscEnd;
+      return listQueueDevices(qdiscEnd).map((device) => ({
+        end,
+        netns,
+        location: queueLocation(device, qdiscSupport),
+      }));
+    });
+    for (const [netns, group] of groupBy(all, (each) => each.netns)) {
+      const states =
+        netns.node === null
+          ? netns.socket.get(
+              group.map(({ location }) => getQdisc(location)),
+              decodeQdisc,
+            )
+          : netns.socket.dump(dumpQdiscs(), decodeQdisc);
+      for (const { end, location } of group) {
+        const state = states.find((each) => hasLocation(each, location));
+        if (state === undefined) continue;
+        const { queueDrops, queuedFrames } = found.get(end.device) ?? NO_QUEUE;
+        found.set(end.device, {
+          queueDrops: queueDrops + state.drops,
+          queuedFrames: queuedFrames + state.queuePackets,
+        });
+      }
+    }
+    return found;
+  }
+}
+
+const NO_QUEUE = { queueDrops: 0, queuedFrames: 0 } as const;
+
+function hasLocation({ location }: QdiscState, { ifindex, handle }: QdiscState['location']): boolean {
+  return location.ifindex === ifindex && location.handle === handle;
+}
+
+function stormCounterName(device: string): string {
+  return `in_${device}`;
+}
+
+function stormRule(device: string, blocked: boolean): string {
+  const rule = `add rule ${TABLE} ${device} ${STORM_FRAME_MATCH} counter name "${stormCounterName(device)}"`;
+  return blocked ? `${rule} drop` : rule;
+}

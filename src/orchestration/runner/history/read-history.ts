@@ -1,0 +1,314 @@
+import { existsSync, readdirSync, realpathSync, statSync, type Dirent } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { unique } from '../../../base/collections/lists.ts';
+import { matchesSchema } from '../../../base/collections/matches-schema.ts';
+import type { RunFile } from '../../../experiment/run-file/run-file.ts';
+import { hasSettings } from '../../../results/history/compare/changed-definitions.ts';
+import { createDistrustFilter, type BatchRecord } from '../../../results/history/batch-records.ts';
+import { createSweepJoiner } from '../../../results/history/join-swept-runs.ts';
+import type { LiveHistory } from '../../../results/history/latest-results.ts';
+import { inferMeasureDirection } from '../../../experiment/plan/checks/measure-direction.ts';
+import { errorMessage } from '../../../base/errors/chaos-error.ts';
+import type { HistoryData, ListedPage } from '../../../results/history/history-data.ts';
+import { toRunEntry, toUnfinishedEntry, type RunEntry } from '../../../results/history/run-entry.ts';
+import { exists, readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
+import { toFileError } from '../../../base/linux/fs/file-error.ts';
+import { readTextFile } from '../../../base/linux/fs/text-file.ts';
+import { getParamsChecksum } from '../../../results/report/build-report.ts';
+import { listDefinitions } from '../../../results/report/sections/definitions.ts';
+import { describeMissingPart } from '../../../results/report/report-claims.ts';
+import { REPORT_SCHEMA } from '../../../results/report/report.schema.ts';
+import type { Report } from '../../../results/report/report.ts';
+import { holdsRun, isSummaryDirectory } from '../bound/bound-entries.ts';
+import { readHistoryLines, type HistoryLines, type HistoryRunLine } from './history-file.ts';
+import { GENERATED_RESULTS_MARKERS, GENERATED_RESULTS_PAGES } from '../directory/output-names.ts';
+import { findReportJson, findReportPath, isRunDirectoryLocked, readRunFile } from '../directory/run-directory.ts';
+import { MAX_REPORT_BYTES } from '../directory/run-summary.ts';
+import { entrySourceSchema } from './history.schema.ts';
+import { readListedPages } from './listed-pages.ts';
+import { createEntrySharer } from '../../../results/history/share-fields.ts';
+
+/** Enough for reports/<batch>/previous/<run>, plus a level for users who group their runs. */
+const MAX_DEPTH = 5;
+
+/**
+ * Reads all runs in a directory, oldest first. The directory may itself be a run. Includes the history entries of runs
+ * that were replaced or removed by `--keep`.
+ * @throws ChaosError 'not-found'
+ */
+export function readHistory(directory: string): readonly RunEntry[] {
+  return findHistory(directory).data.runs;
+}
+
+export interface FoundHistory {
+  readonly data: HistoryData;
+  /** The same with the runs whose directories the user has deleted, which still count for a baseline. */
+  readonly withDeleted: HistoryData;
+  /** Reads the sweep, hunt and review pages, which only the dashboard needs. */
+  readonly readPages: () => readonly ListedPage[];
+  /** The lines that the history file should contain, one per run. */
+  readonly expectedLines: readonly HistoryRunLine[];
+  /** The current content of the history file. */
+  readonly storedLines: HistoryLines;
+  /** The relative paths of run directories that have neither a readable report nor a readable run.json. */
+  readonly unreadableDirectories: readonly string[];
+}
+
+/**
+ * Scans a directory for runs, and merges them with its history file.
+ * @param cachedLines the lines from an earlier call. Unchanged reports are not opened again.
+ * @param storedLines the content of the history file, if the caller has already read it
+ */
+export function findHistory(
+  directory: string,
+  cachedLines: readonly HistoryRunLine[] = [],
+  storedLines: HistoryLines = readHistoryLines(directory),
+): FoundHistory {
+  const cachedByDirectory = new Map<string, HistoryRunLine>();
+  for (const line of [...storedLines.runs.values(), ...cachedLines])
+    if (line.run.isGone !== true && line.isKept !== true) cachedByDirectory.set(line.run.directory, line);
+  const { runs, tables, pages } = scanDirectory(directory, cachedByDirectory);
+  const shareFields = createEntrySharer();
+  const foundLines = runs.flatMap((relativePath) => {
+    const cachedLine = cachedByDirectory.get(relativePath);
+    const line = readRun(directory, relativePath, cachedLine);
+    return line === undefined || line === cachedLine ? (line ?? []) : { ...line, run: shareFields(line.run) };
+  });
+  const applyDistrust = createDistrustFilter(storedLines.records);
+  const lines = [...foundLines, ...findRetainedLines(directory, storedLines, foundLines)]
+    .map((line) => ({ ...line, run: applyDistrust(line.run) }))
+    .sort(byStart);
+  const entries = lines.filter(({ isDeleted }) => isDeleted !== true).map(({ run }) => run);
+  const data = { runs: entries, notRun: storedLines.notRun, records: selectRecords(storedLines, entries), tables };
+  const readDirectories = new Set(foundLines.map(({ run }) => run.directory));
+  return {
+    data,
+    withDeleted: { ...data, runs: lines.map(({ run }) => run), records: storedLines.records },
+    readPages: () => readListedPages(directory, [...tables, ...pages]),
+    expectedLines: lines,
+    storedLines,
+    unreadableDirectories: runs.filter((relativePath) => !readDirectories.has(relativePath)),
+  };
+}
+
+/** Drops the records whose runs the user has deleted. */
+function selectRecords({ records }: HistoryLines, runs: readonly RunEntry[]): readonly BatchRecord[] {
+  const keys = new Set(runs.flatMap(({ scenario, invokedAt }) => [scenario, `${scenario} ${invokedAt}`]));
+  return records.filter(({ scenario, invokedAt, variants }) =>
+    keys.has(variants.length === 0 ? scenario : `${scenario} ${invokedAt}`),
+  );
+}
+
+function byStart({ run: a }: HistoryRunLine, { run: b }: HistoryRunLine): number {
+  if (a.startedAt !== b.startedAt) return a.startedAt < b.startedAt ? -1 : 1;
+  return a.id < b.id ? -1 : 1;
+}
+
+/**
+ * Returns true if the history file is present but its run directories are not. CI jobs that start on an empty machine
+ * may restore only that file. In that case, a missing run directory does not mean that the user deleted it.
+ */
+function isHistoryWithoutRuns(directory: string, { runs }: HistoryLines): boolean {
+  return [...runs.values()].every(
+    ({ run, isKept, isDeleted }) =>
+      isKept === true || isDeleted === true || !exists(join(directory, originalDirectory(run.directory))),
+  );
+}
+
+/** Returns the lines of runs that no longer exist. Those that a later run replaced, or `--keep` removed, stay in the trends. */
+function findRetainedLines(
+  directory: string,
+  storedLines: HistoryLines,
+  foundLines: readonly HistoryRunLine[],
+): readonly HistoryRunLine[] {
+  const hasOnlyHistory = isHistoryWithoutRuns(directory, storedLines);
+  // A run that was moved may have several lines.
+  const seenIds = new Set(foundLines.map(({ run }) => runIdentity(run)));
+  return [...storedLines.runs.values()]
+    .reverse()
+    .filter(({ run }) => {
+      const id = runIdentity(run);
+      if (seenIds.has(id)) return false;
+      seenIds.add(id);
+      return true;
+    })
+    .map((line) => {
+      const isKept = line.isKept === true || hasOnlyHistory;
+      const isDeleted = !isKept && !exists(join(directory, originalDirectory(line.run.directory)));
+      return {
+        ...line,
+        ...(isKept && { isKept }),
+        ...(isDeleted && { isDeleted }),
+        run: { ...line.run, report: null, isGone: true },
+      };
+    });
+}
+
+function runIdentity({ id, startedAt }: RunEntry): string {
+  return `${id}\0${startedAt}`;
+}
+
+/**
+ * Returns the path that a run had before it was moved to previous/. A batch moves the runs that it replaces there, and
+ * removes them when it ends.
+ */
+function originalDirectory(directory: string): string {
+  const parent = dirname(directory);
+  return basename(parent) === 'previous' ? join(dirname(parent), basename(directory)) : directory;
+}
+
+function readRun(
+  root: string,
+  relativePath: string,
+  cachedLine: HistoryRunLine | undefined,
+): HistoryRunLine | undefined {
+  const directory = join(root, relativePath);
+  const report = findReportJson(directory);
+  const stamp = fileStamp(report) ?? fileStamp(join(directory, 'run.json')) ?? '';
+  if (cachedLine?.stamp === stamp && stamp !== '') return cachedLine;
+  let failure = 'the run was killed, or its reports could not be written';
+  if (exists(report)) {
+    try {
+      return { run: readReport(report, relativePath), stamp };
+    } catch (error) {
+      failure = `its report cannot be read: ${errorMessage(error)}`;
+    }
+  }
+  return readOrDefault(undefined, () => readUnevaluatedRun(directory, relativePath, stamp, failure));
+}
+
+function readUnevaluatedRun(
+  directory: string,
+  relativePath: string,
+  stamp: string,
+  failure: string,
+): HistoryRunLine | undefined {
+  const isInProgress = isRunDirectoryLocked(directory);
+  const reason = isInProgress ? 'the run was still in progress when this page was written' : failure;
+  try {
+    const run = toUnfinishedEntry(readRunFile(directory), relativePath, reason);
+    return { run, stamp: isInProgress ? '' : stamp };
+  } catch {
+    // Without a report or a plan, the run cannot be identified.
+    return undefined;
+  }
+}
+
+function readReport(path: string, relativePath: string): RunEntry {
+  const report = JSON.parse(readTextFile(path, { maxBytes: MAX_REPORT_BYTES })) as Report;
+  const schema: unknown = report.schema;
+  if (schema === undefined) throw new Error("it has no 'schema' field, so it is damaged or was not written by chaos");
+  if (schema !== REPORT_SCHEMA) {
+    throw new Error(`it was written by another version of chaos (schema ${report.schema})`);
+  }
+  const problem = describeMissingPart(report) ?? describeInvalidField(report);
+  if (problem !== undefined) throw new Error(problem);
+  const page = basename(findReportPath(dirname(path)));
+  return toRunEntry(completeOldReport(report, dirname(path)), relativePath, page);
+}
+
+function describeInvalidField(report: unknown): string | undefined {
+  if (matchesSchema(entrySourceSchema, report)) return undefined;
+  const path = entrySourceSchema.safeParse(report).error?.issues[0]?.path ?? [];
+  return `it has no valid '${path.join('.')}', so it is damaged or was written by a newer version`;
+}
+
+/**
+ * Adds the fields that a report from an older version lacks, from its plan: the checksum of the parameters, the
+ * definitions, and each measure's direction (whether lower or higher is better).
+ */
+function completeOldReport(report: Report, directory: string): Report {
+  const hasDefinitions = hasSettings(report) && report.measures.every(({ status }) => status !== undefined);
+  if (hasDefinitions && report.run.paramsChecksum !== undefined) return report;
+  let runFile: RunFile;
+  try {
+    runFile = readRunFile(directory);
+  } catch {
+    // Only the owner of a run can read run.json. For other users, the fields stay unknown.
+    return report;
+  }
+  const { plan } = runFile;
+  const run = { ...report.run, paramsChecksum: getParamsChecksum(runFile) };
+  if (hasDefinitions) return { ...report, run };
+  const directions = new Map(plan.measures.map((measure) => [measure.name, inferMeasureDirection(measure, plan)]));
+  const measures = report.measures.map((measure) => ({
+    ...measure,
+    better: directions.get(measure.name),
+  }));
+  return { ...report, run, measures, definitions: listDefinitions(plan) };
+}
+
+/**
+ * Part of every file fingerprint (`stamp`). Increase it when history entries get new fields, so that the reports of
+ * existing runs are read again.
+ */
+const ENTRY_REVISION = 6;
+
+function fileStamp(path: string): string | undefined {
+  const stats = readOrDefault(undefined, () => statSync(path, { throwIfNoEntry: false }));
+  return stats && [basename(path), stats.mtimeMs, stats.size, ENTRY_REVISION].join(' ');
+}
+
+/** Finds the run directories, the batch tables, and the possible pages of hunts and reviews below a directory. */
+function scanDirectory(
+  root: string,
+  cachedByDirectory: ReadonlyMap<string, HistoryRunLine>,
+): { readonly runs: string[]; readonly tables: string[]; readonly pages: string[] } {
+  const runs: string[] = [];
+  const tables: string[] = [];
+  const pages: string[] = [];
+  const visit = (relativePath: string, depth: number): void => {
+    const path = join(root, relativePath);
+    const isRun = cachedByDirectory.has(relativePath)
+      ? exists(join(path, 'run.json')) || isSummaryDirectory(path)
+      : holdsRun(path);
+    if (isRun) runs.push(relativePath);
+    // The runs of a hunt or a review are no results of the user's scenarios.
+    else if (depth > 0 && GENERATED_RESULTS_MARKERS.some((name) => exists(join(path, name)))) {
+      pages.push(...GENERATED_RESULTS_PAGES.map((name) => join(relativePath, name)));
+    } else if (depth <= MAX_DEPTH) {
+      for (const entry of readEntries(root, relativePath)) {
+        const next = join(relativePath, entry.name);
+        if (entry.isDirectory() && !isIgnoredDirectory(entry.name)) visit(next, depth + 1);
+        else if (/^table-.*\.html$/su.test(entry.name)) tables.push(next);
+      }
+    }
+  };
+  visit('', 0);
+  return { runs, tables, pages };
+}
+
+function isIgnoredDirectory(name: string): boolean {
+  return name.startsWith('.') || name === 'node_modules';
+}
+
+function readEntries(root: string, relativePath: string): readonly Dirent[] {
+  const path = join(root, relativePath);
+  const read = (): Dirent[] => readdirSync(path, { withFileTypes: true });
+  // An unreadable subdirectory belongs to another user, and is skipped.
+  if (relativePath !== '') return readOrDefault([], read);
+  try {
+    return read();
+  } catch (cause) {
+    throw toFileError(cause, { operation: 'read', path }) ?? cause;
+  }
+}
+
+/**
+ * Prepares a history for display: joins its trends, and adds the directories of the runs in progress. Such a run is
+ * recognized by its empty `stamp`.
+ */
+export function toLiveHistory({ data, withDeleted, expectedLines, readPages }: FoundHistory): LiveHistory {
+  const running = expectedLines.filter(({ run, stamp }) => stamp === '' && run.isGone !== true);
+  const files = unique([...data.runs, ...(data.notRun ?? [])].flatMap(({ file }) => file ?? []));
+  const realPaths = new Map(files.filter(existsSync).map((file) => [file, realpathSync(file)]));
+  const joined = createSweepJoiner(data.runs)(data);
+  const hasDeleted = withDeleted.runs.length > data.runs.length;
+  return {
+    ...joined,
+    ...(hasDeleted && { withDeleted: createSweepJoiner(withDeleted.runs)(withDeleted) }),
+    pages: readPages(),
+    running: running.map(({ run }) => run.directory),
+    realPaths,
+  };
+}

@@ -1,0 +1,142 @@
+import { join } from 'node:path';
+import { ChaosError } from '../../../base/errors/chaos-error.ts';
+import type { BatchRecord } from '../../../results/history/batch-records.ts';
+import { renderDashboardHtml } from '../../../results/history/dashboard-html.ts';
+import type { HistoryData, NotRun } from '../../../results/history/history-data.ts';
+import { makeDirectory } from '../../../base/linux/fs/make-directory.ts';
+import { readFileStart } from '../../../base/linux/fs/read-file-start.ts';
+import { readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
+import {
+  appendHistoryLines,
+  historyKey,
+  serializeBatchRecord,
+  serializeNotRun,
+  serializeRun,
+  lockHistory,
+  readHistoryLines,
+  replaceFile,
+  replaceHistoryLines,
+  type HistoryRunLine,
+} from './history-file.ts';
+import { readPageAssets } from '../evaluate-run-directory.ts';
+import { linkListedPages } from './link-dashboard.ts';
+import { findHistory, toLiveHistory, type FoundHistory } from './read-history.ts';
+import { describeUnfinishedCommand } from '../unfinished-command.ts';
+import { writeMetrics } from './write-metrics.ts';
+
+const DASHBOARD_FILE = 'index.html';
+
+/**
+ * Writes the dashboard of a directory of runs.
+ * @param notRun the runs that the current command could not start. They have no directory.
+ * @param records the results of the current command that are in no report
+ * @returns its path, or undefined if there is no page because chaos runs from source
+ * @throws ChaosError 'usage' if an index.html exists that chaos did not create
+ */
+export function writeDashboard(
+  directory: string,
+  notRun: readonly NotRun[] = [],
+  records: readonly BatchRecord[] = [],
+): string | undefined {
+  const path = join(directory, DASHBOARD_FILE);
+  checkCreatedByChaos(path);
+  using _lock = lockHistory(directory);
+  appendHistoryLines(directory, records.map(serializeBatchRecord));
+  const found = findHistory(directory);
+  updateHistoryFile(directory, found, notRun);
+  const data = { ...toLiveHistory(found), notRun: [...(found.data.notRun ?? []), ...notRun] };
+  writeMetrics(directory, data, describeUnfinishedCommand(directory) !== undefined);
+  const assets = readPageAssets('results/history');
+  if (assets === undefined) return undefined;
+  replaceFile(path, renderDashboardHtml(data, assets));
+  linkListedPages(directory, data.pages ?? []);
+  return path;
+}
+
+/**
+ * Marks runs in the history file before their directories are removed. Their values stay in the dashboard's trend
+ * charts, without a link to a report.
+ * @param runs the directories, in the form that `readHistory(directory)` returns
+ */
+export function retainInHistory(directory: string, runs: readonly string[]): void {
+  using _lock = lockHistory(directory);
+  const { expectedLines, storedLines } = findHistory(directory);
+  const sharedRecordIds = new Set(storedLines.sharedRecordIds);
+  const directories = new Set(runs);
+  const removed = expectedLines.filter(({ run }) => run.isGone !== true && directories.has(run.directory));
+  appendHistoryLines(
+    directory,
+    removed.flatMap((line) => serializeRun({ ...line, isKept: true }, sharedRecordIds)),
+  );
+}
+
+/** Adds the results in one directory to the history of another. The runs count there like runs that `--keep` removed. */
+export function copyHistory(from: string, to: string): void {
+  const { expectedLines, data } = findHistory(from);
+  makeDirectory(to);
+  using _lock = lockHistory(to);
+  const stored = readHistoryLines(to);
+  const sharedRecordIds = new Set(stored.sharedRecordIds);
+  const serializeOthers = ({ notRun = [], records = [] }: Pick<HistoryData, 'notRun' | 'records'>): string[] => [
+    ...notRun.map(serializeNotRun),
+    ...records.map(serializeBatchRecord),
+  ];
+  const storedOthers = new Set(serializeOthers(stored));
+  appendHistoryLines(to, [
+    ...expectedLines
+      .filter(({ run, stamp }) => stored.runs.get(historyKey(run))?.stamp !== stamp)
+      .flatMap((line) => serializeRun({ ...line, isKept: true }, sharedRecordIds)),
+    ...serializeOthers(data).filter((line) => !storedOthers.has(line)),
+  ]);
+}
+
+/** Appends the new runs. Rewrites the file if runs were moved or most of its lines are outdated. */
+function updateHistoryFile(
+  directory: string,
+  { withDeleted: { records = [] }, expectedLines, storedLines }: FoundHistory,
+  notRun: readonly NotRun[],
+): void {
+  const added = expectedLines.filter((line) => !isAlreadyStored(line, storedLines.runs.get(historyKey(line.run))));
+  // A batch that is resumed and interrupted again reports the same runs as not started.
+  const storedNotRunLines = new Set(storedLines.notRun.map(serializeNotRun));
+  const notRunLines = notRun.map(serializeNotRun).filter((line) => !storedNotRunLines.has(line));
+  const currentLineCount =
+    expectedLines.length + records.length + storedLines.notRun.length + storedLines.otherVersionLines.length;
+  const isMostlyOutdated = storedLines.lineCount + added.length > 3 * currentLineCount + 20;
+  const keys = new Set(expectedLines.map(({ run }) => historyKey(run)));
+  const hasRemovedRuns = [...storedLines.runs.keys()].some((key) => !keys.has(key));
+  if (!isMostlyOutdated && !hasRemovedRuns) {
+    const sharedRecordIds = new Set(storedLines.sharedRecordIds);
+    appendHistoryLines(directory, [...added.flatMap((line) => serializeRun(line, sharedRecordIds)), ...notRunLines]);
+    return;
+  }
+  const sharedRecordIds = new Set<string>();
+  const otherVersionLines = storedLines.otherVersionLines.map((line) => `${line}\n`);
+  replaceHistoryLines(directory, [
+    ...otherVersionLines,
+    ...storedNotRunLines,
+    ...records.map(serializeBatchRecord),
+    ...expectedLines.flatMap((line) => serializeRun(line, sharedRecordIds)),
+    ...notRunLines,
+  ]);
+}
+
+function isAlreadyStored(line: HistoryRunLine, storedLine: HistoryRunLine | undefined): boolean {
+  if (storedLine === undefined || storedLine.stamp !== line.stamp) return false;
+  return (
+    storedLine.isKept === line.isKept &&
+    storedLine.isDeleted === line.isDeleted &&
+    storedLine.run.isGone === line.run.isGone
+  );
+}
+
+/**
+ * Throws if the file exists and chaos did not create it. With `--out .`, index.html may belong to the user's website.
+ */
+function checkCreatedByChaos(path: string): void {
+  const fileStart = readOrDefault(undefined, () => readFileStart(path, 2048).toString());
+  if (fileStart === undefined || fileStart === '' || fileStart.includes('content="chaos"')) return;
+  throw new ChaosError('usage', `${path} was not created by chaos, so it was left unchanged`, {
+    hint: 'to get a dashboard, choose another directory with --out',
+  });
+}

@@ -1,0 +1,37 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ChaosError } from '../../../base/errors/chaos-error.ts';
+import type { LiveHistory } from '../../../results/history/latest-results.ts';
+import { renderOpenMetrics, UNFINISHED_METRIC } from '../../../results/history/open-metrics.ts';
+import { exists, readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
+import { readTextFile } from '../../../base/linux/fs/text-file.ts';
+import { replaceFile } from './history-file.ts';
+
+/** The Prometheus textfile collector reads only files that end in .prom. */
+const METRICS_FILE = 'metrics.prom';
+const CHAOS_FILE_PREFIXES = ['# TYPE chaos_', '# EOF'];
+
+/**
+ * Writes the latest results next to the dashboard.
+ * @throws ChaosError 'usage' if a metrics file exists that chaos did not create
+ */
+export function writeMetrics(directory: string, history: LiveHistory, isUnfinished: boolean): void {
+  const path = join(directory, METRICS_FILE);
+  if (exists(path) && !CHAOS_FILE_PREFIXES.some((start) => readTextFile(path).startsWith(start))) {
+    throw new ChaosError('usage', `${path} was not created by chaos, so it was left unchanged`);
+  }
+  replaceFile(path, renderOpenMetrics(history, isUnfinished));
+}
+
+/** Updates one sample in place. Rendering the file again would read the whole history at the start of each command. */
+export function setUnfinishedMetric(directory: string, isUnfinished: boolean): void {
+  const path = join(directory, METRICS_FILE);
+  readOrDefault(undefined, () => {
+    const text = readFileSync(path, 'utf8');
+    const updated = text.replace(
+      new RegExp(`^${UNFINISHED_METRIC} \\d$`, 'mu'),
+      `${UNFINISHED_METRIC} ${Number(isUnfinished)}`,
+    );
+    if (updated !== text) replaceFile(path, updated);
+  });
+}

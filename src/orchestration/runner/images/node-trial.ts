@@ -1,0 +1,69 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { errorMessage } from '../../../base/errors/chaos-error.ts';
+import { formatImageName, listUsableImages } from '../../../lab/image/store/store.ts';
+import type { NodeStartResult, NodeStartTestOptions } from '../../../experiment/kernel/host/doctor.ts';
+import { startSandbox } from '../../../experiment/kernel/start-sandbox.ts';
+import type { Environment } from '../../../base/linux/process/environment.ts';
+import type { Plan } from '../../../experiment/plan/plan.ts';
+import { ENGINE_IMAGES, requiredImages } from './image-checks.ts';
+import { lockImages } from './lab-images.ts';
+
+const TIMEOUT_MS = 120_000;
+
+/**
+ * Starts the engine's sandbox as a run does, and runs a program from the base image in it. Used by `chaos doctor`.
+ * @param canBuild whether a run could build the images that are missing
+ */
+export async function testNodeStartup(
+  options: NodeStartTestOptions,
+  plans: readonly Plan[] | undefined,
+  canBuild: boolean,
+  environment: Environment,
+): Promise<NodeStartResult> {
+  // An ordinary user cannot use root's images on the host's kernel.
+  const installedNames = new Set(listUsableImages(environment, options.kernel).map(formatImageName));
+  const missing = requiredImages(plans).filter((image) => !installedNames.has(formatImageName(image)));
+  if (missing.length > 0 && !canBuild) {
+    const names = missing.map(({ name }) => name).join(', ');
+    return { outcome: 'failed', detail: `these images are missing and cannot be built: ${names}` };
+  }
+  if (!ENGINE_IMAGES.every((image) => installedNames.has(formatImageName(image)))) {
+    const detail = 'not tested: the images base and engine will be built by the first run on this kernel';
+    return { outcome: 'not-tried', detail };
+  }
+  const problem = await runTestSandbox(options, environment).catch(errorMessage);
+  return problem === undefined
+    ? { outcome: 'passed', detail: 'started, and ran a program from the base image' }
+    : { outcome: 'failed', detail: problem };
+}
+
+/** Starts the test sandbox. Returns the reason if it failed, or undefined if it passed. */
+async function runTestSandbox(options: NodeStartTestOptions, environment: Environment): Promise<string | undefined> {
+  const runDirectory = mkdtempSync(join(tmpdir(), 'chaos-doctor-'));
+  let images: ReturnType<typeof lockImages> | undefined;
+  try {
+    images = lockImages({ trees: {}, ofNode: {} }, environment, options.kernel);
+    const sandbox = await startSandbox({
+      ...options,
+      ...images.sandboxOptions,
+      runDirectory,
+      seed: 1,
+      stallAfterMs: TIMEOUT_MS,
+      module: 'experiment/engine/trial-main.js',
+      args: [],
+    });
+    const lines: string[] = [];
+    sandbox.onLine((line) => lines.push(line));
+    const timer = setTimeout(() => sandbox.kill(), TIMEOUT_MS);
+    const { code, signal } = await sandbox.exited.finally(() => clearTimeout(timer));
+    if (lines.some((line) => line.includes('"trial-passed"'))) return undefined;
+    const output = sandbox.getRecentOutput().trim().split('\n');
+    const cause = output.find((line) => /^\w*Error\b/.test(line)) ?? output.slice(-3).join(' | ');
+    return `the sandbox ended with ${signal ?? `exit code ${String(code)}`}: ${cause}`;
+  } finally {
+    images?.lock[Symbol.dispose]();
+    rmSync(runDirectory, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,22 @@
+import { getOrCreate } from '../../../base/collections/maps.ts';
+import { readUserFile, type LoadedLab } from './read-lab.ts';
+
+/**
+ * Remembers the files of one scenario. Its runs are planned one by one, possibly over hours, and must not differ
+ * because the lab file was edited in the meantime.
+ */
+export class InputCache {
+  readonly #texts = new Map<string, string>();
+  #latestLab: { readonly key: string; readonly lab: LoadedLab } | undefined;
+
+  readonly readText: typeof readUserFile = (path, description) =>
+    getOrCreate(this.#texts, path, () => readUserFile(path, description));
+
+  /** Keeps only the latest lab, because the runs of a sweep that share a lab follow each other. */
+  async readLab(variables: unknown, read: () => Promise<LoadedLab>): Promise<LoadedLab> {
+    const key = JSON.stringify(variables);
+    const latest = this.#latestLab?.key === key ? this.#latestLab : { key, lab: await read() };
+    this.#latestLab = latest;
+    return latest.lab;
+  }
+}

@@ -1,0 +1,102 @@
+import type { Scenario } from '../../../input/scenario/read-scenario.ts';
+import { expandSweep, type SweepCell, type SweepOptions } from '../../../input/scenario/sweep.ts';
+import type { RunRequest } from '../run.ts';
+import { InputCache } from './input-cache.ts';
+import { planScenario, type LabInputs } from './read-plan.ts';
+
+/** Identifies one run of a batch in messages and reports: a scenario with a seed and parameters. */
+export interface RunIdentity {
+  /** The name of the run directory, such as `flaky-wan-loss=30%-3`. */
+  readonly name: string;
+  /** For example, `flaky-wan[loss=30%] seed 3`. */
+  readonly label: string;
+  readonly scenario: string;
+  /** The scenario file. */
+  readonly file: string;
+  readonly seed: number;
+  /** The parameters from `--set` and the sweep, as NAME=VALUE. */
+  readonly variant: readonly string[];
+}
+
+/** A run that is planned on demand. A plan is a hundred times larger than this object. */
+export interface ListedRun extends RunIdentity {
+  readonly plan: () => Promise<RunRequest>;
+}
+
+/** The parts of a run request that do not come from the scenario. */
+export type RequestSettings = Pick<RunRequest, 'place' | 'noFaults' | 'pauseAt' | 'keepsFrames' | 'keepsLab'>;
+
+/** Lists all requested runs of a scenario, without planning them. */
+export function listRuns(
+  scenario: Scenario,
+  { images, host, installer, ...sweep }: SweepOptions & Omit<LabInputs, 'driver'>,
+  settings: RequestSettings,
+): ListedRun[] {
+  const labInputs = { images, host, installer, cache: new InputCache() };
+  return expandSweep(scenario, sweep).map((cell) => ({
+    ...identifyRun(scenario, cell),
+    plan: () => planRun(scenario, cell, labInputs, settings),
+  }));
+}
+
+/** Gives each run a unique directory name. Two scenario files can have the same name, for example after copying. */
+export function withUniqueNames<Run extends ListedRun>(runs: readonly Run[]): readonly Run[] {
+  const reservedNames = new Set(runs.map(({ name }) => name));
+  const usedNames = new Set<string>();
+  return runs.map((run) => {
+    if (!usedNames.has(run.name)) {
+      usedNames.add(run.name);
+      return run;
+    }
+    let suffix = 2;
+    while (reservedNames.has(`${run.name}-${suffix}`)) suffix += 1;
+    const name = `${run.name}-${suffix}`;
+    reservedNames.add(name);
+    return { ...run, name, label: `${run.label} (${run.file})`, plan: async () => ({ ...(await run.plan()), name }) };
+  });
+}
+
+export function identifyRun({ data, file }: Scenario, { params, seed }: SweepCell): RunIdentity {
+  const variant = formatAssignments(params);
+  return {
+    name: [data.name, ...variant.map(toFileName), seed].join('-'),
+    label: `${data.name}${variant.length === 0 ? '' : `[${variant.join(',')}]`} seed ${seed}`,
+    scenario: data.name,
+    file,
+    seed,
+    variant,
+  };
+}
+
+/** Plans a single run of a scenario, regardless of its sweep. */
+export async function planRun(
+  scenario: Scenario,
+  cell: SweepCell,
+  labInputs: Omit<LabInputs, 'driver'>,
+  settings: RequestSettings,
+): Promise<RunRequest> {
+  const { name, variant, seed } = identifyRun(scenario, cell);
+  const { driver } = settings.place;
+  const { plan, labText } = await planScenario(scenario, { ...labInputs, driver, set: cell.values, seed });
+  return {
+    name,
+    plan,
+    scenarioText: scenario.text,
+    labText,
+    ...settings,
+    command: [
+      ...['chaos', 'run', plan.file, '--seed', plan.seed.toString()],
+      ...variant.flatMap((assignment) => ['--set', assignment]),
+      ...formatAssignments(labInputs.images ?? {}).flatMap((assignment) => ['--image', assignment]),
+    ],
+  };
+}
+
+/** Formats parameters or image replacements as NAME=VALUE, as on the command line. */
+export function formatAssignments(values: Readonly<Record<string, string>>): string[] {
+  return Object.entries(values).map(([name, value]) => `${name}=${value}`);
+}
+
+function toFileName(text: string): string {
+  return text.replaceAll(/[^A-Za-z0-9=%._+-]/g, '_');
+}

@@ -1,0 +1,64 @@
+import { relative } from 'node:path';
+import { ChaosError } from '../../../base/errors/chaos-error.ts';
+import { ImageMap } from '../../../lab/image/image-map.ts';
+import { LabOptionError } from '../../../input/clab/lab-option-error.ts';
+import { loadProject } from '../../../input/compose/load/load-project.ts';
+import type { ComposeProject } from '../../../input/compose/project.ts';
+import { translateProject } from '../../../input/compose/read-compose.ts';
+import { readTextFileIfExists } from '../../../base/linux/fs/text-file.ts';
+import type { Environment } from '../../../base/linux/process/environment.ts';
+import { hostFiles } from '../bound/host-files.ts';
+import type { LabChanges, LoadedLab } from './loaded-lab.ts';
+import { withSecrets } from './with-secrets.ts';
+
+/** The variables with which Compose selects files, services and names. */
+const COMPOSE_VARIABLES = ['FILE', 'PATH_SEPARATOR', 'PROFILES', 'PROJECT_NAME'].map((name) => `COMPOSE_${name}`);
+
+/** Reads a Docker Compose file as a lab. */
+export function readComposeLab(
+  text: string,
+  path: string,
+  environment: Environment,
+  driver: string,
+  { images = {}, setup = [], without = [] }: LabChanges,
+): LoadedLab {
+  if (driver !== 'netns') {
+    throw new ChaosError('usage', `${path} is a Docker Compose file, which --driver ${driver} cannot run`, {
+      hint: 'leave out --driver',
+    });
+  }
+  if (setup.length > 0) {
+    const hint = 'run the commands in a service that depends on the others';
+    throw new LabOptionError('setup', 0, 'a Docker Compose file cannot have a setup script', hint);
+  }
+  const project = loadProject(text, path, { environment, readFile: readTextFileIfExists });
+  const imageMap = new ImageMap(images);
+  const topology = translateProject(project, path, { without, mapImage: imageMap.map, hostFiles });
+  imageMap.assertAllMappingsUsed(path);
+  const labText = joinYamlFiles(project, text);
+  const secretPaths = Object.values(project.model.services).flatMap(({ secrets = [] }) =>
+    secrets.flatMap(({ target }) => target ?? []),
+  );
+  return {
+    text: labText,
+    variables: listVariables(project, environment),
+    topology: withSecrets(topology, labText, Object.fromEntries(project.variables), secretPaths),
+  };
+}
+
+/** Returns the text that a run stores, and from which a comparison shows what has changed. */
+function joinYamlFiles({ files, directory }: ComposeProject, mainText: string): string {
+  const others = [...files].filter(([path, text]) => /\.(?:ya?ml|json)$/iu.test(path) && text !== mainText);
+  return [mainText, ...others.map(([path, text]) => `--- # ${relative(directory, path)}\n${text}`)].join('\n');
+}
+
+function listVariables({ files, model }: ComposeProject, environment: Environment): readonly string[] {
+  const substituted = [...files.values()].flatMap((text) =>
+    [...text.matchAll(/(?:\$\{?|\benvironment: *["']?)(\w+)/gu)].map(([, name = '']) => name),
+  );
+  // A service can take a variable from the environment by naming it without a value.
+  const passedOn = Object.values(model.services)
+    .flatMap((service) => Object.entries({ ...service.build?.args, ...service.environment }))
+    .flatMap(([name, value]) => (value === environment[name] ? name : []));
+  return [...COMPOSE_VARIABLES, ...substituted, ...passedOn];
+}

@@ -1,0 +1,45 @@
+// A command that fails before its first run, or that is killed, leaves no result. The previous batch would then look
+// like its result, so each command leaves a marker file until it has recorded its own batch.
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { errorCode } from '../../base/errors/chaos-error.ts';
+import { readOrDefault } from '../../base/linux/fs/read-or-default.ts';
+import { setUnfinishedMetric } from './history/write-metrics.ts';
+
+const MARKER_FILE = '.unfinished-command';
+const OTHER_OUTPUT_FILE = '.last-output';
+
+export function markCommandUnfinished(root: string): void {
+  readOrDefault(undefined, () => writeFileSync(join(root, MARKER_FILE), new Date().toISOString()));
+  setUnfinishedMetric(root, true);
+}
+
+export function markCommandFinished(root: string): void {
+  rmSync(join(root, MARKER_FILE), { force: true });
+  setUnfinishedMetric(root, false);
+}
+
+/**
+ * Records in reports/ that the last command writes to another directory, or with `undefined`, that it writes to reports/.
+ * A retry would otherwise read the results of an earlier command.
+ */
+export function markOtherOutput(reports: string, out: string | undefined): void {
+  const path = join(reports, OTHER_OUTPUT_FILE);
+  try {
+    readOrDefault(undefined, () => (out === undefined ? rmSync(path, { force: true }) : writeFileSync(path, out)));
+  } catch (error) {
+    // A read-only working directory is a common reason to use `--out`.
+    if (errorCode(error) !== 'EROFS') throw error;
+  }
+}
+
+export function findOtherOutput(reports: string): string | undefined {
+  return readOrDefault(undefined, () => readFileSync(join(reports, OTHER_OUTPUT_FILE), 'utf8'));
+}
+
+/** Returns a message if the last command that was to write to this directory of runs has recorded no results. */
+export function describeUnfinishedCommand(root: string): string | undefined {
+  const startedAt = readOrDefault(undefined, () => readFileSync(join(root, MARKER_FILE), 'utf8'));
+  if (startedAt === undefined) return undefined;
+  return `the last chaos run or merge (${startedAt}) has recorded no results: it could not start, was killed, or is still running. Repeat it, or wait for it`;
+}

@@ -1,0 +1,59 @@
+import { isIP } from 'node:net';
+import { setTimeout as wait } from 'node:timers/promises';
+import { canonicalAddress } from '../../../base/net/ip-address.ts';
+import { DEFAULT_VRF_NAME } from '../../observe/peer-resolver.ts';
+import type { InjectNodeFault } from '../inject.ts';
+import { injectInEachNode } from '../node/for-each-node-runtime.ts';
+import type { BgpResetParams } from './bgp-reset.ts';
+import { getBgpDaemon, type BgpDaemon, type DaemonBgpSession } from './bgp-daemon-runtime.ts';
+
+const MAX_POLLS = 20;
+const POLL_MS = 50;
+
+/** Resets the matching BGP sessions in each target node, and verifies that every established session went down. */
+export const injectBgpReset: InjectNodeFault = injectInEachNode(async (node, context) => {
+  const { neighbor } = context.fault.params as BgpResetParams;
+  const daemon = getBgpDaemon(node);
+  const resetAllNeighbors = neighbor === '*';
+  const neighborAddress = isIP(neighbor) === 0 ? neighbor : canonicalAddress(neighbor);
+  const matching = (await daemon.listSessions()).filter(
+    ({ address }) => resetAllNeighbors || address === neighborAddress,
+  );
+  if (matching.length === 0) {
+    throw new Error(`${node.name} has no BGP neighbor${resetAllNeighbors ? '' : ` ${neighbor}`}`);
+  }
+  const sessions = matching.filter(({ isEstablished }) => isEstablished);
+  if (sessions.length === 0) throw new Error(`${node.name} has no established BGP session to reset`);
+  await context.undo.step({
+    about: `${node.name}: nothing to undo (the sessions reconnect automatically)`,
+    apply: () => daemon.reset(sessions, resetAllNeighbors),
+    undo: { do: 'nothing' },
+  });
+  const survivors = await findSurvivingSessions(daemon, sessions, context.signal);
+  if (survivors.length > 0) {
+    throw new Error(`${node.name}: the reset did not end the ${survivors.map(formatSession).join(', ')}`);
+  }
+  return sessions.map((session) => `${node.name}: ${formatSession(session)} dropped`).join('; ');
+});
+
+/** Returns the sessions that stay up. Polls briefly, because daemons reply before they reset the sessions. */
+async function findSurvivingSessions(
+  daemon: BgpDaemon,
+  sessions: readonly DaemonBgpSession[],
+  signal: AbortSignal,
+): Promise<readonly DaemonBgpSession[]> {
+  let survivors = sessions;
+  for (let poll = 1; ; poll++) {
+    const established = (await daemon.listSessions()).filter(({ isEstablished }) => isEstablished);
+    survivors = survivors.filter(({ name, vrf, connectionId }) => {
+      const current = established.find((each) => each.name === name && each.vrf === vrf);
+      return current !== undefined && daemon.isSameConnection(current.connectionId, connectionId);
+    });
+    if (survivors.length === 0 || poll === MAX_POLLS) return survivors;
+    await wait(POLL_MS, undefined, { signal });
+  }
+}
+
+function formatSession({ address, vrf }: DaemonBgpSession): string {
+  return `session with ${address}${vrf === DEFAULT_VRF_NAME ? '' : ` in VRF ${vrf}`}`;
+}

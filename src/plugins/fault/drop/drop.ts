@@ -1,0 +1,58 @@
+import { z } from 'zod';
+import type { ParamRejection } from '../../../input/scenario/rejection.ts';
+import { ratio } from '../../../input/scenario/units.ts';
+import type { FrameClass } from '../../../model/desired-state/desired-effect.ts';
+import type { WireFaultKind } from '../fault.ts';
+import {
+  describeFrameClass,
+  formatRatioPrefix,
+  frameClassKeys,
+  toFrameClass,
+  isEmptyFrameClass,
+  validateFrameClass,
+} from '../wire/frame-class.ts';
+
+export interface DropParams {
+  /** The traffic filter. */
+  readonly match: FrameClass;
+  /** The drop probability, from 0 to 1. */
+  readonly ratio: number;
+}
+
+const schema: z.ZodType<DropParams> = z
+  .strictObject({
+    ...frameClassKeys,
+    ratio: ratio().default(1).describe('probability that a matching packet is dropped (default 100%)'),
+  })
+  .transform((input): DropParams => ({ match: toFrameClass(input), ratio: input.ratio }));
+
+function validateParams({ match, ratio: dropRatio }: DropParams): ParamRejection | undefined {
+  if (!isEmptyFrameClass(match)) return validateFrameClass(match);
+  const hint =
+    dropRatio === 1
+      ? 'to drop all packets, use black-hole'
+      : 'to drop a percentage of all packets, use impair: {loss: 30%}';
+  return { message: `drop needs a filter (protocol, flow, larger-than or connections); ${hint}` };
+}
+
+export const drop: WireFaultKind<DropParams> = {
+  name: 'drop',
+  scope: 'wire',
+  vendorSupport: 'all',
+  hasTrafficFilter: ({ match }) => !isEmptyFrameClass(match),
+  about:
+    'Silently drops all or some of the packets that match a filter. Other traffic passes. Use `larger-than` to simulate an MTU black hole.',
+  schema,
+  example: 'drop: { link: dci, protocol: vrrp, ratio: 30% }',
+  verificationMethod:
+    'chaos counts the dropped packets. If no packet matched, the run is inconclusive, unless the senders reduced their packet size to fit `larger-than`',
+  describe({ match, ratio: dropRatio }) {
+    const packets = describeFrameClass(match).replace(/^larger than/u, 'packets larger than');
+    return `drop ${formatRatioPrefix(dropRatio)}${packets}`;
+  },
+  validate: validateParams,
+  getExpectedEffects: ({ ratio: dropRatio }) => [{ quantity: 'loss', ratio: dropRatio }],
+  getDesiredEffects: ({ match, ratio: dropRatio }, { link, direction }, fault) => [
+    { kind: 'drop', link, direction, fault, match, ratio: dropRatio },
+  ],
+};

@@ -1,0 +1,71 @@
+import { basename } from 'node:path';
+import { unique } from '../../../base/collections/lists.ts';
+import { isManaged } from '../../../base/linux/process/managed-processes.ts';
+import { listAncestors, listProcesses, sessionTree, type ProcessInfo } from '../../../base/linux/process/processes.ts';
+import type { NodeService, StartedNode } from '../../../lab/drivers/lab.ts';
+import { COMM_CHARS } from '../../../lab/undo/programs.ts';
+import { toNodeRef } from '../../../lab/undo/refs.ts';
+import { readProcessAttributes } from '../../../lab/undo/restart-differences.ts';
+import { saveProgram, type SavedProgram } from '../../../lab/undo/saved-program.ts';
+import type { UndoAction } from '../../../lab/undo/undo-action.ts';
+import { buildServiceRestartAction } from '../node/process-runtime.ts';
+
+/**
+ * Returns the undo actions that restart processes after they are killed. The main process of a service is restarted as
+ * that service. A process is skipped if one of its ancestors is also killed, because the restarted ancestor starts it
+ * again. The client of a ledger is skipped too.
+ */
+export function buildRestartActions(node: StartedNode, targets: readonly ProcessInfo[]): readonly UndoAction[] {
+  const pids = new Set(targets.map(({ pid }) => pid));
+  const actions: UndoAction[] = [];
+  const programs: SavedProgram[] = [];
+  for (const target of targets) {
+    const ancestors = listAncestors(target);
+    if (ancestors.some(({ pid }) => pids.has(pid)) || [target, ...ancestors].some(isManaged)) continue;
+    const targetService = findServiceAmong(node, [target]);
+    if (targetService !== undefined) {
+      actions.push(buildServiceRestartAction(node, targetService));
+      continue;
+    }
+    const service = findServiceAmong(node, ancestors);
+    const program = { ...saveProgram(target, node.initPid), attributes: readProcessAttributes(target.pid) };
+    if (service !== undefined) {
+      programs.push({ ...program, service: service.name, siblings: listServiceProcesses(service) });
+      continue;
+    }
+    const execCommand = findExecCommand(node, program);
+    if (execCommand === undefined) programs.push(program);
+    else actions.push({ do: 'run', node: toNodeRef(node), argv: execCommand, rc: 0, starts: program.command });
+  }
+  if (programs.length === 0) return actions;
+  // An application container may end with the program. The last action is undone last.
+  const containerStarts =
+    node.status === undefined ? [] : node.services.map((each) => buildServiceRestartAction(node, each));
+  return [...actions, { do: 'start-programs', node: toNodeRef(node), programs }, ...containerStarts];
+}
+
+/** Returns the descendants of a service, and the orphans that are still in its session. */
+function listServiceProcesses({ pid: mainPid }: NodeService): NonNullable<SavedProgram['siblings']> {
+  const members = mainPid === null ? [] : sessionTree(mainPid, listProcesses());
+  return unique(members).map(({ pid, startTicks }) => ({ pid, startTicks }));
+}
+
+/**
+ * Returns the service whose main process is among `processes`. Only services that chaos started count, because in an
+ * existing lab every process name is listed as a service.
+ */
+function findServiceAmong(node: StartedNode, processes: readonly ProcessInfo[]): NodeService | undefined {
+  return node.services.find(
+    (service) => service.logPath !== undefined && processes.some(({ pid }) => pid === service.pid),
+  );
+}
+
+/**
+ * Returns the command in the node's `exec` list that started a program. This is needed for daemons that overwrite their
+ * command line, such as nginx. Returns undefined unless exactly one command runs that program.
+ */
+function findExecCommand({ topology }: StartedNode, { command, unknown }: SavedProgram): readonly string[] | undefined {
+  if (unknown === undefined || topology.settings?.user !== undefined) return undefined;
+  const lines = topology.exec.filter(([name = '']) => basename(name).slice(0, COMM_CHARS) === command);
+  return lines.length === 1 ? lines[0] : undefined;
+}

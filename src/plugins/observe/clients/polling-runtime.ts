@@ -1,0 +1,304 @@
+import { minOf } from '../../../base/collections/lists.ts';
+import type { TimeSpan } from '../../../base/collections/time-span.ts';
+import type { StartedNode } from '../../../lab/drivers/lab.ts';
+import { NS_PER_MS } from '../../../input/scenario/units.ts';
+import type { DaemonResponse, DaemonSession } from './daemon-session.ts';
+import { QueryWatch } from './query-watch.ts';
+import { UnknownReasons, UnsupportedStateError } from '../unknown-reasons.ts';
+import { TIMEOUT_POLLS, type Sampler, type Watch, type WatchContext } from '../watch.ts';
+
+/** Turns daemon responses into signals. */
+export interface ResponseReducer<T> {
+  /** Handles one daemon's response. If the daemon did not respond, `sinceNs` is the time of the unanswered query. */
+  onResponse(node: string, response: DaemonResponse<T>, tNs: number, sinceNs: number): void;
+  /**
+   * Called at the end of a round, which is one poll of all daemons. Totals are computed here, because responses from
+   * different rounds may contradict each other. `sinceNs` is the time of the queries. Without this method, each daemon
+   * is polled independently of the others.
+   */
+  onRound?(tNs: number, sinceNs: number): void;
+  /** Set if the polled daemons are not one complete cluster. It explains why the totals are unknown. */
+  readonly groupingProblem?: string | undefined;
+  /** False while it is unknown which cluster some daemons belong to. */
+  readonly isGroupingKnown?: boolean;
+  explainAbsence?(path: string): string | undefined;
+}
+
+export interface PollingOptions<T> {
+  readonly nodes: readonly string[];
+  readonly pollNs: number;
+  readonly openSession: (node: StartedNode) => DaemonSession<T>;
+  readonly reducer: ResponseReducer<T>;
+}
+
+/** The result of one query. Its span is empty if the daemon did not respond. */
+interface QueryResult<T> extends TimeSpan {
+  readonly daemon: PolledDaemon<T>;
+  readonly response: DaemonResponse<T>;
+  readonly isInRound: boolean;
+}
+
+/** Polls the daemons of several nodes at the same times, each from inside its node. */
+export function startPolling<T>(
+  options: PollingOptions<T>,
+  context: WatchContext,
+): Watch & Required<Pick<Watch, 'poll'>> {
+  const poller = new Poller(options, context);
+  return {
+    poll: (isLast) => poller.poll(isLast),
+    explain: () => poller.explain(),
+    explainAbsence: (path) => options.reducer.explainAbsence?.(path),
+    stop: () => Promise.resolve(poller.stop()),
+  };
+}
+
+/**
+ * The other daemons are still polled while one is slow. Their results are held back until it has responded or is
+ * late, and are then delivered in the order of their times. A daemon that hangs therefore costs the others no sample.
+ */
+class Poller<T> {
+  readonly #options: PollingOptions<T>;
+  readonly #context: WatchContext;
+  readonly #unknownReasons: UnknownReasons;
+  readonly #daemons: readonly PolledDaemon<T>[];
+  readonly #roundSampler: Sampler;
+  readonly #held: QueryResult<T>[] = [];
+  readonly #waiters: { resolve(): void; reject(error: unknown): void }[] = [];
+  #stopTicks: (() => void) | undefined;
+  #lastTickNs: number;
+  #isStopped = false;
+  #hasWarned = false;
+
+  constructor(options: PollingOptions<T>, context: WatchContext) {
+    const { nodes, pollNs, openSession } = options;
+    this.#options = options;
+    this.#context = context;
+    this.#unknownReasons = new UnknownReasons(context);
+    this.#daemons = nodes.map((node) => {
+      const queries = new QueryWatch(node, pollNs, context, {
+        onPause: () => {
+          daemon.isQueryDue = true;
+          return this.poll(false);
+        },
+        onSilent: () => {
+          if (daemon.giveUp()) this.#onResult(daemon, null, daemon.queriedNs);
+        },
+        onResume: () => {
+          daemon.endPause();
+          if (!queries.isPending) this.#pollSoon();
+        },
+      });
+      const session = openSession(context.lab.node(node));
+      const daemon: PolledDaemon<T> = new PolledDaemon(node, session, queries, context.openSampler(pollNs));
+      return daemon;
+    });
+    this.#roundSampler = context.openSampler(pollNs);
+    this.#lastTickNs = context.linkNamespace.now();
+    this.#restartTicks();
+  }
+
+  /** A query that is in progress may return an older state, so its daemon is queried again afterwards. */
+  async poll(isLast: boolean): Promise<void> {
+    const sinceNs = this.#context.linkNamespace.now();
+    while (!this.#isStopped) {
+      const outdated = this.#daemons.filter((each) => each.hasValues && (each.sampledNs < sinceNs || each.isQueryDue));
+      if (outdated.length === 0) break;
+      const isRoundOpen = this.#daemons.some(({ isInRound }) => isInRound);
+      if (!isRoundOpen && outdated.some(({ isPending }) => !isPending)) {
+        if (this.#mayPostponeTicks()) this.#restartTicks();
+        this.#startRound();
+      }
+      await new Promise<void>((resolve, reject) => this.#waiters.push({ resolve, reject }));
+    }
+    if (isLast) this.#stopTicks?.();
+  }
+
+  /** Polls the state after a pause. The delay separates this sample from the last sample of the pause. */
+  #pollSoon(): void {
+    const stop = this.#context.every(NS_PER_MS, () => {
+      stop();
+      return this.poll(false);
+    });
+  }
+
+  explain(): readonly string[] {
+    const { groupingProblem } = this.#options.reducer;
+    if (groupingProblem !== undefined) return [groupingProblem];
+    const unresponsive = this.#daemons.filter(
+      ({ isResponsive, unsupportedReason }) => !isResponsive && unsupportedReason === undefined,
+    );
+    return [...this.#unknownReasons.all, ...unresponsive.map(({ node }) => `${node} does not respond`)];
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#stopTicks?.();
+    for (const daemon of this.#daemons) daemon.close();
+  }
+
+  /** A quick series of steps must not replace all regular polls, or no sample would show the time between the steps. */
+  #mayPostponeTicks(): boolean {
+    return this.#context.linkNamespace.now() - this.#lastTickNs <= 2 * this.#options.pollNs;
+  }
+
+  /** Schedules the regular polls from now on. */
+  #restartTicks(): void {
+    this.#stopTicks?.();
+    this.#stopTicks = this.#context.every(this.#options.pollNs, () => {
+      this.#lastTickNs = this.#context.linkNamespace.now();
+      for (const daemon of this.#daemons) daemon.countPoll();
+      this.#startRound();
+    });
+  }
+
+  #startRound(): void {
+    const { pollNs, reducer } = this.#options;
+    const nowNs = this.#context.linkNamespace.now();
+    // A slow daemon waits for the end of its round. Otherwise, two of them could keep a round open forever.
+    const slow = this.#held.filter(({ fromNs, toNs }) => toNs - fromNs > pollNs / 2).map(({ daemon }) => daemon);
+    for (const daemon of this.#daemons.filter((each) => !each.isPending && !slow.includes(each))) {
+      // A round does not wait for a daemon that failed to respond last time.
+      daemon.isInRound = reducer.onRound !== undefined && daemon.isResponsive;
+      this.#query(daemon, nowNs).catch((error: unknown) => {
+        if (this.#waiters.length === 0) throw error;
+        for (const waiter of this.#waiters.splice(0)) waiter.reject(error);
+      });
+    }
+    if (!this.#daemons.some(({ isInRound }) => isInRound)) this.#endRound({ fromNs: nowNs, toNs: nowNs });
+  }
+
+  async #query(daemon: PolledDaemon<T>, nowNs: number): Promise<void> {
+    const response = await daemon.query(nowNs).catch((error: unknown) => {
+      // A run that ends early tears down its lab without stopping the observers, so a pending query can fail in any way.
+      if (!this.#context.signal.aborted) throw error;
+      this.#isStopped = true;
+      for (const waiter of this.#waiters.splice(0)) waiter.resolve();
+      return null;
+    });
+    if (this.#isStopped) return;
+    const { node, unsupportedReason } = daemon;
+    this.#unknownReasons.report(node, unsupportedReason && `${node} ${unsupportedReason}`);
+    this.#onResult(daemon, response, daemon.isResponsive ? this.#context.linkNamespace.now() : nowNs);
+    if (daemon.isResuming) this.#pollSoon();
+    daemon.isResuming = false;
+  }
+
+  #onResult(daemon: PolledDaemon<T>, response: DaemonResponse<T>, toNs: number): void {
+    // A daemon that was given up responds with its state after it has resumed.
+    const fromNs = daemon.hasValues && !daemon.hadValues ? toNs : daemon.queriedNs;
+    this.#held.push({ daemon, response, fromNs, toNs, isInRound: daemon.isInRound });
+    daemon.isInRound = false;
+    this.#held.sort((a, b) => a.toNs - b.toNs);
+    for (let results = this.#takeRound(); results.length > 0; results = this.#takeRound()) this.#deliver(results);
+    for (const waiter of this.#waiters.splice(0)) waiter.resolve();
+  }
+
+  /** Removes the results up to the first moment at which no round was waiting for a response. */
+  #takeRound(): readonly QueryResult<T>[] {
+    const openSinceNs = minOf(this.#daemons.filter(({ isInRound }) => isInRound).map(({ queriedNs }) => queriedNs));
+    const isRoundEnd = ({ toNs }: TimeSpan, index: number): boolean =>
+      toNs < openSinceNs && !this.#held.slice(index + 1).some(({ isInRound, fromNs }) => isInRound && fromNs <= toNs);
+    return this.#held.splice(0, this.#held.findIndex(isRoundEnd) + 1);
+  }
+
+  #deliver(results: readonly QueryResult<T>[]): void {
+    for (const { daemon, response, fromNs, toNs } of results) {
+      daemon.sampledNs = fromNs;
+      daemon.sampler.sampled({ fromNs, toNs }, () =>
+        this.#options.reducer.onResponse(daemon.node, response, toNs, toNs),
+      );
+    }
+    const round = results.filter(({ isInRound }) => isInRound);
+    if (round.length > 0)
+      this.#endRound({ fromNs: minOf(round.map(({ fromNs }) => fromNs)), toNs: results.at(-1)!.toNs });
+  }
+
+  #endRound(span: TimeSpan): void {
+    const { reducer } = this.#options;
+    const { id, linkNamespace } = this.#context;
+    this.#roundSampler.sampled(span, () => reducer.onRound?.(span.toNs, span.fromNs));
+    if (reducer.groupingProblem === undefined || reducer.isGroupingKnown === false || this.#hasWarned) return;
+    this.#hasWarned = true;
+    this.#context.emit(linkNamespace.now(), { type: 'notice', message: `${id}: ${reducer.groupingProblem}` });
+  }
+}
+
+class PolledDaemon<T> {
+  readonly node: string;
+  readonly sampler: Sampler;
+  readonly #session: DaemonSession<T>;
+  readonly #queries: QueryWatch;
+  #unansweredPollCount = 0;
+  /** Whether its node was paused after the last query. */
+  isQueryDue = false;
+  /** Whether it was resumed after its last result. */
+  isResuming = false;
+  /** Whether a round is waiting for the pending query. */
+  isInRound = false;
+  /** Whether the daemon responded to the last query. */
+  isResponsive = true;
+  /** The value of `hasValues` before the last response. */
+  hadValues = true;
+  /** The time of the last query. */
+  queriedNs = 0;
+  /** The last delivered result is not older than this. */
+  sampledNs = -Infinity;
+  /** Why the last response could not be parsed. */
+  unsupportedReason: string | undefined;
+
+  constructor(node: string, session: DaemonSession<T>, queries: QueryWatch, sampler: Sampler) {
+    this.node = node;
+    this.sampler = sampler;
+    this.#session = session;
+    this.#queries = queries;
+  }
+
+  get isPending(): boolean {
+    return this.#queries.isPending;
+  }
+
+  /** Whether its signals may be known. A session with its own timeout reports that as a value. */
+  get hasValues(): boolean {
+    return this.isResponsive || this.#session.hasTimedOut !== undefined;
+  }
+
+  async query(nowNs: number): Promise<DaemonResponse<T>> {
+    this.queriedNs = nowNs;
+    this.isQueryDue = false;
+    this.#queries.begin();
+    this.#unansweredPollCount = 0;
+    this.unsupportedReason = undefined;
+    const response = await this.#session.query().catch((error: unknown) => {
+      if (!(error instanceof UnsupportedStateError)) throw error;
+      this.unsupportedReason = error.message;
+      return null;
+    });
+    this.hadValues = this.hasValues;
+    this.isResponsive = response !== null && this.#session.hasTimedOut?.() !== true;
+    this.#queries.end(this.isResponsive);
+    return response;
+  }
+
+  /** Handles the end of a pause in which the daemon was silent. */
+  endPause(): void {
+    this.isResuming = true;
+    this.#session.endPause?.();
+  }
+
+  /** Counts a regular poll, and cancels a query that has been pending for too many of them. */
+  countPoll(): void {
+    if (this.isPending && ++this.#unansweredPollCount === TIMEOUT_POLLS) this.#session.cancelQuery?.();
+  }
+
+  /** Stops waiting for a late query, whose response is still used. Returns true if the signals must become unknown. */
+  giveUp(): boolean {
+    if (!this.isResponsive || this.#session.hasTimedOut !== undefined) return false;
+    this.isResponsive = false;
+    return true;
+  }
+
+  close(): void {
+    this.#queries.end(false);
+    this.#session.close();
+  }
+}

@@ -1,0 +1,62 @@
+import { isSameValue, type ReportedValue } from '../../input/scenario/expression/incomplete-value.ts';
+
+/**
+ * A report of an interface's state, from netlink. Reducers turn such reports into signals. Times are lab time in
+ * nanoseconds.
+ */
+export interface LinkObservation {
+  readonly tNs: number;
+  readonly node: string;
+  readonly interface: string;
+  readonly gone: boolean;
+  readonly adminUp: boolean;
+  readonly carrier: boolean;
+  readonly mac: string;
+  /** IFLA_BRPORT_STATE, or null if the interface is not a bridge port. */
+  readonly portState: number | null;
+  readonly ifindex?: number;
+  /** The name of the bridge or bond that the interface belongs to. */
+  readonly bridge?: string | null;
+  /** The ifindex of the lower interface of a VLAN or macvlan, or 0 if there is none. */
+  readonly lower?: number;
+  /** The VLAN tag that the interface's frames get on the lower interface, or null if they get none. */
+  readonly vlan?: number | null;
+  readonly isVrf?: true;
+  /** The network identifier of a VXLAN interface. */
+  readonly vni?: number;
+}
+
+export function isLinkUp(link: LinkObservation | undefined): boolean {
+  return link !== undefined && !link.gone && link.adminUp && link.carrier;
+}
+
+/** A report that an IP address was added to an interface or removed from it. */
+export interface AddressObservation {
+  readonly tNs: number;
+  readonly node: string;
+  readonly interface: string;
+  /** For example '10.0.0.1/24'. */
+  readonly address: string;
+  readonly present: boolean;
+}
+
+/**
+ * Sets the value of a signal, like `WatchContext.set`. `atNs` is when the value became known. `sinceNs` is when it took
+ * effect, if that was earlier.
+ */
+export type SetSignal = (path: string, value: ReportedValue, atNs: number, sinceNs?: number) => void;
+
+/**
+ * Wraps `set` so that a change is never dated earlier than the previous one, and drops unchanged values. Reports from
+ * netlink and from the capture arrive a few milliseconds out of order, and both can change the same signal.
+ */
+export function withMonotonicTime(set: SetSignal): SetSignal {
+  const last = new Map<string, { readonly value: ReportedValue; readonly fromNs: number }>();
+  return (path, value, atNs, sinceNs = atNs) => {
+    const before = last.get(path);
+    if (isSameValue(before?.value, value)) return;
+    const fromNs = Math.max(sinceNs, before?.fromNs ?? -Infinity);
+    last.set(path, { value, fromNs });
+    set(path, value, Math.max(atNs, fromNs), fromNs);
+  };
+}

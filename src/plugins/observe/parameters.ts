@@ -1,0 +1,24 @@
+import { z } from 'zod';
+import { count, duration } from '../../input/scenario/units.ts';
+
+/** Parameter schemas that several kinds share. */
+
+/** An optional list of nodes or links. Without it, a kind observes all that apply. */
+export const nameListParam: z.ZodOptional<z.ZodArray<z.ZodString>> = z.array(z.string()).min(1).optional();
+
+export const DEFAULT_POLL_NS = 1_000_000_000;
+
+/**
+ * Returns the schema for the polling interval, in nanoseconds. `target` names the polled component in the description.
+ */
+export function pollParam(target: string): z.ZodType<number> {
+  return duration({ min: 100_000_000, max: 60_000_000_000 })
+    .default(DEFAULT_POLL_NS)
+    .describe(`polling interval for each ${target}, 100ms to 60s (default 1s)`);
+}
+
+/** A VLAN ID such as 10, or "100.10" for QinQ. Without the quotes, YAML reads a number and drops the trailing zero. */
+export const vlanParam: z.ZodType<string> = z.union([
+  z.string().regex(/^\d{1,4}\.\d{1,4}$/, 'expected a VLAN ID such as 10, or "100.10" for QinQ'),
+  count({ min: 0, max: 4094 }).transform(String),
+]);

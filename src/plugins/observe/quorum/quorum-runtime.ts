@@ -1,0 +1,61 @@
+import { isListening } from '../../../base/linux/process/processes.ts';
+import type { StartedNode } from '../../../lab/drivers/lab.ts';
+import { toHostAddress } from '../../../base/net/ip-prefix.ts';
+import { openCorosyncSession } from './corosync-runtime.ts';
+import { openEtcdSession } from './etcd-runtime.ts';
+import { openGaleraSession } from './galera-runtime.ts';
+import type { DaemonSession } from '../clients/daemon-session.ts';
+import { findRedisAddress } from '../clients/listening-sockets-runtime.ts';
+import { reportUnobservedDaemons, runsProgram } from '../clients/unobserved-daemons-runtime.ts';
+import type { StartWatch } from '../watch.ts';
+import { QuorumReducer, type QuorumMemberStatus } from './quorum-reducer.ts';
+import {
+  getQuorumImage,
+  hasLeader,
+  getQuorumMemberNodes,
+  getConfiguredMembership,
+  type QuorumImage,
+  type QuorumParams,
+} from './quorum.ts';
+import { openSentinelSession } from './sentinel-runtime.ts';
+import { startPolling } from '../clients/polling-runtime.ts';
+
+const SESSION_OPENERS: Readonly<Record<QuorumImage, (node: StartedNode) => DaemonSession<QuorumMemberStatus>>> = {
+  etcd: openEtcdSession,
+  redis: openSentinelSession,
+  corosync: openCorosyncSession,
+  mariadb: openGaleraSession,
+};
+
+const GALERA_PORT = 4567;
+const MEMBER_DETECTORS: Readonly<Record<QuorumImage, (node: StartedNode) => boolean>> = {
+  etcd: (node) => runsProgram(node, /^etcd$/),
+  redis: (node) => findRedisAddress(node, 'sentinel') !== null,
+  corosync: (node) => runsProgram(node, /^corosync$/),
+  mariadb: (node) => isListening(node.initPid, GALERA_PORT) && runsProgram(node, /^(?:mariadb|mysql)d$/),
+};
+
+/** Starts the `quorum` observer, which polls each cluster member. */
+export const startQuorum: StartWatch<QuorumParams> = (params, context) => {
+  const members = getQuorumMemberNodes(params, context.lab.topology);
+  const nodeByAddress = new Map<string, string>();
+  const reducer = new QuorumReducer(context.id, members, context.set, {
+    findNodeByAddress: (address) => nodeByAddress.get(address),
+    hasLeader: hasLeader(members, context.lab.topology),
+    getClusterKeys: (name) => getConfiguredMembership(context.lab.node(name).topology).clusterKeys,
+  });
+  if (params.nodes === undefined) {
+    const images = members.map((name) => getQuorumImage(context.lab.node(name).topology)!);
+    const daemons = new Map(images.map((image) => [image, MEMBER_DETECTORS[image]]));
+    reportUnobservedDaemons(members, daemons, reducer.onUnobserved.bind(reducer), context);
+  }
+  const openSession = (node: StartedNode): DaemonSession<QuorumMemberStatus> =>
+    SESSION_OPENERS[getQuorumImage(node.topology)!](node);
+  return {
+    ...startPolling({ nodes: members, pollNs: params.poll, openSession, reducer }, context),
+    onReport(report) {
+      if (report.type !== 'address' || !report.present) return;
+      nodeByAddress.set(toHostAddress(report.address), report.node);
+    },
+  };
+};

@@ -1,0 +1,57 @@
+import type { Topology } from '../../model/topology/topology.ts';
+import { findProbeKind } from '../probe/registry.ts';
+import type { DerivedSignalSpec } from './derived-signals.ts';
+import type { SignalSpec } from './observer.ts';
+import { findObserverKind } from './registry.ts';
+
+/** The parts of a plan that determine its signals. A `Plan` has this shape. */
+export interface SignalProducers {
+  readonly topology: Topology;
+  readonly observers: readonly SignalProducer[];
+  readonly probes: readonly SignalProducer[];
+  readonly steps?: readonly GuardedStep[];
+}
+
+/** A timeline step that may have a guard, which is a condition that ends the step early. */
+export interface GuardedStep {
+  readonly id: string;
+  readonly guard?: { readonly name: string };
+}
+
+/** An observer or probe in a scenario. */
+export interface SignalProducer {
+  readonly id: string;
+  readonly kind: string;
+  /** Already validated by the kind's schema. */
+  readonly params: unknown;
+  readonly derived?: readonly DerivedSignalSpec[];
+}
+
+/** Returns all signals of a scenario in the scenario's order, observers first. They are known before the run starts. */
+export function listSignals(producers: SignalProducers): readonly SignalSpec[] {
+  const { topology, observers, probes, steps = [] } = producers;
+  return [
+    ...observers.flatMap(({ id, kind, params, derived = [] }) => [
+      ...(findObserverKind(kind)?.signals(id, params, topology) ?? []),
+      ...derived,
+    ]),
+    ...probes.flatMap(({ id, kind, params, derived = [] }) => [
+      ...(findProbeKind(kind)?.signals(id, params, topology) ?? []),
+      ...derived,
+    ]),
+    ...buildGuardSignals(steps),
+  ];
+}
+
+/** Returns one `guard.<name>` signal per guard, even if its step is repeated. */
+export function buildGuardSignals(steps: readonly GuardedStep[]): readonly SignalSpec[] {
+  const names = new Map(steps.flatMap(({ id, guard }) => (guard ? [[guard.name, id] as const] : [])));
+  return [...names].map(([name, id]) => ({
+    path: `guard.${name}`,
+    about: `the guard of step ${id} has tripped`,
+    valueType: 'boolean',
+    unit: '',
+    // A guard trips on the link namespace's timer.
+    resolutionNs: 1_000_000,
+  }));
+}

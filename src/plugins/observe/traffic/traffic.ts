@@ -1,0 +1,87 @@
+import { z } from 'zod';
+import { duration } from '../../../input/scenario/units.ts';
+import { findLinksByName, type Topology } from '../../../model/topology/topology.ts';
+import { createSignalBuilder } from '../signal-builder.ts';
+import { validateLinkNames } from '../topology-queries.ts';
+import type { ObserverKind, SignalSpec } from '../observer.ts';
+import { nameListParam } from '../parameters.ts';
+import { instancePath } from '../signal-path.ts';
+import { trafficChain } from './traffic-chain.ts';
+import { explainUncapturedEnds, markUnobservable } from '../vendor-nodes.ts';
+
+const schema = z.strictObject({
+  links: nameListParam.describe('links to observe (default: all links)'),
+  every: duration({ min: 10e6 })
+    .default(1e9)
+    .describe('interval between counter readings (default 1s); rates are averaged over this interval'),
+});
+
+export type TrafficParams = Readonly<z.output<typeof schema>>;
+
+/**
+ * Defines the `traffic` observer. It reads the kernel's frame counters on each link, which are exact at any frame rate.
+ */
+export const traffic: ObserverKind<TrafficParams> = {
+  name: 'traffic',
+  about: 'tracks the frame rate on each link, storm amplification and queue overflows',
+  schema,
+  example: 'flood: { traffic: { every: 1s } }',
+  preferences: { 'storm-rate': 'lower', overflow: 'lower', amplification: 'lower', rate: 'depends' },
+  signals(id, params, topology) {
+    const resolutionNs = params.every;
+    const rateSignal = (path: string, about: string): SignalSpec => ({
+      path,
+      about,
+      valueType: 'rate',
+      unit: '/s',
+      timing: 'rate',
+      resolutionNs,
+    });
+    const amplificationSignal = (path: string, about: string): SignalSpec => ({
+      ...createSignalBuilder(resolutionNs).count(path, 'times', about),
+      range: { min: 0 },
+    });
+    const linkPath = (name: string, link: string): string => instancePath(`${id}.${name}`, link);
+    const links = getTrafficLinks(params, topology);
+    const explain = (ids: readonly string[]): string | undefined =>
+      topology.attached &&
+      explainUncapturedEnds(
+        topology.links.flatMap((link) => (ids.includes(link.id) ? link.a : [])),
+        topology,
+      );
+    const hidden = explain(links);
+    const totals = [
+      rateSignal(`${id}.rate`, 'frames per second that enter the observed links'),
+      rateSignal(`${id}.storm-rate`, 'storm frames per second that enter the observed links'),
+      rateSignal(`${id}.overflow`, 'frames per second that are dropped because a link queue is full'),
+      amplificationSignal(
+        `${id}.amplification`,
+        'number of times that storm frames crossed the busiest segment, divided by the number of storm frames sent so far',
+      ),
+    ];
+    return [
+      ...markUnobservable(hidden && `${hidden}; list the other links in 'links'`, totals),
+      ...links.flatMap((link) =>
+        markUnobservable(explain([link]), [
+          rateSignal(linkPath('rate', link), `frames per second that enter ${link}, in both directions`),
+          rateSignal(linkPath('storm-rate', link), `storm frames per second that enter ${link}`),
+          rateSignal(
+            linkPath('overflow', link),
+            `frames per second that are dropped because the queue of ${link} is full`,
+          ),
+          amplificationSignal(linkPath('amplification', link), `storm amplification on ${link}`),
+        ]),
+      ),
+    ];
+  },
+  validate: ({ links }, topology) => validateLinkNames(links, topology, ['links']),
+  buildChain: trafficChain,
+  getKernelNodes: () => ({}),
+  load: async () => (await import('./traffic-runtime.ts')).startTraffic,
+};
+
+/** Returns the IDs of the observed links. */
+export function getTrafficLinks({ links }: TrafficParams, topology: Topology): readonly string[] {
+  const observed = links?.flatMap((text) => findLinksByName(text, topology)) ?? topology.links;
+  return observed.map(({ id }) => id);
+}

@@ -1,0 +1,58 @@
+import {
+  connectDatagramSocket,
+  openPingSocket,
+  type ConnectResult,
+} from '../../../base/linux/socket/datagram-socket.ts';
+import type { SocketEndpoints } from '../../../base/linux/socket/socket-address.ts';
+import { fnv1a, resolveSocketPath } from '../endpoints-runtime.ts';
+import { GroupConnection, sendsToGroup } from '../packets/group-runtime.ts';
+import { applyFragmentPolicy, getPayloadBytes, startPacketProbe } from '../packets/packets-runtime.ts';
+import type { StartProbe } from '../probe.ts';
+import { testsPacketSize, type IcmpParams } from './icmp.ts';
+import { createReplySplitter } from './responders-runtime.ts';
+import { TAG_OFFSET, watchPacketSize } from './size-watch-runtime.ts';
+
+const ICMP_HEADER_BYTES = 8;
+const ECHO_REQUEST = { ipv4: 8, ipv6: 128 } as const;
+
+/**
+ * Starts an `icmp` probe. The ICMP sequence number (RFC 792) has only 16 bits, so the probe puts a 32-bit number after
+ * the ICMP header. Its offset is the same in replies, because a ping socket strips the IP header.
+ */
+export const startIcmp: StartProbe<IcmpParams> = (params, ok, context) => {
+  const { lab } = context;
+  const path = resolveSocketPath(lab, { ...params, to: [params.to].flat()[0]! }, 0);
+  const { target } = path;
+  const from = lab.node(params.from);
+  const socket = openPingSocket(from, target.family, applyFragmentPolicy(params, target.family));
+  const packet = Buffer.alloc(getPayloadBytes(params, target.family));
+  packet[0] = ECHO_REQUEST[target.family];
+  const testsSize = testsPacketSize(params);
+  const tag = fnv1a(context.id);
+  if (testsSize) packet.writeUInt32BE(tag, TAG_OFFSET);
+  const sizeWatch = testsSize ? watchPacketSize(lab, params, target.family, tag) : undefined;
+  const connect = (endpoints: SocketEndpoints): ConnectResult => connectDatagramSocket(socket.fd, endpoints);
+  const group = sendsToGroup(lab, params)
+    ? new GroupConnection(params, { fd: socket.fd, path, connect, isPing: true }, context)
+    : undefined;
+  const hasSeveralResponders = group !== undefined || typeof params.to !== 'string';
+  const split = hasSeveralResponders ? createReplySplitter(lab, params) : undefined;
+  return startPacketProbe(params, ok, context, {
+    from,
+    sender: socket,
+    to: target.address,
+    connect: group?.connect ?? (() => connect(path)),
+    group,
+    ...(hasSeveralResponders && { reportsSources: true }),
+    splitReport(report) {
+      const reports = split?.(report) ?? [report];
+      return sizeWatch?.correct(reports) ?? reports;
+    },
+    onStop: () => sizeWatch?.close(),
+    receivers: [socket],
+    packet,
+    sendOffset: ICMP_HEADER_BYTES,
+    receiveOffset: ICMP_HEADER_BYTES,
+    delaySignalName: 'rtt',
+  });
+};

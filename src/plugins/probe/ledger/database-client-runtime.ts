@@ -1,0 +1,103 @@
+import { isPoweredOff, type StartedNode } from '../../../lab/drivers/lab.ts';
+import type { WatchContext } from '../../observe/watch.ts';
+import type { DatabaseOperation } from '../../../model/events/ledger-events.ts';
+import { scheduleAtRate } from '../requests/requests-runtime.ts';
+import { isReadOnlyClient, getClientTargets, type LedgerParams } from './ledger.ts';
+import type { ClientRequestOutcome, ClientTransport } from './ledger-store.ts';
+
+export interface DatabaseClientOptions {
+  readonly name: string;
+  /** The index of this client in `params.from`. */
+  readonly index: number;
+  readonly params: LedgerParams;
+  readonly transport: ClientTransport;
+  readonly context: WatchContext;
+  /** Called when a request begins. Returns a callback for its outcome. */
+  readonly onRequestStart: () => (done: CompletedRequest) => void;
+  /** Called when a request is due but the previous one is still pending. */
+  readonly onStalled: () => void;
+  /** Called when a request is due but the client's node is powered off. */
+  readonly onPoweredOff: (client: string) => void;
+}
+
+export interface CompletedRequest extends ClientRequestOutcome {
+  readonly client: string;
+  readonly member: string;
+  readonly invokedNs: number;
+}
+
+/**
+ * Simulates an application with one connection. It sends one request at a time at a fixed rate, and gives up on a
+ * request after the timeout. After a failure it reconnects, to the next member if it has several.
+ */
+export class DatabaseClient {
+  readonly #options: DatabaseClientOptions;
+  readonly #node: StartedNode;
+  readonly #targets: readonly string[];
+  #isStopped = false;
+  #pendingRequest: Promise<void> | null = null;
+  /** The current target is at this index, modulo the number of targets. */
+  #targetIndex = 0;
+  #operationCount = 0;
+  #nextRecordNumber = 1;
+
+  constructor(options: DatabaseClientOptions) {
+    const { name, params, context } = options;
+    this.#options = options;
+    this.#node = context.lab.node(name);
+    this.#targets = getClientTargets(params, name);
+    scheduleAtRate(params.rate, context, () => {
+      if (!this.#isStopped) this.#tick();
+    });
+  }
+
+  /** Stops sending requests, and waits for the pending one. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    await this.#pendingRequest;
+    this.#options.transport.close();
+  }
+
+  #tick(): void {
+    if (isPoweredOff(this.#node)) {
+      this.#options.transport.close();
+      this.#options.onPoweredOff(this.#options.name);
+    } else if (this.#pendingRequest === null) {
+      this.#pendingRequest = this.#send(this.#nextOperation()).finally(() => {
+        this.#pendingRequest = null;
+      });
+    } else this.#options.onStalled();
+  }
+
+  /**
+   * Returns the next operation. With registers, each append is followed by a write and a read of one register. A
+   * read-only client reads the registers in turn.
+   */
+  #nextOperation(): DatabaseOperation {
+    const { name, index, params } = this.#options;
+    const operationIndex = this.#operationCount++;
+    if (isReadOnlyClient(params, name)) {
+      return { does: 'read', register: `r${(operationIndex + index) % params.registers}`, value: null };
+    }
+    const round = Math.floor(operationIndex / 3);
+    if (params.registers === 0 || operationIndex % 3 === 0) return { does: 'append', record: this.#nextRecordNumber };
+    const register = `r${(round + index) % params.registers}`;
+    return operationIndex % 3 === 1
+      ? { does: 'write', register, value: `${name}/${round}` }
+      : { does: 'read', register, value: null };
+  }
+
+  async #send(operation: DatabaseOperation): Promise<void> {
+    const { name, params, context, onRequestStart } = this.#options;
+    const member = this.#targets[this.#targetIndex % this.#targets.length]!;
+    const reportOutcome = onRequestStart();
+    const invokedNs = context.linkNamespace.now();
+    const outcome = await this.#options.transport.execute(operation, member);
+    reportOutcome({ client: name, member, invokedNs, ...outcome });
+    const isAcked = outcome.told === 'acked';
+    if (operation.does === 'append' && (isAcked || !params.retry)) this.#nextRecordNumber += 1;
+    const shouldSwitchTarget = !isAcked && this.#targets.length > 1;
+    if (shouldSwitchTarget) this.#targetIndex += 1;
+    if (shouldSwitchTarget || params.reconnect) this.#options.transport.close();
+  }
+}

@@ -1,0 +1,146 @@
+import { z } from 'zod';
+import { getOwn } from '../../../base/collections/maps.ts';
+import { unique } from '../../../base/collections/lists.ts';
+import { validateNodeNames } from '../../observe/topology-queries.ts';
+import { instancePath } from '../../observe/signal-path.ts';
+import { rejectUnknownName } from '../../../input/scenario/rejection.ts';
+import { NS_PER_S, duration, rate } from '../../../input/scenario/units.ts';
+import { probeAddressSchema } from '../endpoints.ts';
+import {
+  MAX_PACKETS_PER_S,
+  packetProbeShape,
+  validatePacketParams,
+  type PacketProbeParams,
+} from '../packets/packets.ts';
+import type { ProbeKind, ReachSignal } from '../probe.ts';
+import { createCutFormat } from './cut-format.ts';
+import { matrixChain } from './matrix-chain.ts';
+
+/** Enough for a full mesh of 32 nodes. Each pair uses two of the engine's 4096 file descriptors. */
+const MAX_PAIRS = 1000;
+
+const nodesSchema = z.union([z.string(), z.array(z.string()).min(1)]);
+
+/** Returns the pairs, ordered by sender and then by receiver. */
+export function listMatrixPairs(id: string, params: MatrixParams): readonly ReachSignal[] {
+  const senders = unique([params.from].flat());
+  const receivers = unique([params.to ?? senders].flat());
+  return senders.flatMap((from) =>
+    receivers.filter((to) => to !== from).map((to) => ({ from, to, signal: instancePath(`${id}.reaches`, from, to) })),
+  );
+}
+
+/** Returns the `udp` probe parameters for one pair. */
+export function toFlowParams(
+  { from, to }: ReachSignal,
+  { addresses, sources = {}, ...params }: MatrixParams,
+): PacketProbeParams {
+  return { ...params, from, to, address: getOwn(addresses, to), source: getOwn(sources, from) };
+}
+
+const schema = z.strictObject({
+  from: nodesSchema.describe('source nodes'),
+  to: nodesSchema.optional().describe('destination nodes (default: the nodes in `from`)'),
+  addresses: z
+    .record(z.string(), probeAddressSchema)
+    .default({})
+    .describe('map from node to destination address, for nodes that have several addresses'),
+  sources: z
+    .record(z.string(), probeAddressSchema)
+    .optional()
+    .describe('map from node to source address, such as a loopback address (default: selected by the route)'),
+  family: packetProbeShape.family,
+  rate: rate({ min: 1, max: 1000 })
+    .default(2)
+    .describe('packets per second for each pair, 1/s to 1000/s (default 2/s)'),
+  size: packetProbeShape.size,
+  fragment: packetProbeShape.fragment,
+  timeout: packetProbeShape.timeout,
+  poll: duration({ min: NS_PER_S / 2, max: 60 * NS_PER_S })
+    .optional()
+    .describe(
+      'how often chaos collects the results, 500ms to 60s (default 500ms). A longer interval saves CPU time and gives the same values, but `ready`, triggers and guards see them later',
+    ),
+});
+
+export type MatrixParams = Readonly<z.output<typeof schema>>;
+
+/**
+ * The `matrix` probe. It sends a separate one-way flow in each direction between two nodes, so it can detect loss in
+ * only one direction.
+ */
+export const matrix: ProbeKind<MatrixParams> = {
+  name: 'matrix',
+  about: 'sends UDP packets between all pairs of nodes, and reports which nodes can reach each other',
+  schema,
+  example: 'mesh: { matrix: { from: [client-a, fw-a, server], rate: 2/s } }',
+  preferences: { ok: 'higher', reaches: 'higher', unreachable: 'lower', cut: { good: ['none'] } },
+  signals(id, params) {
+    const resolutionNs = Math.ceil(NS_PER_S / params.rate);
+    const pairs = listMatrixPairs(id, params);
+    const booleanSpec = { valueType: 'boolean', unit: '', resolutionNs, timing: 'ok' } as const;
+    return [
+      { ...booleanSpec, path: `${id}.ok`, about: 'every sender reaches every receiver' },
+      {
+        path: `${id}.cut`,
+        about: "the unreachable pairs, such as 'a, b > c; c > a, b', or 'none'",
+        valueType: 'state',
+        format: createCutFormat(pairs),
+        unit: '',
+        resolutionNs,
+        timing: 'ok',
+      },
+      {
+        path: `${id}.unreachable`,
+        about: 'number of pairs where the sender cannot reach the receiver',
+        valueType: 'count',
+        unit: 'pairs',
+        range: { min: 0, max: pairs.length, isInteger: true },
+        resolutionNs,
+        timing: 'ok',
+      },
+      ...pairs.map(({ signal }) => ({
+        ...booleanSpec,
+        path: signal,
+        about: "the loss from the first node to the second is within the limit set by 'ok'",
+      })),
+    ];
+  },
+  getReachSignals: listMatrixPairs,
+  validate(params, topology) {
+    const unknownNodeError =
+      validateNodeNames(params.from, topology, ['from']) ?? validateNodeNames(params.to, topology, ['to']);
+    if (unknownNodeError !== undefined) return unknownNodeError;
+    const pairs = listMatrixPairs('', params);
+    if (pairs.length === 0 || pairs.length > MAX_PAIRS) {
+      return { message: `these nodes form ${pairs.length} pairs`, expected: `1 to ${MAX_PAIRS}`, path: ['from'] };
+    }
+    if (pairs.length * params.rate > MAX_PACKETS_PER_S) {
+      const message = `${pairs.length} pairs at ${params.rate}/s send ${pairs.length * params.rate} packets per second`;
+      return { message, expected: `at most ${MAX_PACKETS_PER_S}`, path: ['rate'] };
+    }
+    for (const [key, end, role] of [
+      ['addresses', 'to', 'receiver'],
+      ['sources', 'from', 'sender'],
+    ] as const) {
+      const nodes = unique(pairs.map((pair) => pair[end]));
+      const unknownNode = Object.keys(params[key] ?? {}).find((node) => !nodes.includes(node));
+      if (unknownNode === undefined) continue;
+      return {
+        ...rejectUnknownName('node', unknownNode, nodes),
+        message: `'${unknownNode}' is not a ${role} in this matrix`,
+        path: [key, unknownNode],
+      };
+    }
+    for (const pair of pairs) {
+      const problem = validatePacketParams(toFlowParams(pair, params), topology);
+      if (problem === undefined) continue;
+      if (problem.path?.[0] === 'source') return { ...problem, path: ['sources', pair.from] };
+      return problem.path?.[0] === 'address' ? { ...problem, path: ['addresses', pair.to] } : problem;
+    }
+    return undefined;
+  },
+  buildChain: matrixChain,
+  getKernelNodes: ({ from, to = [] }) => ({ from: [from].flat(), to: [to].flat() }),
+  load: async () => (await import('./matrix-runtime.ts')).startMatrix,
+};

@@ -1,0 +1,151 @@
+import { z } from 'zod';
+import { errorMessage } from '../../../base/errors/chaos-error.ts';
+import type { SignalPreferences } from '../../observe/signal-preference.ts';
+import type { SignalSpec } from '../../observe/observer.ts';
+import { duration, NS_PER_S, rate } from '../../../input/scenario/units.ts';
+import { PACKET_SIGNAL_PREFERENCES, trackerSignals, type TrackerSignalDescriptions } from '../packets/packets.ts';
+import { FAILURE_PROBLEMS, INCONCLUSIVE_PROBLEMS, TLS_PROBLEMS, type RequestProblem } from './failure.ts';
+
+/** The parameters of the probes that send requests: `command`, `dns`, `http`, `ledger` and `tcp`. */
+export interface RequestParams {
+  /** Requests per second. */
+  readonly rate: number;
+  /** A request that takes longer counts as failed. In nanoseconds. */
+  readonly timeout: number;
+}
+
+/** Returns the schema fields of `RequestParams`, with the defaults of one probe kind. */
+export function requestShape(defaults: RequestParams): {
+  readonly [K in keyof RequestParams]: z.ZodType<RequestParams[K]>;
+} {
+  return {
+    rate: rate({ min: 0.01, max: 1000 })
+      .default(defaults.rate)
+      .describe(`requests per second, up to 1000/s (default ${defaults.rate}/s)`),
+    timeout: duration({ min: 1_000_000, max: 600 * NS_PER_S })
+      .default(defaults.timeout)
+      .describe(`time after which a request counts as failed, 1ms to 10m (default ${defaults.timeout / NS_PER_S}s)`),
+  };
+}
+
+export const regexSchema: z.ZodType<string> = z.string().refine((text) => findRegexProblem(text) === undefined, {
+  error: ({ input }) =>
+    `expected a regular expression such as "ready|primary": ${findRegexProblem(String(input)) ?? ''}`,
+});
+
+/** Syntax of other regular expression engines. */
+const FOREIGN_SYNTAX = [
+  [/\(\?[a-z]+[):]/u, 'flags such as (?i) are not supported; write [Ee]rror to match both cases'],
+  [/\[:[a-z]+:\]/u, 'classes such as [[:digit:]] are not supported; write \\d or [0-9]'],
+  [/\\[AzZ]/u, '\\A and \\z are not supported; write ^ and $'],
+  [/\(\?P</u, 'write a named group as (?<name>...)'],
+] as const;
+
+function findRegexProblem(text: string): string | undefined {
+  try {
+    new RegExp(text, 'u');
+    return undefined;
+  } catch (error) {
+    // V8 writes 'Invalid regular expression: /(/u: Unterminated group'.
+    const cause = errorMessage(error).split(': ').at(-1) ?? '';
+    return FOREIGN_SYNTAX.find(([pattern]) => pattern.test(text))?.[1] ?? `${cause.toLowerCase()} (JavaScript syntax)`;
+  }
+}
+
+/**
+ * Returns the signals that a `RequestTracker` publishes. `failed` completes the description of `loss`, as in 'that
+ * failed'.
+ */
+export function responseSignals(
+  id: string,
+  { rate: ratePerSecond }: RequestParams,
+  { failed, ...about }: Pick<TrackerSignalDescriptions, 'ok' | 'answered'> & { readonly failed: string },
+): readonly SignalSpec[] {
+  return trackerSignals(id, ratePerSecond, {
+    ...about,
+    loss: `percentage of the requests sent in the last second ${failed} (below 1/s, the last second that had a request)`,
+    delayName: 'latency',
+    meanDelay: 'mean response time in the last second',
+    maxDelay: 'maximum response time in the last second',
+  });
+}
+
+/** The ways in which a connection is lost. */
+const CONNECTION_PROBLEMS = ['refused', 'unreachable', 'timeout', 'reset', 'closed'] as const;
+
+/**
+ * Returns the signals of a request probe.
+ * @param subject describes the request, as in 'GET /health on server'
+ * @param problems the problems that a request can have, apart from those of sessions and TLS
+ */
+export function requestSignals(
+  id: string,
+  params: RequestParams & { readonly session?: boolean; readonly tls?: object | undefined },
+  subject: string,
+  problems: readonly RequestProblem[] = [
+    ...CONNECTION_PROBLEMS,
+    'answer',
+    'not-started',
+    'truncated',
+    'not-understood',
+    'local-error',
+  ],
+): readonly SignalSpec[] {
+  const resolutionNs = Math.ceil(NS_PER_S / params.rate);
+  const stateSpec = { valueType: 'state', unit: '', resolutionNs } as const;
+  const countSpec = { valueType: 'count', resolutionNs } as const;
+  const tlsProblems = params.tls === undefined ? [] : TLS_PROBLEMS;
+  // The problems of other probes may appear in a list, next to one that can occur.
+  const aliases = Object.fromEntries([...FAILURE_PROBLEMS, ...INCONCLUSIVE_PROBLEMS].map((problem) => [problem, []]));
+  const sessionSignals: readonly SignalSpec[] = [
+    {
+      ...stateSpec,
+      path: `${id}.session`,
+      about: 'state of the connection: open, or how it was lost; the probe then reconnects',
+      states: ['connecting', 'open', ...CONNECTION_PROBLEMS, ...tlsProblems],
+      aliases,
+    },
+    {
+      ...countSpec,
+      path: `${id}.lost`,
+      about: 'number of open connections that were lost, since the start',
+      unit: 'sessions',
+    },
+  ];
+  return [
+    ...responseSignals(id, params, {
+      ok: `${subject}: the failure rate is within the limit set by 'ok'`,
+      answered: 'the request sent at this moment succeeded within the timeout',
+      failed: 'that failed',
+    }),
+    {
+      ...countSpec,
+      path: `${id}.failed`,
+      about: 'number of failed requests since the first result; unknown after a request without a result',
+      unit: 'requests',
+    },
+    {
+      ...stateSpec,
+      path: `${id}.problem`,
+      timing: 'problem',
+      about: "why the request sent at this moment failed or has no result; 'none' if it succeeded",
+      states: ['none', ...problems, ...(params.session === true ? ['stalled'] : []), ...tlsProblems],
+      aliases,
+    },
+    ...(params.session === true ? sessionSignals : []),
+  ];
+}
+
+export const sessionSchema: z.ZodType<boolean> = z
+  .boolean()
+  .default(false)
+  .describe('send all requests over one long-lived connection (default: a new connection for each request)');
+
+/** Which values are better, for the signals that all request probes share. */
+export const REQUEST_SIGNAL_PREFERENCES: SignalPreferences = {
+  ...PACKET_SIGNAL_PREFERENCES,
+  latency: 'lower',
+  'latency-max': 'lower',
+  failed: 'lower',
+  problem: { good: ['none'] },
+};

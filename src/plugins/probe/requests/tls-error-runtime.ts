@@ -1,0 +1,48 @@
+import { errorCode } from '../../../base/errors/chaos-error.ts';
+import type { RequestFailure } from './failure.ts';
+
+const UNTRUSTED_CODES = /SELF_SIGNED|UNABLE_TO_GET_ISSUER|UNABLE_TO_VERIFY_LEAF/u;
+/** The reason in a message such as `C0:error:0A00010B:SSL routines:ssl3_get_record:wrong version number:...`. */
+const OPENSSL_REASON = /:SSL routines:[^:]*:([^:\n]+)/u;
+const NOT_TLS_REASON = /wrong version number|packet length too long|unknown protocol|record layer failure/u;
+
+/** The errors that come from verifying a server's certificate. Their codes have no common prefix. */
+const verificationErrors = new WeakSet<Error>();
+
+export function markVerificationError(error: Error): void {
+  verificationErrors.add(error);
+}
+
+/** Returns undefined for an error that TLS did not cause. */
+export function classifyTlsError(error: unknown): RequestFailure | undefined {
+  if (!(error instanceof Error)) return undefined;
+  if (verificationErrors.has(error)) return { problem: 'certificate', detail: describeVerificationError(error) };
+  const reason = OPENSSL_REASON.exec(error.message)?.[1];
+  if (reason === undefined) return undefined;
+  if (NOT_TLS_REASON.test(reason)) return { problem: 'not-understood', detail: `the response is not TLS (${reason})` };
+  if (/alert.*(?:certificate|unknown ca)/u.test(reason)) {
+    return { problem: 'certificate', detail: `the server needs a valid client certificate (${reason})` };
+  }
+  // TLS 1.2 has no separate alert for a missing client certificate.
+  const advice = reason.includes('alert handshake failure')
+    ? "; if the server needs a client certificate, set 'cert' under 'tls'"
+    : '';
+  return { problem: 'tls', detail: `TLS error: ${reason}${advice}` };
+}
+
+function describeVerificationError(error: Error): string {
+  const code = errorCode(error) ?? '';
+  if (code === 'CERT_NOT_YET_VALID' || code === 'CERT_HAS_EXPIRED') {
+    const state = code === 'CERT_HAS_EXPIRED' ? 'has expired' : 'is not yet valid';
+    const today = new Date().toISOString().slice(0, 'YYYY-MM-DD'.length);
+    return `the server's certificate ${state} at the lab's date, ${today}; the scenario's 'date' sets this date`;
+  }
+  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
+    const { host, cert } = error as Error & { host?: string; cert?: { subjectaltname?: string } };
+    const names = cert?.subjectaltname?.slice(0, 200) ?? 'another name';
+    return `the server's certificate is for ${names}, not for ${host ?? ''}; set 'server-name' under 'tls'`;
+  }
+  return UNTRUSTED_CODES.test(code)
+    ? `the server's certificate is not signed by a trusted CA (${code}); check 'ca' under 'tls'`
+    : `the server's certificate is invalid: ${error.message}`;
+}

@@ -1,0 +1,125 @@
+/**
+ * A probe dates each result from the send time of its request. But a request shows that the service worked only when
+ * its answer came. These functions read the arrival times.
+ */
+import { maxOf, minOf } from '../../../base/collections/lists.ts';
+import type { TimeSpan } from '../../../base/collections/time-span.ts';
+import type { ProbeSecond } from '../../../model/events/events.ts';
+import { delayErrorNs } from '../../../plugins/probe/packets/delay-samples.ts';
+import { isWait } from '../../../plugins/probe/packets/is-wait.ts';
+import type { Expression } from '../../../model/signal/expression.ts';
+import { NS_PER_S } from '../../../input/scenario/units.ts';
+import { decodeRequests, listRequests, SEND_TIME_ERROR_NS, type SentRequest } from '../log/probe-log.ts';
+import { findFaultBoundaryAt } from '../log/run-times.ts';
+import { listLoggedValues } from '../log/signal-history.ts';
+import { mergeSpans } from '../time-spans.ts';
+import { getUsualLatencyNs } from './assumptions.ts';
+import { listFlows, type Flow, type SignalLog } from './signal-log.ts';
+
+/** A period in which requests waited, and no answer arrived. Each end is known to within `errorNs`. */
+export interface Wait extends TimeSpan {
+  readonly errorNs: number;
+  /** The latency before the wait. The service may have worked this long before the answer came. */
+  readonly usualNs: number;
+  /** The answer that ended the wait had waited too. Otherwise, only some requests may have been slow. */
+  readonly isStall?: boolean;
+}
+
+type Answer = SentRequest & { readonly delayNs: number };
+
+const isAnswer = (request: SentRequest): request is Answer => request.delayNs !== null;
+const getArrivalNs = ({ sentNs, delayNs }: Answer): number => sentNs + delayNs;
+
+/** A run can have thousands of windows, which all need the same waits. */
+const knownWaits = new WeakMap<readonly ProbeSecond[], readonly Wait[]>();
+
+/**
+ * Lists the waits of a flow in order. They do not overlap.
+ * @param path A signal of the flow. For one pair of a matrix, only the waits of that pair count.
+ */
+export function listWaits({ seconds, intervalNs, loggedWaits }: Flow, path: string = ''): readonly Wait[] {
+  if (loggedWaits.length > 0) {
+    const spans = loggedWaits
+      .filter(({ pairs }) => !path.endsWith(']') || pairs.includes(path))
+      .map(({ since, lengthNs }) => ({ fromNs: since, toNs: since + lengthNs }));
+    return mergeSpans(spans.sort((a, b) => a.fromNs - b.fromNs)).map((span) => ({ ...span, errorNs: 0, usualNs: 0 }));
+  }
+  const waits = knownWaits.get(seconds) ?? findWaits(seconds, intervalNs);
+  knownWaits.set(seconds, waits);
+  return waits;
+}
+
+/** Goes backward, and compares each answer with the first one that arrived for any later request. */
+function findWaits(seconds: readonly ProbeSecond[], intervalNs: number): readonly Wait[] {
+  const fastestNs = minOf(seconds.map(({ delayMinNs }) => delayMinNs ?? Infinity));
+  const slowestNs = maxOf(seconds.map(({ delayMaxNs }) => delayMaxNs ?? 0));
+  if (!isWait(slowestNs, fastestNs, intervalNs)) return [];
+  const waits: Wait[] = [];
+  let next: Answer | undefined;
+  let nextSentNs = Infinity;
+  for (const second of seconds.toReversed()) {
+    // The fastest answer of a slot comes first, and stands for the slot.
+    const answers = decodeRequests(second)
+      .filter(isAnswer)
+      .filter(({ sentNs }, i, all) => sentNs !== all[i - 1]?.sentNs);
+    for (const answer of answers.reverse()) {
+      if (next !== undefined && isWait(getArrivalNs(next) - nextSentNs, answer.delayNs, intervalNs)) {
+        const errorNs = Math.round(delayErrorNs(next.delayNs)) + next.slotNs;
+        prepend(waits, {
+          fromNs: nextSentNs - SEND_TIME_ERROR_NS,
+          toNs: getArrivalNs(next),
+          errorNs,
+          usualNs: answer.delayNs,
+          isStall: isWait(next.delayNs, answer.delayNs, intervalNs),
+        });
+      }
+      if (next === undefined || getArrivalNs(answer) < getArrivalNs(next)) next = answer;
+      nextSentNs = answer.sentNs;
+    }
+  }
+  return waits.reverse();
+}
+
+/** Adds an earlier wait to a list in reverse order, and joins it with the waits that it reaches. */
+function prepend(reversed: Wait[], wait: Wait): void {
+  let joined = wait;
+  for (let later = reversed.at(-1); later !== undefined && later.fromNs <= joined.toNs; later = reversed.at(-1)) {
+    if (later.toNs > joined.toNs) joined = { ...later, fromNs: wait.fromNs };
+    reversed.pop();
+  }
+  reversed.push(joined);
+}
+
+/** Returns the time by which a request that was sent at `sentNs` or later had an answer, if the log shows one. */
+export function findFirstAnswerNs({ seconds, timeoutNs }: Flow, sentNs: number): number | undefined {
+  const answers = listRequests(seconds, { fromNs: sentNs - SEND_TIME_ERROR_NS, toNs: sentNs + timeoutNs }).filter(
+    isAnswer,
+  );
+  // A slot has no send times, but the request at `sentNs` was no slower than the slowest one of its slot.
+  const ownSlot = answers.filter((answer) => answer.sentNs <= sentNs);
+  const arrivals = answers.slice(ownSlot.length).map((answer) => getArrivalNs(answer) + answer.slotNs);
+  if (ownSlot.length > 0) arrivals.push(sentNs + maxOf(ownSlot.map(({ delayNs }) => delayNs)));
+  return arrivals.length === 0 ? undefined : minOf(arrivals);
+}
+
+/**
+ * "Requests in flight": returns a window without its last requests, if these failed only after the fault boundary at its
+ * end. A failback can drop a request whose answer was not due yet. That does not undo the failover.
+ */
+export function withoutRequestsInFlight(expression: Expression, window: TimeSpan, log: SignalLog): TimeSpan {
+  const boundary = findFaultBoundaryAt(log.times, window.toNs);
+  if (boundary === undefined) return window;
+  const ends = listFlows(expression, log).flatMap((flow) => {
+    const fromNs = Math.max(window.fromNs, window.toNs - flow.timeoutNs - 2 * flow.intervalNs - NS_PER_S);
+    const latencies = listRequests(flow.seconds, { fromNs, toNs: window.toNs })
+      .filter(isAnswer)
+      .filter((answer) => answer.sentNs >= fromNs && getArrivalNs(answer) < boundary.beganNs)
+      .map(({ delayNs }) => Math.round(delayNs + delayErrorNs(delayNs)));
+    if (latencies.length === 0) return [];
+    const inFlight = { fromNs: boundary.beganNs - getUsualLatencyNs(latencies), toNs: window.toNs };
+    const [before, after] = listLoggedValues(flow.answered, inFlight).map(([, isAnswered]) => isAnswered);
+    const hasWait = listWaits(flow).some((wait) => wait.fromNs >= inFlight.fromNs && wait.fromNs < inFlight.toNs);
+    return before === true && (after === false || hasWait) && inFlight.fromNs > window.fromNs ? inFlight.fromNs : [];
+  });
+  return { ...window, toNs: minOf([window.toNs, ...ends]) };
+}

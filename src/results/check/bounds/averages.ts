@@ -1,0 +1,136 @@
+import { maxOf, sumBy } from '../../../base/collections/lists.ts';
+import type { TimeSpan } from '../../../base/collections/time-span.ts';
+import type { ProbeSecond } from '../../../model/events/events.ts';
+import { summarizesRequests } from '../../../model/signal/signal-timing.ts';
+import { decodeDelays } from '../../../plugins/probe/packets/delay-samples.ts';
+import type { SignalValue } from '../../../model/signal/expression.ts';
+import { NS_PER_S } from '../../../input/scenario/units.ts';
+import { collectRequests } from '../log/probe-log.ts';
+import { getSignalFlow, listLoggedValues, type SignalHistory } from '../log/signal-history.ts';
+import { getLatencyOverlapNs, toExactChange, type SignalChange } from './assumptions.ts';
+import { getSignalTiming, type SignalLog, type SignalTiming } from './signal-log.ts';
+import { withSlidingSeconds } from './sliding-seconds.ts';
+
+/**
+ * Returns the changes of a signal whose values are averages, such as `ping.loss`. Each value covers the period that it
+ * describes. A period that crosses an edge of the window mixes in data from outside. It is replaced with the first or
+ * last second of the window, or is left in doubt if the log lacks the individual requests.
+ */
+export function readAverageChanges(
+  path: string,
+  window: TimeSpan,
+  { average, probe }: SignalTiming,
+  log: SignalLog,
+): readonly SignalChange[] {
+  const { overNs = 0, loggedAfterNs = 0 } = average ?? {};
+  const { fromNs } = window;
+  const toNs = Math.min(window.toNs, log.times.endNs);
+  const history = log.histories.get(path);
+  const listValues = (startNs: number, endNs: number): readonly (readonly [number, SignalValue])[] =>
+    listLoggedValues(history, { fromNs: startNs + loggedAfterNs, toNs: endNs + loggedAfterNs }).map(
+      ([loggedNs, value]) => [loggedNs - loggedAfterNs, value],
+    );
+  const head = summarizeRequests(path, { fromNs, toNs: Math.min(fromNs + overNs, toNs) }, log);
+  const tail = summarizeRequests(path, { fromNs: Math.max(toNs - overNs, fromNs), toNs }, log);
+  if (head === undefined || tail === undefined) {
+    return listValues(fromNs, toNs).map(([atNs, value]) => ({
+      ...toExactChange(path, value, atNs),
+      sampledNs: atNs + overNs - 1,
+      earliestNs: atNs < fromNs + overNs ? Math.min(atNs, fromNs) : atNs,
+      latestNs: atNs > Math.max(fromNs, toNs - overNs) ? window.toNs : atNs,
+    }));
+  }
+  const phaseNs = probe?.seconds[0]?.since ?? 0;
+  const getPeriodStartNs = (ns: number): number => phaseNs + Math.floor((ns - phaseNs) / overNs) * overNs;
+  const [firstNs, lastNs] = [getPeriodStartNs(fromNs) + overNs, getPeriodStartNs(toNs - 1)];
+  const inner = firstNs < lastNs ? listValues(firstNs, lastNs) : [];
+  const values = [[fromNs, head] as const, ...inner, ...(firstNs <= lastNs ? [[lastNs, tail] as const] : [])];
+  const intervalNs = probe?.intervalNs ?? 0;
+  const overlapNs = getLatencyOverlapNs(intervalNs, overNs);
+  const changes = values.map(([startNs, value], i) => {
+    if (i === 0) return toExactChange(path, value, fromNs);
+    const shiftNs = overlapNs * (Number(value === null) - Number(values[i - 1]?.[1] === null));
+    return toExactChange(path, value, Math.max(fromNs, Math.max(startNs, firstNs) + shiftNs));
+  });
+  const sliding = withSlidingSeconds(changes, path, { fromNs, toNs }, intervalNs, log);
+  return withCrossingSlots(sliding, path, { fromNs, toNs }, intervalNs, log);
+}
+
+/**
+ * At high rates, the log groups packets into slots, and the first and last second lack the slots that cross the edges
+ * of the window. Adds the values that these seconds would have with those slots as possibilities.
+ */
+function withCrossingSlots(
+  changes: readonly SignalChange[],
+  path: string,
+  { fromNs, toNs }: TimeSpan,
+  intervalNs: number,
+  log: SignalLog,
+): readonly SignalChange[] {
+  const { kind, probe } = getSignalTiming(path, log);
+  const slotNs = probe?.seconds.find(({ delaySlotNs }) => delaySlotNs)?.delaySlotNs;
+  const [first, ...rest] = changes;
+  if (slotNs === undefined || first === undefined) return changes;
+  const hasLoss = (span: TimeSpan): boolean =>
+    listLoggedValues(probe?.answered, span).some(([, value]) => value === false);
+  const widen = (startNs: number): SignalValue =>
+    summarizeRequests(path, { fromNs: startNs, toNs: startNs + NS_PER_S + slotNs }, log) ?? null;
+  const isLoss = kind === 'loss';
+  const isHeadExact = isLoss && !hasLoss({ fromNs: fromNs + intervalNs, toNs: fromNs + slotNs });
+  const head = [
+    toExactChange(path, widen(fromNs - slotNs), -Infinity),
+    { ...first, latestNs: Math.min(fromNs + slotNs, rest[0]?.atNs ?? Infinity) },
+  ];
+  const endsWithLoss = hasLoss({ fromNs: toNs - slotNs, toNs });
+  const tail = { ...toExactChange(path, widen(toNs - NS_PER_S), toNs), earliestNs: toNs - slotNs };
+  return [
+    ...(isHeadExact ? [first] : head),
+    ...rest,
+    ...(endsWithLoss ? [{ ...tail, sampledNs: toNs - 1 }] : isLoss ? [] : [tail]),
+  ];
+}
+
+/** A run can have thousands of windows, which all need the same history. */
+const datedHistories = new WeakMap<SignalHistory, SignalHistory>();
+
+/** Returns the history of a slow probe's per-second signal, with each value dated from the request that it describes. */
+export function dateByRequest(path: string, log: SignalLog): SignalHistory | undefined {
+  const history = log.histories.get(path);
+  if (history === undefined || datedHistories.has(history)) return history && datedHistories.get(history);
+  const seconds = (log.probes.seconds.get(getSignalFlow(path)) ?? []).filter(({ sent }) => sent > 0);
+  const getSentNs = (second: ProbeSecond): number =>
+    second.since + (decodeDelays(second.delays ?? '', second)[0]?.offsetNs ?? 0);
+  const byStart = new Map(seconds.map((second) => [second.since, second]));
+  const entries = listLoggedValues(history, { fromNs: -Infinity, toNs: Infinity }).map(([loggedNs, value]) => {
+    const second = byStart.get(loggedNs - NS_PER_S);
+    return [second === undefined ? loggedNs - NS_PER_S : getSentNs(second), value] as const;
+  });
+  // The last second of a run is incomplete, so the signal has no value for it.
+  const lastNs =
+    seconds
+      .slice(-3)
+      .map(getSentNs)
+      .findLast((ns) => ns < log.times.endNs) ?? -Infinity;
+  const last = summarizeRequests(path, { fromNs: lastNs, toNs: lastNs + 1 }, log);
+  const [loggedNs = -Infinity, loggedValue] = entries.at(-1) ?? [];
+  if (last !== undefined && lastNs > loggedNs && last !== loggedValue) entries.push([lastNs, last]);
+  const dated = { ...history, fromNs: entries.map(([ns]) => ns), values: entries.map(([, value]) => value) };
+  datedHistories.set(history, dated);
+  return dated;
+}
+
+/**
+ * Computes a probe's per-second signal from the requests that were sent in a span. Returns undefined if the log does not
+ * have them.
+ */
+export function summarizeRequests(path: string, span: TimeSpan, log: SignalLog): SignalValue | undefined {
+  const { kind, probe } = getSignalTiming(path, log);
+  if (probe?.seconds[0]?.delays === undefined || !summarizesRequests(kind)) return undefined;
+  if (listLoggedValues(probe.answered, span).some(([, value]) => value === null)) return null;
+  const { delayCounts, lostCount } = collectRequests(probe.seconds, span);
+  const answeredCount = sumBy([...delayCounts.values()], (count) => count);
+  if (kind === 'loss') return answeredCount + lostCount === 0 ? null : lostCount / (answeredCount + lostCount);
+  if (answeredCount === 0) return null;
+  if (kind === 'max-latency') return maxOf([...delayCounts.keys()]);
+  return Math.round(sumBy([...delayCounts], ([delayNs, count]) => delayNs * count) / answeredCount);
+}

@@ -1,0 +1,154 @@
+/** The episodes of a condition: those that the samples show, those that they can have missed, and how the last one ended. */
+import { groupBy } from '../../../base/collections/group-by.ts';
+import { maxOf } from '../../../base/collections/lists.ts';
+import { partitionPoint } from '../../../base/collections/partition-point.ts';
+import type { TimeSpan } from '../../../base/collections/time-span.ts';
+import type { Expression } from '../../../model/signal/expression.ts';
+import { listFaultPeriods, type RunTimes } from '../log/run-times.ts';
+import { getSignalOwner } from '../log/signal-history.ts';
+import { coversSpan, listOverlapping, mergeSpans, overlapsAny, totalNs } from '../time-spans.ts';
+import { listWaits, withoutRequestsInFlight } from './answer-times.ts';
+import { MIN_RECURRENCES, NOTABLE_WAIT_INTERVALS, type ReadWindow } from './assumptions.ts';
+import { getSampledPaths } from './earlier-terms.ts';
+import { getSampleGapNs, getSlowestNs, listFlows, type SignalLog } from './signal-log.ts';
+import { readMoment, readTruth, type Truth } from './truth.ts';
+import { getUnseenNs, listShortPeriods, splitAtFaultChanges } from './unseen.ts';
+
+export interface Episodes {
+  readonly window: TimeSpan;
+  readonly truth: Truth;
+  /** The truth in which a request counts as failed until its answer comes. It is `truth` if no request had to wait. */
+  readonly delayed: Truth;
+  /** The episodes that are new or longer in `delayed`, as far as they count. */
+  readonly waits: readonly TimeSpan[];
+  /** The time that episodes between two samples can add. */
+  readonly unseenNs: number;
+  /** The greatest length of such an episode. */
+  readonly gapNs: number;
+  /** Whether the condition reads several observers or probes, whose samples have different times. */
+  readonly hasSeveralSources: boolean;
+  /** The fault periods that are shorter than `gapNs`. Simultaneous ones are joined. */
+  readonly shortFaults: readonly TimeSpan[];
+  /** The periods in which an episode can have been interrupted without a sample showing it. */
+  readonly unseenBreaks: readonly TimeSpan[];
+  /** Set if the last episode may not have ended by itself. */
+  readonly cutOff: CutOff | undefined;
+}
+
+/** The end of a window, as the end of an episode. Nothing shows how long the episode would have lasted. */
+export interface CutOff {
+  readonly by: 'run' | 'fault-end' | 'other-fault' | 'window';
+  readonly episode: TimeSpan;
+  /** False if all samples of the window were good at that time, and only a later one was not. */
+  readonly isSampled: boolean;
+  /** Whether the assumption "Recurring episodes" applies. */
+  readonly isRecurring: boolean;
+}
+
+/** Reads the episodes in which a condition had the value `wanted`. */
+export function readEpisodes(expression: Expression, wanted: boolean, window: ReadWindow, log: SignalLog): Episodes {
+  const truth = readTruth(expression, wanted, window, log);
+  const hasWaits = listFlows(expression, log).some((flow) => overlapsAny(listWaits(flow), window));
+  const delayed = hasWaits ? readTruth(expression, wanted, window, { ...log, countsWaits: true }) : truth;
+  const phases = splitAtFaultChanges(window, log.times);
+  const waits = hasWaits ? selectWaits(truth, delayed, phases, listNotableWaits(expression, window, log)) : [];
+  const gapNs = Math.min(getSampleGapNs(expression, log), totalNs([window]));
+  const unseenNs = getUnseenNs(withWaits(truth.may, waits), phases, gapNs);
+  const { shortFaults, shortPauses } = listShortPeriods(window, gapNs, log.times);
+  // A fault interrupts the state of the healthy lab, and a pause between two faults interrupts any other state.
+  const isHealthy = readMoment(expression, 0, log).seen === wanted;
+  const unseenBreaks = (isHealthy ? shortFaults : shortPauses).filter((span) => overlapsAny(truth.must, span));
+  const hasSeveralSources = new Set(getSampledPaths(expression).map(getSignalOwner)).size > 1;
+  const episodes = { window, truth, delayed, waits, unseenNs, gapNs, hasSeveralSources, shortFaults, unseenBreaks };
+  const cutOff = findCutOff(episodes, log.times);
+  const earlier = cutOff === undefined ? window : withoutRequestsInFlight(expression, window, log);
+  const isInFlight = earlier.toNs < window.toNs && readEpisodes(expression, wanted, earlier, log).cutOff === undefined;
+  return { ...episodes, cutOff: isInFlight ? undefined : cutOff };
+}
+
+/** Adds the waits to sorted spans. */
+export function withWaits(spans: readonly TimeSpan[], waits: readonly TimeSpan[]): readonly TimeSpan[] {
+  if (waits.length === 0) return mergeSpans(spans);
+  return mergeSpans([...spans, ...waits].sort((a, b) => a.fromNs - b.fromNs));
+}
+
+/** Lists the waits that are too long to be an outage between two samples, or a few slow answers. */
+function listNotableWaits(expression: Expression, window: TimeSpan, log: SignalLog): readonly TimeSpan[] {
+  const waits = listFlows(expression, log).flatMap((flow) =>
+    listOverlapping(listWaits(flow), window).filter(
+      (wait) => totalNs([wait]) > (wait.isStall === true ? 1 : NOTABLE_WAIT_INTERVALS) * flow.intervalNs,
+    ),
+  );
+  return withWaits([], waits);
+}
+
+/** A wait counts if it prolongs an episode, if it is notable, or as the longest of the "Short waits" in its phase. */
+function selectWaits(
+  { may }: Truth,
+  delayed: Truth,
+  phases: readonly TimeSpan[],
+  notable: readonly TimeSpan[],
+): readonly TimeSpan[] {
+  const changed = delayed.may.filter((span) => !coversSpan(may, span));
+  const byPhase = groupBy(
+    changed.filter((span) => !overlapsAny(may, span)),
+    ({ fromNs, toNs }) => partitionPoint(phases, (phase) => phase.toNs > (fromNs + toNs) / 2),
+  );
+  const longest = new Set(
+    [...byPhase.values()].map((spans) => spans.toSorted((a, b) => totalNs([b]) - totalNs([a]))[0]),
+  );
+  return changed.filter((span) => longest.has(span) || overlapsAny(notable, span) || overlapsAny(may, span));
+}
+
+function findCutOff({ window, truth, delayed, waits }: Omit<Episodes, 'cutOff'>, times: RunTimes): CutOff | undefined {
+  const endNs = Math.min(window.toNs, times.endNs);
+  const episode = withWaits(truth.may, waits).findLast(({ fromNs, toNs }) => fromNs < endNs && toNs >= endNs);
+  if (episode === undefined) return undefined;
+  return {
+    by: classifyEnd(endNs, times),
+    episode,
+    isSampled: overlapsAny(delayed.seen, episode) || overlapsAny(delayed.unknown, episode),
+    isRecurring: isRecurring(delayed, episode, endNs, times),
+  };
+}
+
+function classifyEnd(endNs: number, times: RunTimes): CutOff['by'] {
+  if (endNs === times.endNs) return 'run';
+  const faults = listFaultPeriods(times);
+  if (faults.some(({ toNs }) => toNs === endNs)) return 'fault-end';
+  return faults.some(({ fromNs }) => fromNs === endNs) ? 'other-fault' : 'window';
+}
+
+/** On a lossy link, a window can end during one of many short episodes. */
+function isRecurring({ seen, unknown }: Truth, episode: TimeSpan, endNs: number, times: RunTimes): boolean {
+  const last = seen.findLast(({ fromNs }) => fromNs < endNs);
+  if (last === undefined || last.toNs <= episode.fromNs || unknown.length > 0) return false;
+  const steps = [...times.steps.values()].map(({ startNs, endNs: toNs }) => ({
+    fromNs: startNs,
+    toNs: toNs ?? Infinity,
+  }));
+  const causes = [...steps, ...listFaultPeriods(times)].filter(({ fromNs }) => fromNs < endNs);
+  if (causes.some(({ toNs }) => toNs >= last.fromNs && toNs < endNs)) return false;
+  const lastStartNs = maxOf(causes.map(({ fromNs }) => fromNs));
+  const isLike = ({ fromNs, toNs }: TimeSpan): boolean => fromNs >= lastStartNs && toNs - fromNs >= endNs - last.fromNs;
+  return seen.filter((span) => span !== last && isLike(span)).length >= MIN_RECURRENCES;
+}
+
+/** Returns a step until whose end an episode lasted. An episode that ends during its first fault has failed over. */
+export function findHealingStep(
+  { window, truth }: Episodes,
+  expression: Expression,
+  log: SignalLog,
+): string | undefined {
+  const faults = listFaultPeriods(log.times);
+  const resolutionNs = getSlowestNs(expression, log);
+  const hasFailedOver = (episode: TimeSpan): boolean =>
+    faults.some(
+      ({ fromNs, toNs }) => fromNs <= episode.fromNs + resolutionNs && episode.toNs < Math.min(toNs, window.toNs),
+    );
+  return faults.find(({ toNs }) => {
+    const episode = truth.may[partitionPoint(truth.may, (span) => span.toNs >= toNs)];
+    if (episode === undefined || episode.fromNs >= toNs || !overlapsAny(truth.seen, episode)) return false;
+    return !hasFailedOver(episode) && !isRecurring(truth, episode, toNs, log.times);
+  })?.step;
+}

@@ -1,0 +1,58 @@
+import type { TimingKind } from '../../../model/signal/signal-timing.ts';
+import type { SignalValue } from '../../../model/signal/expression.ts';
+import { toIncompleteCount, type ReportedValue } from '../../../input/scenario/expression/incomplete-value.ts';
+import { getSignalValueAt, toSignalHistory, type SignalHistory } from '../log/signal-history.ts';
+import { getSignalTiming, type SignalLog } from './signal-log.ts';
+
+/**
+ * A ledger computes its totals at the end of the run, and logs them for the whole run, so that any check sees a bad
+ * total. A pass needs more, because the total may have been lower at the time. Returns the log in which each of these
+ * totals is a range until the end, or undefined if no path is a total.
+ */
+export function withOpenTotals<Log extends SignalLog>(paths: readonly string[], log: Log): Log | undefined {
+  const totals = findSignals(paths, ['total', 'dated-total'], log);
+  return withHistories(
+    log,
+    totals.map((history) => openTotal(history, log)),
+  );
+}
+
+/**
+ * A ledger logs an outage that outlasts the run with its length so far. Returns the log in which each such outage lasts
+ * practically forever, or undefined if there is none.
+ */
+export function withEndlessOutages<Log extends SignalLog>(paths: readonly string[], log: Log): Log | undefined {
+  const endless = findSignals(paths, ['outage'], log).flatMap((history) => {
+    const last = history.values.findLastIndex((value) => value !== null);
+    const isUnfinished = Number(history.values[last]) > 0;
+    return isUnfinished ? { ...history, values: history.values.with(last, Number.MAX_SAFE_INTEGER) } : [];
+  });
+  return withHistories(log, endless);
+}
+
+function findSignals(paths: readonly string[], kinds: readonly TimingKind[], log: SignalLog): readonly SignalHistory[] {
+  return paths
+    .filter((path) => kinds.some((kind) => kind === getSignalTiming(path, log).kind))
+    .flatMap((path) => log.histories.get(path) ?? []);
+}
+
+function withHistories<Log extends SignalLog>(log: Log, changed: readonly SignalHistory[]): Log | undefined {
+  if (changed.length === 0) return undefined;
+  return { ...log, histories: new Map([...log.histories, ...changed.map((each) => [each.name, each] as const)]) };
+}
+
+function openTotal(history: SignalHistory, log: SignalLog): SignalHistory {
+  const finalNs = log.times.endNs - 1;
+  const isDated = getSignalTiming(history.name, log).kind === 'dated-total';
+  const fromNs = history.fromNs.filter((ns) => ns < finalNs);
+  const values = history.values.slice(0, fromNs.length).map((value) => toEarlierValue(value, isDated));
+  const final = getSignalValueAt(history, finalNs);
+  if (values.at(-1) === final) return history;
+  return toSignalHistory({ ...history, fromNs: [...fromNs, finalNs], values: [...values, final] });
+}
+
+function toEarlierValue(total: SignalValue, isDated: boolean): ReportedValue {
+  // A history that is linearizable was so at every earlier time.
+  if (typeof total !== 'number') return total === true ? total : null;
+  return toIncompleteCount([], isDated ? Math.min(1, total) : 0, total);
+}

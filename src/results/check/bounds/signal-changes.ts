@@ -1,0 +1,189 @@
+import { partitionPoint } from '../../../base/collections/partition-point.ts';
+import type { TimeSpan } from '../../../base/collections/time-span.ts';
+import { isInconclusiveProblem } from '../../../plugins/probe/requests/failure.ts';
+import type { Expression } from '../../../model/signal/expression.ts';
+import { isIncomplete, toPartialValue } from '../../../input/scenario/expression/incomplete-value.ts';
+import { getStringLiterals } from '../../../input/scenario/expression/operands.ts';
+import { findFaultBoundaryAt } from '../log/run-times.ts';
+import { findLastChangeIndex, sliceReportedHistory } from '../log/signal-history.ts';
+import { listOverlapping } from '../time-spans.ts';
+import { findFirstAnswerNs, listWaits } from './answer-times.ts';
+import { getEarliestChangeNs, toExactChange, type SignalChange } from './assumptions.ts';
+import { dateByRequest, readAverageChanges, summarizeRequests } from './averages.ts';
+import { replacePeriods } from './replace-periods.ts';
+import {
+  findFinalPoll,
+  getSignalTiming,
+  isRequestResult,
+  listPolls,
+  type SignalLog,
+  type SignalTiming,
+} from './signal-log.ts';
+import { findLatencyFlow, findLatencyRange, hasHeavyLoss, withSlowRequests } from './slow-requests.ts';
+
+/** Returns the changes of a signal that can affect a window, in order. The first one gives the initial value. */
+export function readChanges(
+  path: string,
+  expression: Expression,
+  window: TimeSpan,
+  log: SignalLog,
+): readonly SignalChange[] {
+  const timing = getSignalTiming(path, log);
+  const logged =
+    timing.average === undefined
+      ? withoutInconclusiveProblems(readSampledChanges(path, window, timing.resolutionNs, log), timing, expression)
+      : readAverageChanges(path, window, timing, log);
+  const completed = [
+    ...withSlowRequests(logged, path, expression, window, log),
+    ...listUnsampledEnd(path, logged, timing, log),
+  ];
+  const changes = log.countsWaits === true ? withWaitsAsFailures(completed, path, timing, window) : completed;
+  const inFlightFromNs = findInFlightStartNs(path, changes, timing, window, log);
+  return changes.map((change) =>
+    change.atNs >= inFlightFromNs && change.atNs > window.fromNs
+      ? { ...change, latestNs: Math.max(change.latestNs, window.toNs) }
+      : change,
+  );
+}
+
+/**
+ * Returns the changes of a signal that can affect one moment. A signal that summarizes the past shows the state at that
+ * moment only later.
+ */
+export function readChangesAt(
+  path: string,
+  expression: Expression,
+  atNs: number,
+  log: SignalLog,
+): readonly SignalChange[] {
+  const timing = getSignalTiming(path, log);
+  const { kind, resolutionNs, lagNs, average, probe } = timing;
+  const moment = { fromNs: atNs, toNs: atNs + 1 };
+  const logged = readSampledChanges(path, moment, Math.max(resolutionNs, lagNs), log);
+  const changes = withoutInconclusiveProblems(logged, timing, expression);
+  if (probe === undefined) return [...changes, ...listUnsampledEnd(path, changes, timing, log)];
+  if (average === undefined)
+    return withSlowRequests(changes, path, expression, { ...moment, toNs: atNs + resolutionNs }, log);
+  // The second that ends at this moment can differ from both of the fixed seconds that it overlaps.
+  const second = { fromNs: atNs - average.overNs, toNs: atNs };
+  const flow = findLatencyFlow(path, expression, log);
+  const range =
+    flow && findLatencyRange(flow, second, { isMax: kind === 'max-latency', countsLoss: hasHeavyLoss(flow, second) });
+  if (range !== undefined) return [{ ...toExactChange(path, null, atNs), range }];
+  const value = summarizeRequests(path, second, log);
+  return value === undefined ? changes : [...changes, { ...toExactChange(path, value, Infinity), earliestNs: atNs }];
+}
+
+/**
+ * A request without a result could have had any problem, unless the condition asks for its very reason. Otherwise,
+ * `never: db.problem == "exit"` would pass although the program never ran.
+ */
+function withoutInconclusiveProblems(
+  changes: readonly SignalChange[],
+  { kind }: SignalTiming,
+  expression: Expression,
+): readonly SignalChange[] {
+  if (kind !== 'problem' || (expression.type === 'signal' && expression.definition === undefined)) return changes;
+  const named = new Set<unknown>(getStringLiterals(expression));
+  return changes.map((change) =>
+    isInconclusiveProblem(change.value) && !named.has(change.value) ? { ...change, value: null } : change,
+  );
+}
+
+/** Makes the result of a request false while it waits. The signals that follow from the results are then unknown. */
+function withWaitsAsFailures(
+  changes: readonly SignalChange[],
+  path: string,
+  timing: SignalTiming,
+  window: TimeSpan,
+): readonly SignalChange[] {
+  const { kind, probe } = timing;
+  if (probe === undefined || !['answered', 'ok', 'loss', 'problem'].includes(kind ?? '')) return changes;
+  // A logged wait may join those of several pairs, so it is not certain for each of them.
+  const value = isRequestResult(timing) && probe.loggedWaits.length === 0 ? false : null;
+  const replacements = listOverlapping(listWaits(probe, path), window).map(({ fromNs, toNs, errorNs, usualNs }) => ({
+    start: {
+      ...toExactChange(path, value, fromNs),
+      earliestNs: getEarliestChangeNs(fromNs, probe.intervalNs + errorNs),
+    },
+    end: {
+      atNs: toNs,
+      sampledNs: toNs,
+      earliestNs: Math.max(fromNs + 1, toNs - usualNs - probe.intervalNs - errorNs),
+      latestNs: toNs + errorNs,
+    },
+  }));
+  return replacePeriods(changes, replacements);
+}
+
+/** A run that was cut short has no final poll, so an observer's signal may have changed since its last sample. */
+function listUnsampledEnd(
+  path: string,
+  changes: readonly SignalChange[],
+  { probe, resolutionNs }: SignalTiming,
+  log: SignalLog,
+): readonly SignalChange[] {
+  const { reason, endNs } = log.times;
+  const lastNs = Math.max(changes.at(-1)?.atNs ?? -Infinity, listPolls(path, log).at(-1)?.since ?? -Infinity);
+  if (reason === 'completed' || probe !== undefined || lastNs >= endNs) return [];
+  return [{ ...toExactChange(path, null, endNs + 1), earliestNs: Math.max(endNs - resolutionNs, lastNs) + 1 }];
+}
+
+/** Dates each change between the sample that showed it and the previous sample. */
+function readSampledChanges(path: string, window: TimeSpan, reachNs: number, log: SignalLog): SignalChange[] {
+  const { endNs } = log.times;
+  const polls = listPolls(path, log);
+  const finalPoll = findFinalPoll(path, log);
+  const history = getSignalTiming(path, log).isSingleRequest ? dateByRequest(path, log) : log.histories.get(path);
+  const toNs = window.toNs + reachNs;
+  let previousNs = -Infinity;
+  const changes: SignalChange[] = [];
+  const logged = sliceReportedHistory(history, { fromNs: window.fromNs, toNs });
+  for (let i = 0; i < logged.fromNs.length; i++) {
+    const loggedNs = logged.fromNs[i]!;
+    const reported = logged.values[i] ?? null;
+    const value = isIncomplete(reported) ? null : reported;
+    const range = isIncomplete(reported) ? toPartialValue(reported) : undefined;
+    // The poll after the end of the observation stands for the end itself.
+    const isFinal = loggedNs <= (finalPoll?.t ?? -Infinity) && loggedNs - reachNs < endNs;
+    const atNs = isFinal ? Math.min(loggedNs, endNs) : loggedNs;
+    // A source that is shut down afterwards has missed nothing.
+    if (atNs > endNs && value === null) continue;
+    const pollCount = partitionPoint(polls, ({ t }) => t >= loggedNs);
+    const lastPollNs = pollCount === 0 ? -Infinity : (polls[pollCount - 1]?.since ?? -Infinity);
+    const earliestNs = Math.max(getEarliestChangeNs(loggedNs, reachNs), previousNs + 1, lastPollNs + 1);
+    previousNs = atNs;
+    const change = { path, value, atNs, sampledNs: atNs, earliestNs: Math.min(earliestNs, atNs), latestNs: atNs };
+    changes.push(range ? { ...change, range } : change);
+  }
+  return changes;
+}
+
+/**
+ * Returns the time from which the changes of a probe's signal may belong to the time after the window. A request that
+ * is in flight can be dropped by a fault that starts there, or be answered only because a fault ends there.
+ */
+function findInFlightStartNs(
+  path: string,
+  changes: readonly SignalChange[],
+  { probe, average, resolutionNs }: SignalTiming,
+  { toNs }: TimeSpan,
+  { histories, times }: SignalLog,
+): number {
+  const boundary = findFaultBoundaryAt(times, toNs);
+  if (probe === undefined || boundary === undefined) return Infinity;
+  // Each pair of a matrix has its own packets.
+  const results = probe.answered ?? histories.get(path.endsWith(']') ? path : `${probe.id}.ok`);
+  const { fromNs = [], values = [] } = results ?? {};
+  const index = findLastChangeIndex(fromNs, toNs - 1);
+  const changedNs = fromNs[index] ?? -Infinity;
+  const isInFlight = values[index] === (boundary.edge === 'end') && changedNs >= toNs - probe.timeoutNs;
+  const wasAnsweredInTime = (): boolean => (findFirstAnswerNs(probe, changedNs) ?? Infinity) < boundary.beganNs;
+  if (isInFlight && (boundary.edge === 'start' || !wasAnsweredInTime())) {
+    return changedNs - (average?.overNs ?? (resolutionNs > probe.intervalNs ? resolutionNs : 0));
+  }
+  // A signal that is coarser than the requests, such as a ledger's `outage`, is dated from the last good request.
+  const lastNs = changes.findLast(({ atNs }) => atNs < toNs)?.atNs ?? -Infinity;
+  const isBackdated = average === undefined && resolutionNs > probe.intervalNs && lastNs > toNs - resolutionNs;
+  return isBackdated ? lastNs : Infinity;
+}

@@ -1,0 +1,146 @@
+/** The logged latency signals cover only the requests that were answered in time. This file adds the others. */
+import { maxOf, sumBy } from '../../../base/collections/lists.ts';
+import { partitionPoint } from '../../../base/collections/partition-point.ts';
+import type { TimeSpan } from '../../../base/collections/time-span.ts';
+import { delayErrorNs } from '../../../plugins/probe/packets/delay-samples.ts';
+import { isLatency } from '../../../model/signal/signal-timing.ts';
+import type { Expression } from '../../../model/signal/expression.ts';
+import { evaluate } from '../../../input/scenario/expression/evaluate.ts';
+import { fromBounds, type PartialValue } from '../../../input/scenario/expression/partial-value.ts';
+import { NS_PER_S } from '../../../input/scenario/units.ts';
+import { collectRequests, listRequests, listSeconds, SEND_TIME_ERROR_NS } from '../log/probe-log.ts';
+import { listLoggedValues } from '../log/signal-history.ts';
+import { isLightLoss, toExactChange, type SignalChange } from './assumptions.ts';
+import { splitEarlierTerms } from './earlier-terms.ts';
+import { replacePeriods, type Replacement } from './replace-periods.ts';
+import { getSignalTiming, isRequestResult, type Flow, type SignalLog } from './signal-log.ts';
+
+/** The numbers of requests without an answer in time. */
+export interface Unanswered {
+  /** Certainly slower than the timeout. */
+  slow: number;
+  /** The log does not tell whether they were slow or lost. */
+  unclear: number;
+  /** Packets that never arrived, and requests that failed in another way. */
+  lost: number;
+}
+
+const isTimeout = ([, problem]: readonly [number, unknown]): boolean => problem === 'timeout' || problem === 'stalled';
+
+export function countUnanswered(flow: Flow, span: TimeSpan): Unanswered {
+  const counts = { slow: 0, unclear: 0, lost: 0 };
+  // A request can start shortly before its second.
+  for (const second of listSeconds(flow.seconds, { ...span, toNs: span.toNs + NS_PER_S })) {
+    if (second.received === second.sent) continue;
+    const failed = listRequests([second], span).filter(({ delayNs }) => delayNs === null);
+    const lateCount = Math.max(second.late, Number(flow.lateSeconds.has(second.since)));
+    const inSecond = { slow: 0, unclear: 0, lost: 0 };
+    let outsideCount = second.sent - second.received;
+    for (const { sentNs, slotNs, count } of failed) {
+      const isInside = sentNs >= span.fromNs && sentNs + slotNs <= span.toNs;
+      const cause = classifyFailure(flow, sentNs, slotNs);
+      const isClear = cause === 'slow' ? isInside : lateCount === 0;
+      inSecond[isClear ? cause : 'unclear'] += count;
+      if (isInside) outsideCount -= count;
+    }
+    // The log counts the late packets of each second, but does not say which ones they were.
+    const slow = Math.max(inSecond.slow, lateCount - outsideCount);
+    counts.slow += slow;
+    counts.unclear += inSecond.unclear - (slow - inSecond.slow);
+    counts.lost += inSecond.lost;
+  }
+  const timedOut = Math.min(counts.unclear, countLedgerTimeouts(flow, span));
+  return { ...counts, slow: counts.slow + timedOut, unclear: counts.unclear - timedOut };
+}
+
+/** A ledger has no `problem` signal, but logs each request. Its client can also give up before the probe's timeout. */
+function countLedgerTimeouts({ ledgerTimeouts, timeoutNs }: Flow, span: TimeSpan): number {
+  const findIndex = (ns: number): number => partitionPoint(ledgerTimeouts, ({ fromNs }) => fromNs >= ns);
+  return ledgerTimeouts
+    .slice(findIndex(span.fromNs - SEND_TIME_ERROR_NS), findIndex(span.toNs + SEND_TIME_ERROR_NS))
+    .filter(({ fromNs, toNs }) => toNs - fromNs + delayErrorNs(timeoutNs) >= timeoutNs).length;
+}
+
+function classifyFailure({ problem, sendsPackets, timeoutNs }: Flow, sentNs: number, slotNs: number): keyof Unanswered {
+  if (problem === undefined) return sendsPackets ? 'lost' : 'unclear';
+  const fromNs = sentNs + SEND_TIME_ERROR_NS;
+  if (listLoggedValues(problem, { fromNs, toNs: fromNs + slotNs }).every(isTimeout)) return 'slow';
+  // Older logs date `problem` from the end of a request.
+  return listLoggedValues(problem, { fromNs, toNs: fromNs + timeoutNs + NS_PER_S }).some(isTimeout)
+    ? 'unclear'
+    : 'lost';
+}
+
+/** Returns whether so many requests of a window were lost that the others do not show its latency. */
+export function hasHeavyLoss(flow: Flow, window: TimeSpan): boolean {
+  const { lost } = countUnanswered(flow, window);
+  if (lost === 0) return false;
+  const { delayCounts, lostCount } = collectRequests(flow.seconds, window);
+  return !isLightLoss(lost, lostCount + sumBy([...delayCounts.values()], (count) => count));
+}
+
+/**
+ * Returns the flow of a latency signal whose unanswered requests matter. They do not matter if the condition has its own
+ * rule for them, as in `not ping.answered or ping.rtt < 5ms`.
+ */
+export function findLatencyFlow(path: string, condition: Expression, log: SignalLog): Flow | undefined {
+  const { kind, probe } = getSignalTiming(path, log);
+  if (probe === undefined || !isLatency(kind)) return undefined;
+  const withoutAnswer = evaluate(splitEarlierTerms(condition).expression, (each) => {
+    const timing = getSignalTiming(each, log);
+    return timing.probe?.id === probe.id && isRequestResult(timing) ? false : null;
+  });
+  return withoutAnswer === null ? probe : undefined;
+}
+
+/** Returns the possible values of a latency signal for a span, or undefined if its answered requests decide it. */
+export function findLatencyRange(
+  flow: Flow,
+  span: TimeSpan,
+  { isMax, countsLoss }: Record<'isMax' | 'countsLoss', boolean>,
+): PartialValue | undefined {
+  const { slow, unclear, lost } = countUnanswered(flow, span);
+  if (slow + unclear + (countsLoss ? lost : 0) === 0) return undefined;
+  const least = [...collectRequests(flow.seconds, span).delayCounts];
+  if (slow > 0) least.push([flow.timeoutNs + 1, slow]);
+  if (least.length === 0) return undefined;
+  const mean = sumBy(least, ([delayNs, count]) => delayNs * count) / sumBy(least, ([, count]) => count);
+  return fromBounds(isMax ? maxOf(least.map(([delayNs]) => delayNs)) : mean, Infinity);
+}
+
+/** Replaces the latency of each second that had a slow request with its lower bound. */
+export function withSlowRequests(
+  changes: readonly SignalChange[],
+  path: string,
+  expression: Expression,
+  window: TimeSpan,
+  log: SignalLog,
+): readonly SignalChange[] {
+  const flow = findLatencyFlow(path, expression, log);
+  if (flow === undefined) return changes;
+  const { kind, isSingleRequest } = getSignalTiming(path, log);
+  const options = { isMax: kind === 'max-latency', countsLoss: hasHeavyLoss(flow, window) };
+  if (isSingleRequest)
+    return changes.flatMap((change, i) => splitByRequest(change, changes[i + 1]?.atNs ?? window.toNs, flow));
+  const endNs = Math.min(window.toNs, log.times.endNs);
+  const replacements = listSeconds(flow.seconds, { ...window, toNs: endNs }).flatMap(({ since }): Replacement[] => {
+    const [fromNs, toNs] = [Math.max(since, window.fromNs), Math.min(since + NS_PER_S, endNs)];
+    // At an edge, the value is that of the first or last whole second of the window.
+    const startNs = Math.max(window.fromNs, Math.min(fromNs, endNs - NS_PER_S));
+    const range = findLatencyRange(flow, { fromNs: startNs, toNs: Math.min(startNs + NS_PER_S, endNs) }, options);
+    if (range === undefined) return [];
+    return [{ start: { ...toExactChange(path, null, fromNs), range }, end: toExactChange(path, null, toNs) }];
+  });
+  return replacePeriods(changes, replacements);
+}
+
+/** A slow probe logs one change to null for all failed requests in a row. Returns one change for each of them. */
+function splitByRequest(change: SignalChange, toNs: number, flow: Flow): readonly SignalChange[] {
+  if (change.value !== null) return [change];
+  const split = listRequests(flow.seconds, { fromNs: change.atNs, toNs }).map(({ sentNs }): SignalChange => {
+    const range = findLatencyRange(flow, { fromNs: sentNs, toNs: sentNs + 1 }, { isMax: true, countsLoss: false });
+    const earliestNs = Math.max(change.earliestNs, sentNs - flow.intervalNs + 1);
+    return { ...toExactChange(change.path, null, sentNs), earliestNs, ...(range && { range }) };
+  });
+  return split[0]?.atNs === change.atNs ? split : [change, ...split];
+}

@@ -1,0 +1,47 @@
+/** Where a state can have escaped the samples. `gapNs` is the length of the longest such state. */
+import { sumBy, unique } from '../../../base/collections/lists.ts';
+import { partitionPoint } from '../../../base/collections/partition-point.ts';
+import type { TimeSpan } from '../../../base/collections/time-span.ts';
+import { listFaultPeriods, type RunTimes } from '../log/run-times.ts';
+import { listOverlapping, mergeSpans, overlapsAny, totalNs } from '../time-spans.ts';
+import { REACTION_NS } from './assumptions.ts';
+
+/** "Unseen outages": there can be one in each phase that shows no outage, and always one in the window. */
+export function getUnseenNs(possible: readonly TimeSpan[], phases: readonly TimeSpan[], gapNs: number): number {
+  const inPhasesNs = sumBy(phases, (phase) => {
+    const shownNs = sumBy(
+      listOverlapping(possible, phase),
+      ({ fromNs, toNs }) => Math.min(toNs, phase.toNs) - Math.max(fromNs, phase.fromNs),
+    );
+    return Math.max(0, Math.min(gapNs, totalNs([phase])) - shownNs);
+  });
+  return Math.max(gapNs, inPhasesNs);
+}
+
+/** Splits a window wherever a fault starts or ends. The time before the first fault is not a phase. */
+export function splitAtFaultChanges(window: TimeSpan, times: RunTimes): readonly TimeSpan[] {
+  const changes = listFaultPeriods(times).flatMap(({ fromNs, toNs }) => [fromNs, toNs]);
+  const starts = unique(changes.map((ns) => Math.max(ns, window.fromNs)))
+    .filter((ns) => ns < window.toNs)
+    .sort((a, b) => a - b);
+  return starts.map((fromNs, i) => ({ fromNs, toNs: starts[i + 1] ?? window.toNs }));
+}
+
+/** "Short faults and pauses": lists the faults, and the pauses between two faults, that fit between two samples. */
+export function listShortPeriods(
+  window: TimeSpan,
+  gapNs: number,
+  times: RunTimes,
+): Record<'shortFaults' | 'shortPauses', readonly TimeSpan[]> {
+  const faults = listFaultPeriods(times).toSorted((a, b) => a.fromNs - b.fromNs);
+  const pauses = faults
+    .map(({ toNs }) => {
+      const next = faults[partitionPoint(faults, ({ fromNs }) => fromNs >= toNs)];
+      return { fromNs: toNs, toNs: next?.fromNs ?? toNs };
+    })
+    .filter((pause) => totalNs([pause]) > REACTION_NS)
+    .sort((a, b) => a.fromNs - b.fromNs);
+  const selectShort = (spans: readonly TimeSpan[]): readonly TimeSpan[] =>
+    mergeSpans(spans.filter((span) => totalNs([span]) < gapNs && overlapsAny([window], span)));
+  return { shortFaults: selectShort(faults), shortPauses: selectShort(pauses) };
+}

@@ -1,0 +1,43 @@
+import type { TimeSpan } from '../../../base/collections/time-span.ts';
+import { longestNs, totalNs } from '../time-spans.ts';
+import { MIN_SUSTAINED_CONVERGENCE_NS } from './convergence-events.ts';
+
+// docs/reference/protocols.md lists these thresholds under their quoted names.
+/** "Mostly down": a flow that loses more than this counts as down. */
+const MAX_LOSS_RATIO = 0.9;
+/** "Stray loss": the length of two lost packets plus a margin, measured in gaps between packets. */
+const FEW_PACKETS = 2.5;
+/** "Brief loss": a longer loss that ends in a lasting recovery is an outage, even on the same route. */
+const BRIEF_LOSS_NS = 1e9;
+
+/**
+ * Returns whether the losses of a flow look like a lossy link rather than an outage. The flow must be alive at the end
+ * of the window.
+ * @param packetGapNs The time between two packets.
+ */
+export function isScatteredLoss(losses: readonly TimeSpan[], window: TimeSpan, packetGapNs: number): boolean {
+  const [firstLoss, secondLoss] = losses;
+  if (firstLoss === undefined) return true;
+  if (totalNs(losses) > MAX_LOSS_RATIO * (window.toNs - window.fromNs)) return false;
+  const fewPacketsNs = FEW_PACKETS * packetGapNs;
+  if (secondLoss === undefined) {
+    // A single loss is an outage if it begins with the event or lasts for more than two packets.
+    const beginsLater = firstLoss.fromNs - window.fromNs > fewPacketsNs;
+    return beginsLater && firstLoss.toNs - firstLoss.fromNs <= fewPacketsNs;
+  }
+  const recovered = losses.filter(({ toNs }) => toNs < window.toNs);
+  const longestRecoveredNs = longestNs(recovered);
+  const ongoingLoss = losses[recovered.length];
+  if (longestRecoveredNs >= MIN_SUSTAINED_CONVERGENCE_NS) return false;
+  if (ongoingLoss === undefined) return true;
+  // A loss that continues to the end of the window may be random, but only if it is not much longer than the earlier
+  // losses.
+  return (
+    isBriefLoss(ongoingLoss, packetGapNs) && ongoingLoss.toNs - ongoingLoss.fromNs <= longestRecoveredNs + fewPacketsNs
+  );
+}
+
+/** Returns whether a loss is shorter than one second, or than a few packets of a slow probe. */
+export function isBriefLoss({ fromNs, toNs }: TimeSpan, packetGapNs: number): boolean {
+  return toNs - fromNs < Math.max(BRIEF_LOSS_NS, FEW_PACKETS * packetGapNs);
+}

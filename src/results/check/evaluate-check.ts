@@ -1,0 +1,167 @@
+import { unique } from '../../base/collections/lists.ts';
+import { errorMessage } from '../../base/errors/chaos-error.ts';
+import { formatWindowBoundary } from '../../experiment/plan/describe/format-window-boundary.ts';
+import { getCheckedSignals } from '../../experiment/plan/checks/measure-checks.ts';
+import type { PlannedBudget, PlannedCheck, PlannedMeasure } from '../../experiment/plan/plan.ts';
+import { getSignalPaths } from '../../input/scenario/expression/evaluate.ts';
+import { findEarlierValues } from '../../input/scenario/expression/operands.ts';
+import { printExpression } from '../../input/scenario/expression/print.ts';
+import { askAlways } from './evaluators/always.ts';
+import { askBack } from './evaluators/back.ts';
+import { withEndlessOutages, withOpenTotals } from './bounds/ledger-totals.ts';
+import type { CheckContext, CheckFinding } from './check-context.ts';
+import type { Doubt } from './doubt.ts';
+import { toOpenQuestion, type Question } from './evaluators/question.ts';
+import { decideLimit, preventPass } from './limit.ts';
+import { toConditionSubject } from './explain/condition-subject.ts';
+import { withEarlierValues } from './explain/earlier-notes.ts';
+import { askEventually } from './evaluators/eventually.ts';
+import { findUnreliableSignal, withLedgerProblems } from './validity/ledger-problems.ts';
+import { askMeasureCheck } from './evaluators/measure-check.ts';
+import { withMemberNotes } from './explain/member-notes.ts';
+import { withRequestFailures } from './explain/request-failures.ts';
+import type { CheckResult } from './result.ts';
+import { askThat } from './evaluators/that.ts';
+import { formatCount, formatNs, formatList } from '../../base/text/format.ts';
+import { describeUntouched } from './pass-notes.ts';
+
+/**
+ * Evaluates one check. If the evaluation throws, the check is inconclusive and reports the error. Other checks are not
+ * affected.
+ */
+export function evaluateCheck(check: PlannedCheck, context: CheckContext): CheckResult {
+  const { untouched = [], ...finding } = evaluateSafely(check, context);
+  const expectedFailureReason = check.known;
+  const notes = unique(finding.notes);
+  const isUntouched = finding.outcome === 'pass' && untouched.length > 0 && !context.noFaults;
+  if (isUntouched)
+    notes.push(
+      `${describeUntouched(untouched)}. Either the failover lost nothing, or the check does not depend on the fault's target`,
+    );
+  const failedAsExpected = expectedFailureReason !== null && finding.outcome === 'fail';
+  if (failedAsExpected) notes.push(`expected failure: ${expectedFailureReason}`);
+  // The expected failure usually needs the faults, so a pass in a control run does not show that it is fixed.
+  if (expectedFailureReason !== null && finding.outcome === 'pass' && !context.noFaults) {
+    notes.push(
+      `this check now passes but is marked as an expected failure ("${expectedFailureReason}"): remove its 'known' key, or add 'only' if the failure depends on a parameter`,
+    );
+  }
+  return {
+    name: check.name,
+    ...(check.formerly !== undefined && { formerly: check.formerly }),
+    form: check.form,
+    ...finding,
+    outcome: failedAsExpected ? 'known' : finding.outcome,
+    expected: formatExpected(check),
+    notes,
+    ...(isUntouched && { untouched }),
+    known: expectedFailureReason,
+    signals: getCheckedSignals(check),
+  };
+}
+
+function evaluateSafely(check: PlannedCheck, context: CheckContext): CheckFinding {
+  try {
+    const finding = withEarlierValues(check, answer(ask(check, context), listObjections(check, context)), context);
+    const explained = withMemberNotes(check, withRequestFailures(check, finding, context), context);
+    return withLedgerProblems(check, explained, context);
+  } catch (error) {
+    return answer(toOpenQuestion(`internal error in this check: ${errorMessage(error)}`), []);
+  }
+}
+
+function answer({ estimates, limit, describe }: Question, objections: readonly Doubt[]): CheckFinding {
+  const widened = [...estimates].map(
+    ([name, estimate]) =>
+      [name, { ...estimate, widenings: [...estimate.widenings, ...objections.map(preventPass)] }] as const,
+  );
+  const decision = decideLimit(new Map(widened), limit);
+  return { outcome: decision.outcome, margin: null, violations: [], unknownNs: 0, budget: [], ...describe(decision) };
+}
+
+/**
+ * Lists the reasons against a pass that do not depend on the form of the check. Some signals are logged with their final
+ * value, which is enough for a failure. A pass must also hold for the values that they may have had, or may still reach.
+ */
+function listObjections(check: PlannedCheck, context: CheckContext): readonly Doubt[] {
+  if (check.vacuity !== undefined) return [{ type: 'unavailable', reason: check.vacuity }];
+  const alternatives = [
+    { log: withOpenTotals(listTimedSignals(check), context), doubt: { type: 'early-total' } },
+    { log: withEndlessOutages(getCheckedSignals(check), context), doubt: { type: 'cut-off', by: 'run' } },
+  ] as const;
+  return alternatives.flatMap(({ log, doubt }) => {
+    const question = log && ask(check, log);
+    return question === undefined || decideLimit(question.estimates, question.limit).outcome === 'pass' ? [] : doubt;
+  });
+}
+
+/** The planner allows a measure of a bare total only where it equals the final value. */
+function listTimedSignals(check: PlannedCheck): readonly string[] {
+  if (!('measures' in check)) return getCheckedSignals(check);
+  return Object.values(check.measures).flatMap(({ expression }) =>
+    expression.type === 'signal' ? [] : getSignalPaths(expression),
+  );
+}
+
+function ask(check: PlannedCheck, context: CheckContext): Question {
+  const unreliable = findUnreliableSignal(getCheckedSignals(check), context);
+  if (unreliable !== undefined) return toOpenQuestion(unreliable);
+  switch (check.form) {
+    case 'always':
+    case 'never':
+      return askAlways(check, context);
+    case 'back':
+      return askBack(check, context);
+    case 'eventually':
+      return askEventually(check, context);
+    case 'that':
+      return 'at' in check ? askThat(check, context) : askMeasureCheck(check, context);
+    default:
+      return check satisfies never;
+  }
+}
+
+/** Formats the expectation, for example 'always gw.masters <= 1 during bursts + 10s'. */
+export function formatExpected(check: PlannedCheck): string {
+  const { text, valueWhenMet, valueWhenUnmet } = toConditionSubject(check);
+  const isNegated = valueWhenMet === 'false';
+  switch (check.form) {
+    case 'always': {
+      const always = isNegated ? `${text} to stay false` : `always ${text}`;
+      return `${always} during ${check.during.text}${formatBudget(check.budget, valueWhenUnmet)}`;
+    }
+    case 'never':
+      return `${isNegated ? `${text} to stay true` : `never ${text}`} during ${check.during.text}`;
+    case 'back':
+    case 'eventually': {
+      const change = check.form === 'back' ? `be ${valueWhenMet} again` : `become ${valueWhenMet}`;
+      const hold = check.holdNs > 0 ? `, and to stay ${valueWhenMet} for ${formatNs(check.holdNs)}` : '';
+      return `${text} to ${change} within ${formatNs(check.withinNs)} of ${formatWindowBoundary(check.of, formatNs)}${hold}`;
+    }
+    case 'that': {
+      if ('measures' in check) {
+        const measures = Object.entries(check.measures).map(
+          ([path, measure]) => `${path} is ${formatMeasured(measure)}`,
+        );
+        return `${printExpression(check.expression)}, where ${formatList(measures)}`;
+      }
+      const condition = findEarlierValues(check.expression).length > 0 ? `(${check.text})` : check.text;
+      return `${condition} at ${formatWindowBoundary(check.at, formatNs)}`;
+    }
+    default:
+      return check satisfies never;
+  }
+}
+
+function formatMeasured({ form, text, window }: PlannedMeasure): string {
+  const preposition = form === 'value' ? 'at' : form === 'convergence' ? 'after' : 'during';
+  return `'${form}: ${text}' ${preposition} ${window.text}`;
+}
+
+function formatBudget({ longestNs, totalNs, episodes }: PlannedBudget, unmet: string): string {
+  const parts: string[] = [];
+  if (longestNs !== undefined) parts.push(`${formatNs(longestNs)} per episode`);
+  if (totalNs !== undefined) parts.push(`${formatNs(totalNs)} in total`);
+  if (episodes !== undefined) parts.push(formatCount(episodes, 'episode'));
+  return parts.length === 0 ? '' : `; may be ${unmet} for at most ${formatList(parts)}`;
+}

@@ -1,0 +1,130 @@
+import type { TimeSpan } from '../../../base/collections/time-span.ts';
+import type { PlannedCheck } from '../../../experiment/plan/plan.ts';
+import { fromBounds } from '../../../input/scenario/expression/partial-value.ts';
+import { withoutRequestsInFlight } from '../bounds/answer-times.ts';
+import { readEpisodes, withWaits, type Episodes } from '../bounds/episodes.ts';
+import { getLastEnd } from '../bounds/quantities.ts';
+import { getSlowestNs, getStalenessNs } from '../bounds/signal-log.ts';
+import { explainMissingData, type CheckContext } from '../check-context.ts';
+import type { Doubt } from '../doubt.ts';
+import { toConditionSubject, describeConstantCondition } from '../explain/condition-subject.ts';
+import { explainDoubts } from '../explain/explain-doubt.ts';
+import { formatNs } from '../../../base/text/format.ts';
+import { atMost, preventPass, type Estimate } from '../limit.ts';
+import { findNextFaultBoundary } from '../log/run-times.ts';
+import { dateRecoveryByAnswer, toLaterWait, toUnseenOutage, type RecoveryTime } from '../measures/recovery-time.ts';
+import { totalNs } from '../time-spans.ts';
+import { resolveBoundary } from '../windows.ts';
+import { listLateOutages, listMissingFailovers, listUntouchedSignals } from './failover.ts';
+import { toOpenQuestion, type Question } from './question.ts';
+
+type BackCheck = Extract<PlannedCheck, { form: 'back' }>;
+
+interface BackObservation {
+  readonly window: TimeSpan;
+  /** The event that ended the window, such as "step 'cut' ended". */
+  readonly ending: string;
+  readonly outages: Episodes;
+  readonly recovery: RecoveryTime;
+}
+
+/**
+ * `back: EXPR` limits the time from a boundary, such as the start or end of a step, to the end of the last outage. The
+ * observation ends when a fault first starts or ends after the deadline, or with the run.
+ */
+export function askBack(check: BackCheck, context: CheckContext): Question {
+  const { expression, withinNs } = check;
+  const { times } = context;
+  const boundary = resolveBoundary(check.of, times);
+  if (!boundary.found) return toOpenQuestion(boundary.reason);
+  const fromNs = boundary.atNs;
+  if (fromNs >= times.endNs)
+    return toOpenQuestion("the run ended before this check could start. Make 'recovery' longer");
+  const { atNs: toNs = times.endNs, text: ending = 'the run ended' } =
+    findNextFaultBoundary(times, fromNs + withinNs) ?? {};
+  const window = { fromNs, toNs };
+  const noDataReason = explainMissingData(expression, context, window);
+  if (noDataReason !== undefined) return toOpenQuestion(noDataReason, window);
+
+  const outages = readEpisodes(expression, false, withoutRequestsInFlight(expression, window, context), context);
+  const recovery = dateRecoveryByAnswer(getLastEnd(outages.truth, fromNs), outages, expression, context);
+  const observation = { window, ending, outages, recovery };
+  const seen = withWaits(outages.truth.seen, recovery.waits);
+  const observed = seen.at(-1)?.toNs === outages.window.toNs ? null : recovery.seen;
+  return {
+    estimates: new Map([['recovery', estimateRecovery(check, observation, context)]]),
+    limit: atMost({ recovery: withinNs }),
+    describe: ({ outcome, doubts }) => ({
+      observed: formatObserved(check, observation, seen.at(-1), outcome === 'fail'),
+      notes: explainDoubts(doubts, expression, context),
+      margin: observed === null ? null : { of: 'within', unit: 'ns', value: withinNs - observed },
+      window,
+      violations: outcome === 'fail' ? seen : [],
+      unknownNs: totalNs(outages.truth.unknown),
+      budget: [
+        { of: 'within', unit: 'ns', observed, allowed: withinNs, resolution: getSlowestNs(expression, context) },
+      ],
+      untouched: listUntouchedSignals(expression, check.of, outages, context),
+    }),
+  };
+}
+
+function estimateRecovery(check: BackCheck, observation: BackObservation, context: CheckContext): Estimate {
+  const { window, outages, recovery } = observation;
+  const { truth } = outages;
+  const deadlineNs = window.fromNs + check.withinNs;
+  const spans = truth.doubts.filter(({ toNs }) => toNs > deadlineNs);
+  const isNearLimit = recovery.seen > 0 && spans.every(({ fromNs }) => fromNs <= deadlineNs);
+  // "Slow answers after a recovery": these count only if they add up to more than the limit.
+  const areSlowAnswers = totalNs(outages.waits.filter(({ fromNs }) => fromNs > deadlineNs)) <= check.withinNs;
+  const laterWaits = outages.waits.filter(({ fromNs }) => fromNs <= deadlineNs || !areSlowAnswers);
+  return {
+    value: fromBounds(recovery.low, recovery.high),
+    doubt: { type: 'samples', window, truth, spans, ...(isNearLimit && { quantity: { ...recovery, unit: 'ns' } }) },
+    widenings: [
+      toUnseenOutage(check.expression, context, (outages.shortFaults.at(-1)?.toNs ?? 0) - window.fromNs),
+      ...listUnproven(check, observation, context).map(preventPass),
+      ...recovery.widenings,
+      ...laterWaits.map((wait) => toLaterWait(wait, window.fromNs)),
+    ],
+  };
+}
+
+/** Lists the reasons why the last outage may not be over, or may not have ended by itself. */
+function listUnproven(
+  check: BackCheck,
+  { window, ending, recovery }: BackObservation,
+  context: CheckContext,
+): readonly Doubt[] {
+  const { fromNs, toNs } = window;
+  const recoveredNs = fromNs + recovery.high;
+  const minStableNs = Math.max(1, check.holdNs, getStalenessNs(check.expression, context));
+  if (toNs < fromNs + check.withinNs) return [{ type: 'early-end', toNs: fromNs + check.withinNs }];
+  if (toNs === context.times.endNs && context.times.reason !== 'completed') return [{ type: 'early-end', toNs }];
+  if (toNs - recoveredNs < minStableNs) {
+    return [{ type: 'short-recovery', stableNs: toNs - recoveredNs, neededNs: minStableNs, ending }];
+  }
+  return [
+    ...(recovery.seen === 0 ? listLateOutages(check, window, context) : []),
+    ...listMissingFailovers(check, { fromNs, recoveredNs, minStableNs }, context),
+  ];
+}
+
+function formatObserved(
+  check: BackCheck,
+  { ending, outages, recovery }: BackObservation,
+  lastOutage: TimeSpan | undefined,
+  isFailed: boolean,
+): string {
+  const { text, valueWhenMet, valueWhenUnmet } = toConditionSubject(check);
+  const { window, truth } = outages;
+  if (lastOutage === undefined) return describeConstantCondition(text, valueWhenMet, truth.unknown.length > 0);
+  if (lastOutage.toNs < window.toNs) {
+    const isOpen = truth.may.some(({ fromNs, toNs }) => fromNs < lastOutage.toNs && toNs === window.toNs);
+    return `${isOpen ? 'may have ' : ''}recovered after ${formatNs(recovery.seen)}`;
+  }
+  // The outage may have begun before the observation.
+  const length = `${lastOutage.fromNs === window.fromNs ? 'at least ' : ''}${formatNs(totalNs([lastOutage]))}`;
+  const state = truth.seen.length === 0 ? 'no answer had arrived' : `${text} had been ${valueWhenUnmet}`;
+  return `${isFailed ? 'did not recover: ' : ''}${state} for ${length} when ${ending}`;
+}

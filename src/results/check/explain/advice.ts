@@ -1,0 +1,50 @@
+import type { TimeSpan } from '../../../base/collections/time-span.ts';
+import type { Expression } from '../../../model/signal/expression.ts';
+import { isTotal } from '../../../model/signal/signal-timing.ts';
+import { getSampledPaths } from '../bounds/earlier-terms.ts';
+import { getSignalTiming, type SignalLog } from '../bounds/signal-log.ts';
+import { getSignalOwner } from '../log/signal-history.ts';
+import { explainSilence } from './explain-silence.ts';
+
+export function findCoarsestSignal(expression: Expression, log: SignalLog): string {
+  const getResolutionNs = (path: string): number => getSignalTiming(path, log).resolutionNs;
+  return getSampledPaths(expression).toSorted((a, b) => getResolutionNs(b) - getResolutionNs(a))[0] ?? 'the condition';
+}
+
+/** Names the setting that determines the resolution of an expression. */
+export function adviseFinerSamples(expression: Expression, log: SignalLog): string {
+  const path = findCoarsestSignal(expression, log);
+  const owner = getSignalOwner(path);
+  const { kind, probe, average } = getSignalTiming(path, log);
+  const source = log.sources.get(owner);
+  if (kind === 'loss' && average !== undefined)
+    return `Check ${probe?.id}.answered, which has a value for every request`;
+  if (probe !== undefined && average === undefined && kind !== 'outage') return `Raise the 'rate' of probe ${owner}`;
+  if (source?.kind === 'health') return "Lower the 'interval', 'start_interval' and 'timeout' of the health checks";
+  if (source?.intervalKey !== undefined) return `Lower '${source.intervalKey}' in observer ${owner}`;
+  return 'Choose a limit with a wider margin';
+}
+
+/** The signals of the `health` observer lack a value only until a test has its result. */
+export function adviseOnWaitingTests(paths: readonly string[], { sources }: SignalLog): string | undefined {
+  return paths.some((path) => sources.get(getSignalOwner(path))?.kind === 'health')
+    ? "A health check had no result yet. Lower its 'timeout' and 'interval'"
+    : undefined;
+}
+
+/** Returns the end of a sentence about signals that had no value in a span. */
+export function adviseOnMissingData(
+  paths: readonly string[],
+  expression: Expression,
+  span: TimeSpan,
+  log: SignalLog,
+): string {
+  const silence = explainSilence(expression, [span], log);
+  if (silence !== '') return `${silence}. Use a condition that the other nodes decide`;
+  // A ledger, and an observer that explains an absence, give their own advice.
+  const path = paths.find((each) => log.histories.get(each)?.absence === undefined);
+  if (path === undefined || isTotal(getSignalTiming(path, log).kind)) return '';
+  return log.histories.get(path)?.values.some((value) => value !== null) === true
+    ? `. ${adviseOnWaitingTests(paths, log) ?? `Choose a time at which the report's timeline shows a value for ${path}`}`
+    : `. To wait for its first value, add a condition on ${path} under 'ready'`;
+}

@@ -1,0 +1,29 @@
+import type { PlannedCheck } from '../../../experiment/plan/plan.ts';
+
+/** The parts for describing a check's condition in a sentence such as "ping.ok was false for 3 s". */
+export interface ConditionSubject {
+  readonly text: string;
+  readonly valueWhenMet: 'true' | 'false';
+  readonly valueWhenUnmet: 'true' | 'false';
+}
+
+/**
+ * Avoids double negatives and ambiguous sentences: `not ping.ok` is described as "ping.ok was false", and other conditions
+ * with `not`, `and` or `or` get parentheses.
+ */
+export function toConditionSubject({ text, expression }: Pick<PlannedCheck, 'text' | 'expression'>): ConditionSubject {
+  if (expression.type === 'not' && expression.of.type === 'signal') {
+    return { text: expression.of.path, valueWhenMet: 'false', valueWhenUnmet: 'true' };
+  }
+  const isCompound =
+    expression.type === 'not' || (expression.type === 'binary' && ['and', 'or'].includes(expression.operator));
+  return { text: isCompound ? `(${text})` : text, valueWhenMet: 'true', valueWhenUnmet: 'false' };
+}
+
+/**
+ * Describes a condition that had one value throughout.
+ * @param hasGaps Whether the condition had no value for part of the window, so that "always" would claim too much.
+ */
+export function describeConstantCondition(text: string, value: 'true' | 'false', hasGaps: boolean): string {
+  return hasGaps ? `${text} was ${value} whenever it had a value` : `${text} was always ${value}`;
+}

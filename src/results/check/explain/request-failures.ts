@@ -1,0 +1,80 @@
+import { unique } from '../../../base/collections/lists.ts';
+import type { PlannedCheck } from '../../../experiment/plan/plan.ts';
+import { formatRequestFailure, isInconclusiveProblem } from '../../../plugins/probe/requests/failure.ts';
+import type { RequestFailed } from '../../../model/events/events.ts';
+import type { Expression } from '../../../model/signal/expression.ts';
+import { getSignalPaths } from '../../../input/scenario/expression/evaluate.ts';
+import type { CheckContext, CheckFinding } from '../check-context.ts';
+import { getSignalFlow, getSignalValueAt } from '../log/signal-history.ts';
+import type { TimeSpan } from '../../../base/collections/time-span.ts';
+
+/** Adds the exit codes and output of failed probe requests to the notes of a check that did not pass. */
+export function withRequestFailures(check: PlannedCheck, finding: CheckFinding, context: CheckContext): CheckFinding {
+  const { outcome, window, violations, notes } = finding;
+  if (window === null || outcome === 'pass') return finding;
+  const spans = outcome === 'fail' && violations.length > 0 ? violations : [window];
+  const failures = findNotableFailures(check.expression, spans, context);
+  // Put the causes first, because the first note becomes the reason of an inconclusive run.
+  const causedInconclusiveOutcome = ({ problem }: RequestFailed): boolean =>
+    outcome === 'inconclusive' && isInconclusiveProblem(problem);
+  return {
+    ...finding,
+    notes: [
+      ...failures.filter(causedInconclusiveOutcome).map(formatFailureNote),
+      ...notes,
+      ...failures.filter((failure) => !causedInconclusiveOutcome(failure)).map(formatFailureNote),
+    ],
+  };
+}
+
+/** Returns a note for each probe in the expression that had an inconclusive request in the window. */
+export function getInconclusiveRequestNotes(
+  expression: Expression,
+  window: TimeSpan,
+  context: CheckContext,
+): readonly string[] {
+  return findNotableFailures(expression, [window], context)
+    .filter(({ problem }) => isInconclusiveProblem(problem))
+    .map(formatFailureNote);
+}
+
+/** Returns each probe's last inconclusive request, or else its last failure that has details. */
+function findNotableFailures(
+  expression: Expression,
+  spans: readonly TimeSpan[],
+  context: CheckContext,
+): readonly RequestFailed[] {
+  return getProbeNames(expression).flatMap((probe) => {
+    const range = { fromNs: spans[0]?.fromNs ?? 0, toNs: spans.at(-1)?.toNs ?? 0 };
+    const failures = findFailures(probe, range, context);
+    return (
+      failures.findLast(({ problem }) => isInconclusiveProblem(problem)) ??
+      failures.findLast(({ detail, output }) => detail !== undefined || output !== undefined) ??
+      []
+    );
+  });
+}
+
+/**
+ * Returns a probe's failures in a span. Repeated failures are logged only once, so this includes the last earlier
+ * failure if the probe was still failing at the start of the span.
+ */
+function findFailures(
+  probe: string,
+  { fromNs, toNs }: TimeSpan,
+  { probes, histories }: CheckContext,
+): readonly RequestFailed[] {
+  const all = probes.failures.get(probe) ?? [];
+  const inside = all.filter(({ since }) => since > fromNs && since <= toNs);
+  const before = all.findLast(({ since }) => since <= fromNs);
+  const isFailing = getSignalValueAt(histories.get(`${probe}.answered`), fromNs) !== true;
+  return before !== undefined && isFailing ? [before, ...inside] : inside;
+}
+
+function getProbeNames(expression: Expression): readonly string[] {
+  return unique(getSignalPaths(expression).map(getSignalFlow));
+}
+
+function formatFailureNote(failure: RequestFailed): string {
+  return `a request of probe ${failure.probe} ${formatRequestFailure(failure)}`;
+}

@@ -1,0 +1,110 @@
+import { groupBy } from '../../../base/collections/group-by.ts';
+import { increment } from '../../../base/collections/maps.ts';
+import { partitionPoint } from '../../../base/collections/partition-point.ts';
+import type { TimeSpan } from '../../../base/collections/time-span.ts';
+import { decodeDelays } from '../../../plugins/probe/packets/delay-samples.ts';
+import { NS_PER_S } from '../../../input/scenario/units.ts';
+import type { DatabaseProblemEvent } from '../../../model/events/ledger-events.ts';
+import type { ProbeSecond, RequestFailed, RunEvent } from '../../../model/events/events.ts';
+import type { ProbeWait } from '../../../model/events/wire-events.ts';
+import { selectEvents } from '../../../model/events/select-events.ts';
+
+/** The one-second result buckets and the request failures of all probes, keyed by probe name and in log order. */
+export interface ProbeLog {
+  readonly seconds: ReadonlyMap<string, readonly ProbeSecond[]>;
+  readonly failures: ReadonlyMap<string, readonly RequestFailed[]>;
+  /** The start of each second of which a packet arrived so late that the bucket does not count it. */
+  readonly lateSeconds: ReadonlyMap<string, ReadonlySet<number>>;
+  readonly waits: ReadonlyMap<string, readonly ProbeWait[]>;
+  /** The requests of each ledger that timed out, sorted by their start. */
+  readonly ledgerTimeouts: ReadonlyMap<string, readonly TimeSpan[]>;
+  readonly ledgerProblems: readonly DatabaseProblemEvent[];
+}
+
+export function buildProbeLog(events: readonly RunEvent[]): ProbeLog {
+  const buckets = selectEvents(events, 'probe');
+  const failures = selectEvents(events, 'request-failed');
+  const timeouts = groupBy(
+    failures.filter(({ problem }) => problem === 'timeout'),
+    ({ probe }) => probe,
+  );
+  const waits = selectEvents(events, 'probe-wait');
+  const ledgerTimeouts = selectEvents(events, 'store-request')
+    .filter(({ problem }) => problem === 'timeout')
+    .map(({ ledger, since, t }) => ({ ledger, fromNs: since, toNs: t }))
+    .sort((a, b) => a.fromNs - b.fromNs);
+  return {
+    seconds: groupBy(buckets, ({ probe }) => probe),
+    failures: groupBy(failures, ({ probe }) => probe),
+    lateSeconds: new Map([...timeouts].map(([probe, all]) => [probe, new Set(all.map(({ since }) => since))])),
+    waits: groupBy(waits, ({ probe }) => probe),
+    ledgerTimeouts: groupBy(ledgerTimeouts, ({ ledger }) => ledger),
+    ledgerProblems: selectEvents(events, 'store-problem'),
+  };
+}
+
+/** Returns the one-second buckets that overlap a span. */
+export function listSeconds(buckets: readonly ProbeSecond[], { fromNs, toNs }: TimeSpan): readonly ProbeSecond[] {
+  const first = partitionPoint(buckets, ({ since }) => since + NS_PER_S > fromNs);
+  const end = partitionPoint(buckets, ({ since }) => since >= toNs);
+  return buckets.slice(first, end);
+}
+
+/** The log rounds the send times of individual requests to this precision. */
+export const SEND_TIME_ERROR_NS = 1000;
+
+/** `count` packets or requests with the same result. They were sent at `sentNs`, or up to `slotNs` later. */
+export interface SentRequest {
+  readonly sentNs: number;
+  readonly slotNs: number;
+  /** Null if no answer came in time. */
+  readonly delayNs: number | null;
+  readonly count: number;
+}
+
+export function decodeRequests(bucket: ProbeSecond): readonly SentRequest[] {
+  const { since, delays = '', delaySlotNs: slotNs = 0 } = bucket;
+  return decodeDelays(delays, bucket).map(({ offsetNs, delayNs, count }) => ({
+    sentNs: since + offsetNs,
+    slotNs,
+    delayNs,
+    count,
+  }));
+}
+
+/** Yields the requests that may have been sent in a span, in order. */
+export function* readRequests(buckets: readonly ProbeSecond[], { fromNs, toNs }: TimeSpan): Iterable<SentRequest> {
+  // A request can start shortly before the start of its one-second bucket, so also read the bucket after the span.
+  for (const bucket of listSeconds(buckets, { fromNs, toNs: toNs + NS_PER_S })) {
+    yield* decodeRequests(bucket).filter(
+      ({ sentNs, slotNs }) => sentNs + Math.max(1, slotNs) > fromNs && sentNs < toNs,
+    );
+  }
+}
+
+/** Like `readRequests`, for a short span. */
+export function listRequests(buckets: readonly ProbeSecond[], span: TimeSpan): readonly SentRequest[] {
+  return [...readRequests(buckets, span)];
+}
+
+interface RequestResults {
+  /** The number of answered requests for each delay in ns. */
+  readonly delayCounts: Map<number, number>;
+  lostCount: number;
+  /**
+   * At high rates, the log groups packets into time slots. A slot that crosses a window boundary is excluded. This is
+   * the length of such a slot, or 0 if there is none.
+   */
+  excludedSlotNs: number;
+}
+
+/** Collects the results of the packets or requests that a probe sent in a span. */
+export function collectRequests(buckets: readonly ProbeSecond[], { fromNs, toNs }: TimeSpan): RequestResults {
+  const results: RequestResults = { delayCounts: new Map(), lostCount: 0, excludedSlotNs: 0 };
+  for (const { sentNs, slotNs, delayNs, count } of readRequests(buckets, { fromNs, toNs })) {
+    if (sentNs < fromNs || sentNs + slotNs > toNs) results.excludedSlotNs = slotNs;
+    else if (delayNs === null) results.lostCount += count;
+    else increment(results.delayCounts, delayNs, count);
+  }
+  return results;
+}

@@ -1,0 +1,60 @@
+import type { Expression } from '../../../model/signal/expression.ts';
+import { DISPLAY_UNITS } from '../../../model/signal/format-signal-value.ts';
+import type { SignalHistories } from '../log/signal-history.ts';
+
+/** How to display a value that is in canonical units (ns, ratio): a factor and a unit label. */
+export interface DisplayUnit {
+  readonly factor: number;
+  readonly unit: string;
+  /**
+   * Whether the value is a measured duration, such as a round-trip time. In a real system it would include CPU time,
+   * which the warp clock leaves out.
+   */
+  readonly isLatency: boolean;
+}
+
+const NO_UNIT: DisplayUnit = { factor: 1, unit: '', isLatency: false };
+
+/** Derives the unit of an expression from its signals. */
+export function getExpressionUnit(expression: Expression, histories: SignalHistories): DisplayUnit {
+  switch (expression.type) {
+    case 'signal':
+      return getSignalUnit(expression.path, histories);
+    case 'negative':
+    case 'earlier':
+      return getExpressionUnit(expression.of, histories);
+    case 'aggregate':
+      return getDimensionUnit(expression.valueType ?? '') ?? NO_UNIT;
+    case 'quantity':
+      return getDimensionUnit(expression.dimension) ?? NO_UNIT;
+    case 'binary': {
+      if (!['+', '-', '*', '/'].includes(expression.operator)) return NO_UNIT;
+      const left = getExpressionUnit(expression.left, histories);
+      const right = getExpressionUnit(expression.right, histories);
+      if (expression.operator === '/') return right === NO_UNIT ? left : NO_UNIT;
+      return left === NO_UNIT ? right : left;
+    }
+    case 'boolean':
+    case 'string':
+    case 'param':
+    case 'not':
+    case 'list':
+      return NO_UNIT;
+    default:
+      return expression satisfies never;
+  }
+}
+
+/**
+ * Displays durations in ms, ratios in % and bit rates in kbit/s. Returns undefined for values that need no conversion.
+ */
+export function getDimensionUnit(dimension: string): DisplayUnit | undefined {
+  const display = DISPLAY_UNITS[dimension];
+  return display && { ...display, isLatency: dimension === 'duration' };
+}
+
+function getSignalUnit(path: string, histories: SignalHistories): DisplayUnit {
+  const declared = histories.get(path)?.declared;
+  if (declared === undefined || declared === null) return NO_UNIT;
+  return getDimensionUnit(declared.valueType) ?? (declared.unit === '' ? NO_UNIT : { ...NO_UNIT, unit: declared.unit });
+}

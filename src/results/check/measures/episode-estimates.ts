@@ -1,0 +1,133 @@
+/** The time, the longest episode and the number of episodes of a condition. Measures and budgets share them. */
+import { concat, maxOf, minOf, sumBy } from '../../../base/collections/lists.ts';
+import { partitionPoint } from '../../../base/collections/partition-point.ts';
+import type { Expression } from '../../../model/signal/expression.ts';
+import { fromBounds } from '../../../input/scenario/expression/partial-value.ts';
+import { printExpression } from '../../../input/scenario/expression/print.ts';
+import { withWaits, type Episodes } from '../bounds/episodes.ts';
+import { getEpisodes, getLongest, getTotal, joinTruths } from '../bounds/quantities.ts';
+import { getSlowestNs, type SignalLog } from '../bounds/signal-log.ts';
+import type { Estimate, Widening } from '../limit.ts';
+import { longestNs, subtract, totalNs } from '../time-spans.ts';
+
+export type EpisodeForm = 'time' | 'longest' | 'count';
+
+type FiniteWidening = Widening & { readonly to: number };
+
+const GET_BOUNDS = { time: getTotal, longest: getLongest, count: getEpisodes } as const;
+
+/** @param periods The episodes in each period of the window. */
+export function estimateEpisodes(
+  form: EpisodeForm,
+  periods: readonly Episodes[],
+  expression: Expression,
+  log: SignalLog,
+): Estimate & { readonly seen: number } {
+  const truth = joinTruths(periods.map((period) => period.truth));
+  const bounds = GET_BOUNDS[form](truth);
+  const window = { fromNs: periods[0]?.window.fromNs ?? 0, toNs: periods.at(-1)?.window.toNs ?? 0 };
+  const hidden =
+    form === 'count'
+      ? listHiddenEpisodes(periods, bounds.high)
+      : [...listHiddenTime(form, periods), ...listUnseenBreaks(form, periods)];
+  const ends = [bounds.low, bounds.high, ...hidden.map(({ to }) => to)];
+  const quantity = {
+    ...bounds,
+    low: minOf(ends),
+    high: maxOf(ends),
+    unit: form === 'count' ? 'episodes' : 'ns',
+  } as const;
+  return {
+    seen: bounds.seen,
+    value: fromBounds(bounds.low, bounds.high, form === 'count'),
+    doubt: { type: 'samples', window, truth, spans: truth.doubts, quantity },
+    widenings: [...listCutOffs(form, periods, expression, log), ...hidden, ...listLateAnswers(periods)],
+  };
+}
+
+/** Each fault that fits between two samples can have caused an episode of its own. Each break can split one. */
+function listHiddenEpisodes(periods: readonly Episodes[], sampledCount: number): readonly FiniteWidening[] {
+  const faultCount = sumBy(periods, ({ shortFaults }) => shortFaults.length);
+  const splitCount = sampledCount + sumBy(periods, ({ unseenBreaks }) => unseenBreaks.length);
+  const widenings: readonly FiniteWidening[] = [
+    { to: faultCount, doubt: { type: 'unseen' }, isUnsampled: sampledCount === 0 },
+    { to: splitCount, doubt: { type: 'unseen-break' } },
+  ];
+  return widenings.filter(({ to }) => to > sampledCount);
+}
+
+/** Requests that were answered only after the window do not show that the service worked in it. */
+function listLateAnswers(periods: readonly Episodes[]): readonly Widening[] {
+  const wasSeen = periods.some(({ truth }) => truth.seen.length > 0);
+  const hasVanished = periods.every(({ delayed }) => delayed.seen.length + delayed.unknown.length === 0);
+  return wasSeen && hasVanished ? [{ to: 0, doubt: { type: 'late-answers' } }] : [];
+}
+
+/** Adds the time that no failed sample shows. */
+export function listHiddenTime(form: 'time' | 'longest', periods: readonly Episodes[]): readonly FiniteWidening[] {
+  const spans = concat(periods.map(({ truth, waits }) => withWaits(truth.extent.may, waits)));
+  const waits = periods.flatMap((period) => period.waits);
+  const lengthNs = totalNs(periods.map(({ window }) => window));
+  const withWaitsNs = form === 'time' ? totalNs(spans) : longestNs(spans);
+  const withUnseenNs =
+    form === 'time'
+      ? Math.min(lengthNs, withWaitsNs + sumBy(periods, ({ unseenNs }) => unseenNs))
+      : maxOf([withWaitsNs, ...periods.map(getLongestUnseenNs)]);
+  return [
+    ...(waits.length === 0
+      ? []
+      : [{ to: withWaitsNs, doubt: { type: 'wait', spans: waits }, isUnsampled: true } as const]),
+    { to: withUnseenNs, doubt: { type: 'unseen' }, isUnsampled: true },
+  ];
+}
+
+/** An unseen episode of one source can prolong an episode of another source, or join two of them. */
+function getLongestUnseenNs({ window, truth, gapNs, hasSeveralSources }: Episodes): number {
+  if (!hasSeveralSources) return gapNs;
+  const lengths = truth.extent.may.map(({ fromNs, toNs }, _i, all) => {
+    const last = all[partitionPoint(all, (next) => next.fromNs > toNs + gapNs) - 1];
+    return Math.max(toNs + gapNs, last?.toNs ?? 0) - fromNs;
+  });
+  return Math.min(totalNs([window]), maxOf([gapNs, ...lengths]));
+}
+
+/** Removes the time in which an episode may have been interrupted. */
+export function listUnseenBreaks(form: 'time' | 'longest', periods: readonly Episodes[]): readonly FiniteWidening[] {
+  if (periods.every(({ unseenBreaks }) => unseenBreaks.length === 0)) return [];
+  const certain = periods.flatMap(({ truth, unseenBreaks }) => subtract(truth.extent.must, unseenBreaks));
+  // A sample has shown the episode, so it cannot vanish.
+  const to = Math.max(1, form === 'time' ? totalNs(certain) : longestNs(certain));
+  return [{ to, doubt: { type: 'unseen-break' }, isUnsampled: true }];
+}
+
+/**
+ * An episode that outlasts the run can have any length. One that outlasts its window prevents a pass only if the limit
+ * would also accept an episode that fills the window.
+ */
+function listCutOffs(
+  form: EpisodeForm,
+  periods: readonly Episodes[],
+  expression: Expression,
+  log: SignalLog,
+): readonly Widening[] {
+  const cutOff = periods.findLast((period) => period.cutOff?.isRecurring === false)?.cutOff;
+  if (cutOff === undefined) return [];
+  const windows = periods.map(({ window }) => window);
+  const lengthNs = totalNs(windows);
+  const subject = `${printExpression(expression)} ${windows[0]?.fromNs} ${lengthNs}`;
+  const open = { to: Infinity, isPassOnly: true } as const;
+  const isWaitOnly = periods.every(({ truth }) => truth.may.length === 0);
+  if (form === 'count') {
+    // A check that demands an episode, such as `takeovers == 1`, does not expect it to end.
+    const ifAccepted = { value: fromBounds(0, 1, true), subject };
+    const doubt =
+      cutOff.by === 'run' ? ({ type: 'cut-off', by: 'run' } as const) : ({ type: 'no-time-limit' } as const);
+    return [{ ...open, doubt, ifAccepted }];
+  }
+  if (cutOff.by === 'run') {
+    return [{ ...open, doubt: { type: 'cut-off', by: 'run' }, isUnsampled: isWaitOnly }];
+  }
+  const resolutionNs = getSlowestNs(expression, log);
+  const ifAccepted = { value: lengthNs - resolutionNs, subject };
+  return [{ ...open, doubt: { type: 'short-window', lengthNs, resolutionNs }, ifAccepted }];
+}

@@ -1,0 +1,247 @@
+import { maxOf, minOf, sumBy } from '../../../base/collections/lists.ts';
+import type { PlannedMeasure } from '../../../experiment/plan/plan.ts';
+import { delayErrorNs } from '../../../plugins/probe/packets/delay-samples.ts';
+import { isLatency } from '../../../model/signal/signal-timing.ts';
+import { evaluate } from '../../../input/scenario/expression/evaluate.ts';
+import { inlineDerivedSignals } from '../../../input/scenario/expression/operands.ts';
+import { fromBounds } from '../../../input/scenario/expression/partial-value.ts';
+import { NS_PER_S } from '../../../input/scenario/units.ts';
+import type { CheckContext } from '../check-context.ts';
+import { preventPass, type Widening } from '../limit.ts';
+import { createUnknownValue, toMeasureBounds, type Measurement } from './measurement.ts';
+import { getExpressionUnit } from './display-unit.ts';
+import { getCurrentPaths, splitEarlierTerms } from '../bounds/earlier-terms.ts';
+import { bindEarlierValues } from '../bounds/earlier-values.ts';
+import { getSignalTiming, type Flow } from '../bounds/signal-log.ts';
+import { countUnanswered, hasHeavyLoss } from '../bounds/slow-requests.ts';
+import { readSignal } from '../bounds/truth.ts';
+import { collectRequests, listRequests, listSeconds } from '../log/probe-log.ts';
+import { findFaultBoundaryAt } from '../log/run-times.ts';
+import type { TimeSpan } from '../../../base/collections/time-span.ts';
+import { spansWhere, totalNs } from '../time-spans.ts';
+import { formatList, formatNs } from '../../../base/text/format.ts';
+
+export const QUANTILES: Partial<Record<PlannedMeasure['form'], number>> = {
+  min: 0,
+  p50: 0.5,
+  p99: 0.99,
+  max: 1,
+};
+
+interface LatencySignal {
+  readonly path: string;
+  readonly flow: Flow;
+  /** Whether the signal is the maximum of each second instead of the mean. */
+  readonly isMax: boolean;
+}
+
+/**
+ * Computes `min`, `p50`, `p99` or `max` of a probe's latency over the individual packets or requests sent in a window.
+ * Returns undefined for other measures, and if only per-second values can be used (see `explainPerSecondFallback`).
+ */
+export function measureLatency(
+  planned: PlannedMeasure,
+  plannedWindow: TimeSpan,
+  context: CheckContext,
+): Measurement | undefined {
+  const window = { ...plannedWindow, toNs: Math.min(plannedWindow.toNs, context.times.endNs) };
+  const quantile = QUANTILES[planned.form];
+  const [signal] = findLatencySignals(planned, context);
+  if (quantile === undefined || signal === undefined) return undefined;
+  if (explainPerSecondFallback(planned, signal, context) !== undefined) return undefined;
+  const { path, flow } = signal;
+  const { delayCounts, lostCount, excludedSlotNs } = collectRequests(flow.seconds, window);
+  const { slow, unclear, lost } = countUnanswered(flow, window);
+  const n = sumBy([...delayCounts.values()], (count) => count);
+  const noValue = createUnknownValue(
+    `${path} has no value: no packet or request sent in this window succeeded before its timeout. Raise 'timeout', or use a window without an outage`,
+  );
+  if (n + lostCount === 0 && window.toNs - window.fromNs < flow.intervalNs)
+    return createUnknownValue(`${path} has no value: the probe sent nothing in this window. Raise its 'rate'`);
+  if (n + slow === 0) return noValue;
+  const isObserved = hasAllRequests(flow, plannedWindow, context);
+  const findQuantile = createQuantileFinder(planned, quantile, delayCounts, window, context);
+  // In the best case, each slow request just missed the timeout. In the worst case, all doubtful ones took forever.
+  const timedOut = [flow.timeoutNs + 1, slow] as const;
+  const endless = [Infinity, slow + unclear + (countsLoss(flow, window) ? lost : 0)] as const;
+  const [best, worst] = [findQuantile([timedOut]), findQuantile([endless])];
+  const crossing = listCrossingAnswers(flow, window, context);
+  const withCrossing = [
+    findQuantile([timedOut, ...crossing.filter(([delayNs]) => delayNs < best.delayNs)]),
+    findQuantile([endless, ...crossing.filter(([delayNs]) => delayNs > worst.delayNs)]),
+  ];
+  const widenings = withCrossing.map(({ value }): Widening => ({ to: value, doubt: { type: 'grouped-requests' } }));
+  const { low, high } = enclose([best, worst], planned, isObserved);
+  const estimate = { value: fromBounds(low, high), widenings };
+  const { factor, unit } = getExpressionUnit(planned.expression, context.histories);
+  if (n === 0) return { ...noValue, unit, estimate };
+
+  // The reported value describes the answers, so that one timeout does not take it out of trends and tables.
+  const answers = findQuantile([]);
+  return {
+    value: answers.value * factor,
+    bounds: toMeasureBounds(enclose([answers, worst, ...withCrossing], planned, isObserved), factor),
+    status: isObserved ? 'exact' : 'partial',
+    answered: n / (n + lostCount),
+    unit,
+    resolution: answers.error * factor,
+    n,
+    window,
+    notes: [
+      ...(lostCount > 0 ? [`${path} excludes ${lostCount} of ${n + lostCount} samples that failed or timed out`] : []),
+      ...(excludedSlotNs > 0 ? [`${path} excludes up to ${formatNs(excludedSlotNs)} at each end of the window`] : []),
+    ],
+    estimate,
+  };
+}
+
+/** The requests in a gap could have had any latency. The time before the probe's first request has none. */
+function hasAllRequests({ id, answered, intervalNs }: Flow, window: TimeSpan, context: CheckContext): boolean {
+  const firstNs = answered?.fromNs[answered.values.findIndex((value) => value !== null)] ?? Infinity;
+  const startsSoon = firstNs < window.toNs && firstNs - window.fromNs <= intervalNs;
+  const fromNs = startsSoon ? Math.max(firstNs, window.fromNs) : window.fromNs;
+  return readSignal(`${id}.answered`, { ...window, fromNs }, context).every(({ value }) => value !== null);
+}
+
+function enclose(
+  samples: readonly QuantileSample[],
+  { form, expression }: PlannedMeasure,
+  isObserved: boolean,
+): Record<'low' | 'high', number> {
+  const ends = samples.flatMap(({ value, error }) => [value - error, value + error]);
+  const low = isObserved || form === 'max' ? minOf(ends) : -Infinity;
+  return {
+    low: expression.type === 'signal' ? Math.max(0, low) : low,
+    high: isObserved || form === 'min' ? maxOf(ends) : Infinity,
+  };
+}
+
+/** The answers do not show the latency of a window with heavy loss, or with a whole second of it. */
+function countsLoss(flow: Flow, window: TimeSpan): boolean {
+  return (
+    hasHeavyLoss(flow, window) ||
+    listSeconds(flow.seconds, window).some(({ sent, received }) => sent > 0 && received === 0)
+  );
+}
+
+type DelayCount = readonly [delayNs: number, count: number];
+
+/** Lists the answers in the slots that cross an edge of the window. "Cause before effect" excuses the slot of a fault's start. */
+function listCrossingAnswers(
+  { seconds }: Flow,
+  { fromNs, toNs }: TimeSpan,
+  { times }: CheckContext,
+): readonly DelayCount[] {
+  const edges = findFaultBoundaryAt(times, toNs)?.edge === 'start' ? [fromNs] : [fromNs, toNs];
+  return edges
+    .flatMap((ns) => listRequests(seconds, { fromNs: ns, toNs: ns }))
+    .flatMap(({ delayNs, count }) => (delayNs === null ? [] : [[delayNs, count] as const]));
+}
+
+interface QuantileSample {
+  readonly delayNs: number;
+  /** The value of the measure's expression for this delay, and its rounding error. */
+  readonly value: number;
+  readonly error: number;
+}
+
+/** Returns a function that finds a quantile among the answers and some further requests, by the nearest-rank method. */
+function createQuantileFinder(
+  planned: PlannedMeasure,
+  quantile: number,
+  delayCounts: ReadonlyMap<number, number>,
+  window: TimeSpan,
+  context: CheckContext,
+): (further: readonly DelayCount[]) => QuantileSample {
+  const { expression, constants } = bindEarlierValues(planned.expression, window.fromNs, context);
+  const evaluateDelay = (delayNs: number): number => {
+    const value = evaluate(expression, (path) => constants?.get(path)?.seen ?? delayNs);
+    if (typeof value !== 'number') throw new Error(`the expression has no value for a latency of ${formatNs(delayNs)}`);
+    return value;
+  };
+  return (further) => {
+    const sorted = [...delayCounts, ...further]
+      .filter(([, count]) => count > 0)
+      .map(([delayNs, count]) => ({ delayNs, count, value: evaluateDelay(delayNs) }))
+      .sort((a, b) => a.value - b.value);
+    let rank = Math.ceil(sumBy(sorted, ({ count }) => count) * quantile);
+    const { delayNs = NaN, value = NaN } = sorted.find(({ count }) => (rank -= count) <= 0) ?? {};
+    const error = delayCounts.has(delayNs) ? Math.abs(evaluateDelay(delayNs + delayErrorNs(delayNs)) - value) : 0;
+    return { delayNs, value, error };
+  };
+}
+
+/**
+ * Returns the fraction of a latency measure's window in which its probe got replies. With several probes, returns the
+ * lowest fraction.
+ */
+export function getAnsweredRatio(planned: PlannedMeasure, window: TimeSpan, context: CheckContext): number | undefined {
+  // The value at one moment describes the second before it.
+  const span = window.toNs > window.fromNs ? window : { ...window, fromNs: window.fromNs - NS_PER_S };
+  const ratios = findLatencySignals(planned, context).map(({ flow }) => {
+    const intervals = readSignal(`${flow.id}.answered`, span, context);
+    return totalNs(spansWhere(intervals, (value) => value === true)) / (span.toNs - span.fromNs);
+  });
+  return ratios.length === 0 ? undefined : minOf(ratios);
+}
+
+/**
+ * Returns a note for a `min`, `p50`, `p99` or `max` that is computed from per-second latency values instead of
+ * individual packets.
+ */
+export function getPerSecondNotes(planned: PlannedMeasure, context: CheckContext): readonly string[] {
+  const signals = findLatencySignals(planned, context);
+  const reason = signals[0] && explainPerSecondFallback(planned, signals[0], context);
+  if (QUANTILES[planned.form] === undefined || reason === undefined) return [];
+  // The maximum of the maxima is exact.
+  if (planned.form === 'max' && planned.expression.type === 'signal' && signals[0]?.isMax === true) {
+    return [];
+  }
+  const sources = signals.map(({ path, isMax }) => `the one-second ${isMax ? 'maxima' : 'means'} in ${path}`);
+  return [`${planned.form} of ${formatList(sources)}, not of individual packets or requests: ${reason}`];
+}
+
+/** A statistic of one-second values hides the slow packets, so it can fail a check, but cannot pass it. */
+export function listHiddenPackets(planned: PlannedMeasure, context: CheckContext): readonly Widening[] {
+  const hasAverage = findLatencySignals(planned, context).some(
+    ({ path }) => !getSignalTiming(path, context).isSingleRequest,
+  );
+  return hasAverage
+    ? getPerSecondNotes(planned, context).map((reason) => preventPass({ type: 'unavailable', reason }))
+    : [];
+}
+
+function explainPerSecondFallback(
+  { form, expression }: PlannedMeasure,
+  { path, flow, isMax }: LatencySignal,
+  context: CheckContext,
+): string | undefined {
+  if (getCurrentPaths(expression).length > 1)
+    return 'the expression combines several signals. Measure each one by itself';
+  const { constants } = bindEarlierValues(expression, 0, context);
+  if (
+    [...splitEarlierTerms(expression).terms.keys()].some((term) => typeof constants?.get(term)?.possible !== 'number')
+  ) {
+    return 'an earlier value in the expression is not known exactly';
+  }
+  if (flow.seconds.some(({ delays }) => delays === undefined)) return 'this run did not record individual latencies';
+  if (isMax && (form !== 'max' || expression.type !== 'signal')) {
+    return `use ${path.replace(/-max$/, '')} for individual latencies`;
+  }
+  return undefined;
+}
+
+/** Returns the per-second probe latency signals that an expression reads. */
+function findLatencySignals({ expression }: PlannedMeasure, context: CheckContext): readonly LatencySignal[] {
+  return getCurrentPaths(expression).flatMap((path) => {
+    const { kind, probe: flow } = getSignalTiming(path, context);
+    return isLatency(kind) && flow !== undefined && flow.seconds.length > 0
+      ? { path, flow, isMax: kind === 'max-latency' }
+      : [];
+  });
+}
+
+/** A derived signal over a latency must be computed from individual packets, like the latency itself. */
+export function withInlinedSignals(planned: PlannedMeasure): PlannedMeasure {
+  return { ...planned, expression: inlineDerivedSignals(planned.expression) };
+}

@@ -1,0 +1,182 @@
+import type { TimeSpan } from '../../../base/collections/time-span.ts';
+import { errorMessage } from '../../../base/errors/chaos-error.ts';
+import type { ClockName } from '../../../experiment/run-file/run-file.ts';
+import type { PlannedMeasure } from '../../../experiment/plan/plan.ts';
+import { getSignalPaths } from '../../../input/scenario/expression/evaluate.ts';
+import type { Episodes } from '../bounds/episodes.ts';
+import { withEndlessOutages } from '../bounds/ledger-totals.ts';
+import type { Segment } from '../bounds/segments.ts';
+import { readAllSegments, readSegments } from '../bounds/truth.ts';
+import { explainMissingData, type CheckContext } from '../check-context.ts';
+import type { Doubt } from '../doubt.ts';
+import { explainAnonymousValues, explainEarlierValues } from '../explain/earlier-notes.ts';
+import { explainDoubt } from '../explain/explain-doubt.ts';
+import { getInconclusiveRequestNotes } from '../explain/request-failures.ts';
+import { formatNs } from '../../../base/text/format.ts';
+import { preventPass, type Estimate } from '../limit.ts';
+import type { MeasureResult } from '../result.ts';
+import { totalNs } from '../time-spans.ts';
+import { resolveWindow } from '../windows.ts';
+import { measureCondition } from './condition-measures.ts';
+import { measureConvergence } from './convergence-measure.ts';
+import { getExpressionUnit } from './display-unit.ts';
+import { getAnsweredRatio, measureLatency, QUANTILES, withInlinedSignals } from './latency-measures.ts';
+import { formatBounds, toEstimate } from './measure-bounds.ts';
+import { createUnknownValue, listEarlyEnd, type Measurement } from './measurement.ts';
+import { countChanges, measurePointValue, measureStatistic } from './value-measures.ts';
+
+export const WARP_CLOCK_NOTE = 'warp clock: this value excludes CPU and disk time';
+
+export interface EstimatedMeasure {
+  readonly result: MeasureResult;
+  readonly estimate: Estimate;
+  /** Set for `time` and `longest`. */
+  readonly episodes: Episodes | undefined;
+}
+
+/**
+ * Evaluates one measure, a metric that the scenario defines under `measure:`. The result has no pass or fail, but
+ * states its bounds, resolution, sample count and missing data.
+ */
+export function evaluateMeasure(planned: PlannedMeasure, context: CheckContext, clock: ClockName): MeasureResult {
+  const { result } = estimateMeasure(planned, context);
+  if (clock !== 'warp' || typeof result.value !== 'number') return result;
+  const isLatency =
+    (planned.form === 'value' || planned.form in QUANTILES) &&
+    getExpressionUnit(planned.expression, context.histories).isLatency;
+  return isLatency || planned.form === 'convergence'
+    ? { ...result, notes: [...result.notes, WARP_CLOCK_NOTE] }
+    : result;
+}
+
+/** Evaluates a measure for a check. */
+export function estimateMeasure(planned: PlannedMeasure, context: CheckContext): EstimatedMeasure {
+  const { name, form, text } = planned;
+  const better = context.getDirection(planned);
+  const { estimate: own, widenings = [], episodes, ...measured } = measureSafely(planned, context);
+  const result: MeasureResult = {
+    name,
+    form,
+    text,
+    windowText: planned.window.text,
+    status: 'exact',
+    ...(better !== undefined && { better }),
+    ...measured,
+  };
+  const estimate = own ?? toEstimate(result);
+  return {
+    result,
+    estimate: { doubt: getDefaultDoubt(result), ...estimate, widenings: [...widenings, ...estimate.widenings] },
+    episodes,
+  };
+}
+
+function getDefaultDoubt(result: MeasureResult): Doubt {
+  const { form, value, status, window, notes } = result;
+  if (value === null || window === null) return { type: 'unavailable', reason: notes[0] ?? 'it has no value' };
+  const isComplete = form === 'convergence' || (status === 'exact' && result.bounds?.includes(null) !== true);
+  return { type: 'imprecise', range: formatBounds(result), incompleteIn: isComplete ? undefined : window };
+}
+
+function measureSafely(planned: PlannedMeasure, context: CheckContext): Measurement {
+  try {
+    return withContextNotes(withEndlessOutage(measure(planned, context), planned, context), planned, context);
+  } catch (error) {
+    return createUnknownValue(`internal error in this measure: ${errorMessage(error)}`);
+  }
+}
+
+function withContextNotes(measured: Measurement, planned: PlannedMeasure, context: CheckContext): Measurement {
+  const { expression } = planned;
+  const { window, value, notes } = measured;
+  if (window === null) return measured;
+  const missing = getInconclusiveRequestNotes(expression, window, context);
+  const answered = measured.answered ?? getAnsweredRatio(planned, window, context);
+  const earlier = [
+    ...explainEarlierValues(expression, context),
+    ...explainAnonymousValues(expression, window, context),
+  ];
+  return {
+    ...measured,
+    ...(answered !== undefined && { answered }),
+    ...(value !== null && missing.length > 0 && { status: 'partial' }),
+    notes: [...earlier, ...notes, ...missing],
+    // A bare `problem` signal has a value even for a request without a result.
+    ...(planned.form === 'value' && {
+      widenings: [
+        ...missing.map((reason) => preventPass({ type: 'unavailable', reason })),
+        ...(measured.widenings ?? []),
+      ],
+    }),
+  };
+}
+
+/** The maximum of a ledger's `outage` is only a lower bound if that outage outlasted the run. */
+function withEndlessOutage(measured: Measurement, planned: PlannedMeasure, context: CheckContext): Measurement {
+  const { bounds, value, notes } = measured;
+  if (planned.form !== 'max' || bounds === undefined || context.times.reason !== 'completed') return measured;
+  const endless = withEndlessOutages(getSignalPaths(planned.expression), context);
+  if (endless === undefined || measure(planned, endless).value === value) return measured;
+  const doubt = { type: 'cut-off', by: 'run' } as const;
+  const open = { ...measured, status: 'partial', bounds: [bounds[0], null] } as const;
+  return {
+    ...open,
+    notes: [explainDoubt(doubt, planned.expression, context), ...notes],
+    estimate: { ...toEstimate({ ...open, form: planned.form }), doubt },
+  };
+}
+
+function measure(planned: PlannedMeasure, context: CheckContext): Measurement {
+  const { times } = context;
+  if (planned.form === 'value') return measurePointValue(planned, context);
+  if (planned.form === 'convergence') {
+    const measured = measureConvergence(planned, context);
+    return {
+      ...measured,
+      widenings: [...listEarlyEnd(planned.form, measured.window?.toNs ?? 0, times), ...(measured.widenings ?? [])],
+    };
+  }
+  const window = resolveWindow(planned.window, times);
+  if (!window.found) return createUnknownValue(window.reason);
+  const { fromNs, toNs } = window;
+  const observed = { fromNs, toNs: Math.min(toNs, times.endNs) };
+  const measured =
+    measureLatency(withInlinedSignals(planned), { fromNs, toNs }, context) ??
+    measureSignals(planned, { fromNs, toNs }, observed, context);
+  const isCutOff = toNs > times.endNs && measured.value !== null;
+  return {
+    ...measured,
+    ...(isCutOff && { status: 'partial', notes: ['the run ended before the end of the window', ...measured.notes] }),
+    window: observed,
+    widenings: [...listEarlyEnd(planned.form, toNs, times), ...(measured.widenings ?? [])],
+  };
+}
+
+function measureSignals(
+  planned: PlannedMeasure,
+  window: TimeSpan,
+  observed: TimeSpan,
+  context: CheckContext,
+): Measurement {
+  const noDataReason = explainMissingData(planned.expression, context, observed);
+  if (noDataReason !== undefined) return createUnknownValue(noDataReason);
+  const segments = readSegments(planned.expression, window, context);
+  const measured = measureSegments(planned, window, segments, context);
+  const unknownNs = totalNs(segments.filter(({ seen, fromNs }) => seen === null && fromNs < observed.toNs));
+  if (unknownNs === 0) return measured;
+  const note = `no data for ${formatNs(unknownNs)} of the window; the value excludes that time`;
+  return { status: 'partial', ...measured, notes: [note, ...measured.notes] };
+}
+
+function measureSegments(
+  planned: PlannedMeasure,
+  window: TimeSpan,
+  segments: readonly Segment[],
+  context: CheckContext,
+): Measurement {
+  const quantile = QUANTILES[planned.form];
+  if (quantile !== undefined) return measureStatistic(planned, quantile, segments, context);
+  if (segments.every(({ seen }) => seen === null || typeof seen === 'boolean'))
+    return measureCondition(planned, window, context);
+  return countChanges(planned, readAllSegments(planned.expression, window, context), context);
+}

@@ -1,0 +1,84 @@
+import { groupBy } from '../../base/collections/group-by.ts';
+import type { Stored } from '../../base/collections/stored.ts';
+import { isProblem, type BatchCheck } from '../report/batch/batch-checks.ts';
+import type { batchRecordSchema } from './batch-record.schema.ts';
+import type { RunEntry } from './run-entry.ts';
+
+export type BatchRecord = Stored<typeof batchRecordSchema>;
+export type GateSettings = NonNullable<BatchRecord['gate']>;
+
+export interface RecordedCheck {
+  readonly check: BatchCheck;
+  readonly record: BatchRecord;
+}
+
+/**
+ * Selects the latest result of each check over several runs. It stays until a later command has either evaluated the
+ * check for the same parameters, or shown that the scenario no longer has it.
+ * @param records oldest first
+ */
+export function selectLatestChecks(records: readonly BatchRecord[]): readonly RecordedCheck[] {
+  const newestGateStart =
+    records
+      .map(({ gate }) => gate?.since ?? '')
+      .sort()
+      .at(-1) ?? '';
+  return [...groupBy(records, ({ scenario }) => scenario).values()].flatMap((group) => {
+    let latest: readonly RecordedCheck[] = [];
+    for (const record of group) {
+      const evaluated = record.checks.filter(({ outcome }) => outcome !== 'skipped');
+      latest = [
+        ...latest.filter((earlier) => !isReplaced(earlier, record)),
+        ...evaluated.map((check) => ({ check, record })),
+      ];
+    }
+    // A scenario that did not run has no later record, so the next gate replaces that result.
+    return latest.filter(({ record }) => record.variants.length > 0 || (record.gate?.since ?? '') >= newestGateStart);
+  });
+}
+
+function isReplaced({ check, record }: RecordedCheck, later: BatchRecord): boolean {
+  if (check.kind === 'gate') return later.gate !== undefined;
+  const isSkipped = later.checks.some(({ name, outcome }) => name === check.name && outcome === 'skipped');
+  return !isSkipped && includesVariants(later.variants, record.variants);
+}
+
+export function includesVariants(all: BatchRecord['variants'], part: BatchRecord['variants']): boolean {
+  const toKey = (variant: readonly string[]): string => JSON.stringify(variant.toSorted());
+  const keys = new Set(all.map(toKey));
+  return part.every((variant) => keys.has(toKey(variant)));
+}
+
+/** Returns the runs that a check was evaluated on. */
+export function listCheckedRuns({ check, record }: RecordedCheck, runs: readonly RunEntry[]): readonly RunEntry[] {
+  const commands = [record.invokedAt, ...(check.kind === 'gate' ? [record.gate?.since] : [])];
+  const variants = getCheckedVariants({ check, record });
+  return runs.filter(
+    (run) =>
+      run.scenario === record.scenario && commands.includes(run.invokedAt) && includesVariants(variants, [run.variant]),
+  );
+}
+
+export function getCheckedVariants({ check, record }: RecordedCheck): BatchRecord['variants'] {
+  return check.variant === undefined ? record.variants : [check.variant];
+}
+
+/** Returns the checks that failed or are inconclusive. */
+export function listRecordedProblems(records: readonly BatchRecord[]): readonly RecordedCheck[] {
+  return records.flatMap((record) => record.checks.filter(isProblem).map((check) => ({ check, record })));
+}
+
+/** Returns a function that makes a passing run inconclusive if its command did not trust it. */
+export function createDistrustFilter(records: readonly BatchRecord[]): (run: RunEntry) => RunEntry {
+  const toKey = (scenario: string, invokedAt: string, { variant, seed }: Pick<RunEntry, 'variant' | 'seed'>): string =>
+    JSON.stringify([scenario, invokedAt, variant, seed]);
+  const reasons = new Map(
+    records.flatMap(({ scenario, invokedAt, distrusted }) =>
+      distrusted.map((run) => [toKey(scenario, invokedAt, run), run.reason] as const),
+    ),
+  );
+  return (run) => {
+    const reason = reasons.size === 0 ? undefined : reasons.get(toKey(run.scenario, run.invokedAt, run));
+    return reason === undefined || run.outcome !== 'pass' ? run : { ...run, outcome: 'inconclusive', reason };
+  };
+}

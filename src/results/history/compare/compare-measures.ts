@@ -1,0 +1,91 @@
+import { mean } from 'simple-statistics';
+import { groupBy } from '../../../base/collections/group-by.ts';
+import { maxOf, sumBy } from '../../../base/collections/lists.ts';
+import { getExactUnit, getExactValue } from '../../report/measure-status.ts';
+import { compareMeans } from '../statistics/compare-means.ts';
+import { classifyDifference, type DifferenceClass } from '../statistics/difference.ts';
+import type { ComparedMeasure, ComparedValue, EarlierRuns } from './comparison.ts';
+import { isConclusive, type EntryMeasure, type RunEntries, type RunEntry } from '../run-entry.ts';
+
+/**
+ * Collects the values of every measure in the earlier and in the later runs, and computes the difference of the means.
+ * `testSignificance` evaluates the differences afterward.
+ */
+export function compareMeasures(
+  { runs: before, select }: Pick<EarlierRuns, 'runs' | 'select'>,
+  after: readonly RunEntry[],
+): readonly ComparedMeasure[] {
+  const later = groupMeasuresByName(after.filter(isConclusive));
+  // Put the newest run first, so that its unit and its preferred direction are used.
+  const all = groupMeasuresByName([...before, ...after].reverse());
+  return [...all].map(([name, measures]) => {
+    const [from, to = []] = [findMeasures(select('measure', name), name), later.get(name)];
+    const [samples, resolution] = [toMeasureSamples(from, to), getResolution(from, to)];
+    const isComparable = samples.before.length > 0 && samples.after.length > 0;
+    return {
+      name,
+      ...samples,
+      ...(resolution > 0 && { resolution }),
+      judged: 'unknown',
+      unit: measures.map(getExactUnit).find((unit) => unit !== '') ?? '',
+      better: measures[0]?.better ?? null,
+      difference: isComparable ? compareMeans(...toNumericSamples(samples)) : null,
+    };
+  });
+}
+
+export function groupMeasuresByName(runs: readonly RunEntry[]): Map<string, EntryMeasure[]> {
+  return groupBy(
+    runs.flatMap(({ measures }) => measures),
+    ({ name }) => name,
+  );
+}
+
+type MeasureSamples = Pick<ComparedMeasure, 'before' | 'after'>;
+
+/** Collects the exact values of one measure in the earlier and in the later runs. */
+function toMeasureSamples(before: readonly EntryMeasure[], after: readonly EntryMeasure[]): MeasureSamples {
+  const toValues = (measure: EntryMeasure): ComparedValue | [] => getExactValue(measure) ?? [];
+  return { before: before.flatMap(toValues), after: after.flatMap(toValues) };
+}
+
+/** Returns true if the values can be ordered. `true` is higher than `false`. */
+export function isOrdered({ before, after }: MeasureSamples): boolean {
+  const all = [...before, ...after];
+  return ['number', 'boolean'].some((type) => all.every((value) => typeof value === type));
+}
+
+/**
+ * Converts the values to numbers. Text values become 1 if they equal the most common earlier value, and 0 otherwise.
+ */
+export function toNumericSamples(samples: MeasureSamples): [number[], number[]] {
+  const { before, after } = samples;
+  if (isOrdered(samples)) return [before.map(Number), after.map(Number)];
+  const [mostCommon] = [...groupBy(before, (value) => value)].sort(([, a], [, b]) => b.length - a.length);
+  const isMostCommon = (value: ComparedValue): number => Number(value === mostCommon?.[0]);
+  return [before.map(isMostCommon), after.map(isMostCommon)];
+}
+
+/** Converts a relative tolerance to the unit of the measure, based on the mean of the earlier values. */
+export function toAbsoluteTolerance({ before }: MeasureSamples, tolerance: number): number {
+  const numbers = before.filter((value) => typeof value === 'number');
+  if (numbers.length < before.length || numbers.length === 0) return 0;
+  return Math.abs(mean(numbers)) * tolerance;
+}
+
+export function findMeasures(runs: RunEntries, name: string): readonly EntryMeasure[] {
+  return runs.flatMap(({ measures }) => measures.find((measure) => measure.name === name) ?? []);
+}
+
+/** Returns the mean resolution of the coarsest side. */
+export function getResolution(...sides: (readonly Pick<EntryMeasure, 'resolution'>[])[]): number {
+  return maxOf(sides.map((side) => sumBy(side, ({ resolution = 0 }) => resolution / side.length)));
+}
+
+export function classifyMeasure(measure: ComparedMeasure, tolerance: number): DifferenceClass {
+  const { difference, resolution = 0 } = measure;
+  return classifyDifference(difference?.difference ?? 0, {
+    tolerance: toAbsoluteTolerance(measure, tolerance),
+    resolution,
+  });
+}

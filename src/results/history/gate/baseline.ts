@@ -1,0 +1,93 @@
+/** The first batch of a scenario starts its baseline. Later batches of the same experiment add evidence or improve it. */
+import { unique } from '../../../base/collections/lists.ts';
+import { appendTo } from '../../../base/collections/maps.ts';
+import { findEdits, listObservationEdits, recordsFaults } from '../compare/changed-definitions.ts';
+import { getDecidedOutcomes } from '../compare/compare-checks.ts';
+import { getExactValue } from '../../report/measure-status.ts';
+import type { EarlierRuns } from '../compare/comparison.ts';
+import { countSeeds, findAbsentResults, findHiddenCrash, hasCrash, hasResult } from '../compare/missing-evidence.ts';
+import { isConclusive, type RunEntries } from '../run-entry.ts';
+import { advanceLevel, listSamples, startLevel, type Level, type LevelSample } from './level.ts';
+
+export interface Baseline extends EarlierRuns {
+  readonly startedAt: string;
+  /** The keys are those of `collectSamples`. */
+  readonly levels: ReadonlyMap<string, Level>;
+  /** The commands that have run the same experiment. */
+  readonly commands: ReadonlySet<string>;
+}
+
+/** @param allBatches the batches of one scenario variant, oldest first */
+export function buildBaseline(allBatches: readonly RunEntries[], tolerance: number): Baseline | undefined {
+  const batches = allBatches.map((batch) => batch.filter(isConclusive)).filter(({ length }) => length > 0);
+  const [start] = batches;
+  if (start === undefined) return undefined;
+  const levels = new Map<string, Level>();
+  const commands = new Set<string>();
+  let [reference, seedCount] = [start, countSeeds(start)];
+  let lastCrash: Baseline['lastCrash'];
+  for (const batch of batches) {
+    if (findHiddenCrash(reference, lastCrash, batch).length > 0) continue;
+    const edits = [...findEdits(reference, batch), ...findAbsentResults(reference, batch)];
+    const isOld = ![...reference, ...batch].some(recordsFaults);
+    if (isOld) {
+      seedCount = Math.min(seedCount, countSeeds(batch));
+      acceptOldEdits(levels, new Set(edits.map(({ what }) => what)), batch);
+    } else if (edits.length > 0 || countSeeds(batch) < seedCount) continue;
+    lastCrash = batch.findLast(hasCrash);
+    let hasNewFailure = false;
+    for (const [key, samples] of collectSamples(batch)) {
+      const level = levels.get(key);
+      const hasFailure = samples.some(
+        ({ run, measure, value }) => !measure && value === true && run.outcome !== 'pass',
+      );
+      const hasValue = samples.some(({ measure }) => measure === undefined || hasResult(measure));
+      if (level !== undefined) levels.set(key, advanceLevel(level, samples, tolerance));
+      else if (hasValue && (!hasFailure || isOld || batch === start)) levels.set(key, startLevel(samples));
+      hasNewFailure ||= hasFailure && levels.get(key)?.lastGood !== samples.at(-1)?.run;
+    }
+    // A stricter check becomes part of the baseline only once it has passed, so that the edit can be reverted.
+    if (isOld || !hasNewFailure) reference = batch;
+    for (const { invokedAt } of batch) commands.add(invokedAt);
+  }
+  const listRuns = (level: Level): RunEntries => listSamples(level).map(({ run }) => run);
+  return {
+    startedAt: start[0]!.invokedAt,
+    levels,
+    commands,
+    reference,
+    lastCrash,
+    seedCount,
+    runs: unique([...[...levels.values()].flatMap(listRuns), ...reference]),
+    select(of, name) {
+      const level = levels.get(`${of} ${name}`);
+      return level === undefined ? reference : listRuns(level);
+    },
+  };
+}
+
+/** Groups the results of conclusive runs under the keys 'check NAME' and 'measure NAME'. */
+export function collectSamples(runs: RunEntries): ReadonlyMap<string, readonly LevelSample[]> {
+  const samples = new Map<string, LevelSample[]>();
+  for (const run of runs) {
+    for (const [name, outcome] of getDecidedOutcomes(run))
+      appendTo(samples, `check ${name}`, { run, name, value: outcome !== 'pass' });
+    for (const measure of run.measures.filter(({ better }) => better !== 'neither')) {
+      appendTo(samples, `measure ${measure.name}`, { run, name: measure.name, measure, value: getExactValue(measure) });
+    }
+  }
+  return samples;
+}
+
+/** Older versions accepted an edit or a new text value after one batch. An upgrade does not take that back. */
+function acceptOldEdits(levels: Map<string, Level>, edited: ReadonlySet<string>, batch: RunEntries): void {
+  for (const name of edited) levels.delete(`measure ${name}`);
+  for (const [key, samples] of collectSamples(batch)) {
+    const [level, { run, measure }] = [levels.get(key), samples.at(-1)!];
+    if (level === undefined || measure === undefined) continue;
+    const isReobserved =
+      level.worse === undefined && listObservationEdits(measure.name, level.lastGood, run).length > 0;
+    if (isReobserved) levels.delete(key);
+    else if (typeof measure.value === 'string') levels.set(key, startLevel([...level.first, ...samples]));
+  }
+}

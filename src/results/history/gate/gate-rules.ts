@@ -1,0 +1,191 @@
+import { formatCount, formatList, formatPercent } from '../../../base/text/format.ts';
+import { groupBy } from '../../../base/collections/group-by.ts';
+import { formatMeasure } from '../../report/format-values.ts';
+import { TIMELINE } from '../../report/sections/definitions.ts';
+import { getNewestBatchRuns } from '../batches.ts';
+import { findEdits } from '../compare/changed-definitions.ts';
+import { compareScenario } from '../compare/compare.ts';
+import {
+  classifyCheckChange,
+  formatDifferenceWithInterval,
+  formatBeforeAfter,
+  formatCheckChange,
+  formatUnresolved,
+  formatSeedsNeeded,
+} from '../compare/comparison-summary.ts';
+import { countCheckRuns } from '../compare/compare-checks.ts';
+import { classifyMeasure, isOrdered, toAbsoluteTolerance } from '../compare/compare-measures.ts';
+import {
+  formatScenarioName,
+  type ComparedCheck,
+  type ComparedMeasure,
+  type ComparedScenario,
+} from '../compare/comparison.ts';
+import { isConclusive, type RunEntries, type RunEntry } from '../run-entry.ts';
+import type { MeanDifference } from '../statistics/compare-means.ts';
+import { MARGIN_IN_TOLERANCES, testSignificance } from '../statistics/significance.ts';
+import { collectSamples, type Baseline } from './baseline.ts';
+import { classifyBatch, type BatchEffect, type Level } from './level.ts';
+import type { GateSubject } from './subjects.ts';
+
+/** One item in the gate's result: its subject (`what`) and the reason (`why`). */
+export interface GateFinding {
+  /** The scenario name with its variant. */
+  readonly scenario: string;
+  /** The name of a check or a measure, or 'scenario', 'runs', 'baseline' or 'history'. */
+  readonly what: string;
+  readonly why: string;
+  /** Set for a result that looks worse: the time of the first batch in which it did. */
+  readonly since?: string;
+}
+
+/**
+ * - worse: a regression
+ * - suspect: the result looks worse, or it cannot be compared
+ * - imprecise: more runs are needed to rule out a regression
+ * - still-failing, expected, coarse: remarks that do not affect the outcome
+ */
+const MOST_SEVERE_FIRST = ['worse', 'suspect', 'imprecise', 'still-failing', 'expected', 'coarse'] as const;
+
+export interface GateObjection extends GateFinding {
+  readonly kind: (typeof MOST_SEVERE_FIRST)[number];
+  readonly lastGood?: RunEntry | undefined;
+  readonly measure?: ComparedMeasure;
+}
+
+type Objection = Pick<GateObjection, 'kind' | 'why' | 'measure'>;
+
+/** Compares the tested runs with their baselines. Returns the most severe objection to each check and measure. */
+export function findObjections(subjects: readonly GateSubject[], tolerance: number): readonly GateObjection[] {
+  const parts = subjects.flatMap(({ tested, baseline }) =>
+    baseline ? listParts(tested).map((runs) => ({ runs, baseline, isWhole: runs === tested })) : [],
+  );
+  const untested = parts.map(({ runs, baseline }) => compareScenario(baseline, runs, tolerance));
+  const objections = testSignificance(untested, tolerance).flatMap((compared, i): readonly GateObjection[] => {
+    const { runs, baseline, isWhole } = parts[i]!;
+    const found = objectToResults(compared, baseline, runs.filter(isConclusive), tolerance);
+    if (!isWhole) return found.flatMap((each) => (each.since ? { ...each, why: IN_LAST_COMMAND + each.why } : []));
+    const [scenario, lastGood] = [formatScenarioName(compared), baseline.reference.at(-1)];
+    const gaps = [...compared.missing, ...compared.unrepeatable.map(() => ({ what: 'runs', why: UNREPEATABLE }))];
+    return [...gaps.map((gap) => ({ ...gap, scenario, lastGood, kind: 'suspect' as const })), ...found];
+  });
+  const getRank = ({ kind }: GateObjection): number => MOST_SEVERE_FIRST.indexOf(kind);
+  const groups = groupBy(objections, ({ scenario, what, why }) => `${scenario}\0${what === 'runs' ? why : what}`);
+  return [...groups.values()].map((group) => group.sort((a, b) => getRank(a) - getRank(b))[0]!);
+}
+
+/** Something that chaos does not record may have changed between two commands, so the last one also counts alone. */
+function listParts(runs: RunEntries): readonly RunEntries[] {
+  const { batchId, invokedAt } = runs.at(-1)!;
+  const last = batchId === undefined ? runs.filter((run) => run.invokedAt === invokedAt) : getNewestBatchRuns(runs);
+  return last.length < runs.length ? [runs, last] : [runs];
+}
+
+function objectToResults(
+  compared: ComparedScenario,
+  { levels, reference }: Baseline,
+  runs: RunEntries,
+  tolerance: number,
+): readonly GateObjection[] {
+  if (runs.length === 0) return [];
+  const samples = collectSamples(runs);
+  const edited = new Set(findEdits(reference, runs).map(({ what }) => what));
+  return [...compared.checks, ...compared.measures].flatMap((item): GateObjection | [] => {
+    const key = `${'unit' in item ? 'measure' : 'check'} ${item.name}`;
+    const [level, batch] = [levels.get(key), samples.get(key)];
+    const effect = level && batch && classifyBatch(level, batch, tolerance);
+    const objection = 'unit' in item ? objectToMeasure(item, level, effect, tolerance) : objectToCheck(item, effect);
+    if (objection === undefined) return [];
+    const found = { ...objection, scenario: formatScenarioName(compared), what: item.name, lastGood: level?.lastGood };
+    const isOtherExperiment = edited.has(TIMELINE) || ('unit' in item && edited.has(item.name));
+    if (isOtherExperiment) return found.kind === 'worse' ? { ...found, kind: 'suspect' } : found;
+    if (found.kind !== 'worse' && (found.kind !== 'suspect' || effect?.type !== 'worse')) return found;
+    return { ...found, since: (level?.worse?.[0]?.run ?? runs.at(-1)!).invokedAt };
+  });
+}
+
+function objectToMeasure(
+  measure: ComparedMeasure,
+  level: Level | undefined,
+  effect: BatchEffect | undefined,
+  tolerance: number,
+): Objection | undefined {
+  const { resolution = 0, unit, difference, better } = measure;
+  // A measure without values is reported elsewhere, by `findMissingEvidence`.
+  if (better === 'neither' || difference === null) return undefined;
+  const isUnchanged = effect?.type === 'same-system' || effect?.type === 'repeated';
+  const objection = isUnchanged ? undefined : findMeasureObjection(measure, difference, tolerance);
+  if (objection !== undefined && objection.kind !== 'imprecise') return { ...objection, measure };
+  if (effect?.type === 'doubtful')
+    return { kind: 'suspect', why: (effect.isAboutValue ? `${formatBeforeAfter(measure)}, but ` : '') + effect.why };
+  if (effect?.type === 'worse') {
+    const drifted = { ...measure, before: level!.first.flatMap(({ value }) => value ?? []) };
+    return { kind: 'suspect', measure: drifted, why: `it has drifted too far: ${formatBeforeAfter(drifted)}` };
+  }
+  const allowed = toAbsoluteTolerance(measure, tolerance);
+  const why = `a change below its resolution (${formatMeasure({ value: resolution, unit })}) may not show`;
+  return objection ?? (resolution > allowed ? { kind: 'coarse', why } : undefined);
+}
+
+function objectToCheck(check: ComparedCheck, effect: BatchEffect | undefined): Objection | undefined {
+  if (effect?.type === 'doubtful') return { kind: 'suspect', why: effect.why };
+  const { before, after, judged, difference } = check;
+  if (after.failed === 0) return after.known === 0 ? undefined : { kind: 'expected', why: formatCheckChange(check) };
+  const failureText = `failed in ${after.failed} of ${formatCount(countCheckRuns(after), 'run')}`;
+  if (difference === null) return { kind: 'suspect', why: `${failureText}, and the baseline has no result for it` };
+  const count = countCheckRuns(before);
+  const comparison =
+    before.held === count
+      ? `${failureText}, but never in the baseline (${formatCount(count, 'run')})`
+      : `${failureText}, and in ${count - before.held} of ${count} in the baseline`;
+  if (classifyCheckChange(check) === 'worse') return { kind: 'worse', why: comparison };
+  const why = `${comparison}: too few runs to rule out chance; ${formatSeedsNeeded(check)}`;
+  if (after.held * count < before.held * countCheckRuns(after)) return { kind: 'suspect', why };
+  if (judged === 'too-few' && before.held > 0) return { kind: 'imprecise', why };
+  return { kind: 'still-failing', why: formatCheckChange(check) };
+}
+
+function findMeasureObjection(
+  measure: ComparedMeasure,
+  difference: MeanDifference,
+  tolerance: number,
+): Objection | undefined {
+  const { better, before, after, judged } = measure;
+  const newValues = new Set(after.filter((value) => typeof value === 'string' && !before.includes(value)));
+  if (newValues.size > 0) {
+    const values = formatList([...newValues].map((value) => `'${value}'`));
+    return { kind: 'suspect', why: `the baseline never had the value ${values}. ${TEXT_VALUE_HINT}` };
+  }
+  if (judged === 'steady') return undefined;
+  const hasDirection = better !== null && isOrdered(measure);
+  const toRegression = (change: number): number => {
+    if (!hasDirection) return Math.abs(change);
+    return better === 'lower' ? change : -change;
+  };
+  const allowedChange = toAbsoluteTolerance(measure, tolerance);
+  const change = `${formatBeforeAfter(measure)} (${formatDifferenceWithInterval(measure)})`;
+  const size = classifyMeasure(measure, tolerance);
+  if (size !== 'same' && toRegression(difference.difference) > 0) {
+    if (!hasDirection) {
+      const hint = isOrdered(measure) ? DIRECTION_HINT : TEXT_VALUE_HINT;
+      return { kind: 'suspect', why: `${change}, and chaos cannot tell whether this is better or worse. ${hint}` };
+    }
+    if (size === 'unresolved') return { kind: 'suspect', why: `${change}: ${formatUnresolved(measure)}` };
+    if (judged === 'moved') return { kind: 'worse', why: change };
+    const why = `${change}: too few runs to rule out chance; ${formatSeedsNeeded(measure)}`;
+    return { kind: 'suspect', why };
+  }
+  const worstCaseRegression = Math.max(toRegression(difference.low), toRegression(difference.high));
+  const hasImproved = judged === 'moved' && toRegression(difference.difference) < 0;
+  if (hasImproved || worstCaseRegression <= MARGIN_IN_TOLERANCES * allowedChange) return undefined;
+  const advice = measure.seedsNeeded === undefined ? 'add seeds' : formatSeedsNeeded(measure);
+  const runs = `${before.length} before, ${after.length} now`;
+  const margin = formatPercent(MARGIN_IN_TOLERANCES * tolerance);
+  const why = `${change}: too few runs (${runs}) to rule out a regression of ${margin} (twice the tolerance); ${advice}`;
+  return { kind: 'imprecise', why };
+}
+
+const DIRECTION_HINT = "Add 'better: lower', 'higher' or 'neither' to the measure.";
+const TEXT_VALUE_HINT = "Add 'better: neither' to the measure if any value is acceptable.";
+const IN_LAST_COMMAND = 'in the last command of the batch: ';
+const UNREPEATABLE = 'the same scenario, seed and build gave a different run: this is a bug in chaos';

@@ -1,0 +1,327 @@
+import { getOrCreate } from '../../base/collections/maps.ts';
+import { replaceControlCharacters } from '../../base/errors/chaos-error.ts';
+import { splitGateReason } from '../report/batch/gate-advice.ts';
+import { InternTable } from '../report/intern-table.ts';
+import { getExactUnit, getExactValue } from '../report/measure-status.ts';
+import { getCheckedVariants, listRecordedProblems } from './batch-records.ts';
+import { groupIntoBatches } from './batches.ts';
+import type { HistoryData, ListedPage, NotRun } from './history-data.ts';
+import { selectLatestResults, type LatestResults } from './latest-results.ts';
+import type { Regression } from './regressions.ts';
+import type { RunEntry, RunOutcome } from './run-entry.ts';
+import { findUnrepeatableRuns } from './unrepeatable.ts';
+
+/** A row of the dashboard: one scenario with one set of parameters, over all its seeds. */
+export interface DashboardRow {
+  readonly scenario: string;
+  readonly description: string;
+  readonly variant: readonly string[];
+  readonly measures: readonly { readonly name: string; readonly unit: string }[];
+}
+
+/**
+ * The history as index.html embeds it. Each text is stored once and each run as a tuple, so that thousands of runs load
+ * quickly.
+ */
+export interface PackedHistory {
+  readonly rows: readonly DashboardRow[];
+  /** The start time of each batch in ISO 8601, oldest first. */
+  readonly batches: readonly string[];
+  readonly texts: readonly string[];
+  readonly inputVersions: readonly RunEntry['madeOf'][];
+  readonly runs: readonly PackedRun[];
+  readonly notRun: readonly PackedNotRun[];
+  readonly checks: readonly PackedCheck[];
+  readonly regressions: readonly PackedRegression[];
+  readonly tables: readonly string[];
+  readonly pages: readonly ListedPage[];
+  /** The number of older runs that the page omits. */
+  readonly omittedRunCount: number;
+  /** The indexes of the runs that were created by `chaos replay`. */
+  readonly replays: readonly number[];
+  /** The latest results. Runs are indexes into `runs`. */
+  readonly latest: {
+    readonly runs: readonly number[];
+    readonly notRun: readonly PackedNotRun[];
+    readonly running: readonly number[];
+  };
+}
+
+/**
+ * A run as a compact tuple. `row`, `batch`, `inputVersions` and the `...Text` elements are
+ * indexes into the lists of `PackedHistory`. An index of -1 means none.
+ */
+export type PackedRun = readonly [
+  row: number,
+  batch: number,
+  seed: number,
+  outcome: number,
+  startedS: number,
+  durationMs: number,
+  wallMs: number | null,
+  directory: string,
+  report: string | null,
+  answerText: number,
+  reasonText: number,
+  failedChecksText: number,
+  inputVersions: number,
+  /** The index of an earlier run that had the same inputs but a different checksum, or -1. */
+  differsFromRun: number,
+  ...values: PackedMeasureValue[],
+];
+
+type PackedMeasureValue = RunEntry['measures'][number]['value'];
+
+export type PackedNotRun = readonly [row: number, batch: number, reasonText: number];
+
+/** A check over several runs that did not pass. It appears in each row that it covers. */
+export interface PackedCheck {
+  readonly row: number;
+  readonly batch: number;
+  readonly state: 'fail' | 'inconclusive';
+  readonly text: string;
+  /** The inputs that have changed, and the line that accepts a result of the gate. */
+  readonly advice?: readonly string[];
+  /** A short text for a result of the gate. */
+  readonly brief?: string;
+  /** True if it is the latest result of the check. */
+  readonly isLatest: boolean;
+}
+
+export interface PackedRegression extends Omit<Regression, 'run' | 'measure'> {
+  readonly row: number;
+  readonly batch: number;
+  /** An index into the measures of the row. */
+  readonly measure: number;
+}
+
+/** Most severe first. A packed run stores the index of its outcome. */
+export const RUN_OUTCOMES = ['not-clean', 'fail', 'inconclusive', 'unfinished', 'pass'] as const;
+
+/** More runs would make the page too slow to load. */
+export const MAX_DASHBOARD_RUNS = 20_000;
+
+interface MutableDashboardRow extends DashboardRow {
+  readonly measures: { name: string; unit: string }[];
+  readonly measureIndexes: Map<string, number>;
+}
+
+export function packHistory(
+  data: HistoryData,
+  latest: LatestResults = selectLatestResults(data),
+  regressions: readonly Regression[] = [],
+): PackedHistory {
+  const { runs: all, tables = [], pages = [] } = data;
+  const runs = limitRuns(all, new Set([...latest.runs, ...latest.running]));
+  const notRun = getUnresolvedNotRun({ ...data, runs });
+  const texts = new InternTable<string>();
+  const inputVersions = new InternTable<RunEntry['madeOf']>();
+  const rows = new InternTable<MutableDashboardRow>();
+  const internText = (text: string): number => (text === '' ? -1 : texts.add(replaceControlCharacters(text)));
+  const internRow = (scenario: string, variant: readonly string[]): number => {
+    const row = {
+      scenario: replaceControlCharacters(scenario),
+      variant: variant.map(replaceControlCharacters),
+      description: '',
+      measures: [],
+      measureIndexes: new Map<string, number>(),
+    };
+    return rows.add(row, JSON.stringify([scenario, variant]));
+  };
+  const batches = groupIntoBatches(runs, notRun);
+  const batchIndexes = new Map(
+    batches.flatMap(({ commandStartTimes }, i) => commandStartTimes.map((startedAt) => [startedAt, i])),
+  );
+  const indexes = new Map(runs.map((run, i) => [run, i]));
+  const unrepeatableRuns = findUnrepeatableRuns(runs);
+  const packed = runs.map((run): PackedRun => {
+    const rowIndex = internRow(run.scenario, run.variant);
+    const row = rows.items[rowIndex];
+    const failed = run.checks.filter(({ outcome }) => outcome === 'fail').map(({ name }) => name);
+    const original = unrepeatableRuns.get(run);
+    const { answer = '' } = run;
+    return [
+      rowIndex,
+      batchIndexes.get(run.invokedAt) ?? -1,
+      run.seed,
+      RUN_OUTCOMES.indexOf(run.outcome),
+      Math.round(Date.parse(run.startedAt) / 1e3),
+      Math.round(run.durationMs),
+      run.wallMs,
+      run.directory,
+      run.report,
+      internText(answer),
+      internText(getReasonWithoutAnswer(run)),
+      internText(failed.join('; ')),
+      inputVersions.add(run.madeOf, JSON.stringify(run.madeOf)),
+      original === undefined ? -1 : (indexes.get(original) ?? -1),
+      ...(row === undefined ? [] : packMeasureValues(run, row)),
+    ];
+  });
+  // A scenario's description may change, so use the newest one.
+  const descriptionByScenario = new Map(runs.map(({ scenario, about }) => [replaceControlCharacters(scenario), about]));
+  const packNotRun = ({ scenario, variant, invokedAt, reason }: NotRun): PackedNotRun => {
+    return [internRow(scenario, variant), batchIndexes.get(invokedAt) ?? -1, internText(reason)];
+  };
+  const [packedNotRun, latestNotRun] = [notRun.map(packNotRun), latest.notRun.map(packNotRun)];
+  const toIndexes = (selected: readonly RunEntry[]): number[] => selected.flatMap((run) => indexes.get(run) ?? []);
+  const latestChecks = new Set(latest.checks.map(({ check }) => check));
+  const checks = listRecordedProblems(data.records ?? []).flatMap(({ check, record }) => {
+    const isLatest = latestChecks.has(check);
+    const batch = batchIndexes.get(record.invokedAt) ?? (isLatest ? 0 : undefined);
+    if (batch === undefined) return [];
+    const [state, label] = check.outcome === 'fail' ? (['fail', 'Failed: '] as const) : (['inconclusive', ''] as const);
+    // The reason for a failed gate already names the results that got worse.
+    const subject = check.kind === 'gate' && state === 'fail' ? '' : `${label}"${check.name}": `;
+    const [text = '', ...advice] = splitGateReason(replaceControlCharacters(subject + check.reason));
+    const brief = state === 'fail' ? 'Worse than the baseline' : 'the gate cannot rule out a regression';
+    return getCheckedVariants({ check, record }).map((variant): PackedCheck => {
+      return {
+        row: internRow(check.scenario, variant),
+        batch,
+        state,
+        text,
+        isLatest,
+        ...(check.kind === 'gate' && { brief, advice }),
+      };
+    });
+  });
+  const packedRegressions = regressions.map(({ run, measure, ...values }): PackedRegression => {
+    const row = internRow(run.scenario, run.variant);
+    const batch = batchIndexes.get(run.invokedAt) ?? -1;
+    return { ...values, row, batch, measure: rows.items[row]?.measureIndexes.get(measure) ?? -1 };
+  });
+  return {
+    rows: rows.items.map(({ measureIndexes: _, ...row }) => ({
+      ...row,
+      description: replaceControlCharacters(descriptionByScenario.get(row.scenario) ?? '').trim(),
+    })),
+    batches: batches.map(({ startedAt }) => startedAt),
+    texts: texts.items,
+    inputVersions: inputVersions.items,
+    runs: packed,
+    notRun: packedNotRun,
+    checks,
+    regressions: packedRegressions,
+    tables,
+    pages,
+    omittedRunCount: all.length - runs.length,
+    replays: runs.flatMap(({ isReplay }, i) => (isReplay === true ? [i] : [])),
+    latest: { runs: toIndexes(latest.runs), notRun: latestNotRun, running: toIndexes(latest.running) },
+  };
+}
+
+/** Drops the oldest runs when there are too many for the page, but keeps the latest results. */
+function limitRuns(runs: readonly RunEntry[], latest: ReadonlySet<RunEntry>): RunEntry[] {
+  let excess = runs.length - MAX_DASHBOARD_RUNS;
+  const kept = runs.filter((run) => latest.has(run) || excess-- <= 0);
+  // If even the latest results are too many, drop passes before failures.
+  excess = kept.length - MAX_DASHBOARD_RUNS;
+  return kept.filter((run) => run.outcome !== 'pass' || excess-- <= 0).slice(-MAX_DASHBOARD_RUNS);
+}
+
+/**
+ * Returns the entries for runs that never started. It omits the runs that did start later, when an interrupted batch
+ * was resumed.
+ */
+function getUnresolvedNotRun({ runs, notRun = [] }: HistoryData): readonly NotRun[] {
+  if (notRun.length === 0) return [];
+  const getKey = ({ scenario, variant, seed, invokedAt }: Omit<NotRun, 'reason'>): string =>
+    JSON.stringify([scenario, variant, seed, invokedAt]);
+  const last = new Map(notRun.map((entry) => [getKey(entry), entry]));
+  for (const run of runs) last.delete(getKey(run));
+  return [...last.values()];
+}
+
+function getReasonWithoutAnswer({ answer, reason }: RunEntry): string {
+  const start = answer?.replace(/[.]$/u, '');
+  if (start === undefined || !reason.startsWith(start)) return reason;
+  return reason.slice(start.length).replace(/^[.]\s*/u, '');
+}
+
+/**
+ * Returns the values in the order of the row's measures, and adds new measures to the row. Trailing unknown values are
+ * dropped.
+ */
+function packMeasureValues({ measures }: RunEntry, row: MutableDashboardRow): PackedMeasureValue[] {
+  const values: PackedMeasureValue[] = [];
+  for (const measure of measures) {
+    const [name, unit] = [measure.name, getExactUnit(measure)];
+    const index = getOrCreate(row.measureIndexes, name, () => {
+      row.measures.push({ name: replaceControlCharacters(name), unit: replaceControlCharacters(unit) });
+      return row.measures.length - 1;
+    });
+    values[index] = roundValue(getExactValue(measure));
+  }
+  const all = Array.from(values, (value: PackedMeasureValue | undefined) => value ?? null);
+  return all.slice(0, all.findLastIndex((value) => value !== null) + 1);
+}
+
+/** Rounds to a precision that is sufficient for display. */
+function roundValue(value: PackedMeasureValue): PackedMeasureValue {
+  if (typeof value === 'string') return replaceControlCharacters(value);
+  if (typeof value !== 'number' || Number.isInteger(value)) return value;
+  return Number(value.toPrecision(7));
+}
+
+/** An unpacked run, as the dashboard shows it. */
+export interface DashboardRun {
+  /** The index in the list of all runs. */
+  readonly index: number;
+  readonly row: number;
+  readonly batch: number;
+  readonly seed: number;
+  readonly outcome: RunOutcome;
+  readonly startedMs: number;
+  readonly durationMs: number;
+  readonly wallMs: number | null;
+  /** The URL of the report, or null if there is none. */
+  readonly href: string | null;
+  readonly answer: string;
+  readonly reason: string;
+  readonly failedChecks: string;
+  readonly inputVersions: RunEntry['madeOf'];
+  /**
+   * The index of an earlier run that had the same inputs but a different checksum, or -1. Such a difference is a bug in
+   * chaos.
+   */
+  readonly differsFrom: number;
+  readonly values: readonly PackedMeasureValue[];
+}
+
+export function unpackRuns({ runs, texts, inputVersions }: PackedHistory): readonly DashboardRun[] {
+  // Avoids object spread, which is too slow for thousands of runs.
+  return runs.map((run, index) => {
+    const [row, batch, seed, outcome, startedS, durationMs, wallMs, directory, report] = run;
+    return {
+      index,
+      row,
+      batch,
+      seed,
+      durationMs,
+      wallMs,
+      outcome: RUN_OUTCOMES[outcome] ?? 'unfinished',
+      startedMs: startedS * 1e3,
+      href: report === null ? null : encodePathAsUrl(directory, report),
+      answer: texts[run[9]] ?? '',
+      reason: texts[run[10]] ?? '',
+      failedChecks: texts[run[11]] ?? '',
+      inputVersions: inputVersions[run[12]] ?? {},
+      differsFrom: run[13],
+      values: run.slice(FIRST_VALUE_INDEX),
+    };
+  });
+}
+
+const FIRST_VALUE_INDEX = 14;
+
+/** Almost all paths match this and need no encoding. */
+const URL_SAFE_PATH = /^[\w.=+/-]*$/u;
+const LONE_SURROGATE = /\p{Surrogate}/gu;
+
+/** Joins a path and encodes it as a URL. Directory names may contain '#', '?' and '%'. */
+export function encodePathAsUrl(...path: readonly string[]): string {
+  if (path.every((part) => URL_SAFE_PATH.test(part))) return path.filter((part) => part !== '').join('/');
+  const names = path.flatMap((part) => part.split('/')).filter((name) => name !== '');
+  return names.map((name) => encodeURIComponent(name.replace(LONE_SURROGATE, '\ufffd'))).join('/');
+}

@@ -1,0 +1,82 @@
+import { computed, useSignal, type ReadonlySignal } from '@preact/signals';
+import { joinFirst } from '../../../base/collections/lists.ts';
+import { formatUtcTime } from '../../report/format-values.ts';
+import { formatScenarioName } from '../compare/comparison.ts';
+import type { PackedRegression } from '../packed-history.ts';
+import { buildTrend } from '../trends.ts';
+import { ShowMoreButton } from './controls.tsx';
+import { dashboard, getRowHref, runsByRow } from './data.ts';
+import { currentFilter } from './filter-state.ts';
+import { formatMeasureValue } from './labels.ts';
+import { Sparkline } from './trend-chart.tsx';
+
+/** The regressions of the selected scenario and batch. Like the rest of the header, they ignore the other filters. */
+export const selectedRegressions: ReadonlySignal<readonly PackedRegression[]> = computed(() => {
+  const { regressions, rows, batches } = dashboard.value;
+  const { scenario, batchStart } = currentFilter.value;
+  return regressions.filter(
+    ({ row, batch }) => ['', rows[row]?.scenario].includes(scenario) && ['', batches[batch]].includes(batchStart),
+  );
+});
+
+const INITIAL_ITEMS = 4;
+const SPARKLINE_BATCHES = 15;
+
+export function RegressionList() {
+  const limit = useSignal(INITIAL_ITEMS);
+  const regressions = selectedRegressions.value;
+  if (regressions.length === 0) return null;
+  const title = regressions.some(({ isConfirmed }) => isConfirmed) ? 'Got worse' : 'May be worse';
+  return (
+    <section class="status-list" aria-label={title}>
+      <h2>{title}</h2>
+      <div>
+        <ul class="regressions">
+          {regressions.slice(0, limit.value).map((regression) => (
+            <RegressionItem key={`${regression.row} ${regression.measure}`} {...regression} />
+          ))}
+        </ul>
+        <ShowMoreButton
+          hiddenCount={regressions.length - limit.value}
+          noun="measure"
+          onClick={() => (limit.value = Infinity)}
+        />
+      </div>
+    </section>
+  );
+}
+
+function RegressionItem({
+  row: rowIndex,
+  measure: measureIndex,
+  before,
+  after,
+  isConfirmed,
+  since,
+  changed,
+}: PackedRegression) {
+  const row = dashboard.value.rows[rowIndex];
+  const measure = row?.measures[measureIndex];
+  if (row === undefined || measure === undefined) return null;
+  const percent = Math.round((100 * (after - before)) / Math.abs(before));
+  return (
+    <li>
+      <p>
+        <a class="name" href={getRowHref(row)}>
+          {formatScenarioName(row)}
+        </a>{' '}
+        {measure.name}
+      </p>
+      <p class="before-after">
+        {formatMeasureValue(before, measure.unit)} → <strong>{formatMeasureValue(after, measure.unit)}</strong>{' '}
+        {before !== 0 && <span class="badge regressed">{`${percent > 0 ? '+' : ''}${percent} %`}</span>}
+      </p>
+      <Sparkline points={buildTrend(runsByRow.value.get(rowIndex) ?? [], measureIndex).slice(-SPARKLINE_BATCHES)} />
+      <p class="dim">
+        {!isConfirmed && 'Too few runs or samples to be certain. '}
+        {`First seen on ${formatUtcTime(since)}.`}
+        {changed.length > 0 && ` Changed: ${joinFirst(changed, INITIAL_ITEMS)}.`}
+      </p>
+    </li>
+  );
+}

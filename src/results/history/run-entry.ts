@@ -1,0 +1,230 @@
+import { getReplayName, type RunFile, type RunSources } from '../../experiment/run-file/run-file.ts';
+import { isUsable } from '../check/is-usable.ts';
+import type { MeasureStatus } from '../check/result.ts';
+import { getParamsChecksum, getRunVariant } from '../report/build-report.ts';
+import { getMeasureStatus } from '../report/measure-status.ts';
+import { getClaims } from '../report/report-claims.ts';
+import type { Report, ReportCheck, ReportDefinition, ReportMeasure } from '../report/report.ts';
+import type { BetterDirection } from '../../input/scenario/schema/schema-check.ts';
+
+/** 'unfinished' means that the run was killed, is still in progress, or has no reports. Its result is unknown. */
+export type RunOutcome = Report['verdict']['outcome'] | 'unfinished';
+
+/** The summary of a run that dashboards, comparisons and metrics are built from. */
+export interface RunEntry {
+  readonly id: string;
+  /** The run directory, relative to the directory of all runs. An empty string is that directory itself. */
+  readonly directory: string;
+  /** True if the run's files no longer exist, because the directory was removed or now holds a later run. */
+  readonly isGone?: boolean;
+  /** The file name of the human-readable report, or null if there is none. */
+  readonly report: string | null;
+  readonly scenario: string;
+  readonly about: string;
+  /** The scenario file, as given on the command line. Absent in older history files. */
+  readonly file?: string;
+  /** True if `chaos replay` created the run from a stored plan. */
+  readonly isReplay?: boolean;
+  /** The parameters set on the command line as name=value, and '--no-faults' for a control run. */
+  readonly variant: readonly string[];
+  /** Equal for runs with the same values of all parameters. Absent in older history files. */
+  readonly paramsChecksum?: string;
+  readonly seed: number;
+  /** The start time of the command, in ISO 8601. All runs of one command share it. */
+  readonly invokedAt: string;
+  /** The ID of the CI run that requested the run, if there was one. */
+  readonly batchId?: string;
+  readonly startedAt: string;
+  readonly durationMs: number;
+  readonly wallMs: number | null;
+  readonly outcome: RunOutcome;
+  readonly reason: string;
+  readonly answer?: string;
+  /**
+   * True if the run went as configured: it completed, its faults had the configured effect, and the host was fast
+   * enough. Otherwise its measures are unknown.
+   */
+  readonly isAsAsked: boolean;
+  readonly checks: readonly EntryCheck[];
+  /** A value is null if it is unknown or the run did not go as configured. */
+  readonly measures: readonly EntryMeasure[];
+  /** Absent in older history files. */
+  readonly definitions?: readonly ReportDefinition[];
+  /**
+   * The run checksum: the SHA-256 of events.ndjson, or '' if unknown. With the warp clock, the same seed and inputs
+   * must give the same checksum.
+   */
+  readonly digest: string;
+  readonly clock: Report['run']['clock'];
+  /** The checksum of the run's plan, which is made from the scenario, lab, seed and parameters. Absent if unknown. */
+  readonly plan?: string;
+  /**
+   * The input versions: the version or checksum of each input that could affect the result. An unknown input is absent
+   * and never counts as equal.
+   */
+  readonly madeOf: Readonly<Record<string, string>>;
+  /** The inputs in detail. Absent in older history files. */
+  readonly inputs?: NonNullable<Report['run']['inputs']>;
+  /** The scenario's `accept` line. */
+  readonly accept?: string;
+}
+
+export type RunEntries = readonly RunEntry[];
+
+export interface EntryCheck extends Pick<ReportCheck, 'name' | 'outcome'> {
+  /** Earlier names of the check. Absent if it was never renamed. */
+  readonly formerly?: readonly string[];
+}
+
+export interface EntryMeasure extends Pick<ReportMeasure, 'name' | 'unit' | 'value'> {
+  /** The direction of improvement, or null if it is unknown. */
+  readonly better: BetterDirection | null;
+  /** The form, the expression and the window. Absent in older history files. */
+  readonly definition?: string;
+  /** Absent if the value is exact. */
+  readonly status?: Exclude<MeasureStatus, 'exact'>;
+  /** For the latency of a probe, the fraction of packets or requests that were answered. */
+  readonly answered?: number;
+  /** The possible values and the typical error. Absent for an exact value, and in older history files. */
+  readonly bounds?: NonNullable<ReportMeasure['bounds']>;
+  readonly resolution?: number;
+}
+
+/**
+ * Returns true if a run's result can be used in comparisons. A failure counts even if the run ended early. A pass
+ * counts only if the run went as configured.
+ */
+export function isConclusive({ outcome, isAsAsked }: RunEntry): boolean {
+  return outcome === 'fail' || (isAsAsked && (outcome === 'pass' || outcome === 'not-clean'));
+}
+
+export function byInvocation(a: RunEntry, b: RunEntry): number {
+  return Date.parse(a.invokedAt) - Date.parse(b.invokedAt);
+}
+
+export function isControlRun({ variant }: Pick<RunEntry, 'variant'>): boolean {
+  return variant.includes('--no-faults');
+}
+
+/** Returns the checksums of the lab under test. They are the same on every machine. */
+export function listLabChecksums({ inputs, madeOf }: RunEntry): readonly (string | undefined)[] {
+  return [inputs?.topology, madeOf['files of the lab'], madeOf['images']];
+}
+
+/** Returns true if two warp-clock runs differ only in their seeds, as far as chaos has recorded it. */
+export function hasSameInputs(a: RunEntry, b: RunEntry): boolean {
+  if (a.clock !== 'warp' || a.madeOf['lab'] === undefined || a.inputs?.topology !== b.inputs?.topology) return false;
+  return (
+    a.madeOf === b.madeOf ||
+    Object.keys({ ...a.madeOf, ...b.madeOf }).every((name) => a.madeOf[name] === b.madeOf[name])
+  );
+}
+
+/** Like `hasSameInputs`, but the scenario file may have been edited. */
+export function differsOnlyInScenario(a: RunEntry, b: RunEntry): boolean {
+  const withoutScenario = (run: RunEntry): RunEntry => ({ ...run, madeOf: { ...run.madeOf, scenario: '' } });
+  return hasSameInputs(withoutScenario(a), withoutScenario(b));
+}
+
+/** Creates an entry from a report of this version or an older one. */
+export function toRunEntry(report: Report, directory: string, reportFileName: string | null): RunEntry {
+  const { run, verdict } = report;
+  const isMeasured = isUsable(getClaims(report), 'pass');
+  return {
+    ...toCommonFields(run, directory),
+    report: reportFileName,
+    ...(run.paramsChecksum !== undefined && { paramsChecksum: run.paramsChecksum }),
+    ...(run.inputs !== undefined && { inputs: run.inputs }),
+    ...(run.accept !== undefined && { accept: run.accept }),
+    digest: report.digest,
+    durationMs: run.durationMs,
+    wallMs: run.wallMs,
+    outcome: verdict.outcome,
+    reason: verdict.reason,
+    ...(verdict.answer !== undefined && { answer: verdict.answer }),
+    ...(run.id.slice('YYYYMMDD-hhmmss-'.length) === getReplayName(run.scenario, run.seed) && { isReplay: true }),
+    isAsAsked: isMeasured,
+    checks: report.checks.map(({ name, outcome, formerly }) => ({
+      name,
+      outcome,
+      ...(formerly !== undefined && { formerly }),
+    })),
+    measures: report.measures.map((measure) => {
+      const { name, unit, value, better = null, answered, bounds, resolution } = measure;
+      const status = isMeasured ? getMeasureStatus(measure) : 'unknown';
+      return {
+        name,
+        unit,
+        value: isMeasured ? value : null,
+        better,
+        definition: `${measure.form}: ${measure.text}, ${measure.window}`,
+        ...(status !== 'exact' && { status }),
+        ...(answered !== undefined && { answered }),
+        ...(bounds !== undefined && { bounds }),
+        ...(resolution !== null && resolution > 0 && { resolution }),
+      };
+    }),
+    ...(report.definitions !== undefined && { definitions: report.definitions }),
+    ...(run.sources !== undefined && { plan: run.sources.plan }),
+  };
+}
+
+type CommonField =
+  'id' | 'scenario' | 'about' | 'file' | 'variant' | 'seed' | 'clock' | 'startedAt' | 'invokedAt' | 'batchId';
+
+/** Returns the fields that are known before a run has a result. */
+function toCommonFields(
+  run: RunInputSources & Pick<Report['run'], Exclude<CommonField, 'variant'> | 'noFaults'> & Pick<RunEntry, 'variant'>,
+  directory: string,
+): Pick<RunEntry, CommonField | 'directory' | 'madeOf'> {
+  const { id, scenario, about, file, seed, clock, startedAt, invokedAt = startedAt, batchId } = run;
+  const variant = run.noFaults ? [...run.variant, '--no-faults'] : run.variant;
+  const fields = { id, directory, scenario, about, file, variant, seed, clock, startedAt, invokedAt };
+  return { ...fields, ...(batchId !== undefined && { batchId }), madeOf: collectInputs(run) };
+}
+
+interface RunInputSources extends Pick<Report['run'], 'driver' | 'clock'> {
+  readonly build: Readonly<Record<string, string>>;
+  readonly versions: Readonly<Record<string, string>>;
+  readonly sources?: RunSources | Report['run']['sources'];
+}
+
+/** Collects the inputs under readable names, which are displayed when a measure changes. */
+function collectInputs({ build, versions, driver, clock, sources }: RunInputSources): RunEntry['madeOf'] {
+  const { kernel, ...others } = versions;
+  const inputs = {
+    scenario: sources?.scenario,
+    lab: sources?.lab,
+    'files of the lab': sources?.files,
+    chaos: build['chaos'],
+    engine: build['engine'],
+    'kernel build': build['kernel'],
+    images: build['root'],
+    driver,
+    clock,
+    kernel,
+    ...others,
+  };
+  return Object.fromEntries(Object.entries(inputs).filter((part): part is [string, string] => (part[1] ?? '') !== ''));
+}
+
+/**
+ * Creates an entry for a run that has no readable report.
+ * @param reason explains why the result is unknown
+ */
+export function toUnfinishedEntry(run: RunFile, directory: string, reason: string): RunEntry {
+  const { name: scenario, about, file, seed } = run.plan;
+  return {
+    ...toCommonFields({ ...run, scenario, about, file, seed, variant: getRunVariant(run) }, directory),
+    report: null,
+    paramsChecksum: getParamsChecksum(run),
+    digest: '',
+    durationMs: 0,
+    wallMs: null,
+    outcome: 'unfinished',
+    reason,
+    isAsAsked: false,
+    checks: [],
+    measures: [],
+  };
+}

@@ -1,0 +1,30 @@
+import { getOrCreate } from '../../base/collections/maps.ts';
+import type { RunEntry } from './run-entry.ts';
+
+/**
+ * Returns a function that makes the equal parts of many entries share their memory. The runs of a sweep differ in little
+ * more than their values.
+ */
+export function createEntrySharer(): (entry: RunEntry) => RunEntry {
+  const texts = new Map<string, string>();
+  const objects = new Map<string, object>();
+  const shareText = (text: string): string => getOrCreate(texts, text, () => text);
+  const share = <T extends object>(value: T): T => getOrCreate(objects, JSON.stringify(value), () => value) as T;
+  return (entry) => ({
+    ...entry,
+    about: shareText(entry.about),
+    variant: share(entry.variant),
+    checks: share(entry.checks),
+    madeOf: share(entry.madeOf),
+    ...(entry.inputs !== undefined && { inputs: share(entry.inputs) }),
+    ...(entry.definitions !== undefined && { definitions: share(entry.definitions) }),
+    measures: entry.measures.map((measure) => {
+      const { name, definition } = measure;
+      return {
+        ...measure,
+        name: shareText(name),
+        ...(definition !== undefined && { definition: shareText(definition) }),
+      };
+    }),
+  });
+}

@@ -1,0 +1,53 @@
+import { formatCount, formatList } from '../../../base/text/format.ts';
+import type { Stored } from '../../../base/collections/stored.ts';
+import { badge, list, paragraph, table, type Block } from '../document/document.ts';
+import { STATUSES } from '../document/statuses.ts';
+import type { batchCheckSchema } from './batch-check.schema.ts';
+import { splitGateReason } from './gate-advice.ts';
+
+export type BatchCheck = Stored<typeof batchCheckSchema>;
+
+export function isProblem({ outcome }: Pick<BatchCheck, 'outcome'>): boolean {
+  return outcome === 'fail' || outcome === 'inconclusive';
+}
+
+const NOUNS: Readonly<Record<BatchCheck['kind'], string>> = {
+  reached: "'reached' check",
+  compare: 'comparison',
+  gate: 'gate check',
+  command: 'check of the batch',
+};
+
+/** Returns, for example, "1 'reached' check failed", or '' if no check failed or is inconclusive. */
+export function summarizeBatchChecks(checks: readonly BatchCheck[]): string {
+  const summaries = Object.entries(NOUNS).flatMap(([kind, noun]) => {
+    const problems = checks.filter((check) => check.kind === kind && isProblem(check));
+    const failedCount = problems.filter(({ outcome }) => outcome === 'fail').length;
+    if (failedCount > 0) return `${formatCount(failedCount, noun)} failed`;
+    if (problems.length === 0) return [];
+    return `${formatCount(problems.length, noun)} ${problems.length === 1 ? 'is' : 'are'} inconclusive`;
+  });
+  return formatList(summaries);
+}
+
+function formatSubject({ scenario, variant = [] }: BatchCheck): string {
+  return [scenario, ...variant].join(', ');
+}
+
+/** Describes each check in one line. The gate's advice follows on separate lines. */
+export function listBatchChecks(checks: readonly BatchCheck[]): Block {
+  const items = checks.map((check) => {
+    const [reason, ...advice] = splitGateReason(check.reason);
+    const text = `${STATUSES[check.outcome].label.toUpperCase()}  ${formatSubject(check)}  "${check.name}": ${reason}`;
+    return { text, blocks: advice.map((line) => paragraph(line)) };
+  });
+  return list(items);
+}
+
+/** A long table is cut from its end, so the checks that did not pass come first. */
+export function tabulateBatchChecks(checks: readonly BatchCheck[]): Block {
+  const rows = checks
+    .toSorted((a, b) => Number(isProblem(b)) - Number(isProblem(a)))
+    .map((check) => [badge(check.outcome), formatSubject(check), check.name, check.reason]);
+  return table('Checks over all runs', ['', 'scenario', 'check', 'result over all runs'], rows);
+}

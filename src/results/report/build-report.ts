@@ -1,0 +1,317 @@
+import type { CheckContext } from '../check/check-context.ts';
+import { formatVerificationValue } from '../check/explain/format-verification.ts';
+import { findManualChanges } from '../check/validity/manual-changes.ts';
+import type { BudgetUsage, CheckResult, FaultResult, Margin, ReachedResult, RunResult } from '../check/result.ts';
+import type { TimeSpan } from '../../base/collections/time-span.ts';
+import { capitalizeMessage, formatCount, toSentence } from '../../base/text/format.ts';
+import { toChecksum } from '../../base/collections/checksum.ts';
+import { unique } from '../../base/collections/lists.ts';
+import { describeLinkProperties, LINK_NOTE_PREFIX } from '../../experiment/plan/describe/describe-links.ts';
+import { describeSelectedTargets } from './sections/selected-targets.ts';
+import { findLinkPitfalls } from '../../experiment/plan/link-pitfalls.ts';
+import { describeAttachedLab } from '../../experiment/plan/describe/describe-attached.ts';
+import type { LedgerStats } from '../../plugins/ledger/ledger-stats.ts';
+import type { HostEvent, RunEvent } from '../../model/events/events.ts';
+import type { RunFile, RunSources } from '../../experiment/run-file/run-file.ts';
+import { selectEvents } from '../../model/events/select-events.ts';
+import { selectAnswer } from './sections/answer.ts';
+import { buildChain, findRelevantSpan } from './chain/build-chain.ts';
+import { VARIANT_PARAM } from '../../input/scenario/variants.ts';
+import { listFixedStarts } from './batch/fixed-starts.ts';
+import { listDefinitions } from './sections/definitions.ts';
+import { describeInputs } from './sections/inputs.ts';
+import { buildExcerpt } from './sections/excerpt.ts';
+import { buildConvergenceReport } from './sections/convergence.ts';
+import { toMs } from './format-values.ts';
+import type { FrameTransit } from './sections/frame-transits.ts';
+import { toReportLedger } from './sections/ledgers.ts';
+import { collectRunSecrets, createSecretMasker } from './secrets/mask-secrets.ts';
+import type { PageLine } from './html/page-data.ts';
+import { REPORT_SCHEMA } from './report.schema.ts';
+import type { Report, ReportCheck, ReportFault, ReportReached, ReportRun, ReportSpan } from './report.ts';
+import { describeSignals } from './sections/signal-summary.ts';
+
+/** A quote is shortened after masking, because a secret that is cut off would not be recognized. */
+const MAX_QUOTE_CHARS = 500;
+
+/** The input of a report. All of it comes from the run directory. */
+export interface ReportSource {
+  readonly run: RunFile;
+  readonly events: readonly RunEvent[];
+  readonly hostEvents: readonly HostEvent[];
+  readonly result: RunResult;
+  /** The SHA-256 of events.ndjson. */
+  readonly digest: string;
+  /** The signal histories and the step times. They are computed once and shared by all parts of the report. */
+  readonly context: CheckContext;
+  readonly frames: readonly FrameTransit[];
+  readonly ledgers: readonly LedgerStats[];
+  /** Reads the daemon log lines when the HTML report is rendered. Absent if no logs are available. */
+  readonly daemonLines?: (report: Report) => readonly PageLine[];
+  /** The contents of the secret files that the lab mounts. */
+  readonly fileSecrets?: readonly string[];
+  /** Set if the run is in progress and has no result yet. */
+  readonly isInProgress?: true;
+}
+
+/** Builds the content of report.json. All other formats are rendered from it. */
+export function buildReport(source: ReportSource): Report {
+  const { run, events, result, digest, context } = source;
+  const { verdict, dose, host, clean } = result;
+  const answer = selectAnswer(run.plan, result);
+  const convergence = buildConvergenceReport(run.plan, events, context);
+  const fixedStarts = listFixedStarts(run);
+  return {
+    schema: REPORT_SCHEMA,
+    run: toReportRun(run, source.hostEvents, result),
+    verdict: {
+      outcome: result.outcome,
+      reason: prependAnswer(answer, result.reason),
+      ...(answer !== undefined && { answer }),
+      judgement: result.reason,
+      details: [...result.details],
+      checks: verdict.outcome,
+    },
+    claims: [...result.claims],
+    dose: { outcome: dose.outcome, problems: [...dose.problems] },
+    host: {
+      outcome: host.outcome,
+      problems: [...host.problems],
+      stalledMs: host.stalledMs,
+      lateMaxMs: host.lateMaxMs,
+      lateCount: host.lateCount,
+    },
+    clean: { outcome: clean.outcome, left: [...clean.left] },
+    checks: toReportChecks(source),
+    ...(result.reached !== undefined && { reached: result.reached.map(toReportReached) }),
+    ...(run.plan.compare !== undefined && { compare: run.plan.compare }),
+    measures: result.measures.map(({ window, windowText, notes, hasCleanSamples: _, ...rest }) => ({
+      ...rest,
+      window: windowText,
+      span: toOptionalSpan(window),
+      notes: [...notes],
+    })),
+    definitions: listDefinitions(run.plan),
+    faults: dose.faults.map((fault) => toReportFault(fault, source)),
+    ...(fixedStarts.length > 0 && { fixedStarts }),
+    signals: describeSignals(context.histories, result.endNs),
+    ...(source.ledgers.length > 0 && { ledgers: source.ledgers.map(toReportLedger) }),
+    ...(convergence !== undefined && { convergence }),
+    notes: [...getManualChangeNotes(source), ...getUnknownDataNotes(result), ...collectNotes(source)],
+    digest,
+  };
+}
+
+function prependAnswer(answer: string | undefined, reason: string): string {
+  if (answer === undefined) return reason;
+  return `${answer.replace(/[.]$/u, '')}. ${capitalizeMessage(reason)}`;
+}
+
+function toReportRun(run: RunFile, host: readonly HostEvent[], result: RunResult): ReportRun {
+  const { plan } = run;
+  const { topology } = plan;
+  return {
+    id: run.id,
+    scenario: plan.name,
+    about: plan.about,
+    file: plan.file,
+    variant: getRunVariant(run),
+    paramsChecksum: getParamsChecksum(run),
+    seed: plan.seed,
+    kernel: run.kernel,
+    clock: run.clock,
+    driver: run.driver,
+    why: run.why,
+    startedAt: run.startedAt,
+    ...(run.invokedAt !== undefined && { invokedAt: run.invokedAt }),
+    ...(run.batchId !== undefined && { batchId: run.batchId }),
+    durationMs: toMs(result.endNs),
+    wallMs: getWallDurationMs(host),
+    endReason: result.endReason,
+    noFaults: run.noFaults,
+    command: [...run.command],
+    lab: {
+      name: topology.name,
+      file: topology.file,
+      nodes: topology.nodes.length,
+      links: topology.links.length,
+    },
+    build: { ...run.build },
+    ...(run.sources !== undefined && { sources: toReportSources(run.sources) }),
+    ...describeInputs(run),
+    ...(plan.accept !== undefined && { accept: plan.accept }),
+    versions: { ...run.versions },
+    git: run.git === null ? null : { ...run.git },
+  };
+}
+
+/**
+ * Returns the variant of a run: its `--set` values and its `--pause-at` option. Runs are compared only within the same
+ * variant.
+ */
+export function getRunVariant({ command, pauseAt }: RunFile): string[] {
+  const parameters = getOptionValues(command, '--set');
+  return typeof pauseAt === 'string' ? [...parameters, `--pause-at ${pauseAt}`] : parameters;
+}
+
+/** Leaves out the selected variant, so that the checksum stays the same when a scenario gets variants. */
+export function getParamsChecksum(run: RunFile): string {
+  const isSelected = getRunVariant(run).some((each) => each.startsWith(`${VARIANT_PARAM}=`));
+  return toChecksum(isSelected ? { ...run.plan.params, [VARIANT_PARAM]: undefined } : run.plan.params);
+}
+
+/** Returns all values of an option in a command. The values of `--set` distinguish the runs of a sweep. */
+export function getOptionValues(command: readonly string[], option: string): string[] {
+  return command.flatMap((argument, i) => {
+    if (argument.startsWith(`${option}=`)) return [argument.slice(option.length + 1)];
+    const value = command[i + 1];
+    return argument === option && value !== undefined ? [value] : [];
+  });
+}
+
+function getWallDurationMs(host: readonly HostEvent[]): number | null {
+  const endedEvent = host.findLast((event) => event.type === 'ended');
+  if (endedEvent !== undefined) return endedEvent.wallMs;
+  const [first, last] = [host[0], host.at(-1)];
+  return first === undefined || last === undefined ? null : last.wall - first.wall;
+}
+
+function toReportChecks(source: ReportSource): ReportCheck[] {
+  const firstFailedCheck = source.result.checks.find((check) => check.outcome === 'fail');
+  let mask: ((text: string) => string) | undefined;
+  const formatQuote = (quote: string): string => {
+    const masked = (mask ??= createSecretMasker(collectRunSecrets(source.run, source.fileSecrets)))(quote);
+    return masked.length > MAX_QUOTE_CHARS ? `${masked.slice(0, MAX_QUOTE_CHARS)}...` : masked;
+  };
+  return source.result.checks.map((check) => ({
+    name: check.name,
+    ...(check.formerly !== undefined && { formerly: [...check.formerly] }),
+    form: check.form,
+    outcome: check.outcome,
+    expected: check.expected,
+    observed: check.observed,
+    margin: toReportMargin(check.margin),
+    notes: [...check.notes, ...(check.quotes ?? []).map(formatQuote)],
+    known: check.known,
+    window: toOptionalSpan(check.window),
+    ...(check.periods !== undefined && { periods: check.periods.map(toReportSpan) }),
+    violations: check.violations.map(toReportSpan),
+    unknownMs: toMs(check.unknownNs),
+    budget: check.budget.map(toReportBudget),
+    signals: [...check.signals],
+    excerpt: check === firstFailedCheck ? buildCheckExcerpt(check, source) : [],
+    ...toChainField(check, source),
+  }));
+}
+
+function toReportReached({ atNs, ...entry }: ReachedResult): ReportReached {
+  return { ...entry, atMs: atNs === null ? null : toMs(atNs) };
+}
+
+function toChainField(check: CheckResult, source: ReportSource): Pick<ReportCheck, 'chain'> {
+  const chain = buildChain(check, source);
+  return chain === undefined ? {} : { chain };
+}
+
+function buildCheckExcerpt(check: CheckResult, source: ReportSource): string[] {
+  const firstViolation = check.violations[0];
+  if (firstViolation === undefined) return [];
+  const violation = findRelevantSpan(firstViolation, check, source);
+  const { run, events, frames } = source;
+  const { histories, times } = source.context;
+  return buildExcerpt({ violation, signals: check.signals, events, frames, histories, plan: run.plan, times });
+}
+
+function toReportBudget({ of, unit, observed, allowed, resolution }: BudgetUsage): ReportCheck['budget'][number] {
+  const scale = getUnitScale(unit);
+  return {
+    of,
+    unit: scale.unit,
+    observed: observed === null ? null : observed * scale.factor,
+    allowed: allowed * scale.factor,
+    resolution: resolution * scale.factor,
+  };
+}
+
+function toReportMargin(margin: Margin | null): ReportCheck['margin'] {
+  if (margin === null) return null;
+  const scale = getUnitScale(margin.unit);
+  return { of: margin.of, unit: scale.unit, value: margin.value * scale.factor };
+}
+
+function getUnitScale(unit: BudgetUsage['unit']): { factor: number; unit: 'ms' | 'episodes' } {
+  return unit === 'ns' ? { factor: 1e-6, unit: 'ms' } : { factor: 1, unit };
+}
+
+function toReportFault(fault: FaultResult, { run, context: { times } }: ReportSource): ReportFault {
+  // A truncated log does not show whether a later step was injected.
+  const absence = times.hasEnd || run.noFaults || times.skipped.has(fault.step) ? 'not injected' : 'not in the log';
+  const faultCount = run.plan.steps.find(({ id }) => id === fault.step)?.faults.length ?? 1;
+  const measured = fault.doses.map(
+    (dose) =>
+      `${dose.quantity} ${formatVerificationValue(dose.quantity, dose.measured)} on ${dose.way} (n = ${dose.seen})`,
+  );
+  return {
+    id: faultCount > 1 ? `${fault.step}#${fault.index}` : fault.step,
+    step: fault.step,
+    kind: fault.kind,
+    target: fault.target,
+    startMs: fault.window === null ? null : toMs(fault.window.fromNs),
+    endMs: fault.window === null ? null : toMs(fault.window.toNs),
+    asked: fault.describe,
+    measured:
+      fault.window === null ? absence : [...fault.acted, ...fault.failures, ...measured].join('; ') || 'not measured',
+    doses: fault.doses.map((dose) => ({ ...dose })),
+  };
+}
+
+function getManualChangeNotes({ run, hostEvents, result }: ReportSource): string[] {
+  const text = findManualChanges(run, hostEvents).reason;
+  if (text === undefined || result.reason.includes(text)) return [];
+  return [toSentence(text)];
+}
+
+/** Returns a note about periods with unknown signal values, unless the run's `reason` already mentions them. */
+function getUnknownDataNotes({ unknown, reason }: RunResult): string[] {
+  if (unknown === '' || reason.includes(unknown)) return [];
+  return [toSentence(unknown)];
+}
+
+function collectNotes({ run, events, context }: ReportSource): string[] {
+  const notes: string[] = [];
+  if (run.clock === 'warp') {
+    notes.push('Warp clock: delays and latencies exclude CPU and disk time. Protocol timers are exact.');
+  }
+  notes.push(...describeLinkProperties(run.plan.topology).map((line) => `${LINK_NOTE_PREFIX}${line}.`));
+  if (context.times.reason === 'never-ready') {
+    notes.push(...findLinkPitfalls(run.plan).map(({ message, hint }) => toSentence(`${message}; ${hint}`)));
+  }
+  notes.push(...describeAttachedLab(run.plan.topology).map(toSentence));
+  notes.push(...describeSelectedTargets(run.plan, events));
+  for (const [step, reason] of context.times.skipped) notes.push(`Step ${step} was not injected: ${reason}.`);
+  if (run.noFaults) notes.push('This is a control run (--no-faults): no faults were injected.');
+  for (const event of selectEvents(events, 'notice')) {
+    const location = [event.node, event.key].filter((part) => part !== undefined).join(' ');
+    // A note must be a single line.
+    const message = event.message.trim().split(/\r?\n/u).join('; ');
+    notes.push(location === '' ? message : `${location}: ${message}`);
+  }
+  const gaps = selectEvents(events, 'gap');
+  for (const gap of gaps) {
+    const period = `${toMs(gap.since)} to ${toMs(gap.t)} ms`;
+    notes.push(`Lost ${formatCount(gap.lost, 'record')} from ${gap.source} in the period from ${period}.`);
+  }
+  return unique(notes);
+}
+
+function toOptionalSpan(span: TimeSpan | null): ReportSpan | null {
+  return span === null ? null : toReportSpan(span);
+}
+
+function toReportSpan({ fromNs, toNs }: TimeSpan): ReportSpan {
+  return { fromMs: toMs(fromNs), toMs: toMs(toNs) };
+}
+
+function toReportSources({ scenario, lab, files, plan }: RunSources): Report['run']['sources'] {
+  return { scenario, lab, ...(files !== undefined && { files }), plan };
+}

@@ -1,0 +1,89 @@
+import { findLastChangeIndex, type SignalHistory } from '../../check/log/signal-history.ts';
+import { groupBy } from '../../../base/collections/group-by.ts';
+import type { TimeSpan } from '../../../base/collections/time-span.ts';
+import { formatNs } from '../../../base/text/format.ts';
+import type { RoutingProtocol } from '../../../model/events/routing-events.ts';
+import { selectEvents } from '../../../model/events/select-events.ts';
+import type { ChainEvent, ChainLog, SignalChange } from '../../../plugins/observe/chain.ts';
+import { ROUTING_RESOLUTION_NS } from '../../../plugins/observe/time-resolution.ts';
+import type { ChainSource } from './chain-source.ts';
+import { findLostFrames } from './lost-frames.ts';
+
+/**
+ * Creates the API through which an observer or probe plug-in looks up signal changes and lost frames in a time span.
+ * The plug-in uses it to contribute to the chain of events that explains a failed check.
+ */
+export function createChainLog(id: string, span: TimeSpan, source: ChainSource): ChainLog {
+  const { histories } = source.context;
+  return {
+    changes: (name, describeChange) =>
+      [...histories.values()].flatMap((history) => {
+        const keys = parseSignalKeys(history.name, `${id}.${name}`);
+        if (keys === undefined) return [];
+        return [...iterateKnownChanges(history, span)].flatMap(({ from, to, atNs, earliestNs }) => {
+          const text = describeChange({ keys, from, to });
+          if (text === undefined) return [];
+          const caveat = earliestNs < atNs ? ` (or earlier: no data since ${formatNs(earliestNs)})` : '';
+          return [{ atNs, text: text + caveat }];
+        });
+      }),
+    hiddenNeighborChanges: (protocol, upState) => findHiddenNeighborChanges(id, protocol, upState, span, source),
+    losses: (protocol, name) => findLostFrames(protocol, name, span, source),
+  };
+}
+
+function findHiddenNeighborChanges(
+  id: string,
+  protocol: RoutingProtocol,
+  upState: string,
+  span: TimeSpan,
+  { events, context }: ChainSource,
+): readonly ChainEvent[] {
+  const messages = selectEvents(events, 'routing-step').filter(
+    (event) => event.stage === 'detected' && event.protocol === protocol,
+  );
+  const states = groupBy([...context.histories.values()], ({ name }) => parseSignalKeys(name, `${id}.state`)?.[0]);
+  return [...groupBy(messages, ({ node }) => node)].flatMap(([node, own]) => {
+    if (!states.has(node)) return [];
+    const shown = (states.get(node) ?? [])
+      .flatMap((history) => [...iterateKnownChanges(history, span)])
+      .filter(({ from, to }) => from === upState || to === upState);
+    const inSpan = own.filter(({ since }) => since >= span.fromNs && since <= span.toNs);
+    // A message names an address and not a node, so it is matched to a signal change by its time.
+    const isHidden = ({ since: atNs }: { readonly since: number }): boolean => {
+      const isNear = (ns: number): boolean => Math.abs(ns - atNs) <= ROUTING_RESOLUTION_NS;
+      return inSpan.filter(({ since }) => isNear(since)).length > shown.filter((each) => isNear(each.atNs)).length;
+    };
+    return inSpan.filter(isHidden).map(({ since, what }) => ({ atNs: since, text: `${node}: ${what}`, nodes: [node] }));
+  });
+}
+
+/**
+ * Returns the keys in brackets of a signal name, such as `r1` and `r2` in `name["r1","r2"]`. Returns undefined if the
+ * name without its keys is not `path`.
+ */
+function parseSignalKeys(signal: string, path: string): SignalChange['keys'] | undefined {
+  if (signal !== path && !signal.startsWith(`${path}[`)) return undefined;
+  const [, first = '', , second = ''] = signal.split('"');
+  return [first, second];
+}
+
+interface KnownChange extends Pick<SignalChange, 'from' | 'to'> {
+  readonly atNs: number;
+  /**
+   * The earliest time at which the change may have happened. It is before `atNs` if the signal was unknown just before
+   * the change.
+   */
+  readonly earliestNs: number;
+}
+
+/** Yields the changes between known values. Returning from unknown to the same value is not a change. */
+function* iterateKnownChanges({ fromNs, values }: SignalHistory, span: TimeSpan): Generator<KnownChange> {
+  const lastIndex = findLastChangeIndex(fromNs, span.toNs);
+  for (let i = findLastChangeIndex(fromNs, span.fromNs - 1) + 1; i <= lastIndex; i++) {
+    const previousIndex = values[i - 1] === null ? i - 2 : i - 1;
+    const [from = null, to = null] = [values[previousIndex], values[i]];
+    if (from === null || to === null || from === to) continue;
+    yield { from, to, atNs: fromNs[i]!, earliestNs: fromNs[previousIndex + 1]! };
+  }
+}

@@ -1,0 +1,67 @@
+import type { TimeSpan } from '../../../base/collections/time-span.ts';
+import { formatAssertion } from '../../../model/events/format-events.ts';
+import type { ChainEvent } from '../../../plugins/observe/chain.ts';
+import { formatStepSummary } from '../sections/excerpt.ts';
+import type { ChainSource } from './chain-source.ts';
+
+/** Returns the periods in which each step's faults were active or its command ran. */
+export function getActiveStepSpans({
+  context: { times },
+}: ChainSource): readonly (TimeSpan & { readonly id: string })[] {
+  return [...times.steps.values()].flatMap(({ id, active, startNs, endNs }) =>
+    (active.length > 0 ? active : [{ fromNs: startNs, toNs: endNs ?? times.endNs }]).map((span) => ({ ...span, id })),
+  );
+}
+
+/**
+ * Returns chain events for the start and the end of each step that was active during `span`. The start of a step is
+ * included even if it is before `span`.
+ */
+export function collectStepEvents(span: TimeSpan, source: ChainSource): readonly ChainEvent[] {
+  const { run, context } = source;
+  if (run.noFaults) return [];
+  const steps = new Map(run.plan.steps.map((step) => [step.id, step]));
+  return getActiveStepSpans(source).flatMap(({ id, fromNs, toNs }) => {
+    const step = steps.get(id);
+    if (step === undefined || toNs < span.fromNs || fromNs > span.toNs) return [];
+    if (step.act !== undefined)
+      return [{ atNs: fromNs, text: `step ${id}: command on ${step.act.node}`, nodes: [step.act.node] }];
+    const hasOnlyNodeFaults = step.faults.every(({ target }) => target.nodes !== undefined && target.nodes.length > 0);
+    const scope = hasOnlyNodeFaults && { nodes: step.faults.flatMap(({ target }) => target.nodes ?? []) };
+    const hasEnded = toNs <= span.toNs && toNs < context.times.endNs;
+    const stepEndNs = context.times.steps.get(id)?.endNs ?? Infinity;
+    const outlastsStep = step.keep === true && stepEndNs < toNs && stepEndNs <= span.toNs;
+    return [
+      { atNs: fromNs, untilNs: toNs, text: `step ${formatStepSummary(step)}`, ...scope },
+      ...(outlastsStep ? [{ atNs: stepEndNs, text: `step ${id}: ended, fault stays active`, ...scope }] : []),
+      ...(hasEnded ? [{ atNs: toNs, text: `step ${id}: cleared`, ...scope }] : []),
+    ];
+  });
+}
+
+/**
+ * Returns the chain events that the lab reports without an observer: daemon starts and exits, node shutdowns,
+ * violated assertions, and gaps in the recorded data.
+ */
+export function collectLabEvents(span: TimeSpan, { events }: ChainSource): readonly ChainEvent[] {
+  return events.flatMap((event) => {
+    const atNs = event.t;
+    if (atNs < span.fromNs || atNs > span.toNs) return [];
+    switch (event.type) {
+      case 'service-exited': {
+        const cause = event.signal ?? `exit code ${String(event.code)}`;
+        return [{ atNs, text: `${event.service} on ${event.node} exited (${cause})`, nodes: [event.node] }];
+      }
+      case 'service-started':
+        return [{ atNs, text: `${event.service} on ${event.node} started`, nodes: [event.node] }];
+      case 'node-down':
+        return [{ atNs, text: `${event.node} went down`, nodes: [event.node] }];
+      case 'assertion':
+        return event.state === 'violated' ? [{ atNs, text: formatAssertion(event) }] : [];
+      case 'gap':
+        return [{ atNs, text: `records from ${event.source} were lost, so events may be missing here` }];
+      default:
+        return [];
+    }
+  });
+}

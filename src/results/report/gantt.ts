@@ -1,0 +1,108 @@
+import { maxOf } from '../../base/collections/lists.ts';
+import { appendTo } from '../../base/collections/maps.ts';
+import type { Report, ReportSpan } from './report.ts';
+
+/** A chart row, which may have several bars. */
+interface GanttRow {
+  readonly name: string;
+  readonly spans: readonly ReportSpan[];
+  readonly style: 'active' | 'crit' | 'done';
+}
+
+/**
+ * Size limits for the chart: rows, bars per row, and characters per label. Mermaid accepts at most 50,000 characters in
+ * total.
+ */
+const LIMITS = { rows: 24, bars: 20, characters: 40 } as const;
+
+/** The minimum width of a bar, as a fraction of the run's duration. A narrower bar would be invisible. */
+const MIN_BAR_FRACTION = 1 / 400;
+
+/**
+ * Describes the active steps and the check violations as a Mermaid Gantt chart, which GitHub and GitLab display. A run
+ * without steps has no lines. Each row is a section, so its name appears next to its bars, and the bars have no text.
+ */
+export function listGanttLines({ run, faults, checks }: Report): readonly string[] {
+  const steps = new Map<string, ReportSpan[]>();
+  for (const { step, startMs, endMs } of faults) {
+    if (startMs !== null) appendTo(steps, step, { fromMs: startMs, toMs: endMs ?? run.durationMs });
+  }
+  if (steps.size === 0) return [];
+  const rows: readonly GanttRow[] = [
+    ...[...steps].map(([name, spans]): GanttRow => ({ name, spans, style: 'active' })),
+    ...checks
+      .filter(({ violations }) => violations.length > 0)
+      .map(({ name, violations, outcome }): GanttRow => {
+        return { name, spans: violations, style: outcome === 'fail' ? 'crit' : 'done' };
+      }),
+  ];
+  const shownRows = rows.slice(0, LIMITS.rows);
+  const labelLength = maxOf(shownRows.map(({ name }) => Math.min(name.length, LIMITS.characters)));
+  return [
+    '---',
+    'displayMode: compact',
+    'config:',
+    '  gantt:',
+    `    leftPadding: ${24 + 7 * labelLength}`,
+    '---',
+    'gantt',
+    '  dateFormat YYYY-MM-DD HH:mm:ss.SSS',
+    `  axisFormat ${run.durationMs < 3600e3 ? '%M:%S' : '%H:%M:%S'}`,
+    ...shownRows.flatMap((row) => renderRowLines(row, run.durationMs)),
+  ];
+}
+
+/** Merges overlapping spans. A step may have several faults on several links. */
+function mergeSpans(spans: readonly ReportSpan[]): readonly ReportSpan[] {
+  const merged: ReportSpan[] = [];
+  for (const span of spans.toSorted((a, b) => a.fromMs - b.fromMs)) {
+    const last = merged.at(-1);
+    if (last === undefined || span.fromMs > last.toMs) merged.push({ ...span });
+    else last.toMs = Math.max(last.toMs, span.toMs);
+  }
+  return merged;
+}
+
+function renderRowLines({ name, spans, style }: GanttRow, durationMs: number): readonly string[] {
+  const widened = spans.map(({ fromMs, toMs }) => {
+    return { fromMs, toMs: Math.max(toMs, fromMs + durationMs * MIN_BAR_FRACTION, fromMs + 1) };
+  });
+  return [
+    `  section ${escapeLabel(name)}`,
+    ...mergeSpans(widened)
+      .slice(0, LIMITS.bars)
+      .map(({ fromMs, toMs }) => `  \u200b :${style}, ${formatTimestamp(fromMs)}, ${formatTimestamp(toMs)}`),
+  ];
+}
+
+/**
+ * Mermaid cannot quote a section name. Characters with a special meaning in Mermaid are therefore replaced with
+ * characters that look similar.
+ */
+const LOOKALIKE_CHARACTERS: Readonly<Record<string, string>> = {
+  ':': '∶',
+  ';': ',',
+  '#': '♯',
+  '<': '‹',
+  '>': '›',
+  '"': '”',
+  '`': '‘',
+  '{': '(',
+  '}': ')',
+  '\\': '∖',
+  '%%': '%',
+};
+
+function escapeLabel(name: string): string {
+  const text = name
+    .replaceAll(/\s+/gu, ' ')
+    .replaceAll(/%%+|[:;#<>"`{}\\]/gu, (found) => LOOKALIKE_CHARACTERS[found.slice(0, 2)] ?? '');
+  const characters = Array.from(text);
+  return characters.length <= LIMITS.characters ? text : `${characters.slice(0, LIMITS.characters - 1).join('')}…`;
+}
+
+/** Uses a date without a daylight saving change, because Mermaid parses and shows local time. */
+function formatTimestamp(ms: number): string {
+  const isoTime = new Date(Date.UTC(2001, 0, 1) + ms).toISOString();
+  return isoTime.slice(0, 23).replace('T', ' ');
+}

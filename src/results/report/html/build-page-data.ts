@@ -1,0 +1,68 @@
+import { findBlamedSignals } from '../../check/explain/blame.ts';
+import { unique } from '../../../base/collections/lists.ts';
+import type { PlannedStep } from '../../../experiment/plan/plan.ts';
+import type { ReportSource } from '../build-report.ts';
+import type { Report, ReportSpan } from '../report.ts';
+import { limitViolations } from './limit-violations.ts';
+import { buildLanes } from './lanes.ts';
+import { buildLedgerLanes } from './ledger-lanes.ts';
+import { buildEventList } from './build-event-list.ts';
+import { buildMatrices } from './matrices.ts';
+import { buildPageNetwork } from './network/build-network.ts';
+import type { PageData, PageStep } from './page-data.ts';
+import { buildPlots } from './plots.ts';
+import { buildFrameTracks } from './tracks.ts';
+
+/** Builds all data that the HTML report shows. The result depends only on the run. */
+export function buildPageData(source: ReportSource, report: Report): PageData {
+  const { run, events, result } = source;
+  const { histories, times } = source.context;
+  // Time 0 is when the lab became ready. If it never did, show the setup phase, which has negative times.
+  const span = { fromNs: times.ready ? 0 : Math.min(0, events[0]?.t ?? 0), toNs: result.endNs };
+  const activeSpans = [...times.steps.values()].flatMap(({ active }) => active);
+  const lanes = buildLanes({ histories, plan: run.plan, report, span });
+  const { lines, omittedLineCount } = buildEventList(source, report, lanes);
+  const fromMs = span.fromNs / 1e6;
+  const spanMs = { fromMs, toMs: Math.max(fromMs + 1, span.toNs / 1e6) };
+  const limitedChecks = report.checks.map((check) => limitViolations(check, spanMs));
+  const matrices = buildMatrices(run.plan, histories, span);
+  return {
+    report: { ...report, checks: limitedChecks.map(({ check }) => check) },
+    span: spanMs,
+    omittedViolations: limitedChecks.map(({ omitted }) => omitted),
+    ...(source.isInProgress === true && { isInProgress: true }),
+    violatingSignals: result.checks.map((check) => findBlamedSignals(check, run.plan, histories)),
+    recoveryFromMs: times.recoveryFromNs === null ? null : times.recoveryFromNs / 1e6,
+    steps: run.plan.steps.flatMap((step) => toPageStep(step, source, report) ?? []),
+    tracks: buildFrameTracks(source.frames, run.plan, span.fromNs),
+    lanes: [...lanes, ...buildLedgerLanes(source.ledgers, span)],
+    plots: buildPlots({ events, histories, plan: run.plan, span, activeSpans }),
+    ...(matrices.length > 0 && { matrices }),
+    log: lines,
+    omittedLineCount,
+    network: buildPageNetwork({ plan: run.plan, events, histories, times, span, lanes }),
+  };
+}
+
+/** Returns undefined if the step never started. */
+function toPageStep(
+  { id, describe }: PlannedStep,
+  { context, result }: ReportSource,
+  report: Report,
+): PageStep | undefined {
+  const stepTimes = context.times.steps.get(id);
+  if (stepTimes === undefined) return undefined;
+  const faults = report.faults.filter((fault) => fault.step === id);
+  return {
+    id,
+    description: describe,
+    kinds: unique(faults.map((fault) => fault.kind)),
+    target: unique(faults.map((fault) => fault.target)).join(', '),
+    span: toSpanMs(stepTimes.startNs, stepTimes.endNs ?? result.endNs),
+    active: stepTimes.active.map(({ fromNs, toNs }) => toSpanMs(fromNs, toNs)),
+  };
+}
+
+function toSpanMs(fromNs: number, toNs: number): ReportSpan {
+  return { fromMs: fromNs / 1e6, toMs: toNs / 1e6 };
+}

@@ -1,0 +1,226 @@
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { formatCount } from '../../../../base/text/format.ts';
+import { formatMs } from '../../format-values.ts';
+import type { PageLine } from '../page-data.ts';
+import { isShownByDefault, findLineIndex, filterEventLines } from './event-filter.ts';
+import { formatAxisTime } from './scale.ts';
+import { cursorMs, data, visibleSpan, hoverMs, isEventPanelOpen, pickTime, pickedItem } from './state.ts';
+import { withNonBreakingUnits } from './labels.ts';
+
+/** The number of rows that are rendered on each side of the cursor. */
+const MAX_ROWS = 80;
+
+const KIND_FILTERS: readonly (readonly [PageLine['kind'], string])[] = [
+  ['fault', 'steps'],
+  ['signal', 'signals'],
+  ['run', 'run'],
+  ['daemon', 'daemon logs'],
+  ['frame', 'control packets'],
+  ['probe', 'probe details'],
+  ['detail', 'fault details'],
+];
+
+const KIND_LABELS: Readonly<Record<PageLine['kind'], string>> = {
+  fault: 'step',
+  signal: 'signal',
+  run: 'run',
+  daemon: 'daemon',
+  frame: 'packet',
+  probe: 'probe',
+  detail: 'fault',
+};
+
+/** Lists the events around the cursor. Without a cursor, lists the events in the visible span of the timeline. */
+export function EventList() {
+  const cursorTimeMs = cursorMs.value;
+  const [search, setSearch] = useState('');
+  const [node, setNode] = useState('');
+  const [kindOverrides, setKindOverrides] = useState<Partial<Record<PageLine['kind'], boolean>>>({});
+  const view = { hasCursor: cursorTimeMs !== null, isFiltered: search !== '' || node !== '' };
+  const isHidden = (kind: PageLine['kind']): boolean => !(kindOverrides[kind] ?? isShownByDefault(kind, view));
+  const { log } = data;
+  const kinds = KIND_FILTERS.filter(([kind]) => log.some((line) => line.kind === kind));
+  const shownKinds = kinds.map(([kind]) => kind).filter((kind) => !isHidden(kind));
+  const matchingLines = useMemo(
+    () => filterEventLines(log, { kinds: new Set(shownKinds), node, search }),
+    [log, shownKinds.join(), node, search],
+  );
+  const isOpen = isEventPanelOpen.value && cursorTimeMs !== null;
+  return (
+    <section aria-labelledby="log" class={isOpen ? 'events open' : 'events'}>
+      <div class="events-head">
+        <h2 id="log">Events{cursorTimeMs !== null && <span> around {formatTime(cursorTimeMs)}</span>}</h2>
+        {isOpen && (
+          <button
+            type="button"
+            class="close"
+            aria-label="Close the event panel"
+            title="Close (Esc)"
+            onClick={() => (isEventPanelOpen.value = false)}
+          >
+            ×
+          </button>
+        )}
+      </div>
+      <div class="log-tools">
+        {kinds.map(([kind, name]) => (
+          <label class="tick" key={kind}>
+            <input
+              type="checkbox"
+              checked={!isHidden(kind)}
+              onChange={({ currentTarget }) => setKindOverrides({ ...kindOverrides, [kind]: currentTarget.checked })}
+            />{' '}
+            {name}
+          </label>
+        ))}
+        <NodeFilter node={node} onSelect={setNode} />
+        <label>
+          Search <input type="search" value={search} onInput={(event) => setSearch(event.currentTarget.value)} />
+        </label>
+      </div>
+      {cursorTimeMs === null ? (
+        <EventsInView lines={matchingLines} />
+      ) : (
+        <EventsAroundCursor lines={matchingLines} cursorTimeMs={cursorTimeMs} />
+      )}
+      {data.omittedLineCount > 0 && (
+        <p class="note">
+          This report omits {formatCount(data.omittedLineCount, 'event')} far from any fault or violation. The run
+          directory has the complete logs.
+        </p>
+      )}
+    </section>
+  );
+}
+
+function NodeFilter({ node, onSelect }: { readonly node: string; readonly onSelect: (node: string) => void }) {
+  const { nodes } = data.network;
+  if (nodes.length < 2) return null;
+  return (
+    <label>
+      Node{' '}
+      <select value={node} onChange={(event) => onSelect(event.currentTarget.value)}>
+        <option value="">all</option>
+        {nodes.map(({ name }) => (
+          <option key={name}>{name}</option>
+        ))}
+      </select>
+    </label>
+  );
+}
+
+function EventsInView({ lines }: { readonly lines: readonly PageLine[] }) {
+  const { fromMs, toMs } = visibleSpan.value;
+  const first = findLineIndex(lines, fromMs);
+  // Add 1 µs to include the events at the very end of the span.
+  const matchCount = findLineIndex(lines, toMs + 1e-3) - first;
+  const shown = lines.slice(first, first + Math.min(matchCount, 2 * MAX_ROWS));
+  return (
+    <>
+      <EventRows before={shown} after={[]} />
+      <p class="note" role="status">
+        {matchCount === 0 && 'No events match the filters in this time range.'}
+        {matchCount > shown.length &&
+          `Showing the first ${shown.length} of ${matchCount} events. Zoom in or click the timeline to see others.`}
+      </p>
+    </>
+  );
+}
+
+interface EventsAroundCursorProps {
+  readonly lines: readonly PageLine[];
+  readonly cursorTimeMs: number;
+}
+
+function EventsAroundCursor({ lines, cursorTimeMs }: EventsAroundCursorProps) {
+  const next = findLineIndex(lines, cursorTimeMs);
+  const before = lines.slice(Math.max(0, next - MAX_ROWS), next);
+  const after = lines.slice(next, next + MAX_ROWS);
+  return <EventRows before={before} after={after} cursorTimeMs={cursorTimeMs} />;
+}
+
+interface EventRowsProps {
+  readonly before: readonly PageLine[];
+  readonly after: readonly PageLine[];
+  readonly cursorTimeMs?: number;
+}
+
+function EventRows({ before, after, cursorTimeMs }: EventRowsProps) {
+  const cursorRow = useRef<HTMLTableRowElement>(null);
+  const item = pickedItem.value;
+  useLayoutEffect(() => {
+    const row = cursorRow.current;
+    const list = row?.closest('.scroll');
+    if (row == null || list == null) return;
+    list.scrollTop = row.offsetTop - list.clientHeight / 3;
+  }, [cursorTimeMs, before.length]);
+  return (
+    <div class="scroll log" tabIndex={0} role="group" aria-label="Event list">
+      <table>
+        <thead class="hidden">
+          <tr>
+            <th scope="col">Lab time</th>
+            <th scope="col">Type</th>
+            <th scope="col">Event</th>
+          </tr>
+        </thead>
+        <tbody>
+          {before.map((line, i) => (
+            <EventRow key={`${line.t} ${i - before.length}`} line={line} />
+          ))}
+          {cursorTimeMs !== undefined && (
+            <tr class="cursor-row" ref={cursorRow}>
+              <td class="num">{formatTime(cursorTimeMs)}</td>
+              <td colSpan={2}>
+                {item === null ? 'cursor' : withNonBreakingUnits(item.text)}
+                {item !== null && item.toMs > cursorTimeMs && <GoToEndButton ms={item.toMs} />}
+              </td>
+            </tr>
+          )}
+          {after.map((line, i) => (
+            <EventRow key={`${line.t} ${i}`} line={line} />
+          ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}
+
+/** A button that moves the cursor to the end of the selected timeline item, such as a fault or a violation. */
+function GoToEndButton({ ms }: { readonly ms: number }) {
+  return (
+    <button type="button" class="link" onClick={() => pickTime(ms)}>
+      Go to the end ({formatTime(ms)})
+    </button>
+  );
+}
+
+function EventRow({ line }: { readonly line: PageLine }) {
+  const cursorTimeMs = cursorMs.value;
+  return (
+    <tr class={line.kind} onPointerEnter={() => (hoverMs.value = line.t)} onPointerLeave={() => (hoverMs.value = null)}>
+      <td class="num">
+        <button
+          type="button"
+          class="link"
+          title={cursorTimeMs === null ? '' : formatCursorDistance(line.t - cursorTimeMs)}
+          onClick={() => pickTime(line.t)}
+        >
+          {formatTime(line.t)}
+        </button>
+      </td>
+      <td class="kind">{KIND_LABELS[line.kind]}</td>
+      <td>{line.text}</td>
+    </tr>
+  );
+}
+
+function formatCursorDistance(ms: number): string {
+  if (ms === 0) return 'at the cursor';
+  return `${formatMs(Math.abs(ms))} ${ms < 0 ? 'before' : 'after'} the cursor`;
+}
+
+/** Formats a time in seconds with a precision of 1 ms, at any zoom level. */
+function formatTime(ms: number): string {
+  return formatAxisTime(ms, { fromMs: 0, toMs: 1000 });
+}

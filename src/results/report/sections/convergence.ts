@@ -1,0 +1,115 @@
+import type { CheckContext } from '../../check/check-context.ts';
+import type { ConvergenceEvent } from '../../check/convergence/convergence-events.ts';
+import { computeFlowConvergence } from '../../check/convergence/flow-convergence.ts';
+import { listRouteObservers, type ConvergenceMilestone } from '../../check/convergence/routing-log.ts';
+import { computeTableConvergence } from '../../check/convergence/table-convergence.ts';
+import type { TimeSpan } from '../../../base/collections/time-span.ts';
+import { longestNs, totalNs } from '../../check/time-spans.ts';
+import { groupBy } from '../../../base/collections/group-by.ts';
+import { unique } from '../../../base/collections/lists.ts';
+import type { Plan } from '../../../experiment/plan/plan.ts';
+import type { RunEvent } from '../../../model/events/events.ts';
+import { selectEvents } from '../../../model/events/select-events.ts';
+import { toMs } from '../format-values.ts';
+import type { ReportConvergence, ReportFlow, ReportPhase, ReportTables } from '../report.ts';
+
+/**
+ * The maximum number of convergence events (fault starts and ends) in a report. A flapping link causes thousands,
+ * mostly too close together to measure. The events with the most time until the next event are kept.
+ */
+const MAX_EVENTS = 100;
+
+/**
+ * Builds the report's routing convergence section. Returns undefined if the run observed neither forwarding tables nor
+ * the path of a probe flow, or if it had no convergence events.
+ */
+export function buildConvergenceReport(
+  plan: Plan,
+  events: readonly RunEvent[],
+  context: CheckContext,
+): ReportConvergence | undefined {
+  const { histories, routing } = context;
+  const flowProbeIds = plan.probes.map(({ id }) => id).filter((id) => histories.has(`${id}.answered`));
+  const routeObserverIds = listRouteObservers(plan.observers).filter((id) => histories.has(`${id}.black-holes`));
+  if (routeObserverIds.length === 0 && !flowProbeIds.some((id) => histories.has(`${id}.way`))) return undefined;
+  const allEvents = routing().events;
+  if (allEvents.length === 0) return undefined;
+  const longestEvents = allEvents
+    .toSorted((a, b) => b.toNs - b.fromNs - (a.toNs - a.fromNs))
+    .slice(0, MAX_EVENTS)
+    .sort((a, b) => a.fromNs - b.fromNs);
+  return {
+    events: longestEvents.map((event) => ({
+      causes: [...event.causes],
+      span: { fromMs: toMs(event.fromNs), toMs: toMs(event.toNs) },
+      isLast: event === allEvents.at(-1),
+      flows: flowProbeIds.map((id) => toReportFlow(id, event, context)),
+      tables: routeObserverIds.map((id) => toReportTables(id, event, context)),
+    })),
+    leftOut: allEvents.length - longestEvents.length,
+    timers: collectTimers(events),
+  };
+}
+
+function toReportFlow(name: string, event: TimeSpan, context: CheckContext): ReportFlow {
+  const flow = computeFlowConvergence(name, event, context);
+  const { outcome, losses, paths } = flow;
+  return {
+    name,
+    outcome,
+    ways: paths,
+    resolutionMs: toMs(flow.resolutionNs),
+    loss: losses && {
+      count: losses.length,
+      totalMs: toMs(totalNs(losses)),
+      longestMs: toMs(longestNs(losses)),
+    },
+    firstMs: toMsOrNull(flow.firstNs),
+    fullMs: toMsOrNull(flow.fullNs),
+    phases: flow.milestones.map(toReportPhase),
+  };
+}
+
+function toReportTables(name: string, event: ConvergenceEvent, context: CheckContext): ReportTables {
+  const tables = computeTableConvergence(name, event, context);
+  return {
+    name,
+    outcome: tables.outcome,
+    resolutionMs: toMs(tables.resolutionNs),
+    firstMs: toMsOrNull(tables.firstNs),
+    fullMs: toMsOrNull(tables.fullNs),
+    unreachableMs: toMsOrNull(tables.unreachableNs),
+    loopsMs: toMsOrNull(tables.loopsNs),
+    nodes: tables.nodes.map(({ node, changes, firstNs, lastNs, milestones }) => ({
+      node,
+      changes,
+      firstMs: toMsOrNull(firstNs),
+      lastMs: toMs(lastNs),
+      phases: milestones.map(toReportPhase),
+    })),
+  };
+}
+
+/**
+ * Returns each distinct routing timer value, with the nodes that used it. Values that were replaced before the lab
+ * became ready are ignored.
+ */
+function collectTimers(events: readonly RunEvent[]): ReportConvergence['timers'] {
+  const timerEvents = selectEvents(events, 'routing-timers');
+  const activeTimers = [...groupBy(timerEvents, ({ node, protocol }) => `${node} ${protocol}`).values()]
+    .flatMap((nodeEvents) => nodeEvents.filter((_, i) => (nodeEvents[i + 1]?.t ?? Infinity) > 0))
+    .flatMap(({ node, protocol, timers }) => timers.map((timer) => ({ node, protocol, ...timer })));
+  const groups = groupBy(activeTimers, ({ protocol, name, valueNs }) => `${protocol} ${name} ${valueNs}`);
+  return [...groups.values()].map((group) => {
+    const { protocol, name, valueNs } = group[0]!;
+    return { protocol, name, valueMs: toMs(valueNs), nodes: unique(group.map(({ node }) => node)) };
+  });
+}
+
+function toReportPhase({ afterNs, ...rest }: ConvergenceMilestone): ReportPhase {
+  return { ...rest, afterMs: toMs(afterNs) };
+}
+
+function toMsOrNull(ns: number | null): number | null {
+  return ns === null ? null : toMs(ns);
+}

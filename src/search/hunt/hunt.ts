@@ -1,0 +1,261 @@
+import type { HuntLimits } from '../../experiment/plan/plan-hunt.ts';
+import { Coverage } from './coverage.ts';
+import { Experiments, OutOfTime, type ScheduleRunner } from './findings/experiments.ts';
+import { isOutOfResources } from './findings/finding.ts';
+import type { Trial } from './findings/shrink.ts';
+import { Triage, type TriageInputs } from './findings/triage.ts';
+import type { HuntedLab } from './hunted-lab.ts';
+import { isSuspect, isUndecided, type RunSummary } from './run-summary.ts';
+import { BASELINE_SEED, getScheduleKey, type NumberedSchedule, type Schedule } from './schedule.ts';
+import type { FaultCatalog } from './search/catalog.ts';
+import { RecoveryRecord } from './search/recovery-record.ts';
+import { ScheduleSource, type GeneratedSchedule, type SearchMode } from './search/schedule-source.ts';
+
+/** The record of earlier hunts that this one resumes. A suspect is a schedule that failed or was undecided. */
+export interface HuntHistory {
+  readonly hasResult: (schedule: Schedule, place?: 'control') => boolean;
+  readonly listSuspects: () => readonly NumberedSchedule[];
+  readonly addSuspect: (suspect: NumberedSchedule) => void;
+}
+
+export interface HuntInputs extends Pick<
+  TriageInputs,
+  'otherSeedCount' | 'onShrinking' | 'onKnownCause' | 'onFinding'
+> {
+  readonly seed: number;
+  readonly mode: SearchMode;
+  readonly lab: HuntedLab;
+  readonly limits: HuntLimits;
+  readonly catalog: FaultCatalog;
+  readonly runner: ScheduleRunner;
+  readonly history: HuntHistory;
+  readonly maxSchedules: number;
+  readonly maxFindings: number;
+  /** Once this returns true, the search and the shrinking continue only as far as the results are known. */
+  readonly isTimeUp: () => boolean;
+  /** Aborts with `OutOfTime` soon after the time is up. It stops the runs that decide nothing about a failure. */
+  readonly deadline?: AbortSignal;
+  /** Is called for each suspect of an earlier hunt that the limits no longer allow. */
+  readonly onExcludedSuspect: (scheduleNumber: number) => void;
+}
+
+/** The schedule of the first run, which shows whether the lab passes its checks when nothing goes wrong. */
+export const NO_FAULTS: Schedule = { seed: BASELINE_SEED, steps: [] };
+
+/**
+ * Returns the number of results from which the schedule with this index is generated. It depends on the index alone,
+ * so the schedules are the same however many runs are active and whichever ends first. The lag grows with the hunt,
+ * which lets a long hunt use many machines.
+ */
+function countKnownResults(index: number): number {
+  return Math.max(0, Math.floor(index * 0.75) - 5);
+}
+
+interface NumberedTrial extends Trial {
+  readonly number: number;
+}
+
+/** Generates schedules, has them run, and examines their results in order. */
+export class Hunt {
+  readonly coverage = new Coverage();
+  readonly triage: Triage;
+  readonly #inputs: HuntInputs;
+  /** The schedules that have not started, and those that have started but were not examined. */
+  readonly #waiting: GeneratedSchedule[] = [];
+  readonly #started: { readonly generated: GeneratedSchedule; readonly result: Promise<RunSummary | undefined> }[] = [];
+  /** The failures that wait until the search has had its share of the runs. */
+  readonly #postponed: NumberedTrial[] = [];
+  readonly #recoveries = new RecoveryRecord();
+  readonly #examinedSuspects = new Set<string>();
+  /** The number of the last schedule that has a result. */
+  lastScheduleNumber = 0;
+  #generatedCount = 0;
+  #activeCount = 0;
+  #unexaminedFailureCount = 0;
+  #hasEnded = false;
+
+  constructor(inputs: HuntInputs) {
+    const { runner, limits } = inputs;
+    this.#inputs = inputs;
+    this.triage = new Triage({
+      ...inputs,
+      experiments: new Experiments(runner),
+      timedExperiments: new Experiments(createTimedRunner(inputs)),
+      accepted: limits.accepted,
+      onFinding: (finding) => {
+        // Narrower limits may allow the shrunk schedule, but not the original one.
+        const { schedule } = finding.trial;
+        this.#examinedSuspects.add(getScheduleKey(schedule));
+        inputs.history.addSuspect({ number: finding.scheduleNumber, schedule });
+        return inputs.onFinding(finding);
+      },
+    });
+  }
+
+  /** The number of runs that have failed, but whose cause is not known yet. */
+  get unexaminedFailureCount(): number {
+    return this.#unexaminedFailureCount + this.#postponed.length;
+  }
+
+  /** @param baseline the result of `NO_FAULTS` */
+  async run(baseline: RunSummary): Promise<void> {
+    const source = new ScheduleSource({
+      ...this.#inputs,
+      baseline,
+      recoveries: this.#recoveries,
+      isValid: this.#inputs.runner.isValid,
+      hasKnownCause: (steps) => this.triage.hasKnownCause(steps),
+    });
+    try {
+      this.coverage.source = source;
+      this.coverage.addStates(baseline);
+      await this.triage.examine({ schedule: NO_FAULTS, summary: baseline }, 0);
+      for (let number = 1; this.#wantsFindings; number++) {
+        this.#generate(source);
+        this.#startRuns();
+        const next = this.#started.shift();
+        if (next === undefined) break;
+        const summary = await next.result;
+        if (summary === undefined) continue;
+        this.lastScheduleNumber = number;
+        source.learn(next.generated, summary);
+        await this.#examine(await this.#checkPauses({ schedule: next.generated.schedule, summary, number }));
+      }
+      await this.#examinePostponed(() => true);
+      await this.#examineEarlierSuspects();
+    } finally {
+      this.#hasEnded = true;
+    }
+  }
+
+  get #wantsFindings(): boolean {
+    return this.#findingCount < this.#inputs.maxFindings;
+  }
+
+  get #findingCount(): number {
+    return this.triage.findings.filter((finding) => finding.status === 'open' && !isOutOfResources(finding)).length;
+  }
+
+  /** The first finding decides the result, so it never waits. After it, the search gets at least half of the runs. */
+  get #mayExperiment(): boolean {
+    return this.#findingCount === 0 || this.triage.experimentCount <= this.coverage.scheduleCount;
+  }
+
+  #generate(source: ScheduleSource): void {
+    const { maxSchedules } = this.#inputs;
+    while (this.#generatedCount < maxSchedules) {
+      if (countKnownResults(this.#generatedCount) > this.coverage.scheduleCount) return;
+      this.#waiting.push(source.next());
+      this.#generatedCount += 1;
+    }
+  }
+
+  #startRuns(): void {
+    const { runner, history, isTimeUp, deadline } = this.#inputs;
+    // The search waits for the shrinking, so that few failures are left to shrink when the time is up.
+    const hasRoom = (): boolean => this.#activeCount + this.#unexaminedFailureCount < runner.countSlots();
+    const isIdle = (): boolean => this.#started.length + this.#activeCount + this.#unexaminedFailureCount === 0;
+    while (!this.#hasEnded && (isIdle() || hasRoom())) {
+      const [generated] = this.#waiting;
+      if (generated === undefined || (isTimeUp() && !history.hasResult(generated.schedule))) return;
+      this.#waiting.shift();
+      const suspect = { number: this.#generatedCount - this.#waiting.length, schedule: generated.schedule };
+      this.#activeCount += 1;
+      const result = runner
+        .run(generated.schedule, deadline)
+        .then((summary) => {
+          this.#activeCount -= 1;
+          this.#recordSuspect({ ...suspect, summary });
+          this.#startRuns();
+          return summary;
+        })
+        .catch((error: unknown) => {
+          if (!(error instanceof OutOfTime)) throw error;
+          this.#hasEnded = true;
+          return undefined;
+        });
+      // The error is thrown when it is this run's turn.
+      result.catch(() => undefined);
+      this.#started.push({ generated, result });
+    }
+  }
+
+  #recordSuspect({ number, schedule, summary }: NumberedTrial): void {
+    if (summary.failures.length > 0) this.#unexaminedFailureCount += 1;
+    if (isSuspect(summary)) this.#inputs.history.addSuspect({ number, schedule });
+  }
+
+  /**
+   * Returns the trial, or its first bursts if the checks object to the recovery from those. This decides whether the
+   * schedule has passed, so it runs even after the time limit.
+   */
+  async #checkPauses(trial: NumberedTrial): Promise<NumberedTrial> {
+    const { runner } = this.#inputs;
+    if (isSuspect(trial.summary)) return trial;
+    this.#recoveries.learn(trial);
+    for (const schedule of this.#recoveries.cutAtSlowRecoveries(trial)) {
+      if (!runner.isValid(schedule)) continue;
+      this.#activeCount += 1;
+      const shorter = { ...trial, schedule, summary: await runner.run(schedule) };
+      this.#activeCount -= 1;
+      this.#recordSuspect(shorter);
+      if (isSuspect(shorter.summary)) return shorter;
+      this.#recoveries.learn(shorter);
+    }
+    return trial;
+  }
+
+  async #examine(trial: NumberedTrial): Promise<void> {
+    this.coverage.add(trial);
+    if (trial.summary.outcome !== 'pass') this.#examinedSuspects.add(getScheduleKey(trial.schedule));
+    if (trial.summary.failures.length === 0) await this.triage.examine(trial, trial.number);
+    else {
+      this.#unexaminedFailureCount -= 1;
+      this.#postponed.push(trial);
+    }
+    await this.#examinePostponed(() => this.#mayExperiment);
+  }
+
+  async #examinePostponed(mayExperiment: () => boolean): Promise<void> {
+    while (this.#postponed.length > 0 && this.#wantsFindings && mayExperiment()) {
+      const trial = this.#postponed.shift()!;
+      this.#unexaminedFailureCount += 1;
+      await this.triage.examine(trial, trial.number);
+      this.#unexaminedFailureCount -= 1;
+    }
+  }
+
+  /** Another `hunt` block or control, or a lower `--runs`, gives other schedules. It must not hide the earlier failures. */
+  async #examineEarlierSuspects(): Promise<void> {
+    const { history, runner, onExcludedSuspect } = this.#inputs;
+    const { findings } = this.triage;
+    const ownCount = findings.length;
+    const suspects = history.listSuspects();
+    // Validation plans a schedule, which is slow. The schedules that this hunt has examined are known to be valid.
+    const allowed = suspects.filter(
+      ({ schedule }) => this.#examinedSuspects.has(getScheduleKey(schedule)) || runner.isValid(schedule),
+    );
+    const excluded = new Set(suspects.map(({ number }) => number));
+    for (const { number } of allowed) excluded.delete(number);
+    for (const number of excluded) onExcludedSuspect(number);
+    for (const { number, schedule } of allowed) {
+      const key = getScheduleKey(schedule);
+      if (!this.#wantsFindings) return;
+      if (this.#examinedSuspects.has(key)) continue;
+      this.#examinedSuspects.add(key);
+      const trial = { schedule, summary: await runner.run(schedule) };
+      if (isUndecided(trial.summary)) this.coverage.addInconclusive(trial);
+      await this.triage.examine(trial, number);
+      for (const finding of findings.slice(ownCount)) finding.isEarlier = true;
+    }
+  }
+}
+
+/** Returns a runner that starts no run after the time limit, and stops its runs at the deadline. */
+function createTimedRunner({ runner, history, isTimeUp, deadline }: HuntInputs): ScheduleRunner {
+  const limit =
+    <T>(run: (schedule: Schedule, signal?: AbortSignal) => Promise<T>, place?: 'control') =>
+    (schedule: Schedule): Promise<T> =>
+      isTimeUp() && !history.hasResult(schedule, place) ? Promise.reject(new OutOfTime()) : run(schedule, deadline);
+  return { ...runner, run: limit(runner.run), runControl: runner.runControl && limit(runner.runControl, 'control') };
+}

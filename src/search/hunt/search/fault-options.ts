@@ -1,0 +1,66 @@
+import type { WrittenFault } from '../../../experiment/plan/plan-hunt.ts';
+import type { Dice } from './dice.ts';
+
+/** A fault with a target, from which the generator makes steps. */
+export interface FaultOption extends WrittenFault {
+  /** The nodes at the target. Consecutive steps often aim at the same node. */
+  readonly near: readonly string[];
+  /** How often the option is drawn, relative to the other options of its kind. Default: 2. */
+  readonly weight?: number;
+  /** Draws further settings, such as the size of a delay. */
+  readonly vary?: (dice: Dice) => WrittenFault['settings'];
+  /** True if `vary` can draw a power failure. */
+  readonly mayLosePower?: boolean;
+  /** The further settings that the systematic pass tries. Default: one result of `vary`. */
+  readonly typical?: readonly WrittenFault['settings'][];
+  /** Set if the option differs in nature from a fault on one target, so that it deserves its own turn. */
+  readonly shape?: 'group' | 'all-processes' | 'one-way';
+  /** With the shape `all-processes`: the settings that select each process. Each one makes a step. */
+  readonly parts?: readonly WrittenFault['settings'][];
+  /** True for a fault from the scenario's timeline. */
+  readonly isExample?: true;
+}
+
+export function toFaults({ kind, settings, parts = [{}] }: FaultOption, more?: object): readonly WrittenFault[] {
+  return parts.map((part) => ({ kind, settings: { ...settings, ...part, ...more } }));
+}
+
+/** Returns whether a signal selects the target when the step starts. */
+export function isLiveTarget({ settings }: WrittenFault): boolean {
+  return JSON.stringify(settings).includes('{"now":');
+}
+
+/** How the generator uses one kind of fault. */
+export interface KindUsage {
+  /** Shorter faults of this kind usually have no effect that chaos can verify. */
+  readonly minMs?: number;
+  readonly maxMs?: number;
+  /** Set if a step takes much CPU time, for example because it starts programs. */
+  readonly isCostly?: true;
+}
+
+const USAGE_BY_KIND: Readonly<Record<string, KindUsage>> = {
+  kill: { isCostly: true },
+  'black-hole': {},
+  impair: { minMs: 1000 },
+  pause: {},
+  'node-stop': { isCostly: true },
+  'carrier-loss': {},
+  'admin-down': {},
+  partition: {},
+  'node-pause': {},
+  restart: { minMs: 1000, maxMs: 1000, isCostly: true },
+  drop: { minMs: 5000 },
+  'bgp-reset': { minMs: 1000, maxMs: 1000 },
+  exec: { minMs: 200 },
+  route: { minMs: 200 },
+  // The lab handles each frame or each period of these faults, which takes real time.
+  storm: { minMs: 1000, maxMs: 5000, isCostly: true },
+  loop: { minMs: 5000, maxMs: 30_000, isCostly: true },
+  'cpu-pressure': { minMs: 3000, maxMs: 60_000 },
+  'mac-flapping': { minMs: 3000, maxMs: 60_000 },
+};
+
+export function getKindUsage(kind: string): KindUsage {
+  return USAGE_BY_KIND[kind] ?? { minMs: 5000 };
+}

@@ -1,0 +1,45 @@
+import { maxOf } from '../../../base/collections/lists.ts';
+import type { Trial } from '../findings/shrink.ts';
+import { withSteps, type Schedule } from '../schedule.ts';
+
+const MIN_PAUSE_MS = 10_000;
+/** Recoveries are compared in steps of this length, because the same one varies with the phase of a probe. */
+const RESOLUTION_MS = 250;
+
+/**
+ * Remembers the slowest recovery of each condition that has passed the checks. These often judge only the recovery from
+ * the last fault, and a later burst can repair the damage of an earlier one. So a slower recovery in a pause needs a run
+ * that ends there.
+ */
+export class RecoveryRecord {
+  /** By the index of the condition. */
+  readonly #slowestMs = new Map<number, number>();
+
+  /** The time between two bursts. It is long enough to show that a recovery is slower than its record. */
+  get pauseMs(): number {
+    return Math.max(MIN_PAUSE_MS, Math.ceil(1.1 * maxOf(this.#slowestMs.values())) + 3000);
+  }
+
+  /** The run must have no failure. */
+  learn({ schedule, summary }: Trial): void {
+    for (const [condition, recoveries] of summary.recoveries.entries()) {
+      const lastMs = recoveries.find(({ stepCount }) => stepCount === schedule.steps.length)?.ms ?? 0;
+      this.#slowestMs.set(condition, Math.max(this.#slowestMs.get(condition) ?? 0, roundUp(lastMs)));
+    }
+  }
+
+  /** For each condition, yields the schedule up to its slowest recovery, if that is slower than the record by then. */
+  *cutAtSlowRecoveries({ schedule, summary }: Trial): Generator<Schedule> {
+    for (const [condition, recoveries] of summary.recoveries.entries()) {
+      const pauses = recoveries.filter(({ stepCount }) => stepCount < schedule.steps.length);
+      const slowestMs = maxOf(pauses.map(({ ms }) => ms));
+      const limitMs = Math.max(this.#slowestMs.get(condition) ?? 0, slowestMs - RESOLUTION_MS);
+      const slow = pauses.find(({ ms }) => ms > limitMs);
+      if (slow !== undefined) yield withSteps(schedule, schedule.steps.slice(0, slow.stepCount));
+    }
+  }
+}
+
+function roundUp(ms: number): number {
+  return Math.ceil(ms / RESOLUTION_MS) * RESOLUTION_MS;
+}

@@ -1,0 +1,166 @@
+import { formatFailureSentence } from '../../results/check/explain/failure-sentence.ts';
+import { isUsable } from '../../results/check/is-usable.ts';
+import { listRoutingTimers } from '../../results/check/log/routing-timers.ts';
+import {
+  buildSignalHistories,
+  getSignalValueAt,
+  type SignalHistories,
+  type SignalHistory,
+} from '../../results/check/log/signal-history.ts';
+import { IDLE_ADVICE } from '../../results/check/validity/verify-faults.ts';
+import { groupBy } from '../../base/collections/group-by.ts';
+import { minOf, unique } from '../../base/collections/lists.ts';
+import type { RunEvent } from '../../model/events/events.ts';
+import { selectEvents } from '../../model/events/select-events.ts';
+import { listAssertionObservers } from '../../experiment/plan/assertion-observers.ts';
+import { BUILT_IN_CHECKS } from '../../experiment/plan/checks/built-in-checks.ts';
+import { isRunEnd } from '../../experiment/plan/time/earlier-moments.ts';
+import type { Plan } from '../../experiment/plan/plan.ts';
+import { getClaims } from '../../results/report/report-claims.ts';
+import type { Report, ReportCheck, ReportSpan } from '../../results/report/report.ts';
+import { NS_PER_MS } from '../../input/scenario/units.ts';
+import { identifyCrash } from './identify-crash.ts';
+import { listDisturbances, measureRecoveries, type Disturbance } from './measure-recoveries.ts';
+import type { RunSummary } from './run-summary.ts';
+import { getStepId, withoutStepSuffix, type Schedule } from './schedule.ts';
+import { traceLogs, traceSignals, type RunLogs } from './trace-run.ts';
+
+export interface RunRecords extends RunLogs {
+  readonly report: Report;
+  readonly events: readonly RunEvent[];
+}
+
+/** @param plan the plan of the user's scenario */
+export function summarizeRun(records: RunRecords, schedule: Schedule, plan: Plan): RunSummary {
+  const { report, events } = records;
+  const { verdict, checks, run } = report;
+  const failed = groupBy(
+    checks.filter(({ outcome }) => outcome === 'fail'),
+    ({ name }) => withoutStepSuffix(name),
+  );
+  const claims = getClaims(report);
+  const decisive = claims.find(({ isDecisive }) => isDecisive === true);
+  const passed = isUsable(claims, 'pass') ? checks.filter(({ outcome }) => outcome === 'pass') : [];
+  const histories = buildSignalHistories(events, new Set(plan.observers.map(({ id }) => id)));
+  const blamed = verdict.outcome === 'pass' ? [] : findBlamedSteps(report, histories);
+  const outagesMs = plan.ready.that.flatMap(
+    ({ expression }) => listDisturbances(expression, histories)[0]?.fromMs ?? [],
+  );
+  const discrete = [...histories.values()].filter(({ declared }) =>
+    ['boolean', 'state', 'count'].includes(declared?.valueType ?? ''),
+  );
+  const steps = schedule.steps.map((_, index) => findStepTimes(report, getStepId(index)));
+  return {
+    outcome: verdict.outcome === 'not-clean' ? 'inconclusive' : verdict.outcome,
+    // The user cannot edit a generated step.
+    reason: verdict.judgement.replaceAll(`; ${IDLE_ADVICE}`, ''),
+    ...(decisive !== undefined && {
+      cause: `${decisive.cause} ${decisive.about === 'check' ? withoutStepSuffix(decisive.name ?? '') : decisive.about}`,
+    }),
+    isComplete: run.endReason === 'completed',
+    labMs: run.durationMs,
+    failures: [...failed].map(([check, [first]]) => ({
+      check,
+      // The description of a crash ends with the daemon's last output. The report of the run has it.
+      sentence: formatFailureSentence({ ...first!, name: check }).replace(/\. Last output: .*$/su, ''),
+      atMs: first!.violations[0]?.toMs ?? null,
+      ...findDecision(first!, plan),
+      ...(check === BUILT_IN_CHECKS.crashes.name && identifyCrash(first!, events, schedule, steps)),
+    })),
+    passedChecks: unique(passed.map(({ name }) => withoutStepSuffix(name))),
+    steps,
+    blamedSteps: [...schedule.steps.keys()].filter((index) => blamed.includes(getStepId(index))),
+    ...(outagesMs.length > 0 && { unhealthyAtMs: minOf(outagesMs) }),
+    goals: [
+      ...(report.reached ?? []).map(({ name, outcome }) => ({
+        name,
+        type: 'reached' as const,
+        isMet: outcome === 'reached',
+      })),
+      ...listAssertionGoals(events, plan),
+    ],
+    recoveries: listCheckedDisturbances(report, plan, histories).map((each) =>
+      measureRecoveries({ steps, labMs: run.durationMs }, each),
+    ),
+    ...traceSignals(discrete),
+    logMessages: traceLogs(records),
+    ...describeLab(schedule.steps.length === 0 ? events : []),
+  };
+}
+
+/** Returns the steps that did not work as planned, or that changed the lab before a reaction could be observed. */
+function findBlamedSteps(report: Report, histories: SignalHistories): readonly string[] {
+  const faulty = getClaims(report).filter(
+    ({ about, outcome, cause }) =>
+      (about === 'step' || about === 'fault') && outcome !== 'pass' && cause !== 'no-evidence',
+  );
+  // Missing data is never blamed on a step, because it can hide a failure.
+  const cutShort = report.checks
+    .filter(({ form, outcome }) => (form === 'back' || form === 'eventually') && outcome === 'inconclusive')
+    .flatMap(({ signals, window }) =>
+      window !== null && signals.every((name) => isKnown(histories.get(name), window)) ? window : [],
+    );
+  const interfering = report.faults.filter(({ startMs, endMs }) =>
+    cutShort.some(({ fromMs, toMs }) =>
+      [startMs, endMs].some((atMs) => atMs !== null && fromMs < atMs && atMs <= toMs),
+    ),
+  );
+  return [...faulty.flatMap(({ name }) => name ?? []), ...interfering.map(({ step }) => step)];
+}
+
+/** The first violation decides an invariant without a budget. A crash or a violated assertion is final too. */
+function findDecision({ name, form, violations: [first] }: ReportCheck, { checks }: Plan): { decidedAtMs?: number } {
+  const planned = checks.find((check) => check.name === name);
+  const isInvariant = planned !== undefined && 'during' in planned && !isRunEnd(planned.during.from);
+  const hasBudget = planned?.form === 'always' && Object.keys(planned.budget).length > 0;
+  const isFinal = isInvariant ? !hasBudget : form === 'settled' && name !== BUILT_IN_CHECKS.settled.name;
+  return isFinal && first !== undefined ? { decidedAtMs: first.fromMs } : {};
+}
+
+/** Lists the disturbances of each condition in the run's checks. A lasting change is harmless if its check passes. */
+function listCheckedDisturbances(report: Report, plan: Plan, histories: SignalHistories): readonly Disturbance[][] {
+  const conditions = [
+    ...plan.settled.map(({ expression }) => ({ name: BUILT_IN_CHECKS.settled.name, expression })),
+    ...plan.checks.filter((check) => !('measures' in check)),
+  ];
+  return conditions.map(({ name, expression }) => {
+    const result = report.checks.find((check) => check.name === name);
+    const disturbances = result === undefined ? [] : listDisturbances(expression, histories);
+    return disturbances.filter(({ toMs }) => toMs < Infinity || result?.outcome !== 'pass');
+  });
+}
+
+function isKnown(history: SignalHistory | undefined, { fromMs, toMs }: ReportSpan): boolean {
+  const changes = (history?.fromNs ?? []).filter((atNs) => atNs > fromMs * NS_PER_MS && atNs <= toMs * NS_PER_MS);
+  return [fromMs * NS_PER_MS, ...changes].every((atNs) => getSignalValueAt(history, atNs) !== null);
+}
+
+function findStepTimes({ faults }: Report, id: string): RunSummary['steps'][number] {
+  const { startMs = null, endMs = null } = faults.find(({ step }) => step === id) ?? {};
+  if (startMs === null || endMs === null) return null;
+  return { atMs: Math.round(startMs), forMs: Math.max(1, Math.round(endMs - startMs)) };
+}
+
+function describeLab(events: readonly RunEvent[]): Pick<RunSummary, 'services' | 'programs' | 'timersMs'> {
+  const jobs = selectEvents(events, 'service-exited').filter(({ outcome }) => outcome === 'completed');
+  const started = selectEvents(events, 'service-started').filter(({ node }) => !jobs.some((job) => job.node === node));
+  return {
+    services: unique(started.map(({ node, service }) => `${node}/${service}`)),
+    programs: unique(selectEvents(events, 'program-running').map(({ node, program }) => `${node}/${program}`)),
+    timersMs: unique(listRoutingTimers(events).map(({ valueMs }) => valueMs)),
+  };
+}
+
+function listAssertionGoals(events: readonly RunEvent[], plan: Plan): RunSummary['goals'] {
+  const assertions = events.filter((event) => event.type === 'assertion');
+  return listAssertionObservers(plan).flatMap(({ id, nodes }) => {
+    const required = assertions.filter(
+      ({ node, kind }) => nodes.includes(node) && kind !== 'unreachable' && kind !== 'always-or-unreachable',
+    );
+    return [...groupBy(required, ({ kind, message }) => `${id} ${kind}: ${message}`)].map(([name, group]) => ({
+      name,
+      type: 'assertion' as const,
+      isMet: group.some(({ state }) => state === 'satisfied' || state === 'violated'),
+    }));
+  });
+}

@@ -1,0 +1,81 @@
+import { formatCount, formatPercent } from '../../../base/text/format.ts';
+import { maxOf, minOf, unique } from '../../../base/collections/lists.ts';
+import { formatMs } from '../../../results/report/format-values.ts';
+import { getIndicatorKey } from '../lab/indicators.ts';
+import type { Review, ReviewSetup } from '../review.ts';
+import { getToleratedOutageMs, toBadness } from '../sampling/judge.ts';
+import { getValue, listReviewedValues, type CaseSample } from '../sampling/sample.ts';
+import { abbreviate } from './list-changes.ts';
+import { describeResolution, formatOutage } from './sentences.ts';
+
+/** Says how far a review got before it ended early. */
+export function describeProgress({ cases }: Review): readonly string[] {
+  const failures = cases.filter(({ failure }) => failure !== undefined);
+  const triedCount = failures.filter(({ reviewCase }) => reviewCase.samples.new.length > 0).length;
+  return failures.length === 0
+    ? []
+    : [`Tried ${triedCount} of ${formatCount(failures.length, 'failure')} at least once.`];
+}
+
+/** Describes the failures and traffic that a review has tested, and the parts of the lab that it has skipped. */
+export function describeCoverage(
+  { cases, followed, unfollowed, settings, topologies }: Review,
+  setup: ReviewSetup,
+): readonly string[] {
+  const { timing, traffic, rate, largePacketBytes } = setup;
+  const rounds = cases.flatMap((each) => (each.failure === undefined ? [] : each.rounds));
+  const [fewest, most] = [minOf(rounds), maxOf(rounds)];
+  const largeCount = followed.filter(({ packetBytes }) => packetBytes !== undefined).length;
+  const flowCount = followed.filter(({ type }) => type === 'traffic').length - largeCount;
+  const services = unique(followed.flatMap(({ type, subject }) => (type === 'traffic' ? [] : subject)));
+  const scenarios = cases.flatMap(({ scenario }) => scenario?.label ?? []);
+  const moments =
+    most === 1 ? 'once' : `at ${fewest === most ? most : `${fewest} to ${most}`} moments with different seeds`;
+  const flows = [
+    ...(flowCount === 0 ? [] : [`${formatCount(flowCount, 'flow')} at ${formatCount(rate, 'packet')} per second`]),
+    ...(largeCount === 0 ? [] : [`${formatCount(largeCount, 'flow')} with packets of ${largePacketBytes} bytes`]),
+  ];
+  const isStuck = (samples: readonly CaseSample[]): boolean =>
+    samples.some(({ readings }) =>
+      [...readings.values()].some(({ of, value }) => of.phase === 'recovery' && value === Infinity),
+    );
+  const stuck = cases.flatMap(({ reviewCase: { id, samples } }) =>
+    isStuck(samples.old) && isStuck(samples.new) ? id : [],
+  );
+  const listFailing = (samples: readonly CaseSample[]): readonly string[] =>
+    samples.flatMap(({ readings }) =>
+      [...readings.values()].flatMap(({ of, value }) => (of.problem === 'failing' && value === 1 ? of.subject : [])),
+    );
+  const failing = cases.flatMap(({ reviewCase: { id, samples } }) =>
+    unique(listFailing(samples.new)).flatMap((check) =>
+      listFailing(samples.old).includes(check) ? `${check} (${id})` : [],
+    ),
+  );
+  const coarse = cases.flatMap(({ scenario, reviewCase: { id, samples } }) =>
+    listReviewedValues(scenario === undefined ? [] : [...samples.old, ...samples.new]).flatMap((of) => {
+      const worst = maxOf(
+        samples.old.flatMap((sample) => getValue(sample, of) ?? []).map((value) => toBadness(value, of)),
+      );
+      const isCoarse = of.type === 'measure' && of.resolution > settings.tolerance * Math.abs(worst);
+      return isCoarse ? `${of.subject} (${id}, ${describeResolution(of)})` : [];
+    }),
+  );
+  const sentences = [
+    rounds.length > 0 &&
+      `Tried ${formatCount(rounds.length, 'failure')}${rounds.length > 1 ? ', each' : ''} ${moments}. A failure lasts ${formatOutage(timing.holdMs)}, and the recovery is observed for ${formatOutage(timing.recoveryMs)}.`,
+    followed.length > 0 && `Observed ${abbreviate([...flows, ...services])}.`,
+    scenarios.length > 0 && `Also compared the checks and measures of ${abbreviate(scenarios)}.`,
+    coarse.length > 0 && `A change above the tolerance can go unnoticed in ${abbreviate(coarse)}.`,
+    unfollowed.length > 0 &&
+      `Left out during failures, because it already happens without one${topologies.old === undefined ? '' : ' in at least one of the labs'}: ${abbreviate(unfollowed.map(getIndicatorKey))}.`,
+    failing.length > 0 && `Both labs fail ${abbreviate(failing)}.`,
+    stuck.length > 0 &&
+      `Neither lab recovered from ${abbreviate(stuck)} within ${formatOutage(timing.recoveryMs)}. To compare longer times, use --recovery.`,
+    traffic.omitted.length > 0 &&
+      `The lab is large, so no traffic was sent to ${abbreviate(traffic.omitted)}. Choose the nodes with --endpoint.`,
+    topologies.old === undefined
+      ? 'Each time is the longest one observed.'
+      : `Each time is the longest one observed. Changes of up to ${formatPercent(settings.tolerance)}${flowCount === 0 ? '' : `, or of ${formatMs(getToleratedOutageMs(1000 / rate))} of lost traffic,`} are ignored.`,
+  ];
+  return sentences.filter((sentence) => sentence !== false);
+}

@@ -1,0 +1,423 @@
+import { groupBy } from '../../base/collections/group-by.ts';
+import { maxOf, sumBy } from '../../base/collections/lists.ts';
+import type { Topology } from '../../model/topology/topology.ts';
+import { chooseEndpoints } from './lab/endpoints.ts';
+import { existsOn, listFailures, type FailureSelection, type LabFailure } from './lab/failures.ts';
+import { getIndicatorKey, type Indicator } from './lab/indicators.ts';
+import { matchLabs, type LabMatch } from './lab/match-labs.ts';
+import { listRouteDifferences, type RouteDifference } from './lab/route-changes.ts';
+import { listServiceIndicators } from './lab/service-indicators.ts';
+import { listSteadyIndicators } from './lab/steady-indicators.ts';
+import { surveyLab, type LabSurvey, type UnreadyLab } from './lab/survey.ts';
+import { deriveTiming, type ReviewTiming } from './lab/timing.ts';
+import {
+  chooseLargePacketBytes,
+  chooseRate,
+  listTrafficIndicators,
+  type TrafficPlan,
+} from './lab/traffic-indicators.ts';
+import { listUnreachedEndpoints } from './lab/unreached-endpoints.ts';
+import { requireFullKernel } from './require-full-kernel.ts';
+import type { ReviewRunner } from './review-runner.ts';
+import { assessFailures, FAILING_SEVERITIES } from './sampling/assess-failures.ts';
+import { explainUnconfirmed, findDisagreement, type BootCheck } from './sampling/boot-check.ts';
+import { Crossings } from './sampling/crossings.ts';
+import {
+  FIRST_FOLLOW_UP,
+  findMainDifference,
+  findWorstSample,
+  getMaxPValue,
+  judgeCase,
+  planRounds,
+  type CaseJudgement,
+  type OldValues,
+  type ValueDifference,
+} from './sampling/judge.ts';
+import { LabExperiment, STEADY_MS } from './sampling/lab-experiment.ts';
+import { testPredictions } from './sampling/prediction-test.ts';
+import { RouteEvidence } from './sampling/route-evidence.ts';
+import type { CaseSample, ReviewCase } from './sampling/sample.ts';
+import { getRoundSeed, Sampler } from './sampling/sampler.ts';
+import type { ScheduledCase } from './sampling/scheduled-case.ts';
+import { draftUserScenario, readUserRun, type UserScenario } from './sampling/user-scenario.ts';
+import { listSides, mapSides, mapSidesAsync, type PerSide, type Side } from './sides.ts';
+
+export interface ReviewSettings extends FailureSelection {
+  readonly seeds: Readonly<Record<Side, number>>;
+  /** The number of rounds that every case gets. */
+  readonly moments: number;
+  readonly tolerance: number;
+  readonly holdMs: number | undefined;
+  readonly recoveryMs: number | undefined;
+  readonly rate: number | undefined;
+  readonly endpoints: readonly string[];
+  readonly scenarios: readonly UserScenario[];
+}
+
+/** The facts that a review derives from the surveys of its labs. */
+export interface ReviewSetup extends TrafficPlan {
+  readonly surveys: PerSide<LabSurvey>;
+  readonly match: LabMatch;
+  readonly timing: ReviewTiming;
+  readonly routeDifferences: readonly RouteDifference[];
+}
+
+/** Is told about a case as soon as a run from boot has confirmed its difference. */
+export type DifferenceListener = (scheduled: ScheduledCase, judgement: CaseJudgement, timing: ReviewTiming) => void;
+
+/** The highest finite value of the old side, by the kinds of failure and the key of the value. */
+type References = ReadonlyMap<string, ReadonlyMap<string, number>>;
+
+/** These samples decide which indicators are followed. An indicator that depends on the seed must be noticed here. */
+const MIN_STEADY_ROUNDS = 2;
+
+/** Surveys the labs, tries their failures, and spends more runs on the cases in which the sides differ. */
+export class Review {
+  readonly settings: ReviewSettings;
+  readonly topologies: PerSide<Topology>;
+  readonly cases: ScheduledCase[] = [];
+  unready: PerSide<UnreadyLab> = {};
+  /** The sides whose survey has not ended. */
+  readonly surveying = new Set<Side>();
+  setup: ReviewSetup | undefined;
+  /** The indicators that are followed during failures, and those that are left out because they are violated anyway. */
+  followed: readonly Indicator[] = [];
+  unfollowed: readonly Indicator[] = [];
+  /** The endpoints whose traffic does not work in any of the labs, even without failures. */
+  unreached: readonly string[] = [];
+  crossings = new Crossings({});
+  readonly #runner: ReviewRunner;
+  readonly #onDifference: DifferenceListener | undefined;
+  #sampler: Sampler | undefined;
+  #experiments: PerSide<LabExperiment> = {};
+
+  constructor(
+    topologies: PerSide<Topology>,
+    settings: ReviewSettings,
+    runner: ReviewRunner,
+    onDifference?: DifferenceListener,
+  ) {
+    this.topologies = topologies;
+    this.settings = settings;
+    this.#runner = runner;
+    this.#onDifference = onDifference;
+  }
+
+  /** The samples so far, and the samples that are planned so far. */
+  get progress(): { readonly done: number; readonly planned: number } {
+    const planned = sumBy(this.cases, ({ plannedRounds, reviewCase }) => plannedRounds * reviewCase.sides.length);
+    return { done: this.#sampler?.sampleCount ?? 0, planned };
+  }
+
+  async run(): Promise<void> {
+    await requireFullKernel(this.#runner, this.topologies, this.settings);
+    const setup = await this.#survey();
+    if (setup === undefined) return;
+    await this.#runner.resume?.();
+    this.setup = setup;
+    this.#sampler = new Sampler(this.#runner, setup.timing, this.settings.seeds);
+    const indicators = mapSides(setup.surveys, (survey, side) => {
+      const flows = listTrafficIndicators(side, setup);
+      return [...flows, ...listServiceIndicators(survey, side, setup.traffic, flows)];
+    });
+    const steady = this.#addSteadyCase(setup, indicators);
+    await this.#takePlannedRounds();
+    this.#addFailureCases(setup, indicators, steady);
+    for (const scenario of this.settings.scenarios) this.#addScenarioCase(scenario);
+    if (this.topologies.old === undefined) {
+      await Promise.all(this.cases.flatMap((each) => (each.rounds === 0 ? this.#takeCrossedRound(each) : [])));
+      this.crossings.planRounds(this.cases);
+      await this.#takePlannedRounds();
+      const findings = assessFailures(this.cases, setup).filter(({ severity }) =>
+        FAILING_SEVERITIES.includes(severity),
+      );
+      await Promise.all(
+        findings.map(({ scheduled, evidence }) => this.#checkFromBoot(scheduled, evidence[0]!.sample, 'worse')),
+      );
+    } else {
+      await this.#screen();
+      this.crossings.planRounds(this.cases);
+      await this.#followSuspects();
+    }
+  }
+
+  /** Compares the sides in every case, with the samples so far. */
+  judge(): ReadonlyMap<ScheduledCase, CaseJudgement> {
+    const [maxPValue, references] = [this.#getMaxPValue(), this.#findReferences()];
+    return new Map(this.cases.map((each) => [each, this.#judgeCase(each, maxPValue, references)]));
+  }
+
+  /** @param maxPValue the threshold of the exceedance test. With 0, only predictions confirm a difference. */
+  #judgeCase(
+    { failure, reviewCase, predicted }: ScheduledCase,
+    maxPValue: number,
+    references: References | undefined,
+    samples = reviewCase.samples,
+  ): CaseJudgement {
+    const settings = { minSamples: this.settings.moments, tolerance: this.settings.tolerance, maxPValue, predicted };
+    if (failure === undefined || existsOn(failure, 'old')) return judgeCase(samples, settings);
+    // The failure of a new element is compared with the worst failure of the same kind that the old lab survived.
+    const getOldValues: OldValues = (of) => {
+      if (of.phase !== 'run' && (of.phase !== 'failure' || of.indicator?.type !== 'traffic')) return undefined;
+      const worst = references?.get(getKinds(failure))?.get(of.key) ?? 0;
+      const reference = of.type === 'outage' && worst === 0 ? (this.setup?.timing.holdMs ?? 0) : worst;
+      return samples.new.map(() => reference);
+    };
+    const { differences, gaps } = judgeCase(samples, settings, getOldValues);
+    return { differences: differences.filter(({ change }) => change === 'worse'), gaps };
+  }
+
+  /**
+   * Gives each case its first round, and follows a difference up at once. A case waits only for the results of earlier
+   * cases, so the set of runs does not depend on the order in which they end.
+   */
+  async #screen(): Promise<void> {
+    const byRank = [...groupBy(this.cases, (each) => this.#rank(each))].sort(([a], [b]) => a - b);
+    const work: Promise<unknown>[] = [];
+    const routes = new RouteEvidence(this.#runner, this.#sampler!, this.#experiments);
+    let missCount = Promise.resolve(0);
+    let references: Promise<References> | undefined;
+    for (const each of byRank.flatMap(([, cases]) => cases)) {
+      if (!each.reviewCase.sides.includes('old')) references ??= missCount.then(() => this.#findReferences());
+      const [earlierMissCount, ownReferences] = [missCount, references];
+      const screened = Promise.all([ownReferences, each.rounds === 0 && this.#takeCrossedRound(each)]).then(
+        async ([known]) => {
+          const listDifferences = (): readonly ValueDifference[] =>
+            this.#judgeCase(each, 0, known, this.crossings.listSamples(each)).differences;
+          const isExplained = routes.explains(each.failure, listDifferences());
+          const result = await testPredictions({
+            listDifferences,
+            checkRoutes: isExplained ? (round) => routes.holdsIn(round) : undefined,
+            takeRound: () => this.#takeCrossedRound(each, true),
+            tolerance: this.settings.tolerance,
+            earlierMissCount,
+          });
+          each.predicted = result.confirmed;
+          if (result.missCount > 0) each.plannedRounds = Math.max(each.plannedRounds, FIRST_FOLLOW_UP);
+          return { ...result, judgement: this.#judgeCase(each, 0, known) };
+        },
+      );
+      missCount = Promise.all([earlierMissCount, screened]).then(([earlier, own]) => earlier + own.missCount);
+      work.push(screened.then(({ judgement }) => this.#confirmDifference(each, judgement)));
+    }
+    await Promise.all([missCount, ...work]);
+  }
+
+  /** Returns a lower number for a case that is more likely to differ. Failures of new elements need all others first. */
+  #rank({ failure }: ScheduledCase): number {
+    if (failure === undefined) return 0;
+    if (!existsOn(failure, 'old')) return 6;
+    if (failure.parts.length > 1) return 5;
+    const [before, after] = listSides(this.#experiments).map(([, experiment]) =>
+      JSON.stringify(
+        (['always', 'by-chance'] as const).map((how) => experiment.listExposedFlows(failure, how).map(getIndicatorKey)),
+      ),
+    );
+    // Only a timer detects a silent failure, so it causes the longest outages.
+    return (before === after ? 3 : 1) + Number(getKinds(failure) !== 'black-hole');
+  }
+
+  /** Takes the planned rounds, and adds more until the review has failed or each suspect is gone. */
+  async #followSuspects(): Promise<void> {
+    do {
+      await this.#takePlannedRounds();
+      const judged = [...this.judge()];
+      await Promise.all(judged.map(([each, judgement]) => this.#confirmDifference(each, judgement)));
+      // Further rounds are the most expensive part of a review, and they cannot change a failure.
+      const hasFailed = judged.some(([{ bootCheck }, judgement]) => {
+        const change = findMainDifference(judgement)?.change ?? 'better';
+        return change !== 'better' && explainUnconfirmed(bootCheck, change) === undefined;
+      });
+      if (hasFailed) return;
+      const settings = { minSamples: this.settings.moments, maxPValue: this.#getMaxPValue() };
+      for (const [each, judgement] of judged) each.plannedRounds = planRounds(judgement, each.rounds, settings);
+    } while (this.cases.some(({ rounds, plannedRounds }) => plannedRounds > rounds));
+  }
+
+  /** Repeats the worst sample of a confirmed difference from boot, unless that has been done. */
+  async #confirmDifference(scheduled: ScheduledCase, judgement: CaseJudgement): Promise<void> {
+    const main = findMainDifference(judgement);
+    if (main === undefined || scheduled.bootCheck?.change === main.change) return;
+    const twin = findWorstSample(scheduled.reviewCase.samples[main.change === 'better' ? 'old' : 'new'], main.of)!;
+    if (await this.#checkFromBoot(scheduled, twin, main.change))
+      this.#onDifference?.(scheduled, judgement, this.setup!.timing);
+  }
+
+  /** Returns true if the run from boot agrees with its twin. A disagreement is never replaced by a later check. */
+  async #checkFromBoot(scheduled: ScheduledCase, twin: CaseSample, change: BootCheck['change']): Promise<boolean> {
+    const fromBoot = await this.#sampler!.repeatFromBoot(
+      scheduled.reviewCase,
+      change === 'better' ? 'old' : 'new',
+      twin,
+    );
+    const disagreement = scheduled.bootCheck?.disagreement ?? findDisagreement(twin, fromBoot, this.settings.tolerance);
+    scheduled.bootCheck = { change, disagreement };
+    return disagreement === undefined;
+  }
+
+  async #survey(): Promise<ReviewSetup | undefined> {
+    const { seeds, endpoints, rate } = this.settings;
+    const results = await mapSidesAsync(this.topologies, async (topology, side) => {
+      this.surveying.add(side);
+      const result = await surveyLab(this.#runner, side, topology, getRoundSeed(seeds[side], 0));
+      this.surveying.delete(side);
+      return result;
+    });
+    this.unready = Object.fromEntries(listSides(results).filter(([, result]) => 'reason' in result));
+    if (listSides(this.unready).length > 0) return undefined;
+    const surveys = results as PerSide<LabSurvey>;
+    const match = matchLabs(surveys);
+    const traffic = chooseEndpoints(surveys, match, endpoints);
+    const all = listSides(surveys).map(([, survey]) => survey);
+    const routeDifferences =
+      surveys.old && surveys.new ? listRouteDifferences({ old: surveys.old, new: surveys.new }, match) : [];
+    return {
+      surveys,
+      match,
+      traffic,
+      routeDifferences,
+      timing: deriveTiming(all, this.settings),
+      rate: rate ?? chooseRate(traffic, all),
+      largePacketBytes: chooseLargePacketBytes(all),
+    };
+  }
+
+  #addSteadyCase(setup: ReviewSetup, indicators: PerSide<readonly Indicator[]>): ReviewCase {
+    const { old: oldSurvey, new: newSurvey } = setup.surveys;
+    const labs = oldSurvey &&
+      newSurvey && {
+        ...setup,
+        surveys: { old: oldSurvey, new: newSurvey },
+        virtualAddresses: setup.traffic.virtualAddresses,
+      };
+    const experiments = mapSides(setup.surveys, (survey, side) => {
+      const all = [...(indicators[side] ?? []), ...(labs ? listSteadyIndicators(labs, side) : [])];
+      return new LabExperiment(side, survey, setup.timing, all);
+    });
+    const reviewCase: ReviewCase = {
+      id: 'no failure',
+      sides: listSides(experiments).map(([side]) => side),
+      samples: { old: [], new: [] },
+      draftScenario: (side, origin, limits) => experiments[side]!.draft(undefined, origin, limits),
+      readRun: (side, run) => experiments[side]!.readSteady(run),
+    };
+    this.cases.push({ reviewCase, rounds: 0, plannedRounds: Math.max(MIN_STEADY_ROUNDS, this.settings.moments) });
+    return reviewCase;
+  }
+
+  #addFailureCases(setup: ReviewSetup, indicators: PerSide<readonly Indicator[]>, steady: ReviewCase): void {
+    const { surveys, match, timing } = setup;
+    const samples = [...steady.samples.old, ...steady.samples.new];
+    const ratios = measureBackground(samples);
+    const keys = listSides(indicators).map(([, list]) => new Set(list.map(getIndicatorKey)));
+    const isFollowed = (indicator: Indicator): boolean =>
+      ratios.get(getIndicatorKey(indicator)) !== Infinity && keys.every((set) => set.has(getIndicatorKey(indicator)));
+    this.followed = (indicators.new ?? []).filter(isFollowed);
+    this.unfollowed = [
+      ...new Map(
+        listSides(indicators).flatMap(([, list]) => list.map((each) => [getIndicatorKey(each), each])),
+      ).values(),
+    ].filter((each) => !isFollowed(each));
+    const ratiosBySide = listSides(surveys).map(([side]) => measureBackground(steady.samples[side]));
+    const isDead = (each: Indicator): boolean =>
+      ratiosBySide.every((side) => side.get(getIndicatorKey(each)) === Infinity);
+    this.unreached = listUnreachedEndpoints(setup.traffic.endpoints, indicators.new ?? [], isDead);
+    if (this.followed.length === 0) return;
+    const isLossy = listSides(surveys).some(([, { topology }]) =>
+      topology.links.some(({ properties }) => properties?.lossRatio),
+    );
+    // A small permanent loss may have spared a flow so far.
+    const getBackgroundRatio = (indicator: Indicator): number | undefined =>
+      ratios.get(getIndicatorKey(indicator)) ?? (isLossy && indicator.type === 'traffic' ? 0 : undefined);
+    this.#experiments = mapSides(
+      surveys,
+      (survey, side) =>
+        new LabExperiment(
+          side,
+          survey,
+          timing,
+          (indicators[side] ?? [])
+            .filter(isFollowed)
+            .map((each) => ({ ...each, backgroundRatio: getBackgroundRatio(each) })),
+        ),
+    );
+    this.crossings = new Crossings(this.#experiments);
+    for (const failure of listFailures([...match.links, ...match.nodes], this.settings)) {
+      const reviewCase: ReviewCase = {
+        id: failure.id,
+        sides: steady.sides.filter((side) => existsOn(failure, side)),
+        samples: { old: [], new: [] },
+        draftScenario: (side, origin, limits) => this.#experiments[side]!.draft(failure, origin, limits),
+        readRun: (side, run) => this.#experiments[side]!.readFailure(run, failure),
+      };
+      this.cases.push({ reviewCase, failure, rounds: 0, plannedRounds: this.settings.moments });
+    }
+  }
+
+  #addScenarioCase(scenario: UserScenario): void {
+    const reviewCase: ReviewCase = {
+      id: `scenario ${scenario.label}`,
+      sides: listSides(this.topologies).map(([side]) => side),
+      samples: { old: [], new: [] },
+      draftScenario: (_side, { seed, momentMs }) => draftUserScenario(scenario, seed, momentMs),
+      readRun: (_side, { report }) => readUserRun(report),
+    };
+    this.cases.push({ reviewCase, scenario, rounds: 0, plannedRounds: this.settings.moments });
+  }
+
+  async #takeRound(scheduled: ScheduledCase, round: number, isUrgent = false): Promise<void> {
+    scheduled.plannedRounds = Math.max(scheduled.plannedRounds, round + 1);
+    await this.#sampler!.takeRound(scheduled.reviewCase, round, isUrgent);
+    scheduled.rounds += 1;
+  }
+
+  #takeCrossedRound(scheduled: ScheduledCase, isUrgent = false): Promise<boolean> {
+    return this.crossings.takeRounds(scheduled, () => this.#takeRound(scheduled, scheduled.rounds, isUrgent));
+  }
+
+  /** Asks for the runs round by round, because the runs of one round share their checkpoints. */
+  async #takePlannedRounds(): Promise<void> {
+    const due = this.cases.flatMap((each) =>
+      Array.from({ length: each.plannedRounds - each.rounds }, (_, i) => ({ each, round: each.rounds + i })),
+    );
+    await Promise.all(due.sort((a, b) => a.round - b.round).map(({ each, round }) => this.#takeRound(each, round)));
+  }
+
+  #getMaxPValue(): number {
+    const cases = this.cases.map(({ reviewCase }) => reviewCase);
+    return getMaxPValue(cases, this.settings.tolerance);
+  }
+
+  #findReferences(): References {
+    const byKinds = groupBy(this.cases, ({ failure }) => (failure ? getKinds(failure) : ''));
+    return new Map(
+      [...byKinds].map(([kinds, cases]) => {
+        const readings = cases.flatMap(({ reviewCase }) =>
+          reviewCase.samples.old.flatMap((sample) => [...sample.readings.values()]),
+        );
+        const finite = groupBy(
+          readings.filter(({ value }) => Number.isFinite(value)),
+          ({ of }) => of.key,
+        );
+        return [kinds, new Map([...finite].map(([key, list]) => [key, maxOf(list.map(({ value }) => value ?? 0))]))];
+      }),
+    );
+  }
+}
+
+/** Returns the highest share of the time for which each indicator was violated. It is infinite if it did not work. */
+function measureBackground(steadySamples: readonly CaseSample[]): ReadonlyMap<string, number> {
+  const ratios = new Map<string, number>();
+  for (const { of, value } of steadySamples.flatMap(({ readings }) => [...readings.values()])) {
+    const key = of.indicator && getIndicatorKey(of.indicator);
+    if (key !== undefined) ratios.set(key, Math.max(ratios.get(key) ?? 0, (value ?? Infinity) / STEADY_MS));
+  }
+  return ratios;
+}
+
+function getKinds({ parts }: LabFailure): string {
+  return parts
+    .map(({ kind }) => kind)
+    .sort()
+    .join();
+}

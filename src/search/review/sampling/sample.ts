@@ -1,0 +1,113 @@
+import { sumBy } from '../../../base/collections/lists.ts';
+import type { Indicator } from '../lab/indicators.ts';
+import type { ReviewRun, ScenarioDraft } from '../review-runner.ts';
+import type { Side } from '../sides.ts';
+
+/** Something that a review compares between the sides. */
+export interface ReviewedValue {
+  readonly key: string;
+  /**
+   * - outage: the time for which an indicator was violated, in ms. It is infinite if the violation did not end.
+   * - event: 1 if something happened, such as a crash
+   * - measure: a measure of the user's scenario
+   */
+  readonly type: 'outage' | 'event' | 'measure';
+  readonly phase: 'steady' | 'failure' | 'recovery' | 'run';
+  readonly subject: string;
+  readonly problem: string;
+  /** With 'neither', any change is reported. With 'role', only a rise is, because another role falls with it. */
+  readonly better: 'lower' | 'higher' | 'neither' | 'role';
+  /** The precision, in the unit of the value. */
+  readonly resolution: number;
+  readonly unit?: string;
+  readonly indicator?: Indicator;
+}
+
+/** A period relative to the start of a failure, in ms. */
+export type RelativeSpan = readonly [fromMs: number, toMs: number];
+
+export interface ValueReading {
+  readonly of: ReviewedValue;
+  /** Null if the value is unknown. */
+  readonly value: number | null;
+  readonly spans?: readonly RelativeSpan[];
+  readonly detail?: string;
+}
+
+export interface SampleOrigin {
+  readonly round: number;
+  readonly seed: number;
+  /** The offset in the hello interval by which the timeline is delayed. */
+  readonly momentMs: number;
+}
+
+/** The result of one case on one side, with one seed and at one moment. */
+export interface CaseSample extends SampleOrigin {
+  /** An outage or an event without a reading is 0, unless the sample has a problem. */
+  readonly readings: ReadonlyMap<string, ValueReading>;
+  /** The outages that flows would have had on another one of their equal-cost paths. They were not measured. */
+  readonly estimates?: ReadonlyMap<string, ValueReading> | undefined;
+  /** The reason why the sample has no values besides its readings. */
+  readonly problem?: string | undefined;
+}
+
+export type SampleContent = Pick<CaseSample, 'readings' | 'estimates' | 'problem'>;
+
+/** One question of a review: the lab without failures, one failure, or one scenario of the user. */
+export interface ReviewCase {
+  readonly id: string;
+  /** The sides on which the case can be tried. */
+  readonly sides: readonly Side[];
+  readonly samples: Record<Side, CaseSample[]>;
+  /** Returns the scenario of a sample. It fails if a value exceeds its limit. */
+  readonly draftScenario: (side: Side, origin: SampleOrigin, limits: readonly ValueLimit[]) => ScenarioDraft;
+  readonly readRun: (side: Side, run: ReviewRun) => SampleContent;
+}
+
+export interface ValueLimit {
+  readonly of: ReviewedValue;
+  readonly limit: number;
+}
+
+export function getValue({ readings, problem }: CaseSample, { key, type }: ReviewedValue): number | null {
+  const reading = readings.get(key);
+  if (reading !== undefined) return reading.value;
+  return problem !== undefined || type === 'measure' ? null : 0;
+}
+
+/** Returns the length of an outage within its window. It is finite for a permanent outage too. */
+export function getViolatedMs({ spans = [] }: ValueReading): number {
+  return sumBy(spans, ([fromMs, toMs]) => toMs - fromMs);
+}
+
+/** Like `getValue`, but returns the estimate if it is higher. */
+export function getEstimatedValue(sample: CaseSample, of: ReviewedValue): number | null {
+  const value = getValue(sample, of);
+  return value === null ? null : Math.max(value, sample.estimates?.get(of.key)?.value ?? -Infinity);
+}
+
+/** Lists the values that have a reading or an estimate in any of these samples, each measure with its coarsest resolution. */
+export function listReviewedValues(samples: readonly CaseSample[]): readonly ReviewedValue[] {
+  const all = samples.flatMap(({ readings, estimates }) => [...readings.values(), ...(estimates?.values() ?? [])]);
+  const byKey = new Map<string, ReviewedValue>();
+  for (const { of } of all) {
+    if (of.type !== 'measure' || of.resolution >= (byKey.get(of.key)?.resolution ?? 0)) byKey.set(of.key, of);
+  }
+  return [...byKey.values()];
+}
+
+export function toReadings(readings: readonly ValueReading[]): CaseSample['readings'] {
+  return new Map(readings.map((reading) => [reading.of.key, reading]));
+}
+
+export function createEvent(subject: string, problem: string, phase: ReviewedValue['phase'] = 'run'): ReviewedValue {
+  return {
+    key: `${phase} ${subject} ${problem}`,
+    type: 'event',
+    phase,
+    subject,
+    problem,
+    better: 'lower',
+    resolution: 0,
+  };
+}

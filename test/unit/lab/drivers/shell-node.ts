@@ -1,0 +1,21 @@
+import { spawn } from 'node:child_process';
+import { readdirSync, rmSync } from 'node:fs';
+import { collectCommandResult } from '../../../../src/base/linux/process/spawn.ts';
+
+/** At level 1, Bash reads ~/.bashrc if its input is a socket. */
+export const ENVIRONMENT = { PATH: process.env.PATH, SHLVL: '2' };
+
+/** The machine's own shells stand in for those of a node. */
+export const node = {
+  runInNamespaces: (body) => body(),
+  exec(argv, options) {
+    const child = spawn(argv[0], argv.slice(1), { env: { ...ENVIRONMENT, ...options.env } });
+    return collectCommandResult(child, argv, options);
+  },
+};
+
+export function removeWrappers() {
+  for (const name of readdirSync('/var/tmp').filter((each) => each.startsWith(`.chaos-calls-${process.pid}-`))) {
+    rmSync(`/var/tmp/${name}`, { recursive: true });
+  }
+}

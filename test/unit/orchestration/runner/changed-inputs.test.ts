@@ -1,0 +1,60 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { formatInputChanges } from '../../../../src/results/history/compare/input-changes.ts';
+import { findChangedInputs } from '../../../../src/orchestration/runner/replay/changed-inputs.ts';
+import { fillRunDirectory } from '../../../../src/orchestration/runner/directory/fill-run-directory.ts';
+import { useTempDirectory } from '../../../scratch.ts';
+
+describe('findChangedInputs', () => {
+  const directory = useTempDirectory();
+
+  /** Stores a run whose routers r1 and r2 each bind a directory with these files. */
+  function storeRun(name, files, params = {}) {
+    const lab = join(directory.path(), `${name}-lab`);
+    const nodes = ['r1', 'r2'].map((node) => {
+      mkdirSync(join(lab, node), { recursive: true });
+      const binds = [{ source: join(lab, node), target: '/etc/frr', readOnly: false }];
+      return { name: node, env: {}, binds };
+    });
+    for (const [path, content] of Object.entries(files)) writeFileSync(join(lab, path), content);
+    const topology = { file: join(lab, 'lab.clab.yml'), nodes, links: [] };
+    const plan = { file: 'run.yml', topology, params, checks: [], probes: [], observers: [] };
+    const runFields = {
+      id: name,
+      plan,
+      scenarioText: 'name: x\n',
+      labText: 'name: y\n',
+      pauseAt: null,
+    };
+    return fillRunDirectory(join(directory.path(), name), runFields).directory;
+  }
+
+  it('names the parameters and the files that differ, and no others', () => {
+    const advert = (ms) => ({ advert: { dimension: 'duration', value: ms * 1e6 }, same: true });
+    const before = storeRun('a', { 'r1/frr.conf': 'a\n', 'r2/frr.conf': 'a\n', 'r2/old': '' }, advert(300));
+    const after = storeRun('b', { 'r1/frr.conf': 'b\n', 'r2/frr.conf': 'a\n', 'r2/new': '' }, advert(700));
+    const digests = { changes: [{ name: 'files of the lab', from: '', to: '' }], unknown: [] };
+    assert.deepEqual(formatInputChanges(digests, findChangedInputs(before, after, false)), [
+      'advert 300ms → 700ms',
+      'r1/frr.conf',
+      'r2/new (added)',
+      'r2/old (removed)',
+    ]);
+  });
+
+  it('shows a diff of text files, without passwords', () => {
+    const files = (cost, password) => ({
+      'r1/frr.conf': `hostname r1\nip ospf cost ${cost}\nneighbor x password ${password}\n`,
+      'r2/blob': Buffer.from([0x7f, 0x45, 0x4c, 0x46, 0, 0, 0, cost, 0xff]),
+    });
+    const before = storeRun('c', files(10, 'hunter22'), { password: 'hunter22' });
+    const after = storeRun('d', files(50, 'swordfish'), { password: 'swordfish' });
+    const inputs = findChangedInputs(before, after, true);
+    const [text, binary] = inputs.files.map(({ diff }) => diff);
+    assert.match(text, /^--- before\/r1\/frr.conf\n[^]*\n-ip ospf cost 10\n[^]*\+ip ospf cost 50\n/);
+    assert.match(binary, /binary/);
+    assert.deepEqual(inputs.parameters, [{ name: 'password', from: '***', to: '***' }]);
+    assert.doesNotMatch(JSON.stringify(inputs), /hunter22|swordfish/);
+  });
+});

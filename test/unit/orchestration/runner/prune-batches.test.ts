@@ -1,0 +1,121 @@
+import assert from 'node:assert/strict';
+import { existsSync, mkdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { lockRunDirectory } from '../../../../src/orchestration/runner/directory/run-directory.ts';
+import { pruneBatches } from '../../../../src/orchestration/runner/history/prune-batches.ts';
+import { writeDashboard } from '../../../../src/orchestration/runner/history/write-dashboard.ts';
+import { readHistory } from '../../../../src/orchestration/runner/history/read-history.ts';
+import { renderReports } from '../../../../src/results/report/render-reports.ts';
+import { useTempDirectory } from '../../../scratch.ts';
+import { flakyWanRun } from '../../../golden/flaky-wan-run.ts';
+
+const { run } = flakyWanRun(1);
+const { report } = renderReports(flakyWanRun(1));
+const batchStart = (batch) => `2026-12-${String(batch).padStart(2, '0')}T01:00:00.000Z`;
+
+describe('pruneBatches', () => {
+  const directory = useTempDirectory();
+  const tempPath = (...names) => join(directory.path(), ...names);
+  const pruneAndKeep = (count) => {
+    const env = { XDG_RUNTIME_DIR: directory.path() };
+    return pruneBatches(directory.path(), count, env, (name) => [`table-${name}.md`]);
+  };
+
+  /** Writes the files of a finished run. */
+  function writeRun(path, batch, { outcome = 'pass', scenario = 'flaky-wan', minute = 0, seed = 1 } = {}) {
+    mkdirSync(tempPath(path, 'logs'), { recursive: true });
+    const startedAt = new Date(Date.parse(batchStart(batch)) + minute * 60e3).toISOString();
+    const times = { id: path, startedAt, invokedAt: startedAt };
+    const reportRun = { ...report.run, ...times, scenario, seed };
+    writeFileSync(tempPath(path, 'run.json'), JSON.stringify({ ...run, ...times }));
+    writeFileSync(tempPath(path, 'engine.json'), '{}');
+    writeFileSync(tempPath(path, 'logs/daemon'), 'output');
+    const verdict = { ...report.verdict, outcome };
+    writeFileSync(tempPath(path, 'report.json'), JSON.stringify({ ...report, run: reportRun, verdict }));
+  }
+
+  it('removes whole batches with their tables, and keeps their history', () => {
+    for (const batch of [1, 2, 3]) {
+      for (const seed of [1, 2]) writeRun(`n${String(batch)}/flaky-wan-${String(seed)}`, batch);
+      writeFileSync(tempPath(`n${String(batch)}/table-flaky-wan.md`), 'a table');
+    }
+    const { removed, retained } = pruneAndKeep(2);
+    assert.deepEqual([removed, retained], [['n1/flaky-wan-1', 'n1/flaky-wan-2'], []]);
+    assert.ok(!existsSync(tempPath('n1')));
+    assert.ok(existsSync(tempPath('n2/table-flaky-wan.md')));
+    const history = readHistory(directory.path());
+    assert.equal(history.length, 6);
+    assert.equal(history[0].report, null);
+    // A removed batch does not count again.
+    assert.deepEqual(pruneAndKeep(2).removed, []);
+  });
+
+  it('keeps a whole batch that consists of one command per scenario', () => {
+    for (const batch of [1, 2]) {
+      for (const [minute, scenario] of ['a', 'b', 'c'].entries())
+        writeRun(`${scenario}${String(batch)}`, batch, { scenario, minute });
+    }
+    assert.deepEqual(pruneAndKeep(1).removed, ['a1', 'b1', 'c1']);
+  });
+
+  it('does not remove a run that reuses the directory of an old run', () => {
+    writeRun('nightly/flaky-wan-1', 1);
+    writeDashboard(directory.path());
+    writeRun('nightly/flaky-wan-1', 2);
+    assert.equal(readHistory(directory.path()).length, 2);
+    assert.deepEqual(pruneAndKeep(1).removed, []);
+    assert.ok(existsSync(tempPath('nightly/flaky-wan-1/report.json')));
+  });
+
+  it('keeps the last failure of each scenario', () => {
+    writeRun('a', 1, { outcome: 'fail' });
+    writeRun('b', 2, { outcome: 'fail' });
+    writeRun('c', 3, { outcome: 'fail', scenario: 'other' });
+    writeRun('d', 4);
+    const { removed, retained } = pruneAndKeep(1);
+    assert.deepEqual(removed, ['a']);
+    assert.deepEqual(
+      retained.map(({ reason }) => reason),
+      ['it is the last failure of other', 'it is the last failure of flaky-wan'],
+    );
+  });
+
+  it('keeps every seed whose latest run did not pass', () => {
+    writeRun('a', 1, { outcome: 'fail', seed: 1 });
+    writeRun('b', 1, { outcome: 'not-clean', seed: 2 });
+    writeRun('c', 1, { outcome: 'inconclusive', seed: 3 });
+    writeRun('d', 1, { outcome: 'fail', seed: 4, minute: 1 });
+    writeRun('e', 2, { seed: 3 });
+    assert.deepEqual(pruneAndKeep(1).removed, ['c']);
+  });
+
+  it('does not touch other directories, foreign files or link targets', () => {
+    for (const batch of [1, 2, 3]) writeRun(`r${String(batch)}`, batch);
+    writeFileSync(tempPath('r1/notes.txt'), 'user notes');
+    mkdirSync(tempPath('data'));
+    writeFileSync(tempPath('data/run.json'), 'not a run');
+    mkdirSync(tempPath('elsewhere'));
+    renameSync(tempPath('r2'), tempPath('elsewhere/.hidden'));
+    symlinkSync(tempPath('elsewhere/.hidden'), tempPath('r2'));
+    assert.deepEqual(pruneAndKeep(1).removed, ['r1']);
+    assert.equal(readFileSync(tempPath('r1/notes.txt'), 'utf8'), 'user notes');
+    assert.ok(!existsSync(tempPath('r1/run.json')));
+    assert.ok(existsSync(tempPath('data/run.json')));
+    assert.ok(existsSync(tempPath('elsewhere/.hidden/run.json')));
+  });
+
+  it('keeps a run that is in use or has changes to undo', () => {
+    for (const batch of [1, 2, 3]) writeRun(`r${String(batch)}`, batch);
+    mkdirSync(tempPath('chaos-runs'), { mode: 0o700 });
+    const activeRun = { runDirectory: tempPath('r2'), runner: { pid: 1, startTicks: 1 }, engine: null };
+    writeFileSync(tempPath('chaos-runs/1-1-1'), JSON.stringify(activeRun), { mode: 0o600 });
+    using _writer = lockRunDirectory(tempPath('r1'));
+    const { removed, retained } = pruneAndKeep(1);
+    assert.deepEqual(removed, []);
+    assert.deepEqual(
+      new Set(retained.map(({ reason }) => reason)),
+      new Set(['another process is writing to it', 'its changes have not been undone yet (run chaos cleanup)']),
+    );
+    assert.ok(existsSync(tempPath('r1/run.json')) && existsSync(tempPath('r2/run.json')));
+  });
+});

@@ -1,0 +1,66 @@
+import { createCheckContext } from '../../../../src/results/check/evaluate-run.ts';
+import { PacketTracker } from '../../../../src/plugins/probe/packets/packet-tracker.ts';
+import { trackerSignals } from '../../../../src/plugins/probe/packets/packets.ts';
+import { createTrackerSink } from '../../../../src/plugins/probe/packets/tracker-runtime.ts';
+import { makeRun, S, type RunSpec } from './make-run.ts';
+
+interface ProbeRunSpec extends RunSpec {
+  /** Returns the round-trip time in ms of the packet that is sent at this second, or null if it is lost. */
+  readonly getRttMs: (sentS: number) => number | null;
+  readonly rate?: number;
+  /** Where in the probe's one-second buckets t = 0 lies. */
+  readonly phaseS?: number;
+  readonly timeoutS?: number;
+  readonly delayName?: string;
+}
+
+/** Returns a run with the probe `ping`, whose events come from the real packet tracker, and the packets that it sent. */
+export function makeProbeRun({
+  getRttMs,
+  rate = 100,
+  phaseS = 0,
+  timeoutS = 0.1,
+  endS = 10,
+  delayName = 'rtt',
+  ...spec
+}: ProbeRunSpec) {
+  const originNs = Math.round((2 + phaseS) * S);
+  const more = trackerSignals('ping', rate, { delayName }).map(({ path, valueType, resolutionNs }) => {
+    return { t: -originNs, type: 'signal-declared', signal: path, about: '', valueType, unit: '', resolutionNs };
+  });
+  const emit = (ns: number, event) => more.push({ ...event, t: ns - originNs, since: event.since - originNs });
+  const set = (signal: string, value, ns: number, since: number) => emit(ns, { type: 'signal', signal, value, since });
+  const options = { timeoutNs: timeoutS * S, lossBelow: 1, windowNs: 0 };
+  const tracker = new PacketTracker(options, createTrackerSink({ id: 'ping', set, emit }, delayName));
+  const completeToNs = originNs + Math.round((endS + timeoutS) * S) + 1e6;
+  const packets = [];
+  for (let sentNs = 5000; sentNs < completeToNs; sentNs += S / rate) {
+    const sentS = (sentNs - originNs) / S;
+    packets.push({ sentNs, sentS, rttMs: getRttMs(sentS) });
+  }
+  const arrivals = packets.flatMap(({ sentNs, rttMs }, i) => (rttMs === null ? [] : { i, ns: sentNs + rttMs * 1e6 }));
+  // The worker reports twice a second.
+  for (let fromNs = 0, firstSequence = 0; fromNs < completeToNs; fromNs += S / 2) {
+    const toNs = Math.min(fromNs + S / 2, completeToNs);
+    const sent = packets.filter(({ sentNs }) => sentNs >= fromNs && sentNs < toNs);
+    const received = arrivals.filter(({ ns }) => ns >= fromNs && ns < toNs);
+    tracker.add({
+      firstSequence,
+      sentNs: Float64Array.from(sent, ({ sentNs }) => sentNs),
+      sendErrors: [],
+      receivedSequence: Uint32Array.from(received, ({ i }) => i),
+      receivedNs: Float64Array.from(received, ({ ns }) => ns),
+      completeToNs: toNs,
+    });
+    firstSequence += sent.length;
+  }
+  tracker.finish(completeToNs);
+  const probes = [{ id: 'ping', kind: 'icmp', params: { timeout: timeoutS * S }, ok: options }];
+  const { run, events } = makeRun({
+    ...spec,
+    endS,
+    more: [...more, ...(spec.more ?? [])],
+    plan: { probes, ...spec.plan },
+  });
+  return { packets, run, events, context: createCheckContext(run, events) };
+}

@@ -1,0 +1,102 @@
+import { compareMeans } from '../../../../src/results/history/statistics/compare-means.ts';
+import { compareRuns } from '../../../../src/results/history/compare/compare.ts';
+import { evaluateGate } from '../../../../src/results/history/gate/gate.ts';
+import { assertRateAtMost, countTrials, SEED } from '../../simulated-rate.ts';
+import { makeBatchEntries, makeRunEntry } from './make-run-entries.ts';
+import { createNoiseSources } from './noise-sources.ts';
+
+const OPTIONS = { tolerance: 0.1 };
+const series = (length, next) => Array.from({ length }, (_, i) => next(i));
+const toRunSet = (runs) => ({ runs, notRun: [], unreadable: [] });
+
+/** Gates the last batch against all earlier ones. Each batch is a list of the values of one measure. */
+function gate(batches) {
+  const runs = batches.map((values, day) => {
+    const invokedAt = new Date(Date.UTC(2026, 0, 1 + day)).toISOString();
+    return makeBatchEntries(`n${day}`, values.length, (seed) => values[seed - 1], { invokedAt, startedAt: invokedAt });
+  });
+  return evaluateGate(toRunSet(runs.slice(0, -1).flat()), toRunSet(runs.at(-1)), OPTIONS).outcome;
+}
+
+describe('error rates in simulations', () => {
+  /** The number of runs and the standard deviation, before and after. */
+  const DESIGNS = [
+    [70, 0.01, 5, 0.2],
+    [70, 0.05, 5, 0.15],
+    [70, 0.1, 5, 0.1],
+    [70, 0.01, 2, 0.2],
+    [4, 0.2, 12, 0.05],
+    [10, 0.01, 10, 0.2],
+  ];
+  for (const noise of ['normal', 'exponential']) {
+    for (const [fromCount, fromSpread, toCount, toSpread] of DESIGNS) {
+      const design = `${fromCount} runs ± ${fromSpread} and ${toCount} runs ± ${toSpread}, ${noise} noise`;
+      it(`the 95 % interval contains the true difference: ${design}`, async () => {
+        const next = createNoiseSources(SEED)[noise];
+        await assertRateAtMost(0.05, countTrials(100), () => {
+          const from = series(fromCount, () => 1 + fromSpread * next());
+          const to = series(toCount, () => 1 + toSpread * next());
+          const { low, high } = compareMeans(from, to);
+          return low > 0 || high < 0;
+        });
+      });
+    }
+  }
+
+  it('compare reports a change in at most 1 % of comparisons of ten measures whose spread has grown', async () => {
+    const { normal } = createNoiseSources(SEED);
+    const makeRuns = (batch, count, spread) =>
+      series(count, (seed) => {
+        const measures = series(10, (i) => ({ name: `m${i}`, unit: 's', value: 1 + spread * normal() }));
+        return makeRunEntry({ batch, seed, measures });
+      });
+    await assertRateAtMost(0.01, countTrials(30), () => {
+      const [{ measures }] = compareRuns(makeRuns('a', 70, 0.05), makeRuns('b', 5, 0.15), OPTIONS).scenarios;
+      return measures.some(({ judged }) => judged === 'moved');
+    });
+  });
+
+  for (const noise of ['normal', 'exponential']) {
+    it(`the gate passes at most 5 % of erratic regressions of 25 % after a steady history, with ${noise} noise`, async () => {
+      const next = createNoiseSources(SEED)[noise];
+      await assertRateAtMost(0.05, countTrials(50), () => {
+        const history = series(14, () => series(5, () => 1 + 0.01 * next()));
+        return gate([...history, series(5, () => 1.25 + 0.5 * next())]) === 'nothing-worse';
+      });
+    });
+  }
+
+  const histories = {
+    'one good batch and 14 bad ones': [1, ...series(14, () => 1.3)],
+    'four good batches and 20 bad ones': [...series(4, () => 1), ...series(20, () => 1.25)],
+    'two good batches between bad ones': [1.3, 1.3, 1.3, 1, 1, ...series(10, () => 1.3)],
+    'a drift of 1 % per batch': series(30, (i) => 1 + i / 100),
+  };
+  for (const [name, levels] of Object.entries(histories)) {
+    it(`the gate passes at most 5 % of histories with ${name}`, async () => {
+      const { normal } = createNoiseSources(SEED);
+      await assertRateAtMost(0.05, countTrials(5), () => {
+        return gate(levels.map((level) => series(5, () => level + 0.07 * normal()))) === 'nothing-worse';
+      });
+    });
+  }
+
+  for (const [name, levels] of Object.entries({
+    'no change': series(15, () => 1),
+    'a regression that was fixed': [1, 1, 1, 1.3, 1.3, 1.3, 1.3, 1, 1],
+  })) {
+    it(`the gate passes at least 90 % of histories with ${name}`, async () => {
+      const { normal } = createNoiseSources(SEED);
+      await assertRateAtMost(0.1, countTrials(30), () => {
+        return gate(levels.map((level) => series(5, () => level + 0.05 * normal()))) !== 'nothing-worse';
+      });
+    });
+  }
+
+  it('the gate fails at most 1 % of histories of pure noise', async () => {
+    const { exponential } = createNoiseSources(SEED);
+    await assertRateAtMost(0.01, countTrials(60), () => {
+      return gate(series(15, () => series(5, () => 1 + exponential()))) === 'worse';
+    });
+  });
+});

@@ -1,0 +1,46 @@
+import assert from 'node:assert/strict';
+import { renderBatchMarkdown } from '../../../../src/results/report/batch/batch-markdown.ts';
+import { renderReports } from '../../../../src/results/report/render-reports.ts';
+import { flakyWanRun } from '../../../golden/flaky-wan-run.ts';
+
+const { report } = renderReports(flakyWanRun(1));
+const reportWithAnswer = (outcome) => ({
+  ...report,
+  verdict: { ...report.verdict, outcome, answer: 'For 42 s', judgement: 'all 7 checks passed' },
+});
+
+const failed = { verdict: 'fail', checks: [], comparisons: [] };
+
+describe('the batch summary', () => {
+  it('lists the runs that did not pass, then the errors of those that could not run, then the rest', () => {
+    const text = renderBatchMarkdown(
+      [
+        { label: 'a seed 1', report: reportWithAnswer('pass'), path: 'reports/a/report.html' },
+        { label: 'b seed 1', message: 'nft is missing\n  hint: ./setup' },
+        { label: 'c|d seed 1', report: reportWithAnswer('fail'), path: 'reports/c/report.html' },
+      ],
+      failed,
+    );
+    assert.match(text, /^## ❌ 3 runs: 1 failed, 1 could not run and 1 passed\n/u);
+    const order = ['reports/c/report', 'nft is missing |', '  hint: ./setup', 'reports/a/report'];
+    const positions = order.map((part) => text.indexOf(part));
+    assert.ok(
+      positions.every((position, i) => position > (positions[i - 1] ?? 0)),
+      String(positions),
+    );
+    assert.match(text, /\| ❌ \| c\\\|d seed 1 \| For 42 s \| Failed: "dual master stays/u);
+  });
+
+  it('stays within the size limit with thousands of runs', () => {
+    const entries = Array.from({ length: 10_000 }, (_, i) => ({
+      label: `flaky-wan seed ${String(i)}`,
+      path: `reports/nightly/${String(i)}/report.html`,
+      report: reportWithAnswer(i % 2 === 0 ? 'fail' : 'pass'),
+    }));
+    for (const maxBytes of [900 * 1024, 10_000, 0]) {
+      const text = renderBatchMarkdown(entries, failed, maxBytes);
+      assert.ok(Buffer.byteLength(text) <= maxBytes + 300, String(Buffer.byteLength(text)));
+      assert.match(text, /_\d+ more (lines|sections): see the reports and the job log_/u);
+    }
+  });
+});

@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import { XMLParser } from 'fast-xml-parser';
+import { renderHuntJunit } from '../../../../src/search/hunt/report/hunt-junit.ts';
+import { useTempDirectory } from '../../../scratch.ts';
+import { isFault, prepare, runModeledHunt } from './modeled-hunt.ts';
+import { renderHuntHtml, renderHuntText } from '../../../documents.ts';
+
+const HOSTILE = '<img src=x>\u001b[2J';
+const locate = (name) => `out/${name}`;
+
+describe('the reports of a hunt', () => {
+  const { path } = useTempDirectory();
+  const model = ({ steps }) => ({
+    failed: steps.some((step) => isFault(step, 'pause')) ? ['safe', HOSTILE] : [],
+    values: [['copies.in-sync', ['true']]],
+  });
+  const hunt = async (text = '') => (await runModeledHunt(await prepare(path(), text), model, { runs: 20 })).report;
+
+  it("keeps users' text as text", async () => {
+    const report = await hunt();
+    const outputs = [renderHuntHtml(report, { script: '', style: '' }), renderHuntJunit(report, locate)];
+    for (const text of outputs) assert.ok(text.includes('&lt;img src=x&gt;') && !text.includes('<img'));
+    for (const text of [...outputs, renderHuntText(report, locate)]) assert.ok(!text.includes('\u001b'));
+  });
+
+  it('describes the faults of a finding in words, or as YAML if an older file has no words', async () => {
+    const report = await hunt();
+    const [{ faults, ...older }] = report.findings;
+    assert.match(faults[0], /^Node \w+: .* paused, for [\d.]+ m?s, from [\d.]+ m?s on$/u);
+    assert.ok(renderHuntText(report, locate).includes(`- ${faults[0]}\n`));
+    assert.match(renderHuntHtml(report), /<details><summary>Timeline as YAML<\/summary>\s<pre>- \{at: /u);
+    assert.ok(renderHuntText({ ...report, findings: [older] }, locate).includes(`- ${older.steps[0]}\n`));
+  });
+
+  it('has one JUnit case per check', async () => {
+    const report = await hunt('  - { name: split, reached: copies.primaries == 0 }\n');
+    const parser = new XMLParser({ ignoreAttributes: false, attributeNamePrefix: '' });
+    const cases = parser.parse(renderHuntJunit(report, locate)).testsuites.testsuite.testcase;
+    const results = new Map(cases.map(({ name, failure }) => [name, failure !== undefined]));
+    assert.deepEqual(
+      ['hunt', 'safe', 'settled', 'split'].map((name) => results.get(name)),
+      [false, true, false, true],
+    );
+  });
+
+  it('lists the values that a signal never had', async () => {
+    const { unreachedStates } = (await hunt()).coverage;
+    assert.deepEqual(unreachedStates.find(({ signal }) => signal === 'copies.in-sync').values, ['false']);
+  });
+
+  it('offers an entry for hunt.accept that accepts the finding', async () => {
+    const listEntries = ({ findings }) => findings.flatMap(({ accept }) => accept);
+    const entries = listEntries(await hunt());
+    const report = await hunt(`hunt: { accept: [${entries.join(', ')}] }\n`);
+    assert.ok(report.accepted[0].count > 0);
+    assert.ok(!listEntries(report).some((entry) => entries.includes(entry)));
+  });
+});

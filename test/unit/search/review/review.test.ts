@@ -1,0 +1,689 @@
+import assert from 'node:assert/strict';
+import { createRandomStream, uniform } from '../../../../src/plugins/fault/random.ts';
+import { describeReview, renderReviewComment } from '../../../../src/search/review/report/review-document.ts';
+import { equalCostLab, LINKS, routedLab, runModeledReview } from './modeled-review.ts';
+
+const only = (failure: string, outage) => (each, chance, startsFromBoot) =>
+  each === failure ? (typeof outage === 'function' ? outage(chance, startsFromBoot) : outage) : 0;
+const THREE_HOSTS = {
+  links: { ...LINKS, third: ['h3:eth1', 'r3:eth3'] },
+  addresses: { h1: '10.0.1.10/24', h2: '10.0.2.10/24', h3: '10.0.3.10/24' },
+};
+const CORE = 'black-hole core';
+const inconclusive = (judgement: string) => ({
+  verdict: { outcome: 'inconclusive', checks: 'pass', judgement, details: [] },
+});
+
+describe('a review of two labs', () => {
+  it('reports a longer outage, and spends more runs only on that failure', async () => {
+    const { report, sentences, countSamples, saved } = await runModeledReview({
+      old: { outage: only(CORE, 300) },
+      new: { outage: only(CORE, 41_000) },
+    });
+    assert.equal(report.outcome, 'fail');
+    assert.deepEqual(sentences, [
+      'When link core fails silently, traffic from h1 to h2 is now lost for 41 s instead of 0.3 s.',
+    ]);
+    assert.deepEqual([countSamples(CORE), countSamples('black-hole up')], [4, 2]);
+    assert.deepEqual(report.differences[0].timeline.rows[0].spans, { old: [[0, 300]], new: [[0, 41_000]] });
+    assert.deepEqual([...saved.keys()], ['difference-1-old', 'difference-1']);
+    assert.deepEqual(saved.get('difference-1').expect[0].budget, { total: '400ms' });
+  });
+
+  it('passes with an improvement', async () => {
+    const { report, sentences } = await runModeledReview({
+      old: { outage: only(CORE, Infinity) },
+      new: { outage: only(CORE, 2000) },
+    });
+    assert.equal(report.outcome, 'pass');
+    assert.match(sentences[0], /now lost for 2 s instead of until the link recovers/);
+    assert.equal(report.headline, 'Found 1 improvement and no regression in 15 failures.');
+  });
+
+  it('finds no difference in timer phase and equal-cost paths, even if the sides have different seeds', async () => {
+    const outage = (failure, chance) =>
+      failure === CORE
+        ? 30_000 + 10_000 * chance
+        : failure === 'black-hole up' && chance < 0.5
+          ? 20_000 + 20_000 * chance
+          : 0;
+    for (let seed = 1; seed <= 20; seed++) {
+      const { report } = await runModeledReview(
+        { old: { outage }, new: { outage } },
+        { seeds: { old: seed, new: 100 + seed } },
+      );
+      assert.deepEqual([report.outcome, report.differences], ['pass', []], `seed ${seed}`);
+    }
+  });
+
+  it('confirms an outage that only half of the seeds show', async () => {
+    const outage = only(CORE, (chance) => (chance < 0.5 ? 35_000 : 0));
+    const { report } = await runModeledReview({ old: {}, new: { outage } }, { moments: 6 });
+    assert.equal(report.outcome, 'fail');
+    assert.ok(report.differences[0].rounds > 7);
+  });
+
+  it('is inconclusive if an outage is too rare to confirm', async () => {
+    let count = 0;
+    const { report, countSamples } = await runModeledReview({
+      old: {},
+      new: { outage: only(CORE, () => (count++ === 0 ? 9000 : 0)) },
+    });
+    assert.equal(report.outcome, 'inconclusive');
+    assert.match(report.undecided[0], /now lost for 9 s.*24 rounds did not rule out chance/);
+    assert.equal(countSamples(CORE), 24);
+  });
+
+  for (const side of ['old', 'new']) {
+    it(`is inconclusive if a signal of the ${side} lab is unknown`, async () => {
+      const { report } = await runModeledReview({ old: {}, new: {}, [side]: { outage: only(CORE, 'unknown') } });
+      assert.equal(report.outcome, 'inconclusive');
+      assert.match(
+        report.undecided[0],
+        new RegExp(`unknown whether traffic from h1 to h2 was lost in the ${side} lab`),
+      );
+    });
+
+    it(`reports it as a finding if the first run of the ${side} lab fails`, async () => {
+      const broken = { report: () => ({ verdict: { outcome: 'fail', judgement: 'r1 did not start', details: [] } }) };
+      const { report } = await runModeledReview({ old: {}, new: {}, [side]: broken });
+      assert.equal(report.outcome, 'fail');
+      assert.deepEqual(report.labProblems, [
+        {
+          sentence: `The ${side} lab never became ready: r1 did not start.`,
+          details: [],
+          reportFile: `${side}-startup/report.html`,
+        },
+      ]);
+    });
+  }
+
+  it('is inconclusive like a run if a setup command fails or the lab cannot start', async () => {
+    const message = 'ip route add 10.5.0.0/24 via 10.77.0.1: exit code 2: Nexthop has invalid gateway';
+    const events = [{ t: -1, type: 'notice', node: 'h2', key: 'exec', message }];
+    for (const endReason of ['completed', 'lab-failed']) {
+      const broken = { events, report: () => ({ ...inconclusive('no route'), run: { endReason } }) };
+      const { report } = await runModeledReview({ old: {}, new: broken });
+      assert.deepEqual(
+        [report.outcome, report.headline],
+        ['inconclusive', 'The new lab gives no result without failures: no route (see new-startup/report.html).'],
+      );
+    }
+  });
+
+  for (const [signal, before, after, expected] of [
+    ['database.in-sync', true, false, 'a database replica is now out of sync'],
+    ['cluster.quorate', 5, 4, 'the number of cluster members with quorum is now below 5'],
+    ['ospf.neighbors', 3, 2, 'the number of OSPF adjacencies is now below 3'],
+  ] as const) {
+    it(`reports that ${expected}`, async () => {
+      const withValue = (value) => ({ events: [{ t: -1, type: 'signal', signal, value }] });
+      const { sentences } = await runModeledReview({ old: withValue(before), new: withValue(after) });
+      assert.deepEqual(sentences, [`Without any failure, ${expected}.`]);
+    });
+  }
+
+  it('reports a backup path that drops only large packets', async () => {
+    const { sentences } = await runModeledReview({ old: {}, new: { largeOutage: only(CORE, Infinity) } });
+    assert.deepEqual(sentences, [
+      'When link core fails silently, traffic with large packets from h1 to h2 is now lost until the link recovers. Before, it was not.',
+    ]);
+  });
+
+  it('says for how long an outage continues after the failure', async () => {
+    const { sentences } = await runModeledReview({ old: {}, new: { outage: only(CORE, Infinity), overrunMs: 11_000 } });
+    assert.deepEqual(sentences, [
+      'When link core fails silently, traffic from h1 to h2 is now lost until 11 s after the link recovers. Before, it was not.',
+    ]);
+  });
+
+  it('lists changed addresses and versions', async () => {
+    const withFrr = (frr: string) => () => ({ run: { endReason: 'completed', versions: { frr } } });
+    const { report } = await runModeledReview({
+      old: { report: withFrr('8.4') },
+      new: { report: withFrr('10.3'), addresses: { h1: '10.0.1.10/24', h2: '10.0.2.11/24' } },
+    });
+    assert.deepEqual(report.changes, [
+      'Node h2 no longer has 10.0.2.10/24, and now has 10.0.2.11/24.',
+      'The version of frr changed from 8.4 to 10.3.',
+    ]);
+  });
+
+  it('does not blame a lab for a run that is inconclusive for another reason', async () => {
+    const { report } = await runModeledReview({
+      old: {},
+      new: { report: () => inconclusive('a setting was ignored') },
+    });
+    assert.deepEqual([report.outcome, report.labProblems], ['inconclusive', []]);
+  });
+
+  it('is inconclusive if a fault had no effect on both sides', async () => {
+    const lab = { report: (failures) => (failures.includes(CORE) ? inconclusive('the fault was not injected') : {}) };
+    const { report } = await runModeledReview({ old: lab, new: lab });
+    assert.deepEqual(report.undecided, [
+      'When link core fails silently, a run of the new lab has no result: the fault was not injected (and 1 similar problem).',
+    ]);
+  });
+
+  it('is inconclusive if no traffic works on either side', async () => {
+    const { report } = await runModeledReview({ old: { isBroken: true }, new: { isBroken: true } });
+    assert.deepEqual(
+      [report.outcome, report.headline],
+      ['inconclusive', 'No failure was tried, because no test traffic gets through without failures.'],
+    );
+  });
+
+  it('reports traffic that no longer works once, and not for every failure', async () => {
+    const { sentences } = await runModeledReview({ old: {}, new: { isBroken: true } });
+    assert.deepEqual(sentences, ['Without any failure, traffic from h1 to h2 is now lost.']);
+  });
+
+  it('follows a flow that loses some packets even without failures', async () => {
+    const { report, sentences } = await runModeledReview({
+      old: { isLossy: true },
+      new: { isLossy: true, outage: only(CORE, Infinity) },
+    });
+    assert.match(
+      sentences.join(),
+      /^When link core fails silently, traffic from h1 to h2 is now lost until the link recovers/,
+    );
+    assert.deepEqual([sentences.length, report.undecided], [1, []]);
+  });
+
+  it('does not pass a change that could not be applied', async () => {
+    const { report } = await runModeledReview({ old: {}, new: {} }, { untestedChanges: ['Not tested.'] });
+    assert.deepEqual([report.outcome, report.headline], ['inconclusive', 'Not tested.']);
+  });
+
+  it('finds the failure that causes a crash', async () => {
+    const check = { name: 'no program crashes', outcome: 'fail', observed: 'r1: ospfd exited', budget: [] };
+    const crash = { verdict: { outcome: 'fail', checks: 'fail' }, checks: [check] };
+    const { sentences } = await runModeledReview({
+      old: {},
+      new: { report: (failures) => (failures.includes(CORE) ? crash : {}) },
+    });
+    assert.equal(sentences.length, 1);
+    assert.match(
+      sentences[0],
+      /^When link core fails silently, the check "no program crashes" is now failing .*ospfd exited/,
+    );
+  });
+
+  it('reports a lab that no longer returns to its state', async () => {
+    const { report, sentences, countSamples } = await runModeledReview({ old: {}, new: { lasting: [CORE] } });
+    assert.deepEqual(sentences, [
+      'After link core recovers from a silent failure, the lab is now left with other routes or roles (an address or a route differs).',
+    ]);
+    assert.deepEqual(report.undecided, []);
+    assert.equal(countSamples('node-stop r3'), 2);
+  });
+
+  it('tries one failure in each run, and gives all runs of a side and round the same past', async () => {
+    const { runs } = await runModeledReview({ old: {}, new: {} });
+    const pasts = runs.slice(2).map(({ side, draft: { timeline, recovery: _recovery, ...past } }) => {
+      assert.ok(timeline.length <= 1);
+      return JSON.stringify([side, past]);
+    });
+    assert.deepEqual([pasts.length, new Set(pasts).size], [2 * 2 * 16, 2 * 2]);
+  });
+
+  it('announces a difference before it has tried the other failures, and after a run from boot', async () => {
+    const { runs, announced } = await runModeledReview({
+      old: { outage: only(CORE, 1000) },
+      new: { outage: only(CORE, Infinity) },
+    });
+    const [{ line, runCount }] = announced;
+    assert.equal(announced.length, 1);
+    assert.match(
+      line,
+      /^found a regression: When link core fails silently, .* until the link recovers instead of for 1 s/,
+    );
+    const { side, failures, draft } = runs[runCount - 1];
+    assert.deepEqual([side, failures, draft.startsFromBoot], ['new', [CORE], true]);
+    assert.equal(runs.filter((run) => run.draft.startsFromBoot).length, 1);
+    assert.ok(new Set(runs.slice(0, runCount).flatMap((run) => run.failures)).size <= 6);
+  });
+
+  describe('whose routes differ', () => {
+    const options = { kinds: ['black-hole'], moments: 1 };
+    const [direct, detour] = [routedLab(() => false), routedLab(() => true)];
+
+    it('confirms all differences that the routes explain with three more runs of each side', async () => {
+      const { report, runs, countSamples } = await runModeledReview({ old: direct, new: detour }, options);
+      assert.deepEqual(report.differences.map((each) => `${each.case} ${each.change}`).sort(), [
+        'black-hole core better',
+        'black-hole down worse',
+        'black-hole up worse',
+      ]);
+      assert.deepEqual(
+        ['core', 'up', 'down'].map((link) => countSamples(`black-hole ${link}`)),
+        [1, 1, 1],
+      );
+      assert.equal(runs.filter(({ draft }) => draft.recovery === '1s').length, 6);
+    });
+
+    it('repeats a failure that has an effect which the routes do not explain', async () => {
+      const outage = (failure, ...rest) => (failure === 'black-hole core' ? 5000 : detour.outage(failure, ...rest));
+      const { countSamples } = await runModeledReview({ old: direct, new: { ...detour, outage } }, options);
+      assert.deepEqual(
+        ['core', 'up'].map((link) => countSamples(`black-hole ${link}`)),
+        [4, 1],
+      );
+    });
+
+    it('finds no difference if the seed decides the routes of both sides', async () => {
+      const labs = { old: routedLab((seed) => seed % 3 === 2), new: routedLab((seed) => seed % 3 !== 0) };
+      assert.deepEqual((await runModeledReview(labs, options)).report.differences, []);
+    });
+  });
+
+  describe('with equal-cost paths', () => {
+    const sometimes = (seed) => seed % 5 === 4;
+    const withOutage = (slow, ms) => equalCostLab(sometimes, (failure) => (failure === slow ? ms : 3000));
+    const old = withOutage('none', 0);
+
+    it('confirms a longer silent failure of a link that the flows use in few rounds', async () => {
+      const { report } = await runModeledReview({ old, new: withOutage('black-hole up', 9000) });
+      assert.deepEqual([report.outcome, report.differences.map((each) => each.case)], ['fail', ['black-hole up']]);
+    });
+
+    for (const failure of ['carrier-loss up', 'node-stop r3']) {
+      it(`does not pass a longer outage in '${failure}'`, async () => {
+        const { report } = await runModeledReview({ old, new: withOutage(failure, 9000) });
+        assert.match(report.undecided.join(), /lost for 9 s instead of 3 s/);
+      });
+    }
+
+    it('does not pass a longer outage if silent failures are not tried', async () => {
+      const models = { old, new: withOutage('carrier-loss up', 9000) };
+      assert.equal((await runModeledReview(models, { kinds: ['carrier-loss'] })).report.outcome, 'inconclusive');
+    });
+
+    it('says that the flows have used a link too rarely to confirm its regression', async () => {
+      const withRareOutage = (ms) =>
+        equalCostLab(
+          (seed) => seed % 12 === 4,
+          () => ms,
+        );
+      const models = { old: withRareOutage(3000), new: withRareOutage(9000) };
+      const { report } = await runModeledReview(models, { kinds: ['black-hole'] });
+      assert.match(
+        report.undecided[0],
+        /24 rounds did not rule out chance. The flows used that link in only 2 of them/,
+      );
+    });
+
+    it('passes equal labs as soon as the flows have used each link', async () => {
+      const { report, countSamples } = await runModeledReview({ old, new: old });
+      assert.deepEqual(
+        [report.outcome, countSamples('black-hole up'), countSamples('black-hole core')],
+        ['pass', 5, 2],
+      );
+    });
+
+    it('finds a single point of failure in an audit', async () => {
+      const { report } = await runModeledReview({ new: withOutage('black-hole up', Infinity) });
+      assert.equal(report.failures.find((each) => each.case === 'black-hole up').severity, 'single-point');
+    });
+
+    it('is inconclusive if the flows never use a link', async () => {
+      const lab = equalCostLab(() => false, Number);
+      for (const models of [{ old: lab, new: lab }, { new: lab }]) {
+        const { report } = await runModeledReview(models);
+        assert.equal(report.outcome, 'inconclusive');
+        assert.match(report.headline, /^No flow lost a packet in a silent failure of link up and link down,/);
+      }
+    });
+  });
+
+  it('needs more rounds for a prediction after earlier ones were wrong', async () => {
+    let count = 0;
+    const outage = (failure) => (failure === CORE || (failure === 'black-hole left' && count++ === 0) ? 9000 : 0);
+    const { report, countSamples } = await runModeledReview({ old: {}, new: { outage } });
+    assert.deepEqual([countSamples(CORE), report.differences[0].effects[0].pValue], [5, 1 / 256]);
+  });
+
+  it('lists a rare outage as an open question, without further rounds, if the review fails anyway', async () => {
+    let count = 0;
+    const outage = (failure) => (failure === CORE || (failure === 'node-stop r3' && count++ === 0) ? 9000 : 0);
+    const { report, countSamples } = await runModeledReview({ old: {}, new: { outage } });
+    assert.deepEqual([report.outcome, countSamples('node-stop r3')], ['fail', 3]);
+    assert.match(report.undecided.join(), /^When node r3 is powered off, .* 3 rounds did not rule out chance\.$/);
+  });
+
+  it('makes the same runs and the same report in whichever order the runs end', async () => {
+    const outage = (failure, chance) => (failure.startsWith('black-hole') && chance < 0.5 ? 9000 : 0);
+    const labs = { old: { outage }, new: { outage: (...args) => (args[0] === CORE ? 40_000 : outage(...args)) } };
+    const results = [];
+    for (const isLastFirst of [false, true]) {
+      const { runs, report } = await runModeledReview(labs, { seeds: { old: 1, new: 2 }, isLastFirst });
+      results.push([runs.map((run) => JSON.stringify(run)).sort(), report]);
+    }
+    assert.deepEqual(results[0], results[1]);
+  });
+
+  for (const [title, side, fromBoot] of [
+    ['a regression', 'new', 0],
+    ['a regression', 'new', 'unknown'],
+    ['an improvement', 'old', 0],
+  ] as const) {
+    it(`is inconclusive if ${title} has the outage ${fromBoot} in a run from boot`, async () => {
+      const outage = only(CORE, (_chance, startsFromBoot) => (startsFromBoot ? fromBoot : 9000));
+      const { report, announced } = await runModeledReview({ old: {}, new: {}, [side]: { outage } });
+      assert.deepEqual([report.outcome, report.differences, announced], ['inconclusive', [], []]);
+      assert.match(report.headline, /^When link core fails silently, .* However, a run from boot disagrees/);
+    });
+  }
+
+  it('tries pairs, except a link together with its own node', async () => {
+    const pair = 'black-hole core + black-hole up';
+    const { sentences, runs } = await runModeledReview(
+      { old: {}, new: { outage: only(pair, Infinity) } },
+      { depth: 2 },
+    );
+    assert.match(
+      sentences.join(),
+      /^When link core fails silently and link up fails silently, .* until both recover\. Before, it was not\.$/,
+    );
+    const tried = new Set(runs.flatMap(({ failures }) => failures));
+    assert.equal(tried.size, 15 + 105 - 5 - 20);
+    assert.ok(!tried.has('black-hole core + node-stop r1'));
+  });
+
+  describe('with other nodes and links', () => {
+    it('compares a renamed node and link as usual', async () => {
+      const { core, ...others } = LINKS;
+      const links = {
+        ...others,
+        trunk: core,
+        right: ['server:eth1', 'r2:eth1'],
+        up: ['r1:eth3', 'r9:eth1'],
+        down: ['r9:eth2', 'r2:eth3'],
+      };
+      const addresses = { h1: '10.0.1.10/24', server: '10.0.2.10/24' };
+      const { report, sentences } = await runModeledReview({
+        old: { outage: only(CORE, 300) },
+        new: { links, addresses, outage: only('black-hole trunk', 5000) },
+      });
+      assert.deepEqual(report.changes.toSorted(), [
+        'Link core was renamed to trunk.',
+        'Node h2 was renamed to server.',
+        'Node r3 was renamed to r9.',
+      ]);
+      assert.deepEqual(sentences, [
+        'When link trunk fails silently, traffic from h1 to server is now lost for 5 s instead of 0.3 s.',
+      ]);
+    });
+
+    for (const [outageMs, outcome] of [
+      [35_000, 'pass'],
+      [50_000, 'fail'],
+      [Infinity, 'fail'],
+    ] as const) {
+      it(`gives "${outcome}" if an added link causes ${outageMs} ms of outage, where the old links caused 35 s`, async () => {
+        const { report } = await runModeledReview({
+          old: { outage: only(CORE, 35_000) },
+          new: {
+            links: { ...LINKS, extra: ['r1:eth4', 'r2:eth4'] },
+            outage: (failure) => ({ [CORE]: 35_000, 'black-hole extra': outageMs })[failure] ?? 0,
+          },
+        });
+        assert.equal(report.outcome, outcome);
+        assert.match(report.changes[0], /^Link extra was added\. Its failure interrupts 2 flows/);
+      });
+    }
+
+    it('passes with a removed endpoint only if that is allowed', async () => {
+      const old = THREE_HOSTS;
+      const { report } = await runModeledReview({ old, new: {} });
+      assert.equal(report.outcome, 'inconclusive');
+      assert.deepEqual(report.changes, ['Node h3 was removed.', 'Link third was removed.']);
+      assert.equal((await runModeledReview({ old, new: {} }, { allowsRemovedNodes: true })).report.outcome, 'pass');
+    });
+
+    it('keeps sending traffic to a host that has become a router', async () => {
+      const { review } = await runModeledReview({ old: THREE_HOSTS, new: { ...THREE_HOSTS, routers: ['h3'] } });
+      assert.equal(review.followed.length, 6);
+    });
+
+    it('uses the routers as endpoints if the labs share only one host', async () => {
+      const routers = { r1: '10.0.1.1/24', r2: '10.0.2.1/24' };
+      const { review } = await runModeledReview({
+        old: { addresses: { ...routers, h1: '10.0.1.10/24' } },
+        new: { addresses: { ...routers, h1: '10.0.1.10/24', h2: '10.0.2.10/24' } },
+      });
+      assert.deepEqual(review.setup.traffic.endpoints.map(({ node }) => node.name).sort(), ['h1', 'r1', 'r2']);
+    });
+
+    it('fails if an endpoint has lost its address', async () => {
+      const { report } = await runModeledReview({ old: {}, new: { addresses: { h1: '10.0.1.10/24' } } });
+      assert.deepEqual(
+        [report.outcome, report.headline],
+        ['fail', 'Node h2 no longer has the address 10.0.2.10 or a replacement, so traffic to it is lost.'],
+      );
+    });
+
+    it('names both nodes that have the same address', async () => {
+      const addresses = { h1: '10.0.1.10/24', h2: '10.0.1.10/24' };
+      const { report } = await runModeledReview({ old: {}, new: { addresses } });
+      assert.equal(report.headline, 'Address 10.0.1.10 is now on h1 and h2. Before, it was only on h1.');
+    });
+
+    it('does not call a note new because its node was renamed', async () => {
+      const withNote = (node: string) => () => ({ notes: [`${node}: bfd: the time resolution is limited`] });
+      const links = { ...LINKS, up: ['r1:eth3', 'edge-3:eth1'], down: ['edge-3:eth2', 'r2:eth3'] };
+      const { report } = await runModeledReview({
+        old: { report: withNote('r3') },
+        new: { links, report: withNote('edge-3') },
+      });
+      assert.deepEqual(report.changes, ['Node r3 was renamed to edge-3.']);
+    });
+  });
+
+  describe('with a scenario of the user', () => {
+    const scenarios = [{ label: 'mine', source: { name: 'mine' } }];
+    const measuring = (measure: object) => ({
+      report: (_failures, name) =>
+        name === 'mine' ? { measures: [{ name: 'm', unit: '', notes: [], ...measure }] } : {},
+    });
+
+    const reporting = (parts: object) => ({ report: (_failures, name) => (name === 'mine' ? parts : {}) });
+
+    it('reports a check that fails in both labs, and now for longer', async () => {
+      const failing = (toMs: number) =>
+        reporting({
+          checks: [{ name: 'up', outcome: 'fail', observed: '', budget: [], violations: [{ fromMs: 0, toMs }] }],
+        });
+      const { report, sentences } = await runModeledReview({ old: failing(1000), new: failing(9000) }, { scenarios });
+      assert.deepEqual(sentences, ['In scenario mine, the check "up" is now violated for 9 s instead of 1 s.']);
+      assert.ok(report.coverage.includes('Both labs fail the check "up" (scenario mine).'));
+    });
+
+    describe('whose measure has a resolution of 0.5 s', () => {
+      const coarse = (getValue) => ({
+        report: (...args) =>
+          measuring({ value: getValue(), unit: 's', better: 'lower', resolution: 0.5 }).report(...args),
+      });
+      const review = (before, after) =>
+        runModeledReview(
+          { old: coarse(before), new: coarse(after) },
+          { scenarios, tolerance: 0.1, kinds: ['node-stop'] },
+        );
+
+      for (const [value, outcome, rounds, text] of [
+        [0.8, 'pass', 2, /no difference/],
+        [1, 'pass', 2, /unnoticed in the measure m \(scenario mine, resolution of 500 ms\)/],
+        [1.1, 'pass', 2, /no difference/],
+        [1.2, 'inconclusive', 7, /now 1.2 s instead of 1 s\. Its resolution of 500 ms can explain that/],
+        [1.7, 'fail', 4, /1 regression/],
+      ] as const) {
+        it(`gives "${outcome}" if it goes from 1 s to ${value} s`, async () => {
+          const { report, countSamples } = await review(
+            () => 1,
+            () => value,
+          );
+          assert.deepEqual([report.outcome, countSamples('scenario mine')], [outcome, rounds]);
+          assert.match([report.headline, ...report.coverage].join(), text);
+        });
+      }
+
+      it('passes equal labs whose values are a sample apart by chance', async () => {
+        const random = createRandomStream(1, 'samples');
+        const getValue = () => (uniform(random) < 0.5 ? 1 : 1.5);
+        for (let i = 0; i < 20; i++) assert.equal((await review(getValue, getValue)).report.outcome, 'pass');
+      });
+    });
+
+    it('reports a state that is no longer reached', async () => {
+      const [old, next] = ['reached', 'not-reached'].map((outcome) =>
+        reporting({ reached: [{ name: 'up', outcome }] }),
+      );
+      const { sentences } = await runModeledReview({ old, new: next }, { scenarios });
+      assert.deepEqual(sentences, ['In scenario mine, the state "up" is now missed.']);
+    });
+
+    for (const [title, before, after, outcome, sentence] of [
+      ['a higher outage', { value: 2, unit: 's', better: 'lower' }, { value: 4 }, 'fail', /is now 4 s instead of 2 s/],
+      [
+        'an availability that falls from 99 % to 91 %',
+        { value: 99, unit: '%', better: 'higher' },
+        { value: 91 },
+        'fail',
+        /now 91 % instead of 99 %/,
+      ],
+      ['a higher throughput', { value: 10, better: 'higher' }, { value: 20 }, 'pass', /now 20 instead of 10/],
+      ['another text', { value: 'r1' }, { value: 'r2' }, 'fail', /the measure m is now r2/],
+      [
+        'the latency of a probe that lost packets',
+        { value: 2, better: 'lower', status: 'exact', answered: 0.9 },
+        { value: 9 },
+        'fail',
+        /now 9 instead of 2/,
+      ],
+      [
+        'a partly observed latency',
+        { value: 2, better: 'lower', answered: 0.9 },
+        { status: 'partial' },
+        'inconclusive',
+        /^$/,
+      ],
+      [
+        'a convergence that no longer loses packets',
+        { value: 2, unit: 's', better: 'lower' },
+        { value: null, unit: '', status: 'no-change' },
+        'pass',
+        /now 0 m?s instead of 2 s/,
+      ],
+      ['a lower bound', { value: 2, better: 'lower' }, { status: 'partial' }, 'inconclusive', /^$/],
+    ] as const) {
+      it(`gives "${outcome}" for ${title}`, async () => {
+        const { report, sentences } = await runModeledReview(
+          { old: measuring(before), new: measuring({ ...before, ...after }) },
+          { scenarios },
+        );
+        assert.equal(report.outcome, outcome);
+        assert.match(sentences.join(), sentence);
+      });
+    }
+  });
+});
+
+describe('an audit of one lab', () => {
+  const outage = (failure: string) =>
+    /left|right|r1|r2/.test(failure) || /core \+ .* (up|down|r3)/.test(failure)
+      ? Infinity
+      : failure === CORE
+        ? 4000
+        : 0;
+
+  it('lists single points of failure first, and the only link of a host separately', async () => {
+    const { report, saved } = await runModeledReview({ new: { outage } });
+    const bySeverity = (severity) =>
+      report.failures.filter((each) => each.severity === severity).map((each) => each.case);
+    assert.deepEqual([report.outcome, report.headline], ['fail', 'Found 2 single points of failure.']);
+    assert.deepEqual(
+      report.failures.slice(0, 3).map((each) => [each.case, each.outage]),
+      [
+        ['node-stop r1', 'permanent'],
+        ['node-stop r2', 'permanent'],
+        [CORE, 4000],
+      ],
+    );
+    assert.deepEqual(bySeverity('access'), [
+      'carrier-loss left',
+      'black-hole left',
+      'carrier-loss right',
+      'black-hole right',
+    ]);
+    assert.deepEqual([...saved.keys()], ['failure-1', 'failure-2']);
+  });
+
+  for (const [largeMs, expected] of [
+    [4000, 'traffic from h1 to h2 is lost for 3 s'],
+    [Infinity, 'traffic with large packets from h1 to h2 is lost until the link recovers'],
+  ] as const) {
+    it(`names the right flow if small packets are lost for 3 s and large ones for ${largeMs} ms`, async () => {
+      const { report } = await runModeledReview({
+        new: { outage: only(CORE, 3000), largeOutage: only(CORE, largeMs) },
+      });
+      assert.ok(report.failures[0].sentence.startsWith(`When link core fails silently, ${expected}.`));
+    });
+  }
+
+  it('fails if a flow goes down for good shortly before the recovery ends, and saves a scenario that fails', async () => {
+    const events = [{ t: 82e9, type: 'signal', signal: 'ipv4.reaches["h1","h2"]', value: false }];
+    const { report, saved } = await runModeledReview(
+      { new: { lateEvents: events } },
+      { kinds: ['black-hole'], recoveryMs: 20_000 },
+    );
+    assert.deepEqual([report.outcome, report.failures[0].severity], ['fail', 'no-recovery']);
+    assert.match(report.failures[0].sentence, /traffic from h1 to h2 is lost even 20 s later/);
+    assert.deepEqual(saved.get('failure-1').expect[0].budget, { total: '2250ms' });
+  });
+
+  it('does not claim "no outage" for a failure that stops an end of every flow', async () => {
+    for (const [lab, expected] of [
+      [{}, ['node-stop h1', 'node-stop h2']],
+      [THREE_HOSTS, []],
+    ]) {
+      const { report, topology } = await runModeledReview({ new: lab }, { kinds: ['node-stop'] });
+      const unjudged = report.failures.filter(({ isUnjudged }) => isUnjudged).map((each) => each.case);
+      assert.deepEqual([report.outcome, unjudged], ['pass', expected]);
+      assert.equal(
+        renderReviewComment(describeReview(report, topology)).split(/not judged/i).length - 1,
+        expected.length,
+      );
+    }
+  });
+
+  it('lists only the pairs whose failures are each survived alone', async () => {
+    const { report } = await runModeledReview({ new: { outage } }, { depth: 2, kinds: ['black-hole'] });
+    assert.deepEqual(
+      report.failures.filter(({ severity }) => severity === 'double').map((each) => each.case),
+      ['black-hole core + black-hole up', 'black-hole core + black-hole down'],
+    );
+  });
+
+  it('is inconclusive if a run without failures has no result', async () => {
+    const { report } = await runModeledReview({
+      new: { report: (failures, name) => (name === 'sample' && failures.length === 0 ? inconclusive('no log') : {}) },
+    });
+    assert.deepEqual(
+      [report.outcome, report.headline],
+      ['inconclusive', 'Without any failure, a run has no result: no log.'],
+    );
+  });
+
+  it('is inconclusive if a run from boot does not show a single point of failure', async () => {
+    const { report } = await runModeledReview({
+      new: { outage: only(CORE, (_chance, startsFromBoot) => (startsFromBoot ? 0 : Infinity)) },
+    });
+    assert.deepEqual([report.outcome, report.failures[0].severity], ['inconclusive', 'unknown']);
+    assert.match(report.headline, /traffic from h1 to h2 is lost\. However, a run from boot disagrees/);
+  });
+
+  it('is inconclusive if the effect of a failure is unknown', async () => {
+    const { report } = await runModeledReview({ new: { outage: only(CORE, 'unknown') } });
+    assert.deepEqual([report.outcome, report.failures[0].severity], ['inconclusive', 'unknown']);
+  });
+});

@@ -1,0 +1,90 @@
+import assert from 'node:assert/strict';
+import { findCauses } from '../../../../src/search/why/find-causes.ts';
+import { describeFinding } from '../../../../src/search/why/format-finding.ts';
+
+const steps = [
+  { id: 'a', faults: [{ kind: 'kill' }] },
+  { id: 'b', faults: [{ kind: 'impair' }, { kind: 'drop' }] },
+  { id: 'c', faults: [] },
+];
+
+/**
+ * Runs `findCauses` with simulated trials. `fails(has, draw)` returns whether a trial fails, or null if it is
+ * inconclusive. `has` tells whether the trial still has a step ('a') or a fault ('b#1'). `draw` numbers the tries from
+ * 0.
+ */
+async function find(fails, tries = 3) {
+  const runs = [];
+  const finding = await findCauses(steps, tries, async (removed, draw) => {
+    runs.push(`${removed} ${draw}`);
+    const has = (name) => !removed.includes(name) && !removed.includes(name[0]);
+    const outcome = { true: 'fails', false: 'holds', null: 'unknown' }[fails(has, draw)];
+    return { outcome, observed: '', directory: '' };
+  });
+  assert.equal(new Set(runs).size, runs.length, 'a run was executed twice');
+  return { ...finding, runs, text: describeFinding(finding, { steps }).join(' ') };
+}
+
+describe('findCauses', () => {
+  // Each case has the `fails` function, the expected answer followed by its causes, and the expected text.
+  const cases = {
+    'one needed step': [
+      (has) => has('a'),
+      'needed a',
+      /^The failure is caused by step a \(kill\): the check passes without it\.$/,
+    ],
+    'one needed fault of a step': [(has) => has('b#1'), 'needed b#1', /b#1 \(drop\)/],
+    'a step in which either fault causes the failure': [
+      (has) => has('b#0') || has('b#1'),
+      'needed b',
+      /b \(impair, drop\)/,
+    ],
+    'two steps that are both needed': [(has) => has('a') && has('c'), 'needed a c', /c \(action\) together/],
+    'two steps that are each sufficient': [
+      (has) => has('a') || has('c'),
+      'sufficient a c',
+      /^Each of the steps a .* is enough/,
+    ],
+    'a combination of any two of three steps': [
+      (has) => ['a', 'b', 'c'].filter(has).length >= 2,
+      'combined',
+      /combination of steps/,
+    ],
+    'no cause if the check fails without any step': [() => true, 'no-fault', /also fails without any step/],
+    'the needed step if a trial without another step passes by chance': [
+      (has, draw) => has('a') && (has('c') || draw > 0),
+      'needed a',
+      /passes without it/,
+    ],
+    'no cause if the failure is too rare': [(has, draw) => has('a') && draw === 0, 'luck', /only 1 of 3 runs/],
+    'no cause if the trials are inconclusive': [(has) => has('a') || null, 'unknown', /without a was inconclusive/],
+    'no cause if the last try is inconclusive': [
+      (has, draw) => has('a') || (draw === 2 ? null : false),
+      'unknown',
+      /^No cause/,
+    ],
+    'no cause if the control is inconclusive': [
+      (has) => ['a', 'b', 'c'].every(has) && null,
+      'unknown',
+      /every step was inconclusive/,
+    ],
+    'no cause if a step may still be needed': [(has) => has('a') || (has('b') && null), 'unknown', /^No cause/],
+  };
+  for (const [name, [fails, expected, sentence]] of Object.entries(cases)) {
+    it(`finds ${name}`, async () => {
+      const { answer, causes, text } = await find(fails);
+      assert.equal([answer, ...causes].join(' '), expected);
+      assert.match(text, sentence);
+    });
+  }
+
+  it('finds the cause of a failure that occurs in every other run, given more tries', async () => {
+    const fails = (has, draw) => has('a') && draw % 2 === 0;
+    assert.equal((await find(fails)).answer, 'luck');
+    assert.deepEqual((await find(fails, 8)).causes, ['a']);
+  });
+
+  it('spends one run on a step that is not needed', async () => {
+    assert.equal((await find((has) => has('a'))).runs.length, 3 + 1 + 1 + 3);
+  });
+});
