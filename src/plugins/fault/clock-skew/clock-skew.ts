@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { skewFilePath } from '../../../model/service/skew-file.ts';
 import { duration, formatDuration, formatRatio, ratio } from '../../../input/scenario/units.ts';
 import type { NodeFaultKind } from '../fault.ts';
 
@@ -20,11 +21,6 @@ export type ClockSkewParams = Readonly<z.output<typeof schema>>;
  * How long libfaketime caches the offset file. Reading the file on every clock call makes a daemon ten times slower.
  */
 export const SKEW_CACHE_MS = 1000;
-
-/** Returns the path, inside the node, of the file that holds a daemon's clock offset. */
-export function skewFilePath(service: string): string {
-  return `/run/chaos-clock-${service}`;
-}
 
 export const clockSkew: NodeFaultKind<ClockSkewParams> = {
   name: 'clock-skew',

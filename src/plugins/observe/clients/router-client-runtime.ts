@@ -2,7 +2,7 @@ import { minOf } from '../../../base/collections/lists.ts';
 import { getOrCreate } from '../../../base/collections/maps.ts';
 import { CachedListing } from '../../../base/linux/fs/cached-listing.ts';
 import { readNodeClock } from '../../../base/linux/process/node-clock.ts';
-import { skewFilePath } from '../../fault/clock-skew/clock-skew.ts';
+import { skewFilePath } from '../../../model/service/skew-file.ts';
 import { monotonicNs, TimestampConverter } from '../../../base/linux/syscall/clock.ts';
 import type { StartedLab, StartedNode } from '../../../lab/drivers/lab.ts';
 import type { RoutingProtocol } from '../../../model/events/routing-events.ts';
