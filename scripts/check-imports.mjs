@@ -1,233 +1,49 @@
 #!/usr/bin/env node
-// Enforces the import rules. Every import counts, including `import type`. Imports that the table does not allow are
-// rejected, and so are import cycles. See "Import rules" in docs/contributing/architecture.md.
+// Enforces the import rules. Every import counts, including `import type`. See "Import rules" in
+// docs/contributing/architecture.md.
 import { readFileSync } from 'node:fs';
 import { dirname, join, posix, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { globSync } from 'tinyglobby';
 import ts from 'typescript';
 
-/** Libraries that do no I/O. */
-const PURE = 'zod js-yaml pure-rand';
-/** The layers that the pure definition of every plug-in may import. */
-const CORE = 'scenario desired-state topology event-types';
-
 /**
- * The first match wins. `files` matches paths under src. `may` lists the allowed layers, besides the layer itself and
- * `base`. `packages` lists npm packages, and `node` lists built-in modules without `node:`. '*' allows everything. A
- * pure layer lists no built-in module that does I/O.
+ * The folders of each group under src/. A file may import only from its own folder and from earlier ones. Folders with
+ * a `!` may do I/O, and so may `*-runtime.ts` files in `RUNTIME_FOLDERS`. All other code is pure.
  */
-const LAYERS = [
-  { name: 'index', files: /^(index\.ts$|api\/)/, may: '*', packages: 'zod', node: 'path url' },
-  // Errors, collections and addresses, which every layer may import.
-  { name: 'base', files: /^((collections|errors|net)\/|linux\/process\/environment\.ts$)/, packages: 'zod' },
+const GROUPS = {
+  base: 'collections text errors net linux!',
+  model: 'signal topology desired-state events service',
+  input: 'scenario clab compose netlab',
+  lab: 'wire! database undo! image! drivers!',
+  plugins: 'ledger observe probe fault',
+  experiment: 'plan run-file engine! kernel!',
+  results: 'check report history capture',
+  search: 'why hunt review',
+  orchestration: 'runner! batch! remote! queue! archive! serve!',
+};
+const ENTRY_POINTS = ['api!', 'index.ts!', 'cli!'];
+const RUNTIME_FOLDERS = ['plugins', 'lab/database'];
 
-  // Values and types that two layers share.
-  { name: 'desired-state', files: /^desired-state\// },
-  {
-    name: 'topology',
-    files:
-      /^(lab\/(topology|plan-copies|network\/(management-route|exec-addresses)|shell\/(shlex|harmless-failure)|container\/[\w-]+)|image\/manifest)\.ts$/,
-    node: 'path',
-  },
-  {
-    name: 'event-types',
-    files: /^events\/(([\w-]+-)?events|event-fields)\.ts$/,
-    may: 'scenario desired-state',
-    packages: 'zod',
-  },
-  { name: 'link-namespace', files: /^wire\/link-namespace\.ts$/, may: 'desired-state' },
-  {
-    name: 'lab-api',
-    files: /^lab\/(lab|diagnose-start-failure)\.ts$/,
-    may: 'event-types topology service link-namespace linux undo',
-    node: 'child_process fs',
-  },
-  // The interfaces that the engine provides to runtime parts.
-  {
-    name: 'engine-api',
-    files: /^(observe\/watch|fault\/(reaction|inject))\.ts$/,
-    may: 'event-types topology desired-state link-namespace lab-api undo observe fault',
-  },
+/** Folders that may also import from a later one. Observers and probes share one list of signals. */
+const FORWARD_IMPORTS = { 'plugins/observe': 'plugins/probe' };
 
-  // The pure layers, from scenario text to plan and from events to reports.
-  { name: 'scenario', files: /^scenario\//, packages: PURE },
-  { name: 'ledger', files: /^ledger\//, may: 'event-types' },
-  {
-    name: 'plug-in-runtime',
-    files: /^(fault|observe|probe)\/.*-runtime\.ts$/,
-    may: `${CORE} fault observe probe engine-api link-namespace lab-api linux undo ledger database`,
-    packages: `${PURE} ioredis mysql2 pg`,
-    node: '*',
-  },
-  {
-    name: 'fault',
-    files: /^fault\//,
-    may: `${CORE} engine-api observe`,
-    packages: `${PURE} csv-parse`,
-    node: 'crypto',
-  },
-  // The file signals.ts lists the signals of both observers and probes, so these two layers import each other. Their
-  // files do not form a cycle.
-  { name: 'observe', files: /^observe\//, may: `${CORE} engine-api probe`, packages: PURE },
-  {
-    name: 'probe',
-    files: /^probe\//,
-    may: `${CORE} engine-api link-namespace observe database ledger`,
-    packages: PURE,
-  },
-  {
-    name: 'plan',
-    files: /^plan\//,
-    may: `${CORE} fault observe probe`,
-    packages: PURE,
-    node: 'crypto',
-  },
-  { name: 'events', files: /^events\//, may: 'topology event-types plan' },
-  {
-    name: 'check',
-    files: /^check\//,
-    may: `${CORE} fault probe plan events ledger`,
-    packages: 'zod',
-    node: 'crypto',
-  },
-  {
-    name: 'report',
-    files: /^report\//,
-    may: `${CORE} fault observe probe plan events check ledger`,
-    packages: `${PURE} preact @preact/signals simple-statistics`,
-    node: 'crypto',
-  },
-  // Dashboards and comparisons over many runs.
-  {
-    name: 'history',
-    files: /^history\//,
-    may: `${CORE} plan events check report`,
-    packages: `${PURE} preact @preact/signals simple-statistics`,
-    node: 'crypto',
-  },
-  // Plans the trials that find the cause of a failure, and interprets their results.
-  { name: 'why', files: /^why\//, may: `${CORE} fault plan check` },
-  // Generates and shrinks fault schedules. The command line makes their runs.
-  { name: 'hunt', files: /^hunt\//, may: `${CORE} fault observe plan events check report`, packages: PURE },
-  // Derives failures and probes from a lab, and compares two labs. The command line makes their runs.
-  {
-    name: 'review',
-    files: /^review\//,
-    may: `${CORE} fault observe probe plan events check report history`,
-    packages: PURE,
-  },
-  // Converts the frames of a run to a file for Wireshark.
-  { name: 'capture', files: /^capture\//, may: 'desired-state event-types' },
-  { name: 'service', files: /^service\//, may: 'topology event-types' },
-  // Reads lab files, and writes nothing.
-  {
-    name: 'clab',
-    files: /^lab\/(clab|compose|netlab)\//,
-    may: 'scenario topology service',
-    packages: PURE,
-    node: 'path crypto fs fs/promises os',
-  },
-
-  // The layers with side effects.
-  { name: 'linux', files: /^linux\//, packages: 'koffi', node: '*' },
-  { name: 'wire', files: /^wire\//, may: 'desired-state link-namespace linux', node: '*' },
-  // Database clients over an existing socket, for probes and for the cleanup of their records.
-  { name: 'database', files: /^database\//, packages: 'zod ioredis mysql2 pg', node: 'net http' },
-  {
-    name: 'undo',
-    files: /^undo\//,
-    may: 'event-types linux database',
-    packages: 'dockerode',
-    node: '*',
-  },
-  // The formats of an image's files and configuration, for code that assembles or runs images.
-  {
-    name: 'layer',
-    files: /^image\/(layers\/(layer-files|attribute-layer)|transfer\/oci-config)\.ts$/,
-    may: 'topology service linux',
-    node: '*',
-  },
-  {
-    name: 'image',
-    files: /^image\//,
-    may: 'scenario topology service layer linux',
-    packages: `${PURE} execa`,
-    node: '*',
-  },
-  {
-    name: 'lab',
-    files: /^lab\//,
-    may: 'topology lab-api link-namespace wire linux service clab undo layer',
-    packages: `${PURE} dockerode execa unbash`,
-    node: '*',
-  },
-  { name: 'kernel', files: /^kernel\//, may: 'linux events', node: '*' },
-  {
-    name: 'engine',
-    files: /^engine\//,
-    may: `${CORE} events plan fault observe probe engine-api plug-in-runtime link-namespace wire linux lab-api lab undo`,
-    packages: PURE,
-    node: '*',
-  },
-  {
-    name: 'runner',
-    files: /^runner\//,
-    may: `${CORE} events plan check report history why capture fault clab lab image service kernel linux undo`,
-    packages: `${PURE} diff tinyglobby`,
-    node: '*',
-  },
-  // Schedules many runs.
-  {
-    name: 'batch',
-    files: /^batch\//,
-    may: 'scenario topology events plan check report linux runner',
-    packages: 'zod',
-    node: '*',
-  },
-  // Runs on a lab host.
-  {
-    name: 'remote',
-    files: /^remote\//,
-    may: 'scenario topology events report clab image kernel linux runner batch',
-    packages: 'ssh2 tar-stream zod',
-    node: '*',
-  },
-  // Sends runs through a BullMQ queue.
-  {
-    name: 'queue',
-    files: /^queue\//,
-    may: 'scenario topology check report image kernel linux runner batch remote',
-    packages: 'zod bullmq ioredis',
-    node: '*',
-  },
-  // Exported runs.
-  {
-    name: 'archive',
-    files: /^archive\//,
-    may: 'topology events check layer image kernel linux runner remote',
-    packages: 'zod tar-stream',
-    node: '*',
-  },
-  // Serves reports to browsers. A worker reads and evaluates the runs.
-  {
-    name: 'serve',
-    files: /^serve\//,
-    may: `${CORE} events check report history linux runner`,
-    packages: 'preact',
-    node: '*',
-  },
-  {
-    name: 'cli',
-    files: /^cli\//,
-    may: '*',
-    packages: `${PURE} yargs log-update tinyglobby execa`,
-    node: '*',
-  },
+/** Pure code may import only pure code, and these modules. */
+const PURE_MODULES = [
+  ...['node:crypto', 'node:path', 'zod', 'js-yaml', 'csv-parse', 'pure-rand', 'simple-statistics'],
+  ...['preact', '@preact/signals'],
 ];
 
-/** Returns whether a space-separated list contains the word. */
-const listContains = (words = '', word) => words === '*' || words.split(' ').includes(word);
+/** The pure files that describe the interfaces to I/O. They alone may import types from code that does I/O. */
+const INTERFACES = [
+  ...['base/linux/process/environment.ts', 'lab/wire/link-namespace.ts', 'lab/database/database.ts'],
+  ...['plugins/observe/watch.ts', 'plugins/fault/inject.ts', 'plugins/fault/reaction.ts'],
+];
+
+const LAYERS = Object.entries(GROUPS)
+  .flatMap(([group, folders]) => folders.split(' ').map((folder) => `${group}/${folder}`))
+  .concat(ENTRY_POINTS)
+  .map((entry, rank) => ({ name: entry.replace('!', ''), mayDoIo: entry.endsWith('!'), rank }));
 
 /**
  * Matches the `load` property of a plug-in. It names the runtime part without loading it, so it does not count as an
@@ -241,27 +57,33 @@ function findImports(text) {
   return info.importedFiles.map((imported) => imported.fileName);
 }
 
-const findLayer = (path) => LAYERS.find((layer) => layer.files.test(path));
+const TYPE_IMPORT = /^import type [^;]+;/gm;
 
-function checkImport(path, specifier, layer) {
-  if (specifier.startsWith('.')) {
-    const target = posix.normalize(posix.join(posix.dirname(path), specifier));
-    if (target.startsWith('..')) {
-      return `${path}: imports ${specifier}, which is outside src`;
-    }
-    const other = findLayer(target);
-    if (other === undefined)
-      return `${path}: imports ${target}, which belongs to no layer in scripts/check-imports.mjs`;
-    const allowed = other === layer || other.name === 'base' || listContains(layer.may, other.name);
-    return allowed ? undefined : `${path}: ${layer.name} may not import ${other.name} (${target})`;
-  }
-  if (specifier.startsWith('node:')) {
-    const builtin = specifier.slice('node:'.length);
-    return listContains(layer.node, builtin) ? undefined : `${path}: ${layer.name} may not import ${specifier}`;
-  }
-  const parts = specifier.split('/');
-  const name = specifier.startsWith('@') ? parts.slice(0, 2).join('/') : parts[0];
-  return listContains(layer.packages, name) ? undefined : `${path}: ${layer.name} may not import the package ${name}`;
+const isWithin = (path, folder) => `${path}/`.startsWith(`${folder}/`);
+const findLayer = (path) => LAYERS.find(({ name }) => isWithin(path, name));
+const isRelative = (specifier) => specifier.startsWith('.');
+const resolveImport = (path, specifier) => posix.join(posix.dirname(path), specifier);
+
+function isPure(path) {
+  if (INTERFACES.includes(path)) return true;
+  const isRuntimePart = path.endsWith('-runtime.ts') && RUNTIME_FOLDERS.some((folder) => isWithin(path, folder));
+  return !isRuntimePart && !findLayer(path)?.mayDoIo;
+}
+
+/** Returns the violation if a file in `layer` may not import the file `target`. */
+function checkOrder(layer, target) {
+  const other = findLayer(target);
+  if (other === undefined) return `imports ${target}, which belongs to no layer in scripts/check-imports.mjs`;
+  if (other.rank <= layer.rank || FORWARD_IMPORTS[layer.name] === other.name) return undefined;
+  return `${layer.name} may not import from the later folder ${other.name} (${target})`;
+}
+
+/** Returns the violation if the pure file `path` may not have this import. */
+function checkPurity(path, specifier) {
+  const isAllowed = isRelative(specifier)
+    ? isPure(resolveImport(path, specifier))
+    : PURE_MODULES.some((name) => isWithin(specifier, name));
+  return isAllowed ? undefined : `pure code may not import ${specifier}`;
 }
 
 /** Returns one import cycle as a list of files, or undefined. */
@@ -298,13 +120,18 @@ export function checkImports(files) {
       problems.push(`${path}: the file belongs to no layer in scripts/check-imports.mjs`);
       continue;
     }
+    const specifiers = findImports(text);
+    const mustBePure = INTERFACES.includes(path) ? findImports(text.replace(TYPE_IMPORT, '')) : specifiers;
     const targets = [];
-    for (const specifier of findImports(text)) {
-      const problem = checkImport(path, specifier, layer);
-      if (problem !== undefined) problems.push(problem);
-      if (specifier.startsWith('.')) {
-        targets.push(posix.normalize(posix.join(posix.dirname(path), specifier)));
+    for (const specifier of specifiers) {
+      let problem;
+      if (isRelative(specifier)) {
+        const target = resolveImport(path, specifier);
+        targets.push(target);
+        problem = checkOrder(layer, target);
       }
+      if (isPure(path) && mustBePure.includes(specifier)) problem ??= checkPurity(path, specifier);
+      if (problem !== undefined) problems.push(`${path}: ${problem}`);
     }
     graph.set(path, targets);
   }

@@ -3,13 +3,14 @@ import { checkImports } from '../../../scripts/check-imports.mjs';
 
 const check = (files: Record<string, string>): string[] => checkImports(new Map(Object.entries(files)));
 
-describe('the import allow-list', () => {
+describe('the import rules', () => {
   it('allows imports that follow the data flow', () => {
     assert.deepEqual(
       check({
-        'plan/make-plan.ts': "import { readScenario } from '../scenario/read-scenario.ts';",
-        'scenario/read-scenario.ts': "import { ChaosError } from '../errors/chaos-error.ts';\nimport { z } from 'zod';",
-        'errors/chaos-error.ts': '',
+        'experiment/plan/make-plan.ts': "import { readScenario } from '../../input/scenario/read-scenario.ts';",
+        'input/scenario/read-scenario.ts':
+          "import { ChaosError } from '../../base/errors/chaos-error.ts';\nimport { z } from 'zod';",
+        'base/errors/chaos-error.ts': '',
       }),
       [],
     );
@@ -18,18 +19,20 @@ describe('the import allow-list', () => {
   it('rejects an import against the data flow, even a type import', () => {
     assert.deepEqual(
       check({
-        'scenario/read-scenario.ts': "import type { Plan } from '../plan/plan.ts';",
-        'plan/plan.ts': '',
+        'input/scenario/read-scenario.ts': "import type { Plan } from '../../experiment/plan/plan.ts';",
+        'experiment/plan/plan.ts': '',
       }),
-      ['scenario/read-scenario.ts: scenario may not import plan (plan/plan.ts)'],
+      [
+        'input/scenario/read-scenario.ts: input/scenario may not import from the later folder experiment/plan (experiment/plan/plan.ts)',
+      ],
     );
   });
 
   it('rejects an inline type import and a dynamic import', () => {
     const problems = check({
-      'check/x.ts': "export const y = async () => (await import('../engine/engine.ts')).y;",
-      'check/z.ts': "export { type Engine } from '../engine/engine.ts';",
-      'engine/engine.ts': '',
+      'results/check/x.ts': "export const y = async () => (await import('../../experiment/engine/engine.ts')).y;",
+      'results/check/z.ts': "export { type Engine } from '../../experiment/engine/engine.ts';",
+      'experiment/engine/engine.ts': '',
     });
     assert.equal(problems.length, 2);
   });
@@ -37,36 +40,63 @@ describe('the import allow-list', () => {
   it('keeps the file system, processes and FFI out of pure layers', () => {
     assert.deepEqual(
       check({
-        'report/x.ts': "import { readFileSync } from 'node:fs';",
-        'plan/x.ts': "import koffi from 'koffi';",
+        'results/report/x.ts': "import { readFileSync } from 'node:fs';",
+        'experiment/plan/x.ts': "import koffi from 'koffi';",
       }),
-      ['report/x.ts: report may not import node:fs', 'plan/x.ts: plan may not import the package koffi'],
+      ['results/report/x.ts: pure code may not import node:fs', 'experiment/plan/x.ts: pure code may not import koffi'],
     );
   });
 
   it('lets only the runtime part of a plug-in use the lab', () => {
-    const lab = { 'lab/lab.ts': '' };
-    const text = "import type { StartedLab } from '../../lab/lab.ts';";
-    assert.deepEqual(check({ 'observe/vrrp/vrrp-runtime.ts': text, ...lab }), []);
-    assert.equal(check({ 'observe/vrrp/vrrp.ts': text, ...lab }).length, 1);
+    const lab = { 'lab/drivers/lab.ts': '' };
+    const text = "import type { StartedLab } from '../../../lab/drivers/lab.ts';";
+    assert.deepEqual(check({ 'plugins/observe/vrrp/vrrp-runtime.ts': text, ...lab }), []);
+    assert.equal(check({ 'plugins/observe/vrrp/vrrp.ts': text, ...lab }).length, 1);
   });
 
   it('lets a plug-in name its runtime part in load, but not import it', () => {
-    const runtime = { 'observe/x/x-runtime.ts': "import type { X } from './x.ts';" };
+    const runtime = { 'plugins/observe/x/x-runtime.ts': "import type { X } from './x.ts';" };
     const load = "export const x = {\n  load: async () => (await import('./x-runtime.ts')).startX,\n};";
-    assert.deepEqual(check({ 'observe/x/x.ts': load, ...runtime }), []);
+    assert.deepEqual(check({ 'plugins/observe/x/x.ts': load, ...runtime }), []);
     const other = "export const x = await import('./x-runtime.ts');";
-    assert.equal(check({ 'observe/x/x.ts': other, ...runtime }).length, 2);
+    assert.equal(check({ 'plugins/observe/x/x.ts': other, ...runtime }).length, 2);
+  });
+
+  it('orders the folders within a group', () => {
+    assert.deepEqual(check({ 'results/report/x.ts': "import '../check/y.ts';" }), []);
+    assert.equal(check({ 'results/check/x.ts': "import '../report/y.ts';" }).length, 1);
+  });
+
+  it('keeps pure code from doing I/O through an earlier folder', () => {
+    for (const target of ['base/linux/fs/x.ts', 'plugins/fault/x/x-runtime.ts']) {
+      assert.deepEqual(check({ 'experiment/plan/x.ts': `import '../../${target}';` }), [
+        `experiment/plan/x.ts: pure code may not import ../../${target}`,
+      ]);
+    }
+  });
+
+  it('allows runtime parts only in plug-ins', () => {
+    assert.equal(check({ 'results/check/x-runtime.ts': "import 'node:fs';" }).length, 1);
+  });
+
+  it('lets an interface import only types from code that does I/O', () => {
+    const names = "{ x } from '../../lab/drivers/lab.ts';";
+    assert.deepEqual(check({ 'plugins/observe/watch.ts': `import type ${names}` }), []);
+    assert.equal(check({ 'plugins/observe/watch.ts': `import ${names}` }).length, 1);
+  });
+
+  it('rejects an import from outside src', () => {
+    assert.equal(check({ 'cli/x.ts': "import '../../test/x.ts';" }).length, 1);
   });
 
   it('finds an import cycle', () => {
     assert.deepEqual(
       check({
-        'scenario/a.ts': "import './b.ts';",
-        'scenario/b.ts': "import type {} from './c.ts';",
-        'scenario/c.ts': "import './a.ts';",
+        'input/scenario/a.ts': "import './b.ts';",
+        'input/scenario/b.ts': "import type {} from './c.ts';",
+        'input/scenario/c.ts': "import './a.ts';",
       }),
-      ['import cycle: scenario/a.ts -> scenario/b.ts -> scenario/c.ts -> scenario/a.ts'],
+      ['import cycle: input/scenario/a.ts -> input/scenario/b.ts -> input/scenario/c.ts -> input/scenario/a.ts'],
     );
   });
 
