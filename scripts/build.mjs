@@ -83,8 +83,8 @@ function copyAssets() {
 }
 
 /**
- * Bundles each page folder. For example, `report/html/page/` becomes report/html/page.js and page.css, which a report
- * inlines.
+ * Bundles each page folder. For example, `results/report/html/page/` becomes page.js and page.css next to it, which a
+ * report inlines.
  */
 async function bundlePages() {
   const { bundlePage } = await import('./bundle-page.mjs');
@@ -364,7 +364,8 @@ async function buildProgram(id) {
   const files = [...copyAssets(), ...(await Promise.all(bundles)).flat(), 'THIRD-PARTY-LICENSES', 'build-id'];
   writeFileSync(join(dist, 'THIRD-PARTY-LICENSES'), formatLicenses(bundledFiles));
   writeFileSync(join(dist, 'build-id'), id);
-  // npm packs only these files. src/orchestration/remote/client/local-build.ts selects the same ones for lab hosts and exported runs.
+  // npm packs only these files. src/orchestration/remote/client/local-build.ts selects the same ones for lab hosts and
+  // exported runs.
   const rules = ['*', '!*/', '!*.d.ts', ...files.sort().map((file) => `!/${file}`)];
   writeFileSync(join(dist, '.npmignore'), `${rules.join('\n')}\n`);
   return [...files, '.npmignore'];

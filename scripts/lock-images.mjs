@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-// Writes src/lab/image/locks/<release>-<architecture>.lock.json with the current Debian version of every package in the built-in
-// images. Run it to update the packages, or after a change to src/lab/image/recipes.ts.
+// Writes src/lab/image/locks/<release>-<architecture>.lock.json with the current Debian version of every package in
+// the built-in images. Run it to update the packages, or after a change to src/lab/image/recipes.ts.
 // An image with a separate lock has its extra packages in <release>-<architecture>.<image>.lock.json. Pass its name to
 // write only that file. Pass 'keys' to write only debian-archive.gpg, which has the signing keys of these releases.
 // Usage: npm run build && node scripts/lock-images.mjs [keys | [bookworm] [trixie] [etcd ...]]

@@ -16,7 +16,7 @@ const schema = z.strictObject({
 
 export type AssertionsParams = Readonly<z.output<typeof schema>>;
 
-/** Reads the JSON lines of the Antithesis SDKs. `results/check/evaluators/assertions.ts` turns each assertion into a check. */
+/** Reads the JSON lines of the Antithesis SDKs. `check/evaluators/assertions.ts` turns each assertion into a check. */
 export const assertions: ObserverKind<AssertionsParams> = {
   name: 'assertions',
   about: 'turns the Antithesis SDK assertions in your programs into checks',
