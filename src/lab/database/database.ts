@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import type { StoreLogin } from '../../model/topology/container/container-software.ts';
 
 /** The static description of a supported database. */
 export interface DatabaseKind {
@@ -84,19 +85,13 @@ export interface DatabaseErrorInfo {
   readonly redirect?: DatabaseRedirect;
 }
 
-/** Replaces the default user of a database, which has no password. */
-export interface DatabaseLogin {
-  readonly user?: string | undefined;
-  readonly password?: string | undefined;
-}
-
 /** The client code for one type of database, as used by the `ledger` probe. */
 export interface DatabaseAdapter {
   /**
    * @param socket a connected socket
    * @param ledger the key that separates this probe's records from others in the same database
    */
-  open(socket: Socket, ledger: string, login?: DatabaseLogin): Promise<DatabaseSession>;
+  open(socket: Socket, ledger: string, login?: StoreLogin): Promise<DatabaseSession>;
   /** Returns undefined if the error did not come from the database, which means that the connection failed. */
   classifyError(error: unknown): DatabaseErrorInfo | undefined;
 }

@@ -57,7 +57,8 @@ export function findStoreLogin(nodes: readonly TopologyNode[]): StoreLogin | und
   return nodes.map(readLogin).find((login) => (login.user ?? login.password) !== undefined);
 }
 
-interface StoreLogin {
+/** Replaces the default user of a database, which has no password. */
+export interface StoreLogin {
   readonly user?: string | undefined;
   readonly password?: string | undefined;
 }
