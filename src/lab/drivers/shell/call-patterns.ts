@@ -1,3 +1,4 @@
+import { memoizeByIdentity } from '../../../base/collections/maps.ts';
 import { shellQuote } from '../../../base/text/shell-quote.ts';
 import { SHORT_PROGRAMS } from './instrument-script.ts';
 import type { UntracedCommand } from './traced-result.ts';
@@ -5,7 +6,7 @@ import type { UntracedCommand } from './traced-result.ts';
 /** With one of these among its first three arguments, a short program can run for a long time. */
 export const LASTING_ARGUMENTS: readonly string[] = ['exec', 'monitor'];
 /** Matches a word from its first character that the shell may replace. */
-const COMPUTED = /(?:[$`*?[{~\\]|.?\().*/su;
+const COMPUTED = /(?:[$`*?[{~\\\uFFFD]|.?\().*/su;
 
 export function isShortCall({ words: [program = '', ...args] }: UntracedCommand): boolean {
   const mayLast = (word: string): boolean =>
@@ -34,7 +35,7 @@ export function mayExpandTo(command: UntracedCommand, words: readonly string[]):
 }
 
 /** Returns the texts before, between and after the computed parts of the arguments. */
-function listFixedTexts({ words }: UntracedCommand): readonly string[] {
+const listFixedTexts = memoizeByIdentity(({ words }: UntracedCommand): readonly string[] => {
   const args = words.slice(1).map((word) => word.replace(COMPUTED, '\0'));
   return args.join(' ').split(/ ?\0[\0 ]*/u);
-}
+});

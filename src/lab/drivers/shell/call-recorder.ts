@@ -3,7 +3,7 @@ import { unique } from '../../../base/collections/lists.ts';
 import { isShortCall, LASTING_ARGUMENTS, mayExpandTo, toPattern } from './call-patterns.ts';
 import { SHORT_PROGRAMS } from './instrument-script.ts';
 import { isRunning, mayBeRunning } from './running-jobs.ts';
-import { existsInNode, MAX_SCRIPT_BYTES, readScript, type ShellNode } from './script-files.ts';
+import { existsInNode, MAX_SCRIPT_BYTES, readUserText, type ShellNode } from './script-files.ts';
 import { formatShellCommand } from '../../../base/text/shlex.ts';
 import type { InnerFailure, UntracedCode, UntracedCommand } from './traced-result.ts';
 
@@ -69,7 +69,7 @@ cd $d && chmod 755 * && for p in *; do if [ -x $p ]; then echo $p >>.programs; e
   read({ commands, silenced, extendsPath }: UntracedCode): RecordedCalls {
     const node = this.#node;
     const readFile = (name: string): string | undefined =>
-      this.#branchesByProgram.size === 0 ? undefined : readScript(node, `${this.#directory}/${name}`);
+      this.#branchesByProgram.size === 0 ? undefined : readUserText(node, `${this.#directory}/${name}`);
     const log = readFile('.calls');
     const calls = parseCalls(log ?? '');
     const [searchPath, ...programs] = log === undefined ? [] : (readFile('.programs')?.split('\n') ?? []);

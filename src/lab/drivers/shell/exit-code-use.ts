@@ -9,6 +9,8 @@ export interface Caller {
   readonly exitCode: 'reported' | 'handled' | 'optional' | 'lost';
   readonly outputs: Outputs;
   readonly directories: readonly string[];
+  /** The functions that the calling shell has defined. */
+  readonly functions?: Set<string>;
   readonly isTraced?: boolean;
   readonly isStrict?: boolean;
   readonly isSubstituted?: boolean;
@@ -19,9 +21,6 @@ export interface Caller {
   readonly path?: string | undefined;
 }
 
-/** Matches a command that gets its shell scripts from a search or from a pipe. */
-export const UNKNOWN_SCRIPT: RegExp =
-  /^find .*-exec (?:(?:\S*\/)?(?:ba)?sh )?\{\}|^(?:xargs (?:\S+ )*|\| )(?:\S*\/)?(?:ba)?sh(?: \{\}| -s?)?$/u;
 const FAILING_EXIT = /^exit +[^0 ]/u;
 
 export function findExitCodeUse(part: ScriptPart, script: Caller): Caller['exitCode'] {
@@ -42,22 +41,20 @@ export function findExitCodeUse(part: ScriptPart, script: Caller): Caller['exitC
   return part.isFinal || (isStrict && !ignoresErrexit) ? script.exitCode : 'lost';
 }
 
-export function findObstacle(
-  { text, source, node }: ScriptPart,
-  words: readonly string[],
-  script: Caller,
-): Obstacle | undefined {
-  const pipe =
-    /[^|]\|\s*$/u.test(source.slice(Math.max(0, node.pos - 20), node.pos)) && SHELL.test(words[0] ?? '') ? '| ' : '';
-  if (UNKNOWN_SCRIPT.test(pipe + words.join(' '))) return 'unknown-script';
+export function findObstacle({ text }: ScriptPart, words: readonly string[], script: Caller): Obstacle | undefined {
   if (script.exitCode === 'lost' && script.isSourced !== true && FAILING_EXIT.test(text)) return 'lost-exit';
   if (!/^\w[\w.+-]*$/u.test(words[0] ?? '')) return 'program-path';
   return script.hasOtherPath === true ? 'search-path' : undefined;
 }
 
-/** Returns whether the command runs a shell script that the same code writes, and may remove again. */
-export function runsOwnScript({ source, endsJob }: ScriptPart, [program = '', operand]: readonly string[]): boolean {
-  const { truncations } = parseScript(source);
+/** Returns whether the command runs shell code from a pipe, or from a file that the same script writes. */
+export function runsGeneratedScript(
+  { source, node, endsJob }: ScriptPart,
+  [program = '', operand]: readonly string[],
+): boolean {
   if (endsJob) return false;
-  return SHELL.test(program) ? truncations.has(operand) : program.endsWith('.sh') && truncations.has(program);
+  const { truncations } = parseScript(source);
+  if (!SHELL.test(program)) return program.endsWith('.sh') && truncations.has(program);
+  const followsPipe = /[^|]\|\s*$/u.test(source.slice(Math.max(0, node.pos - 20), node.pos));
+  return truncations.has(operand) || (followsPipe && /^-s?$/u.test(operand ?? '-'));
 }

@@ -9,20 +9,35 @@ export type ShellNode = Pick<StartedNode, 'runInNamespaces' | 'workingDirectory'
 export const SHEBANG: RegExp = /^#! ?(?:\/usr\/bin\/env +)?(\S+)(?: +(-\w+))? *\n/u;
 /** Linux limits an argument or a variable to 128 KiB. */
 export const MAX_SCRIPT_BYTES = 120_000;
+const MAX_TEXT_BYTES = 2_000_000;
 /** Matches an absolute path outside the directories of a distribution's own scripts, which expect some failures. */
 const USER_PATH = /^\/(?!(?:usr\/)?(?:s?bin|lib\w*|share)\/|(?:etc\/init\.d|proc|sys|dev)\/)/u;
 /** Matches everything from the first to the last variable, substitution or wildcard. */
 const COMPUTED = /[$`*?[].*[)}`*?\]](?:.*\$\w+)?|(?:[$*?].*)?\$[\w@]+|[*?]/su;
 
-/** Returns a small text file of the user that has one of the permission bits. */
+/** Returns a file of the user that has one of the permission bits, if its text can be passed to a shell unchanged. */
 export function readScript(node: ShellNode, path: string, permissions = 0o444): string | undefined {
+  return decodeScript(readUserText(node, path, permissions, MAX_SCRIPT_BYTES));
+}
+
+/** Replaces the bytes that are not UTF-8. Returns undefined for a binary file. */
+export function readUserText(
+  node: ShellNode,
+  path: string,
+  permissions = 0o444,
+  maxBytes: number = MAX_TEXT_BYTES,
+): string | undefined {
   const read = (): string | undefined => {
     const stats = statSync(path);
-    return stats.isFile() && (stats.mode & permissions) !== 0 && stats.size < MAX_SCRIPT_BYTES
-      ? decodeScript(readFileSync(path))
-      : undefined;
+    if (!stats.isFile() || (stats.mode & permissions) === 0 || stats.size >= maxBytes) return undefined;
+    const data = readFileSync(path);
+    return data.includes(0) ? undefined : data.toString();
   };
   return USER_PATH.test(path) ? readInNode(node, read) : undefined;
+}
+
+export function isTooLargeToRead(node: ShellNode, path: string): boolean {
+  return USER_PATH.test(path) && (readInNode(node, () => statSync(path).size) ?? 0) >= MAX_TEXT_BYTES;
 }
 
 /** Returns true if the node cannot be read. */

@@ -239,6 +239,12 @@ export function listWords({ node }: ScriptPart): readonly string[] {
   return /^(?:command|exec) [^-]/u.test(words.join(' ')) ? words.slice(1) : words;
 }
 
+/** Returns a here-document or a here-string. */
+export function findInputText({ redirects }: Pick<Command, 'redirects'>): string | undefined {
+  const input = redirects.findLast(({ operator }) => operator.startsWith('<<'));
+  return input?.type === 'HereDoc' ? input.body.text : input?.target?.value;
+}
+
 export interface RedirectedFile {
   /** The word as the script has it, with quotes and variables. */
   readonly word: string;

@@ -3,7 +3,7 @@ import { CallRecorder } from './call-recorder.ts';
 import { listRecorded, listUnchecked } from './expected-failures.ts';
 import { instrumentShell, JOB_START_MS, parseReports } from './instrument-shell.ts';
 import type { CommandResult, NodeExecOptions, StartedNode } from '../lab.ts';
-import { decodeScript, existsInNode, type ShellNode } from './script-files.ts';
+import { existsInNode, type ShellNode } from './script-files.ts';
 import type { TracedResult, UntracedCode } from './traced-result.ts';
 import { readUntracedCode } from './untraced-commands.ts';
 import { explainIfUnverified } from './unverified-commands.ts';
@@ -46,7 +46,7 @@ export function traceCommand(
   { directory = node.workingDirectory ?? '/', isSetupScript = false }: TraceSettings = {},
 ): TracedCommand {
   const shell = instrumentShell(node, argv, options, { directory, isSetupScript });
-  const call = { argv, input: decodeScript(options.input), directory, isTraced: shell !== undefined };
+  const call = { argv, input: options.input?.toString(), directory, isTraced: shell !== undefined };
   // The commands that a setup script runs in nodes are checked by themselves.
   const known = isSetupScript ? undefined : readUntracedCode(node, call);
   const recorded = listRecorded({ argv, untraced: known });

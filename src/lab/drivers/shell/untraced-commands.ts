@@ -1,10 +1,18 @@
 import { basename, dirname, resolve } from 'node:path';
 import { unique } from '../../../base/collections/lists.ts';
-import { findExitCodeUse, findObstacle, runsOwnScript, UNKNOWN_SCRIPT, type Caller } from './exit-code-use.ts';
+import { findExitCodeUse, findObstacle, runsGeneratedScript, type Caller } from './exit-code-use.ts';
 import { isRemoval, SHELL } from '../../../model/topology/harmless-failure.ts';
-import { existsInNode, listPossiblePaths, readScript, SHEBANG, type ShellNode } from './script-files.ts';
+import {
+  existsInNode,
+  isTooLargeToRead,
+  listPossiblePaths,
+  readUserText,
+  SHEBANG,
+  type ShellNode,
+} from './script-files.ts';
 import {
   DISCARDED,
+  findInputText,
   formatPart,
   getName,
   listRedirectedFiles,
@@ -15,7 +23,6 @@ import {
 } from './script-parts.ts';
 import type { ScriptPart } from './script-parts.ts';
 import { ScriptVariables } from './script-variables.ts';
-import { formatShellCommand } from '../../../base/text/shlex.ts';
 import type { UntracedCode, UntracedCommand } from './traced-result.ts';
 
 export interface ShellCall {
@@ -27,19 +34,33 @@ export interface ShellCall {
 }
 
 const WRAPPER =
-  /^(?:\S*\/)?(?:env|exec|sudo|nohup|setsid|nice|timeout|flock|stdbuf|xargs|find|busybox|chroot|ip (?:netns|vrf) exec) /u;
+  /^(?:\S*\/)?(?:env|exec|sudo|nohup|setsid|nice|timeout|flock|stdbuf|xargs|find|busybox|chroot|runuser|gosu|su-exec|setpriv|nsenter|unshare|taskset|ip (?:netns|vrf) exec) /u;
 /** Matches the wrappers that give a command another PATH, other files or other arguments. */
-const ISOLATING_WRAPPER = /(?:^|[ /])(?:sudo|su|xargs|busybox|chroot) |\benv -|\bPATH=/u;
+const ISOLATING_WRAPPER =
+  /(?:^|[ /])(?:sudo|su|xargs|busybox|chroot|runuser|gosu|su-exec|setpriv|nsenter) |\benv -|\bPATH=/u;
 /** Matches the code that changes which program a name stands for. */
 const CHANGES_LOOKUP = /^[^#\n]*?(?:\bPATH=(?!"?\$\{?PATH\b)|(?:^|;)[ \t]*alias \w+=)/mu;
 const PROGRAM_LOOKUP = /(?:\$\(|`) *(?:which|command -v|type -[pP]) +([\w.+-]+)/gu;
 const FUNCTION = /^[ \t]*(?:function +([\w.:-]+)|([\w.:-]+) *\(\))/gmu;
+const RUNS_FOUND_SCRIPTS =
+  /^find .*-exec (?:(?:\S*\/)?(?:ba)?sh )?\{\}|^xargs (?:\S+ )*(?:\S*\/)?(?:ba)?sh(?: \{\})?$/u;
 const WAITS_FOR_JOBS = /(?:^|[;&|{(]|\b(?:then|do|else))\s*wait\b/mu;
 /** Captures `-` if the command turns on `set -e`, and `+` if it turns it off. */
 const SET_ERREXIT = /^set +(?:\S+ +)*?([-+])(?:\w*e|o +errexit)/u;
 const ALL_ARGUMENTS = /^\$[@*]$/u;
-/** Any further script counts as an ordinary program. */
 const MAX_SCRIPTS = 500;
+const UNKNOWN_COMMAND: Omit<UntracedCommand, 'text' | 'path'> = {
+  words: ['sh'],
+  files: [],
+  obstacle: 'unknown-script',
+  endsJob: false,
+  isHandled: false,
+  isRetried: false,
+  isChained: false,
+  isSubstituted: false,
+  isMuted: false,
+  isRedirectionMuted: false,
+};
 const USER_PROGRAM_DIRECTORIES = ['/usr/local/sbin', '/usr/local/bin'];
 
 /**
@@ -48,8 +69,7 @@ const USER_PROGRAM_DIRECTORIES = ['/usr/local/sbin', '/usr/local/bin'];
  */
 export function readUntracedCode(node: ShellNode, { argv, input, directory, isTraced }: ShellCall): UntracedCode {
   const reader = new CodeReader(node);
-  const words = UNKNOWN_SCRIPT.test(argv.join(' ')) ? ['sh', '-c', formatShellCommand(argv)] : argv;
-  reader.readCall(words, input, { exitCode: 'reported', outputs: {}, directories: [directory ?? '/'], isTraced });
+  reader.readCall(argv, input, { exitCode: 'reported', outputs: {}, directories: [directory ?? '/'], isTraced });
   const { hasMissingScript, silenced, logs, sources } = reader;
   const code = [...sources].join('\n');
   const pathObstacle = CHANGES_LOOKUP.test(code) ? 'search-path' : undefined;
@@ -74,7 +94,6 @@ class CodeReader {
   readonly sources = new Set<string>();
   hasMissingScript = false;
   readonly #node: ShellNode;
-  readonly #functions = new Set<string>();
   #userPrograms: readonly string[] | undefined;
   readonly #visits = new Set<string>();
   readonly #variables = new ScriptVariables();
@@ -86,6 +105,7 @@ class CodeReader {
   /** Returns whether the words run shell code that could be read. */
   readCall(words: readonly string[], input: string | undefined, caller: Caller): boolean {
     const [program = '', ...args] = words;
+    if (RUNS_FOUND_SCRIPTS.test(words.join(' '))) this.#addUnknownScript(words.join(' '), caller);
     if (WRAPPER.test(words.join(' '))) {
       const isShell = (word: string): boolean => SHELL.test(word) || word === 'su';
       const shellIndex = args.findIndex(isShell);
@@ -132,7 +152,7 @@ class CodeReader {
       return this.#userPrograms.filter((path) => basename(path) === name);
     });
     const results = paths.map((path) => {
-      const source = readScript(this.#node, path, isProgram ? 0o111 : 0o444);
+      const source = readUserText(this.#node, path, isProgram ? 0o111 : 0o444);
       const [, interpreter = 'sh', flags = ''] = SHEBANG.exec(source ?? '') ?? [];
       if (source === undefined || !SHELL.test(interpreter)) return false;
       const isStrict = caller.isStrict === true || (isProgram && flags.includes('e'));
@@ -146,25 +166,37 @@ class CodeReader {
     });
     const isScript = !isProgram || /\/.*\.sh$/u.test(word);
     this.hasMissingScript ||= isScript && !paths.some((path) => existsInNode(this.#node, path));
+    if (isScript && caller.isStrict !== true && paths.some((path) => isTooLargeToRead(this.#node, path))) {
+      this.#addUnknownScript(word, caller);
+    }
     return results.includes(true);
+  }
+
+  #addUnknownScript(text: string, { exitCode, path }: Caller): void {
+    if (exitCode !== 'optional') this.commands.push({ ...UNKNOWN_COMMAND, text, path });
   }
 
   #readSource(source: string, caller: Caller): boolean {
     // Scripts may call each other.
     const visit = JSON.stringify({ ...caller, directories: undefined, source });
     if (this.#visits.has(visit)) return true;
-    if (this.#visits.size >= MAX_SCRIPTS) return false;
+    if (this.#visits.size >= MAX_SCRIPTS) {
+      this.#addUnknownScript(caller.path ?? source, caller);
+      return false;
+    }
     this.#visits.add(visit);
     this.#variables.read(source);
     this.sources.add(source);
-    for (const [, first, second = ''] of source.matchAll(FUNCTION)) this.#functions.add(first ?? second);
+    const functions = (caller.isSourced === true ? caller.functions : undefined) ?? new Set<string>();
+    for (const [, first, second = ''] of source.matchAll(FUNCTION)) functions.add(first ?? second);
     const waitsForJobs = WAITS_FOR_JOBS.test(source);
-    let script = caller;
+    let script: Caller = { ...caller, functions };
     for (const part of listScriptParts(source, caller.outputs)) {
-      if (waitsForJobs) this.#readPart({ ...part, endsJob: false }, script);
       // A traced script watches its jobs itself.
-      else if (part.endsJob ? caller.isTraced !== true && !isManagedJob(part) : part.scope !== 'job')
-        this.#readPart(part, script);
+      const isWatchedJob = part.endsJob && caller.isTraced !== true && !isManagedJob(part);
+      const isInForeground = !part.endsJob && part.scope !== 'job';
+      if (waitsForJobs) this.#readPart({ ...part, endsJob: false }, script);
+      else if (isInForeground || isWatchedJob) this.#readPart(part, script);
       const [, sign] = SET_ERREXIT.exec(part.text) ?? [];
       if (sign !== undefined) script = { ...script, isStrict: sign === '-' };
       const [program, target = ''] = listWords(part);
@@ -176,7 +208,8 @@ class CodeReader {
   }
 
   #readPart(part: ScriptPart, script: Caller): void {
-    const words = part.isFunctionCall || this.#functions.has(getName(part.node) ?? '') ? [] : listWords(part);
+    const isFunction = part.isFunctionCall || script.functions?.has(getName(part.node) ?? '') === true;
+    const words = isFunction ? [] : listWords(part);
     if (part.calls === undefined || !ALL_ARGUMENTS.test(words[0] ?? '')) {
       this.#readCommand(part, words, script);
       return;
@@ -201,17 +234,17 @@ class CodeReader {
     const inputFile = SHELL.test(program)
       ? files.find(({ isInput }) => isInput)?.word.replaceAll(/["']/gu, '')
       : undefined;
-    const input = node.redirects.find((each) => each.type === 'HereDoc')?.body.text;
+    const input = findInputText(node);
     const caller = { ...script, exitCode, outputs, isSubstituted, isRetried, isTraced: false, isSourced: false };
     const isShellCode = !endsJob && this.readCall([...words, inputFile ?? []].flat(), input, caller);
     const isHandled = exitCode === 'handled' || exitCode === 'optional';
     const errorFile = outputs[basename(program) === 'vtysh' ? 1 : 2];
     // A traced command reports its own errors, unless they are mixed with its output.
     const printsErrors = errorFile !== DISCARDED && (!isTraced || part.source.includes('2>&1'));
-    const obstacle = !isShellCode && runsOwnScript(part, words) ? 'unknown-script' : findObstacle(part, words, script);
-    const isUnknown = obstacle === 'unknown-script' && exitCode !== 'optional';
-    const isSilenced = isHandled && !isUnknown && errorFile === DISCARDED;
-    if (exitCode !== 'lost' && !isUnknown && !isSilenced && !(printsErrors && (isHandled || isRemoval(text)))) return;
+    if (!isShellCode && runsGeneratedScript(part, words)) this.#addUnknownScript(formatPart(part), caller);
+    const obstacle = findObstacle(part, words, script);
+    const isSilenced = isHandled && errorFile === DISCARDED;
+    if (exitCode !== 'lost' && !isSilenced && !(printsErrors && (isHandled || isRemoval(text)))) return;
     const mayFail = ALL_ARGUMENTS.test(program) || obstacle === 'lost-exit' || this.#sourcesMissingFile(part, script);
     const isBuiltIn = SHELL_COMMAND.test(program) && !mayFail;
     (isSilenced ? this.silenced : this.commands).push({
@@ -221,7 +254,7 @@ class CodeReader {
       path: script.path,
       obstacle,
       endsJob,
-      isHandled: isHandled && !isUnknown,
+      isHandled,
       isRetried,
       isChained: part.isChained && !isHandled,
       isSubstituted,
@@ -245,7 +278,7 @@ class CodeReader {
       .expand(word)
       .flatMap((name) => directories.map((directory) => resolve(directory, name)));
     for (const path of paths.filter((each) => !this.logs.has(each))) {
-      const text = readScript(this.#node, path);
+      const text = readUserText(this.#node, path);
       if (text !== undefined) this.logs.set(path, text);
     }
     return paths.some((path) => this.logs.has(path));

@@ -90,6 +90,9 @@ describe('a command that fails without a message', () => {
     'configure a || true; bash -c ". /no/such; :" 2>/dev/null',
     'configure a; rm @/inner.sh',
     'echo "configure a; :" >@/gone.sh; sh @/gone.sh; rm @/gone.sh',
+    'bash -c "sh <<<\'configure a; :\'"',
+    'configure() { :; }; sh -c "configure a; :"',
+    'unshare sh -c "configure a; :"',
     'x=configure; $x a',
     'cp @/configure @/later; later a',
     'echo "configure a; :" >@/new.sh; sh @/new.sh',
@@ -126,6 +129,18 @@ describe('a command that fails without a message', () => {
     const { stdout } = await run(['sh', '-c', '@/inner.sh'], 'configure a; echo $(command -v configure)', 0);
     assert.equal(stdout, `${path()}/configure\n`);
   });
+
+  for (const [title, comment, isReadable] of [
+    ['in Latin-1', 'é', true],
+    ['of 200 kB', 'x'.repeat(200_000), true],
+    ['of 3 MB', 'x'.repeat(3_000_000), false],
+  ]) {
+    it(`is not accepted in a script ${title}`, async () => {
+      writeFileSync(join(path(), 'other.sh'), `# ${comment}\nconfigure a\n:\n`, 'latin1');
+      const { messages } = await run(['sh', '@/other.sh'], '', 1);
+      assert.match(messages.join(), isReadable ? /^configure a .*exit code 1$/u : /cannot read/u);
+    });
+  }
 
   it('is named with its arguments and its script', async () => {
     const { messages } = await run(['sh', '-c', '@/inner.sh'], 'n=a; for i in 1 2; do configure $n && break; done', 9);

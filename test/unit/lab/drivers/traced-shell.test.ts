@@ -118,7 +118,7 @@ describe('execTraced', () => {
       'set -e; f() { % 2>/dev/null; sync; }; f || exit 1',
     ].flatMap((text) => [`${text}; :`, `sh -c '${text}; :'`].map((each) => [each.replace('%', FAILING), true])),
     [`false && /${'x'.repeat(256)}; true`, false],
-    ['A="eval $B x"; B="eval $A y"; false && eval $A; true', false],
+    ['A="eval $B x"; B="eval $A y"; false && eval $A; true', true],
     ['sh -c "{ echo 1 >/no/f; } 2>/dev/null; :"', true],
     [`sh -c "${FAILING} 2>/dev/null; :" || true`, false],
     ['sh -ec "mkdir -p /tmp; :" 2>/dev/null; sh -c "mkdir -p /tmp && mkdir -p /" 2>/dev/null; true', false],
