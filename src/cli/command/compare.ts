@@ -15,6 +15,7 @@ import { parseRunSelector, joinRunSets, selectRuns, parseTolerance } from '../se
 import { renderHtml } from '../../results/report/document/html.ts';
 import { renderTerminal } from '../../results/report/document/terminal.ts';
 import { describeComparison, type ComparedLocation } from '../../results/history/compare/comparison-document.ts';
+import { DEFAULT_TOLERANCE_PERCENT } from '../../results/history/gate/default-tolerance.ts';
 
 export const command = defineCommand({
   name: 'compare',
@@ -38,7 +39,7 @@ export const command = defineCommand({
       type: 'string',
       value: 'PERCENT',
       about: 'treat smaller changes in a measure as unchanged (default: 10%)',
-      default: '10%',
+      default: `${DEFAULT_TOLERANCE_PERCENT}%`,
     },
     json: { type: 'boolean', about: 'print the full comparison as JSON' },
     html: { type: 'string', value: 'FILE', about: 'also write a side-by-side HTML page' },

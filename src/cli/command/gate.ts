@@ -12,6 +12,7 @@ import { allowInconclusiveOption } from '../common-arguments.ts';
 import { EXIT } from '../exit-code.ts';
 import { parseRunSelector, joinRunSets, selectRuns, toBaselineRuns, parseTolerance } from '../select-runs.ts';
 import { renderTerminal } from '../../results/report/document/terminal.ts';
+import { DEFAULT_TOLERANCE_PERCENT } from '../../results/history/gate/default-tolerance.ts';
 
 export const command = defineCommand({
   name: 'gate',
@@ -23,7 +24,7 @@ export const command = defineCommand({
       type: 'string',
       value: 'PERCENT',
       about: 'accept smaller regressions in a measure (default: 10%)',
-      default: '10%',
+      default: `${DEFAULT_TOLERANCE_PERCENT}%`,
     },
     'batch-id': {
       type: 'string',

@@ -14,6 +14,7 @@ import {
   wholeNumber,
 } from '../common-arguments.ts';
 import { shardSchema } from './shards/shard.ts';
+import { DEFAULT_TOLERANCE_PERCENT } from '../../results/history/gate/default-tolerance.ts';
 
 export const runOptions = {
   seed: seedOption,
@@ -81,7 +82,7 @@ export const runOptions = {
     tolerance: {
       type: 'string',
       value: 'PERCENT',
-      about: 'with --gate: accept smaller regressions in a measure (default: 10%)',
+      about: `with --gate: accept smaller regressions in a measure (default: ${DEFAULT_TOLERANCE_PERCENT}%)`,
     },
     keep: {
       type: 'string',

@@ -12,6 +12,7 @@ import { listSubjects, type GateSubject } from './gate/subjects.ts';
 import { getVariantKey, withoutReplays, type LiveHistory } from './latest-results.ts';
 import { createCheckRenamer } from './renamed-checks.ts';
 import { isConclusive, type RunEntries, type RunEntry } from './run-entry.ts';
+import { DEFAULT_TOLERANCE_PERCENT } from './gate/default-tolerance.ts';
 
 /** A numeric measure that is worse in the latest batch of a scenario variant than in its baseline. */
 export interface Regression {
@@ -28,16 +29,14 @@ export interface Regression {
   readonly changed: readonly string[];
 }
 
-/** The default of `--tolerance`. */
-const DEFAULT_TOLERANCE = 0.1;
-
 /**
  * Applies the gate to the measures of each latest batch, so that a dashboard does not look green just because the checks
  * have loose limits. A batch whose own gate is shown as its result is left out. The largest regressions come first.
  */
 export function findRegressions(data: LiveHistory): readonly Regression[] {
   const { runs: allRuns, records = [] } = data.withDeleted ?? data;
-  const tolerance = records.findLast(({ gate }) => gate !== undefined)?.gate?.tolerance ?? DEFAULT_TOLERANCE;
+  const tolerance =
+    records.findLast(({ gate }) => gate !== undefined)?.gate?.tolerance ?? DEFAULT_TOLERANCE_PERCENT / 100;
   const gated = new Set(
     records.flatMap(({ gate, scenario, invokedAt }) => (gate ? [scenario, `${scenario} ${invokedAt}`] : [])),
   );

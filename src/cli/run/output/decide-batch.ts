@@ -32,6 +32,7 @@ import {
 } from './outcomes.ts';
 import { findRerunScope, type RerunScope } from './rerun-scope.ts';
 import { evaluateScenarioChecks } from './scenario-checks.ts';
+import { DEFAULT_TOLERANCE_PERCENT } from '../../../results/history/gate/default-tolerance.ts';
 
 /** The result of a batch. The terminal, JUnit, the summary, the dashboard and the metrics only display it. */
 export interface DecidedBatch extends BatchResults {
@@ -67,7 +68,7 @@ export function decideBatch(
     return rerun?.isPartial(scenario) === true ? '--last-failed repeats only some of the runs' : undefined;
   });
   const ownRecords = toRecords(results.outcomes, own, checks, rerun);
-  const { baseline, tolerance = '10%', file: paths = [], tag: tags = [] } = settings;
+  const { baseline, tolerance = `${DEFAULT_TOLERANCE_PERCENT}%`, file: paths = [], tag: tags = [] } = settings;
   const requiresBaseline = settings['require-baseline'] === true || undefined;
   const requested: GateScope = {
     gate: { since: invokedAt, tolerance: parseTolerance(tolerance), baseline, requiresBaseline, paths, tags },
