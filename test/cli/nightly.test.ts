@@ -218,6 +218,21 @@ describe('the result of a nightly batch', () => {
     assert.match(await merge({ outage: 3, runFields: withLab('b', accept) }, 1, '--gate'), /2 s → 3 s/);
   });
 
+  it('does not let --allow-inconclusive excuse a missing baseline', async () => {
+    const flags = '--gate --require-baseline --allow-inconclusive';
+    await merge({ scenarios: ['a'] }, 2, flags);
+    await merge({ scenarios: ['a'] }, 2, flags);
+    await merge({ scenarios: ['a'] }, 0, '--gate');
+    writeShard({ scenarios: ['a'], outcome: 'inconclusive' });
+    await run(`merge shard ${flags}`, 0);
+    await merge({ scenarios: ['a', 'b'] }, 2, flags);
+    writeFileSync(join(path(), 'reports/history.ndjson'), 'damaged\n');
+    for (const name of readdirSync(join(path(), 'reports')).filter((each) => each !== 'history.ndjson')) {
+      rmSync(join(path(), 'reports', name), { recursive: true });
+    }
+    await merge({ scenarios: ['a'] }, 2, '--gate --allow-inconclusive');
+  });
+
   it('keeps the baseline after its runs are deleted, and is inconclusive if the history loses them too', async () => {
     const [, oldest] = /^runs +(.*)/mu.exec(await merge({}, 0, '--gate'));
     await merge({ outage: 2 }, 1, '--gate');

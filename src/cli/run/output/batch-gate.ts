@@ -32,6 +32,12 @@ export interface GateScope {
   readonly scenarios?: ReadonlySet<string>;
 }
 
+interface GatedBatch {
+  readonly checks: readonly BatchCheck[];
+  /** The checks that lack the baseline that they need. `--allow-inconclusive` does not excuse them. */
+  readonly withoutBaseline: readonly BatchCheck[];
+}
+
 const NOT_RETRIED: GateFinding = {
   scenario: '',
   what: '--last-failed',
@@ -63,12 +69,7 @@ export function findGateRoot({ baseline }: Pick<GateSettings, 'baseline'>, root:
  * Compares a batch with its baseline. Returns one check for each scenario variant, so that the names of the JUnit cases
  * and the metrics stay the same from batch to batch.
  */
-export function gateBatch(
-  scope: GateScope,
-  own: RunSet,
-  root: string,
-  history: FoundHistory | undefined,
-): readonly BatchCheck[] {
+export function gateBatch(scope: GateScope, own: RunSet, root: string, history: FoundHistory | undefined): GatedBatch {
   const { gate, scenarios } = scope;
   const candidate = scenarios === undefined ? own : withOriginalRuns(own, gate, history);
   const { baseline, ...sources } = loadBaseline(scope, candidate, root, history);
@@ -88,7 +89,7 @@ export function gateBatch(
   const isFirstBatch = sources.usesHistory && earlier.length + baseline.unreadable.length === 0 && !hadGate;
   const problems = isFirstBatch && gate.requiresBaseline !== true ? [] : [...result.worse, ...result.unknown];
   const subjects = new Map([...earlier, ...attempts].map((run) => [formatScenarioName(run), run]));
-  return [...subjects].flatMap(([name, { scenario, variant, file = scenario }]): BatchCheck | [] => {
+  const checks = [...subjects].flatMap(([name, { scenario, variant, file = scenario }]): BatchCheck | [] => {
     if (scenarios?.has(scenario) === false) return [];
     // A finding about the history, or about all runs of a scenario, counts for each variant.
     const names = [name, '', ...(subjects.has(scenario) ? [] : [scenario])];
@@ -117,6 +118,14 @@ export function gateBatch(
     const reason = `nothing is worse than the baseline, which started on ${formatUtcTime(baselineSince)}`;
     return { ...check, outcome: 'pass', reason: note === '' ? reason : `${reason}; ${note}` };
   });
+  const lacksBaseline = ({ scenario, variant = [] }: BatchCheck): boolean => {
+    if (baseline.runs.length === 0) return true;
+    return (
+      gate.requiresBaseline === true &&
+      gated.get(formatScenarioName({ scenario, variant }))?.baselineSince === undefined
+    );
+  };
+  return { checks, withoutBaseline: checks.filter(lacksBaseline) };
 }
 
 function describeFirstRuns(variantKey: string, { runs, notRun }: RunSet): string {

@@ -75,11 +75,14 @@ export function decideBatch(
   };
   const records = new Map(ownRecords.map((record) => [record.scenario, record]));
   const allChecks = [...checks];
+  const withoutBaseline = new Set<BatchCheck>();
   for (const scope of rerun?.gates ?? (settings.gate ? [requested] : [])) {
     const gateRoot = findGateRoot(scope.gate, root ?? '', reports);
     if (gateRoot !== root && root !== undefined && exists(root)) copyHistory(root, gateRoot);
     const gateHistory = gateRoot !== root && exists(gateRoot) ? findHistory(gateRoot) : history;
-    for (const check of gateBatch(scope, { ...own, records: ownRecords }, gateRoot, gateHistory)) {
+    const gated = gateBatch(scope, { ...own, records: ownRecords }, gateRoot, gateHistory);
+    for (const check of gated.withoutBaseline) withoutBaseline.add(check);
+    for (const check of gated.checks) {
       const { scenario } = check;
       const record = records.get(scenario) ?? { scenario, invokedAt, variants: [], checks: [], distrusted: [] };
       records.set(scenario, { ...record, checks: [...record.checks, check], gate: scope.gate });
@@ -90,7 +93,9 @@ export function decideBatch(
   const unfinished = isRerun && root !== undefined ? describeUnfinishedCommand(root) : undefined;
   const error =
     results.error ?? (unfinished === undefined ? undefined : serializeError(new ChaosError('not-found', unfinished)));
-  const findings = listFindings({ ...results, error }, allChecks, settings['allow-inconclusive'] === true);
+  const mayBeInconclusive = (check: BatchCheck): boolean =>
+    settings['allow-inconclusive'] === true && !withoutBaseline.has(check);
+  const findings = listFindings({ ...results, error }, allChecks, mayBeInconclusive);
   const gateClaims = settings.gate && !isRerun ? own.runs.map((run) => `gate ${getVariantKey(run)}`) : [];
   const claims = unique([...gateClaims, ...findings.map(({ claim }) => claim)]).map((id) => ({ id }));
   const { verdict, rulings } = decide(claims, findings);
@@ -124,7 +129,7 @@ const COMPLETENESS_CHECK = {
 function listFindings(
   { outcomes, rejected, error }: BatchResults,
   checks: readonly BatchCheck[],
-  allowInconclusive: boolean,
+  mayBeInconclusive: (check: BatchCheck) => boolean,
 ): readonly Finding<number>[] {
   const getVerdict = (run: RunOutcome): Verdict => {
     if (run.type !== 'finished' || (run.outcome === 'pass' && run.code !== EXIT.pass)) return 'inconclusive';
@@ -139,10 +144,11 @@ function listFindings(
     error === undefined ? { claim: 'command', verdict: 'pass', cause: EXIT.pass } : toError('command', error),
     ...outcomes.map((run, i) => ({ claim: `run ${i}`, verdict: getVerdict(run), cause: run.code })),
     ...rejected.map((each, i) => toError(`rejected ${i}`, each.error)),
-    ...checks.map(({ kind, scenario, variant = [], outcome }, i) => {
+    ...checks.map((check, i) => {
+      const { kind, scenario, variant = [], outcome } = check;
       const claim = kind === 'gate' ? `gate ${getVariantKey({ scenario, variant })}` : `check ${i}`;
       const verdict = outcome === 'skipped' ? 'pass' : outcome;
-      return { claim, verdict, cause: exitCodeForOutcome(verdict, { allowInconclusive }) };
+      return { claim, verdict, cause: exitCodeForOutcome(verdict, { allowInconclusive: mayBeInconclusive(check) }) };
     }),
   ];
 }

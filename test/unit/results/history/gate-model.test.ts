@@ -163,7 +163,7 @@ describe('the gate over several nights', () => {
     const notRun = scenarios
       .filter((scenario) => !runs.some((run) => run.scenario === scenario && run.seed === 5))
       .map((scenario) => ({ scenario, variant: [], seed: 5, invokedAt, reason: 'the shard is missing' }));
-    const checks = isGated ? gateBatch({ gate }, { runs, notRun, unreadable: [] }, root, findHistory(root)) : [];
+    const checks = isGated ? gateBatch({ gate }, { runs, notRun, unreadable: [] }, root, findHistory(root)).checks : [];
     const shared = new Set();
     for (const { directory } of runs) mkdirSync(join(root, directory), { recursive: true });
     appendHistoryLines(root, [
