@@ -50,7 +50,7 @@ export function gatherRuns(outcomes: readonly RunOutcome[], destination: Destina
   const reusedCount = placed.filter(({ outcome, existing }) => isEarlierCopy(outcome, existing)).length;
   if (reusedCount > 0) {
     io.err(
-      `${reusedCount} of ${formatCount(outcomes.length, 'run')} were merged before; check that no shard is left over from an earlier batch\n`,
+      `${reusedCount} of ${formatCount(outcomes.length, 'run')} were merged before; unless you are repeating a merge, check that no shard is left over from an earlier batch\n`,
     );
   }
   const replaced = placed.flatMap(({ outcome, existing }) => (existing === undefined ? [outcome] : []));

@@ -83,7 +83,7 @@ function formatWhy({ why, since }: GateFinding): string {
 }
 
 const MAX_LISTED_CHANGES = 8;
-const UNMATCHED_LINE = `${ADVICE_OPENINGS.unmatched}matches no batch of this history; one from elsewhere needs the same lab files, images and checks`;
+const UNMATCHED_LINE = `${ADVICE_OPENINGS.unmatched}matches no batch of this history; one from elsewhere needs an earlier baseline, and the same lab files, images and checks`;
 
 function listAdvice({ changed, accept, isAccepted, baselineSince }: GatedScenario): readonly string[] {
   const advice = changed.length > 0 ? [`${ADVICE_OPENINGS.changed}${joinFirst(changed, MAX_LISTED_CHANGES)}`] : [];

@@ -31,7 +31,7 @@ export function findLostBatches(
       ({ scenario, invokedAt }) => scenario === run!.scenario && invokedAt > acceptedAt && !isMergedAgain(invokedAt),
     );
     if (record === undefined) return [];
-    const why = `the history has lost the runs of ${formatUtcTime(record.invokedAt)}`;
+    const why = `the history has lost the runs of ${formatUtcTime(record.invokedAt)}. Restore history.ndjson, because a new baseline could hide a regression`;
     return { scenario: formatScenarioName(run!), what: 'baseline', why };
   });
 }
