@@ -72,7 +72,7 @@ export function renderSummaryMarkdown(report: Report): string {
   const { outcome, answer, judgement, reason } = verdict;
   const sentences = answer === undefined ? [reason] : [answer, judgement];
   if (passesWithExpectedFailure(report)) sentences.reverse();
-  const [first = '', ...notes] = [...sentences.map(toSentence), getLedgerSentences(report).join(' ')];
+  const [first, ...notes] = [...sentences.map(toSentence), getLedgerSentences(report).join(' ')];
   const blocks = [
     code(verdict.details),
     paragraph(`${formatRunSpeed(run)} · ${formatKernelAndClock(run)} · seed ${run.seed}`),
