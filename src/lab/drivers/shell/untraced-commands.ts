@@ -44,6 +44,8 @@ const PROGRAM_LOOKUP = /(?:\$\(|`) *(?:which|command -v|type -[pP]) +([\w.+-]+)/
 const FUNCTION = /^[ \t]*(?:function +([\w.:-]+)|([\w.:-]+) *\(\))/gmu;
 const RUNS_FOUND_SCRIPTS =
   /^find .*-exec (?:(?:\S*\/)?(?:ba)?sh )?\{\}|^xargs (?:\S+ )*(?:\S*\/)?(?:ba)?sh(?: \{\})?$/u;
+/** Matches code that is only a variable or a substitution. */
+const COMPUTED_CODE = /^(?:\$[\w@*]+|\$\{.*\}|\$\(.*\)|`.*`)$/su;
 const WAITS_FOR_JOBS = /(?:^|[;&|{(]|\b(?:then|do|else))\s*wait\b/mu;
 /** Captures `-` if the command turns on `set -e`, and `+` if it turns it off. */
 const SET_ERREXIT = /^set +(?:\S+ +)*?([-+])(?:\w*e|o +errexit)/u;
@@ -142,7 +144,10 @@ class CodeReader {
   }
 
   #readTexts(word: string, caller: Caller): boolean {
-    return this.#variables.expand(word).every((source) => this.#readSource(source, caller));
+    const sources = this.#variables.expand(word);
+    const isComputed = sources.some((source) => COMPUTED_CODE.test(source));
+    if (isComputed && caller.isStrict !== true) this.#addUnknownScript(word, caller);
+    return sources.every((source) => this.#readSource(source, caller));
   }
 
   #readFiles(word: string, caller: Caller, isProgram: boolean): boolean {

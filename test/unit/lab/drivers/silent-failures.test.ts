@@ -93,6 +93,8 @@ describe('a command that fails without a message', () => {
     'bash -c "sh <<<\'configure a; :\'"',
     'configure() { :; }; sh -c "configure a; :"',
     'unshare sh -c "configure a; :"',
+    'set -- "configure a; :"; sh -c "$1"; exit $?',
+    'set -- "configure a; :"; eval "$(echo "$1")" || echo no',
     'x=configure; $x a',
     'cp @/configure @/later; later a',
     'echo "configure a; :" >@/new.sh; sh @/new.sh',
