@@ -107,6 +107,7 @@ expect: [{ name: the node answers, always: ping.ok }]
       until ip link set late up; do sleep 1; done
       sysctl -w net.ipv4.ip_forward=1 >/dev/null 2>&1
       ip link del d0 || true
+      find /tmp -mindepth 1 ! -name inner.sh -delete
       ip route add 10.9.0.0/24 via 10.7.7.7 2>/dev/null
       ip r a 10.0.0.0/24 dev lo
       ip address add 10.5.0.1/24

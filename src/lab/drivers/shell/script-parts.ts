@@ -213,6 +213,10 @@ export function repeatsUntilSuccess({ retryLoop, source, text }: ScriptPart): bo
   return /^(?:until|while +!) +(.*?)[;\n]\s*do\b/u.exec(loop)?.[1] === text && !LEAVES_LOOP.test(loop);
 }
 
+export function hasWaitCommand(source: string): boolean {
+  return parseScript(source).jobControls.some(([command, names]) => names === undefined && command.endsWith('wait'));
+}
+
 /** Returns whether a later command may wait for the job or stop it. The script then expects its exit code. */
 export function isManagedJob({ source, node, text }: ScriptPart): boolean {
   const namesJob = (word: string): boolean => word.includes('$') || (/^[a-z]/iu.test(word) && text.includes(word));

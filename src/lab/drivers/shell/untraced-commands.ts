@@ -15,6 +15,7 @@ import {
   findInputText,
   formatPart,
   getName,
+  hasWaitCommand,
   listRedirectedFiles,
   listScriptParts,
   listWords,
@@ -46,7 +47,6 @@ const RUNS_FOUND_SCRIPTS =
   /^find .*-exec (?:(?:\S*\/)?(?:ba)?sh )?\{\}|^xargs (?:\S+ )*(?:\S*\/)?(?:ba)?sh(?: \{\})?$/u;
 /** Matches code that is only a variable or a substitution. */
 const COMPUTED_CODE = /^(?:\$[\w@*]+|\$\{.*\}|\$\(.*\)|`.*`)$/su;
-const WAITS_FOR_JOBS = /(?:^|[;&|{(]|\b(?:then|do|else))\s*wait\b/mu;
 /** Captures `-` if the command turns on `set -e`, and `+` if it turns it off. */
 const SET_ERREXIT = /^set +(?:\S+ +)*?([-+])(?:\w*e|o +errexit)/u;
 const ALL_ARGUMENTS = /^\$[@*]$/u;
@@ -194,7 +194,7 @@ class CodeReader {
     this.sources.add(source);
     const functions = (caller.isSourced === true ? caller.functions : undefined) ?? new Set<string>();
     for (const [, first, second = ''] of source.matchAll(FUNCTION)) functions.add(first ?? second);
-    const waitsForJobs = WAITS_FOR_JOBS.test(source);
+    const waitsForJobs = hasWaitCommand(source);
     let script: Caller = { ...caller, functions };
     for (const part of listScriptParts(source, caller.outputs)) {
       // A traced script watches its jobs itself.

@@ -149,6 +149,12 @@ describe('a command that fails without a message', () => {
     assert.deepEqual(messages, [`configure a (in ${path()}/inner.sh) (retried): exit code 1`]);
   });
 
+  it('has a wrapper with another process name, so that a search by name finds one process', async () => {
+    writeFileSync(join(path(), 'daemon'), '#!/bin/bash\ncat /proc/$PPID/cmdline /proc/$PPID/comm\n', { mode: 0o755 });
+    const { stdout } = await run(['sh', '-c', '@/inner.sh'], 'daemon', 0);
+    assert.match(stdout, /chaos-calls-.*\/daemon\0sh\n$/u);
+  });
+
   it('keeps the input, the output and the process ID of a wrapped program', async () => {
     const script =
       'echo a | sed s/a/b/; echo c | cp /dev/stdin @/copy; cat @/copy; sed -n "s/ .*//p" /proc/self/stat & echo $!';
