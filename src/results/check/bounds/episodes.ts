@@ -66,6 +66,16 @@ export function readEpisodes(expression: Expression, wanted: boolean, window: Re
   return { ...episodes, cutOff: isInFlight ? undefined : cutOff };
 }
 
+/** If a flap is off when a window ends, its last `on` period can have cut off an episode in which the condition was true. */
+export function listFlapCutOffs(expression: Expression, { fromNs, toNs }: TimeSpan, log: SignalLog): readonly CutOff[] {
+  return [...log.times.steps.values()].flatMap(({ active, endNs }) => {
+    const offNs = active.findLast((period) => period.fromNs < toNs)?.toNs ?? Infinity;
+    const hasEndedEarlier = endNs !== null && endNs < toNs;
+    if (hasEndedEarlier || offNs <= fromNs || offNs >= toNs) return [];
+    return readEpisodes(expression, true, { fromNs, toNs: offNs }, log).cutOff ?? [];
+  });
+}
+
 /** Adds the waits to sorted spans. */
 export function withWaits(spans: readonly TimeSpan[], waits: readonly TimeSpan[]): readonly TimeSpan[] {
   if (waits.length === 0) return mergeSpans(spans);

@@ -3,7 +3,7 @@ import { sumBy } from '../../../base/collections/lists.ts';
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
 import type { PlannedMeasure } from '../../../experiment/plan/plan.ts';
 import { fromBounds, toBounds } from '../../../input/scenario/expression/partial-value.ts';
-import { readEpisodes, type Episodes } from '../bounds/episodes.ts';
+import { listFlapCutOffs, readEpisodes, type CutOff, type Episodes } from '../bounds/episodes.ts';
 import { getTotal } from '../bounds/quantities.ts';
 import { getSlowestNs } from '../bounds/signal-log.ts';
 import type { CheckContext } from '../check-context.ts';
@@ -131,16 +131,18 @@ function getErrorNs({ form, expression }: PlannedMeasure, { episodes }: BothSide
  * of one event. Such a value must not count as progress in a gate or a comparison.
  */
 function listUnfinished(
-  { form, window }: PlannedMeasure,
+  { form, window, expression }: PlannedMeasure,
   { episodes, opposite, better }: BothSides,
-  { times }: CheckContext,
+  context: CheckContext,
 ): readonly Widening[] {
   const isUptime = form === 'percent' && better === 'higher';
-  const cutOff = (isUptime ? opposite : episodes)?.cutOff;
-  if (cutOff === undefined || !cutOff.isSampled || cutOff.isRecurring) return [];
-  const isOpen =
-    cutOff.by === 'run'
-      ? times.reason === 'completed' && (isUptime || better === 'lower')
-      : window.endsAtNextFault === true && form !== 'percent' && better !== 'higher';
-  return isOpen ? [{ to: isUptime ? -Infinity : Infinity, doubt: { type: 'cut-off', by: cutOff.by } }] : [];
+  const measuresFailover = window.endsAtNextFault === true && form !== 'percent' && better !== 'higher';
+  const needsRecovery = context.times.reason === 'completed' && (isUptime || better === 'lower');
+  const isOpen = ({ isSampled, isRecurring, by }: CutOff): boolean =>
+    isSampled && !isRecurring && (by === 'run' ? needsRecovery : measuresFailover);
+  const cutOff = [
+    (isUptime ? opposite : episodes)?.cutOff,
+    ...(measuresFailover ? listFlapCutOffs(expression, episodes.window, context) : []),
+  ].find((each) => each !== undefined && isOpen(each));
+  return cutOff ? [{ to: isUptime ? -Infinity : Infinity, doubt: { type: 'cut-off', by: cutOff.by } }] : [];
 }

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { evaluateCheck } from '../../../../../src/results/check/evaluate-check.ts';
 import { createCheckContext } from '../../../../../src/results/check/evaluate-run.ts';
-import { always, back, during, edge, makeMeasure, makeRun, onMeasures, S } from '../make-run.ts';
+import { after, always, back, during, edge, makeMeasure, makeRun, onMeasures, S } from '../make-run.ts';
 import { makeProbeRun } from '../probe-run.ts';
 import { createDice, range, seeds } from '../reference/world.ts';
 
@@ -36,6 +36,28 @@ describe('the verdicts on repeated faults', () => {
         } // prettier-ignore
       }
       assert.notEqual(evaluateCheck(back('ping.answered', edge('flap', 'start'), 2), context).outcome, 'pass', label);
+    }
+  });
+
+  it('pass a failover measure only with a backup path, whether the flap ends while it is on or off', () => {
+    const { isCut, spec } = createFlap(3, 2);
+    const [startS, lastOffS] = spec.steps.flap;
+    for (const steps of [
+      spec.steps,
+      { flap: [startS, lastOffS + 1] },
+      { flap: [startS, lastOffS + 1], other: [lastOffS - 4, lastOffS + 2] },
+    ]) {
+      const t = lastOffS * S;
+      const lastOff = steps === spec.steps ? [] : [{ ...spec.more[0], t, scheduled: t, from: t, to: t }];
+      for (const hasBackup of [false, true]) {
+        const getRttMs = (sentS) => (isCut(sentS) && !(hasBackup && isCut(sentS - 1)) ? null : 0.2);
+        const { context } = makeProbeRun({ ...spec, steps, more: [...spec.more, ...lastOff], rate: 50, getRttMs });
+        for (const [form, limit] of Object.entries({ time: '20s', longest: '4s' })) {
+          const m = makeMeasure(form, 'not ping.answered', after(edge('flap', 'start')));
+          const { outcome } = evaluateCheck(onMeasures(`m < ${limit}`, { m }), context);
+          assert.equal(outcome, hasBackup ? 'pass' : 'inconclusive', `${form}: ${JSON.stringify(steps)}`);
+        }
+      }
     }
   });
 
