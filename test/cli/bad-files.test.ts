@@ -52,6 +52,7 @@ const cases: readonly BadFileCase[] = [
   scenario('[ping.ok]', '[ping.okay]', 'ping.okay', /unknown signal 'ping\.okay'/, 'ping.ok'),
   scenario('[ping.ok]', '[pign.ok]', 'pign.ok', /unknown signal 'pign\.ok'/, 'ping.ok'),
   scenario('[ping.ok]', '[ping.loss < 5ms]', '5ms]', /left side is a percentage .* a duration/),
+  scenario('[ping.ok]', '[ping.loss < 5% / 0]', '0]', /division by zero/),
   scenario('[ping.ok]', '[ping.ok and]', '] } # start', /unexpected end of the expression/),
   scenario(FAULT, 'black-hole: { link: wrie }', 'wrie', /the lab has no link 'wrie'/, 'wire'),
   scenario(FAULT, 'blackhole: { link: wire }', 'blackhole', /unknown key 'blackhole'/, 'black-hole'),

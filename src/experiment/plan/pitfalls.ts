@@ -16,7 +16,7 @@ export interface ScenarioPitfall {
 /**
  * Finds checks, end conditions and triggers that wait for a `ready` condition at the start of a fault. That condition
  * is already true then, so they only test the time before the fault. Also finds time limits that a run may not decide,
- * and checks that cannot fail.
+ * checks that cannot fail, and measures that include pauses.
  */
 export function findPitfalls(plan: Plan): readonly ScenarioPitfall[] {
   const { ready, steps, checks } = plan;
@@ -78,7 +78,21 @@ export function findPitfalls(plan: Plan): readonly ScenarioPitfall[] {
       });
     }
   }
-  return pitfalls;
+  return [...pitfalls, ...findDilutedMeasures(plan)];
+}
+
+/** The window `cut` of a repeated step includes the pauses, which make a share or a percentile look better. */
+function findDilutedMeasures({ measures }: Plan): readonly ScenarioPitfall[] {
+  return measures.flatMap(({ name, form, position, window: { text, from, to } }) => {
+    const [step = ''] = from.of.split('[');
+    const isSeries = from.of !== to.of && to.of.startsWith(`${step}[`) && !text.includes('[');
+    if (!isSeries || !['percent', 'p50', 'p99'].includes(form)) return [];
+    return {
+      position,
+      message: `the measure '${name}' includes the pauses between the repetitions of step '${step}'`,
+      hint: `to leave them out, use during: each step. To include them, write during: '${from.of} .. ${to.of}'`,
+    };
+  });
 }
 
 /**

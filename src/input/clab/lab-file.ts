@@ -171,9 +171,11 @@ export class LabFile {
     this.#fixes.push(fix);
   }
 
-  reportUnknownKey(path: YamlPath, known: readonly string[], context: string): void {
+  /** @param parent the known key under which this key belongs */
+  reportUnknownKey(path: YamlPath, known: readonly string[], context: string, parent?: string): void {
     const key = String(path.at(-1));
-    this.reportProblem(path, { message: `unknown key '${key}' in ${context}`, ...suggestKey(key, known) }, 'key');
+    const advice = parent === undefined ? suggestKey(key, known) : { hint: `indent '${key}' under '${parent}'` };
+    this.reportProblem(path, { message: `unknown key '${key}' in ${context}`, ...advice }, 'key');
   }
 
   /** @throws ChaosError 'invalid' with all problems, in file order */

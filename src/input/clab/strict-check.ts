@@ -92,7 +92,8 @@ function checkFields(
   for (const key of file.keysAt(path)) {
     const field = getOwn(fields, key);
     const keyPath = [...path, key];
-    if (field === undefined) file.reportUnknownKey(keyPath, Object.keys(fields), subject);
+    const parent = path.length === 0 && Object.hasOwn(topologyFields, key) ? 'topology' : undefined;
+    if (field === undefined) file.reportUnknownKey(keyPath, Object.keys(fields), subject, parent);
     else if (!skippedKeys.includes(key)) checkStrictly(file, keyPath, field, `'${key}' of ${subject}`);
   }
 }

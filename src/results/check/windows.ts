@@ -1,4 +1,5 @@
 import { maxOf, minOf } from '../../base/collections/lists.ts';
+import { isRunEnd } from '../../experiment/plan/time/earlier-moments.ts';
 import { LAST_FAULT } from '../../experiment/plan/time/last-fault.ts';
 import type { PlannedWindow, WindowBoundary } from '../../experiment/plan/plan.ts';
 import { formatNs } from '../../base/text/format.ts';
@@ -25,7 +26,8 @@ export function resolveWindow(window: PlannedWindow, times: RunTimes): ResolvedW
   const to = resolveBoundary(window.to, times);
   if (!to.found) return to;
   if (to.atNs <= from.atNs) {
-    return { found: false, reason: `the window '${window.text}' was empty` };
+    const advice = isRunEnd(window.to) && times.reason === 'completed' ? `. ${adviseOnMissedMoment(window.from)}` : '';
+    return { found: false, reason: `the window '${window.text}' was empty${advice}` };
   }
   if (from.atNs >= times.endNs) {
     const early = formatNs(from.atNs - times.endNs);
@@ -55,6 +57,11 @@ function findNextFaultChangeNs(from: WindowBoundary, fromNs: number, times: RunT
   );
   if (changes.length > 0) return minOf(changes);
   return times.recoveryFromNs === null ? Infinity : undefined;
+}
+
+/** Returns the advice for a moment that the run did not reach. */
+export function adviseOnMissedMoment(moment: WindowBoundary): string {
+  return isRunEnd(moment) ? 'Choose an earlier moment' : "Make 'recovery' longer";
 }
 
 /** Explains a run that never reached the ready state. If the log is incomplete, the lab may have become ready later. */

@@ -259,6 +259,9 @@ class TypeChecker {
       case '-':
       case '*':
       case '/': {
+        if (operator === '/' && expression.right.type === 'quantity' && expression.right.value === 0) {
+          throw new ExpressionError(expression.right.offset, 'a division by zero has no value');
+        }
         if (expression.left.type === 'earlier' && (operator === '+' || operator === '-')) {
           assertSameType(expression, this.check(expression.left), this.check(expression.right));
         }

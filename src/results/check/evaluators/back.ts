@@ -14,7 +14,7 @@ import { atMost, preventPass, type Estimate } from '../limit.ts';
 import { findNextFaultBoundary } from '../log/run-times.ts';
 import { dateRecoveryByAnswer, toLaterWait, toUnseenOutage, type RecoveryTime } from '../measures/recovery-time.ts';
 import { totalNs } from '../time-spans.ts';
-import { resolveBoundary } from '../windows.ts';
+import { adviseOnMissedMoment, resolveBoundary } from '../windows.ts';
 import { listLateOutages, listMissingFailovers, listUntouchedSignals } from './failover.ts';
 import { toOpenQuestion, type Question } from './question.ts';
 
@@ -39,7 +39,7 @@ export function askBack(check: BackCheck, context: CheckContext): Question {
   if (!boundary.found) return toOpenQuestion(boundary.reason);
   const fromNs = boundary.atNs;
   if (fromNs >= times.endNs)
-    return toOpenQuestion("the run ended before this check could start. Make 'recovery' longer");
+    return toOpenQuestion(`the run ended before this check could start. ${adviseOnMissedMoment(check.of)}`);
   const { atNs: toNs = times.endNs, text: ending = 'the run ended' } =
     findNextFaultBoundary(times, fromNs + withinNs) ?? {};
   const window = { fromNs, toNs };

@@ -17,7 +17,7 @@ import { atMost, preventPass, type Widening } from '../limit.ts';
 import { findFaultBoundaryAt, findNextFaultBoundary } from '../log/run-times.ts';
 import { dateRecoveryByAnswer, toLaterWait, toUnseenOutage, type RecoveryTime } from '../measures/recovery-time.ts';
 import { overlapsAny } from '../time-spans.ts';
-import { resolveBoundary } from '../windows.ts';
+import { adviseOnMissedMoment, resolveBoundary } from '../windows.ts';
 import { listMissingFailovers, listUntouchedSignals } from './failover.ts';
 import { toOpenQuestion, type Question } from './question.ts';
 
@@ -34,7 +34,8 @@ export function askEventually(check: EventuallyCheck, context: CheckContext): Qu
   if (!boundary.found) return toOpenQuestion(boundary.reason);
   const { endNs } = context.times;
   const fromNs = boundary.atNs;
-  if (fromNs >= endNs) return toOpenQuestion("the run ended before this check could start. Make 'recovery' longer");
+  if (fromNs >= endNs)
+    return toOpenQuestion(`the run ended before this check could start. ${adviseOnMissedMoment(check.of)}`);
   const deadlineNs = fromNs + withinNs;
   const window = { fromNs, toNs: Math.min(deadlineNs + holdNs, endNs) };
   const noDataReason = explainMissingData(expression, context, window);

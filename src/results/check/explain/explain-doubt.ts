@@ -64,7 +64,7 @@ export function explainDoubt(doubt: Doubt, expression: Expression, log: SignalLo
       return "the last episode had not ended at the end of the window, and the check has no time limit. Make the window longer, or also limit the 'longest' episode";
     case 'no-failover': {
       const when = doubt.stableNs > 0 ? `${formatNs(doubt.stableNs)} before` : 'when';
-      return `no failover was seen: the condition may have recovered only ${when} the fault of step '${doubt.step}' ended. Make the step longer than 'within', or use 'of: ${doubt.step}.end' to test the recovery after the fault`;
+      return `no failover was seen: the condition may have recovered only ${when} the fault of step '${doubt.step}' ended. Keep the fault active for longer than 'within', or use 'of: ${doubt.step}.end' to test the recovery after the fault`;
     }
     case 'late-outage':
       return `the condition first failed after another fault had started or ended, so the outage may be a late effect of step '${doubt.step}'. Test the two faults in separate runs`;

@@ -11,7 +11,7 @@ import { readMoment } from '../bounds/truth.ts';
 import { explainMissingValue, type CheckContext } from '../check-context.ts';
 import { preventPass, type Estimate, type Widening } from '../limit.ts';
 import { describeRunEnd, type RunTimes } from '../log/run-times.ts';
-import { resolveBoundary } from '../windows.ts';
+import { adviseOnMissedMoment, resolveBoundary } from '../windows.ts';
 
 export type MomentEstimate =
   | { readonly found: false; readonly reason: string; readonly window?: TimeSpan }
@@ -28,7 +28,8 @@ export function estimateMoment(expression: Expression, at: WindowBoundary, conte
   const boundary = resolveBoundary(at, times);
   if (!boundary.found) return boundary;
   const { atNs } = boundary;
-  if (atNs > times.endNs) return { found: false, reason: "the run ended before this time. Make 'recovery' longer" };
+  if (atNs > times.endNs)
+    return { found: false, reason: `the run ended before this time. ${adviseOnMissedMoment(at)}` };
   const window = { fromNs: atNs, toNs: atNs };
   const { seen, possible } =
     expression.type === 'earlier' && expression.at !== undefined

@@ -95,3 +95,21 @@ describe('a time limit below the resolution', () => {
     assert.deepEqual(getPitfallMessages(withCheck('always: users-a.ok, budget: {total: 0s}')), []);
   });
 });
+
+describe('a share of a repeated step', () => {
+  it('gets a warning if its window includes the pauses without naming the repetitions', () => {
+    const getMessages = (during) =>
+      getPitfallMessages(
+        replaceInBase('for: 45s', 'for: 45s, times: 3, every: 1m').replace(
+          'measure:',
+          `measure:\n  lost: { percent: not users-a.ok, during: '${during}' }`,
+        ),
+      );
+    for (const during of ['deaf', 'deaf + 1s', 'deaf.start + 1s .. deaf.end']) {
+      assert.match(getMessages(during).join(), /'lost' includes the pauses between the repetitions of step 'deaf'/);
+    }
+    for (const during of ['each step', 'deaf[1] .. deaf[3]', 'deaf[2]', 'bursts .. deaf', 'bursts']) {
+      assert.deepEqual(getMessages(during), [], during);
+    }
+  });
+});

@@ -150,6 +150,18 @@ describe('always, with and without a budget', () => {
     assert.deepEqual([outcome, notes], ['inconclusive', ['the run was interrupted before this time']]);
   });
 
+  it('advises a longer recovery only if the run would then reach the moment', () => {
+    for (const [from, advice] of [
+      [edge('cut', 'end', 900), /Make 'recovery' longer$/],
+      [edge('run', 'end', 5), /Choose an earlier moment$/],
+    ]) {
+      const window = { ...during('run'), from };
+      for (const check of [that('x <= 1', from), back('x <= 1', from, 5), always('x <= 1', {}, window)]) {
+        assert.match(runCheck(check, runWithX(withViolations())).notes[0], advice);
+      }
+    }
+  });
+
   it('reports a note only once for several budget components', () => {
     const spec = {
       ...runWithX(withViolations()),
