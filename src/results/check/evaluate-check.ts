@@ -135,7 +135,7 @@ export function formatExpected(check: PlannedCheck): string {
     case 'back':
     case 'eventually': {
       const change = check.form === 'back' ? `be ${valueWhenMet} again` : `become ${valueWhenMet}`;
-      const hold = check.holdNs > 0 ? `, and to stay ${valueWhenMet} for ${formatNs(check.holdNs)}` : '';
+      const hold = formatHold(check, valueWhenMet);
       return `${text} to ${change} within ${formatNs(check.withinNs)} of ${formatWindowBoundary(check.of, formatNs)}${hold}`;
     }
     case 'that': {
@@ -151,6 +151,16 @@ export function formatExpected(check: PlannedCheck): string {
     default:
       return check satisfies never;
   }
+}
+
+/** For `back`, any later outage in the observation counts, so `hold` is only a minimum. */
+function formatHold(
+  { form, holdNs }: { readonly form: PlannedCheck['form']; readonly holdNs: number },
+  met: string,
+): string {
+  if (form !== 'back') return holdNs > 0 ? `, and to stay ${met} for ${formatNs(holdNs)}` : '';
+  const minimum = holdNs > 0 ? ` (at least ${formatNs(holdNs)})` : '';
+  return `, and then to stay ${met} until a fault starts or ends, or the run ends${minimum}`;
 }
 
 function formatMeasured({ form, text, window }: PlannedMeasure): string {

@@ -97,7 +97,7 @@ describe('the description of a check', () => {
     [
       back('ping.ok', CUT_START, 2),
       gap,
-      'ping.ok to be true again within 2 s of cut.start, and to stay true for 1 s',
+      'ping.ok to be true again within 2 s of cut.start, and then to stay true until a fault starts or ends, or the run ends (at least 1 s)',
       'ping.ok was true whenever it had a value',
     ],
     [
@@ -112,6 +112,15 @@ describe('the description of a check', () => {
       assert.deepEqual([found.expected, found.observed], [expected, observed]);
     });
   }
+
+  it('says that a recovery must last until a fault starts or ends, even without a hold time', () => {
+    const evaluate = (relapseS) => {
+      const changes = [-1, 20.5, 21, relapseS, relapseS + 3].map((atS, i) => [atS, i % 2 === 0]);
+      return makeReport({ signals: { 'ping.ok': changes }, checks: [back('ping.ok', CUT_START, 2, 0)] }).checks[0];
+    };
+    assert.deepEqual([evaluate(50).outcome, evaluate(70).outcome], ['fail', 'pass']);
+    assert.match(evaluate(50).expected, /, and then to stay true until a fault starts or ends, or the run ends$/);
+  });
 
   it('says how long a recovery must last', () => {
     const [{ notes }] = makeReport({ checks: [back('ping.ok', CUT_START, 20, 30)] }).checks;
