@@ -9,7 +9,7 @@ import { bundlePage } from '../../scripts/bundle-page.mjs';
 import { renderReports } from '../../src/results/report/render-reports.ts';
 import { flakyWanRun } from '../golden/flaky-wan-run.ts';
 import { makeConvergingRun } from '../unit/results/check/converging-run.ts';
-import { makeRun } from '../unit/results/check/make-run.ts';
+import { back, edge, makeRun } from '../unit/results/check/make-run.ts';
 import { splitBrainEvents } from '../unit/plugins/ledger/split-brain.ts';
 import { startChromium, waitUntil } from './chromium.ts';
 
@@ -58,6 +58,13 @@ describe('the layout of report.html', function () {
       'four-probes.html': renderRecorded('two-site-firewall/flaky-wan'),
       'one-probe.html': renderRecorded('two-nodes/two-nodes'),
       'convergence.html': renderHtml(makeConvergingRun({})),
+      'no-recovery.html': renderHtml(
+        makeRun({
+          signals: { x: [[-1, 1], [21, 0]] }, // prettier-ignore
+          steps: { cut: [20, 60] },
+          checks: [back('x == 1', edge('cut', 'start'), 2)],
+        }),
+      ),
       'ledger.html': renderHtml(makeRun({ more: splitBrainEvents() })),
     })) {
       writeFileSync(join(root, name), html);
@@ -98,6 +105,12 @@ describe('the layout of report.html', function () {
     const getFill = (name) =>
       page.locator(`[data-row="lane ${name}"] .outage`).evaluate((path) => getComputedStyle(path).fill);
     assert.notEqual(await getFill('gw.masters'), await getFill('users-b.ok'));
+  });
+
+  it('shows no duration for a check that did not recover', async () => {
+    await open('no-recovery.html');
+    const texts = await page.locator('.meter.over-limit').locator('.meter-name, .meter-text').allTextContents();
+    assert.deepEqual(texts, ['State', 'not reached (limit 2 s)']);
   });
 
   it('says why the main example passes, and has one signal and one loss plot for each probe', async () => {

@@ -1,5 +1,5 @@
 import { formatCount } from '../../../../base/text/format.ts';
-import { formatBudget, formatMargin, formatMs, formatSpanMs } from '../../format-values.ts';
+import { formatBudget, formatMargin, formatSpanMs, formatValueWithLimit } from '../../format-values.ts';
 import type { ReportCheck } from '../../report.ts';
 import { EventChain } from './chain.tsx';
 import { CollapsedSection } from './collapsed-section.tsx';
@@ -163,7 +163,7 @@ function BudgetMeter({ budgetUse, outcome }: BudgetMeterProps) {
   const percent = Math.min(1, observed / scaleMax) * 100;
   return (
     <div class={`meter ${isOverLimit ? 'over-limit' : 'within-limit'} ${outcome}`}>
-      <span class="meter-name">{LIMIT_LABELS[budgetUse.of]}</span>
+      <span class="meter-name">{getLimitLabel(budgetUse)}</span>
       <span class="meter-bar" aria-hidden="true">
         <span class="meter-fill" style={{ width: `${percent}%` }} />
         <span class="meter-limit" style={{ left: `${(budgetUse.allowed / scaleMax) * 100}%` }} />
@@ -173,10 +173,14 @@ function BudgetMeter({ budgetUse, outcome }: BudgetMeterProps) {
   );
 }
 
+/** There is no duration to show until the expected state is reached. */
+function getLimitLabel({ of, observed }: BudgetUse): string {
+  return of === 'within' && observed === null ? 'State' : LIMIT_LABELS[of];
+}
+
 function formatBudgetUse(use: BudgetUse): string {
   if (use.unit === 'episodes') return `${use.observed ?? 0} (limit ${use.allowed})`;
-  const missingLabel = data.isInProgress === true ? 'pending' : 'never';
-  return `${use.observed === null ? missingLabel : formatMs(use.observed)} (limit ${formatMs(use.allowed)})`;
+  return formatValueWithLimit(use, data.isInProgress === true ? 'pending' : undefined);
 }
 
 /** Shows the whole run as a strip, with the check's window and its violations. */
