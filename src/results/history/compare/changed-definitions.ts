@@ -173,8 +173,11 @@ function describeLoosening(before: ReportDefinition, after: ReportDefinition): s
     const format = (value: number): string => (name === 'episodes' ? String(value) : formatMs(value));
     return `its limit '${name}' was loosened from ${format(from)} to ${to === Infinity ? 'no limit' : format(to)}`;
   }
-  const [probe] = Object.entries(before.timeouts ?? {}).find(([id, ms]) => (after.timeouts?.[id] ?? ms) > ms) ?? [];
-  return probe === undefined ? describeNewMeaning(before, after) : `the probe '${probe}' has a longer timeout`;
+  for (const [probe, from] of Object.entries(before.timeouts ?? {})) {
+    const to = after.timeouts?.[probe] ?? from;
+    if (to > from) return `the probe '${probe}' has a longer timeout (${formatMs(from)} → ${formatMs(to)})`;
+  }
+  return describeNewMeaning(before, after);
 }
 
 function isTextAsStrict(before: ReportDefinition, after: ReportDefinition): boolean {

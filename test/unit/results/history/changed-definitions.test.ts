@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { findEdits } from '../../../../src/results/history/compare/changed-definitions.ts';
 import { formatAcceptLine } from '../../../../src/results/history/gate/acceptance.ts';
 import { evaluateGate } from '../../../../src/results/history/gate/gate.ts';
 import { listDefinitions } from '../../../../src/results/report/sections/definitions.ts';
@@ -110,6 +111,12 @@ describe('the gate after an edit of the scenario', () => {
     const runs = [...(await makeBatch(10, SCENARIO)), ...(await makeBatch(11, edited))];
     assert.equal(formatAcceptLine(runs), formatAcceptLine(withoutCoverage(runs)));
     assert.deepEqual(listUnknown(withoutCoverage(runs), inOtherLab(await makeBatch(12, edited))), []);
+  });
+
+  it("gives the old and the new value of a probe's timeout", async () => {
+    const edited = SCENARIO.replace('to: right } }', 'to: right, timeout: 5s } }');
+    const [{ why }] = findEdits(await makeBatch(10, SCENARIO), await makeBatch(11, edited));
+    assert.equal(why, "the probe 'ping' has a longer timeout (1 s → 5 s)");
   });
 
   const edits = [
