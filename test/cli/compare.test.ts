@@ -87,6 +87,7 @@ describe('chaos compare, gate and metrics', () => {
       const result = await chaos('gate', ...argv);
       assert.equal(result.code, code, result.stderr);
       assert.match(result.stdout, text);
+      assert.equal(result.stderr.includes('0 because of --allow-inconclusive'), argv.includes('--allow-inconclusive'));
     });
   }
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { flakyWanRun } from '../golden/flaky-wan-run.ts';
 import { useTempDirectory } from '../scratch.ts';
 import { runInProcess } from './chaos.ts';
 
@@ -18,6 +19,36 @@ describe('hints for new users', () => {
     await runInProcess(['init'], directory.path());
     writeFileSync(tempPath(file), readFileSync(tempPath(file), 'utf8').replace(from, to));
   }
+
+  const run = (commandLine) => runInProcess(commandLine.split(' '), directory.path());
+  function writeRun(name, { run: runFile, events, host }) {
+    mkdirSync(tempPath(name), { recursive: true });
+    const files = { 'run.json': JSON.stringify(runFile), 'events.ndjson': events, 'host.ndjson': host };
+    for (const [file, text] of Object.entries(files)) writeFileSync(tempPath(`${name}/${file}`), text);
+  }
+
+  it('names a damaged report, and a command that repairs it', async () => {
+    writeRun('reports/a', flakyWanRun(1));
+    writeFileSync(tempPath('reports/a/report.json'), '{');
+    const gate = async () => (await run('gate reports --baseline reports')).stdout;
+    assert.match(await gate(), /reports\/a\/report\.json cannot be read: .*Run "chaos report reports\/a"/);
+    assert.equal((await run('report reports/a')).code, 0);
+    assert.doesNotMatch(await gate(), /cannot be read/);
+  });
+
+  it('explains once why an inconclusive result has the exit code 0', async () => {
+    writeRun('empty', { ...flakyWanRun(1), events: '' });
+    writeRun('failed', flakyWanRun(1));
+    const note = 'note: the result is inconclusive, but the exit code is 0 because of --allow-inconclusive\n';
+    for (const [args, ...expected] of [
+      ['empty empty --json --allow-inconclusive', 0, note],
+      ['empty failed --allow-inconclusive', 1, ''],
+      ['empty', 2, ''],
+    ]) {
+      const { code, stderr } = await run(`check ${args}`);
+      assert.deepEqual([code, stderr], expected);
+    }
+  });
 
   for (const [argv, hint] of [
     [['deploy'], 'chaos lab up -d FILE'],

@@ -224,8 +224,8 @@ describe('the result of a nightly batch', () => {
     await merge({ scenarios: ['a'] }, 2, flags);
     await merge({ scenarios: ['a'] }, 0, '--gate');
     writeShard({ scenarios: ['a'], outcome: 'inconclusive' });
-    await run(`merge shard ${flags}`, 0);
-    await merge({ scenarios: ['a', 'b'] }, 2, flags);
+    assert.match(await run(`merge shard ${flags}`, 0), /exit code is 0 because of --allow-inconclusive/);
+    assert.doesNotMatch(await merge({ scenarios: ['a', 'b'] }, 2, flags), /exit code is 0/);
     writeFileSync(join(path(), 'reports/history.ndjson'), 'damaged\n');
     for (const name of readdirSync(join(path(), 'reports')).filter((each) => each !== 'history.ndjson')) {
       rmSync(join(path(), 'reports', name), { recursive: true });

@@ -1,7 +1,7 @@
 import { toSafeJson } from '../../base/errors/chaos-error.ts';
 import { renderTerminalHeader } from '../../results/report/terminal-summary.ts';
 import { allowInconclusiveOption } from '../common-arguments.ts';
-import { combineExitCodes, exitCodeForOutcome } from '../exit-code.ts';
+import { combineExitCodes, exitCodeForOutcome, explainExitCode } from '../exit-code.ts';
 import { defineCommand } from '../command.ts';
 import { evaluateRunDirectory } from '../../orchestration/runner/evaluate-run-directory.ts';
 import { join } from 'node:path';
@@ -24,7 +24,7 @@ export const command = defineCommand({
   },
   examples: [['chaos check reports/20261121-120000-flaky-wan-1', 'print the result of this run']],
   run(args, io) {
-    const exitCodes = args.run.map((directory, i) => {
+    const outcomes = args.run.map((directory, i) => {
       const { report, result } = evaluateRunDirectory(directory);
       if (args.json) io.out(toSafeJson(report));
       else {
@@ -32,8 +32,11 @@ export const command = defineCommand({
         if (!args.verbose) io.out(`${renderTerminalHeader(report)}\n`);
         printReport(report, join(directory, 'report.html'), args, io);
       }
-      return exitCodeForOutcome(result.outcome, { allowInconclusive: args['allow-inconclusive'] });
+      return result.outcome;
     });
-    return combineExitCodes(exitCodes);
+    const options = { allowInconclusive: args['allow-inconclusive'] };
+    const exitCode = combineExitCodes(outcomes.map((outcome) => exitCodeForOutcome(outcome, options)));
+    if (outcomes.includes('inconclusive')) explainExitCode(exitCode, 'inconclusive', io);
+    return exitCode;
   },
 });

@@ -9,7 +9,7 @@ import { findHistory, readHistory } from '../../orchestration/runner/history/rea
 import { describeUnfinishedCommand } from '../../orchestration/runner/unfinished-command.ts';
 import { defineCommand } from '../command.ts';
 import { allowInconclusiveOption } from '../common-arguments.ts';
-import { EXIT } from '../exit-code.ts';
+import { EXIT, explainExitCode } from '../exit-code.ts';
 import { parseRunSelector, joinRunSets, selectRuns, toBaselineRuns, parseTolerance } from '../select-runs.ts';
 import { renderTerminal } from '../../results/report/document/terminal.ts';
 import { DEFAULT_TOLERANCE_PERCENT } from '../../results/history/gate/default-tolerance.ts';
@@ -62,9 +62,10 @@ export const command = defineCommand({
     const hasResults =
       stale.length === 0 && [candidate, excludeCandidateRuns(baseline, candidate)].every(({ runs }) => runs.length > 0);
     if (gate.outcome === 'worse') return EXIT.fail;
-    return gate.outcome === 'nothing-worse' || (args['allow-inconclusive'] && hasResults)
-      ? EXIT.pass
-      : EXIT.inconclusive;
+    if (gate.outcome === 'nothing-worse') return EXIT.pass;
+    const exitCode = args['allow-inconclusive'] && hasResults ? EXIT.pass : EXIT.inconclusive;
+    explainExitCode(exitCode, 'inconclusive', io);
+    return exitCode;
   },
 });
 

@@ -3,7 +3,7 @@ import { createPaint } from '../../results/report/paint.ts';
 import { HUNT_JOURNAL_FILE } from '../../orchestration/runner/directory/output-names.ts';
 import { defineCommand } from '../command.ts';
 import { parseAssignments } from '../common-arguments.ts';
-import { exitCodeForOutcome } from '../exit-code.ts';
+import { exitCodeForOutcome, explainExitCode } from '../exit-code.ts';
 import { HuntRuns } from '../hunt/hunt-runs.ts';
 import { HuntSession } from '../hunt/hunt-session.ts';
 import { huntOptions, type HuntSettings } from '../hunt/hunt-settings.ts';
@@ -86,7 +86,10 @@ function startHunt(settings: HuntSettings, prepared: PreparedHunt, batch: TrialB
       const options = { paint: createPaint(supportsColor(io)), locate: directory.locate, isReversed: true };
       if (settings.json) io.out(toSafeJson(report));
       else (io.writeRaw ?? io.out)(renderTerminal(describeHunt(report), options));
-      return exitCodeForOutcome(report.outcome, { allowInconclusive: settings['allow-inconclusive'] });
+      const exitCode = exitCodeForOutcome(report.outcome, { allowInconclusive: settings['allow-inconclusive'] });
+      // An early end has its own exit code.
+      if (end === undefined) explainExitCode(exitCode, report.outcome, io);
+      return exitCode;
     },
   };
 }

@@ -13,7 +13,7 @@ import { listSides, mapSides, type PerSide } from '../../search/review/sides.ts'
 import { readStaticPageAssets } from '../../orchestration/runner/evaluate-run-directory.ts';
 import { REVIEW_RESULT_FILE } from '../../orchestration/runner/directory/output-names.ts';
 import { defineCommand } from '../command.ts';
-import { exitCodeForOutcome } from '../exit-code.ts';
+import { exitCodeForOutcome, explainExitCode } from '../exit-code.ts';
 import { formatElapsedMs } from '../format-time.ts';
 import type { Io } from '../io.ts';
 import { findLabSources, resolveLabVersions, type LabSource } from '../review/lab-versions.ts';
@@ -109,7 +109,10 @@ async function startReview(
       const options = { paint: createPaint(supportsColor(io)), locate: directory.locate, isReversed: true };
       if (args.json) io.out(toSafeJson(report));
       else (io.writeRaw ?? io.out)(renderTerminal(document, options));
-      return exitCodeForOutcome(report.outcome, { allowInconclusive: args['allow-inconclusive'] });
+      const exitCode = exitCodeForOutcome(report.outcome, { allowInconclusive: args['allow-inconclusive'] });
+      // An early end has its own exit code.
+      if (end === undefined) explainExitCode(exitCode, report.outcome, io);
+      return exitCode;
     },
   };
 }

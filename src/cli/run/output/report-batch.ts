@@ -6,7 +6,7 @@ import { formatLabeledLine } from '../../../results/report/paint.ts';
 import { listBatchFileNames } from '../../../results/report/batch/batch-files.ts';
 import { pruneBatches } from '../../../orchestration/runner/history/prune-batches.ts';
 import { findReportPath, shortenPath } from '../../../orchestration/runner/directory/run-directory.ts';
-import { EXIT } from '../../exit-code.ts';
+import { EXIT, explainExitCode } from '../../exit-code.ts';
 import type { Io } from '../../io.ts';
 import { getKeepPolicy, type OutputSettings } from '../run-settings.ts';
 import { checkGateOptions } from './batch-gate.ts';
@@ -42,6 +42,7 @@ export function reportBatch(collected: BatchResults, settings: OutputSettings, i
   removeOldBatches(batch, settings, io);
   const dashboard = root === undefined ? undefined : recordBatch(batch, root, settings, io);
   if (dashboard !== undefined && !settings.json) io.out(`${formatLabeledLine('dashboard', dashboard)}\n`);
+  explainExitCode(batch.exitCode, batch.verdict, io);
   return batch.exitCode;
 }
 

@@ -15,6 +15,7 @@ import { exists, readOrDefault } from '../../../base/linux/fs/read-or-default.ts
 import { toFileError } from '../../../base/linux/fs/file-error.ts';
 import { readTextFile } from '../../../base/linux/fs/text-file.ts';
 import { getParamsChecksum } from '../../../results/report/build-report.ts';
+import { formatShellCommand } from '../../../results/report/format-values.ts';
 import { listDefinitions } from '../../../results/report/sections/definitions.ts';
 import { describeMissingPart } from '../../../results/report/report-claims.ts';
 import { REPORT_SCHEMA } from '../../../results/report/report.schema.ts';
@@ -22,7 +23,13 @@ import type { Report } from '../../../results/report/report.ts';
 import { holdsRun, isSummaryDirectory } from '../bound/bound-entries.ts';
 import { readHistoryLines, type HistoryLines, type HistoryRunLine } from './history-file.ts';
 import { GENERATED_RESULTS_MARKERS, GENERATED_RESULTS_PAGES } from '../directory/output-names.ts';
-import { findReportJson, findReportPath, isRunDirectoryLocked, readRunFile } from '../directory/run-directory.ts';
+import {
+  findReportJson,
+  findReportPath,
+  isRunDirectoryLocked,
+  readRunFile,
+  shortenPath,
+} from '../directory/run-directory.ts';
 import { MAX_REPORT_BYTES } from '../directory/run-summary.ts';
 import { entrySourceSchema } from './history.schema.ts';
 import { readListedPages } from './listed-pages.ts';
@@ -171,10 +178,17 @@ function readRun(
     try {
       return { run: readReport(report, relativePath), stamp };
     } catch (error) {
-      failure = `its report cannot be read: ${errorMessage(error)}`;
+      failure = describeUnreadableReport(report, error);
     }
   }
   return readOrDefault(undefined, () => readUnevaluatedRun(directory, relativePath, stamp, failure));
+}
+
+function describeUnreadableReport(path: string, error: unknown): string {
+  // The working directory may no longer exist.
+  const shortPath = readOrDefault(path, () => shortenPath(path, '.'));
+  const command = formatShellCommand(['chaos', 'report', dirname(shortPath)]);
+  return `its report ${shortPath} cannot be read: ${errorMessage(error)}. Run "${command}" to write it again`;
 }
 
 function readUnevaluatedRun(
