@@ -5,7 +5,7 @@ import { compareRuns } from '../../results/history/compare/compare.ts';
 import type { ComparedScenario, RunComparison } from '../../results/history/compare/comparison.ts';
 import { diffStoredInputs } from '../../results/history/compare/input-changes.ts';
 import { findAbsentRuns, type RunSet } from '../../results/history/run-set.ts';
-import { getVariantKey } from '../../results/history/latest-results.ts';
+import { getVariantKey } from '../../results/history/variant-key.ts';
 import { findChangedInputs } from '../../orchestration/runner/replay/changed-inputs.ts';
 import { makeDirectory } from '../../base/linux/fs/make-directory.ts';
 import { readPageAssets } from '../../orchestration/runner/evaluate-run-directory.ts';

@@ -2,6 +2,7 @@ import { groupBy } from '../../base/collections/group-by.ts';
 import { getOrCreate } from '../../base/collections/maps.ts';
 import type { NotRun } from './history-data.ts';
 import type { RunEntry } from './run-entry.ts';
+import { getVariantKey } from './variant-key.ts';
 
 /**
  * A batch: one pass through the scenarios, such as a nightly CI job. It is a single chaos command, or several commands
@@ -56,7 +57,7 @@ export function groupIntoBatches(runs: readonly RunEntry[], notRun: readonly Not
       versions: new Map(),
       endMs,
     }));
-    if (version !== '') command.versions.set(JSON.stringify([member.scenario, member.variant]), version);
+    if (version !== '') command.versions.set(getVariantKey(member), version);
     for (const key of getOverlapKeys(member)) command.keys.add(key);
     command.endMs = Math.max(command.endMs, endMs);
   };
@@ -106,7 +107,7 @@ const [REJECTED_PREFIX, REQUESTED_PREFIX] = ['!', '?'];
 function getOverlapKeys({ scenario, file, variant, seed }: BatchMember): readonly string[] {
   const prefix = seed === null ? REJECTED_PREFIX : REQUESTED_PREFIX;
   const names = file === undefined ? [scenario] : [scenario, file];
-  return [JSON.stringify([scenario, variant, seed]), ...names.map((name) => prefix + name)];
+  return [`${getVariantKey({ scenario, variant })} ${String(seed)}`, ...names.map((name) => prefix + name)];
 }
 
 function getConflictingKey(key: string): string {

@@ -4,7 +4,8 @@ import { includesVariants, type BatchRecord, type GateSettings } from './batch-r
 import { formatScenarioName } from './compare/comparison.ts';
 import { listAcceptedBatches } from './gate/acceptance.ts';
 import type { GateFinding } from './gate/gate-rules.ts';
-import { getVariantKey, isSameScenario } from './latest-results.ts';
+import { isSameScenario } from './latest-results.ts';
+import { getVariantKey } from './variant-key.ts';
 import { findRemovals, listRemovedScenarios } from './removals.ts';
 import { isControlRun, byInvocation, type RunEntries, type RunEntry } from './run-entry.ts';
 import type { RunSet } from './run-set.ts';

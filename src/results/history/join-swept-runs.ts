@@ -4,7 +4,7 @@ import { VARIANT_PARAM } from '../../input/scenario/variants.ts';
 import type { BatchRecord } from './batch-records.ts';
 import { BUNDLED_DEFAULTS } from './bundled-renames.ts';
 import type { HistoryData } from './history-data.ts';
-import { getVariantKey } from './latest-results.ts';
+import { getVariantKey } from './variant-key.ts';
 import { byInvocation, type RunEntries, type RunEntry } from './run-entry.ts';
 
 type Assignments = RunEntry['variant'];

@@ -4,6 +4,7 @@ import { groupIntoBatches } from './batches.ts';
 import type { HistoryData, NotRun } from './history-data.ts';
 import { createRemovalTest } from './removals.ts';
 import type { RunEntry } from './run-entry.ts';
+import { getVariantKey } from './variant-key.ts';
 
 export interface LiveHistory extends HistoryData {
   /** The directories of the runs in progress. */
@@ -95,11 +96,6 @@ export function findRunningEntries({ runs, running = [] }: LiveHistory): readonl
   return runs.filter(
     ({ directory, outcome, isGone }) => outcome === 'unfinished' && isGone !== true && running.includes(directory),
   );
-}
-
-/** Identifies a scenario with its parameters. The order of `--set` options does not matter. */
-export function getVariantKey({ scenario, variant }: Pick<RunAttempt, 'scenario' | 'variant'>): string {
-  return JSON.stringify([scenario, variant.toSorted()]);
 }
 
 /** Identifies a scenario with its parameters and seed. */

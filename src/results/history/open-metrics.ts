@@ -1,7 +1,8 @@
 import { max, mean, min } from 'simple-statistics';
 import { groupBy } from '../../base/collections/group-by.ts';
 import { getExactUnit, getExactValue } from '../report/measure-status.ts';
-import { selectLatestResults, getVariantKey, type LiveHistory } from './latest-results.ts';
+import { selectLatestResults, type LiveHistory } from './latest-results.ts';
+import { getVariantKey } from './variant-key.ts';
 import { getCheckedVariants } from './batch-records.ts';
 import type { ScenarioName } from './compare/comparison.ts';
 import { groupIntoBatches } from './batches.ts';

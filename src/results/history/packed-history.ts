@@ -10,6 +10,7 @@ import { selectLatestResults, type LatestResults } from './latest-results.ts';
 import type { Regression } from './regressions.ts';
 import type { RunEntry, RunOutcome } from './run-entry.ts';
 import { findUnrepeatableRuns } from './unrepeatable.ts';
+import { getVariantKey } from './variant-key.ts';
 
 /** A row of the dashboard: one scenario with one set of parameters, over all its seeds. */
 export interface DashboardRow {
@@ -126,7 +127,7 @@ export function packHistory(
       measures: [],
       measureIndexes: new Map<string, number>(),
     };
-    return rows.add(row, JSON.stringify([scenario, variant]));
+    return rows.add(row, getVariantKey({ scenario, variant }));
   };
   const batches = groupIntoBatches(runs, notRun);
   const batchIndexes = new Map(

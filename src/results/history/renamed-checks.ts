@@ -3,7 +3,7 @@ import { groupBy } from '../../base/collections/group-by.ts';
 import { getOwn } from '../../base/collections/maps.ts';
 import { BUNDLED_RENAMES } from './bundled-renames.ts';
 import type { MissingEvidence, RenamedCheck } from './compare/comparison.ts';
-import { getVariantKey } from './latest-results.ts';
+import { getVariantKey } from './variant-key.ts';
 import type { EntryCheck, RunEntry, RunEntries } from './run-entry.ts';
 
 /**

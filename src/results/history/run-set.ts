@@ -4,7 +4,7 @@ import { unique } from '../../base/collections/lists.ts';
 import type { BatchRecord } from './batch-records.ts';
 import { formatScenarioName, type MissingEvidence } from './compare/comparison.ts';
 import type { NotRun } from './history-data.ts';
-import { getVariantKey } from './latest-results.ts';
+import { getVariantKey } from './variant-key.ts';
 import type { RunEntry } from './run-entry.ts';
 
 /** One side of a comparison, including the runs that have no result. */

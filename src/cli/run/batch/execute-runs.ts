@@ -1,4 +1,4 @@
-import { getVariantKey } from '../../../results/history/latest-results.ts';
+import { getVariantKey } from '../../../results/history/variant-key.ts';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Batch } from '../../../orchestration/batch/batch.ts';
 import type { BatchEvent, MissingResult } from '../../../orchestration/batch/events.ts';

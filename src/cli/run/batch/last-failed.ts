@@ -4,12 +4,8 @@ import { formatCount } from '../../../base/text/format.ts';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import { listCheckedRuns } from '../../../results/history/batch-records.ts';
 import { describeOldRuns } from '../../../results/history/batches.ts';
-import {
-  selectLatestResults,
-  getSeedKey,
-  getVariantKey,
-  type LiveHistory,
-} from '../../../results/history/latest-results.ts';
+import { selectLatestResults, getSeedKey, type LiveHistory } from '../../../results/history/latest-results.ts';
+import { getVariantKey } from '../../../results/history/variant-key.ts';
 import type { RunEntry } from '../../../results/history/run-entry.ts';
 import { exists } from '../../../base/linux/fs/read-or-default.ts';
 import type { RunFile } from '../../../experiment/run-file/run-file.ts';

@@ -8,7 +8,8 @@ import type { ScenarioSelection } from '../../../results/history/expected-runs.t
 import { formatFindings } from '../../../results/history/gate/format-gate.ts';
 import type { GateFinding } from '../../../results/history/gate/gate-rules.ts';
 import { evaluateGate } from '../../../results/history/gate/gate.ts';
-import { getSeedKey, getVariantKey, selectLatestResults } from '../../../results/history/latest-results.ts';
+import { getSeedKey, selectLatestResults } from '../../../results/history/latest-results.ts';
+import { getVariantKey } from '../../../results/history/variant-key.ts';
 import { isConclusive } from '../../../results/history/run-entry.ts';
 import { excludeCandidateRuns, type RunSet } from '../../../results/history/run-set.ts';
 import { formatUtcTime } from '../../../results/report/format-values.ts';

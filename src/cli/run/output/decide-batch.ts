@@ -8,7 +8,7 @@ import { exists } from '../../../base/linux/fs/read-or-default.ts';
 import type { BatchRecord } from '../../../results/history/batch-records.ts';
 import type { RunSet } from '../../../results/history/run-set.ts';
 import type { NotRun } from '../../../results/history/history-data.ts';
-import { getVariantKey } from '../../../results/history/latest-results.ts';
+import { getVariantKey } from '../../../results/history/variant-key.ts';
 import { createEntrySharer } from '../../../results/history/share-fields.ts';
 import { toRunEntry } from '../../../results/history/run-entry.ts';
 import type { BaselineComparison } from '../../../results/report/baseline/baseline-comparison.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { groupBy } from '../../../base/collections/group-by.ts';
-import { getVariantKey } from '../../../results/history/latest-results.ts';
+import { getVariantKey } from '../../../results/history/variant-key.ts';
 import { exists } from '../../../base/linux/fs/read-or-default.ts';
 import { isProblem } from '../../../results/report/batch/batch-checks.ts';
 import { writeRunSummary } from '../../../orchestration/runner/directory/run-summary.ts';

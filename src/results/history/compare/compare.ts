@@ -4,7 +4,7 @@ import { excludeRedefinedMeasures } from './changed-definitions.ts';
 import { compareChecks } from './compare-checks.ts';
 import { compareMeasures } from './compare-measures.ts';
 import type { ComparedRuns, ComparedScenario, EarlierRuns, RunComparison, ScenarioName } from './comparison.ts';
-import { getVariantKey } from '../latest-results.ts';
+import { getVariantKey } from '../variant-key.ts';
 import { getNewestBatchRuns } from '../batches.ts';
 import { countSeeds, findMissingEvidence } from './missing-evidence.ts';
 import { createCheckRenamer, findRenamedChecks } from '../renamed-checks.ts';

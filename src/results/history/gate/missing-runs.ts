@@ -6,7 +6,8 @@ import { getNewestBatchRuns, groupRunsByBatch } from '../batches.ts';
 import { formatScenarioName } from '../compare/comparison.ts';
 import { findInconclusiveRuns } from '../compare/missing-evidence.ts';
 import type { NotRun } from '../history-data.ts';
-import { getVariantKey, isSameScenario } from '../latest-results.ts';
+import { isSameScenario } from '../latest-results.ts';
+import { getVariantKey } from '../variant-key.ts';
 import { isConclusive } from '../run-entry.ts';
 import { createMembershipTest, excludeCandidateRuns, type RunSet } from '../run-set.ts';
 import type { GateFinding } from './gate-rules.ts';
@@ -71,7 +72,9 @@ export function findStartProblems(
   }
   const notRunEntry = notRunBefore.find((entry) => isSameScenario(entry, runs[0]!));
   if (notRunEntry !== undefined) {
-    const isSameVariant = runs.some(({ variant }) => variant.join() === notRunEntry.variant.join());
+    const isSameVariant = runs.some(
+      ({ variant }) => variant.toSorted().join() === notRunEntry.variant.toSorted().join(),
+    );
     const subject = isSameVariant ? 'this scenario' : 'with other parameters, this scenario';
     problems.push({ what: 'baseline', why: `${subject} could not run in the baseline: ${notRunEntry.reason}` });
   }

@@ -1,7 +1,7 @@
 import { groupBy } from '../../../base/collections/group-by.ts';
 import { groupRunsByBatch } from '../batches.ts';
 import { groupRunsByScenario } from '../compare/compare.ts';
-import { getVariantKey } from '../latest-results.ts';
+import { getVariantKey } from '../variant-key.ts';
 import { listRemovedScenarios } from '../removals.ts';
 import type { RunEntries, RunEntry } from '../run-entry.ts';
 import { createMembershipTest, type RunSet } from '../run-set.ts';

@@ -38,6 +38,16 @@ describe('batches', () => {
     assert.deepEqual(commandsPerBatch([repeated[0], { ...repeated[1], seed: 2 }]), [2]);
   });
 
+  it('do not depend on the order of --set options', () => {
+    const first = { ...run('a', '2026-12-01T01:00:00Z'), variant: ['x=1', 'y=2'] };
+    const second = { ...run('a', '2026-12-01T01:05:00Z'), variant: ['y=2', 'x=1'] };
+    const edited = { ...second, seed: 2, madeOf: { ...second.madeOf, scenario: 'edited' } };
+    assert.deepEqual(commandsPerBatch([first, second]), [1, 1]);
+    assert.deepEqual(commandsPerBatch([first, edited]), [1, 1]);
+    assert.deepEqual(commandsPerBatch([first, { ...second, seed: 2 }]), [2]);
+    assert.equal(packHistory({ runs: [first, second] }).rows.length, 1);
+  });
+
   it('are separate when a scenario runs with other seeds after an edit', () => {
     const [first, second] = [run('a', '2026-12-01T01:00:00Z'), run('a', '2026-12-01T01:05:00Z', 2)];
     for (const input of ['scenario', 'lab', 'files of the lab', 'images']) {
