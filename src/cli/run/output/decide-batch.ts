@@ -10,10 +10,10 @@ import type { RunSet } from '../../../results/history/run-set.ts';
 import type { NotRun } from '../../../results/history/history-data.ts';
 import { getVariantKey } from '../../../results/history/variant-key.ts';
 import { createEntrySharer } from '../../../results/history/share-fields.ts';
-import { toRunEntry } from '../../../results/history/run-entry.ts';
+import { toRunEntry, type RunEntries } from '../../../results/history/run-entry.ts';
 import type { BaselineComparison } from '../../../results/report/baseline/baseline-comparison.ts';
 import type { BatchCheck } from '../../../results/report/batch/batch-checks.ts';
-import { findSeedHint, type SeedHint } from '../../../results/report/batch/seed-hint.ts';
+import { SeedHintCollector, type SeedHint } from '../../../results/report/batch/seed-hint.ts';
 import { findHistory } from '../../../orchestration/runner/history/read-history.ts';
 import { describeUnfinishedCommand } from '../../../orchestration/runner/unfinished-command.ts';
 import { copyHistory } from '../../../orchestration/runner/history/write-dashboard.ts';
@@ -26,7 +26,7 @@ import {
   applyDistrust,
   listFinished,
   listMissing,
-  readListedReports,
+  withListedFile,
   type BatchResults,
   type RunOutcome,
 } from './outcomes.ts';
@@ -59,7 +59,8 @@ export function decideBatch(
 ): DecidedBatch {
   const results = { ...collected, outcomes: collected.outcomes.map(applyDistrust) };
   const isRerun = settings['last-failed'] === true;
-  const own = toRunSet(results);
+  const { runs, seedHints } = summarizeReports(results.outcomes);
+  const own = toRunSet(results, runs);
   const { invokedAt } = own;
   const history = root !== undefined && (isRerun || settings.gate) && exists(root) ? findHistory(root) : undefined;
   const rerun = isRerun ? findRerunScope(history, own, settings) : undefined;
@@ -105,16 +106,25 @@ export function decideBatch(
     exitCode: combineExitCodes(rulings.map(({ finding }) => finding?.cause ?? EXIT.inconclusive)),
     checks: [...(error === undefined ? [] : [{ ...COMPLETENESS_CHECK, reason: error.message }]), ...allChecks],
     comparisons,
-    seedHints: findSeedHints(results),
+    seedHints,
     notRun: own.notRun,
     records: [...records.values()],
   };
 }
 
-function findSeedHints({ outcomes }: BatchResults): readonly SeedHint[] {
-  return [...groupBy(listFinished(outcomes), ({ run }) => run.scenario).values()].flatMap(
-    (runs) => findSeedHint(readListedReports(runs)) ?? [],
-  );
+/** Takes the history entries and the seed hints from the reports in one pass, because each read decompresses a report. */
+function summarizeReports(outcomes: readonly RunOutcome[]): {
+  readonly runs: RunEntries;
+  readonly seedHints: readonly SeedHint[];
+} {
+  const shareFields = createEntrySharer();
+  const hints = new SeedHintCollector();
+  const runs = listFinished(outcomes).map(({ run, readReport, directory }) => {
+    const report = readReport();
+    hints.add(withListedFile(report, run));
+    return shareFields(toRunEntry(report, directory, null));
+  });
+  return { runs, seedHints: hints.listHints() };
 }
 
 const COMPLETENESS_CHECK = {
@@ -153,11 +163,7 @@ function listFindings(
   ];
 }
 
-function toRunSet({ outcomes, rejected }: BatchResults): RunSet & { readonly invokedAt: string } {
-  const shareFields = createEntrySharer();
-  const runs = listFinished(outcomes).map(({ readReport, directory }) =>
-    shareFields(toRunEntry(readReport(), directory, null)),
-  );
+function toRunSet({ outcomes, rejected }: BatchResults, runs: RunEntries): RunSet & { readonly invokedAt: string } {
   const invokedAt = runs[0]?.invokedAt ?? new Date().toISOString();
   const descriptions = [...rejected.map(describeRejected), ...listMissing(outcomes).map(describeNotRun)];
   return {

@@ -60,11 +60,12 @@ export function listMissing(outcomes: readonly RunOutcome[]): readonly MissingOu
 }
 
 /** Curves keep the runs of different files apart, but shards and resumed runs may spell one path in several ways. */
+export function withListedFile(report: Report, { file }: RunIdentity): Report {
+  return { ...report, run: { ...report.run, file } };
+}
+
 export function* readListedReports(runs: readonly FinishedOutcome[]): Generator<Report, void> {
-  for (const { run, readReport } of runs) {
-    const report = readReport();
-    yield { ...report, run: { ...report.run, file: run.file } };
-  }
+  for (const { run, readReport } of runs) yield withListedFile(readReport(), run);
 }
 
 export function formatReuseNote({ run }: Report): string {

@@ -46,17 +46,28 @@ const TIME_TOLERANCE_MS = 20;
 const MAX_TOLERANCE_RATIO = 0.1;
 const MAX_LINES = 3;
 
-/**
- * Returns a hint if several seeds gave the same result, and a timer can explain it.
- * @param reports the runs of one scenario
- */
-export function findSeedHint(reports: Iterable<Report>): SeedHint | undefined {
-  const groups = new Map<string, SeedGroup>();
-  for (const report of reports) {
-    const group = getOrCreate(groups, JSON.stringify(report.run.variant), () => createGroup(report));
+/** Takes the reports of a batch one at a time, and keeps only the ranges of their results. */
+export class SeedHintCollector {
+  readonly #groups = new Map<string, SeedGroup>();
+
+  add(report: Report): void {
+    const key = JSON.stringify([report.run.scenario, report.run.variant]);
+    const group = getOrCreate(this.#groups, key, () => createGroup(report));
     addRun(group, report);
   }
-  const all = [...groups.values()];
+
+  /** Returns at most one hint for each scenario. */
+  listHints(): readonly SeedHint[] {
+    const byScenario = groupBy([...this.#groups.values()], ({ first }) => first.scenario);
+    return [...byScenario.values()].flatMap((groups) => findSeedHint(groups) ?? []);
+  }
+}
+
+/**
+ * Returns a hint if several seeds gave the same result, and a timer can explain it.
+ * @param all the groups of one scenario
+ */
+function findSeedHint(all: readonly SeedGroup[]): SeedHint | undefined {
   // A sweep that moves the faults already covers the phase of the timer. Variants have their own timelines.
   const unswept = [
     ...groupBy(all, ({ first }) => first.variant.find((each) => each.startsWith(`${VARIANT_PARAM}=`))).values(),

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { listFixedStarts } from '../../../../src/results/report/batch/fixed-starts.ts';
-import { findSeedHint } from '../../../../src/results/report/batch/seed-hint.ts';
+import { SeedHintCollector } from '../../../../src/results/report/batch/seed-hint.ts';
 import { planScenarioText, scenarioDirectory } from '../../experiment/plan/plan-bundled-scenario.ts';
 
 const golden = JSON.parse(readFileSync(new URL('../../../golden/flaky-wan/report.json', import.meta.url), 'utf8'));
@@ -74,7 +74,22 @@ describe('the hint about equal seeds', () => {
       ...fields,
     };
   }
-  const findHint = (...runs) => findSeedHint(runs.map((run, i) => makeReport(i + 1, run)));
+  function listHints(reports) {
+    const collector = new SeedHintCollector();
+    for (const report of reports) collector.add(report);
+    return collector.listHints();
+  }
+  const findHint = (...runs) => listHints(runs.map((run, i) => makeReport(i + 1, run)))[0];
+
+  it('keeps the scenarios of a batch apart', () => {
+    const makeOther = (seed) =>
+      makeReport(seed, { outage: 2, run: { scenario: 'b', file: 'b.yml', seed, variant: [] } });
+    const hints = listHints([makeReport(1), makeOther(1), makeReport(2), makeOther(2)]);
+    assert.deepEqual(
+      hints.map(({ scenario }) => scenario),
+      ['a', 'b'],
+    );
+  });
 
   it('appears if all measures and check times agree within their resolution', () => {
     const { text, lines } = findHint({}, { outage: 0.94 }, {});
@@ -103,7 +118,7 @@ describe('the hint about equal seeds', () => {
   });
 
   it('is absent for one seed, and for results or starts that differ', () => {
-    assert.equal(findSeedHint([makeReport(1), makeReport(1)]), undefined);
+    assert.deepEqual(listHints([makeReport(1), makeReport(1)]), []);
     for (const other of [
       { outage: 0.96 },
       { outage: null },
