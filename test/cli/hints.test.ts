@@ -23,7 +23,12 @@ describe('hints for new users', () => {
   const run = (commandLine) => runInProcess(commandLine.split(' '), directory.path());
   function writeRun(name, { run: runFile, events, host }) {
     mkdirSync(tempPath(name), { recursive: true });
-    const files = { 'run.json': JSON.stringify(runFile), 'events.ndjson': events, 'host.ndjson': host };
+    const files = {
+      'run.json': JSON.stringify(runFile),
+      'engine.json': '{}',
+      'events.ndjson': events,
+      'host.ndjson': host,
+    };
     for (const [file, text] of Object.entries(files)) writeFileSync(tempPath(`${name}/${file}`), text);
   }
 
