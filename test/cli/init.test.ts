@@ -70,7 +70,9 @@ describe('chaos init', () => {
 
   it('writes the scenario that the README shows', async () => {
     await init();
-    const shown = /^```yaml\nname: .*\n([^]*?)^```/m.exec(readFileSync(join(packageRoot, 'README.md'), 'utf8'))[1];
+    const shown = /^```yaml\nname: two-nodes\n([^]*?)^```/m.exec(
+      readFileSync(join(packageRoot, 'README.md'), 'utf8'),
+    )[1];
     assert.equal(readFileSync(tempPath('two-nodes.yml'), 'utf8').split('name: two-nodes\n')[1], shown);
   });
 

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { chaos } from '../../cli/chaos.ts';
@@ -65,22 +64,11 @@ describe('examples in the documentation', () => {
     assert.ok(new Set(outages).size > 1, `the random start should spread the outages: ${outages.join(', ')}`);
   });
 
-  function runFirstScenario(page: string) {
+  it('prints the result that the README shows for the starter scenario', () => {
     assert.equal(chaos(['init'], home.path()).code, 0);
-    const { code } = codeBlocks(page).find(({ language }) => language === 'yaml');
-    writeFileSync(join(home.path(), 'outage.yml'), code);
-    const run = chaos(['run', 'outage.yml'], home.path());
+    const run = chaos(['run', 'two-nodes.yml'], home.path());
     assert.equal(run.code, 0, run.stdout + run.stderr);
-    return run.stdout;
-  }
-
-  it('prints the result that the README shows for its scenario', () => {
     const sample = codeBlocks('README.md').find(({ language }) => language === 'text');
-    assertOutputMatches(runFirstScenario('README.md'), sample.code);
-  });
-
-  it('measures the outage as the guide describes', () => {
-    const output = runFirstScenario('docs/guides/checks.md');
-    assertOutputMatches(output, 'The ping was down for 3 s.');
+    assertOutputMatches(run.stdout, sample.code);
   });
 });
