@@ -151,7 +151,7 @@ export const expectSchema: z.ZodType<ExpectData> = z
     hold: durationField
       .optional()
       .describe(
-        'for back and eventually: how long the condition must stay true (default: 1s for back, 0s for eventually)',
+        'for back and eventually: the minimum time that the condition must stay true (default: 1s for back, 0s for eventually)',
       ),
     at: timePointField.optional().describe('for that: when to check a condition on signals'),
     known: z.string().min(1).optional().describe('marks the check as an expected failure, and gives the reason'),

@@ -185,6 +185,11 @@ describe('invalid lab files', () => {
     );
   });
 
+  it('says where a misplaced key of the topology belongs', () => {
+    const { problems } = readInvalidLab(`${topology(NODES)}links: []\n`);
+    assert.equal(problems[0].hint, "indent 'links' under 'topology'");
+  });
+
   it('explains why a node inherited no image', () => {
     const groups = 'groups: {routers: {image: linux}}';
     const { problems } = readInvalidLab(topology(groups, 'nodes: {a: {kind: linux, group: ruoters}}'));
