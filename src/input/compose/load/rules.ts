@@ -182,10 +182,10 @@ export function named(rule: Rule): Rule {
   return map(rule, /^[\w.-]+$/u, "letters, digits, '.', '_' and '-'");
 }
 
-/** A map with fixed keys. `others` lists the keys of the specification that pass through, separated by spaces. */
-export function fields(rules: Readonly<Record<string, Rule>>, others = ''): Rule {
+/** A map with fixed keys. A key in `knownKeys` that has no rule passes through. */
+export function fields(rules: Readonly<Record<string, Rule>>, knownKeys: readonly string[] = []): Rule {
   const all = new Map([
-    ...(others.match(/\S+/gu) ?? []).map((key) => [key, unchecked] as const),
+    ...knownKeys.filter((key) => !Object.hasOwn(rules, key)).map((key) => [key, unchecked] as const),
     ...Object.entries(rules),
   ]);
   return (value, scope, parent) => {

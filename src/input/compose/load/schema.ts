@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { listSectionKeys } from '../key-table.ts';
 import * as is from './rules.ts';
 import { expandCommand, expandHosts, expandMount, expandPort, isIpAddress } from './short-syntax.ts';
 import { derive, get, getText, itemsOf, mapChildren, withEntries, type Value } from './value.ts';
@@ -48,8 +49,7 @@ const build = fields(
     tags: strings,
     secrets: fileMounts('/run/secrets'),
   },
-  `additional_contexts cache_from cache_to entitlements extra_hosts isolation labels network no_cache no_cache_filter
-  platforms privileged provenance pull sbom shm_size ssh ulimits`,
+  listSectionKeys('services.build'),
 );
 
 /** -1 is unlimited. */
@@ -62,9 +62,12 @@ const deploy = fields(
   {
     replicas: kept(count),
     restart_policy: fields({ condition: string, max_attempts: kept(count), delay: duration, window: duration }),
-    resources: fields({ limits: fields({ memory: memoryLimit }, 'cpus pids') }, 'reservations'),
+    resources: fields(
+      { limits: fields({ memory: memoryLimit }, listSectionKeys('services.deploy.resources.limits')) },
+      listSectionKeys('services.deploy.resources'),
+    ),
   },
-  'endpoint_mode labels mode placement rollback_config update_config',
+  listSectionKeys('services.deploy'),
 );
 
 const healthcheck = fields({
@@ -101,7 +104,7 @@ const attachment = fields(
     priority: integer,
     gw_priority: integer,
   },
-  'driver_opts link_local_ips',
+  listSectionKeys('services.networks'),
 );
 
 const mountFields = fields(
@@ -112,11 +115,11 @@ const mountFields = fields(
       typeof data === 'string' ? posix.normalize(data).replace(/(?<=.)\/$/u, '') : undefined,
     ),
     read_only: boolean,
-    bind: kept(fields({ create_host_path: kept(boolean) }, 'propagation recursive selinux')),
-    volume: kept(fields({ nocopy: boolean, subpath: string }, 'labels')),
+    bind: kept(fields({ create_host_path: kept(boolean) }, listSectionKeys('services.volumes.bind'))),
+    volume: kept(fields({ nocopy: boolean, subpath: string }, listSectionKeys('services.volumes.volume'))),
     tmpfs: kept(fields({ size: is.size, mode: count })),
   },
-  'consistency image',
+  listSectionKeys('services.volumes'),
 );
 
 const mount = then(then(expandMount, is.requiring(['type', 'target'], mountFields)), (value, scope) => {
@@ -138,7 +141,7 @@ const portFields = fields(
     host_ip: is.scalar('an IP address', (data) => (typeof data === 'string' && isIpAddress(data) ? data : undefined)),
     protocol: string,
   },
-  'app_protocol mode name',
+  listSectionKeys('services.ports'),
 );
 
 const ports = list(
@@ -220,16 +223,12 @@ const service = fields(
     extra_hosts: is.distinct(expandHosts),
     ports,
   },
-  `annotations blkio_config cgroup cgroup_parent cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period cpu_rt_runtime
-  cpu_shares cpus cpuset credential_spec develop device_cgroup_rules devices expose external_links gpus ipc isolation
-  logging mem_reservation mem_swappiness memswap_limit models oom_kill_disable oom_score_adj pid pids_limit
-  pre_start pre_stop provider pull_refresh_after runtime security_opt storage_opt use_api_socket userns_mode
-  uts`,
+  listSectionKeys('services'),
 );
 
 /** A network, volume, secret or config. `external: {name: NAME}` is the old way to name an external resource. */
-function resource(rules: Readonly<Record<string, is.Rule>>, others: string): is.Rule {
-  const rule = fields({ name: string, external: boolean, ...rules }, `labels ${others}`);
+function resource(rules: Readonly<Record<string, is.Rule>>, section: string): is.Rule {
+  const rule = fields({ name: string, external: boolean, ...rules }, listSectionKeys(section));
   return (value, scope, key) => {
     if (!(get(value, 'external')?.data instanceof Map)) return rule(value, scope, key);
     const [name, oldName = name] = [get(value, 'name'), get(value, 'external', 'name')];
@@ -254,9 +253,9 @@ const network = resource(
     attachable: boolean,
     enable_ipv4: kept(boolean),
     enable_ipv6: kept(boolean),
-    ipam: fields({ config: pools }, 'driver options'),
+    ipam: fields({ config: pools }, listSectionKeys('networks.ipam')),
   },
-  '',
+  'networks',
 );
 
 const include = fields({ path: is.oneOrMany(list(localFile)), env_file: envFiles, project_directory: is.path });
@@ -269,9 +268,9 @@ export const normalizeDocument = fields(
     include: is.nullable(list(is.shortFor('path', is.requiring(['path'], include)))),
     services: is.named(service),
     networks: is.map(is.nullable(network)),
-    volumes: is.named(is.nullable(resource({ driver: string, driver_opts: driverOptions }, ''))),
-    secrets: is.named(resource({ file: is.path, environment: string }, 'driver driver_opts template_driver')),
-    configs: is.named(resource({ file: is.path, environment: string, content: string }, 'template_driver')),
+    volumes: is.named(is.nullable(resource({ driver: string, driver_opts: driverOptions }, 'volumes'))),
+    secrets: is.named(resource({ file: is.path, environment: string }, 'secrets')),
+    configs: is.named(resource({ file: is.path, environment: string, content: string }, 'configs')),
   },
-  'models',
+  listSectionKeys(''),
 );

@@ -1,7 +1,7 @@
 import { isMap } from '../../../base/collections/is-map.ts';
 import { suggestName } from '../../../base/text/suggest-name.ts';
 import type { YamlPath } from '../../scenario/yaml/yaml.ts';
-import { COMPOSE_KEYS, type KeyTable } from './key-table.ts';
+import { COMPOSE_KEYS, type KeyTable } from '../key-table.ts';
 import type { Translation } from './translation.ts';
 
 /** Reports every key that chaos does not apply. Keys that are ignored for the same reason share a notice. */

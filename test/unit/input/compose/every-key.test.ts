@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { COMPOSE_KEYS } from '../../../../src/input/compose/translate/key-table.ts';
+import { COMPOSE_KEYS } from '../../../../src/input/compose/key-table.ts';
 import { readLab } from '../../../../src/orchestration/runner/read/read-lab.ts';
 import { useTempDirectory } from '../../../scratch.ts';
 import { findEffect, withValue } from '../key-effects.ts';
@@ -108,7 +108,6 @@ describe('every key of a Compose file', () => {
       'services.s.volumes.0.bind.create_host_path: rejected',
       'volumes.x.driver: rejected',
       'secrets.x.name: silent',
-      'secrets.x.content: rejected',
       'secrets.x.external: rejected',
       'configs.x.name: silent',
       'configs.x.external: rejected',

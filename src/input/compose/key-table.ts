@@ -90,7 +90,6 @@ const SERVICE = entries(
     entries(
       ['aliases ipv4_address ipv6_address mac_address interface_name priority gw_priority', APPLIED],
       ['link_local_ips driver_opts', refused('chaos cannot configure an interface in this way')],
-      ['use_service_name_alias', refused('the name of a service resolves on all of its networks', 'true')],
     ),
   ],
   [
@@ -114,7 +113,6 @@ const SERVICE = entries(
   ['pre_stop', ignored('faults stop a service without running these commands')],
   ['post_start', entries(['command user privileged working_dir environment', APPLIED])],
   ['pre_start', refused("move the commands to a service or to 'command'")],
-  ['umask', refused("set the umask in 'command' or in the image")],
   ['pid uts', refused(OWN_NAMESPACE)],
   ['ipc', refused(OWN_NAMESPACE, 'private', 'shareable')],
   ['devices', refused('a lab cannot use the devices of the machine', '/dev/net/tun', '/dev/ppp')],
@@ -125,13 +123,14 @@ const SERVICE = entries(
   ['models provider', refused('a lab has only containers')],
 );
 
-const FILE_OBJECT = entries(
-  ['name file environment content external', APPLIED],
+const SWARM = refused('it needs Docker Swarm');
+const FILE_OBJECT: readonly KeyRow[] = [
+  ['name file environment external', APPLIED],
   ['labels', UNUSED],
-  ['driver driver_opts template_driver', refused('it needs Docker Swarm')],
-);
+  ['template_driver', SWARM],
+];
 
-/** Every key of the Compose specification, as the keys appear in a `ComposeModel`. */
+/** Every key that the loader accepts, as the keys appear in a `ComposeModel`. */
 export const COMPOSE_KEYS = createTable([
   ['name version include', APPLIED],
   ['services', SERVICE],
@@ -151,7 +150,18 @@ export const COMPOSE_KEYS = createTable([
     ),
   ],
   ['volumes', entries(['name driver driver_opts external', APPLIED], ['labels', UNUSED])],
-  ['secrets configs', FILE_OBJECT],
+  ['secrets', entries(...FILE_OBJECT, ['driver driver_opts', SWARM])],
+  ['configs', entries(...FILE_OBJECT, ['content', APPLIED])],
   ['models', refused('a lab has only containers')],
-  ['jobs', refused('write each job as a service')],
 ]);
+
+/** Lists the keys of a section, such as `services.build`. The top level is ''. */
+export function listSectionKeys(section: string): readonly string[] {
+  let table = COMPOSE_KEYS;
+  for (const key of section === '' ? [] : section.split('.')) {
+    const support = table.get(key);
+    if (support === undefined || !('keys' in support)) throw new Error(`a Compose file has no section '${section}'`);
+    table = support.keys;
+  }
+  return [...table.keys()].sort();
+}
