@@ -1,5 +1,8 @@
 import { existsSync, lstatSync, readdirSync, readFileSync, type Stats } from 'node:fs';
 import { join, relative } from 'node:path';
+import { z } from 'zod';
+import { isMap } from '../../../base/collections/is-map.ts';
+import { tryParseJson } from '../../../base/collections/try-parse-json.ts';
 import { isPlainRelativePath } from '../../../base/text/relative-path.ts';
 import { getXattr } from '../../../base/linux/fs/extended-attributes.ts';
 
@@ -110,33 +113,36 @@ export function formatAttributes(attributesByPath: ReadonlyMap<string, FileAttri
   return lines.length === 0 ? '{}\n' : `{\n${lines.join(',\n')}\n}\n`;
 }
 
+const attributesSchema = z.strictObject({
+  mode: z.string().regex(/^[0-7]{5,6}$/, 'expected 5 or 6 octal digits'),
+  uid: z.uint32(),
+  gid: z.uint32(),
+  capability: z
+    .string()
+    .regex(/^(?:[\da-f]{2})+$/, 'expected bytes in hex')
+    .exactOptional(),
+  device: z.uint32().exactOptional(),
+});
+
 /**
  * Validates strictly, because the text may come from an untrusted archive and the names become paths.
  * @throws Error for an invalid entry
  */
 export function parseAttributes(text: string): ReadonlyMap<string, FileAttributes> {
-  const entries = Object.entries((JSON.parse(text) ?? {}) as Readonly<Record<string, unknown>>);
-  return new Map(
-    entries.map(([name, value]) => {
-      const { mode, ...others } = (value ?? {}) as Readonly<Record<string, unknown>>;
-      if (!isPathInside(name) || !isMode(mode) || !Object.entries(others).every(isValidAttribute)) {
-        throw new Error(`${ATTRIBUTES_FILE}: invalid entry ${JSON.stringify(name)}`);
-      }
-      return [name, { ...others, mode: Number.parseInt(mode, 8) } as FileAttributes];
-    }),
-  );
+  const entries = tryParseJson(text);
+  if (!isMap(entries)) throw new Error(`${ATTRIBUTES_FILE} is not a JSON object`);
+  // z.record would drop a file named __proto__.
+  return new Map(Object.entries(entries).map(([name, value]) => [name, parseEntry(name, value)]));
 }
 
-function isPathInside(name: string): boolean {
-  return name === '' || isPlainRelativePath(name);
+function parseEntry(name: string, value: unknown): FileAttributes {
+  if (name !== '' && !isPlainRelativePath(name)) throw invalidEntryError(name, 'expected a path inside the layer');
+  const result = attributesSchema.safeParse(value);
+  if (result.success) return { ...result.data, mode: Number.parseInt(result.data.mode, 8) };
+  const problems = result.error.issues.map(({ path, message }) => [...path.map(String), message].join(': '));
+  throw invalidEntryError(name, problems.join('; '));
 }
 
-function isMode(value: unknown): value is string {
-  return typeof value === 'string' && /^[0-7]{5,6}$/.test(value);
-}
-
-function isValidAttribute([key, value]: readonly [string, unknown]): boolean {
-  if (key === 'capability') return typeof value === 'string' && /^(?:[\da-f]{2})+$/.test(value);
-  const isNumber = Number.isInteger(value) && Number(value) >= 0 && Number(value) < 2 ** 32;
-  return ['uid', 'gid', 'device'].includes(key) && isNumber;
+function invalidEntryError(name: string, reason: string): Error {
+  return new Error(`${ATTRIBUTES_FILE}: invalid entry ${JSON.stringify(name)}: ${reason}`);
 }

@@ -109,6 +109,12 @@ describe(`${ATTRIBUTES_FILE}`, () => {
   });
 
   const valid = { mode: '100755', uid: 0, gid: 0 };
+
+  it('accepts a file named __proto__ and the largest user ID', () => {
+    const text = JSON.stringify({ ['__proto__']: { ...valid, uid: 2 ** 32 - 1 } });
+    assert.deepEqual([...parseAttributes(text)], [['__proto__', { mode: 0o100755, uid: 2 ** 32 - 1, gid: 0 }]]);
+  });
+
   const invalid: Readonly<Record<string, unknown>> = {
     'a path outside the layer': { 'a/../../b': valid },
     'an absolute path': { '/etc/passwd': valid },
@@ -116,6 +122,7 @@ describe(`${ATTRIBUTES_FILE}`, () => {
     'a negative user ID': { a: { ...valid, uid: -1 } },
     'a capability that is not hexadecimal': { a: { ...valid, capability: 'all' } },
     'an unknown attribute': { a: { ...valid, unknown: 1 } },
+    'an entry without an owner': { a: { mode: '100755' } },
     'null as an entry': { a: null },
   };
   for (const [label, value] of Object.entries(invalid)) {
