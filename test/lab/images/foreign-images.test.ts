@@ -135,7 +135,8 @@ describe('foreign images', function () {
   it('imports a docker save archive and an OCI layout with the same digest', () => {
     const archive = join(work, 'saved.tar');
     skopeo('copy', `oci:${layout}:7`, `docker-archive:${archive}:acme/box:7`);
-    const digests = [archive, layout].map((path) => {
+    execFileSync('gzip', ['--keep', '--fast', archive]);
+    const digests = [archive, layout, `${archive}.gz`].map((path) => {
       const { env, store } = newCache();
       const { code, stderr } = chaos(['images', 'import', path, '--as', 'acme/other'], work, {
         env,
@@ -145,6 +146,7 @@ describe('foreign images', function () {
       return readdirSync(join(store, 'layers'));
     });
     assert.deepEqual(digests[0], digests[1]);
+    assert.deepEqual(digests[0], digests[2]);
   });
 
   it('imports and removes an image during a build, and leaves the files of the build alone', () => {

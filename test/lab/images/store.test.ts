@@ -19,6 +19,7 @@ import { ATTRIBUTES_FILE, isWhiteout, walkDirectory } from '../../../src/lab/ima
 import { imageRecipeDigest } from '../../../src/lab/image/recipe-digest.ts';
 import { ARCHIVE_INDEX_FILE, manifestFileName } from '../../../src/lab/image/store/store.ts';
 import type { ImageManifest } from '../../../src/model/topology/image-manifest.ts';
+import { setXattr } from '../../../src/base/linux/fs/extended-attributes.ts';
 import { chaos } from '../../cli/chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
@@ -145,6 +146,30 @@ describe('image store', () => {
     assertStoreIsSafe(NOBODY);
   });
 
+  it('keeps the capabilities, whiteouts, links and times of a compressed legacy layer, also through an export', () => {
+    const layer = join(work.path(), 'layer');
+    writeLayer(layer, 'tool');
+    setXattr(join(layer, 'bin/tool'), 'security.capability', Buffer.from('010000020020'.padEnd(40, '0'), 'hex'));
+    const script = `mknod gone c 0 0; mkfifo pipe; ln -s bin link; touch ${'ü'.repeat(90)}
+      for name in bin/tool gone pipe link; do ln -P $name $name-2; done; touch -d @1000.5 . bin/tool`;
+    execFileSync('sh', ['-ec', script], { cwd: layer });
+    const digest = layerDigest(layer);
+    execFileSync('mv', [layer, join(work.path(), digest)]);
+    const legacy = createArchive(createManifest('acme/tool:1', digest), '--xattrs', '--xz');
+    const env = environment();
+    for (const file of [legacy, 'exported.tar.gz']) {
+      const { code, stderr } = chaos(['images', 'import', file], work.path(), { env });
+      assert.equal(code, 0, stderr);
+      const stat = (name: string) => lstatSync(store('layers', digest, name));
+      assert.equal(layerDigest(store('layers', digest)), digest);
+      assert.ok(isWhiteout(stat('gone')) && isWhiteout(stat('gone-2')));
+      assert.equal(stat('bin/tool').ino, stat('bin/tool-2').ino);
+      assert.deepEqual([stat('').mtimeMs, stat('bin/tool').mtimeMs], [1_000_500, 1_000_500]);
+      assert.equal(chaos(['images', 'export', 'exported.tar.gz', 'acme/tool:1'], work.path(), { env }).code, 0);
+      execFileSync('rm', ['-r', store()]);
+    }
+  });
+
   it('reports the image that an import replaces', () => {
     const before = storeLegacyImage('acme/tool:1', 'before');
     const digest = writeLayer(join(work.path(), 'layer'), 'after');
@@ -178,6 +203,11 @@ describe('image store', () => {
       'a modified layer',
       /images\.tar: layer [0-9a-f]{16} was modified: its digest is now [0-9a-f]{16}/,
       (digest) => writeFileSync(join(work.path(), digest, 'more'), ''),
+    ],
+    [
+      'attributes that are a symbolic link',
+      /images\.tar: \.chaos-attributes\.json is not a regular file/,
+      (digest) => symlinkSync('bin/tool', join(work.path(), digest, ATTRIBUTES_FILE)),
     ],
     [
       'attributes for a file outside the layer',

@@ -8,8 +8,8 @@ export interface MemberHeader {
   readonly type?: string | null | undefined;
   readonly mode?: number | undefined;
   readonly linkname?: string | null | undefined;
-  /** If it is absent, the member gets the current time. */
-  readonly mtime?: Date | undefined;
+  /** A number is in seconds since 1970. If it is absent, the member gets the current time. */
+  readonly mtime?: Date | number | undefined;
 }
 
 export class InvalidMemberError extends Error {

@@ -45,6 +45,16 @@ export class SafeExtractor implements Disposable {
     }
   }
 
+  /**
+   * Creates a complete member.
+   * @throws InvalidMemberError
+   */
+  addWithContent(header: MemberHeader, content: Iterable<Buffer>): void {
+    this.add(header);
+    for (const chunk of content) this.write(chunk);
+    this.endFile();
+  }
+
   write(chunk: Buffer): void {
     if (this.#openFile !== undefined) writeFileSync(this.#openFile.fd, chunk);
   }

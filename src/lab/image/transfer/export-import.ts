@@ -1,9 +1,9 @@
-import { existsSync, lstatSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, lstatSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { z } from 'zod';
 import { unique } from '../../../base/collections/lists.ts';
-import { ChaosError, errorMessage } from '../../../base/errors/chaos-error.ts';
+import { ChaosError, errorCode, errorMessage } from '../../../base/errors/chaos-error.ts';
 import { dieWithParent } from '../../../base/linux/process/die-with-parent.ts';
 import { storeLayer, storeManifest } from '../store/write-store.ts';
 import { layerDigest } from '../layers/layer-digest.ts';
@@ -12,6 +12,8 @@ import type { StoreWorkspace, StoreProgressCallback } from '../store/store-works
 import { createPlainCopy } from '../layers/convert-layers.ts';
 import { ARCHIVE_INDEX_FILE } from '../store/store.ts';
 import type { ImageManifest } from '../../../model/topology/image-manifest.ts';
+import { decompressTar } from './decompress.ts';
+import { unpackExportedImages } from './unpack-export.ts';
 
 const stringList = z.array(z.string());
 const stringMap = z.record(z.string(), z.string());
@@ -109,16 +111,21 @@ export async function importExportArchive(
   { file }: ImportImagesCommand,
   report: StoreProgressCallback,
 ): Promise<void> {
-  await runTar(['--extract', '--file', file, '-C', workspace.work, '--same-permissions', ...TAR_OPTIONS]);
+  const [uncompressed, members] = [join(workspace.work, 'archive.tar'), join(workspace.work, 'members')];
+  const archive = await decompressTar(file, uncompressed);
+  mkdirSync(members);
   let manifests: readonly ImageManifest[];
   try {
-    manifests = readArchiveIndex(join(workspace.work, ARCHIVE_INDEX_FILE));
-    for (const digest of listLayers(manifests)) checkLayer(workspace, join(workspace.work, digest));
+    unpackExportedImages(archive, members);
+    rmSync(uncompressed, { force: true });
+    manifests = readArchiveIndex(join(members, ARCHIVE_INDEX_FILE));
+    for (const digest of listLayers(manifests)) checkLayer(join(members, digest));
   } catch (error) {
-    if (error instanceof ChaosError) throw error;
+    // A system error, such as a full disk, does not mean that the archive is invalid.
+    if (errorCode(error) !== undefined) throw error;
     throw new ChaosError('invalid', `${file}: ${errorMessage(error)}`);
   }
-  for (const digest of listLayers(manifests)) await storeLayer(workspace, join(workspace.work, digest), digest);
+  for (const digest of listLayers(manifests)) await storeLayer(workspace, join(members, digest), digest);
   for (const manifest of manifests) storeManifest(workspace, manifest, report);
 }
 
@@ -136,9 +143,13 @@ function isPlain(layer: string): boolean {
   return existsSync(join(layer, ATTRIBUTES_FILE));
 }
 
+/** Rejects symbolic links. Otherwise an archive could make chaos read any host file and quote it in an error message. */
+function requireRegularFile(path: string): void {
+  if (!lstatSync(path).isFile()) throw new Error(`${basename(path)} is not a regular file`);
+}
+
 function readArchiveIndex(path: string): readonly ImageManifest[] {
-  // Reject symbolic links. Otherwise an archive could make chaos read any host file and quote it in an error message.
-  if (!lstatSync(path).isFile()) throw new Error(`${ARCHIVE_INDEX_FILE} is not a regular file`);
+  requireRegularFile(path);
   try {
     return z.array(imageManifestSchema).parse(JSON.parse(readFileSync(path, 'utf8')));
   } catch {
@@ -147,20 +158,12 @@ function readArchiveIndex(path: string): readonly ImageManifest[] {
 }
 
 /** @throws Error if the layer does not match its digest */
-function checkLayer({ canChown }: StoreWorkspace, directory: string): void {
+function checkLayer(directory: string): void {
   const digest = basename(directory);
   const stats = lstatSync(directory, { throwIfNoEntry: false });
   if (stats === undefined) throw new Error(`layer ${digest} is missing from the archive`);
   if (!stats.isDirectory()) throw new Error(`layer ${digest} is not a directory`);
-  if (!canChown && !isPlain(directory)) {
-    throw new ChaosError(
-      'cannot-run-here',
-      `cannot import layer ${digest}: its files have several owners, and this user cannot change file owners`,
-      {
-        hint: 'give this user subordinate UIDs and GIDs, or export the image again with this version of chaos',
-      },
-    );
-  }
+  requireRegularFile(join(directory, ATTRIBUTES_FILE));
   const actual = layerDigest(directory);
   if (actual !== digest) throw new Error(`layer ${digest} was modified: its digest is now ${actual}`);
 }

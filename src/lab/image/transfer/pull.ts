@@ -1,7 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
-import { readFileStart } from '../../../base/linux/fs/read-file-start.ts';
 import { ConfinedPath } from '../../../base/linux/fs/confined-path.ts';
 import { parseSignal } from '../../../base/linux/process/parse-signal.ts';
 import type { ImageConfig, ImageOrigin } from '../../../model/topology/image-manifest.ts';
@@ -18,6 +17,7 @@ import type { Environment } from '../../../base/linux/process/environment.ts';
 import { isLoopbackRegistry, parseImageReference } from '../../../model/service/image-reference.ts';
 import { exposeDockerLogin } from './docker-login.ts';
 import { checkLayerDigests, damagedImageError, describeDamage } from './damaged-image.ts';
+import { decompressTar } from './decompress.ts';
 import { unpackImage } from './unpack-image.ts';
 
 export interface PullImagesCommand {
@@ -146,23 +146,8 @@ function resolveImageConfig(config: ImageConfig, root: string): ImageConfig {
 
 /** skopeo needs an uncompressed source without a colon in its path. */
 async function toSkopeoSource({ transport, path, selector }: ImageFileSource, link: string): Promise<string> {
-  if (transport === 'oci' || isPlainTar(path)) symlinkSync(path, link);
-  else await decompress(path, link);
+  symlinkSync(transport === 'oci' ? path : await decompressTar(path, `${link}.tar`), link);
   return [transport, link, ...(selector === undefined ? [] : [selector])].join(':');
-}
-
-/** Checks for the tar(5) magic, which all modern tools write. */
-function isPlainTar(path: string): boolean {
-  return readFileStart(path, 512).toString('latin1', 257, 262) === 'ustar';
-}
-
-/** Uses tar, which detects the compression. */
-async function decompress(path: string, to: string): Promise<void> {
-  const directory = `${to}-members`;
-  mkdirSync(directory);
-  await run(['tar', '--extract', '--force-local', '--file', path, '-C', directory]);
-  await run(['tar', '--create', '--force-local', '--file', to, '-C', directory, '.']);
-  rmSync(directory, { recursive: true });
 }
 
 interface OciDescriptor {

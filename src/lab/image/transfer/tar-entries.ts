@@ -50,8 +50,27 @@ export function* listTarEntries(archive: string): Generator<TarEntry> {
       } else if (size > MAX_EXTENSION_BYTES) throw damagedError();
       else if (flag === 'x') addPaxRecords(read(offset, size), extensions);
       // Docker also ignores global pax records.
-      else if (flag !== 'g') extensions.set(flag === 'L' ? 'path' : 'linkpath', read(offset, size));
+      else if (flag !== 'g') {
+        extensions.set(flag === 'L' ? 'path' : 'linkpath', Buffer.from(parseText(read(offset, size))));
+      }
       offset += (Math.ceil(size / BLOCK_BYTES) + 1) * BLOCK_BYTES;
+    }
+  } finally {
+    closeSync(fd);
+  }
+}
+
+const chunkBuffer = Buffer.allocUnsafe(1 << 20);
+
+/** Yields the content of a member. Each chunk is valid only until the next chunk is read. */
+export function* readContent({ archive, offset, size }: TarEntry): Generator<Buffer> {
+  const fd = openSync(archive, 'r');
+  try {
+    for (let position = 0; position < size;) {
+      const bytes = readSync(fd, chunkBuffer, 0, Math.min(chunkBuffer.length, size - position), offset + position);
+      if (bytes === 0) throw new Error(`${archive} is truncated`);
+      yield chunkBuffer.subarray(0, bytes);
+      position += bytes;
     }
   } finally {
     closeSync(fd);
@@ -68,7 +87,7 @@ function parseHeader(
     Number(extensions.get(key)?.toString() ?? parseNumber(field));
   const hasPrefix = parseText(getField(257, 6)) === 'ustar' && !extensions.has('path');
   const prefix = hasPrefix ? parseText(getField(345, 155)) : '';
-  const name = `${prefix}/${parseText(extensions.get('path') ?? getField(0, 100))}`;
+  const name = `${prefix}/${extensions.get('path')?.toString() ?? parseText(getField(0, 100))}`;
   const type = flag === '' && name.endsWith('/') ? S_IFDIR : FILE_TYPES[Number(flag)];
   if (flag === 'S' || [...extensions.keys()].some((key) => key.startsWith('GNU.sparse.'))) {
     throw new Error(`${name} is archived as a sparse file; create the layer without tar --sparse`);
@@ -86,7 +105,8 @@ function parseHeader(
       ...(type === S_IFREG && capability !== '' && { capability }),
       ...(isDevice && { device: makeDevice(parseNumber(getField(329)), parseNumber(getField(337))) }),
     },
-    modifiedS: getNumber('mtime', getField(136, 12)),
+    // Node.js would replace a negative time with the current time.
+    modifiedS: Math.max(0, getNumber('mtime', getField(136, 12))),
     isHardLink,
     linkTarget: parseText(extensions.get('linkpath') ?? getField(157, 100)),
     size: type === S_IFREG && !isHardLink ? getNumber('size', getField(124, 12)) : 0,

@@ -1,14 +1,12 @@
-import { closeSync, linkSync, lutimesSync, mkdirSync, openSync, readSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
+import { SafeExtractor } from '../../../base/linux/fs/safe-extractor.ts';
 import { ATTRIBUTES_FILE, formatAttributes, getFileType, type FileAttributes } from '../layers/layer-files.ts';
 import { mergeLayers, type MergedFile } from './merge-layers.ts';
-import { listTarEntries, type TarEntry } from './tar-entries.ts';
+import { listTarEntries, readContent, type TarEntry } from './tar-entries.ts';
 
 /** The mount points of every container. A minimal image may lack them, so a runtime creates them. */
 const MOUNT_POINTS = ['dev', 'etc', 'proc', 'run', 'sys', 'tmp'];
 const DEFAULT_DIRECTORY: FileAttributes = { mode: 0o040755, uid: 0, gid: 0 };
-
-const chunkBuffer = Buffer.allocUnsafe(1 << 20);
 
 /**
  * Unpacks an image into the new directory `root`. Owners, modes, capabilities and devices are only listed in
@@ -21,40 +19,28 @@ export function unpackImage(archives: readonly string[], root: string): void {
   // An image has this file if it was made from a chaos layer. The attributes in the archives apply instead.
   tree.children.delete(ATTRIBUTES_FILE);
   const attributesByPath = new Map<string, FileAttributes>();
-  const writtenPaths = new Map<TarEntry, string>();
+  const writtenMembers = new Map<TarEntry, string>();
+  using extractor = new SafeExtractor(dirname(root));
   const write = (name: string, { entry, children }: MergedFile): void => {
     if (`${name}${entry?.linkTarget ?? ''}`.includes('\uFFFD')) {
       throw new Error(`the name or link target of /${name} in the image is not valid UTF-8`);
     }
-    const path = join(root, name);
+    const member = { name: join(basename(root), name), mtime: entry?.modifiedS ?? 0 };
     attributesByPath.set(name, entry?.attributes ?? DEFAULT_DIRECTORY);
-    if (entry === undefined || children !== undefined) mkdirSync(path);
-    else if (getFileType(entry.attributes) === 'link') symlinkSync(entry.linkTarget, path);
-    else if (writtenPaths.has(entry)) linkSync(writtenPaths.get(entry)!, path);
-    else {
-      copyContent(entry, path);
-      writtenPaths.set(entry, path);
+    if (entry === undefined || children !== undefined) {
+      extractor.add({ ...member, type: 'directory', mode: 0o755 });
+    } else if (getFileType(entry.attributes) === 'link') {
+      extractor.add({ ...member, type: 'symlink', linkname: entry.linkTarget });
+    } else if (writtenMembers.has(entry)) {
+      extractor.add({ ...member, type: 'link', linkname: writtenMembers.get(entry) });
+    } else {
+      extractor.addWithContent({ ...member, type: 'file', mode: 0o644 }, readContent(entry));
+      writtenMembers.set(entry, member.name);
     }
     for (const [childName, child] of children ?? []) write(join(name, childName), child);
-    if (name === '') writeFileSync(join(root, ATTRIBUTES_FILE), formatAttributes(attributesByPath), { flag: 'wx' });
-    // Node.js would replace a negative time with the current time.
-    const modifiedS = Math.max(0, entry?.modifiedS ?? 0);
-    lutimesSync(path, modifiedS, modifiedS);
   };
   write('', tree);
-}
-
-function copyContent({ archive, offset, size }: TarEntry, path: string): void {
-  const [from, to] = [openSync(archive, 'r'), openSync(path, 'wx')];
-  try {
-    for (let copied = 0; copied < size;) {
-      const bytes = readSync(from, chunkBuffer, 0, Math.min(chunkBuffer.length, size - copied), offset + copied);
-      if (bytes === 0) throw new Error(`${archive} is truncated`);
-      writeFileSync(to, chunkBuffer.subarray(0, bytes));
-      copied += bytes;
-    }
-  } finally {
-    closeSync(from);
-    closeSync(to);
-  }
+  const content = Buffer.from(formatAttributes(attributesByPath));
+  extractor.addWithContent({ name: join(basename(root), ATTRIBUTES_FILE), type: 'file', mode: 0o644 }, [content]);
+  extractor.finish();
 }

@@ -9,6 +9,7 @@ import { ARCHIVE_SCHEMA, currentPlatform } from '../../../../../src/orchestratio
 import { unpackArchive as unpackExport } from '../../../../../src/orchestration/archive/unpack.ts';
 import { digestEntries } from '../../../../../src/orchestration/batch/source-digest.ts';
 import { layerDigest } from '../../../../../src/lab/image/layers/layer-digest.ts';
+import { importExportArchive } from '../../../../../src/lab/image/transfer/export-import.ts';
 import { FileBudget, unpackSource } from '../../../../../src/orchestration/queue/source-pack.ts';
 import { unpackArchive as unpackTransfer } from '../../../../../src/orchestration/remote/tar-stream.ts';
 import { useTempDirectory } from '../../../../scratch.ts';
@@ -78,6 +79,11 @@ describe('an untrusted archive', () => {
     'a transfer from another machine': async (members, message) => {
       const bytes = await packTar({ name: ROOT, type: 'directory' }, members);
       await assert.rejects(unpackTransfer([bytes], at('out')), { code: 'cannot-run-here', message });
+    },
+    'exported images': async (members, message) => {
+      const file = at('images.tgz');
+      writeFileSync(file, await packTar({ name: ROOT, type: 'directory' }, members));
+      await assert.rejects(importExportArchive({ work: at('out') }, { file }), { code: 'invalid', message });
     },
     'the mounted files of a job': (members) => {
       const entries = [{ name: '', type: 'directory' }, ...members].map(({ name, type = 'file', linkname = '' }) => ({
