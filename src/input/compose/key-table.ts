@@ -125,12 +125,12 @@ const SERVICE = entries(
 
 const SWARM = refused('it needs Docker Swarm');
 const FILE_OBJECT: readonly KeyRow[] = [
-  ['name file environment external', APPLIED],
+  ['name file environment content external', APPLIED],
   ['labels', UNUSED],
   ['template_driver', SWARM],
 ];
 
-/** Every key that the loader accepts, as the keys appear in a `ComposeModel`. */
+/** Every key that the loader accepts or adds, as the keys appear in a `ComposeModel`. */
 export const COMPOSE_KEYS = createTable([
   ['name version include', APPLIED],
   ['services', SERVICE],
@@ -151,7 +151,7 @@ export const COMPOSE_KEYS = createTable([
   ],
   ['volumes', entries(['name driver driver_opts external', APPLIED], ['labels', UNUSED])],
   ['secrets', entries(...FILE_OBJECT, ['driver driver_opts', SWARM])],
-  ['configs', entries(...FILE_OBJECT, ['content', APPLIED])],
+  ['configs', entries(...FILE_OBJECT)],
   ['models', refused('a lab has only containers')],
 ]);
 

@@ -227,8 +227,8 @@ const service = fields(
 );
 
 /** A network, volume, secret or config. `external: {name: NAME}` is the old way to name an external resource. */
-function resource(rules: Readonly<Record<string, is.Rule>>, section: string): is.Rule {
-  const rule = fields({ name: string, external: boolean, ...rules }, listSectionKeys(section));
+function resource(rules: Readonly<Record<string, is.Rule>>, knownKeys: readonly string[]): is.Rule {
+  const rule = fields({ name: string, external: boolean, ...rules }, knownKeys);
   return (value, scope, key) => {
     if (!(get(value, 'external')?.data instanceof Map)) return rule(value, scope, key);
     const [name, oldName = name] = [get(value, 'name'), get(value, 'external', 'name')];
@@ -255,8 +255,11 @@ const network = resource(
     enable_ipv6: kept(boolean),
     ipam: fields({ config: pools }, listSectionKeys('networks.ipam')),
   },
-  'networks',
+  listSectionKeys('networks'),
 );
+
+/** A file cannot set the content of a secret. The loader adds it from the environment. */
+const secretKeys = listSectionKeys('secrets').filter((key) => key !== 'content');
 
 const include = fields({ path: is.oneOrMany(list(localFile)), env_file: envFiles, project_directory: is.path });
 
@@ -268,9 +271,11 @@ export const normalizeDocument = fields(
     include: is.nullable(list(is.shortFor('path', is.requiring(['path'], include)))),
     services: is.named(service),
     networks: is.map(is.nullable(network)),
-    volumes: is.named(is.nullable(resource({ driver: string, driver_opts: driverOptions }, 'volumes'))),
-    secrets: is.named(resource({ file: is.path, environment: string }, 'secrets')),
-    configs: is.named(resource({ file: is.path, environment: string, content: string }, 'configs')),
+    volumes: is.named(
+      is.nullable(resource({ driver: string, driver_opts: driverOptions }, listSectionKeys('volumes'))),
+    ),
+    secrets: is.named(resource({ file: is.path, environment: string }, secretKeys)),
+    configs: is.named(resource({ file: is.path, environment: string, content: string }, listSectionKeys('configs'))),
   },
   listSectionKeys(''),
 );

@@ -108,6 +108,7 @@ describe('every key of a Compose file', () => {
       'services.s.volumes.0.bind.create_host_path: rejected',
       'volumes.x.driver: rejected',
       'secrets.x.name: silent',
+      'secrets.x.content: rejected',
       'secrets.x.external: rejected',
       'configs.x.name: silent',
       'configs.x.external: rejected',
