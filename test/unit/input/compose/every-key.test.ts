@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { COMPOSE_KEYS } from '../../../../src/input/compose/translate/key-table.ts';
+import { COMPOSE_KEYS } from '../../../../src/input/compose/key-table.ts';
 import { readLab } from '../../../../src/orchestration/runner/read/read-lab.ts';
 import { useTempDirectory } from '../../../scratch.ts';
 import { findEffect, withValue } from '../key-effects.ts';
