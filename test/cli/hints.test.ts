@@ -41,6 +41,17 @@ describe('hints for new users', () => {
     assert.doesNotMatch(await gate(), /cannot be read/);
   });
 
+  it('names a damaged report in the baseline, and does not let --allow-inconclusive excuse it', async () => {
+    writeRun('old/a', flakyWanRun(1));
+    writeFileSync(tempPath('old/a/report.json'), '{');
+    const later = flakyWanRun(1);
+    writeRun('new/b', { ...later, run: { ...later.run, id: 'later', startedAt: '2026-11-22T09:30:00.000Z' } });
+    await run('report new/b');
+    const { code, stdout } = await run('gate new --baseline old --allow-inconclusive');
+    assert.match(stdout, /no usable run .*old\/a\/report\.json cannot be read/);
+    assert.equal(code, 2);
+  });
+
   it('explains once why an inconclusive result has the exit code 0', async () => {
     writeRun('empty', { ...flakyWanRun(1), events: '' });
     writeRun('failed', flakyWanRun(1));

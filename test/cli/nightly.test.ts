@@ -233,6 +233,19 @@ describe('the result of a nightly batch', () => {
     await merge({ scenarios: ['a'] }, 2, '--gate --allow-inconclusive');
   });
 
+  it('does not let --allow-inconclusive excuse a baseline that has only other scenarios', async () => {
+    await merge({ scenarios: ['a'] }, 0);
+    renameSync(join(path(), 'reports'), join(path(), 'old'));
+    await merge({ scenarios: ['b'] }, 2, '--gate --baseline old --allow-inconclusive');
+    await run('gate reports@last --baseline old --allow-inconclusive', 2);
+  });
+
+  it('does not take a history that it cannot read for an empty one', async () => {
+    mkdirSync(join(path(), 'reports/history.ndjson'), { recursive: true });
+    writeShard({});
+    assert.match(await run('merge shard --gate', 64), /history\.ndjson is a directory/);
+  });
+
   it('keeps the baseline after its runs are deleted, and is inconclusive if the history loses them too', async () => {
     const [, oldest] = /^runs +(.*)/mu.exec(await merge({}, 0, '--gate'));
     await merge({ outage: 2 }, 1, '--gate');

@@ -1,7 +1,7 @@
 import { findBatchId } from '../../orchestration/batch/batch-id.ts';
 import { ChaosError, toSafeJson } from '../../base/errors/chaos-error.ts';
-import { evaluateGate } from '../../results/history/gate/gate.ts';
-import { excludeCandidateRuns, type RunSet } from '../../results/history/run-set.ts';
+import { evaluateGate, hasAnyBaseline } from '../../results/history/gate/gate.ts';
+import type { RunSet } from '../../results/history/run-set.ts';
 import { describeGate } from '../../results/history/gate/format-gate.ts';
 import { describeOldRuns, getNewestBatchRuns, groupIntoBatches } from '../../results/history/batches.ts';
 import { findDashboardAbove } from '../../orchestration/runner/history/link-dashboard.ts';
@@ -59,8 +59,7 @@ export const command = defineCommand({
     );
     io.out(args.json ? toSafeJson(gate) : renderTerminal(describeGate(gate, { baseline, candidate })));
     // `--allow-inconclusive` accepts a doubtful result, but not the absence of any result.
-    const hasResults =
-      stale.length === 0 && [candidate, excludeCandidateRuns(baseline, candidate)].every(({ runs }) => runs.length > 0);
+    const hasResults = stale.length === 0 && hasAnyBaseline(gate);
     if (gate.outcome === 'worse') return EXIT.fail;
     if (gate.outcome === 'nothing-worse') return EXIT.pass;
     const exitCode = args['allow-inconclusive'] && hasResults ? EXIT.pass : EXIT.inconclusive;

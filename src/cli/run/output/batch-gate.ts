@@ -7,7 +7,7 @@ import { formatScenarioName, type ScenarioName } from '../../../results/history/
 import type { ScenarioSelection } from '../../../results/history/expected-runs.ts';
 import { formatFindings } from '../../../results/history/gate/format-gate.ts';
 import type { GateFinding } from '../../../results/history/gate/gate-rules.ts';
-import { evaluateGate } from '../../../results/history/gate/gate.ts';
+import { evaluateGate, hasAnyBaseline } from '../../../results/history/gate/gate.ts';
 import { getSeedKey, selectLatestResults } from '../../../results/history/latest-results.ts';
 import { getVariantKey } from '../../../results/history/variant-key.ts';
 import { isConclusive } from '../../../results/history/run-entry.ts';
@@ -119,14 +119,9 @@ export function gateBatch(scope: GateScope, own: RunSet, root: string, history: 
     const reason = `nothing is worse than the baseline, which started on ${formatUtcTime(baselineSince)}`;
     return { ...check, outcome: 'pass', reason: note === '' ? reason : `${reason}; ${note}` };
   });
-  const lacksBaseline = ({ scenario, variant = [] }: BatchCheck): boolean => {
-    if (baseline.runs.length === 0) return true;
-    return (
-      gate.requiresBaseline === true &&
-      gated.get(formatScenarioName({ scenario, variant }))?.baselineSince === undefined
-    );
-  };
-  return { checks, withoutBaseline: checks.filter(lacksBaseline) };
+  const lacksRequiredBaseline = ({ scenario, variant = [] }: BatchCheck): boolean =>
+    gate.requiresBaseline === true && gated.get(formatScenarioName({ scenario, variant }))?.baselineSince === undefined;
+  return { checks, withoutBaseline: hasAnyBaseline(result) ? checks.filter(lacksRequiredBaseline) : checks };
 }
 
 function describeFirstRuns(variantKey: string, { runs, notRun }: RunSet): string {

@@ -1,4 +1,4 @@
-import { appendFileSync, closeSync, fstatSync, openSync, readSync, renameSync, rmSync } from 'node:fs';
+import { appendFileSync, closeSync, fstatSync, openSync, readFileSync, readSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { shortChecksum } from '../../../base/linux/hash/short-checksum.ts';
 import { matchesSchema } from '../../../base/collections/matches-schema.ts';
@@ -8,7 +8,8 @@ import { batchRecordSchema } from '../../../results/history/batch-record.schema.
 import type { BatchRecord } from '../../../results/history/batch-records.ts';
 import type { NotRun } from '../../../results/history/history-data.ts';
 import type { EntryMeasure, RunEntry } from '../../../results/history/run-entry.ts';
-import { readOrDefault, readTextOrEmpty } from '../../../base/linux/fs/read-or-default.ts';
+import { toFileError } from '../../../base/linux/fs/file-error.ts';
+import { exists, readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
 import { tryLock } from '../../../base/linux/fs/file-lock.ts';
 import { writeFileWithPathInError } from '../../../base/linux/fs/full-disk.ts';
 import { notRunSchema, runLineSchema, sharedRunFieldsSchema } from './history.schema.ts';
@@ -74,7 +75,7 @@ export function historyKey({ directory, startedAt }: RunEntry): string {
 
 /** Reads the history file. A missing file counts as empty, and a damaged line is listed as unreadable. */
 export function readHistoryLines(directory: string): HistoryLines {
-  const stored = readTextOrEmpty(join(directory, HISTORY_FILE));
+  const stored = readHistoryText(join(directory, HISTORY_FILE));
   const text = stored.replace(/^\ufeff/u, '');
   const runs = new Map<string, HistoryRunLine>();
   const notRun: NotRun[] = [];
@@ -123,6 +124,15 @@ export function readHistoryLines(directory: string): HistoryLines {
     lineCount,
     unreadable,
   };
+}
+
+/** A file that cannot be read must not count as empty, because the gate would then start a new baseline. */
+function readHistoryText(path: string): string {
+  try {
+    return exists(path) ? readFileSync(path, 'utf8') : '';
+  } catch (error) {
+    throw toFileError(error, { operation: 'read', path }) ?? error;
+  }
 }
 
 function toRunEntry(perRun: PerRunFields, kind: SharedRunFields): RunEntry {

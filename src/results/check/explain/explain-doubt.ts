@@ -18,7 +18,8 @@ import { explainGaps, explainSamples, explainUnanswered, GROUPED_REQUESTS } from
 const CUT_OFFS: Readonly<Record<CutOff['by'], string>> = {
   // A run ends soon after its `ready` conditions are true again, even if a check still waits for something else.
   run: "the lab had not recovered when the run ended, so the outage can have any length. Add the healthy state to 'ready', or make 'recovery' longer",
-  'fault-end': 'the condition lasted until a fault ended, so this is not a failover. Make the fault longer',
+  'fault-end':
+    "the condition lasted until a fault ended, so this is not a failover. Make the fault longer ('for' or 'flap.on'), or use 'during' to measure the outage within the fault",
   'other-fault':
     'another fault ended the window while the condition was still true. Leave more time between the faults',
   window: 'the condition lasted until the step ended. Make the step longer',
@@ -64,7 +65,7 @@ export function explainDoubt(doubt: Doubt, expression: Expression, log: SignalLo
       return "the last episode had not ended at the end of the window, and the check has no time limit. Make the window longer, or also limit the 'longest' episode";
     case 'no-failover': {
       const when = doubt.stableNs > 0 ? `${formatNs(doubt.stableNs)} before` : 'when';
-      return `no failover was seen: the condition may have recovered only ${when} the fault of step '${doubt.step}' ended. Keep the fault active for longer than 'within', or use 'of: ${doubt.step}.end' to test the recovery after the fault`;
+      return `no failover was seen: the condition may have recovered only ${when} the fault of step '${doubt.step}' ended. Make 'for' or 'flap.on' longer than 'within', or use 'of: ${doubt.step}.end' to test the recovery after the fault`;
     }
     case 'late-outage':
       return `the condition first failed after another fault had started or ended, so the outage may be a late effect of step '${doubt.step}'. Test the two faults in separate runs`;

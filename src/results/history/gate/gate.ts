@@ -60,7 +60,6 @@ export interface GateOptions extends CompareOptions {
 }
 
 const GATE_OUTCOMES = { pass: 'nothing-worse', fail: 'worse', inconclusive: 'unknown' } as const;
-const NO_COMPARISON = 'the baseline has no runs of these scenarios, other than the tested runs themselves';
 
 /** Passes only if there is evidence that every scenario, check and measure of the baseline is no worse in the candidate. */
 export function evaluateGate(givenBaseline: RunSet, givenCandidate: RunSet, options: GateOptions): GateResult {
@@ -85,7 +84,7 @@ export function evaluateGate(givenBaseline: RunSet, givenCandidate: RunSet, opti
     ...findSelfComparisons(givenBaseline, givenCandidate),
     ...findLostBatches(history, subjects),
     ...dropped.map((run) => describeMissingVariant(run, candidate, isControl)),
-    ...(isUnrelated ? [{ scenario: '', what: 'baseline', why: NO_COMPARISON }] : []),
+    ...(isUnrelated ? [{ scenario: '', what: 'baseline', why: explainNoComparison(baseline, candidate) }] : []),
     ...subjects.flatMap((subject) => findStartProblems(subject, baseline.notRun, options.requiresBaseline)),
   ];
   const objections: readonly GateObjection[] = [
@@ -118,6 +117,19 @@ export function evaluateGate(givenBaseline: RunSet, givenCandidate: RunSet, opti
     coarse: select('coarse'),
     scenarios,
   };
+}
+
+/** Returns false if the gate had nothing to compare any scenario with. An accepted batch is its own baseline. */
+export function hasAnyBaseline({ scenarios }: GateResult): boolean {
+  return scenarios.some(({ baselineSince, isAccepted }) => baselineSince !== undefined || isAccepted === true);
+}
+
+function explainNoComparison(baseline: RunSet, candidate: RunSet): string {
+  const names = new Set(candidate.runs.map(({ scenario }) => scenario));
+  const unusable = baseline.runs.find((run) => names.has(run.scenario) && !isConclusive(run));
+  return unusable === undefined
+    ? 'the baseline has no runs of these scenarios, other than the tested runs themselves'
+    : `the baseline has no usable run of these scenarios. Seed ${unusable.seed} of ${unusable.scenario}: ${unusable.reason}`;
 }
 
 function describeScenarios(

@@ -16,7 +16,7 @@ const CASES = {
   'a time on a per-second signal': [{ check: back('ping.loss < 1%', START, 1.5) }, /Check ping\.answered/u, { check: back(UP, START, 1.5) }, 'pass'],
   'requests that wait': [{ check: outage('1s'), timeoutS: 5, getRttMs: (sentS) => (sentS >= 2 && sentS < 4 ? 1000 * (4 - sentS) : 1) }, /Lower the probe's 'timeout'/u, { timeoutS: 0.1 }, 'fail'],
   'an answer after the deadline': [{ check: back(UP, START, 1.2), timeoutS: 1, getRttMs: (sentS) => lostUntil(3)(sentS) && 600 }, /Add the probe's latency to 'within'/u, { check: back(UP, START, 1.8) }, 'pass'],
-  'a missing failover': [{ check: eventually(UP, START, 10), getRttMs: lostUntil(8) }, /Make the step longer/u, LONGER_CUT, 'fail'],
+  'a missing failover': [{ check: eventually(UP, START, 10), getRttMs: lostUntil(8) }, /Make 'for' or 'flap\.on' longer/u, LONGER_CUT, 'fail'],
   'a measure that ends with its fault': [{ check: outage('10s', after(START)), getRttMs: lostUntil(8) }, /Make the fault longer/u, LONGER_CUT, 'fail'],
   'a short window': [{ check: always(UP, { total: 10 }, during('cut')), getRttMs: lostUntil(8) }, /Make the window longer/u, LONGER_CUT, 'fail'],
   'a budget without a time limit': [{ check: always(UP, { episodes: 1 }, during('cut')), getRttMs: lostUntil(8) }, /also limit the 'longest'/u, { check: always(UP, { episodes: 1, longest: 2 }, during('cut')) }, 'fail'],
