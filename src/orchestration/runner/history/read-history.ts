@@ -98,11 +98,11 @@ export function findHistory(
   };
 }
 
-/** Drops the records whose runs the user has deleted. */
+/** Drops the records whose runs the user has deleted. A record about a scenario that did not run has no runs of its own. */
 function selectRecords({ records }: HistoryLines, runs: readonly RunEntry[]): readonly BatchRecord[] {
-  const keys = new Set(runs.flatMap(({ scenario, invokedAt }) => [scenario, `${scenario} ${invokedAt}`]));
+  const keys = new Set(runs.flatMap(({ scenario, invokedAt }) => [scenario, invokedAt, `${scenario} ${invokedAt}`]));
   return records.filter(({ scenario, invokedAt, variants }) =>
-    keys.has(variants.length === 0 ? scenario : `${scenario} ${invokedAt}`),
+    variants.length === 0 ? keys.has(scenario) || keys.has(invokedAt) : keys.has(`${scenario} ${invokedAt}`),
   );
 }
 
