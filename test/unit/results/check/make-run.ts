@@ -47,7 +47,7 @@ export function makeRun(spec: RunSpec): { readonly run: RunFile; readonly events
   if (spec.ready !== false) events.push({ t: 0, type: 'ready' });
   for (const [step, [start, end]] of Object.entries(steps)) {
     const addBoundary = (atS: number, name: 'start' | 'on' | 'off' | 'end'): void => {
-      const t = atS * S;
+      const t = Math.round(atS * S);
       events.push({ t, type: 'edge', step, edge: name, scheduled: t, from: t, to: t });
     };
     addBoundary(start, 'start');
@@ -58,7 +58,7 @@ export function makeRun(spec: RunSpec): { readonly run: RunFile; readonly events
   }
   const lastEnd = Math.max(0, ...Object.values(steps).map(([start, end]) => end ?? start));
   if (reason === 'completed' && spec.ready !== false) {
-    events.push({ t: lastEnd * S, type: 'phase', phase: 'recovery' });
+    events.push({ t: Math.round(lastEnd * S), type: 'phase', phase: 'recovery' });
     events.push({ t: endS * S, type: 'phase', phase: 'settled' });
   }
   if (reason === 'truncated') events.push({ t: endS * S, type: 'phase', phase: 'timeline' });
