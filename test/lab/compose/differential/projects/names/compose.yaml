@@ -23,8 +23,8 @@ services:
     hostname: east.example.test
     mac_address: 02:00:00:00:00:77
     command: ['boot; network; try mac cat /sys/class/net/eth0/address; serve']
-    # With Docker 25 or later, Compose 2.26 ignores `mac_address` if the network has no settings.
-    networks: { right: { priority: 1 } }
+    # Compose 2.26 can ignore the `mac_address` of a service, depending on the Docker version, unless the network has it too.
+    networks: { right: { mac_address: '02:00:00:00:00:77' } }
     links: ['both:linked']
   twin:
     <<: *witness
