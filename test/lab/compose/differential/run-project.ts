@@ -71,6 +71,8 @@ export async function startComposeMachine(store: TestImageStore): Promise<Machin
 
 export async function runInDocker(machine: MachineWithDocker, name: string): Promise<ProjectOutput> {
   const script = `cp -r ${ON_MACHINE}/projects/$0 /root/$0
+    [ "$(docker version --format '{{.Server.Version}}' | cut -d. -f1)" -ge 25 ] ||
+      find /root/$0 -name compose.yaml -exec sed -i '/# needs Docker 25$/d' {} +
     exec /node/node ${ON_MACHINE}/programs/compose-in-docker.mjs /root/docker-compose /root/$0 "$1"`;
   const { code, stdout, output } = await machine.run(
     'sh',

@@ -23,8 +23,10 @@ services:
     hostname: east.example.test
     mac_address: 02:00:00:00:00:77
     command: ['boot; network; try mac cat /sys/class/net/eth0/address; serve']
-    # Compose 2.26 can ignore the `mac_address` of a service, depending on the Docker version, unless the network has it too.
-    networks: { right: { mac_address: '02:00:00:00:00:77' } }
+    # Compose 2.26 applies `mac_address` only if the network has settings, but before Docker 25 only if it has none.
+    networks:
+      right:
+        priority: 1 # needs Docker 25
     links: ['both:linked']
   twin:
     <<: *witness
