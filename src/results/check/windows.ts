@@ -26,7 +26,7 @@ export function resolveWindow(window: PlannedWindow, times: RunTimes): ResolvedW
   const to = resolveBoundary(window.to, times);
   if (!to.found) return to;
   if (to.atNs <= from.atNs) {
-    const advice = isRunEnd(window.to) && times.reason === 'completed' ? `. ${adviseOnMissedMoment(window.from)}` : '';
+    const advice = isRunEnd(window.to) ? adviseOnMissedMoment(window.from, times) : '';
     return { found: false, reason: `the window '${window.text}' was empty${advice}` };
   }
   if (from.atNs >= times.endNs) {
@@ -59,9 +59,10 @@ function findNextFaultChangeNs(from: WindowBoundary, fromNs: number, times: RunT
   return times.recoveryFromNs === null ? Infinity : undefined;
 }
 
-/** Returns the advice for a moment that the run did not reach. */
-export function adviseOnMissedMoment(moment: WindowBoundary): string {
-  return isRunEnd(moment) ? 'Choose an earlier moment' : "Make 'recovery' longer";
+/** Returns a sentence to append for a moment that the run did not reach. No edit helps a run that was cut short. */
+export function adviseOnMissedMoment(moment: WindowBoundary, { reason }: RunTimes): string {
+  if (reason !== 'completed') return '';
+  return isRunEnd(moment) ? '. Choose an earlier moment' : ". Make 'recovery' longer";
 }
 
 /** Explains a run that never reached the ready state. If the log is incomplete, the lab may have become ready later. */

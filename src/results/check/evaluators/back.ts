@@ -39,7 +39,7 @@ export function askBack(check: BackCheck, context: CheckContext): Question {
   if (!boundary.found) return toOpenQuestion(boundary.reason);
   const fromNs = boundary.atNs;
   if (fromNs >= times.endNs)
-    return toOpenQuestion(`the run ended before this check could start. ${adviseOnMissedMoment(check.of)}`);
+    return toOpenQuestion(`the run ended before this check could start${adviseOnMissedMoment(check.of, times)}`);
   const { atNs: toNs = times.endNs, text: ending = 'the run ended' } =
     findNextFaultBoundary(times, fromNs + withinNs) ?? {};
   const window = { fromNs, toNs };

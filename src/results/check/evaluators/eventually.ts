@@ -35,7 +35,9 @@ export function askEventually(check: EventuallyCheck, context: CheckContext): Qu
   const { endNs } = context.times;
   const fromNs = boundary.atNs;
   if (fromNs >= endNs)
-    return toOpenQuestion(`the run ended before this check could start. ${adviseOnMissedMoment(check.of)}`);
+    return toOpenQuestion(
+      `the run ended before this check could start${adviseOnMissedMoment(check.of, context.times)}`,
+    );
   const deadlineNs = fromNs + withinNs;
   const window = { fromNs, toNs: Math.min(deadlineNs + holdNs, endNs) };
   const noDataReason = explainMissingData(expression, context, window);

@@ -29,7 +29,7 @@ export function estimateMoment(expression: Expression, at: WindowBoundary, conte
   if (!boundary.found) return boundary;
   const { atNs } = boundary;
   if (atNs > times.endNs)
-    return { found: false, reason: `the run ended before this time. ${adviseOnMissedMoment(at)}` };
+    return { found: false, reason: `the run ended before this time${adviseOnMissedMoment(at, times)}` };
   const window = { fromNs: atNs, toNs: atNs };
   const { seen, possible } =
     expression.type === 'earlier' && expression.at !== undefined

@@ -158,6 +158,8 @@ describe('always, with and without a budget', () => {
       const window = { ...during('run'), from };
       for (const check of [that('x <= 1', from), back('x <= 1', from, 5), always('x <= 1', {}, window)]) {
         assert.match(runCheck(check, runWithX(withViolations())).notes[0], advice);
+        const interrupted = runCheck(check, { ...runWithX(withViolations()), reason: 'interrupted' });
+        assert.doesNotMatch(interrupted.notes[0], advice);
       }
     }
   });
