@@ -72,11 +72,10 @@ export function findStartProblems(
   }
   const notRunEntry = notRunBefore.find((entry) => isSameScenario(entry, runs[0]!));
   if (notRunEntry !== undefined) {
-    const isSameVariant = runs.some(
-      ({ variant }) => variant.toSorted().join() === notRunEntry.variant.toSorted().join(),
-    );
-    const subject = isSameVariant ? 'this scenario' : 'with other parameters, this scenario';
-    problems.push({ what: 'baseline', why: `${subject} could not run in the baseline: ${notRunEntry.reason}` });
+    // A file that could not be parsed is recorded under its base name.
+    const key = getVariantKey({ scenario: runs[0]!.scenario, variant: notRunEntry.variant });
+    const name = key === getVariantKey(runs[0]!) ? 'this scenario' : 'with other parameters, this scenario';
+    problems.push({ what: 'baseline', why: `${name} could not run in the baseline: ${notRunEntry.reason}` });
   }
   return problems.map((problem) => ({ scenario: formatScenarioName(runs[0]!), ...problem }));
 }
