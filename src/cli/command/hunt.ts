@@ -1,9 +1,7 @@
-import { ChaosError, errorMessage, toSafeJson } from '../../base/errors/chaos-error.ts';
-import { createPaint } from '../../results/report/paint.ts';
+import { ChaosError, errorMessage } from '../../base/errors/chaos-error.ts';
 import { HUNT_JOURNAL_FILE } from '../../orchestration/runner/directory/output-names.ts';
 import { defineCommand } from '../command.ts';
 import { parseAssignments } from '../common-arguments.ts';
-import { exitCodeForOutcome, explainExitCode } from '../exit-code.ts';
 import { HuntRuns } from '../hunt/hunt-runs.ts';
 import { HuntSession } from '../hunt/hunt-session.ts';
 import { huntOptions, type HuntSettings } from '../hunt/hunt-settings.ts';
@@ -12,13 +10,12 @@ import { prepareHunt, type PreparedHunt } from '../hunt/prepare-hunt.ts';
 import type { Io } from '../io.ts';
 import { resolveScenario } from '../resolve-scenario.ts';
 import { checkQueueOptions } from '../run/batch/run-targets.ts';
-import { supportsColor } from '../run/output/print-report.ts';
 import { prepareJunit } from '../run/output/report-outcomes.ts';
+import { printResult } from '../trials/print-result.ts';
 import { ResultsDirectory, type ResultsLayout } from '../trials/results-directory.ts';
 import { runTrialCommand, type TrialSession } from '../trials/trial-command.ts';
 import type { TrialBatch } from '../trials/trial-batch.ts';
 import { createInstaller } from '../with-images.ts';
-import { renderTerminal } from '../../results/report/document/terminal.ts';
 import { describeHunt } from '../../search/hunt/report/hunt-document.ts';
 
 const LAYOUT: ResultsLayout = {
@@ -83,13 +80,11 @@ function startHunt(settings: HuntSettings, prepared: PreparedHunt, batch: TrialB
       const report = session.writeReports(
         end === 'interrupted' ? 'the hunt was interrupted' : end && errorMessage(end),
       );
-      const options = { paint: createPaint(supportsColor(io)), locate: directory.locate, isReversed: true };
-      if (settings.json) io.out(toSafeJson(report));
-      else (io.writeRaw ?? io.out)(renderTerminal(describeHunt(report), options));
-      const exitCode = exitCodeForOutcome(report.outcome, { allowInconclusive: settings['allow-inconclusive'] });
-      // An early end has its own exit code.
-      if (end === undefined) explainExitCode(exitCode, report.outcome, io);
-      return exitCode;
+      return printResult(
+        { report, document: describeHunt(report), directory, hasEndedEarly: end !== undefined },
+        settings,
+        io,
+      );
     },
   };
 }

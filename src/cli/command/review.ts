@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { formatCount } from '../../base/text/format.ts';
 import { errorMessage, toSafeJson } from '../../base/errors/chaos-error.ts';
 import { removeTree } from '../../base/linux/fs/remove-tree.ts';
-import { createPaint } from '../../results/report/paint.ts';
 import { announceDifference } from '../../search/review/report/build-differences.ts';
 import { buildReviewReport } from '../../search/review/report/build-review-report.ts';
 import { REVIEW_MARKDOWN_FILE, REVIEW_PAGE_FILE } from '../../search/review/report/review-report.ts';
@@ -13,7 +12,6 @@ import { listSides, mapSides, type PerSide } from '../../search/review/sides.ts'
 import { readStaticPageAssets } from '../../orchestration/runner/evaluate-run-directory.ts';
 import { REVIEW_RESULT_FILE } from '../../orchestration/runner/directory/output-names.ts';
 import { defineCommand } from '../command.ts';
-import { exitCodeForOutcome, explainExitCode } from '../exit-code.ts';
 import { formatElapsedMs } from '../format-time.ts';
 import type { Io } from '../io.ts';
 import { findLabSources, resolveLabVersions, type LabSource } from '../review/lab-versions.ts';
@@ -21,13 +19,12 @@ import { prepareReview, type PreparedReview, type ReviewTarget } from '../review
 import { ReviewRuns } from '../review/review-runs.ts';
 import { formatReviewCommand, reviewOptions, type ReviewArguments } from '../review/review-settings.ts';
 import { checkQueueOptions } from '../run/batch/run-targets.ts';
-import { supportsColor } from '../run/output/print-report.ts';
+import { printResult } from '../trials/print-result.ts';
 import { ResultsDirectory, type ResultsLayout } from '../trials/results-directory.ts';
 import type { TrialBatch } from '../trials/trial-batch.ts';
 import { runTrialCommand, type TrialSession } from '../trials/trial-command.ts';
 import { createInstaller } from '../with-images.ts';
 import { renderHtml } from '../../results/report/document/html.ts';
-import { renderTerminal } from '../../results/report/document/terminal.ts';
 import { describeReview, renderReviewComment } from '../../search/review/report/review-document.ts';
 
 const LAYOUT: ResultsLayout = {
@@ -106,13 +103,7 @@ async function startReview(
       directory.write(REVIEW_MARKDOWN_FILE, renderReviewComment(document));
       directory.write(REVIEW_PAGE_FILE, renderHtml(document, readStaticPageAssets()));
       directory.write(REVIEW_RESULT_FILE, toSafeJson(report));
-      const options = { paint: createPaint(supportsColor(io)), locate: directory.locate, isReversed: true };
-      if (args.json) io.out(toSafeJson(report));
-      else (io.writeRaw ?? io.out)(renderTerminal(document, options));
-      const exitCode = exitCodeForOutcome(report.outcome, { allowInconclusive: args['allow-inconclusive'] });
-      // An early end has its own exit code.
-      if (end === undefined) explainExitCode(exitCode, report.outcome, io);
-      return exitCode;
+      return printResult({ report, document, directory, hasEndedEarly: end !== undefined }, args, io);
     },
   };
 }
