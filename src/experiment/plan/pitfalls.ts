@@ -1,6 +1,8 @@
 import type { Expression } from '../../model/signal/expression.ts';
 import type { SourcePosition } from '../../base/errors/chaos-error.ts';
 import type { Plan, PlannedCondition, PlannedTrigger, WindowBoundary } from './plan.ts';
+import { getSignalPaths } from '../../input/scenario/expression/evaluate.ts';
+import { parseWindow, type ParsedWindow } from '../../input/scenario/expression/parse.ts';
 import { formatDuration } from '../../input/scenario/quantity-format.ts';
 import { formatWindowBoundary } from './describe/format-window-boundary.ts';
 import { findTimeLimitProblems } from './checks/time-limits.ts';
@@ -85,14 +87,23 @@ export function findPitfalls(plan: Plan): readonly ScenarioPitfall[] {
 function findDilutedMeasures({ measures }: Plan): readonly ScenarioPitfall[] {
   return measures.flatMap(({ name, form, position, window: { text, from, to } }) => {
     const [step = ''] = from.of.split('[');
-    const isSeries = from.of !== to.of && to.of.startsWith(`${step}[`) && !text.includes('[');
-    if (!isSeries || !['percent', 'p50', 'p99'].includes(form)) return [];
+    const spansRepetitions = from.of !== to.of && to.of.startsWith(`${step}[`);
+    if (!spansRepetitions || !['percent', 'p50', 'p99'].includes(form)) return [];
+    // A window with only indexed names, such as `cut[1] .. cut[3]`, asks for the pauses.
+    if (!listPeriodNames(parseWindow(text)).includes(step)) return [];
     return {
       position,
       message: `the measure '${name}' includes the pauses between the repetitions of step '${step}'`,
       hint: `to leave them out, use during: each step. To include them, write during: '${from.of} .. ${to.of}'`,
     };
   });
+}
+
+/** Lists the steps and phases as a window names them. The plan has replaced the name of a series with its repetitions. */
+function listPeriodNames(window: ParsedWindow): readonly string[] {
+  if (window.type !== 'range' && window.type !== 'single') return [];
+  const moments = window.type === 'range' ? [window.from, window.to] : [window.of];
+  return moments.flatMap(getSignalPaths).map((path) => path.replace(/\.(?:start|end)$/u, ''));
 }
 
 /**

@@ -105,7 +105,7 @@ describe('a share of a repeated step', () => {
           `measure:\n  lost: { percent: not users-a.ok, during: '${during}' }`,
         ),
       );
-    for (const during of ['deaf', 'deaf + 1s', 'deaf.start + 1s .. deaf.end']) {
+    for (const during of ['deaf', 'deaf + 1s', 'deaf.start + 1s .. deaf.end', 'deaf[2] .. deaf']) {
       assert.match(getMessages(during).join(), /'lost' includes the pauses between the repetitions of step 'deaf'/);
     }
     for (const during of ['each step', 'deaf[1] .. deaf[3]', 'deaf[2]', 'bursts .. deaf', 'bursts']) {
