@@ -7,6 +7,11 @@ import { chaos, runInProcess } from './chaos.ts';
 const golden = JSON.parse(readFileSync(new URL('../golden/flaky-wan/report.json', import.meta.url), 'utf8'));
 const GATE = 'gate reports@last --baseline reports@earlier';
 const findLine = (output: string): string => /accept: (\S+)$/mu.exec(output)[1];
+const withLab = (topology, accept) => ({
+  inputs: { files: { 'lab.yml': topology }, params: {}, topology },
+  sources: { scenario: 'wan', lab: topology, plan: topology },
+  accept,
+});
 
 describe('the result of a nightly batch', () => {
   const { path } = useTempDirectory();
@@ -197,11 +202,6 @@ describe('the result of a nightly batch', () => {
   });
 
   it('accepts a regression with a line from another history, but only for the same inputs', async () => {
-    const withLab = (topology, accept) => ({
-      inputs: { files: { 'lab.yml': topology }, params: {}, topology },
-      sources: { scenario: 'wan', lab: topology, plan: topology },
-      accept,
-    });
     await merge({}, 0, '--gate');
     const accept = findLine(await merge({ outage: 2, runFields: withLab('b') }, 1, '--gate'));
     for (const [topology, code, message] of [
@@ -231,6 +231,19 @@ describe('the result of a nightly batch', () => {
       rmSync(join(path(), 'reports', name), { recursive: true });
     }
     await merge({ scenarios: ['a'] }, 2, '--gate --allow-inconclusive');
+  });
+
+  it('does not let an old accept line and --allow-inconclusive excuse a lost history', async () => {
+    await merge({ runFields: withLab('a') }, 0, '--gate');
+    const accept = findLine(await merge({ outage: 2, runFields: withLab('b') }, 1, '--gate'));
+    const accepted = { outage: 2, runFields: withLab('b', accept) };
+    const flags = '--gate --require-baseline --allow-inconclusive';
+    await merge(accepted, 0, flags);
+    rmSync(join(path(), 'reports'), { recursive: true });
+    // The second night has an earlier batch with the line, but that batch had no baseline either.
+    for (const outage of [2, 3]) {
+      assert.match(await merge({ ...accepted, outage }, 2, flags), /there is none, and the job requires one/);
+    }
   });
 
   it('does not let --allow-inconclusive excuse a baseline that has only other scenarios', async () => {
