@@ -33,6 +33,8 @@ export interface Episodes {
   readonly unseenBreaks: readonly TimeSpan[];
   /** Set if the last episode may not have ended by itself. */
   readonly cutOff: CutOff | undefined;
+  /** Set if the episodes are the outages of a failover, which must end while the fault is still active. */
+  readonly failover?: { readonly flapCutOffs: readonly CutOff[] };
 }
 
 /** The end of a window, as the end of an episode. Nothing shows how long the episode would have lasted. */
@@ -66,14 +68,21 @@ export function readEpisodes(expression: Expression, wanted: boolean, window: Re
   return { ...episodes, cutOff: isInFlight ? undefined : cutOff };
 }
 
-/** If a flap is off when a window ends, its last `on` period can have cut off an episode in which the condition was true. */
-export function listFlapCutOffs(expression: Expression, { fromNs, toNs }: TimeSpan, log: SignalLog): readonly CutOff[] {
-  return [...log.times.steps.values()].flatMap(({ active, endNs }) => {
+/** Reads the episodes of a failover. If a flap is off when the window ends, its last `on` period can have cut one off. */
+export function readFailoverEpisodes(expression: Expression, window: TimeSpan, log: SignalLog): Episodes {
+  const { fromNs, toNs } = window;
+  const flapCutOffs = [...log.times.steps.values()].flatMap(({ active, endNs }) => {
     const offNs = active.findLast((period) => period.fromNs < toNs)?.toNs ?? Infinity;
     const hasEndedEarlier = endNs !== null && endNs < toNs;
     if (hasEndedEarlier || offNs <= fromNs || offNs >= toNs) return [];
     return readEpisodes(expression, true, { fromNs, toNs: offNs }, log).cutOff ?? [];
   });
+  return { ...readEpisodes(expression, true, window, log), failover: { flapCutOffs } };
+}
+
+/** Lists the episodes that could have lasted any longer. "Recurring episodes" end like the earlier ones. */
+export function listOpenEnds({ cutOff, failover }: Episodes): readonly CutOff[] {
+  return [cutOff ?? [], failover?.flapCutOffs ?? []].flat().filter(({ isRecurring }) => !isRecurring);
 }
 
 /** Adds the waits to sorted spans. */

@@ -3,7 +3,7 @@ import { sumBy } from '../../../base/collections/lists.ts';
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
 import type { PlannedMeasure } from '../../../experiment/plan/plan.ts';
 import { fromBounds, toBounds } from '../../../input/scenario/expression/partial-value.ts';
-import { listFlapCutOffs, readEpisodes, type CutOff, type Episodes } from '../bounds/episodes.ts';
+import { listOpenEnds, readEpisodes, readFailoverEpisodes, type Episodes } from '../bounds/episodes.ts';
 import { getTotal } from '../bounds/quantities.ts';
 import { getSlowestNs } from '../bounds/signal-log.ts';
 import type { CheckContext } from '../check-context.ts';
@@ -35,7 +35,11 @@ const SHARE_NOTE =
 export function measureCondition(planned: PlannedMeasure, window: TimeSpan, context: CheckContext): Measurement {
   const { form, expression } = planned;
   const better = context.getDirection({ ...planned, form: 'time' });
-  const episodes = readEpisodes(expression, true, window, context);
+  // The window of `of` asks for the whole effect of one event.
+  const isFailover = planned.window.endsAtNextFault === true && form !== 'percent' && better !== 'higher';
+  const episodes = isFailover
+    ? readFailoverEpisodes(expression, window, context)
+    : readEpisodes(expression, true, window, context);
   const needsOpposite = better !== 'lower' && (form === 'time' || form === 'percent');
   const sides = {
     better,
@@ -127,22 +131,19 @@ function getErrorNs({ form, expression }: PlannedMeasure, { episodes }: BothSide
 }
 
 /**
- * The value is only the best case if an outage outlasted the run, or the window of `of`, which asks for the whole effect
- * of one event. Such a value must not count as progress in a gate or a comparison.
+ * The value is only the best case if an outage outlasted the run, or the fault of a failover. Such a value must not count
+ * as progress in a gate or a comparison.
  */
 function listUnfinished(
-  { form, window, expression }: PlannedMeasure,
+  { form }: PlannedMeasure,
   { episodes, opposite, better }: BothSides,
-  context: CheckContext,
+  { times }: CheckContext,
 ): readonly Widening[] {
   const isUptime = form === 'percent' && better === 'higher';
-  const measuresFailover = window.endsAtNextFault === true && form !== 'percent' && better !== 'higher';
-  const needsRecovery = context.times.reason === 'completed' && (isUptime || better === 'lower');
-  const isOpen = ({ isSampled, isRecurring, by }: CutOff): boolean =>
-    isSampled && !isRecurring && (by === 'run' ? needsRecovery : measuresFailover);
-  const cutOff = [
-    (isUptime ? opposite : episodes)?.cutOff,
-    ...(measuresFailover ? listFlapCutOffs(expression, episodes.window, context) : []),
-  ].find((each) => each !== undefined && isOpen(each));
+  const needsRecovery = times.reason === 'completed' && (isUptime || better === 'lower');
+  const isFailover = episodes.failover !== undefined;
+  const outages = isUptime ? opposite : episodes;
+  const openEnds = outages === undefined ? [] : listOpenEnds(outages);
+  const cutOff = openEnds.find(({ isSampled, by }) => isSampled && (by === 'run' ? needsRecovery : isFailover));
   return cutOff ? [{ to: isUptime ? -Infinity : Infinity, doubt: { type: 'cut-off', by: cutOff.by } }] : [];
 }

@@ -4,7 +4,7 @@ import { partitionPoint } from '../../../base/collections/partition-point.ts';
 import type { Expression } from '../../../model/signal/expression.ts';
 import { fromBounds } from '../../../input/scenario/expression/partial-value.ts';
 import { printExpression } from '../../../input/scenario/expression/print.ts';
-import { withWaits, type Episodes } from '../bounds/episodes.ts';
+import { listOpenEnds, withWaits, type CutOff, type Episodes } from '../bounds/episodes.ts';
 import { getEpisodes, getLongest, getTotal, joinTruths } from '../bounds/quantities.ts';
 import { getSlowestNs, type SignalLog } from '../bounds/signal-log.ts';
 import type { Estimate, Widening } from '../limit.ts';
@@ -37,11 +37,13 @@ export function estimateEpisodes(
     high: maxOf(ends),
     unit: form === 'count' ? 'episodes' : 'ns',
   } as const;
+  const openEnds = periods.map(listOpenEnds).findLast((cutOffs) => cutOffs.length > 0) ?? [];
+  const cutOffs = openEnds.map((cutOff) => widenCutOff(cutOff, form, periods, expression, log));
   return {
     seen: bounds.seen,
     value: fromBounds(bounds.low, bounds.high, form === 'count'),
     doubt: { type: 'samples', window, truth, spans: truth.doubts, quantity },
-    widenings: [...listCutOffs(form, periods, expression, log), ...hidden, ...listLateAnswers(periods)],
+    widenings: [...cutOffs, ...hidden, ...listLateAnswers(periods)],
   };
 }
 
@@ -104,14 +106,13 @@ export function listUnseenBreaks(form: 'time' | 'longest', periods: readonly Epi
  * An episode that outlasts the run can have any length. One that outlasts its window prevents a pass only if the limit
  * would also accept an episode that fills the window.
  */
-function listCutOffs(
+function widenCutOff(
+  { by }: CutOff,
   form: EpisodeForm,
   periods: readonly Episodes[],
   expression: Expression,
   log: SignalLog,
-): readonly Widening[] {
-  const cutOff = periods.findLast((period) => period.cutOff?.isRecurring === false)?.cutOff;
-  if (cutOff === undefined) return [];
+): Widening {
   const windows = periods.map(({ window }) => window);
   const lengthNs = totalNs(windows);
   const subject = `${printExpression(expression)} ${windows[0]?.fromNs} ${lengthNs}`;
@@ -120,14 +121,11 @@ function listCutOffs(
   if (form === 'count') {
     // A check that demands an episode, such as `takeovers == 1`, does not expect it to end.
     const ifAccepted = { value: fromBounds(0, 1, true), subject };
-    const doubt =
-      cutOff.by === 'run' ? ({ type: 'cut-off', by: 'run' } as const) : ({ type: 'no-time-limit' } as const);
-    return [{ ...open, doubt, ifAccepted }];
+    const mustEnd = by === 'run' || periods.some(({ failover }) => failover !== undefined);
+    return { ...open, doubt: mustEnd ? { type: 'cut-off', by } : { type: 'no-time-limit' }, ifAccepted };
   }
-  if (cutOff.by === 'run') {
-    return [{ ...open, doubt: { type: 'cut-off', by: 'run' }, isUnsampled: isWaitOnly }];
-  }
+  if (by === 'run') return { ...open, doubt: { type: 'cut-off', by }, isUnsampled: isWaitOnly };
   const resolutionNs = getSlowestNs(expression, log);
   const ifAccepted = { value: lengthNs - resolutionNs, subject };
-  return [{ ...open, doubt: { type: 'short-window', lengthNs, resolutionNs }, ifAccepted }];
+  return { ...open, doubt: { type: 'short-window', lengthNs, resolutionNs }, ifAccepted };
 }

@@ -52,7 +52,7 @@ describe('the verdicts on repeated faults', () => {
       for (const hasBackup of [false, true]) {
         const getRttMs = (sentS) => (isCut(sentS) && !(hasBackup && isCut(sentS - 1)) ? null : 0.2);
         const { context } = makeProbeRun({ ...spec, steps, more: [...spec.more, ...lastOff], rate: 50, getRttMs });
-        for (const [form, limit] of Object.entries({ time: '20s', longest: '4s' })) {
+        for (const [form, limit] of Object.entries({ time: '20s', longest: '4s', count: '9' })) {
           const m = makeMeasure(form, 'not ping.answered', after(edge('flap', 'start')));
           const { outcome } = evaluateCheck(onMeasures(`m < ${limit}`, { m }), context);
           assert.equal(outcome, hasBackup ? 'pass' : 'inconclusive', `${form}: ${JSON.stringify(steps)}`);

@@ -21,7 +21,8 @@ export const pickCondition = (world, { pick }) =>
   world.condition ?? pick(CONDITIONS.slice(0, world.signals.length === 1 ? 3 : undefined));
 const pickNumber = (world, { pick }) => world.number ?? pick(NUMBERS.slice(0, world.signals.length));
 
-const getFaultEnd = ({ active }) => active.at(-1)[1];
+const getLastOff = ({ active }) => active.at(-1)[1];
+const getFaultEnd = (step) => Math.max(step.end, getLastOff(step));
 /** The ticks at which a fault step starts or ends. Flaps do not count, and a kept fault does not end. */
 const listChanges = ({ steps }) => steps.flatMap((step) => [step.start, getFaultEnd(step)]).filter(Number.isFinite);
 const findNextChange = (world, tick: number) => Math.min(END, ...listChanges(world).filter((each) => each > tick));
@@ -85,7 +86,7 @@ const toVerdict = (isMet: boolean) => (isMet ? 'pass' : 'fail');
 
 /** A condition that was false until a fault ended has shown no failover. */
 function lacksFailover(history, holds, step, { tick }, minStable: number) {
-  const end = getFaultEnd(step);
+  const end = getLastOff(step);
   if (step.start > tick || end === Infinity) return false;
   const outages = listEpisodes(history, not(holds), tick, end);
   const needed = outages.length > 1 ? Math.max(1, minStable) : 1;
@@ -132,30 +133,35 @@ export const CHECKS = {
   'always while no fault is active'(world, dice) {
     const [[text, holds], grace] = [pickCondition(world, dice), 1 + dice.roll(2)];
     const faults = world.steps.flatMap(({ active }) => active);
-    const listTicks = (part: string) =>
+    const listTicks = (part: string, jitter: number) =>
       range(0, END).filter((tick) =>
         world.signals
           .filter(({ name }) => part.includes(name))
           .every(({ period, lag }) =>
-            faults.every(([on, off]) => tick < on - period || tick >= off + period + Math.max(grace, lag)),
+            faults.every(([on, off]) => tick < on - period || tick >= off + period + Math.max(grace, lag + jitter)),
           ),
       );
+    // "Regular samples": the margin of a lagging signal ends just after a tick. A violation must outlast that tick.
+    const isAlwaysMet = (history, part: string, isMet) => {
+      const wholeTicks = listTicks(part, 0.01);
+      const isOver = (tick) => !wholeTicks.includes(tick) && isMet(history[tick + 1]);
+      return listTicks(part, 0).every((tick) => isMet(history[tick]) || isOver(tick));
+    };
     // Each part of a conjunction has its own margins.
     const parts =
-      text === 'x == 1 and y == 1'
-        ? ['x', 'y'].map((name) => [listTicks(name), (state) => state[name] === 1])
-        : [[listTicks(text), holds]];
+      text === 'x == 1 and y == 1' ? ['x', 'y'].map((name) => [name, (state) => state[name] === 1]) : [[text, holds]];
     return {
       to: END,
       check: always(text, {}, { ...during('run'), graceNs: grace * TICK_S * S }),
-      judge: (history) => toVerdict(parts.every(([ticks, isMet]) => ticks.every((tick) => isMet(history[tick])))),
+      judge: (history) => toVerdict(parts.every(([part, isMet]) => isAlwaysMet(history, part, isMet))),
     };
   },
   that(world, dice) {
     const [text, holds] = pickCondition(world, dice);
     const { planned, tick } = pickMomentOrEnd(world, dice);
     // A lagging signal has not yet shown the effect of a fault that ended just before the run did.
-    const isStale = tick === END && END - Math.max(...listChanges(world)) < getSlowest(world, text, 'lag');
+    const lastChange = Math.max(...world.steps.flatMap(({ active }) => active.flat()).filter(Number.isFinite));
+    const isStale = tick === END && END - lastChange < getSlowest(world, text, 'lag');
     const judge = (history) => (!holds(history[tick]) ? 'fail' : isStale ? 'inconclusive' : 'pass');
     return { check: that(text, planned), judge, to: tick };
   },
@@ -190,7 +196,7 @@ export const CHECKS = {
       );
       if (first === undefined || first[0] > of.tick + within) return 'fail';
       const needsRepair = (step) =>
-        holds(history[step.start - 1]) && first[0] >= getFaultEnd(step) && lacksFailover(history, holds, step, of, 0);
+        holds(history[step.start - 1]) && first[0] >= getLastOff(step) && lacksFailover(history, holds, step, of, 0);
       return world.steps.some(needsRepair) ? 'inconclusive' : 'pass';
     };
     const isAtChange = of.offset === 0 || world.steps.some(({ active }) => active.flat().includes(of.tick));
@@ -230,8 +236,10 @@ const ofEpisodes =
     const addUnseen = withUnseenOutage(world, holds, Math.max(world.steps[0].start, from + dice.roll(to - from)));
 
     /** "Outages that do not end by themselves" in docs/reference/evaluation.md. */
+    const ends = [to, ...(window.isOf ? world.steps.map(getLastOff).filter((off) => off > from && off < to) : [])];
     const isUnfinished = (history, accepts) => {
-      if (form === 'percent' || holds(history[to - 1]) || isRecurring(listOutages(history))) return false;
+      const hasEnded = ends.every((end) => holds(history[end - 1]));
+      if (form === 'percent' || hasEnded || isRecurring(listOutages(history))) return false;
       // A check that demands episodes, such as `takeovers == 1`, is not an upper limit.
       if (form === 'count' && !(accepts(0) && accepts(1))) return false;
       return to === END || window.isOf || accepts(summarize([[from, to]]));

@@ -19,9 +19,11 @@ export const seeds = range(firstSeed, firstSeed + Number(process.env['CHAOS_TEST
 const REGRESSION_SEEDS = {
   'always with a total': [851],
   'always with at and a total': [638],
-  'always while no fault is active': [394],
+  'always while no fault is active': [394, 572, 2073],
+  that: [244],
   'hidden always with a total': [898],
-  'a limit on outages': [1675],
+  'a limit on outages': [310, 1675],
+  'a check on measures': [120],
   'hidden that': [344, 1501],
   'equivalent always with a total': [999],
   'hidden eventually': [333],
@@ -35,12 +37,17 @@ export function createDice(seed: number, name: string) {
 
 /** Calls `test` with a random world for each seed. It returns whether the evaluator gave a definite result. */
 export function forEachWorld(name: string, test, minDefiniteRatio = 0.2): void {
-  const definite = [...seeds, ...(REGRESSION_SEEDS[name] ?? [])].filter((seed) => {
-    const dice = createDice(seed, name);
-    const world = createWorld(dice);
+  const run = (seed: number, world, dice) => {
     const explain = (...details) =>
       `seed ${seed}: ${[world, ...details].map((each) => JSON.stringify(each)).join('\n')}`;
     return test(world, dice, explain);
+  };
+  const definite = [...seeds, ...(REGRESSION_SEEDS[name] ?? [])].filter((seed) => {
+    const dice = createDice(seed, name);
+    const world = createWorld(dice);
+    const isDefinite = run(seed, world, dice);
+    if (world.steps.length === 1) run(seed, withFlapThatEndsOff(world, dice), dice);
+    return isDefinite;
   });
   // An evaluator that is always inconclusive would agree with any reference.
   assert.ok(
@@ -63,6 +70,14 @@ function createSteps({ roll, pick }) {
     [{ ...cut, active: [[start, start + 2], [end - 2, end]] }],
     [{ ...cut, keep: true, active: [[start, Infinity]] }],
   ]); // prettier-ignore
+}
+
+/** Returns the same samples, but `cut` is a flap whose last `on` period is over before the step ends. */
+function withFlapThatEndsOff(world, { roll }) {
+  const [{ id, start, end }] = world.steps;
+  const off = Math.max(start + 5, end - 1 - roll(6));
+  const active = [[start, start + 2], [Math.max(start + 3, off - 2 - roll(4)), off]]; // prettier-ignore
+  return { ...world, steps: [{ id, start, end, active }] };
 }
 
 /**
