@@ -10,8 +10,6 @@ import type { SignalBoard } from './signal-board.ts';
 
 /** A resolution grows in steps of this fraction of the poll interval, because each step is logged. */
 const RESOLUTION_STEP_RATIO = 0.1;
-/** Two samples that are more than this many resolutions apart are no longer "one per resolution". */
-const MAX_SPACING_RATIO = 1.5;
 /** If a source is not queried for this many poll intervals, polls were skipped. */
 const MAX_IDLE_POLLS = 2;
 const WAIT_INTERVAL_MS = 50;
@@ -110,9 +108,10 @@ export class Coverage {
     const isKnown = (path: string): boolean => toPartialValue(board.getLogged(path)) !== null;
     const hasSkippedPolls = span.fromNs - previous.toNs > MAX_IDLE_POLLS * pollNs;
     const retracted = new Map(hasSkippedPolls ? this.#retract(source, previous.fromNs + pollNs) : []);
-    for (const path of source.paths) {
-      const isLate = span.fromNs - previous.fromNs > MAX_SPACING_RATIO * Math.max(pollNs, board.getResolutionNs(path));
-      if (isLate && isKnown(path)) limitResolution(path, span.toNs - previous.fromNs);
+    // Even if no value has changed, an outage can lie between the previous query and this response.
+    const unseenNs = span.toNs - previous.fromNs;
+    if (unseenNs > pollNs * (1 + JITTER_RATIO)) {
+      for (const path of source.paths) if (isKnown(path)) limitResolution(path, unseenNs);
     }
     const set: SetSignal = (path, value, atNs, sinceNs = atNs) => {
       retracted.delete(path);

@@ -59,11 +59,22 @@ describe('Coverage', () => {
       await sample(0, 0, 1);
     });
 
-    it('keeps the resolution for a prompt change, and for a slow response without a change', async () => {
+    it('keeps the resolution for prompt responses', async () => {
       await sample(100, 101, 2);
-      await sample(200, 280);
+      await sample(200, 201);
       assert.deepEqual([run.history('db.x'), run.resolutionMs('db.x')], [['1@0', '2@101'], 100]);
     });
+
+    for (const lateMs of [0, 2, 20, 49, 60]) {
+      for (const responseMs of [0, 2, 30, 80]) {
+        it(`fits an unseen outage into the resolution if a query is ${lateMs} ms late and takes ${responseMs} ms`, async () => {
+          // The daemon can have read its state at the start of the first query, and at the end of the second one.
+          const longestOutageMs = 100 + lateMs + responseMs;
+          await sample(100 + lateMs, longestOutageMs);
+          assert.equal(run.resolutionMs('db.x'), Math.ceil(longestOutageMs / 10) * 10);
+        });
+      }
+    }
 
     it('widens the resolution of a signal that changes in a slow response', async () => {
       await sample(100, 125, 2);
