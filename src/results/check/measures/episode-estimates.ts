@@ -103,8 +103,8 @@ export function listUnseenBreaks(form: 'time' | 'longest', periods: readonly Epi
 }
 
 /**
- * An episode that outlasts the run can have any length. One that outlasts its window prevents a pass only if the limit
- * would also accept an episode that fills the window.
+ * An episode that outlasts the run, or the fault of a failover, can have any length. One that outlasts another window
+ * prevents a pass only if the limit would also accept an episode that fills the window.
  */
 function widenCutOff(
   { by }: CutOff,
@@ -118,13 +118,13 @@ function widenCutOff(
   const subject = `${printExpression(expression)} ${windows[0]?.fromNs} ${lengthNs}`;
   const open = { to: Infinity, isPassOnly: true } as const;
   const isWaitOnly = periods.every(({ truth }) => truth.may.length === 0);
+  const mustEnd = by === 'run' || periods.some(({ failover }) => failover !== undefined);
   if (form === 'count') {
     // A check that demands an episode, such as `takeovers == 1`, does not expect it to end.
     const ifAccepted = { value: fromBounds(0, 1, true), subject };
-    const mustEnd = by === 'run' || periods.some(({ failover }) => failover !== undefined);
     return { ...open, doubt: mustEnd ? { type: 'cut-off', by } : { type: 'no-time-limit' }, ifAccepted };
   }
-  if (by === 'run') return { ...open, doubt: { type: 'cut-off', by }, isUnsampled: isWaitOnly };
+  if (mustEnd) return { ...open, doubt: { type: 'cut-off', by }, isUnsampled: isWaitOnly };
   const resolutionNs = getSlowestNs(expression, log);
   const ifAccepted = { value: lengthNs - resolutionNs, subject };
   return { ...open, doubt: { type: 'short-window', lengthNs, resolutionNs }, ifAccepted };

@@ -242,7 +242,7 @@ const ofEpisodes =
       if (form === 'percent' || hasEnded || isRecurring(listOutages(history))) return false;
       // A check that demands episodes, such as `takeovers == 1`, is not an upper limit.
       if (form === 'count' && !(accepts(0) && accepts(1))) return false;
-      return to === END || window.isOf || accepts(summarize([[from, to]]));
+      return to === END || window.isOf || (accepts(0) && accepts(summarize([[from, to]])));
     };
     /** A check that allows no outage at all asks only that every sample is good. A count is about the samples too. */
     const mayMissOutage = (history, accepts) =>
