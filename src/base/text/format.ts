@@ -8,8 +8,9 @@ export { formatCount } from './format-count.ts';
 export function formatNs(ns: number): string {
   const size = Math.abs(ns);
   if (size === 0) return '0 s';
-  if (size < 1e6) return `${formatDecimal(ns / 1e3, 0)} µs`;
-  if (size < 1e9) return `${formatDecimal(ns / 1e6, size < 1e7 ? 1 : 0)} ms`;
+  // A value that rounds to 1000 gets the next unit.
+  if (size < 999.5e3) return `${formatDecimal(ns / 1e3, 0)} µs`;
+  if (size < 999.5e6) return `${formatDecimal(ns / 1e6, size < 1e7 ? 1 : 0)} ms`;
   return `${formatDecimal(ns / 1e9, size < 1e11 ? 2 : 1)} s`;
 }
 
