@@ -59,7 +59,7 @@ export function describeHunt(report: HuntReport): PageDocument {
         report.unusedChecks.map(({ name, reason }) => `"${name}": ${reason}`),
       ),
       hasRun && listItems('Not tested by the systematic pass', listUntested(report)),
-      hasRun && listItems('States that no run reached', unreached),
+      hasRun && listItems('States that no conclusive run reached', unreached),
       section(describeSchedules(report), [hasRun && list(describeCoverage(report))], { layout: 'card', ...TERMINAL }),
       section('Coverage', [list(describeCoverage(report))], FILES),
       section(

@@ -28,13 +28,14 @@ export function describeSchedules({ schedules: { total, pass, fail, inconclusive
 }
 
 /** Describes the coverage of the conclusive runs. */
-export function describeCoverage({ coverage, checks }: HuntReport): readonly string[] {
+export function describeCoverage({ coverage, checks, schedules }: HuntReport): readonly string[] {
   const used = coverage.kinds.filter(({ steps }) => steps > 0);
   const untried = coverage.kinds.filter(({ steps }) => steps === 0).map(({ kind }) => kind);
   const stepCount = sumBy(used, ({ steps }) => steps);
   const triggered =
     coverage.triggeredSchedules > 0 ? `, and followed a state change in ${coverage.triggeredSchedules}` : '';
   return [
+    ...(schedules.inconclusive > 0 ? ['the following numbers leave out the inconclusive schedules'] : []),
     `${formatLabTime(coverage.labMs)} of lab time, at most ${formatLabTime(coverage.longestRunMs)} in one run`,
     `${formatCount(stepCount, 'fault')} of ${formatCount(used.length, 'kind')}; faults overlapped in ${formatCount(coverage.overlappingSchedules, 'schedule')}${triggered}`,
     ...(coverage.systematic === undefined ? [] : [describePass(coverage.systematic)]),

@@ -48,6 +48,14 @@ describe('the reports of a hunt', () => {
     assert.deepEqual(unreachedStates.find(({ signal }) => signal === 'copies.in-sync').values, ['false']);
   });
 
+  it('says that its coverage leaves out the inconclusive schedules', async () => {
+    const { report } = await runModeledHunt(await prepare(path(), ''), () => ({ outcome: 'inconclusive' }), {
+      runs: 5,
+    });
+    assert.match(renderHuntText(report, locate), /leave out the inconclusive schedules\n.*0s of lab time/u);
+    assert.doesNotMatch(renderHuntText(await hunt(), locate), /leave out/u);
+  });
+
   it('offers an entry for hunt.accept that accepts the finding', async () => {
     const listEntries = ({ findings }) => findings.flatMap(({ accept }) => accept);
     const entries = listEntries(await hunt());
