@@ -68,18 +68,6 @@ export function readEpisodes(expression: Expression, wanted: boolean, window: Re
   return { ...episodes, cutOff: isInFlight ? undefined : cutOff };
 }
 
-/** Reads the episodes of a failover. If a flap is off when the window ends, its last `on` period can have cut one off. */
-export function readFailoverEpisodes(expression: Expression, window: TimeSpan, log: SignalLog): Episodes {
-  const { fromNs, toNs } = window;
-  const flapCutOffs = [...log.times.steps.values()].flatMap(({ active, endNs }) => {
-    const offNs = active.findLast((period) => period.fromNs < toNs)?.toNs ?? Infinity;
-    const hasEndedEarlier = endNs !== null && endNs < toNs;
-    if (hasEndedEarlier || offNs <= fromNs || offNs >= toNs) return [];
-    return readEpisodes(expression, true, { fromNs, toNs: offNs }, log).cutOff ?? [];
-  });
-  return { ...readEpisodes(expression, true, window, log), failover: { flapCutOffs } };
-}
-
 /** Lists the episodes that could have lasted any longer. "Recurring episodes" end like the earlier ones. */
 export function listOpenEnds({ cutOff, failover }: Episodes): readonly CutOff[] {
   return [cutOff ?? [], failover?.flapCutOffs ?? []].flat().filter(({ isRecurring }) => !isRecurring);

@@ -121,7 +121,9 @@ function formatObserved(
   if (lastOutage === undefined) return describeConstantCondition(text, valueWhenMet, truth.unknown.length > 0);
   if (lastOutage.toNs < window.toNs) {
     const isOpen = truth.may.some(({ fromNs, toNs }) => fromNs < lastOutage.toNs && toNs === window.toNs);
-    return `${isOpen ? 'may have ' : ''}recovered after ${formatNs(recovery.seen)}`;
+    const time = formatNs(recovery.seen);
+    if (!isOpen) return `recovered after ${time}`;
+    return isFailed ? `did not recover for at least ${time}` : `may have recovered after ${time}`;
   }
   // The outage may have begun before the observation.
   const length = `${lastOutage.fromNs === window.fromNs ? 'at least ' : ''}${formatNs(totalNs([lastOutage]))}`;

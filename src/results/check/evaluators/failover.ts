@@ -8,6 +8,7 @@ import { withoutRequestsInFlight } from '../bounds/answer-times.ts';
 import { belongsToNextFault } from '../bounds/assumptions.ts';
 import { getSampledPaths } from '../bounds/earlier-terms.ts';
 import { readEpisodes, type Episodes } from '../bounds/episodes.ts';
+import { findFlapCutOff } from '../bounds/failover-episodes.ts';
 import { getEpisodes } from '../bounds/quantities.ts';
 import { getSlowestNs, type SignalLog } from '../bounds/signal-log.ts';
 import { readSegments, readTruth } from '../bounds/truth.ts';
@@ -18,7 +19,7 @@ import { findLastFaultStep } from '../windows.ts';
 
 /**
  * Lists the faults until whose end the condition may have been false, the last one first.
- * @param recoveredNs The time from which the condition was certainly true.
+ * @param recoveredNs The time from which the condition was true.
  * @param minStableNs How long a condition that came and went must have been true when the fault ended.
  */
 export function listMissingFailovers(
@@ -31,18 +32,20 @@ export function listMissingFailovers(
     .map(({ id, active }) => {
       // In a flap, `back` must survive the last period, while `eventually` can be met in any of them.
       const last = active.findLast((period) => form === 'back' || period.fromNs < recoveredNs);
-      return { step: id, toNs: last?.toNs ?? Infinity };
+      return { step: id, active, toNs: last?.toNs ?? Infinity };
     })
     .filter(({ toNs }) => toNs > fromNs && toNs < log.times.endNs)
     .sort((a, b) => b.toNs - a.toNs);
-  return ends.flatMap(({ step, toNs }): Doubt[] => {
+  return ends.flatMap(({ step, active, toNs }): Doubt[] => {
     const window = withoutRequestsInFlight(expression, { fromNs, toNs }, log);
-    const { truth, cutOff } = readEpisodes(expression, false, window, log);
-    const outage = cutOff?.episode ?? truth.may.at(-1);
+    const episodes = readEpisodes(expression, false, window, log);
+    const cutOff = findFlapCutOff(active, { expression, wanted: false, episodes, lastStartNs: recoveredNs }, log);
+    if (cutOff !== undefined) return [{ type: 'no-failover', step, stableNs: 0 }];
+    const outage = episodes.cutOff?.episode ?? episodes.truth.may.at(-1);
     if (outage === undefined || outage.fromNs > recoveredNs) return [];
     const stableNs = window.toNs - outage.toNs;
-    const isUnstable = getEpisodes(truth).high > 1 && stableNs < minStableNs;
-    return cutOff !== undefined || isUnstable ? [{ type: 'no-failover', step, stableNs }] : [];
+    const isUnstable = getEpisodes(episodes.truth).high > 1 && stableNs < minStableNs;
+    return episodes.cutOff !== undefined || isUnstable ? [{ type: 'no-failover', step, stableNs }] : [];
   });
 }
 

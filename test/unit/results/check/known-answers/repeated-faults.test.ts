@@ -8,16 +8,22 @@ import { createDice, range, seeds } from '../reference/world.ts';
 
 const COUNT = 6;
 
-/** Returns a flap that starts at 3 s. */
-function createFlap(onS: number, offS: number) {
-  const cuts = range(0, COUNT).map((i) => [3 + i * (onS + offS), 3 + i * (onS + offS) + onS]);
-  const edges = cuts.flat();
-  const more = edges.slice(1, -1).map((atS, i) => {
+/** Returns a flap from 3 s on. With `isOvertaken`, it goes on, but another fault starts after `lengthS`. */
+function createFlapUntil(onS: number, offS: number, lengthS: number, isOvertaken = false) {
+  const [untilS, endS] = [3 + lengthS, 3 + lengthS + (isOvertaken ? 1 : 0)];
+  const starts = range(0, Math.ceil((endS - 3) / (onS + offS))).map((i) => 3 + i * (onS + offS));
+  const all = starts.map((on) => [on, Math.min(on + onS, endS)]);
+  const more = all.flat().slice(1).filter((atS) => atS < endS).map((atS, i) => {
     const t = Math.round(atS * S);
     return { t, type: 'edge', step: 'flap', edge: i % 2 === 0 ? 'off' : 'on', scheduled: t, from: t, to: t };
-  });
-  const isCut = (fromS, toS = fromS) => cuts.some(([on, off]) => toS >= on && fromS < off);
-  return { isCut, spec: { steps: { flap: [3, edges.at(-1)] }, more, endS: Math.ceil(edges.at(-1)) + 6 } };
+  }); // prettier-ignore
+  const steps = { flap: [3, endS], ...(isOvertaken && { other: [untilS, endS + 1] }) };
+  return { cuts: all, untilS, spec: { steps, more, endS: Math.ceil(endS) + 6 } };
+}
+
+function createFlap(onS: number, offS: number) {
+  const { cuts, spec } = createFlapUntil(onS, offS, COUNT * (onS + offS) - offS);
+  return { isCut: (fromS, toS = fromS) => cuts.some(([on, off]) => toS >= on && fromS < off), spec };
 }
 
 describe('the verdicts on repeated faults', () => {
@@ -39,27 +45,47 @@ describe('the verdicts on repeated faults', () => {
     }
   });
 
-  it('pass a failover measure only with a backup path, whether the flap ends while it is on or off', () => {
-    const { isCut, spec } = createFlap(3, 2);
-    const [startS, lastOffS] = spec.steps.flap;
-    for (const steps of [
-      spec.steps,
-      { flap: [startS, lastOffS + 1] },
-      { flap: [startS, lastOffS + 1], other: [lastOffS - 4, lastOffS + 2] },
-    ]) {
-      const t = lastOffS * S;
-      const lastOff = steps === spec.steps ? [] : [{ ...spec.more[0], t, scheduled: t, from: t, to: t }];
-      for (const hasBackup of [false, true]) {
-        const getRttMs = (sentS) => (isCut(sentS) && !(hasBackup && isCut(sentS - 1)) ? null : 0.2);
-        const { context } = makeProbeRun({ ...spec, steps, more: [...spec.more, ...lastOff], rate: 50, getRttMs });
-        for (const [form, limit] of Object.entries({ time: '20s', longest: '4s', count: '9' })) {
-          const m = makeMeasure(form, 'not ping.answered', after(edge('flap', 'start')));
-          const { outcome } = evaluateCheck(onMeasures(`m < ${limit}`, { m }), context);
-          assert.equal(outcome, hasBackup ? 'pass' : 'inconclusive', `${form}: ${JSON.stringify(steps)}`);
+  for (const [requests, timeoutS] of [
+    ['fail', 0.2],
+    ['wait', 5],
+  ]) {
+    it(`pass a failover only with a backup path if requests ${requests}, wherever in its cycle a flap ends`, () => {
+      for (const seed of seeds) {
+        const { roll, pick } = createDice(seed, `flap end ${requests}`);
+        const [onS, offS, rate] = [pick([2, 3]), pick([2, 5]), pick([10, 50])];
+        // The last period can be over, complete, or too short for a sample.
+        const lengthS = (1 + roll(2)) * (onS + offS) + pick([-1, 0.002, 0.015, 0.06, onS, onS]);
+        const { cuts, untilS, spec } = createFlapUntil(onS, offS, lengthS, roll(3) === 0);
+        const backup = pick(['none', 'none', 'in each period', 'after the first period']);
+        const outages = {
+          none: cuts,
+          'in each period': cuts.map(([on, off]) => [on, Math.min(off, on + 0.5)]),
+          'after the first period': cuts.slice(0, 1),
+        }[backup];
+        const getRttMs = (sentS) => {
+          const [, untilS] = outages.find(([on, off]) => sentS >= on && sentS < off) ?? [];
+          if (untilS === undefined) return 0.2;
+          return requests === 'fail' ? null : 1000 * (untilS - sentS) + 0.2;
+        };
+        const { context } = makeProbeRun({ ...spec, rate, timeoutS, phaseS: roll(1000) / 1000, getRttMs });
+        const starts = cuts.map(([on]) => on).filter((on) => on < untilS);
+        const isClear = untilS - starts.at(-1) >= onS && (starts.length > 1 || backup === 'in each period');
+        const measures = Object.entries({ time: '30s', longest: '20s', count: '9' }).map(([form, limit]) =>
+          onMeasures(`m < ${limit}`, { m: makeMeasure(form, 'not ping.answered', after(edge('flap', 'start'))) }),
+        );
+        for (const check of [
+          ...measures,
+          ...[onS + 1, lengthS + 1].map((s) => back('ping.answered', edge('flap', 'start'), s)),
+        ]) {
+          const { outcome, notes } = evaluateCheck(check, context);
+          const label = `seed ${seed}: ${check.form} ${check.text}, ${JSON.stringify({ backup, rate, ...spec.steps })}: ${notes}`;
+          if (backup === 'none') assert.notEqual(outcome, 'pass', label);
+          else if (isClear && (check.form !== 'back' || backup !== 'in each period'))
+            assert.equal(outcome, 'pass', label);
         }
       }
-    }
-  });
+    });
+  }
 
   it('blame a fault for the requests in flight, but not for an outage before them', () => {
     const { isCut, spec } = createFlap(1, 1);
