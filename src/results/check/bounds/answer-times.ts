@@ -102,6 +102,12 @@ export function findFirstAnswerNs({ seconds, timeoutNs }: Flow, sentNs: number):
   return arrivals.length === 0 ? undefined : minOf(arrivals);
 }
 
+/** Returns false if the log shows that no request was both sent and answered in a period. A matrix logs no single requests. */
+export function mayHaveAnswerIn({ seconds }: Flow, { fromNs, toNs }: TimeSpan): boolean {
+  const answers = listRequests(seconds, { fromNs, toNs }).filter(isAnswer);
+  return seconds.length === 0 || answers.some((answer) => getArrivalNs(answer) < toNs);
+}
+
 /**
  * "Requests in flight": returns a window without its last requests, if these failed only after the fault boundary at its
  * end. A failback can drop a request whose answer was not due yet. That does not undo the failover.

@@ -2,8 +2,10 @@
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
 import type { Expression } from '../../../model/signal/expression.ts';
 import { intersect, listOverlapping, totalNs } from '../time-spans.ts';
+import { mayHaveAnswerIn } from './answer-times.ts';
+import { REACTION_NS } from './assumptions.ts';
 import { readEpisodes, withWaits, type CutOff, type Episodes } from './episodes.ts';
-import type { SignalLog } from './signal-log.ts';
+import { listFlows, type SignalLog } from './signal-log.ts';
 
 interface Outages {
   readonly expression: Expression;
@@ -23,10 +25,7 @@ export function readFailoverEpisodes(expression: Expression, window: TimeSpan, l
   return { ...episodes, failover: { flapCutOffs } };
 }
 
-/**
- * Returns the last outage that lasted until the end of an `on` period, unless a later period shows a failover. That
- * period must be long enough for the outage to begin again, and for a sample to show it.
- */
+/** Returns the last outage that lasted until an `on` period ended, unless a later period of that length has none. */
 export function findFlapCutOff(
   active: readonly TimeSpan[],
   { expression, wanted, episodes, lastStartNs = Infinity }: Outages,
@@ -35,20 +34,17 @@ export function findFlapCutOff(
   const { window, truth, waits, gapNs } = episodes;
   const outages = withWaits(truth.may, waits);
   const periods = listOverlapping(active, window).map((period) => intersect(period, window));
-  let survivedNs = 0;
+  let survivedNs = -Infinity;
   for (const period of periods.reverse()) {
     const lengthNs = totalNs([period]);
-    const starts = listOverlapping(outages, period).map(({ fromNs }) => fromNs);
-    if (starts.some((startNs) => startNs > lastStartNs)) continue;
-    if (starts[0] !== undefined) {
-      // The outage can have begun one sample after its earliest start.
-      const onsetNs = Math.max(0, starts[0] - period.fromNs) + gapNs;
-      if (survivedNs >= Math.max(gapNs, Math.min(lengthNs, onsetNs + gapNs))) return undefined;
-      const untilOff = { fromNs: window.fromNs, toNs: period.toNs };
-      const { cutOff } = period.toNs === window.toNs ? episodes : readEpisodes(expression, wanted, untilOff, log);
+    const own = listOverlapping(outages, period);
+    if (lengthNs <= survivedNs + REACTION_NS || own.some(({ fromNs }) => fromNs > lastStartNs)) continue;
+    if (own.length > 0) {
+      const { cutOff } = period.toNs === window.toNs ? episodes : readEpisodes(expression, wanted, period, log);
       if (cutOff !== undefined) return cutOff;
     }
-    survivedNs = Math.max(survivedNs, lengthNs);
+    const wasSampled = lengthNs >= gapNs && listFlows(expression, log).every((flow) => mayHaveAnswerIn(flow, period));
+    if (wasSampled) survivedNs = lengthNs;
   }
   return undefined;
 }

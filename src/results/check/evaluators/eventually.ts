@@ -50,16 +50,11 @@ export function askEventually(check: EventuallyCheck, context: CheckContext): Qu
   const rule = { fromNs, holdNs, keptNs, wasTrue: readEarlierValue(check, fromNs, context) };
   const sent = getFirstHeld(truth, rule);
   const firstHeld = dateRecoveryByAnswer(sent, outages, expression, context);
-  // The earliest and the latest recovery can lie in different periods of a flap.
-  const missingFailovers = [firstHeld.high, firstHeld.low]
-    .filter((delayNs) => delayNs > 0)
-    .flatMap((delayNs) =>
-      listMissingFailovers(check, { fromNs, recoveredNs: fromNs + delayNs, minStableNs: 0 }, context),
-    );
+  const recovery = { fromNs, earliestNs: fromNs + firstHeld.low, recoveredNs: fromNs + firstHeld.high, minStableNs: 0 };
   const showsOutage =
-    firstHeld.waits.length > 0 || overlapsAny(outages.truth.seen, { fromNs, toNs: fromNs + firstHeld.high });
+    firstHeld.waits.length > 0 || overlapsAny(outages.truth.seen, { fromNs, toNs: recovery.recoveredNs });
   const widenings = [
-    ...missingFailovers.map(preventPass),
+    ...(firstHeld.high === 0 ? [] : listMissingFailovers(check, recovery, context).map(preventPass)),
     ...(showsOutage ? [] : listHiddenOutages(check, outages, rule, context)),
     ...(firstHeld.waits.length > 0 ? [] : listEndedOldValue(check, truth.may[0], rule, context)),
     ...firstHeld.widenings,

@@ -1,5 +1,5 @@
 /** The rules that `back` and `eventually` share. A check that counts from before the end of a fault tests a failover. */
-import { minOf } from '../../../base/collections/lists.ts';
+import { minOf, unique } from '../../../base/collections/lists.ts';
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
 import { LAST_FAULT } from '../../../experiment/plan/time/last-fault.ts';
 import type { PlannedCheck, WindowBoundary } from '../../../experiment/plan/plan.ts';
@@ -17,22 +17,30 @@ import type { RunTimes, StepTimes } from '../log/run-times.ts';
 import { listReportedValues } from '../log/signal-history.ts';
 import { findLastFaultStep } from '../windows.ts';
 
-/**
- * Lists the faults until whose end the condition may have been false, the last one first.
- * @param recoveredNs The time from which the condition was true.
- * @param minStableNs How long a condition that came and went must have been true when the fault ended.
- */
+interface Recovery {
+  /** The time from which the check counts. */
+  readonly fromNs: number;
+  /** The time from which the condition was certainly true. */
+  readonly recoveredNs: number;
+  /** The time from which it may have been true. */
+  readonly earliestNs?: number;
+  /** How long a condition that came and went must have been true when the fault ended. */
+  readonly minStableNs: number;
+}
+
+/** Lists the faults until whose end the condition may have been false, the last one first. */
 export function listMissingFailovers(
   { form, of, expression }: Extract<PlannedCheck, { form: 'back' | 'eventually' }>,
-  { fromNs, recoveredNs, minStableNs }: Record<'fromNs' | 'recoveredNs' | 'minStableNs', number>,
+  { fromNs, recoveredNs, earliestNs = recoveredNs, minStableNs }: Recovery,
   log: SignalLog,
 ): readonly Doubt[] {
+  // In a flap, `back` must survive the last period, while `eventually` must be met in a period, and not after it.
+  const moments = form === 'back' ? [Infinity] : [recoveredNs, Math.max(earliestNs, fromNs + 1)];
   const ends = listFaultsToSurvive(of, fromNs, log.times)
     .filter((step) => form === 'back' || !wasFalseBefore(step, expression, log))
-    .map(({ id, active }) => {
-      // In a flap, `back` must survive the last period, while `eventually` can be met in any of them.
-      const last = active.findLast((period) => form === 'back' || period.fromNs < recoveredNs);
-      return { step: id, active, toNs: last?.toNs ?? Infinity };
+    .flatMap(({ id, active }) => {
+      const periods = unique(moments.flatMap((atNs) => active.findLast((period) => period.fromNs < atNs) ?? []));
+      return periods.map(({ toNs }) => ({ step: id, active, toNs }));
     })
     .filter(({ toNs }) => toNs > fromNs && toNs < log.times.endNs)
     .sort((a, b) => b.toNs - a.toNs);

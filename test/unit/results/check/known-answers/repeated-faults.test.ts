@@ -26,6 +26,22 @@ function createFlap(onS: number, offS: number) {
   return { isCut: (fromS, toS = fromS) => cuts.some(([on, off]) => toS >= on && fromS < off), spec };
 }
 
+/**
+ * Returns the latency of a request on a link with these outages. A request that waits is sent again `retryS` after the
+ * outage. In a session, the requests that are due in the meantime get its latency.
+ */
+function createPath(outages, requests: string, delayS: number, retryS: number) {
+  let pending = { untilS: -Infinity, rttMs: 0 };
+  return (sentS: number) => {
+    if (requests === 'share a session' && sentS < pending.untilS) return pending.rttMs;
+    const [, offS] = outages.find(([on, off]) => sentS + delayS >= on && sentS < off) ?? [];
+    if (offS !== undefined && requests === 'fail') return null;
+    const untilS = offS === undefined ? sentS + 2 * delayS : Math.max(offS + retryS, offS + 2 * delayS);
+    pending = { untilS, rttMs: 1000 * (untilS - sentS) };
+    return pending.rttMs;
+  };
+}
+
 describe('the verdicts on repeated faults', () => {
   it('are right at every rate, and definite if the probe is much faster than the faults', () => {
     for (const seed of seeds) {
@@ -45,16 +61,13 @@ describe('the verdicts on repeated faults', () => {
     }
   });
 
-  for (const [requests, timeoutS] of [
-    ['fail', 0.2],
-    ['wait', 5],
-  ]) {
+  for (const requests of ['fail', 'wait', 'share a session']) {
     it(`pass a failover only with a backup path if requests ${requests}, wherever in its cycle a flap ends`, () => {
       for (const seed of seeds) {
         const { roll, pick } = createDice(seed, `flap end ${requests}`);
-        const [onS, offS, rate] = [pick([2, 3]), pick([2, 5]), pick([10, 50])];
-        // The last period can be over, complete, or too short for a sample.
-        const lengthS = (1 + roll(2)) * (onS + offS) + pick([-1, 0.002, 0.015, 0.06, onS, onS]);
+        const [onS, offS, rate, delayS] = [pick([2, 3]), pick([0.6, 2, 5]), pick([10, 50]), pick([0.0001, 0.04])];
+        // The last period can be over, complete, or too short for a sample or for its effect.
+        const lengthS = (1 + roll(2)) * (onS + offS) + pick([-0.5, 0.002, 0.03, 0.06, 0.25, onS, onS]);
         const { cuts, untilS, spec } = createFlapUntil(onS, offS, lengthS, roll(3) === 0);
         const backup = pick(['none', 'none', 'in each period', 'after the first period']);
         const outages = {
@@ -62,26 +75,28 @@ describe('the verdicts on repeated faults', () => {
           'in each period': cuts.map(([on, off]) => [on, Math.min(off, on + 0.5)]),
           'after the first period': cuts.slice(0, 1),
         }[backup];
-        const getRttMs = (sentS) => {
-          const [, untilS] = outages.find(([on, off]) => sentS >= on && sentS < off) ?? [];
-          if (untilS === undefined) return 0.2;
-          return requests === 'fail' ? null : 1000 * (untilS - sentS) + 0.2;
-        };
-        const { context } = makeProbeRun({ ...spec, rate, timeoutS, phaseS: roll(1000) / 1000, getRttMs });
+        const { context } = makeProbeRun({
+          ...spec,
+          rate,
+          timeoutS: requests === 'fail' ? 0.2 : 5,
+          phaseS: roll(1000) / 1000,
+          getRttMs: createPath(outages, requests, delayS, requests === 'fail' || backup !== 'none' ? 0 : 0.55),
+        });
         const starts = cuts.map(([on]) => on).filter((on) => on < untilS);
-        const isClear = untilS - starts.at(-1) >= onS && (starts.length > 1 || backup === 'in each period');
+        const isClear = untilS - starts.at(-1) >= onS && starts.length > 1;
         const measures = Object.entries({ time: '30s', longest: '20s', count: '9' }).map(([form, limit]) =>
           onMeasures(`m < ${limit}`, { m: makeMeasure(form, 'not ping.answered', after(edge('flap', 'start'))) }),
         );
-        for (const check of [
-          ...measures,
-          ...[onS + 1, lengthS + 1].map((s) => back('ping.answered', edge('flap', 'start'), s)),
-        ]) {
+        const recoveries = [onS + 1, lengthS + 1].map((withinS) =>
+          back('ping.answered', edge('flap', 'start'), withinS),
+        );
+        for (const check of [...measures, ...recoveries]) {
           const { outcome, notes } = evaluateCheck(check, context);
-          const label = `seed ${seed}: ${check.form} ${check.text}, ${JSON.stringify({ backup, rate, ...spec.steps })}: ${notes}`;
+          const label = `seed ${seed}: ${check.form} ${check.text}, ${JSON.stringify({ backup, rate, delayS, ...spec.steps })}: ${notes}`;
+          // An outage in each period fails `back`.
+          const mustPass = isClear && (check.form !== 'back' || backup !== 'in each period');
           if (backup === 'none') assert.notEqual(outcome, 'pass', label);
-          else if (isClear && (check.form !== 'back' || backup !== 'in each period'))
-            assert.equal(outcome, 'pass', label);
+          else if (mustPass) assert.equal(outcome, 'pass', label);
         }
       }
     });

@@ -26,7 +26,7 @@ const REGRESSION_SEEDS = {
   'a check on measures': [120, 1437],
   'hidden that': [344, 1501],
   'equivalent always with a total': [999],
-  'hidden eventually': [266, 333],
+  'hidden eventually': [266, 333, 1004],
 };
 
 export function createDice(seed: number, name: string) {
