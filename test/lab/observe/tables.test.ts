@@ -10,6 +10,8 @@ const RESOLUTION_MS = 1;
 const FROM_MS = 50;
 /** After this time a node is stopped, together with its reference monitor. */
 const UNTIL_MS = 26_900;
+/** The reference monitor cannot read while `conntrack -F` runs, so it dates all events of the flush at its end. */
+const FLUSH = { fromMs: 24_250, toMs: 24_253 };
 const FW_A_MAC = '02:00:00:00:00:0a';
 const NODE_BY_MAC = { [FW_A_MAC]: 'fw-a', '02:00:00:00:00:0b': 'fw-b' };
 
@@ -68,7 +70,11 @@ for (const seed of crossCheckSeeds) {
         referenceChanges.map(({ value }) => value),
         signal,
       );
-      const maxErrorMs = Math.max(...observedChanges.map(({ ms }, i) => Math.abs(ms - referenceChanges[i].ms)));
+      const errorsMs = referenceChanges.map(({ ms: latestMs }, i) => {
+        const earliestMs = latestMs > FLUSH.fromMs && latestMs < FLUSH.toMs ? FLUSH.fromMs : latestMs;
+        return Math.max(earliestMs - observedChanges[i].ms, observedChanges[i].ms - latestMs);
+      });
+      const maxErrorMs = Math.max(...errorsMs);
       assert.ok(maxErrorMs <= RESOLUTION_MS, `${signal} is off by ${maxErrorMs} ms`);
     }
 
