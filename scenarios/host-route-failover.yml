@@ -37,7 +37,14 @@ probes:
 ready:
   within: 60s
   hold: 2s
-  that: [vip.master == server-a, peers.established, stretched.ok, routed.ok, routed-session.ok]
+  that:
+    - vip.master == server-a
+    - peers.established
+    # The route returns about 2 s after its BGP session, and then resets the TCP session.
+    - peers.received["r-a","server-a"] > 0
+    - stretched.ok
+    - routed.ok
+    - routed-session.ok
 
 timeline:
   - id: planned
