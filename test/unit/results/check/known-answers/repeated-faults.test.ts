@@ -8,7 +8,7 @@ import { createDice, range, seeds } from '../reference/world.ts';
 
 const COUNT = 6;
 
-/** Returns a flap from 3 s on. With `isOvertaken`, it goes on, but another fault starts after `lengthS`. */
+/** Returns a flap that starts at 3 s. After `lengthS`, the flap ends, or with `isOvertaken` a second fault starts. */
 function createFlapUntil(onS: number, offS: number, lengthS: number, isOvertaken = false) {
   const [untilS, endS] = [3 + lengthS, 3 + lengthS + (isOvertaken ? 1 : 0)];
   const starts = range(0, Math.ceil((endS - 3) / (onS + offS))).map((i) => 3 + i * (onS + offS));
