@@ -95,7 +95,8 @@ describe('the verdicts on repeated faults', () => {
           const label = `seed ${seed}: ${check.form} ${check.text}, ${JSON.stringify({ backup, rate, delayS, ...spec.steps })}: ${notes}`;
           // An outage in each period fails `back`.
           const mustPass = isClear && (check.form !== 'back' || backup !== 'in each period');
-          if (backup === 'none') assert.notEqual(outcome, 'pass', label);
+          if (backup === 'none' && check.form !== 'back') assert.equal(outcome, 'inconclusive', label);
+          else if (backup === 'none') assert.notEqual(outcome, 'pass', label);
           else if (mustPass) assert.equal(outcome, 'pass', label);
         }
       }
