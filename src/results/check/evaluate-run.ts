@@ -12,7 +12,7 @@ import { verifyFaults } from './validity/verify-faults.ts';
 import { evaluateCleanup, evaluateHost } from './validity/evaluate-host.ts';
 import { findManualChanges, withManualChanges, invalidateShiftedMeasures } from './validity/manual-changes.ts';
 import { evaluateMeasure } from './measures/measures.ts';
-import { createSlowLinksTest } from './log/slow-links.ts';
+import { createSlowLinksTest } from './bounds/slow-links.ts';
 import { buildProbeLog } from './log/probe-log.ts';
 import { evaluateReached, toUnknownReached } from './evaluators/reached.ts';
 import type { RunResult } from './result.ts';

@@ -29,7 +29,7 @@ import { listFlows, type Flow, type SignalLog } from './signal-log.ts';
 export interface Wait extends TimeSpan {
   readonly errorNs: number;
   /** The latency before the wait. The service may have worked this long before the answer came. */
-  readonly usualNs: number;
+  readonly previousLatencyNs: number;
   /** The answer that ended the wait had waited too. Otherwise, only some requests may have been slow. */
   readonly isStall?: boolean;
   /** False if the requests may only have been slow, or if the wait may be that of another pair of a matrix. */
@@ -52,7 +52,7 @@ export function listWaits(flow: Flow, log: SignalLog, path: string = ''): readon
     return mergeSpans(spans.sort((a, b) => a.fromNs - b.fromNs)).map((span) => ({
       ...span,
       errorNs: 0,
-      usualNs: 0,
+      previousLatencyNs: 0,
       isCertain: false,
     }));
   }
@@ -77,7 +77,7 @@ function findWaits(flow: Flow, log: SignalLog): readonly Wait[] {
         fromNs: nextSentNs - SEND_TIME_ERROR_NS,
         toNs: getArrivalNs(next),
         errorNs: Math.round(delayErrorNs(next.delayNs)) + next.slotNs,
-        usualNs: answer.delayNs,
+        previousLatencyNs: answer.delayNs,
         isStall: isWait(next.delayNs, usualNs, intervalNs),
         isCertain: isWait(getArrivalNs(next) - nextSentNs, answer.delayNs, intervalNs),
       });

@@ -72,14 +72,14 @@ const MIN_RETRANSMISSION_NS = 200e6;
 /** "Short waits": a wait that spans at most this many samples can be a few slow answers in a row. */
 export const NOTABLE_WAIT_INTERVALS = 3;
 
-/** In a stall, no request overtook the slow ones. */
+/** "Short waits": returns their greatest length. It is smaller for a stall, in which no request overtook the slow ones. */
 export function getLongestShortWaitNs(intervalNs: number, isStall: boolean): number {
   return isStall ? Math.min(intervalNs, MIN_RETRANSMISSION_NS) : NOTABLE_WAIT_INTERVALS * intervalNs;
 }
 
 /** "Light loss has no latency": the answers show the latency of a window that lost at most a tenth of its requests. */
-export function isLightLoss(lostCount: number, sentCount: number): boolean {
-  return 10 * lostCount <= sentCount;
+export function isLightLoss(lossRatio: number): boolean {
+  return lossRatio <= 0.1;
 }
 
 /** "Recurring episodes" needs this many earlier ones. */

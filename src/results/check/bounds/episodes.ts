@@ -55,7 +55,7 @@ export function readEpisodes(expression: Expression, wanted: boolean, window: Re
   const hasWaits = listFlows(expression, log).some((flow) => overlapsAny(listWaits(flow, log), window));
   const delayed = hasWaits ? readTruth(expression, wanted, window, { ...log, countsWaits: true }) : truth;
   const phases = splitAtFaultChanges(window, log.times);
-  const notable = listNotableWaits(expression, window, log);
+  const notable = hasWaits ? listNotableWaits(expression, window, log) : [];
   const waits = hasWaits ? selectWaits(truth, delayed, phases, notable) : [];
   const gapNs = Math.min(getSampleGapNs(expression, log), totalNs([window]));
   const unseenNs = getUnseenNs(withWaits(truth.may, waits), phases, gapNs);

@@ -37,7 +37,7 @@ export function readChanges(
     ...withSlowRequests(logged, path, expression, window, log),
     ...listUnsampledEnd(path, logged, timing, log),
   ];
-  const changes = log.countsWaits === true ? withWaitsAsFailures(completed, path, window, log) : completed;
+  const changes = log.countsWaits === true ? withWaitsAsFailures(completed, path, timing, window, log) : completed;
   const inFlightFromNs = findInFlightStartNs(path, changes, timing, window, log);
   return changes.map((change) =>
     change.atNs >= inFlightFromNs && change.atNs > window.fromNs
@@ -94,14 +94,14 @@ function withoutInconclusiveProblems(
 function withWaitsAsFailures(
   changes: readonly SignalChange[],
   path: string,
+  timing: SignalTiming,
   window: TimeSpan,
   log: SignalLog,
 ): readonly SignalChange[] {
-  const timing = getSignalTiming(path, log);
   const { kind, probe } = timing;
   if (probe === undefined || !['answered', 'ok', 'loss', 'problem'].includes(kind ?? '')) return changes;
   const waits = listOverlapping(listWaits(probe, log, path), window);
-  const replacements = waits.map(({ fromNs, toNs, errorNs, usualNs, isCertain }) => ({
+  const replacements = waits.map(({ fromNs, toNs, errorNs, previousLatencyNs, isCertain }) => ({
     start: {
       ...toExactChange(path, isCertain && isRequestResult(timing) ? false : null, fromNs),
       earliestNs: getEarliestChangeNs(fromNs, probe.intervalNs + errorNs),
@@ -109,7 +109,7 @@ function withWaitsAsFailures(
     end: {
       atNs: toNs,
       sampledNs: toNs,
-      earliestNs: Math.max(fromNs + 1, toNs - usualNs - probe.intervalNs - errorNs),
+      earliestNs: Math.max(fromNs + 1, toNs - previousLatencyNs - probe.intervalNs - errorNs),
       latestNs: toNs + errorNs,
     },
   }));

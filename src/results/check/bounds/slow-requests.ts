@@ -76,7 +76,8 @@ export function hasHeavyLoss(flow: Flow, window: TimeSpan): boolean {
   const { lost } = countUnanswered(flow, window);
   if (lost === 0) return false;
   const { delayCounts, lostCount } = collectRequests(flow.seconds, window);
-  return !isLightLoss(lost, lostCount + sumBy([...delayCounts.values()], (count) => count));
+  const sentCount = lostCount + sumBy([...delayCounts.values()], (count) => count);
+  return !isLightLoss(lost / sentCount);
 }
 
 /**

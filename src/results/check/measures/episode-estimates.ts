@@ -47,7 +47,7 @@ export function estimateEpisodes(
   };
 }
 
-/** A fault that fits between two samples, or a wait, can hide an episode of its own. A break can split one. */
+/** Adds the episodes that short faults and waits can hide, and those that a short pause can split off. */
 function listHiddenEpisodes(periods: readonly Episodes[], sampledCount: number): readonly FiniteWidening[] {
   const faultCount = sumBy(periods, ({ shortFaults }) => shortFaults.length);
   const splitCount = sampledCount + sumBy(periods, ({ unseenBreaks }) => unseenBreaks.length);

@@ -6,11 +6,9 @@ import type { Impairment } from '../../../model/desired-state/desired-effect.ts'
 import type { ImpairParams } from '../../../plugins/fault/impair/impair-schema.ts';
 import { meanLoss } from '../../../plugins/fault/impair/loss.ts';
 import type { PlannedFault } from '../../../plugins/fault/planned-fault.ts';
+import { listFaultPeriods, type RunTimes } from '../log/run-times.ts';
 import { mergeSpans, overlapsAny } from '../time-spans.ts';
-import { listFaultPeriods, type RunTimes } from './run-times.ts';
-
-/** With more loss than this, a slow answer is likely to be a retransmission. */
-const MAX_LOSS = 0.1;
+import { isLightLoss } from './assumptions.ts';
 
 /** Returns a test for whether a delay or a rate limit was active in a period, and no other fault. */
 export function createSlowLinksTest(steps: readonly PlannedStep[], times: RunTimes): (period: TimeSpan) => boolean {
@@ -21,6 +19,7 @@ export function createSlowLinksTest(steps: readonly PlannedStep[], times: RunTim
   return (period) => overlapsAny(slow, period) && !overlapsAny(others, period);
 }
 
+/** With heavy loss, a slow answer is likely to be a retransmission. */
 function onlySlowsLinks({ kind, params }: PlannedFault): boolean {
   if (kind !== 'impair' || !isMap(params)) return false;
   const { impairment = {}, loss, trace } = params as Partial<ImpairParams>;
@@ -29,6 +28,6 @@ function onlySlowsLinks({ kind, params }: PlannedFault): boolean {
   ];
   return settings.every(
     ({ delayNs, rateBitPerSec, slotMaxNs, lossRatio = 0, corruptRatio = 0 }) =>
-      (delayNs ?? rateBitPerSec ?? slotMaxNs) !== undefined && lossRatio + corruptRatio <= MAX_LOSS,
+      (delayNs ?? rateBitPerSec ?? slotMaxNs) !== undefined && isLightLoss(lossRatio + corruptRatio),
   );
 }
