@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { appendFileSync, chownSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, chmodSync, chownSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -65,6 +65,41 @@ describe('an ordinary user', function () {
       return report.digest;
     });
     assert.equal(new Set(digests).size, 1, digests.join(' '));
+  });
+
+  it("needs a history that it can write for the gate, but no access to root's runs", () => {
+    const [user] = USERS;
+    const home = join(base, 'after-root');
+    const [reports, history] = [join(home, 'reports'), join(home, 'reports/history.ndjson')];
+    mkdirSync(reports, { recursive: true });
+    for (const path of [home, reports]) chownSync(path, user, user);
+    const run = (uid: number, ...options: string[]) =>
+      spawnSync(process.execPath, [main, 'run', 'two-nodes', ...options], {
+        uid,
+        gid: uid,
+        cwd: home,
+        encoding: 'utf8',
+        env: { PATH: process.env['PATH'], HOME: home },
+      });
+    assert.equal(run(0, '--gate', '--out', 'reports/private/run').status, 0);
+    chmodSync(join(reports, 'private'), 0o700);
+
+    for (const [mode, options] of [
+      [0o644, ['--gate']],
+      [0o600, []],
+    ] as const) {
+      chmodSync(history, mode);
+      const { status, stdout, stderr } = run(user, ...options);
+      assert.equal(status, 69, stderr);
+      assert.match(stderr, /history\.ndjson: permission denied\n +hint: .*sudo chown -R 65534 /);
+      assert.equal(stdout, '');
+    }
+
+    chownSync(history, user, user);
+    const { status, stdout, stderr } = run(user, '--gate', '--keep', '1');
+    assert.equal(status, 0, stderr);
+    assert.match(stdout, /nothing is worse than the baseline/);
+    assert.doesNotMatch(stderr, /permission denied/);
   });
 
   it('runs with imported images when root has built none, and without subordinate UIDs @extended', () => {

@@ -14,7 +14,7 @@ import { isConclusive } from '../../../results/history/run-entry.ts';
 import { excludeCandidateRuns, type RunSet } from '../../../results/history/run-set.ts';
 import { formatUtcTime } from '../../../results/report/format-values.ts';
 import type { BatchCheck } from '../../../results/report/batch/batch-checks.ts';
-import { HISTORY_FILE } from '../../../orchestration/runner/history/history-file.ts';
+import { checkHistoryAccess, HISTORY_FILE } from '../../../orchestration/runner/history/history-file.ts';
 import type { FoundHistory } from '../../../orchestration/runner/history/read-history.ts';
 import {
   describeUnreadableRecords,
@@ -55,6 +55,7 @@ export function checkGateOptions(settings: OutputSettings, root: string, reports
   if (tolerance !== undefined) parseTolerance(tolerance);
   const gateRoot = findGateRoot(settings, root, reports);
   if (baseline !== undefined && !isInRoot(baseline, gateRoot)) selectRuns(baseline, { withDeleted: true });
+  if (gate) checkHistoryAccess(gateRoot, 'write');
   if (gate && gateRoot !== root) checkWritable('--gate', join(gateRoot, HISTORY_FILE), HISTORY_FILE);
 }
 

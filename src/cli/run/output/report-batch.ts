@@ -4,6 +4,7 @@ import { errorMessage } from '../../../base/errors/chaos-error.ts';
 import { exists } from '../../../base/linux/fs/read-or-default.ts';
 import { formatLabeledLine } from '../../../results/report/paint.ts';
 import { listBatchFileNames } from '../../../results/report/batch/batch-files.ts';
+import { checkHistoryAccess } from '../../../orchestration/runner/history/history-file.ts';
 import { pruneBatches } from '../../../orchestration/runner/history/prune-batches.ts';
 import { findReportPath, shortenPath } from '../../../orchestration/runner/directory/run-directory.ts';
 import { EXIT, explainExitCode } from '../../exit-code.ts';
@@ -24,7 +25,9 @@ const MAX_GATE_REPORTS = 5;
 export function prepareOutputs(settings: OutputSettings, io: Io): void {
   if (settings.junit !== undefined) prepareJunit(settings.junit);
   prepareSummary(settings, io);
-  checkGateOptions(settings, getReportsRoot(settings.out, io.cwd), getReportsRoot(undefined, io.cwd));
+  const root = getReportsRoot(settings.out, io.cwd);
+  checkHistoryAccess(root, 'read');
+  checkGateOptions(settings, root, getReportsRoot(undefined, io.cwd));
 }
 
 /** Decides a batch, prints the result, and writes it to all requested files. Returns the exit code. */

@@ -9,7 +9,9 @@ import type { BatchRecord } from '../../../results/history/batch-records.ts';
 import type { NotRun } from '../../../results/history/history-data.ts';
 import type { EntryMeasure, RunEntry } from '../../../results/history/run-entry.ts';
 import { toFileError } from '../../../base/linux/fs/file-error.ts';
-import { exists, readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
+import { ChaosError } from '../../../base/errors/chaos-error.ts';
+import { formatShellCommand } from '../../../results/report/format-values.ts';
+import { exists, isFile, readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
 import { tryLock } from '../../../base/linux/fs/file-lock.ts';
 import { writeFileWithPathInError } from '../../../base/linux/fs/full-disk.ts';
 import { notRunSchema, runLineSchema, sharedRunFieldsSchema } from './history.schema.ts';
@@ -133,6 +135,23 @@ function readHistoryText(path: string): string {
   } catch (error) {
     throw toFileError(error, { operation: 'read', path }) ?? error;
   }
+}
+
+/**
+ * Checks that this user may use an existing history file, which a run with sudo may have taken over. A gate that cannot
+ * write its history would forget its baselines.
+ * @throws ChaosError 'cannot-run-here'
+ */
+export function checkHistoryAccess(directory: string, operation: 'read' | 'write'): void {
+  const path = join(directory, HISTORY_FILE);
+  if (!isFile(path)) return;
+  const fd = readOrDefault(undefined, () => openSync(path, operation === 'read' ? 'r' : 'a+'));
+  if (fd === undefined) {
+    throw new ChaosError('cannot-run-here', `cannot ${operation} the history ${path}: permission denied`, {
+      hint: `if it belongs to another user, run: ${formatShellCommand(['sudo', 'chown', '-R', String(process.geteuid?.()), `${directory}/`])}`,
+    });
+  }
+  closeSync(fd);
 }
 
 function toRunEntry(perRun: PerRunFields, kind: SharedRunFields): RunEntry {

@@ -11,7 +11,7 @@ import { inferMeasureDirection } from '../../../experiment/plan/checks/measure-d
 import { errorMessage } from '../../../base/errors/chaos-error.ts';
 import type { HistoryData, ListedPage } from '../../../results/history/history-data.ts';
 import { toRunEntry, toUnfinishedEntry, type RunEntry } from '../../../results/history/run-entry.ts';
-import { exists, readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
+import { exists, isFile, readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
 import { toFileError } from '../../../base/linux/fs/file-error.ts';
 import { readTextFile } from '../../../base/linux/fs/text-file.ts';
 import { getParamsChecksum } from '../../../results/report/build-report.ts';
@@ -117,8 +117,7 @@ function byStart({ run: a }: HistoryRunLine, { run: b }: HistoryRunLine): number
  */
 function isHistoryWithoutRuns(directory: string, { runs }: HistoryLines): boolean {
   return [...runs.values()].every(
-    ({ run, isKept, isDeleted }) =>
-      isKept === true || isDeleted === true || !exists(join(directory, originalDirectory(run.directory))),
+    ({ run, isKept, isDeleted }) => isKept === true || isDeleted === true || isRunDeleted(directory, run),
   );
 }
 
@@ -141,7 +140,7 @@ function findRetainedLines(
     })
     .map((line) => {
       const isKept = line.isKept === true || hasOnlyHistory;
-      const isDeleted = !isKept && !exists(join(directory, originalDirectory(line.run.directory)));
+      const isDeleted = !isKept && isRunDeleted(directory, line.run);
       return {
         ...line,
         ...(isKept && { isKept }),
@@ -149,6 +148,11 @@ function findRetainedLines(
         run: { ...line.run, report: null, isGone: true },
       };
     });
+}
+
+/** A run in another user's private directory counts as present. */
+function isRunDeleted(root: string, { directory }: RunEntry): boolean {
+  return readOrDefault(false, () => !exists(join(root, originalDirectory(directory))));
 }
 
 function runIdentity({ id, startedAt }: RunEntry): string {
@@ -274,11 +278,11 @@ function scanDirectory(
   const visit = (relativePath: string, depth: number): void => {
     const path = join(root, relativePath);
     const isRun = cachedByDirectory.has(relativePath)
-      ? exists(join(path, 'run.json')) || isSummaryDirectory(path)
+      ? isFile(join(path, 'run.json')) || isSummaryDirectory(path)
       : holdsRun(path);
     if (isRun) runs.push(relativePath);
     // The runs of a hunt or a review are no results of the user's scenarios.
-    else if (depth > 0 && GENERATED_RESULTS_MARKERS.some((name) => exists(join(path, name)))) {
+    else if (depth > 0 && GENERATED_RESULTS_MARKERS.some((name) => isFile(join(path, name)))) {
       pages.push(...GENERATED_RESULTS_PAGES.map((name) => join(relativePath, name)));
     } else if (depth <= MAX_DEPTH) {
       for (const entry of readEntries(root, relativePath)) {
