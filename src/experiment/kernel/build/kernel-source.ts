@@ -44,17 +44,20 @@ export async function downloadKernelSource(
   }));
   if (Array.isArray(versions) && versions.includes(tested.version))
     downloads.unshift({ origin: 'the mirror', start: () => apt.downloadPackage(pkg, tested.version) });
+  let lastFailure = '';
   for (const { origin, start } of downloads) {
     onStep(`downloading ${pkg} ${tested.version} from ${origin}`);
     const result = await start().catch(keepFailure);
     if (typeof result === 'string') return { package: pkg, version: tested.version, path: result };
-    onStep(`warning: ${result.message.split('\n')[0] ?? ''}`);
+    const [reason = ''] = result.message.split('\n');
+    onStep(`warning: ${reason}`);
+    lastFailure = `\n${origin}: ${reason}`;
   }
 
   if (versions instanceof ChaosError) throw versions;
   // A release candidate (7.3~rc1) does not belong to the series.
   const newest = versions.find((version) => parseSeriesName(version) === name);
-  if (newest === undefined) throw new SeriesUnavailableError(`the mirror has no ${pkg} in ${suite}`);
+  if (newest === undefined) throw new SeriesUnavailableError(`the mirror has no ${pkg} in ${suite}${lastFailure}`);
   if (newest !== tested.version)
     onStep(`warning: the tested version ${tested.version} is not available; downloading ${newest} instead`);
   return { package: pkg, version: newest, path: await apt.downloadPackage(pkg, newest) };

@@ -18,7 +18,7 @@ export interface SeriesFailure {
 
 /** The hint for a build that could not get the tested source. */
 export const TESTED_SOURCE_HINT =
-  'the tested source is on snapshot.debian.org. Allow access to it, set CHAOS_DEBIAN_SNAPSHOT to the URL of a copy, or update chaos';
+  'the tested source is on snapshot.debian.org. Check that this machine can reach it, or the copy that CHAOS_DEBIAN_SNAPSHOT names, and try again';
 
 const STAGE_MESSAGES: Readonly<Record<BuildStage, { readonly failed: string; readonly hint: string }>> = {
   download: {

@@ -150,7 +150,9 @@ describe('downloading the kernel source', () => {
 
   it('accepts neither another series nor a release candidate', async () => {
     for (const name of ['7.3', '7.5'])
-      await assert.rejects(download(`${name}.1-1`), { message: `the mirror has no linux-source-${name} in trixie` });
+      await assert.rejects(download(`${name}.1-1`), {
+        message: new RegExp(`^the mirror has no linux-source-${name} in trixie\nthe snapshot archive: .*404`),
+      });
   });
 
   it('tells a missing suite from a failed download', async () => {
