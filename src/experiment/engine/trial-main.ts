@@ -10,8 +10,9 @@ import { prepareStagingDirectory } from '../../lab/drivers/netns/node-root.ts';
 
 const TRIAL_DIRECTORY = '/run/trial';
 
-prepareStagingDirectory();
+const layers = (process.env['CHAOS_LAYERS'] ?? '').split(':').reverse();
+prepareStagingDirectory(layers);
 for (const name of ['root', 'upper', 'work']) mkdirSync(`${TRIAL_DIRECTORY}/${name}`, { recursive: true });
-mountLayers((process.env['CHAOS_LAYERS'] ?? '').split(':').reverse(), `${TRIAL_DIRECTORY}/root`, TRIAL_DIRECTORY);
+mountLayers(layers, `${TRIAL_DIRECTORY}/root`, TRIAL_DIRECTORY);
 execFileSync('chroot', [`${TRIAL_DIRECTORY}/root`, 'ip', 'link', 'add', 'cw0', 'type', 'veth']);
 writeSync(1, `${JSON.stringify({ type: 'trial-passed' })}\n`);

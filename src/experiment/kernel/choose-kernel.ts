@@ -197,18 +197,19 @@ export function findMissingHostFeatures(
   requirements: KernelRequirements,
   host: HostFeatures,
 ): readonly MissingHostFeature[] {
-  if (host.namespaces === null)
-    return [
-      {
-        name: 'namespaces for this user',
-        fix: 'use sudo, or run sysctl -w kernel.unprivileged_userns_clone=1 kernel.apparmor_restrict_unprivileged_userns=0',
-      },
-    ];
+  if (host.namespaces === null) return [{ name: 'namespaces for this user', fix: getNamespaceFix(host) }];
   const required = BASIC_FEATURES.filter(({ key }) => key !== 'netem' || requirements.netem);
   const missing = required
     .filter(({ key }) => !host[key])
     .map(({ key, name, fix }) => ({ name, fix: missingToolFix(host, key) ?? fix }));
   return [...missing, ...(host.missing ?? []).map(toMissingFeature)];
+}
+
+/** A user namespace cannot mount a new /proc while a part of the old one is hidden or read-only. */
+function getNamespaceFix({ errors }: HostFeatures): string {
+  return errors['namespaces']?.includes('mount /proc') === true
+    ? "use sudo, or remove the restrictions on /proc, such as systemd's ProtectKernelTunables"
+    : 'use sudo, or run sysctl -w kernel.unprivileged_userns_clone=1 kernel.apparmor_restrict_unprivileged_userns=0';
 }
 
 /**

@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { readTextOrEmpty } from '../../base/linux/fs/read-or-default.ts';
 import { getPidNamespacePrefix } from '../../base/linux/process/die-with-parent.ts';
 import { tryUnshare } from '../../base/linux/process/try-unshare.ts';
 
@@ -79,11 +80,16 @@ export function detectDockerIsolation(): HostIsolation | undefined {
   return cachedDockerIsolation.isolation;
 }
 
-/** Returns whether the bounding set has all capabilities. It is reduced in containers and on hardened CI runners. */
+/** Returns whether the bounding set is known to have all capabilities. It is reduced in containers and on hardened CI runners. */
 export function hasAllCapabilities(): boolean {
   const bounding = /^CapBnd:\s*([0-9a-f]+)$/m.exec(readFileSync('/proc/self/status', 'utf8'))?.[1];
-  const lastCapability = BigInt(readFileSync('/proc/sys/kernel/cap_last_cap', 'utf8').trim());
+  const lastCapability = BigInt(readTextOrEmpty('/proc/sys/kernel/cap_last_cap').trim());
   return BigInt(`0x${bounding ?? '0'}`) === (1n << (lastCapability + 1n)) - 1n;
+}
+
+/** Returns the error with which the kernel denies this user the namespaces. */
+export function findIsolationError(): string | undefined {
+  return tryUnshare(['--user', '--map-root-user', ...UNSHARE_ARGUMENTS]);
 }
 
 function tryIsolationMethods(): HostIsolation | undefined {

@@ -57,14 +57,16 @@ export async function runStoreCommand(
     ...(signal && { cancelSignal: signal }),
   });
   for await (const line of child) progress(line);
-  const { exitCode, stderr, isCanceled } = await child;
+  const { exitCode, signal: endSignal, stderr, isCanceled } = await child;
   if (isCanceled) throw imageInterruptedError();
   if (exitCode === 0) return;
   if (exitCode === CHAOS_ERROR_EXIT_CODE) {
     const { code, message, hint } = JSON.parse(stderr.split('\n').at(-1) ?? '') as StoreCommandError;
     throw new ChaosError(code, `${FAILURE_MESSAGES[command.action]}: ${message}`, { hint });
   }
-  const { reason, hint } = explainImageFailure(stderr);
+  const { reason, hint } = explainImageFailure(
+    stderr === '' ? `it ended with ${endSignal ?? `exit code ${String(exitCode)}`}` : stderr,
+  );
   throw new ChaosError('cannot-run-here', `${FAILURE_MESSAGES[command.action]}: ${reason}`, { hint });
 }
 

@@ -26,7 +26,7 @@ const LINUX_6_1 = ['-DCALL=SYS_memfd_create', '-DFLAG=0x10', '-DERROR=EINVAL'];
 const LINUX_5_8 = ['-DCALL=SYS_close_range', '-DERROR=ENOSYS'];
 const MEMFD_NOEXEC = ['-DCALL=SYS_memfd_create', '-DFLAG=0x10', '-DERROR=EACCES'];
 
-describe('the embedded kernel on an imitation of another host', () => {
+describe('chaos on an imitation of another host', () => {
   const directory = useTempDirectory();
 
   function chaosOn(host: readonly string[], argv: readonly string[]) {
@@ -61,7 +61,53 @@ describe('the embedded kernel on an imitation of another host', () => {
     assert.equal(await findBootFailure(await wrapKernel('kill -KILL $$')), 'it ended with SIGKILL');
   });
 
-  describe('if it cannot boot', () => {
+  describe('a hardened service', () => {
+    /** Runs a script in a private mount namespace, where `chaos` is a command. */
+    function runScript(script: string) {
+      const cwd = directory.path();
+      writeFileSync(join(cwd, 'cut.yml'), SCENARIO);
+      const prelude = `chaos() { "${process.execPath}" "${root}dist/cli/main.js" "$@"; }`;
+      return execa('unshare', ['--mount', 'sh', '-ec', `${prelude}\n${script}`], { cwd, all: true, reject: false });
+    }
+
+    before(function () {
+      if (process.getuid?.() !== 0) this.skip();
+    });
+
+    for (const call of ['mount', 'capset', 'ptrace']) {
+      it(`rejects a run if a filter kills the callers of ${call}`, async () => {
+        const { exitCode, all } = await chaosOn([`-DCALL=SYS_${call}`], ['run', './cut.yml']);
+        assert.equal(exitCode, 69, all);
+        assert.match(all, new RegExp(`the system call ${call}, .*\\n +hint: .*SystemCallErrorNumber=EPERM`));
+      });
+    }
+
+    it('runs a lab if mount returns an error and /proc shows only processes', async () => {
+      const filter = compileProgram('fail-call', directory.path(), ['-DCALL=SYS_mount', '-DERROR=EPERM']);
+      const { exitCode, all } = await runScript(`
+        mount -t proc -o subset=pid proc /proc
+        ${filter} "${process.execPath}" "${root}dist/cli/main.js" run ./cut.yml`);
+      assert.equal(exitCode, 0, all);
+    });
+
+    it('runs a lab on the host kernel from a directory below /run', async () => {
+      const { exitCode, all } = await runScript(`
+        mount -t tmpfs runner /run
+        mount --mkdir --bind . /run/runner
+        cd /run/runner
+        chaos run ./cut.yml --kernel host --out run`);
+      const report = JSON.parse(readFileSync(join(directory.path(), 'run/report.json'), 'utf8'));
+      assertRunPassed(report, { code: exitCode, output: all });
+    });
+
+    it('completes chaos doctor without a temporary directory', async () => {
+      const { exitCode, all } = await runScript('TMPDIR=$PWD/missing chaos doctor ./cut.yml');
+      assert.equal(exitCode, 0, all);
+      assert.match(all, /missing is not a writable directory/);
+    });
+  });
+
+  describe('an embedded kernel that cannot boot', () => {
     before(async function () {
       // The 6.12 series needs neither of the failing system calls.
       if ((await findKernel())?.seccomp === false) this.skip();

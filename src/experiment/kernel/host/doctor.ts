@@ -68,8 +68,6 @@ export async function checkMachine({
     ok: host.ok || embedded.ok,
     optional: false,
     detail: `the host kernel ${host.ok ? 'can' : 'cannot'} run labs; the embedded kernel ${embedded.ok ? 'can' : 'cannot'} run labs`,
-    // Suggest a build only if the first embedded check failed, which is the check of the kernel binary.
-    ...(!host.ok && embedded.checks[0]?.ok === false && { fix: ['chaos', 'kernel', 'build'] }),
   };
   const all = [...checks, anyKernelCheck];
   return { ok: all.every((check) => check.ok || check.optional), checks: all };

@@ -1,6 +1,6 @@
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { SYSTEM_PATH } from '../../../base/linux/paths/system-path.ts';
-import { detectHostIsolation, type HostIsolation } from '../host-isolation.ts';
+import { detectHostIsolation, findIsolationError, type HostIsolation } from '../host-isolation.ts';
 
 /** An optional kernel feature: a device type of `ip link add`, or a qdisc of `tc`. */
 export interface KernelFeature {
@@ -76,7 +76,10 @@ export function detectHostFeatures(features: readonly KernelFeature[] = []): Hos
     netem: works('netem'),
     nftNetdev: works('nftNetdev'),
     missing,
-    errors: Object.fromEntries(errors),
+    errors: {
+      ...Object.fromEntries(errors),
+      ...(isolation === undefined && { namespaces: findIsolationError() ?? '' }),
+    },
   };
 }
 

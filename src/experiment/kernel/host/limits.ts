@@ -1,9 +1,11 @@
 import { readFileSync } from 'node:fs';
+import { totalmem } from 'node:os';
 import { sum } from '../../../base/collections/lists.ts';
 import { readTextOrEmpty } from '../../../base/linux/fs/read-or-default.ts';
 import { remainingCgroupCapacity } from '../../../base/linux/process/cgroup-limits.ts';
 import { listDirectory } from '../../../base/linux/fs/list-directory.ts';
 import type { KernelName } from '../../run-file/run-file.ts';
+import { findFatalSystemCall } from './system-call-filter.ts';
 
 const MEGABYTE = 2 ** 20;
 
@@ -32,8 +34,10 @@ export interface ResourceLimits {
   /** The cgroup's limits. */
   readonly cgroupProcesses: number;
   readonly cgroupMemoryMb: number;
-  /** Available memory plus free swap. */
+  /** Available memory plus free swap, or all memory if the machine hides its usage. */
   readonly machineMemoryMb: number;
+  /** A system call for which a seccomp filter kills the caller. */
+  readonly fatalSystemCall?: string | undefined;
 }
 
 /** A resource that a run needs but cannot get, and how to fix that. */
@@ -115,9 +119,19 @@ export function findResourceShortages(
       fix: '--kernel host',
     },
   ];
-  return all
-    .filter(({ needed, available }) => needed > available)
-    .map(({ message, fix }) => ({ message: `the lab needs ${message}`, fix }));
+  const tooLow = all.filter(({ needed, available }) => needed > available);
+  const shortages = [...findFilterShortage(kernel, limits), ...tooLow];
+  return shortages.map(({ message, fix }) => ({ message: `the lab needs ${message}`, fix }));
+}
+
+function findFilterShortage(kernel: KernelName, { fatalSystemCall: call }: ResourceLimits): ResourceShortage[] {
+  if (call === undefined || (call === 'ptrace' && kernel === 'host')) return [];
+  return [
+    {
+      message: `the system call ${call}, but a seccomp filter kills any program that makes it`,
+      fix: 'let the filter return an error instead, and allow capset (systemd: SystemCallErrorNumber=EPERM and SystemCallFilter=capset)',
+    },
+  ];
 }
 
 function formatMb(megabytes: number): string {
@@ -133,7 +147,8 @@ function raiseLimitHint(flag: string, resource: string, to: number | 'unlimited'
 /** Reads the current limits. They are not cached, because other processes use the machine too. */
 export function readResourceLimits(): ResourceLimits {
   const processLimits = readFileSync('/proc/self/limits', 'utf8');
-  const memory = readFileSync('/proc/meminfo', 'utf8');
+  // systemd's ProcSubset=pid hides this file.
+  const memory = readTextOrEmpty('/proc/meminfo');
   const kB = (name: string): number => Number(new RegExp(`^${name}:\\s+(\\d+)`, 'm').exec(memory)?.[1] ?? 0);
   return {
     addressSpaceMb: parseLimit(processLimits, 'Max address space').soft / MEGABYTE,
@@ -143,7 +158,8 @@ export function readResourceLimits(): ResourceLimits {
     processes: countAvailableProcesses(parseLimit(processLimits, 'Max processes').soft),
     cgroupProcesses: remainingCgroupCapacity('pids'),
     cgroupMemoryMb: remainingCgroupCapacity('memory') / MEGABYTE,
-    machineMemoryMb: (kB('MemAvailable') + kB('SwapFree')) / 1024,
+    machineMemoryMb: memory === '' ? totalmem() / MEGABYTE : (kB('MemAvailable') + kB('SwapFree')) / 1024,
+    fatalSystemCall: findFatalSystemCall(),
   };
 }
 

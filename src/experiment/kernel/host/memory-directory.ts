@@ -21,9 +21,11 @@ export function requireMemoryDirectory(memoryMb: number): string {
 /** Returns the problem if no directory can hold the guest's memory. */
 export function findGuestMemoryShortage(memoryMb: number): ResourceShortage | undefined {
   if (findDirectoryWithSpace(memoryMb) !== undefined) return undefined;
-  const details = candidateDirectories().map((path) => `${path} has ${Math.floor(freeMb(path))} MB`);
+  const details = candidateDirectories().map((path) =>
+    isNoExec(path) ? `${path} is mounted noexec` : `${path} has ${Math.floor(freeMb(path))} MB`,
+  );
   return {
-    message: `no directory has room for ${memoryMb} MB of guest memory (${details.join(', ')})`,
+    message: `no directory can hold ${memoryMb} MB of guest memory (${details.join(', ')})`,
     fix: `one of these directories needs that much free space and must not be mounted noexec, for example: mount -o remount,size=${memoryMb + 64}M,exec /dev/shm`,
   };
 }
@@ -34,8 +36,7 @@ function candidateDirectories(): readonly string[] {
 }
 
 function findDirectoryWithSpace(memoryMb: number): string | undefined {
-  const mounts = readFileSync('/proc/self/mounts', 'utf8');
-  return candidateDirectories().find((directory) => !isNoExec(mounts, directory) && freeMb(directory) >= memoryMb);
+  return candidateDirectories().find((directory) => !isNoExec(directory) && freeMb(directory) >= memoryMb);
 }
 
 function freeMb(directory: string): number {
@@ -47,8 +48,8 @@ function freeMb(directory: string): number {
   }
 }
 
-function isNoExec(mounts: string, directory: string): boolean {
-  return mounts
+function isNoExec(directory: string): boolean {
+  return readFileSync('/proc/self/mounts', 'utf8')
     .split('\n')
     .map((line) => line.split(' '))
     .some(([, path, , flags]) => path === directory && (flags ?? '').split(',').includes('noexec'));

@@ -16,7 +16,7 @@ import {
 } from '../../../base/linux/syscall/namespaces.ts';
 import { DEPLOY_ENDED_FILE } from '../../undo/destroy-lab.ts';
 import { extractErrorMessage } from '../containerlab/containerlab-cli.ts';
-import { coverWithTmpfs, isolateNewEntries } from '../containerlab/containers/cover-mounts.ts';
+import { coverWithTmpfs, isolateNewEntries } from '../cover-mounts.ts';
 import type { LabContext } from '../lab.ts';
 import type { CommandFailure } from '../shell/command-failures.ts';
 import { isHarmlessFailure, splitLoggedCommand } from '../../../model/topology/harmless-failure.ts';

@@ -5,7 +5,7 @@ import { errorMessage } from '../../../base/errors/chaos-error.ts';
 import { removeCgroup } from '../../../base/linux/process/cgroups.ts';
 import { libc } from '../../../base/linux/syscall/libc.ts';
 import type { ContainerImagesRequest } from './containers/container-images.ts';
-import { isolateNewEntries, coverWithOverlay } from './containers/cover-mounts.ts';
+import { isolateNewEntries, coverWithOverlay } from '../cover-mounts.ts';
 import { writeImageArchive } from './image-archive.ts';
 import { loadImages } from './load-images.ts';
 import { startPrivateDocker } from './docker/private-docker.ts';

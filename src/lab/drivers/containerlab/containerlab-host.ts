@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createNamespaces, type NamespaceFds } from '../../../base/linux/syscall/namespaces.ts';
-import { coverWithTmpfs, coverWithOverlay } from './containers/cover-mounts.ts';
+import { coverWithTmpfs, coverWithOverlay } from '../cover-mounts.ts';
 
 export const OVERLAY_DIRECTORY = '/run/chaos-covers';
 

@@ -53,7 +53,8 @@ interface CreatedNode {
 }
 
 async function startLab(topology: Topology, context: LabContext): Promise<StartedLab> {
-  prepareStagingDirectory();
+  const layers = new Set(topology.nodes.flatMap((node) => getImageRoot(node, context).layers));
+  prepareStagingDirectory([context.runDirectory, ...layers]);
   if (context.ownsKernel === true) raiseMachineLimits();
   context.signal.throwIfAborted();
   const buildEnvironment = createEnvironmentBuilder(topology);

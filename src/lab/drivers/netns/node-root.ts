@@ -1,9 +1,20 @@
-import { existsSync, mkdirSync, openSync, readdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
-import { compareText } from '../../../base/collections/lists.ts';
+import {
+  existsSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  realpathSync,
+  renameSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { compareText, unique } from '../../../base/collections/lists.ts';
 import { readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
 import { libc, SystemCallError } from '../../../base/linux/syscall/libc.ts';
 import { MOUNT_FLAG } from '../../../base/linux/syscall/mount.ts';
 import type { TmpfsDirectory } from '../../../model/service/service.ts';
+import { coverWithTmpfs } from '../cover-mounts.ts';
 import { setDirectoryOwner, lookUpId } from '../owned-directory.ts';
 import type { TopologyNode } from '../../../model/topology/topology.ts';
 import { mountLayers } from './mount-layers.ts';
@@ -16,10 +27,14 @@ const STAGING_DIRECTORY = '/run/node';
 
 let hasStagingDirectory = false;
 
-/** Mounts a private /run. The engine calls this once, before it creates any node. */
-export function prepareStagingDirectory(): void {
+/**
+ * Mounts a private /run. The engine calls this once, before it creates any node.
+ * @param neededPaths paths that stay visible, like chaos itself. Some CI runners work below /run.
+ */
+export function prepareStagingDirectory(neededPaths: readonly string[]): void {
   hasStagingDirectory = true;
-  libc.mount('chaos', '/run', 'tmpfs', 0, 'mode=755');
+  const paths = [fileURLToPath(import.meta.url), ...neededPaths].flatMap((path) => [path, realpathSync(path)]);
+  coverWithTmpfs('/run', unique(paths.flatMap((path) => /^\/run\/[^/]+/.exec(path) ?? [])));
   mkdirSync(STAGING_DIRECTORY);
 }
 
@@ -65,7 +80,7 @@ export function mountNodeRoot(
 ): number {
   libc.mount('', '/', null, MOUNT_FLAG.REC | MOUNT_FLAG.PRIVATE, null);
   // With a container driver, the engine's /run holds Docker's socket. The setup node then mounts /run only for itself.
-  if (!hasStagingDirectory) prepareStagingDirectory();
+  if (!hasStagingDirectory) prepareStagingDirectory(layers);
   libc.mount('node', STAGING_DIRECTORY, 'tmpfs', 0, 'mode=755');
   const root = `${STAGING_DIRECTORY}/root`;
   const tmpfsRootFd = openSync(STAGING_DIRECTORY, 'r');

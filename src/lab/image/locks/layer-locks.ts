@@ -1,9 +1,9 @@
-import { closeSync, fstatSync, openSync, readFileSync, statSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { unique } from '../../../base/collections/lists.ts';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import { trySharedLock, tryLock } from '../../../base/linux/fs/file-lock.ts';
-import { readIfExists } from '../../../base/linux/fs/read-or-default.ts';
+import { readIfExists, readTextOrEmpty } from '../../../base/linux/fs/read-or-default.ts';
 import { readArgv } from '../../../base/linux/process/processes.ts';
 
 /**
@@ -66,7 +66,7 @@ export function lockUnusedLayers(directories: readonly string[], optional: reado
 function describeLockHolders(directory: string): readonly string[] {
   const { ino } = statSync(directory);
   const lock = new RegExp(`^\\d+: FLOCK +\\S+ +READ +(\\d+) \\S+:${ino} `, 'gm');
-  return [...readFileSync('/proc/locks', 'utf8').matchAll(lock)].map(([, pid = '']) => {
+  return [...readTextOrEmpty('/proc/locks').matchAll(lock)].map(([, pid = '']) => {
     const argv = readArgv(Number(pid));
     const program = argv.findIndex((word) => /(?:main\.js|chaos|chaoslab)$/.test(word));
     const words = argv.slice(program + 1);

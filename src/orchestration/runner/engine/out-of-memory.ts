@@ -1,11 +1,11 @@
-import { readFileSync } from 'node:fs';
 import { unique } from '../../../base/collections/lists.ts';
+import { readTextOrEmpty } from '../../../base/linux/fs/read-or-default.ts';
 import type { OutOfMemory } from '../../../model/events/events.ts';
 import type { SandboxEnd } from './supervise-sandbox.ts';
 
 /** Returns the number of OOM kills on this machine, including those in cgroups. See vmstat in proc(5). */
 export function readOomKillCount(): number {
-  return Number(/^oom_kill (\d+)$/m.exec(readFileSync('/proc/vmstat', 'utf8'))?.[1] ?? 0);
+  return Number(/^oom_kill (\d+)$/m.exec(readTextOrEmpty('/proc/vmstat'))?.[1] ?? 0);
 }
 
 /**

@@ -3,6 +3,7 @@ import { unique } from '../../../base/collections/lists.ts';
 import { errorMessage } from '../../../base/errors/chaos-error.ts';
 import { SYSTEM_PATH, withSystemPath } from '../../../base/linux/paths/system-path.ts';
 import { findStoreSandboxProblem } from '../../../lab/image/store/store-sandbox.ts';
+import { findTempDirectoryProblem } from '../../../base/linux/paths/temp-directory.ts';
 import type { Environment } from '../../../base/linux/process/environment.ts';
 import type { Plan } from '../../../experiment/plan/plan.ts';
 import { builtInImageVersion } from '../../../lab/image/known-images.ts';
@@ -108,6 +109,8 @@ export async function checkArchiveAccess(): Promise<DoctorCheck> {
   const { checkDebianArchive } = await import('../../../lab/image/debian/check-debian-archive.ts');
   const check = { name: "Debian's archive", optional: true };
   if (findProgram('apt-get') === undefined) return { ...check, ok: false, detail: 'needs apt' };
+  const tempProblem = findTempDirectoryProblem();
+  if (tempProblem !== undefined) return { ...check, ok: false, detail: `not tested: ${tempProblem}` };
   const failure = await checkDebianArchive();
   if (failure === undefined) {
     const detail = `reachable, and the signatures of ${RELEASES.join(' and ')} are valid`;

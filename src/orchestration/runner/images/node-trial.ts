@@ -6,6 +6,7 @@ import { formatImageName, listUsableImages, selectLayersToCopy } from '../../../
 import type { NodeStartResult, NodeStartTestOptions } from '../../../experiment/kernel/host/doctor.ts';
 import { setFairTimeout } from '../../../experiment/kernel/fair-timeout.ts';
 import { startSandbox } from '../../../experiment/kernel/start-sandbox.ts';
+import { findTempDirectoryProblem } from '../../../base/linux/paths/temp-directory.ts';
 import type { Environment } from '../../../base/linux/process/environment.ts';
 import type { Plan } from '../../../experiment/plan/plan.ts';
 import { ENGINE_IMAGES, requiredImages } from './image-checks.ts';
@@ -43,6 +44,8 @@ export async function testNodeStartup(
       detail: "not tested: your first run on this kernel will copy root's images to your cache",
     };
   }
+  const tempProblem = findTempDirectoryProblem();
+  if (tempProblem !== undefined) return { outcome: 'not-tried', detail: `not tested: ${tempProblem}` };
   const problem = await runTestSandbox(options, environment).catch(errorMessage);
   return problem === undefined
     ? { outcome: 'passed', detail: 'started, and ran a program from the base image' }

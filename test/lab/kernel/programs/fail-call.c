@@ -1,6 +1,6 @@
 /*
- * Runs a command in which the system call CALL fails with ERROR. If FLAG is defined, the call fails only when its
- * second argument has that flag. Define these macros on the compiler's command line.
+ * Runs a command in which the system call CALL fails with ERROR. Without ERROR, the caller is killed. If FLAG is defined,
+ * the call fails only when its second argument has that flag. Define these macros on the compiler's command line.
  */
 #include <errno.h>
 #include <linux/filter.h>
@@ -21,7 +21,11 @@ static struct sock_filter filter[] = {
     LOAD(args[1]),
     ALLOW_UNLESS(BPF_JSET, FLAG),
 #endif
+#ifdef ERROR
     BPF_STMT(BPF_RET, SECCOMP_RET_ERRNO | ERROR),
+#else
+    BPF_STMT(BPF_RET, SECCOMP_RET_KILL_PROCESS),
+#endif
 };
 
 int main(int argc, char **argv) {

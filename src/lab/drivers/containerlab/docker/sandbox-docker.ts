@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { libc } from '../../../../base/linux/syscall/libc.ts';
 import { MOUNT_FLAG } from '../../../../base/linux/syscall/mount.ts';
 import type { LabContext } from '../../lab.ts';
-import { isolateNewEntries, coverWithTmpfs, coverWithOverlay } from '../containers/cover-mounts.ts';
+import { isolateNewEntries, coverWithTmpfs, coverWithOverlay } from '../../cover-mounts.ts';
 import { mountTmpfs } from './data-root.ts';
 import type { DockerLocation } from './docker-location.ts';
 import { LAB_DIRECTORY, type LabDocker } from './lab-docker.ts';

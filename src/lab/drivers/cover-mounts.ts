@@ -1,7 +1,7 @@
 import { closeSync, existsSync, mkdirSync, openSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { libc, O } from '../../../../base/linux/syscall/libc.ts';
-import { MOUNT_FLAG } from '../../../../base/linux/syscall/mount.ts';
+import { libc, O } from '../../base/linux/syscall/libc.ts';
+import { MOUNT_FLAG } from '../../base/linux/syscall/mount.ts';
 
 /**
  * Mounts an empty tmpfs over `path`, in which only `visiblePaths` stay visible. Call it in a private mount namespace.
