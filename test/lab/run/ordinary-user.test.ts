@@ -82,7 +82,7 @@ describe('an ordinary user', function () {
         env: { PATH: process.env['PATH'], HOME: home },
       });
     assert.equal(run(0, '--gate', '--out', 'reports/private/run').status, 0);
-    chmodSync(join(reports, 'private'), 0o700);
+    for (const name of ['private', 'index.html', 'metrics.prom']) chmodSync(join(reports, name), 0o700);
 
     for (const [mode, options] of [
       [0o644, ['--gate']],

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import type { LiveHistory } from '../../../results/history/latest-results.ts';
 import { renderOpenMetrics, UNFINISHED_METRIC } from '../../../results/history/open-metrics.ts';
-import { exists, readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
-import { readTextFile } from '../../../base/linux/fs/text-file.ts';
+import { readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
+import { readFileStart } from '../../../base/linux/fs/read-file-start.ts';
 import { replaceFile } from './history-file.ts';
 
 /** The Prometheus textfile collector reads only files that end in .prom. */
@@ -17,7 +17,9 @@ const CHAOS_FILE_PREFIXES = ['# TYPE chaos_', '# EOF'];
  */
 export function writeMetrics(directory: string, history: LiveHistory, isUnfinished: boolean): void {
   const path = join(directory, METRICS_FILE);
-  if (exists(path) && !CHAOS_FILE_PREFIXES.some((start) => readTextFile(path).startsWith(start))) {
+  // After a run with sudo, the file can be unreadable. It is then replaced, like the dashboard.
+  const fileStart = readOrDefault(undefined, () => readFileStart(path, 64).toString());
+  if (fileStart !== undefined && !CHAOS_FILE_PREFIXES.some((prefix) => fileStart.startsWith(prefix))) {
     throw new ChaosError('usage', `${path} was not created by chaos, so it was left unchanged`);
   }
   replaceFile(path, renderOpenMetrics(history, isUnfinished));
