@@ -237,12 +237,13 @@ function chooseHost(
     throw new ChaosError('usage', 'the host kernel only supports real time', {
       hint: 'use --kernel embedded --clock warp',
     });
+  // A shortage can also make the tests of the features fail.
+  rejectShortages(available.shortages?.host ?? []);
   const missing = findMissingHostFeatures(requirements, available.host);
   if (missing.length > 0)
     throw new ChaosError('cannot-run-here', describeMissingFeatures(missing), {
       hint: [...missing.map(getFixHint), '--kernel embedded'].join('\n  or: '),
     });
-  rejectShortages(available.shortages?.host ?? []);
   const isWarpAvailable = explainNoWarp(requirements, { ...requested, clock: 'auto' }, available) === undefined;
   const why = isWarpAvailable ? 'as requested; the embedded kernel would skip idle time' : 'as requested';
   return { kernel: 'host', clock: 'real', why };

@@ -82,6 +82,19 @@ describe('chaos on an imitation of another host', () => {
       });
     }
 
+    for (const [call, error, kernel, hint] of [
+      ['capset', 'EPERM', 'auto', /SystemCallFilter=.*capset/],
+      ['sched_setaffinity', 'EPERM', 'auto', /SystemCallFilter=.*sched_setaffinity/],
+      ['socket', 'EAFNOSUPPORT', 'host', /RestrictAddressFamilies=/],
+    ] as const) {
+      it(`rejects a run if a filter denies ${call}`, async () => {
+        const filter = [`-DCALL=SYS_${call}`, `-DERROR=${error}`];
+        const { exitCode, all } = await chaosOn(filter, ['run', './cut.yml', '--kernel', kernel]);
+        assert.equal(exitCode, 69, all);
+        assert.match(all, hint);
+      });
+    }
+
     it('runs a lab if mount returns an error and /proc shows only processes', async () => {
       const filter = compileProgram('fail-call', directory.path(), ['-DCALL=SYS_mount', '-DERROR=EPERM']);
       const { exitCode, all } = await runScript(`

@@ -175,7 +175,8 @@ function tryWriteAndRun(parent: string): string | undefined {
     return inScratchDirectory(parent, (directory) => {
       const program = join(directory, 'program');
       writeFileSync(program, '#!/bin/sh\n', { mode: 0o700 });
-      return tryProgram([program])?.reason;
+      const reason = tryProgram([program])?.reason;
+      return reason?.includes('EACCES') === true ? 'programs cannot run there, as on a noexec mount' : reason;
     });
   } catch (error) {
     return errorMessage(error);

@@ -5,7 +5,7 @@ import { readTextOrEmpty } from '../../../base/linux/fs/read-or-default.ts';
 import { remainingCgroupCapacity } from '../../../base/linux/process/cgroup-limits.ts';
 import { listDirectory } from '../../../base/linux/fs/list-directory.ts';
 import type { KernelName } from '../../run-file/run-file.ts';
-import { findFatalSystemCall } from './system-call-filter.ts';
+import { describeBlockedCall, listBlockedCalls, type RequiredCall } from './system-call-filter.ts';
 
 const MEGABYTE = 2 ** 20;
 
@@ -36,8 +36,8 @@ export interface ResourceLimits {
   readonly cgroupMemoryMb: number;
   /** Available memory plus free swap, or all memory if the machine hides its usage. */
   readonly machineMemoryMb: number;
-  /** A system call for which a seccomp filter kills the caller. */
-  readonly fatalSystemCall?: string | undefined;
+  /** The system calls that a seccomp filter blocks. */
+  readonly blockedCalls?: readonly RequiredCall[];
 }
 
 /** A resource that a run needs but cannot get, and how to fix that. */
@@ -120,18 +120,9 @@ export function findResourceShortages(
     },
   ];
   const tooLow = all.filter(({ needed, available }) => needed > available);
-  const shortages = [...findFilterShortage(kernel, limits), ...tooLow];
+  const blocked = limits.blockedCalls?.find(({ onlyFor = kernel }) => onlyFor === kernel);
+  const shortages = blocked === undefined ? tooLow : [describeBlockedCall(blocked), ...tooLow];
   return shortages.map(({ message, fix }) => ({ message: `the lab needs ${message}`, fix }));
-}
-
-function findFilterShortage(kernel: KernelName, { fatalSystemCall: call }: ResourceLimits): ResourceShortage[] {
-  if (call === undefined || (call === 'ptrace' && kernel === 'host')) return [];
-  return [
-    {
-      message: `the system call ${call}, but a seccomp filter kills any program that makes it`,
-      fix: 'let the filter return an error instead, and allow capset (systemd: SystemCallErrorNumber=EPERM and SystemCallFilter=capset)',
-    },
-  ];
 }
 
 function formatMb(megabytes: number): string {
@@ -159,7 +150,7 @@ export function readResourceLimits(): ResourceLimits {
     cgroupProcesses: remainingCgroupCapacity('pids'),
     cgroupMemoryMb: remainingCgroupCapacity('memory') / MEGABYTE,
     machineMemoryMb: memory === '' ? totalmem() / MEGABYTE : (kB('MemAvailable') + kB('SwapFree')) / 1024,
-    fatalSystemCall: findFatalSystemCall(),
+    blockedCalls: listBlockedCalls(),
   };
 }
 
