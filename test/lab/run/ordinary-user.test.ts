@@ -91,7 +91,7 @@ describe('an ordinary user', function () {
       chmodSync(history, mode);
       const { status, stdout, stderr } = run(user, ...options);
       assert.equal(status, 69, stderr);
-      assert.match(stderr, /history\.ndjson: permission denied\n +hint: .*sudo chown -R 65534 /);
+      assert.match(stderr, /history\.ndjson: permission denied\n +hint: .*sudo chown 65534 /);
       assert.equal(stdout, '');
     }
 

@@ -147,8 +147,9 @@ export function checkHistoryAccess(directory: string, operation: 'read' | 'write
   if (!isFile(path)) return;
   const fd = readOrDefault(undefined, () => openSync(path, operation === 'read' ? 'r' : 'a+'));
   if (fd === undefined) {
+    const command = formatShellCommand(['sudo', 'chown', String(process.geteuid?.()), path]);
     throw new ChaosError('cannot-run-here', `cannot ${operation} the history ${path}: permission denied`, {
-      hint: `if it belongs to another user, run: ${formatShellCommand(['sudo', 'chown', '-R', String(process.geteuid?.()), `${directory}/`])}`,
+      hint: `if it belongs to another user, run: ${command}`,
     });
   }
   closeSync(fd);
