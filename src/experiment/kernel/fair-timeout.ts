@@ -8,7 +8,7 @@ const MIN_SAMPLE_COUNT = 10;
 const DEFAULT_MAX_EXTENSION = 15;
 
 /**
- * Like `setTimeout`, but counts only the time in which a process tree computes or sleeps of its own accord. Time does
+ * Like `setTimeout`, but counts only the time in which a process tree computes or sleeps voluntarily. Time does
  * not count while the tree waits for a CPU or a disk, or while its root or this process is suspended.
  * Dispose of the result to cancel the timeout.
  */

@@ -21,7 +21,7 @@ timeline: [{ id: cut, at: 1s, for: 1s, black-hole: { link: left~right } }]
 recovery: 1s
 `;
 
-/** What Docker, a VPN client or a firewall does. Some names look like those of chaos. */
+/** Imitates Docker, a VPN client and a firewall. Some names look like those of chaos. */
 const startOtherWork = (n: number): string => `
   ip netns add chaos${n}
   ip link add chaos${n} up type veth peer name eth0 netns chaos${n}
