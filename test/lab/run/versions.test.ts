@@ -103,7 +103,9 @@ timeline: [{id: cut, at: 1s, for: 1s, black-hole: {link: a~b}}]
     writeFileSync(join(path(), 'writers.yml'), scenario);
     const listHostFiles = (): readonly string[] => {
       const directories = ['/boot', '/etc', '/opt', '/srv', '/usr'];
-      const argv = [...directories, '-xdev', '-type', 'f', '-printf', '%p %s %m %U %T@\\n'];
+      // The checkout may be in /opt, and every chaos command of the tests can write to its reports.
+      const skipReports = ['-path', join(root, 'reports'), '-prune', '-o'];
+      const argv = [...directories, '-xdev', ...skipReports, '-type', 'f', '-printf', '%p %s %m %U %T@\\n'];
       return execFileSync('find', argv, { encoding: 'utf8', maxBuffer: 1 << 28 }).split('\n');
     };
     const before = new Set(listHostFiles());
