@@ -6,6 +6,7 @@ import { join } from 'node:path';
 
 /** The path at which the machine's directory is mounted inside it. */
 const MOUNT_POINT = '/mnt';
+const EMPTY_DIRECTORIES = ['/dev/shm', '/run', '/var/tmp'];
 
 /**
  * Simulates a machine that no other program uses, with private mount, network and IPC namespaces. Anything new after a
@@ -16,13 +17,15 @@ export class IsolatedMachine {
   /** The host directory that is mounted at `/mnt`. */
   readonly directory: string;
   readonly #namespaceProcess: ChildProcess;
+  /** The copies of the host's mounts. Linux removes a copy when a program on the host deletes its mount point. */
+  readonly #inheritedMounts: readonly string[];
 
   static async start(): Promise<IsolatedMachine> {
     const directory = mkdtempSync(join(tmpdir(), 'machine-'));
     for (const name of ['home', 'tmp']) mkdirSync(join(directory, name));
     const script = [
       'mount --bind "$1" /mnt',
-      ...['/dev/shm', '/run', '/var/tmp'].map((path) => `mount -t tmpfs -o mode=1777 none ${path}`),
+      ...EMPTY_DIRECTORIES.map((path) => `mount -t tmpfs -o mode=1777 none ${path}`),
       'mount --make-rshared /',
       'ip link set dev lo up',
       'echo up',
@@ -39,10 +42,16 @@ export class IsolatedMachine {
   private constructor(directory: string, namespaceProcess: ChildProcess) {
     this.directory = directory;
     this.#namespaceProcess = namespaceProcess;
+    const ownMountPoints = ['/', MOUNT_POINT, ...EMPTY_DIRECTORIES];
+    this.#inheritedMounts = this.#readLines('mountinfo').filter((line) => !ownMountPoints.includes(line.split(' ')[4]));
   }
 
   get #pid(): string {
     return String(this.#namespaceProcess.pid);
+  }
+
+  #readLines(procFile: string): string[] {
+    return readFileSync(`/proc/${this.#pid}/${procFile}`, 'utf8').split('\n');
   }
 
   /** Returns a command line that runs `argv` in the machine. The wrappers use exec, so the PID stays the same. */
@@ -88,12 +97,11 @@ export class IsolatedMachine {
     const root = `/proc/${this.#pid}/root`;
     const listFiles = (path: string): string[] =>
       readdirSync(root + path, { recursive: true, encoding: 'utf8' }).sort();
-    const lines = (name: string): string[] => readFileSync(`/proc/${this.#pid}/${name}`, 'utf8').split('\n');
     return {
-      mounts: lines('mountinfo'),
+      mounts: this.#readLines('mountinfo').filter((line) => !this.#inheritedMounts.includes(line)),
       rules: this.run(['nft', 'list', 'ruleset']).split('\n'),
       qdiscs: this.run(['tc', 'qdisc', 'show']).split('\n'),
-      interfaces: lines('net/dev').map((line) => line.split(':')[0] ?? ''),
+      interfaces: this.#readLines('net/dev').map((line) => line.split(':')[0] ?? ''),
       sharedMemory: listFiles('/dev/shm'),
       systemV: this.run(['cat', ...['shm', 'sem', 'msg'].map((kind) => `/proc/sysvipc/${kind}`)]).split('\n'),
       run: listFiles('/run'),
