@@ -40,9 +40,13 @@ export interface Level {
   readonly lastWorse?: RunEntry | undefined;
 }
 
-/** Compared with the first batch, 'same-system' has only other seeds, and 'repeated' has the same lab and values. */
+/**
+ * Compared with the first batch, 'same-system' has only other seeds, and 'repeated' has the same lab and values.
+ * 'other-clock' has other values, but also another clock, as after a fallback to the host kernel.
+ */
 export type BatchEffect =
   | { readonly type: 'same-system' | 'repeated' | 'same' | 'better' | 'worse' | 'incomparable' }
+  | { readonly type: 'other-clock'; readonly clock: RunEntry['clock'] }
   | { readonly type: 'doubtful'; readonly why: string; readonly isAboutValue?: true };
 
 const MAX_EVIDENCE_BATCHES = 14;
@@ -62,7 +66,7 @@ export function advanceLevel(level: Level, batch: Samples, tolerance: number): L
   const { type } = classifyBatch(level, batch, tolerance);
   const lastWorse = batch.findLast(({ run, measure }) => measure !== undefined || run.outcome !== 'pass')?.run;
   if (type === 'worse') return { ...level, worse: level.worse ?? batch, lastWorse };
-  if (type === 'doubtful' || type === 'incomparable') return level;
+  if (type === 'doubtful' || type === 'incomparable' || type === 'other-clock') return level;
   const thorough = listReducedSettings(level.thorough, batch.at(-1)!).length > 0 ? level.thorough : batch.at(-1)!.run;
   if (type === 'better') return { ...startLevel(batch), thorough };
   const { first, evidence } = level;
@@ -106,6 +110,8 @@ function classifyValues(level: Level, batch: Samples, tolerance: number): BatchE
   const allowed = typeof measure.value === 'boolean' ? 0 : tolerance * Math.abs(best);
   const margins = { tolerance: allowed, resolution: getResolution(listMeasures(first), listMeasures(batch)) };
   const isSame = classifyDifference(mean(now) - best, margins) === 'same';
+  const clock = findOtherClock(first, batch);
+  if (clock !== undefined && !isSame) return { type: 'other-clock', clock };
   if (!isSame && (mean(now) > best || measure.better === null)) return { type: 'worse' };
   const hidden = explainHiddenRegression(level, batch, best + MARGIN_IN_TOLERANCES * allowed, isSame);
   if (hidden !== undefined) return { type: 'doubtful', why: hidden, isAboutValue: true };
@@ -117,6 +123,12 @@ function classifyValues(level: Level, batch: Samples, tolerance: number): BatchE
   const isComplete = now.length === batch.length && now.length >= MIN_DETERMINISTIC_RUNS;
   const isLower = classifyDifference(mean(now) - mean(then), margins) === 'lower';
   return { type: isComplete && isLower && isClearlyHigher(then, now) ? 'better' : 'same' };
+}
+
+/** Computing takes time only on the real clock, so the two clocks give different values for the same lab. */
+function findOtherClock(first: Samples, batch: Samples): RunEntry['clock'] | undefined {
+  const known = new Set(first.map(({ run }) => run.clock));
+  return batch.find(({ run }) => !known.has(run.clock))?.run.clock;
 }
 
 /** A check is fixed if it passes with all the seeds with which it failed, or if it had always failed. */

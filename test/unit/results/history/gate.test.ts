@@ -59,6 +59,32 @@ describe('the gate', () => {
     assert.equal(gate(withRecord(bad), withRecord(retry)).outcome, 'unknown');
   });
 
+  for (const [usual, other] of [
+    ['warp', 'real'],
+    ['real', 'warp'],
+  ]) {
+    describe(`with a baseline on the ${usual} clock and one night on the ${other} clock`, () => {
+      const night = (day, level, clock) => onDay(day, makeBatchEntries(`c${day}`, 10, noisyValue(level), { clock }));
+      const first = night(20, 10, usual);
+
+      for (const level of [4, 16]) {
+        it(`blames the clock for a change from 10 s to ${level} s, and keeps the baseline`, () => {
+          const second = night(21, level, other);
+          const { outcome, unknown } = gate(first, second);
+          assert.equal(outcome, 'unknown');
+          assert.match(unknown[0].why, other === 'real' ? /used real time/ : /used the warp clock/);
+          assert.equal(gate([...first, ...second], night(22, 10, usual)).outcome, 'nothing-worse');
+          assert.equal(gate([...first, ...second], night(22, 16, usual)).outcome, 'worse');
+        });
+      }
+
+      it('passes equal values, and fails a failed check', () => {
+        assert.equal(gate(first, night(21, 10, other)).outcome, 'nothing-worse');
+        assert.equal(gate(first, failingIn(1, night(21, 10, other))).outcome, 'worse');
+      });
+    });
+  }
+
   it('accepts a significant change within the tolerance', () => {
     const preciseValue = (level) => (seed) => level + seed / 1000;
     assert.equal(
