@@ -1,5 +1,5 @@
-import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { getHomeDirectory } from '../base/linux/paths/home-directory.ts';
 import type { Environment } from '../base/linux/process/environment.ts';
 import { DOWNLOAD_VARIABLES } from '../lab/image/build/build-environment.ts';
 
@@ -11,7 +11,7 @@ export function keepNetworkSettings(
   const [program, ...command] = argv;
   if (program !== 'sudo') return { argv, env: environment };
   const env = {
-    npm_config_userconfig: environment['NPM_CONFIG_USERCONFIG'] ?? join(homedir(), '.npmrc'),
+    npm_config_userconfig: environment['NPM_CONFIG_USERCONFIG'] ?? join(getHomeDirectory(), '.npmrc'),
     ...environment,
     // npm expands this to root's home, so it leaves no root-owned files in the user's cache.
     npm_config_cache: '~/.npm',

@@ -67,6 +67,17 @@ describe('an ordinary user', function () {
     assert.equal(new Set(digests).size, 1, digests.join(' '));
   });
 
+  it('runs a lab without HOME, as in a service with a dynamic user', () => {
+    const cwd = join(base, 'no-home');
+    mkdirSync(cwd);
+    chownSync(cwd, USERS[1], USERS[1]);
+    const options = { uid: USERS[1], gid: USERS[1], cwd, env: { PATH: process.env['PATH'] } };
+    for (const command of ['run', 'doctor']) {
+      const { status, stderr } = spawnSync(process.execPath, [main, command, 'two-nodes'], options);
+      assert.equal(status, 0, String(stderr));
+    }
+  });
+
   it("needs a history that it can write for the gate, but no access to root's runs", () => {
     const [user] = USERS;
     const home = join(base, 'after-root');

@@ -4,6 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import { readOrDefault } from '../fs/read-or-default.ts';
 import type { Environment } from '../process/environment.ts';
 import { archiveCache } from './archive-cache.ts';
+import { NO_HOME_DIRECTORY } from './home-directory.ts';
 
 /** The last component of every cache root, as in /var/cache/chaos and ~/.cache/chaos. */
 const DIRECTORY_NAME = 'chaos';
@@ -20,20 +21,19 @@ export function cacheDirectory(environment: Environment): string {
 /** Returns the user's private cache, even for root. */
 export function userCacheDirectory(environment: Environment): string {
   if (archiveCache !== undefined) return archiveCache;
-  return join(usablePath(environment['XDG_CACHE_HOME']) ?? join(homeDirectory(), '.cache'), DIRECTORY_NAME);
+  return join(usablePath(environment['XDG_CACHE_HOME']) ?? join(ownHomeDirectory(), '.cache'), DIRECTORY_NAME);
 }
 
 /** Returns the directory for data that cannot be regenerated: ${XDG_STATE_HOME:-~/.local/state}/chaos. */
 export function stateDirectory(environment: Environment): string {
-  return join(usablePath(environment['XDG_STATE_HOME']) ?? join(homeDirectory(), '.local', 'state'), DIRECTORY_NAME);
+  return join(usablePath(environment['XDG_STATE_HOME']) ?? join(ownHomeDirectory(), '.local', 'state'), DIRECTORY_NAME);
 }
 
-function homeDirectory(): string {
+function ownHomeDirectory(): string {
   try {
     return belongsToOtherUser(homedir()) ? userInfo().homedir : homedir();
   } catch {
-    // In a container, a user may have neither HOME nor an entry in /etc/passwd. Debian uses this path for such users.
-    return '/nonexistent';
+    return NO_HOME_DIRECTORY;
   }
 }
 

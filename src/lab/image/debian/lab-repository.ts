@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { homedir, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
+import { getHomeDirectory } from '../../../base/linux/paths/home-directory.ts';
 import { groupBy } from '../../../base/collections/group-by.ts';
 import { compareText } from '../../../base/collections/lists.ts';
 import { readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
@@ -192,7 +193,7 @@ function matchesName(dockerfile: string, image: string, isExact: boolean): boole
 
 /** Returns the Git work tree. Without one, the working directory counts if it contains the lab. */
 function findRoot(labDirectory: string): string {
-  const isProject = (directory: string): boolean => !isWithin(homedir(), directory);
+  const isProject = (directory: string): boolean => !isWithin(getHomeDirectory(), directory);
   for (let directory = labDirectory; isProject(directory); directory = dirname(directory)) {
     if (existsSync(join(directory, '.git'))) return directory;
   }

@@ -1,10 +1,10 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { homedir } from 'node:os';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import { exists } from '../../../base/linux/fs/read-or-default.ts';
 import { readTextFile, readTextFileIfExists } from '../../../base/linux/fs/text-file.ts';
+import { getHomeDirectory } from '../../../base/linux/paths/home-directory.ts';
 import { ImageMap } from '../../../lab/image/image-map.ts';
 import { builtInImageVersion, createPulledImageCheck } from '../../../lab/image/known-images.ts';
 import { readLabLock } from '../../../lab/image/locks/lab-lock.ts';
@@ -79,7 +79,7 @@ function findSimilarFile(path: string): string | undefined {
  * variables override them.
  */
 export function getLabVariables(scenarioVariables: Readonly<Record<string, string>>): Environment {
-  return { ...process.env, HOME: homedir(), ...scenarioVariables };
+  return { ...process.env, HOME: getHomeDirectory(), ...scenarioVariables };
 }
 
 /** Returns undefined without sudo. getent(1) also knows the users of a directory service. */
