@@ -9,6 +9,8 @@ const outOfMemorySchema = z.object({
   guestMemoryMb: number.nullable(),
   /** The distinct names of the killed processes. */
   killed: texts,
+  /** Set if the file system that holds the embedded kernel's memory was full. */
+  isMemoryFileSystemFull: z.literal(true).optional(),
 });
 export type OutOfMemory = Stored<typeof outOfMemorySchema>;
 

@@ -113,6 +113,31 @@ describe('chaos on an imitation of another host', () => {
       assertRunPassed(report, { code: exitCode, output: all });
     });
 
+    it('names a read-only directory that cannot hold the memory of the embedded kernel', async () => {
+      const { exitCode, all } = await runScript(`
+        mount -t tmpfs -o noexec none /dev/shm
+        mkdir read-only && mount -t tmpfs -o ro none read-only
+        mount --bind /var/tmp /var/tmp && mount -o remount,bind,noexec /var/tmp
+        TMPDIR=$PWD/read-only XDG_RUNTIME_DIR= chaos run ./cut.yml --kernel embedded`);
+      assert.equal(exitCode, 69, all);
+      assert.match(all, /\/dev\/shm is mounted noexec, .*read-only is not writable.*\n +hint: set TMPDIR/);
+    });
+
+    it('ends a run as inconclusive if /dev/shm runs out of space', async () => {
+      const step = "{ id: fill, at: 1h, act: { as: left, argv: [sh, -c, 'head -c 900M /dev/zero >/tmp/data'] } }";
+      const scenario = `name: fill\nlab: ${root}labs/two-nodes/two-nodes.clab.yml\ntimeline: [${step}]`;
+      writeFileSync(join(directory.path(), 'fill.yml'), scenario);
+      const { exitCode, all } = await runScript(`
+        mount -t tmpfs -o size=3g none /dev/shm
+        CHAOS_CHECKPOINTS=off chaos run ./fill.yml --clock warp --out run &
+        while kill -0 $! && ! grep -qs engine-started run/host.ndjson; do sleep 0.01; done
+        mount -o remount,size=600m /dev/shm
+        wait $!`);
+      assert.equal(exitCode, 2, all);
+      assert.match(all, /usually \/dev\/shm\) is full/);
+      assert.doesNotMatch(all, /internal error/);
+    });
+
     it('completes chaos doctor without a temporary directory', async () => {
       const { exitCode, all } = await runScript('TMPDIR=$PWD/missing chaos doctor ./cut.yml');
       assert.equal(exitCode, 0, all);

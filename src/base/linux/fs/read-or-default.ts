@@ -1,4 +1,4 @@
-import { readFileSync, statSync } from 'node:fs';
+import { accessSync, constants, readFileSync, statSync } from 'node:fs';
 import { errorCode } from '../../errors/chaos-error.ts';
 
 /** Error codes which mean that a file or process is missing or not accessible. */
@@ -53,5 +53,15 @@ export function exists(path: string): boolean {
     // A component of the path is a file.
     if (errorCode(error) === 'ENOTDIR') return false;
     throw error;
+  }
+}
+
+/** Returns false also for a missing path, and on a read-only file system. */
+export function isWritable(path: string): boolean {
+  try {
+    accessSync(path, constants.W_OK);
+    return true;
+  } catch {
+    return false;
   }
 }

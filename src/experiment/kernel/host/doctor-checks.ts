@@ -232,7 +232,7 @@ export function checkGuestMemory({ guestMemoryMb }: LabSize): DoctorCheck {
   const directory = requireMemoryDirectory(guestMemoryMb);
   const problem = tryWriteAndRun(directory);
   if (problem !== undefined) return { ...check, ok: false, detail: problem };
-  const slow = directory === '/dev/shm' ? '' : ' (slower: /dev/shm is too small or noexec)';
+  const slow = directory === '/dev/shm' ? '' : ' (slower: /dev/shm is too small, read-only or noexec)';
   return { ...check, ok: true, detail: `${guestMemoryMb} MB in ${directory}${slow}` };
 }
 

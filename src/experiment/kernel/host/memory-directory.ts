@@ -1,6 +1,7 @@
 import { readFileSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
+import { isWritable } from '../../../base/linux/fs/read-or-default.ts';
 import { runtimeDirectory } from '../../../base/linux/paths/runtime-directory.ts';
 import type { ResourceShortage } from './limits.ts';
 
@@ -12,7 +13,7 @@ const MEGABYTE = 2 ** 20;
  * 64 MB), a disk works too.
  */
 export function requireMemoryDirectory(memoryMb: number): string {
-  const found = findDirectoryWithSpace(memoryMb);
+  const found = findUsableDirectory(memoryMb);
   if (found !== undefined) return found;
   const shortage = findGuestMemoryShortage(memoryMb);
   throw new ChaosError('cannot-run-here', shortage?.message ?? '', { hint: shortage?.fix });
@@ -20,13 +21,11 @@ export function requireMemoryDirectory(memoryMb: number): string {
 
 /** Returns the problem if no directory can hold the guest's memory. */
 export function findGuestMemoryShortage(memoryMb: number): ResourceShortage | undefined {
-  if (findDirectoryWithSpace(memoryMb) !== undefined) return undefined;
-  const details = candidateDirectories().map((path) =>
-    isNoExec(path) ? `${path} is mounted noexec` : `${path} has ${Math.floor(freeMb(path))} MB`,
-  );
+  if (findUsableDirectory(memoryMb) !== undefined) return undefined;
+  const details = candidateDirectories().flatMap((path) => findProblem(path, memoryMb) ?? []);
   return {
     message: `no directory can hold ${memoryMb} MB of guest memory (${details.join(', ')})`,
-    fix: `one of these directories needs that much free space and must not be mounted noexec, for example: mount -o remount,size=${memoryMb + 64}M,exec /dev/shm`,
+    fix: 'set TMPDIR to a writable directory that has that much free space and is not mounted noexec',
   };
 }
 
@@ -35,8 +34,15 @@ function candidateDirectories(): readonly string[] {
   return ['/dev/shm', ...(runtime === undefined ? [] : [runtime]), tmpdir(), '/var/tmp'];
 }
 
-function findDirectoryWithSpace(memoryMb: number): string | undefined {
-  return candidateDirectories().find((directory) => !isNoExec(directory) && freeMb(directory) >= memoryMb);
+function findUsableDirectory(memoryMb: number): string | undefined {
+  return candidateDirectories().find((directory) => findProblem(directory, memoryMb) === undefined);
+}
+
+function findProblem(directory: string, memoryMb: number): string | undefined {
+  if (!isWritable(directory)) return `${directory} is not writable`;
+  if (isNoExec(directory)) return `${directory} is mounted noexec`;
+  const availableMb = Math.floor(freeMb(directory));
+  return availableMb < memoryMb ? `${directory} has ${availableMb} MB` : undefined;
 }
 
 function freeMb(directory: string): number {

@@ -1,6 +1,7 @@
-import { accessSync, constants, existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { ChaosError, errorMessage } from '../../../base/errors/chaos-error.ts';
+import { isWritable } from '../../../base/linux/fs/read-or-default.ts';
 import { makeCacheDirectory } from '../../../base/linux/paths/cache-directory.ts';
 import type { ImageManifest } from '../../../model/topology/image-manifest.ts';
 import type { ExportImagesCommand, ImportImagesCommand } from '../transfer/export-import.ts';
@@ -153,16 +154,6 @@ export function imageVanishedError(name: string): ChaosError {
 export function hasLegacyLayers({ environment }: Pick<StoreOptions, 'environment'>): boolean {
   const layers = join(userStorePath(environment), 'layers');
   return isWritable(layers) && findLegacyLayers(layers).length > 0;
-}
-
-/** The directory may be missing, or on a read-only file system. */
-function isWritable(directory: string): boolean {
-  try {
-    accessSync(directory, constants.W_OK);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 /**

@@ -21,6 +21,10 @@ export function detectOutOfMemory(
   if (guestMemoryMb !== null && oomMatches.length > 0) {
     return { type: 'out-of-memory', guestMemoryMb, killed: unique(oomMatches.map(([, name = '']) => name)) };
   }
+  // The file that backs the embedded kernel's memory is sparse, so other programs can take the space that it needs later.
+  if (exit.signal === 'SIGABRT' && kernelOutput.includes('mount likely just ran out of space')) {
+    return { type: 'out-of-memory', guestMemoryMb: null, killed: [], isMemoryFileSystemFull: true };
+  }
   // The counter covers the whole machine, so it is evidence only if the engine itself was killed.
   if (exit.signal !== 'SIGKILL' || killReason !== null || hostOomKills === 0) return undefined;
   return { type: 'out-of-memory', guestMemoryMb: null, killed: ['the engine'] };

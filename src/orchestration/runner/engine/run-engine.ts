@@ -72,10 +72,11 @@ export async function runEngineInSandbox(
     hostOomKills: readOomKillCount() - oomKillsBefore,
   });
   if (oomEvent !== undefined) hostLog.add(oomEvent);
+  const errorLog = saveEngineOutput(directory, sandbox, sandboxEnd);
   return {
     processTracker,
     eventsChecksum: sandboxEnd.done?.digest ?? null,
-    internalErrorLog: saveEngineOutput(directory, sandbox, sandboxEnd),
+    internalErrorLog: oomEvent?.isMemoryFileSystemFull === true ? null : errorLog,
   };
 }
 

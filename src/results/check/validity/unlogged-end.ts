@@ -16,7 +16,9 @@ export function isExternalSignal(signal: string | null): boolean {
 }
 
 /** Describes which memory ran out, and how to increase it. */
-export function formatOutOfMemory({ guestMemoryMb, killed }: OutOfMemory): string {
+export function formatOutOfMemory({ guestMemoryMb, killed, isMemoryFileSystemFull }: OutOfMemory): string {
+  if (isMemoryFileSystemFull === true)
+    return "out of memory: the host's file system for the embedded kernel's memory (usually /dev/shm) is full";
   const killedSuffix =
     killed.length === 0 ? '' : `, and ${formatList(killed)} ${killed.length === 1 ? 'was' : 'were'} killed`;
   if (guestMemoryMb === null) return `out of memory: the host has no free memory${killedSuffix}`;

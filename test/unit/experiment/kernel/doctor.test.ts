@@ -65,10 +65,10 @@ describe('findProgram', () => {
 });
 
 describe('requireMemoryDirectory', () => {
-  it('rejects a size that no directory can hold, and suggests a command', () => {
+  it('rejects a size that no directory can hold, and suggests another directory', () => {
     assert.throws(() => requireMemoryDirectory(2 ** 40), {
       code: 'cannot-run-here',
-      hint: /mount -o remount,size=\d+M,exec \/dev\/shm/,
+      hint: /set TMPDIR to a writable directory/,
     });
   });
 });
