@@ -85,7 +85,7 @@ export async function checkKernelBoots(kernel: BootableKernel, timeoutMs = DEFAU
 
 /** A panic is followed by a stack trace. Any other fatal error is the last line. */
 function findCause(output: readonly string[]): string | undefined {
-  return output.find((line) => line.includes('Kernel panic')) ?? output.findLast((line) => line !== '');
+  return /Kernel panic.*/.exec(output.join('\n'))?.[0] ?? output.findLast((line) => line !== '');
 }
 
 /** Extracts the warnings that a kernel prints if it cannot isolate its process from the host (kernel patch 0014). */

@@ -92,13 +92,13 @@ export function findResourceShortages(
       needed: processes,
       available: limits.processes,
       message: `${processes} processes, but ulimit -u allows only ${limits.processes} more`,
-      fix: raiseLimitHint('-u', 'nproc', 'unlimited'),
+      fix: `${raiseLimitHint('-u', 'nproc', 'unlimited')}, or use fewer parallel runs (--jobs)`,
     },
     {
       needed: processes,
       available: limits.cgroupProcesses,
       message: `${processes} processes, but the cgroup's pids.max allows only ${limits.cgroupProcesses} more`,
-      fix: 'increase pids.max (Docker: --pids-limit; systemd: TasksMax=)',
+      fix: 'increase pids.max (Docker: --pids-limit; systemd: TasksMax=), or use fewer parallel runs (--jobs)',
     },
     {
       needed: memoryMb,

@@ -55,7 +55,7 @@ export function describeBlockedCall({ name, family }: RequiredCall): { message: 
   return family === undefined
     ? {
         message: `the system call ${name}, but a seccomp filter blocks it`,
-        fix: 'in a systemd service, add the lines SystemCallErrorNumber=EPERM and SystemCallFilter=capset sched_setaffinity seccomp',
+        fix: 'in a systemd service, add SystemCallErrorNumber=EPERM, so that a denied call does not kill its caller, and SystemCallFilter=capset sched_setaffinity seccomp',
       }
     : {
         message: 'netlink and packet sockets on the host kernel, but a seccomp filter blocks them',
