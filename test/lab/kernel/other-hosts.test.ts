@@ -120,7 +120,7 @@ describe('chaos on an imitation of another host', () => {
         mount --bind /var/tmp /var/tmp && mount -o remount,bind,noexec /var/tmp
         TMPDIR=$PWD/read-only XDG_RUNTIME_DIR= chaos run ./cut.yml --kernel embedded`);
       assert.equal(exitCode, 69, all);
-      assert.match(all, /\/dev\/shm is mounted noexec, .*read-only is not writable.*\n +hint: set TMPDIR/);
+      assert.match(all, /\/dev\/shm is mounted noexec, .*read-only is not a writable directory.*\n +hint: set TMPDIR/);
     });
 
     it('ends a run as inconclusive if /dev/shm runs out of space', async () => {

@@ -39,7 +39,7 @@ function findUsableDirectory(memoryMb: number): string | undefined {
 }
 
 function findProblem(directory: string, memoryMb: number): string | undefined {
-  if (!isWritable(directory)) return `${directory} is not writable`;
+  if (!isWritable(directory)) return `${directory} is not a writable directory`;
   if (isNoExec(directory)) return `${directory} is mounted noexec`;
   const availableMb = Math.floor(freeMb(directory));
   return availableMb < memoryMb ? `${directory} has ${availableMb} MB` : undefined;

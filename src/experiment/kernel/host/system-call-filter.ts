@@ -51,11 +51,14 @@ function tryRequiredCalls(): readonly RequiredCall[] {
 }
 
 /** Returns the end of a sentence that starts with "the lab needs", and the remedy. */
-export function describeBlockedCall({ name, family }: RequiredCall): { message: string; fix: string } {
+export function describeBlockedCall({ name, family, deniedWith }: RequiredCall): { message: string; fix: string } {
   return family === undefined
     ? {
-        message: `the system call ${name}, but a seccomp filter blocks it`,
-        fix: 'in a systemd service, add SystemCallErrorNumber=EPERM, so that a denied call does not kill its caller, and SystemCallFilter=capset sched_setaffinity seccomp',
+        message:
+          deniedWith === undefined
+            ? `to try the system call ${name}, but a seccomp filter kills its callers`
+            : `the system call ${name}, but a seccomp filter blocks it`,
+        fix: 'in a systemd service, add the lines SystemCallErrorNumber=EPERM and SystemCallFilter=capset sched_setaffinity seccomp',
       }
     : {
         message: 'netlink and packet sockets on the host kernel, but a seccomp filter blocks them',

@@ -80,10 +80,11 @@ export function evaluateHost(input: HostEvaluationInput): HostAxis & { readonly 
       delays.push({ ms: Math.abs(event.byMs), text, isClockJump: true });
     } else if (event.type === 'out-of-memory') {
       isCausedByLab = event.guestMemoryMb !== null;
+      const advice = event.isMemoryFileSystemFull === true ? 'Free space there, or lower --jobs' : 'Lower --jobs';
       causes.push({
         type: 'out-of-memory',
         text: formatOutOfMemory(event),
-        advice: isCausedByLab ? undefined : 'Lower --jobs',
+        advice: isCausedByLab ? undefined : advice,
       });
     } else if (event.type === 'killed') {
       causes.push({ type: 'killed', text: `the run was killed: ${event.reason}` });

@@ -113,8 +113,10 @@ function objectToMeasure(
   const { resolution = 0, unit, difference, better } = measure;
   // A measure without values is reported elsewhere, by `findMissingEvidence`.
   if (better === 'neither' || difference === null) return undefined;
-  if (effect?.type === 'other-clock')
-    return { kind: 'suspect', why: `${formatBeforeAfter(measure)}, but ${OTHER_CLOCK_REASONS[effect.clock]}` };
+  if (effect?.type === 'other-clock') {
+    const clock = effect.clock === 'warp' ? 'the warp clock' : 'real time';
+    return { kind: 'suspect', why: `${formatBeforeAfter(measure)}, but these runs used ${clock}, unlike the baseline` };
+  }
   const isUnchanged = effect?.type === 'same-system' || effect?.type === 'repeated';
   const objection = isUnchanged ? undefined : findMeasureObjection(measure, difference, tolerance);
   if (objection !== undefined && objection.kind !== 'imprecise') return { ...objection, measure };
@@ -189,9 +191,5 @@ function findMeasureObjection(
 
 const DIRECTION_HINT = "Add 'better: lower', 'higher' or 'neither' to the measure.";
 const TEXT_VALUE_HINT = "Add 'better: neither' to the measure if any value is acceptable.";
-const OTHER_CLOCK_REASONS = {
-  real: "these runs used real time and the baseline did not, which can cause the difference. A run's report has the reason under 'Clock'",
-  warp: 'these runs used the warp clock and the baseline did not, which can cause the difference',
-} as const;
 const IN_LAST_COMMAND = 'in the last command of the batch: ';
 const UNREPEATABLE = 'the same scenario, seed and build gave a different run: this is a bug in chaos';
