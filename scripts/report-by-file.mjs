@@ -1,17 +1,23 @@
 /**
  * A reporter for several concurrent mocha runs. It prints one line per finished file, and a combined summary at the
- * end.
+ * end. Files are ranked by CPU time, because the elapsed time depends on what else runs on the machine.
  */
 import { relative } from 'node:path';
 import Mocha from 'mocha';
+import { getReportedCpuSeconds, readCpuSeconds } from './cpu-time.mjs';
 
 const { Base } = Mocha.reporters;
 const { EVENT_HOOK_END, EVENT_SUITE_END, EVENT_TEST_END, EVENT_TEST_FAIL, EVENT_TEST_PENDING } = Mocha.Runner.constants;
+
+/** The summary lists the files that took at least this much CPU time. */
+const LISTED_CPU_SECONDS = 2;
 
 export class ReportByFile extends Base {
   static #reports = [];
   static #files = [];
   static #started = performance.now();
+  static #expectedCount = 0;
+  static #finishedCount = 0;
 
   constructor(runner, options) {
     super(runner, options);
@@ -21,7 +27,10 @@ export class ReportByFile extends Base {
       file.path ||= path;
       file.ms += duration;
     };
-    runner.on(EVENT_HOOK_END, addDuration);
+    runner.on(EVENT_HOOK_END, (hook) => {
+      addDuration(hook);
+      file.cpuSeconds += getReportedCpuSeconds(hook);
+    });
     runner.on(EVENT_TEST_END, (test) => {
       addDuration(test);
       file.tests++;
@@ -36,18 +45,35 @@ export class ReportByFile extends Base {
     // In parallel mode, mocha reports all events of a file at once.
     runner.on(EVENT_SUITE_END, ({ root }) => {
       if (!root) return;
+      ReportByFile.#finishedCount++;
       // All tests of this file belong to other suites.
       if (file.tests + file.failures.length === 0) return;
       ReportByFile.#files.push(file);
-      console.log(formatFileLine(file));
+      console.log(`${ReportByFile.#formatProgress()} ${formatFileLine(file)}`);
       if (file.failures.length > 0) Base.list(file.failures);
       file = emptyFile();
     });
   }
 
+  /** @param count the number of files in all runs. A file counts once for each suite in which it runs. */
+  static printStart(count) {
+    ReportByFile.#expectedCount = count;
+    console.log(`Running ${count} test ${count === 1 ? 'file' : 'files'}.`);
+  }
+
+  static #formatProgress() {
+    const total = String(ReportByFile.#expectedCount);
+    return `[${String(ReportByFile.#finishedCount).padStart(total.length)}/${total}]`;
+  }
+
   static printAll() {
-    const longestFirst = ReportByFile.#files.sort((a, b) => b.ms - a.ms);
-    console.log(`\ntest files, slowest first:\n${longestFirst.map(formatFileLine).join('\n')}`);
+    const expensive = ReportByFile.#files.filter(({ cpuSeconds }) => cpuSeconds >= LISTED_CPU_SECONDS);
+    expensive.sort((a, b) => b.cpuSeconds - a.cpuSeconds);
+    if (expensive.length > 0) {
+      console.log(`\nFiles with at least ${LISTED_CPU_SECONDS} s of CPU time:`);
+      for (const file of expensive) console.log(formatFileLine(file));
+    }
+    console.log(`\nCPU time in all: ${readCpuSeconds().toFixed(0)} s`);
     const sum = (name) => ReportByFile.#reports.reduce((all, { stats }) => all + stats[name], 0);
     Base.prototype.epilogue.call({
       stats: {
@@ -61,14 +87,14 @@ export class ReportByFile extends Base {
   }
 }
 
-const emptyFile = () => ({ path: '', ms: 0, tests: 0, skipped: 0, failures: [] });
+const emptyFile = () => ({ path: '', ms: 0, cpuSeconds: 0, tests: 0, skipped: 0, failures: [] });
 
-function formatFileLine({ path, ms, tests, skipped, failures }) {
-  const seconds = (ms / 1000).toFixed(0).padStart(5);
+function formatFileLine({ path, ms, cpuSeconds, tests, skipped, failures }) {
+  const times = `${cpuSeconds.toFixed(1).padStart(5)} s CPU ${(ms / 1000).toFixed(0).padStart(4)} s elapsed`;
   const counts = [
-    `${tests} tests`,
+    `${tests} ${tests === 1 ? 'test' : 'tests'}`,
     ...(skipped > 0 ? [`${skipped} SKIPPED: cannot run on this machine`] : []),
     ...(failures.length > 0 ? [`${failures.length} FAILED`] : []),
   ];
-  return `${seconds} s  ${relative(process.cwd(), path)} (${counts.join(', ')})`;
+  return `${times}  ${relative(process.cwd(), path)} (${counts.join(', ')})`;
 }

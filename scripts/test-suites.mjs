@@ -1,6 +1,6 @@
 /**
- * Assigns every test to exactly one suite. CONTRIBUTING.md describes the suites. A tag in the title puts a lab test or a
- * browser test into `extended` or `soak`. Otherwise the file decides. A lab test that is not listed here runs in the
+ * Assigns every test to exactly one suite. docs/contributing/testing.md describes the suites. A tag in the title puts a
+ * test into `slow`, `extended` or `soak`. Otherwise the file decides. A lab test that is not listed here runs in the
  * `warp` suite, where it may have to wait for the CPU.
  */
 import { readFileSync } from 'node:fs';
@@ -10,9 +10,11 @@ import { globSync } from 'tinyglobby';
 
 /** The lab tests of `npm test`. They use the warp clock and need only a plain `./setup`. */
 const QUICK = [
-  // Injects and measures every kind of fault, and fails if the registry has a kind that it does not cover.
+  // Injects and measures every kind of fault, including storms. It fails if the registry has a kind that it does not cover.
   'fault/measured-effects',
+  // Loss and flapping, against VRRP and routing.
   'run/flaky-wan',
+  'run/stp-cut',
 ];
 
 /**
@@ -87,11 +89,16 @@ const LONG_BROWSER_FILES = [
   'test/browser/dashboard-page.test.ts',
 ];
 
-/** The full titles that each tag selects. `@soak` overrides the `@extended` of an enclosing `describe`. */
-const TAGGED_TITLES = { extended: /^(?!.*@soak\b).*@extended\b/su, soak: /@soak\b/u };
-const UNTAGGED_TITLES = /^(?!.*@(?:extended|soak)\b)/su;
+/**
+ * The full titles that each tag selects, in the files of `fast` and in all other files. A tag has no effect in the other
+ * kind of file. `@soak` overrides the `@extended` of an enclosing `describe`.
+ */
+const TITLES = {
+  fast: { untagged: /^(?!.*@slow\b)/su, slow: /@slow\b/u },
+  other: { untagged: /^(?!.*@(?:extended|soak)\b)/su, extended: /^(?!.*@soak\b).*@extended\b/su, soak: /@soak\b/u },
+};
 
-export const TAGS = Object.keys(TAGGED_TITLES);
+export const TAGS = ['slow', 'extended', 'soak'];
 const SUITES = ['fast', 'quick', 'warp', 'real-time', 'browser', ...TAGS];
 
 /** Names for groups of suites. `npm test` runs `default`. */
@@ -123,16 +130,19 @@ export function getFileSuite(file) {
   return isListedIn(REAL_TIME) ? 'real-time' : 'warp';
 }
 
-/** Returns the value of mocha's `grep` that selects the tests with a tag, or the untagged tests. */
-export function getTitlePattern(tag) {
-  return TAGGED_TITLES[tag] ?? UNTAGGED_TITLES;
+/**
+ * Returns the value of mocha's `grep` that selects the tests with a tag, or the untagged tests. Returns undefined if the
+ * tag has no effect in the files of this suite.
+ */
+export function getTitlePattern(fileSuite, tag = 'untagged') {
+  return TITLES[fileSuite === 'fast' ? 'fast' : 'other'][tag];
 }
 
-/** Returns one part for the file's untagged tests, and one for each tag in it. Fast tests have no tags. */
+/** Returns one part for the file's untagged tests, and one for each tag in it. */
 function listParts(file) {
   const suite = getFileSuite(file);
-  const source = suite === 'fast' ? '' : readFileSync(join(root, file), 'utf8');
-  const tags = TAGS.filter((tag) => source.includes(`@${tag}`));
+  const source = readFileSync(join(root, file), 'utf8');
+  const tags = TAGS.filter((tag) => getTitlePattern(suite, tag) !== undefined && source.includes(`@${tag}`));
   return [{ file, suite }, ...tags.map((tag) => ({ file, suite: tag, tag }))];
 }
 

@@ -19,11 +19,13 @@ const require = createRequire(import.meta.url);
 const settings = require('../.mocharc.cjs');
 const { timeoutFor } = require('./test-timeouts.cjs');
 const PRIORITY_MODULE = fileURLToPath(new URL('priority.mjs', import.meta.url));
+const CPU_TIME_MODULE = fileURLToPath(new URL('cpu-time.mjs', import.meta.url));
 const CPUS = availableParallelism();
 /** Each group starts a worker, which loads the sources again. Larger groups leave a CPU idle for longer at the end. */
 const FILES_PER_GROUP = 8;
 
 const parts = selectParts();
+ReportByFile.printStart(parts.length);
 
 const interrupted = new Promise((resolve) => process.on('SIGINT', () => resolve('interrupted')));
 const tally = openTally();
@@ -58,44 +60,43 @@ async function runAll() {
   // A mocha run has only one title pattern, so each tag gets its own pass.
   for (const tag of [undefined, ...TAGS]) {
     const files = parts.filter((part) => part.tag === tag).map(({ file }) => file);
-    failed += await runPass(files, { grep: getTitlePattern(tag) });
+    failed += await runPass(files, tag);
   }
   return failed;
 }
 
 /** @returns the number of failed tests */
-async function runPass(files, options) {
+async function runPass(files, tag) {
   const [fast, quick, realTime, warp, browser] = ['fast', 'quick', 'real-time', 'warp', 'browser'].map((suite) =>
     files.filter((file) => getFileSuite(file) === suite),
   );
   // Fast tests and browser tests use every CPU, so they never run in parallel with real-time labs.
   const first = await Promise.all([
-    // Fast tests have no tags, so all of them run.
-    run(fast, CPUS),
+    run(fast, CPUS, { tag }),
     // A skipped lab would leave `npm test` green without any real fault.
-    run(quick, fast.length > 0 ? Math.ceil(CPUS / 2) : CPUS, { ...options, forbidPending: true }),
+    run(quick, fast.length > 0 ? Math.ceil(CPUS / 2) : CPUS, { tag, forbidPending: true }),
   ]);
-  const { realTimeRun, warpRuns } = await startLabs(realTime, warp, options);
+  const { realTimeRun, warpRuns } = await startLabs(realTime, warp, tag);
   // The browser tests start as soon as one CPU has no more labs to run.
   await Promise.all([realTimeRun, Promise.race(warpRuns)]);
-  const rest = await Promise.all([realTimeRun, ...warpRuns, run(browser, Math.min(CPUS, 2), options)]);
+  const rest = await Promise.all([realTimeRun, ...warpRuns, run(browser, Math.min(CPUS, 2), { tag })]);
   await removePriorityGroup();
   return [...first, ...rest].reduce((sum, count) => sum + count);
 }
 
 /** @returns promises of the number of failed tests: one for the real-time suite, and one per CPU for the warp suite */
-async function startLabs(realTime, warp, options) {
-  if (realTime.length === 0) return { realTimeRun: 0, warpRuns: [run(warp, CPUS, options)] };
+async function startLabs(realTime, warp, tag) {
+  if (realTime.length === 0) return { realTimeRun: 0, warpRuns: [run(warp, CPUS, { tag })] };
   const hasPriority = await createPriorityGroup();
   // Without priority the two suites share the CPUs.
   const jobs = hasPriority ? CPUS : Math.ceil(CPUS / 2);
-  const realTimeRun = run(realTime, jobs, { ...options, require: hasPriority ? [PRIORITY_MODULE] : [] });
+  const realTimeRun = run(realTime, jobs, { tag, require: hasPriority ? [PRIORITY_MODULE] : [] });
   // A pool of mocha cannot grow, so each CPU takes groups of files from one queue. Some start after the real-time suite.
   const groups = dealIntoGroups(warp).values();
   const runWarpOnCpu = async (cpu) => {
     if (cpu >= Math.max(jobs - 1, 1)) await realTimeRun;
     let failed = 0;
-    for (const group of groups) failed += await run(group, 1, options);
+    for (const group of groups) failed += await run(group, 1, { tag });
     return failed;
   };
   return { realTimeRun, warpRuns: Array.from({ length: CPUS }, (_, cpu) => runWarpOnCpu(cpu)) };
@@ -107,17 +108,22 @@ function dealIntoGroups(files) {
   return Array.from({ length: count }, (_, group) => files.filter((_file, index) => index % count === group));
 }
 
-/** @returns the number of failed tests */
-async function run(files, jobs, options = {}) {
+/**
+ * Runs the tests with this tag, or the untagged tests, in files of one suite.
+ * @returns the number of failed tests
+ */
+async function run(files, jobs, { tag, ...options }) {
   if (files.length === 0) return 0;
   const mocha = new Mocha({
     reporter: ReportByFile,
     diff: true,
+    grep: getTitlePattern(getFileSuite(files[0]), tag),
     timeout: timeoutFor(files),
     jobs,
     forbidOnly: true,
     forbidPending: settings['forbid-pending'],
     ...options,
+    require: [CPU_TIME_MODULE, ...(options.require ?? [])],
   });
   mocha.parallelMode(true);
   for (const file of files) mocha.addFile(file);

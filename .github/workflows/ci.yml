@@ -43,7 +43,7 @@ jobs:
           CHAOS_TESTS_SKIP_NOTHING: 1
 
   fast:
-    name: Fast tests (Node ${{ matrix.node }})
+    name: Tests without labs (Node ${{ matrix.node }})
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     strategy:
@@ -62,7 +62,7 @@ jobs:
       # Some tests switch to other users, who need user namespaces and access to the checkout.
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0 && chmod o+rx ~
       - run: npm ci
-      - run: .ci/as-root npm run test:fast
+      - run: .ci/as-root npm run test:all -- fast slow
 
   coverage:
     name: Coverage

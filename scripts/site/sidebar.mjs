@@ -26,7 +26,13 @@ const SECTIONS = {
     'CHANGELOG.md',
   ],
   Findings: ['docs/findings/README.md', 'docs/findings/'],
-  Contributing: ['CONTRIBUTING.md', 'docs/contributing/', 'SECURITY.md'],
+  Contributing: [
+    'CONTRIBUTING.md',
+    'docs/contributing/architecture.md',
+    'docs/contributing/testing.md',
+    'docs/contributing/',
+    'SECURITY.md',
+  ],
 };
 const COLLAPSED = ['Reference', 'Findings', 'Contributing'];
 

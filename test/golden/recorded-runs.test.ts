@@ -13,7 +13,7 @@ import { assertGolden } from './golden.ts';
 
 /**
  * Evaluates real runs of the bundled scenarios again. The recordings are in recorded/LAB/, with at least one for each lab.
- * CONTRIBUTING.md says how to add one.
+ * docs/contributing/testing.md says how to add one.
  */
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const recordings = globSync('recorded/*/*.tar.xz', { cwd: join(root, 'test/golden') }).sort();

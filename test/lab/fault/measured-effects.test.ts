@@ -1,44 +1,22 @@
 import assert from 'node:assert/strict';
 import { faultKinds } from '../../../src/plugins/fault/registry.ts';
 import { PROTOCOL_CLASSES } from '../../../src/model/desired-state/desired-effect.ts';
-import { CLASS_CASES, frameClasses } from './frame-classes.ts';
+import { CLASS_CASES } from './frame-classes.ts';
+import { describeMeasurements } from './measured-scenario.ts';
 import { moves } from './move/move.ts';
 import { processFaults } from './processes.ts';
-import { PROTOCOL_WORDS, protocols } from './protocols/protocols.ts';
-import { RunEvents } from './run-events.ts';
+import { PROTOCOL_WORDS } from './protocols/protocols.ts';
 import { serviceFaults } from './services.ts';
 import { linkFaults } from './link-faults.ts';
 
-const scenarios = [linkFaults, moves, frameClasses, protocols, processFaults, serviceFaults];
+const scenarios = [linkFaults, moves, processFaults, serviceFaults];
 
 /** Measures the real effects of faults in the embedded kernel with independent tools. */
 describe('fault effects measured by independent tools', function () {
   this.timeout(600_000);
   const injected = new Set<string>();
 
-  for (const { name, scenario, measurements } of scenarios) {
-    describe(name, () => {
-      let run: RunEvents;
-      before(() => {
-        run = new RunEvents(scenario);
-        for (const kind of run.injectedKinds()) injected.add(kind);
-      });
-
-      it('completes without errors', () => {
-        run.assertCompleted();
-      });
-
-      it('reports no fault without an effect', () => {
-        assert.deepEqual(run.ineffectiveSteps(), []);
-      });
-
-      for (const { kind, about, check } of measurements) {
-        it(`${kind}: ${about}`, () => {
-          check(run);
-        });
-      }
-    });
-  }
+  for (const scenario of scenarios) describeMeasurements(scenario, injected);
 
   describe('coverage of the fault registry', () => {
     const measured = new Set(scenarios.flatMap(({ measurements }) => measurements.map(({ kind }) => kind)));
@@ -49,7 +27,7 @@ describe('fault effects measured by independent tools', function () {
       });
     }
 
-    it('covers every frame class', () => {
+    it('has a case for every frame class, which measured-filters.test.ts runs', () => {
       const names = [...CLASS_CASES.map(({ name }) => name), ...Object.keys(PROTOCOL_WORDS)];
       for (const protocol of PROTOCOL_CLASSES) assert.ok(names.includes(protocol), protocol);
     });

@@ -1,4 +1,5 @@
-import type { RunEvents } from './run-events.ts';
+import assert from 'node:assert/strict';
+import { RunEvents } from './run-events.ts';
 
 /** An effect of a fault kind, as measured by an independent tool. */
 export interface EffectMeasurement {
@@ -18,4 +19,35 @@ export interface MeasuredScenario {
   readonly name: string;
   readonly scenario: string | object;
   readonly measurements: readonly EffectMeasurement[];
+}
+
+/**
+ * Defines one test for each measurement of a scenario. The tests share one run.
+ * @param injectedKinds receives the fault kinds that the run has injected
+ */
+export function describeMeasurements(
+  { name, scenario, measurements }: MeasuredScenario,
+  injectedKinds = new Set<string>(),
+): void {
+  describe(name, () => {
+    let run: RunEvents;
+    before(() => {
+      run = new RunEvents(scenario);
+      for (const kind of run.injectedKinds()) injectedKinds.add(kind);
+    });
+
+    it('completes without errors', () => {
+      run.assertCompleted();
+    });
+
+    it('reports no fault without an effect', () => {
+      assert.deepEqual(run.ineffectiveSteps(), []);
+    });
+
+    for (const { kind, about, check } of measurements) {
+      it(`${kind}: ${about}`, () => {
+        check(run);
+      });
+    }
+  });
 }

@@ -68,6 +68,8 @@ describe('tests that tolerate a slow host', () => {
   it('pass the suite when half of the runs pass', () => {
     const { status, output } = run(runner, 'slow', 'pass');
     assert.match(output, /1 passed, 1 inconclusive/u);
+    // The first file of a worker always takes some CPU time.
+    assert.match(output, /^Running 2 test files\.\n\[1\/2\] +(?!0\.0 )[\d.]+ s CPU /u);
     assert.equal(status, 0, output);
   });
 

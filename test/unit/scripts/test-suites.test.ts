@@ -39,15 +39,20 @@ describe('test suites', () => {
   });
 
   it('put each title into exactly one suite', () => {
-    const findTags = (title) => [undefined, ...TAGS].filter((tag) => getTitlePattern(tag).test(title));
-    assert.deepEqual(
-      ['a lab\nworks with frr@trixie', 'a lab @extended works', 'a lab @extended repeats @soak'].map(findTags),
-      [[undefined], ['extended'], ['soak']],
-    );
+    const titles = [
+      'a lab\nworks with frr@trixie',
+      'a lab @extended works',
+      'a lab @extended repeats @soak',
+      'a model\n@slow',
+    ];
+    const findTags = (suite) =>
+      titles.map((title) => [undefined, ...TAGS].filter((tag) => getTitlePattern(suite, tag)?.test(title)));
+    assert.deepEqual(findTags('warp'), [[undefined], ['extended'], ['soak'], [undefined]]);
+    assert.deepEqual(findTags('fast'), [[undefined], [undefined], [undefined], ['slow']]);
   });
 
   it('have tags only in test files, where the selection finds them', () => {
-    const others = globSync('test/{lab,browser}/**/*.ts', { cwd: root, ignore: '**/*.test.ts' });
+    const others = globSync('test/**/*.ts', { cwd: root, ignore: '**/*.test.ts' });
     assert.deepEqual(
       others.filter((file) => TAGS.some((tag) => read(file).includes(`@${tag}`))),
       [],
@@ -81,8 +86,16 @@ describe('test suites', () => {
 });
 
 describe('npm test', () => {
+  const parts = testsRunBy('npm test');
+
+  it('has tests for every group of the source', () => {
+    const untested = globSync('*', { cwd: join(root, 'src'), onlyDirectories: true }).filter(
+      (group) => !parts.some(({ file }) => file.startsWith(`test/unit/${group}`)),
+    );
+    assert.deepEqual(untested, []);
+  });
+
   it('runs the fast tests and the lab test that requires every kind of fault', () => {
-    const parts = testsRunBy('npm test');
     assert.ok(toFiles(parts).includes('test/lab/fault/measured-effects.test.ts'));
     assert.deepEqual(new Set(parts.map(({ suite }) => suite)), new Set(['fast', 'quick']));
   });
@@ -95,7 +108,7 @@ describe('continuous integration', () => {
     assert.deepEqual([...new Set(toFiles(testsRunBy('npm run test:all')))].sort(), everyTest);
   });
 
-  it('runs every untagged test exactly once in .ci/run', () => {
+  it('runs every test without @extended or @soak exactly once in .ci/run', () => {
     const parts = read('.ci/run')
       .match(/^ *part npm .*$/gmu)
       .flatMap(testsRunBy);
@@ -138,9 +151,11 @@ describe('continuous integration', () => {
     assert.deepEqual([...new Set(toNames(lines.flatMap(testsRunBy)))], toNames(selectTests('all')));
   });
 
-  it('runs the checks and fast tests on each major Node version that package.json names', () => {
+  it('runs the checks and the tests without labs on each major Node version that package.json names', () => {
     const { engines } = JSON.parse(read('package.json'));
     const majors = engines.node.match(/\d+(?=\.\d+\.\d+)/gu).map(Number);
     for (const job of [jobs.check, jobs.fast]) assert.deepEqual(job.strategy.matrix.node, majors);
+    const parts = jobs.fast.steps.flatMap(({ run = '' }) => testsRunBy(run));
+    assert.deepEqual(toNames(parts), toNames(selectTests('all', ['fast', 'slow'])));
   });
 });
