@@ -1,6 +1,5 @@
 import type { Outcome } from '../results/check/result.ts';
 import type { ErrorCode } from '../base/errors/chaos-error.ts';
-import type { Io } from './io.ts';
 
 /** The exit codes, documented in docs/reference/errors.md. 64, 69 and 70 come from sysexits.h. */
 export const EXIT = {
@@ -68,10 +67,4 @@ export function exitCodeForOutcome(outcome: Outcome, options: { readonly allowIn
     default:
       return outcome satisfies never;
   }
-}
-
-/** Prints a note if an inconclusive command exits with 0. It goes to standard error, so that JSON output stays valid. */
-export function explainExitCode(exitCode: number, outcome: Outcome, io: Pick<Io, 'err'>): void {
-  if (exitCode !== EXIT.pass || outcome !== 'inconclusive') return;
-  io.err('note: the result is inconclusive, but the exit code is 0 because of --allow-inconclusive\n');
 }
