@@ -1,15 +1,14 @@
 import { writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { ChaosError, formatProblem, errorMessage } from '../base/errors/chaos-error.ts';
+import { ChaosError, errorMessage } from '../base/errors/chaos-error.ts';
 import { EXIT, exitCodeForError } from './exit-code.ts';
 import type { Io } from './io.ts';
 import { belongsToOtherUser } from '../base/linux/paths/cache-directory.ts';
 import { toFileError } from '../base/linux/fs/file-error.ts';
 import { makeDirectory } from '../base/linux/fs/make-directory.ts';
-import type { SerializedError } from '../orchestration/runner/serialized-error.ts';
+import { formatError } from '../base/errors/format-error.ts';
 
-const MAX_PROBLEMS = 30;
 const DEBUG_HINT = 'run again with CHAOS_DEBUG=1';
 
 /** Prints an error for the user and returns its exit code. The stack trace is printed only if CHAOS_DEBUG is set. */
@@ -30,34 +29,6 @@ export function printError(error: unknown, io: Io): number {
 
 function printChaosError(error: ChaosError, io: Io): void {
   io.err(`${formatError(error)}\n`);
-}
-
-type ErrorText = Omit<SerializedError, 'stack'>;
-
-/**
- * Formats an error with its problems and its hint.
- * @param prefix the text before the message
- */
-export function formatError({ code, message, hint, problems }: ErrorText, prefix = 'chaos: '): string {
-  if (code === 'bug') return `${prefix}internal error: ${message.split('\n')[0] ?? ''}`;
-  const omittedCount = problems.length - MAX_PROBLEMS;
-  const lines = [
-    ...problems.slice(0, MAX_PROBLEMS).map(formatProblem),
-    ...(omittedCount > 0 ? [`... and ${omittedCount} more`] : []),
-    `${prefix}${message}`,
-    ...(hint === undefined ? [] : [`  hint: ${hint}`]),
-  ];
-  return maskQueuePasswords(lines.join('\n'));
-}
-
-/** A queue URL in the wrong place on a command line is quoted as a file name, a host or an unknown argument. */
-export function maskQueuePasswords(text: string): string {
-  return text.replaceAll(/\b((?:redis|valkey)s?:\/+)(?!\/|:PASSWORD@).*@/giu, '$1***@');
-}
-
-/** Returns one line: the first problem of an error, or its message. */
-export function summarizeError(error: ErrorText): string {
-  return formatError(error, '').split('\n')[0] ?? '';
 }
 
 function printInternalError(error: unknown, io: Io): void {

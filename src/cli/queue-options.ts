@@ -1,7 +1,7 @@
 import { isQueueUrl, parseQueueUrl, type QueueServer } from '../orchestration/queue/queue-url.ts';
 import type { PositionalSpec } from './arguments.ts';
 import type { Io } from './io.ts';
-import { maskQueuePasswords } from './print-error.ts';
+import { maskQueuePasswords } from '../base/errors/format-error.ts';
 
 export const queueArgument = {
   name: 'url',

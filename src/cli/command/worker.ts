@@ -13,7 +13,7 @@ import { defineCommand } from '../command.ts';
 import { quietOption } from '../common-arguments.ts';
 import { EXIT } from '../exit-code.ts';
 import { formatElapsedMs } from '../format-time.ts';
-import { summarizeError } from '../print-error.ts';
+import { summarizeError } from '../../base/errors/format-error.ts';
 import { ProcessSignals } from '../process-signals.ts';
 import { queueArgument, readQueueUrl } from '../queue-options.ts';
 import { formatOutcomeWord } from '../run/output/print-report.ts';

@@ -11,7 +11,7 @@ import { suggestImage } from '../../input/clab/nodes/unknown-image.ts';
 import { formatShellCommand } from '../../base/text/shlex.ts';
 import { normalizeImageReference } from '../../model/service/image-reference.ts';
 import type { Io } from '../io.ts';
-import { formatError } from '../print-error.ts';
+import { formatError } from '../../base/errors/format-error.ts';
 import type { ImagesOfLab } from './images-to-pull.ts';
 import { createImageInstaller } from '../../orchestration/runner/images/install-images.ts';
 

@@ -3,7 +3,7 @@ import { increment } from '../../../base/collections/maps.ts';
 import type { BatchCheck } from '../../../results/report/batch/batch-checks.ts';
 import { renderJunitParts, type JunitEntry } from '../../../results/report/junit.ts';
 import { findReportPath, shortenPath } from '../../../orchestration/runner/directory/run-directory.ts';
-import { formatError } from '../../print-error.ts';
+import { formatError } from '../../../base/errors/format-error.ts';
 import { describeRejected, describeNotRun } from './not-run.ts';
 import type { BatchResults, RunOutcome } from './outcomes.ts';
 

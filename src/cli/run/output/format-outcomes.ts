@@ -7,7 +7,7 @@ import { formatHeadlineWithChecks, formatRunHeadline } from '../../../results/re
 import { sanitizeStrings } from '../../../results/report/sanitize-strings.ts';
 import { findReportPath, shortenPath } from '../../../orchestration/runner/directory/run-directory.ts';
 import type { Io } from '../../io.ts';
-import { summarizeError } from '../../print-error.ts';
+import { summarizeError } from '../../../base/errors/format-error.ts';
 import type { DecidedBatch } from './decide-batch.ts';
 import { MISSING_RESULT_NOTES } from './not-run.ts';
 import { listFinished, listMissing, type BatchResults, type FinishedOutcome, type MissingOutcome } from './outcomes.ts';

@@ -5,7 +5,7 @@ import { renderBatchMarkdown, type BatchSummaryEntry } from '../../../results/re
 import { MAX_SUMMARY_BYTES } from '../../../results/report/document/markdown.ts';
 import { findReportPath, shortenPath } from '../../../orchestration/runner/directory/run-directory.ts';
 import type { Io } from '../../io.ts';
-import { formatError } from '../../print-error.ts';
+import { formatError } from '../../../base/errors/format-error.ts';
 import type { DecidedBatch } from './decide-batch.ts';
 import { MISSING_RESULT_NOTES } from './not-run.ts';
 import type { BatchResults } from './outcomes.ts';

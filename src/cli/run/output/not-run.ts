@@ -1,5 +1,5 @@
 import type { NotRun } from '../../../results/history/history-data.ts';
-import { summarizeError } from '../../print-error.ts';
+import { summarizeError } from '../../../base/errors/format-error.ts';
 import type { RejectedScenario } from '../batch/rejected-scenario.ts';
 import type { MissingOutcome } from './outcomes.ts';
 

@@ -7,7 +7,7 @@ import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import { describeUnfinishedCommand } from '../../../orchestration/runner/unfinished-command.ts';
 import { readShardFile, type ShardFile } from './shard-file.ts';
 import { formatShard } from './shard.ts';
-import { summarizeError } from '../../print-error.ts';
+import { summarizeError } from '../../../base/errors/format-error.ts';
 
 export interface FoundShard extends ShardFile {
   readonly path: string;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { formatError } from '../../../../src/cli/print-error.ts';
+import { formatError } from '../../../../src/base/errors/format-error.ts';
 import { ChaosError } from '../../../../src/base/errors/chaos-error.ts';
 import { parseQueueUrl } from '../../../../src/orchestration/queue/queue-url.ts';
 
