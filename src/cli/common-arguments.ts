@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { ChaosError } from '../base/errors/chaos-error.ts';
 import type { OptionSpec, PositionalSpec } from './arguments.ts';
 
 export const wholeNumber = z
@@ -110,15 +109,3 @@ export const nodeArgument = {
   about: 'a node of the lab',
   required: true,
 } as const satisfies PositionalSpec;
-
-/** Parses `--set a=1 --set b=2` into a map. A repeated name is an error. */
-export function parseAssignments(assignments: readonly string[], option = '--set'): Readonly<Record<string, string>> {
-  const values = new Map<string, string>();
-  for (const text of assignments) {
-    const separator = text.indexOf('=');
-    const name = text.slice(0, separator);
-    if (values.has(name)) throw new ChaosError('usage', `${option} ${name} is given twice`);
-    values.set(name, text.slice(separator + 1));
-  }
-  return Object.fromEntries(values);
-}

@@ -1,7 +1,7 @@
 import { ChaosError, errorMessage } from '../../base/errors/chaos-error.ts';
 import { HUNT_JOURNAL_FILE } from '../../orchestration/runner/directory/output-names.ts';
 import { defineCommand } from '../command.ts';
-import { parseAssignments } from '../common-arguments.ts';
+import { parseAssignments } from '../../orchestration/runner/read/planned-runs.ts';
 import { HuntRuns } from '../hunt/hunt-runs.ts';
 import { HuntSession } from '../hunt/hunt-session.ts';
 import { huntOptions, type HuntSettings } from '../hunt/hunt-settings.ts';

@@ -1,6 +1,7 @@
 import { ChaosError } from '../../base/errors/chaos-error.ts';
 import { defineCommand } from '../command.ts';
-import { imageOption, labFileOptions, parseAssignments, setOption } from '../common-arguments.ts';
+import { imageOption, labFileOptions, setOption } from '../common-arguments.ts';
+import { parseAssignments } from '../../orchestration/runner/read/planned-runs.ts';
 import { runImageOperation } from '../with-images.ts';
 
 export const command = defineCommand({

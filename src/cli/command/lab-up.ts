@@ -9,9 +9,9 @@ import {
   kernelOption,
   labFileArgument,
   labFileOptions,
-  parseAssignments,
   variantOption,
 } from '../common-arguments.ts';
+import { parseAssignments } from '../../orchestration/runner/read/planned-runs.ts';
 import { runRemoteCommand } from '../remote-command.ts';
 import { checkDriver } from '../../orchestration/runner/driver.ts';
 import { createLabRunRequest } from '../../orchestration/runner/held-lab/prepare-lab.ts';

@@ -5,7 +5,8 @@ import { createBatchDirectory, removeIfEmpty } from '../../orchestration/runner/
 import { defineCommand } from '../command.ts';
 import { printError } from '../print-error.ts';
 import { prepareOutputs, reportBatch } from '../run/output/report-batch.ts';
-import { announceBatch, getReportsRoot } from '../run/output/update-dashboard.ts';
+import { announceBatch } from '../run/output/update-dashboard.ts';
+import { getReportsRoot } from '../../orchestration/runner/history/reports-root.ts';
 import { runOptions } from '../run/run-settings.ts';
 import { checkShardAges } from '../run/shards/check-age.ts';
 import { checkShardCommands, findSelection, findShards } from '../run/shards/find-shards.ts';

@@ -1,13 +1,7 @@
 import { toSafeJson } from '../../base/errors/chaos-error.ts';
 import { describePlan } from '../../experiment/plan/describe/describe-plan.ts';
-import {
-  driverOption,
-  imageOption,
-  parseAssignments,
-  seedOption,
-  setOption,
-  variantOption,
-} from '../common-arguments.ts';
+import { driverOption, imageOption, seedOption, setOption, variantOption } from '../common-arguments.ts';
+import { parseAssignments } from '../../orchestration/runner/read/planned-runs.ts';
 import { resolveScenario } from '../resolve-scenario.ts';
 import { defineCommand } from '../command.ts';
 import { planScenario, readScenarioFile } from '../../orchestration/runner/read/read-plan.ts';

@@ -1,17 +1,12 @@
 import { statSync } from 'node:fs';
 import { unique } from '../../base/collections/lists.ts';
 import { defineCommand } from '../command.ts';
-import {
-  driverOption,
-  imageOption,
-  labFileOptions,
-  parseAssignments,
-  setOption,
-  variantsOption,
-} from '../common-arguments.ts';
+import { driverOption, imageOption, labFileOptions, setOption, variantsOption } from '../common-arguments.ts';
+import { parseAssignments } from '../../orchestration/runner/read/planned-runs.ts';
 import { combineExitCodes, EXIT, exitCodeForError } from '../exit-code.ts';
 import type { Io } from '../io.ts';
-import { isLabFile, rejectLabFileOptions } from '../lab/lab-or-scenario.ts';
+import { rejectLabFileOptions } from '../lab/lab-or-scenario.ts';
+import { isLabFile } from '../../orchestration/runner/read/is-lab-file.ts';
 import { readLab } from '../../orchestration/runner/read/read-lab.ts';
 import { mergeEqualNotices, type Topology } from '../../model/topology/topology.ts';
 import type { Plan } from '../../experiment/plan/plan.ts';

@@ -12,7 +12,8 @@ import { locateScenarioLab, readScenarioFile } from '../../orchestration/runner/
 import type { LabImages } from '../../input/clab/lab-images.ts';
 import { expandSweep } from '../../input/scenario/sweep.ts';
 import { selectVariants } from '../../input/scenario/variants.ts';
-import { isLabFile, rejectLabFileOptions } from './lab-or-scenario.ts';
+import { rejectLabFileOptions } from './lab-or-scenario.ts';
+import { isLabFile } from '../../orchestration/runner/read/is-lab-file.ts';
 import { isComposeFile } from '../../input/scenario/other-tool-file.ts';
 
 /** The images of a lab file, with one set of variables. */

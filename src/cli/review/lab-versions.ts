@@ -7,7 +7,7 @@ import { exists } from '../../base/linux/fs/read-or-default.ts';
 import { mapSidesAsync, type PerSide, type Side } from '../../search/review/sides.ts';
 import type { LabChanges } from '../../orchestration/runner/read/read-lab.ts';
 import { isAtOrBelow } from '../../model/service/disks.ts';
-import { parseAssignments } from '../common-arguments.ts';
+import { parseAssignments } from '../../orchestration/runner/read/planned-runs.ts';
 import { resolveLinks } from '../trials/results-directory.ts';
 import { checkOutCommit, findGitLocation, findGitRefusal, type GitLocation } from './git-revision.ts';
 import type { ReviewArguments } from './review-settings.ts';

@@ -23,7 +23,7 @@ import { suggestName } from '../../base/text/suggest-name.ts';
 import { expandSweep } from '../../input/scenario/sweep.ts';
 import { NS_PER_MS } from '../../input/scenario/units.ts';
 import { VARIANT_PARAM } from '../../input/scenario/variants.ts';
-import { isLabFile } from '../lab/lab-or-scenario.ts';
+import { isLabFile } from '../../orchestration/runner/read/is-lab-file.ts';
 import { TRIAL_PLACE } from '../trials/trial-batch.ts';
 import type { LabVersion } from './lab-versions.ts';
 import type { ReviewArguments } from './review-settings.ts';

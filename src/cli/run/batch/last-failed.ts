@@ -24,7 +24,7 @@ import { checkRuns, type ListedBatch, type PlannedBatch } from './check-runs.ts'
 import { listBatch } from './plan-batch.ts';
 import { findScenarios } from './find-scenarios.ts';
 import { listOriginalAttempts } from '../output/rerun-scope.ts';
-import { getReportsRoot } from '../output/update-dashboard.ts';
+import { getReportsRoot } from '../../../orchestration/runner/history/reports-root.ts';
 import { rejectScenario, type RejectedScenario } from './rejected-scenario.ts';
 import type { RunSettings } from '../run-settings.ts';
 import { readStoredReport } from '../../../orchestration/runner/directory/run-summary.ts';

@@ -1,8 +1,7 @@
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
-import { listRuns, type RequestSettings } from '../../../orchestration/runner/read/planned-runs.ts';
+import { listRuns, type RequestSettings, parseAssignments } from '../../../orchestration/runner/read/planned-runs.ts';
 import type { TargetMachine } from '../../../orchestration/runner/read/read-lab.ts';
 import { parseSeeds } from '../../../input/scenario/sweep.ts';
-import { parseAssignments } from '../../common-arguments.ts';
 import type { Io } from '../../io.ts';
 import { checkRuns, type ListedBatch, type PlannedBatch } from './check-runs.ts';
 import { describeNameClash, findScenarios } from './find-scenarios.ts';

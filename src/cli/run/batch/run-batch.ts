@@ -3,7 +3,7 @@ import type { Io } from '../../io.ts';
 import { ProcessSignals } from '../../process-signals.ts';
 import { reportBatch } from '../output/report-batch.ts';
 import { removeStaleJunit } from '../output/report-outcomes.ts';
-import { findReportsRoot } from '../output/update-dashboard.ts';
+import { findReportsRoot } from '../../../orchestration/runner/history/reports-root.ts';
 import type { RunSettings } from '../run-settings.ts';
 import { executeRuns, type OrderedRuns } from './execute-runs.ts';
 import type { RejectedScenario } from './rejected-scenario.ts';

@@ -18,7 +18,8 @@ import { prepareSummary, writeSummary } from './markdown-summary.ts';
 import type { BatchResults } from './outcomes.ts';
 import { prepareJunit, reportOutcomes } from './report-outcomes.ts';
 import { writeComparisons } from './scenario-checks.ts';
-import { findBatchRoot, findReportsRoot, getReportsRoot, recordBatch } from './update-dashboard.ts';
+import { findBatchRoot, recordBatch } from './update-dashboard.ts';
+import { findReportsRoot, getReportsRoot } from '../../../orchestration/runner/history/reports-root.ts';
 
 const MAX_GATE_REPORTS = 5;
 

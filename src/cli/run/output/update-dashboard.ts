@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { errorMessage } from '../../../base/errors/chaos-error.ts';
 import { selectLatestChecks } from '../../../results/history/batch-records.ts';
 import type { NotRun } from '../../../results/history/history-data.ts';
@@ -13,7 +13,6 @@ import {
   type HistoryLines,
 } from '../../../orchestration/runner/history/history-file.ts';
 import { addDashboardLink, findDashboardAbove } from '../../../orchestration/runner/history/link-dashboard.ts';
-import { DEFAULT_REPORTS_DIRECTORY } from '../../../orchestration/runner/directory/output-names.ts';
 import { shortenPath } from '../../../orchestration/runner/directory/run-directory.ts';
 import { readHistory } from '../../../orchestration/runner/history/read-history.ts';
 import {
@@ -27,6 +26,7 @@ import type { OutputSettings } from '../run-settings.ts';
 import { findGateRoot } from './batch-gate.ts';
 import type { DecidedBatch } from './decide-batch.ts';
 import { listFinished, type BatchResults } from './outcomes.ts';
+import { getReportsRoot, findReportsRoot } from '../../../orchestration/runner/history/reports-root.ts';
 
 /** Returns the directory whose history and dashboard include a batch. */
 export function findBatchRoot(
@@ -131,17 +131,4 @@ function tryWriteDashboard(root: string, io: Io, write: () => string | undefined
     io.err(`the dashboard was not updated: ${reason}\n`);
     return undefined;
   }
-}
-
-/** Returns the directory that gets the dashboard of a batch: reports/, unless `out` is outside it. */
-export function getReportsRoot(out: string | undefined, cwd: string): string {
-  const reports = join(cwd, DEFAULT_REPORTS_DIRECTORY);
-  const directory = resolve(cwd, out ?? reports);
-  return relative(reports, directory).startsWith('..') ? directory : reports;
-}
-
-/** Like `getReportsRoot`, but a single run has a dashboard only if it is below reports/. */
-export function findReportsRoot(out: string | undefined, isBatch: boolean, cwd: string): string | undefined {
-  const root = getReportsRoot(out, cwd);
-  return isBatch || out === undefined || root !== resolve(cwd, out) ? root : undefined;
 }

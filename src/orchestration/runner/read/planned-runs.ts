@@ -3,6 +3,7 @@ import { expandSweep, type SweepCell, type SweepOptions } from '../../../input/s
 import type { RunRequest } from '../run.ts';
 import { InputCache } from './input-cache.ts';
 import { planScenario, type LabInputs } from './read-plan.ts';
+import { ChaosError } from '../../../base/errors/chaos-error.ts';
 
 /** Identifies one run of a batch in messages and reports: a scenario with a seed and parameters. */
 export interface RunIdentity {
@@ -99,4 +100,16 @@ export function formatAssignments(values: Readonly<Record<string, string>>): str
 
 function toFileName(text: string): string {
   return text.replaceAll(/[^A-Za-z0-9=%._+-]/g, '_');
+}
+
+/** Parses `--set a=1 --set b=2` into a map. A repeated name is an error. */
+export function parseAssignments(assignments: readonly string[], option = '--set'): Readonly<Record<string, string>> {
+  const values = new Map<string, string>();
+  for (const text of assignments) {
+    const separator = text.indexOf('=');
+    const name = text.slice(0, separator);
+    if (values.has(name)) throw new ChaosError('usage', `${option} ${name} is given twice`);
+    values.set(name, text.slice(separator + 1));
+  }
+  return Object.fromEntries(values);
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isLabFile } from '../../../../src/cli/lab/lab-or-scenario.ts';
+import { isLabFile } from '../../../../src/orchestration/runner/read/is-lab-file.ts';
 import { useTempDirectory } from '../../../scratch.ts';
 
 const LAB = 'name: x\ntopology:\n  nodes: { a: { kind: linux } }\n';

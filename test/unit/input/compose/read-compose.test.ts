@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isLabFile } from '../../../../src/cli/lab/lab-or-scenario.ts';
+import { isLabFile } from '../../../../src/orchestration/runner/read/is-lab-file.ts';
 import { readLab } from '../../../../src/orchestration/runner/read/read-lab.ts';
 import { planScenario, readScenarioFile } from '../../../../src/orchestration/runner/read/read-plan.ts';
 import { useTempDirectory } from '../../../scratch.ts';
