@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
+import { relative, resolve } from 'node:path';
 import { formatCount } from '../../../base/text/format.ts';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import type { GateSettings } from '../../../results/history/batch-records.ts';
@@ -14,18 +14,14 @@ import { isConclusive } from '../../../results/history/run-entry.ts';
 import { excludeCandidateRuns, type RunSet } from '../../../results/history/run-set.ts';
 import { formatUtcTime } from '../../../results/report/format-values.ts';
 import type { BatchCheck } from '../../../results/report/batch/batch-checks.ts';
-import { checkHistoryAccess, HISTORY_FILE } from '../../../orchestration/runner/history/history-file.ts';
 import type { FoundHistory } from '../../../orchestration/runner/history/read-history.ts';
 import {
   describeUnreadableRecords,
   parseRunSelector,
   joinRunSets,
-  parseTolerance,
   selectRuns,
   toBaselineRuns,
 } from '../../select-runs.ts';
-import type { OutputSettings } from '../run-settings.ts';
-import { checkWritable } from './check-writable.ts';
 
 export interface GateScope {
   readonly gate: GateSettings;
@@ -44,20 +40,6 @@ const NOT_RETRIED: GateFinding = {
   what: '--last-failed',
   why: "there is no run to repeat. After you restore the scenario or add the 'accept' line, run the full command again",
 };
-
-/** Checks the options of the gate before the first run starts. */
-export function checkGateOptions(settings: OutputSettings, root: string, reports: string): void {
-  const { gate, baseline, tolerance } = settings;
-  const option = (['baseline', 'require-baseline', 'tolerance'] as const).find(
-    (name) => (settings[name] ?? false) !== false,
-  );
-  if (option !== undefined && !gate) throw new ChaosError('usage', `--${option} requires --gate`);
-  if (tolerance !== undefined) parseTolerance(tolerance);
-  const gateRoot = findGateRoot(settings, root, reports);
-  if (baseline !== undefined && !isInRoot(baseline, gateRoot)) selectRuns(baseline, { withDeleted: true });
-  if (gate) checkHistoryAccess(gateRoot, 'write');
-  if (gate && gateRoot !== root) checkWritable('--gate', join(gateRoot, HISTORY_FILE), HISTORY_FILE);
-}
 
 /**
  * Returns the directory whose history the gate reads and extends. It is reports/ even with `--out`, because a CI job
@@ -153,7 +135,7 @@ function toSelection({ paths, tags = [] }: GateSettings, { runs }: RunSet): Scen
   };
 }
 
-function isInRoot(selector: string, root: string): boolean {
+export function isInRoot(selector: string, root: string): boolean {
   return resolve(parseRunSelector(selector).directory) === resolve(root);
 }
 

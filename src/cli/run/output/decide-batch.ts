@@ -19,7 +19,7 @@ import { describeUnfinishedCommand } from '../../../orchestration/runner/unfinis
 import { copyHistory } from '../../../orchestration/runner/history/write-dashboard.ts';
 import { combineExitCodes, EXIT, exitCodeForError, exitCodeForOutcome } from '../../exit-code.ts';
 import { parseTolerance } from '../../select-runs.ts';
-import type { OutputSettings } from '../run-settings.ts';
+import type { DecisionSettings } from './decision-settings.ts';
 import { findGateRoot, gateBatch, type GateScope } from './batch-gate.ts';
 import { describeNotRun, describeRejected } from './not-run.ts';
 import {
@@ -53,7 +53,7 @@ export interface DecidedBatch extends BatchResults {
  */
 export function decideBatch(
   collected: BatchResults,
-  settings: OutputSettings,
+  settings: DecisionSettings,
   root: string | undefined,
   reports: string,
 ): DecidedBatch {

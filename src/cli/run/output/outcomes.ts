@@ -8,7 +8,6 @@ import type { RunIdentity } from '../../../orchestration/runner/read/planned-run
 import { serializeError, type SerializedError } from '../../../orchestration/runner/serialized-error.ts';
 import { combineExitCodes, EXIT, exitCodeForError, exitCodeForOutcome } from '../../exit-code.ts';
 import type { RejectedScenario } from '../batch/rejected-scenario.ts';
-import type { RunSettings } from '../run-settings.ts';
 import { ReportStore } from './report-store.ts';
 
 /** The evidence about a batch, from which `decideBatch` makes its result. */
@@ -109,7 +108,7 @@ export function applyDistrust(outcome: RunOutcome): RunOutcome {
 }
 
 interface ExitCodeContext {
-  readonly settings: Pick<RunSettings, 'allow-inconclusive' | 'keep-on-failure'>;
+  readonly settings: { readonly 'allow-inconclusive': boolean; readonly 'keep-on-failure': boolean };
   /** `exitCode` is set after an interrupt. */
   readonly interrupts: { readonly exitCode: number | undefined };
 }

@@ -11,13 +11,13 @@ import { EXIT } from '../../exit-code.ts';
 import { explainExitCode } from '../../explain-exit-code.ts';
 import type { Io } from '../../io.ts';
 import { getKeepPolicy, type OutputSettings } from '../run-settings.ts';
-import { checkGateOptions } from './batch-gate.ts';
+import { checkGateOptions } from './gate-options.ts';
 import { decideBatch } from './decide-batch.ts';
 import { listGateReports, summarizeGatedRuns } from './gate-reports.ts';
 import { prepareSummary, writeSummary } from './markdown-summary.ts';
 import type { BatchResults } from './outcomes.ts';
 import { prepareJunit, reportOutcomes } from './report-outcomes.ts';
-import { writeComparisons } from './scenario-checks.ts';
+import { writeComparisons } from './write-comparisons.ts';
 import { findBatchRoot, recordBatch } from './update-dashboard.ts';
 import { findReportsRoot, getReportsRoot } from '../../../orchestration/runner/history/reports-root.ts';
 

@@ -8,7 +8,7 @@ import { getSeedKey, selectLatestResults, withoutReplays } from '../../../result
 import type { RunEntry } from '../../../results/history/run-entry.ts';
 import { isProblem, type BatchCheck } from '../../../results/report/batch/batch-checks.ts';
 import { toLiveHistory, type FoundHistory } from '../../../orchestration/runner/history/read-history.ts';
-import type { OutputSettings } from '../run-settings.ts';
+import type { DecisionSettings } from './decision-settings.ts';
 import { isInPaths, type GateScope } from './batch-gate.ts';
 
 /** The checks over several runs that `--last-failed` must answer for. */
@@ -30,7 +30,7 @@ export function listOriginalAttempts({ runs, notRun = [], records = [] }: Histor
     .sort((a, b) => Date.parse(a.invokedAt) - Date.parse(b.invokedAt));
 }
 
-export function findRerunScope(history: FoundHistory | undefined, own: RunSet, settings: OutputSettings): RerunScope {
+export function findRerunScope(history: FoundHistory | undefined, own: RunSet, settings: DecisionSettings): RerunScope {
   const attempts = [...own.runs, ...own.notRun];
   const [scenarios, seedKeys] = [new Set(attempts.map(({ scenario }) => scenario)), new Set(attempts.map(getSeedKey))];
   const { runs: allRuns, ...rest }: HistoryData = history === undefined ? { runs: [] } : toLiveHistory(history);

@@ -1,19 +1,12 @@
 // Evaluates the checks that a scenario declares over all its runs: `reached` and `compare`.
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { formatCount } from '../../../base/text/format.ts';
 import { groupBy } from '../../../base/collections/group-by.ts';
-import { toSafeJson } from '../../../base/errors/chaos-error.ts';
 import { compareWithBaseline, readMeasuredValues } from '../../../results/history/baseline/compare-with-baseline.ts';
-import { comparisonFileNames, type BaselineComparison } from '../../../results/report/baseline/baseline-comparison.ts';
-import {
-  describeBaselineComparison,
-  toBatchChecks,
-} from '../../../results/report/baseline/format-baseline-comparison.ts';
-import { tabulateBatchChecks, type BatchCheck } from '../../../results/report/batch/batch-checks.ts';
+import type { BaselineComparison } from '../../../results/report/baseline/baseline-comparison.ts';
+import { toBatchChecks } from '../../../results/report/baseline/format-baseline-comparison.ts';
+import type { BatchCheck } from '../../../results/report/batch/batch-checks.ts';
 import type { ReportReached } from '../../../results/report/report.ts';
 import { listFinished, type RunOutcome } from './outcomes.ts';
-import { renderMarkdown } from '../../../results/report/document/markdown.ts';
 
 /** @param explainPartial returns the reason if the command has only some of a scenario's runs */
 export function evaluateScenarioChecks(
@@ -89,18 +82,4 @@ export function evaluateReachedOverRuns(
       reason: `${count}, but ${formatCount(unknownCount, 'run')} had insufficient data`,
     };
   });
-}
-
-/** Writes the comparisons next to the run directories. */
-export function writeComparisons(batchDirectory: string, all: readonly BaselineComparison[]): void {
-  const evaluated = all.filter(({ differences }) => differences.length > 0);
-  for (const [scenario, comparisons] of groupBy(evaluated, (comparison) => comparison.scenario)) {
-    const [json, md] = comparisonFileNames(scenario);
-    writeFileSync(join(batchDirectory, json), toSafeJson({ schema: 'chaos.baseline-comparison/1', comparisons }));
-    const blocks = [
-      ...comparisons.map(describeBaselineComparison),
-      tabulateBatchChecks(comparisons.flatMap(toBatchChecks)),
-    ];
-    writeFileSync(join(batchDirectory, md), renderMarkdown({ blocks }));
-  }
 }
