@@ -1,38 +1,21 @@
-import { serializeError, type SerializedError } from '../../../orchestration/runner/serialized-error.ts';
-import { ChaosError } from '../../../base/errors/chaos-error.ts';
+import type { SerializedError } from '../../../orchestration/runner/serialized-error.ts';
 import { decide, type Finding } from '../../../results/check/decide.ts';
 import type { Verdict } from '../../../results/check/result.ts';
 import { groupBy } from '../../../base/collections/group-by.ts';
 import { unique } from '../../../base/collections/lists.ts';
-import { exists } from '../../../base/linux/fs/read-or-default.ts';
 import type { BatchRecord } from '../../../results/history/batch-records.ts';
-import type { RunSet } from '../../../results/history/run-set.ts';
 import type { NotRun } from '../../../results/history/history-data.ts';
 import { getVariantKey } from '../../../results/history/variant-key.ts';
-import { createEntrySharer } from '../../../results/history/share-fields.ts';
-import { toRunEntry, type RunEntries } from '../../../results/history/run-entry.ts';
 import type { BaselineComparison } from '../../../results/report/baseline/baseline-comparison.ts';
 import type { BatchCheck } from '../../../results/report/batch/batch-checks.ts';
-import { SeedHintCollector, type SeedHint } from '../../../results/report/batch/seed-hint.ts';
-import { findHistory } from '../../../orchestration/runner/history/read-history.ts';
-import { describeUnfinishedCommand } from '../../../orchestration/runner/unfinished-command.ts';
-import { copyHistory } from '../../../orchestration/runner/history/write-dashboard.ts';
+import type { SeedHint } from '../../../results/report/batch/seed-hint.ts';
 import { combineExitCodes, EXIT, exitCodeForError, exitCodeForOutcome } from '../../exit-code.ts';
-import { parseTolerance } from '../../select-runs.ts';
 import type { DecisionSettings } from './decision-settings.ts';
-import { findGateRoot, gateBatch, type GateScope } from './batch-gate.ts';
-import { describeNotRun, describeRejected } from './not-run.ts';
-import {
-  applyDistrust,
-  listFinished,
-  listMissing,
-  withListedFile,
-  type BatchResults,
-  type RunOutcome,
-} from './outcomes.ts';
-import { findRerunScope, type RerunScope } from './rerun-scope.ts';
+import { gateBatch } from './batch-gate.ts';
+import { listFinished, type BatchResults, type RunOutcome } from './outcomes.ts';
+import type { RerunScope } from './rerun-scope.ts';
 import { evaluateScenarioChecks } from './scenario-checks.ts';
-import { DEFAULT_TOLERANCE_PERCENT } from '../../../results/history/gate/default-tolerance.ts';
+import type { BatchEvidence } from './batch-evidence.ts';
 
 /** The result of a batch. The terminal, JUnit, the summary, the dashboard and the metrics only display it. */
 export interface DecidedBatch extends BatchResults {
@@ -46,42 +29,20 @@ export interface DecidedBatch extends BatchResults {
   readonly records: readonly BatchRecord[];
 }
 
-/**
- * Evaluates the checks over several runs, and decides the batch.
- * @param root the directory with the history of the earlier batches, if there can be one
- * @param reports the default directory of runs, which has the history of the gate
- */
-export function decideBatch(
-  collected: BatchResults,
-  settings: DecisionSettings,
-  root: string | undefined,
-  reports: string,
-): DecidedBatch {
-  const results = { ...collected, outcomes: collected.outcomes.map(applyDistrust) };
-  const isRerun = settings['last-failed'] === true;
-  const { runs, seedHints } = summarizeReports(results.outcomes);
-  const own = toRunSet(results, runs);
+/** Evaluates the checks over several runs, and decides the batch. It writes no files. */
+export function decideBatch(evidence: BatchEvidence, settings: DecisionSettings): DecidedBatch {
+  const { results, own, seedHints, rerun, gates, error } = evidence;
   const { invokedAt } = own;
-  const history = root !== undefined && (isRerun || settings.gate) && exists(root) ? findHistory(root) : undefined;
-  const rerun = isRerun ? findRerunScope(history, own, settings) : undefined;
   const { checks, comparisons } = evaluateScenarioChecks(results.outcomes, (scenario) => {
     if (settings.shard !== undefined) return 'a shard has only some of the runs (chaos merge evaluates it)';
     return rerun?.isPartial(scenario) === true ? '--last-failed repeats only some of the runs' : undefined;
   });
   const ownRecords = toRecords(results.outcomes, own, checks, rerun);
-  const { baseline, tolerance = `${DEFAULT_TOLERANCE_PERCENT}%`, file: paths = [], tag: tags = [] } = settings;
-  const requiresBaseline = settings['require-baseline'] === true || undefined;
-  const requested: GateScope = {
-    gate: { since: invokedAt, tolerance: parseTolerance(tolerance), baseline, requiresBaseline, paths, tags },
-  };
   const records = new Map(ownRecords.map((record) => [record.scenario, record]));
   const allChecks = [...checks];
   const withoutBaseline = new Set<BatchCheck>();
-  for (const scope of rerun?.gates ?? (settings.gate ? [requested] : [])) {
-    const gateRoot = findGateRoot(scope.gate, root ?? '', reports);
-    if (gateRoot !== root && root !== undefined && exists(root)) copyHistory(root, gateRoot);
-    const gateHistory = gateRoot !== root && exists(gateRoot) ? findHistory(gateRoot) : history;
-    const gated = gateBatch(scope, { ...own, records: ownRecords }, gateRoot, gateHistory);
+  for (const { scope, root, history } of gates) {
+    const gated = gateBatch(scope, { ...own, records: ownRecords }, root, history);
     for (const check of gated.withoutBaseline) withoutBaseline.add(check);
     for (const check of gated.checks) {
       const { scenario } = check;
@@ -91,13 +52,10 @@ export function decideBatch(
     }
   }
   allChecks.push(...(rerun?.listUnresolved(checks) ?? []));
-  const unfinished = isRerun && root !== undefined ? describeUnfinishedCommand(root) : undefined;
-  const error =
-    results.error ?? (unfinished === undefined ? undefined : serializeError(new ChaosError('not-found', unfinished)));
   const mayBeInconclusive = (check: BatchCheck): boolean =>
     settings['allow-inconclusive'] === true && !withoutBaseline.has(check);
   const findings = listFindings({ ...results, error }, allChecks, mayBeInconclusive);
-  const gateClaims = settings.gate && !isRerun ? own.runs.map((run) => `gate ${getVariantKey(run)}`) : [];
+  const gateClaims = settings.gate && rerun === undefined ? own.runs.map((run) => `gate ${getVariantKey(run)}`) : [];
   const claims = unique([...gateClaims, ...findings.map(({ claim }) => claim)]).map((id) => ({ id }));
   const { verdict, rulings } = decide(claims, findings);
   return {
@@ -110,21 +68,6 @@ export function decideBatch(
     notRun: own.notRun,
     records: [...records.values()],
   };
-}
-
-/** Takes the history entries and the seed hints from the reports in one pass, because each read decompresses a report. */
-function summarizeReports(outcomes: readonly RunOutcome[]): {
-  readonly runs: RunEntries;
-  readonly seedHints: readonly SeedHint[];
-} {
-  const shareFields = createEntrySharer();
-  const hints = new SeedHintCollector();
-  const runs = listFinished(outcomes).map(({ run, readReport, directory }) => {
-    const report = readReport();
-    hints.add(withListedFile(report, run));
-    return shareFields(toRunEntry(report, directory, null));
-  });
-  return { runs, seedHints: hints.listHints() };
 }
 
 const COMPLETENESS_CHECK = {
@@ -163,20 +106,9 @@ function listFindings(
   ];
 }
 
-function toRunSet({ outcomes, rejected }: BatchResults, runs: RunEntries): RunSet & { readonly invokedAt: string } {
-  const invokedAt = runs[0]?.invokedAt ?? new Date().toISOString();
-  const descriptions = [...rejected.map(describeRejected), ...listMissing(outcomes).map(describeNotRun)];
-  return {
-    invokedAt,
-    runs,
-    notRun: descriptions.map((run) => ({ ...run, invokedAt })),
-    unreadable: [],
-  };
-}
-
 function toRecords(
   outcomes: readonly RunOutcome[],
-  { runs, invokedAt }: ReturnType<typeof toRunSet>,
+  { runs, invokedAt }: BatchEvidence['own'],
   checks: readonly BatchCheck[],
   rerun: RerunScope | undefined,
 ): readonly BatchRecord[] {

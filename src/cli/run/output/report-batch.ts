@@ -20,6 +20,7 @@ import { prepareJunit, reportOutcomes } from './report-outcomes.ts';
 import { writeComparisons } from './write-comparisons.ts';
 import { findBatchRoot, recordBatch } from './update-dashboard.ts';
 import { findReportsRoot, getReportsRoot } from '../../../orchestration/runner/history/reports-root.ts';
+import { prepareEvidence } from './batch-evidence.ts';
 
 const MAX_GATE_REPORTS = 5;
 
@@ -35,7 +36,8 @@ export function prepareOutputs(settings: OutputSettings, io: Io): void {
 /** Decides a batch, prints the result, and writes it to all requested files. Returns the exit code. */
 export function reportBatch(collected: BatchResults, settings: OutputSettings, io: Io): number {
   const root = findBatchRoot(collected, settings, io);
-  const batch = decideBatch(collected, settings, root, getReportsRoot(undefined, io.cwd));
+  const evidence = prepareEvidence(collected, settings, root, getReportsRoot(undefined, io.cwd));
+  const batch = decideBatch(evidence, settings);
   const isBatch = batch.batchDirectory !== undefined;
   if (isBatch && getKeepPolicy(settings) === 'failed') summarizeGatedRuns(batch);
   reportOutcomes(batch, settings, io);

@@ -1,0 +1,108 @@
+import { serializeError, type SerializedError } from '../../../orchestration/runner/serialized-error.ts';
+import { ChaosError } from '../../../base/errors/chaos-error.ts';
+import { exists } from '../../../base/linux/fs/read-or-default.ts';
+import type { RunSet } from '../../../results/history/run-set.ts';
+import { createEntrySharer } from '../../../results/history/share-fields.ts';
+import { toRunEntry, type RunEntries } from '../../../results/history/run-entry.ts';
+import { SeedHintCollector, type SeedHint } from '../../../results/report/batch/seed-hint.ts';
+import { findHistory, type FoundHistory } from '../../../orchestration/runner/history/read-history.ts';
+import { describeUnfinishedCommand } from '../../../orchestration/runner/unfinished-command.ts';
+import { copyHistory } from '../../../orchestration/runner/history/write-dashboard.ts';
+import { parseTolerance } from '../../select-runs.ts';
+import type { DecisionSettings } from './decision-settings.ts';
+import { findGateRoot, type GateScope } from './batch-gate.ts';
+import { describeNotRun, describeRejected } from './not-run.ts';
+import {
+  applyDistrust,
+  listFinished,
+  listMissing,
+  withListedFile,
+  type BatchResults,
+  type RunOutcome,
+} from './outcomes.ts';
+import { findRerunScope, type RerunScope } from './rerun-scope.ts';
+import { DEFAULT_TOLERANCE_PERCENT } from '../../../results/history/gate/default-tolerance.ts';
+
+/** The results of a batch, with the parts of the history that its decision needs. */
+export interface BatchEvidence {
+  /** Distrusted runs are no longer passes here. */
+  readonly results: BatchResults;
+  /** The same runs as history entries. */
+  readonly own: RunSet & { readonly invokedAt: string };
+  readonly seedHints: readonly SeedHint[];
+  /** Set for `--last-failed`. */
+  readonly rerun: RerunScope | undefined;
+  readonly gates: readonly PreparedGate[];
+  /** A problem of this command, or of the command that `--last-failed` repeats. */
+  readonly error: SerializedError | undefined;
+}
+
+interface PreparedGate {
+  readonly scope: GateScope;
+  /** The directory of the gate's history. */
+  readonly root: string;
+  readonly history: FoundHistory | undefined;
+}
+
+/**
+ * Prepares the input of `decideBatch`. If a gate keeps its history in another directory than the batch, the batch's
+ * history is copied there first.
+ * @param root the directory with the history of the earlier batches, if there can be one
+ * @param reports the default directory of runs, which has the history of the gate
+ */
+export function prepareEvidence(
+  collected: BatchResults,
+  settings: DecisionSettings,
+  root: string | undefined,
+  reports: string,
+): BatchEvidence {
+  const results = { ...collected, outcomes: collected.outcomes.map(applyDistrust) };
+  const isRerun = settings['last-failed'] === true;
+  const { runs, seedHints } = summarizeReports(results.outcomes);
+  const own = toRunSet(results, runs);
+  const history = root !== undefined && (isRerun || settings.gate) && exists(root) ? findHistory(root) : undefined;
+  const rerun = isRerun ? findRerunScope(history, own, settings) : undefined;
+  const scopes = rerun?.gates ?? (settings.gate ? [toGateScope(settings, own.invokedAt)] : []);
+  const gates = scopes.map((scope): PreparedGate => {
+    const gateRoot = findGateRoot(scope.gate, root ?? '', reports);
+    if (gateRoot === root) return { scope, root, history };
+    if (root !== undefined && exists(root)) copyHistory(root, gateRoot);
+    return { scope, root: gateRoot, history: exists(gateRoot) ? findHistory(gateRoot) : history };
+  });
+  const unfinished = isRerun && root !== undefined ? describeUnfinishedCommand(root) : undefined;
+  const error =
+    results.error ?? (unfinished === undefined ? undefined : serializeError(new ChaosError('not-found', unfinished)));
+  return { results, own, seedHints, rerun, gates, error };
+}
+
+function toGateScope(settings: DecisionSettings, since: string): GateScope {
+  const { baseline, tolerance = `${DEFAULT_TOLERANCE_PERCENT}%`, file: paths = [], tag: tags = [] } = settings;
+  const requiresBaseline = settings['require-baseline'] === true || undefined;
+  return { gate: { since, tolerance: parseTolerance(tolerance), baseline, requiresBaseline, paths, tags } };
+}
+
+/** Takes the history entries and the seed hints from the reports in one pass, because each read decompresses a report. */
+function summarizeReports(outcomes: readonly RunOutcome[]): {
+  readonly runs: RunEntries;
+  readonly seedHints: readonly SeedHint[];
+} {
+  const shareFields = createEntrySharer();
+  const hints = new SeedHintCollector();
+  const runs = listFinished(outcomes).map(({ run, readReport, directory }) => {
+    const report = readReport();
+    hints.add(withListedFile(report, run));
+    return shareFields(toRunEntry(report, directory, null));
+  });
+  return { runs, seedHints: hints.listHints() };
+}
+
+function toRunSet({ outcomes, rejected }: BatchResults, runs: RunEntries): BatchEvidence['own'] {
+  const invokedAt = runs[0]?.invokedAt ?? new Date().toISOString();
+  const descriptions = [...rejected.map(describeRejected), ...listMissing(outcomes).map(describeNotRun)];
+  return {
+    invokedAt,
+    runs,
+    notRun: descriptions.map((run) => ({ ...run, invokedAt })),
+    unreadable: [],
+  };
+}
