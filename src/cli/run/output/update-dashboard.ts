@@ -1,17 +1,11 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { errorMessage } from '../../../base/errors/chaos-error.ts';
-import { selectLatestChecks } from '../../../results/history/batch-records.ts';
-import type { NotRun } from '../../../results/history/history-data.ts';
 import { toFileError } from '../../../base/linux/fs/file-error.ts';
 import { makeDirectory } from '../../../base/linux/fs/make-directory.ts';
 import { getOptionValues } from '../../../results/report/build-report.ts';
 import { holdsRun } from '../../../orchestration/runner/bound/bound-entries.ts';
-import {
-  HISTORY_FILE,
-  readHistoryLines,
-  type HistoryLines,
-} from '../../../orchestration/runner/history/history-file.ts';
+import { HISTORY_FILE, readHistoryLines } from '../../../orchestration/runner/history/history-file.ts';
 import { addDashboardLink, findDashboardAbove } from '../../../orchestration/runner/history/link-dashboard.ts';
 import { shortenPath } from '../../../orchestration/runner/directory/run-directory.ts';
 import { readHistory } from '../../../orchestration/runner/history/read-history.ts';
@@ -27,6 +21,7 @@ import { findGateRoot } from './batch-gate.ts';
 import type { DecidedBatch } from './decide-batch.ts';
 import { listFinished, type BatchResults } from './outcomes.ts';
 import { getReportsRoot, findReportsRoot } from '../../../orchestration/runner/history/reports-root.ts';
+import { selectNewHistory } from './new-history.ts';
 
 /** Returns the directory whose history and dashboard include a batch. */
 export function findBatchRoot(
@@ -60,24 +55,11 @@ export function announceBatch(argv: readonly string[], io: Io): void {
  * @returns the shortest form of the dashboard's path, or undefined if there is no dashboard
  */
 export function recordBatch(batch: DecidedBatch, root: string, settings: OutputSettings, io: Io): string | undefined {
-  const finished = listFinished(batch.outcomes);
-  const hasFinishedRun = finished.length > 0;
-  const wasStoppedBeforeAnyRun = !hasFinishedRun && batch.outcomes.some(({ type }) => type === 'cancelled');
-  const stored = readHistoryLines(root);
-  // Runs that never started are recorded in the history, with two exceptions: a single new scenario that was rejected
-  // (probably a typo), and a command that was interrupted immediately. A scenario that has run before is always
-  // recorded, so that its old result does not count as the latest.
-  const hasSeveralEntries = batch.outcomes.length + batch.rejected.length > 1 && !wasStoppedBeforeAnyRun;
-  const notRun = hasSeveralEntries || hasRunBefore(batch.notRun, stored) ? batch.notRun : [];
+  const added = selectNewHistory(batch, readHistoryLines(root));
   // A shard can be complete without any run.
   if (settings.shard !== undefined) markCommandFinished(root);
-  if (!hasFinishedRun && notRun.length === 0) return undefined;
-  // An empty record is needed only to show that a scenario no longer has its earlier checks.
-  const checked = new Set(selectLatestChecks(stored.records).map(({ check }) => check.scenario));
-  const records = batch.records.filter(
-    ({ scenario, checks, distrusted, retried = [] }) =>
-      checks.length + distrusted.length + retried.length > 0 || checked.has(scenario),
-  );
+  if (added === undefined) return undefined;
+  const { notRun, records } = added;
   return tryWriteDashboard(root, io, () => {
     const path = writeDashboard(root, notRun, records);
     if (settings['last-failed'] !== true && batch.error === undefined) markCommandFinished(root);
@@ -87,15 +69,9 @@ export function recordBatch(batch: DecidedBatch, root: string, settings: OutputS
       tryWriteDashboard(reports, io, () => writeDashboard(reports));
     }
     // The first reports in a directory are written before the dashboard exists, so add their dashboard links now.
-    if (path !== undefined) for (const { directory } of finished) addDashboardLink(directory);
+    if (path !== undefined) for (const { directory } of listFinished(batch.outcomes)) addDashboardLink(directory);
     return path;
   });
-}
-
-function hasRunBefore(notRun: readonly NotRun[], { runs }: HistoryLines): boolean {
-  const scenarios = new Set(notRun.map(({ scenario }) => scenario));
-  const files = new Set(notRun.map(({ file }) => file));
-  return [...runs.values()].some(({ run }) => scenarios.has(run.scenario) || files.has(run.file));
 }
 
 function hasHistory(directory: string): boolean {
