@@ -79,7 +79,8 @@ export const command = defineCommand({
       makeDirectory(batchDirectory);
       const invokedAt = new Date().toISOString();
       const batchId = shards[0].batch.id ?? undefined;
-      const outcomes = gatherRuns(results.outcomes, { batchDirectory, root, invokedAt, batchId }, io);
+      const caller = { environment: io.env, log: (line: string) => io.err(`${line}\n`) };
+      const outcomes = gatherRuns(results.outcomes, { batchDirectory, root, invokedAt, batchId }, caller);
       const absent = describeAbsentShards(shards);
       // A missing shard shows in its missing runs, unless there are more shards than runs.
       const isShown = absent === undefined || outcomes.some(({ type }) => type === 'lost');

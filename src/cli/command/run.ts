@@ -18,7 +18,7 @@ import { checkQueueOptions, openTargets } from '../run/batch/run-targets.ts';
 import { chooseStartOrder } from '../run/batch/concurrency.ts';
 import { formatCount } from '../../base/text/format.ts';
 import { getQueueTarget } from '../../orchestration/queue/client/queue-target.ts';
-import { prepareShard } from '../run/shards/select-shard.ts';
+import { prepareShard } from '../run/prepare-shard.ts';
 import { formatShard } from '../run/shards/shard.ts';
 
 export const command = defineCommand({

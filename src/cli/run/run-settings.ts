@@ -13,8 +13,19 @@ import {
   variantsOption,
   wholeNumber,
 } from '../common-arguments.ts';
-import { shardSchema } from './shards/shard.ts';
 import { DEFAULT_TOLERANCE_PERCENT } from '../../results/history/gate/default-tolerance.ts';
+import { MAX_SHARDS, type Shard } from './shards/shard.ts';
+
+/** The schema of `--shard 3/8`. */
+const shardSchema = z
+  .string()
+  .regex(/^\d{1,9}\/\d{1,9}$/u, 'expected a shard and the number of shards, such as 3/8')
+  .transform((text): Shard => {
+    const [number = 0, count = 0] = text.split('/').map(Number);
+    return { number, count };
+  })
+  .refine(({ count }) => count >= 1 && count <= MAX_SHARDS, `the number of shards must be from 1 to ${MAX_SHARDS}`)
+  .refine(({ number, count }) => number >= 1 && number <= count, 'shards are numbered from 1 up to their total');
 
 export const runOptions = {
   seed: seedOption,

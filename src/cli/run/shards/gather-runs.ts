@@ -15,9 +15,10 @@ import {
   RECORD_FILES,
   RUN_REPORT_FILES,
 } from '../../../orchestration/runner/directory/run-directory.ts';
-import type { Io } from '../../io.ts';
 import type { FinishedOutcome, RunOutcome } from '../output/outcomes.ts';
 import { formatCount } from '../../../base/text/format.ts';
+import type { Caller } from '../../../orchestration/runner/caller.ts';
+import type { Environment } from '../../../base/linux/process/environment.ts';
 
 interface Destination {
   readonly batchDirectory: string;
@@ -33,7 +34,11 @@ interface Destination {
  * Copies the runs of the shards into one batch directory. A run that the dashboard already includes stays where it is,
  * because a copy would count twice.
  */
-export function gatherRuns(outcomes: readonly RunOutcome[], destination: Destination, io: Io): readonly RunOutcome[] {
+export function gatherRuns(
+  outcomes: readonly RunOutcome[],
+  destination: Destination,
+  { environment, log }: Pick<Caller, 'environment' | 'log'>,
+): readonly RunOutcome[] {
   const { batchDirectory, root, invokedAt, batchId } = destination;
   const known = new Map(
     (exists(root) ? readHistory(root) : [])
@@ -49,19 +54,19 @@ export function gatherRuns(outcomes: readonly RunOutcome[], destination: Destina
   });
   const reusedCount = placed.filter(({ outcome, existing }) => isEarlierCopy(outcome, existing)).length;
   if (reusedCount > 0) {
-    io.err(
-      `${reusedCount} of ${formatCount(outcomes.length, 'run')} were merged before; unless you are repeating a merge, check that no shard is left over from an earlier batch\n`,
+    log(
+      `${reusedCount} of ${formatCount(outcomes.length, 'run')} were merged before; unless you are repeating a merge, check that no shard is left over from an earlier batch`,
     );
   }
   const replaced = placed.flatMap(({ outcome, existing }) => (existing === undefined ? [outcome] : []));
   movePreviousRuns(
     batchDirectory,
     replaced.map(({ run }) => run),
-    io.env,
+    environment,
   );
   const gathered = placed.map(({ outcome, existing }): RunOutcome => {
     if (outcome.type !== 'finished') return outcome;
-    const directory = existing ?? copyRun(outcome, join(batchDirectory, outcome.run.name), io);
+    const directory = existing ?? copyRun(outcome, join(batchDirectory, outcome.run.name), environment);
     const readReport = (): Report => {
       const report = outcome.readReport();
       return { ...report, run: { ...report.run, invokedAt, batchId } };
@@ -85,8 +90,8 @@ function identify({ id, startedAt, seed }: Pick<Report['run'], 'id' | 'startedAt
 }
 
 /** Copies the whole run, or only its page if the CI job has kept only the reports. */
-function copyRun({ directory: source, run }: FinishedOutcome, target: string, io: Io): string {
-  using _lock = acquireRunDirectory(target, run.name, io.env);
+function copyRun({ directory: source, run }: FinishedOutcome, target: string, environment: Environment): string {
+  using _lock = acquireRunDirectory(target, run.name, environment);
   const directory = prepareRunDirectory(target);
   const names = isRunDirectory(source)
     ? ['run.json', 'engine.json', ...RECORD_FILES, ...RUN_REPORT_FILES]

@@ -1,30 +1,13 @@
-import { rmSync } from 'node:fs';
 import { findBatchId } from '../../../orchestration/batch/batch-id.ts';
 import { groupBy } from '../../../base/collections/group-by.ts';
 import { compareText } from '../../../base/collections/lists.ts';
-import { ChaosError } from '../../../base/errors/chaos-error.ts';
-import { readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
 import { buildId } from '../../../orchestration/runner/provenance.ts';
 import { withUniqueNames } from '../../../orchestration/runner/read/planned-runs.ts';
 import type { ListedBatch } from '../batch/check-runs.ts';
 import type { RunSettings } from '../run-settings.ts';
-import { getShardFilePath, type ShardedBatch } from './shard-file.ts';
+import type { ShardedBatch } from './shard-file.ts';
 import { getShardNumber, type Shard } from './shard.ts';
 import type { Environment } from '../../../base/linux/process/environment.ts';
-
-/** Rejects conflicting options, and removes the shard's old record, which could be mistaken for the new one. */
-export function prepareShard(settings: RunSettings): void {
-  const { shard, out } = settings;
-  if (shard === undefined) return;
-  if (settings.gate) {
-    throw new ChaosError('usage', '--gate needs all runs of the batch, but a shard has only some of them', {
-      hint: 'pass --gate to chaos merge instead',
-    });
-  }
-  const conflict = (['last-failed', 'detach'] as const).find((name) => settings[name]);
-  if (conflict !== undefined) throw new ChaosError('usage', `--shard and --${conflict} cannot be used together`);
-  if (out !== undefined) readOrDefault(undefined, () => rmSync(getShardFilePath(out, shard), { force: true }));
-}
 
 /** Returns the runs of one shard. The selection depends only on the names of all runs, not on their order or paths. */
 export function selectShard(
