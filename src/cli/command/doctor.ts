@@ -8,6 +8,7 @@ import type { Io } from '../io.ts';
 import { withCaller } from '../process-signals.ts';
 import { findScenarios } from '../run/batch/find-scenarios.ts';
 import { selectVariants } from '../../input/scenario/variants.ts';
+import { createScenarioPrinter } from '../run/plan-context.ts';
 
 export const command = defineCommand({
   name: 'doctor',
@@ -47,7 +48,7 @@ export const command = defineCommand({
 });
 
 async function loadPlans(files: readonly string[], inputs: LabInputs, io: Io): Promise<Plan[]> {
-  const { scenarios, rejected } = findScenarios(files, [], io);
+  const { scenarios, rejected } = findScenarios(files, [], createScenarioPrinter(io));
   if (rejected.length > 0) throw new ChaosError('invalid', 'a scenario cannot be read (see above)');
   const plans: Plan[] = [];
   for (const scenario of scenarios) {

@@ -20,6 +20,7 @@ import { formatCount } from '../../base/text/format.ts';
 import { getQueueTarget } from '../../orchestration/queue/client/queue-target.ts';
 import { prepareShard } from '../run/prepare-shard.ts';
 import { formatShard } from '../run/shards/shard.ts';
+import { createPlanContext } from '../run/plan-context.ts';
 
 export const command = defineCommand({
   name: 'run',
@@ -71,9 +72,11 @@ async function prepare(settings: RunSettings, io: Io): Promise<void> {
 async function runScenarios(given: RunSettings, io: Io, host?: LabHost, hosts?: LabHosts): Promise<number> {
   checkHoldOptions(given, host !== undefined);
   const machine = given.queue === undefined ? hosts?.target : getQueueTarget(io.env);
-  const { settings, ...batch } = given['last-failed']
-    ? await planLastFailed(given, io, machine)
-    : { ...(await planBatch(given, io, machine)), settings: given };
+  const context = createPlanContext(io, machine);
+  const { out, ...batch } = given['last-failed']
+    ? await planLastFailed(given, context)
+    : { ...(await planBatch(given, context)), out: given.out };
+  const settings = { ...given, out };
   const { runs } = batch;
   // Normally a run reports a lost connection, but no run was planned. Print the error here, because it may explain the
   // rejections: without the connection, the lab host's images are unknown.

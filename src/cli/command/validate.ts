@@ -24,6 +24,7 @@ import { planScenario } from '../../orchestration/runner/read/read-plan.ts';
 import { checkDriver, resolveDriver } from '../../orchestration/runner/driver.ts';
 import { printError } from '../print-error.ts';
 import { selectVariants } from '../../input/scenario/variants.ts';
+import { createScenarioPrinter } from '../run/plan-context.ts';
 
 export const command = defineCommand({
   name: 'validate',
@@ -60,7 +61,7 @@ export const command = defineCommand({
         io.out(`${path}: valid\n`);
       }),
     );
-    const { scenarios, rejected } = findScenarios(scenarioPaths, [], io);
+    const { scenarios, rejected } = findScenarios(scenarioPaths, [], createScenarioPrinter(io));
     const exitCodes = [
       ...(await Promise.all(labExitCodes)),
       ...rejected.map(({ error }) => exitCodeForError(error.code)),

@@ -5,9 +5,8 @@ import { estimateDemand, type RunDemand } from '../../../orchestration/runner/ma
 import { withUniqueNames, type ListedRun } from '../../../orchestration/runner/read/planned-runs.ts';
 import { markSharedPasts } from '../../../orchestration/runner/read/shared-pasts.ts';
 import type { RunRequest } from '../../../orchestration/runner/run.ts';
-import type { Io } from '../../io.ts';
-import { checkPlanSupportsHold, type HoldSettings } from '../hold-options.ts';
-import { rejectScenario, type RejectedScenario } from './rejected-scenario.ts';
+import { checkPlanSupportsHold, type HoldSettings } from './hold-settings.ts';
+import { rejectScenario, type RejectedScenario, type ScenarioListener } from './rejected-scenario.ts';
 
 /** The runs of a command, before any of them is planned. */
 export interface ListedBatch {
@@ -48,7 +47,7 @@ const SAMPLE_SIZE = 24;
 export async function checkRuns(
   { groups, rejected: unlisted }: ListedBatch,
   settings: HoldSettings,
-  io: Io,
+  listener: ScenarioListener,
 ): Promise<PlannedBatch> {
   const isSmall = sumBy(groups, ({ length }) => length) <= MAX_SMALL_BATCH_RUNS;
   const samplesPerGroup = isSmall ? Infinity : Math.ceil(SAMPLE_SIZE / groups.length);
@@ -61,7 +60,7 @@ export async function checkRuns(
       checked.push(await checkGroup(group, samplesPerGroup, settings));
     } catch (error) {
       if (error instanceof ChaosError && error.code === 'interrupted') throw error;
-      rejected.push(rejectScenario(first.scenario, first.file, error, io));
+      rejected.push(rejectScenario(first.scenario, first.file, error, listener));
     }
   }
   return {

@@ -1,13 +1,12 @@
 import { countSlots, type Executor } from '../../../orchestration/batch/executor.ts';
 import { sumBy, unique } from '../../../base/collections/lists.ts';
-import { mayPauseOrKeepLab, type HoldSettings } from '../hold-options.ts';
-import type { RunSettings } from '../run-settings.ts';
+import { mayPauseOrKeepLab, type HoldSettings } from './hold-settings.ts';
 import { estimateLargestDemand, type EstimatedRun, type PlannedBatch } from './check-runs.ts';
 
 const SEEDS_PER_GROUP = 8;
 
 /** Returns the fixed number of parallel runs per machine, or undefined if its cores and memory decide. */
-export function chooseJobs(settings: Pick<RunSettings, 'jobs'> & HoldSettings): number | undefined {
+export function chooseJobs(settings: HoldSettings & { readonly jobs: number | undefined }): number | undefined {
   // Runs cannot share an interactive prompt.
   return settings.jobs ?? (mayPauseOrKeepLab(settings) ? 1 : undefined);
 }

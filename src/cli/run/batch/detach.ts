@@ -15,6 +15,7 @@ import type { RunSettings } from '../run-settings.ts';
 import { chooseJobs, chooseStartOrder, countParallelRuns } from './concurrency.ts';
 import { serializeError } from '../../../orchestration/runner/serialized-error.ts';
 import { groupBy } from '../../../base/collections/group-by.ts';
+import { createScenarioPrinter } from '../plan-context.ts';
 
 /**
  * Options that control how results are printed and stored. For a detached job they are passed to `chaos attach`,
@@ -132,7 +133,7 @@ async function filterRunnable(batch: PlannedBatch, host: LabHost, caller: Caller
     } catch (error) {
       if (host.connectionLost.aborted || caller.interrupts.receivedSignal !== undefined) throw error;
       io.err(`${file}:\n`);
-      rejected.push(rejectScenario(request!.plan.name, file, error, io));
+      rejected.push(rejectScenario(request!.plan.name, file, error, createScenarioPrinter(io)));
     }
   }
   const runs = batch.runs.filter(({ file }) => runnableFiles.has(file));

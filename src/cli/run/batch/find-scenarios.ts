@@ -3,14 +3,12 @@ import { basename, dirname, join } from 'node:path';
 import { joinFirst } from '../../../base/collections/lists.ts';
 import { toFileError } from '../../../base/linux/fs/file-error.ts';
 import { readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
-import { stripYamlExtension } from '../../../orchestration/runner/read/named-scenarios.ts';
+import { stripYamlExtension, findScenarioFile } from '../../../orchestration/runner/read/named-scenarios.ts';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import type { Scenario } from '../../../input/scenario/read-scenario.ts';
-import type { Io } from '../../io.ts';
-import { resolveScenario } from '../../resolve-scenario.ts';
 import { findScenariosUnder } from '../../../orchestration/runner/read/scenarios-under.ts';
 import { readScenarioFile } from '../../../orchestration/runner/read/read-plan.ts';
-import { rejectScenario, type RejectedScenario } from './rejected-scenario.ts';
+import { rejectScenario, type RejectedScenario, type ScenarioListener } from './rejected-scenario.ts';
 
 export interface FoundScenarios {
   readonly scenarios: readonly Scenario[];
@@ -20,17 +18,21 @@ export interface FoundScenarios {
 
 /**
  * Reads the given files, and all scenarios below the given directories. Keeps only the scenarios that have all of
- * `tags`. Prints an error for each file that cannot be read.
+ * `tags`. Rejects each file that cannot be read.
  */
-export function findScenarios(paths: readonly string[], tags: readonly string[], io: Io): FoundScenarios {
+export function findScenarios(
+  paths: readonly string[],
+  tags: readonly string[],
+  listener: ScenarioListener,
+): FoundScenarios {
   const scenarios: Scenario[] = [];
   const rejected: RejectedScenario[] = [];
   const visited = new Set<string>();
-  for (const argument of new Set(paths.flatMap((path) => expandPath(path, io)))) {
+  for (const argument of new Set(paths.flatMap((path) => expandPath(path, listener)))) {
     let file = argument;
     try {
       checkIfDirectory(argument);
-      file = resolveScenario(argument, io);
+      file = findScenarioFile(argument, { log: listener.log });
       // A link in another directory is another scenario, because its lab is relative to the link.
       const identity = readOrDefault(file, () => join(realpathSync(dirname(file)), realpathSync(file)));
       if (visited.has(identity)) continue;
@@ -39,7 +41,7 @@ export function findScenarios(paths: readonly string[], tags: readonly string[],
       const scenarioTags = scenario.data.tags ?? [];
       if (tags.every((tag) => scenarioTags.includes(tag))) scenarios.push(scenario);
     } catch (error) {
-      rejected.push(rejectScenario(stripYamlExtension(basename(file)), file, error, io));
+      rejected.push(rejectScenario(stripYamlExtension(basename(file)), file, error, listener));
     }
   }
   return { scenarios, rejected };
@@ -66,11 +68,11 @@ function isDirectory(path: string): boolean {
   return existsSync(path) && statSync(path).isDirectory();
 }
 
-function expandPath(path: string, io: Io): readonly string[] {
+function expandPath(path: string, listener: ScenarioListener): readonly string[] {
   if (!isDirectory(path)) return [path];
   const { scenarios, otherFiles } = findScenariosUnder(path);
   if (otherFiles.length > 0) {
-    io.err(`skipped files that are not scenarios: ${joinFirst(otherFiles, MAX_LISTED_FILES)}\n`);
+    listener.log(`skipped files that are not scenarios: ${joinFirst(otherFiles, MAX_LISTED_FILES)}`);
   }
   if (scenarios.length === 0) {
     const lab = join(path, 'clab.yml');

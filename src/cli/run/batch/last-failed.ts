@@ -13,12 +13,10 @@ import { isProblem } from '../../../results/report/batch/batch-checks.ts';
 import { getOptionValues } from '../../../results/report/build-report.ts';
 import { holdsRun, isRunDirectory, isSummaryDirectory } from '../../../orchestration/runner/bound/bound-entries.ts';
 import type { ListedRun } from '../../../orchestration/runner/read/planned-runs.ts';
-import type { TargetMachine } from '../../../orchestration/runner/read/read-lab.ts';
 import { findHistory, toLiveHistory } from '../../../orchestration/runner/history/read-history.ts';
 import { readRunFile } from '../../../orchestration/runner/directory/run-directory.ts';
 import { findOtherOutput } from '../../../orchestration/runner/unfinished-command.ts';
 import { hasYamlExtension } from '../../../orchestration/runner/read/named-scenarios.ts';
-import type { Io } from '../../io.ts';
 import { parseTolerance } from '../../select-runs.ts';
 import { checkRuns, type ListedBatch, type PlannedBatch } from './check-runs.ts';
 import { listBatch } from './plan-batch.ts';
@@ -26,9 +24,23 @@ import { findScenarios } from './find-scenarios.ts';
 import { listOriginalAttempts } from '../output/rerun-scope.ts';
 import { getReportsRoot } from '../../../orchestration/runner/history/reports-root.ts';
 import { rejectScenario, type RejectedScenario } from './rejected-scenario.ts';
-import type { RunSettings } from '../run-settings.ts';
+import type { PlanContext, PlanSettings } from './plan-settings.ts';
 import { readStoredReport } from '../../../orchestration/runner/directory/run-summary.ts';
 import { appendTo } from '../../../base/collections/maps.ts';
+import type { DecisionSettings } from '../output/decision-settings.ts';
+
+interface RerunSettings extends PlanSettings, Pick<DecisionSettings, 'gate' | 'baseline' | 'tolerance'> {
+  readonly 'require-baseline': boolean;
+  readonly out: string | undefined;
+  readonly quiet: boolean;
+}
+
+interface RerunLocation {
+  /** Replaces the value of `--out`. */
+  readonly out: string | undefined;
+  /** The directory whose runs are repeated, unless it is itself a run directory. */
+  readonly root: string | undefined;
+}
 
 /** The inputs that are needed to repeat a run that did not pass. */
 interface Rerun {
@@ -41,7 +53,7 @@ interface Rerun {
 }
 
 /** The settings of the original run, which override those of the command. */
-type OriginalSettings = Pick<RunSettings, 'driver' | 'kernel' | 'clock' | 'no-faults'>;
+type OriginalSettings = Pick<RerunSettings, 'driver' | 'kernel' | 'clock' | 'no-faults'>;
 
 interface SelectedRuns {
   readonly reruns: readonly Rerun[];
@@ -54,14 +66,13 @@ interface SelectedRuns {
  * original seed and parameters, but with the current scenario file. FILE arguments narrow the selection.
  */
 export async function planLastFailed(
-  settings: RunSettings,
-  io: Io,
-  host?: TargetMachine,
-): Promise<PlannedBatch & { readonly settings: RunSettings; readonly root: string | undefined }> {
-  const root = getReportsRoot(settings.out, io.cwd);
+  settings: RerunSettings,
+  context: PlanContext,
+): Promise<PlannedBatch & RerunLocation> {
+  const root = getReportsRoot(settings.out, context.cwd);
   const history: LiveHistory = exists(root) ? toLiveHistory(findHistory(root)) : { runs: [] };
   rejectConflictingOptions(settings, history);
-  rejectOtherBatch(settings, history, root, io);
+  rejectOtherBatch(settings, history, root, context);
   const { runs, notRun, running, checks } = selectLatestResults(history);
   if (runs.length + notRun.length + running.length === 0) {
     throw new ChaosError('not-found', `--last-failed: there are no runs in ${root}`, {
@@ -93,20 +104,20 @@ export async function planLastFailed(
         images: [],
       })),
   ];
-  const { reruns: selectedReruns, unreadable } = selectReruns(reruns, settings, io);
+  const { reruns: selectedReruns, unreadable } = selectReruns(reruns, settings, context);
   if (settings['no-faults'] && selectedReruns.some((rerun) => rerun.originalSettings?.['no-faults'] === false)) {
     throw new ChaosError('usage', '--no-faults cannot be used with --last-failed, which repeats the original faults', {
       hint: 'for a control run, use chaos run FILE --seed N --no-faults',
     });
   }
   if (!settings.quiet && unreadable.length === 0) {
-    io.err(
+    context.log(
       selectedReruns.length === 0
-        ? 'Nothing to rerun: the selected scenarios have no runs to repeat.\n'
-        : `Rerunning ${formatCount(selectedReruns.length, 'run')} that did not pass${checkedRuns.length === 0 ? '' : ' or belong to a check that did not pass'}.\n`,
+        ? 'Nothing to rerun: the selected scenarios have no runs to repeat.'
+        : `Rerunning ${formatCount(selectedReruns.length, 'run')} that did not pass${checkedRuns.length === 0 ? '' : ' or belong to a check that did not pass'}.`,
     );
   }
-  const planned = await checkRuns(listReruns(selectedReruns, settings, io, host), settings, io);
+  const planned = await checkRuns(listReruns(selectedReruns, settings, context), settings, context);
   const [firstRun, ...otherRuns] = planned.runs;
   // A single run would otherwise use the batch directory as its run directory.
   const out =
@@ -114,10 +125,10 @@ export async function planLastFailed(
       ? settings.out
       : join(settings.out, firstRun.name);
   const rejected = [...unreadable, ...planned.rejected];
-  return { ...planned, rejected, settings: { ...settings, out }, root: holdsRun(root) ? undefined : root };
+  return { ...planned, rejected, out, root: holdsRun(root) ? undefined : root };
 }
 
-function toRerun(entry: RunEntry, root: string, settings: RunSettings): Rerun {
+function toRerun(entry: RunEntry, root: string, settings: RerunSettings): Rerun {
   const { scenario, seed, variant } = entry;
   const directory = join(root, entry.directory);
   const run = entry.isGone === true ? undefined : readOriginalRun(directory);
@@ -154,14 +165,14 @@ function readOriginalRun(directory: string): OriginalRun | undefined {
 }
 
 /** The results of an earlier job could be all passes, so the retry would hide the failure of this job. */
-function rejectOtherBatch(settings: RunSettings, history: LiveHistory, root: string, io: Io): void {
+function rejectOtherBatch(settings: RerunSettings, history: LiveHistory, root: string, context: PlanContext): void {
   const out = settings.out === undefined ? findOtherOutput(root) : undefined;
   if (out !== undefined) {
     throw new ChaosError('usage', `--last-failed: the last command wrote its results to ${out}, not to reports/`, {
       hint: `add --out ${out} to retry that command, or --out reports to retry the runs in reports/`,
     });
   }
-  const batchId = findBatchId(settings['batch-id'], io.env);
+  const batchId = findBatchId(settings['batch-id'], context.environment);
   const newest = listOriginalAttempts(history).at(-1);
   if (batchId === undefined || newest === undefined || history.runs.some((run) => run.batchId === batchId)) return;
   // A run that could not start has no batch ID.
@@ -172,7 +183,7 @@ function rejectOtherBatch(settings: RunSettings, history: LiveHistory, root: str
   });
 }
 
-function rejectConflictingOptions(settings: RunSettings, history: LiveHistory): void {
+function rejectConflictingOptions(settings: RerunSettings, history: LiveHistory): void {
   const { seed, seeds, set, variant, image, tag, file, baseline, tolerance } = settings;
   if (tag.length > 0 && file.length === 0) {
     throw new ChaosError('usage', '--tag needs a FILE argument: the scenarios or the directory to select from');
@@ -203,12 +214,12 @@ function rejectConflictingOptions(settings: RunSettings, history: LiveHistory): 
  * Selects the reruns that match the FILE arguments. Matches by path first, then by scenario name, because a file may
  * have moved and older history files do not record the path.
  */
-function selectReruns(reruns: readonly Rerun[], settings: RunSettings, io: Io): SelectedRuns {
+function selectReruns(reruns: readonly Rerun[], settings: RerunSettings, context: PlanContext): SelectedRuns {
   if (settings.file.length === 0) return { reruns, unreadable: [] };
-  const { scenarios, rejected } = findScenarios(settings.file, settings.tag, io);
+  const { scenarios, rejected } = findScenarios(settings.file, settings.tag, context);
   const selectedReruns = reruns.flatMap((entry) => {
-    const path = resolve(io.cwd, entry.file);
-    const matchByPath = scenarios.find(({ file }) => resolve(io.cwd, file) === path);
+    const path = resolve(context.cwd, entry.file);
+    const matchByPath = scenarios.find(({ file }) => resolve(context.cwd, file) === path);
     const matchByName = exists(path) ? undefined : scenarios.find(({ data }) => data.name === entry.scenario);
     const file = (matchByPath ?? matchByName)?.file;
     return file === undefined ? [] : [{ ...entry, file }];
@@ -217,7 +228,7 @@ function selectReruns(reruns: readonly Rerun[], settings: RunSettings, io: Io): 
 }
 
 /** Returns the settings of the original run. An explicit `--kernel` or `--clock` takes precedence. */
-function toOriginalSettings(run: OriginalRun, { kernel, clock }: RunSettings): OriginalSettings {
+function toOriginalSettings(run: OriginalRun, { kernel, clock }: RerunSettings): OriginalSettings {
   return {
     driver: run.driver,
     'no-faults': run.noFaults,
@@ -226,32 +237,27 @@ function toOriginalSettings(run: OriginalRun, { kernel, clock }: RunSettings): O
   };
 }
 
-function listReruns(
-  reruns: readonly Rerun[],
-  settings: RunSettings,
-  io: Io,
-  host: TargetMachine | undefined,
-): ListedBatch {
+function listReruns(reruns: readonly Rerun[], settings: RerunSettings, context: PlanContext): ListedBatch {
   const groups = new Map<string, ListedRun[]>();
   const listedKeys = new Set<string>();
   const rejected: RejectedScenario[] = [];
   for (const { scenario, file, seed, set, images, originalSettings } of reruns) {
     // If the recorded file no longer exists, do not fall back to a bundled scenario with the same name. That scenario
     // could pass and hide the failure.
-    if (hasYamlExtension(file) && !exists(resolve(io.cwd, file))) {
+    if (hasYamlExtension(file) && !exists(resolve(context.cwd, file))) {
       const error = new ChaosError('not-found', `the scenario ${file} does not exist`, {
         hint: 'if it has moved, give its new path: chaos run --last-failed FILE. If you removed it, run the full command with --gate',
       });
-      rejected.push(rejectScenario(scenario, file, error, io));
+      rejected.push(rejectScenario(scenario, file, error, context));
       continue;
     }
     const overrides = { ...originalSettings, file: [file], tag: [], seed: seed ?? undefined, set, image: images };
-    const listed = listBatch({ ...settings, ...overrides }, io, host);
+    const listed = listBatch({ ...settings, ...overrides }, context);
     for (const run of listed.groups.flat()) {
       // A scenario that could not run is listed with all of its seeds. Skip the seeds that are already listed because
       // they failed.
       const isControlRun = originalSettings?.['no-faults'] === true;
-      const key = JSON.stringify([resolve(io.cwd, run.file), run.seed, run.variant.toSorted(), isControlRun]);
+      const key = JSON.stringify([resolve(context.cwd, run.file), run.seed, run.variant.toSorted(), isControlRun]);
       if (!listedKeys.has(key)) appendTo(groups, JSON.stringify([file, set, images, originalSettings]), run);
       listedKeys.add(key);
     }

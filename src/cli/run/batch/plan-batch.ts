@@ -1,37 +1,33 @@
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import { listRuns, type RequestSettings, parseAssignments } from '../../../orchestration/runner/read/planned-runs.ts';
-import type { TargetMachine } from '../../../orchestration/runner/read/read-lab.ts';
 import { parseSeeds } from '../../../input/scenario/sweep.ts';
-import type { Io } from '../../io.ts';
 import { checkRuns, type ListedBatch, type PlannedBatch } from './check-runs.ts';
 import { describeNameClash, findScenarios } from './find-scenarios.ts';
 import { rejectScenario } from './rejected-scenario.ts';
-import type { RunSettings } from '../run-settings.ts';
+import type { PlanContext, PlanSettings } from './plan-settings.ts';
 import { selectShard } from '../shards/select-shard.ts';
 import type { ShardedBatch } from '../shards/shard-file.ts';
-import { createInstaller } from '../../with-images.ts';
 
 /** Lists the runs for the given files, seeds and parameters, and checks that they can be planned. */
 export async function planBatch(
-  settings: RunSettings,
-  io: Io,
-  host?: TargetMachine,
+  settings: PlanSettings,
+  context: PlanContext,
 ): Promise<PlannedBatch & { readonly shardedBatch?: ShardedBatch }> {
-  const all = listBatch(settings, io, host);
-  if (settings.shard === undefined) return await checkRuns(all, settings, io);
-  const { listed, batch } = selectShard(all, settings.shard, settings, io.env);
-  return { ...(await checkRuns(listed, settings, io)), shardedBatch: batch };
+  const all = listBatch(settings, context);
+  if (settings.shard === undefined) return await checkRuns(all, settings, context);
+  const { listed, batch } = selectShard(all, settings.shard, settings, context.environment);
+  return { ...(await checkRuns(listed, settings, context)), shardedBatch: batch };
 }
 
-export function listBatch(settings: RunSettings, io: Io, host?: TargetMachine): ListedBatch {
+export function listBatch(settings: PlanSettings, context: PlanContext): ListedBatch {
   // These options are invalid for every scenario. A rejection would replace the scenario's latest result in the history.
   const images = parseAssignments(settings.image, '--image');
   const set = parseAssignments(settings.set);
   if (settings.seeds !== undefined) parseSeeds(settings.seeds, 'usage');
   // An explicit seed replaces the seeds of the scenario's sweep.
   const seeds = settings.seeds ?? settings.seed?.toString();
-  const found = findScenarios(settings.file, settings.tag, io);
-  const installer = createInstaller(io);
+  const found = findScenarios(settings.file, settings.tag, context);
+  const installer = context.createInstaller();
   const rejected = [...found.rejected];
   const groups = found.scenarios.flatMap((scenario) => {
     try {
@@ -41,12 +37,12 @@ export function listBatch(settings: RunSettings, io: Io, host?: TargetMachine): 
       return [
         listRuns(
           scenario,
-          { host, installer, images, set, seeds, variants: settings.variant },
+          { host: context.host, installer, images, set, seeds, variants: settings.variant },
           toRequestSettings(settings),
         ),
       ];
     } catch (error) {
-      rejected.push(rejectScenario(scenario.data.name, scenario.file, error, io));
+      rejected.push(rejectScenario(scenario.data.name, scenario.file, error, context));
       return [];
     }
   });
@@ -60,13 +56,13 @@ export function listBatch(settings: RunSettings, io: Io, host?: TargetMachine): 
   return { groups, rejected };
 }
 
-function toRequestSettings(settings: RunSettings): RequestSettings {
+function toRequestSettings(settings: PlanSettings): RequestSettings {
   const { driver, docker, kernel, clock } = settings;
   return {
     place: { driver, docker, kernel, clock },
     noFaults: settings['no-faults'],
     pauseAt: settings['pause-at'] ?? null,
     keepsFrames: settings.frames,
-    ...(settings['keep-on-failure'] && { keepsLab: true }),
+    ...(settings['keep-on-failure'] === true && { keepsLab: true }),
   };
 }

@@ -1,6 +1,4 @@
 import { serializeError, type SerializedError } from '../../../orchestration/runner/serialized-error.ts';
-import type { Io } from '../../io.ts';
-import { printError } from '../../print-error.ts';
 
 /** A requested scenario for which no run could be planned. */
 export interface RejectedScenario {
@@ -10,8 +8,20 @@ export interface RejectedScenario {
   readonly error: SerializedError;
 }
 
-/** Prints the error of a scenario, and returns its record. */
-export function rejectScenario(scenario: string, file: string, error: unknown, io: Io): RejectedScenario {
-  printError(error, io);
+/** Receives messages while scenarios are read and planned. */
+export interface ScenarioListener {
+  readonly log: (line: string) => void;
+  /** Receives the error of each rejected scenario at once, before any run starts. */
+  readonly onRejected: (error: unknown) => void;
+}
+
+/** Passes the error of a scenario to the listener, and returns its record. */
+export function rejectScenario(
+  scenario: string,
+  file: string,
+  error: unknown,
+  listener: ScenarioListener,
+): RejectedScenario {
+  listener.onRejected(error);
   return { scenario, file, error: serializeError(error) };
 }

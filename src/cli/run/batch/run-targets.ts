@@ -6,7 +6,7 @@ import type { LabHost } from '../../../orchestration/remote/client/lab-host.ts';
 import { NS_PER_MS } from '../../../input/scenario/units.ts';
 import type { Io } from '../../io.ts';
 import { readQueueUrl } from '../../queue-options.ts';
-import { mayPauseOrKeepLab, type HoldSettings } from '../hold-options.ts';
+import { mayPauseOrKeepLab, type HoldSettings } from './hold-settings.ts';
 import type { RunSettings } from '../run-settings.ts';
 import { waitForKernelBuild } from './await-kernel.ts';
 import type { PlannedBatch } from './check-runs.ts';

@@ -8,7 +8,7 @@ import { findReportPath, shortenPath } from '../../../orchestration/runner/direc
 import type { Io } from '../../io.ts';
 import { printError } from '../../print-error.ts';
 import type { RunSettings } from '../run-settings.ts';
-import { mayPauseOrKeepLab } from '../hold-options.ts';
+import { mayPauseOrKeepLab } from '../batch/hold-settings.ts';
 import { formatReuseNote } from '../output/outcomes.ts';
 import { formatOutcomeWord, printReport } from '../output/print-report.ts';
 import { openBatchProgress, type BatchProgress } from './batch-progress.ts';

@@ -4,16 +4,16 @@ import { compareText } from '../../../base/collections/lists.ts';
 import { buildId } from '../../../orchestration/runner/provenance.ts';
 import { withUniqueNames } from '../../../orchestration/runner/read/planned-runs.ts';
 import type { ListedBatch } from '../batch/check-runs.ts';
-import type { RunSettings } from '../run-settings.ts';
 import type { ShardedBatch } from './shard-file.ts';
 import { getShardNumber, type Shard } from './shard.ts';
 import type { Environment } from '../../../base/linux/process/environment.ts';
+import type { PlanSettings } from '../batch/plan-settings.ts';
 
 /** Returns the runs of one shard. The selection depends only on the names of all runs, not on their order or paths. */
 export function selectShard(
   { groups, rejected }: ListedBatch,
   shard: Shard,
-  settings: RunSettings,
+  settings: PlanSettings,
   environment: Environment,
 ): { readonly listed: ListedBatch; readonly batch: ShardedBatch } {
   const sortedGroups = groups.toSorted(

@@ -14,7 +14,13 @@ const batchStart = (day) => `2026-12-0${String(day)}T01:00:00.000Z`;
 describe('--last-failed', () => {
   const directory = useTempDirectory();
   const messages = [];
-  const io = { cwd: process.cwd(), env: {}, out: () => {}, err: (text) => messages.push(text) };
+  const context = {
+    cwd: process.cwd(),
+    environment: {},
+    log: (line) => messages.push(line),
+    onRejected: (error) => messages.push(error.message),
+    createInstaller: () => async (read) => read(),
+  };
   const settings = (overrides = {}) => ({
     file: [],
     tag: [],
@@ -62,7 +68,7 @@ describe('--last-failed', () => {
     const file = 'scenarios/missing.yml';
     const notRun = { scenario: 'missing', file, variant: [], seed: null, invokedAt: batchStart(2), reason: 'r' };
     writeDashboard(directory.path(), [notRun]);
-    const { runs, rejected } = await planLastFailed(settings(), io);
+    const { runs, rejected } = await planLastFailed(settings(), context);
     assert.deepEqual(
       runs.map(({ scenario, seed }) => [scenario, seed]),
       [
@@ -82,7 +88,7 @@ describe('--last-failed', () => {
     writeRun('a', 1, { outcome: 'fail', place: { kernel: 'host', clock: 'real', noFaults: true } });
     writeRun('b', 1, { outcome: 'fail', seed: 2, minute: 5 });
     writeRun('c', 1, { outcome: 'pass', seed: 3, minute: 10 });
-    const { runs } = await planLastFailed(settings(), io);
+    const { runs } = await planLastFailed(settings(), context);
     assert.deepEqual(
       (await Promise.all(runs.map((rerun) => rerun.plan()))).map(({ plan, place, noFaults }) => [
         plan.seed,
@@ -98,10 +104,10 @@ describe('--last-failed', () => {
   });
 
   it('reports that there are no runs, or nothing to rerun', async () => {
-    await assert.rejects(planLastFailed(settings(), io), /there are no runs in /);
+    await assert.rejects(planLastFailed(settings(), context), /there are no runs in /);
     writeRun('a', 1, { outcome: 'fail' });
     writeRun('b', 2, { outcome: 'pass' });
-    assert.deepEqual((await planLastFailed(settings(), io)).runs, []);
+    assert.deepEqual((await planLastFailed(settings(), context)).runs, []);
     assert.match(messages.join(''), /Nothing to rerun/u);
   });
 
@@ -111,7 +117,7 @@ describe('--last-failed', () => {
     writeRun('a', 1, { outcome: 'fail' });
     writeRun('b', 1, { outcome: 'fail', scenario: 'flaky-wan' });
     writeRun('c', 1, { outcome: 'fail', scenario: 'flaky-wan', minute: 5 });
-    const selected = await planLastFailed(settings({ file: ['scenarios/two-nodes.yml'] }), io);
+    const selected = await planLastFailed(settings({ file: ['scenarios/two-nodes.yml'] }), context);
     assert.deepEqual(names(selected), ['two-nodes 1']);
   });
 
@@ -119,21 +125,21 @@ describe('--last-failed', () => {
     writeRun('a', 1, { outcome: 'fail', seed: 7, place: { noFaults: true } });
     writeDashboard(directory.path());
     writeRun('a', 2, { outcome: 'pass', seed: 8 });
-    const selected = await planLastFailed(settings(), io);
+    const selected = await planLastFailed(settings(), context);
     assert.deepEqual(names(selected), ['two-nodes 7']);
     assert.equal((await selected.runs[0].plan()).noFaults, true);
   });
 
   it('reports a FILE that does not exist instead of finding nothing to rerun', async () => {
     writeRun('a', 1, { outcome: 'fail' });
-    const { rejected } = await planLastFailed(settings({ file: ['scenarios/tow-nodes.yml'] }), io);
+    const { rejected } = await planLastFailed(settings({ file: ['scenarios/tow-nodes.yml'] }), context);
     assert.equal(rejected.length, 1);
   });
 
   it('does not repeat a deleted scenario with the bundled scenario of the same name', async () => {
     writeRun('a', 1, { outcome: 'fail' });
     const { runs, rejected } = await planLastFailed(settings(), {
-      ...io,
+      ...context,
       cwd: directory.path(),
     });
     assert.deepEqual(runs, []);
@@ -145,23 +151,26 @@ describe('--last-failed', () => {
 
   it('rejects --no-faults unless the failed runs were control runs', async () => {
     writeRun('a', 1, { outcome: 'fail', place: { noFaults: true } });
-    assert.equal((await planLastFailed(settings({ 'no-faults': true }), io)).runs.length, 1);
+    assert.equal((await planLastFailed(settings({ 'no-faults': true }), context)).runs.length, 1);
     writeRun('b', 2, { outcome: 'fail', seed: 2, place: { noFaults: false } });
-    await assert.rejects(planLastFailed(settings({ 'no-faults': true }), io), /--no-faults cannot be used/u);
+    await assert.rejects(planLastFailed(settings({ 'no-faults': true }), context), /--no-faults cannot be used/u);
   });
 
   it('rejects --tag without files instead of ignoring it', async () => {
     writeRun('a', 1, { outcome: 'fail' });
-    await assert.rejects(planLastFailed(settings({ tag: ['nightly'] }), io), /--tag needs a FILE/u);
+    await assert.rejects(planLastFailed(settings({ tag: ['nightly'] }), context), /--tag needs a FILE/u);
   });
 
   it('narrows the selection to the given files, and rejects --seeds', async () => {
     writeRun('a', 1, { outcome: 'fail' });
-    const otherFile = await planLastFailed(settings({ file: ['scenarios/flaky-wan.yml'] }), io);
+    const otherFile = await planLastFailed(settings({ file: ['scenarios/flaky-wan.yml'] }), context);
     assert.deepEqual(otherFile.runs, []);
-    const sameFile = await planLastFailed(settings({ file: ['./scenarios/two-nodes.yml'] }), io);
+    const sameFile = await planLastFailed(settings({ file: ['./scenarios/two-nodes.yml'] }), context);
     assert.equal(sameFile.runs.length, 1);
-    assert.equal(sameFile.settings.out, join(directory.path(), 'two-nodes-1'));
-    await assert.rejects(planLastFailed(settings({ seeds: '1..3' }), io), /--seeds cannot be used with --last-failed/u);
+    assert.equal(sameFile.out, join(directory.path(), 'two-nodes-1'));
+    await assert.rejects(
+      planLastFailed(settings({ seeds: '1..3' }), context),
+      /--seeds cannot be used with --last-failed/u,
+    );
   });
 });

@@ -3,7 +3,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { planBatch } from '../../../../../src/cli/run/batch/plan-batch.ts';
 import { useTempDirectory } from '../../../../scratch.ts';
-import { createFakeIo } from '../fake-io.ts';
+
+const context = { log: () => {}, onRejected: () => {}, createInstaller: () => async (read) => read() };
 
 describe('planBatch', () => {
   for (const [options, message] of [
@@ -13,7 +14,7 @@ describe('planBatch', () => {
   ]) {
     it(`throws a usage error for ${JSON.stringify(options)}, instead of rejecting the scenario`, async () => {
       const settings = { file: ['scenarios/two-nodes.yml'], tag: [], set: [], image: [], ...options };
-      await assert.rejects(planBatch(settings, createFakeIo().io), { code: 'usage', message });
+      await assert.rejects(planBatch(settings, context), { code: 'usage', message });
     });
   }
 
@@ -24,7 +25,7 @@ describe('planBatch', () => {
       writeFileSync(join(path(), 'lab.yml'), readFileSync('labs/two-nodes/two-nodes.clab.yml'));
       const timeline = 'timeline: [{ id: a, at: 10s - $early, for: 1s, black-hole: { link: wire } }]';
       writeFileSync(file, `name: sweep\nlab: lab.yml\nparams: { early: 0s }\nsweep: ${sweep}\n${timeline}\n`);
-      return planBatch({ file: [file], tag: [], set: [], image: [], driver: 'netns' }, createFakeIo().io);
+      return planBatch({ file: [file], tag: [], set: [], image: [], driver: 'netns' }, context);
     };
 
     it('plans a sample in advance, and the others from the files that it read first', async () => {
