@@ -1,15 +1,14 @@
 import { getVariantKey } from '../../../results/history/variant-key.ts';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { Batch } from '../../../orchestration/batch/batch.ts';
+import { Batch, type BatchOptions } from '../../../orchestration/batch/batch.ts';
 import type { BatchEvent, MissingResult } from '../../../orchestration/batch/events.ts';
-import { createBatchRequest, type BatchRequest } from '../../../orchestration/batch/request.ts';
+import { createBatchRequest, type BatchRequest, type KeepPolicy } from '../../../orchestration/batch/request.ts';
 import type { ListedRun } from '../../../orchestration/runner/read/planned-runs.ts';
-import { createCaller, type ProcessSignals } from '../../process-signals.ts';
-import { OutcomeCollector, type RunOutcome } from '../output/outcomes.ts';
-import { BatchPrinter, type PrinterContext } from '../progress/batch-printer.ts';
-import { getKeepPolicy } from '../run-settings.ts';
+import { OutcomeCollector, type RunOutcome, type ExitCodeContext, type ExitCodeSettings } from '../output/outcomes.ts';
 import type { ShardedBatch } from '../shards/shard-file.ts';
 import type { Executor } from '../../../orchestration/batch/executor.ts';
+import type { Caller } from '../../../orchestration/runner/caller.ts';
+import type { Interrupts } from '../../../orchestration/runner/interrupts.ts';
 
 /** The runs of a command, with the executors for them. */
 export interface OrderedRuns {
@@ -21,36 +20,47 @@ export interface OrderedRuns {
   readonly shardedBatch?: ShardedBatch | undefined;
 }
 
-interface BatchContext extends PrinterContext {
-  readonly interrupts: ProcessSignals;
+/** The options of `chaos run` that say how its runs execute. */
+interface ExecutionSettings extends ExitCodeSettings {
+  readonly out: string | undefined;
+  readonly gate: boolean;
+  readonly 'retry-stalled': number;
+  readonly 'batch-id': string | undefined;
 }
 
-/** Feeds the runs of a command to a batch, and its events to the terminal. Returns one outcome for each run. */
+interface BatchContext extends ExitCodeContext, Pick<Caller, 'environment' | 'log'> {
+  readonly settings: ExecutionSettings;
+  readonly interrupts: Interrupts & ExitCodeContext['interrupts'];
+  /** The parent of the run directories, if there are several runs. */
+  readonly batchDirectory: string | undefined;
+  readonly keep: KeepPolicy;
+  readonly onEvent: (event: BatchEvent) => void;
+  readonly createProgress: NonNullable<BatchOptions['createProgress']>;
+}
+
+/** Feeds the runs of a command to a batch. Returns one outcome for each run. */
 export async function executeRuns(
   { runs, order, executors, shardedBatch }: OrderedRuns,
   context: BatchContext,
 ): Promise<readonly RunOutcome[]> {
-  const { settings, interrupts, batchDirectory } = context;
-  if (runs.length === 0) return [];
+  const { settings, environment, interrupts, log, batchDirectory, keep, createProgress } = context;
   const collector = new OutcomeCollector(runs, context);
-  using printer = await BatchPrinter.open(runs.length, context);
   const onEvent = (event: BatchEvent): void => {
     collector.handleEvent(event);
-    printer.handleEvent(event);
+    context.onEvent(event);
   };
   const batch = new Batch({
     executors,
-    caller: createCaller(printer.io, interrupts),
+    caller: { environment, interrupts, log },
     directory: batchDirectory,
     singleRunDirectory: settings.out,
     runCount: runs.length,
     retries: settings['retry-stalled'],
     invokedAt: new Date().toISOString(),
     batchId: settings['batch-id'],
-    createProgress: ({ label }, run, nowMs) => printer.trackRun(label, run, nowMs),
+    createProgress,
     onEvent,
   });
-  const keep = getKeepPolicy(settings);
   // A run can pass and still fail the gate, so each variant keeps one report until the gate has decided.
   // The gate for a shard comes only in the merge.
   const gated = shardedBatch?.runs ?? (settings.gate ? runs : []);
@@ -78,6 +88,5 @@ export async function executeRuns(
   await batch.runAll(listRequests());
   const { stop } = batch;
   if (stop !== undefined) for (const run of collector.listPending()) reportMissing(run, stop);
-  printer.printLoss();
   return collector.getOutcomes();
 }

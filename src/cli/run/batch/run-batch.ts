@@ -1,15 +1,16 @@
 import { createBatchDirectory, removeIfEmpty } from '../../../orchestration/runner/directory/run-directory.ts';
 import type { Io } from '../../io.ts';
-import { ProcessSignals } from '../../process-signals.ts';
+import { ProcessSignals, createCaller } from '../../process-signals.ts';
 import { reportBatch } from '../output/report-batch.ts';
 import { removeStaleJunit } from '../output/report-outcomes.ts';
 import { findReportsRoot } from '../../../orchestration/runner/history/reports-root.ts';
-import type { RunSettings } from '../run-settings.ts';
+import { type RunSettings, getKeepPolicy } from '../run-settings.ts';
 import { executeRuns, type OrderedRuns } from './execute-runs.ts';
 import type { RejectedScenario } from './rejected-scenario.ts';
 import { writeShardFile } from '../shards/shard-file.ts';
-import type { BatchResults } from '../output/outcomes.ts';
+import type { BatchResults, RunOutcome } from '../output/outcomes.ts';
 import { limitHeapGrowth } from '../../../base/linux/process/heap-growth.ts';
+import { BatchPrinter, type PrinterContext } from '../progress/batch-printer.ts';
 
 export interface CommandBatch extends OrderedRuns {
   readonly rejected: readonly RejectedScenario[];
@@ -40,11 +41,32 @@ export async function runBatch(batch: CommandBatch, settings: RunSettings, io: I
   try {
     recordShard();
     if (batchDirectory !== undefined) batch.onStart?.(batchDirectory);
-    const outcomes = await executeRuns(batch, { settings, io, interrupts, batchDirectory });
+    const outcomes = await executeAndPrint(batch, interrupts, { settings, io, batchDirectory });
     const results = { outcomes, rejected, batchDirectory, root };
     recordShard(results);
     return reportBatch(results, settings, io);
   } finally {
     if (batchDirectory !== undefined && out === undefined) removeIfEmpty(batchDirectory);
   }
+}
+
+async function executeAndPrint(
+  batch: OrderedRuns,
+  interrupts: ProcessSignals,
+  context: PrinterContext,
+): Promise<readonly RunOutcome[]> {
+  const { settings, batchDirectory } = context;
+  if (batch.runs.length === 0) return [];
+  using printer = await BatchPrinter.open(batch.runs.length, context);
+  const outcomes = await executeRuns(batch, {
+    ...createCaller(printer.io, interrupts),
+    interrupts,
+    settings,
+    batchDirectory,
+    keep: getKeepPolicy(settings),
+    onEvent: (event) => printer.handleEvent(event),
+    createProgress: ({ label }, run, nowMs) => printer.trackRun(label, run, nowMs),
+  });
+  printer.printLoss();
+  return outcomes;
 }

@@ -107,8 +107,13 @@ export function applyDistrust(outcome: RunOutcome): RunOutcome {
   return { ...outcome, outcome: result, readReport, code, distrust: problem };
 }
 
-interface ExitCodeContext {
-  readonly settings: { readonly 'allow-inconclusive': boolean; readonly 'keep-on-failure': boolean };
+export interface ExitCodeSettings {
+  readonly 'allow-inconclusive': boolean;
+  readonly 'keep-on-failure': boolean;
+}
+
+export interface ExitCodeContext {
+  readonly settings: ExitCodeSettings;
   /** `exitCode` is set after an interrupt. */
   readonly interrupts: { readonly exitCode: number | undefined };
 }
