@@ -4,7 +4,7 @@ import { defineCommand } from '../command.ts';
 import { parseAssignments } from '../../orchestration/runner/read/planned-runs.ts';
 import { HuntRuns } from '../hunt/hunt-runs.ts';
 import { HuntSession } from '../hunt/hunt-session.ts';
-import { huntOptions, type HuntSettings } from '../hunt/hunt-settings.ts';
+import { huntOptions, type HuntSettings, formatHuntCommand } from '../hunt/hunt-settings.ts';
 import { loadControl, loadScenario } from '../hunt/hunt-subject.ts';
 import { prepareHunt, type PreparedHunt } from '../hunt/prepare-hunt.ts';
 import type { Io } from '../io.ts';
@@ -17,6 +17,7 @@ import { runTrialCommand, type TrialSession } from '../trials/trial-command.ts';
 import type { TrialBatch } from '../trials/trial-batch.ts';
 import { createInstaller } from '../with-images.ts';
 import { describeHunt } from '../../search/hunt/report/hunt-document.ts';
+import { formatHuntProgress } from '../hunt/format-hunt-progress.ts';
 
 const LAYOUT: ResultsLayout = {
   command: 'hunt',
@@ -65,7 +66,14 @@ export const command = defineCommand({
 function startHunt(settings: HuntSettings, prepared: PreparedHunt, batch: TrialBatch, io: Io): TrialSession {
   const { directory, print } = batch;
   const runs = new HuntRuns(batch, prepared.subject);
-  const session = new HuntSession({ settings, prepared, directory, runs, print });
+  const session = new HuntSession({
+    settings,
+    prepared,
+    directory,
+    runs,
+    print,
+    formatCommand: (count) => formatHuntCommand(settings, count),
+  });
   const kinds = [...prepared.catalog.optionsByKind.keys()].sort().join(', ');
   print(`hunting in ${prepared.subject.plan.name}, ${runs.countSlots()} at a time, in ${directory.path}`);
   print(`faults: ${kinds}`);
@@ -75,7 +83,7 @@ function startHunt(settings: HuntSettings, prepared: PreparedHunt, batch: TrialB
   }
   return {
     run: () => session.run(),
-    formatProgress: () => session.formatProgress(),
+    formatProgress: () => formatHuntProgress(session.getProgress()),
     finish(end) {
       const report = session.writeReports(
         end === 'interrupted' ? 'the hunt was interrupted' : end && errorMessage(end),

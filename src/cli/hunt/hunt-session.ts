@@ -13,26 +13,50 @@ import { withoutStepSuffix, type Schedule } from '../../search/hunt/schedule.ts'
 import { hasPowerFailures } from '../../search/hunt/search/catalog.ts';
 import { readStaticPageAssets } from '../../orchestration/runner/evaluate-run-directory.ts';
 import { findReportPath } from '../../orchestration/runner/directory/run-directory.ts';
-import { NS_PER_MS } from '../../input/scenario/units.ts';
-import { formatElapsedMs } from '../format-time.ts';
+import { NS_PER_MS, NS_PER_S } from '../../input/scenario/units.ts';
 import type { ResultsDirectory } from '../trials/results-directory.ts';
 import { TrialAbort } from '../trials/trial-batch.ts';
 import { listOtherSeeds } from './hunt-journal.ts';
 import type { HuntRuns } from './hunt-runs.ts';
-import { DEFAULT_HUNT_NS, type HuntSettings } from './hunt-settings.ts';
 import type { PreparedHunt } from './prepare-hunt.ts';
 import { renderHtml } from '../../results/report/document/html.ts';
 import { describeHunt } from '../../search/hunt/report/hunt-document.ts';
 
+/** The options of `chaos hunt` that a session uses. */
+interface SessionSettings {
+  readonly file: string;
+  readonly control: string | undefined;
+  readonly seed: number;
+  readonly search: HuntReport['search'];
+  /** The time limit, in nanoseconds. */
+  readonly for: number | undefined;
+  /** The maximum number of schedules. */
+  readonly runs: number | undefined;
+  readonly 'max-findings': number | undefined;
+  readonly 'other-seeds': number;
+  readonly junit: string | undefined;
+}
+
 export interface SessionInputs {
-  readonly settings: HuntSettings;
+  readonly settings: SessionSettings;
   readonly prepared: PreparedHunt;
   readonly directory: ResultsDirectory;
   readonly runs: HuntRuns;
   /** Prints a line of progress. */
   readonly print: (line: string) => void;
+  /** Returns a command that repeats this many schedules of the hunt. */
+  readonly formatCommand: (scheduleCount: number) => readonly string[];
 }
 
+export interface HuntProgress extends Pick<Hunt, 'coverage' | 'triage'> {
+  readonly searchMs: number;
+  /** Infinity if there is no time limit. */
+  readonly limitMs: number;
+  readonly maxSchedules: number | undefined;
+  readonly runCount: number;
+}
+
+const DEFAULT_HUNT_NS = 600 * NS_PER_S;
 /** The limit for a scenario's name. */
 const MAX_NAME_CHARS = 100;
 /** The runs that are active at the time limit get this long to end. */
@@ -125,21 +149,19 @@ export class HuntSession {
     await this.#hunt.run(baseline).finally(() => clearInterval(timer));
   }
 
-  formatProgress(): readonly string[] {
+  /** Returns undefined during the runs without faults. */
+  getProgress(): HuntProgress | undefined {
+    if (this.#searchStartMs === undefined) return undefined;
     const { coverage, triage } = this.#hunt;
-    if (this.#searchStartMs === undefined) return ['running the lab without faults'];
-    const { pass, fail, inconclusive } = coverage.outcomes;
-    const limit = this.#limitMs === Infinity ? '' : ` of ${formatElapsedMs(this.#limitMs)}`;
-    const total = this.#inputs.settings.runs === undefined ? '' : ` of ${this.#inputs.settings.runs}`;
-    const open = triage.findings.filter(({ status }) => status === 'open');
-    const shrinking = triage.findings.find(({ status }) => status === 'shrinking');
-    return [
-      `${formatElapsedMs(this.#searchMs)}${limit}, schedule ${coverage.scheduleCount}${total}: ${pass} passed, ${fail} failed, ${inconclusive} inconclusive`,
-      `${formatCount(open.length, 'finding')}, ${formatCount(this.#inputs.runs.batch.finishedCount, 'run')}, ${formatCount(coverage.combinations.size, 'signal combination')}`,
-      ...(shrinking === undefined
-        ? []
-        : [`examining "${shrinking.check}" with ${formatCount(shrinking.trial.schedule.steps.length, 'step')}`]),
-    ];
+    const { settings, runs } = this.#inputs;
+    return {
+      coverage,
+      triage,
+      searchMs: this.#searchMs,
+      limitMs: this.#limitMs,
+      maxSchedules: settings.runs,
+      runCount: runs.batch.finishedCount,
+    };
   }
 
   /**
@@ -147,7 +169,7 @@ export class HuntSession {
    * @param problem the reason for an early end
    */
   writeReports(problem: string | undefined): HuntReport {
-    const { settings, prepared, directory } = this.#inputs;
+    const { settings, prepared, directory, formatCommand } = this.#inputs;
     const { coverage, triage, unexaminedFailureCount, lastScheduleNumber } = this.#hunt;
     for (const finding of listReportedFindings(triage))
       finding.saved ??= { scenarioFile: this.#writeFinding(finding).name };
@@ -161,7 +183,7 @@ export class HuntSession {
         seed: settings.seed,
         search: settings.search,
         command: [
-          ...formatCommand(settings, lastScheduleNumber),
+          ...formatCommand(lastScheduleNumber),
           ...(triage.findings.some(({ isEarlier }) => isEarlier) ? ['--out', directory.path] : []),
         ],
         startedAt: this.#startedAt.toISOString(),
@@ -225,19 +247,4 @@ export class HuntSession {
     directory.write(`${id}.yml`, text);
     return { name: `${id}.yml`, text };
   }
-}
-
-function formatCommand(settings: HuntSettings, scheduleCount: number): readonly string[] {
-  const { file, seed, search, control, set, variant, image } = settings;
-  const { 'other-seeds': otherSeeds, 'control-variant': controlVariant } = settings;
-  return [
-    ...['chaos', 'hunt', file, '--seed', String(seed), '--runs', String(Math.max(1, scheduleCount))],
-    ...(search === 'guided' ? [] : ['--search', search]),
-    ...(control === undefined ? [] : ['--control', control]),
-    ...(controlVariant === undefined ? [] : ['--control-variant', controlVariant]),
-    ...(variant === undefined ? [] : ['--variant', variant]),
-    ...(otherSeeds === 10 ? [] : ['--other-seeds', String(otherSeeds)]),
-    ...set.flatMap((assignment) => ['--set', assignment]),
-    ...image.flatMap((assignment) => ['--image', assignment]),
-  ];
 }

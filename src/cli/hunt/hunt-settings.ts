@@ -13,8 +13,6 @@ import { runOptions } from '../run/run-settings.ts';
 
 const positiveNumber = wholeNumber.pipe(z.number().min(1, 'must be at least 1'));
 
-export const DEFAULT_HUNT_NS = 600 * NS_PER_S;
-
 export const huntOptions = {
   for: {
     type: 'string',
@@ -62,3 +60,19 @@ export const huntOptions = {
 
 /** The parsed arguments of `chaos hunt`. */
 export type HuntSettings = OptionValues<typeof huntOptions> & { readonly file: string };
+
+/** Returns a command that repeats the hunt on any machine. */
+export function formatHuntCommand(settings: HuntSettings, scheduleCount: number): readonly string[] {
+  const { file, seed, search, control, set, variant, image } = settings;
+  const { 'other-seeds': otherSeeds, 'control-variant': controlVariant } = settings;
+  return [
+    ...['chaos', 'hunt', file, '--seed', String(seed), '--runs', String(Math.max(1, scheduleCount))],
+    ...(search === 'guided' ? [] : ['--search', search]),
+    ...(control === undefined ? [] : ['--control', control]),
+    ...(controlVariant === undefined ? [] : ['--control-variant', controlVariant]),
+    ...(variant === undefined ? [] : ['--variant', variant]),
+    ...(otherSeeds === 10 ? [] : ['--other-seeds', String(otherSeeds)]),
+    ...set.flatMap((assignment) => ['--set', assignment]),
+    ...image.flatMap((assignment) => ['--image', assignment]),
+  ];
+}
