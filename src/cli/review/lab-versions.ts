@@ -10,7 +10,18 @@ import { isAtOrBelow } from '../../model/service/disks.ts';
 import { parseAssignments } from '../../orchestration/runner/read/planned-runs.ts';
 import { resolveLinks } from '../trials/results-directory.ts';
 import { checkOutCommit, findGitLocation, findGitRefusal, type GitLocation } from './git-revision.ts';
-import type { ReviewArguments } from './review-settings.ts';
+
+/** The arguments of `chaos review` that name its labs. The image options are lists of NAME=VALUE. */
+interface LabArguments {
+  readonly old: string;
+  readonly new: string | undefined;
+  readonly lab: string | undefined;
+  readonly image: readonly string[];
+  readonly 'old-image': readonly string[];
+  readonly 'new-image': readonly string[];
+  readonly setup: readonly string[];
+  readonly without: readonly string[];
+}
 
 /** One side of a review, as the user named it. */
 export interface LabSource {
@@ -41,7 +52,7 @@ export interface LabVersion {
 const MAX_LISTED_LABS = 5;
 
 /** @throws ChaosError 'not-found' for an argument that is neither a path nor a revision */
-export async function findLabSources(args: ReviewArguments): Promise<PerSide<LabSource>> {
+export async function findLabSources(args: LabArguments): Promise<PerSide<LabSource>> {
   const hasOwnImages = args['old-image'].length + args['new-image'].length > 0;
   const names = { ...((args.new !== undefined || hasOwnImages) && { old: args.old }), new: args.new ?? args.old };
   const { setup, without } = args;

@@ -26,13 +26,27 @@ import { VARIANT_PARAM } from '../../input/scenario/variants.ts';
 import { isLabFile } from '../../orchestration/runner/read/is-lab-file.ts';
 import { TRIAL_PLACE } from '../trials/trial-batch.ts';
 import type { LabVersion } from './lab-versions.ts';
-import type { ReviewArguments } from './review-settings.ts';
 import { prepareUntestedChanges, type ListUntestedChanges } from './untested-changes.ts';
 
 /** The machine that runs the labs, and the installer of their missing images. */
 export interface ReviewTarget {
   readonly host: TargetMachine | undefined;
   readonly installer: ImageInstaller;
+}
+
+/** The options of `chaos review` that select its cases and samples. Durations are in nanoseconds. */
+interface ReviewOptions {
+  readonly kind: ReviewSettings['kinds'];
+  readonly failures: number;
+  readonly scenario: readonly string[];
+  readonly endpoint: readonly string[];
+  readonly seed: number;
+  readonly 'new-seed': number | undefined;
+  readonly moments: number | undefined;
+  readonly tolerance: number;
+  readonly hold: number | undefined;
+  readonly recovery: number | undefined;
+  readonly rate: number | undefined;
 }
 
 export interface PreparedReview {
@@ -46,7 +60,7 @@ const MAX_FAILURES_FOR_TWO_MOMENTS = 40;
 
 /** Reads and validates all inputs of a review, before anything runs. */
 export async function prepareReview(
-  args: ReviewArguments,
+  args: ReviewOptions,
   versions: PerSide<LabVersion>,
   target: ReviewTarget,
 ): Promise<PreparedReview> {
