@@ -61,7 +61,7 @@ export const command = defineCommand({
     }
     const template = await (networkLab === undefined
       ? loadTemplate(request)
-      : deriveNetworkTemplate(readLabWithFixes(networkLab, keys), directory, io));
+      : deriveNetworkTemplate(readLabWithFixes(networkLab, keys, io.env), directory, io));
     if (typeof template === 'number') return template;
     const { writtenPaths, outdatedSchema } = writeTemplate(template, directory);
     for (const path of writtenPaths) io.out(`wrote ${path}\n`);

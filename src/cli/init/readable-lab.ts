@@ -8,6 +8,7 @@ import { formatShellCommand } from '../../results/report/format-values.ts';
 import { readLab, readLabImages } from '../../orchestration/runner/read/read-lab.ts';
 import { findBuiltInImage } from '../../model/service/registry.ts';
 import { TRIAL_PLACE } from '../trials/trial-batch.ts';
+import type { Environment } from '../../base/linux/process/environment.ts';
 
 /** The keys of a scenario's `lab`, besides `file`. */
 export interface LabKeys {
@@ -30,11 +31,11 @@ export function readLabTopology(file: string, keys: LabKeys): Topology {
  * Reads a lab. If images are missing, it applies the fixes that `chaos validate` suggests and that need no download: it
  * leaves out nodes without links, and replaces a local image such as `frr-ssh` with the built-in image in its name.
  */
-export function readLabWithFixes(file: string, keys: LabKeys): ReadableLab {
+export function readLabWithFixes(file: string, keys: LabKeys, environment: Environment): ReadableLab {
   try {
     return { topology: readLabTopology(file, keys), keys, notes: [] };
   } catch (error) {
-    const fixed = readIfValid(() => avoidMissingImages(file, keys));
+    const fixed = readIfValid(() => avoidMissingImages(file, keys, environment));
     if (fixed === undefined) throw error;
     return fixed;
   }
@@ -50,8 +51,8 @@ export function readIfValid<Lab>(read: () => Lab): Lab | undefined {
   }
 }
 
-function avoidMissingImages(file: string, given: LabKeys): ReadableLab {
-  const isPulled = createPulledImageCheck(listUsableImages(process.env));
+function avoidMissingImages(file: string, given: LabKeys, environment: Environment): ReadableLab {
+  const isPulled = createPulledImageCheck(listUsableImages(environment));
   const missing = [...readLabImages(file, {}, given).nodesByImage].filter(
     ([image]) => !isPulled(image) && findBuiltInImage(image) === undefined,
   );
