@@ -4,7 +4,7 @@ import { didYouMean } from '../base/text/suggest-name.ts';
 import type { Command, CommandEntry } from './command.ts';
 import { commands } from './commands.ts';
 import { containerlabHint } from './containerlab-hints.ts';
-import { EXIT } from './exit-code.ts';
+import { EXIT } from '../orchestration/runner/exit-code.ts';
 import { formatCommandHelp, formatGroupHelp, formatMainHelp } from './help.ts';
 import type { Io } from './io.ts';
 import { parseArgv } from './parse-argv.ts';

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { ChaosError, errorMessage } from '../base/errors/chaos-error.ts';
-import { EXIT, exitCodeForError } from './exit-code.ts';
+import { EXIT, exitCodeForError } from '../orchestration/runner/exit-code.ts';
 import type { Io } from './io.ts';
 import { belongsToOtherUser } from '../base/linux/paths/cache-directory.ts';
 import { toFileError } from '../base/linux/fs/file-error.ts';

@@ -1,6 +1,6 @@
 import type { Caller } from '../orchestration/runner/caller.ts';
 import { Interrupts } from '../orchestration/runner/interrupts.ts';
-import { EXIT } from './exit-code.ts';
+import { EXIT } from '../orchestration/runner/exit-code.ts';
 import type { Io } from './io.ts';
 
 /**

@@ -22,7 +22,7 @@ import { findContainerImages } from '../orchestration/runner/docker/container-im
 import { checkCache, checkPrograms, checkChaosOnPath } from '../experiment/kernel/host/doctor-checks.ts';
 import { findProgram } from '../experiment/kernel/find-program.ts';
 import type { Plan } from '../experiment/plan/plan.ts';
-import { EXIT } from './exit-code.ts';
+import { EXIT } from '../orchestration/runner/exit-code.ts';
 import type { Io } from './io.ts';
 import { keepNetworkSettings } from './sudo-environment.ts';
 import { listFaultRequirements } from '../orchestration/runner/check-faults.ts';

@@ -1,7 +1,7 @@
 import { toSafeJson } from '../../base/errors/chaos-error.ts';
 import { renderTerminalHeader } from '../../results/report/terminal-summary.ts';
 import { allowInconclusiveOption } from '../common-arguments.ts';
-import { combineExitCodes, exitCodeForOutcome } from '../exit-code.ts';
+import { combineExitCodes, exitCodeForOutcome } from '../../orchestration/runner/exit-code.ts';
 import { explainExitCode } from '../explain-exit-code.ts';
 import { defineCommand } from '../command.ts';
 import { evaluateRunDirectory } from '../../orchestration/runner/evaluate-run-directory.ts';

@@ -1,5 +1,5 @@
 import { defineCommand } from '../command.ts';
-import { EXIT } from '../exit-code.ts';
+import { EXIT } from '../../orchestration/runner/exit-code.ts';
 import { isLocked } from '../../base/linux/fs/file-lock.ts';
 import {
   scratchLockPath,

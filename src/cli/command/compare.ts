@@ -11,7 +11,12 @@ import { makeDirectory } from '../../base/linux/fs/make-directory.ts';
 import { readPageAssets } from '../../orchestration/runner/evaluate-run-directory.ts';
 import { findDashboardAbove, withDashboardLink } from '../../orchestration/runner/history/link-dashboard.ts';
 import { defineCommand } from '../command.ts';
-import { parseRunSelector, joinRunSets, selectRuns, parseTolerance } from '../select-runs.ts';
+import {
+  parseRunSelector,
+  joinRunSets,
+  selectRuns,
+  parseTolerance,
+} from '../../orchestration/runner/history/select-runs.ts';
 import { renderHtml } from '../../results/report/document/html.ts';
 import { renderTerminal } from '../../results/report/document/terminal.ts';
 import { describeComparison, type ComparedLocation } from '../../results/history/compare/comparison-document.ts';

@@ -4,7 +4,7 @@ import { formatArchiveSize } from '../../orchestration/archive/format.ts';
 import { formatShellCommand } from '../../results/report/format-values.ts';
 import { defineCommand } from '../command.ts';
 import { runArgument } from '../common-arguments.ts';
-import { EXIT } from '../exit-code.ts';
+import { EXIT } from '../../orchestration/runner/exit-code.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';
 
 export const command = defineCommand({

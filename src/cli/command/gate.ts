@@ -9,9 +9,15 @@ import { findHistory, readHistory } from '../../orchestration/runner/history/rea
 import { describeUnfinishedCommand } from '../../orchestration/runner/unfinished-command.ts';
 import { defineCommand } from '../command.ts';
 import { allowInconclusiveOption } from '../common-arguments.ts';
-import { EXIT } from '../exit-code.ts';
+import { EXIT } from '../../orchestration/runner/exit-code.ts';
 import { explainExitCode } from '../explain-exit-code.ts';
-import { parseRunSelector, joinRunSets, selectRuns, toBaselineRuns, parseTolerance } from '../select-runs.ts';
+import {
+  parseRunSelector,
+  joinRunSets,
+  selectRuns,
+  toBaselineRuns,
+  parseTolerance,
+} from '../../orchestration/runner/history/select-runs.ts';
 import { renderTerminal } from '../../results/report/document/terminal.ts';
 import { DEFAULT_TOLERANCE_PERCENT } from '../../results/history/gate/default-tolerance.ts';
 

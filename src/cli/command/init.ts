@@ -15,7 +15,7 @@ import { suggestName } from '../../base/text/suggest-name.ts';
 import { defineCommand } from '../command.ts';
 import { imageOption, labFileOptions } from '../common-arguments.ts';
 import { parseAssignments } from '../../orchestration/runner/read/planned-runs.ts';
-import { EXIT } from '../exit-code.ts';
+import { EXIT } from '../../orchestration/runner/exit-code.ts';
 import { loadBundledTemplate } from '../init/bundled-template.ts';
 import { listBundledComposeFiles, loadComposeTemplate } from '../init/compose-template.ts';
 import { deriveNetworkTemplate } from '../init/network-template.ts';

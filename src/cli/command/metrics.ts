@@ -4,7 +4,7 @@ import { replaceFile } from '../../orchestration/runner/history/history-file.ts'
 import { findHistory, toLiveHistory } from '../../orchestration/runner/history/read-history.ts';
 import { describeUnfinishedCommand } from '../../orchestration/runner/unfinished-command.ts';
 import { defineCommand } from '../command.ts';
-import { noRunsError, parseRunSelector, selectRuns } from '../select-runs.ts';
+import { noRunsError, parseRunSelector, selectRuns } from '../../orchestration/runner/history/select-runs.ts';
 
 export const command = defineCommand({
   name: 'metrics',

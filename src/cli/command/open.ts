@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url';
 import { ChaosError } from '../../base/errors/chaos-error.ts';
 import { formatShellCommand } from '../../results/report/format-values.ts';
 import { defineCommand } from '../command.ts';
-import { EXIT } from '../exit-code.ts';
+import { EXIT } from '../../orchestration/runner/exit-code.ts';
 import { openInBrowser } from '../open/browser.ts';
 import { findReport } from '../open/find-report.ts';
 

@@ -14,7 +14,7 @@ import { parseQuantity } from '../../input/scenario/units.ts';
 import type { OptionSpecs, OptionValues } from '../arguments.ts';
 import { defineCommand } from '../command.ts';
 import { quietOption, runArgument } from '../common-arguments.ts';
-import { EXIT } from '../exit-code.ts';
+import { EXIT } from '../../orchestration/runner/exit-code.ts';
 import type { Io } from '../io.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';
 import { startProgress } from '../run/progress/progress.ts';

@@ -6,7 +6,7 @@ import { readQueueStatus, type QueueStatus } from '../../orchestration/queue/sta
 import { alignColumns } from '../../results/report/columns.ts';
 import { toPrintableLine } from '../../results/report/paint.ts';
 import { defineCommand } from '../command.ts';
-import { EXIT } from '../exit-code.ts';
+import { EXIT } from '../../orchestration/runner/exit-code.ts';
 import { formatElapsedMs } from '../format-time.ts';
 import { queueArgument, readQueueUrl } from '../queue-options.ts';
 

@@ -9,7 +9,7 @@ import { isRunDirectoryLocked } from '../../orchestration/runner/directory/run-d
 import { localRunner } from '../../orchestration/runner/run.ts';
 import { defineCommand } from '../command.ts';
 import { quietOption } from '../common-arguments.ts';
-import { EXIT } from '../exit-code.ts';
+import { EXIT } from '../../orchestration/runner/exit-code.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';
 import { updateDashboard } from '../run/output/update-dashboard.ts';
 import { startProgress } from '../run/progress/progress.ts';

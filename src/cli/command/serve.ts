@@ -7,7 +7,7 @@ import { isWorldReadableDirectory } from '../../orchestration/serve/world-readab
 import { serveRuns } from '../../orchestration/serve/serve-runs.ts';
 import { generateServeToken } from '../../orchestration/serve/auth.ts';
 import { defineCommand } from '../command.ts';
-import { EXIT } from '../exit-code.ts';
+import { EXIT } from '../../orchestration/runner/exit-code.ts';
 import { ProcessSignals } from '../process-signals.ts';
 
 export const command = defineCommand({

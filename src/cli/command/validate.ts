@@ -3,7 +3,7 @@ import { unique } from '../../base/collections/lists.ts';
 import { defineCommand } from '../command.ts';
 import { driverOption, imageOption, labFileOptions, setOption, variantsOption } from '../common-arguments.ts';
 import { parseAssignments } from '../../orchestration/runner/read/planned-runs.ts';
-import { combineExitCodes, EXIT, exitCodeForError } from '../exit-code.ts';
+import { combineExitCodes, EXIT, exitCodeForError } from '../../orchestration/runner/exit-code.ts';
 import type { Io } from '../io.ts';
 import { rejectLabFileOptions } from '../lab/lab-or-scenario.ts';
 import { isLabFile } from '../../orchestration/runner/read/is-lab-file.ts';

@@ -10,7 +10,7 @@ import { TRIAL_OUTCOME_LABELS, formatTrialTally, formatTrialName } from '../../s
 import { findWorstSample, type TrialSample } from '../../search/why/trial.ts';
 import { defineCommand } from '../command.ts';
 import { quietOption, runArgument, wholeNumber } from '../common-arguments.ts';
-import { EXIT } from '../exit-code.ts';
+import { EXIT } from '../../orchestration/runner/exit-code.ts';
 import { formatElapsedMs } from '../format-time.ts';
 import { runOptions } from '../run/run-settings.ts';
 import { TrialAbort } from '../trials/trial-batch.ts';

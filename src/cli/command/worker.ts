@@ -11,7 +11,7 @@ import { readMachineCapacity } from '../../orchestration/runner/machine-capacity
 import { duration, NS_PER_MS, NS_PER_S, size } from '../../input/scenario/units.ts';
 import { defineCommand } from '../command.ts';
 import { quietOption } from '../common-arguments.ts';
-import { EXIT } from '../exit-code.ts';
+import { EXIT } from '../../orchestration/runner/exit-code.ts';
 import { formatElapsedMs } from '../format-time.ts';
 import { summarizeError } from '../../base/errors/format-error.ts';
 import { ProcessSignals } from '../process-signals.ts';

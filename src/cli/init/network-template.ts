@@ -2,7 +2,7 @@ import { lstatSync, readdirSync, rmdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { ChaosError } from '../../base/errors/chaos-error.ts';
 import { rejectVendorLab } from '../../orchestration/runner/driver.ts';
-import { EXIT } from '../exit-code.ts';
+import { EXIT } from '../../orchestration/runner/exit-code.ts';
 import type { Io } from '../io.ts';
 import type { ResultsLayout } from '../trials/results-directory.ts';
 import { runTrialCommand } from '../trials/trial-command.ts';

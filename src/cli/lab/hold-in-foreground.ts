@@ -1,5 +1,5 @@
 import { runLabUntilStopped } from '../../orchestration/runner/held-lab/hold-lab.ts';
-import { EXIT } from '../exit-code.ts';
+import { EXIT } from '../../orchestration/runner/exit-code.ts';
 import type { Io } from '../io.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';
 

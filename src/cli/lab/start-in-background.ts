@@ -3,7 +3,7 @@ import { closeSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ChaosError } from '../../base/errors/chaos-error.ts';
-import { EXIT } from '../exit-code.ts';
+import { EXIT } from '../../orchestration/runner/exit-code.ts';
 import type { Io } from '../io.ts';
 import type { PreparedLab } from '../../orchestration/runner/held-lab/prepare-lab.ts';
 

@@ -11,7 +11,7 @@ import {
   removeIfEmpty,
   formatDirectoryTimestamp,
 } from '../../orchestration/runner/directory/run-directory.ts';
-import { EXIT } from '../exit-code.ts';
+import { EXIT } from '../../orchestration/runner/exit-code.ts';
 import type { Io } from '../io.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';
 import { updateDashboard } from './output/update-dashboard.ts';

@@ -3,7 +3,7 @@ import type { Outcome } from '../../results/check/result.ts';
 import type { Document } from '../../results/report/document/document.ts';
 import { renderTerminal } from '../../results/report/document/terminal.ts';
 import { createPaint } from '../../results/report/paint.ts';
-import { exitCodeForOutcome } from '../exit-code.ts';
+import { exitCodeForOutcome } from '../../orchestration/runner/exit-code.ts';
 import { explainExitCode } from '../explain-exit-code.ts';
 import type { Io } from '../io.ts';
 import { supportsColor } from '../run/output/print-report.ts';

@@ -19,7 +19,7 @@ import { chooseKernelConfig } from '../../orchestration/runner/kernel-needs.ts';
 import type { RunDemand } from '../../orchestration/runner/machine-capacity.ts';
 import { readRunFile, removeRun } from '../../orchestration/runner/directory/run-directory.ts';
 import type { RunRequest } from '../../orchestration/runner/run.ts';
-import { EXIT } from '../exit-code.ts';
+import { EXIT } from '../../orchestration/runner/exit-code.ts';
 import type { ResultsDirectory } from './results-directory.ts';
 import { TrialJournal } from './trial-journal.ts';
 

@@ -2,7 +2,7 @@ import { getQueueTarget } from '../../orchestration/queue/client/queue-target.ts
 import type { LabHosts } from '../../orchestration/remote/client/lab-hosts.ts';
 import { toPrintableLine } from '../../results/report/paint.ts';
 import type { TargetMachine } from '../../orchestration/runner/read/read-lab.ts';
-import { combineExitCodes } from '../exit-code.ts';
+import { combineExitCodes } from '../../orchestration/runner/exit-code.ts';
 import type { Io } from '../io.ts';
 import { printError } from '../print-error.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';

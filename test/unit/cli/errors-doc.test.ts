@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { exitCodeForError } from '../../../src/cli/exit-code.ts';
+import { exitCodeForError } from '../../../src/orchestration/runner/exit-code.ts';
 import type { ErrorCode } from '../../../src/base/errors/chaos-error.ts';
 
 /**

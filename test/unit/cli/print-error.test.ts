@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { EXIT } from '../../../src/cli/exit-code.ts';
+import { EXIT } from '../../../src/orchestration/runner/exit-code.ts';
 import type { Io } from '../../../src/cli/io.ts';
 import { printError } from '../../../src/cli/print-error.ts';
 

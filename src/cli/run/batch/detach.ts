@@ -6,7 +6,7 @@ import type { LabHost } from '../../../orchestration/remote/client/lab-host.ts';
 import type { Caller } from '../../../orchestration/runner/caller.ts';
 import { formatAssignments, type RunIdentity } from '../../../orchestration/runner/read/planned-runs.ts';
 import { formatDirectoryTimestamp } from '../../../orchestration/runner/directory/run-directory.ts';
-import { combineExitCodes, EXIT, exitCodeForError } from '../../exit-code.ts';
+import { combineExitCodes, EXIT, exitCodeForError } from '../../../orchestration/runner/exit-code.ts';
 import type { Io } from '../../io.ts';
 import { createCaller, ProcessSignals } from '../../process-signals.ts';
 import type { PlannedBatch } from './check-runs.ts';

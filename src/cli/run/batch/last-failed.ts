@@ -17,7 +17,7 @@ import { findHistory, toLiveHistory } from '../../../orchestration/runner/histor
 import { readRunFile } from '../../../orchestration/runner/directory/run-directory.ts';
 import { findOtherOutput } from '../../../orchestration/runner/unfinished-command.ts';
 import { hasYamlExtension } from '../../../orchestration/runner/read/named-scenarios.ts';
-import { parseTolerance } from '../../select-runs.ts';
+import { parseTolerance } from '../../../orchestration/runner/history/select-runs.ts';
 import { checkRuns, type ListedBatch, type PlannedBatch } from './check-runs.ts';
 import { listBatch } from './plan-batch.ts';
 import { findScenarios } from './find-scenarios.ts';

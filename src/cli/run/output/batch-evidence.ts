@@ -8,7 +8,7 @@ import { SeedHintCollector, type SeedHint } from '../../../results/report/batch/
 import { findHistory, type FoundHistory } from '../../../orchestration/runner/history/read-history.ts';
 import { describeUnfinishedCommand } from '../../../orchestration/runner/unfinished-command.ts';
 import { copyHistory } from '../../../orchestration/runner/history/write-dashboard.ts';
-import { parseTolerance } from '../../select-runs.ts';
+import { parseTolerance } from '../../../orchestration/runner/history/select-runs.ts';
 import type { DecisionSettings } from './decision-settings.ts';
 import { findGateRoot, type GateScope } from './batch-gate.ts';
 import { describeNotRun, describeRejected } from './not-run.ts';

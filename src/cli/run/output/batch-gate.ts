@@ -21,7 +21,7 @@ import {
   joinRunSets,
   selectRuns,
   toBaselineRuns,
-} from '../../select-runs.ts';
+} from '../../../orchestration/runner/history/select-runs.ts';
 
 export interface GateScope {
   readonly gate: GateSettings;

@@ -9,7 +9,12 @@ import { getVariantKey } from '../../../results/history/variant-key.ts';
 import type { BaselineComparison } from '../../../results/report/baseline/baseline-comparison.ts';
 import type { BatchCheck } from '../../../results/report/batch/batch-checks.ts';
 import type { SeedHint } from '../../../results/report/batch/seed-hint.ts';
-import { combineExitCodes, EXIT, exitCodeForError, exitCodeForOutcome } from '../../exit-code.ts';
+import {
+  combineExitCodes,
+  EXIT,
+  exitCodeForError,
+  exitCodeForOutcome,
+} from '../../../orchestration/runner/exit-code.ts';
 import type { DecisionSettings } from './decision-settings.ts';
 import { gateBatch } from './batch-gate.ts';
 import { listFinished, type BatchResults, type RunOutcome } from './outcomes.ts';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import { checkHistoryAccess, HISTORY_FILE } from '../../../orchestration/runner/history/history-file.ts';
-import { parseTolerance, selectRuns } from '../../select-runs.ts';
+import { parseTolerance, selectRuns } from '../../../orchestration/runner/history/select-runs.ts';
 import type { OutputSettings } from '../run-settings.ts';
 import { checkWritable } from './check-writable.ts';
 import { findGateRoot, isInRoot } from './batch-gate.ts';

@@ -6,7 +6,12 @@ import { getClaims } from '../../../results/report/report-claims.ts';
 import type { Report } from '../../../results/report/report.ts';
 import type { RunIdentity } from '../../../orchestration/runner/read/planned-runs.ts';
 import { serializeError, type SerializedError } from '../../../orchestration/runner/serialized-error.ts';
-import { combineExitCodes, EXIT, exitCodeForError, exitCodeForOutcome } from '../../exit-code.ts';
+import {
+  combineExitCodes,
+  EXIT,
+  exitCodeForError,
+  exitCodeForOutcome,
+} from '../../../orchestration/runner/exit-code.ts';
 import type { RejectedScenario } from '../batch/rejected-scenario.ts';
 import { ReportStore } from './report-store.ts';
 

@@ -7,7 +7,7 @@ import { listBatchFileNames } from '../../../results/report/batch/batch-files.ts
 import { checkHistoryAccess } from '../../../orchestration/runner/history/history-file.ts';
 import { pruneBatches } from '../../../orchestration/runner/history/prune-batches.ts';
 import { findReportPath, shortenPath } from '../../../orchestration/runner/directory/run-directory.ts';
-import { EXIT } from '../../exit-code.ts';
+import { EXIT } from '../../../orchestration/runner/exit-code.ts';
 import { explainExitCode } from '../../explain-exit-code.ts';
 import type { Io } from '../../io.ts';
 import { getKeepPolicy, type OutputSettings } from '../run-settings.ts';

@@ -6,7 +6,7 @@ import type { Report } from '../../../results/report/report.ts';
 import type { RunIdentity } from '../../../orchestration/runner/read/planned-runs.ts';
 import { readStoredReport } from '../../../orchestration/runner/directory/run-summary.ts';
 import { serializeError, type SerializedError } from '../../../orchestration/runner/serialized-error.ts';
-import { EXIT, exitCodeForError, exitCodeForOutcome } from '../../exit-code.ts';
+import { EXIT, exitCodeForError, exitCodeForOutcome } from '../../../orchestration/runner/exit-code.ts';
 import type { BatchResults, MissingOutcome, RunOutcome } from '../output/outcomes.ts';
 import { ReportStore } from '../output/report-store.ts';
 import type { FoundShard } from './find-shards.ts';

@@ -3,7 +3,7 @@ import { XMLParser } from 'fast-xml-parser';
 import { listClaims } from '../../../../src/results/check/claims.ts';
 import { isUsable } from '../../../../src/results/check/is-usable.ts';
 import { decideRun } from '../../../../src/results/check/verdict.ts';
-import { exitCodeForOutcome } from '../../../../src/cli/exit-code.ts';
+import { exitCodeForOutcome } from '../../../../src/orchestration/runner/exit-code.ts';
 import { toRunEntry } from '../../../../src/results/history/run-entry.ts';
 import { summarizeRun } from '../../../../src/search/hunt/summarize-run.ts';
 import { renderRunJunit } from '../../../../src/results/report/junit.ts';

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { selectRuns } from '../../../../src/cli/select-runs.ts';
+import { selectRuns } from '../../../../src/orchestration/runner/history/select-runs.ts';
 import { evaluateGate } from '../../../../src/results/history/gate/gate.ts';
 import {
   serializeNotRun,

@@ -1,5 +1,5 @@
-import type { Outcome } from '../results/check/result.ts';
-import type { ErrorCode } from '../base/errors/chaos-error.ts';
+import type { Outcome } from '../../results/check/result.ts';
+import type { ErrorCode } from '../../base/errors/chaos-error.ts';
 
 /** The exit codes, documented in docs/reference/errors.md. 64, 69 and 70 come from sysexits.h. */
 export const EXIT = {

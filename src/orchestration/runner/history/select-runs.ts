@@ -1,15 +1,15 @@
 import { join } from 'node:path';
-import { unique } from '../base/collections/lists.ts';
-import { ChaosError } from '../base/errors/chaos-error.ts';
-import type { RunSet } from '../results/history/run-set.ts';
-import { createSweepJoiner } from '../results/history/join-swept-runs.ts';
-import { selectLatestResults, withoutReplays } from '../results/history/latest-results.ts';
-import { BATCH_RULE, groupIntoBatches, type RunBatch } from '../results/history/batches.ts';
-import { exists } from '../base/linux/fs/read-or-default.ts';
-import { HISTORY_FILE, readHistoryLines, type HistoryLines } from '../orchestration/runner/history/history-file.ts';
-import { findHistory, type FoundHistory } from '../orchestration/runner/history/read-history.ts';
-import { holdsRun } from '../orchestration/runner/bound/bound-entries.ts';
-import { findDashboardAbove } from '../orchestration/runner/history/link-dashboard.ts';
+import { unique } from '../../../base/collections/lists.ts';
+import { ChaosError } from '../../../base/errors/chaos-error.ts';
+import type { RunSet } from '../../../results/history/run-set.ts';
+import { createSweepJoiner } from '../../../results/history/join-swept-runs.ts';
+import { selectLatestResults, withoutReplays } from '../../../results/history/latest-results.ts';
+import { BATCH_RULE, groupIntoBatches, type RunBatch } from '../../../results/history/batches.ts';
+import { exists } from '../../../base/linux/fs/read-or-default.ts';
+import { HISTORY_FILE, readHistoryLines, type HistoryLines } from './history-file.ts';
+import { findHistory, type FoundHistory } from './read-history.ts';
+import { holdsRun } from '../bound/bound-entries.ts';
+import { findDashboardAbove } from './link-dashboard.ts';
 
 interface SelectOptions {
   /** Limits the commands, by their `invokedAt` time. */

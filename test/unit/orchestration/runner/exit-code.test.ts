@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { combineExitCodes, exitCodeForError } from '../../../src/cli/exit-code.ts';
+import { combineExitCodes, exitCodeForError } from '../../../../src/orchestration/runner/exit-code.ts';
 
 describe('exit codes', () => {
   it('combines codes by severity: 130 > 143 > 70 > 64 > 3 > 1 > 2 > 69 > 0', () => {
