@@ -6,7 +6,7 @@ import { runRemoteCommand } from '../remote-command.ts';
 import { runDoctor } from '../run-doctor.ts';
 import type { Io } from '../io.ts';
 import { withCaller } from '../process-signals.ts';
-import { findScenarios } from '../run/batch/find-scenarios.ts';
+import { findScenarios } from '../../orchestration/batch/planning/find-scenarios.ts';
 import { selectVariants } from '../../input/scenario/variants.ts';
 import { createScenarioPrinter } from '../run/plan-context.ts';
 

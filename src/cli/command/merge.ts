@@ -8,16 +8,16 @@ import { prepareOutputs, reportBatch } from '../run/output/report-batch.ts';
 import { announceBatch } from '../run/output/update-dashboard.ts';
 import { getReportsRoot } from '../../orchestration/runner/history/reports-root.ts';
 import { runOptions } from '../run/run-settings.ts';
-import { checkShardAges } from '../run/shards/check-age.ts';
-import { checkShardCommands, findSelection, findShards } from '../run/shards/find-shards.ts';
-import { gatherRuns } from '../run/shards/gather-runs.ts';
-import { describeAbsentShards, readShardResults } from '../run/shards/read-results.ts';
+import { checkShardAges } from '../../orchestration/batch/shards/check-age.ts';
+import { checkShardCommands, findSelection, findShards } from '../../orchestration/batch/shards/find-shards.ts';
+import { gatherRuns } from '../../orchestration/batch/shards/gather-runs.ts';
+import { describeAbsentShards, readShardResults } from '../../orchestration/batch/shards/read-results.ts';
 import { getNewestBatchRuns } from '../../results/history/batches.ts';
 import { exists } from '../../base/linux/fs/read-or-default.ts';
 import { readHistory } from '../../orchestration/runner/history/read-history.ts';
 import { serializeError } from '../../orchestration/runner/serialized-error.ts';
-import type { RejectedScenario } from '../run/batch/rejected-scenario.ts';
-import type { BatchResults } from '../run/output/outcomes.ts';
+import type { RejectedScenario } from '../../orchestration/batch/planning/rejected-scenario.ts';
+import type { BatchResults } from '../../orchestration/batch/decision/outcomes.ts';
 
 const { junit, summary, keep, json, gate, baseline, tolerance } = runOptions;
 

@@ -5,21 +5,21 @@ import { sumBy } from '../../base/collections/lists.ts';
 import { checkDriver } from '../../orchestration/runner/driver.ts';
 import { defineCommand } from '../command.ts';
 import type { Io } from '../io.ts';
-import { planBatch } from '../run/batch/plan-batch.ts';
+import { planBatch } from '../../orchestration/batch/planning/plan-batch.ts';
 import { checkDetachOptions, submitDetachedJob } from '../run/batch/detach.ts';
 import { checkHoldOptions } from '../run/hold-options.ts';
-import { planLastFailed } from '../run/batch/last-failed.ts';
+import { planLastFailed } from '../../orchestration/batch/planning/last-failed.ts';
 import { runBatch } from '../run/batch/run-batch.ts';
 import { runOptions, type RunSettings } from '../run/run-settings.ts';
 import { announceBatch } from '../run/output/update-dashboard.ts';
 import { prepareOutputs } from '../run/output/report-batch.ts';
 import { printError } from '../print-error.ts';
 import { checkQueueOptions, openTargets } from '../run/batch/run-targets.ts';
-import { chooseStartOrder } from '../run/batch/concurrency.ts';
+import { chooseStartOrder } from '../../orchestration/batch/planning/concurrency.ts';
 import { formatCount } from '../../base/text/format.ts';
 import { getQueueTarget } from '../../orchestration/queue/client/queue-target.ts';
 import { prepareShard } from '../run/prepare-shard.ts';
-import { formatShard } from '../run/shards/shard.ts';
+import { formatShard } from '../../orchestration/batch/shards/shard.ts';
 import { createPlanContext } from '../run/plan-context.ts';
 
 export const command = defineCommand({

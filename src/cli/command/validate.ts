@@ -19,7 +19,7 @@ import { hasRandomTimes } from '../../experiment/plan/steps/step-hints.ts';
 import type { Scenario } from '../../input/scenario/read-scenario.ts';
 import { expandSweep, type SweepCell, type SweepOptions } from '../../input/scenario/sweep.ts';
 import { checkFaultRequirements } from '../../orchestration/runner/check-faults.ts';
-import { describeNameClash, findScenarios } from '../run/batch/find-scenarios.ts';
+import { describeNameClash, findScenarios } from '../../orchestration/batch/planning/find-scenarios.ts';
 import { planScenario } from '../../orchestration/runner/read/read-plan.ts';
 import { checkDriver, resolveDriver } from '../../orchestration/runner/driver.ts';
 import { printError } from '../print-error.ts';

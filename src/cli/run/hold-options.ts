@@ -1,6 +1,6 @@
 import { ChaosError } from '../../base/errors/chaos-error.ts';
 import type { RunSettings } from './run-settings.ts';
-import { mayPauseOrKeepLab } from './batch/hold-settings.ts';
+import { mayPauseOrKeepLab } from '../../orchestration/batch/planning/hold-settings.ts';
 
 /** @throws ChaosError 'usage' for options that cannot be combined with `--pause-at` or `--keep-on-failure` */
 export function checkHoldOptions(settings: RunSettings, isOnLabHost: boolean): void {

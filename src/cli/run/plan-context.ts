@@ -2,8 +2,8 @@ import type { TargetMachine } from '../../orchestration/runner/read/read-lab.ts'
 import type { Io } from '../io.ts';
 import { printError } from '../print-error.ts';
 import { createInstaller } from '../with-images.ts';
-import type { PlanContext } from './batch/plan-settings.ts';
-import type { ScenarioListener } from './batch/rejected-scenario.ts';
+import type { PlanContext } from '../../orchestration/batch/planning/plan-settings.ts';
+import type { ScenarioListener } from '../../orchestration/batch/planning/rejected-scenario.ts';
 
 /** Prints notices, and the errors of rejected scenarios, to standard error. */
 export function createScenarioPrinter(io: Io): ScenarioListener {

@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs';
 import { ChaosError } from '../../base/errors/chaos-error.ts';
 import { readOrDefault } from '../../base/linux/fs/read-or-default.ts';
 import type { RunSettings } from './run-settings.ts';
-import { getShardFilePath } from './shards/shard-file.ts';
+import { getShardFilePath } from '../../orchestration/batch/shards/shard-file.ts';
 
 /** Rejects conflicting options, and removes the shard's old record, which could be mistaken for the new one. */
 export function prepareShard(settings: RunSettings): void {

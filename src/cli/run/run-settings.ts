@@ -14,7 +14,7 @@ import {
   wholeNumber,
 } from '../common-arguments.ts';
 import { DEFAULT_TOLERANCE_PERCENT } from '../../results/history/gate/default-tolerance.ts';
-import { MAX_SHARDS, type Shard } from './shards/shard.ts';
+import { MAX_SHARDS, type Shard } from '../../orchestration/batch/shards/shard.ts';
 
 /** The schema of `--shard 3/8`. */
 const shardSchema = z

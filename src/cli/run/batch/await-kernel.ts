@@ -6,7 +6,7 @@ import { resolveDriver } from '../../../orchestration/runner/driver.ts';
 import { findKernelRequirements } from '../../../orchestration/runner/kernel-needs.ts';
 import { createBuildProgress } from '../../build-progress.ts';
 import type { Io } from '../../io.ts';
-import type { PlannedBatch } from './check-runs.ts';
+import type { PlannedBatch } from '../../../orchestration/batch/planning/check-runs.ts';
 import type { RunSettings } from '../run-settings.ts';
 
 /** Waits for an embedded kernel build in progress, unless the runs would finish sooner without that kernel. */

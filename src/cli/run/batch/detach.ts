@@ -9,10 +9,10 @@ import { formatDirectoryTimestamp } from '../../../orchestration/runner/director
 import { combineExitCodes, EXIT, exitCodeForError } from '../../../orchestration/runner/exit-code.ts';
 import type { Io } from '../../io.ts';
 import { createCaller, ProcessSignals } from '../../process-signals.ts';
-import type { PlannedBatch } from './check-runs.ts';
-import { rejectScenario, type RejectedScenario } from './rejected-scenario.ts';
+import type { PlannedBatch } from '../../../orchestration/batch/planning/check-runs.ts';
+import { rejectScenario, type RejectedScenario } from '../../../orchestration/batch/planning/rejected-scenario.ts';
 import type { RunSettings } from '../run-settings.ts';
-import { chooseJobs, chooseStartOrder, countParallelRuns } from './concurrency.ts';
+import { chooseJobs, chooseStartOrder, countParallelRuns } from '../../../orchestration/batch/planning/concurrency.ts';
 import { serializeError } from '../../../orchestration/runner/serialized-error.ts';
 import { groupBy } from '../../../base/collections/group-by.ts';
 import { createScenarioPrinter } from '../plan-context.ts';

@@ -5,10 +5,10 @@ import { reportBatch } from '../output/report-batch.ts';
 import { removeStaleJunit } from '../output/report-outcomes.ts';
 import { findReportsRoot } from '../../../orchestration/runner/history/reports-root.ts';
 import { type RunSettings, getKeepPolicy } from '../run-settings.ts';
-import { executeRuns, type OrderedRuns } from './execute-runs.ts';
-import type { RejectedScenario } from './rejected-scenario.ts';
-import { writeShardFile } from '../shards/shard-file.ts';
-import type { BatchResults, RunOutcome } from '../output/outcomes.ts';
+import { executeRuns, type OrderedRuns } from '../../../orchestration/batch/execute-runs.ts';
+import type { RejectedScenario } from '../../../orchestration/batch/planning/rejected-scenario.ts';
+import { writeShardFile } from '../../../orchestration/batch/shards/shard-file.ts';
+import type { BatchResults, RunOutcome } from '../../../orchestration/batch/decision/outcomes.ts';
 import { limitHeapGrowth } from '../../../base/linux/process/heap-growth.ts';
 import { BatchPrinter, type PrinterContext } from '../progress/batch-printer.ts';
 

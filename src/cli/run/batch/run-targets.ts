@@ -6,11 +6,11 @@ import type { LabHost } from '../../../orchestration/remote/client/lab-host.ts';
 import { NS_PER_MS } from '../../../input/scenario/units.ts';
 import type { Io } from '../../io.ts';
 import { readQueueUrl } from '../../queue-options.ts';
-import { mayPauseOrKeepLab, type HoldSettings } from './hold-settings.ts';
+import { mayPauseOrKeepLab, type HoldSettings } from '../../../orchestration/batch/planning/hold-settings.ts';
 import type { RunSettings } from '../run-settings.ts';
 import { waitForKernelBuild } from './await-kernel.ts';
-import type { PlannedBatch } from './check-runs.ts';
-import { chooseJobs, countParallelRuns } from './concurrency.ts';
+import type { PlannedBatch } from '../../../orchestration/batch/planning/check-runs.ts';
+import { chooseJobs, countParallelRuns } from '../../../orchestration/batch/planning/concurrency.ts';
 
 /** The machines that make the runs of a command. */
 export interface RunTargets extends OpenExecutors {

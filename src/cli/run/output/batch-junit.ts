@@ -4,8 +4,8 @@ import type { BatchCheck } from '../../../results/report/batch/batch-checks.ts';
 import { renderJunitParts, type JunitEntry } from '../../../results/report/junit.ts';
 import { findReportPath, shortenPath } from '../../../orchestration/runner/directory/run-directory.ts';
 import { formatError } from '../../../base/errors/format-error.ts';
-import { describeRejected, describeNotRun } from './not-run.ts';
-import type { BatchResults, RunOutcome } from './outcomes.ts';
+import { describeRejected, describeNotRun } from '../../../orchestration/batch/decision/not-run.ts';
+import type { BatchResults, RunOutcome } from '../../../orchestration/batch/decision/outcomes.ts';
 
 /**
  * Yields the parts of one JUnit document for a batch, including runs that never started and rejected scenarios.

@@ -8,9 +8,15 @@ import { sanitizeStrings } from '../../../results/report/sanitize-strings.ts';
 import { findReportPath, shortenPath } from '../../../orchestration/runner/directory/run-directory.ts';
 import type { Io } from '../../io.ts';
 import { summarizeError } from '../../../base/errors/format-error.ts';
-import type { DecidedBatch } from './decide-batch.ts';
-import { MISSING_RESULT_NOTES } from './not-run.ts';
-import { listFinished, listMissing, type BatchResults, type FinishedOutcome, type MissingOutcome } from './outcomes.ts';
+import type { DecidedBatch } from '../../../orchestration/batch/decision/decide-batch.ts';
+import { MISSING_RESULT_NOTES } from '../../../orchestration/batch/decision/not-run.ts';
+import {
+  listFinished,
+  listMissing,
+  type BatchResults,
+  type FinishedOutcome,
+  type MissingOutcome,
+} from '../../../orchestration/batch/decision/outcomes.ts';
 import { formatOutcomeWord } from './print-report.ts';
 import { renderTerminal } from '../../../results/report/document/terminal.ts';
 

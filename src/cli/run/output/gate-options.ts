@@ -4,7 +4,7 @@ import { checkHistoryAccess, HISTORY_FILE } from '../../../orchestration/runner/
 import { parseTolerance, selectRuns } from '../../../orchestration/runner/history/select-runs.ts';
 import type { OutputSettings } from '../run-settings.ts';
 import { checkWritable } from './check-writable.ts';
-import { findGateRoot, isInRoot } from './batch-gate.ts';
+import { findGateRoot, isInRoot } from '../../../orchestration/batch/decision/batch-gate.ts';
 
 /** Checks the options of the gate before the first run starts. */
 export function checkGateOptions(settings: OutputSettings, root: string, reports: string): void {

@@ -6,9 +6,9 @@ import { MAX_SUMMARY_BYTES } from '../../../results/report/document/markdown.ts'
 import { findReportPath, shortenPath } from '../../../orchestration/runner/directory/run-directory.ts';
 import type { Io } from '../../io.ts';
 import { formatError } from '../../../base/errors/format-error.ts';
-import type { DecidedBatch } from './decide-batch.ts';
-import { MISSING_RESULT_NOTES } from './not-run.ts';
-import type { BatchResults } from './outcomes.ts';
+import type { DecidedBatch } from '../../../orchestration/batch/decision/decide-batch.ts';
+import { MISSING_RESULT_NOTES } from '../../../orchestration/batch/decision/not-run.ts';
+import type { BatchResults } from '../../../orchestration/batch/decision/outcomes.ts';
 import type { OutputSettings } from '../run-settings.ts';
 import type { SerializedError } from '../../../orchestration/runner/serialized-error.ts';
 import { checkWritable } from './check-writable.ts';

@@ -12,15 +12,15 @@ import { explainExitCode } from '../../explain-exit-code.ts';
 import type { Io } from '../../io.ts';
 import { getKeepPolicy, type OutputSettings } from '../run-settings.ts';
 import { checkGateOptions } from './gate-options.ts';
-import { decideBatch } from './decide-batch.ts';
-import { listGateReports, summarizeGatedRuns } from './gate-reports.ts';
+import { decideBatch } from '../../../orchestration/batch/decision/decide-batch.ts';
+import { listGateReports, summarizeGatedRuns } from '../../../orchestration/batch/decision/gate-reports.ts';
 import { prepareSummary, writeSummary } from './markdown-summary.ts';
-import type { BatchResults } from './outcomes.ts';
+import type { BatchResults } from '../../../orchestration/batch/decision/outcomes.ts';
 import { prepareJunit, reportOutcomes } from './report-outcomes.ts';
 import { writeComparisons } from './write-comparisons.ts';
 import { findBatchRoot, recordBatch } from './update-dashboard.ts';
 import { findReportsRoot, getReportsRoot } from '../../../orchestration/runner/history/reports-root.ts';
-import { prepareEvidence } from './batch-evidence.ts';
+import { prepareEvidence } from '../../../orchestration/batch/decision/batch-evidence.ts';
 
 const MAX_GATE_REPORTS = 5;
 

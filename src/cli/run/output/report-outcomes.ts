@@ -13,7 +13,7 @@ import type { Report } from '../../../results/report/report.ts';
 import { tableFileNames } from '../../../results/report/batch/table-files.ts';
 import { isRunDirectory } from '../../../orchestration/runner/bound/bound-entries.ts';
 import { formatBatchJunit } from './batch-junit.ts';
-import type { DecidedBatch } from './decide-batch.ts';
+import type { DecidedBatch } from '../../../orchestration/batch/decision/decide-batch.ts';
 import { formatBatchChecks, formatProblemRuns, formatPassedSummary } from './format-outcomes.ts';
 import {
   listFinished,
@@ -22,7 +22,7 @@ import {
   type BatchResults,
   type FinishedOutcome,
   type RunOutcome,
-} from './outcomes.ts';
+} from '../../../orchestration/batch/decision/outcomes.ts';
 import type { OutputSettings } from '../run-settings.ts';
 import { checkWritable } from './check-writable.ts';
 import { renderHtml, type PageDocument } from '../../../results/report/document/html.ts';

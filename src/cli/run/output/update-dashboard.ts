@@ -17,11 +17,11 @@ import {
 import { copyHistory, writeDashboard } from '../../../orchestration/runner/history/write-dashboard.ts';
 import type { Io } from '../../io.ts';
 import type { OutputSettings } from '../run-settings.ts';
-import { findGateRoot } from './batch-gate.ts';
-import type { DecidedBatch } from './decide-batch.ts';
-import { listFinished, type BatchResults } from './outcomes.ts';
+import { findGateRoot } from '../../../orchestration/batch/decision/batch-gate.ts';
+import type { DecidedBatch } from '../../../orchestration/batch/decision/decide-batch.ts';
+import { listFinished, type BatchResults } from '../../../orchestration/batch/decision/outcomes.ts';
 import { getReportsRoot, findReportsRoot } from '../../../orchestration/runner/history/reports-root.ts';
-import { selectNewHistory } from './new-history.ts';
+import { selectNewHistory } from '../../../orchestration/batch/decision/new-history.ts';
 
 /** Returns the directory whose history and dashboard include a batch. */
 export function findBatchRoot(

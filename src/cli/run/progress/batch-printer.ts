@@ -8,8 +8,8 @@ import { findReportPath, shortenPath } from '../../../orchestration/runner/direc
 import type { Io } from '../../io.ts';
 import { printError } from '../../print-error.ts';
 import type { RunSettings } from '../run-settings.ts';
-import { mayPauseOrKeepLab } from '../batch/hold-settings.ts';
-import { formatReuseNote } from '../output/outcomes.ts';
+import { mayPauseOrKeepLab } from '../../../orchestration/batch/planning/hold-settings.ts';
+import { formatReuseNote } from '../../../orchestration/batch/decision/outcomes.ts';
 import { formatOutcomeWord, printReport } from '../output/print-report.ts';
 import { openBatchProgress, type BatchProgress } from './batch-progress.ts';
 import { startProgress } from './progress.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { formatProblemRuns, formatPassedSummary } from '../../../../../src/cli/run/output/format-outcomes.ts';
-import { applyDistrust } from '../../../../../src/cli/run/output/outcomes.ts';
+import { applyDistrust } from '../../../../../src/orchestration/batch/decision/outcomes.ts';
 import { ChaosError } from '../../../../../src/base/errors/chaos-error.ts';
 import { renderReports } from '../../../../../src/results/report/render-reports.ts';
 import { formatHeadlineWithChecks } from '../../../../../src/results/report/run-headline.ts';

@@ -1,5 +1,5 @@
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
-import { listRuns, type RequestSettings, parseAssignments } from '../../../orchestration/runner/read/planned-runs.ts';
+import { listRuns, type RequestSettings, parseAssignments } from '../../runner/read/planned-runs.ts';
 import { parseSeeds } from '../../../input/scenario/sweep.ts';
 import { checkRuns, type ListedBatch, type PlannedBatch } from './check-runs.ts';
 import { describeNameClash, findScenarios } from './find-scenarios.ts';

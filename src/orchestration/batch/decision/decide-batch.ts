@@ -1,4 +1,4 @@
-import type { SerializedError } from '../../../orchestration/runner/serialized-error.ts';
+import type { SerializedError } from '../../runner/serialized-error.ts';
 import { decide, type Finding } from '../../../results/check/decide.ts';
 import type { Verdict } from '../../../results/check/result.ts';
 import { groupBy } from '../../../base/collections/group-by.ts';
@@ -9,12 +9,7 @@ import { getVariantKey } from '../../../results/history/variant-key.ts';
 import type { BaselineComparison } from '../../../results/report/baseline/baseline-comparison.ts';
 import type { BatchCheck } from '../../../results/report/batch/batch-checks.ts';
 import type { SeedHint } from '../../../results/report/batch/seed-hint.ts';
-import {
-  combineExitCodes,
-  EXIT,
-  exitCodeForError,
-  exitCodeForOutcome,
-} from '../../../orchestration/runner/exit-code.ts';
+import { combineExitCodes, EXIT, exitCodeForError, exitCodeForOutcome } from '../../runner/exit-code.ts';
 import type { DecisionSettings } from './decision-settings.ts';
 import { gateBatch } from './batch-gate.ts';
 import { listFinished, type BatchResults, type RunOutcome } from './outcomes.ts';

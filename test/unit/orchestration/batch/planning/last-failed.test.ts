@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { planLastFailed } from '../../../../../src/cli/run/batch/last-failed.ts';
+import { planLastFailed } from '../../../../../src/orchestration/batch/planning/last-failed.ts';
 import { renderReports } from '../../../../../src/results/report/render-reports.ts';
 import { writeDashboard } from '../../../../../src/orchestration/runner/history/write-dashboard.ts';
 import { useTempDirectory } from '../../../../scratch.ts';

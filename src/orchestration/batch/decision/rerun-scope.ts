@@ -7,7 +7,7 @@ import type { HistoryData, NotRun } from '../../../results/history/history-data.
 import { getSeedKey, selectLatestResults, withoutReplays } from '../../../results/history/latest-results.ts';
 import type { RunEntry } from '../../../results/history/run-entry.ts';
 import { isProblem, type BatchCheck } from '../../../results/report/batch/batch-checks.ts';
-import { toLiveHistory, type FoundHistory } from '../../../orchestration/runner/history/read-history.ts';
+import { toLiveHistory, type FoundHistory } from '../../runner/history/read-history.ts';
 import type { DecisionSettings } from './decision-settings.ts';
 import { isInPaths, type GateScope } from './batch-gate.ts';
 

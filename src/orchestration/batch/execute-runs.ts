@@ -1,14 +1,14 @@
-import { getVariantKey } from '../../../results/history/variant-key.ts';
+import { getVariantKey } from '../../results/history/variant-key.ts';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { Batch, type BatchOptions } from '../../../orchestration/batch/batch.ts';
-import type { BatchEvent, MissingResult } from '../../../orchestration/batch/events.ts';
-import { createBatchRequest, type BatchRequest, type KeepPolicy } from '../../../orchestration/batch/request.ts';
-import type { ListedRun } from '../../../orchestration/runner/read/planned-runs.ts';
-import { OutcomeCollector, type RunOutcome, type ExitCodeContext, type ExitCodeSettings } from '../output/outcomes.ts';
-import type { ShardedBatch } from '../shards/shard-file.ts';
-import type { Executor } from '../../../orchestration/batch/executor.ts';
-import type { Caller } from '../../../orchestration/runner/caller.ts';
-import type { Interrupts } from '../../../orchestration/runner/interrupts.ts';
+import { Batch, type BatchOptions } from './batch.ts';
+import type { BatchEvent, MissingResult } from './events.ts';
+import { createBatchRequest, type BatchRequest, type KeepPolicy } from './request.ts';
+import type { ListedRun } from '../runner/read/planned-runs.ts';
+import { OutcomeCollector, type RunOutcome, type ExitCodeContext, type ExitCodeSettings } from './decision/outcomes.ts';
+import type { ShardedBatch } from './shards/shard-file.ts';
+import type { Executor } from './executor.ts';
+import type { Caller } from '../runner/caller.ts';
+import type { Interrupts } from '../runner/interrupts.ts';
 
 /** The runs of a command, with the executors for them. */
 export interface OrderedRuns {

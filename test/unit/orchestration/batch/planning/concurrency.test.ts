@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { createRunnerExecutor } from '../../../../../src/orchestration/batch/runner-executor.ts';
-import { chooseJobs, chooseStartOrder, countParallelRuns } from '../../../../../src/cli/run/batch/concurrency.ts';
+import {
+  chooseJobs,
+  chooseStartOrder,
+  countParallelRuns,
+} from '../../../../../src/orchestration/batch/planning/concurrency.ts';
 
 const plannedRun = (attached?: object, routers = 2) => {
   const nodes = Array.from({ length: routers }, () => ({ mappedImage: 'frr' }));

@@ -1,10 +1,10 @@
 import { maxOf, sumBy } from '../../../base/collections/lists.ts';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import type { Plan } from '../../../experiment/plan/plan.ts';
-import { estimateDemand, type RunDemand } from '../../../orchestration/runner/machine-capacity.ts';
-import { withUniqueNames, type ListedRun } from '../../../orchestration/runner/read/planned-runs.ts';
-import { markSharedPasts } from '../../../orchestration/runner/read/shared-pasts.ts';
-import type { RunRequest } from '../../../orchestration/runner/run.ts';
+import { estimateDemand, type RunDemand } from '../../runner/machine-capacity.ts';
+import { withUniqueNames, type ListedRun } from '../../runner/read/planned-runs.ts';
+import { markSharedPasts } from '../../runner/read/shared-pasts.ts';
+import type { RunRequest } from '../../runner/run.ts';
 import { checkPlanSupportsHold, type HoldSettings } from './hold-settings.ts';
 import { rejectScenario, type RejectedScenario, type ScenarioListener } from './rejected-scenario.ts';
 

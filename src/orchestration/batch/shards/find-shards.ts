@@ -4,7 +4,7 @@ import { globSync } from 'tinyglobby';
 import { formatCount } from '../../../base/text/format.ts';
 import { unique } from '../../../base/collections/lists.ts';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
-import { describeUnfinishedCommand } from '../../../orchestration/runner/unfinished-command.ts';
+import { describeUnfinishedCommand } from '../../runner/unfinished-command.ts';
 import { readShardFile, type ShardFile } from './shard-file.ts';
 import { formatShard } from './shard.ts';
 import { summarizeError } from '../../../base/errors/format-error.ts';

@@ -1,6 +1,6 @@
 import { selectLatestChecks } from '../../../results/history/batch-records.ts';
 import type { NotRun } from '../../../results/history/history-data.ts';
-import type { HistoryLines } from '../../../orchestration/runner/history/history-file.ts';
+import type { HistoryLines } from '../../runner/history/history-file.ts';
 import type { DecidedBatch } from './decide-batch.ts';
 import { listFinished } from './outcomes.ts';
 

@@ -1,18 +1,13 @@
 import assert from 'node:assert/strict';
-import type { BatchEvent, FinishedResult, MissingResult } from '../../../orchestration/batch/events.ts';
+import type { BatchEvent, FinishedResult, MissingResult } from '../events.ts';
 import { getClaimId } from '../../../results/check/claims.ts';
 import type { ClaimResult } from '../../../results/check/result.ts';
 import { getClaims } from '../../../results/report/report-claims.ts';
 import type { Report } from '../../../results/report/report.ts';
-import type { RunIdentity } from '../../../orchestration/runner/read/planned-runs.ts';
-import { serializeError, type SerializedError } from '../../../orchestration/runner/serialized-error.ts';
-import {
-  combineExitCodes,
-  EXIT,
-  exitCodeForError,
-  exitCodeForOutcome,
-} from '../../../orchestration/runner/exit-code.ts';
-import type { RejectedScenario } from '../batch/rejected-scenario.ts';
+import type { RunIdentity } from '../../runner/read/planned-runs.ts';
+import { serializeError, type SerializedError } from '../../runner/serialized-error.ts';
+import { combineExitCodes, EXIT, exitCodeForError, exitCodeForOutcome } from '../../runner/exit-code.ts';
+import type { RejectedScenario } from '../planning/rejected-scenario.ts';
 import { ReportStore } from './report-store.ts';
 
 /** The evidence about a batch, from which `decideBatch` makes its result. */

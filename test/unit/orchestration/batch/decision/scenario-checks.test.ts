@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { evaluateReachedOverRuns } from '../../../../../src/cli/run/output/scenario-checks.ts';
+import { evaluateReachedOverRuns } from '../../../../../src/orchestration/batch/decision/scenario-checks.ts';
 import type { ReportReached } from '../../../../../src/results/report/report.ts';
 
 const run = (outcome: ReportReached['outcome'], name = 'split') => [{ name, condition: 'a > 1', outcome, atMs: null }];

@@ -1,12 +1,12 @@
 import { cpSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { movePreviousRuns, removePreviousRuns } from '../../../orchestration/batch/previous-runs.ts';
+import { movePreviousRuns, removePreviousRuns } from '../previous-runs.ts';
 import { toSafeJson } from '../../../base/errors/chaos-error.ts';
 import { exists } from '../../../base/linux/fs/read-or-default.ts';
 import type { Report } from '../../../results/report/report.ts';
-import { isRunDirectory, RUN_SUMMARY_FILE } from '../../../orchestration/runner/bound/bound-entries.ts';
-import { replaceFile } from '../../../orchestration/runner/history/history-file.ts';
-import { readHistory } from '../../../orchestration/runner/history/read-history.ts';
+import { isRunDirectory, RUN_SUMMARY_FILE } from '../../runner/bound/bound-entries.ts';
+import { replaceFile } from '../../runner/history/history-file.ts';
+import { readHistory } from '../../runner/history/read-history.ts';
 import {
   acquireRunDirectory,
   OWNER_ONLY_MODE,
@@ -14,10 +14,10 @@ import {
   readRunFile,
   RECORD_FILES,
   RUN_REPORT_FILES,
-} from '../../../orchestration/runner/directory/run-directory.ts';
-import type { FinishedOutcome, RunOutcome } from '../output/outcomes.ts';
+} from '../../runner/directory/run-directory.ts';
+import type { FinishedOutcome, RunOutcome } from '../decision/outcomes.ts';
 import { formatCount } from '../../../base/text/format.ts';
-import type { Caller } from '../../../orchestration/runner/caller.ts';
+import type { Caller } from '../../runner/caller.ts';
 import type { Environment } from '../../../base/linux/process/environment.ts';
 
 interface Destination {

@@ -1,10 +1,10 @@
 import type { Environment } from '../../../base/linux/process/environment.ts';
-import type { ImageInstaller } from '../../../orchestration/runner/images/install-images.ts';
-import type { TargetMachine } from '../../../orchestration/runner/read/read-lab.ts';
+import type { ImageInstaller } from '../../runner/images/install-images.ts';
+import type { TargetMachine } from '../../runner/read/read-lab.ts';
 import type { Shard } from '../shards/shard.ts';
 import type { HoldSettings } from './hold-settings.ts';
 import type { ScenarioListener } from './rejected-scenario.ts';
-import type { PlacementRequest } from '../../../orchestration/runner/driver.ts';
+import type { PlacementRequest } from '../../runner/driver.ts';
 
 /** The options of `chaos run` that select the runs of a batch, and shape their plans. */
 export interface PlanSettings extends PlacementRequest, HoldSettings {

@@ -3,8 +3,8 @@ import { groupBy } from '../../../base/collections/group-by.ts';
 import { getVariantKey } from '../../../results/history/variant-key.ts';
 import { exists } from '../../../base/linux/fs/read-or-default.ts';
 import { isProblem } from '../../../results/report/batch/batch-checks.ts';
-import { writeRunSummary } from '../../../orchestration/runner/directory/run-summary.ts';
-import { EXIT } from '../../../orchestration/runner/exit-code.ts';
+import { writeRunSummary } from '../../runner/directory/run-summary.ts';
+import { EXIT } from '../../runner/exit-code.ts';
 import type { DecidedBatch } from './decide-batch.ts';
 import { listFinished, type FinishedOutcome } from './outcomes.ts';
 

@@ -1,4 +1,4 @@
-import { countSlots, type Executor } from '../../../orchestration/batch/executor.ts';
+import { countSlots, type Executor } from '../executor.ts';
 import { sumBy, unique } from '../../../base/collections/lists.ts';
 import { mayPauseOrKeepLab, type HoldSettings } from './hold-settings.ts';
 import { estimateLargestDemand, type EstimatedRun, type PlannedBatch } from './check-runs.ts';

@@ -1,4 +1,4 @@
-import { serializeError, type SerializedError } from '../../../orchestration/runner/serialized-error.ts';
+import { serializeError, type SerializedError } from '../../runner/serialized-error.ts';
 
 /** A requested scenario for which no run could be planned. */
 export interface RejectedScenario {

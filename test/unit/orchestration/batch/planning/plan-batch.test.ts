@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { planBatch } from '../../../../../src/cli/run/batch/plan-batch.ts';
+import { planBatch } from '../../../../../src/orchestration/batch/planning/plan-batch.ts';
 import { useTempDirectory } from '../../../../scratch.ts';
 
 const context = { log: () => {}, onRejected: () => {}, createInstaller: () => async (read) => read() };

@@ -1,13 +1,13 @@
-import { findBatchId } from '../../../orchestration/batch/batch-id.ts';
+import { findBatchId } from '../batch-id.ts';
 import { groupBy } from '../../../base/collections/group-by.ts';
 import { compareText } from '../../../base/collections/lists.ts';
-import { buildId } from '../../../orchestration/runner/provenance.ts';
-import { withUniqueNames } from '../../../orchestration/runner/read/planned-runs.ts';
-import type { ListedBatch } from '../batch/check-runs.ts';
+import { buildId } from '../../runner/provenance.ts';
+import { withUniqueNames } from '../../runner/read/planned-runs.ts';
+import type { ListedBatch } from '../planning/check-runs.ts';
 import type { ShardedBatch } from './shard-file.ts';
 import { getShardNumber, type Shard } from './shard.ts';
 import type { Environment } from '../../../base/linux/process/environment.ts';
-import type { PlanSettings } from '../batch/plan-settings.ts';
+import type { PlanSettings } from '../planning/plan-settings.ts';
 
 /** Returns the runs of one shard. The selection depends only on the names of all runs, not on their order or paths. */
 export function selectShard(

@@ -14,14 +14,14 @@ import { isConclusive } from '../../../results/history/run-entry.ts';
 import { excludeCandidateRuns, type RunSet } from '../../../results/history/run-set.ts';
 import { formatUtcTime } from '../../../results/report/format-values.ts';
 import type { BatchCheck } from '../../../results/report/batch/batch-checks.ts';
-import type { FoundHistory } from '../../../orchestration/runner/history/read-history.ts';
+import type { FoundHistory } from '../../runner/history/read-history.ts';
 import {
   describeUnreadableRecords,
   parseRunSelector,
   joinRunSets,
   selectRuns,
   toBaselineRuns,
-} from '../../../orchestration/runner/history/select-runs.ts';
+} from '../../runner/history/select-runs.ts';
 
 export interface GateScope {
   readonly gate: GateSettings;

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import type { Report } from '../../../results/report/report.ts';
-import { OWNER_ONLY_MODE } from '../../../orchestration/runner/directory/run-directory.ts';
+import { OWNER_ONLY_MODE } from '../../runner/directory/run-directory.ts';
 
 /** A batch with no more reports than this needs no temporary file. */
 const REPORTS_IN_MEMORY = 200;

@@ -1,6 +1,6 @@
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import { describeOldRuns } from '../../../results/history/batches.ts';
-import { listFinished, type BatchResults } from '../output/outcomes.ts';
+import { listFinished, type BatchResults } from '../decision/outcomes.ts';
 import { NO_BATCH_ID, type FoundShard } from './find-shards.ts';
 
 /** Rejects each shard that may be left over from an earlier job. Without a batch ID, only its age shows that. */

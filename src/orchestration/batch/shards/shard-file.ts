@@ -1,14 +1,14 @@
 import { join } from 'node:path';
 import { z } from 'zod';
-import { fileNameSchema, validate } from '../../../orchestration/batch/request-schema.ts';
+import { fileNameSchema, validate } from '../request-schema.ts';
 import type { Stored } from '../../../base/collections/stored.ts';
 import { tryParseJson } from '../../../base/collections/try-parse-json.ts';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import { makeDirectory } from '../../../base/linux/fs/make-directory.ts';
 import { readTextFile } from '../../../base/linux/fs/text-file.ts';
-import { replaceFile } from '../../../orchestration/runner/history/history-file.ts';
-import { serializedErrorSchema, type SerializedError } from '../../../orchestration/runner/serialized-error.ts';
-import type { BatchResults, RunOutcome } from '../output/outcomes.ts';
+import { replaceFile } from '../../runner/history/history-file.ts';
+import { serializedErrorSchema, type SerializedError } from '../../runner/serialized-error.ts';
+import type { BatchResults, RunOutcome } from '../decision/outcomes.ts';
 import { getShardNumber, MAX_SHARDS, type Shard } from './shard.ts';
 
 const SCHEMA = 'chaos.shard/1';

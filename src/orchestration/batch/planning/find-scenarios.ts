@@ -3,11 +3,11 @@ import { basename, dirname, join } from 'node:path';
 import { joinFirst } from '../../../base/collections/lists.ts';
 import { toFileError } from '../../../base/linux/fs/file-error.ts';
 import { readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
-import { stripYamlExtension, findScenarioFile } from '../../../orchestration/runner/read/named-scenarios.ts';
+import { stripYamlExtension, findScenarioFile } from '../../runner/read/named-scenarios.ts';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import type { Scenario } from '../../../input/scenario/read-scenario.ts';
-import { findScenariosUnder } from '../../../orchestration/runner/read/scenarios-under.ts';
-import { readScenarioFile } from '../../../orchestration/runner/read/read-plan.ts';
+import { findScenariosUnder } from '../../runner/read/scenarios-under.ts';
+import { readScenarioFile } from '../../runner/read/read-plan.ts';
 import { rejectScenario, type RejectedScenario, type ScenarioListener } from './rejected-scenario.ts';
 
 export interface FoundScenarios {

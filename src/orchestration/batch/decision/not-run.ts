@@ -1,6 +1,6 @@
 import type { NotRun } from '../../../results/history/history-data.ts';
 import { summarizeError } from '../../../base/errors/format-error.ts';
-import type { RejectedScenario } from '../batch/rejected-scenario.ts';
+import type { RejectedScenario } from '../planning/rejected-scenario.ts';
 import type { MissingOutcome } from './outcomes.ts';
 
 /** Identifies a run without a result, and gives the reason. The JUnit file and the run history both list such runs. */
