@@ -20,7 +20,7 @@ const GROUPS = {
   experiment: 'plan run-file engine! kernel!',
   results: 'check report history capture',
   search: 'why hunt review',
-  orchestration: 'runner! batch! remote! queue! archive! serve!',
+  orchestration: 'runner! batch! remote! queue! archive! serve! trials! why! hunt! review! init!',
 };
 const ENTRY_POINTS = ['api!', 'index.ts!', 'cli!'];
 const RUNTIME_FOLDERS = ['plugins', 'lab/database'];

@@ -11,7 +11,7 @@ import {
   statSync,
 } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { writeTemplate } from '../../src/cli/init/template.ts';
+import { writeTemplate } from '../../src/orchestration/init/template.ts';
 import { packageRoot } from '../../src/experiment/kernel/package-paths.ts';
 import { listBundledScenarios } from '../../src/orchestration/runner/read/named-scenarios.ts';
 import { readScenarioFile } from '../../src/orchestration/runner/read/read-plan.ts';

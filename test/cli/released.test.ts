@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { globSync } from 'tinyglobby';
 import { ARCHIVE_PATHS } from '../../src/orchestration/archive/format.ts';
 import { unpackArchive } from '../../src/orchestration/archive/unpack.ts';
-import { TrialJournal } from '../../src/cli/trials/trial-journal.ts';
+import { TrialJournal } from '../../src/orchestration/trials/trial-journal.ts';
 import { listProblemPages } from '../../src/results/history/headline.ts';
 import { readLabLock } from '../../src/lab/image/locks/lab-lock.ts';
 import { findHistory, readHistory } from '../../src/orchestration/runner/history/read-history.ts';

@@ -16,12 +16,12 @@ import { defineCommand } from '../command.ts';
 import { imageOption, labFileOptions } from '../common-arguments.ts';
 import { parseAssignments } from '../../orchestration/runner/read/planned-runs.ts';
 import { EXIT } from '../../orchestration/runner/exit-code.ts';
-import { loadBundledTemplate } from '../init/bundled-template.ts';
-import { listBundledComposeFiles, loadComposeTemplate } from '../init/compose-template.ts';
+import { loadBundledTemplate } from '../../orchestration/init/bundled-template.ts';
+import { listBundledComposeFiles, loadComposeTemplate } from '../../orchestration/init/compose-template.ts';
 import { deriveNetworkTemplate } from '../init/network-template.ts';
-import { readLabWithFixes } from '../init/readable-lab.ts';
-import { STARTER_TEMPLATE } from '../init/starter.ts';
-import { writeTemplate, type ScenarioTemplate } from '../init/template.ts';
+import { readLabWithFixes } from '../../orchestration/init/readable-lab.ts';
+import { STARTER_TEMPLATE } from '../../orchestration/init/starter.ts';
+import { writeTemplate, type ScenarioTemplate } from '../../orchestration/init/template.ts';
 
 export const command = defineCommand({
   name: 'init',

@@ -13,9 +13,9 @@ import { quietOption, runArgument, wholeNumber } from '../common-arguments.ts';
 import { EXIT } from '../../orchestration/runner/exit-code.ts';
 import { formatElapsedMs } from '../format-time.ts';
 import { runOptions } from '../run/run-settings.ts';
-import { TrialAbort } from '../trials/trial-batch.ts';
+import { TrialAbort } from '../../orchestration/trials/trial-batch.ts';
 import { runTrialCommand } from '../trials/trial-command.ts';
-import { explainFailure, type FailureExplanation } from '../why/explain-failure.ts';
+import { explainFailure, type FailureExplanation } from '../../orchestration/why/explain-failure.ts';
 
 const LAYOUT = { command: 'why', resultPattern: /^\d+$/u } as const;
 

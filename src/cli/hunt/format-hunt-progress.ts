@@ -1,6 +1,6 @@
 import { formatCount } from '../../base/text/format.ts';
 import { formatElapsedMs } from '../format-time.ts';
-import type { HuntProgress } from './hunt-session.ts';
+import type { HuntProgress } from '../../orchestration/hunt/hunt-session.ts';
 
 export function formatHuntProgress(progress: HuntProgress | undefined): readonly string[] {
   if (progress === undefined) return ['running the lab without faults'];

@@ -4,12 +4,12 @@ import { ChaosError } from '../../base/errors/chaos-error.ts';
 import { rejectVendorLab } from '../../orchestration/runner/driver.ts';
 import { EXIT } from '../../orchestration/runner/exit-code.ts';
 import type { Io } from '../io.ts';
-import type { ResultsLayout } from '../trials/results-directory.ts';
+import type { ResultsLayout } from '../../orchestration/trials/results-directory.ts';
 import { runTrialCommand } from '../trials/trial-command.ts';
-import type { ReadableLab } from './readable-lab.ts';
-import { nameScenario } from './scenario-text.ts';
-import { rejectExistingFiles, type ScenarioTemplate } from './template.ts';
-import { trySetups } from './try-setups.ts';
+import type { ReadableLab } from '../../orchestration/init/readable-lab.ts';
+import { nameScenario } from '../../orchestration/init/scenario-text.ts';
+import { rejectExistingFiles, type ScenarioTemplate } from '../../orchestration/init/template.ts';
+import { trySetups } from '../../orchestration/init/try-setups.ts';
 import { createInstaller } from '../with-images.ts';
 
 const LAYOUT: ResultsLayout = { command: 'init', resultPattern: /^startup-\d+$/u };

@@ -7,7 +7,7 @@ import { exitCodeForOutcome } from '../../orchestration/runner/exit-code.ts';
 import { explainExitCode } from '../explain-exit-code.ts';
 import type { Io } from '../io.ts';
 import { supportsColor } from '../run/output/print-report.ts';
-import type { ResultsDirectory } from './results-directory.ts';
+import type { ResultsDirectory } from '../../orchestration/trials/results-directory.ts';
 
 interface TrialResult {
   /** The output of `--json`. */

@@ -9,8 +9,8 @@ import { createCaller, ProcessSignals } from '../process-signals.ts';
 import { connectExecutors, type QueueSettings } from '../run/batch/run-targets.ts';
 import { updateDashboardAbove } from '../run/output/update-dashboard.ts';
 import { createScreenIo, openScreen, startScreenUpdates } from '../run/progress/screen.ts';
-import { ResultsDirectory, type ResultsLayout } from './results-directory.ts';
-import { TrialAbort, TrialBatch } from './trial-batch.ts';
+import { ResultsDirectory, type ResultsLayout } from '../../orchestration/trials/results-directory.ts';
+import { TrialAbort, TrialBatch } from '../../orchestration/trials/trial-batch.ts';
 
 /** The part of a command that decides which runs to make, and what they mean. */
 export interface TrialSession {

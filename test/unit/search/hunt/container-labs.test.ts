@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { loadScenario } from '../../../../src/cli/hunt/hunt-subject.ts';
-import { prepareHunt } from '../../../../src/cli/hunt/prepare-hunt.ts';
+import { loadScenario } from '../../../../src/orchestration/hunt/hunt-subject.ts';
+import { prepareHunt } from '../../../../src/orchestration/hunt/prepare-hunt.ts';
 import { listSimplerFaults } from '../../../../src/search/hunt/findings/simpler-faults.ts';
 import { useTempDirectory } from '../../../scratch.ts';
 

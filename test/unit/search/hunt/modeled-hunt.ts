@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { loadScenario } from '../../../../src/cli/hunt/hunt-subject.ts';
-import { prepareHunt } from '../../../../src/cli/hunt/prepare-hunt.ts';
+import { loadScenario } from '../../../../src/orchestration/hunt/hunt-subject.ts';
+import { prepareHunt } from '../../../../src/orchestration/hunt/prepare-hunt.ts';
 import { Hunt, NO_FAULTS } from '../../../../src/search/hunt/hunt.ts';
 import { buildHuntReport } from '../../../../src/search/hunt/report/build-hunt-report.ts';
 import { getScheduleEndMs } from '../../../../src/search/hunt/schedule.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { listOtherSeeds, trackSuspects } from '../../../../src/cli/hunt/hunt-journal.ts';
-import { TrialJournal } from '../../../../src/cli/trials/trial-journal.ts';
+import { listOtherSeeds, trackSuspects } from '../../../../src/orchestration/hunt/hunt-journal.ts';
+import { TrialJournal } from '../../../../src/orchestration/trials/trial-journal.ts';
 import { useTempDirectory } from '../../../scratch.ts';
 import { failsIf, isFault, prepare, runModeledHunt } from './modeled-hunt.ts';
 

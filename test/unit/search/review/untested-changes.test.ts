@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { prepareUntestedChanges } from '../../../../src/cli/review/untested-changes.ts';
+import { prepareUntestedChanges } from '../../../../src/orchestration/review/untested-changes.ts';
 import { readTopology } from '../../../../src/input/clab/read-topology.ts';
 import { withSetupScripts } from '../../../../src/orchestration/runner/read/setup-scripts.ts';
 import { useTempDirectory } from '../../../scratch.ts';

@@ -12,7 +12,7 @@ import { allKinds } from '../../experiment/plan/kinds.ts';
 import { NodeGroups } from '../../experiment/plan/node-groups.ts';
 import { planHunt, type HuntLimits } from '../../experiment/plan/plan-hunt.ts';
 import type { Plan } from '../../experiment/plan/plan.ts';
-import { listNodeServices } from '../../orchestration/runner/check-faults.ts';
+import { listNodeServices } from '../runner/check-faults.ts';
 import { resolveParams } from '../../input/scenario/params.ts';
 import { ProblemCollector } from '../../input/scenario/problem-collector.ts';
 import { belongsToOtherVariant } from '../../input/scenario/variants.ts';

@@ -1,4 +1,4 @@
-import { digestEntries, hashFile, listCopiedEntries, toSourceEntry } from '../../orchestration/batch/source-digest.ts';
+import { digestEntries, hashFile, listCopiedEntries, toSourceEntry } from '../batch/source-digest.ts';
 import { groupBy } from '../../base/collections/group-by.ts';
 import { compareText, unique } from '../../base/collections/lists.ts';
 import { getOrCreate } from '../../base/collections/maps.ts';

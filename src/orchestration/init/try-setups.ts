@@ -5,14 +5,14 @@ import { chooseCut, type TestedCut } from '../../search/review/first-scenario/ch
 import { listAddresses } from '../../search/review/lab/endpoints.ts';
 import { surveyLab, type LabSurvey } from '../../search/review/lab/survey.ts';
 import type { ReviewRunner } from '../../search/review/review-runner.ts';
-import { listSetupChoices } from '../../orchestration/runner/read/nearby-scripts.ts';
+import { listSetupChoices } from '../runner/read/nearby-scripts.ts';
 import { ReviewRuns } from '../review/review-runs.ts';
 import { toScenarioPath } from '../trials/results-directory.ts';
 import type { TrialBatch } from '../trials/trial-batch.ts';
 import { formatCutScenario } from './cut-scenario.ts';
 import { readIfValid, readLabTopology, type ReadableLab } from './readable-lab.ts';
 import type { ScenarioTemplate } from './template.ts';
-import type { ImageInstaller } from '../../orchestration/runner/images/install-images.ts';
+import type { ImageInstaller } from '../runner/images/install-images.ts';
 
 /** The default seed of `chaos run`. */
 const SEED = 1;

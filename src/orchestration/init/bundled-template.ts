@@ -7,7 +7,7 @@ import { packageRoot } from '../../experiment/kernel/package-paths.ts';
 import { makePlan } from '../../experiment/plan/make-plan.ts';
 import type { ScenarioFileReader } from '../../experiment/plan/plan-context.ts';
 import { selectVariants } from '../../input/scenario/variants.ts';
-import { DEFAULT_SEED, readScenarioLab, readScenarioFile } from '../../orchestration/runner/read/read-plan.ts';
+import { DEFAULT_SEED, readScenarioLab, readScenarioFile } from '../runner/read/read-plan.ts';
 import { SCHEMA_COMMENT, type ScenarioTemplate, type TemplateFile } from './template.ts';
 
 /**

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { TrialJournal } from '../../../../src/cli/trials/trial-journal.ts';
+import { TrialJournal } from '../../../../src/orchestration/trials/trial-journal.ts';
 import { useTempDirectory } from '../../../scratch.ts';
 
 describe('TrialJournal', () => {

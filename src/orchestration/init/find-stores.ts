@@ -8,7 +8,7 @@ import {
   type StoreSoftware,
 } from '../../model/topology/container/container-software.ts';
 import type { Topology, TopologyNode } from '../../model/topology/topology.ts';
-import { createBoundFileReader } from '../../orchestration/runner/bound/bound-files.ts';
+import { createBoundFileReader } from '../runner/bound/bound-files.ts';
 
 /** The servers of one kind of database in a lab, with the settings of a ledger for them. */
 export interface FoundStore {

@@ -4,20 +4,20 @@ import { createPlaceholderSteps, ScenarioTemplate } from '../../search/hunt/scen
 import type { Schedule } from '../../search/hunt/schedule.ts';
 import { makePlan } from '../../experiment/plan/make-plan.ts';
 import type { Plan } from '../../experiment/plan/plan.ts';
-import { checkFaultNodes, checkFaultServices, findUnsupportedFaults } from '../../orchestration/runner/check-faults.ts';
-import { rejectVendorLab } from '../../orchestration/runner/driver.ts';
-import { InputCache } from '../../orchestration/runner/read/input-cache.ts';
-import { planRun } from '../../orchestration/runner/read/planned-runs.ts';
-import type { TargetMachine } from '../../orchestration/runner/read/read-lab.ts';
-import { planScenario, readScenarioFile, readScenarioLab } from '../../orchestration/runner/read/read-plan.ts';
-import type { RunRequest } from '../../orchestration/runner/run.ts';
+import { checkFaultNodes, checkFaultServices, findUnsupportedFaults } from '../runner/check-faults.ts';
+import { rejectVendorLab } from '../runner/driver.ts';
+import { InputCache } from '../runner/read/input-cache.ts';
+import { planRun } from '../runner/read/planned-runs.ts';
+import type { TargetMachine } from '../runner/read/read-lab.ts';
+import { planScenario, readScenarioFile, readScenarioLab } from '../runner/read/read-plan.ts';
+import type { RunRequest } from '../runner/run.ts';
 import { resolveParams } from '../../input/scenario/params.ts';
 import { ProblemCollector } from '../../input/scenario/problem-collector.ts';
 import { applyParams, readScenario, type Scenario } from '../../input/scenario/read-scenario.ts';
 import { belongsToOtherVariant, selectOneVariant } from '../../input/scenario/variants.ts';
 import { toScenarioPath } from '../trials/results-directory.ts';
 import { TRIAL_PLACE } from '../trials/trial-batch.ts';
-import type { ImageInstaller } from '../../orchestration/runner/images/install-images.ts';
+import type { ImageInstaller } from '../runner/images/install-images.ts';
 
 export interface SubjectOptions {
   readonly set?: Readonly<Record<string, string>>;

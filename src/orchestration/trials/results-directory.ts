@@ -4,7 +4,7 @@ import { ChaosError } from '../../base/errors/chaos-error.ts';
 import { makeDirectory } from '../../base/linux/fs/make-directory.ts';
 import { removeTree } from '../../base/linux/fs/remove-tree.ts';
 import type { Environment } from '../../base/linux/process/environment.ts';
-import { DEFAULT_REPORTS_DIRECTORY } from '../../orchestration/runner/directory/output-names.ts';
+import { DEFAULT_REPORTS_DIRECTORY } from '../runner/directory/output-names.ts';
 import {
   createUniqueDirectory,
   formatDirectoryTimestamp,
@@ -12,7 +12,7 @@ import {
   listPendingUndoDirectories,
   lockRunDirectory,
   OWNER_ONLY_MODE,
-} from '../../orchestration/runner/directory/run-directory.ts';
+} from '../runner/directory/run-directory.ts';
 
 /** The runs in progress. */
 const RUNS_DIRECTORY = '.runs';

@@ -1,4 +1,4 @@
-import type { FinishedResult } from '../../orchestration/batch/events.ts';
+import type { FinishedResult } from '../batch/events.ts';
 import { getOrCreate } from '../../base/collections/maps.ts';
 import { ChaosError } from '../../base/errors/chaos-error.ts';
 import { NO_FAULTS, type HuntHistory } from '../../search/hunt/hunt.ts';
@@ -6,8 +6,8 @@ import { runSummarySchema, type RunSummary } from '../../search/hunt/run-summary
 import type { Schedule } from '../../search/hunt/schedule.ts';
 import { summarizeRun } from '../../search/hunt/summarize-run.ts';
 import { shortChecksum } from '../../base/linux/hash/short-checksum.ts';
-import { estimateDemand, type RunDemand } from '../../orchestration/runner/machine-capacity.ts';
-import type { RunRequest } from '../../orchestration/runner/run.ts';
+import { estimateDemand, type RunDemand } from '../runner/machine-capacity.ts';
+import type { RunRequest } from '../runner/run.ts';
 import { listDiskPaths } from '../../model/service/disks.ts';
 import type { FinishedTrial, TrialBatch } from '../trials/trial-batch.ts';
 import { trackSuspects } from './hunt-journal.ts';

@@ -4,7 +4,7 @@ import type { RunRecords } from '../../search/hunt/summarize-run.ts';
 import { readFileStart } from '../../base/linux/fs/read-file-start.ts';
 import { exists } from '../../base/linux/fs/read-or-default.ts';
 import type { Report } from '../../results/report/report.ts';
-import { findEventsFile, readEventsFile } from '../../orchestration/runner/directory/read-log-file.ts';
+import { findEventsFile, readEventsFile } from '../runner/directory/read-log-file.ts';
 
 const MAX_LOG_BYTES = 2 ** 20;
 

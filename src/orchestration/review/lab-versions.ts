@@ -5,9 +5,9 @@ import { formatList } from '../../base/text/format.ts';
 import { ChaosError } from '../../base/errors/chaos-error.ts';
 import { exists } from '../../base/linux/fs/read-or-default.ts';
 import { mapSidesAsync, type PerSide, type Side } from '../../search/review/sides.ts';
-import type { LabChanges } from '../../orchestration/runner/read/read-lab.ts';
+import type { LabChanges } from '../runner/read/read-lab.ts';
 import { isAtOrBelow } from '../../model/service/disks.ts';
-import { parseAssignments } from '../../orchestration/runner/read/planned-runs.ts';
+import { parseAssignments } from '../runner/read/planned-runs.ts';
 import { resolveLinks } from '../trials/results-directory.ts';
 import { checkOutCommit, findGitLocation, findGitRefusal, type GitLocation } from './git-revision.ts';
 

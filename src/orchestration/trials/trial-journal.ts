@@ -1,7 +1,7 @@
 import { appendFileSync, createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { z } from 'zod';
-import { OWNER_ONLY_MODE } from '../../orchestration/runner/directory/run-directory.ts';
+import { OWNER_ONLY_MODE } from '../runner/directory/run-directory.ts';
 
 /** A line with `schedule` is the result of the run with that key. Any other line is a note. */
 const lineSchema = z.looseObject({

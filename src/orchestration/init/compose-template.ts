@@ -2,7 +2,7 @@ import { basename, dirname, join, relative } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { ChaosError } from '../../base/errors/chaos-error.ts';
 import { packageRoot } from '../../experiment/kernel/package-paths.ts';
-import { readLab } from '../../orchestration/runner/read/read-lab.ts';
+import { readLab } from '../runner/read/read-lab.ts';
 import { toScenarioPath } from '../trials/results-directory.ts';
 import { readTemplateFile } from './bundled-template.ts';
 import { deriveScenario } from './derive-scenario.ts';
