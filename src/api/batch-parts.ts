@@ -6,6 +6,7 @@ import { parseQueueUrl } from '../orchestration/queue/queue-url.ts';
 import { DEFAULT_HEARTBEAT_NS } from '../orchestration/remote/client/host-options.ts';
 
 export { Batch } from '../orchestration/batch/batch.ts';
+export { DistrustTracker } from '../orchestration/batch/decision/distrust-tracker.ts';
 
 interface ExecutorOptions {
   readonly jobs?: number | undefined;

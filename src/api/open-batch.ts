@@ -44,7 +44,10 @@ export interface OpenBatch {
   submit(request: BatchRequest): Promise<BatchResult>;
   /** Yields the results in the order in which the runs end. It takes a request only when the previous one has started. */
   map(requests: AsyncIterable<BatchRequest> | Iterable<BatchRequest>): AsyncIterable<BatchResult>;
-  /** Waits for the submitted runs, and ends the batch. */
+  /**
+   * Waits for the submitted runs, and ends the batch.
+   * @throws ChaosError if two workers of a queue disagreed about a run that was already returned as a pass
+   */
   close(): Promise<void>;
 }
 
@@ -78,7 +81,7 @@ export async function openBatch(options: OpenBatchOptions = {}): Promise<OpenBat
 
 async function open(options: z.output<typeof optionsSchema>): Promise<OpenBatch> {
   const { out, retries, signal, onEvent, log = () => undefined } = options;
-  const { Batch, connectExecutors } = await import('./batch-parts.ts');
+  const { Batch, connectExecutors, DistrustTracker } = await import('./batch-parts.ts');
   const directory = resolve(createBatchDirectory(out));
   const removeUnusedDirectory = (): void => (out === undefined ? removeIfEmpty(directory) : undefined);
   const targets = await connectExecutors({ ...options, log }).catch((error: unknown) => {
@@ -88,7 +91,14 @@ async function open(options: z.output<typeof optionsSchema>): Promise<OpenBatch>
   const { executors } = targets;
   const interrupts = new SignalInterrupts(signal);
   const caller = { environment: process.env, interrupts, log };
-  const batch = new Batch({ executors, caller, directory, retries, onEvent, invokedAt: new Date().toISOString() });
+  const distrust = new DistrustTracker();
+  const handleEvent = (event: BatchEvent): void => {
+    // The tracker needs the event even if there is no listener.
+    const revised = distrust.handleEvent(event);
+    onEvent?.(revised);
+  };
+  const invokedAt = new Date().toISOString();
+  const batch = new Batch({ executors, caller, directory, retries, onEvent: handleEvent, invokedAt });
   let closing: Promise<void> | undefined;
   const check = (input: unknown): BatchRequest => {
     if (closing !== undefined) throw new ChaosError('usage', 'the batch is closed');
@@ -99,11 +109,12 @@ async function open(options: z.output<typeof optionsSchema>): Promise<OpenBatch>
     await using _targets = targets;
     await batch.finish();
     removeUnusedDirectory();
+    distrust.checkPasses();
   };
   return {
     directory,
-    submit: async (request) => await batch.submit(check(request)),
-    map: (requests) => batch.map(mapAsync(requests, check)),
+    submit: async (request) => distrust.revise(await batch.submit(check(request))),
+    map: (requests) => mapAsync(batch.map(mapAsync(requests, check)), (result) => distrust.revise(result)),
     close: () => (closing ??= close()),
   };
 }

@@ -12,7 +12,7 @@ interface ResultIdentity {
 /** A run that was evaluated. It may have passed, failed or been inconclusive. */
 export interface FinishedResult extends ResultIdentity {
   readonly type: 'finished';
-  /** The content of report.json. */
+  /** The content of report.json. The library makes a pass inconclusive after an engine error, a write error or a mismatch. */
   readonly report: Report;
   /** The detailed evaluation. Absent if the run was evaluated on another machine, or by an earlier batch. */
   readonly evaluation?: RunResult | undefined;
@@ -22,7 +22,7 @@ export interface FinishedResult extends ResultIdentity {
   readonly isReused: boolean;
   /** The path of the details file if the engine had an internal error. */
   readonly internalErrorLog: string | null;
-  /** The error that prevented writing the reports, such as a full disk. The result is still valid. */
+  /** The error that prevented writing the reports, such as a full disk. */
   readonly writeError?: unknown;
 }
 

@@ -1,14 +1,12 @@
 import assert from 'node:assert/strict';
 import type { BatchEvent, FinishedResult, MissingResult } from '../events.ts';
-import { getClaimId } from '../../../results/check/claims.ts';
-import type { ClaimResult } from '../../../results/check/result.ts';
-import { getClaims } from '../../../results/report/report-claims.ts';
 import type { Report } from '../../../results/report/report.ts';
 import type { RunIdentity } from '../../runner/read/planned-runs.ts';
 import { serializeError, type SerializedError } from '../../runner/serialized-error.ts';
 import { combineExitCodes, EXIT, exitCodeForError, exitCodeForOutcome } from '../../runner/exit-code.ts';
 import type { RejectedScenario } from '../planning/rejected-scenario.ts';
 import { ReportStore } from './report-store.ts';
+import { distrustOutcome, distrustReport, findDistrust, getRunProblems, type RunProblems } from './distrust.ts';
 
 /** The evidence about a batch, from which `decideBatch` makes its result. */
 export interface BatchResults {
@@ -24,19 +22,13 @@ export interface BatchResults {
 
 export type RunOutcome = FinishedOutcome | MissingOutcome;
 
-export interface FinishedOutcome {
+export interface FinishedOutcome extends RunProblems {
   readonly type: 'finished';
   readonly run: RunIdentity;
   readonly code: number;
   readonly outcome: Report['verdict']['outcome'];
   readonly directory: string;
   readonly readReport: () => Report;
-  /** True if the engine had an internal error. */
-  readonly isBug: boolean;
-  /** A problem with the result that is not in its report, such as 'reports not written'. */
-  readonly problem?: string | undefined;
-  /** Describes the difference if two workers gave different checksums for this run. */
-  readonly mismatch?: string | undefined;
   /** Why the report cannot be trusted. `applyDistrust` sets it. */
   readonly distrust?: string;
   /** Set if the result was reused from an interrupted batch. */
@@ -71,40 +63,17 @@ export function formatReuseNote({ run }: Report): string {
   return `kept from an interrupted batch (started ${run.startedAt})`;
 }
 
-/**
- * Makes a passing run inconclusive if it has a problem that its report does not show, even with `--allow-inconclusive`.
- * The stored report is not changed, because it is a function of the run's own logs.
- */
+/** Makes a passing run inconclusive if it has a problem that its report does not show, even with `--allow-inconclusive`. */
 export function applyDistrust(outcome: RunOutcome): RunOutcome {
   if (outcome.type !== 'finished') return outcome;
-  const internalProblem = outcome.isBug ? 'the engine had an internal error' : outcome.problem;
-  const problem = outcome.mismatch === undefined ? internalProblem : `not repeatable: ${outcome.mismatch}`;
-  if (problem === undefined) return outcome;
-  const result = outcome.outcome === 'pass' ? 'inconclusive' : outcome.outcome;
-  const readReport = (): Report => {
-    const report = outcome.readReport();
-    const changes = outcome.outcome === 'pass' && { reason: problem, judgement: problem, answer: undefined };
-    const claim: ClaimResult = {
-      id: getClaimId('log', 'trusted'),
-      about: 'log',
-      definition: 'the engine works, and all workers agree',
-      outcome: 'inconclusive',
-      cause: outcome.mismatch === undefined ? 'internal-error' : 'mismatch',
-      reason: problem,
-      isDecisive: outcome.outcome === 'pass',
-    };
-    return {
-      ...report,
-      claims: [...getClaims(report), claim],
-      verdict: { ...report.verdict, ...changes, outcome: result },
-      notes: [...report.notes, problem],
-    };
-  };
+  const distrust = findDistrust(outcome);
+  if (distrust === undefined) return outcome;
+  const readReport = (): Report => distrustReport(outcome.readReport(), distrust);
   const code =
     outcome.mismatch === undefined && outcome.code !== EXIT.pass
       ? outcome.code
       : combineExitCodes([outcome.code, EXIT.inconclusive]);
-  return { ...outcome, outcome: result, readReport, code, distrust: problem };
+  return { ...outcome, outcome: distrustOutcome(outcome.outcome), readReport, code, distrust: distrust.reason };
 }
 
 export interface ExitCodeSettings {
@@ -174,8 +143,7 @@ export class OutcomeCollector<Run extends RunIdentity> {
       outcome: report.verdict.outcome,
       directory,
       readReport: this.#reports.add(report),
-      isBug: result.internalErrorLog !== null,
-      problem: writeError === undefined ? undefined : 'reports not written',
+      ...getRunProblems(result),
       reuseNote: result.isReused ? formatReuseNote(report) : undefined,
     };
   }
