@@ -12,7 +12,7 @@ import { listSubjects, type GateSubject } from './gate/subjects.ts';
 import { withoutReplays, type LiveHistory } from './latest-results.ts';
 import { getVariantKey } from './variant-key.ts';
 import { createCheckRenamer } from './renamed-checks.ts';
-import { isConclusive, type RunEntries, type RunEntry } from './run-entry.ts';
+import { listUsableRuns, type RunEntries, type RunEntry } from './run-entry.ts';
 import { DEFAULT_TOLERANCE_PERCENT } from './gate/default-tolerance.ts';
 
 /** A numeric measure that is worse in the latest batch of a scenario variant than in its baseline. */
@@ -79,7 +79,7 @@ export function findRegressions(data: LiveHistory): readonly Regression[] {
 }
 
 function listComparable(runs: RunEntries): RunEntries {
-  return withoutReplays(runs).filter(isConclusive);
+  return listUsableRuns(withoutReplays(runs));
 }
 
 /** Without a gate, no message offers a line to accept an edit. */

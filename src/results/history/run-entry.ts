@@ -90,12 +90,9 @@ export interface EntryMeasure extends Pick<ReportMeasure, 'name' | 'unit' | 'val
   readonly resolution?: number;
 }
 
-/**
- * Returns true if a run's result can be used in comparisons. A failure counts even if the run ended early. A pass
- * counts only if the run went as configured.
- */
-export function isConclusive({ outcome, isAsAsked }: RunEntry): boolean {
-  return outcome === 'fail' || (isAsAsked && (outcome === 'pass' || outcome === 'not-clean'));
+/** Returns the runs whose results count in comparisons, trends and the gate. */
+export function listUsableRuns(runs: RunEntries): RunEntries {
+  return runs.filter((run) => isUsable(run, 'comparison'));
 }
 
 export function byInvocation(a: RunEntry, b: RunEntry): number {

@@ -10,7 +10,7 @@ import type { GateFinding } from '../../../results/history/gate/gate-rules.ts';
 import { evaluateGate, hasAnyBaseline } from '../../../results/history/gate/gate.ts';
 import { getSeedKey, selectLatestResults } from '../../../results/history/latest-results.ts';
 import { getVariantKey } from '../../../results/history/variant-key.ts';
-import { isConclusive } from '../../../results/history/run-entry.ts';
+import { listUsableRuns } from '../../../results/history/run-entry.ts';
 import { excludeCandidateRuns, type RunSet } from '../../../results/history/run-set.ts';
 import { formatUtcTime } from '../../../results/report/format-values.ts';
 import type { BatchCheck } from '../../../results/report/batch/batch-checks.ts';
@@ -109,7 +109,7 @@ export function gateBatch(scope: GateScope, own: RunSet, root: string, history: 
 
 function describeFirstRuns(variantKey: string, { runs, notRun }: RunSet): string {
   const isOwn = (run: ScenarioName): boolean => getVariantKey(run) === variantKey;
-  const [count, total] = [runs.filter(isOwn).filter(isConclusive).length, [...runs, ...notRun].filter(isOwn).length];
+  const [count, total] = [listUsableRuns(runs.filter(isOwn)).length, [...runs, ...notRun].filter(isOwn).length];
   if (count === 0) return 'no run has a usable result, so nothing was compared';
   const ending =
     count === total

@@ -2,6 +2,7 @@ import { getUncertainty } from '../../report/format-values.ts';
 import { mean } from 'simple-statistics';
 import { groupBy } from '../../../base/collections/group-by.ts';
 import { maxOf, unique } from '../../../base/collections/lists.ts';
+import { isUsable } from '../../check/is-usable.ts';
 import { getBaseName } from '../../../experiment/plan/checks/plan-comparison.ts';
 import type { PlannedComparison } from '../../../experiment/plan/plan.ts';
 import type {
@@ -13,7 +14,7 @@ import type {
 import type { Report } from '../../report/report.ts';
 import { compareMeans } from '../statistics/compare-means.ts';
 import { getExactValue } from '../../report/measure-status.ts';
-import { isConclusive, toRunEntry } from '../run-entry.ts';
+import { toRunEntry } from '../run-entry.ts';
 import { classifyDifference } from '../statistics/difference.ts';
 import { MIN_RUNS_FOR_INTERVAL } from '../statistics/significance.ts';
 import { evaluateDifference } from './evaluate-difference.ts';
@@ -39,12 +40,12 @@ interface MeasuredValue {
  */
 export function readMeasuredValues(report: Report, isTrusted: boolean): ReadonlyMap<string, MeasuredValue> {
   const entry = toRunEntry(report, '', null);
-  const isUsable = isTrusted && isConclusive(entry);
+  const hasValues = isTrusted && isUsable(entry, 'comparison');
   return new Map(
     report.measures.flatMap((measure, index) => {
       const { name, form, unit, value: reported } = measure;
       if (reported !== null && typeof reported !== 'number') return [];
-      const value = isUsable ? getExactValue(entry.measures[index]!) : undefined;
+      const value = hasValues ? getExactValue(entry.measures[index]!) : undefined;
       const measured = {
         value: typeof value === 'number' ? value : null,
         // A convergence time without a change has no unit, but counts as 0 s.

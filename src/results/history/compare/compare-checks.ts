@@ -1,7 +1,7 @@
 import { memoizeByIdentity } from '../../../base/collections/maps.ts';
 import type { CheckCount, ComparedCheck, EarlierRuns } from './comparison.ts';
 import { compareMeans } from '../statistics/compare-means.ts';
-import { isConclusive, type RunEntry } from '../run-entry.ts';
+import { listUsableRuns, type RunEntry } from '../run-entry.ts';
 
 type DecidedCheckOutcome = 'pass' | 'fail' | 'known';
 
@@ -21,7 +21,7 @@ export function compareChecks(
   after: readonly RunEntry[],
 ): readonly ComparedCheck[] {
   const getOutcomes = memoizeByIdentity(getDecidedOutcomes);
-  const [earlier = [], later = []] = [before, after].map((runs) => runs.filter(isConclusive).map(getOutcomes));
+  const [earlier = [], later = []] = [before, after].map((runs) => listUsableRuns(runs).map(getOutcomes));
   const names = new Set([...after, ...before].flatMap(({ checks }) => checks.map((c) => c.name)));
   for (const outcomes of [...later, ...earlier]) {
     for (const [name, outcome] of outcomes) if (outcome === 'fail') names.add(name);

@@ -5,7 +5,7 @@ import { getExactUnit, getExactValue } from '../../report/measure-status.ts';
 import { compareMeans } from '../statistics/compare-means.ts';
 import { classifyDifference, type DifferenceClass } from '../statistics/difference.ts';
 import type { ComparedMeasure, ComparedValue, EarlierRuns } from './comparison.ts';
-import { isConclusive, type EntryMeasure, type RunEntries, type RunEntry } from '../run-entry.ts';
+import { listUsableRuns, type EntryMeasure, type RunEntries, type RunEntry } from '../run-entry.ts';
 
 /**
  * Collects the values of every measure in the earlier and in the later runs, and computes the difference of the means.
@@ -15,7 +15,7 @@ export function compareMeasures(
   { runs: before, select }: Pick<EarlierRuns, 'runs' | 'select'>,
   after: readonly RunEntry[],
 ): readonly ComparedMeasure[] {
-  const later = groupMeasuresByName(after.filter(isConclusive));
+  const later = groupMeasuresByName(listUsableRuns(after));
   // Put the newest run first, so that its unit and its preferred direction are used.
   const all = groupMeasuresByName([...before, ...after].reverse());
   return [...all].map(([name, measures]) => {

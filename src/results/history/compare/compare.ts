@@ -1,5 +1,6 @@
 import { groupBy } from '../../../base/collections/group-by.ts';
 import { memoizeByIdentity } from '../../../base/collections/maps.ts';
+import { isUsable } from '../../check/is-usable.ts';
 import { excludeRedefinedMeasures } from './changed-definitions.ts';
 import { compareChecks } from './compare-checks.ts';
 import { compareMeasures } from './compare-measures.ts';
@@ -8,7 +9,7 @@ import { getVariantKey } from '../variant-key.ts';
 import { getNewestBatchRuns } from '../batches.ts';
 import { countSeeds, findMissingEvidence } from './missing-evidence.ts';
 import { createCheckRenamer, findRenamedChecks } from '../renamed-checks.ts';
-import { type RunEntries, isConclusive, type RunEntry } from '../run-entry.ts';
+import { type RunEntries, listUsableRuns, type RunEntry } from '../run-entry.ts';
 import { testSignificance } from '../statistics/significance.ts';
 import { findUnrepeatableRuns } from '../unrepeatable.ts';
 import { diffRunInputs } from './input-changes.ts';
@@ -48,14 +49,14 @@ export function groupRunsByScenario(runs: RunEntries): ReadonlyMap<string, RunEn
   const attemptKey = (run: RunEntry): string => JSON.stringify([getVariantKey(run), run.seed, run.invokedAt]);
   const lastAttempts = new Map(runs.map((run) => [attemptKey(run), run]));
   return groupBy(
-    runs.filter((run) => isConclusive(run) || lastAttempts.get(attemptKey(run)) === run),
+    runs.filter((run) => isUsable(run, 'comparison') || lastAttempts.get(attemptKey(run)) === run),
     getVariantKey,
   );
 }
 
 function toEarlierRuns(runs: RunEntries, later: RunEntries): EarlierRuns {
-  const conclusive = runs.filter(isConclusive);
-  const newest = later.findLast(isConclusive) ?? later.at(-1)!;
+  const conclusive = listUsableRuns(runs);
+  const newest = listUsableRuns(later).at(-1) ?? later.at(-1)!;
   const comparable = conclusive.map((run) => excludeRedefinedMeasures(run, newest));
   const seedCount = countSeeds(getNewestBatchRuns(runs));
   return { runs, reference: getNewestBatchRuns(conclusive), seedCount, select: () => comparable };
@@ -111,6 +112,6 @@ function summarizeSide(runs: RunEntries): ComparedRuns {
   return {
     runs: runs.map(({ id, directory, report, seed, outcome }) => ({ id, directory, report, seed, outcome })),
     outcomes: Object.fromEntries([...counts].map(([outcome, group]) => [outcome, group.length])),
-    proofs: runs.filter(isConclusive).length,
+    proofs: listUsableRuns(runs).length,
   };
 }

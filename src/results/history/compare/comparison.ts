@@ -81,7 +81,7 @@ export interface MissingEvidence {
 export interface ComparedRuns {
   readonly runs: readonly Pick<RunEntry, 'id' | 'directory' | 'report' | 'seed' | 'outcome'>[];
   readonly outcomes: Readonly<Partial<Record<RunOutcome, number>>>;
-  /** The number of conclusive runs. See `isConclusive`. */
+  /** The number of conclusive runs. See the purpose 'comparison' of `isUsable`. */
   readonly proofs: number;
 }
 

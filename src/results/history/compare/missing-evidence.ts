@@ -2,6 +2,7 @@ import { mean } from 'simple-statistics';
 import { formatCount, formatList, formatPercent } from '../../../base/text/format.ts';
 import { groupBy } from '../../../base/collections/group-by.ts';
 import { unique } from '../../../base/collections/lists.ts';
+import { isUsable } from '../../check/is-usable.ts';
 import { BUILT_IN_CHECKS } from '../../../experiment/plan/checks/built-in-checks.ts';
 import { getExactValue } from '../../report/measure-status.ts';
 import { findEdits, listUntriedSettings, RENAME_HINT } from './changed-definitions.ts';
@@ -10,7 +11,7 @@ import { findMeasures, groupMeasuresByName } from './compare-measures.ts';
 import type { EarlierRuns, MissingEvidence } from './comparison.ts';
 import { BATCH_RULE } from '../batches.ts';
 import { findAmbiguousRenames } from '../renamed-checks.ts';
-import { type RunEntries, isConclusive, type EntryMeasure } from '../run-entry.ts';
+import { type RunEntries, listUsableRuns, type EntryMeasure } from '../run-entry.ts';
 
 /**
  * Lists the runs, checks and measures of one scenario that cannot be compared, with the reasons. The statistics use
@@ -22,7 +23,7 @@ export function findMissingEvidence(
   tolerance: number,
 ): readonly MissingEvidence[] {
   const { runs, reference, select } = before;
-  const later = after.filter(isConclusive);
+  const later = listUsableRuns(after);
   const missing = [...findInconclusiveRuns(after), ...findSeedShortfall(before, after)];
   if (reference.length === 0) {
     missing.push({ what: 'baseline', why: `no conclusive result in ${formatCount(runs.length, 'run')}` });
@@ -48,7 +49,7 @@ export function countSeeds(runs: RunEntries): number {
 }
 
 export function findInconclusiveRuns(runs: RunEntries): readonly MissingEvidence[] {
-  const inconclusive = runs.filter((run) => !isConclusive(run));
+  const inconclusive = runs.filter((run) => !isUsable(run, 'comparison'));
   const [first] = inconclusive;
   if (first === undefined) return [];
   const count = `${inconclusive.length} of ${formatCount(runs.length, 'run')}`;

@@ -3,7 +3,7 @@ import { toChecksum } from '../../../base/collections/checksum.ts';
 import { unique } from '../../../base/collections/lists.ts';
 import { groupRunsByBatch } from '../batches.ts';
 import { listRemovedScenarios } from '../removals.ts';
-import { isConclusive, listLabChecksums, type RunEntries, type RunEntry } from '../run-entry.ts';
+import { listUsableRuns, listLabChecksums, type RunEntries, type RunEntry } from '../run-entry.ts';
 
 /** @param batch the runs of all variants of one scenario */
 export function formatAcceptLine(batch: RunEntries): string {
@@ -20,7 +20,7 @@ export function listAcceptedBatches(text: string | undefined, runs: RunEntries):
   const line = [...runs.map(({ accept }) => accept), text].findLast((each) => listRemovedScenarios(each).length === 0);
   if (line === undefined) return [];
   const [start, checksum] = line.split('-');
-  const batches = groupRunsByBatch(runs.filter(isConclusive));
+  const batches = groupRunsByBatch(listUsableRuns(runs));
   const named = batches.findIndex((batch) => batch.some((run) => formatStart(run) === start));
   const index = named >= 0 ? named : batches.findIndex((batch) => batch.some(({ accept }) => accept === line));
   const batch = batches[index];

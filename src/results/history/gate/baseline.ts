@@ -6,7 +6,7 @@ import { getDecidedOutcomes } from '../compare/compare-checks.ts';
 import { getExactValue } from '../../report/measure-status.ts';
 import type { EarlierRuns } from '../compare/comparison.ts';
 import { countSeeds, findAbsentResults, findHiddenCrash, hasCrash, hasResult } from '../compare/missing-evidence.ts';
-import { isConclusive, type RunEntries } from '../run-entry.ts';
+import { listUsableRuns, type RunEntries } from '../run-entry.ts';
 import { advanceLevel, listSamples, startLevel, type Level, type LevelSample } from './level.ts';
 
 export interface Baseline extends EarlierRuns {
@@ -19,7 +19,7 @@ export interface Baseline extends EarlierRuns {
 
 /** @param allBatches the batches of one scenario variant, oldest first */
 export function buildBaseline(allBatches: readonly RunEntries[], tolerance: number): Baseline | undefined {
-  const batches = allBatches.map((batch) => batch.filter(isConclusive)).filter(({ length }) => length > 0);
+  const batches = allBatches.map((batch) => listUsableRuns(batch)).filter(({ length }) => length > 0);
   const [start] = batches;
   if (start === undefined) return undefined;
   const levels = new Map<string, Level>();

@@ -21,7 +21,7 @@ import {
   type ComparedMeasure,
   type ComparedScenario,
 } from '../compare/comparison.ts';
-import { isConclusive, type RunEntries, type RunEntry } from '../run-entry.ts';
+import { listUsableRuns, type RunEntries, type RunEntry } from '../run-entry.ts';
 import type { MeanDifference } from '../statistics/compare-means.ts';
 import { MARGIN_IN_TOLERANCES, testSignificance } from '../statistics/significance.ts';
 import { collectSamples, type Baseline } from './baseline.ts';
@@ -63,7 +63,7 @@ export function findObjections(subjects: readonly GateSubject[], tolerance: numb
   const untested = parts.map(({ runs, baseline }) => compareScenario(baseline, runs, tolerance));
   const objections = testSignificance(untested, tolerance).flatMap((compared, i): readonly GateObjection[] => {
     const { runs, baseline, isWhole } = parts[i]!;
-    const found = objectToResults(compared, baseline, runs.filter(isConclusive), tolerance);
+    const found = objectToResults(compared, baseline, listUsableRuns(runs), tolerance);
     if (!isWhole) return found.flatMap((each) => (each.since ? { ...each, why: IN_LAST_COMMAND + each.why } : []));
     const [scenario, lastGood] = [formatScenarioName(compared), baseline.reference.at(-1)];
     const gaps = [...compared.missing, ...compared.unrepeatable.map(() => ({ what: 'runs', why: UNREPEATABLE }))];

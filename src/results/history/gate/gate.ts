@@ -2,6 +2,7 @@ import { decide, type Finding } from '../../check/decide.ts';
 import type { Verdict } from '../../check/result.ts';
 import { groupBy } from '../../../base/collections/group-by.ts';
 import { unique } from '../../../base/collections/lists.ts';
+import { isUsable } from '../../check/is-usable.ts';
 import { getNewestBatchRuns } from '../batches.ts';
 import type { CompareOptions } from '../compare/compare.ts';
 import { formatScenarioName, type RenamedCheck } from '../compare/comparison.ts';
@@ -9,7 +10,7 @@ import { listChangedInputs } from '../compare/input-changes.ts';
 import { describeMissingVariant, findMissingVariants, type ScenarioSelection } from '../expected-runs.ts';
 import { isSameScenario } from '../latest-results.ts';
 import { createCheckRenamer, findRenamedChecks } from '../renamed-checks.ts';
-import { isConclusive, isControlRun, type RunEntries, type RunEntry } from '../run-entry.ts';
+import { isControlRun, type RunEntries, type RunEntry } from '../run-entry.ts';
 import { excludeCandidateRuns, findAbsentRuns, type RunSet } from '../run-set.ts';
 import { formatAcceptLine } from './acceptance.ts';
 import { compareBatchChecks } from './batch-checks.ts';
@@ -126,7 +127,7 @@ export function hasAnyBaseline({ scenarios }: GateResult): boolean {
 
 function explainNoComparison(baseline: RunSet, candidate: RunSet): string {
   const names = new Set(candidate.runs.map(({ scenario }) => scenario));
-  const unusable = baseline.runs.find((run) => names.has(run.scenario) && !isConclusive(run));
+  const unusable = baseline.runs.find((run) => names.has(run.scenario) && !isUsable(run, 'comparison'));
   return unusable === undefined
     ? 'the baseline has no runs of these scenarios, other than the tested runs themselves'
     : `the baseline has no usable run of these scenarios. Seed ${unusable.seed} of ${unusable.scenario}: ${unusable.reason}`;
@@ -148,7 +149,7 @@ function describeScenarios(
   const findLine = (run: RunEntry): GatedScenario['accept'] => {
     if (!canAccept) return undefined;
     if (removed.includes(run)) return { line: removal, file: 'any other scenario of this job' };
-    const own = runs.filter((each) => isConclusive(each) && isSameScenario(each, run));
+    const own = runs.filter((each) => isUsable(each, 'comparison') && isSameScenario(each, run));
     return own[0] && { line: formatAcceptLine(getNewestBatchRuns(own)), file: own.at(-1)!.file ?? 'the scenario file' };
   };
   const tested = subjects.map(({ tested: own, baseline, isLineValid, acceptedAt }): GatedScenario => {
@@ -162,7 +163,7 @@ function describeScenarios(
       baselineSince: baseline?.startedAt,
       isAccepted: run.accept === undefined ? undefined : isAccepted,
       changed: unique(goodRuns.flatMap((good) => listChangedInputs(good, run))),
-      accept: found.length > 0 && own.every(isConclusive) ? findLine(run) : undefined,
+      accept: found.length > 0 && own.every((each) => isUsable(each, 'comparison')) ? findLine(run) : undefined,
     };
   });
   const absent = dropped.map((run) => ({ scenario: formatScenarioName(run), changed: [], accept: findLine(run) }));

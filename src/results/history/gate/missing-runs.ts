@@ -1,6 +1,7 @@
 /** The reasons against a pass that come from whole scenarios or batches, and not from their results. */
 import { formatCount } from '../../../base/text/format.ts';
 import { groupBy } from '../../../base/collections/group-by.ts';
+import { isUsable } from '../../check/is-usable.ts';
 import { formatUtcTime } from '../../report/format-values.ts';
 import { getNewestBatchRuns, groupRunsByBatch } from '../batches.ts';
 import { formatScenarioName } from '../compare/comparison.ts';
@@ -8,7 +9,6 @@ import { findInconclusiveRuns } from '../compare/missing-evidence.ts';
 import type { NotRun } from '../history-data.ts';
 import { isSameScenario } from '../latest-results.ts';
 import { getVariantKey } from '../variant-key.ts';
-import { isConclusive } from '../run-entry.ts';
 import { createMembershipTest, excludeCandidateRuns, type RunSet } from '../run-set.ts';
 import type { GateFinding } from './gate-rules.ts';
 import { isNewSubject, type GateSubject } from './subjects.ts';
@@ -65,7 +65,7 @@ export function findStartProblems(
   if (baseline !== undefined) return [];
   const problems = [...findInconclusiveRuns(runs)];
   if (requiresBaseline && isNewSubject(subject)) problems.push({ what: 'baseline', why: NO_BASELINE });
-  const failed = runs.filter((run) => isConclusive(run) && run.outcome !== 'pass').length;
+  const failed = runs.filter((run) => isUsable(run, 'comparison') && run.outcome !== 'pass').length;
   if (failed > 0) {
     const why = `failed in ${failed} of ${formatCount(runs.length, 'run')}, and the baseline has no runs of this scenario`;
     problems.push({ what: 'scenario', why });
