@@ -2,6 +2,7 @@ import { findStandInCheck } from '../../results/check/evaluators/assertions.ts';
 import { getClaimId } from '../../results/check/claims.ts';
 import { explainUnusable, isUsable } from '../../results/check/is-usable.ts';
 import type { RunResult } from '../../results/check/result.ts';
+import { computeExceedancePValue } from '../../results/history/statistics/exceedance.ts';
 
 /** The outcome of the check in one run: 'fails' (failed), 'holds' (passed) or 'unknown' (inconclusive). */
 export interface TrialSample {
@@ -53,21 +54,13 @@ export function countSamples({ samples }: Trial, outcome: TrialSample['outcome']
   return samples.filter((sample) => sample.outcome === outcome).length;
 }
 
-/**
- * The inverse of the usual 5% significance level. Three failures in three control runs, against none in three trial
- * runs, give exactly p = 1/20.
- */
-const INVERSE_SIGNIFICANCE_LEVEL = 20;
+/** Three failures in three control runs, against none in three trial runs, give exactly this p-value. */
+const SIGNIFICANCE_LEVEL = 0.05;
 
 /**
- * Applies a one-sided Fisher's exact test to `failures` failed control runs out of `tries`, against no failure in the
- * same number of runs without a step. Returns whether p is at most 0.05.
+ * Returns whether `failures` failed control runs out of `tries` are significantly more than no failure in the same
+ * number of runs without a step.
  */
 export function isFailureRateSignificant(failures: number, tries: number): boolean {
-  let [allArrangements, extremeArrangements] = [1, 1];
-  for (let i = 0; i < failures; i++) {
-    allArrangements *= 2 * tries - i;
-    extremeArrangements *= tries - i;
-  }
-  return allArrangements >= INVERSE_SIGNIFICANCE_LEVEL * extremeArrangements;
+  return computeExceedancePValue(failures, tries, tries) <= SIGNIFICANCE_LEVEL;
 }

@@ -1,5 +1,6 @@
 import { maxOf, minOf, sumBy, unique } from '../../../base/collections/lists.ts';
 import { classifyDifference, type DifferenceClass } from '../../../results/history/statistics/difference.ts';
+import { computeExceedancePValue } from '../../../results/history/statistics/exceedance.ts';
 import {
   getEstimatedValue,
   getValue,
@@ -83,16 +84,6 @@ export function getMaxPValue(cases: readonly ReviewCase[], tolerance: number): n
     }).length;
   });
   return Math.min(MAX_P_VALUE, FAMILY_ERROR_RATE / (TESTS_PER_VALUE * valueCount));
-}
-
-/**
- * Returns the probability that the `exceeding` highest values all come from one given side, if both sides have the same
- * distribution. This is the exceedance test of Rosenbaum (1954).
- */
-export function computeExceedancePValue(exceeding: number, sideCount: number, otherCount: number): number {
-  let pValue = 1;
-  for (let i = 0; i < exceeding; i += 1) pValue *= (sideCount - i) / (sideCount + otherCount - i);
-  return pValue;
 }
 
 /** Returns the number of samples per side with which a complete separation is confirmed. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { FlowPaths } from '../../../../src/search/review/lab/flow-paths.ts';
-import { judgeCase, computeExceedancePValue } from '../../../../src/search/review/sampling/judge.ts';
+import { judgeCase } from '../../../../src/search/review/sampling/judge.ts';
 import { createTopology, LINKS } from './modeled-review.ts';
 
 describe('FlowPaths', () => {
@@ -106,15 +106,5 @@ describe('judgeCase with estimates', () => {
     assert.equal(judge(samples(NONE, 0), samples(NONE, 35_000))[0].isConfirmed, false);
     const [difference] = judge(samples(NONE, 0), samples(NONE.with(3, 31_000), 35_000));
     assert.deepEqual([difference.isConfirmed, difference.old, difference.new], [true, 0, 31_000]);
-  });
-
-  it('has the p-values of scipy.stats.hypergeom.pmf(k, n + m, n, k)', () => {
-    for (const [k, n, m, expected] of [
-      [7, 7, 7, 0.0002913752913752914],
-      [12, 24, 24, 3.8814595723153436e-5],
-      [3, 9, 5, 0.23076923076923078],
-    ]) {
-      assert.ok(Math.abs(computeExceedancePValue(k, n, m) / expected - 1) < 1e-9);
-    }
   });
 });

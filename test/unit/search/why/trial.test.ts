@@ -40,6 +40,12 @@ describe('isFailureRateSignificant', () => {
     assert.deepEqual([3, 4, 10, 13, 14, 100].map(getMinimumFailures), [3, 4, 4, 4, 4, 5]);
     assert.ok(isFailureRateSignificant(100, 100));
   });
+
+  it('accepts a p-value of exactly 0.05, and no higher one', () => {
+    assert.equal(isFailureRateSignificant(3, 3), true);
+    // 4 failures in 26 runs give p = 0.055.
+    assert.equal(isFailureRateSignificant(4, 26), false);
+  });
 });
 
 describe('a trial run', () => {
