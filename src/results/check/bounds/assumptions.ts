@@ -1,6 +1,7 @@
 /**
  * Every leniency in reading signals. Without these assumptions, samples would prove nothing about the time between
- * them. docs/reference/evaluation.md lists them under the same names. No other code may tolerate missing data.
+ * them. The thresholds that classify a convergence are here too. docs/reference/evaluation.md lists all of them under
+ * the same names. No other code may tolerate missing data.
  */
 import { maxOf, minOf } from '../../../base/collections/lists.ts';
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
@@ -94,6 +95,31 @@ export function getLastTimeBeforeNs({ beganNs }: FaultBoundary): number {
 export function belongsToNextFault(outage: TimeSpan, faultStartNs: number, resolutionNs: number): boolean {
   return outage.fromNs <= faultStartNs + resolutionNs;
 }
+
+/** "Sustained convergence": a converged network stays stable for this long. It is the validation time of RFC 6413. */
+export const MIN_SUSTAINED_CONVERGENCE_NS = 5e9;
+
+/** "Sustained convergence": a slow flow must also stay stable for this many packets. */
+export const MIN_SUSTAINED_PACKETS = 5;
+
+/** "Oscillation": changes that continue for longer than this without a pause of 5 s do not settle. */
+export const MAX_SETTLING_NS: number = 3 * MIN_SUSTAINED_CONVERGENCE_NS;
+
+/**
+ * "Late recovery": how long the network must be stable before the next event to count as recovered. Packets that are
+ * queued during a fault arrive when it is cleared. They are dated by send time, so they can look like a short recovery
+ * before that event.
+ */
+export const MIN_STABLE_BEFORE_EVENT_NS = 2e9;
+
+/** "Mostly down": a flow that loses more than this counts as down. */
+export const MAX_SCATTERED_LOSS_RATIO = 0.9;
+
+/** "Stray loss": the length of two lost packets plus a margin, measured in gaps between packets. */
+export const STRAY_LOSS_PACKETS = 2.5;
+
+/** "Brief loss": a longer loss that ends in a lasting recovery is an outage, even on the same route. */
+export const BRIEF_LOSS_NS = 1e9;
 
 /** How many samples show whether a number was already rising or falling. */
 const TREND_SAMPLES = 10;

@@ -3,12 +3,7 @@ import { groupBy } from '../../../base/collections/group-by.ts';
 import type { RunEvent } from '../../../model/events/events.ts';
 import { selectEvents } from '../../../model/events/select-events.ts';
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
-
-/**
- * The sustained convergence validation time of RFC 6413: a converged network must stay stable for at least this long.
- */
-export const MIN_SUSTAINED_CONVERGENCE_NS = 5e9;
-const MIN_SUSTAINED_PACKETS = 5;
+import { MIN_SUSTAINED_CONVERGENCE_NS, MIN_SUSTAINED_PACKETS } from '../bounds/assumptions.ts';
 
 /** Returns how long a flow with this time between its packets must stay stable. */
 export function getSustainedNs(packetGapNs: number): number {

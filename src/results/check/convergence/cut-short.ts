@@ -1,15 +1,5 @@
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
-import { MIN_SUSTAINED_CONVERGENCE_NS } from './convergence-events.ts';
-
-// docs/reference/protocols.md lists these thresholds under their quoted names.
-/** "Oscillation": changes that continue for longer than this without a pause of 5 s do not settle. */
-const MAX_SETTLING_NS = 3 * MIN_SUSTAINED_CONVERGENCE_NS;
-/**
- * "Late recovery": how long the network must be stable before the next event to count as recovered. Packets that are
- * queued during a fault arrive when it is cleared. They are dated by send time, so they can look like a short recovery
- * before that event.
- */
-const MIN_STABLE_BEFORE_EVENT_NS = 2e9;
+import { MAX_SETTLING_NS, MIN_STABLE_BEFORE_EVENT_NS, MIN_SUSTAINED_CONVERGENCE_NS } from '../bounds/assumptions.ts';
 
 /**
  * For a window that did not converge, returns whether it merely ended too early: the network had recovered, but had not

@@ -1,11 +1,12 @@
 import { maxOf } from '../../../base/collections/lists.ts';
 import { coveringPrefixes } from '../../../base/net/ip-prefix.ts';
+import { MIN_SUSTAINED_CONVERGENCE_NS } from '../bounds/assumptions.ts';
 import { readSignal } from '../bounds/truth.ts';
 import type { CheckContext } from '../check-context.ts';
 import { getSignalResolutionNs, getSignalValueAt } from '../log/signal-history.ts';
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
 import { spansWhere } from '../time-spans.ts';
-import { getSustainedNs, MIN_SUSTAINED_CONVERGENCE_NS } from './convergence-events.ts';
+import { getSustainedNs } from './convergence-events.ts';
 import { isConvergenceCutShort } from './cut-short.ts';
 import { explainPendingReaction, type PendingReaction } from './hitless.ts';
 import { formatRoutes, type ConvergenceMilestone, type RoutesChangedEvent, type RoutingLog } from './routing-log.ts';

@@ -1,14 +1,11 @@
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
+import {
+  BRIEF_LOSS_NS,
+  MAX_SCATTERED_LOSS_RATIO,
+  MIN_SUSTAINED_CONVERGENCE_NS,
+  STRAY_LOSS_PACKETS,
+} from '../bounds/assumptions.ts';
 import { longestNs, totalNs } from '../time-spans.ts';
-import { MIN_SUSTAINED_CONVERGENCE_NS } from './convergence-events.ts';
-
-// docs/reference/protocols.md lists these thresholds under their quoted names.
-/** "Mostly down": a flow that loses more than this counts as down. */
-const MAX_LOSS_RATIO = 0.9;
-/** "Stray loss": the length of two lost packets plus a margin, measured in gaps between packets. */
-const FEW_PACKETS = 2.5;
-/** "Brief loss": a longer loss that ends in a lasting recovery is an outage, even on the same route. */
-const BRIEF_LOSS_NS = 1e9;
 
 /**
  * Returns whether the losses of a flow look like a lossy link rather than an outage. The flow must be alive at the end
@@ -18,8 +15,8 @@ const BRIEF_LOSS_NS = 1e9;
 export function isScatteredLoss(losses: readonly TimeSpan[], window: TimeSpan, packetGapNs: number): boolean {
   const [firstLoss, secondLoss] = losses;
   if (firstLoss === undefined) return true;
-  if (totalNs(losses) > MAX_LOSS_RATIO * (window.toNs - window.fromNs)) return false;
-  const fewPacketsNs = FEW_PACKETS * packetGapNs;
+  if (totalNs(losses) > MAX_SCATTERED_LOSS_RATIO * (window.toNs - window.fromNs)) return false;
+  const fewPacketsNs = STRAY_LOSS_PACKETS * packetGapNs;
   if (secondLoss === undefined) {
     // A single loss is an outage if it begins with the event or lasts for more than two packets.
     const beginsLater = firstLoss.fromNs - window.fromNs > fewPacketsNs;
@@ -39,5 +36,5 @@ export function isScatteredLoss(losses: readonly TimeSpan[], window: TimeSpan, p
 
 /** Returns whether a loss is shorter than one second, or than a few packets of a slow probe. */
 export function isBriefLoss({ fromNs, toNs }: TimeSpan, packetGapNs: number): boolean {
-  return toNs - fromNs < Math.max(BRIEF_LOSS_NS, FEW_PACKETS * packetGapNs);
+  return toNs - fromNs < Math.max(BRIEF_LOSS_NS, STRAY_LOSS_PACKETS * packetGapNs);
 }

@@ -1,11 +1,12 @@
 import { groupBy } from '../../../base/collections/group-by.ts';
 import { maxOf, sumBy } from '../../../base/collections/lists.ts';
+import { MIN_SUSTAINED_CONVERGENCE_NS } from '../bounds/assumptions.ts';
 import { readSignal } from '../bounds/truth.ts';
 import type { CheckContext } from '../check-context.ts';
 import { getSignalResolutionNs, getSignalValueAt } from '../log/signal-history.ts';
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
 import { spansWhere, totalNs } from '../time-spans.ts';
-import { MIN_SUSTAINED_CONVERGENCE_NS, type ConvergenceEvent } from './convergence-events.ts';
+import type { ConvergenceEvent } from './convergence-events.ts';
 import { isConvergenceCutShort } from './cut-short.ts';
 import { hasAllRouteChanges, type ConvergenceOutcome } from './flow-convergence.ts';
 import { formatRoutes, type ConvergenceMilestone, type RoutesChangedEvent } from './routing-log.ts';
