@@ -91,14 +91,16 @@ describe('BGP faults with FRR and BIRD', function () {
     return LEARNED_PREFIXES[node].filter((prefix) => !present.includes(prefix));
   }
 
-  /** Returns the lowest session count that the observer reported in the five seconds from `atS`. */
+  /** Returns the lowest session count in the five seconds from `atS`. The log has only the changes of a signal. */
   function minSessions(atS: number): number {
-    const counts = run.events.flatMap((event) =>
+    const initial = run.signalAt('peers.sessions', atS);
+    assert.equal(typeof initial, 'number', `peers.sessions has no value at ${atS} s`);
+    const changes = run.events.flatMap((event) =>
       event.type === 'signal' && event.signal === 'peers.sessions' && event.t >= atS * 1e9 && event.t < (atS + 5) * 1e9
         ? [Number(event.value)]
         : [],
     );
-    return Math.min(...counts);
+    return Math.min(Number(initial), ...changes);
   }
 
   it('withdraws network statements of FRR in every VRF, also when the prefix is redistributed too', () => {

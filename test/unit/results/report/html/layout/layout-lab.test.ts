@@ -121,6 +121,7 @@ describe('layoutLab', () => {
       const b = layout.positions[(i + 1) % 20]!;
       return Math.hypot(a.x - b.x, a.y - b.y);
     });
+    assert.equal(lengths.length, 20);
     assert.ok(Math.max(...lengths) < 2 * Math.min(...lengths), lengths.join(' '));
   });
 
