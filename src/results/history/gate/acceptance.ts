@@ -14,19 +14,29 @@ export function formatAcceptLine(batch: RunEntries): string {
  * Lists the batches that a line accepts, newest first: the batch that it names, then the one that the line of that batch
  * names, and so on. A line from another history, such as that of a merge request, names the first batch that has the
  * line, if that batch has the same inputs. A `without` line leaves the line before it in effect.
+ *
+ * For example, batch 3 and batch 4 ran with a line that names batch 2. A new line that names batch 4 gives [4, 2].
  * @param runs the runs of one scenario, oldest first
  */
 export function listAcceptedBatches(text: string | undefined, runs: RunEntries): readonly RunEntries[] {
-  const line = [...runs.map(({ accept }) => accept), text].findLast((each) => listRemovedScenarios(each).length === 0);
+  const lines = [...runs.map(({ accept }) => accept), text];
+  const line = lines.findLast((each) => listRemovedScenarios(each).length === 0);
   if (line === undefined) return [];
   const [start, checksum] = line.split('-');
   const batches = groupRunsByBatch(listUsableRuns(runs));
-  const named = batches.findIndex((batch) => batch.some((run) => formatStart(run) === start));
-  const index = named >= 0 ? named : batches.findIndex((batch) => batch.some(({ accept }) => accept === line));
-  const batch = batches[index];
-  if (batch === undefined || (named < 0 && (index === 0 || hashInputs(batch) !== checksum))) return [];
-  const earlier = batches.slice(0, index).flat();
-  return [batch, ...listAcceptedBatches((named >= 0 ? batch : earlier).at(-1)?.accept, earlier)];
+  const listRunsBefore = (index: number): RunEntries => batches.slice(0, index).flat();
+
+  const namedIndex = batches.findIndex((batch) => batch.some((run) => formatStart(run) === start));
+  const named = batches[namedIndex];
+  if (named !== undefined) return [named, ...listAcceptedBatches(named.at(-1)?.accept, listRunsBefore(namedIndex))];
+
+  // The line comes from another history.
+  const firstIndex = batches.findIndex((batch) => batch.some(({ accept }) => accept === line));
+  const first = batches[firstIndex];
+  const startsHistory = firstIndex === 0;
+  if (first === undefined || startsHistory || hashInputs(first) !== checksum) return [];
+  const earlier = listRunsBefore(firstIndex);
+  return [first, ...listAcceptedBatches(earlier.at(-1)?.accept, earlier)];
 }
 
 function formatStart({ startedAt }: RunEntry): string {

@@ -53,6 +53,11 @@ const MAX_EVIDENCE_BATCHES = 14;
 const MAX_FIRST_SAMPLES = 1000;
 /** A batch agrees with a level within this many standard errors, and replaces it if it is better by more. */
 const STANDARD_ERRORS = 4;
+/**
+ * The gap between a value and its bound varies with the timing of the samples, so a later gap can exceed all earlier ones
+ * by chance. It may be this many times as wide as the widest of them. The factor is a safety margin, not a derived value.
+ */
+const MAX_GAP_GROWTH = 2;
 
 export function startLevel(first: Samples): Level {
   return { first, evidence: [], lastGood: first.at(-1)!.run, thorough: first.at(-1)!.run };
@@ -62,67 +67,125 @@ export function listSamples({ first, evidence }: Level): Samples {
   return first.concat(...evidence);
 }
 
+/**
+ * Returns the level after one more batch. For example, five runs have set a level of 1 s, and the tolerance is 10 %.
+ * The next batch has five runs of a changed lab:
+ * - 0.5 s starts a new level.
+ * - 1 s is added to the evidence.
+ * - 1.05 s is good, but is no evidence, because it is clearly higher. Such batches would slowly raise the mean.
+ * - 1.5 s is recorded as a standing regression.
+ */
 export function advanceLevel(level: Level, batch: Samples, tolerance: number): Level {
   const { type } = classifyBatch(level, batch, tolerance);
-  const lastWorse = batch.findLast(({ run, measure }) => measure !== undefined || run.outcome !== 'pass')?.run;
-  if (type === 'worse') return { ...level, worse: level.worse ?? batch, lastWorse };
   if (type === 'doubtful' || type === 'incomparable' || type === 'other-clock') return level;
-  const thorough = listReducedSettings(level.thorough, batch.at(-1)!).length > 0 ? level.thorough : batch.at(-1)!.run;
+  if (type === 'worse') {
+    const lastWorse = batch.findLast(({ run, measure }) => measure !== undefined || run.outcome !== 'pass')?.run;
+    return { ...level, worse: level.worse ?? batch, lastWorse };
+  }
+
+  const last = batch.at(-1)!;
+  const observesLess = listReducedSettings(level.thorough, last).length > 0;
+  const thorough = observesLess ? level.thorough : last.run;
   if (type === 'better') return { ...startLevel(batch), thorough };
+
+  // A good batch ends a standing regression.
   const { first, evidence } = level;
-  const [all, next] = [listSamples(level), { first, evidence, thorough, lastGood: batch.at(-1)!.run }];
-  const known = new Map(all.map(({ run, value }) => [run.digest, value]));
-  const added = batch.filter(({ run, value }) => run.clock !== 'warp' || known.get(run.digest) !== value);
+  const next = { first, evidence, thorough, lastGood: last.run };
+  const earlier = listSamples(level);
+  const added = withoutIdenticalRuns(batch, earlier);
   if (added.length === 0) return next;
   if (type === 'same-system' && first.length < MAX_FIRST_SAMPLES) return { ...next, first: [...first, ...added] };
-  const isSmallRegression = all.length >= MIN_RUNS_FOR_INTERVAL && isClearlyHigher(toBadness(batch), toBadness(all));
-  return isSmallRegression ? next : { ...next, evidence: [...evidence, added].slice(-MAX_EVIDENCE_BATCHES) };
+  const isSmallRegression =
+    earlier.length >= MIN_RUNS_FOR_INTERVAL && isClearlyHigher(toBadness(batch), toBadness(earlier));
+  if (isSmallRegression) return next;
+  return { ...next, evidence: [...evidence, added].slice(-MAX_EVIDENCE_BATCHES) };
 }
 
+/** A warp-clock run with the checksum and the value of an earlier run is no new sample. */
+function withoutIdenticalRuns(batch: Samples, earlier: Samples): Samples {
+  const valuesByChecksum = new Map(earlier.map(({ run, value }) => [run.digest, value]));
+  return batch.filter(({ run, value }) => run.clock !== 'warp' || valuesByChecksum.get(run.digest) !== value);
+}
+
+/** Classifies the values of a batch. If they look good, it then asks whether an edit of the scenario can be the reason. */
 export function classifyBatch(level: Level, batch: Samples, tolerance: number): BatchEffect {
   const effect = classifyValues(level, batch, tolerance);
   if (effect.type !== 'same' && effect.type !== 'better') return effect;
-  const [{ lastGood, lastWorse, thorough }, last] = [level, batch.at(-1)!];
-  const untried = lastWorse === undefined ? '' : formatList(listUntriedSettings(lastGood, lastWorse, last.run));
-  if (untried !== '') return { type: 'doubtful', why: `the edit of ${untried} may only hide its regression` };
-  const reduced = formatList(listReducedSettings(thorough, last));
-  const isRepeated = ({ run, value }: LevelSample): boolean =>
-    level.first.some((old) => old.run.seed === run.seed && old.value === value && differsOnlyInScenario(run, old.run));
-  if (reduced === '' || listLabChecksums(thorough).join() === listLabChecksums(last.run).join())
-    return last.measure && effect.type === 'same' && batch.every(isRepeated) ? { type: 'repeated' } : effect;
-  const why = `the lab has changed, and the edit of ${reduced} observes less, which can hide a regression`;
-  return { type: 'doubtful', why: `${why}. Revert that edit to compare` };
+  const last = batch.at(-1)!;
+  const why = explainHidingEdit(level, last);
+  if (why !== undefined) return { type: 'doubtful', why };
+  const isSameMeasure = last.measure !== undefined && effect.type === 'same';
+  const isRepeated = isSameMeasure && batch.every((sample) => repeatsFirstBatch(level, sample));
+  return isRepeated ? { type: 'repeated' } : effect;
+}
+
+function explainHidingEdit({ lastGood, lastWorse, thorough }: Level, last: LevelSample): string | undefined {
+  const untried = lastWorse === undefined ? [] : listUntriedSettings(lastGood, lastWorse, last.run);
+  if (untried.length > 0) return `the edit of ${formatList(untried)} may only hide its regression`;
+  const reduced = listReducedSettings(thorough, last);
+  if (reduced.length === 0) return undefined;
+  const isSameLab = listLabChecksums(thorough).join() === listLabChecksums(last.run).join();
+  if (isSameLab) return undefined;
+  const why = `the lab has changed, and the edit of ${formatList(reduced)} observes less, which can hide a regression`;
+  return `${why}. Revert that edit to compare`;
+}
+
+function repeatsFirstBatch({ first }: Level, { run, value }: LevelSample): boolean {
+  return first.some((old) => old.run.seed === run.seed && old.value === value && differsOnlyInScenario(run, old.run));
 }
 
 function classifyValues(level: Level, batch: Samples, tolerance: number): BatchEffect {
-  const { first, lastGood } = level;
-  const { measure, run } = batch.at(-1)!;
+  const { first } = level;
+  const { measure } = batch.at(-1)!;
   if (measure === undefined) return classifyFailures(level, batch);
-  if (explainMeasureGap(listMeasures(first), listMeasures(batch), tolerance) !== undefined)
-    return { type: 'incomparable' };
+  const gap = explainMeasureGap(listMeasures(first), listMeasures(batch), tolerance);
+  if (gap !== undefined) return { type: 'incomparable' };
   if (isSameSystem(first, batch)) return { type: 'same-system' };
-  const values = new Set(listSamples(level).map(({ value }) => value));
-  if (batch.some(({ value }) => typeof value === 'string' && !values.has(value))) return { type: 'worse' };
-  const [then, now] = [toBadness(first, measure), toBadness(batch)];
-  if (then.length === 0 || now.length === 0) return { type: then.length < now.length ? 'better' : 'same' };
+  const knownValues = new Set(listSamples(level).map(({ value }) => value));
+  const hasNewText = batch.some(({ value }) => typeof value === 'string' && !knownValues.has(value));
+  if (hasNewText) return { type: 'worse' };
+  return classifyMeans(level, batch, measure, tolerance);
+}
 
-  const best = Math.min(mean(then), mean(toBadness(listSamples(level), measure)));
-  const allowed = typeof measure.value === 'boolean' ? 0 : tolerance * Math.abs(best);
+/**
+ * Compares the mean of a batch with the better of two means: that of the first batch, and that of all samples of the
+ * level. Later batches can therefore tighten the limit, but cannot loosen it. For example, a first batch of 1 s and an
+ * equally large one of 0.92 s give 0.96 s. With a tolerance of 10 %, a batch of 1.08 s is then worse.
+ */
+function classifyMeans(level: Level, batch: Samples, measure: EntryMeasure, tolerance: number): BatchEffect {
+  const { first, lastGood } = level;
+  const firstValues = toBadness(first, measure);
+  const batchValues = toBadness(batch);
+  if (batchValues.length === 0) return { type: 'same' };
+  if (firstValues.length === 0) return { type: 'better' };
+
+  const firstMean = mean(firstValues);
+  const batchMean = mean(batchValues);
+  const bestMean = Math.min(firstMean, mean(toBadness(listSamples(level), measure)));
+  const allowed = typeof measure.value === 'boolean' ? 0 : tolerance * Math.abs(bestMean);
   const margins = { tolerance: allowed, resolution: getResolution(listMeasures(first), listMeasures(batch)) };
-  const isSame = classifyDifference(mean(now) - best, margins) === 'same';
-  const clock = findOtherClock(first, batch);
-  if (clock !== undefined && !isSame) return { type: 'other-clock', clock };
-  if (!isSame && (mean(now) > best || measure.better === null)) return { type: 'worse' };
-  const hidden = explainHiddenRegression(level, batch, best + MARGIN_IN_TOLERANCES * allowed, isSame);
+  const change = classifyDifference(batchMean - bestMean, margins);
+  const isSame = change === 'same';
+  if (!isSame) {
+    const clock = findOtherClock(first, batch);
+    if (clock !== undefined) return { type: 'other-clock', clock };
+    // A measure without a direction may not change either way.
+    if (batchMean > bestMean || measure.better === null) return { type: 'worse' };
+  }
+
+  const limit = bestMean + MARGIN_IN_TOLERANCES * allowed;
+  const hidden = explainHiddenRegression(level, batch, limit, isSame);
   if (hidden !== undefined) return { type: 'doubtful', why: hidden, isAboutValue: true };
-  const edits = listObservationEdits(measure.name, lastGood, run);
-  if (edits.length > 0 && classifyDifference(mean(now) - best, margins) === 'lower') {
+  const edits = listObservationEdits(measure.name, lastGood, batch.at(-1)!.run);
+  if (edits.length > 0 && change === 'lower') {
     const why = `the edit of ${formatList(edits)} may have caused this improvement`;
     return { type: 'doubtful', why, isAboutValue: true };
   }
-  const isComplete = now.length === batch.length && now.length >= MIN_DETERMINISTIC_RUNS;
-  const isLower = classifyDifference(mean(now) - mean(then), margins) === 'lower';
-  return { type: isComplete && isLower && isClearlyHigher(then, now) ? 'better' : 'same' };
+
+  const isComplete = batchValues.length === batch.length && batchValues.length >= MIN_DETERMINISTIC_RUNS;
+  const isBelowFirst = classifyDifference(batchMean - firstMean, margins) === 'lower';
+  const isBetter = isComplete && isBelowFirst && isClearlyHigher(firstValues, batchValues);
+  return { type: isBetter ? 'better' : 'same' };
 }
 
 /** Computing takes time only on the real clock, so the two clocks give different values for the same lab. */
@@ -153,22 +216,38 @@ function isSameSystem(first: Samples, batch: Samples): boolean {
 /**
  * A value can look good only because its bounds have widened, as when requests wait out an outage. Fewer samples
  * excuse wider bounds if the value is the same, and if they would still have shown a standing regression.
+ *
+ * For example, the level is 1 s with an upper bound of 1.05 s, so its gap is 0.05 s. With a tolerance of 10 %, `limit` is
+ * 1.2 s. A later value of 1 s may then have an upper bound of 1.2 + 2 * 0.05 = 1.3 s. If its resolution is ten times
+ * coarser, that bound may be 1.2 + 2 * 0.05 * 10 = 2.2 s.
+ * @param limit the worst acceptable value, on the scale of `toBadness`
  */
 function explainHiddenRegression(level: Level, batch: Samples, limit: number, isSame: boolean): string | undefined {
   const { better, unit } = batch.at(-1)!.measure!;
-  const listGaps = (samples: Samples): number[] =>
-    listMeasures(samples).flatMap(({ value, bounds }) => {
-      const bound = bounds?.[better === 'higher' ? 0 : 1];
-      return typeof bound === 'number' ? Math.abs(bound - Number(value)) : [];
-    });
-  const [earlierGaps, gaps] = [listGaps(listSamples(level)), listGaps(batch)];
+  const earlierGaps = listGapsToWorseBound(listSamples(level), better);
+  const gaps = listGapsToWorseBound(batch, better);
   if (earlierGaps.length === 0 || gaps.length === 0) return undefined;
-  const worst = mean(toBadness(batch)) + mean(gaps);
-  const [before, after] = [getResolution(listMeasures(level.first)), getResolution(listMeasures(batch))];
-  const isExcused = isSame && before > 0 && (level.worse === undefined || worst < maxOf(toBadness(level.worse)));
-  if (worst <= limit + 2 * maxOf(earlierGaps) * (isExcused ? Math.max(1, after / before) : 1)) return undefined;
-  const value = formatMeasure({ value: better === 'higher' ? -worst : worst, unit });
+  const worstCase = mean(toBadness(batch)) + mean(gaps);
+
+  const earlierResolution = getResolution(listMeasures(level.first));
+  const resolution = getResolution(listMeasures(batch));
+  const excludesStandingRegression = level.worse === undefined || worstCase < maxOf(toBadness(level.worse));
+  const isExcused = isSame && earlierResolution > 0 && excludesStandingRegression;
+  const resolutionFactor = isExcused ? Math.max(1, resolution / earlierResolution) : 1;
+
+  const allowedGap = MAX_GAP_GROWTH * maxOf(earlierGaps) * resolutionFactor;
+  if (worstCase <= limit + allowedGap) return undefined;
+  const value = formatMeasure({ value: better === 'higher' ? -worstCase : worstCase, unit });
   return `the true value can now be ${value}, because of longer waits or fewer samples`;
+}
+
+/** Returns how much worse than its value each sample can be. A sample without such a bound is left out. */
+function listGapsToWorseBound(samples: Samples, better: EntryMeasure['better']): number[] {
+  return listMeasures(samples).flatMap(({ value, bounds }) => {
+    const [low, high] = bounds ?? [];
+    const worseBound = better === 'higher' ? low : high;
+    return typeof worseBound === 'number' ? Math.abs(worseBound - Number(value)) : [];
+  });
 }
 
 function listMeasures(samples: Samples): readonly EntryMeasure[] {
