@@ -104,6 +104,10 @@ function objectToResults(
   });
 }
 
+/**
+ * Combines the significance tests with the effect of the batch on its level. "The rules of the gate" in
+ * docs/contributing/architecture.md lists their precedence.
+ */
 function objectToMeasure(
   measure: ComparedMeasure,
   level: Level | undefined,
