@@ -24,11 +24,27 @@ export interface Widening {
   /** Null is any value. */
   readonly to: number | null;
   readonly doubt: Doubt;
-  /** Set if the samples are enough for a failure, but not for a pass. */
+  /**
+   * Set if the samples are enough for a failure, but not for a pass.
+   *
+   * For example, a recovery took 3 s, but the run ended too soon to show that it lasted (`to: null`). `<= 5s` is
+   * inconclusive, and `<= 2s` fails. Without this option, both would be inconclusive.
+   */
   readonly isPassOnly?: boolean;
-  /** Set for events that no sample shows. They do not count for a limit that asks only for clean samples, such as `== 0s`. */
+  /**
+   * Set for events that no sample shows. They do not count for a limit that asks only for clean samples, such as `== 0s`.
+   *
+   * For example, no ping was lost, but an outage of 100 ms fits between two pings (the value is 0, and `to` is 100 ms).
+   * `<= 0s` and `<= 100ms` pass, and `<= 50ms` is inconclusive. Without this option, `<= 0s` could never pass.
+   */
   readonly isUnsampled?: boolean;
-  /** Limits the widening to checks that also accept this value. Such a check could not have failed. */
+  /**
+   * Limits the widening to checks that also accept this value. Such a check could not have failed.
+   *
+   * For example, an outage has lasted for 2 s when a window of 10 s ends (`to: Infinity`). An outage that fills the window
+   * would measure at least 9.9 s, which is `value`. `<= 5s` rejects that value, so it has tested something, and passes.
+   * `<= 20s` accepts it, and is inconclusive. All estimates with the same `subject` take their `value` together.
+   */
   readonly ifAccepted?: { readonly value: PartialValue; readonly subject: string };
 }
 
