@@ -25,7 +25,13 @@ export function readFailoverEpisodes(expression: Expression, window: TimeSpan, l
   return { ...episodes, failover: { flapCutOffs } };
 }
 
-/** Returns the last outage that lasted until an `on` period ended, unless a later period of that length has none. */
+/**
+ * Returns the last outage that lasted until an `on` period ended, unless a later period of that length has none.
+ *
+ *     outage       ####
+ *     fault        ####    ####       undefined: the lab has survived an equally long period
+ *     fault        ####    ##         the outage: a period of half the length proves nothing
+ */
 export function findFlapCutOff(
   active: readonly TimeSpan[],
   { expression, wanted, episodes, lastStartNs = Infinity }: Outages,
@@ -34,17 +40,21 @@ export function findFlapCutOff(
   const { window, truth, waits, gapNs } = episodes;
   const outages = withWaits(truth.may, waits);
   const periods = listOverlapping(active, window).map((period) => intersect(period, window));
-  let survivedNs = -Infinity;
+  const flows = listFlows(expression, log);
+  let longestSurvivedNs = -Infinity;
   for (const period of periods.reverse()) {
     const lengthNs = totalNs([period]);
-    const own = listOverlapping(outages, period);
-    if (lengthNs <= survivedNs + REACTION_NS || own.some(({ fromNs }) => fromNs > lastStartNs)) continue;
-    if (own.length > 0) {
+    const wasSurvivedLater = lengthNs <= longestSurvivedNs + REACTION_NS;
+    if (wasSurvivedLater) continue;
+    const ownOutages = listOverlapping(outages, period);
+    const hasLateOutage = ownOutages.some(({ fromNs }) => fromNs > lastStartNs);
+    if (hasLateOutage) continue;
+    if (ownOutages.length > 0) {
       const { cutOff } = period.toNs === window.toNs ? episodes : readEpisodes(expression, wanted, period, log);
       if (cutOff !== undefined) return cutOff;
     }
-    const wasSampled = lengthNs >= gapNs && listFlows(expression, log).every((flow) => mayHaveAnswerIn(flow, period));
-    if (wasSampled) survivedNs = lengthNs;
+    const wasSampled = lengthNs >= gapNs && flows.every((flow) => mayHaveAnswerIn(flow, period));
+    if (wasSampled) longestSurvivedNs = lengthNs;
   }
   return undefined;
 }

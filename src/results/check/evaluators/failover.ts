@@ -28,33 +28,90 @@ interface Recovery {
   readonly minStableNs: number;
 }
 
-/** Lists the faults until whose end the condition may have been false, the last one first. */
+/** The end of a period in which a fault was active. The condition must have recovered before it. */
+interface FaultEnd {
+  readonly fault: StepTimes;
+  readonly toNs: number;
+}
+
+/**
+ * Lists the faults until whose end the condition may have been false, the last one first. A condition that recovers
+ * only because its fault ends has not failed over. In these timelines, one character is one second:
+ *
+ *     fault        ##########
+ *     outage       ##                 a failover
+ *     outage       ##########         no failover: the outage ends with the fault
+ *     outage       ##   ####          no failover with `hold: 2s`: the last recovery is too short
+ *
+ * The two forms differ in a flap. `back` must survive its last period. `eventually` must be met in a period, and not
+ * after it:
+ *
+ *     fault        ####    ####    ####
+ *     outage       ####                       a failover for `back`, but not for `eventually`
+ *     outage       ##              ####       a failover for `eventually`, but not for `back`
+ */
 export function listMissingFailovers(
   { form, of, expression }: Extract<PlannedCheck, { form: 'back' | 'eventually' }>,
-  { fromNs, recoveredNs, earliestNs = recoveredNs, minStableNs }: Recovery,
+  recovery: Recovery,
   log: SignalLog,
 ): readonly Doubt[] {
-  // In a flap, `back` must survive the last period, while `eventually` must be met in a period, and not after it.
-  const moments = form === 'back' ? [Infinity] : [recoveredNs, Math.max(earliestNs, fromNs + 1)];
-  const ends = listFaultsToSurvive(of, fromNs, log.times)
-    .filter((step) => form === 'back' || !wasFalseBefore(step, expression, log))
-    .flatMap(({ id, active }) => {
-      const periods = unique(moments.flatMap((atNs) => active.findLast((period) => period.fromNs < atNs) ?? []));
-      return periods.map(({ toNs }) => ({ step: id, active, toNs }));
-    })
-    .filter(({ toNs }) => toNs > fromNs && toNs < log.times.endNs)
-    .sort((a, b) => b.toNs - a.toNs);
-  return ends.flatMap(({ step, active, toNs }): Doubt[] => {
-    const window = withoutRequestsInFlight(expression, { fromNs, toNs }, log);
-    const episodes = readEpisodes(expression, false, window, log);
-    const cutOff = findFlapCutOff(active, { expression, wanted: false, episodes, lastStartNs: recoveredNs }, log);
-    if (cutOff !== undefined) return [{ type: 'no-failover', step, stableNs: 0 }];
-    const outage = episodes.cutOff?.episode ?? episodes.truth.may.at(-1);
-    if (outage === undefined || outage.fromNs > recoveredNs) return [];
-    const stableNs = window.toNs - outage.toNs;
-    const isUnstable = getEpisodes(episodes.truth).high > 1 && stableNs < minStableNs;
-    return episodes.cutOff !== undefined || isUnstable ? [{ type: 'no-failover', step, stableNs }] : [];
+  const faults = listFaultsToSurvive(of, recovery.fromNs, log.times);
+  const ends = form === 'back' ? listEndsForBack(faults) : listEndsForEventually(faults, expression, recovery, log);
+  const observedEnds = ends.filter(({ toNs }) => toNs > recovery.fromNs && toNs < log.times.endNs);
+  const lastFirst = observedEnds.toSorted((a, b) => b.toNs - a.toNs);
+  return lastFirst.flatMap((end) => findMissingFailover(end, expression, recovery, log) ?? []);
+}
+
+/** Returns the end of the last period of each fault. */
+function listEndsForBack(faults: readonly StepTimes[]): readonly FaultEnd[] {
+  return faults.flatMap((fault) => {
+    const last = fault.active.at(-1);
+    return last === undefined ? [] : { fault, toNs: last.toNs };
   });
+}
+
+/**
+ * Returns the end of the last period of each fault that began before the condition became true. The samples give a range
+ * for that time, so a fault can have two such periods.
+ */
+function listEndsForEventually(
+  faults: readonly StepTimes[],
+  expression: Expression,
+  { fromNs, recoveredNs, earliestNs = recoveredNs }: Recovery,
+  log: SignalLog,
+): readonly FaultEnd[] {
+  // A period that begins just when the check starts to count is before any recovery.
+  const recoveryTimesNs = [recoveredNs, Math.max(earliestNs, fromNs + 1)];
+  const possibleCauses = faults.filter((fault) => !wasFalseBefore(fault, expression, log));
+  return possibleCauses.flatMap((fault) => {
+    const periods = recoveryTimesNs.flatMap((atNs) => fault.active.findLast((period) => period.fromNs < atNs) ?? []);
+    return unique(periods).map(({ toNs }) => ({ fault, toNs }));
+  });
+}
+
+function findMissingFailover(
+  { fault, toNs }: FaultEnd,
+  expression: Expression,
+  { fromNs, recoveredNs, minStableNs }: Recovery,
+  log: SignalLog,
+): Doubt | undefined {
+  const window = withoutRequestsInFlight(expression, { fromNs, toNs }, log);
+  const episodes = readEpisodes(expression, false, window, log);
+  const flapCutOff = findFlapCutOff(
+    fault.active,
+    { expression, wanted: false, episodes, lastStartNs: recoveredNs },
+    log,
+  );
+  if (flapCutOff !== undefined) return { type: 'no-failover', step: fault.id, stableNs: 0 };
+
+  const lastOutage = episodes.cutOff?.episode ?? episodes.truth.may.at(-1);
+  // An outage that starts after the recovery says nothing about the failover.
+  if (lastOutage === undefined || lastOutage.fromNs > recoveredNs) return undefined;
+  const stableNs = window.toNs - lastOutage.toNs;
+  const lastedUntilEnd = episodes.cutOff !== undefined;
+  const mayHaveRecurred = getEpisodes(episodes.truth).high > 1;
+  const isUnstable = mayHaveRecurred && stableNs < minStableNs;
+  return lastedUntilEnd || isUnstable ? { type: 'no-failover', step: fault.id, stableNs } : undefined;
 }
 
 /** A condition that was false before the fault is a new event, not a recovery. The fault can drop earlier requests. */
@@ -104,15 +161,28 @@ export function listUntouchedSignals(
 /**
  * Lists the faults that are active at the moment from which a check counts, or else the first ones of the run. A check
  * that counts from the end of a step does not have to survive the faults that end with it.
+ *
+ * For example, the fault `a` lasts from 10 s to 20 s, and `b` from 12 s to 30 s:
+ * - from the start of the run, or from `a.start`: a
+ * - from `a.start + 5s`: a and b
+ * - from `a.end`: b
  */
 function listFaultsToSurvive(of: WindowBoundary, fromNs: number, times: RunTimes): readonly StepTimes[] {
-  const named = of.of === LAST_FAULT ? findLastFaultStep(of.edge, times) : times.steps.get(of.of);
-  const edgeNs = named?.scheduled?.[of.edge] ?? fromNs - of.offsetNs;
   const faults = [...times.steps.values()].filter(({ isFault }) => isFault);
+  const namedStep = of.of === LAST_FAULT ? findLastFaultStep(of.edge, times) : times.steps.get(of.of);
+  // Steps that are scheduled for the same time start one after the other, so compare their scheduled times.
+  const edgeNs = namedStep?.scheduled?.[of.edge] ?? fromNs - of.offsetNs;
   const getStartNs = ({ scheduled, startNs }: StepTimes): number => scheduled?.start ?? startNs;
-  const lastStartNs = Math.max(edgeNs + Math.max(0, of.offsetNs), minOf(faults.map(getStartNs)));
-  // A step without a duration, such as a restart, has no time in which a failover could be seen.
-  return faults
-    .filter(({ scheduled: { start, end } = {} }) => end !== start && (end ?? Infinity) > edgeNs)
-    .filter((step) => getStartNs(step) <= lastStartNs && (step.active.at(-1)?.toNs ?? 0) > fromNs);
+  const momentNs = edgeNs + Math.max(0, of.offsetNs);
+  const firstStartNs = minOf(faults.map(getStartNs));
+  const latestStartNs = Math.max(momentNs, firstStartNs);
+  return faults.filter((fault) => {
+    const { start, end } = fault.scheduled ?? {};
+    // A step without a duration, such as a restart, has no time in which a failover could be seen.
+    const hasDuration = end !== start;
+    const hasStarted = getStartNs(fault) <= latestStartNs;
+    const endsAfterEdge = (end ?? Infinity) > edgeNs;
+    const isActiveLater = (fault.active.at(-1)?.toNs ?? 0) > fromNs;
+    return hasDuration && hasStarted && endsAfterEdge && isActiveLater;
+  });
 }
