@@ -20,6 +20,8 @@ export interface Indicator {
   readonly definition?: string | undefined;
   /** The rest of the condition after the signal, such as '>= 1'. Absent if the signal itself must be true. */
   readonly comparison?: string;
+  /** Set if a violation means that several nodes hold the same virtual address. */
+  readonly detectsDuplicateAddress?: true;
   readonly resolutionMs: number;
   /** The share of the time for which it is violated even without failures, such as on a lossy link. */
   readonly backgroundRatio?: number | undefined;

@@ -26,7 +26,14 @@ export function listServiceIndicators(
     ...traffic.virtualAddresses.flatMap((address, index) => {
       const common = { subject: `address ${address}`, resolutionMs: ADDRESS_RESOLUTION_MS };
       const observe = toAddressObserver(address, index);
-      return expectExactlyOne({ ...common, observe }, `vip${index + 1}.holders`, 'unassigned', 'on several nodes');
+      const signal = `vip${index + 1}.holders`;
+      const [atLeastOne, atMostOne] = expectExactlyOne(
+        { ...common, observe },
+        signal,
+        'unassigned',
+        'on several nodes',
+      );
+      return [atLeastOne, { ...atMostOne, detectsDuplicateAddress: true } as const];
     }),
     ...(appliesTo(cluster, survey.topology)
       ? expectExactlyOne(quorum, 'cluster.majorities', 'without quorum', 'split')
@@ -92,7 +99,7 @@ function expectExactlyOne(
   signal: string,
   none: string,
   several: string,
-): readonly Indicator[] {
+): readonly [atLeastOne: Indicator, atMostOne: Indicator] {
   const shared = { ...common, type: 'service', nodes: [], signal } as const;
   return [
     { ...shared, problem: none, comparison: '>= 1' },

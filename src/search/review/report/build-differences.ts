@@ -14,7 +14,7 @@ import {
   type ValueDifference,
 } from '../sampling/judge.ts';
 import { STEADY_MS } from '../sampling/lab-experiment.ts';
-import { getViolatedMs, type CaseSample, type ReviewCase } from '../sampling/sample.ts';
+import { getKeyInPhase, getViolatedMs, type CaseSample, type ReviewCase } from '../sampling/sample.ts';
 import { mapSides, type PerSide, type Side } from '../sides.ts';
 import {
   toReportedValue,
@@ -148,7 +148,8 @@ function listEffects({ differences }: CaseJudgement): readonly ValueDifference[]
     of.phase === 'recovery' &&
     confirmed.some(
       (other) =>
-        other.of.key === of.key.replace('recovery', 'failure') &&
+        other.of.phase === 'failure' &&
+        other.of.key === getKeyInPhase(of, 'failure') &&
         other.change === change &&
         Math.max(other.old, other.new) === Infinity,
     );

@@ -5,7 +5,7 @@ import { describeFailure, type LabFailure } from '../lab/failures.ts';
 import type { ReviewTiming } from '../lab/timing.ts';
 import type { ScheduledCase } from '../sampling/scheduled-case.ts';
 import type { ValueDifference } from '../sampling/judge.ts';
-import type { CaseSample, ReviewedValue } from '../sampling/sample.ts';
+import { getKeyInPhase, type CaseSample, type ReviewedValue } from '../sampling/sample.ts';
 
 /** Any outage takes a moment to end, so a shorter overrun is not mentioned. */
 const MIN_OVERRUN_MS = 3000;
@@ -50,7 +50,7 @@ export function describeDuration(
 export function measureOverrunMs(samples: readonly CaseSample[], of: ReviewedValue, timing: ReviewTiming): number {
   const overruns = samples.map(({ readings }) => {
     if (of.phase !== 'failure' || readings.get(of.key)?.value !== Infinity) return 0;
-    const [fromMs, toMs] = readings.get(of.key.replace('failure', 'recovery'))?.spans?.[0] ?? [Infinity, 0];
+    const [fromMs, toMs] = readings.get(getKeyInPhase(of, 'recovery'))?.spans?.[0] ?? [Infinity, 0];
     if (fromMs > timing.holdMs) return 0;
     return toMs - fromMs >= timing.recoveryMs ? Infinity : toMs - fromMs;
   });

@@ -5,7 +5,7 @@ import { listStoppedNodes, type LabFailure } from '../lab/failures.ts';
 import type { LabSurvey } from '../lab/survey.ts';
 import type { PerSide } from '../sides.ts';
 import { describeUnknownValue, getToleratedOutageMs } from './judge.ts';
-import type { CaseSample, ValueReading } from './sample.ts';
+import { getKeyInPhase, type CaseSample, type ReviewedValue, type ValueReading } from './sample.ts';
 import type { ScheduledCase } from './scheduled-case.ts';
 
 /**
@@ -76,7 +76,7 @@ function assess(
   const samples = scheduled.reviewCase.samples.new;
   const readings = samples
     .flatMap((sample) => listDistinctReadings(sample).map((reading) => ({ ...reading, sample })))
-    .filter(({ of }) => !ignoredKeys.has(of.key) && !ignoredKeys.has(of.key.replace('recovery', 'failure')));
+    .filter(({ of }) => !isIgnored(of, ignoredKeys));
   const gap = findGap(samples);
   const known = readings
     .filter((reading): reading is SampledReading => reading.value !== null && reading.sample.problem === undefined)
@@ -84,7 +84,7 @@ function assess(
   const stopped = listStoppedNodes(failure);
   // A router that is cut off keeps its virtual address. That is a problem only if it outlasts the failure.
   const outages = known.filter(
-    ({ of }) => of.type === 'outage' && (of.phase === 'recovery' || !isDuplicateAddress(of)),
+    ({ of }) => of.type === 'outage' && (of.phase === 'recovery' || of.indicator?.detectsDuplicateAddress !== true),
   );
   const cut = outages.filter(({ of, value }) => of.phase === 'failure' && value === Infinity);
   const lasting = known.filter(
@@ -160,8 +160,10 @@ export function findGap(samples: readonly CaseSample[]): string | undefined {
   return gap;
 }
 
-function isDuplicateAddress({ indicator }: ValueReading['of']): boolean {
-  return indicator !== undefined && indicator.signal.endsWith('.holders') && indicator.comparison === '<= 1';
+/** An outage that lasts until the failure ends also delays the recovery, so both are ignored together. */
+function isIgnored(of: ReviewedValue, ignoredKeys: ReadonlySet<string>): boolean {
+  if (ignoredKeys.has(of.key)) return true;
+  return of.phase === 'recovery' && ignoredKeys.has(getKeyInPhase(of, 'failure'));
 }
 
 function listCutKeys({ scheduled }: Assessment): readonly string[] {

@@ -6,8 +6,8 @@ import { coversSpan, overlapsAny, totalNs } from '../../../results/check/time-sp
 import type { Expression } from '../../../model/signal/expression.ts';
 import { parseExpression } from '../../../input/scenario/expression/parse.ts';
 import { NS_PER_MS } from '../../../input/scenario/units.ts';
-import { formatCondition, getIndicatorKey, type Indicator } from '../lab/indicators.ts';
-import type { ReviewedValue, ValueReading } from './sample.ts';
+import { formatCondition, type Indicator } from '../lab/indicators.ts';
+import { getOutageKey, type ReviewedValue, type ValueReading } from './sample.ts';
 
 export interface ReadingWindow {
   readonly phase: ReviewedValue['phase'];
@@ -118,9 +118,8 @@ function getStrayLossNs(
 export function toOutageValue(indicator: Indicator, phase: ReviewedValue['phase'], windowMs: number): ReviewedValue {
   const { subject, problem, resolutionMs, backgroundRatio = 0, type } = indicator;
   const resolution = Math.max(resolutionMs, backgroundRatio * windowMs);
-  const key = `${phase} ${getIndicatorKey(indicator)}`;
   return {
-    key,
+    key: getOutageKey(indicator, phase),
     type: 'outage',
     phase,
     subject,

@@ -1,5 +1,5 @@
 import { sumBy } from '../../../base/collections/lists.ts';
-import type { Indicator } from '../lab/indicators.ts';
+import { getIndicatorKey, type Indicator } from '../lab/indicators.ts';
 import type { ReviewRun, ScenarioDraft } from '../review-runner.ts';
 import type { Side } from '../sides.ts';
 
@@ -94,6 +94,15 @@ export function listReviewedValues(samples: readonly CaseSample[]): readonly Rev
     if (of.type !== 'measure' || of.resolution >= (byKey.get(of.key)?.resolution ?? 0)) byKey.set(of.key, of);
   }
   return [...byKey.values()];
+}
+
+export function getOutageKey(indicator: Indicator, phase: ReviewedValue['phase']): string {
+  return `${phase} ${getIndicatorKey(indicator)}`;
+}
+
+/** Returns the key that the outage of the same indicator has in another phase. Any other value keeps its key. */
+export function getKeyInPhase({ key, indicator }: ReviewedValue, phase: ReviewedValue['phase']): string {
+  return indicator === undefined ? key : getOutageKey(indicator, phase);
 }
 
 export function toReadings(readings: readonly ValueReading[]): CaseSample['readings'] {
