@@ -135,21 +135,37 @@ export function mayHaveAnswerIn({ seconds }: Flow, period: TimeSpan): boolean {
 /**
  * "Requests in flight": returns a window without its last requests, if these failed only after the fault boundary at its
  * end. A failback can drop a request whose answer was not due yet. That does not undo the failover.
+ *
+ * For example, the latency is 40 ms, and a fault ends at 5 s. If the ping that was sent at 4.98 s is lost, the window ends
+ * at about 4.96 s. If the losses began at 4.9 s, the end of the fault has not caused them, and the window stays as it is.
  */
 export function withoutRequestsInFlight(expression: Expression, window: TimeSpan, log: SignalLog): TimeSpan {
   const boundary = findFaultBoundaryAt(log.times, window.toNs);
   if (boundary === undefined) return window;
-  const ends = listFlows(expression, log).flatMap((flow) => {
-    const fromNs = Math.max(window.fromNs, window.toNs - flow.timeoutNs - 2 * flow.intervalNs - NS_PER_S);
-    const latencies = listRequests(flow.seconds, { fromNs, toNs: window.toNs })
-      .filter(isAnswer)
-      .filter((answer) => answer.sentNs >= fromNs && getArrivalNs(answer) < boundary.beganNs)
-      .map(({ delayNs }) => Math.round(delayNs + delayErrorNs(delayNs)));
+  const endsNs = listFlows(expression, log).flatMap((flow) => {
+    const latencies = listLastLatencies(flow, window, boundary.beganNs);
     if (latencies.length === 0) return [];
     const inFlight = { fromNs: boundary.beganNs - getUsualLatencyNs(latencies), toNs: window.toNs };
-    const [before, after] = listLoggedValues(flow.answered, inFlight).map(([, isAnswered]) => isAnswered);
-    const hasWait = listWaits(flow, log).some((wait) => wait.fromNs >= inFlight.fromNs && wait.fromNs < inFlight.toNs);
-    return before === true && (after === false || hasWait) && inFlight.fromNs > window.fromNs ? inFlight.fromNs : [];
+    const coversWindow = inFlight.fromNs <= window.fromNs;
+    return !coversWindow && beginsToFailIn(flow, inFlight, log) ? inFlight.fromNs : [];
   });
-  return { ...window, toNs: minOf([window.toNs, ...ends]) };
+  return { ...window, toNs: minOf([window.toNs, ...endsNs]) };
+}
+
+/** Returns upper bounds for the latencies of the last requests of a window that were answered before `beforeNs`. */
+function listLastLatencies(flow: Flow, window: TimeSpan, beforeNs: number): readonly number[] {
+  const lookBackNs = flow.timeoutNs + 2 * flow.intervalNs + NS_PER_S;
+  const fromNs = Math.max(window.fromNs, window.toNs - lookBackNs);
+  return listRequests(flow.seconds, { fromNs, toNs: window.toNs })
+    .filter(isAnswer)
+    .filter((answer) => answer.sentNs >= fromNs && getArrivalNs(answer) < beforeNs)
+    .map(({ delayNs }) => Math.round(delayNs + delayErrorNs(delayNs)));
+}
+
+/** Returns whether a flow worked at the start of a period, and a request of that period then failed or had to wait. */
+function beginsToFailIn(flow: Flow, period: TimeSpan, log: SignalLog): boolean {
+  const [initial, next] = listLoggedValues(flow.answered, period).map(([, isAnswered]) => isAnswered);
+  if (initial !== true) return false;
+  if (next === false) return true;
+  return listWaits(flow, log).some(({ fromNs }) => fromNs >= period.fromNs && fromNs < period.toNs);
 }

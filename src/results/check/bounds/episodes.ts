@@ -111,16 +111,25 @@ function selectWaits(
   return changed.filter((span) => longest.has(span) || overlapsAny(notable, span) || overlapsAny(may, span));
 }
 
-/** A wait can be an episode, unless it only prolongs one. Each fault that starts after a pause in it can add another. */
+/**
+ * A wait can be an episode, unless it only prolongs one. Each fault that starts after a pause in it can add another.
+ * This wait can hide three episodes, because the service may have worked in each pause:
+ *
+ *     faults       ##  ##  ##
+ *     wait         ############
+ */
 function countWaitEpisodes(waits: readonly TimeSpan[], { may }: Truth, times: RunTimes): number {
   if (waits.length === 0) return 0;
   const faults = listFaultPeriods(times);
   const starts = faults.map(({ fromNs }) => fromNs).sort((a, b) => a - b);
   const ends = faults.map(({ toNs }) => toNs).sort((a, b) => a - b);
   const countStartsBefore = (atNs: number): number => partitionPoint(starts, (ns) => ns >= atNs);
+  const findEndAfter = (atNs: number): number => ends[partitionPoint(ends, (ns) => ns > atNs)] ?? Infinity;
   return sumBy(waits, (wait) => {
-    const pauseNs = Math.min(wait.toNs, ends[partitionPoint(ends, (ns) => ns > wait.fromNs)] ?? Infinity);
-    return Number(!overlapsAny(may, wait)) + countStartsBefore(wait.toNs) - countStartsBefore(pauseNs);
+    const ownCount = overlapsAny(may, wait) ? 0 : 1;
+    const firstPauseNs = Math.min(wait.toNs, findEndAfter(wait.fromNs));
+    const laterFaultCount = countStartsBefore(wait.toNs) - countStartsBefore(firstPauseNs);
+    return ownCount + laterFaultCount;
   });
 }
 
@@ -146,19 +155,31 @@ function classifyEnd(endNs: number, times: RunTimes): CutOff['by'] {
   return faults.some(({ fromNs }) => fromNs === endNs) ? 'other-fault' : 'window';
 }
 
-/** On a lossy link, a window can end during one of many short episodes. */
+/**
+ * "Recurring episodes": on a lossy link, a window can end during one of many short episodes. In these timelines, the
+ * window ends at the bar:
+ *
+ *     ##  ##  ##  #|       recurring: three earlier episodes were at least as long
+ *     ##  ##  ##  ###|     not recurring: the last episode is already longer
+ *         ##  ##  #|       not recurring: there are only two earlier episodes
+ */
 function isRecurring({ seen, unknown }: Truth, episode: TimeSpan, endNs: number, times: RunTimes): boolean {
+  if (unknown.length > 0) return false;
   const last = seen.findLast(({ fromNs }) => fromNs < endNs);
-  if (last === undefined || last.toNs <= episode.fromNs || unknown.length > 0) return false;
-  const steps = [...times.steps.values()].map(({ startNs, endNs: toNs }) => ({
-    fromNs: startNs,
-    toNs: toNs ?? Infinity,
-  }));
+  const isEpisodeSampled = last !== undefined && last.toNs > episode.fromNs;
+  if (!isEpisodeSampled) return false;
+
+  // The start or end of a step changes the lab, so the episodes before it say nothing about the last one.
+  const steps = [...times.steps.values()].map((step) => ({ fromNs: step.startNs, toNs: step.endNs ?? Infinity }));
   const causes = [...steps, ...listFaultPeriods(times)].filter(({ fromNs }) => fromNs < endNs);
-  if (causes.some(({ toNs }) => toNs >= last.fromNs && toNs < endNs)) return false;
+  const hasCauseEnded = causes.some(({ toNs }) => toNs >= last.fromNs && toNs < endNs);
+  if (hasCauseEnded) return false;
   const lastStartNs = maxOf(causes.map(({ fromNs }) => fromNs));
-  const isLike = ({ fromNs, toNs }: TimeSpan): boolean => fromNs >= lastStartNs && toNs - fromNs >= endNs - last.fromNs;
-  return seen.filter((span) => span !== last && isLike(span)).length >= MIN_RECURRENCES;
+  const earlier = seen.filter((span) => span !== last && span.fromNs >= lastStartNs);
+
+  const lengthSoFarNs = endNs - last.fromNs;
+  const atLeastAsLong = earlier.filter(({ fromNs, toNs }) => toNs - fromNs >= lengthSoFarNs);
+  return atLeastAsLong.length >= MIN_RECURRENCES;
 }
 
 /** Returns a step until whose end an episode lasted. An episode that ends during its first fault has failed over. */

@@ -42,10 +42,18 @@ export function getEpisodes({ must, may, seen, doubts }: Truth): Bounds {
   };
 }
 
-/** Returns how many episodes can start in a doubtful span, given whether the condition holds before and after it. */
+/**
+ * Returns how many episodes can start in a doubtful span, given whether the condition holds before and after it.
+ * Each change starts or ends an episode. For example, three changes from false to true can be false, true, false, true,
+ * which has two starts. Three changes from true to false have only one.
+ */
 export function countPossibleStarts({ maxChanges }: DoubtfulSpan, holdsBefore: boolean, holdsAfter: boolean): number {
-  const starts = Math.floor((maxChanges + Number(holdsAfter) - Number(holdsBefore)) / 2);
-  return Math.max(starts, Number(!holdsBefore));
+  // starts + ends <= maxChanges, and starts - ends = surplus.
+  const surplus = Number(holdsAfter) - Number(holdsBefore);
+  const starts = Math.floor((maxChanges + surplus) / 2);
+  // The condition may hold in the span. If it did not hold before, that is a start.
+  const minStarts = holdsBefore ? 0 : 1;
+  return Math.max(starts, minStarts);
 }
 
 /** Joins the truths of periods that are sorted and do not touch. */

@@ -162,6 +162,9 @@ function readSampledChanges(path: string, window: TimeSpan, reachNs: number, log
 /**
  * Returns the time from which the changes of a probe's signal may belong to the time after the window. A request that
  * is in flight can be dropped by a fault that starts there, or be answered only because a fault ends there.
+ *
+ * For example, a window ends at 5 s, when a fault starts, and the probe's timeout is 100 ms. If the losses begin with the
+ * ping of 4.95 s, the outage may have begun only at 5 s. If they begin with that of 4.85 s, it has begun in the window.
  */
 function findInFlightStartNs(
   path: string,
@@ -177,13 +180,21 @@ function findInFlightStartNs(
   const { fromNs = [], values = [] } = results ?? {};
   const index = findLastChangeIndex(fromNs, toNs - 1);
   const changedNs = fromNs[index] ?? -Infinity;
-  const isInFlight = values[index] === (boundary.edge === 'end') && changedNs >= toNs - probe.timeoutNs;
+  const isCoarserThanRequests = resolutionNs > probe.intervalNs;
+
+  // The start of a fault can explain a change to false, and its end a change to true.
+  const fitsBoundary = values[index] === (boundary.edge === 'end');
+  const isWithinTimeout = changedNs >= toNs - probe.timeoutNs;
   const wasAnsweredInTime = (): boolean => (findFirstAnswerNs(probe, changedNs) ?? Infinity) < boundary.beganNs;
-  if (isInFlight && (boundary.edge === 'start' || !wasAnsweredInTime())) {
-    return changedNs - (average?.overNs ?? (resolutionNs > probe.intervalNs ? resolutionNs : 0));
+  const wasInFlight = fitsBoundary && isWithinTimeout && (boundary.edge === 'start' || !wasAnsweredInTime());
+  if (wasInFlight) {
+    // An average or a coarse signal can show the result of a request before its send time.
+    const leadNs = average?.overNs ?? (isCoarserThanRequests ? resolutionNs : 0);
+    return changedNs - leadNs;
   }
+
   // A signal that is coarser than the requests, such as a ledger's `outage`, is dated from the last good request.
   const lastNs = changes.findLast(({ atNs }) => atNs < toNs)?.atNs ?? -Infinity;
-  const isBackdated = average === undefined && resolutionNs > probe.intervalNs && lastNs > toNs - resolutionNs;
+  const isBackdated = average === undefined && isCoarserThanRequests && lastNs > toNs - resolutionNs;
   return isBackdated ? lastNs : Infinity;
 }

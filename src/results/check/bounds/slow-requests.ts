@@ -2,6 +2,7 @@
 import { maxOf, sumBy } from '../../../base/collections/lists.ts';
 import { partitionPoint } from '../../../base/collections/partition-point.ts';
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
+import type { ProbeSecond } from '../../../model/events/events.ts';
 import { delayErrorNs } from '../../../plugins/probe/packets/delay-samples.ts';
 import { isLatency } from '../../../model/signal/signal-timing.ts';
 import type { Expression } from '../../../model/signal/expression.ts';
@@ -32,25 +33,37 @@ export function countUnanswered(flow: Flow, span: TimeSpan): Unanswered {
   // A request can start shortly before its second.
   for (const second of listSeconds(flow.seconds, { ...span, toNs: span.toNs + NS_PER_S })) {
     if (second.received === second.sent) continue;
-    const failed = listRequests([second], span).filter(({ delayNs }) => delayNs === null);
-    const lateCount = Math.max(second.late, Number(flow.lateSeconds.has(second.since)));
-    const inSecond = { slow: 0, unclear: 0, lost: 0 };
-    let outsideCount = second.sent - second.received;
-    for (const { sentNs, slotNs, count } of failed) {
-      const isInside = sentNs >= span.fromNs && sentNs + slotNs <= span.toNs;
-      const cause = classifyFailure(flow, sentNs, slotNs);
-      const isClear = cause === 'slow' ? isInside : lateCount === 0;
-      inSecond[isClear ? cause : 'unclear'] += count;
-      if (isInside) outsideCount -= count;
-    }
-    // The log counts the late packets of each second, but does not say which ones they were.
-    const slow = Math.max(inSecond.slow, lateCount - outsideCount);
+    const { slow, unclear, lost } = countUnansweredInSecond(flow, second, span);
     counts.slow += slow;
-    counts.unclear += inSecond.unclear - (slow - inSecond.slow);
-    counts.lost += inSecond.lost;
+    counts.unclear += unclear;
+    counts.lost += lost;
   }
   const timedOut = Math.min(counts.unclear, countLedgerTimeouts(flow, span));
   return { ...counts, slow: counts.slow + timedOut, unclear: counts.unclear - timedOut };
+}
+
+/**
+ * The log counts the late packets of each second, but does not say which ones they were. For example, four packets of a
+ * second have failed, three of them were late, and two of the four were sent in the span. At most two late packets lie
+ * outside the span, so one packet in it was certainly slow. The other one is unclear.
+ */
+function countUnansweredInSecond(flow: Flow, second: ProbeSecond, span: TimeSpan): Unanswered {
+  const failed = listRequests([second], span).filter(({ delayNs }) => delayNs === null);
+  const lateCount = Math.max(second.late, flow.lateSeconds.has(second.since) ? 1 : 0);
+  const counts = { slow: 0, unclear: 0, lost: 0 };
+  let insideCount = 0;
+  for (const { sentNs, slotNs, count } of failed) {
+    const isInside = sentNs >= span.fromNs && sentNs + slotNs <= span.toNs;
+    if (isInside) insideCount += count;
+    const cause = classifyFailure(flow, sentNs, slotNs);
+    // A slow request in a slot at the edge may lie outside the span. Any other failure may be one of the late packets.
+    const isClear = cause === 'slow' ? isInside : lateCount === 0;
+    counts[isClear ? cause : 'unclear'] += count;
+  }
+  const outsideCount = second.sent - second.received - insideCount;
+  const minLateInside = lateCount - outsideCount;
+  const addedSlowCount = Math.max(0, minLateInside - counts.slow);
+  return { ...counts, slow: counts.slow + addedSlowCount, unclear: counts.unclear - addedSlowCount };
 }
 
 /** A ledger has no `problem` signal, but logs each request. Its client can also give up before the probe's timeout. */

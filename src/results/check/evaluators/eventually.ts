@@ -131,28 +131,40 @@ interface HoldRule {
   readonly wasTrue: boolean | null;
 }
 
-/** Returns the time until the first true period that counts. It is infinite if there is none. */
+/**
+ * Returns the time until the first true period that counts. It is infinite if there is none. In these timelines, the
+ * boundary is at the bar, one character is one second, and the check has `within: 5s` and `hold: 2s`:
+ *
+ *       |  ######       2 s
+ *       | # #####       3 s: the first period is shorter than `hold`
+ *     ##|### ####       4 s: the old value has ended too soon
+ *     ##|######         0 s: the old value has lasted for `within`
+ */
 function getFirstHeld({ may, extent, seen, doubts }: Truth, rule: HoldRule): Bounds {
-  const { fromNs, holdNs, keptNs, wasTrue } = rule;
-  /** @param newFromNs The periods that start earlier are the old value. */
-  const findFirst = (spans: readonly TimeSpan[], newFromNs: number): number => {
-    for (const span of spans) {
-      const startNs = span.toNs >= fromNs + keptNs ? span.fromNs : Math.max(span.fromNs, newFromNs);
-      if (span.toNs - startNs >= Math.max(1, holdNs)) return startNs - fromNs;
-    }
-    return Infinity;
-  };
+  const { fromNs, wasTrue } = rule;
   const getOldValueEndNs = ([first]: readonly TimeSpan[]): number => (first?.fromNs === fromNs ? first.toNs : fromNs);
-  const oldEndNs = getOldValueEndNs(may);
+  const latestOldEndNs = getOldValueEndNs(may);
   // Within the possible extent of the old value, a new period needs two changes.
   const restart = doubts.find(
-    (doubt) => doubt.toNs <= oldEndNs && countPossibleStarts(doubt, true, doubt.toNs < oldEndNs) > 0,
+    (doubt) => doubt.toNs <= latestOldEndNs && countPossibleStarts(doubt, true, doubt.toNs < latestOldEndNs) > 0,
   );
-  return {
-    low: wasTrue === true ? findFirst(may, restart?.fromNs ?? oldEndNs) : findFirst(extent.may, fromNs),
-    high: findFirst(extent.must, wasTrue === false ? fromNs : oldEndNs),
-    seen: findFirst(seen, wasTrue === true ? getOldValueEndNs(seen) : fromNs),
-  };
+  const earliestNewNs = restart?.fromNs ?? latestOldEndNs;
+  // If the earlier value is unknown, the lower bound takes it as false, and the upper bound takes it as true.
+  const low = wasTrue === true ? findFirstHeld(may, earliestNewNs, rule) : findFirstHeld(extent.may, fromNs, rule);
+  const high = findFirstHeld(extent.must, wasTrue === false ? fromNs : latestOldEndNs, rule);
+  const seenNewNs = wasTrue === true ? getOldValueEndNs(seen) : fromNs;
+  return { low, high, seen: findFirstHeld(seen, seenNewNs, rule) };
+}
+
+/** @param newFromNs Before this time, a span is the old value. */
+function findFirstHeld(spans: readonly TimeSpan[], newFromNs: number, { fromNs, holdNs, keptNs }: HoldRule): number {
+  for (const span of spans) {
+    const isKept = span.toNs >= fromNs + keptNs;
+    const startNs = isKept ? span.fromNs : Math.max(span.fromNs, newFromNs);
+    const isHeld = span.toNs - startNs >= Math.max(1, holdNs);
+    if (isHeld) return startNs - fromNs;
+  }
+  return Infinity;
 }
 
 /** An old value that ended too soon may still count, if it lasted for `within` or until another fault started or ended. */
