@@ -58,9 +58,10 @@ describe('a level of 1 s with an upper bound of 1.05 s', () => {
 
 describe('an accept line', () => {
   it('also accepts the batch that the line of its own batch names', () => {
+    const nameBatch = (run) => formatAcceptLine([run]).replace('accept: ', '');
     const [first, second, ...later] = makeNightlyEntries([1, 2, 2, 3], 1);
-    const [third, fourth] = later.map((run) => ({ ...run, accept: formatAcceptLine([second]) }));
-    const accepted = listAcceptedBatches(formatAcceptLine([fourth]), [first, second, third, fourth]);
+    const [third, fourth] = later.map((run) => ({ ...run, accept: nameBatch(second) }));
+    const accepted = listAcceptedBatches(nameBatch(fourth), [first, second, third, fourth]);
     assert.deepEqual(accepted, [[fourth], [second]]);
   });
 });
