@@ -17,7 +17,7 @@ done`;
   return JSON.parse(stdout).checks.find(({ name }) => name === "Debian's archive");
 }
 
-describe('the Debian archive check of chaos doctor', () => {
+describe('the Debian archive check of chaos doctor @slow', () => {
   const hostKeyrings = '/usr/share/keyrings';
 
   before(function () {

@@ -123,7 +123,7 @@ recovery: 1s
   }
 
   for (const category of ['faults', 'observers', 'probes', 'services', 'drivers', 'profiles', 'scenarios']) {
-    it(`list ${category} --json is an array of {name, description, ...}`, async () => {
+    it(`list ${category} --json is an array of {name, description, ...} @slow`, async () => {
       const { code, stdout } = await runInProcess(['list', category, '--json']);
       assert.equal(code, 0);
       const items = JSON.parse(stdout) as { name: unknown; description: unknown }[];
@@ -136,7 +136,7 @@ recovery: 1s
     });
   }
 
-  it('list faults matches the registry, with a JSON Schema for each fault', async () => {
+  it('list faults matches the registry, with a JSON Schema for each fault @slow', async () => {
     const items = JSON.parse((await runInProcess(['list', 'faults', '--json'])).stdout) as {
       name: string;
       parameters: object;
@@ -160,7 +160,7 @@ recovery: 1s
     assert.equal(code, 0, stderr);
   });
 
-  it('validate checks the random times of every seed', async () => {
+  it('validate checks the random times of every seed @slow', async () => {
     await runInProcess(['init'], directory.path());
     const validate = (timeline, ...options) => {
       writeFileSync(join(directory.path(), 'random.yml'), `name: random\nlab: two-nodes.clab.yml\n${timeline}`);
@@ -240,7 +240,7 @@ recovery: 1s
     assert.equal((JSON.parse(stdout) as { seed: number }).seed, 7);
   });
 
-  it('schema prints JSON Schemas that compile and reject a wrong document', async () => {
+  it('schema prints JSON Schemas that compile and reject a wrong document @slow', async () => {
     for (const schemaName of ['scenario', 'report']) {
       const schema = JSON.parse((await runInProcess(['schema', schemaName])).stdout) as object;
       const isValid = new Ajv2020({ strict: false, validateFormats: false }).compile(schema);
@@ -301,7 +301,7 @@ COMP_WORDS=(chaos val) COMP_CWORD=1; _chaos; echo "\${COMPREPLY[*]}"`;
     assert.match(run({ CHAOS_DEBUG: '1' }).stderr, /Error: boom\n {4}at /);
   });
 
-  it('reports a removed working directory and incomplete output', () => {
+  it('reports a removed working directory and incomplete output @slow', () => {
     const main = new URL('../../dist/cli/main.js', import.meta.url).pathname;
     const sh = (script: string) => spawnSync('sh', ['-c', script, 'sh', process.execPath, main], { encoding: 'utf8' });
     const removedCwd = sh('d=$(mktemp -d); cd "$d"; rmdir "$d"; "$1" "$2" validate x.yml');
@@ -312,12 +312,12 @@ COMP_WORDS=(chaos val) COMP_CWORD=1; _chaos; echo "\${COMPREPLY[*]}"`;
     assert.match(fullDisk.stderr, /no space left/);
   });
 
-  it('help COMMAND is COMMAND --help', () => {
+  it('help COMMAND is COMMAND --help @slow', () => {
     assert.equal(chaos(['help', 'lab', 'up']).stdout, chaos(['lab', 'up', '--help']).stdout);
     assert.equal(chaos(['help', 'nosuch']).code, 64);
   });
 
-  it('fails with a hint if the open file limit is too low', () => {
+  it('fails with a hint if the open file limit is too low @slow', () => {
     const main = new URL('../../dist/cli/main.js', import.meta.url).pathname;
     const scenario = new URL('../../scenarios/two-nodes.yml', import.meta.url).pathname;
     // The number of files that Node.js itself opens depends on its version.

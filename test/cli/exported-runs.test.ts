@@ -6,7 +6,7 @@ import { packArchive } from '../../src/orchestration/archive/pack.ts';
 import { useTempDirectory } from '../scratch.ts';
 import { chaos, runInProcess } from './chaos.ts';
 
-describe('commands that are given an exported run', () => {
+describe('commands that are given an exported run @slow', () => {
   const { path } = useTempDirectory();
   const stateDirectory = () => join(path(), 'state');
   const runWithStateDirectory = (argv) => chaos(argv, path(), { env: { XDG_STATE_HOME: stateDirectory() } });

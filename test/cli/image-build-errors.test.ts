@@ -9,7 +9,7 @@ import { distDirectory } from '../../src/experiment/kernel/package-paths.ts';
 import { createBuildEnvironment } from '../../src/lab/image/build/build-environment.ts';
 import { useTempDirectory } from '../scratch.ts';
 
-describe('the error of a failed image build', () => {
+describe('the error of a failed image build @slow', () => {
   const { path } = useTempDirectory();
 
   /** Returns the arguments of a Node.js process that runs `code` with a built `module`, and prints its error. */

@@ -52,7 +52,7 @@ describe('chaos init with a Compose file', () => {
     });
   }
 
-  it('stays short for 300 services', async () => {
+  it('stays short for 300 services @slow', async () => {
     const services = Array.from({ length: 300 }, (_, i) => [`s${i}`, { image: 'acme/web', ports: [`${8000 + i}:80`] }]);
     const { text, stderr } = await init(Object.fromEntries(services));
     assert.ok(text.split('\n').length < 80, text);

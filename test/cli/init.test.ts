@@ -35,7 +35,7 @@ describe('chaos init', () => {
   }
 
   for (const [name, file] of listBundledScenarios()) {
-    it(`copies ${name} with everything that it needs`, async () => {
+    it(`copies ${name} with everything that it needs @slow`, async () => {
       const copy = tempPath('my tests');
       assert.equal((await init(name, 'my tests')).code, 0);
       // Validation covers the sweep and fails if a bound file is missing.
@@ -84,7 +84,7 @@ describe('chaos init', () => {
     assert.equal(readFileSync(tempPath('chaos.schema.json'), 'utf8'), '{}');
   });
 
-  it('selects the copy when the scenario is named afterwards', async () => {
+  it('selects the copy when the scenario is named afterwards @slow', async () => {
     await init('scenarios/vrrp-loss.yml');
     for (const name of ['vrrp-loss', 'vrrp-loss.yml']) {
       assert.equal((await runInProcess(['validate', name], directory.path())).stdout, 'vrrp-loss.yml: valid\n');

@@ -13,7 +13,7 @@ const withLab = (topology, accept) => ({
   accept,
 });
 
-describe('the result of a nightly batch', () => {
+describe('the result of a nightly batch @slow', () => {
   const { path } = useTempDirectory();
   const read = (name: string): string => readFileSync(join(path(), name), 'utf8');
   let night = 0;

@@ -38,7 +38,7 @@ function getResult({ run, digest, verdict, checks, measures, faults }) {
   };
 }
 
-describe('files that a release has written', () => {
+describe('files that a release has written @slow', () => {
   const directory = useTempDirectory();
   const path = (...names) => join(directory.path(), ...names);
   const read = (...names) => readFileSync(path(...names), 'utf8');

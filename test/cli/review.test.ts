@@ -103,7 +103,7 @@ describe('chaos review, before its first run', () => {
     await assertRejected('HEAD HEAD', /the revision HEAD contains no \*\.clab\.yml file/);
   });
 
-  it('names a file of a revision by that revision, and leaves the repository unchanged', async () => {
+  it('names a file of a revision by that revision, and leaves the repository unchanged @slow', async () => {
     git('init');
     git('add', 'broken.clab.yml');
     git('commit', '-m', 'Add a lab');

@@ -7,7 +7,7 @@ import { flakyWanRun } from '../golden/flaky-wan-run.ts';
 import { runInProcess } from './chaos.ts';
 import { ServeProcess, writeLogs, writeRun } from './serve-process.ts';
 
-describe('chaos serve', function () {
+describe('chaos serve @slow', function () {
   this.timeout(60_000);
   const SPECIAL_NAME = 'a run #1, 100% ?é "<b>';
   let root: string;

@@ -33,7 +33,7 @@ describe('./setup', () => {
   }
 
   for (const version of ['v20.19.0', 'v22.12.0', 'v24.0.0']) {
-    it(`accepts Node ${version}`, () => {
+    it(`accepts Node ${version} @slow`, () => {
       const { status, stderr } = setup([writeProgram(tempPath('new/node'), `echo ${version}`)]);
       assert.equal(status, 0, stderr);
     });
@@ -51,7 +51,7 @@ describe('./setup', () => {
     assert.match(stderr, /fix: nvm install 22 && \.\/setup/);
   });
 
-  it('names the required Go version only with --tests', () => {
+  it('names the required Go version only with --tests @slow', () => {
     writeProgram(tempPath('bin/go'), 'echo go1.19.8');
     const path = [writeProgram(tempPath('bin/node'), 'echo v22.12.0')];
     assert.match(setup(path, '--tests').stdout, /need Go 1\.26 or later/);
@@ -105,7 +105,7 @@ describe('./setup', () => {
     ['fails if the host kernel cannot run labs', "*'kernel build' | *doctor", [], 69, /host kernel cannot run labs/u],
     ['fails with --tests', "*'kernel build'", ['--tests'], 69, /the tests need it/u],
   ]) {
-    it(`explains a failed kernel build, and ${outcome}`, () => {
+    it(`explains a failed kernel build, and ${outcome} @slow`, () => {
       const { status, stdout, stderr } = simulateSetup(failing, args);
       assert.equal(status, code, stderr);
       assert.match(stderr, /the reason for kernel/u);

@@ -24,7 +24,7 @@ topology:
     assert.match(stderr, /^l\.clab\.yml:4:\d+: .*variable SHAPE is not set/m);
   });
 
-  it('accepts scenarios, labs, scenario names and standard input', async () => {
+  it('accepts scenarios, labs, scenario names and standard input @slow', async () => {
     await runInProcess(['init'], directory.path());
     const cwd = directory.path();
     const lab = await runInProcess(['validate', 'two-nodes.clab.yml', 'two-nodes.yml'], cwd);
@@ -51,7 +51,7 @@ topology:
     assert.match(stderr, /^seeds\.yml:\d+:\d+: .*too many seeds/m);
   });
 
-  it('does not pass control characters from a file to the terminal', async () => {
+  it('does not pass control characters from a file to the terminal @slow', async () => {
     await runInProcess(['init'], directory.path());
     const text = readFileSync(join(directory.path(), 'two-nodes.yml'), 'utf8');
     const hostileText = String.raw`"\e[31mred\e]0;title\a \u202Eturned \x9b1m"`;

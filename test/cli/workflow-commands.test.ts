@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { useTempDirectory } from '../scratch.ts';
 import { chaos } from './chaos.ts';
 
-describe('user text in a GitHub Actions log', () => {
+describe('user text in a GitHub Actions log @slow', () => {
   const directory = useTempDirectory();
   const env = { GITHUB_ACTIONS: 'true' };
   const userText = 'one\n  ::error::two ##[warning]three';

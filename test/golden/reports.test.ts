@@ -26,7 +26,7 @@ describe('the reports of flaky-wan', () => {
     assertGolden('flaky-wan/terminal-verbose.txt', renderTerminalDetails(report, options));
   });
 
-  it('are identical when rendered again from the same three files', () => {
+  it('are identical when rendered again from the same three files @slow', () => {
     assert.deepEqual(renderReports(flakyWanRun(1)).files, rendered.files);
   });
 
@@ -51,7 +51,7 @@ describe('the reports of flaky-wan', () => {
     assert.match(report.verdict.reason, /killed/);
   });
 
-  it('match the golden table over several seeds', () => {
+  it('match the golden table over several seeds @slow', () => {
     const table = buildRunTable([1, 2, 3].map((seed) => renderReports(flakyWanRun(seed)).report));
     assertGolden('flaky-wan/table.txt', renderRunTableText(table));
     assertGolden('flaky-wan/table.md', renderRunTableMarkdown(table));

@@ -7,7 +7,7 @@ interface PhaseWork {
   readonly files: readonly string[];
 }
 
-describe('a lab with twice as many nodes', () => {
+describe('a lab with twice as many nodes @slow', () => {
   let smallLab: Readonly<Record<string, PhaseWork>>;
   let largeLab: Readonly<Record<string, PhaseWork>>;
 

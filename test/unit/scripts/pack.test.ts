@@ -13,7 +13,7 @@ const FORMS = {
   'an object keyed by name': 'Object.fromEntries(Object.values(output).map((entry) => [entry.name, entry]))',
 };
 
-describe('scripts/release/pack.mjs', () => {
+describe('scripts/release/pack.mjs @slow', () => {
   const directory = useTempDirectory();
 
   for (const [form, conversion] of Object.entries(FORMS)) {

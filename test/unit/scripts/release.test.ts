@@ -6,7 +6,7 @@ import { delimiter, join } from 'node:path';
 import { packageRoot } from '../../../src/experiment/kernel/package-paths.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
-describe('scripts/release', () => {
+describe('scripts/release @slow', () => {
   const directory = useTempDirectory();
   const path = (name) => join(directory.path(), name);
 

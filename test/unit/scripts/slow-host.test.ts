@@ -30,7 +30,7 @@ function testFile(kind) {
     it('passes', () => assertRunPassed(...${JSON.stringify(result)}));`;
 }
 
-describe('tests that tolerate a slow host', () => {
+describe('tests that tolerate a slow host @slow', () => {
   const project = useTempDirectory();
 
   /** Runs one test file per outcome, in a copy of the test scripts. */

@@ -34,7 +34,7 @@ describe('kernel object compilation', () => {
     assert.deepEqual(parseObjectCommands(lines), [{ target: 'fs/pipe.o', source: '/tree/fs/pipe.c', command }]);
   });
 
-  it('produces the same objects with and without precompiled headers', () => {
+  it('produces the same objects with and without precompiled headers @slow', () => {
     const tempPath = (name: string): string => join(directory.path(), name);
     mkdirSync(tempPath('include'));
     writeFileSync(tempPath('include/first.h'), '#ifdef OTHER\n#define FIRST 2\n#else\n#define FIRST 1\n#endif\n');

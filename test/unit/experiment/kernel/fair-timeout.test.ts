@@ -38,7 +38,7 @@ describe('setFairTimeout', () => {
     await waitForTimeout(child, 2);
   });
 
-  it('gives a process on a busy CPU the whole time', async () => {
+  it('gives a process on a busy CPU the whole time @slow', async () => {
     const [child] = Array.from({ length: 5 }, () => start(...BUSY_LOOP));
     await waitForTimeout(child);
     const fields = readFileSync(`/proc/${child.pid}/stat`, 'utf8').split(' ');

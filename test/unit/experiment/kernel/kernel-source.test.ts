@@ -29,7 +29,7 @@ const TIME = '20250102T000000Z';
 
 const hash = (algorithm: string, text: string): string => createHash(algorithm).update(text).digest('hex');
 
-describe('downloading the kernel source', () => {
+describe('downloading the kernel source @slow', () => {
   let directory = '';
   let lock = -1;
   let url = '';

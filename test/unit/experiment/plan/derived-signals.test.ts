@@ -98,7 +98,7 @@ describe('derived signals', () => {
     }
   });
 
-  it('logs the history of its expression, whichever inputs are backdated or retracted', async () => {
+  it('logs the history of its expression, whichever inputs are backdated or retracted @slow', async () => {
     const planned = plan(scenario(), options);
     const update = fc.record({
       node: fc.constantFrom(...NODES),

@@ -28,7 +28,7 @@ ${timeline.map((line) => `  - { ${line}, black-hole: { link: a~b } }\n`).join(''
   return makePlan(readScenario(text, 's.yml'), lab, { seed: 1 });
 }
 
-describe('large inputs', () => {
+describe('large inputs @slow', () => {
   it(`plans a timeline of ${String(STEP_COUNT)} steps`, () => {
     const { steps } = planTimeline(range(STEP_COUNT).map((i) => `id: s${String(i)}, at: ${String(i)}s, for: 500ms`));
     assert.equal(steps.length, STEP_COUNT);

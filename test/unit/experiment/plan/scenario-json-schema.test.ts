@@ -48,7 +48,7 @@ expect:
     assert.notDeepEqual(getErrors(text.replace(/, udp: .*/, ' }')), []);
   });
 
-  it('accepts targets by role in target keys, parameters and actions, and rejects misspelled ones', () => {
+  it('accepts targets by role in target keys, parameters and actions, and rejects misspelled ones @slow', () => {
     const validateReal = new Ajv2020({ strict: false, validateFormats: false }).compile(scenarioJsonSchema());
     const isValid = (step) =>
       validateReal(readYaml(`{ name: a, lab: b, timeline: [{ id: s, ${step} }] }`, 's.yml').value);

@@ -59,7 +59,7 @@ describe('every key of a containerlab file changes the lab or gets a note', () =
   });
 
   for (const driver of LAB_FILE_DRIVERS) {
-    it(`in a node, with the ${driver} driver`, () => {
+    it(`in a node, with the ${driver} driver @slow`, () => {
       const mgmt = [{ network: 'first' }, { network: 'other', 'ipv4-subnet': '10.8.0.0/24' }];
       const lab = withValue(
         { ...LAB, mgmt },

@@ -9,7 +9,7 @@ import { anyLab } from './lab-arbitraries.ts';
 
 const read = (text: string): LabDocument => readDocument(text, 'x.clab.yml', { environment: { HOME: '/h', X: '1' } });
 
-describe('lab file round trip', () => {
+describe('lab file round trip @slow', () => {
   it('reads a written document back unchanged (2,000 topologies)', () => {
     fc.assert(
       fc.property(anyLab, (lab) => {

@@ -66,7 +66,7 @@ function listKeys(table, parent = []) {
   });
 }
 
-describe('every key of a Compose file', () => {
+describe('every key of a Compose file @slow', () => {
   const directory = useTempDirectory();
   /** Returns undefined for a rejected file. */
   const read = (project) => {

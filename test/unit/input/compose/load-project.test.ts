@@ -100,7 +100,7 @@ networks: { front: }`,
     assert.deepEqual(listProblems(text), ["shop/compose.yaml:1:28 tty cannot be '2'"]);
   });
 
-  it('reports a value of the wrong type at any key, and never crashes', () => {
+  it('reports a value of the wrong type at any key, and never crashes @slow', () => {
     const project = {
       name: 'shop',
       include: [{ path: ['empty.yml'], env_file: ['empty.yml'], project_directory: '.' }],
@@ -244,6 +244,6 @@ secrets: { a: { environment: A }, b: { environment: UNSET } }\nconfigs: { c: { e
     ['deeply nested variables', `${APP}    user: ${'${A:-'.repeat(9000)}${'}'.repeat(9000)}`, /expands to more/],
   ];
   for (const [title, files, expected] of rejected) {
-    it(`rejects ${title}`, () => assert.match(listProblems(files).join('\n'), expected));
+    it(`rejects ${title} @slow`, () => assert.match(listProblems(files).join('\n'), expected));
   }
 });

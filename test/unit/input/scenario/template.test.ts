@@ -218,7 +218,7 @@ expect: [{ name: 'survives %{loss}', always: gw.masters < 2 }, { name: 'sees %{l
     fc.assert(fc.property(values, isUnchanged), options);
   });
 
-  it('stays one literal word for a real shell', () => {
+  it('stays one literal word for a real shell @slow', () => {
     const script = String.raw`printf '[%s]' %{word} "<\"%{word}>" '<%{word}>' a\'%{word}%{word}`;
     const isLiteral = (word: string): void => {
       const [program, ...args] = planArgv(`[sh, -ec, ${JSON.stringify(script)}]`, { word });
@@ -228,7 +228,7 @@ expect: [{ name: 'survives %{loss}', always: gw.masters < 2 }, { name: 'sees %{l
     fc.assert(fc.property(values, isLiteral), options);
   });
 
-  it('stays one literal word for a real shell if a loop item contains it', () => {
+  it('stays one literal word for a real shell if a loop item contains it @slow', () => {
     const argv = `[sh, -c, ${JSON.stringify(`printf '[%s]' %{v} "%{v}" '%{v}'`)}]`;
     const text = scenario(
       `timeline: [{ each: { v: ['< %{word};'] }, id: a, at: 1s, act: { as: fw-a, argv: ${argv} } }]`,

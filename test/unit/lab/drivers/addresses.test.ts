@@ -73,7 +73,7 @@ describe('automatic addresses', () => {
     assert.deepEqual([addresses[0], addresses.at(-1)], ['n0:eth1 10.200.2.1/23', 'n254:eth1 10.200.2.255/23']);
   });
 
-  it('rejects an unknown value, a full subnet, an exhausted pool and a foreign container', () => {
+  it('rejects an unknown value, a full subnet, an exhausted pool and a foreign container @slow', () => {
     const link = ['a:eth1 b:eth1'];
     assertRejected(/invalid value/u, 'a: { config: { vars: { chaos: { addresses: [1] } } } }, b: {}', link);
     assertRejected(/10.0.0.1\/32 of its neighbors is full/u, 'a: {}, b: {}', ['a:eth1 b:eth1 ipv4: [10.0.0.1/32]']);

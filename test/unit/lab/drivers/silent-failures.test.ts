@@ -39,7 +39,7 @@ const SCRIPTS = [
   'retry() { for i in 1 2 3; do "$@" && return; done; return 1; }; retry configure a; retry configure b',
 ];
 
-describe('a command that fails without a message', () => {
+describe('a command that fails without a message @slow', () => {
   const { path } = useTempDirectory();
   after(removeWrappers);
 

@@ -40,7 +40,7 @@ const CONTEXTS = [
 /** Bash and dash print different text for this. */
 const SHELL_SPECIFIC = String.raw`echo "$? $#$1" 'é\tb' {1,2}; GROUPS=eth1 2>/dev/null; echo $GROUPS`;
 
-describe('execTraced', () => {
+describe('execTraced @slow', () => {
   const { path } = useTempDirectory();
   after(removeWrappers);
 

@@ -18,7 +18,7 @@ import { useTempDirectory } from '../../../scratch.ts';
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url));
 
-describe('bundled lab locks', function () {
+describe('bundled lab locks @slow', function () {
   this.timeout(60_000);
 
   for (const file of globSync(['scenarios/**/*.yml', 'labs/**/*.clab.yml'], { cwd: root })) {
@@ -38,7 +38,7 @@ describe('bundled lab locks', function () {
   }
 });
 
-describe('user lab locks', () => {
+describe('user lab locks @slow', () => {
   const { path } = useTempDirectory();
   const lockedPackage = { version: '1', sha256: 'a'.repeat(64) };
   const manifestWith = (added) => ({

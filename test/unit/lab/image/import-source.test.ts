@@ -15,7 +15,7 @@ describe('createImportCommand', () => {
   });
 
   for (const member of ['index.json', 'manifest.json']) {
-    it(`rejects an archive or a layout with a damaged ${member}`, async () => {
+    it(`rejects an archive or a layout with a damaged ${member} @slow`, async () => {
       const damaged = [
         '{"manifests":[{"med',
         '',

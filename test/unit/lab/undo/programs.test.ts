@@ -66,7 +66,7 @@ describe('startPrograms', () => {
     }
   });
 
-  it('fails if the program exits immediately', async () => {
+  it('fails if the program exits immediately @slow', async () => {
     const exiting = { command: 'false', argv: ['false'], env: [], directory: '/' };
     const action = { do: 'start-programs', node: { name: 'srv', init: null }, programs: [exiting] };
     await assert.rejects(startPrograms(action, node), /srv: false failed to restart/);

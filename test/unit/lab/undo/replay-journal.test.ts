@@ -304,7 +304,7 @@ describe('replayJournal', () => {
     assert.deepEqual(readActiveRun(file), run);
   });
 
-  it('registers a run while another process removes its last one', async () => {
+  it('registers a run while another process removes its last one @slow', async () => {
     const program = fileURLToPath(new URL('./programs/register-and-unregister.ts', import.meta.url));
     const argv = ['--import', 'tsx', program, tempPath('runs')];
     const children = [1, 2].map(() => spawn(process.execPath, argv, { stdio: 'inherit' }));

@@ -44,7 +44,7 @@ describe('the archive of an exported run', () => {
     return buffer(tar);
   };
 
-  it('restores content, modes, times and links, and is readable by tar and sha256sum', async () => {
+  it('restores content, modes, times and links, and is readable by tar and sha256sum @slow', async () => {
     const deep = join('layer', 'd'.repeat(120), 'ü \\ \n.txt');
     fs.mkdirSync(tempPath(deep, '..'), { recursive: true });
     fs.writeFileSync(tempPath(deep), '');

@@ -112,7 +112,7 @@ describe('Batch', () => {
     assert.deepEqual(resultTypes(), { 'run-1': 'finished' });
   });
 
-  it('gives each run exactly one result, whenever executors are lost', () =>
+  it('gives each run exactly one result, whenever executors are lost @slow', () =>
     fc.assert(
       fc.asyncProperty(
         fc.array(fc.tuple(fc.integer({ min: 1, max: 3 }), fc.nat(12)), { maxLength: 4 }),

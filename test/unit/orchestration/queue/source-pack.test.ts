@@ -42,6 +42,6 @@ describe('the mounted files of a job', () => {
     assert.deepEqual(readdirSync(path()), []);
   });
 
-  it('are rejected if they unpack to more than the limit', () =>
+  it('are rejected if they unpack to more than the limit @slow', () =>
     assert.throws(() => unpack(gzipSync(Buffer.alloc(100 * 2 ** 20), { level: 1 }), ''), /damaged or too large/));
 });

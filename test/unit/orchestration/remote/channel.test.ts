@@ -37,7 +37,7 @@ describe('Channel', () => {
     assert.throws(() => channels.open('call', null), /connection lost/);
   });
 
-  it('delivers the same messages wherever heartbeats are inserted', async () => {
+  it('delivers the same messages wherever heartbeats are inserted @slow', async () => {
     const property = fc.asyncProperty(
       fc.array(fc.string({ unit: 'binary' })),
       fc.integer({ min: 1, max: 9 }),

@@ -26,7 +26,7 @@ const line = (t, extraFields = {}) =>
 const lines = (count) => Array.from({ length: count }, (_, t) => line(t)).join('');
 const sha256 = (text) => createHash('sha256').update(text).digest('hex');
 
-describe('a compressed log', () => {
+describe('a compressed log @slow', () => {
   const directory = useTempDirectory();
   const tempPath = (name) => join(directory.path(), name);
 

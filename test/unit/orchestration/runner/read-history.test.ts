@@ -338,7 +338,7 @@ describe('the history of a directory', () => {
     assert.equal(readFileSync(historyFile(), 'utf8').match(/no lab/g).length, 1);
   });
 
-  it('does not grow with each command', () => {
+  it('does not grow with each command @slow', () => {
     for (let time = 1; time < 60; time++) {
       addRun('a', 1, { reason: 'evaluated again'.repeat(time) });
       writeDashboard(root);

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { readEventsFile } from '../../../../src/orchestration/runner/directory/read-log-file.ts';
 
 describe('readEventsFile', () => {
-  it('returns every record and the checksum, regardless of chunk boundaries', () => {
+  it('returns every record and the checksum, regardless of chunk boundaries @slow', () => {
     const directory = mkdtempSync(join(tmpdir(), 'log-'));
     const path = join(directory, 'events.ndjson');
     // The log spans three chunks, with multi-byte characters at their boundaries.

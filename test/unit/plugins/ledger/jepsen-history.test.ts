@@ -42,7 +42,7 @@ describe('Jepsen histories', () => {
     assert.deepEqual([...listJepsenHistories(failed, 0).keys()], ['set']);
   });
 
-  it('writes no file for a ledger with more than a million requests', () => {
+  it('writes no file for a ledger with more than a million requests @slow', () => {
     const request = { ...append(1, 0), type: 'store-request', ledger: 'orders' };
     const listFiles = (count: number) => Object.keys(createJepsenRenderers(new Array(count).fill(request)));
     assert.deepEqual(listFiles(1_000_000), ['jepsen/orders.set.json']);

@@ -12,7 +12,7 @@ function computeStats(log: LedgerLog) {
 }
 
 describe('computeLedgerStats', () => {
-  it('finds exactly the injected anomalies in 1,000 histories', () => {
+  it('finds exactly the injected anomalies in 1,000 histories @slow', () => {
     const historyCounts = new Map<HistoryAnomaly, number>();
     for (let seed = 1; seed <= 1000; seed += 1) {
       const anomaly = ANOMALIES[seed % ANOMALIES.length]!;

@@ -111,7 +111,7 @@ function randomHistory(seed: number): RegisterOperation[] {
 }
 
 describe('findSmallestProof', () => {
-  it('finds a minimal proof exactly when the exhaustive search finds no order', () => {
+  it('finds a minimal proof exactly when the exhaustive search finds no order @slow', () => {
     let nonLinearizableCount = 0;
     for (let seed = 1; seed <= 3000; seed += 1) {
       const operations = randomHistory(seed);
@@ -127,7 +127,7 @@ describe('findSmallestProof', () => {
     assert.ok(nonLinearizableCount > 500 && nonLinearizableCount < 2900, String(nonLinearizableCount));
   });
 
-  it('handles very long histories', () => {
+  it('handles very long histories @slow', () => {
     // Three clients take turns writing and reading one register, at 200 requests per second for ten minutes.
     const operations = Array.from({ length: 120_000 }, (_, i) => {
       const times: OperationTimes = [i * 5e6, i * 5e6 + 4e6];

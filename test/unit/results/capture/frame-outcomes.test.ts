@@ -181,7 +181,7 @@ describe('FrameOutcomes', () => {
     ]);
   });
 
-  it('annotates every lost frame in a storm of identical frames', () => {
+  it('annotates every lost frame in a storm of identical frames @slow', () => {
     const events = [...activePeriod('lossy', 0, 9e4), verification('lossy', 'loss')];
     const frames = Array.from({ length: 700_000 }, (_, i) =>
       i % 2 === 0 ? [`in ${i / 50} x`] : [`in ${i / 50} x`, `out ${i / 50} x`],

@@ -74,7 +74,7 @@ describe('a check with an earlier value', () => {
     });
   }
 
-  it('decides whether the leader has changed, for every sequence of three values after the first leader', () => {
+  it('decides whether the leader has changed, for every sequence of three values after the first leader @slow', () => {
     const values = ['a', 'b', 'none', 'several'];
     const sequences = values.flatMap((x) => values.flatMap((y) => values.map((z) => [x, y, z])));
     for (const later of sequences) {

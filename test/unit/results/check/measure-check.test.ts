@@ -48,7 +48,7 @@ describe('a check on measures', () => {
     assert.match(longer.notes[0], /does not show a failover/u);
   });
 
-  it('combines a limit without a failover like an unknown value, in every formula', () => {
+  it('combines a limit without a failover like an unknown value, in every formula @slow', () => {
     const measures = { ...outage(), l: makeMeasure('longest', 'x == 0', during('cut')) };
     const atoms = [['m < 15s', 0.5], ['not l >= 15s', 0.5], ['l > 5s', 1], ['m < 5s', 0]]; // prettier-ignore
     const combine = (left, right) =>

@@ -38,7 +38,7 @@ const duplicateRecords = (text, type) =>
     .join('\n');
 const getResult = (files) => renderReports(files).result;
 
-describe('a run with incomplete logs', () => {
+describe('a run with incomplete logs @slow', () => {
   const complete = makeCompleteRun();
 
   it('passes when the logs are complete', () => {
@@ -115,7 +115,7 @@ describe('a run with incomplete logs', () => {
   });
 });
 
-describe('a run from an older version with fewer records', () => {
+describe('a run from an older version with fewer records @slow', () => {
   const { run, events, host } = makeCompleteRun();
   const oldLogs = { events, host: removeRecords(removeRecords(host, 'late'), 'ended') };
   const { records: _, ...oldRun } = run;

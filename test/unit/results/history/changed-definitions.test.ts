@@ -66,7 +66,7 @@ const toOld = (run) => ({ ...run, definitions: run.definitions.map(({ meaning: _
 
 const PING_READERS = ['lossy', 'recovers', 'settled', 'short', 'strict'];
 
-describe('the gate after an edit of the scenario', () => {
+describe('the gate after an edit of the scenario @slow', () => {
   const { path } = useTempDirectory();
 
   async function makeBatch(day: number, text: string) {

@@ -9,7 +9,7 @@ const assertNear = (value, expected, tolerance) => {
   assert.ok(Math.abs(value - expected) <= tolerance, `${String(value)}, not ${String(expected)}`);
 };
 
-describe('compareMeans', () => {
+describe('compareMeans @slow', () => {
   // The reference is permutation_test(alternative='two-sided', n_resamples=inf) of scipy 1.17, on the difference of
   // means. The interval is the range in which it does not reject at 5 %, searched in steps of 0.02.
   it('has a permutation test that matches scipy', () => {
@@ -128,7 +128,7 @@ describe('compareMeans', () => {
   });
 });
 
-describe('benjaminiHochberg', () => {
+describe('benjaminiHochberg @slow', () => {
   // The reference is false_discovery_control(pValues) <= 0.05 in scipy 1.17.
   it('matches scipy', () => {
     const pValues = [0.01, 0.001, 0.2, 0.03, 0.025, 0.9, 0.04, 0.5];

@@ -112,7 +112,7 @@ describe('compareRuns', () => {
     assert.equal(leader.difference.difference, -1);
   });
 
-  it('finds no change in pure noise, even with many measures', () => {
+  it('finds no change in pure noise, even with many measures @slow', () => {
     const rounds = 40;
     let falsePositives = 0;
     for (let round = 0; round < rounds; round++) {

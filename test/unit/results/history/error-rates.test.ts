@@ -18,7 +18,7 @@ function gate(batches) {
   return evaluateGate(toRunSet(runs.slice(0, -1).flat()), toRunSet(runs.at(-1)), OPTIONS).outcome;
 }
 
-describe('error rates in simulations', () => {
+describe('error rates in simulations @slow', () => {
   /** The number of runs and the standard deviation, before and after. */
   const DESIGNS = [
     [70, 0.01, 5, 0.2],

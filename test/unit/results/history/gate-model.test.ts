@@ -123,7 +123,7 @@ const jobs = fc.record({
   }),
 });
 
-describe('the gate over several nights', () => {
+describe('the gate over several nights @slow', () => {
   const { path } = useTempDirectory();
   const definitions = new Map();
 

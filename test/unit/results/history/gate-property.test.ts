@@ -129,7 +129,7 @@ const MAY_BE_LUCK = {
     last.failingSeeds === 1 && older.failingSeeds > 1 && seeds < 7,
 };
 
-describe('the gate on generated histories', () => {
+describe('the gate on generated histories @slow', () => {
   let directory = '';
   before(() => (directory = mkdtempSync(join(tmpdir(), 'chaos-gate-'))));
   after(() => rmSync(directory, { recursive: true }));

@@ -253,7 +253,7 @@ describe('the gate', () => {
     assert.ok(gate(batch('a', 1), batch('b', 10)).worse.some(({ what }) => what === 'outage'));
   });
 
-  it('fails when a rare failure becomes frequent', () => {
+  it('fails when a rare failure becomes frequent @slow', () => {
     const batch = (name, count, failures) =>
       failingIn(
         failures,

@@ -129,7 +129,7 @@ describe('the dashboard headline', () => {
     assert.equal(headline([], ['a']), ': 1 scenario running');
   });
 
-  it('keeps a failure that is older than the runs that fit in the page', () => {
+  it('keeps a failure that is older than the runs that fit in the page @slow', () => {
     const passes = Array.from({ length: MAX_DASHBOARD_RUNS }, (_, seed) => run(2, 'b', 'pass', { seed }));
     const history = { runs: [run(1, 'a', 'fail'), ...passes], notRun: [rejected(3, 'c')] };
     const data = packHistory(history);

@@ -72,7 +72,7 @@ describe('renamed checks', () => {
     }
   });
 
-  it('get exactly the gate result of a check that always had its last name', () => {
+  it('get exactly the gate result of a check that always had its last name @slow', () => {
     const names = (last: string): string[][] =>
       Array.from({ length: 4 }, (_, i) => [i & 1 ? 'new' : 'old', i & 2 ? 'new' : 'old', last]);
     const outcomes = OUTCOMES.flatMap((a) => OUTCOMES.flatMap((b) => OUTCOMES.map((c) => [a, b, c])));
@@ -137,7 +137,7 @@ describe('renamed checks', () => {
     assert.doesNotMatch(text, /check="old"/);
   });
 
-  it('carry their former names from the plan through the report into the history', () => {
+  it('carry their former names from the plan through the report into the history @slow', () => {
     const source = flakyWanRun(1);
     const checks = source.run.plan.checks.map((planned, i) => ({
       ...planned,

@@ -31,7 +31,7 @@ describe('the batch summary', () => {
     assert.match(text, /\| ❌ \| c\\\|d seed 1 \| For 42 s \| Failed: "dual master stays/u);
   });
 
-  it('stays within the size limit with thousands of runs', () => {
+  it('stays within the size limit with thousands of runs @slow', () => {
     const entries = Array.from({ length: 10_000 }, (_, i) => ({
       label: `flaky-wan seed ${String(i)}`,
       path: `reports/nightly/${String(i)}/report.html`,

@@ -43,7 +43,7 @@ describe('report.html', () => {
     assert.match(html, /<noscript>[^]*Fail: flaky-wan[^]*dual master stays within budget[^]*<\/noscript>/);
   });
 
-  it('stays small for a very large number of events', () => {
+  it('stays small for a very large number of events @slow', () => {
     const values: [number, number][] = [];
     for (let i = 0; i < 120_000; i += 1) values.push([i / 1200, i % 2]);
     const spec = { signals: { x: values, y: values }, checks: [always('x <= 1')] };

@@ -29,7 +29,7 @@ function recoversAfter(getDelayMs, limitMs) {
 
 const follows = (step, previous) => step.atMs > getStepEndMs(previous) && step.atMs < getStepEndMs(previous) + 2000;
 
-describe('the bursts of a hunt', () => {
+describe('the bursts of a hunt @slow', () => {
   const { path } = useTempDirectory();
   const hunt = async (text, model, options) =>
     runModeledHunt(await prepare(path(), text), model, { mode: 'random', ...options });

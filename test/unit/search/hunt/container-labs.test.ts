@@ -40,7 +40,7 @@ describe('a hunt in a lab of application containers', () => {
     for (const kind of ['admin-down', 'storm', 'duplicate-ip']) assert.ok(!catalog.optionsByKind.has(kind), kind);
   });
 
-  it('leaves out a service that has ended in the run without faults', async () => {
+  it('leaves out a service that has ended in the run without faults @slow', async () => {
     const { catalog, lab, limits } = await prepare();
     const services = [...limits.nodes].filter((name) => name !== 'worker').map((name) => `${name}/cmd`);
     const { optionsByKind } = catalog.rebuild(lab.withProcesses({ services, programs: [] }));

@@ -8,7 +8,7 @@ const isLongPause = (step) => isFault(step, 'pause', { service: 'redis' }) && st
 const stopsRedis = (step) => isFault(step, 'kill', { service: 'redis' }) || isFault(step, 'node-stop');
 const accept = (fault) => `${KINDS}  accept: [{ check: safe, faults: [${fault}], reason: known }]\n`;
 
-describe('the findings of a hunt', () => {
+describe('the findings of a hunt @slow', () => {
   const { path } = useTempDirectory();
   const hunt = async (text, model, options = {}) =>
     (await runModeledHunt(await prepare(path(), text), model, { runs: 25, ...options })).report;

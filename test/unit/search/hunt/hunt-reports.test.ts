@@ -8,7 +8,7 @@ import { renderHuntHtml, renderHuntText } from '../../../documents.ts';
 const HOSTILE = '<img src=x>\u001b[2J';
 const locate = (name) => `out/${name}`;
 
-describe('the reports of a hunt', () => {
+describe('the reports of a hunt @slow', () => {
   const { path } = useTempDirectory();
   const model = ({ steps }) => ({
     failed: steps.some((step) => isFault(step, 'pause')) ? ['safe', HOSTILE] : [],

@@ -8,7 +8,7 @@ import { failsIf, isFault, prepare, runModeledHunt } from './modeled-hunt.ts';
 const KINDS = 'hunt:\n  kinds: [kill, pause, black-hole]\n';
 const failsOnPause = failsIf((steps) => steps.some((step) => isFault(step, 'pause')));
 
-describe('a resumed hunt', () => {
+describe('a resumed hunt @slow', () => {
   const { path } = useTempDirectory();
 
   async function hunt(text, model, { known = [], setup = 'same', seed = 1, ...options } = {}) {

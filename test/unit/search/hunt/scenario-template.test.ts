@@ -33,7 +33,7 @@ const SCHEDULE = {
   steps: [{ fault: { kind: 'node-pause', settings: { node: 'a1' } }, atMs: 1500, forMs: 20 }],
 };
 
-describe('the scenarios of a hunt', () => {
+describe('the scenarios of a hunt @slow', () => {
   const { path } = useTempDirectory();
   const open = async () => (await prepare(path(), '', { scenario: SCENARIO, set: { limit: '7s' } })).subject;
 

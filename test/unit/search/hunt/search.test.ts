@@ -8,7 +8,7 @@ const passes = () => ({});
 /** The planner takes most of the time of a modeled hunt. Without limits, it rejects only overlapping faults. */
 const withoutPlanner = (prepared) => ({ ...prepared, isValid: () => true });
 
-describe('the schedules of a hunt', () => {
+describe('the schedules of a hunt @slow', () => {
   const { path } = useTempDirectory();
   const generate = async (text, runs = 40) =>
     (await runModeledHunt(await prepare(path(), text), passes, { runs })).schedules;

@@ -10,7 +10,7 @@ const KINDS = 'hunt:\n  kinds: [pause]\n  nodes: [a1, a2]\n';
 const isPause = (step) => isFault(step, 'pause');
 const failsOnPause = failsIf((steps) => steps.some(isPause));
 
-describe('the cost of shrinking', () => {
+describe('the cost of shrinking @slow', () => {
   const { path } = useTempDirectory();
 
   it('stops at any time limit with a failing finding, and gives the full result when it is resumed', async () => {

@@ -11,7 +11,7 @@ const format = ({ steps }) =>
     .map(({ fault: { settings } }) => `${settings.node} ${settings.service ?? settings.process ?? ''}`.trim())
     .join(' + ');
 
-describe('the systematic pass of a hunt', () => {
+describe('the systematic pass of a hunt @slow', () => {
   const { path } = useTempDirectory();
   const hunt = async (limits, model, runs, options = {}) =>
     runModeledHunt(await prepare(path(), `hunt: { ${limits} }\n`, options), model, { runs });

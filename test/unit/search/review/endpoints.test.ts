@@ -25,7 +25,7 @@ describe('a review of endpoints without working traffic', () => {
     ['a loopback address is unreachable', { addresses, isDead: involves('r2') }, /^The traffic of r2 was/],
     ['the hosts have no addresses', { addresses: LOOPBACKS }, /^No traffic was sent to h1 and h2\./],
   ] as const) {
-    it(`is inconclusive if ${title}`, async () => {
+    it(`is inconclusive if ${title} @slow`, async () => {
       for (const labs of [{ new: lab }, { old: lab, new: lab }]) {
         const { report } = await runModeledReview(labs);
         assert.equal(report.outcome, 'inconclusive');
@@ -72,7 +72,7 @@ describe('a review of routers without loopback addresses', () => {
     ['black-hole a', ['r1', 'r2']],
     ['node-stop r2', ['r1', 'r3']],
   ] as const) {
-    it(`is inconclusive if "${failure}" cuts off a tested address`, async () => {
+    it(`is inconclusive if "${failure}" cuts off a tested address @slow`, async () => {
       const lab = { ...TRIANGLE, outage: cutBy(failure) };
       for (const labs of [{ new: lab }, { old: lab, new: lab }, { old: TRIANGLE, new: lab }]) {
         const { report } = await runModeledReview(labs, { endpoints });

@@ -3,7 +3,7 @@ import { createNoiseSources } from '../../results/history/noise-sources.ts';
 import { assertRateAtMost, countTrials, SEED } from '../../simulated-rate.ts';
 import { routedLab, runModeledReview } from './modeled-review.ts';
 
-describe('the error rate of a review in simulations', () => {
+describe('the error rate of a review in simulations @slow', () => {
   for (const [scenarioCount, measureCount, better, missingRatio] of [
     [1, 50, 'neither', 0],
     [1, 50, 'lower', 0.3],

@@ -35,7 +35,7 @@ describe('the output of a review', () => {
     assert.match(sentence, /Meanwhile, traffic from h\d to h\d is lost for 3 s\.$/u);
   });
 
-  it('keeps the text of a lab as text', async () => {
+  it('keeps the text of a lab as text @slow', async () => {
     const { report, topology } = await review();
     const text = '<img src=x> @team [a](b)\u001b[2J';
     const hostile = { ...report, labs: { old: text, new: text }, changes: [text], undecided: [text] };
@@ -45,7 +45,7 @@ describe('the output of a review', () => {
     assert.ok(!renderReviewText(hostile, topology, String).includes('\u001b'));
   });
 
-  it('fits into a GitHub comment, however many differences there are', async () => {
+  it('fits into a GitHub comment, however many differences there are @slow', async () => {
     const { report, topology } = await review();
     const markdown = renderReviewMarkdown(
       { ...report, differences: Array(5000).fill(report.differences[0]) },

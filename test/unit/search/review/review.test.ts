@@ -14,7 +14,7 @@ const inconclusive = (judgement: string) => ({
   verdict: { outcome: 'inconclusive', checks: 'pass', judgement, details: [] },
 });
 
-describe('a review of two labs', () => {
+describe('a review of two labs @slow', () => {
   it('reports a longer outage, and spends more runs only on that failure', async () => {
     const { report, sentences, countSamples, saved } = await runModeledReview({
       old: { outage: only(CORE, 300) },
@@ -588,7 +588,7 @@ describe('a review of two labs', () => {
   });
 });
 
-describe('an audit of one lab', () => {
+describe('an audit of one lab @slow', () => {
   const outage = (failure: string) =>
     /left|right|r1|r2/.test(failure) || /core \+ .* (up|down|r3)/.test(failure)
       ? Infinity

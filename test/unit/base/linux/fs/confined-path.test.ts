@@ -69,7 +69,7 @@ describe('ConfinedPath', () => {
     assert.equal(text, 'inside\n');
   });
 
-  it('never lets a log read outside the root while another thread swaps a directory and a link', async () => {
+  it('never lets a log read outside the root while another thread swaps a directory and a link @slow', async () => {
     const swap = `const { renameSync } = require('node:fs');
       const move = (from, to) => renameSync(${JSON.stringify(root)} + from, ${JSON.stringify(root)} + to);
       for (;;) for (const name of ['/logs', '/link']) { move(name, '/swapped'); move('/swapped', name); }`;

@@ -33,7 +33,7 @@ describe('missing files and processes', () => {
     assert.throws(() => exists(tempPath('loop')), { code: 'ELOOP' });
   });
 
-  it('does not treat a process or directory as missing when descriptors run out', () => {
+  it('does not treat a process or directory as missing when descriptors run out @slow', () => {
     const source = (name) => pathToFileURL(join(import.meta.dirname, '../../../../../src', name)).href;
     // The limit covers only the three standard descriptors, so files that other threads close do not free a slot.
     const program = `

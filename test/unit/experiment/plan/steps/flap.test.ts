@@ -49,7 +49,7 @@ describe('random flaps', () => {
     assert.ok(ksStatistic(on, (x) => (x - 1) / 2) < KS_CRITICAL_VALUE);
   });
 
-  it('follow a normal distribution', () => {
+  it('follow a normal distribution @slow', () => {
     const { on } = lengths('normal(5s, 1s)', '1s');
     const standardDeviation = Math.sqrt(mean(on.map((x) => (x - mean(on)) ** 2)));
     assert.ok(Math.abs(mean(on) - 5) < 4 / Math.sqrt(on.length));

@@ -19,7 +19,7 @@ describe('random step times', () => {
     assert.ok(Math.min(...starts) < 5.5 * S && Math.max(...starts) > 9.5 * S);
   });
 
-  it('can be added to a point in time, and can use parameters', () => {
+  it('can be added to a point in time, and can use parameters @slow', () => {
     const text = replaceInBase('after: bursts + 20s', "after: 'bursts + 20s + uniform(0s, 2 * $advert)'");
     const gaps = SEEDS.map((seed) => planStep(text, seed, 'flapping').startNs - 340 * S);
     assert.ok(gaps.every((ns) => ns > 0 && ns <= 2 * S));
@@ -44,7 +44,7 @@ describe('random step times', () => {
     assert.equal(planStep(extended, 7).startNs, planStep(text, 7).startNs);
   });
 
-  it('are never negative or zero', () => {
+  it('are never negative or zero @slow', () => {
     const starts = SEEDS.map((seed) => planStep(withTimes("at: 'normal(1ms, 1s)', for: 5m"), seed).startNs);
     assert.equal(Math.min(...starts), 1e6);
   });

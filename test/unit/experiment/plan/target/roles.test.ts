@@ -72,7 +72,7 @@ describe('targets by role', () => {
     );
   });
 
-  it('pick again for each repetition, depending on the seed but not on step IDs', () => {
+  it('pick again for each repetition, depending on the seed but not on step IDs @slow', () => {
     const pick = (id, seed) => {
       const step = `${stop(`{ pick: 1, of: ${FOLLOWERS} }`, id)}, times: 60, every: 2s`;
       return Object.values(run([step], undefined, seed).started).map(getNodes);

@@ -176,7 +176,7 @@ describe('aggregates in expressions', () => {
       fc.assert(property, { seed, numRuns: 2000 });
     }
 
-    it('agrees for conditions', () => {
+    it('agrees for conditions @slow', () => {
       const states = [...NODES, 'none', 'several'];
       assertSameAsModel(
         'up',

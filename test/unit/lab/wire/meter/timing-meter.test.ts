@@ -117,7 +117,7 @@ function assertInInterval({ interval, asked }: VerificationReport, value = asked
   assert.ok(low <= value && value <= high, `${String(value)} in ${String(low)}..${String(high)}`);
 }
 
-describe('delay and jitter measurement', () => {
+describe('delay and jitter measurement @slow', () => {
   const jittered = { delayNs: 20e6, jitterNs: 5e6 } as const;
   const uniform = [{ jitterNs: 5e6, distribution: 'uniform' }] as const;
 
@@ -239,7 +239,7 @@ describe('delay and jitter measurement', () => {
   });
 });
 
-describe('rate measurement', () => {
+describe('rate measurement @slow', () => {
   it('derives the rate from the gaps between queued frames', () => {
     const effects = [impair('f', { rateBitPerSec: 10e6 })];
     for (const rateBitPerSec of [10e6, 8e6, 20e6]) {
@@ -268,7 +268,7 @@ describe('rate measurement', () => {
   });
 });
 
-describe('expectedTransit', () => {
+describe('expectedTransit @slow', () => {
   it('returns undefined without a delay or rate', () => {
     for (const impairment of [{ lossRatio: 0.1 }, { corruptRatio: 0.1 }]) {
       assert.equal(expectedTransit(composeState([impair('f', impairment)]), LINK), undefined);
@@ -284,7 +284,7 @@ describe('expectedTransit', () => {
   });
 });
 
-describe('expectedBlockedDelay', () => {
+describe('expectedBlockedDelay @slow', () => {
   it('matches a brute-force computation over the whole table', () => {
     const jitter = (jitterNs, distribution) => ({ jitterNs, distribution });
     const tables = [

@@ -151,7 +151,7 @@ describe('readTraceCsv', () => {
     });
   }
 
-  it('rejects oversized input and reports at most ten problems', () => {
+  it('rejects oversized input and reports at most ten problems @slow', () => {
     const rows = (n: number): string => Array.from({ length: n }, (_, i) => `${String(i)},1\n`).join('');
     assert.deepEqual(readTraceCsv(`time in s,loss in %\n${rows(10_000)}`).problems, []);
     assert.deepEqual(getProblems(`time in s,loss in %\n${rows(10_001)}`), ['10002:1 the trace has 10001 rows']);

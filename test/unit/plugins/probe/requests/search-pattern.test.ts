@@ -49,7 +49,7 @@ function findWithV8(regex: RegExp, text: string) {
   return undefined;
 }
 
-describe('the search for an expect pattern', () => {
+describe('the search for an expect pattern @slow', () => {
   it('finds the same match as V8', () => {
     const abandoned = [];
     const property = fc.property(pattern, texts, (source, all) => {

@@ -61,7 +61,7 @@ const SOURCES = {
   },
 };
 
-describe('the verdicts on an outage of known length', () => {
+describe('the verdicts on an outage of known length @slow', () => {
   for (const [source, create] of Object.entries(SOURCES)) {
     it(`are right for ${source}, and inconclusive only near the limit`, () => {
       for (const seed of seeds) {

@@ -52,7 +52,7 @@ function planImpairment(id: string, impairment) {
   return { steps: [{ id, startNs: 0, endNs: 0, active: [], faults: [fault] }] };
 }
 
-describe('the verdicts on repeated faults', () => {
+describe('the verdicts on repeated faults @slow', () => {
   it('are right at every rate, and definite if the probe is much faster than the faults', () => {
     for (const seed of seeds) {
       const { roll, pick } = createDice(seed, 'flap');

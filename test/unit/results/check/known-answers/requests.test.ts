@@ -22,7 +22,7 @@ function createRun(dice, share, badRttMs, rates) {
   return { rtts, judge: (check) => evaluateCheck(check, context).outcome };
 }
 
-describe('a share of packets', () => {
+describe('a share of packets @slow', () => {
   it('is decided to within half a packet', () => {
     for (const seed of seeds) {
       const dice = createDice(seed, 'share');
@@ -37,7 +37,7 @@ describe('a share of packets', () => {
   });
 });
 
-describe('a latency limit below the timeout', () => {
+describe('a latency limit below the timeout @slow', () => {
   it('counts late packets as slow', () => {
     for (const seed of seeds) {
       const dice = createDice(seed, 'late');
@@ -94,7 +94,7 @@ describe('a latency limit below the timeout', () => {
   }
 });
 
-describe('a server that stalls repeatedly, and answers every request in the end', () => {
+describe('a server that stalls repeatedly, and answers every request in the end @slow', () => {
   it('passes a limit only if the stalls together keep it', () => {
     for (const seed of seeds) {
       const dice = createDice(seed, 'stalls');
@@ -113,7 +113,7 @@ describe('a server that stalls repeatedly, and answers every request in the end'
   });
 });
 
-describe('a latency in a window that starts before the first request', () => {
+describe('a latency in a window that starts before the first request @slow', () => {
   it('is known if the first request comes within one interval', () => {
     const outcomes = [0.5, 3.5].map((firstS) => {
       const { context } = makeProbeRun({ getRttMs: () => 10, steps: { cut: [0, 8] }, rate: 1, phaseS: -2 - firstS });

@@ -120,7 +120,7 @@ describe('the outage in a review', () => {
       assert.ok(Math.abs(readSeconds(run, 'failure') - 3.1) < 0.05);
     });
 
-    it(`is permanent for a ${name} with background loss only if the path is down`, () => {
+    it(`is permanent for a ${name} with background loss only if the path is down @slow`, () => {
       for (let seed = 1; seed <= 100; seed++) {
         const { roll, pick } = createDice(seed, name);
         const [percent, rate, isDown] = [pick([1, 10, 30]), pick([2, 10]), seed % 4 === 0];

@@ -39,7 +39,7 @@ function toSignals({ signals: [{ samples }] }) {
   };
 }
 
-describe('a convergence time, compared with every history that fits the samples', () => {
+describe('a convergence time, compared with every history that fits the samples @slow', () => {
   it('has bounds that contain a flow’s convergence time in every history', () => {
     const measured = seeds.flatMap((seed) => {
       const world = createFlow(createDice(seed, 'flow'));

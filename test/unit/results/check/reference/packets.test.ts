@@ -34,7 +34,7 @@ function createCase(seed: number, badRttMs: number | null) {
   return { ...run, planned, badSeconds, isExcused, reachesRunEnd, hasBadPacket: badPackets.length > 0 };
 }
 
-describe('a check on a probe, compared with the packets that were sent in its window', () => {
+describe('a check on a probe, compared with the packets that were sent in its window @slow', () => {
   for (const [text, badRttMs] of [
     ['ping.answered', null],
     ['ping.loss < 0.1%', null],

@@ -13,7 +13,7 @@ import { EARLIER_CHECKS, EARLIER_MEASURES } from './earlier.ts';
 import { CHECKS, createMeasureCheck, createOutageLimit, createReached, MEASURES, pickCondition } from './meanings.ts';
 import { continueWith, END, forEachWorld, hideSamples, listHistories, TICK_S, toContext, toRun } from './world.ts';
 
-describe('the evaluator, compared with every history that fits the samples', () => {
+describe('the evaluator, compared with every history that fits the samples @slow', () => {
   for (const [name, create] of Object.entries({
     ...CHECKS,
     ...EARLIER_CHECKS,
@@ -107,7 +107,7 @@ describe('the evaluator, compared with every history that fits the samples', () 
   });
 });
 
-describe('less evidence', () => {
+describe('less evidence @slow', () => {
   for (const [name, create] of Object.entries(CHECKS)) {
     it(`never turns the result of ${name} into a pass or a wrong failure`, () => {
       forEachWorld(`hidden ${name}`, (world, dice, explain) => {
@@ -128,7 +128,7 @@ describe('less evidence', () => {
   }
 });
 
-describe('a run that ends early', () => {
+describe('a run that ends early @slow', () => {
   for (const [name, create] of Object.entries({ ...CHECKS, 'a limit on outages': createOutageLimit })) {
     it(`decides ${name} only if the rest of the run could not change the result`, () => {
       const test = (world, dice, explain) => {
@@ -149,7 +149,7 @@ describe('a run that ends early', () => {
   }
 });
 
-describe('equivalent forms', () => {
+describe('equivalent forms @slow', () => {
   const assertSameOutcome = (checks, world, explain) => {
     const context = toContext(world);
     const [first, second] = checks.map((check) => evaluateCheck(check, context));
@@ -216,7 +216,7 @@ describe('equivalent forms', () => {
   });
 });
 
-describe('the check settled', () => {
+describe('the check settled @slow', () => {
   it('has the result of a that check at the end of the run, also if records were lost', () => {
     forEachWorld('settled', (world, dice, explain) => {
       const [text, holds] = pickCondition(world, dice);

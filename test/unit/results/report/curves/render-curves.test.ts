@@ -114,7 +114,7 @@ describe('the tables of the curves', () => {
     for (const text of renderAll(table)) assert.ok(!text.includes('\u001B'));
   });
 
-  it('limit a sweep of 10,000 runs, and say what they leave out', () => {
+  it('limit a sweep of 10,000 runs, and say what they leave out @slow', () => {
     const names = listValues(21).map((number) => `m${number}`);
     const table = buildRunTable(
       makeSweep({ delay: listValues(100, 'ms'), b: listValues(10), c: listValues(5) }, 2, ([delay], seed) =>

@@ -119,7 +119,7 @@ describe('the renderers of a document', () => {
     ['Markdown', (text) => parseMarkdown(renderMarkdown(describeWith(text)))],
     ['HTML', (text) => parseHtml(renderHtml(describeWith(text), ASSETS))],
   ]) {
-    it(`keep any text as text in ${format}`, async () => {
+    it(`keep any text as text in ${format} @slow`, async () => {
       const harmless = await parse(PLACEHOLDER);
       assert.ok(harmless.text.split(PLACEHOLDER).length > 18);
       const property = fc.asyncProperty(userText, async (text) => {

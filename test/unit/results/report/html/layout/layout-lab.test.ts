@@ -72,7 +72,7 @@ function nodeRows(topology: Topology, { positions }: LabLayout): readonly string
 
 describe('layoutLab', () => {
   for (const file of labs) {
-    it(`lays out ${file} deterministically, with no node on another node or a link`, () => {
+    it(`lays out ${file} deterministically, with no node on another node or a link @slow`, () => {
       const { topology } = readLab(resolve(file), {});
       const layout = layoutLab(topology);
       assertNoOverlap(layout);
