@@ -1,4 +1,4 @@
-// eslint-disable-next-line @typescript-eslint/no-require-imports -- mocha loads this file as CommonJS
+// oxlint-disable-next-line typescript/no-require-imports -- mocha loads this file as CommonJS
 const { timeoutFor } = require('./scripts/test-timeouts.cjs');
 
 module.exports = {

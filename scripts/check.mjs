@@ -3,27 +3,20 @@
 import { spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 
-/**
- * Lint takes as long as all other checks together, so it runs in two parts. Each part loads the types of only one
- * project.
- */
-const queue = [
-  { name: 'lint', scope: 'src', ignore: ['test', 'bench', 'scripts'] },
-  { name: 'lint', scope: 'all but src', ignore: ['src'] },
-  ...['types', 'format', 'unused', 'workflows', 'imports', 'package'].map((name) => ({ name })),
-].values();
+const queue = ['lint', 'types', 'unused', 'format', 'workflows', 'imports', 'package'].values();
 
-/** A larger young generation saves about a tenth of the CPU time, because the tools create many short-lived objects. */
-const NODE_OPTIONS = `--max-semi-space-size=64 ${process.env.NODE_OPTIONS ?? ''}`.trim();
+/** The tools create many short-lived objects. Fewer garbage collections save CPU time, both in Node.js and in Go. */
+const env = {
+  FORCE_COLOR: process.stdout.isTTY ? '1' : '0',
+  GOGC: '400',
+  ...process.env,
+  NODE_OPTIONS: `--max-semi-space-size=64 ${process.env.NODE_OPTIONS ?? ''}`.trim(),
+};
 
-function check({ name, scope, ignore = [] }) {
+function check(name) {
   const started = performance.now();
-  const args = ignore.flatMap((folder) => ['--ignore-pattern', `${folder}/**`]);
   return new Promise((resolve, reject) => {
-    const child = spawn('npm', ['run', '--silent', `check:${name}`, '--', ...args], {
-      stdio: ['ignore', 'pipe', 'pipe'],
-      env: { FORCE_COLOR: process.stdout.isTTY ? '1' : '0', ...process.env, NODE_OPTIONS },
-    });
+    const child = spawn('npm', ['run', '--silent', `check:${name}`], { stdio: ['ignore', 'pipe', 'pipe'], env });
     let output = '';
     for (const stream of [child.stdout, child.stderr]) {
       stream.setEncoding('utf8').on('data', (text) => (output += text));
@@ -31,9 +24,7 @@ function check({ name, scope, ignore = [] }) {
     child.once('error', reject);
     child.once('close', (code) => {
       const seconds = Math.round((performance.now() - started) / 1000);
-      process.stdout.write(
-        `${output}--- ${scope === undefined ? name : `${name} (${scope})`}: exit code ${String(code)} after ${seconds} s\n`,
-      );
+      process.stdout.write(`${output}--- ${name}: exit code ${String(code)} after ${seconds} s\n`);
       if (code !== 0) process.exitCode = 1;
       resolve();
     });
@@ -41,7 +32,7 @@ function check({ name, scope, ignore = [] }) {
 }
 
 async function worker() {
-  for (const task of queue) await check(task);
+  for (const name of queue) await check(name);
 }
 
 await Promise.all(Array.from({ length: availableParallelism() }, worker));

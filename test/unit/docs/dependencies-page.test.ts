@@ -19,7 +19,6 @@ describe('docs/contributing/dependencies.md', () => {
   it('names each development dependency', () => {
     const aliases: Readonly<Record<string, string>> = {
       '@preact/signals': 'signals',
-      'typescript-eslint': 'typescript-eslint',
     };
     const missing = Object.keys(devDependencies)
       .filter((name) => !name.startsWith('@types/'))

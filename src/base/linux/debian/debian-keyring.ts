@@ -23,7 +23,7 @@ const BUNDLED_KEYRING = fileURLToPath(new URL('debian-archive.gpg', import.meta.
  */
 export function createTrustedKeysDirectory(
   directory: string,
-  // eslint-disable-next-line no-restricted-properties -- a setting of the machine, shared by all builds
+  // oxlint-disable-next-line no-restricted-properties -- a setting of the machine, shared by all builds
   environment: NodeJS.ProcessEnv = process.env,
 ): void {
   mkdirSync(directory, { recursive: true });

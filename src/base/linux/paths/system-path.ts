@@ -7,7 +7,7 @@ export const SYSTEM_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/s
  * Returns the environment for running a system program (`tc`, `nft`, `mkfs.ext4`) by name. The user's directories are
  * searched first.
  */
-// eslint-disable-next-line no-restricted-properties -- a child process inherits it anyway
+// oxlint-disable-next-line no-restricted-properties -- a child process inherits it anyway
 export function withSystemPath(environment: Environment = process.env): Environment {
   const userPath = environment['PATH'] ?? '';
   return { ...environment, PATH: userPath === '' ? SYSTEM_PATH : `${userPath}:${SYSTEM_PATH}` };

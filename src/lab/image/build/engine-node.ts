@@ -48,7 +48,7 @@ export async function fetchEngineNodejs(workDirectory: string): Promise<string> 
 /** Prefers the npm that was installed with this Node.js: the system's may be missing or too old. */
 export async function runNpm(argv: readonly string[], cwd: string): Promise<void> {
   const { execa } = await import('execa');
-  // eslint-disable-next-line no-restricted-properties -- This runs in store-main.ts, which has the build environment.
+  // oxlint-disable-next-line no-restricted-properties -- This runs in store-main.ts, which has the build environment.
   const PATH = `${dirname(process.execPath)}:${process.env['PATH'] ?? ''}`;
   await execa('npm', argv, { cwd, env: { PATH } });
 }

@@ -21,7 +21,7 @@ const RELEASE_FILES_ONLY = 'Acquire::IndexTargets::deb::Packages::DefaultEnabled
 export async function checkDebianArchive(): Promise<ImageFailure | undefined> {
   const directory = mkdtempSync(join(tmpdir(), 'chaos-archive-'));
   try {
-    // eslint-disable-next-line no-restricted-properties -- apt inherits the same environment.
+    // oxlint-disable-next-line no-restricted-properties -- apt inherits the same environment.
     const apt = await createApt(directory, process.env);
     // If CHAOS_DEBIAN_SNAPSHOT is not set, both calls return the same lines.
     const sources = RELEASES.flatMap((release) => [

@@ -31,7 +31,7 @@ export async function loadPackageLists(
   release: DebianRelease,
   { locks, times }: PackageListsRequest,
   report: StoreProgressCallback,
-  // eslint-disable-next-line no-restricted-properties -- This runs in store-main.ts, which has the build environment.
+  // oxlint-disable-next-line no-restricted-properties -- This runs in store-main.ts, which has the build environment.
   environment: NodeJS.ProcessEnv = process.env,
 ): Promise<AptSetup> {
   const apt = await createApt(directory, environment);
