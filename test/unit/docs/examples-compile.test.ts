@@ -1,31 +1,40 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
-import ts from 'typescript';
+import { createFileSystemLayer } from '@typescript/native/fs';
+import { API, flattenDiagnosticMessage } from '@typescript/native/sync';
 import { readDocExamples, root } from './examples.ts';
 
-/** Compiles the examples at their stated paths, against the real sources and with the project's compiler options. */
-function compile(files: ReturnType<typeof readDocExamples>): readonly ts.Diagnostic[] {
-  const config = ts.readConfigFile(`${root}tsconfig.json`, (path) => ts.sys.readFile(path));
-  const { options } = ts.parseJsonConfigFileContent(config.config, ts.sys, root);
-  // Resolve the package name that other programs import.
-  options.paths = { 'chaos-orchestrator': [`${root}src/index.ts`] };
-  const host = ts.createCompilerHost({ ...options, noEmit: true });
-  const fileExists = host.fileExists.bind(host);
-  const getSourceFile = host.getSourceFile.bind(host);
-  host.fileExists = (path) => files.has(path) || fileExists(path);
-  // The folder of a new plug-in does not exist on disk.
-  delete host.directoryExists;
-  host.getSourceFile = (path, languageVersion, ...rest) => {
-    const example = files.get(path);
-    return example === undefined
-      ? getSourceFile(path, languageVersion, ...rest)
-      : ts.createSourceFile(path, example.text, languageVersion, true);
-  };
-  const program = ts.createProgram([...files.keys()], { ...options, noEmit: true }, host);
-  return [...files.keys()].flatMap((path) => {
-    const source = program.getSourceFile(path);
-    return [...program.getSyntacticDiagnostics(source), ...program.getSemanticDiagnostics(source)];
-  });
+/**
+ * Compiles the examples at their stated paths, against the real sources and with the project's compiler options.
+ * The examples exist only in the compiler's memory.
+ */
+function findCompileErrors(files: ReturnType<typeof readDocExamples>): readonly string[] {
+  const api = new API({ cwd: root });
+  try {
+    const config = {
+      extends: './tsconfig.json',
+      // Resolve the package name that other programs import.
+      compilerOptions: { noEmit: true, paths: { 'chaos-orchestrator': ['./src/index.ts'] } },
+      files: [...files.keys()],
+      include: [],
+    };
+    const configPath = `${root}tsconfig.examples.json`;
+    const fileSystem = createFileSystemLayer([
+      [configPath, JSON.stringify(config)],
+      ...[...files].map(([path, { text }]) => [path, text] as const),
+    ]);
+    const { program } = api
+      .createSnapshot({ fileSystem, openProjects: [configPath] })
+      .getConfiguredProject(configPath)!;
+    return [...files].flatMap(([path, { page }]) =>
+      [...program.getSyntacticDiagnostics(path), ...program.getSemanticDiagnostics(path)].map((diagnostic) => {
+        const line = (diagnostic.startPosition?.line ?? 0) + 1;
+        return `${page}: ${path.slice(root.length)}:${line}: ${flattenDiagnosticMessage(diagnostic, '\n')}`;
+      }),
+    );
+  } finally {
+    api.close();
+  }
 }
 
 describe('the code in docs/', () => {
@@ -33,15 +42,7 @@ describe('the code in docs/', () => {
   const files = new Map([...readDocExamples()].filter(([path]) => !path.endsWith('.test.ts')));
 
   it('compiles against the real sources', () => {
-    const errors = compile(files).map((diagnostic) => {
-      const path = diagnostic.file?.fileName ?? '';
-      const message = ts.flattenDiagnosticMessageText(diagnostic.messageText, '\n');
-      const { line } = diagnostic.file?.getLineAndCharacterOfPosition(diagnostic.start ?? 0) ?? {
-        line: 0,
-      };
-      return `${files.get(path)?.page ?? '?'}: ${path.slice(root.length)}:${line + 1}: ${message}`;
-    });
-    assert.deepEqual(errors, []);
+    assert.deepEqual(findCompileErrors(files), []);
   });
 
   it('does not shadow a real file', () => {
