@@ -122,6 +122,16 @@ describe('the library and chaos run', () => {
     });
   }
 
+  it('chaos run does not print a pass with an engine error as a pass', async () => {
+    replaceLab('pass', ENGINE_ERROR);
+    const { io, output } = createFakeIo();
+    let summary = '';
+    const out = (text) => (summary += text);
+    const argv = ['run', SCENARIO, '--kernel', 'host', '--clock', 'real', '--quiet', '--out', join(path(), 'command')];
+    await dispatch(argv, { ...io, cwd: path(), out, writeRaw: out });
+    assert.match(summary, /^INCONCLUSIVE .*the engine had an internal error/imu, summary + output());
+  });
+
   it('run throws if the reports were not written', async () => {
     replaceLab('pass', WRITE_ERROR);
     await assert.rejects(runOnce(), /disk/u);

@@ -9,6 +9,7 @@ import type { Io } from '../../io.ts';
 import { printError } from '../../print-error.ts';
 import type { RunSettings } from '../run-settings.ts';
 import { mayPauseOrKeepLab } from '../../../orchestration/batch/planning/hold-settings.ts';
+import { distrustResult } from '../../../orchestration/batch/decision/distrust.ts';
 import { formatReuseNote } from '../../../orchestration/batch/decision/outcomes.ts';
 import { formatOutcomeWord, printReport } from '../output/print-report.ts';
 import { openBatchProgress, type BatchProgress } from './batch-progress.ts';
@@ -56,7 +57,9 @@ export class BatchPrinter implements Disposable {
     const { settings } = this.#context;
     switch (event.type) {
       case 'result':
-        return event.result.type === 'finished' ? this.#printFinished(event.result) : this.#printMissing(event.result);
+        return event.result.type === 'finished'
+          ? this.#printFinished(distrustResult(event.result))
+          : this.#printMissing(event.result);
       case 'earlier-runs':
         if (settings.quiet) return;
         if (event.reusableCount > 0) {
