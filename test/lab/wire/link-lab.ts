@@ -8,7 +8,8 @@ import {
   type NamespaceFds,
 } from '../../../src/base/linux/syscall/namespaces.ts';
 import { openPacketSender } from '../../../src/base/linux/packet/packet-sender.ts';
-import { startLinkNamespace } from '../../../src/lab/wire/namespace/client.ts';
+// With the sources, each lab would spend over a second compiling the modules of its worker thread.
+import { startLinkNamespace } from '../../../dist/lab/wire/namespace/client.js';
 import type {
   LinkNamespace,
   LinkNamespaceOptions,
@@ -53,7 +54,7 @@ export class LinkLab {
   static async start(options: LinkNamespaceOptions = { sendAhead: false }): Promise<LinkLab> {
     const fds = newNamespace();
     // The worker thread inherits this thread's namespace.
-    const linkNamespace = inNetns(fds.net, () => startLinkNamespace(process.hrtime.bigint(), options));
+    const linkNamespace: LinkNamespace = inNetns(fds.net, () => startLinkNamespace(process.hrtime.bigint(), options));
     await linkNamespace.started;
     return new LinkLab(linkNamespace, fds);
   }
