@@ -73,7 +73,7 @@ export class ReportByFile extends Base {
       console.log(`\nFiles with at least ${LISTED_CPU_SECONDS} s of CPU time:`);
       for (const file of expensive) console.log(formatFileLine(file));
     }
-    console.log(`\nCPU time in all: ${readCpuSeconds().toFixed(0)} s`);
+    console.log(`\nCPU time: ${readCpuSeconds().toFixed(0)} s, without the programs in the embedded kernel`);
     const sum = (name) => ReportByFile.#reports.reduce((all, { stats }) => all + stats[name], 0);
     Base.prototype.epilogue.call({
       stats: {

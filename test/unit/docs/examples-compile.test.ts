@@ -41,7 +41,7 @@ describe('the code in docs/', () => {
   // Example tests are run by examples-contract.test.ts instead.
   const files = new Map([...readDocExamples()].filter(([path]) => !path.endsWith('.test.ts')));
 
-  it('compiles against the real sources', () => {
+  it('compiles against the real sources @slow', () => {
     assert.deepEqual(findCompileErrors(files), []);
   });
 
