@@ -16,12 +16,14 @@ const verification = (step, quantity) => ({ type: 'dose', step, quantity, ...lin
  */
 function comments(events, frames, mtu = 1500, properties = undefined) {
   const outcomes = new FrameOutcomes(new WireFaultTimeline(events, ['noise']), () => mtu, [{ id: 'l', properties }]);
+  // V8 is very slow at a spread that further properties follow, and one test has a million frames.
+  const { link, direction } = linkDirection;
   // Add a late frame, because frames that enter shortly before the end may still be in transit.
   for (const frame of [...frames, 'in 60000 end']) {
     const [stage, ms, text] = frame.split(' ');
     const tNs = Number(ms) * MS;
     if (stage === 'lost') outcomes.addGap(tNs);
-    else outcomes.add({ ...linkDirection, tNs, isLeaving: stage === 'out', bytes: Buffer.from(text) });
+    else outcomes.add({ link, direction, tNs, isLeaving: stage === 'out', bytes: Buffer.from(text) });
   }
   outcomes.end();
   return frames.filter((frame) => !frame.startsWith('lost')).map((_, index) => outcomes.getComment(index));
