@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { getOrCreate } from '../../../../src/base/collections/maps.ts';
 import { loadScenario } from '../../../../src/orchestration/hunt/hunt-subject.ts';
 import { prepareHunt } from '../../../../src/orchestration/hunt/prepare-hunt.ts';
 import { Hunt, NO_FAULTS } from '../../../../src/search/hunt/hunt.ts';
@@ -35,11 +36,23 @@ expect:
   - { name: safe, always: copies.primaries <= 1 }
 `;
 
+/**
+ * The planner's answer for each schedule, by the inputs of the hunt. The planner takes most of the time of a modeled
+ * hunt, and hunts with the same inputs and seed ask it about the same schedules.
+ */
+const plannerAnswers = new Map<string, Map<string, boolean>>();
+
 export async function prepare(directory, extraText = '', { scenario = SCENARIO, set = {}, editLab = String } = {}) {
-  writeFileSync(join(directory, 'sites.clab.yml'), editLab(LAB));
+  const labText = editLab(LAB);
+  writeFileSync(join(directory, 'sites.clab.yml'), labText);
   writeFileSync(join(directory, 'sites.yml'), scenario + extraText);
   const loaded = await loadScenario(join(directory, 'sites.yml'), { host: undefined, set });
-  return prepareHunt(loaded, undefined, join(directory, 'out'));
+  const prepared = prepareHunt(loaded, undefined, join(directory, 'out'));
+  // The accepted failures have no effect on whether a schedule is valid.
+  const { hunt: { accept: _, ...limits } = {}, ...rest } = loaded.scenario.written.value;
+  const answers = getOrCreate(plannerAnswers, JSON.stringify([labText, rest, limits, set]), () => new Map());
+  const isValid = (schedule) => getOrCreate(answers, JSON.stringify(schedule), () => prepared.isValid(schedule));
+  return { ...prepared, isValid };
 }
 
 /** Turns the result of a model, `{ failed, outcome, ...fields }`, into the summary of a run. */
