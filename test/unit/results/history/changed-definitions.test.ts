@@ -69,9 +69,20 @@ const PING_READERS = ['lossy', 'recovers', 'settled', 'short', 'strict'];
 describe('the gate after an edit of the scenario @slow', () => {
   const { path } = useTempDirectory();
 
+  const plansByText = new Map();
+
+  /** Plans each version of the scenario once, because most tests compare the same versions. */
+  async function getPlan(text: string) {
+    if (!plansByText.has(text)) {
+      writeFileSync(join(path(), 'lab.clab.yml'), LAB);
+      const { plan } = await planScenario(readScenario(text, join(path(), 'link.yml')), { set: {}, seed: 1 });
+      plansByText.set(text, plan);
+    }
+    return plansByText.get(text);
+  }
+
   async function makeBatch(day: number, text: string) {
-    writeFileSync(join(path(), 'lab.clab.yml'), LAB);
-    const { plan } = await planScenario(readScenario(text, join(path(), 'link.yml')), { set: {}, seed: 1 });
+    const plan = await getPlan(text);
     const invokedAt = `2026-12-${day}T02:00:00.000Z`;
     const checks = plan.checks.map(({ name, formerly }) => ({ name, formerly, outcome: 'pass' }));
     const fields = { invokedAt, startedAt: invokedAt, checks, madeOf: { scenario: text } };
