@@ -159,7 +159,7 @@ export function judgeCase(
 }
 
 function listKnown(values: SideValues['old'], of: ReviewedValue): readonly number[] {
-  return values.flatMap((value) => (value === null ? [] : toBadness(value, of)));
+  return values.filter((value) => value !== null).map((value) => toBadness(value, of));
 }
 
 export function describeUnknownValue(of: ReviewedValue, { readings }: CaseSample, where: string): string {

@@ -88,10 +88,11 @@ export function getEstimatedValue(sample: CaseSample, of: ReviewedValue): number
 
 /** Lists the values that have a reading or an estimate in any of these samples, each measure with its coarsest resolution. */
 export function listReviewedValues(samples: readonly CaseSample[]): readonly ReviewedValue[] {
-  const all = samples.flatMap(({ readings, estimates }) => [...readings.values(), ...(estimates?.values() ?? [])]);
   const byKey = new Map<string, ReviewedValue>();
-  for (const { of } of all) {
-    if (of.type !== 'measure' || of.resolution >= (byKey.get(of.key)?.resolution ?? 0)) byKey.set(of.key, of);
+  for (const { readings, estimates } of samples) {
+    for (const { of } of [...readings.values(), ...(estimates?.values() ?? [])]) {
+      if (of.type !== 'measure' || of.resolution >= (byKey.get(of.key)?.resolution ?? 0)) byKey.set(of.key, of);
+    }
   }
   return [...byKey.values()];
 }
