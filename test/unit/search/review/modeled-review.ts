@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../../../src/base/collections/maps.ts';
 import { createCheckContext } from '../../../../src/results/check/evaluate-run.ts';
 import { uniform, createRandomStream } from '../../../../src/plugins/fault/random.ts';
 import { readTopology } from '../../../../src/input/clab/read-topology.ts';
@@ -18,6 +19,9 @@ export const LINKS = {
   right: ['h2:eth1', 'r2:eth1'],
 };
 
+/** The topologies by the text of their lab file. A simulation reviews the same labs hundreds of times. */
+const topologiesByText = new Map();
+
 export function createTopology(links: Record<string, string[]> = LINKS, routers: string[] = []) {
   const names = [...new Set(Object.values(links).flatMap((ends) => ends.map((end) => end.split(':')[0])))];
   const topology = {
@@ -37,10 +41,9 @@ export function createTopology(links: Record<string, string[]> = LINKS, routers:
     ),
     links: Object.entries(links).map(([name, endpoints]) => ({ endpoints, vars: { chaos: { name } } })),
   };
-  return readTopology(JSON.stringify({ name: 'model', topology }), 'model.clab.yml', {
-    environment: {},
-    exists: () => true,
-  });
+  const text = JSON.stringify({ name: 'model', topology });
+  const options = { environment: {}, exists: () => true };
+  return getOrCreate(topologiesByText, text, () => readTopology(text, 'model.clab.yml', options));
 }
 
 export interface LabModel {
