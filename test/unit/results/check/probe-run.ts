@@ -1,3 +1,4 @@
+import { groupBy } from '../../../../src/base/collections/group-by.ts';
 import { createCheckContext } from '../../../../src/results/check/evaluate-run.ts';
 import { PacketTracker } from '../../../../src/plugins/probe/packets/packet-tracker.ts';
 import { trackerSignals } from '../../../../src/plugins/probe/packets/packets.ts';
@@ -15,6 +16,9 @@ interface ProbeRunSpec extends RunSpec {
   readonly isSession?: boolean;
   readonly ok?: { readonly lossBelow: number; readonly windowNs: number };
 }
+
+/** The worker of a probe reports twice a second. */
+const REPORT_INTERVAL_NS = S / 2;
 
 /** Returns a run with the probe `ping`, whose events come from the real packet tracker, and the packets that it sent. */
 export function makeProbeRun({
@@ -43,18 +47,21 @@ export function makeProbeRun({
     const sentS = (sentNs - originNs) / S;
     packets.push({ sentNs, sentS, rttMs: getRttMs(sentS) });
   }
-  const arrivals = packets.flatMap(({ sentNs, rttMs }, i) => (rttMs === null ? [] : { i, ns: sentNs + rttMs * 1e6 }));
-  // The worker reports twice a second.
-  for (let fromNs = 0, firstSequence = 0; fromNs < completeToNs; fromNs += S / 2) {
-    const toNs = Math.min(fromNs + S / 2, completeToNs);
-    const sent = packets.filter(({ sentNs }) => sentNs >= fromNs && sentNs < toNs);
-    const received = arrivals.filter(({ ns }) => ns >= fromNs && ns < toNs);
+  const arrivals = packets
+    .map(({ sentNs, rttMs }, i) => ({ i, ns: rttMs === null ? Infinity : sentNs + rttMs * 1e6 }))
+    .filter(({ ns }) => ns < completeToNs);
+  const sentByReport = groupBy(packets, ({ sentNs }) => Math.floor(sentNs / REPORT_INTERVAL_NS));
+  const receivedByReport = groupBy(arrivals, ({ ns }) => Math.floor(ns / REPORT_INTERVAL_NS));
+  for (let report = 0, firstSequence = 0; report * REPORT_INTERVAL_NS < completeToNs; report++) {
+    const toNs = Math.min((report + 1) * REPORT_INTERVAL_NS, completeToNs);
+    const sent = sentByReport.get(report) ?? [];
+    const received = receivedByReport.get(report) ?? [];
     tracker.add({
       firstSequence,
-      sentNs: Float64Array.from(sent, ({ sentNs }) => sentNs),
+      sentNs: Float64Array.from(sent.map(({ sentNs }) => sentNs)),
       sendErrors: [],
-      receivedSequence: Uint32Array.from(received, ({ i }) => i),
-      receivedNs: Float64Array.from(received, ({ ns }) => ns),
+      receivedSequence: Uint32Array.from(received.map(({ i }) => i)),
+      receivedNs: Float64Array.from(received.map(({ ns }) => ns)),
       completeToNs: toNs,
     });
     firstSequence += sent.length;
