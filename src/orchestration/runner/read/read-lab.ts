@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { getOrCreate } from '../../../base/collections/maps.ts';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import { exists } from '../../../base/linux/fs/read-or-default.ts';
 import { readTextFile, readTextFileIfExists } from '../../../base/linux/fs/text-file.ts';
@@ -17,6 +18,7 @@ import {
 } from '../../../lab/image/resolve.ts';
 import { listUsableImages } from '../../../lab/image/store/store.ts';
 import { withImageVolumes } from '../../../lab/image/transfer/volumes.ts';
+import type { DebianRelease } from '../../../model/service/release.ts';
 import type { ImageManifest } from '../../../model/topology/image-manifest.ts';
 import { listLabImages, type LabImages } from '../../../input/clab/lab-images.ts';
 import { readTopology } from '../../../input/clab/read-topology.ts';
@@ -113,6 +115,8 @@ export function readLab(
     return { ...lab, topology: withImageVolumes(withPinnedImages(lab.topology, manifests), manifests) };
   }
   const imageMap = new ImageMap(images);
+  // A release has tens of thousands of packages, so all nodes share one list.
+  const packageNamesByRelease = new Map<DebianRelease, ReadonlySet<string> | undefined>();
   const parsed = readTopology(text, path, {
     environment: getLabVariables(environment),
     sudoUserHome: findSudoUserHome(),
@@ -126,7 +130,9 @@ export function readLab(
     readFile: readTextFileIfExists,
     packageNames: (node) => {
       const builtIn = resolveBuiltInImage(node, builtInImageVersion);
-      return builtIn && readPackageNames(builtIn.release, process.env);
+      if (builtIn === undefined) return undefined;
+      const { release } = builtIn;
+      return getOrCreate(packageNamesByRelease, release, () => readPackageNames(release, process.env));
     },
   });
   const configured = withSetupScripts(
