@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { getOrCreate } from '../../../../src/base/collections/maps.ts';
 import { listFailures } from '../../../../src/lab/drivers/shell/command-failures.ts';
 import { execTraced } from '../../../../src/lab/drivers/shell/traced-shell.ts';
 import { useTempDirectory } from '../../../scratch.ts';
@@ -70,6 +71,11 @@ describe('execTraced @slow', () => {
     });
   }
 
+  // The answer of the real shell is the same for every caller.
+  const stopsByScript = new Map();
+  const stopsInDash = (script) =>
+    getOrCreate(stopsByScript, script, () => spawnSync('dash', ['-ec', script]).status !== 0);
+
   // In these callers, @ is the directory of inner.sh, and % is its text.
   for (const caller of [
     '@/inner.sh',
@@ -93,7 +99,7 @@ describe('execTraced @slow', () => {
         writeFileSync(join(path(), 'inner.sh'), `#!/bin/sh\n${inner}\n`, { mode: 0o755 });
         const script = caller.replaceAll('@', path()).replace('%', () => inner);
         const failures = listFailures(await execTraced(node, ['dash', '-c', script], {}));
-        assert.equal(failures.length > 0, spawnSync('dash', ['-ec', inner]).status !== 0, context);
+        assert.equal(failures.length > 0, stopsInDash(inner), context);
       }
     });
   }
