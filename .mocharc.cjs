@@ -2,7 +2,13 @@
 const { timeoutFor } = require('./scripts/test-timeouts.cjs');
 
 module.exports = {
-  'node-option': ['import=tsx'],
+  'node-option': [
+    'import=tsx',
+    // Otherwise mocha first loads each test as CommonJS. That fails for some, so a process would load the sources twice.
+    'no-experimental-require-module',
+    // The tests create many short-lived objects. Fewer garbage collections save CPU time.
+    'max-semi-space-size=64',
+  ],
   extension: ['ts'],
   require: [`${__dirname}/test/slow-host.ts`],
   'forbid-only': true,

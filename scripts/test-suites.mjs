@@ -10,8 +10,8 @@ import { globSync } from 'tinyglobby';
 
 /** The lab tests of `npm test`. They use the warp clock and need only a plain `./setup`. */
 const QUICK = [
-  // Injects and measures every kind of fault, including storms. It fails if the registry has a kind that it does not cover.
-  'fault/measured-effects',
+  // Measures loss, storms and the other link faults with independent tools.
+  'fault/measured-link-faults',
   // Loss and flapping, against VRRP and routing.
   'run/flaky-wan',
   'run/stp-cut',

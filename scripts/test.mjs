@@ -24,6 +24,9 @@ const CPUS = availableParallelism();
 /** Each group starts a worker, which loads the sources again. Larger groups leave a CPU idle for longer at the end. */
 const FILES_PER_GROUP = 8;
 
+// mocha starts its workers with the options of this process.
+process.execArgv.splice(0, Infinity, ...settings['node-option'].map((option) => `--${option}`));
+
 const parts = selectParts();
 ReportByFile.printStart(parts.length);
 

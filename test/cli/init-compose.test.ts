@@ -5,7 +5,7 @@ import { load } from 'js-yaml';
 import { useTempDirectory } from '../scratch.ts';
 import { runInProcess } from './chaos.ts';
 
-describe('chaos init with a Compose file', () => {
+describe('chaos init with a Compose file @slow', () => {
   const directory = useTempDirectory();
   const tempPath = (...names) => join(directory.path(), ...names);
   const run = (...argv) => runInProcess(argv, directory.path());
@@ -52,7 +52,7 @@ describe('chaos init with a Compose file', () => {
     });
   }
 
-  it('stays short for 300 services @slow', async () => {
+  it('stays short for 300 services', async () => {
     const services = Array.from({ length: 300 }, (_, i) => [`s${i}`, { image: 'acme/web', ports: [`${8000 + i}:80`] }]);
     const { text, stderr } = await init(Object.fromEntries(services));
     assert.ok(text.split('\n').length < 80, text);

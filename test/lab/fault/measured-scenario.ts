@@ -21,23 +21,21 @@ export interface MeasuredScenario {
   readonly measurements: readonly EffectMeasurement[];
 }
 
-/**
- * Defines one test for each measurement of a scenario. The tests share one run.
- * @param injectedKinds receives the fault kinds that the run has injected
- */
-export function describeMeasurements(
-  { name, scenario, measurements }: MeasuredScenario,
-  injectedKinds = new Set<string>(),
-): void {
+/** Defines one test for each measurement of a scenario. The tests share one run. */
+export function describeMeasurements({ name, scenario, measurements }: MeasuredScenario): void {
   describe(name, () => {
     let run: RunEvents;
     before(() => {
       run = new RunEvents(scenario);
-      for (const kind of run.injectedKinds()) injectedKinds.add(kind);
     });
 
     it('completes without errors', () => {
       run.assertCompleted();
+    });
+
+    it('injects every kind of fault that it measures', () => {
+      const injected = new Set(run.injectedKinds());
+      for (const { kind } of measurements) assert.ok(injected.has(kind), `${kind} was not injected`);
     });
 
     it('reports no fault without an effect', () => {

@@ -7,7 +7,7 @@ import { planBundledScenario } from '../experiment/plan/plan-bundled-scenario.ts
 
 describe('docs/findings', () => {
   for (const name of listPages()) {
-    it(`${name} is listed, follows the template, and generates every table from measures that exist`, () => {
+    it(`${name} is listed, follows the template, and generates every table from measures that exist @slow`, () => {
       const page = readPage(name);
       assert.ok(readPage('README').includes(`(${name}.md)`));
       assert.deepEqual(page.match(/^(\*\*\w+:\*\*|## .*)/gmu), [

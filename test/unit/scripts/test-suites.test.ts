@@ -95,8 +95,10 @@ describe('npm test', () => {
     assert.deepEqual(untested, []);
   });
 
-  it('runs the fast tests and the lab test that requires every kind of fault', () => {
-    assert.ok(toFiles(parts).includes('test/lab/fault/measured-effects.test.ts'));
+  it('runs the fast tests, and real labs for the link faults, VRRP and STP', () => {
+    for (const name of ['fault/measured-link-faults', 'run/flaky-wan', 'run/stp-cut']) {
+      assert.ok(toFiles(parts).includes(`test/lab/${name}.test.ts`), name);
+    }
     assert.deepEqual(new Set(parts.map(({ suite }) => suite)), new Set(['fast', 'quick']));
   });
 });

@@ -48,7 +48,7 @@ describe('bundled scenarios', () => {
   });
 
   for (const name of scenarioFiles) {
-    it(`plans ${name}`, () => {
+    it(`plans ${name} @slow`, () => {
       const plan = planBundledScenario(`scenarios/${name}`);
       assert.ok(plan.steps.length > 0 && plan.checks.length > 0);
       assert.ok(describePlan(plan).startsWith(plan.name));
