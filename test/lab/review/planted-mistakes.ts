@@ -11,6 +11,14 @@ export function edit(path: string, from: string, to: string): void {
   writeFileSync(path, text.replace(from, to));
 }
 
+/** Every VRRP advertisement is recorded on every link, which costs more CPU time than the test traffic. */
+function writeGatewayPair(directory: string): string {
+  cpSync(join(LABS, 'gateway-pair'), directory, { recursive: true });
+  const lab = join(directory, 'gateway-pair.clab.yml');
+  for (const priority of [150, 100]) edit(lab, `${priority}, ADVERT: \${ADVERT:=0.3}`, `${priority}, ADVERT: 1`);
+  return lab;
+}
+
 /** Each function writes a correct lab into a directory, and returns a function that plants the mistake in a copy. */
 export const PLANTED = {
   ospfCost(directory: string) {
@@ -47,13 +55,12 @@ export const PLANTED = {
   },
 
   vrrpPriority(directory: string) {
-    cpSync(join(LABS, 'gateway-pair'), directory, { recursive: true });
+    writeGatewayPair(directory);
     return (copy: string) => edit(join(copy, 'gateway-pair.clab.yml'), 'PRIORITY: 150', 'PRIORITY: 50');
   },
 
   firewallRule(directory: string) {
-    cpSync(join(LABS, 'gateway-pair'), directory, { recursive: true });
-    const lab = join(directory, 'gateway-pair.clab.yml');
+    const lab = writeGatewayPair(directory);
     edit(lab, 'image: chaos/keepalived', 'image: chaos/firewall');
     edit(lab, '      binds:\n', '      binds:\n        - nftables.conf:/etc/nftables.conf:ro\n');
     const rules =
@@ -70,16 +77,27 @@ export function writeBothLabs(root: string, name: keyof typeof PLANTED): void {
   plant(join(root, 'new'));
 }
 
-/** Writes a lab in which a switch joins these nodes. They get the addresses 10.1.0.1, 10.1.0.2 and so on. */
-export function writeLan(file: string, hosts: Record<string, object>, switchCommands: string[] = []): void {
+/** Gives the hosts the addresses 10.1.0.1, 10.1.0.2 and so on. */
+function addAddresses(hosts: Record<string, object>): Record<string, object> {
   const entries = Object.entries(hosts).map(([name, node], i) => [
     name,
     { exec: [`ip address add 10.1.0.${i + 1}/24 dev eth1`], ...node },
   ]);
-  const topology = {
-    defaults: { kind: 'linux', image: 'chaos/linux' },
-    nodes: { ...Object.fromEntries(entries), sw: { image: 'chaos/bridge', exec: switchCommands } },
-    links: Object.keys(hosts).map((name, i) => ({ endpoints: [`sw:eth${i + 1}`, `${name}:eth1`] })),
-  };
+  return Object.fromEntries(entries);
+}
+
+function writeLab(file: string, nodes: Record<string, object>, links: readonly object[]): void {
+  const topology = { defaults: { kind: 'linux', image: 'chaos/linux' }, nodes, links };
   writeFileSync(file, JSON.stringify({ name: 'lan', topology }));
+}
+
+/** Writes a lab in which a switch joins these hosts. */
+export function writeLan(file: string, hosts: Record<string, object>, switchCommands: string[] = []): void {
+  const links = Object.keys(hosts).map((name, i) => ({ endpoints: [`sw:eth${i + 1}`, `${name}:eth1`] }));
+  writeLab(file, { ...addAddresses(hosts), sw: { image: 'chaos/bridge', exec: switchCommands } }, links);
+}
+
+/** Writes a lab in which one link joins two hosts. It has the fewest failures to try. */
+export function writePair(file: string, hosts: Record<string, object>, linkKeys: object = {}): void {
+  writeLab(file, addAddresses(hosts), [{ endpoints: Object.keys(hosts).map((name) => `${name}:eth1`), ...linkKeys }]);
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -10,11 +10,11 @@ import { listBuiltKernels } from '../../../src/experiment/kernel/find-kernel.ts'
 import { chaos } from '../../cli/chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { waitFor } from '../queue/queue-testbed.ts';
-import { edit, PLANTED, writeBothLabs, writeLan } from './planted-mistakes.ts';
+import { edit, PLANTED, writeLan, writePair } from './planted-mistakes.ts';
 import { assertScenariosDiffer, listCases, runReview } from './run-review.ts';
 
 const MAIN = fileURLToPath(new URL('../../../dist/cli/main.js', import.meta.url));
-const SHORT_OPTIONS = '--kind carrier-loss --rate 2/s --hold 10s --moments 1';
+const SHORT_OPTIONS = '--kind carrier-loss --rate 2/s --hold 10s --recovery 10s --moments 1';
 
 describe('chaos review', function () {
   this.timeout(1_500_000);
@@ -32,9 +32,9 @@ describe('chaos review', function () {
     git('add', '.');
     git('commit', '-m', 'Add the lab');
     // Each failure that differs costs at least 9 runs, so this mistake affects only one.
-    edit(join(path(), 'lab/gateway-pair.clab.yml'), '150, ADVERT: ${ADVERT:=0.3}', '150, ADVERT: 1');
+    edit(join(path(), 'lab/gateway-pair.clab.yml'), '150, ADVERT: 1', '150, ADVERT: 3');
     const args =
-      `review HEAD lab --kind node-stop --rate 10/s --hold 10s --moments 1 --new-image alpine:3.19=alpine:3.20 --out out`.split(
+      `review HEAD lab --kind node-stop --rate 2/s --hold 15s --recovery 15s --moments 1 --new-image alpine:3.19=alpine:3.20 --out out`.split(
         ' ',
       );
     const read = (name: string) => readFileSync(join(path(), 'out', name), 'utf8');
@@ -72,7 +72,7 @@ describe('chaos review', function () {
 
   it('finds the switch as the single point of failure of a gateway, and resumes with the same result', () => {
     PLANTED.vrrpPriority(join(path(), 'lab'));
-    const args = 'lab --kind node-stop --rate 10/s --hold 10s --moments 1';
+    const args = 'lab --kind node-stop --rate 5/s --hold 10s --recovery 10s --moments 1';
     const { failures, runCount } = runReview(path(), args, 1);
     assert.deepEqual(
       failures.slice(0, 2).map((each) => [each.case, each.severity]),
@@ -110,7 +110,7 @@ describe('chaos review', function () {
   });
 
   it('does not pass two image tags for which it runs the same built-in image', () => {
-    writeLan(join(path(), 'pair.clab.yml'), { a: { image: 'alpine:3.19' }, b: {} });
+    writePair(join(path(), 'pair.clab.yml'), { a: { image: 'alpine:3.19' }, b: {} });
     const options = `--new-image alpine:3.19=alpine:3.20 ${SHORT_OPTIONS}`;
     const { undecided } = runReview(path(), `pair.clab.yml ${options}`, 2);
     assert.match(undecided.join(), /^The change from alpine:3\.19 to alpine:3\.20 was not tested/);
@@ -155,15 +155,13 @@ describe('chaos review', function () {
       ['old', '0.1%'],
       ['new', '20%'],
     ]) {
-      const file = join(path(), `${side}.clab.yml`);
-      writeLan(file, { a: {}, b: {} });
-      const lab = JSON.parse(readFileSync(file, 'utf8'));
-      lab.topology.links[0].vars = { chaos: { name: 'wan', delay: '5ms', loss } };
-      writeFileSync(file, JSON.stringify(lab));
+      const vars = { chaos: { name: 'wan', delay: '5ms', loss } };
+      writePair(join(path(), `${side}.clab.yml`), { a: {}, b: {} }, { vars });
     }
+    // The review chooses the rate.
     const { differences, changes } = runReview(
       path(),
-      'old.clab.yml new.clab.yml --kind carrier-loss --hold 10s --moments 1',
+      'old.clab.yml new.clab.yml --kind carrier-loss --hold 10s --recovery 10s --moments 1',
       1,
     );
     assert.deepEqual(changes, [
@@ -184,8 +182,11 @@ describe('chaos review', function () {
   });
 
   it('reports a lab that does not start, and keeps its run', () => {
-    writeBothLabs(path(), 'vrrpPriority');
-    edit(join(path(), 'new/gateway-pair.clab.yml'), '10.0.0.10/24 dev eth1', '10.0.0.10/24 dev eth9');
+    for (const side of ['old', 'new']) {
+      mkdirSync(join(path(), side));
+      writePair(join(path(), side, 'pair.clab.yml'), { client: {}, server: {} });
+    }
+    edit(join(path(), 'new/pair.clab.yml'), '10.1.0.1/24 dev eth1', '10.1.0.1/24 dev eth9');
     const { headline } = runReview(path(), 'old new', 2);
     assert.match(headline, /^The new lab gives no result without failures: .*client.*new-startup\/report\.html/);
     assert.ok(existsSync(join(path(), 'out/new-startup/report.html')));
