@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { useTempDirectory } from '../../scratch.ts';
-import { PLANTED, writeBothLabs, writeLan } from './planted-mistakes.ts';
+import { PLANTED, writeBothLabs, writeLan, writePair } from './planted-mistakes.ts';
 import { assertScenariosDiffer, listCases, runReview } from './run-review.ts';
 
 const SEEDS = Number(process.env.CHAOS_TEST_SEEDS ?? 1);
@@ -13,17 +13,20 @@ describe('chaos review of planted mistakes', function () {
   this.timeout(1_500_000);
   const { path } = useTempDirectory();
 
-  /** Each difference costs at least nine runs, so most tests try only the failures that they check. */
+  /**
+   * Each difference costs at least nine runs, so most tests try only the failures that they check. A second moment would
+   * only repeat the failures that do not differ.
+   */
   function review(name: keyof typeof PLANTED, ...options: readonly string[]) {
     writeBothLabs(path(), name);
-    const report = runReview(path(), ['old new', ...options].join(' '), 1);
+    const report = runReview(path(), ['old new --moments 1', ...options].join(' '), 1);
     assert.notEqual(report.differences.length, 0, report.headline);
     assertScenariosDiffer(path(), report.differences[0]);
     return report;
   }
 
   it('reports the links of the path that an OSPF cost has made the best one', () => {
-    const report = review('ospfCost', '--kind black-hole --rate 10/s');
+    const report = review('ospfCost', '--kind black-hole --rate 10/s --hold 10s --recovery 15s');
     const silent = listCases(report, 'worse').filter((each) => each.startsWith('black-hole'));
     assert.deepEqual(silent, ['black-hole r2~r3', 'black-hole r3~r4', 'black-hole r4~r1']);
     // Only the direction from the client uses the link with the new cost.
@@ -35,7 +38,8 @@ describe('chaos review of planted mistakes', function () {
   });
 
   it('reports a missing BGP neighbor, and the failures that no longer have a backup path', () => {
-    const report = review('bgpNeighbor');
+    // The review derives the durations. A shorter recovery would end before the sessions are up again.
+    const report = review('bgpNeighbor', '--rate 5/s');
     assert.deepEqual(listCases(report, 'worse'), ['black-hole r1~r2', 'carrier-loss r1~r2', 'no failure']);
     assert.equal(report.differences.length, 3);
     assert.equal(report.headline, 'Found 3 regressions.');
@@ -43,7 +47,7 @@ describe('chaos review of planted mistakes', function () {
   });
 
   it('reports that a keepalived priority has swapped the roles of the routers', () => {
-    const report = review('vrrpPriority', '--rate 10/s --hold 10s');
+    const report = review('vrrpPriority', '--rate 5/s --hold 10s --recovery 10s');
     assert.deepEqual(
       ['worse', 'changed', 'better'].map((change) => listCases(report, change)),
       [ofRouter('r2'), ['no failure'], ofRouter('r1')],
@@ -55,7 +59,7 @@ describe('chaos review of planted mistakes', function () {
   });
 
   it('reports the two masters that a firewall rule against VRRP causes', () => {
-    const { differences } = review('firewallRule', '--kind node-stop --rate 10/s --hold 10s');
+    const { differences } = review('firewallRule', '--kind node-stop --rate 5/s --hold 10s --recovery 10s');
     assert.equal(
       differences[0].effects[0].sentence,
       'Without any failure, address 10.0.0.254 is now on several nodes.',
@@ -67,28 +71,30 @@ describe('chaos review of planted mistakes', function () {
     );
   });
 
-  function reviewRedis(newEnv: object, options: string) {
-    for (const [side, env] of Object.entries({ old: {}, new: newEnv })) {
-      const sentinel = { SENTINEL_WATCHES: '10.1.0.1', SENTINEL_SETTINGS: 'down-after-milliseconds 3000' };
-      const replica = { image: 'chaos/redis', env: { ...sentinel, REDIS_FOLLOWS: '10.1.0.1', ...env } };
-      writeLan(join(path(), `${side}.clab.yml`), {
-        a: { image: 'chaos/redis', env: sentinel },
-        b: replica,
-        c: replica,
-      });
-    }
-    return runReview(path(), `old.clab.yml new.clab.yml --hold 15s --rate 2/s --moments 1 ${options}`, 1);
-  }
+  /** By default, an idle server wakes up ten times a second. */
+  const redis = (env: object, ...settings: readonly string[]) => ({
+    image: 'chaos/redis',
+    env: { ...env, REDIS_SETTINGS: ['hz 2', ...settings].join('; ') },
+  });
+  const reviewRedis = (options: string) =>
+    runReview(path(), `old.clab.yml new.clab.yml --rate 2/s --moments 1 ${options}`, 1);
 
   it('reports that no replica replaces a Redis primary that is cut off', () => {
-    const report = reviewRedis({ REDIS_SETTINGS: 'replica-priority 0' }, '--kind black-hole');
+    const sentinel = { SENTINEL_WATCHES: '10.1.0.1', SENTINEL_SETTINGS: 'down-after-milliseconds 3000' };
+    for (const [side, settings] of Object.entries({ old: [], new: ['replica-priority 0'] })) {
+      const replica = redis({ ...sentinel, REDIS_FOLLOWS: '10.1.0.1' }, ...settings);
+      writeLan(join(path(), `${side}.clab.yml`), { a: redis(sentinel), b: replica, c: replica });
+    }
+    const report = reviewRedis('--kind black-hole --hold 15s');
     assert.deepEqual(listCases(report, 'worse'), ['black-hole sw~a']);
     assert.match(report.differences[0].effects[0].sentence, /the database is now unreachable from [bc] until the link/);
     assertScenariosDiffer(path(), report.differences[0]);
   });
 
-  it('reports Redis replicas that follow a wrong address', () => {
-    const report = reviewRedis({ REDIS_FOLLOWS: '10.1.0.9' }, '--kind carrier-loss');
+  it('reports a Redis replica that follows a wrong address', () => {
+    for (const [side, primary] of Object.entries({ old: '10.1.0.1', new: '10.1.0.9' }))
+      writePair(join(path(), `${side}.clab.yml`), { a: redis({}), b: redis({ REDIS_FOLLOWS: primary }) });
+    const report = reviewRedis('--kind carrier-loss --hold 10s --recovery 10s');
     assert.ok(
       report.differences[0].effects.some(({ sentence }) => sentence.endsWith('a database replica is now out of sync.')),
     );
