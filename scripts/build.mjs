@@ -429,6 +429,7 @@ const { build, transform } = await import('esbuild').catch((error) => {
   console.error('build: esbuild is not installed, so dist/ was not built; run npm ci to install it');
   process.exit();
 });
+if (npmEvent?.startsWith('test')) console.log('Building dist/.');
 rmSync(stamp, { force: true });
 mkdirSync(dist, { recursive: true });
 parts.program ??= await buildProgram(id);

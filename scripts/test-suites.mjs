@@ -89,6 +89,9 @@ const LONG_BROWSER_FILES = [
   'test/browser/dashboard-page.test.ts',
 ];
 
+/** These load few modules and end at once. They start early, so that the output shows progress from the first seconds. */
+const SHORT_FOLDER = 'test/unit/base/';
+
 /**
  * The full titles that each tag selects, in the files of `fast` and in all other files. A tag has no effect in the other
  * kind of file. `@soak` overrides the `@extended` of an enclosing `describe`.
@@ -164,7 +167,9 @@ export function selectTests(
     throw new SelectionError(`scripts/test-suites.mjs lists missing files: ${stale.join(', ')}`);
   }
   const longFiles = [...LONG.map(labFile), ...LONG_BROWSER_FILES].filter((file) => files.includes(file));
-  const parts = [...new Set([...longFiles, ...files.toSorted()])].flatMap(listParts);
+  const sorted = files.toSorted();
+  const shortFiles = sorted.filter((file) => file.startsWith(SHORT_FOLDER));
+  const parts = [...new Set([...longFiles, ...shortFiles, ...sorted])].flatMap(listParts);
   const expandName = (name) => {
     if (files.includes(name)) return parts.filter(({ file }) => file === name);
     if (Object.hasOwn(GROUPS, name)) return GROUPS[name].flatMap(expandName);
