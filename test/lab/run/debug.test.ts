@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import yaml from 'js-yaml';
+import * as yaml from 'js-yaml';
 import { SEED } from './chaos-run.ts';
 
 const main = fileURLToPath(new URL('../../../dist/cli/main.js', import.meta.url));

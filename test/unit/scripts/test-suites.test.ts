@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import yaml from 'js-yaml';
+import * as yaml from 'js-yaml';
 import { globSync } from 'tinyglobby';
 import { PIECES } from '../../../scripts/soak-pieces.mjs';
 import { TAGS, getFileSuite, getTitlePattern, selectTests } from '../../../scripts/test-suites.mjs';
