@@ -21,7 +21,7 @@ import { listBundledComposeFiles, loadComposeTemplate } from '../../orchestratio
 import { deriveNetworkTemplate } from '../init/network-template.ts';
 import { readLabWithFixes } from '../../orchestration/init/readable-lab.ts';
 import { STARTER_TEMPLATE } from '../../orchestration/init/starter.ts';
-import { writeTemplate, type ScenarioTemplate } from '../../orchestration/init/template.ts';
+import { writeTemplate, type InitTemplate } from '../../orchestration/init/template.ts';
 
 export const command = defineCommand({
   name: 'init',
@@ -87,7 +87,7 @@ interface InitRequest {
   readonly note?: string;
 }
 
-async function loadTemplate({ bundledScenarioFile, compose, directory }: InitRequest): Promise<ScenarioTemplate> {
+async function loadTemplate({ bundledScenarioFile, compose, directory }: InitRequest): Promise<InitTemplate> {
   if (compose !== undefined) return loadComposeTemplate(compose.file, directory, compose.isBundled);
   return bundledScenarioFile === undefined ? STARTER_TEMPLATE : await loadBundledTemplate(bundledScenarioFile);
 }

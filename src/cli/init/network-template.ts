@@ -8,7 +8,7 @@ import type { ResultsLayout } from '../../orchestration/trials/results-directory
 import { runTrialCommand } from '../trials/trial-command.ts';
 import type { ReadableLab } from '../../orchestration/init/readable-lab.ts';
 import { nameScenario } from '../../orchestration/init/scenario-text.ts';
-import { rejectExistingFiles, type ScenarioTemplate } from '../../orchestration/init/template.ts';
+import { rejectExistingFiles, type InitTemplate } from '../../orchestration/init/template.ts';
 import { trySetups } from '../../orchestration/init/try-setups.ts';
 import { createInstaller } from '../with-images.ts';
 
@@ -22,7 +22,7 @@ export async function deriveNetworkTemplate(
   lab: ReadableLab,
   directory: string,
   io: Io,
-): Promise<ScenarioTemplate | number> {
+): Promise<InitTemplate | number> {
   const { topology } = lab;
   const { name, path } = nameScenario(topology);
   rejectVendorLab(topology, 'chaos init needs the warp clock, which cannot run them');
@@ -32,7 +32,7 @@ export async function deriveNetworkTemplate(
     });
   }
   rejectExistingFiles(directory, [path]);
-  const result: { template?: ScenarioTemplate; runs?: string } = {};
+  const result: { template?: InitTemplate; runs?: string } = {};
   const startMs = performance.now();
   const exitCode = await runTrialCommand(LAYOUT, { out: undefined, quiet: false }, { io, hosts: undefined }, () => ({
     subject: name,

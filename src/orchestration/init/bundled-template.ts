@@ -8,13 +8,13 @@ import { makePlan } from '../../experiment/plan/make-plan.ts';
 import type { ScenarioFileReader } from '../../experiment/plan/plan-context.ts';
 import { selectVariants } from '../../input/scenario/variants.ts';
 import { DEFAULT_SEED, readScenarioLab, readScenarioFile } from '../runner/read/read-plan.ts';
-import { SCHEMA_COMMENT, type ScenarioTemplate, type TemplateFile } from './template.ts';
+import { SCHEMA_COMMENT, type InitTemplate, type TemplateFile } from './template.ts';
 
 /**
  * Loads a bundled scenario with its lab and the other files that it reads. The scenario goes to the top of the target
  * directory. Labs stay under labs/, so the relative paths between them remain valid.
  */
-export async function loadBundledTemplate(file: string): Promise<ScenarioTemplate> {
+export async function loadBundledTemplate(file: string): Promise<InitTemplate> {
   const scenario = readScenarioFile(file);
   const traceFiles = new Set<string>();
   const files: ScenarioFileReader = (name) => {

@@ -6,7 +6,7 @@ import { readLab } from '../runner/read/read-lab.ts';
 import { toScenarioPath } from '../trials/results-directory.ts';
 import { readTemplateFile } from './bundled-template.ts';
 import { deriveScenario } from './derive-scenario.ts';
-import type { ScenarioTemplate } from './template.ts';
+import type { InitTemplate } from './template.ts';
 
 /** Returns the absolute path of each bundled Compose file, by the name of its lab. */
 export function listBundledComposeFiles(): ReadonlyMap<string, string> {
@@ -18,7 +18,7 @@ export function listBundledComposeFiles(): ReadonlyMap<string, string> {
  * Derives a scenario from a Compose file. A bundled file is copied with it.
  * @throws ChaosError 'usage' if no service keeps running
  */
-export function loadComposeTemplate(file: string, directory: string, isBundled: boolean): ScenarioTemplate {
+export function loadComposeTemplate(file: string, directory: string, isBundled: boolean): InitTemplate {
   const { topology } = readLab(file, {});
   if (!topology.nodes.some(({ process }) => process !== undefined && !process.isOneShot)) {
     throw new ChaosError('usage', `cannot write a scenario for ${file}: it has no service that keeps running`, {

@@ -4,7 +4,7 @@ import type { TestedCut } from '../../search/review/first-scenario/choose-cut.ts
 import type { YamlSection } from '../../search/review/review-runner.ts';
 import { toDuration } from '../../search/review/sampling/lab-experiment.ts';
 import { flow, formatHeader, nameScenario } from './scenario-text.ts';
-import type { ScenarioTemplate } from './template.ts';
+import type { InitTemplate } from './template.ts';
 
 const MAX_LISTED = 4;
 
@@ -19,7 +19,7 @@ export function formatCutScenario(
   cut: TestedCut,
   labNotes: readonly string[],
   failedScripts: readonly string[],
-): ScenarioTemplate {
+): InitTemplate {
   const { link, sections, pings } = cut;
   const allWork = (list: TestedCut['pings']): string => list.map(({ signal }) => signal).join(' and ');
   const describe = (list: TestedCut['unanswered']): string =>

@@ -6,7 +6,7 @@ import { COMMAND_SERVICE } from '../../lab/drivers/node-command.ts';
 import type { Topology, TopologyNode } from '../../model/topology/topology.ts';
 import { findStores, type FoundStore } from './find-stores.ts';
 import { flow, formatHeader, nameScenario } from './scenario-text.ts';
-import type { ScenarioTemplate } from './template.ts';
+import type { InitTemplate } from './template.ts';
 import { formatList } from '../../base/text/format.ts';
 
 /** A range of published ports can have thousands. */
@@ -31,7 +31,7 @@ type Part = Partial<Record<'observe' | 'probes' | 'ready' | 'expect' | 'notes' |
  * Writes a first scenario for a lab of application containers. It contains no values from their environment.
  * @param labFile the path of the lab file from the scenario's directory
  */
-export function deriveScenario(topology: Topology, labFile: string): ScenarioTemplate {
+export function deriveScenario(topology: Topology, labFile: string): InitTemplate {
   const { path } = nameScenario(topology);
   const services = topology.nodes.filter(({ process }) => process !== undefined && !process.isOneShot);
   const healthChecks = services.flatMap(({ settings }) => settings?.healthcheck ?? []);

@@ -1,4 +1,4 @@
-import { SCHEMA_COMMENT, type ScenarioTemplate } from './template.ts';
+import { SCHEMA_COMMENT, type InitTemplate } from './template.ts';
 
 const STARTER_LAB_YAML = `# A lab is a containerlab topology file. This lab has two Linux nodes and one link.
 name: two-nodes
@@ -36,7 +36,7 @@ expect:
 `;
 
 /** The files that `chaos init` writes when no bundled scenario is named. */
-export const STARTER_TEMPLATE: ScenarioTemplate = {
+export const STARTER_TEMPLATE: InitTemplate = {
   scenario: { path: 'two-nodes.yml', content: STARTER_SCENARIO_YAML },
   files: [{ path: 'two-nodes.clab.yml', content: STARTER_LAB_YAML }],
 };

@@ -29,7 +29,7 @@ export interface TemplateFile {
 }
 
 /** A scenario with all the files that it needs. */
-export interface ScenarioTemplate {
+export interface InitTemplate {
   readonly scenario: TemplateFile;
   readonly files: readonly TemplateFile[];
   /** Messages for the user about the limits of the scenario. */
@@ -50,7 +50,7 @@ export interface WrittenTemplate {
  * either, because no run depends on it.
  * @throws ChaosError 'usage' if any other file already exists
  */
-export function writeTemplate({ scenario, files }: ScenarioTemplate, directory: string): WrittenTemplate {
+export function writeTemplate({ scenario, files }: InitTemplate, directory: string): WrittenTemplate {
   const inDirectory = (file: TemplateFile): TemplateFile => ({
     ...file,
     path: join(directory, file.path),

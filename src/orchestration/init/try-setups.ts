@@ -11,7 +11,7 @@ import { toScenarioPath } from '../trials/results-directory.ts';
 import type { TrialBatch } from '../trials/trial-batch.ts';
 import { formatCutScenario } from './cut-scenario.ts';
 import { readIfValid, readLabTopology, type ReadableLab } from './readable-lab.ts';
-import type { ScenarioTemplate } from './template.ts';
+import type { InitTemplate } from './template.ts';
 import type { ImageInstaller } from '../runner/images/install-images.ts';
 
 /** The default seed of `chaos run`. */
@@ -45,12 +45,12 @@ export async function trySetups(
   directory: string,
   batch: TrialBatch,
   installer: ImageInstaller,
-): Promise<ScenarioTemplate> {
+): Promise<InitTemplate> {
   const { file } = lab.topology;
   const { images } = lab.keys;
   const target = { host: undefined, installer };
   const choices = lab.keys.setup.length > 0 ? [lab.keys.setup] : listSetupChoices(lab.topology);
-  const flawed: (() => Promise<ScenarioTemplate | undefined>)[] = [];
+  const flawed: (() => Promise<InitTemplate | undefined>)[] = [];
   const failedScripts = new Set<string>();
   let hasAddresses = false;
   for (const [index, setup] of choices.entries()) {
@@ -68,7 +68,7 @@ export async function trySetups(
     const derive = async (
       listNotes: (cut: TestedCut) => readonly string[],
       repair?: string,
-    ): Promise<ScenarioTemplate | undefined> => {
+    ): Promise<InitTemplate | undefined> => {
       const cut = survey && (await chooseCut(runner, survey));
       const path = toScenarioPath(directory, file);
       const hints = topology.notHonoured.flatMap(({ key, message }) => (key === SETUP_HINT_KEY ? message : []));
