@@ -22,7 +22,8 @@ export class ReportByFile extends Base {
   constructor(runner, options) {
     super(runner, options);
     ReportByFile.#reports.push(this);
-    let file = emptyFile();
+    const { tag } = options.reporterOptions;
+    let file = emptyFile(tag);
     const addDuration = ({ file: path, duration = 0 }) => {
       file.path ||= path;
       file.ms += duration;
@@ -51,14 +52,22 @@ export class ReportByFile extends Base {
       ReportByFile.#files.push(file);
       console.log(`${ReportByFile.#formatProgress()} ${formatFileLine(file)}`);
       if (file.failures.length > 0) Base.list(file.failures);
-      file = emptyFile();
+      file = emptyFile(tag);
     });
   }
 
-  /** @param count the number of files in all runs. A file counts once for each suite in which it runs. */
-  static printStart(count) {
-    ReportByFile.#expectedCount = count;
-    console.log(`Running ${count} test ${count === 1 ? 'file' : 'files'}.`);
+  /** @param parts the selected tests of all runs. A file has one part for each of its suites. */
+  static printStart(parts) {
+    ReportByFile.#expectedCount = parts.length;
+    const count = new Set(parts.map(({ file }) => file)).size;
+    const split = count === parts.length ? '' : ` in ${parts.length} parts, because tagged tests run separately`;
+    console.log(`Running ${count} test ${count === 1 ? 'file' : 'files'}${split}.`);
+  }
+
+  static printInterrupted() {
+    const failed = ReportByFile.#files.filter(({ failures }) => failures.length > 0);
+    console.log(`\nInterrupted at ${ReportByFile.#formatProgress()}. Files with failures so far: ${failed.length}`);
+    for (const file of failed) console.log(formatFileLine(file));
   }
 
   static #formatProgress() {
@@ -87,12 +96,12 @@ export class ReportByFile extends Base {
   }
 }
 
-const emptyFile = () => ({ path: '', ms: 0, cpuSeconds: 0, tests: 0, skipped: 0, failures: [] });
+const emptyFile = (tag) => ({ path: '', tag, ms: 0, cpuSeconds: 0, tests: 0, skipped: 0, failures: [] });
 
-function formatFileLine({ path, ms, cpuSeconds, tests, skipped, failures }) {
+function formatFileLine({ path, tag, ms, cpuSeconds, tests, skipped, failures }) {
   const times = `${cpuSeconds.toFixed(1).padStart(5)} s CPU ${(ms / 1000).toFixed(0).padStart(4)} s elapsed`;
   const counts = [
-    `${tests} ${tests === 1 ? 'test' : 'tests'}`,
+    `${tests} ${tests === 1 ? 'test' : 'tests'}${tag === undefined ? '' : ` with @${tag}`}`,
     ...(skipped > 0 ? [`${skipped} SKIPPED: cannot run on this machine`] : []),
     ...(failures.length > 0 ? [`${failures.length} FAILED`] : []),
   ];

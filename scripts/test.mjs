@@ -20,6 +20,8 @@ const settings = require('../.mocharc.cjs');
 const { timeoutFor } = require('./test-timeouts.cjs');
 const PRIORITY_MODULE = fileURLToPath(new URL('priority.mjs', import.meta.url));
 const CPU_TIME_MODULE = fileURLToPath(new URL('cpu-time.mjs', import.meta.url));
+const USAGE = `Usage: npm run test:all -- [SUITE | FILE]... [--except SUITE | FILE]...
+For --grep and the other options of mocha, use: npx mocha FILE`;
 const CPUS = availableParallelism();
 /** Each group starts a worker, which loads the sources again. Larger groups leave a CPU idle for longer at the end. */
 const FILES_PER_GROUP = 8;
@@ -28,14 +30,17 @@ const FILES_PER_GROUP = 8;
 process.execArgv.splice(0, Infinity, ...settings['node-option'].map((option) => `--${option}`));
 
 const parts = selectParts();
-ReportByFile.printStart(parts.length);
+ReportByFile.printStart(parts);
 
 const interrupted = new Promise((resolve) => process.on('SIGINT', () => resolve('interrupted')));
 const tally = openTally();
 const failures = await Promise.race([runAll(), interrupted]);
 await removePriorityGroup();
 const { summary, problem } = tally.close();
-if (failures === 'interrupted') process.exit(130);
+if (failures === 'interrupted') {
+  ReportByFile.printInterrupted();
+  process.exit(130);
+}
 ReportByFile.printAll();
 if (summary !== undefined) console.log(summary);
 if (problem !== undefined) console.error(problem);
@@ -52,7 +57,7 @@ function selectParts() {
     return selectTests(scope, names.map(normalize), values.except.map(normalize));
   } catch (error) {
     if (!(error instanceof SelectionError || error.code?.startsWith('ERR_PARSE_ARGS'))) throw error;
-    console.error(error.message);
+    console.error(error instanceof SelectionError ? error.message : USAGE);
     return process.exit(64);
   }
 }
@@ -119,6 +124,7 @@ async function run(files, jobs, { tag, ...options }) {
   if (files.length === 0) return 0;
   const mocha = new Mocha({
     reporter: ReportByFile,
+    reporterOptions: { tag },
     diff: true,
     grep: getTitlePattern(getFileSuite(files[0]), tag),
     timeout: timeoutFor(files),
