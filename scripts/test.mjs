@@ -21,7 +21,7 @@ const { timeoutFor } = require('./test-timeouts.cjs');
 const PRIORITY_MODULE = fileURLToPath(new URL('priority.mjs', import.meta.url));
 const CPU_TIME_MODULE = fileURLToPath(new URL('cpu-time.mjs', import.meta.url));
 const USAGE = `Usage: npm run test:all -- [SUITE | FILE]... [--except SUITE | FILE]...
-For --grep and the other options of mocha, use: npx mocha FILE`;
+docs/contributing/testing.md lists the suites. For --grep and the other options of mocha, use: npx mocha FILE`;
 const CPUS = availableParallelism();
 /** Each group starts a worker, which loads the sources again. Larger groups leave a CPU idle for longer at the end. */
 const FILES_PER_GROUP = 8;
