@@ -42,15 +42,22 @@ export function readAverageChanges(
   }
   const phaseNs = probe?.seconds[0]?.since ?? 0;
   const getPeriodStartNs = (ns: number): number => phaseNs + Math.floor((ns - phaseNs) / overNs) * overNs;
-  const [firstNs, lastNs] = [getPeriodStartNs(fromNs) + overNs, getPeriodStartNs(toNs - 1)];
-  const inner = firstNs < lastNs ? listValues(firstNs, lastNs) : [];
-  const values = [[fromNs, head] as const, ...inner, ...(firstNs <= lastNs ? [[lastNs, tail] as const] : [])];
+  // With periods from each whole second and a window from 0.3 s to 3.6 s, `head` counts until 1 s, and `tail` from 3 s.
+  const headEndNs = getPeriodStartNs(fromNs) + overNs;
+  const tailStartNs = getPeriodStartNs(toNs - 1);
+  const inner = headEndNs < tailStartNs ? listValues(headEndNs, tailStartNs) : [];
+  const hasSeveralPeriods = headEndNs <= tailStartNs;
+  const values = [[fromNs, head] as const, ...inner, ...(hasSeveralPeriods ? [[tailStartNs, tail] as const] : [])];
   const intervalNs = probe?.intervalNs ?? 0;
   const overlapNs = getLatencyOverlapNs(intervalNs, overNs);
   const changes = values.map(([startNs, value], i) => {
     if (i === 0) return toExactChange(path, value, fromNs);
-    const shiftNs = overlapNs * (Number(value === null) - Number(values[i - 1]?.[1] === null));
-    return toExactChange(path, value, Math.max(fromNs, Math.max(startNs, firstNs) + shiftNs));
+    // A known value extends into an unknown period on either side.
+    const isUnknown = value === null;
+    const wasUnknown = values[i - 1]?.[1] === null;
+    const shiftNs = overlapNs * (Number(isUnknown) - Number(wasUnknown));
+    const changeNs = Math.max(startNs, headEndNs) + shiftNs;
+    return toExactChange(path, value, Math.max(fromNs, changeNs));
   });
   const sliding = withSlidingSeconds(changes, path, { fromNs, toNs }, intervalNs, log);
   return withCrossingSlots(sliding, path, { fromNs, toNs }, intervalNs, log);

@@ -49,9 +49,11 @@ export function readTruth(expression: Expression, wanted: boolean, window: ReadW
   const mayHold = ({ possible }: Segment): boolean => possible.includes(wanted) || possible.includes(null);
   const mustHold = ({ possible }: Segment): boolean => possible.every(isWanted);
   const possible = mergeSpans(segments.filter(mayHold));
-  const may =
-    lenientSegments === segments ? possible : selectOverlapping(possible, mergeSpans(lenientSegments.filter(mayHold)));
+  // A span that only touches an edge of the window is excused. Any other span counts with its full length.
+  const hasExcusedEdges = lenientSegments !== segments;
+  const may = hasExcusedEdges ? selectOverlapping(possible, mergeSpans(lenientSegments.filter(mayHold))) : possible;
   const counted = selectOverlapping(segments, may);
+
   const { core } = getInnerSpans(expression, window, log);
   const inCore = counted.map((segment) =>
     segment.fromNs >= core.fromNs && segment.toNs <= core.toNs ? segment : { ...segment, ...intersect(segment, core) },
@@ -59,7 +61,9 @@ export function readTruth(expression: Expression, wanted: boolean, window: ReadW
   const selectInCore = (predicate: (segment: Segment) => boolean): readonly TimeSpan[] =>
     mergeSpans(inCore.filter(predicate));
   const must = selectInCore(mustHold);
-  const [seen, unknown] = [selectInCore((each) => each.seen === wanted), selectInCore((each) => each.seen === null)];
+  const seen = selectInCore((segment) => segment.seen === wanted);
+  const unknown = selectInCore((segment) => segment.seen === null);
+
   // A period before a fault is only one part of its check's window, so it may be short.
   const isTooShort = window.precedesFault !== true && window.toNs - window.fromNs < getStalenessNs(expression, log);
   if (must.length === 0 && isTooShort) {
@@ -67,14 +71,16 @@ export function readTruth(expression: Expression, wanted: boolean, window: ReadW
     const doubt = { ...whole, cause: 'short-window', signals: [], maxChanges: Infinity } as const;
     return { must, may: [whole], extent: { must, may: [whole] }, seen, unknown, doubts: [doubt] };
   }
+
   const gaps = mergeSpans(counted.filter((segment) => segment.seen === null));
   const doubtful = subtract(may, must);
+  const margins = subtract([window], mergeSpans([core]));
   // A margin of one or two samples is a matter of timing.
-  const inMargins = subtract([window], mergeSpans([core]))
-    .filter((margin) => totalNs([margin]) > 2 * getSlowestNs(expression, log))
-    .flatMap((margin) =>
-      mergeSpans(counted.filter(({ seen: value }) => value === wanted).map((each) => intersect(each, margin))),
-    );
+  const wideMargins = margins.filter((margin) => totalNs([margin]) > 2 * getSlowestNs(expression, log));
+  const inMargins = wideMargins.flatMap((margin) => {
+    const seenSegments = counted.filter((segment) => segment.seen === wanted);
+    return mergeSpans(seenSegments.map((segment) => intersect(segment, margin)));
+  });
   const doubts =
     doubtful.length === 0
       ? []

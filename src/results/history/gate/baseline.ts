@@ -17,37 +17,37 @@ export interface Baseline extends EarlierRuns {
   readonly commands: ReadonlySet<string>;
 }
 
-/** @param allBatches the batches of one scenario variant, oldest first */
+/**
+ * Replays the batches of one scenario variant. The first batch starts the baseline. A later one is skipped if it ran
+ * another experiment, or fewer seeds. For example, after batches with 5, 3 and 5 seeds, the baseline has the first and
+ * the third one.
+ * @param allBatches oldest first
+ */
 export function buildBaseline(allBatches: readonly RunEntries[], tolerance: number): Baseline | undefined {
   const batches = allBatches.map((batch) => listUsableRuns(batch)).filter(({ length }) => length > 0);
   const [start] = batches;
   if (start === undefined) return undefined;
   const levels = new Map<string, Level>();
   const commands = new Set<string>();
-  let [reference, seedCount] = [start, countSeeds(start)];
+  let reference = start;
+  let seedCount = countSeeds(start);
   let lastCrash: Baseline['lastCrash'];
   for (const batch of batches) {
-    if (findHiddenCrash(reference, lastCrash, batch).length > 0) continue;
+    const mayHideCrash = findHiddenCrash(reference, lastCrash, batch).length > 0;
+    if (mayHideCrash) continue;
     const edits = [...findEdits(reference, batch), ...findAbsentResults(reference, batch)];
-    const isOld = ![...reference, ...batch].some(recordsFaults);
-    if (isOld) {
+    const isFromOldVersion = ![...reference, ...batch].some(recordsFaults);
+    const isSameExperiment = edits.length === 0 && countSeeds(batch) >= seedCount;
+    if (isFromOldVersion) {
       seedCount = Math.min(seedCount, countSeeds(batch));
       acceptOldEdits(levels, new Set(edits.map(({ what }) => what)), batch);
-    } else if (edits.length > 0 || countSeeds(batch) < seedCount) continue;
+    } else if (!isSameExperiment) continue;
+
     lastCrash = batch.findLast(hasCrash);
-    let hasNewFailure = false;
-    for (const [key, samples] of collectSamples(batch)) {
-      const level = levels.get(key);
-      const hasFailure = samples.some(
-        ({ run, measure, value }) => !measure && value === true && run.outcome !== 'pass',
-      );
-      const hasValue = samples.some(({ measure }) => measure === undefined || hasResult(measure));
-      if (level !== undefined) levels.set(key, advanceLevel(level, samples, tolerance));
-      else if (hasValue && (!hasFailure || isOld || batch === start)) levels.set(key, startLevel(samples));
-      hasNewFailure ||= hasFailure && levels.get(key)?.lastGood !== samples.at(-1)?.run;
-    }
+    const acceptsFailures = isFromOldVersion || batch === start;
+    const { hasNewFailure } = updateLevels(levels, batch, { tolerance, acceptsFailures });
     // A stricter check becomes part of the baseline only once it has passed, so that the edit can be reverted.
-    if (isOld || !hasNewFailure) reference = batch;
+    if (isFromOldVersion || !hasNewFailure) reference = batch;
     for (const { invokedAt } of batch) commands.add(invokedAt);
   }
   const listRuns = (level: Level): RunEntries => listSamples(level).map(({ run }) => run);
@@ -64,6 +64,35 @@ export function buildBaseline(allBatches: readonly RunEntries[], tolerance: numb
       return level === undefined ? reference : listRuns(level);
     },
   };
+}
+
+/**
+ * Advances the level of each check and measure of a batch, or starts it.
+ * @param acceptsFailures whether a check that fails may start a level
+ * @returns whether a check has failed in a way that its level does not accept
+ */
+function updateLevels(
+  levels: Map<string, Level>,
+  batch: RunEntries,
+  { tolerance, acceptsFailures }: { readonly tolerance: number; readonly acceptsFailures: boolean },
+): { readonly hasNewFailure: boolean } {
+  let hasNewFailure = false;
+  for (const [key, samples] of collectSamples(batch)) {
+    const hasFailure = samples.some(isUnexpectedFailure);
+    const hasValue = samples.some(({ measure }) => measure === undefined || hasResult(measure));
+    const mayStart = hasValue && (acceptsFailures || !hasFailure);
+    const level = levels.get(key);
+    if (level !== undefined) levels.set(key, advanceLevel(level, samples, tolerance));
+    else if (mayStart) levels.set(key, startLevel(samples));
+    const isAccepted = levels.get(key)?.lastGood === samples.at(-1)?.run;
+    if (hasFailure && !isAccepted) hasNewFailure = true;
+  }
+  return { hasNewFailure };
+}
+
+/** The value of a check is true if it did not pass. A run with only expected failures still passes. */
+function isUnexpectedFailure({ run, measure, value }: LevelSample): boolean {
+  return measure === undefined && value === true && run.outcome !== 'pass';
 }
 
 /** Groups the results of conclusive runs under the keys 'check NAME' and 'measure NAME'. */

@@ -33,9 +33,11 @@ export function listSubjects(
   history: RunSet,
   tolerance: number,
 ): readonly GateSubject[] {
-  const [chosen, own] = [groupRunsByScenario(selected.runs), groupRunsByScenario(history.runs)];
-  const isOwn = createMembershipTest(history);
-  const earlier = groupBy([...selected.runs.filter((run) => !isOwn(run)), ...history.runs], ({ scenario }) => scenario);
+  const selectedByVariant = groupRunsByScenario(selected.runs);
+  const historyByVariant = groupRunsByScenario(history.runs);
+  const isInHistory = createMembershipTest(history);
+  const earlierRuns = [...selected.runs.filter((run) => !isInHistory(run)), ...history.runs];
+  const earlier = groupBy(earlierRuns, ({ scenario }) => scenario);
   // A job that requires a baseline cannot start its own.
   const refused = new Set(history.records?.flatMap(({ gate, invokedAt }) => (gate?.requiresBaseline ? invokedAt : [])));
   return [...groupBy(tested, ({ scenario }) => scenario)].flatMap(([scenario, all]) => {
@@ -47,11 +49,14 @@ export function listSubjects(
       const isCurrent = ({ invokedAt }: RunEntry): boolean => invokedAt >= (acceptedAt ?? '');
       const knowsLine = (run: RunEntry): boolean =>
         acceptedAt === undefined || run.invokedAt === acceptedAt || run.accept === line;
-      const fixed = chosen.get(key)?.filter(isCurrent) ?? [];
-      const isFixed = selected !== history && fixed.some(knowsLine);
-      const batches = groupRunsByBatch(isFixed ? fixed : (own.get(key)?.filter(isCurrent) ?? []));
-      const start = batches.findIndex(([run]) => isFixed || acceptedAt !== undefined || !refused.has(run!.invokedAt));
-      const baseline = buildBaseline(start < 0 ? [] : batches.slice(start), tolerance);
+      const selectedRuns = selectedByVariant.get(key)?.filter(isCurrent) ?? [];
+      const historyRuns = historyByVariant.get(key)?.filter(isCurrent) ?? [];
+      const usesSelected = selected !== history && selectedRuns.some(knowsLine);
+      const batches = groupRunsByBatch(usesSelected ? selectedRuns : historyRuns);
+
+      const isChosenByUser = usesSelected || acceptedAt !== undefined;
+      const start = batches.findIndex(([run]) => isChosenByUser || !refused.has(run!.invokedAt));
+      const baseline = start < 0 ? undefined : buildBaseline(batches.slice(start), tolerance);
       return { tested: runs, baseline, acceptedAt, isLineValid };
     });
   });
