@@ -4,7 +4,6 @@ import { readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { dirname, join } from 'node:path';
 import { distDirectory, packageRoot } from '../../src/experiment/kernel/package-paths.ts';
-import { compileBundle } from '../../src/base/linux/process/load-bundle.ts';
 
 const read = (file) => readFileSync(join(distDirectory(), file), 'utf8');
 const listPackedFiles = () => [...read('.npmignore').matchAll(/^!\/(.+)$/gm)].map(([, file]) => file);
@@ -59,6 +58,11 @@ describe('the built programs', () => {
   });
 
   it('load the commands from the code cache', () => {
-    assert.equal(compileBundle(join(distDirectory(), 'commands.js')).cachedDataRejected, false);
+    // The cache is valid only with the default flags of V8, which this process does not have.
+    const program = `import { compileBundle } from './base/linux/process/load-bundle.js';
+      console.log(compileBundle('commands.js').cachedDataRejected);`;
+    const argv = ['--input-type=module', '-e', program];
+    const { stdout, stderr } = spawnSync(process.execPath, argv, { cwd: distDirectory(), encoding: 'utf8' });
+    assert.equal(stdout, 'false\n', stderr);
   });
 });
