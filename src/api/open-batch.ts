@@ -47,8 +47,8 @@ export interface OpenBatch {
   map(requests: AsyncIterable<BatchRequest> | Iterable<BatchRequest>): AsyncIterable<BatchResult>;
   /**
    * Waits for the submitted runs, and ends the batch.
-   * @throws ChaosError if two workers of a queue disagreed about a run that was already returned as a pass, or if a random
-   * fault hit no packet with any seed
+   * @throws ChaosError if two workers of a queue disagreed about a run that was already returned as a pass, or if a burst
+   * loss hit no packet with any seed
    */
   close(): Promise<void>;
 }

@@ -81,7 +81,7 @@ export interface RunFile {
   readonly command: readonly string[];
   readonly noFaults: boolean;
   /**
-   * Set if the run is one of several samples, in a batch with several seeds or in a search. A random fault that hits no
+   * Set if the run is one of several samples, in a batch with several seeds or in a search. A burst loss that hits no
    * packet then does not make this run inconclusive.
    */
   readonly hasOtherSeeds?: true;

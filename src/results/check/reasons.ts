@@ -20,7 +20,7 @@ export const RUN_REASONS: Readonly<Record<Exclude<Tag, Doubt['type']>, Reason>> 
   skipped: ["A step's trigger did not fire", "Check its condition in the report, or raise 'at-most'"],
   'ended-at-once': ["A step's end condition was true at its start", "Use a condition that the fault changes, or add 'hold'"],
   interference: ['An action failed, or a guard stopped a step', "Fix the command, set 'rc', or use the guard in a check"],
-  'no-effect': ['A fault met nothing to act on, or a random fault hit no packet', 'Send matching traffic, make the step longer, or use more seeds'],
+  'no-effect': ['A fault met nothing to act on, or a burst loss hit no packet', 'Send matching traffic, make the step longer, or use more seeds'],
   unverified: ["A fault's effect could not be measured", 'Make the step longer, and avoid overlapping faults'],
   'wrong-effect': ['A fault failed, or its measured effect differs from the configured one', 'Compare both values in the report, and avoid overlapping faults'],
   'wrong-duration': ['A step was much shorter or longer than planned', 'Make the step longer, or lower --jobs'],

@@ -57,5 +57,5 @@ export const randomEffectSchema = z.strictObject({
   missProbability: z
     .number()
     .describe('The probability that it hit no packet. It is 0 or 1 for loss and duplication, which are counted.'),
-  isRequired: z.boolean().describe('False if a miss does not prevent a pass, as with `may-be-idle`.'),
+  isRequired: z.boolean().describe('True if a miss prevents a pass, as for a burst loss without `may-be-idle`.'),
 });

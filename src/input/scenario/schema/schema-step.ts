@@ -72,7 +72,7 @@ const stepShape = {
     .boolean()
     .optional()
     .describe(
-      'let the run pass if a fault meets nothing, such as no matching packet, or if a random fault hits no packet',
+      'let the run pass if a fault meets nothing, such as no matching packet, or if a burst loss hits no packet',
     ),
   flap: z
     .strictObject({

@@ -1,4 +1,4 @@
-/** The rule that a random fault must hit a packet with at least one seed. The command and the library both apply it. */
+/** The rule that a burst loss must hit a packet with at least one seed. The command and the library both apply it. */
 import { joinFirst, unique } from '../../../base/collections/lists.ts';
 import { formatCount } from '../../../base/text/format.ts';
 import { findMissedEffects } from '../../../results/check/validity/random-effects.ts';
@@ -12,7 +12,7 @@ export interface SeedEffects extends Pick<Report, 'randomEffects'> {
 const NAME = 'random faults had an effect';
 
 /**
- * Returns undefined if there is nothing to decide, because the random faults had an effect in every run.
+ * Returns undefined if there is nothing to decide, because the burst losses had an effect in every run.
  * @param runs the runs of one scenario
  * @param skipReason set if other seeds are not part of `runs`
  */
@@ -22,7 +22,7 @@ export function evaluateRandomEffects(
 ): Pick<BatchCheck, 'name' | 'outcome' | 'reason'> | undefined {
   const missCount = runs.filter(({ randomEffects = [] }) => findMissedEffects(randomEffects).length > 0).length;
   if (missCount === 0) return undefined;
-  const count = `a random fault missed in ${missCount} of ${formatCount(runs.length, 'run')}`;
+  const count = `a burst loss missed in ${missCount} of ${formatCount(runs.length, 'run')}`;
   if (skipReason !== undefined)
     return { name: NAME, outcome: 'skipped', reason: `${count}; not evaluated, because ${skipReason}` };
   const missed = [...Map.groupBy(runs, ({ variant }) => variant.toSorted().join(', '))].flatMap(([variant, seeds]) =>

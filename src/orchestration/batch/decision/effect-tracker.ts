@@ -14,7 +14,7 @@ export class EffectTracker {
       appendTo(this.#runsByScenario, run.scenario, { variant: run.variant, randomEffects });
   }
 
-  /** @throws ChaosError 'lab-failed' if a random fault had no effect with any seed */
+  /** @throws ChaosError 'lab-failed' if a burst loss had no effect with any seed */
   checkEffects(): void {
     for (const [scenario, runs] of this.#runsByScenario) {
       const check = evaluateRandomEffects(runs);

@@ -7,8 +7,7 @@ import type { RunTimes } from '../log/run-times.ts';
 import type { FaultResult, RandomEffect, StepProblem } from '../result.ts';
 import { totalNs } from '../time-spans.ts';
 
-const MAX_MISS_PROBABILITY = 0.5;
-/** In a fault that also delays packets, a random effect up to this ratio only describes the quality of a line. */
+/** In a profile, a burst loss up to this ratio only describes the quality of a line. */
 const MAX_BACKGROUND_RATIO = 0.01;
 /** netem implements the Markov models, so their loss has the quantity 'impair'. */
 const BURST_QUANTITIES = ['burst-time', 'impair'];
@@ -30,15 +29,12 @@ export function listRandomEffects(
         const activeNs = totalNs(times.steps.get(fault.step)?.active ?? []);
         return fault.doses.flatMap((dose) => (dose.seen > 0 ? { ...dose, activeNs } : []));
       });
-      const slowsPackets = [impairment, ...(trace?.rows ?? [])].some(
-        ({ delayNs = 0, rateBitPerSec }) => delayNs > 0 || rateBitPerSec !== undefined,
-      );
-      const toEffect = (effect: RandomEffect['effect'], missProbability: number, isRare: boolean): RandomEffect => ({
+      const toEffect = (effect: RandomEffect['effect'], missProbability: number, isBurst = false): RandomEffect => ({
         step: id,
         fault: index,
         effect,
         missProbability,
-        isRequired: planned?.mayBeIdle !== true && !(slowsPackets && isRare),
+        isRequired: isBurst && planned?.mayBeIdle !== true,
       });
       // The configured loss of a trace is 0 if no packet came during its lossy rows.
       const hasLossyRows = trace?.rows.some(({ lossRatio = 0 }) => lossRatio > 0) === true;
@@ -47,22 +43,22 @@ export function listRandomEffects(
           ({ quantity, asked }) => quantities.includes(quantity) && asked !== null && (asked > 0 || hasLossyRows),
         );
         // A burst is an outage however rare it is, so it is the subject of a test unless it comes with a profile.
-        const isRare = counts.every(
+        const isBurst = counts.some(
           ({ quantity, asked }) =>
-            (asked ?? 0) <= MAX_BACKGROUND_RATIO && (profile !== undefined || !BURST_QUANTITIES.includes(quantity)),
+            BURST_QUANTITIES.includes(quantity) && (profile === undefined || (asked ?? 0) > MAX_BACKGROUND_RATIO),
         );
-        return counts.length === 0 ? [] : [toEffect(effect, counts.some(({ hit }) => hit > 0) ? 0 : 1, isRare)];
+        return counts.length === 0 ? [] : [toEffect(effect, counts.some(({ hit }) => hit > 0) ? 0 : 1, isBurst)];
       };
       const queued = doses.filter(({ quantity }) => quantity === 'impair');
       const findUncounted = (effect: RandomEffect['effect'], ratio: number, missProbability: number): RandomEffect[] =>
-        ratio > 0 && queued.length > 0 ? [toEffect(effect, missProbability, ratio <= MAX_BACKGROUND_RATIO)] : [];
+        ratio > 0 && queued.length > 0 ? [toEffect(effect, missProbability)] : [];
       const { corruptRatio = 0, reorderRatio = 0, reorderGap = 1, delayNs = 0, jitterNs = 0 } = impairment;
       // A packet that skips the delay overtakes nothing, unless an earlier packet is still delayed.
       const dense = queued.filter(({ seen, activeNs }) => seen * (delayNs + jitterNs) > activeNs);
       const countPackets = (counts: typeof doses): number => sumBy(counts, ({ seen }) => seen);
       const missesOrder = (counts: typeof doses): number => (1 - reorderRatio) ** (countPackets(counts) / reorderGap);
       // Traffic with a low average rate can still come in trains, as with TCP. It is therefore no evidence of a miss.
-      const reorderMiss = Math.max(missesOrder(queued), Math.min(missesOrder(dense), MAX_MISS_PROBABILITY));
+      const reorderMiss = Math.max(missesOrder(queued), Math.min(missesOrder(dense), 0.5));
       return [
         ...findCounted('loss', 'loss', ...BURST_QUANTITIES),
         ...findCounted('duplication', 'duplicate'),
@@ -74,22 +70,17 @@ export function listRandomEffects(
 }
 
 /**
- * Describes the required effects that have more likely than not missed all packets.
+ * Describes the burst losses that hit no packet.
  * @param effects those of one run, or of all seeds of a scenario with the same parameters
  */
 export function findMissedEffects(effects: readonly RandomEffect[]): readonly Required<StepProblem>[] {
   const required = effects.filter(({ isRequired }) => isRequired);
-  return [...Map.groupBy(required, ({ step, fault, effect }) => `${step} ${fault} ${effect}`).values()].flatMap(
-    (group) => {
-      const { step, effect } = group[0]!;
-      const probability = group.reduce((product, { missProbability }) => product * missProbability, 1);
-      if (probability <= MAX_MISS_PROBABILITY) return [];
-      return {
-        type: 'no-effect',
-        step,
-        text: `the random ${effect} of step '${getStepName(step)}' ${probability < 1 ? 'probably ' : ''}hit no packet`,
-        advice: `${REMEDY}. To allow a miss, add 'may-be-idle: true' to the step`,
-      };
-    },
-  );
+  return [...Map.groupBy(required, ({ step, fault }) => `${step} ${fault}`).values()]
+    .filter((seeds) => seeds.every(({ missProbability }) => missProbability === 1))
+    .map(([first]) => ({
+      type: 'no-effect',
+      step: first!.step,
+      text: `the burst loss of step '${getStepName(first!.step)}' hit no packet`,
+      advice: `${REMEDY}. To allow a miss, add 'may-be-idle: true' to the step`,
+    }));
 }

@@ -44,13 +44,12 @@ describe('a restart', function () {
 describe('a random fault', function () {
   this.timeout(600_000);
 
-  it('makes the run inconclusive if it hit no packet, and only then', () => {
+  it('makes the run inconclusive only if it is a burst loss that hit no packet', () => {
     const run = new RunEvents('brief/random.yml');
     assert.equal(run.exitCode, 2, run.output);
-    const losses = ['loss', 'burst', 'gemodel', 'state', 'trace', 'drop', 'refuse'].map((step) => `${step} loss`);
     assert.deepEqual(
-      run.faultProblems.map((text) => text.replace(/^the random (\w+) of step '(\w+)'.* hit no packet$/, '$2 $1')),
-      [...losses, 'copies duplication', 'copies corruption'],
+      run.faultProblems.map((text) => text.replace(/^the burst loss of step '(\w+)'.* hit no packet$/, '$1')),
+      ['burst', 'gemodel', 'state'],
     );
   });
 });

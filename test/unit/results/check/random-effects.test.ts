@@ -15,7 +15,7 @@ function evaluate({ hits = [0, 0, 0, 0], dose = {}, impairment = {}, profile, st
   });
   const more = hits.map((hit, i) => ({
     ...{ t: 40 * S, type: 'dose', step: `lossy[${1 + (i >> 1)}]`, fault: 0, link: ['dci', 'core'][i % 2] },
-    ...{ direction: 'a>b', quantity: 'loss', asked: 0.01, measured: hit / 100, seen: 100, hit, ...dose },
+    ...{ direction: 'a>b', quantity: 'impair', asked: 0.01, measured: hit / 100, seen: 100, hit, ...dose },
   }));
   const { run, events } = makeRun({ steps: STEPS, plan: { steps }, more });
   return evaluateRun({ ...run, ...file }, events, healthyHostEvents);
@@ -28,7 +28,7 @@ describe('a random fault in a single run', () => {
   it('needs one hit, on any link and in any repetition', () => {
     const outcomes = [-1, 0, 3].map((index) => getOutcome({ hits: [0, 1, 2, 3].map((i) => Number(i === index)) }));
     assert.deepEqual(outcomes, ['inconclusive', 'pass', 'pass']);
-    assert.match(evaluate({}).reason, /random loss of step 'lossy' hit no packet\. .*more seeds.*may-be-idle/);
+    assert.match(evaluate({}).reason, /burst loss of step 'lossy' hit no packet\. .*more seeds.*may-be-idle/);
   });
 
   it('passes with a note if the step may be idle', () => {
@@ -37,20 +37,20 @@ describe('a random fault in a single run', () => {
     assert.match(reason, /a random fault hit no packet in 'lossy' \(loss\)/);
   });
 
-  it('may miss with a small loss next to a delay, but not with a larger one or a burst', () => {
-    const impairment = { delayNs: 40e6 };
-    const burst = { quantity: 'impair', asked: 0.005 };
-    const cases = [{}, { dose: { asked: 0.011 } }, { dose: burst }, { dose: burst, profile: 'lte-moving' }];
-    assert.deepEqual(
-      cases.map((spec) => getOutcome({ impairment, ...spec })),
-      ['pass', 'inconclusive', 'inconclusive', 'pass'],
-    );
+  it('passes with a note if each packet met the risk separately', () => {
+    for (const quantity of ['loss', 'duplicate'])
+      assert.match(evaluate({ dose: { quantity } }).reason, /; a random fault hit no packet in 'lossy'/);
   });
 
-  it('is inconclusive if an effect that is not counted has probably missed', () => {
-    // 400 packets escape 0.1 % with a probability of 0.67, and 0.5 % with 0.13.
-    assert.equal(getOutcome(corrupt(0.001)), 'inconclusive');
-    assert.match(evaluate(corrupt(0.005)).reason, /may have hit no packet in 'lossy' \(corruption\)/);
+  it('may miss with the rare bursts of a profile, but not with frequent ones', () => {
+    const outcomes = [0.005, 0.3].map((asked) => getOutcome({ dose: { asked }, profile: 'any' }));
+    assert.deepEqual(outcomes, ['pass', 'inconclusive']);
+  });
+
+  it('has a note if an effect that is not counted may have missed', () => {
+    // 400 packets escape 0.1 % with a probability of 0.67, and 2 % with 0.0003.
+    assert.match(evaluate(corrupt(0.001)).reason, /; a random fault may have hit no packet in 'lossy' \(corruption\)/);
+    assert.doesNotMatch(evaluate(corrupt(0.02)).reason, /no packet/);
   });
 
   it('passes with a note if the packets may have been too far apart to be reordered', () => {
@@ -78,11 +78,5 @@ describe('a random fault in a batch', () => {
   it('does not count a seed with other parameters, or one without a measurement', () => {
     assert.equal(decide(runSeed(miss, 'loss=1%'), runSeed(hit, 'loss=9%')), 'inconclusive');
     assert.equal(decide(runSeed(miss), { variant: [] }), 'inconclusive');
-  });
-
-  it('combines the seeds for an effect that is not counted', () => {
-    // Two seeds miss with a probability of 0.67 * 0.67 = 0.45.
-    const seed = runSeed(corrupt(0.001));
-    assert.deepEqual([decide(seed), decide(seed, seed)], ['inconclusive', 'pass']);
   });
 });
