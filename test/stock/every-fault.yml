@@ -42,7 +42,7 @@ timeline:
       impair: { link: to-h1, match: { protocol: icmp }, delay: 50ms },
     }
   - { id: late-ping, at: 5500ms, act: { as: h1, argv: [fping, -r0, -t80, 10.0.0.12], rc: 1 } }
-  - { id: drop, at: 8s, for: 1s, drop: { link: to-h1, protocol: icmp } }
+  - { id: drop, at: 8s, for: 1s, drop: { node: h1, peer: h2, protocol: icmp } }
   - { id: black-hole, at: 10s, for: 1s, black-hole: { link: to-h1 } }
   - { id: partition, at: 12s, for: 2s, partition: { groups: [[h1, r1], [h2, r2]] } }
   - { id: own-side, at: 12500ms, act: { as: h1, argv: [fping, -r0, 10.0.0.1] } }

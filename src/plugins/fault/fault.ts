@@ -23,6 +23,8 @@ export interface FaultResolveContext {
   nodes(name: string, at: YamlPath): readonly string[] | undefined;
   /** Like `nodes`, but returns the addresses that the lab's files give these nodes, or an interface such as `db:eth1`. */
   addresses(name: string, at: YamlPath): readonly string[] | undefined;
+  /** If the fault's `node` names the same group of several nodes, returns the link directions toward its members. */
+  readonly findGroupDirections?: (name: string) => readonly WireDirection[] | undefined;
   /** A seeded random number generator that no other fault shares. */
   readonly random: RandomGenerator;
   /**
@@ -50,7 +52,7 @@ export interface FaultDurationLimit {
 
 /**
  * A fault's parameters after their names were resolved against the lab. `directions` lists the affected link
- * directions, if the fault kind selects its own target.
+ * directions, if the fault kind selects its own target, or if its filter narrows the target.
  */
 export interface ResolvedFaultParams<P> {
   readonly params: P;

@@ -119,7 +119,7 @@ expect:
     assertRunPassed(result.report, result);
   });
 
-  it('adds delay and loss only between the two services that a fault names', () => {
+  it('adds delay and loss only between the services that a fault names', () => {
     const result = run(
       'between',
       `probes:
@@ -128,9 +128,11 @@ expect:
   other: { icmp: { from: app, to: names } }
   third: { icmp: { from: names, to: db } }
   replica: { icmp: { from: app, to: web-2 } }
-ready: { that: [v4.ok, v6.ok, other.ok, third.ok, replica.ok], hold: 1s }
+  among: { icmp: { from: web-1, to: web-2 } }
+ready: { that: [v4.ok, v6.ok, other.ok, third.ok, replica.ok, among.ok], hold: 1s }
 timeline:
   - { id: slow, at: 1s, for: 5s, impair: { node: app, match: { peer: db }, delay: 40ms } }
+  - { id: mesh, at: 1s, for: 5s, impair: { node: web, match: { peer: web }, delay: 30ms } }
   - { id: lossy, at: 7s, for: 5s, impair: { node: app, match: { peer: db }, loss: 30% } }
   - { id: cut, at: 14s, for: 3s, drop: { node: app, flow: { destination: web } } }
 recovery: 2s
@@ -138,6 +140,7 @@ measure:
   lost: { percent: not v4.answered, during: lossy }
 expect:
   - { always: v4.rtt >= 80ms and v4.rtt < 85ms and v6.rtt >= 80ms and v6.rtt < 85ms, during: slow.start + 1.5s .. slow.end - 1.5s }
+  - { always: among.rtt >= 60ms and among.rtt < 65ms and replica.rtt < 5ms, during: mesh.start + 1.5s .. mesh.end - 1.5s }
   - { always: other.answered and third.answered and other.rtt < 5ms and third.rtt < 5ms }
   - { always: not replica.answered and v4.answered, during: cut.start + 1s .. cut.end - 1s }
 `,

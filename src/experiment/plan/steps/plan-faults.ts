@@ -1,6 +1,7 @@
 import { unique } from '../../../base/collections/lists.ts';
 import { getOwn } from '../../../base/collections/maps.ts';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
+import type { WireDirection } from '../../../model/desired-state/desired-effect.ts';
 import type { FaultKind, ResolvedFaultParams, ReferencedFile } from '../../../plugins/fault/fault.ts';
 import type { PlannedFault } from '../../../plugins/fault/planned-fault.ts';
 import { createRandomStream } from '../../../plugins/fault/random.ts';
@@ -13,7 +14,7 @@ import { stepKeys, type StepData } from '../../../input/scenario/schema/schema-s
 import type { YamlPath } from '../../../input/scenario/yaml/yaml.ts';
 import { listExampleHits, planLiveFault, planSelection, type PlannedSelection } from '../target/dynamic-target.ts';
 import type { PlanContext } from '../plan-context.ts';
-import { findNodeAddresses } from '../target/node-addresses.ts';
+import { findGroupDirections, findNodeAddresses } from '../target/node-addresses.ts';
 import { escapeConditions, type SelectorContext } from '../target/parse-selectors.ts';
 import { resolveLabReferences } from '../target/resolve-roles.ts';
 import { resolveTarget, targetKeys, targetShapes } from '../target/resolve-target.ts';
@@ -112,13 +113,19 @@ function planFault(
   const { liveKeys, picked } = selection;
   const listTargetNodes = (): readonly string[] =>
     'node' in targets ? unique(listExampleHits(context, kind, selection).examples.flat()) : [];
+  const isFixedNodeTarget = liveKeys.length === 0 && Object.keys(targets).join() === 'node';
+  const findOwnGroup = (text: string): readonly WireDirection[] | undefined =>
+    isFixedNodeTarget ? findGroupDirections(context, text, listTargetNodes()) : undefined;
   const resolved: ResolvedFaultParams<unknown> | undefined = liveKeys.some(({ key }) => key in targetParams)
     ? { params: result.data }
     : resolveLabReferences(context, path, kind, result.data, {
         random: createRandomStream(seed, 'in-lab', randomKey, ...getPathInStep(path)),
         read: (file, subPath) => readReferencedFile(context, file, [...path, ...subPath]),
-        addresses: (text, subPath) =>
-          findNodeAddresses(context, text, [...path, ...subPath], subPath.at(-1) === 'peer' ? listTargetNodes() : []),
+        addresses: (text, subPath) => {
+          const isOtherPeer = subPath.at(-1) === 'peer' && findOwnGroup(text) === undefined;
+          return findNodeAddresses(context, text, [...path, ...subPath], isOtherPeer ? listTargetNodes() : []);
+        },
+        findGroupDirections: findOwnGroup,
       });
   if (resolved === undefined) return undefined;
   const resolveFixed = (): Omit<PlannedFault, 'kind'> | undefined => {

@@ -2,7 +2,23 @@ import { unique } from '../../../base/collections/lists.ts';
 import { listDeclaredAddresses } from '../../../model/service/declared-addresses.ts';
 import { isBridge } from '../../../model/topology/topology.ts';
 import type { YamlPath } from '../../../input/scenario/yaml/yaml.ts';
+import type { WireDirection } from '../../../model/desired-state/desired-effect.ts';
+import { blackHole } from '../../../plugins/fault/black-hole/black-hole.ts';
 import type { PlanContext } from '../plan-context.ts';
+import { findWrittenTarget } from './resolve-roles.ts';
+
+/** Returns the link directions toward the hosts of a group, if it has several and they are exactly the target's hosts. */
+export function findGroupDirections(
+  context: PlanContext,
+  group: string,
+  targetNodes: readonly string[],
+): readonly WireDirection[] | undefined {
+  const members = context.groups.expand(group);
+  const hosts = context.topology.nodes.filter((node) => !isBridge(node)).map(({ name }) => name);
+  const node = hosts.filter((name) => members.includes(name));
+  if (node.length < 2 || hosts.some((name) => members.includes(name) !== targetNodes.includes(name))) return undefined;
+  return findWrittenTarget(context, blackHole, { node, direction: 'in' })?.directions;
+}
 
 /**
  * Returns the addresses of a node, group or selector, or of an interface such as `db:eth1`. Returns undefined after
@@ -21,7 +37,7 @@ export function findNodeAddresses(
   const own = names.find((each) => targetNodes.includes(each));
   if (own !== undefined && (targetNodes.length > 1 || names.length === 1)) {
     problems.add(path, `${own} cannot be its own peer`, {
-      hint: "name other nodes, or write one step for each node. To separate nodes from each other, use 'partition'",
+      hint: "name other nodes. For the traffic within a group, give 'node' and 'peer' the same group, without 'direction'",
     });
     return undefined;
   }

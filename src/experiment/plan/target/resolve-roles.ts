@@ -50,7 +50,7 @@ export function resolveLabReferences(
   path: YamlPath,
   kind: FaultKind<unknown>,
   params: unknown,
-  lookups: Pick<FaultResolveContext, 'random' | 'read' | 'addresses'>,
+  lookups: Pick<FaultResolveContext, 'random' | 'read' | 'addresses' | 'findGroupDirections'>,
 ): ResolvedFaultParams<unknown> | undefined {
   if (kind.resolve === undefined) return { params };
   const nodes: FaultResolveContext['nodes'] = (name, subPath) => groups.find(name, problems, [...path, ...subPath]);

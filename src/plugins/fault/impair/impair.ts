@@ -42,7 +42,8 @@ export const impair: WireFaultKind<ImpairParams> = {
   resolve(params, lab) {
     const resolved = resolveFrameClass(params, lab, ['match']);
     if (params.trace === undefined || resolved === undefined || !('params' in resolved)) return resolved;
-    return loadTrace(resolved.params, params.trace, lab, ['trace']);
+    const loaded = loadTrace(resolved.params, params.trace, lab, ['trace']);
+    return loaded !== undefined && 'params' in loaded ? { ...resolved, ...loaded } : loaded;
   },
   getMaxDuration: ({ trace }) => ({
     ns: trace === undefined ? Infinity : maxTraceDurationNs(trace),

@@ -229,22 +229,33 @@ export function resolveFrameClass<P extends { readonly match: FrameClass }>(
   const { flow: flowClass, peer, protocol: protocolClass } = params.match;
   const hosts = [[flowClass?.source, 'flow', 'source'], [flowClass?.destination, 'flow', 'destination'], [peer, 'peer']] as const; // prettier-ignore
   const namedAddresses = [];
+  const directions = peer === undefined ? undefined : lab.findGroupDirections?.(peer);
+  if (directions !== undefined && flowClass?.source !== undefined) {
+    const message = `'source' cannot be combined with a 'peer' that names the same nodes as 'node'`;
+    return { message, hint: "remove 'peer', and set 'destination' instead", path: [...at, 'flow', 'source'] };
+  }
   for (const [name, ...path] of hosts) {
     if (name === undefined || !isNodeName(name)) continue;
     const addresses = lab.addresses(name, [...at, ...path]);
     if (addresses === undefined) return undefined;
     namedAddresses.push({ name, addresses });
   }
-  const match = { ...params.match, ...(namedAddresses.length > 0 && { namedAddresses }) };
+  const named = { ...params.match, ...(namedAddresses.length > 0 && { namedAddresses }) };
+  const match = directions === undefined ? named : toSourceFilter(named);
   const version = isArp(protocolClass) ? 'IPv4' : protocolClass && FRAME_CLASSES[protocolClass].version;
   const families = listAddressFamilies(match)?.filter(
     (each) => version === undefined || each === version.toLowerCase(),
   );
-  if (families?.length !== 0) return { params: { ...params, match } };
+  if (families?.length !== 0) return { params: { ...params, match }, ...(directions && { directions }) };
   return {
     message: `no packet can match, because the filter mixes IPv4 and IPv6: ${describeFrameClass(match)}`,
     path: at,
   };
+}
+
+/** A packet between two members crosses the links of both. The fault hits it only once, where it arrives. */
+function toSourceFilter({ peer, ...match }: FrameClass): FrameClass {
+  return { ...match, flow: omitUndefined({ ...match.flow, source: peer }) };
 }
 
 /** Returns whether the class can contain TCP segments. */

@@ -54,6 +54,19 @@ describe('names of nodes in place of addresses', () => {
     assert.notEqual(getChain('web').name, getChain('db').name);
   });
 
+  it('filters the traffic within a group by its source, on the way to each member', () => {
+    for (const fault of [
+      'drop: { node: [web, db], peer: site }',
+      'impair: { node: site, delay: 1ms, match: { peer: site } }',
+    ]) {
+      const [{ params, target }] = plan(toScenario(fault), options).steps[0].faults;
+      const namedAddresses = [{ name: 'site', addresses: ['10.0.0.1', '10.0.0.2', 'fd00::2'] }];
+      assert.deepEqual(params.match, { flow: { source: 'site' }, namedAddresses });
+      const toMembers = bare.links.slice(0, 2).map(({ id }) => ({ link: id, direction: 'b>a' }));
+      assert.deepEqual(target.directions, toMembers);
+    }
+  });
+
   it('gives the other faults one address of the right family', () => {
     assert.equal(planParams('duplicate-ip: { node: web, address: db }').address, '10.0.0.2');
     assert.equal(planParams('dns: { node: web, answer: wrong, address: new }').address, 'fd00::4');
@@ -64,7 +77,9 @@ describe('names of nodes in place of addresses', () => {
   for (const [fault, expected] of [
     ['drop: { node: web, peer: ¶bd }', /has no node or group 'bd'/],
     ['drop: { node: web, peer: ¶web }', /web cannot be its own peer/],
-    ['impair: { node: site, delay: 1ms, match: { peer: ¶site } }', /web cannot be its own peer/],
+    ['impair: { node: [web, router], delay: 1ms, match: { peer: ¶site } }', /web cannot be its own peer/],
+    ['drop: { node: site, direction: out, peer: ¶site }', /web cannot be its own peer/],
+    ['drop: { node: site, peer: site, flow: { source: ¶web } }', /'source' cannot be combined/],
     ['drop: { node: web, peer: ¶10.0.0.300 }', /expected an IP address or prefix/],
     ['drop: { node: web, peer: ¶dhcp }', /give dhcp no address.*write the address/],
     ['drop: { node: web, protocol: bpdu, peer: ¶db }', /bpdu frames have no IP addresses/],
