@@ -25,14 +25,14 @@ margin: -2 episodes
 when: 31.94 s to 32.33 s, 44.94 s to 45.33 s, 100.94 s to 101.33 s, 188.94 s to 189.33 s, 193.94 s to 194.33 s, 212.94 s to 214.33 s, 257.94 s to 260.33 s
 
 chain of events:
- 20.000 s  step bursts: delay 20ms ±5ms, loss 30% in bursts of 200ms
+ 20.000 s  step bursts: impair dci
 210.310 s  gw: 4 consecutive VRRP advertisements from 10.0.0.2 for VRID 51 lost or delayed on dci toward sw-b, until 213.3 s
 212.939 s  gw: fw-b became master for VRID 51
 212.939 s  the violation begins: gw.masters = 2
 214.330 s  gw: fw-b released the virtual address for VRID 51
 214.330 s  the violation ends: gw.masters = 1
 
-bursts: delay 20ms ±5ms, loss 30% in bursts of 200ms, active since 20 s (192.9 s earlier)
+bursts: impair dci, active since 20 s (192.9 s earlier)
   211.310 s  packet sw-a:eth3 -&gt; sw-b:eth3  VRRPv2 vrid 51 prio 150 from 10.0.0.2  LOST
   212.310 s  packet sw-a:eth3 -&gt; sw-b:eth3  VRRPv2 vrid 51 prio 150 from 10.0.0.2  LOST
   212.939 s  ------ the violation begins
@@ -68,7 +68,7 @@ observed: tree.roots &gt; 1 was true for 26.2 s in 1 episode
 when: 450 s to 476.2 s
 
 chain of events:
-430.000 s  step deaf: black-hole
+430.000 s  step deaf: black-hole dci (sw-a → sw-b)
 430.310 s  gw: 45 consecutive VRRP advertisements from 10.0.0.2 for VRID 51 lost on dci toward sw-b, until 474.3 s
 432.939 s  gw: fw-b became master for VRID 51
 450.000 s  the violation begins: tree.roots = 2
@@ -86,7 +86,7 @@ when: 340.02 s to 342.95 s, 346.02 s to 348.95 s, 352.02 s to 354.95 s, 358.02 s
 note: expected failure: probes of site b cross the link
 
 chain of events:
-340.000 s  step flapping: black-hole, 2s of every 6s
+340.000 s  step flapping: black-hole dci
 340.020 s  the violation begins: users-b.ok = false
 340.310 s  gw: 2 consecutive VRRP advertisements from 10.0.0.2 for VRID 51 lost on dci toward sw-b, until 341.3 s
 342.000 s  step flapping: cleared

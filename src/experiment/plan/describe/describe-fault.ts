@@ -1,3 +1,4 @@
+import { isMap } from '../../../base/collections/is-map.ts';
 import type { FaultKind } from '../../../plugins/fault/fault.ts';
 import { getMovePorts } from '../../../plugins/fault/move/move.ts';
 import type { PlannedFault } from '../../../plugins/fault/planned-fault.ts';
@@ -17,6 +18,18 @@ export function describeFault(
   const target = describeTarget(fault, topology, kinds);
   const text = `${fault.kind} ${target}${formatSelections(fault)}${details === '' ? '' : `: ${details}`}`;
   return `${text}${formatSlowerLinkNote(fault, topology, kinds[fault.kind])}`;
+}
+
+/** Describes a fault without its parameters, for example 'impair dci' or 'kill bgpd on r2'. */
+export function summarizeFault(
+  fault: PlannedFault,
+  topology: Topology,
+  kinds: Readonly<Record<string, FaultKind<unknown>>>,
+): string {
+  const service = isMap(fault.params) ? fault.params['service'] : undefined;
+  // Without the service, "kill r2" would read as if the whole node was killed.
+  const subject = typeof service === 'string' ? `${service} on ` : '';
+  return `${fault.kind} ${subject}${describeTarget(fault, topology, kinds, { isBrief: true })}`;
 }
 
 export function describeAction({ node, argv, rc }: PlannedAction): string {
@@ -58,6 +71,7 @@ export function describeTarget(
   { kind, params, target, roles }: PlannedFault,
   topology: Topology,
   kinds: Readonly<Record<string, FaultKind<unknown>>>,
+  { isBrief = false }: { readonly isBrief?: boolean } = {},
 ): string {
   if (roles !== undefined && roles.selected === undefined) {
     if (kinds[kind]?.selectsOwnTarget === true) return 'selected when the step starts';
@@ -82,7 +96,7 @@ export function describeTarget(
     if (link === undefined) return id;
     const [first] = directions;
     if (isCarrierFault) return `${id} at ${directions.map((item) => getIngressEndpoint(link, item)).join(' and ')}`;
-    if (directions.length > 1 || first === undefined) return `${id} (${link.a.node} ↔ ${link.b.node})`;
+    if (directions.length > 1 || first === undefined) return isBrief ? id : `${id} (${link.a.node} ↔ ${link.b.node})`;
     return `${id} (${formatNodeDirection(link, first)})`;
   });
   return parts.join(', ');

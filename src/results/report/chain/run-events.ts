@@ -33,7 +33,7 @@ export function collectStepEvents(span: TimeSpan, source: ChainSource): readonly
     const stepEndNs = endNs ?? Infinity;
     const outlastsStep = step.keep === true && stepEndNs < toNs && stepEndNs <= span.toNs;
     return [
-      { atNs: fromNs, untilNs: toNs, text: `step ${formatStepSummary(step)}`, ...scope },
+      { atNs: fromNs, untilNs: toNs, text: `step ${formatStepSummary(step, run.plan.topology)}`, ...scope },
       ...(outlastsStep ? [{ atNs: stepEndNs, text: `step ${id}: ended, fault stays active`, ...scope }] : []),
       ...(hasEnded ? [{ atNs: toNs, text: `step ${id}: cleared`, ...scope }] : []),
     ];

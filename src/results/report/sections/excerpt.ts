@@ -1,3 +1,6 @@
+import { summarizeFault } from '../../../experiment/plan/describe/describe-fault.ts';
+import type { Topology } from '../../../model/topology/topology.ts';
+import { faultKinds } from '../../../plugins/fault/registry.ts';
 import { maxOf } from '../../../base/collections/lists.ts';
 import type { SignalLog } from '../../check/bounds/signal-log.ts';
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
@@ -111,27 +114,15 @@ function describePrecedingFaults({ violation, plan, log: { times } }: ExcerptSou
       toNs > violationNs
         ? `since ${formatNs(fromNs)} (${formatNs(violationNs - fromNs)} earlier)`
         : `from ${formatNs(fromNs)} to ${formatNs(toNs)} (cleared ${formatNs(violationNs - toNs)} earlier)`;
-    return `${formatStepSummary(step)}, active ${period}`;
+    return `${formatStepSummary(step, plan.topology)}, active ${period}`;
   });
   const omittedCount = lines.length - MAX_FAULTS;
   return omittedCount <= 0 ? lines : [...lines.slice(0, MAX_FAULTS), `and ${formatCount(omittedCount, 'more fault')}`];
 }
 
 /** Returns a short description of a step's faults, without their parameters: 'cut: black-hole to-r2'. */
-export function formatStepSummary({ id, describe, describeEach = [describe], faults }: PlannedStep): string {
-  const summaries = describeEach.map((text, i) => {
-    // Remove the link endpoints in parentheses. Keep them for a one-way fault, where an arrow shows the direction.
-    const name = (text.split(': ')[0] ?? '').replaceAll(/ \([^)→]*\)/gu, '');
-    const service = getServiceParam(faults[i]?.params);
-    // Without the service, "kill r2" would read as if the whole node was killed.
-    return service === undefined ? name : name.replace(' ', () => ` ${service} on `);
-  });
-  return `${id}: ${summaries.join(', ')}`;
-}
-
-function getServiceParam(params: unknown): string | undefined {
-  const hasService = typeof params === 'object' && params !== null && 'service' in params;
-  return hasService && typeof params.service === 'string' ? params.service : undefined;
+export function formatStepSummary({ id, faults }: PlannedStep, topology: Topology): string {
+  return `${id}: ${faults.map((fault) => summarizeFault(fault, topology, faultKinds)).join(', ')}`;
 }
 
 function formatTime(t: number): string {

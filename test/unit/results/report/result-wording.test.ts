@@ -169,18 +169,16 @@ describe('the description of a check', () => {
     assert.equal(chain?.events[0].text, 'the last of 2 violations begins: ping.ok = false');
   });
 
-  it('names the service that a fault kills', () => {
-    const faults = [{ kind: 'kill', params: { service: 'bgpd' } }];
-    const step = { id: 'cut', describe: 'kill r2: SIGKILL to bgpd', faults };
-    assert.equal(formatStepSummary(step as unknown as PlannedStep), 'cut: kill bgpd on r2');
-  });
-
-  it('gives the direction of a one-way fault', () => {
-    const names = ['→', '↔'].map((arrow) => {
-      const step = { id: 'cut', describe: `black-hole wire (a ${arrow} b): dropped`, faults: [] };
-      return formatStepSummary(step as unknown as PlannedStep);
-    });
-    assert.deepEqual(names, ['cut: black-hole wire (a → b)', 'cut: black-hole wire']);
+  it('summarizes a step with the service that it kills, and with the direction of a one-way fault', () => {
+    const topology = { links: [{ id: 'wire', a: { node: 'a' }, b: { node: 'b' } }] };
+    const toTarget = (...directions) => ({ directions: directions.map((direction) => ({ link: 'wire', direction })) });
+    const faults = [
+      { kind: 'kill', params: { service: 'bgpd' }, target: { nodes: ['r2'] } },
+      { kind: 'black-hole', params: {}, target: toTarget('a>b') },
+      { kind: 'black-hole', params: {}, target: toTarget('a>b', 'b>a') },
+    ];
+    const summary = formatStepSummary({ id: 'cut', faults }, topology);
+    assert.equal(summary, 'cut: kill bgpd on r2, black-hole wire (a → b), black-hole wire');
   });
 
   it('shows a very short period as one time', () => {

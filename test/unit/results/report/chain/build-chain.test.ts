@@ -132,7 +132,7 @@ describe('the chain of events for a check', () => {
   it('runs from the fault to the end of the violation', () => {
     const signals = { 'holds["fw-b"]': { 0: false, 14: true, 31: false, 50: true } };
     assert.deepEqual(formatChainLines(chainFor({ signals, more: lost })), [
-      '10.000 s  step cut: black-hole dci',
+      '10.000 s  step cut: black-hole dci (sw-a → sw-b)',
       '11.000 s  x: 3 consecutive VRRP advertisements from 10.0.0.2 for VRID 51 lost on dci toward sw-b, until 13 s',
       '14.000 s  x: fw-b became master for VRID 51',
       '14.000 s  the violation begins: x.n = 2',

@@ -37,7 +37,13 @@ function failedCheck(condition, value, requests, { records = '', electedS = 12, 
         id,
         describe: 'black-hole dci',
         active: [],
-        faults: [],
+        faults: [
+          {
+            kind: 'black-hole',
+            params: {},
+            target: { directions: [{ link: 'dci', direction: 'a>b' }], endpoints: [] },
+          },
+        ],
       })),
       observers: [{ id: 'db', kind: 'quorum', params: {} }],
       probes: [{ id: 'orders', kind: 'ledger', params: { from: [] }, ok: { lossBelow: 1, windowNs: 0 } }],
@@ -58,7 +64,7 @@ describe('the chain of events for a signal that is only known at the end of the 
     const { chain, excerpt, violation } = failedCheck('orders.stale == 0', 1, stale);
     assert.deepEqual(chain, [
       '9.000 s  orders: writer wrote r0 = a (9.000 s .. no answer)',
-      '10.000 s  step cut: black-hole dci',
+      '10.000 s  step cut: black-hole dci (sw-a → sw-b)',
       '≤ 12.000 s  db: a majority followed e2 (between 11 s and 12 s)',
       '13.000 s  orders: writer wrote r0 = b, revision 8 (13.000 s .. 13.100 s)',
       '14.000 s  orders: stale read: reader read r0 = a, revision 7 (14.000 s .. 14.100 s)',
