@@ -151,6 +151,7 @@ export class NodeFaultInjector {
           now,
           verifyEffect: (check) => void checks.push(check),
           reportPause: () => void this.#resumeHooks.set(owner, this.#context.onPause(node)),
+          reportNotice: (key, text) => this.#context.log.add(now(), { type: 'notice', node, key, message: text }),
           sampleOutage: () => this.#context.sampleOutage(node),
           reportNotRecovered: (text) => this.#logNotRecovered([text]),
         });

@@ -3,7 +3,6 @@ import { writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { formatCount, toSentence } from '../../base/text/format.ts';
 import { toSafeJson } from '../../base/errors/chaos-error.ts';
-import { FORCED_STOP_PHRASE } from '../../plugins/fault/restart/restart.ts';
 import { OutOfTime } from '../../search/hunt/findings/experiments.ts';
 import type { Finding } from '../../search/hunt/findings/finding.ts';
 import { Hunt } from '../../search/hunt/hunt.ts';
@@ -22,7 +21,7 @@ import { FindingFiles, getFindingId, UNFINISHED_NOTE } from './finding-files.ts'
 import { listOtherSeeds } from './hunt-journal.ts';
 import type { HuntRuns } from './hunt-runs.ts';
 import type { PreparedHunt } from './prepare-hunt.ts';
-import { readLogMessages } from './run-records.ts';
+import { readForcedStops, readLogMessages } from './run-records.ts';
 import { renderHtml } from '../../results/report/document/html.ts';
 import { describeHunt } from '../../search/hunt/report/hunt-document.ts';
 
@@ -258,7 +257,7 @@ export class HuntSession {
       chain: failed?.chain,
       ...(failed !== undefined && { logMessages: readLogMessages(runDirectory) }),
       hasFailed: failed !== undefined && report.verdict.outcome === 'fail',
-      forcedStops: report.faults.flatMap(({ measured }) => (measured.includes(FORCED_STOP_PHRASE) ? measured : [])),
+      forcedStops: readForcedStops(runDirectory),
     };
     print(`saved ${file}`);
     for (const step of prepared.subject.secrets.maskData(formatSteps(schedule))) print(`  - ${step}`);

@@ -4,6 +4,8 @@ import type { RunRecords } from '../../search/hunt/summarize-run.ts';
 import { traceLogs, type RunLogs } from '../../search/hunt/trace-run.ts';
 import { readFileStart } from '../../base/linux/fs/read-file-start.ts';
 import { exists } from '../../base/linux/fs/read-or-default.ts';
+import { selectEvents } from '../../model/events/select-events.ts';
+import { FORCED_STOP_KEY } from '../../plugins/fault/restart/restart.ts';
 import type { Report } from '../../results/report/report.ts';
 import { formatDaemonLine } from '../../results/report/sections/daemon-logs.ts';
 import { readRunSecrets } from '../runner/directory/read-run-secrets.ts';
@@ -14,9 +16,18 @@ const MAX_LOG_BYTES = 2 ** 20;
 
 /** Reads the parts of a run directory from which a hunt learns. */
 export function readRunRecords(report: Report, directory: string): RunRecords {
+  return { report, events: readEvents(directory), ...readRunLogs(directory) };
+}
+
+/** Describes each program that a `restart` had to kill. */
+export function readForcedStops(directory: string): readonly string[] {
+  const notices = selectEvents(readEvents(directory), 'notice');
+  return notices.flatMap(({ key, node, message }) => (key === FORCED_STOP_KEY ? `${node}: ${message}` : []));
+}
+
+function readEvents(directory: string): RunRecords['events'] {
   const eventsFile = findEventsFile(directory);
-  const events = eventsFile === undefined ? [] : readEventsFile(eventsFile).records;
-  return { report, events, ...readRunLogs(directory) };
+  return eventsFile === undefined ? [] : readEventsFile(eventsFile).records;
 }
 
 /** Reads one line for each different log message of a run, by its hash. The known secrets are masked. */

@@ -36,6 +36,8 @@ export interface NodeFaultContext {
    * failure.
    */
   readonly reportNotRecovered: (message: string) => void;
+  /** Logs a notice about the node, which the reports show as a note. */
+  readonly reportNotice?: (key: string, message: string) => void;
   /** Reports that processes of the node are paused until the fault is undone. */
   readonly reportPause?: () => void;
   /** Lets every probe send an extra request. Call it when a program that the fault stops has just gone down. */

@@ -173,7 +173,7 @@ hunt: { kinds: restart }
     const output = run('hunt one.yml --runs 1 --other-seeds 0 --jobs 1 --out out', 1);
     assert.match(
       output,
-      /The restart was not clean\. a: sh \(pid \d+\) did not exit within 10 s of SIGTERM, was killed/,
+      /The restart was not clean\. a: sh \(pid \d+\) did not exit within 10 s of SIGTERM, so chaos killed it/,
     );
   });
 

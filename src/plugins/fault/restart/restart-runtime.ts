@@ -17,7 +17,7 @@ import {
   waitForProcessExit,
   waitForServiceExit,
 } from '../node/process-runtime.ts';
-import { FORCED_STOP_PHRASE, type RestartParams } from './restart.ts';
+import { FORCED_STOP_KEY, type RestartParams } from './restart.ts';
 
 /** Stops a daemon with its stop signal (or SIGKILL after a timeout), and starts it again after its downtime. */
 export const injectRestart: InjectNodeFault = injectInEachNode(async (node, context) => {
@@ -44,7 +44,7 @@ export const injectRestart: InjectNodeFault = injectInEachNode(async (node, cont
     apply: async () => {
       resumePolicy = service.holdRestarts?.();
       const startOutage = watchProgramOutage(node, { service: name }, context);
-      killNote = await stop(node, service, oldProcesses, context.signal);
+      killNote = await stop(node, service, oldProcesses, context);
       const requestsArrived = startOutage()?.waitForRequests();
       if (downtimeNs > 0) {
         // Waiting here would hold up the node's other faults.
@@ -75,7 +75,7 @@ async function stop(
   node: StartedNode,
   service: NodeService,
   processes: readonly ProcessInfo[],
-  signal: AbortSignal,
+  { signal, reportNotice }: NodeFaultContext,
 ): Promise<string> {
   const { stopSignal = 'SIGTERM', stopTimeoutS = 10 } = service;
   let killNote = '';
@@ -83,7 +83,9 @@ async function stop(
   for (const target of processes) {
     sendSignal(target, parseSignal(stopSignal));
     if (await waitForProcessExit(target, signal, stopTimeoutS * 1000)) continue;
-    killNote = ` ${FORCED_STOP_PHRASE} ${stopTimeoutS} s of ${stopSignal}, was killed and`;
+    const problem = `did not exit within ${stopTimeoutS} s of ${stopSignal}`;
+    killNote = ` ${problem}, was killed and`;
+    reportNotice?.(FORCED_STOP_KEY, `${formatProcessName(target)} ${problem}, so chaos killed it`);
     sendSignal(target, 'SIGKILL');
     await waitForProcessExit(target, signal);
   }

@@ -16,8 +16,8 @@ const schema = z.strictObject({
 
 export type RestartParams = Readonly<z.output<typeof schema>>;
 
-/** A part of the read-back if the program had to be killed. */
-export const FORCED_STOP_PHRASE = 'did not exit within';
+/** The key of the notice about a program that had to be killed. */
+export const FORCED_STOP_KEY = 'forced stop';
 
 export const restart: NodeFaultKind<RestartParams> = {
   name: 'restart',

@@ -13,7 +13,7 @@ export interface SavedScenario {
   readonly logMessages?: ReadonlyMap<number, string>;
   /** Whether the check failed when the saved file ran from boot. */
   readonly hasFailed?: boolean | undefined;
-  /** The read-backs of the `restart` steps that had to kill their program in that run. */
+  /** One message for each program that a `restart` had to kill in that run. */
   readonly forcedStops?: readonly string[];
 }
 
