@@ -88,6 +88,8 @@ export interface CheckResult {
   readonly expected: string;
   /** A readable description of the observation. */
   readonly observed: string;
+  /** The same without the output of programs. Set only if `observed` can quote such output. */
+  readonly observedBrief?: string;
   /** The smallest distance to a limit. It is negative if the limit was exceeded. */
   readonly margin: Margin | null;
   /** The reasons for an inconclusive outcome, and other remarks for the reader. */

@@ -190,6 +190,7 @@ function toReportChecks(source: ReportSource): ReportCheck[] {
     outcome: check.outcome,
     expected: check.expected,
     observed: check.observed,
+    ...omitUndefined({ observedBrief: check.observedBrief }),
     margin: toReportMargin(check.margin),
     notes: [...describeRanges(check), ...check.notes, ...(check.quotes ?? []).map(formatQuote)],
     known: check.known,

@@ -80,6 +80,7 @@ const check = z.strictObject({
   outcome: z.enum(['pass', 'fail', 'inconclusive', 'known']),
   expected: z.string(),
   observed: z.string(),
+  observedBrief: z.string().optional().describe('For `no crashes`: `observed` without the output of the programs.'),
   margin: z
     .strictObject({
       of: budgetPart,

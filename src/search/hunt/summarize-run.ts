@@ -65,8 +65,7 @@ export function summarizeRun(records: RunRecords, schedule: Schedule, plan: Plan
     labMs: run.durationMs,
     failures: [...failed].map(([check, [first]]) => ({
       check,
-      // The description of a crash ends with the daemon's last output. The report of the run has it.
-      sentence: formatFailureSentence({ ...first!, name: check }).replace(/\. Last output: .*$/su, ''),
+      sentence: formatFailureSentence({ ...first!, name: check, observed: first!.observedBrief ?? first!.observed }),
       atMs: first!.violations[0]?.toMs ?? null,
       ...findDecision(first!, plan),
       ...(check === BUILT_IN_CHECKS.crashes.name && identifyCrash(first!, events, schedule, steps)),

@@ -3,7 +3,7 @@ import { wasAskedToStop } from '../../../base/errors/exit-status.ts';
 import { matchesExit } from '../../../experiment/plan/match-exit.ts';
 import type { AllowedExit, Plan } from '../../../experiment/plan/plan.ts';
 import type { RunEvent } from '../../../model/events/events.ts';
-import { formatProgramExit } from '../../../model/events/format-events.ts';
+import { formatProgramEnd, formatProgramExit } from '../../../model/events/format-events.ts';
 import { selectEvents } from '../../../model/events/select-events.ts';
 import { findExitCause, type ProgramExit } from './exit-causes.ts';
 import type { CheckResult } from '../result.ts';
@@ -46,13 +46,15 @@ export function evaluateCrashes(plan: CrashPlan, events: readonly RunEvent[], ti
   const outcome = crashes.length > 0 ? 'fail' : unexpected.length > 0 ? 'inconclusive' : 'pass';
   const violations = crashes.map(({ t }) => ({ fromNs: t, toNs: t }));
   const inconclusiveExits = unexpected.filter((exit) => !crashes.includes(exit));
+  const shown = [...crashes, ...inconclusiveExits];
   return [
     {
       ...BUILT_IN_CHECKS.crashes,
       form: 'settled',
       outcome,
       expected: 'no program crashes or exits with an error, unless a fault kills it',
-      observed: outcome === 'pass' ? 'no unexpected exit' : formatExits([...crashes, ...inconclusiveExits]),
+      observed: outcome === 'pass' ? 'no unexpected exit' : formatExits(shown),
+      ...(outcome !== 'pass' && { observedBrief: formatExits(shown, formatProgramEnd) }),
       margin: null,
       notes: [
         ...groupRepeatedExits(inconclusiveExits)
@@ -110,11 +112,11 @@ function groupRepeatedExits(exits: readonly ProgramExit[]): readonly { first: Pr
   return [...groups.values()].map((group) => ({ first: group[0]!, count: group.length }));
 }
 
-function formatExits(exits: readonly ProgramExit[]): string {
+function formatExits(exits: readonly ProgramExit[], format: (exit: ProgramExit) => string = formatProgramExit): string {
   const groups = groupRepeatedExits(exits);
   const texts = groups.slice(0, MAX_LISTED_EXITS).map(({ first, count }) => {
     const when = first.t > 0 ? `at ${formatNs(first.t)}` : 'during setup';
-    return `${count > 1 ? `${count} times, first ` : ''}${when}, ${formatProgramExit(first)}`;
+    return `${count > 1 ? `${count} times, first ` : ''}${when}, ${format(first)}`;
   });
   const more = sumBy(groups.slice(MAX_LISTED_EXITS), ({ count }) => count);
   return [...texts, ...(more > 0 ? [`and ${more} more`] : [])].join('; ');

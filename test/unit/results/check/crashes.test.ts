@@ -46,6 +46,10 @@ describe('the check "no crashes"', () => {
       checks[0].observed,
       '3 times, first at 5 s, a: cmd exited with code 3. Last output: one | two; at 7 s, a: cmd exited with code 4. Last output: one | two',
     );
+    assert.equal(
+      checks[0].observedBrief,
+      '3 times, first at 5 s, a: cmd exited with code 3; at 7 s, a: cmd exited with code 4',
+    );
     assert.equal(checks[0].violations.length, 4);
   });
 
