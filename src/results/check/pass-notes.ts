@@ -39,18 +39,20 @@ export function listPassNotes({ plan }: RunFile, evidence: NoteEvidence): readon
   ];
 }
 
-function parsePassNotes(passReason: string): readonly string[] {
-  return passReason.split(NOTE_START).slice(1);
+export function withPassNotes(headline: string, passReason: string): string {
+  return appendPassNotes(headline, passReason.split(NOTE_START).slice(1));
 }
 
-export function withPassNotes(headline: string, passReason: string): string {
-  const notes = parsePassNotes(passReason).join('; ');
+export function appendPassNotes(headline: string, passNotes: readonly string[] = []): string {
+  const notes = passNotes.join('; ');
   return headline.endsWith(notes) ? headline : `${headline} (${notes})`;
 }
 
 /** Returns a line for each note of a batch's passed runs, which says how many runs have it. */
-export function summarizePassNotes(runs: readonly { readonly label: string; readonly reason: string }[]): string[] {
-  const notes = runs.flatMap(({ label, reason }) => parsePassNotes(reason).map((note) => ({ label, note })));
+export function summarizePassNotes(
+  runs: readonly { readonly label: string; readonly passNotes?: readonly string[] | undefined }[],
+): string[] {
+  const notes = runs.flatMap(({ label, passNotes = [] }) => passNotes.map((note) => ({ label, note })));
   const lines = [...Map.groupBy(notes, ({ note }) => note)].map(([note, [first, ...others]]) => {
     const more = others.length === 0 ? '' : ` and ${formatCount(others.length, 'more run')}`;
     return `in ${first?.label}${more}, ${note}`;

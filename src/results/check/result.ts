@@ -16,6 +16,8 @@ export interface RunResult {
   readonly outcome: Outcome;
   /** One actionable sentence that explains the outcome. */
   readonly reason: string;
+  /** For a pass: the notes at the end of `reason` that say what the run has not tested. Absent if there are none. */
+  readonly passNotes?: readonly string[];
   /** Further lines of the engine's message, such as the end of a daemon's log or a hint. */
   readonly details: readonly string[];
   /** A sentence that names the missing evidence that a pass would need, or '' if nothing is missing. */

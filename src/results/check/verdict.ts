@@ -15,7 +15,7 @@ export function decideRun(
   findings: readonly RunFinding[],
   checks: readonly CheckResult[],
   passNotes: readonly string[],
-): Pick<RunResult, 'outcome' | 'reason' | 'verdict' | 'claims'> {
+): Pick<RunResult, 'outcome' | 'reason' | 'passNotes' | 'verdict' | 'claims'> {
   const decision = decide(claims, findings);
   const axisClaims = claims.filter(({ about }) => !SEPARATE_AXES.includes(about));
   const axisIds = new Set(axisClaims.map(({ id }) => id));
@@ -34,6 +34,7 @@ export function decideRun(
     reason: lacksOnlyEvidence
       ? `${passReason}, but ${problem ?? ''}`
       : (problem ?? [passReason, ...passNotes].join('; ')),
+    ...(problem === undefined && passNotes.length > 0 && { passNotes }),
     verdict: { outcome: axis.verdict, reason: explainDecision(axis) ?? passReason },
     claims: decision.rulings.map((ruling) => toClaimResult(ruling, ruling === decisive)),
   };

@@ -67,6 +67,7 @@ export function buildReport(source: ReportSource): Report {
       reason: prependAnswer(answer, result.reason),
       ...(answer !== undefined && { answer }),
       judgement: result.reason,
+      ...(result.passNotes !== undefined && { passNotes: [...result.passNotes] }),
       details: [...result.details],
       checks: verdict.outcome,
     },

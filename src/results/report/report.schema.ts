@@ -420,6 +420,10 @@ export const reportSchema = z
       reason: z.string().describe('The result as text: `answer`, if there is one, followed by `judgement`.'),
       answer: z.string().optional().describe("The scenario's `answer` text, with the measured values filled in."),
       judgement: z.string().describe('Why the run has this outcome.'),
+      passNotes: z
+        .array(z.string())
+        .optional()
+        .describe('For a pass: the notes at the end of `judgement` that say what the run has not tested.'),
       details: z.array(z.string()).describe('Further details, such as the end of a daemon log, one line per item.'),
       checks: z
         .enum(['pass', 'fail', 'inconclusive'])

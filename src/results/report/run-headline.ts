@@ -1,5 +1,5 @@
 import { formatCount, formatList } from '../../base/text/format.ts';
-import { withPassNotes } from '../check/pass-notes.ts';
+import { appendPassNotes } from '../check/pass-notes.ts';
 import { formatExpectedFailures } from '../check/verdict.ts';
 import { getLedgerSentences } from './format-ledger.ts';
 import { getClaims } from './report-claims.ts';
@@ -59,7 +59,7 @@ export function passesWithExpectedFailure({ verdict, checks }: Report): boolean 
  */
 export function formatHeadlineWithChecks(report: Report): string {
   const headline = formatRunHeadline(report);
-  if (report.verdict.outcome === 'pass') return withPassNotes(headline, report.verdict.judgement);
+  if (report.verdict.outcome === 'pass') return appendPassNotes(headline, report.verdict.passNotes);
   const lacksNames = report.verdict.outcome === 'fail' && report.verdict.answer !== undefined;
   return lacksNames ? `${headline} (failed: ${formatFailedNames(report)})` : headline;
 }

@@ -80,8 +80,8 @@ function formatFinishedRun(
 /** Repeats the notes of the runs that have tested less than it seems, because `--quiet` prints no line for a pass. */
 export function formatPassNotes({ outcomes }: BatchResults): string {
   const passed = listFinished(outcomes).filter(({ outcome }) => outcome === 'pass');
-  const reasons = passed.map(({ run, readReport }) => ({ label: run.label, reason: readReport().verdict.judgement }));
-  return summarizePassNotes(sanitizeStrings(reasons))
+  const notes = passed.map(({ run, readReport }) => ({ label: run.label, passNotes: readReport().verdict.passNotes }));
+  return summarizePassNotes(sanitizeStrings(notes))
     .map((note) => `note: ${note}`)
     .join('\n');
 }

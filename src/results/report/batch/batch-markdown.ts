@@ -51,7 +51,7 @@ export function renderBatchMarkdown(
   const problems = listBatchProblems(entries, checks);
   const passed = selectEntries(entries, 'pass').map(({ label, report }) => ({
     label,
-    reason: report?.verdict.judgement ?? '',
+    passNotes: report?.verdict.passNotes,
   }));
   const sorted = OUTCOMES_BY_PRIORITY.flatMap((outcome) => selectEntries(entries, outcome));
   const shorten = createCauseShortener();

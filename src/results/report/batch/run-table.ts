@@ -43,6 +43,7 @@ export interface RunTableRow {
   readonly versions: Report['run']['versions'];
   readonly outcome: Report['verdict']['outcome'];
   readonly reason: string;
+  readonly passNotes?: readonly string[];
   readonly digest: string;
   /** The path of the run's report.html relative to the table, or null if there is none. */
   readonly report: string | null;
@@ -161,6 +162,7 @@ function toRow(report: Report, curveRun: CurveRun, link: string | null, measureN
     versions: run.versions,
     outcome: verdict.outcome,
     reason: verdict.reason,
+    ...omitUndefined({ passNotes: verdict.passNotes }),
     digest: report.digest,
     report: link,
     values: measureNames.map((name) => {

@@ -46,7 +46,7 @@ describe('the summary of a batch', () => {
   it('counts the passed runs that have each note, in the terminal and in Markdown', () => {
     const [missed, idle] = ["a random fault hit no packet in 'a' (loss)", "no traffic hit the fault in 'b'"];
     const runs = [[], [missed], [idle, missed], [missed]].map((notes, i) => {
-      const verdict = { outcome: 'pass', judgement: ['1 check passed', ...notes].join('; ') };
+      const verdict = { outcome: 'pass', judgement: '1 check passed', passNotes: notes };
       return finishedRun(i + 1, 'pass', { readReport: () => ({ verdict, checks: [] }) });
     });
     assert.deepEqual(formatPassNotes(toResults(runs)).split('\n'), [
@@ -91,12 +91,14 @@ describe('the summary of a batch', () => {
   });
 
   it('does not hide a fault without effect behind the answer of a run that passed', () => {
-    const format = (answer, judgement) =>
-      formatHeadlineWithChecks({ ...report, verdict: { outcome: 'pass', answer, judgement } });
-    const idle = "1 check passed; no traffic hit the fault in 'cut'";
-    assert.equal(format('No outage', idle), "No outage (no traffic hit the fault in 'cut')");
-    assert.equal(format(undefined, idle), idle);
-    assert.equal(format('No outage', '1 check passed'), 'No outage');
+    const format = (answer, ...passNotes) => {
+      const judgement = ['1 check passed', ...passNotes].join('; ');
+      return formatHeadlineWithChecks({ ...report, verdict: { outcome: 'pass', answer, judgement, passNotes } });
+    };
+    const idle = "no traffic hit the fault in 'cut'";
+    assert.equal(format('No outage', idle), `No outage (${idle})`);
+    assert.equal(format(undefined, idle), `1 check passed; ${idle}`);
+    assert.equal(format('No outage'), 'No outage');
   });
 
   it('lists the first 100 runs that did not pass, and counts the others', () => {

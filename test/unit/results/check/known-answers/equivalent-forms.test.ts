@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { evaluateCheck } from '../../../../../src/results/check/evaluate-check.ts';
 import { createCheckContext, evaluateRun } from '../../../../../src/results/check/evaluate-run.ts';
-import { withPassNotes } from '../../../../../src/results/check/pass-notes.ts';
+import { appendPassNotes } from '../../../../../src/results/check/pass-notes.ts';
 import {
   after,
   always,
@@ -91,7 +91,7 @@ describe('equivalent forms of a check', () => {
     ]) {
       const headlines = [3, 3.5].map((upS) => {
         const { run, events } = createRun(3, upS, { checks: [check] });
-        return withPassNotes('Done', evaluateRun(run, events, healthyHostEvents).reason);
+        return appendPassNotes('Done', evaluateRun(run, events, healthyHostEvents).passNotes);
       });
       assert.deepEqual(headlines, ['Done (no failover was visible: the fault did not change ping.answered)', 'Done']);
     }
