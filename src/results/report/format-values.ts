@@ -72,6 +72,16 @@ export function formatValueWithLimit(use: ReportCheck['budget'][number]): string
   return formatMs(observed) + formatRange({ value: observed, range: getBudgetRange(use) }, formatMs, limit);
 }
 
+/** Like `selectRange`, but takes nanoseconds and returns milliseconds. */
+export function selectRangeMs(
+  valueNs: number,
+  [lowNs, highNs]: ValueRange,
+  resolutionNs: number,
+): [number, number] | undefined {
+  const range = selectRange(valueNs / 1e9, [lowNs / 1e9, highNs / 1e9], resolutionNs / 1e9);
+  return range && [toMs(range[0] * 1e9), toMs(range[1] * 1e9)];
+}
+
 /** Returns the range of a time that a check limits, if the outputs must show it. */
 export function getBudgetRange({
   unit,

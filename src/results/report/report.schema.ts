@@ -369,10 +369,10 @@ const ledger = z.strictObject({
           fromMs: z.number(),
           toMs: z.number(),
           open: z.boolean(),
-          rangeMs: z.tuple([z.number(), z.number()]).optional(),
+          rangeMs: wideRange.optional(),
         })
         .describe(
-          'The longest write outage, or an empty span. `open` is true if it lasted until the end of the run. `rangeMs` has the bounds of its length, if they are wider than the resolution explains.',
+          'The longest write outage, or an empty span. `open` is true if it lasted until the end of the run. `rangeMs` is the range of its length.',
         ),
     }),
   ),

@@ -12,8 +12,7 @@ import { maxOf, unique } from '../../../base/collections/lists.ts';
 import type { Plan } from '../../../experiment/plan/plan.ts';
 import type { RunEvent } from '../../../model/events/events.ts';
 import { selectEvents } from '../../../model/events/select-events.ts';
-import { selectRange, type ValueRange } from '../bounded-value.ts';
-import { toMs } from '../format-values.ts';
+import { selectRangeMs, toMs } from '../format-values.ts';
 import type { ReportConvergence, ReportFlow, ReportPhase, ReportTables } from '../report.ts';
 
 /**
@@ -88,7 +87,7 @@ function describeLossRange(
   const lowNs = Math.min(valueNs, getTotal(episodes.truth).low);
   const highNs = maxOf([valueNs, ...listHiddenTime('time', [episodes]).map(({ to }) => to)]);
   const errorNs = resolutionNs * Math.sqrt(Math.max(1, losses?.length ?? 0));
-  const rangeMs = toRangeMs(valueNs, [lowNs, highNs], errorNs);
+  const rangeMs = selectRangeMs(valueNs, [lowNs, highNs], errorNs);
   return rangeMs === undefined ? {} : { rangeMs };
 }
 
@@ -101,13 +100,8 @@ function describeFullRange(
 ): Pick<ReportFlow, 'fullRangeMs'> {
   if (fullNs === null) return {};
   const highNs = maxOf([fullNs, ...listSlowAnswers(probe, event, fullNs, context).flatMap(({ to }) => to ?? [])]);
-  const fullRangeMs = toRangeMs(fullNs, [Math.max(0, fullNs - resolutionNs), highNs], resolutionNs);
+  const fullRangeMs = selectRangeMs(fullNs, [Math.max(0, fullNs - resolutionNs), highNs], resolutionNs);
   return fullRangeMs === undefined ? {} : { fullRangeMs };
-}
-
-function toRangeMs(valueNs: number, [lowNs, highNs]: ValueRange, resolutionNs: number): [number, number] | undefined {
-  const range = selectRange(valueNs / 1e9, [lowNs / 1e9, highNs / 1e9], resolutionNs / 1e9);
-  return range && [toMs(range[0] * 1e9), toMs(range[1] * 1e9)];
 }
 
 function toReportTables(name: string, event: ConvergenceEvent, context: CheckContext): ReportTables {

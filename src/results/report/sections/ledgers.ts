@@ -8,8 +8,8 @@ import { maxOf } from '../../../base/collections/lists.ts';
 import { instancePath } from '../../../plugins/observe/signal-path.ts';
 import type { SignalLog } from '../../check/bounds/signal-log.ts';
 import { longestNs, overlapsAny, totalNs } from '../../check/time-spans.ts';
-import { selectRange } from '../bounded-value.ts';
 import { describeLedger, type ReportOutage } from '../format-ledger.ts';
+import { selectRangeMs } from '../format-values.ts';
 import type { ReportLedger } from '../report.ts';
 
 /**
@@ -59,11 +59,11 @@ function findLongestOutage(path: string, { histories, times }: SignalLog): Repor
   const lowNs = maxOf([0, ...outages.map(({ minNs }) => minNs)]);
   // Missing data alone, such as before the first request, is no outage to report.
   const highNs = longestNs(possible.filter((span) => !overlapsAny(unknown, span) || overlapsAny(outages, span)));
-  const range = selectRange(lengthNs / 1e9, [lowNs / 1e9, highNs / 1e9], resolutionNs / 1e9);
+  const rangeMs = open ? undefined : selectRangeMs(lengthNs, [lowNs, highNs], resolutionNs);
   return {
     fromMs: fromNs / 1e6,
     toMs: toNs / 1e6,
     open,
-    ...(range !== undefined && !open && { rangeMs: [lowNs / 1e6, highNs / 1e6] }),
+    ...(rangeMs !== undefined && { rangeMs }),
   };
 }
