@@ -167,7 +167,9 @@ export const runEventBodySchema = z.discriminatedUnion('type', [
     crash: text.exactOptional(),
     /** The problems of running daemons that explain the unmet conditions. */
     causes: texts.exactOptional(),
-    /** Their other problems, which may be unrelated. */
+    /** The messages in the daemons' logs on which `causes` rest, as 'NODE PROGRAM: MESSAGE'. */
+    logLines: texts.exactOptional(),
+    /** The other problems of the daemons, which may be unrelated. */
     otherProblems: texts.exactOptional(),
   }),
   stepBoundaryEventSchema,

@@ -63,7 +63,7 @@ describe('a lab that is not ready', () => {
   });
 
   it('names the problem of a daemon that the command of a node starts', async () => {
-    const { firstLine } = await run({
+    const result = await run({
       server: { image: 'chaos/redis', cmd: 'redis-server --dir /tmp --replicaof 10.0.0.1 6379' },
       scenario: {
         probes: {},
@@ -71,7 +71,12 @@ describe('a lab that is not ready', () => {
         ready: { that: ['copies.primaries == 1'], within: '10s' },
       },
     });
-    assert.match(firstLine, /redis-server on server reports "Error condition on socket for SYNC/u);
+    const [, quote] = /redis-server on server reports "(Error condition on socket for SYNC[^"]*)"/u.exec(
+      result.firstLine,
+    );
+    // The logs also have warnings with error words, which explain nothing.
+    const lines = onlyReport(result).notReady.logLines.map(({ text }) => text);
+    assert.deepEqual(lines, [`server redis-server: ${quote}`]);
   });
 
   it('stops if the server crashes in the background, and masks the password in its error', async () => {

@@ -37,7 +37,7 @@ const SILENT_PROBLEMS: readonly unknown[] = [undefined, null, 'timeout', 'unreac
 /** Collects the problems of the running daemons, and selects those that explain the unmet conditions. */
 export async function findStartupCauses(
   state: StartupState,
-): Promise<{ readonly causes: readonly string[]; readonly otherProblems: readonly string[] }> {
+): Promise<Readonly<Record<'causes' | 'logLines' | 'otherProblems', readonly string[]>>> {
   const { lab, marks } = state;
   const nodes = lab.topology.nodes
     .map(({ name }) => lab.node(name))
@@ -54,10 +54,13 @@ export async function findStartupCauses(
       .map(({ text }) => text);
   const certain = unique([...closedPorts, ...select('cause')]).slice(0, MAX_CAUSES);
   const possible = certain.length > 0 ? [] : select('possible').slice(0, MAX_CAUSES);
-  const others = problems.map(({ text }) => text).filter((text) => ![...certain, ...possible].includes(text));
+  const { selected = [], others = [] } = Object.groupBy(problems, ({ text }) =>
+    [...certain, ...possible].includes(text) ? 'selected' : 'others',
+  );
   return {
     causes: [...certain, ...possible.map((text, i) => (i === 0 ? `possible cause: ${text}` : text))],
-    otherProblems: others.slice(0, MAX_OTHER_PROBLEMS),
+    logLines: unique(selected.flatMap(({ logLine }) => logLine ?? [])),
+    otherProblems: others.slice(0, MAX_OTHER_PROBLEMS).map(({ text }) => text),
   };
 }
 

@@ -108,7 +108,13 @@ function readLoggedProblems(
       const closedPort = peer && describeClosedPort(peer, server.port);
       const target = server === undefined ? '' : ` for ${server.host} port ${server.port}`;
       const text = `${name} on ${node.name} reports "${quote}"${target}${closedPort === undefined ? '' : `, and ${closedPort}`}`;
-      return { node: node.name, subject, peer: server && (peer?.name ?? null), text };
+      return {
+        node: node.name,
+        subject,
+        peer: server && (peer?.name ?? null),
+        text,
+        logLine: `${node.name} ${name}: ${quote}`,
+      };
     },
   );
   return name === 'haproxy' && logged.length === 0 ? listClosedServers(node, pid, findNode) : logged;

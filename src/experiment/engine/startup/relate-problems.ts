@@ -8,6 +8,8 @@ export interface PeerProblem {
   /** The peer's node. Undefined if the daemon does not name the peer, and null if no node has the peer's address. */
   readonly peer?: string | null | undefined;
   readonly text: string;
+  /** Set if the daemon has logged the problem. */
+  readonly logLine?: string;
 }
 
 /** A signal of an unmet `ready` condition. */

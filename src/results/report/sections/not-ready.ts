@@ -5,6 +5,7 @@ import { selectEvents } from '../../../model/events/select-events.ts';
 import type { DiagramSignal } from '../../../plugins/observe/diagram-signals.ts';
 import { getSignalOwner } from '../../check/log/signal-history.ts';
 import type { ChainSource } from '../chain/chain-source.ts';
+import { toMs } from '../format-values.ts';
 import { collectOverlayDefinitions } from '../html/network/signal-overlays.ts';
 import type { PageLine } from '../html/page-data.ts';
 import type { Report } from '../report.ts';
@@ -23,13 +24,20 @@ export function findFinalConditions({
   return events.findLast((event) => event.type === 'never-ready')?.conditions ?? [];
 }
 
-/** Selects the nodes and the log lines that explain why a lab did not become ready. All outputs show this selection. */
+/**
+ * Selects the nodes and the log lines that explain why a lab did not become ready. All outputs show this selection. If the
+ * engine has found the cause in a log, its lines are the selection. Otherwise, the logs are searched for error words.
+ */
 export function explainNotReady(source: ChainSource, readLog: () => readonly PageLine[]): Report['notReady'] {
   const conditions = findFinalConditions(source);
   if (conditions === undefined) return undefined;
   const { plan } = source.run;
   const definitions = collectOverlayDefinitions(plan);
   const nodes = findUnreadyNodes(conditions, definitions, plan);
+  const diagnosed = selectEvents(source.events, 'never-ready').flatMap(({ t, logLines = [] }) =>
+    logLines.map((text) => ({ atMs: toMs(t), text })),
+  );
+  if (diagnosed.length > 0) return { nodes: [...nodes], logLines: diagnosed };
   // The reason for the result already quotes the log of a daemon that has exited.
   const quoted = [source.result.reason, ...source.result.details].join('\n');
   const current = dropOutdatedLines(readLog(), source.events, definitions, plan);
