@@ -13,7 +13,7 @@ import { describeRunTable } from '../../src/results/report/batch/run-table-docum
 import { formatBoundedValue } from '../../src/results/report/bounded-value.ts';
 import { renderHtml } from '../../src/results/report/document/html.ts';
 import { renderMarkdown } from '../../src/results/report/document/markdown.ts';
-import { formatValueOrBound } from '../../src/results/report/format-values.ts';
+import { formatResolution, formatValueOrBound } from '../../src/results/report/format-values.ts';
 import { buildPageData } from '../../src/results/report/html/build-page-data.ts';
 import { createReportRenderers } from '../../src/results/report/render-reports.ts';
 import { renderTerminalDetails } from '../../src/results/report/run-details.ts';
@@ -78,8 +78,11 @@ export function assertSameValues(evaluated): void {
     const shown = formatValueOrBound(page.measures[index]);
     for (const [output, text] of Object.entries(details)) {
       const cells = [name, name.replace(/\[.*/u, '')].flatMap((row) => findCells(text, row));
-      const values = cells.map((cell) => cell.replace(/(?: ± .*?)?(?: \(n = \d+\))?$/u, ''));
-      assert.ok(values.includes(shown), `${output} lacks ${name} = ${shown}: ${cells.join('; ')}`);
+      const values = cells.map((cell) => cell.replace(/ \(n = \d+\)$/u, ''));
+      assert.ok(
+        values.includes(`${shown} ${formatResolution(page.measures[index])}`.trimEnd()),
+        `${output} lacks ${name} = ${shown}: ${cells.join('; ')}`,
+      );
     }
     if (status !== 'exact' && !/^[≥≤]/u.test(shown)) continue;
     assert.equal(formatBoundedValue(buildTrend(dashboardRuns, index)[0].median, unit), shown, `trend of ${name}`);

@@ -1,6 +1,6 @@
 import { maxOf, minOf } from '../../base/collections/lists.ts';
 import { toBounds } from '../../input/scenario/expression/partial-value.ts';
-import { getPossibleValues, type Estimate, type LimitDecision } from './limit.ts';
+import { getPossibleValues, isWidenedByWaits, type Estimate, type LimitDecision } from './limit.ts';
 import type { BudgetUsage } from './result.ts';
 
 /** Adds the possible values. Those of an inconclusive check match the doubt that its notes explain. */
@@ -28,7 +28,12 @@ export function withBounds(
       ...(quantity === undefined ? [] : [quantity.low, quantity.high]),
     ];
     const [low, high] = [Math.max(0, minOf(ends)), maxOf(ends)];
-    return Number.isFinite(low) ? { ...usage, bounds: [low, Number.isFinite(high) ? high : null] } : usage;
+    if (!Number.isFinite(low)) return usage;
+    return {
+      ...usage,
+      bounds: [low, Number.isFinite(high) ? high : null],
+      ...(isWidenedByWaits(estimate, usage.resolution) && { hasSlowAnswers: true }),
+    };
   });
 }
 

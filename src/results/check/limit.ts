@@ -89,6 +89,14 @@ export function getPossibleValues({ value, widenings }: Estimate): PartialValue 
   return widenings.filter(({ isPassOnly }) => isPassOnly !== true).reduce((range, { to }) => widen(range, to), value);
 }
 
+/** Returns whether slow answers move a bound of the sampled values by more than the resolution. */
+export function isWidenedByWaits({ value, widenings }: Estimate, resolution: number): boolean {
+  const { min = -Infinity, max = Infinity } = toBounds(value) ?? {};
+  return widenings.some(
+    ({ to, doubt }) => doubt.type === 'wait' && to !== null && Math.max(min - to, to - max) > resolution,
+  );
+}
+
 export function toUnavailable(reason: string): Estimate {
   return { value: null, doubt: { type: 'unavailable', reason }, widenings: [] };
 }

@@ -137,6 +137,8 @@ export interface BudgetUsage {
   readonly resolution: number;
   /** The lowest and highest possible value, unless `observed` is exact. Null is an open end. */
   readonly bounds?: readonly [low: number, high: number | null];
+  /** Set if slow answers have widened `bounds` by more than the resolution. */
+  readonly hasSlowAnswers?: true;
 }
 
 /** The distance between the observed value and a limit. It is negative if the limit was exceeded. */
@@ -159,6 +161,8 @@ export interface MeasureResult {
   readonly unit: string;
   /** The lowest and highest number that fit the samples, in `unit`. Null is an open end. Absent without a number. */
   readonly bounds?: readonly [low: number | null, high: number | null];
+  /** Set if slow answers have widened `bounds` by more than the resolution. */
+  readonly hasSlowAnswers?: true;
   /** Set if all samples agree with `value`, and the bounds only allow for an outage that no sample shows. */
   readonly hasCleanSamples?: true;
   /** The typical error of the value, in `unit`. It is 0 if the value is exact, and null if the signal declares none. */

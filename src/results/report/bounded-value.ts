@@ -16,7 +16,7 @@ export interface BoundedValue {
 export type ValueRange = readonly [low: number, high: number];
 
 /** A measure of a report has a `form`. In a history entry, the `definition` starts with it. */
-type StoredMeasure = Pick<ReportMeasure, 'value' | 'status' | 'bounds'> & {
+type StoredMeasure = Pick<ReportMeasure, 'value' | 'status' | 'bounds' | 'hasSlowAnswers'> & {
   readonly form?: string;
   readonly definition?: string;
   readonly resolution?: number | null;
@@ -45,25 +45,32 @@ export function getBound(measure: StoredMeasure): BoundedValue | undefined {
     : undefined;
 }
 
-/** Each end of an outage lies between two samples, and another outage can hide between two more. */
-const SAMPLING_ERROR_RESOLUTIONS = 3;
 /**
- * A value of 0 has no ends. Even for a healthy probe, its bound has one unseen outage during a fault and one after it.
- * The second one is not allowed to hide more than `maxSeconds`, or a slow probe would show a long freeze as 0 s.
+ * Each end of an outage lies between two samples, and another outage can hide between two more. Without `maxSeconds`, a
+ * slow probe would show a long freeze as 0 s.
  */
-const ZERO_ERROR = { resolutions: 2, maxSeconds: 2 };
+const SAMPLING_ERROR = { resolutions: 3, maxSeconds: 3 };
 /** A smaller error is not worth a range. */
 const MIN_RANGE = { seconds: 0.1, ratio: 0.01 };
 
 /** An outage that a sample has shown has a lower bound of 1 ns, which would be displayed as '0 µs'. */
 const MIN_LOWER_BOUND_S = 1e-6;
 
+/** What the evaluator knows about the bounds of a value. */
+export interface Precision {
+  readonly resolution: number;
+  /** Whether slow answers have widened the bounds by more than the resolution. */
+  readonly hasSlowAnswers?: boolean | undefined;
+}
+
 /** The only rule for when an output shows the range of a time next to its value. All numbers are in seconds. */
-export function selectRange(value: number, [low, high]: ValueRange, resolution: number): ValueRange | undefined {
-  const samplingError =
-    value === 0
-      ? Math.max(resolution, Math.min(ZERO_ERROR.resolutions * resolution, ZERO_ERROR.maxSeconds))
-      : SAMPLING_ERROR_RESOLUTIONS * resolution;
+export function selectRange(
+  value: number,
+  [low, high]: ValueRange,
+  { resolution, hasSlowAnswers }: Precision,
+): ValueRange | undefined {
+  const { resolutions, maxSeconds } = SAMPLING_ERROR;
+  const samplingError = Math.max(resolution, hasSlowAnswers ? 0 : Math.min(resolutions * resolution, maxSeconds));
   // The factor allows for rounding.
   const error = 1.01 * Math.max(samplingError, MIN_RANGE.seconds, MIN_RANGE.ratio * value);
   return Math.max(value - low, high - value) > error ? [low < MIN_LOWER_BOUND_S ? 0 : low, high] : undefined;
@@ -71,13 +78,14 @@ export function selectRange(value: number, [low, high]: ValueRange, resolution: 
 
 /** Returns the range of a measure, if the outputs must show it. */
 export function getRange(measure: StoredMeasure): ValueRange | undefined {
-  const { value, status = 'exact', bounds: [low, high] = [], resolution } = measure;
+  const { value, status = 'exact', bounds: [low, high] = [], resolution, hasSlowAnswers } = measure;
   // A `max` has a resolution if it measures a latency or a ledger's `outage`.
   const isMaxTime = getForm(measure) === 'max' && typeof resolution === 'number';
   const isTime = isMaxTime || ['time', 'longest', 'convergence'].includes(getForm(measure) ?? '');
-  if (status !== 'exact' || !isTime) return undefined;
+  const isPercent = getForm(measure) === 'percent';
+  if (status !== 'exact' || !(isTime || (isPercent && hasSlowAnswers))) return undefined;
   if (typeof value !== 'number' || typeof low !== 'number' || typeof high !== 'number') return undefined;
-  return selectRange(value, [low, high], resolution ?? 0);
+  return isPercent ? [low, high] : selectRange(value, [low, high], { resolution: resolution ?? 0, hasSlowAnswers });
 }
 
 /** Returns a measure's number with its bound or range, or undefined if it has no number. */

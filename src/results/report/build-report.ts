@@ -233,6 +233,7 @@ function toReportBudget({
   allowed,
   resolution,
   bounds,
+  hasSlowAnswers,
 }: BudgetUsage): ReportCheck['budget'][number] {
   const scale = getUnitScale(unit);
   return {
@@ -242,6 +243,7 @@ function toReportBudget({
     allowed: allowed * scale.factor,
     resolution: resolution * scale.factor,
     ...(bounds && { bounds: [bounds[0] * scale.factor, bounds[1] === null ? null : bounds[1] * scale.factor] }),
+    ...(hasSlowAnswers && { hasSlowAnswers }),
   };
 }
 

@@ -1,6 +1,15 @@
 import { maxOf } from '../../base/collections/lists.ts';
 import { formatCount, formatMeasure, formatNs, formatDecimal } from '../../base/text/format.ts';
-import { formatBoundedValue, formatRange, getBound, getRange, selectRange, type ValueRange } from './bounded-value.ts';
+import { formatBounds } from '../check/measures/measure-bounds.ts';
+import {
+  formatBoundedValue,
+  formatRange,
+  getBound,
+  getRange,
+  selectRange,
+  type Precision,
+  type ValueRange,
+} from './bounded-value.ts';
 import type { ReportCheck, ReportMeasure, ReportRun, ReportSpan } from './report.ts';
 
 export { formatMeasure };
@@ -76,9 +85,12 @@ export function formatValueWithLimit(use: ReportCheck['budget'][number]): string
 export function selectRangeMs(
   valueNs: number,
   [lowNs, highNs]: ValueRange,
-  resolutionNs: number,
+  { resolution, hasSlowAnswers }: Precision,
 ): [number, number] | undefined {
-  const range = selectRange(valueNs / 1e9, [lowNs / 1e9, highNs / 1e9], resolutionNs / 1e9);
+  const range = selectRange(valueNs / 1e9, [lowNs / 1e9, highNs / 1e9], {
+    resolution: resolution / 1e9,
+    hasSlowAnswers,
+  });
   return range && [toMs(range[0] * 1e9), toMs(range[1] * 1e9)];
 }
 
@@ -88,9 +100,13 @@ export function getBudgetRange({
   observed,
   bounds,
   resolution,
+  hasSlowAnswers,
 }: ReportCheck['budget'][number]): ValueRange | undefined {
   if (unit !== 'ms' || observed === null || bounds === undefined || bounds[1] === null) return undefined;
-  const range = selectRange(observed / 1e3, [bounds[0] / 1e3, bounds[1] / 1e3], resolution / 1e3);
+  const range = selectRange(observed / 1e3, [bounds[0] / 1e3, bounds[1] / 1e3], {
+    resolution: resolution / 1e3,
+    hasSlowAnswers,
+  });
   return range && [range[0] * 1e3, range[1] * 1e3];
 }
 
@@ -100,10 +116,18 @@ export function getUncertainty({ value, bounds = [null, null], resolution }: Rep
   return maxOf([resolution ?? 0, ...errors]);
 }
 
-/** Formats the uncertainty of a measure as '± 10 ms'. Returns '' if it is exact, has an open bound, or shows its range. */
+/**
+ * Formats the uncertainty of a measure as '± 10 ms'. Returns '' if it is exact, has an open bound, or shows its range.
+ * A percentage has the same bounds as in a check, such as '(24 % to 27 %)'.
+ */
 export function formatResolution(measure: ReportMeasure): string {
   const { unit, bounds } = measure;
-  const shown = bounds?.includes(null) === true || getRange(measure) !== undefined ? 0 : getUncertainty(measure);
+  if (bounds?.includes(null) === true || getRange(measure) !== undefined) return '';
+  if (measure.form === 'percent') {
+    const range = formatBounds(measure);
+    return range === formatMeasure(measure) || measure.value === null ? '' : `(${range})`;
+  }
+  const shown = getUncertainty(measure);
   if (shown < 1e-9) return '';
   if (unit === 'ms' && shown >= 1000) return `± ${formatNs(shown * 1e6)}`;
   return unit === 's' ? `± ${formatNs(shown * 1e9)}` : `± ${formatDecimal(shown, 3)} ${unit}`.trimEnd();

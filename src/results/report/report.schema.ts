@@ -73,6 +73,11 @@ const run = z.strictObject({
   git: z.strictObject({ head: z.string(), dirty: z.boolean() }).nullable(),
 });
 
+const hasSlowAnswers = z
+  .literal(true)
+  .optional()
+  .describe('Set if slow answers have widened `bounds` by more than the resolution.');
+
 const check = z.strictObject({
   name: z.string(),
   formerly: z.array(z.string()).optional().describe('Earlier names of the check.'),
@@ -108,6 +113,7 @@ const check = z.strictObject({
         .tuple([z.number(), z.number().nullable()])
         .optional()
         .describe('The lowest and highest possible value. null is an open end.'),
+      hasSlowAnswers,
     }),
   ),
   signals: z.array(z.string()).describe('The signals that the check reads.'),
@@ -227,6 +233,7 @@ const measure = z.strictObject({
     .readonly()
     .optional()
     .describe('The lowest and highest number that fit the samples, in `unit`. null is an open end.'),
+  hasSlowAnswers,
   resolution: z
     .number()
     .nullable()

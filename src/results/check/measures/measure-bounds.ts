@@ -33,7 +33,11 @@ function toExpressionValue(measure: BoundedMeasure): PartialValue {
   return fromBounds(convert(low ?? -Infinity), convert(high ?? Infinity), form === 'count');
 }
 
-export function formatBounds({ value, unit, bounds }: BoundedMeasure): string {
+export function formatBounds({
+  value,
+  unit,
+  bounds,
+}: Pick<MeasureResult, 'value' | 'unit'> & { readonly bounds?: MeasureResult['bounds'] | undefined }): string {
   const [low, high] = (bounds ?? [value, value]).map((bound) =>
     bound === null ? null : formatMeasure({ value: bound, unit }),
   );

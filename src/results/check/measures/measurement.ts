@@ -9,7 +9,7 @@ import type { MeasureResult } from '../result.ts';
 export interface Measurement
   extends
     Pick<MeasureResult, 'value' | 'unit' | 'resolution' | 'n' | 'notes' | 'window'>,
-    Partial<Pick<MeasureResult, 'bounds' | 'status' | 'answered' | 'hasCleanSamples'>> {
+    Partial<Pick<MeasureResult, 'bounds' | 'status' | 'answered' | 'hasCleanSamples' | 'hasSlowAnswers'>> {
   /** By default, the estimate follows from `bounds`. */
   readonly estimate?: Estimate;
   /** Further widenings of the estimate. */

@@ -6,7 +6,7 @@ import { getSignalPaths } from '../../../input/scenario/expression/evaluate.ts';
 import { toBounds } from '../../../input/scenario/expression/partial-value.ts';
 import { endBeforeFault } from '../bounds/answer-times.ts';
 import type { Episodes } from '../bounds/episodes.ts';
-import { withEndlessOutages, withUnseenOutages } from '../bounds/ledger-totals.ts';
+import { getUnseenDoubt, withEndlessOutages, withUnseenOutages } from '../bounds/ledger-totals.ts';
 import type { Segment } from '../bounds/segments.ts';
 import { listSlowerLogs } from '../bounds/slower-requests.ts';
 import { readAllSegments, readSegments } from '../bounds/truth.ts';
@@ -16,7 +16,7 @@ import { explainAnonymousValues, explainEarlierValues } from '../explain/earlier
 import { describeComputations, explainDoubt } from '../explain/explain-doubt.ts';
 import { getInconclusiveRequestNotes } from '../explain/request-failures.ts';
 import { formatNs } from '../../../base/text/format.ts';
-import { preventPass, type Estimate } from '../limit.ts';
+import { isWidenedByWaits, preventPass, type Estimate } from '../limit.ts';
 import { withoutStrayLosses } from '../lossy-paths.ts';
 import type { MeasureResult } from '../result.ts';
 import { totalNs } from '../time-spans.ts';
@@ -67,12 +67,10 @@ export function estimateMeasure(planned: PlannedMeasure, context: CheckContext):
     ...(better !== undefined && { better }),
     ...measured,
   };
-  const estimate = own ?? toEstimate(result);
-  return {
-    result,
-    estimate: { doubt: getDefaultDoubt(result), ...estimate, widenings: [...widenings, ...estimate.widenings] },
-    episodes,
-  };
+  const sampled = own ?? toEstimate(result);
+  const estimate = { doubt: getDefaultDoubt(result), ...sampled, widenings: [...widenings, ...sampled.widenings] };
+  const hasSlowAnswers = isWidenedByWaits(estimate, (result.resolution ?? 0) / getUnitFactor(result));
+  return { result: { ...result, ...(hasSlowAnswers && { hasSlowAnswers }) }, estimate, episodes };
 }
 
 function getDefaultDoubt(result: MeasureResult): Doubt {
@@ -125,10 +123,12 @@ function withUnseenOutage(measured: Measurement, planned: PlannedMeasure, contex
   const high = unseen && measure(planned, unseen).bounds?.[1];
   if (typeof high !== 'number' || bounds[1] === null) return measured;
   const resolutionNs = maxOf(paths.map((path) => context.histories.get(path)?.client?.resolutionNs ?? 0));
+  const resolution = resolutionNs * getUnitFactor({ unit });
   return {
     ...measured,
     bounds: [bounds[0], Math.max(bounds[1], high)],
-    resolution: resolutionNs * getUnitFactor({ unit }),
+    resolution,
+    ...(high - bounds[1] > resolution && getUnseenDoubt(paths, context).type === 'wait' && { hasSlowAnswers: true }),
     ...(value === 0 && bounds[1] === 0 && { hasCleanSamples: true }),
   };
 }

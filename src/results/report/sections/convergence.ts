@@ -5,11 +5,13 @@ import type { ConvergenceEvent } from '../../check/convergence/convergence-event
 import { computeFlowConvergence, type FlowConvergence } from '../../check/convergence/flow-convergence.ts';
 import { listRouteObservers, type ConvergenceMilestone } from '../../check/convergence/routing-log.ts';
 import { computeTableConvergence } from '../../check/convergence/table-convergence.ts';
+import { isWidenedByWaits } from '../../check/limit.ts';
 import { listSlowAnswers } from '../../check/measures/convergence-measure.ts';
 import { listHiddenTime } from '../../check/measures/episode-estimates.ts';
 import { longestNs, totalNs } from '../../check/time-spans.ts';
 import { maxOf, unique } from '../../../base/collections/lists.ts';
 import type { Plan } from '../../../experiment/plan/plan.ts';
+import { fromBounds } from '../../../input/scenario/expression/partial-value.ts';
 import type { RunEvent } from '../../../model/events/events.ts';
 import { selectEvents } from '../../../model/events/select-events.ts';
 import { selectRangeMs, toMs } from '../format-values.ts';
@@ -84,10 +86,13 @@ function describeLossRange(
   const answered = { type: 'signal', path: `${probe}.answered`, offset: 0, length: 0 } as const;
   const episodes = readEpisodes(answered, false, event, context);
   const valueNs = totalNs(losses ?? []);
-  const lowNs = Math.min(valueNs, getTotal(episodes.truth).low);
-  const highNs = maxOf([valueNs, ...listHiddenTime('time', [episodes]).map(({ to }) => to)]);
-  const errorNs = resolutionNs * Math.sqrt(Math.max(1, losses?.length ?? 0));
-  const rangeMs = selectRangeMs(valueNs, [lowNs, highNs], errorNs);
+  const sampled = getTotal(episodes.truth);
+  const lowNs = Math.min(valueNs, sampled.low);
+  const widenings = listHiddenTime('time', [episodes]);
+  const highNs = maxOf([valueNs, ...widenings.map(({ to }) => to)]);
+  const resolution = resolutionNs * Math.sqrt(Math.max(1, losses?.length ?? 0));
+  const hasSlowAnswers = isWidenedByWaits({ value: fromBounds(0, sampled.high), widenings }, resolution);
+  const rangeMs = selectRangeMs(valueNs, [lowNs, highNs], { resolution, hasSlowAnswers });
   return rangeMs === undefined ? {} : { rangeMs };
 }
 
@@ -99,8 +104,16 @@ function describeFullRange(
   context: CheckContext,
 ): Pick<ReportFlow, 'fullRangeMs'> {
   if (fullNs === null) return {};
-  const highNs = maxOf([fullNs, ...listSlowAnswers(probe, event, fullNs, context).flatMap(({ to }) => to ?? [])]);
-  const fullRangeMs = selectRangeMs(fullNs, [Math.max(0, fullNs - resolutionNs), highNs], resolutionNs);
+  const widenings = listSlowAnswers(probe, event, fullNs, context);
+  const highNs = maxOf([fullNs, ...widenings.flatMap(({ to }) => to ?? [])]);
+  const hasSlowAnswers = isWidenedByWaits(
+    { value: fromBounds(0, Math.max(fullNs, resolutionNs)), widenings },
+    resolutionNs,
+  );
+  const fullRangeMs = selectRangeMs(fullNs, [Math.max(0, fullNs - resolutionNs), highNs], {
+    resolution: resolutionNs,
+    hasSlowAnswers,
+  });
   return fullRangeMs === undefined ? {} : { fullRangeMs };
 }
 

@@ -6,6 +6,7 @@ import type { RunEvent } from '../../../model/events/events.ts';
 import type { PlannedProbe } from '../../../experiment/plan/plan.ts';
 import { maxOf } from '../../../base/collections/lists.ts';
 import { instancePath } from '../../../plugins/observe/signal-path.ts';
+import { getUnseenDoubt } from '../../check/bounds/ledger-totals.ts';
 import type { SignalLog } from '../../check/bounds/signal-log.ts';
 import { longestNs, overlapsAny, totalNs } from '../../check/time-spans.ts';
 import { describeLedger, type ReportOutage } from '../format-ledger.ts';
@@ -51,7 +52,8 @@ export function toReportLedger(stats: LedgerStats, log: SignalLog): ReportLedger
 }
 
 /** Returns the longest outage of an `outage` signal, or an empty span if it has none. */
-function findLongestOutage(path: string, { histories, times }: SignalLog): ReportOutage {
+function findLongestOutage(path: string, log: SignalLog): ReportOutage {
+  const { histories, times } = log;
   const { outages = [], possible = [], unknown = [], resolutionNs = 0 } = histories.get(path)?.client ?? {};
   const lengthNs = longestNs(outages);
   const { fromNs = 0, toNs = 0 } = outages.find((outage) => totalNs([outage]) === lengthNs) ?? {};
@@ -59,7 +61,11 @@ function findLongestOutage(path: string, { histories, times }: SignalLog): Repor
   const lowNs = maxOf([0, ...outages.map(({ minNs }) => minNs)]);
   // Missing data alone, such as before the first request, is no outage to report.
   const highNs = longestNs(possible.filter((span) => !overlapsAny(unknown, span) || overlapsAny(outages, span)));
-  const rangeMs = open ? undefined : selectRangeMs(lengthNs, [lowNs, highNs], resolutionNs);
+  const sampledNs = maxOf([0, ...outages.map(({ maxNs }) => maxNs)]);
+  const hasSlowAnswers = highNs - sampledNs > resolutionNs && getUnseenDoubt([path], log).type === 'wait';
+  const rangeMs = open
+    ? undefined
+    : selectRangeMs(lengthNs, [lowNs, highNs], { resolution: resolutionNs, hasSlowAnswers });
   return {
     fromMs: fromNs / 1e6,
     toMs: toNs / 1e6,

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
+import { evaluateCheck } from '../../../../src/results/check/evaluate-check.ts';
 import { createCheckContext } from '../../../../src/results/check/evaluate-run.ts';
 import { evaluateMeasure } from '../../../../src/results/check/measures/measures.ts';
-import { formatBudget, formatValueOrBound } from '../../../../src/results/report/format-values.ts';
+import { formatBudget, formatMeasureCell, formatValueOrBound } from '../../../../src/results/report/format-values.ts';
 import { evaluateLogs } from '../../../../src/results/report/render-reports.ts';
 import { renderRunTableHtml, renderRunTableMarkdown, renderRunTableText } from '../../../documents.ts';
-import { always, makeMeasure, makeRun } from '../check/make-run.ts';
+import { always, makeMeasure, makeRun, onMeasures } from '../check/make-run.ts';
 import { makeProbeRun } from '../check/probe-run.ts';
 import { makeTable } from './curves/sample-sweep.ts';
 
@@ -28,18 +29,40 @@ describe('the limit of a check', () => {
   });
 });
 
-describe('a time of 0', () => {
-  for (const [situation, resolution, high, expected] of [
-    ['a slow probe without faults', 5, 5, '0 s'],
-    ['a fast probe under a harmless fault', 0.2, 0.4, '0 s'],
-    ['a slow probe that waited for a freeze', 5, 11.3, '0 s (or up to 11.3 s)'],
-    ['a slow probe that missed a freeze', 5, 6.3, '0 s (or up to 6.3 s)'],
-    ['a fast probe with a slow answer', 0.2, 0.55, '0 s (or up to 550 ms)'],
+describe('the range of a measure', () => {
+  /** The requests that are sent from 4 s on get their answers only after this time. */
+  const freeze = (lengthS) => (sentS) => 1 + (sentS >= 4 ? Math.max(0, 1000 * (4 + lengthS - sentS)) : 0);
+  const evaluate = (form, spec) => {
+    const { context } = makeProbeRun({ steps: { fault: [4, 14] }, endS: 30, phaseS: 0.01, timeoutS: 5, ...spec });
+    const m = makeMeasure(form, 'not ping.answered');
+    return { measure: evaluateMeasure(m, context), check: evaluateCheck(onMeasures('m >= 0', { m }), context) };
+  };
+
+  for (const [situation, spec, expected] of [
+    ['a slow probe without faults', { rate: 0.2, steps: {}, getRttMs: freeze(0) }, /^0 s$/],
+    ['a fast probe under a harmless fault', { rate: 5, getRttMs: freeze(0) }, /^0 s$/],
+    ['a slow probe that can have missed a freeze', { rate: 0.2, getRttMs: freeze(0) }, /^0 s \(or up to 10 s\)$/],
+    ['a fast probe with a slow answer', { rate: 5, getRttMs: freeze(0.36) }, /^0 s \(or up to 5\d\d ms\)$/],
   ]) {
-    it(`reads ${expected} for ${situation}`, () => {
-      assert.equal(formatValueOrBound({ form: 'time', unit: 's', value: 0, bounds: [0, high], resolution }), expected);
+    it(`is right for the time of ${situation}`, () => {
+      assert.match(formatValueOrBound(evaluate('time', spec).measure), expected);
     });
   }
+
+  it('is shown for a percentage that slow answers have widened', () => {
+    const { measure } = evaluate('percent', { rate: 10, getRttMs: (sentS) => (sentS >= 4 && sentS < 14 ? 3000 : 1) });
+    assert.match(formatValueOrBound(measure), /^0 % \(or up to \d+(\.\d+)? %\)$/);
+  });
+
+  it('is the same for a percentage in its check and in the table', () => {
+    const waited = { rate: 10, getRttMs: freeze(3) };
+    const lost = { rate: 10, getRttMs: (sentS) => (sentS >= 4 && sentS < 7 ? null : 1) };
+    for (const spec of [waited, lost]) {
+      const { measure, check } = evaluate('percent', spec);
+      const [, inCheck] = / was (.*)$/.exec(check.observed.replace(/; limit [^)]*| \(limit .*/, ''));
+      assert.equal(formatMeasureCell(measure), `${inCheck} (n = 1)`);
+    }
+  });
 });
 
 describe('an outage that never ended', () => {
