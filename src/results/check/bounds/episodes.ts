@@ -10,7 +10,7 @@ import { withoutRequestsInFlight } from './answer-times.ts';
 import { getLongestShortWaitNs, MIN_RECURRENCES, type ReadWindow } from './assumptions.ts';
 import { getSampledPaths } from './earlier-terms.ts';
 import { listWaits } from './outages.ts';
-import { getSampleGapNs, getSlowestNs, listFlows, type SignalLog } from './signal-log.ts';
+import { getSampleGapNs, getSlowestNs, listFlows, withHistories, type SignalLog } from './signal-log.ts';
 import { readMoment, readTruth, type Truth } from './truth.ts';
 import { getUnseenNs, listShortPeriods, splitAtFaultChanges } from './unseen.ts';
 
@@ -53,7 +53,7 @@ export interface CutOff {
 export function readEpisodes(expression: Expression, wanted: boolean, window: ReadWindow, log: SignalLog): Episodes {
   const truth = readTruth(expression, wanted, window, log);
   const hasWaits = listFlows(expression, log).some((flow) => overlapsAny(listWaits(flow, log), window));
-  const delayed = hasWaits ? readTruth(expression, wanted, window, { ...log, countsSlowAnswers: true }) : truth;
+  const delayed = hasWaits ? readTruth(expression, wanted, window, withSlowAnswersAsOutages(expression, log)) : truth;
   const phases = splitAtFaultChanges(window, log.times);
   const notable = hasWaits ? listNotableWaits(expression, window, log) : [];
   const waits = hasWaits ? selectWaits(truth, delayed, phases, notable) : [];
@@ -70,6 +70,11 @@ export function readEpisodes(expression: Expression, wanted: boolean, window: Re
   const isInFlight = earlier.toNs < window.toNs && readEpisodes(expression, wanted, earlier, log).cutOff === undefined;
   const waitCount = countWaitEpisodes(selectOverlapping(notable, uniteSpans(truth.may, waits)), truth, log.times);
   return { ...episodes, waitCount, cutOff: isInFlight ? undefined : cutOff };
+}
+
+function withSlowAnswersAsOutages(expression: Expression, log: SignalLog): SignalLog {
+  const clients = getSampledPaths(expression).flatMap((path) => log.histories.get(path)?.client?.withSlowAnswers ?? []);
+  return { ...(withHistories(log, clients) ?? log), countsSlowAnswers: true };
 }
 
 /** Lists the episodes that could have lasted any longer. "Recurring episodes" end like the earlier ones. */

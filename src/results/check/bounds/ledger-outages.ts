@@ -118,16 +118,18 @@ function readClientOutages(path: string, log: SignalLog): ClientOutages {
 
 /** The logged values steered the run, and show only failed requests. They stay in place before the lab was ready. */
 function toOutageHistory(logged: SignalHistory, client: ClientOutages, endNs: number): SignalHistory {
-  const { outages, possible, unknown, resolutionNs } = client;
-  const edgesNs = [...outages, ...possible, ...unknown].flatMap(({ fromNs, toNs }) => [fromNs, toNs]);
+  const { outages, possible, waits, unknown, resolutionNs } = client;
+  const edgesNs = [...outages, ...possible, ...waits, ...unknown].flatMap(({ fromNs, toNs }) => [fromNs, toNs]);
   const timesNs = [...logged.fromNs.filter((ns) => ns < 0), 0, ...edgesNs.filter((ns) => ns < endNs)];
+  // The values change with the client's requests, and not once a second like the logged ones.
+  const declared = logged.declared && { ...logged.declared, resolutionNs };
   const build = (getLength: (moment: TimeSpan) => ReportedValue): SignalHistory => {
     const changes = toChanges(timesNs, (atNs) => {
       const moment = { fromNs: atNs, toNs: atNs + 1 };
       if (atNs < 0) return getSignalValueAt(logged, atNs);
       return listOverlapping(unknown, moment).length > 0 ? null : getLength(moment);
     });
-    return toSignalHistory({ name: logged.name, declared: logged.declared, ...changes });
+    return toSignalHistory({ name: logged.name, declared, ...changes });
   };
   const lengths = new Map(
     outages.map((outage) => [
@@ -147,6 +149,7 @@ function toOutageHistory(logged: SignalHistory, client: ClientOutages, endNs: nu
       ...client,
       withShortestUnseen: build((moment) => findLength(moment) ?? 1),
       withLongestUnseen: build((moment) => findLength(moment) ?? getUnseenNs(moment)),
+      withSlowAnswers: build((moment) => findLength(moment) ?? longestNs(listOverlapping(waits, moment))),
     },
   };
 }

@@ -28,10 +28,11 @@ export interface SignalHistory extends ValueHistory<SignalValue> {
   /** Set if `withOutages` has added the waits of requests. It is the history that the probe logged. */
   readonly withoutWaits?: SignalHistory;
   /**
-   * Set for the `outage` of a ledger's client. The two histories replace each 0 with the shortest and the longest outage
-   * that the requests can have missed.
+   * Set for the `outage` of a ledger's client. The first two histories replace each 0 with the shortest and the longest outage
+   * that the requests can have missed. In the third, each slow answer is an outage.
    */
-  readonly client?: ClientOutages & Readonly<Record<'withShortestUnseen' | 'withLongestUnseen', SignalHistory>>;
+  readonly client?: ClientOutages &
+    Readonly<Record<'withShortestUnseen' | 'withLongestUnseen' | 'withSlowAnswers', SignalHistory>>;
   /** By the time of a change, how far the true time can be from it, because the log rounds latencies. */
   readonly timeErrors?: ReadonlyMap<number, Readonly<Record<'earlierNs' | 'laterNs', number>>>;
 }

@@ -50,6 +50,7 @@ function simulate(
       [always(`${OUTAGE} ${limit}`), onMeasures(`m ${limit}`, { m: makeMeasure('max', OUTAGE) })].map(
         (check) => evaluateCheck(check, context).outcome,
       ),
+    evaluate: (check) => evaluateCheck(check, context),
     report: toReportLedger(stats, context),
   };
 }
@@ -104,6 +105,22 @@ describe("the outage of a ledger's client", () => {
     assert.equal(measure().value, 0);
     assert.ok(getRange(measure())[1] >= 1500);
     assert.match(report.sentences.at(-1), /outage of a was 0 s \(or up to 1\.\d s\)/);
+  });
+
+  it('allows for a slow answer in the time for which it is above 0, and advises a higher rate', () => {
+    // At this rate, a wait of 1.2 s can be latency.
+    const { measure, evaluate } = simulate({ a: frozen(10, 11.7) }, { rate: 1 });
+    const time = measure('time', `${OUTAGE} > 0s`);
+    assert.ok(time.value === 0 && getRange(time)[1] >= 1.7, JSON.stringify(time));
+    assert.equal(measure('time', `${OUTAGE} > 3s`).hasSlowAnswers, undefined);
+    for (const check of [always(`${OUTAGE} == 0s`, { total: 1.1 }), always(`${OUTAGE} < 1100ms`)]) {
+      const { outcome, notes } = evaluate(check);
+      assert.equal(outcome, 'inconclusive');
+      assert.match(notes.join(), /Each wait can be an outage\. Raise the 'rate' of probe orders/);
+    }
+    assert.equal(evaluate(always(`${OUTAGE} == 0s`)).outcome, 'pass');
+    const faster = simulate({ a: frozen(10, 11.7) }, { rate: 10 });
+    assert.equal(faster.evaluate(always(`${OUTAGE} == 0s`, { total: 1.1 })).outcome, 'fail');
   });
 
   it('ends with the run, although the client writes for longer', () => {
