@@ -18,6 +18,7 @@ describe('PostgreSQL snapshots shipped over a WAN link @extended', function () {
     const spanS = getMeasure(report, 'lost-span') / 1000;
     assertBetween(report, 'lost', spanS, 1.1 * spanS + 1);
     // The operator waits for 60 s, and the restore takes almost no lab time. The writes sample this once a second.
+    assertBetween(report, 'outage', 59_000, 63_000);
     const [, longestMs] = report.measures.find(({ name }) => name === 'outage').bounds;
     assert.ok(longestMs >= 60_000 && longestMs <= 63_000, String(longestMs));
   });

@@ -107,6 +107,14 @@ function createProject(files: Record<string, string>) {
         sentinels: { quorum: { nodes: ['sentinel'] } },
         copies: { replication: { nodes: ['a', 'b'] } },
         tables: { replication: { nodes: ['pg'] } },
+        // The server trusts this certificate, but it is not that of the user.
+        stranger: {
+          replication: {
+            nodes: ['pg'],
+            login: { user: 'app', database: 'template1' },
+            tls: { cert: '/tls/server.crt', key: '/tls/server.key' },
+          },
+        },
       },
       probes: ledgers,
       ready: {
@@ -147,7 +155,14 @@ describe('servers that accept only TLS', () => {
     const files = createFiles(directory.path());
     const { code, output, read } = await runProject(createProject(files));
     assert.equal(code, 0, output);
-    assert.doesNotMatch(output, /signals are unknown/u);
+    const [problem, ...others] = JSON.parse(read('report.json')).notes.filter((note) =>
+      /signals are unknown/u.test(note),
+    );
+    assert.match(
+      problem,
+      /certificate not accepted for this user .*set 'login: \{ user: NAME \}' to the certificate's common name/u,
+    );
+    assert.deepEqual(others, []);
     const outputs = [output, ...['report.html', 'report.json', 'summary.md', 'junit.xml'].map(read)].join();
     for (const key of ['tls/server.key', 'app/app.key']) assert.ok(!outputs.includes(files[key].split('\n')[2]), key);
     assert.ok(!read('events.ndjson').includes(files['tls/server.key'].split('\n')[2]));

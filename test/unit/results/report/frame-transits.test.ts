@@ -116,7 +116,7 @@ describe('matchFrameTransits', () => {
       for (const [i, { t, deliveredNs }] of transits.entries()) {
         if (deliveredNs === 'not-known') assert.equal(ms % 1000, 0);
         else if (deliveredNs === 'never') assert.equal(passes[i], false);
-        else assert.ok(passes[i] && [0, ms].includes(Math.round((deliveredNs - t) / 1e6)));
+        else assert.deepEqual([passes[i], Math.round((deliveredNs - t) / 1e6)], [true, ms]);
       }
     });
     await fc.assert(property, { seed: 1, numRuns: 200 });

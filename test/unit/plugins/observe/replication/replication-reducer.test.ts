@@ -218,7 +218,10 @@ describe('ReplicationReducer', () => {
     reducer.onResponse('pg-a', createStatus('71', primary(1, 100)), S);
     reducer.onResponse('pg-b', createStatus('72', primary(1, 900)), S);
     reducer.onRound(S);
-    assert.match(reducer.groupingProblem ?? '', /^pg-a and pg-b have different databases/);
+    assert.match(
+      reducer.groupingProblem ?? '',
+      /^pg-a and pg-b have different databases, and chaos cannot follow logical replication;/,
+    );
     for (const name of ['primaries', 'primary', 'diverged', 'behind["pg-a"]']) {
       assert.equal(recorder.get(`db.${name}`), null, name);
     }

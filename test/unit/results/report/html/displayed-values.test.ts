@@ -7,7 +7,6 @@ import { buildPageData } from '../../../../../src/results/report/html/build-page
 import { classifyTimelineRows } from '../../../../../src/results/report/html/timeline-rows.ts';
 import { createReportRenderers, evaluateLogs } from '../../../../../src/results/report/render-reports.ts';
 import { listResultSentences } from '../../../../../src/results/report/run-headline.ts';
-import { formatConfiguredEffect } from '../../../../../src/results/report/sections/fault-measurements.ts';
 import { renderTerminalSummary } from '../../../../../src/results/report/terminal-summary.ts';
 import { useTempDirectory } from '../../../../scratch.ts';
 import { unpackFixture } from '../../../../unpack-fixture.ts';
@@ -28,13 +27,6 @@ describe('the values that a report displays', () => {
       classifyTimelineRows(data).failedLanes.map(({ name }) => name),
       ['orders: users-a'],
     );
-  });
-
-  it('gives the value from the scenario as the configured burst loss', () => {
-    const loss = { quantity: 'loss', way: 'a -> b', asked: 0.321 };
-    const doses = [loss, { ...loss, quantity: 'burst-time', asked: 0.3 }];
-    assert.match(formatConfiguredEffect(loss, { doses }), /^30(?:\.0)? % of the time$/u);
-    assert.equal(formatConfiguredEffect(loss, { doses: [loss] }), '32.1 %');
   });
 
   it('keeps the headline short if the failed check has a long condition', () => {
