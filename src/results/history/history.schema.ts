@@ -90,6 +90,7 @@ const measureDetails = z.object({
   /** The possible values and the typical error. Absent for an exact value, and in older history files. */
   bounds: measure.bounds.unwrap().exactOptional(),
   resolution: z.number().exactOptional(),
+  hasSlowAnswers: measure.hasSlowAnswers.unwrap().exactOptional(),
 });
 export type MeasureDetails = Stored<typeof measureDetails>;
 

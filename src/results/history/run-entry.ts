@@ -95,7 +95,7 @@ export function toRunEntry(report: Report, directory: string, reportFileName: st
     isAsAsked: isMeasured,
     checks: report.checks.map(({ name, outcome, formerly }) => ({ name, outcome, ...omitUndefined({ formerly }) })),
     measures: report.measures.map((measure) => {
-      const { name, unit, value, better = null, answered, bounds, resolution, limits } = measure;
+      const { name, unit, value, better = null, answered, bounds, hasSlowAnswers, resolution, limits } = measure;
       const status = isMeasured ? getMeasureStatus(measure) : 'unknown';
       return {
         name,
@@ -104,7 +104,7 @@ export function toRunEntry(report: Report, directory: string, reportFileName: st
         better,
         definition: `${measure.form}: ${measure.text}, ${measure.window}`,
         ...(status !== 'exact' && { status }),
-        ...omitUndefined({ answered, bounds, limits }),
+        ...omitUndefined({ answered, bounds, hasSlowAnswers, limits }),
         ...(resolution !== null && resolution > 0 && { resolution }),
       };
     }),

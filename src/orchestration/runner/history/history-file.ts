@@ -396,8 +396,8 @@ export function serializeRun({ run, ...line }: HistoryRunLine, writtenRecordIds:
     measures: measures.map(({ name, unit, better, definition = null }) => [name, unit, better, definition]),
     ...(measures.some(({ limits }) => limits !== undefined) && { limits: measures.map(({ limits = [] }) => limits) }),
   };
-  const details = measures.map(({ status, answered, bounds, resolution }) =>
-    omitUndefined({ status, answered, bounds, resolution }),
+  const details = measures.map(({ status, answered, bounds, resolution, hasSlowAnswers }) =>
+    omitUndefined({ status, answered, bounds, resolution, hasSlowAnswers }),
   );
   const id = shortChecksum(JSON.stringify(kind));
   const perRunFields: PerRunFields = {
