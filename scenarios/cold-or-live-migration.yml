@@ -95,7 +95,7 @@ answer:
       then took {live-after}
   - >-
     Requests to the cold copy failed for {cold-ttl-outage} (TTL), {cold-pin-outage} (pinned) and {cold-once-outage} (resolved once).
-    Requests to the live copy failed for {live-outage}
+    The outage of the live copy was {live-outage}
 
 expect:
   - name: no request fails during the live migration

@@ -12,8 +12,8 @@ lab:
     LIBERAL: $liberal
     FRONT_DELAY: ${front}
     BACK_DELAY: ${back}
-    # Without this delay, the client would answer a SYN-ACK before conntrackd has even read the firewall's new state.
-    CLIENT_DELAY: 50us
+    # Without this delay, the client would answer a SYN-ACK before conntrackd has read and sent the firewall's new state.
+    CLIENT_DELAY: 200us
 
 params:
   routing:

@@ -65,8 +65,8 @@ recovery: { until: ready, hold: 5s, at-most: 3m }
 
 measure:
   path-down: { time: not path.answered }
-  # Each probe sends one request per second, so one second is one failed request.
-  ${tunnel}-${strategy}-errors: { each: *clients, time: 'not ${tunnel}-${strategy}.answered' }
+  # Each probe sends one request per second, so one second is one failed request. A request that only waited does not count.
+  ${tunnel}-${strategy}-errors: { each: *clients, time: '${tunnel}-${strategy}.problem != none' }
   # Latency of all responses, including errors.
   ${tunnel}-${strategy}-p99: { each: *clients, p99: '${tunnel}-${strategy}.latency' }
   ${tunnel}-${strategy}-p50: { each: *clients, p50: '${tunnel}-${strategy}.latency' }

@@ -29,6 +29,7 @@ describe('gateways of a stretched VLAN @extended', function () {
     assertInRange('drops-after', 20, Infinity);
     assertInRange('hanging', 10, 14);
     assertInRange('request-after', 1000, 1200);
+    assertInRange('failing', 0);
   });
 
   it('cuts off a site after its ARP entry expires when a filter passes only VRRP advertisements', async () => {
