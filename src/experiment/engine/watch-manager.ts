@@ -132,7 +132,9 @@ export class WatchManager {
     const { intervalNs, destination } = watch;
     if (intervalNs === undefined) return;
     const isProbe = watch.sendExtra !== undefined;
-    const poll = (): undefined => void this.#poll(id, watch, false).catch(this.#context.onFailure);
+    const poll = (): undefined => {
+      if (watch.seesEveryChange?.() !== true) this.#poll(id, watch, false).catch(this.#context.onFailure);
+    };
     this.#extraSampler.add({
       id,
       isProbe,

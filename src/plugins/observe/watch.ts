@@ -95,6 +95,8 @@ export interface WatchContext {
 export interface Watch {
   /** The configured time between two samples. A shorter fault gets an extra sample from `sendExtra` or `poll`. */
   readonly intervalNs?: number;
+  /** Returns true while events report every change, so that a short fault needs no extra poll. */
+  seesEveryChange?(): boolean;
   /** The node or address to which a probe sends its requests. */
   readonly destination?: string | undefined;
   onReport?(report: LinkNamespaceReport): void;

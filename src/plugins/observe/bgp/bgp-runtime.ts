@@ -27,7 +27,7 @@ export const startBgp: StartWatch<BgpParams> = (params, context) => {
   const reducer = new BgpReducer(context.id, params, topology, silences.set, unknownReasons.report);
   const nodes = getRouterNodes(params.nodes, topology);
   const sessionWatch = subscribeToRouters(
-    { nodes, params, dialect: frrBgpDialect, reducer, silences, unknownReasons },
+    { nodes, params, dialect: frrBgpDialect, reducer, silences, unknownReasons, hasPolledSignals: true },
     context,
   );
   const routeWatch =

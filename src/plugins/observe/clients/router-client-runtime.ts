@@ -58,6 +58,8 @@ export interface RouterSubscription<Row extends NeighborRow> {
   /** The reducer must set its signals through it. */
   readonly silences: SilenceFiller;
   readonly unknownReasons: UnknownReasons;
+  /** Set if a signal can change without a log line, as the number of prefixes does. */
+  readonly hasPolledSignals?: true;
 }
 
 /**
@@ -88,7 +90,7 @@ export function subscribeToRouters<Row extends NeighborRow>(
     reportUnknown: unknownReasons.report,
     context,
     absence: new AbsentProtocolDetector(),
-    hasWarnedAboutResolution: false,
+    lacksLog: false,
   };
   if (reducer.resetFlaps !== undefined) context.beforeTimeline(() => reducer.resetFlaps?.(context.linkNamespace.now()));
   if (params.nodes === undefined) context.beforeTimeline(() => reportUnobservedRouters(subscription, context));
@@ -99,6 +101,7 @@ export function subscribeToRouters<Row extends NeighborRow>(
   const monitor = monitorRouters(nodes, context);
   return {
     intervalNs: params.poll,
+    seesEveryChange: () => subscription.hasPolledSignals !== true && !listener.lacksLog,
     poll: () => getClient(context).pollNow(),
     async stop() {
       await monitor.stop();
@@ -164,7 +167,8 @@ interface RouterTableListener {
   readonly reportUnknown: ReportUnknown;
   readonly context: WatchContext;
   readonly absence: AbsentProtocolDetector;
-  hasWarnedAboutResolution: boolean;
+  /** True once a daemon without a usable log has responded. */
+  lacksLog: boolean;
 }
 
 interface MonitoredDaemon {
@@ -392,8 +396,8 @@ function deliverTable(
 }
 
 function warnAboutResolution(listener: RouterTableListener, node: string, reason: string): void {
-  if (listener.hasWarnedAboutResolution) return;
-  listener.hasWarnedAboutResolution = true;
+  if (listener.lacksLog) return;
+  listener.lacksLog = true;
   const { context, pollNs } = listener;
   context.limitResolution(pollNs);
   const message = `${context.id}: the time resolution is limited to the \`poll\` interval, because ${reason}`;
