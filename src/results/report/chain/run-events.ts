@@ -24,8 +24,8 @@ export function collectStepEvents(span: TimeSpan, source: ChainSource): readonly
   return getActiveStepSpans(source).flatMap(({ id, fromNs, toNs }) => {
     const step = steps.get(id);
     if (step === undefined || toNs < span.fromNs || fromNs > span.toNs) return [];
-    if (step.act !== undefined)
-      return [{ atNs: fromNs, text: `step ${id}: command on ${step.act.node}`, nodes: [step.act.node] }];
+    const text = `step ${formatStepSummary(step, run.plan.topology)}`;
+    if (step.act !== undefined) return [{ atNs: fromNs, text, nodes: [step.act.node] }];
     const hasOnlyNodeFaults = step.faults.every(({ target }) => target.nodes !== undefined && target.nodes.length > 0);
     const scope = hasOnlyNodeFaults && { nodes: step.faults.flatMap(({ target }) => target.nodes ?? []) };
     const { endNs, isOneOff } = context.times.steps.get(id)!;
@@ -33,7 +33,7 @@ export function collectStepEvents(span: TimeSpan, source: ChainSource): readonly
     const stepEndNs = endNs ?? Infinity;
     const outlastsStep = step.keep === true && stepEndNs < toNs && stepEndNs <= span.toNs;
     return [
-      { atNs: fromNs, untilNs: toNs, text: `step ${formatStepSummary(step, run.plan.topology)}`, ...scope },
+      { atNs: fromNs, untilNs: toNs, text, ...scope },
       ...(outlastsStep ? [{ atNs: stepEndNs, text: `step ${id}: ended, fault stays active`, ...scope }] : []),
       ...(hasEnded ? [{ atNs: toNs, text: `step ${id}: cleared`, ...scope }] : []),
     ];

@@ -121,7 +121,8 @@ function describePrecedingFaults({ violation, plan, log: { times } }: ExcerptSou
 }
 
 /** Returns a short description of a step's faults, without their parameters: 'cut: black-hole to-r2'. */
-export function formatStepSummary({ id, faults }: PlannedStep, topology: Topology): string {
+export function formatStepSummary({ id, faults, act }: PlannedStep, topology: Topology): string {
+  if (act !== undefined) return `${id}: command on ${act.node}`;
   return `${id}: ${faults.map((fault) => summarizeFault(fault, topology, faultKinds)).join(', ')}`;
 }
 
