@@ -2,7 +2,6 @@ import type { Benchmark, Measurement } from './benchmark.ts';
 import { underLoadBenchmark } from './under-load.ts';
 import { chainBenchmark } from './chain.ts';
 import { clockBenchmarks } from './clocks.ts';
-import { clustersBenchmark } from './clusters.ts';
 import { composeBenchmark } from './compose.ts';
 import { driversBenchmark } from './drivers.ts';
 import { falseAlarmsBenchmark } from './false-alarms.ts';
@@ -40,7 +39,6 @@ const benchmarks: readonly Benchmark[] = [
   driversBenchmark,
   mininetBenchmark,
   warpSpeedBenchmark,
-  clustersBenchmark,
   ...releaseBenchmarks,
   routersBenchmark,
   observedRoutersBenchmark,
